@@ -3,6 +3,7 @@ package alerts_test
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -12,15 +13,18 @@ const sharedConfig = `
 route:
   receiver: rest
   group_by: [namespace]
-  group_wait: 1s
+  group_wait: 30s
+  group_interval: 5m
+  repeat_interval: 12h
   routes:
     - {receiver: heartbeat, matchers: [alertname = Watchdog]}
+    - {receiver: "null", matchers: [alertname = InfoInhibitor]}
     - {receiver: urgent, matchers: [severity = critical]}
 inhibit_rules:
   - {source_matchers: [severity = critical], target_matchers: [severity =~ warning|info], equal: [namespace, alertname]}
   - {source_matchers: [severity = warning], target_matchers: [severity = info], equal: [namespace, alertname]}
   - {source_matchers: [alertname = InfoInhibitor], target_matchers: [severity = info], equal: [namespace]}
-receivers: [{name: rest}, {name: heartbeat}, {name: urgent}]
+receivers: [{name: rest}, {name: heartbeat}, {name: urgent}, {name: "null"}]
 `
 
 // alertmanagerFile holds the parts of a configuration that a merge changes.
@@ -82,8 +86,22 @@ func TestTheExampleMergesIntoAFileLikeThatOfKubePrometheus(t *testing.T) {
 	box.await(t, "/page", "paged")
 	box.await(t, "/chat", "warned")
 	box.await(t, "/digest", "noted")
-	run(t, amtool, "config", "routes", "test", "--config.file="+write(t, t.TempDir(), "merged.yml", config),
-		"--verify.receivers=urgent", "alertname=SomethingElse", "severity=critical")
+
+	merged := "--config.file=" + write(t, t.TempDir(), "merged.yml", config)
+	guideCommand := regexp.MustCompile(`(?m)^amtool config routes test \S+ (.+)$`).FindSubmatch(read(t, "../docs/guide/first-day.md"))
+	if guideCommand == nil {
+		t.Fatal("the guide has no command that tests a route")
+	}
+	for labels, receiver := range map[string]string{
+		string(guideCommand[1]): "payments-pager",
+		"alertname=KafkaRetentionHalfUsed severity=warning consumergroup=billing owner=payments": "payments-chat",
+		"alertname=KafkaRetentionExporterDown severity=critical":                                 "pager",
+		"alertname=SomethingElse severity=critical":                                              "urgent",
+		"alertname=SomethingElse severity=warning":                                               "rest",
+		"alertname=Watchdog": "heartbeat",
+	} {
+		run(t, amtool, append([]string{"config", "routes", "test", merged, "--verify.receivers=" + receiver}, strings.Fields(labels)...)...)
+	}
 }
 
 // The runbook's silence must take every alert of the cluster that is gone, and no other.

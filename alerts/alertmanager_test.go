@@ -9,13 +9,14 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"regexp"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/monitoring"
 )
@@ -33,7 +34,7 @@ func TestExampleRoutes(t *testing.T) {
 		want   string
 	}{
 		{[]string{"alertname=KafkaRetentionLossPredicted", "severity=critical", "consumergroup=audit"}, "pager"},
-		{[]string{"alertname=KafkaRetentionLossPredicted", "severity=critical", "consumergroup=billing-eu"}, "payments-pager"},
+		{[]string{"alertname=KafkaRetentionLossPredicted", "severity=critical", "consumergroup=billing-eu"}, "pager"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=warning", "consumergroup=billing-eu"}, "chat"},
 		{[]string{"alertname=KafkaRetentionRecordsLost", "severity=critical", "owner=payments"}, "payments-pager"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=warning", "owner=payments"}, "payments-chat"},
@@ -42,7 +43,6 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionDiskFilling", "severity=warning", "broker=1"}, "chat"},
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=critical", "consumergroup=audit", "owner=payments"}, "payments-pager"},
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=warning", "reason=state_topic"}, "chat"},
-		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=info", "reason=paged", "owner=payments"}, "nobody"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=info"}, "digest"},
 		{[]string{"alertname=ConsumerGroupStopped", "severity=warning", "consumergroup=audit", "owner=payments"}, "payments-chat"},
 		{[]string{"alertname=SomethingElse", "severity=critical"}, "chat"},
@@ -52,12 +52,15 @@ func TestExampleRoutes(t *testing.T) {
 	}
 }
 
-// TestExampleInhibitionAndMessages posts alerts to a real Alertmanager that runs the example
-// configuration.
+// The configuration is the example with the inhibit rules that the manual adds for the full rule set.
 func TestExampleInhibitionAndMessages(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
+	var file, fullSet alertmanagerFile
+	unmarshal(t, []byte(shortenedExample(t, box.port())), &file)
+	unmarshal(t, []byte(endtoend.YAMLExample(t, string(read(t, "../docs/reference/full-rule-set.md")), "inhibit_rules")), &fullSet)
+	file.InhibitRules = append(file.InhibitRules, fullSet.InhibitRules...)
+	am := startAlertmanagerWith(t, string(marshal(t, file)))
 	pair := func(alert, severity, group, partition, cluster string) map[string]string {
 		return map[string]string{"alertname": alert, "severity": severity, "job": "kre", "consumergroup": group, "topic": "orders", "partition": partition, "kafka_cluster": cluster}
 	}
@@ -84,7 +87,15 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{pair("KafkaRetentionLossPredicted", "critical", "certain", "0", "east"), true},
 		{pair("KafkaRetentionGroupStopped", "warning", "stopped", "0", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "warning", "stopped", "0", "east"), true},
-		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "0", "east"), false},
+		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "0", "east"), true},
+		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "1", "east"), false},
+		{with("reason", "offsets_expired", pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east")), false},
+		{pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east"), true},
+		{with("topic", "refunds", pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east")), false},
+		{with("reason", "needs_reset", pair("KafkaRetentionLossPredicted", "critical", "expired", "", "west")), false},
+		{pair("KafkaRetentionLossPredicted", "critical", "expired", "", "west"), true},
+		{with("reason", "skipped", pair("KafkaRetentionRecordsLost", "critical", "skipper", "", "east")), false},
+		{pair("KafkaRetentionRecordsLost", "critical", "skipper", "", "east"), true},
 		{pair("KafkaRetentionRecordsLost", "critical", "by-topic", "", "east"), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "by-topic", "", "east"), true},
 		{pair("KafkaRetentionRecordsLost", "critical", "again", "0", "east"), false},
@@ -123,7 +134,7 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		t.Errorf("webhook payload lacks the description: %s", page)
 	}
 	chat := box.await(t, "/chat", "GroupStopped")
-	for _, want := range []string{"warning: ", "groups, topic orders, cluster east.", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
+	for _, want := range []string{"headline of KafkaRetention", "(cluster east) +", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
 		if !strings.Contains(chat, want) {
 			t.Errorf("the message has no %q: %s", want, chat)
 		}
@@ -132,62 +143,76 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 
 // verdictAlert returns an alert as the compact rules send it.
 func verdictAlert(name, severity, group, topic, message string) map[string]any {
+	link := "http://exporter/group?name=" + url.QueryEscape(group)
 	return map[string]any{
 		"labels": map[string]string{"alertname": "KafkaRetention" + name, "severity": severity, "job": "kre", "consumergroup": group, "topic": topic},
 		"annotations": map[string]string{
 			"summary": "Summary of " + name + ".", "runbook_url": "http://exporter/runbooks/" + name,
-			"description": fmt.Sprintf("Group %s on topic %s. Time left: 2h.\n%s\nhttp://exporter/group?name=%[1]s", group, topic, message),
+			"title": fmt.Sprintf("%s has %s on %s in 2h", group, name, topic), "text": message, "link": link, "status_page": "http://exporter/",
+			"description": fmt.Sprintf("Group %s on topic %s. Time left: 2h.\n%s\n%s", group, topic, message, link),
 		},
 	}
+}
+
+// withoutTitle leaves an alert the annotations that released rules and the alerts without a group have.
+func withoutTitle(alert map[string]any) map[string]any {
+	for _, name := range []string{"title", "text", "link", "status_page"} {
+		delete(alert["annotations"].(map[string]string), name)
+	}
+	return alert
 }
 
 func TestOneIncidentIsOneNotification(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()
-	const (
-		raise  = "It has no members. retention.ms (6h) will delete its unread records. To buy time: kafka-configs.sh --entity-name "
-		rewind = "\n2. printf a,0,1 b,0,2 >reset.csv # Why.\n3. kafka-consumer-groups.sh --group shop --from-file # Why."
-	)
 	box := newMailbox(t)
 	am := startAlertmanager(t, box.port())
-	for _, topic := range []string{"a", "b", "c", "d"} {
+	for _, topic := range []string{"a", "b"} {
 		am.alerts = append(am.alerts,
-			verdictAlert("LossPredicted", "critical", "shop", topic, raise+topic), verdictAlert("HalfUsed", "warning", "shop", topic, raise+topic))
+			verdictAlert("LossPredicted", "critical", "shop", topic, "Raise "+topic+"."), verdictAlert("HalfUsed", "warning", "shop", topic, "It lags."))
 	}
 	for i := range 40 {
-		group := fmt.Sprintf("lagging-%02d", i)
-		am.alerts = append(am.alerts, verdictAlert("HalfUsed", "warning", group, "a", raise+"a"), verdictAlert("LossPredicted", "warning", group, "a", raise+"a"))
+		group, message := fmt.Sprintf("lagging-%02d", i), strings.Repeat("Why. ", 100)
+		am.alerts = append(am.alerts, verdictAlert("HalfUsed", "warning", group, "a", message), verdictAlert("LossPredicted", "warning", group, "a", message))
 	}
 	am.postAll()
-	first, chat := decodeNotification(t, box.await(t, "/page", "shop")), decodeNotification(t, box.await(t, "/chat", "lagging"))
-	if len(first.Alerts) != 4 || strings.Count(first.Text, "It has no members.") != 1 || strings.Count(first.Text, "kafka-configs.sh") != 4 ||
-		first.Title != "critical: Summary of LossPredicted. Group shop." {
-		t.Errorf("want four topics with one cause and four commands:\n%s\n%s", first.Title, first.Text)
-	}
-	if !strings.Contains(chat.Title, "40 groups") || strings.Contains(chat.Text, "shop") || !strings.HasSuffix(chat.Text, "runbooks/HalfUsed") {
-		t.Errorf("want forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
-	}
-	for i := range 40 {
-		if group := fmt.Sprintf("lagging-%02d", i); !strings.Contains(chat.Text, group) {
-			t.Errorf("the chat message lacks %s:\n%s", group, chat.Text)
-		}
+	first := box.await(t, "/page", "shop")
+	wantMessage(t, decodeNotification(t, first), "shop has LossPredicted on a in 2h +1 more", `Raise a.
+
+shop has LossPredicted on b in 2h.
+Raise b.
+http://exporter/group?name=shop
+Runbook: http://exporter/runbooks/LossPredicted`)
+	chat := decodeNotification(t, box.await(t, "/chat", "lagging"))
+	if chat.Title != "lagging-00 has LossPredicted on a in 2h +39 more" || strings.Count(chat.Text, " has LossPredicted") != 3 ||
+		!strings.HasSuffix(chat.Text, "\nAlerts not shown: 36.\nhttp://exporter/\nRunbook: http://exporter/runbooks/LossPredicted") {
+		t.Errorf("want four of forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
 	}
 
-	am.alerts = []map[string]any{
-		verdictAlert("RecordsLost", "critical", "shop", "a", "It skipped 5 records. To read them:\n1. kafka-configs.sh a --add-config 'retention.ms=1' # Why."+rewind),
-		verdictAlert("RecordsLost", "critical", "shop", "b", "It skipped 7 records. To read them:\n1. kafka-configs.sh b --add-config 'retention.ms=1' # Why."+rewind),
-	}
+	am.alerts = []map[string]any{verdictAlert("RecordsLost", "critical", "shop", "b", "Reset it.")}
 	am.postAll()
-	body := box.await(t, "/page", "RecordsLost")
-	second := decodeNotification(t, body)
-	if strings.Count(second.Text, rewind) != 1 || !strings.Contains(second.Text, "It skipped 7 records.") || strings.Count(second.Text, "/group?name=shop") != 1 {
-		t.Errorf("want both counts, the steps of the rewind once and one link:\n%s", second.Text)
-	}
-	if groupKey := regexp.MustCompile(`"groupKey":"(\\.|[^"])*"`); groupKey.FindString(body) != groupKey.FindString(box.await(t, "/page", "shop")) {
-		t.Errorf("the loss opened another incident: %s", groupKey.FindString(body))
+	second := box.await(t, "/page", "RecordsLost")
+	wantMessage(t, decodeNotification(t, second), "shop has RecordsLost on b in 2h +1 more", `Reset it.
+
+shop has LossPredicted on a in 2h.
+Raise a.
+http://exporter/group?name=shop
+Runbook: http://exporter/runbooks/RecordsLost`)
+	if key := decodeJSON[webhook](t, second).GroupKey; key != decodeJSON[webhook](t, first).GroupKey {
+		t.Errorf("the loss opened another incident: %s", key)
 	}
 	if n := box.count("/chat"); n != 1 {
 		t.Errorf("%d chat messages, want 1", n)
+	}
+}
+
+// webhook holds what a notification says about its incident.
+type webhook struct{ GroupKey, Status string }
+
+func wantMessage(t *testing.T, m monitoring.Message, title, text string) {
+	t.Helper()
+	if m.Title != title || m.Text != text {
+		t.Errorf("the message is:\n%s\n%s\nwant:\n%s\n%s", m.Title, m.Text, title, text)
 	}
 }
 
@@ -197,7 +222,7 @@ func TestAlertsAboutProtectJoinTheirIncidents(t *testing.T) {
 	box := newMailbox(t)
 	am := startAlertmanager(t, box.port())
 	add := func(name, severity, group, topic, reason, description string) map[string]any {
-		alert := verdictAlert(name, severity, group, topic, "")
+		alert := withoutTitle(verdictAlert(name, severity, group, topic, ""))
 		labels := alert["labels"].(map[string]string)
 		labels["reason"] = reason
 		maps.DeleteFunc(labels, func(_, v string) bool { return v == "" })
@@ -219,15 +244,15 @@ func TestAlertsAboutProtectJoinTheirIncidents(t *testing.T) {
 			t.Errorf("want %q with %q:\n%s\n%s", title, texts, m.Title, m.Text)
 		}
 	}
-	expect("/page", "critical: Summary of LossPredicted. Group shop, topic a.", "It is at its cap.", "It is protected until noon.", "runbooks/ProtectFailing")
-	expect("/page", "critical: Summary of ProtectFailing. Topic b.", "No instance is active.")
-	expect("/page", "critical: Summary of ExporterDown.", "Run protect release.", "Restart it.")
-	expect("/digest", "info: Summary of Raised. Topic c.", "A rollback would lose records.")
+	expect("/page", "shop: Summary of LossPredicted. +1 more", "It is at its cap.", "It is protected until noon.", "runbooks/LossPredicted")
+	expect("/page", "Summary of ProtectFailing.", "No instance is active.")
+	expect("/page", "Summary of ExporterDown. +1 more", "Run protect release.", "Restart it.")
+	expect("/digest", "Summary of Raised.", "A rollback would lose records.")
 
 	unsafe["endsAt"] = time.Now()
 	add("Raised", "info", "", "c", "safe", "It is safe again.")
 	am.postAll()
-	expect("/digest", "info: Summary of Raised. Topic c.", "It is safe again.")
+	expect("/digest", "Summary of Raised.", "It is safe again.")
 	if n := box.count("/page"); n != 3 {
 		t.Errorf("%d pages, want 3", n)
 	}
@@ -248,7 +273,7 @@ func TestNamesStayTextAndAlertmanagerHasNoWarning(t *testing.T) {
 	add("critical", "search", group)
 	add("warning", "payments", group)
 	add("info", "search", group)
-	for i := range 20 { // more than are described in full
+	for i := range 40 { // These are more than a message shows.
 		add("warning", "billing", fmt.Sprint(group, i))
 	}
 	am.postAll()
@@ -262,20 +287,20 @@ func TestNamesStayTextAndAlertmanagerHasNoWarning(t *testing.T) {
 			t.Errorf("%s gets markup: %v", path, fields)
 		}
 	}
-	check("/chat", "Also: ")
+	check("/chat", "Alerts not shown: ")
 	check("/payments-chat", "channel")
 	check("/digest", "channel")
 	for _, path := range []string{"/page", "/payments-chat", "/digest"} {
 		m := decodeNotification(t, box.await(t, path, "channel"))
-		if !strings.Contains(m.Title, "Group "+group+", topic <@U1>, cluster "+cluster) || !strings.Contains(m.Text, group) || !strings.Contains(m.Text, command) {
+		if m.Title != group+" has LossPredicted on <@U1> in 2h (cluster "+cluster+") (env <#C1>) (region <!here>)" || !strings.Contains(m.Text, command) {
 			t.Errorf("%s shows other names or another command:\n%s\n%s", path, m.Title, m.Text)
 		}
 	}
 
 	am.alerts = nil
-	add("warning", "billing", group+"0")["endsAt"] = time.Now()
+	add("warning", "payments", group)["endsAt"] = time.Now()
 	am.postAll()
-	check("/chat", "Resolved, group ")
+	check("/payments-chat", "resolved: ")
 	if warnings := am.console(); warnings != "" {
 		t.Errorf("Alertmanager logs:\n%s", warnings)
 	}
@@ -287,9 +312,9 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 		status, want string
 		labels       func(i int) (group, topic string)
 	}{
-		"groups":   {"firing", " more.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
-		"topics":   {"firing", "Also: topic-", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
-		"resolved": {"resolved", "Resolved, group g0: Summary", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
+		"groups":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
+		"topics":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
+		"resolved": {"resolved", "resolved: the alerts about Kafka retention", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
 	} {
 		var all []map[string]any
 		common := map[string]string{"topic": "orders"}
@@ -306,44 +331,10 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if m := decodeNotification(t, string(body)); len(m.Title)+len(m.Text) > slackLimit || !strings.Contains(m.Text, c.want) {
+		if m := decodeNotification(t, string(body)); len(m.Title)+len(m.Text) > slackLimit || !strings.Contains(m.Title+m.Text, c.want) {
 			t.Errorf("%s: %d bytes, want at most %d with %q:\n%s", name, len(m.Title)+len(m.Text), slackLimit, c.want, m.Text)
 		}
 	}
-}
-
-func TestTheMostUrgentGroupsGetTheText(t *testing.T) {
-	var all []map[string]any
-	add := func(name, group, timeLeft string) {
-		alert := verdictAlert(name, "warning", group, "orders", strings.Repeat("Why. ", 60)+group)
-		annotations := alert["annotations"].(map[string]string)
-		annotations["description"], alert["status"] = strings.Replace(annotations["description"], " Time left: 2h.", timeLeft, 1), "firing"
-		all = append(all, alert)
-	}
-	add("HalfUsed", "a-lagging", " Time left: 5h 0m 0s.")
-	add("NotConsumed", "b-abandoned", " Time left: 2h 0m 0s.")
-	add("ForecastMissing", "c-unknown", "")
-	add("LossPredicted", "d-tomorrow", " Time left: 1d 2h 0m 0s.")
-	add("LossPredicted", "e-tonight", " Time left: 22h 10m 3s.")
-	add("LossPredicted", "f-slow", " Time left: 14h 1m 0s.")
-	add("LossPredicted", "g-soon", " Time left: 5h 0m 0s.")
-	add("LossPredicted", "h-now", " Time left: 45.7s.")
-	body, err := json.Marshal(map[string]any{"status": "firing", "alerts": all})
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := regexp.MustCompile(`(?s)^Group h-now .*Group g-soon .*Group f-slow .*Also: e-tonight, d-tomorrow, c-unknown, b-abandoned, a-lagging\.`)
-	if text := decodeNotification(t, string(body)).Text; !want.MatchString(text) {
-		t.Errorf("the order is wrong:\n%s", text)
-	}
-}
-
-// warningWith returns a firing warning about the topic orders. Its message is long, so a chat message has room for only a few.
-func warningWith(name, group, timeLeft string) map[string]any {
-	alert := verdictAlert(name, "warning", group, "orders", strings.Repeat("Why. ", 60)+group+" has stopped. Start its consumers.")
-	annotations := alert["annotations"].(map[string]string)
-	annotations["description"] = strings.Replace(annotations["description"], "Time left: 2h.", "Time left: "+timeLeft+".", 1)
-	return alert
 }
 
 // chatAbout returns the message that a real Alertmanager sends to chat for some warnings.
@@ -354,78 +345,7 @@ func chatAbout(t *testing.T, warnings ...map[string]any) monitoring.Message {
 	am := startAlertmanager(t, box.port())
 	am.alerts = warnings
 	am.postAll()
-	return decodeNotification(t, box.await(t, "/chat", "orders"))
-}
-
-func TestTheLeastTimeLeftComesFirst(t *testing.T) {
-	rising := []string{"500ms", "9.5s", "45.7s", "4m 50s", "59m 0s", "2h 0m 0s", "2h 0m 1s", "3h 5m 0s", "22h 10m 3s", "2d 1h 0m 0s", "10d 0h 0m 0s"}
-	for _, name := range []string{"HalfUsed", "NotConsumed", "LossPredicted"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			var warnings []map[string]any
-			var want []string
-			for i, timeLeft := range rising {
-				group := fmt.Sprint("g", 99-i) // Alertmanager's own order is the opposite.
-				warnings, want = append(warnings, warningWith(name, group, timeLeft)), append(want, group)
-			}
-			text := chatAbout(t, warnings...).Text
-			if have := slices.Compact(regexp.MustCompile(`g\d\d`).FindAllString(text, -1)); !slices.Equal(have, want) {
-				t.Errorf("the order is %v, want %v:\n%s", have, want, text)
-			}
-		})
-	}
-}
-
-func TestTheLeastTimeLeftComesFirstAmongManyGroups(t *testing.T) {
-	t.Parallel()
-	const groups = 100
-	var warnings []map[string]any
-	for i := range groups {
-		warnings = append(warnings, warningWith("HalfUsed", fmt.Sprintf("g%02d", i), fmt.Sprintf("%dd 0h 0m 0s", groups-i)))
-	}
-	text := chatAbout(t, warnings...).Text
-	named := slices.Compact(regexp.MustCompile(`g\d\d`).FindAllString(text, -1))
-	if len(named) != groups || !slices.Equal(named[:4], []string{"g99", "g98", "g97", "g96"}) {
-		t.Errorf("want each of %d groups once, beginning with g99:\n%s", groups, text)
-	}
-}
-
-// endedWarning returns a warning that still fires although its verdict has ended.
-func endedWarning(t *testing.T, name, group string) map[string]any {
-	t.Helper()
-	sentence := regexp.MustCompile(`\$labels.message "(.+)"`).FindSubmatch(read(t, "compact.rules.yml"))
-	if sentence == nil {
-		t.Fatal("the rules have no text for a verdict that has ended")
-	}
-	alert := verdictAlert(name, "warning", group, "orders", string(sentence[1]))
-	annotations := alert["annotations"].(map[string]string)
-	annotations["description"] = strings.Replace(annotations["description"], " Time left: 2h.", "", 1)
-	return alert
-}
-
-func TestAGroupThatStillWarnsIsNotListedAsEnded(t *testing.T) {
-	t.Parallel()
-	var warnings []map[string]any
-	for i := range 60 { // The template sorts only the first 40.
-		group := fmt.Sprintf("g%02d", i)
-		warnings = append(warnings, endedWarning(t, "FailoverExposed", group), warningWith("HalfUsed", group, "2h 0m 0s"))
-	}
-	if text := chatAbout(t, warnings...).Text; strings.Contains(text, "No longer reported") || !strings.Contains(text, "g59") {
-		t.Errorf("want every group among those that warn:\n%s", text)
-	}
-}
-
-func TestChatDescribesTheGroupThatWarnsAndNamesThoseThatRecovered(t *testing.T) {
-	t.Parallel()
-	warnings := []map[string]any{warningWith("HalfUsed", "ninth", "22h 0m 0s")}
-	for group := range strings.FieldsSeq("a b c d e f g h") {
-		warnings = append(warnings, endedWarning(t, "LossPredicted", group))
-	}
-	m := chatAbout(t, warnings...)
-	want := regexp.MustCompile(`^Group ninth .*\n.*Start its consumers.\n.*\nNo longer reported: a, b, c, d, e, f, g, h.\nRunbook: \S+HalfUsed$`)
-	if m.Title != "warning: Summary of HalfUsed. Group ninth, topic orders." || !want.MatchString(m.Text) {
-		t.Errorf("want the ninth group in full, and only the names of the others:\n%s\n%s", m.Title, m.Text)
-	}
+	return decodeNotification(t, box.await(t, "/chat", ""))
 }
 
 // decodeNotification renders a webhook or Slack request as a person would read it.

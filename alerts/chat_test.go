@@ -9,9 +9,6 @@ import (
 	"kafka-retention-exporter/test/monitoring"
 )
 
-// chatTurn is longer than chat's group_interval in the shortened example.
-const chatTurn = 2500 * time.Millisecond
-
 // withLabels sets some labels of an alert, and returns it.
 func withLabels(alert map[string]any, labels map[string]string) map[string]any {
 	maps.Copy(alert["labels"].(map[string]string), labels)
@@ -32,120 +29,90 @@ func (b *mailbox) all(path string) []string {
 	return b.bodies[path]
 }
 
-// The rule test compact/after_page.yml shows that the rules start and end the alerts in this order.
-func TestChatHearsNothingOfTheLagOfAGroupThatHasPaged(t *testing.T) {
-	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
-	t.Parallel()
-	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
-	page, lag := verdictAlert("LossPredicted", "critical", "cured", "a", "Why."), verdictAlert("HalfUsed", "warning", "cured", "b", "Why.")
-	paged := withLabels(verdictAlert("HalfUsed", "info", "cured", "", "Why."), map[string]string{"reason": "paged"})
-	am.alerts = []map[string]any{page, lag, paged, verdictAlert("HalfUsed", "warning", "bystander", "a", "Why.")}
-	am.postAll()
-	box.await(t, "/page", "cured")
-	box.await(t, "/chat", "bystander")
-
-	for _, alert := range []map[string]any{page, lag, paged} {
-		end(alert)
-		am.postAll()
-		time.Sleep(chatTurn)
-		am.postAll() // Prometheus repeats the end of an alert.
-		am.alerts = am.alerts[1:]
-		time.Sleep(chatTurn)
-	}
-	if chat, digest := box.all("/chat"), box.all("/digest"); len(chat) != 1 || strings.Contains(chat[0], "cured") || len(digest) > 0 {
-		t.Errorf("want one message, about the other group, but chat got %q and the digest %q", chat, digest)
-	}
-
-	am.alerts = []map[string]any{verdictAlert("HalfUsed", "warning", "cured", "b", "It lags again.")}
-	am.postAll()
-	box.await(t, "/chat", "It lags again.")
+// endingWarning returns a warning that still fires although its verdict has ended.
+func endingWarning(name, group string) map[string]any {
+	alert := verdictAlert(name, "warning", group, "orders", "")
+	alert["annotations"].(map[string]string)["title"] = group + ": a warning about orders is ending"
+	return alert
 }
 
-func TestChatHearsOfALossThatIsStillPredictedAfterAPage(t *testing.T) {
+func TestChatDescribesTheGroupThatWarnsAndNotThoseThatRecovered(t *testing.T) {
+	t.Parallel()
+	m := chatAbout(t, endingWarning("LossPredicted", "a"), endingWarning("HalfUsed", "b"), verdictAlert("HalfUsed", "warning", "c", "orders", "Why."))
+	wantMessage(t, m, "c has HalfUsed on orders in 2h +2 more", "Why.\n\nAlerts not shown: 2.\nhttp://exporter/\nRunbook: http://exporter/runbooks/HalfUsed")
+}
+
+func TestAWarningThatIsEndingHasNoAdvice(t *testing.T) {
+	t.Parallel()
+	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "a: a warning about orders is ending", "http://exporter/group?name=a")
+}
+
+func TestAMessageHasLossesThenPredictionsThenTheRest(t *testing.T) {
 	t.Parallel()
 	m := chatAbout(t,
-		withLabels(verdictAlert("HalfUsed", "info", "shop", "", "Why."), map[string]string{"reason": "paged"}),
-		verdictAlert("HalfUsed", "warning", "shop", "orders", "It lags."),
-		verdictAlert("LossPredicted", "warning", "shop", "orders", "It is still stopped."))
-	if !strings.Contains(m.Text, "It is still stopped.") {
-		t.Errorf("chat got:\n%s\n%s", m.Title, m.Text)
-	}
+		verdictAlert("HalfUsed", "warning", "a", "orders", "Third."),
+		verdictAlert("LossPredicted", "warning", "b", "orders", "Second."),
+		verdictAlert("RecordsLost", "warning", "c", "orders", "First."))
+	wantMessage(t, m, "c has RecordsLost on orders in 2h +2 more", `First.
+
+b has LossPredicted on orders in 2h.
+Second.
+
+a has HalfUsed on orders in 2h.
+Third.
+http://exporter/
+Runbook: http://exporter/runbooks/RecordsLost`)
 }
 
-func TestTheTitleOfOneGroupHasItsGravestAlert(t *testing.T) {
+func TestATextThatIsTooLongIsNotCutWithinItsCommand(t *testing.T) {
 	t.Parallel()
-	m := chatAbout(t, warningWith("HalfUsed", "shop", "2h 0m 0s"), warningWith("LossPredicted", "shop", "2h 0m 0s"))
-	if want := "warning: Summary of LossPredicted. Group shop, topic orders."; m.Title != want {
-		t.Errorf("the title is %q, want %q", m.Title, want)
+	m := chatAbout(t, withoutTitle(verdictAlert("LossPredicted", "warning", strings.Repeat("g", 1900), "orders", "Set retention.ms=172800000")))
+	if want := "Summary of LossPredicted.\nRunbook: http://exporter/runbooks/LossPredicted"; m.Text != want {
+		t.Errorf("the text is %q, want %q", m.Text, want)
 	}
 }
 
-func TestChatCountsAndNamesEachGroupOnce(t *testing.T) {
+func TestAResolvedPageSaysOnceThatItHasEnded(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()
 	box := newMailbox(t)
 	am := startAlertmanager(t, box.port())
-	for _, group := range []string{"north", "south"} {
-		for _, topic := range []string{"a", "b", "c"} {
-			am.alerts = append(am.alerts, verdictAlert("HalfUsed", "warning", group, topic, "Why."), verdictAlert("LossPredicted", "warning", group, topic, "Why."))
-		}
-	}
-	expect := func(title string, lines ...string) {
-		t.Helper()
-		am.postAll()
-		m := decodeNotification(t, box.await(t, "/chat", lines[len(lines)-1]))
-		withoutLinks := strings.ReplaceAll(strings.ReplaceAll(m.Text, "name=north", ""), "name=south", "")
-		if m.Title != title || strings.Count(withoutLinks, "north") != 1 || strings.Count(withoutLinks, "south") > 1 {
-			t.Errorf("want %q, and each group once:\n%s\n%s", title, m.Title, m.Text)
-		}
-		for _, line := range lines {
-			if !strings.Contains(m.Text, line) {
-				t.Errorf("no %q in:\n%s", line, m.Text)
-			}
-		}
-	}
-	expect("warning: Alerts about Kafka retention. 2 groups.", "Group north on topic a.", "Group south on topic a.", "It also has alerts on: b, c.")
-
-	// All alerts of south end, and one of north.
-	end(am.alerts[5:]...)
-	expect("warning: Summary of LossPredicted. Group north.", "Group north on topic a.", "Resolved, group south: ")
-}
-
-func TestChatCountsAndNamesEachResolvedGroupOnce(t *testing.T) {
-	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
-	t.Parallel()
-	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
-	for _, group := range []string{"north", "south"} {
-		am.alerts = append(am.alerts, verdictAlert("HalfUsed", "warning", group, "a", "Why."), verdictAlert("LossPredicted", "warning", group, "b", "Why."))
-	}
-	am.postAll()
-	box.await(t, "/chat", "south")
-	end(am.alerts...)
-	am.postAll()
-	m := decodeNotification(t, box.await(t, "/chat", "resolved: "))
-	if m.Title != "resolved: Alerts about Kafka retention. 2 groups." || strings.Count(m.Text, "north") != 1 || strings.Count(m.Text, "south") != 1 {
-		t.Errorf("want each of two groups once:\n%s\n%s", m.Title, m.Text)
-	}
-}
-
-func TestAResolvedPageHasEachLineOnce(t *testing.T) {
-	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
-	t.Parallel()
-	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
-	for _, reason := range []string{"one", "another"} {
-		alert := verdictAlert("RecordsLost", "critical", "north", "a", "Why.")
-		alert["labels"].(map[string]string)["reason"] = reason
-		am.alerts = append(am.alerts, alert)
+	for _, topic := range []string{"a", "b"} {
+		am.alerts = append(am.alerts, withLabels(verdictAlert("RecordsLost", "critical", "north", topic, "Reset it."), map[string]string{"kafka_cluster": "main"}))
 	}
 	am.postAll()
 	box.await(t, "/page", "north")
 	end(am.alerts...)
 	am.postAll()
-	if m := decodeNotification(t, box.await(t, "/page", `"status":"resolved"`)); strings.Count(m.Text, "Resolved") != 1 {
-		t.Errorf("want one line for two alerts that read the same:\n%s", m.Text)
+	wantMessage(t, decodeNotification(t, box.await(t, "/page", `"status":"resolved"`)),
+		"resolved: the page about north (cluster main)", "The deleted records remain lost.\nhttp://exporter/group?name=north")
+}
+
+// After a job is renamed, a group has new alerts, and its old ones end at different evaluations. With its default intervals,
+// Prometheus then repeats each end every two minutes. A minute lasts two seconds here.
+func TestThePagerHearsOfTheEndsAfterARenamedJobOnlyAFewTimes(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	const minute = 2 * time.Second
+	box := newMailbox(t)
+	config, err := monitoring.AlertmanagerConfig("127.0.0.1:"+box.port(), float64(minute)/float64(time.Minute))
+	if err != nil {
+		t.Fatal(err)
+	}
+	am := startAlertmanagerWith(t, config)
+	old := []map[string]any{verdictAlert("LossPredicted", "critical", "shop", "a", "Why."), verdictAlert("RecordsLost", "critical", "shop", "b", "Why.")}
+	am.alerts = append(am.alerts, old[0], old[1], withLabels(verdictAlert("LossPredicted", "critical", "shop", "a", "Why."), map[string]string{"job": "new"}))
+	am.postAll()
+	box.await(t, "/page", "shop")
+	end(old...)
+	for i := range 10 {
+		am.alerts = old[i%2:][:1]
+		am.postAll()
+		time.Sleep(minute)
+	}
+	// One message has the page, and up to three have the ends until one has both.
+	if n := box.count("/page"); n < 2 || n > 4 {
+		t.Errorf("the pager got %d notifications in 10 minutes, want 2 to 4", n)
 	}
 }
 
@@ -165,10 +132,7 @@ func TestAStoppedGroupReachesItsTeamOnceForAllPartitions(t *testing.T) {
 		})
 	}
 	am.postAll()
-	want := monitoring.Message{Title: "warning: " + summary + " Group billing, topic orders.", Text: description}
-	if m := decodeNotification(t, box.await(t, "/payments-chat", "billing")); m.Title != want.Title || m.Text != want.Text {
-		t.Errorf("the team got:\n%s\n%s", m.Title, m.Text)
-	}
+	wantMessage(t, decodeNotification(t, box.await(t, "/payments-chat", "billing")), "billing: "+summary+" +2 more", description)
 }
 
 func TestAnAlertWithoutADescriptionShowsItsSummary(t *testing.T) {

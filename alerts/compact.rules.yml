@@ -186,23 +186,49 @@ groups:
         annotations:
           summary: A consumer group has lost records.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if $labels.reason }} It may have skipped records.{{ else }} It has lost records.{{ end }}
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          # All alerts about a group have these annotations.
+          <<: &group_annotations
+            # A message begins with a headline, such as "It has stopped, and will lose records of this topic."
+            # The title is that sentence with the names and the time left. It is empty if there is no headline.
+            title: |-
+              {{ $group := reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup -}}
+              {{ $topic := or $labels.topic "its topics" -}}
+              {{ $parts := `(?s)^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?.*` -}}
+              {{ $headline := reReplaceAll $parts "$2" $labels.message -}}
+              {{ if not $labels.message }}{{ $group }}: a warning about {{ $topic }} is ending
+              {{- else if $headline }}{{ $group }}{{ reReplaceAll "this topic" $topic $headline }}
+                {{- $left := humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
+                {{- if lt $value 60.0 }} at any moment{{ else if lt $value 1e9 }} in {{ $left }}{{ end }}
+              {{- end }}
+            # The text follows the title, so it has neither the names nor the headline.
+            text: |-
+              {{ if and $labels.message (gt $value 0.0) (lt $value 1e9) -}}
+                {{ $deadline := printf "vector(time() + %f)" $value | query | first | value -}}
+                The deadline is {{ humanizeTimestamp $deadline | printf "%.16s" }} UTC. {{ end -}}
+              {{ $parts := `^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?` -}}
+              {{ reReplaceAll $parts "$1" $labels.message }}
+            link: |-
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+            status_page: |-
+              http://localhost:10059/
+            # The description has everything, for a receiver that shows no other annotation.
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
+              {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       # A page fires if under 10m are left, if its verdict has lasted 2m, or if it fires already.
-      # The wait is in the expression because "for" cannot depend on the time left.
+      # The wait is in the expression because "for" cannot depend on the time left. A new reason does not wait again.
       - alert: KafkaRetentionLossPredicted
         expr: |
           clamp_min(bottomk without (message) (1,
             kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
           ) - time(), 0)
-          and ignoring (message, alertname, alertstate, alertgroup) (
+          and ignoring (message, reason, alertname, alertstate, alertgroup) (
             kafka_retention:alert:min{alert="LossPredicted", severity="critical"} < time() + 600
             or (
               kafka_retention:alert:min{alert="LossPredicted", severity="critical"} offset 30s
@@ -222,13 +248,7 @@ groups:
         annotations:
           summary: A consumer group is predicted to lose records.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          <<: *group_annotations
 
       # A warning waits longer than a page, and gives way to the page of another exporter.
       - alert: KafkaRetentionLossPredicted
@@ -244,13 +264,7 @@ groups:
         annotations:
           summary: A consumer group is predicted to lose records.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          <<: *group_annotations
 
       - alert: KafkaRetentionHalfUsed
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="HalfUsed"}) - time(), 0)
@@ -261,13 +275,7 @@ groups:
         annotations:
           summary: Lag has used much of the retention.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          <<: *group_annotations
 
       - alert: KafkaRetentionNotConsumed
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="NotConsumed"}) - time(), 0)
@@ -278,13 +286,7 @@ groups:
         annotations:
           summary: A group is not reading its records.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          <<: *group_annotations
 
       - alert: KafkaRetentionFailoverExposed
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="FailoverExposed"}) - time(), 0)
@@ -295,13 +297,7 @@ groups:
         annotations:
           summary: A leader change would lose unread records.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          <<: *group_annotations
 
       - alert: KafkaRetentionForecastMissing
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="ForecastMissing"}) - time(), 0)
@@ -312,13 +308,7 @@ groups:
         annotations:
           summary: A group has no forecast.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
-          description: |-
-            Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-            {{- with $labels.topic }} on topic {{ . }}{{ end }}
-            {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
-            {{ or $labels.message "The exporter no longer reports this." }}
-            http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+          <<: *group_annotations
 
       - alert: KafkaRetentionProtectFailing
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="ProtectFailing"}) - time(), 0)
@@ -472,7 +462,8 @@ groups:
           description: |-
             Broker {{ $labels.broker }}, directory {{ $labels.dir }}
             {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+            {{- if lt $value 1e9 }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
+              {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}.{{ end }}
 
       - alert: KafkaRetentionDiskFilling
         expr: |
@@ -487,24 +478,5 @@ groups:
           description: |-
             Broker {{ $labels.broker }}, directory {{ $labels.dir }}
             {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-            {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-
-  # The example Alertmanager file sends this alert to nobody, and lets it inhibit the HalfUsed warnings of its group.
-  # Otherwise the end of a page would release them, and chat would hear of a lag that someone has just dealt with.
-  - name: kafka-retention-inhibition
-    rules:
-      # It starts with a page, and must outlast the end of the warnings. They fire for 5 minutes after their verdict,
-      # Prometheus repeats their end for 15, and chat gets a message every 10.
-      - alert: KafkaRetentionHalfUsed
-        expr: |
-          group without (alert, topic, message) (
-            last_over_time(kafka_retention:alert:min{alert="HalfUsed", severity="warning"}[35m])
-          ) and on (job, kafka_cluster, consumergroup, owner)
-            (ALERTS{alert!="", severity="critical", alertstate="firing"} or ALERTS{reason="paged"})
-        labels:
-          severity: info
-          reason: paged
-        annotations:
-          summary: A group has paged, so its lag is no news.
-          runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
-          description: This alert only inhibits the group's warnings about its lag. It needs no action.
+            {{- if lt $value 1e9 }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
+              {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}.{{ end }}

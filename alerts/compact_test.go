@@ -26,6 +26,7 @@ func compactForms() map[string]alerts.Options {
 
 func TestCompactRulesAreReadable(t *testing.T) {
 	anchor := regexp.MustCompile(`: [&*]\w`)
+	queries := func(text string) int { return len(regexp.MustCompile(`\bquery\b`).FindAllString(text, -1)) }
 	for form, o := range compactForms() {
 		for _, render := range []func(alerts.Options) ([]byte, error){alerts.Render, alerts.RenderKubernetes} {
 			text, err := render(o)
@@ -33,8 +34,8 @@ func TestCompactRulesAreReadable(t *testing.T) {
 				t.Fatal(err)
 			}
 			for line := range strings.SplitSeq(string(text), "\n") {
-				if len(line) > 120 || anchor.MatchString(line) {
-					t.Errorf("%s: this line is too long or has an anchor: %s", form, line)
+				if len(line) > 120 || anchor.MatchString(line) && !strings.HasSuffix(line, "group_annotations") {
+					t.Errorf("%s: this line is too long or has an anchor other than that of the annotations: %s", form, line)
 				}
 			}
 			if n := strings.Count(string(text), "pod_template_hash"); n != 1 {
@@ -44,7 +45,8 @@ func TestCompactRulesAreReadable(t *testing.T) {
 		for _, r := range alertRules(t, o) {
 			a := r.Annotations
 			tooLong := !o.Portable && !r.waitsUnlessUrgent() && strings.Count(r.Expr, "\n") > 4
-			if o.Portable && r.KeepFiringFor != "" || tooLong || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
+			if o.Portable && r.KeepFiringFor != "" || tooLong || queries(a["description"]+a["title"]) > 0 ||
+				queries(a["text"]) > 1 || o.Portable && queries(a["text"]) > 0 ||
 				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}
@@ -56,9 +58,6 @@ func TestCompactRulesAreReadable(t *testing.T) {
 func (r rule) waitsUnlessUrgent() bool {
 	return r.Alert == "KafkaRetentionLossPredicted" && r.Labels["severity"] == "critical"
 }
-
-// onlyInhibits reports whether a compact rule is the one whose alert notifies nobody.
-func (r rule) onlyInhibits() bool { return r.Labels["reason"] == "paged" }
 
 // wait returns how long a compact rule waits if nothing is urgent.
 func (r rule) wait() string {
@@ -109,7 +108,7 @@ func TestCompactAlertsStayInTheGroupOfTheirSeries(t *testing.T) {
 				if isMerge && i > 0 {
 					t.Errorf("%s: %s is not the first rule of its group", form, r.Record)
 				}
-				if (isMerge || r.Alert != "" && !r.onlyInhibits()) && g.Name != "kafka-retention" {
+				if (isMerge || r.Alert != "") && g.Name != "kafka-retention" {
 					t.Errorf("%s: %s%s is in the group %s", form, r.Record, r.Alert, g.Name)
 				}
 			}
@@ -124,7 +123,7 @@ func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 		others := rendered(t, o)
 		for _, r := range alertRules(t, compact(o)) {
 			same := slices.ContainsFunc(others, func(other rule) bool { return other.Alert == r.Alert && other.For == r.wait() })
-			if !same && r.Alert != "KafkaRetentionExporterTooOld" && !r.onlyInhibits() {
+			if !same && r.Alert != "KafkaRetentionExporterTooOld" {
 				t.Errorf("%s waits %q at scale %v", r.Alert, r.wait(), scale)
 			}
 		}
@@ -179,7 +178,8 @@ func TestPromtoolRunsCompactRuleTests(t *testing.T) {
 				t.Fatal(err)
 			}
 			dir := t.TempDir()
-			run(t, promtool, "check", "rules", "--lint=all", "--lint-fatal", write(t, dir, "compact.yml", text))
+			run(t, promtool, "check", "rules", "--lint=all", "--lint-fatal", write(t, dir, "whole.yml", text))
+			write(t, dir, "compact.yml", withoutAnnotations(t, o, "title", "text", "link", "status_page")) // title_test.go has those.
 			files, err := filepath.Glob("rules_test/compact/*.yml")
 			if err != nil || len(files) == 0 {
 				t.Fatalf("rule tests: %v, %v", files, err)
@@ -189,6 +189,18 @@ func TestPromtoolRunsCompactRuleTests(t *testing.T) {
 			}
 		})
 	}
+}
+
+// withoutAnnotations returns the rules without some annotations, because promtool compares all that an alert has.
+func withoutAnnotations(t *testing.T, o alerts.Options, names ...string) []byte {
+	t.Helper()
+	file := renderedFile(t, o)
+	for _, g := range file.Groups {
+		for _, r := range g.Rules {
+			maps.DeleteFunc(r.Annotations, func(name, _ string) bool { return slices.Contains(names, name) })
+		}
+	}
+	return marshal(t, file)
 }
 
 // The alerts about the exporter have other expressions in the compact rules, and must pass the same tests.

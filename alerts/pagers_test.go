@@ -7,10 +7,25 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"kafka-retention-exporter/test/endtoend"
 )
 
-// The owners whose pages the example sends to each service. Its URLs are those of the test's mailbox.
-const pagerDutyOwner, opsgenieOwner = "checkout", "logistics"
+// These owners have the receivers of the same names.
+const pagerDutyOwner, opsgenieOwner = "pagerduty", "opsgenie"
+
+// startWithPagers runs the example with the manual's receivers for both services, which send to box.
+func startWithPagers(t *testing.T, box *mailbox) *alertmanager {
+	t.Helper()
+	receivers := strings.NewReplacer(
+		"- routing_key:", "- url: "+box.server.URL+"/pagerduty\n        routing_key:",
+		"- api_key:", "- api_url: "+box.server.URL+"/opsgenie/\n        api_key:",
+	).Replace(endtoend.YAMLExample(t, string(read(t, "../docs/reference/notifications.md")), "receivers"))
+	const team = "        - matchers: [owner = \"payments\"]\n"
+	routes := "        - {matchers: [owner = pagerduty], receiver: pagerduty}\n        - {matchers: [owner = opsgenie], receiver: opsgenie}\n"
+	config := strings.Replace(shortenedExample(t, box.port()), team, routes+team, 1)
+	return startAlertmanagerWith(t, strings.Replace(config, "\nreceivers:\n", "\n"+strings.TrimSpace(receivers)+"\n", 1))
+}
 
 func ownedPage(owner, name, group, topic, message string) map[string]any {
 	return withLabels(verdictAlert(name, "critical", group, topic, message), map[string]string{"owner": owner, "kafka_cluster": "main"})
@@ -35,25 +50,31 @@ func TestPagerDutyGetsTheTemplateAndNoAdviceThatHasEnded(t *testing.T) {
 		}
 	}
 	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
+	am := startWithPagers(t, box)
 	am.alerts = []map[string]any{
 		ownedPage(pagerDutyOwner, "LossPredicted", "shop", "a", "Raise a."), ownedPage(pagerDutyOwner, "LossPredicted", "shop", "b", "Raise b."),
 	}
 	am.postAll()
 	first := decodeJSON[event](t, box.await(t, "/pagerduty", "Raise a."))
-	if p := first.Payload; p.Summary != "critical: Summary of LossPredicted. Group shop, cluster main." || p.Severity != "critical" ||
-		!strings.HasPrefix(p.Details["firing"], "Group shop on topic a.") || !strings.Contains(p.Details["firing"], "Raise b.") {
+	if p := first.Payload; p.Summary != "shop has LossPredicted on a in 2h (cluster main) +1 more" || p.Severity != "critical" ||
+		!strings.HasPrefix(p.Details["firing"], "http://exporter/group?name=shop has the current steps.") || !strings.Contains(p.Details["firing"], "Raise b.") {
 		t.Errorf("PagerDuty got %+v", p)
 	}
 
 	end(am.alerts[0])
 	am.postAll()
-	if body := box.await(t, "/pagerduty", "Resolved, topic a"); strings.Contains(body, "Raise a.") || !strings.Contains(body, "Raise b.") {
+	if body := box.await(t, "/pagerduty", "Earlier alerts that have ended: 1."); strings.Contains(body, "Raise a.") || !strings.Contains(body, "Raise b.") {
 		t.Errorf("want the advice for b alone: %s", body)
 	}
-	end(am.alerts[1])
+	am.alerts = append(am.alerts, ownedPage(pagerDutyOwner, "RecordsLost", "shop", "b", "Reset it."))
 	am.postAll()
-	if body := box.await(t, "/pagerduty", `"event_action":"resolve"`); strings.Contains(body, "Raise") || decodeJSON[event](t, body).Key != first.Key {
+	if loss := decodeJSON[event](t, box.await(t, "/pagerduty", "Reset it.")); loss.Key != first.Key {
+		t.Errorf("the loss opened another incident: %+v", loss)
+	}
+	end(am.alerts[1:]...)
+	am.postAll()
+	if body := box.await(t, "/pagerduty", `"event_action":"resolve"`); strings.Contains(body, "Raise") ||
+		strings.Contains(body, "Reset") || decodeJSON[event](t, body).Key != first.Key {
 		t.Errorf("want the same incident resolved without advice: %s", body)
 	}
 }
@@ -62,19 +83,19 @@ func TestOpsgenieGetsTheTemplateAndItsUpdates(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()
 	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
+	am := startWithPagers(t, box)
 	am.alerts = []map[string]any{ownedPage(opsgenieOwner, "LossPredicted", "shop", "a", "Raise a.")}
 	am.postAll()
 	created := decodeJSON[struct{ Message, Description, Priority, Alias string }](t, box.await(t, "/opsgenie/v2/alerts", "Raise a."))
-	if created.Message != "critical: Summary of LossPredicted. Group shop, topic a, cluster main." || created.Priority != "P1" ||
-		!strings.HasPrefix(created.Description, "Group shop on topic a.") {
+	if created.Message != "shop has LossPredicted on a in 2h (cluster main)" || created.Priority != "P1" ||
+		!strings.HasPrefix(created.Description, "Raise a.") {
 		t.Errorf("Opsgenie got %+v", created)
 	}
 
 	alert := "/opsgenie/v2/alerts/" + created.Alias
 	am.alerts = append(am.alerts, ownedPage(opsgenieOwner, "RecordsLost", "shop", "a", "Reset it."))
 	am.postAll()
-	box.await(t, alert+"/message", "Summary of RecordsLost.")
+	box.await(t, alert+"/message", "shop has RecordsLost")
 	box.await(t, alert+"/description", "Reset it.")
 	end(am.alerts...)
 	am.postAll()
@@ -89,15 +110,14 @@ func TestPagesWithLongNamesFitTheLimitsOfBothServices(t *testing.T) {
 	const (
 		opsgenieTitle, opsgenieText, pagerDutyTitle = 130, 15000, 1024
 
-		summary = "A consumer group is predicted to lose records."
-		usual   = "com.example.fulfilment.shipment-tracker-v2"
+		usual = "com.example.fulfilment.shipment-tracker-v2"
 	)
 	longest, longTopic := "begin-"+strings.Repeat("ü", 150)+"-end", strings.Repeat("t", 240)
 	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
+	am := startWithPagers(t, box)
 	add := func(owner, group, topic string) {
 		page := ownedPage(owner, "LossPredicted", group, topic, strings.Repeat(topic+" ", 3))
-		page["annotations"].(map[string]string)["summary"] = summary
+		page["annotations"].(map[string]string)["title"] = group + " has stopped, and will lose records of " + topic + " in 3h 59m"
 		am.alerts = append(am.alerts, page)
 	}
 	add(opsgenieOwner, usual, "fulfilment.shipment-events.v1")
@@ -109,18 +129,18 @@ func TestPagesWithLongNamesFitTheLimitsOfBothServices(t *testing.T) {
 	am.postAll()
 
 	for group, parts := range map[string][]string{
-		usual:   {summary + " Group " + usual + ", cluster main."},
-		longest: {summary + " Group begin-ü", "ü…ü", "ü-end, cluster main."},
-		"wide":  {"critical: " + summary + " Group wide, cluster main."},
+		usual:    {usual + " has stopped, and will lose records of ", " in 3h 59m (cluster main)"},
+		"begin-": {"begin-ü", "ü…t", " in 3h 59m (cluster main)"},
+		"wide":   {"wide has stopped, and will lose records of ", " in 3h 59m (cluster main) +199 more"},
 	} {
-		m := decodeJSON[struct{ Message, Description string }](t, box.await(t, "/opsgenie/v2/alerts", "Group "+group))
+		m := decodeJSON[struct{ Message, Description string }](t, box.await(t, "/opsgenie/v2/alerts", `"message":"`+group))
 		lacksPart := slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(m.Message, part) })
 		if lacksPart || utf8.RuneCountInString(m.Message) > opsgenieTitle || len(m.Description) > opsgenieText {
 			t.Errorf("want %q within the limits, but Opsgenie got %q and a text of %d bytes", parts, m.Message, len(m.Description))
 		}
 	}
 	title := decodeJSON[struct{ Payload struct{ Summary string } }](t, box.await(t, "/pagerduty", "begin-")).Payload.Summary
-	if !strings.HasSuffix(title, ", cluster main.") || utf8.RuneCountInString(title) > pagerDutyTitle {
+	if !strings.HasSuffix(title, " in 3h 59m (cluster main)") || utf8.RuneCountInString(title) > pagerDutyTitle {
 		t.Errorf("PagerDuty got %q", title)
 	}
 	if warnings := am.console(); warnings != "" {

@@ -44,10 +44,11 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 	promtool := requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const (
-		poll, alertmanager = 30 * time.Second, 30 * time.Second
-		stallWait          = 15 * time.Minute
-		seen               = 10*time.Minute + time.Second // This scrape is the first to show the event.
-		end                = seen + 10*time.Minute
+		poll                     = 30 * time.Second
+		groupWait, groupInterval = 30 * time.Second, 90 * time.Second // Alertmanager waits this long for a new page, and for its end.
+		stallWait                = 15 * time.Minute
+		seen                     = 10*time.Minute + time.Second // This scrape is the first to show the event.
+		end                      = seen + 10*time.Minute
 	)
 	scrape, evaluation := guideInterval(t, "scrape_interval"), guideInterval(t, "evaluation_interval")
 	// scraped returns a series that has one value before the event, and another from then on.
@@ -86,6 +87,10 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 		if !found {
 			t.Fatalf("the manual has no wait for %q", row.event)
 		}
+		begins, alertmanager := row.before == absent, groupInterval
+		if begins {
+			alertmanager = groupWait
+		}
 		limit, up := seen+wait-row.exporterWaits-poll-scrape-alertmanager, "1"
 		if row.alert == "ExporterDown" {
 			limit, up = limit+poll, absent
@@ -98,7 +103,6 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 			expr := fmt.Sprintf(`count(ALERTS{alertname="KafkaRetention%s", alertstate="firing"})`, row.alert)
 			return map[string]any{"eval_time": fmt.Sprintf("%.0fs", at.Seconds()), "expr": expr, "exp_samples": samples}
 		}
-		begins := row.before == absent
 		verdict := fmt.Sprintf(`kafka_retention_verdict_alert{alert=%q, consumergroup="g", topic="t", severity="critical", message="Why."}`, row.alert)
 		tests = append(tests, map[string]any{
 			"name": row.event, "interval": "1s",

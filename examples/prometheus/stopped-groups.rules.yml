@@ -1,6 +1,6 @@
 # An example of a rule of your own. It warns about a consumer group that has stopped reading, however far away a loss
 # is. It works with every --metrics.detail, and needs no other rule. Change the wait and the groups as you like.
-# The example Alertmanager file and its template know the alert by its name.
+# The example Alertmanager file knows the alert by its name.
 groups:
   - name: stopped-consumer-groups
     rules:

@@ -35,7 +35,8 @@ func TestReceiverDecodesWebhookAndSlack(t *testing.T) {
 	}
 	post("/page", `{"status": "firing", "commonLabels": {"severity": "critical", "consumergroup": "exports", "topic": "orders"},
 		"commonAnnotations": {"summary": "Records go.", "runbook_url": "https://wiki.example/it.md"}, "alerts": [
-		{"status": "firing", "labels": {"partition": "0"}, "annotations": {"description": "Do this."}},
+		{"status": "firing", "labels": {"consumergroup": "exports", "partition": "0"},
+			"annotations": {"summary": "Records go.", "description": "Do this.", "runbook_url": "https://wiki.example/it.md"}},
 		{"status": "resolved", "labels": {"partition": "1"}, "annotations": {"summary": "Records go."}}]}`)
 	post("/chat", `{"attachments": [{"title": "critical: Records go.", "text": "Do this.\n"}]}`)
 	if status := post("/page", "not JSON"); status != http.StatusBadRequest {
@@ -45,10 +46,10 @@ func TestReceiverDecodesWebhookAndSlack(t *testing.T) {
 		t.Fatalf("%d messages", len(got))
 	}
 	page, chat := got[0], got[1]
-	if want := "critical: Records go. Group exports, topic orders."; page.Path != "/page" || page.Title != want {
+	if want := "exports: Records go."; page.Path != "/page" || page.Title != want {
 		t.Errorf("%s: %q, want %q", page.Path, page.Title, want)
 	}
-	if want := "Do this.\nResolved, partition 1: Records go.\nRunbook: https://wiki.example/it.md"; page.Text != want {
+	if want := "Do this.\nEarlier alerts that have ended: 1.\nRunbook: https://wiki.example/it.md"; page.Text != want {
 		t.Errorf("%q, want %q", page.Text, want)
 	}
 	if firing := page.Alerts.Firing(); len(firing) != 1 || firing[0].Labels["partition"] != "0" {

@@ -127,4 +127,4 @@ tests:
               summary: A broker's volume will fill up.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
               description: |-
-                Broker 1, directory /d (cluster east). Time left: 2h 0m 0s.
+                Broker 1, directory /d (cluster east). Time left: 2h.

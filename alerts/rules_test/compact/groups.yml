@@ -23,7 +23,7 @@ tests:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
               description: |-
-                Group lost on topic t (cluster east). It has lost records. Time left: 4m 50s.
+                Group lost on topic t (cluster east). Time left: 4m.
                 It skipped 5 records. To read them: rewind
                 http://localhost:10059/group?name=lost
       - eval_time: 1m
@@ -37,7 +37,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group page on topic t. Time left: 2h 0m 5s.
+                Group page on topic t. Time left: 2h.
                 Why.
                 http://localhost:10059/group?name=page
       - eval_time: 4m
@@ -65,7 +65,7 @@ tests:
               summary: A group is not reading its records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
               description: |-
-                Group left on topic t. Time left: 0s.
+                Group left on topic t. Time left: 1m or less.
                 Why.
                 http://localhost:10059/group?name=left
       - eval_time: 9m
@@ -79,7 +79,7 @@ tests:
               summary: A leader change would lose unread records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
               description: |-
-                Group exposed on topic t. Time left: 45.7s.
+                Group exposed on topic t. Time left: 1m or less.
                 Why.
                 http://localhost:10059/group?name=exposed
       - eval_time: 10m
@@ -90,7 +90,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group page on topic t. Time left: 1h 52m 5s.
+                Group page on topic t. Time left: 1h 52m.
                 Why.
                 http://localhost:10059/group?name=page
           - exp_labels: {alert: LossPredicted, severity: warning, consumergroup: warn, topic: t}
@@ -98,7 +98,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group warn on topic t. Time left: 1d 10h 7m 36s.
+                Group warn on topic t. Time left: 1d 10h.
                 Why.
                 http://localhost:10059/group?name=warn
       - eval_time: 14m
@@ -143,7 +143,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group g on topic t. Time left: 2h 37m 0s.
+                Group g on topic t. Time left: 2h 37m.
                 Three.
                 http://localhost:10059/group?name=g
       - eval_time: 3m
@@ -154,7 +154,7 @@ tests:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
               description: |-
-                Group g on topic t. It has lost records. Time left: 5m 0s.
+                Group g on topic t. Time left: 5m.
                 Two.
                 http://localhost:10059/group?name=g
 
@@ -169,8 +169,8 @@ tests:
       - {series: 'kafka_retention:alert:min{alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Old."}', values: 9600}
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="New."}', values: _ 9000+0x20}
     promql_expr_test:
-      - {eval_time: 2m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 2}]}
-      - {eval_time: 5m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 3}]}
+      - {eval_time: 2m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 5m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 3}]}
 
   - name: exporters of one cluster give one alert, with the highest severity and its earliest deadline
     interval: 1m
@@ -183,7 +183,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="b", alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="B."}', values: 4800+0x20}
     promql_expr_test:
       - eval_time: 20m
-        expr: count by (alertname, consumergroup, severity) (ALERTS{alertstate="firing", alertname="KafkaRetentionHalfUsed", reason!="paged"})
+        expr: count by (alertname, consumergroup, severity) (ALERTS{alertstate="firing", alertname="KafkaRetentionHalfUsed"})
         exp_samples:
           - {labels: '{alertname="KafkaRetentionHalfUsed", consumergroup="g", severity="warning"}', value: 1}
     alert_rule_test:
@@ -195,7 +195,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group g on topic t. Time left: 1h 0m 0s.
+                Group g on topic t. Time left: 1h.
                 C.
                 http://localhost:10059/group?name=g
           - exp_labels: {alert: LossPredicted, severity: warning, consumergroup: g, topic: t, env: test}
@@ -203,7 +203,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group g on topic t. Time left: 1h 0m 0s.
+                Group g on topic t. Time left: 1h.
                 D.
                 http://localhost:10059/group?name=g
 
@@ -272,8 +272,8 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000+0x9 stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x9 stale}
     promql_expr_test:
-      - {eval_time: 14m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 2}]}
-      - {eval_time: 15m, expr: 'ALERTS{consumergroup="g", reason!="paged"}', exp_samples: []}
+      - {eval_time: 14m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 15m, expr: 'ALERTS{consumergroup="g"}', exp_samples: []}
 
   - name: when the exporter goes down, its pages outlast the start of ExporterDown
     interval: 1m
@@ -282,7 +282,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000+0x9 stale}
     promql_expr_test:
       - {eval_time: 15m, expr: 'count(ALERTS{alertstate="firing", alertname="KafkaRetentionExporterDown"})', exp_samples: [{labels: '{}', value: 1}]}
-      - {eval_time: 16m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 16m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 1}]}
 
   - name: every alert fires if the exporter is scraped every four minutes
     interval: 4m

@@ -29,7 +29,7 @@ tests:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
               description: |-
-                Group lost on topic t. It has lost records. Time left: 1h 30m 0s.
+                Group lost on topic t. Time left: 1h 30m.
                 The exporter is down or cannot reach Kafka, so this is its last report. Why.
                 http://localhost:10059/group?name=lost
 

@@ -114,3 +114,13 @@ tests:
     promql_expr_test:
       - {eval_time: 2m, expr: *evaluations, exp_samples: [{labels: *page, value: 1}]}
       - {eval_time: 20m, expr: *evaluations, exp_samples: [{labels: *page, value: 37}]}
+
+  - name: a new reason under an open page does not wait
+    interval: 30s
+    input_series:
+      - {series: kafka_retention_up, values: 1+0x40}
+      - {series: 'kafka_retention_verdict_alert{alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Start it."}', values: 9000+0x9 stale}
+      - {series: 'kafka_retention_verdict_alert{alert="LossPredicted", consumergroup="g", topic="t", severity="critical", reason="offsets_expired", message="Reset it."}', values: _x10 9000+0x30}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'count by (reason) (ALERTS{alert="LossPredicted", alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}, {labels: '{reason="offsets_expired"}', value: 1}]}
+      - {eval_time: 11m, expr: 'count by (reason) (ALERTS{alert="LossPredicted", alertstate="firing"})', exp_samples: [{labels: '{reason="offsets_expired"}', value: 1}]}

@@ -27,7 +27,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group stopped on topic t. Time left: 2h 15m 0s.
+                Group stopped on topic t. Time left: 2h 15m.
                 Start its consumers.
                 http://localhost:10059/group?name=stopped
       - eval_time: 19m
@@ -58,7 +58,7 @@ tests:
               summary: Lag has used much of the retention.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
               description: |-
-                Group g on topic t. Time left: 1h 56m 0s.
+                Group g on topic t. Time left: 1h 56m.
                 Start its consumers.
                 http://localhost:10059/group?name=g
     promql_expr_test:

@@ -68,7 +68,7 @@ tests:
               summary: A broker's volume will fill up.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
               description: |-
-                Broker 1, directory /d. Time left: 2h 0m 0s.
+                Broker 1, directory /d. Time left: 2h.
 
   - name: a removed broker's alert ends although another cluster has that broker and directory
     interval: 5m

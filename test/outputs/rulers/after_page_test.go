@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-func TestAGroupCatchesUpAfterItsPageWithoutAMessageToChat(t *testing.T) {
+func TestAGroupCatchesUpAfterItsPageWithoutAWarningToChat(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	harness.Scenarios{
@@ -19,11 +19,11 @@ func TestAGroupCatchesUpAfterItsPageWithoutAMessageToChat(t *testing.T) {
 	}.Run(t)
 }
 
-// Another group warns throughout, so Alertmanager would also send chat the end of the paged group's warning.
+// The exporter reports the lag of a group as info from two minutes after its page began.
 func catchUpAfterAPage(t *testing.T, start startFunc, f form) {
 	page := verdict{"LossPredicted", "cured", "critical", "Why.", time.Hour}
 	lag := verdict{"HalfUsed", "cured", "warning", "It lags.", time.Hour}
-	bystander := verdict{"HalfUsed", "bystander", "warning", "It lags.", time.Hour}
+	bystander := verdict{"HalfUsed", "bystander", "warning", "It is behind.", time.Hour}
 	exporter, pager := startStubExporter(t), startPager(t)
 	exporter.set(page, lag, bystander)
 	api := start(t, exporter.scrapes(), renderAt(t, f, moveScale), pager.alertmanager)
@@ -35,19 +35,14 @@ func catchUpAfterAPage(t *testing.T, start startFunc, f form) {
 		return nil
 	})
 
-	exporter.set(lag, bystander)
+	noted := verdict{"HalfUsed", "cured", "info", "It catches up.", time.Hour}
+	exporter.set(page, noted, bystander)
+	time.Sleep(2 * minute)
+	exporter.set(noted, bystander)
 	pager.await(t, "cured", "resolved")
 	time.Sleep(longEnough)
-	must(t, api.fires(t, []verdict{lag}))
-
-	exporter.set(bystander)
-	// The inhibition lasts 35 minutes. The test ends before that, because no scale shortens the 15 real minutes for which
-	// a ruler repeats the end of an alert. alerts/rules_test/compact/after_page.yml checks the whole time.
-	time.Sleep(25 * minute)
-	if api.fires(t, []verdict{{group: "cured", message: "Group cured"}}) == nil {
-		t.Error("the warning has not ended")
-	}
-	if texts := pager.chatTexts(); len(texts) != 1 || strings.Contains(texts[0], "cured") {
-		t.Errorf("chat got %q, want one message, about the other group", texts)
+	must(t, api.fires(t, []verdict{noted}))
+	if texts := pager.chatTexts(); strings.Contains(strings.Join(texts, "\n"), lag.message) {
+		t.Errorf("chat got %q, want no warning about the group that has paged", texts)
 	}
 }

@@ -75,7 +75,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	await(t, subjects, func(f form) expected {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", ` It may have skipped records\. Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
+			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
 			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped about 88 records.*`+rewindSteps)
 			return e
 		}
@@ -189,18 +189,18 @@ func (e expected) addCompact(group, owner, name, severity, text string) {
 	}
 }
 
-// compactIncident has the groups and highest severities of incident.
+// compactIncident has the groups and highest severities of incident. The lag of a group is info once it has paged for two minutes.
 func compactIncident(used string) expected {
-	const twoHours = ` Time left: (1h 5\dm|2h \dm) \d+s\.\nIt has st.* `
+	const twoHours = ` Time left: (1h 5\dm|2h|2h \dm)\.\nIt has st.* `
 	const fix = `.* To buy time, keep .*: kafka-configs.sh .* orders --add-config 'retention.ms=\d+'`
-	const reset = `.*\n1\. kafka-configs.sh .*\n2\. .*--to-earliest --dry-run # .*`
+	const reset = `.*\n1\. kafka-configs.sh .*\n2\. .*--shift-by 0 --dry-run # .*`
 	e := expected{}
-	for _, g := range []struct{ name, owner, highest string }{{"stopped", "", "critical"}, {"muted", "team-orders", "warning"}} {
-		e.addCompact(g.name, g.owner, "HalfUsed", "warning", twoHours+"Its lag has used over "+used+fix)
+	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
+		e.addCompact(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)
 		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will be deleted by retention.ms \(1d\)`+fix)
 	}
-	e.addCompact("lost", "", "HalfUsed", "warning", ".*\n.*Its committed offset is below the log start"+reset)
-	e.addCompact("lost", "", "RecordsLost", "critical", " It has lost records.*\n4 offsets were deleted before it read them"+reset)
+	e.addCompact("lost", "", "HalfUsed", "info", ".*\n.*Its committed offset is below the log start"+reset)
+	e.addCompact("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them"+reset)
 	return e
 }
 
@@ -285,8 +285,7 @@ func (s subject) differences(t *testing.T, want expected) (found []string) {
 		}
 		for _, a := range r.Alerts {
 			s.checkInvariants(t, a)
-			// The alert that only inhibits ends some time after the incident, and has tests of its own.
-			if a.State != "firing" || a.Labels["reason"] == "paged" {
+			if a.State != "firing" {
 				continue
 			}
 			id, text := a.identity(), a.Annotations["description"]

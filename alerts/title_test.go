@@ -1,0 +1,66 @@
+package alerts_test
+
+import (
+	"fmt"
+	"net/url"
+	"testing"
+)
+
+func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
+	promtool := requireTool(t, "promtool", "prometheus")
+	t.Parallel()
+	const (
+		stopped  = "It has stopped, and will lose records of this topic. "
+		willLose = "billing has stopped, and will lose records of orders "
+		kept     = "The exporter is down or cannot reach Kafka, so this is its last report. "
+		steps    = "It has left this topic. Do this:\n1. One.\n2. Two."
+	)
+	// The rules are evaluated at 00:00 UTC, so the value of a series is also its time left.
+	cases := []struct{ group, topic, message, value, title, clock, text string }{
+		{"billing", "orders", stopped + steps, "1650", willLose + "in 27m", "1970-01-01 00:27", steps},
+		{"billing", "orders", stopped + "Why.", "14369", willLose + "in 3h 59m", "1970-01-01 03:59", "Why."},
+		{"billing", "orders", stopped + "Why.", "7205", willLose + "in 2h", "1970-01-01 02:00", "Why."},
+		{"billing", "orders", stopped + "Why.", "258352", willLose + "in 2d 23h", "1970-01-03 23:45", "Why."},
+		{"billing", "orders", stopped + "Why.", "86820", willLose + "in 1d", "1970-01-02 00:07", "Why."},
+		{"billing", "orders", stopped + "Why.", "60", willLose + "in 1m", "1970-01-01 00:01", "Why."},
+		{"billing", "orders", stopped + "Why.", "5.663", willLose + "at any moment", "1970-01-01 00:00", "Why."},
+		{"billing", "orders", stopped + "Why.", "-30", willLose + "at any moment", "", "Why."},
+		{"billing", "orders", kept + stopped + "Why.", "1650", willLose + "in 27m", "1970-01-01 00:27", kept + "Why."},
+		{"billing", "", "It has no forecast on this topic. Why.", "Inf", "billing has no forecast on its topics", "", "Why."},
+		{"$1 this topic\n", "a.b", stopped + "Why.", "Inf", "$1 this topic? has stopped, and will lose records of a.b", "", "Why."},
+		{"billing", "orders", "It has stopped. " + steps, "Inf", "", "", "It has stopped. " + steps}, // An older exporter has no headline.
+		{"billing", "orders", "", "1", "billing: a warning about orders is ending", "", ""},
+	}
+	for form, o := range compactForms() {
+		t.Run(form, func(t *testing.T) {
+			var tests []map[string]any
+			for _, c := range cases {
+				text := c.text
+				if c.clock != "" && !o.Portable {
+					text = "The deadline is " + c.clock + " UTC. " + text
+				}
+				labels := map[string]string{"alert": "RecordsLost", "severity": "critical", "consumergroup": c.group}
+				series := fmt.Sprintf(`kafka_retention_verdict_alert{alert="RecordsLost", severity="critical", consumergroup=%q`, c.group)
+				if c.topic != "" {
+					labels["topic"], series = c.topic, series+fmt.Sprintf(", topic=%q", c.topic)
+				}
+				if c.message != "" {
+					series += fmt.Sprintf(", message=%q", c.message)
+				}
+				annotations := map[string]string{
+					"title": c.title, "text": text, "status_page": "http://localhost:10059/", "link": "http://localhost:10059/group?name=" + url.QueryEscape(c.group),
+				}
+				tests = append(tests, map[string]any{
+					"interval": "1m", "input_series": []map[string]string{{"series": series + "}", "values": c.value}},
+					"alert_rule_test": []map[string]any{{
+						"eval_time": "0m", "alertname": "KafkaRetentionRecordsLost",
+						"exp_alerts": []map[string]any{{"exp_labels": labels, "exp_annotations": annotations}},
+					}},
+				})
+			}
+			dir := t.TempDir()
+			write(t, dir, "compact.yml", withoutAnnotations(t, o, "summary", "description", "runbook_url"))
+			run(t, promtool, "test", "rules", write(t, dir, "titles.yml", marshal(t, map[string]any{"rule_files": []string{"compact.yml"}, "tests": tests})))
+		})
+	}
+}

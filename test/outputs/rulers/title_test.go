@@ -1,0 +1,42 @@
+package rulers
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/tier"
+)
+
+func TestEachRulerMakesTheTitleAndTheClockTime(t *testing.T) {
+	tier.Full(t)
+	t.Parallel()
+	compact := form{compact: true}
+	harness.Scenarios{
+		"prometheus 2":     func(t *testing.T) { readTheTitle(t, prometheus("prometheus"), compact) },
+		"vmalert":          func(t *testing.T) { readTheTitle(t, vmalert, compact) },
+		"vmalert portable": func(t *testing.T) { readTheTitle(t, vmalert, form{compact: true, portable: true}) },
+	}.Run(t)
+}
+
+func readTheTitle(t *testing.T, start startFunc, f form) {
+	const left = 26*time.Hour + 30*time.Minute
+	exporter, pager, began := startStubExporter(t), startPager(t), time.Now()
+	exporter.set(verdict{"RecordsLost", "billing", "critical", "It has lost records of this topic, and will lose more. Why.", left})
+	start(t, exporter.scrapes(), renderAt(t, f, moveScale), pager.alertmanager)
+	paged := pager.await(t, "billing", "firing")
+
+	texts := []string{"Why."}
+	if !f.portable {
+		texts = nil
+		for at := began.Truncate(time.Minute); at.Before(paged); at = at.Add(time.Minute) {
+			texts = append(texts, fmt.Sprintf("The deadline is %s UTC. Why.", at.Add(left).UTC().Format("2006-01-02 15:04")))
+		}
+	}
+	const title = "billing has lost records of orders, and will lose more in 1d 2h"
+	if have := pager.about("billing")[0].Annotations; have["title"] != title || !slices.Contains(texts, have["text"]) {
+		t.Errorf("the annotations are %q, want the title %q and one of the texts %q", have, title, texts)
+	}
+}
