@@ -11,7 +11,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 )
 
@@ -101,7 +102,7 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	next := s.mostUrgent()
 	b.open(s.url + "/")
 	screen := eval[string](b, visibleTextJS)
-	words := human.Duration(model.Millis(next.TimeLeft.Or(0) * 1000))
+	words := wording.TimeUntil(verdict.Risk(next.Risk), model.Known(model.Instant(next.TimeLeft.Or(0)*1000)), 0)
 	for _, want := range []string{
 		"Most urgent", next.Severity, next.Group, next.Topic, words, next.Why, next.What, next.Advice, next.Command,
 	} {

@@ -56,10 +56,19 @@ func nextLoss(deadline, now model.Instant) string {
 	switch {
 	case deadline == model.Forever:
 		return ""
-	case deadline <= now:
+	case isDue(deadline, now):
 		return "next loss at any moment"
 	}
-	return "next loss in " + human.Duration(deadline.Sub(now))
+	return "next loss in " + roundedTimeLeft(deadline.Sub(now))
+}
+
+// roundedTimeLeft formats a time left, rounded down. It has seconds only in the last ten minutes.
+func roundedTimeLeft(left model.Millis) string {
+	const oneMinute = 60_000
+	if left >= 10*oneMinute {
+		left -= left % oneMinute
+	}
+	return human.Duration(left)
 }
 
 // TimeUntil returns the time until the deadline of a risk. If there is no such time, it returns words such as
@@ -76,7 +85,7 @@ func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], now model.In
 	case isDue(at, now):
 		return "due"
 	}
-	return human.Duration(at.Sub(now))
+	return roundedTimeLeft(at.Sub(now))
 }
 
 // Caption returns the words that follow the time left, such as "until retention deletes unread records". The deadline

@@ -31,6 +31,10 @@ func TestLossAndTimeLeft(t *testing.T) {
 		"the offsets expire first":     {risk: verdict.OffsetsExpire, deadline: soon, pair: belowLogStart, loss: "records lost", timeLeft: "next loss in 1m"},
 		"a jump without a deletion":    {risk: verdict.Skipped, deadline: never, alerts: skipped, loss: "records may be lost"},
 		"a jump after a deletion":      {risk: verdict.Skipped, deadline: never, alerts: skipped, pair: predictor.Forecast{LostOffsets: 5}, loss: "records lost"},
+		"less than a second":           {risk: verdict.Losing, deadline: model.Known(now.Add(400)), alerts: lost, loss: "records lost", timeLeft: "next loss at any moment"},
+		"the last ten minutes":         {risk: verdict.Retention, deadline: model.Known(now.Add(599_999)), timeLeft: "9m 59s"},
+		"more than ten minutes":        {risk: verdict.Retention, deadline: model.Known(now.Add(1_679_000)), timeLeft: "27m"},
+		"a later next loss":            {risk: verdict.Losing, deadline: model.Known(now.Add(1_679_000)), alerts: lost, loss: "records lost", timeLeft: "next loss in 27m"},
 		"a large lag":                  {risk: verdict.RetentionUsed, deadline: never, timeLeft: "far behind"},
 		"skipped records are kept":     {risk: verdict.Skipped, deadline: never, timeLeft: "no deadline"},
 	} {
