@@ -204,7 +204,7 @@ groups:
             text: |-
               {{ if and $labels.message (gt $value 0.0) (lt $value 1e9) -}}
                 {{ $deadline := printf "vector(time() + %f)" $value | query | first | value -}}
-                The deadline is {{ humanizeTimestamp $deadline | printf "%.16s" }} UTC. {{ end -}}
+                Deadline: {{ humanizeTimestamp $deadline | printf "%.16s" }} UTC. {{ end -}}
               {{ $parts := `^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?` -}}
               {{ reReplaceAll $parts "$1" $labels.message }}
             link: |-

@@ -37,7 +37,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 			for _, c := range cases {
 				text := c.text
 				if c.clock != "" && !o.Portable {
-					text = "The deadline is " + c.clock + " UTC. " + text
+					text = "Deadline: " + c.clock + " UTC. " + text
 				}
 				labels := map[string]string{"alert": "RecordsLost", "severity": "critical", "consumergroup": c.group}
 				series := fmt.Sprintf(`kafka_retention_verdict_alert{alert="RecordsLost", severity="critical", consumergroup=%q`, c.group)

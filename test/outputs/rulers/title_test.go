@@ -32,7 +32,7 @@ func readTheTitle(t *testing.T, start startFunc, f form) {
 	if !f.portable {
 		texts = nil
 		for at := began.Truncate(time.Minute); at.Before(paged); at = at.Add(time.Minute) {
-			texts = append(texts, fmt.Sprintf("The deadline is %s UTC. Why.", at.Add(left).UTC().Format("2006-01-02 15:04")))
+			texts = append(texts, fmt.Sprintf("Deadline: %s UTC. Why.", at.Add(left).UTC().Format("2006-01-02 15:04")))
 		}
 	}
 	const title = "billing has lost records of orders, and will lose more in 1d 2h"
