@@ -171,6 +171,9 @@ func (c *cluster) want(command string, phrases ...string) {
 	if r.Command != command || r.Safe != (command != "") || r.Safe != (r.Strimzi != "") || r.Safe != strings.HasSuffix(r.Message, ":") {
 		c.t.Errorf("got %+v\nwant the command %q", r, command)
 	}
+	if r.Settling != strings.Contains(r.Message, "would lose no records now") || r.Unknown != strings.Contains(r.Message, "is unknown: ") {
+		c.t.Errorf("the fields contradict the message: %+v", r)
+	}
 	for _, phrase := range phrases {
 		if !strings.Contains(r.Message, phrase) {
 			c.t.Errorf("%q lacks %q", r.Message, phrase)

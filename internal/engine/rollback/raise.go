@@ -17,6 +17,9 @@ type Raise struct {
 	Topic string
 	// Safe is set if the old retention can be restored without a loss. It is false while that is unknown.
 	Safe bool
+	// Settling is set while a rollback looks safe, but has not done so for long enough. Unknown is set while it is unknown
+	// whether a rollback would lose records. At most one of Safe, Settling and Unknown is set.
+	Settling, Unknown bool
 	// Message describes the raise in whole sentences, and changes only when the facts do. It ends with a colon if there
 	// is a Command.
 	Message string
@@ -34,7 +37,9 @@ func (r Raise) Outdated() Raise { return r.withUnknownSafety("the cluster cannot
 // withUnknownSafety returns a copy of r that offers no rollback, and whose message says why it is unknown whether
 // restoring the old retention would lose records.
 func (r Raise) withUnknownSafety(why string) Raise {
-	return r.withoutRollback("Whether a rollback would lose records is unknown: " + why + ".")
+	r = r.withoutRollback("Whether a rollback would lose records is unknown: " + why + ".")
+	r.Unknown = true
+	return r
 }
 
 // withoutRollback returns a copy of r with Safe unset and no rollback command. Its message says which retention limits
@@ -97,7 +102,9 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.SafeSince = min(previousSafeSince, now)
 	}
 	if now.Sub(r.SafeSince) < plan.settlingTime(in.Interval) {
-		return raise.withoutRollback("A rollback would lose no records now. The command follows if that lasts.")
+		raise = raise.withoutRollback("A rollback would lose no records now. The command follows if that lasts.")
+		raise.Settling = true
+		return raise
 	}
 	if r.AnnouncedAt == 0 {
 		r.AnnouncedAt = now
