@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 type card struct {
 	line                  // of the most urgent
 	Left, Caption  string // the time until Deadline, and the words that continue it
+	Finished       bool   // the card is about a loss, and no further one is forecast
 	Group, URL     string
 	Topics         []link
 	More           int // topics that are left out
@@ -32,7 +34,8 @@ type card struct {
 
 type link struct{ Text, URL string }
 
-// cards returns the cards for topic rows of one group, in the order of lossFirst. A card covers at most maxTopics.
+// cards returns the cards for topic rows of one group, in the order of actionFirst and then of lossFirst. A card covers
+// at most maxTopics.
 func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	type likeness struct {
 		severity verdict.Severity
@@ -42,7 +45,8 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 		text     wording.Text
 	}
 	index := map[likeness]int{}
-	for _, r := range slices.SortedFunc(slices.Values(topics), lossFirst) {
+	order := func(a, b *row) int { return cmp.Or(actionFirst(a, b), lossFirst(a, b)) }
+	for _, r := range slices.SortedFunc(slices.Values(topics), order) {
 		if r.Decision == nil {
 			continue
 		}
@@ -64,7 +68,7 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 
 func (s scene) newCard(r *row, t wording.Text) card {
 	text := wording.Text{Why: t.Why, What: t.What, Advice: t.Advice}
-	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Text: explanation{Text: text}}
+	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: groupURL(r.Group), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Risk, at, s.now)
 		c.Left = wording.TimeUntil(r.Risk, r.Deadline, s.now)

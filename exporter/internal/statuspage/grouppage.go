@@ -84,7 +84,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	if page.Missing != "" {
 		code = http.StatusNotFound
 	}
-	p.render(w, req, code, "group.html", page)
+	p.render(w, req, s.Login(), code, "group.html", page)
 }
 
 // requirementText says whether a group is expected to read a topic, and why.

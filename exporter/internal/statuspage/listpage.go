@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -65,7 +66,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	if s.Snapshot != nil {
 		page.Problems = problemRows(&s.State)
 	}
-	p.render(w, req, http.StatusOK, "list.html", page)
+	p.render(w, req, s.Login(), http.StatusOK, "list.html", page)
 }
 
 // option is a choice in a menu of the filter.
@@ -108,7 +109,7 @@ func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row)
 type topCard struct {
 	Card            *card // the most urgent verdict; nil if none has an alert or a deadline
 	OtherTopics     int   // of that group, with an alert that Card does not describe
-	FreshLoss       bool  // of that group
+	FreshLoss       bool  // of any group
 	Groups, Unknown int   // Unknown counts the groups that lack a forecast
 }
 
@@ -127,16 +128,22 @@ func (s scene) topCard(groups []*row) topCard {
 	if len(groups) == 0 {
 		return top
 	}
+	first, topics := groups[0].topics[0], groups[0].topics
 	for _, g := range groups {
 		if g.Risk == verdict.Unknown {
 			top.Unknown++
 		}
+		for _, t := range g.topics {
+			top.FreshLoss = top.FreshLoss || t.FreshLoss
+			if cmp.Or(actionFirst(t, first), ordering{column: byTime}.compare(t, first)) < 0 {
+				first, topics = t, g.topics
+			}
+		}
 	}
-	first := slices.MinFunc(groups, ordering{column: byTime}.compare)
-	cards := s.cards(first.topics, topTopics)
+	cards := s.cards(topics, topTopics)
 	if len(cards) > 0 && (first.Severity != "" || first.Risk != verdict.Unknown) {
-		top.Card, top.FreshLoss = &cards[0], first.FreshLoss
-		alerting := slices.DeleteFunc(slices.Clone(first.topics), func(t *row) bool { return t.Severity == "" })
+		top.Card = &cards[0]
+		alerting := slices.DeleteFunc(slices.Clone(topics), func(t *row) bool { return t.Severity == "" })
 		top.OtherTopics = max(0, len(alerting)-len(top.Card.Topics)-top.Card.More)
 	}
 	return top

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -75,7 +76,7 @@ func (o ordering) compare(a, b *row) int {
 	var own int
 	switch o.column {
 	case byTime:
-		own = o.directed(verdict.Compare(a.Verdict, b.Verdict))
+		own = o.directed(byUrgency(a, b))
 	case byGroup:
 		own = o.directed(strings.Compare(a.Group, b.Group))
 	case byOwner:
@@ -93,9 +94,31 @@ func (o ordering) compare(a, b *row) int {
 		own = compareKnown(o, a.used, b.used)
 	}
 	return cmp.Or(
-		own, verdict.Compare(a.Verdict, b.Verdict),
+		own, byUrgency(a, b),
 		strings.Compare(a.Group, b.Group), strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition),
 	)
+}
+
+// byUrgency orders rows by severity, and then by deadline. Unlike [verdict.Compare], it does not put a fresh loss first,
+// because the reader can only save the records that are still there. An unknown deadline comes after every time.
+func byUrgency(a, b *row) int {
+	return cmp.Or(
+		cmp.Compare(b.Severity.Rank(), a.Severity.Rank()),
+		cmp.Compare(a.Deadline.Or(model.Forever-1), b.Deadline.Or(model.Forever-1)),
+		verdict.Compare(a.Verdict, b.Verdict),
+	)
+}
+
+// actionFirst puts the topic rows that warn or page before the others. A finished loss counts among the others.
+func actionFirst(a, b *row) int {
+	needsAction := func(r *row) bool { return r.Severity.Rank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() }
+	switch {
+	case needsAction(a) == needsAction(b):
+		return 0
+	case needsAction(a):
+		return -1
+	}
+	return 1
 }
 
 func (o ordering) directed(comparison int) int {

@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -46,7 +47,7 @@ type Config struct {
 // Pages serves the list and the pages of groups and pairs.
 type Pages struct {
 	cfg       Config
-	templates *template.Template
+	templates map[wording.Login]*template.Template
 
 	// last has the rows of lastView until that is collected. A strong pointer would keep an old poll in memory.
 	mu       sync.Mutex
@@ -110,19 +111,32 @@ func (p *Pages) forget(collected weak.Pointer[view.View]) {
 
 // New parses the templates.
 func New(cfg Config) (*Pages, error) {
-	funcs := template.FuncMap{
-		"count": human.Count[int], "escape": human.Escape, "nameParts": nameParts, "strimziNote": func() string { return advice.StrimziNote },
+	p := &Pages{cfg: cfg, templates: map[wording.Login]*template.Template{}}
+	for _, login := range []wording.Login{wording.NoLogin, wording.NeedsLogin} {
+		t, err := template.New("").Funcs(templateFuncs(login)).ParseFS(templates, "templates/*.html")
+		if err != nil {
+			return nil, fmt.Errorf("parse status pages: %w", err)
+		}
+		p.templates[login] = t
 	}
-	t, err := template.New("").Funcs(funcs).ParseFS(templates, "templates/*.html")
-	if err != nil {
-		return nil, fmt.Errorf("parse status pages: %w", err)
-	}
-	return &Pages{cfg: cfg, templates: t}, nil
+	return p, nil
 }
 
-func (p *Pages) render(w http.ResponseWriter, req *http.Request, code int, name string, data any) {
+// templateFuncs returns the functions of the templates. Each text that may hold a command passes through "escape", or
+// through "withLogin" if its names are quoted for a shell and it may have several lines. Both add the login option.
+func templateFuncs(login wording.Login) template.FuncMap {
+	return template.FuncMap{
+		"count":       human.Count[int],
+		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
+		"withLogin":   login.AddTo,
+		"nameParts":   nameParts,
+		"strimziNote": func() string { return advice.StrimziNote },
+	}
+}
+
+func (p *Pages) render(w http.ResponseWriter, req *http.Request, login wording.Login, code int, name string, data any) {
 	httpcache.ServeUncached(w, req, code, "text/html; charset=utf-8", func(to io.Writer) error {
-		return p.templates.ExecuteTemplate(to, name, data)
+		return p.templates[login].ExecuteTemplate(to, name, data)
 	})
 }
 

@@ -28,7 +28,7 @@ func TestLostPairShowsDeletedRange(t *testing.T) {
 			"Offsets 4 to 9, 6 offsets, were deleted before the group read them",
 			"with auto.offset.reset=earliest, it resumes at offset 10",
 			"With latest, it also skips 90 offsets",
-			"--group &#39;reports&#39; --topic orders:0 --reset-offsets --to-earliest --dry-run",
+			"--group &#39;reports&#39; --topic orders --reset-offsets --shift-by 0 --dry-run",
 		} {
 			if !strings.Contains(strings.ToLower(page), strings.ToLower(want)) {
 				t.Errorf("the page lacks %q", want)
@@ -54,7 +54,7 @@ func TestCommandsQuoteGroupIDs(t *testing.T) {
 	}
 	withStatusPage(t, named, func(r *exportertest.Rig) {
 		page := html.UnescapeString(r.Get("/pair?topic=orders&partition=0&group=" + url.QueryEscape(name)).Body.String())
-		if want := `--group 'it'\''s; rm -r /' --topic orders:0`; !strings.Contains(page, want) {
+		if want := `--group 'it'\''s; rm -r /' --topic orders --reset-offsets`; !strings.Contains(page, want) {
 			t.Errorf("the page lacks %s:\n%s", want, page)
 		}
 	})

@@ -36,6 +36,7 @@ const (
 func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(url string) string) {
 	t.Helper()
 	snapshot := exportertest.HealthyCluster(polledAt)
+	snapshot.Secured = poll.Snapshot != nil && poll.Snapshot.Secured
 	report := exportertest.SimpleReport(snapshot, polledAt)
 	f := &report.Pairs[0]
 	f.Loss, f.Stopped, f.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
@@ -173,6 +174,15 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 		if got := words(protectionSection(get(url))); got != "Raised retention "+want {
 			t.Errorf("%s: %s", url, got)
 		}
+	}
+}
+
+func TestTheLabelOfARollbackAgreesWithItsMessage(t *testing.T) {
+	for want, raise := range map[string]rollback.Raise{
+		"Rollback safe so far It would lose none now.":                      {Topic: "orders", Settling: true, Message: "It would lose none now."},
+		"Rollback unknown Whether a rollback would lose records is unknown": rollback.Raise{Topic: "orders"}.Outdated(),
+	} {
+		says(t, pagesAfter(t, engine.Result{Raises: []rollback.Raise{raise}}, 0)("/"), 1, want)
 	}
 }
 

@@ -72,6 +72,12 @@ type row struct {
 	anyExpected, anyAbandoned bool
 }
 
+// lossIsFinished reports whether a topic row has lost records, and has none at stake.
+func (r *row) lossIsFinished() bool {
+	atStake := r.Risk == verdict.Losing || r.Risk == verdict.Skipped || r.Deadline != model.Known(model.Forever)
+	return r.loss != verdict.NoLoss && !atStake
+}
+
 // topicRows returns a row for each verdict, sorted by group.
 func topicRows(v *view.View) []*row {
 	verdicts := v.LastVerdicts()
@@ -109,7 +115,7 @@ func groupRows(topics []*row) (groups []*row) {
 		g := groups[len(groups)-1]
 		g.topics = topics[i-len(g.topics) : i+1]
 		g.add(t.amounts)
-		if verdict.Compare(t.Verdict, g.Verdict) < 0 {
+		if byUrgency(t, g) < 0 {
 			g.Verdict = t.Verdict
 		}
 	}

@@ -1,0 +1,58 @@
+package statuspage_test
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// afterALoss calls check when billing has just lost records of orders. It next loses some after nextLoss, and
+// group loses records of payments after left.
+func afterALoss(t *testing.T, nextLoss time.Duration, group string, left time.Duration, check func(r *exportertest.Rig)) {
+	t.Helper()
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		lost := forecast("billing", "orders", 0, now, nextLoss)
+		lost.LostOffsets, lost.LastLost = 5, model.Known(now)
+		record := predictor.LossRecord{Group: "billing", Topic: "orders", At: now, Lost: 5, Deleted: predictor.OffsetRange{From: 5, To: 10}}
+		return &predictor.Report{At: now, Pairs: []predictor.Forecast{lost, forecast(group, "payments", 0, now, left)}, Losses: []predictor.LossRecord{record}}
+	}, check)
+}
+
+func TestWhatCanBeSavedComesBeforeALoss(t *testing.T) {
+	for name, c := range map[string]struct {
+		nextLoss, left       time.Duration
+		group, heading, card string
+		rows                 []string
+	}{
+		"another group":        {never, 3 * time.Minute, "shop", "Most urgent", "level-critical 3m", []string{"shop", "billing"}},
+		"another topic":        {never, 3 * time.Minute, "billing", "Most urgent", "level-critical 3m", []string{"billing"}},
+		"a warning":            {never, 10 * time.Hour, "shop", "Most urgent", "level-warning 10h", []string{"billing", "shop"}},
+		"a later next loss":    {time.Hour, 3 * time.Minute, "shop", "Most urgent", "level-critical 3m", []string{"shop", "billing"}},
+		"an earlier next loss": {time.Minute, 3 * time.Minute, "shop", "Most urgent", "level-critical records lost", []string{"billing", "shop"}},
+		"no other alert":       {never, 100 * time.Hour, "shop", "Recent loss", "level-critical records lost", []string{"billing", "shop"}},
+	} {
+		afterALoss(t, c.nextLoss, c.group, c.left, func(r *exportertest.Rig) {
+			page := r.Get("/").Body.String()
+			heading := captures(page, `id="next-title">([^<]*)`)[0]
+			if heading != c.heading || topCard(page) != c.card || !slices.Equal(groupsOf(page), c.rows) {
+				t.Errorf("%s: %q, %q and the rows %q", name, heading, topCard(page), groupsOf(page))
+			}
+			if got := captures(page, `id="(next|list|losses)"`); !slices.Equal(got, []string{"next", "list", "losses"}) {
+				t.Errorf("%s: the parts are in the order %q", name, got)
+			}
+			if got := topCard(r.Get("/group?name=billing").Body.String()); c.group == "billing" && got != c.card {
+				t.Errorf("%s: the group's page begins with %q", name, got)
+			}
+			var check answers.Check
+			if err := json.Unmarshal(r.Get("/api/v1/check").Body.Bytes(), &check); err != nil || check.Verdicts[0].Topic != "orders" {
+				t.Errorf("%s: %v; the JSON does not begin with the loss: %+v", name, err, check.Verdicts)
+			}
+		})
+	}
+}
