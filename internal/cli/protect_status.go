@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/query"
 )
 
@@ -18,7 +19,7 @@ func runStatus(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 		if exit = out.Exit; s.query.output == "json" {
 			return printJSON(stdout, out)
 		}
-		return out.Table(stdout)
+		return out.WithLogin(wording.Login(poll.Snapshot.Secured)).Table(stdout)
 	})
 	if err != nil {
 		return answers.ExitUnsure, err

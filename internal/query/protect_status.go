@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 )
 
@@ -19,6 +20,14 @@ type ProtectStatus struct {
 	Notes    []Note     `json:"notes"`
 	Problems []Problem  `json:"problems"`
 	Coverage []Coverage `json:"coverage"`
+
+	login wording.Login
+}
+
+// WithLogin returns a status whose Table has commands that log in as login says. Its JSON stays the same.
+func (o ProtectStatus) WithLogin(login wording.Login) ProtectStatus {
+	o.login = login
+	return o
 }
 
 // Coverage is a [protect.Coverage].

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -14,23 +15,92 @@ import (
 
 const groupsShown = 3
 
-// Table writes the overview for people.
+// Table writes the overview for people. It gives each reason once.
 func (o ProtectStatus) Table(w io.Writer) error {
 	sections := slices.DeleteFunc([]string{o.coverage(), o.extensions(), o.remarks(), o.summary()}, func(s string) bool { return s == "" })
-	_, err := io.WriteString(w, strings.Join(sections, "\n"))
+	_, err := io.WriteString(w, o.login.AddTo(strings.Join(sections, "\n")))
 	return err
 }
 
-func (o ProtectStatus) coverage() string {
+// foldedLine is a line of the form "heading, name, name: text".
+type foldedLine struct{ heading, text string }
+
+// foldedLines collects lines, and joins those that differ only in their names.
+type foldedLines struct {
+	lines []foldedLine
+	names map[foldedLine][]string
+}
+
+// add adds a line. Either its heading or its name may be empty.
+func (f *foldedLines) add(heading, name, text string) {
+	if f.names == nil {
+		f.names = map[foldedLine][]string{}
+	}
+	line := foldedLine{heading, text}
+	if _, seen := f.names[line]; !seen {
+		f.lines = append(f.lines, line)
+	}
+	f.names[line] = append(f.names[line], human.Escape(name))
+}
+
+func (f *foldedLines) String() string {
 	var out strings.Builder
-	for _, c := range o.Coverage {
-		answer := "covered"
-		if !c.Covered {
-			answer = "NOT COVERED"
-		}
-		fmt.Fprintf(&out, "%s: %s. %s\n", protect.Coverage(c).Subject(), answer, c.Detail)
+	for _, line := range f.lines {
+		subjects := slices.DeleteFunc(append([]string{human.Escape(line.heading)}, f.names[line]...), func(s string) bool { return s == "" })
+		fmt.Fprintf(&out, "%s: %s\n", strings.Join(subjects, ", "), line.text)
 	}
 	return out.String()
+}
+
+// coverage has a line for each rule. The lines of its groups and topics add only what that line does not say.
+func (o ProtectStatus) coverage() string {
+	var lines foldedLines
+	var rule Coverage
+	for _, c := range o.Coverage {
+		name, detail := c.name(), o.referringToRemarks(c.Detail)
+		switch {
+		case name == "":
+			rule = c
+		case c.Covered:
+			_, detail, _ = strings.Cut(detail, ". ") // The first sentence only counts groups and topics.
+		case strings.HasSuffix(rule.Detail, c.Detail):
+			detail = "See above."
+		}
+		answer := "covered. "
+		if !c.Covered {
+			answer = "NOT COVERED. "
+		}
+		lines.add(fmt.Sprint("rule ", c.Rule), name, strings.TrimSpace(answer+detail))
+	}
+	return lines.String()
+}
+
+// name returns the group or topic that the line is about, or "" if it is about the whole rule.
+func (c Coverage) name() string {
+	switch {
+	case c.Group != "":
+		return "group " + c.Group
+	case c.Topic != "":
+		return "topic " + c.Topic
+	}
+	return ""
+}
+
+// referringToRemarks replaces the end of a detail with a reference, if that end is the message of a problem or a note.
+func (o ProtectStatus) referringToRemarks(detail string) string {
+	var remarks []string
+	for _, p := range o.Problems {
+		remarks = append(remarks, p.Message)
+	}
+	for _, n := range o.Notes {
+		remarks = append(remarks, n.ownNote)
+	}
+	for _, remark := range remarks {
+		if start, found := strings.CutSuffix(detail, remark); found && remark != "" {
+			return start + "See below."
+		}
+	}
+	return detail
 }
 
 func (o ProtectStatus) extensions() string {
@@ -62,29 +132,20 @@ func (o ProtectStatus) extensions() string {
 
 // remarks lists the problems, and then what the notes add to them.
 func (o ProtectStatus) remarks() string {
-	var out strings.Builder
+	var lines foldedLines
 	for _, p := range o.Problems {
-		subject := p.Topic
-		switch {
-		case p.Topic == "" && o.StateError != "": // the summary has it
+		if p.Topic == "" && o.StateError != "" { // the summary has it
 			continue
-		case p.Topic == "":
-			subject = "state topic"
-		case p.Group != "":
-			subject += ", group " + p.Group
 		}
-		lines := []string{p.Message}
-		if p.Reason == protect.OffsetsExpired { // Its message may end with numbered steps.
-			lines = strings.Split(p.Message, "\n")
+		group := ""
+		if p.Topic != "" && p.Group != "" {
+			group = "group " + p.Group
 		}
-		fmt.Fprintln(&out, human.Escape(p.Severity+": "+subject+": "+lines[0]))
-		for _, step := range lines[1:] {
-			fmt.Fprintln(&out, "  "+human.Escape(step))
-		}
+		lines.add(p.Severity+": "+cmp.Or(p.Topic, "state topic"), group, p.indentedMessage())
 	}
 	note := func(topic, text string) {
 		if text != "" {
-			fmt.Fprintln(&out, human.Escape(topic+": "+text))
+			lines.add("", topic, human.Escape(text))
 		}
 	}
 	for _, e := range o.Extensions {
@@ -93,7 +154,19 @@ func (o ProtectStatus) remarks() string {
 	for _, n := range o.Notes {
 		note(n.Topic, n.ownNote)
 	}
-	return out.String()
+	return lines.String()
+}
+
+// indentedMessage returns the escaped message. Only that of expired offsets may end with steps, on lines of their own.
+func (p Problem) indentedMessage() string {
+	if p.Reason != protect.OffsetsExpired {
+		return human.Escape(p.Message)
+	}
+	var lines []string
+	for line := range strings.SplitSeq(p.Message, "\n") {
+		lines = append(lines, human.Escape(line))
+	}
+	return strings.Join(lines, "\n  ")
 }
 
 func (o ProtectStatus) summary() string {
