@@ -92,7 +92,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
 	roundTrip(t, answers.NewPlan(advice.Need{
 		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Steady: advice.Steady{Rule: model.RuleTime, Most: 9}}}}},
-		Volumes: []advice.Volume{{Broker: 1, Dir: "/d", Full: model.Known(noon)}},
+		Volumes: []advice.Volume{{Broker: 1, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(noon)}},
 	}, true))
 }
 
@@ -124,13 +124,13 @@ func TestTables(t *testing.T) {
 			"2023-11-14 22:13:21.123", "late", "orders/3", "at risk", "size", "cannot tell: new orders/3: no commit", "orders: uncovered", "fix: first", "or:  second",
 		}},
 		"whatif": {func(b *strings.Builder) error { return answers.NewWhatIf([]advice.Outcome{outcome()}, 2).Table(b) }, []string{
-			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200, retention.bytes=unknown",
+			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200 (about 7s), retention.bytes=unknown",
 		}},
 		"healthy check": {func(b *strings.Builder) error {
 			return answers.NewCheck(nil, &predictor.Report{At: noon}, nil, 1).Table(b)
 		}, []string{"No group is at risk."}},
 		"plan": {func(b *strings.Builder) error {
-			return answers.NewPlan(advice.Need{Volumes: []advice.Volume{{Broker: 7, Dir: "/d", Full: model.Known(model.Forever)}}}, false).Table(b)
+			return answers.NewPlan(advice.Need{Volumes: []advice.Volume{{Broker: 7, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(model.Forever)}}}, false).Table(b)
 		}, []string{"/d", "never", "unknown"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -31,6 +32,8 @@ type Check struct {
 	Unsure   []Unsure  `json:"unsure"`
 	Problems []string  `json:"problems"`         // what the last poll could not read
 	Groups   int       `json:"groups,omitempty"` // how many were checked
+
+	login wording.Login // of the commands in the text; a result that was read from JSON has none
 }
 
 // Risk is a pair that has lost records or is predicted to.

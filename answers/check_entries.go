@@ -112,13 +112,14 @@ func byUrgency(a, b Risk) int {
 }
 
 func (r Risk) timeLeft(now model.Instant) string {
+	left := wording.TimeUntil(verdict.Retention, r.Deadline.Maybe, now)
 	switch r.State {
 	case stateLost:
 		return "lost"
 	case stateAtRiskIfStopped:
-		return r.Deadline.timeLeft(now) + " if stopped"
+		return left + " if stopped"
 	}
-	return r.Deadline.timeLeft(now)
+	return left
 }
 
 func (r Risk) rule() string {

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -30,6 +31,7 @@ func NewCheckStream(s *model.Snapshot, report *predictor.Report, findings []advi
 		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000,
 		Risks: []Risk{}, Findings: Findings(findings), Unsure: []Unsure{}, Problems: problems(s),
 	}}
+	out.rest.login = wording.Login(s != nil && s.Secured)
 	if report == nil {
 		return out
 	}

@@ -20,7 +20,7 @@ const maxExplanations = 10
 // findings that concern them by kind. The time left counts from c.At, or from now if that is unknown.
 func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(now))
-	p.brief = true
+	p.brief, p.login = true, c.login
 	writeLosses(p, entries)
 	writeEntries(p, entries)
 	omitted := writeExplanations(p, entries, maxExplanations)
@@ -65,6 +65,7 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 // Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
 func (c Check) Table(w io.Writer) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
+	p.login = c.login
 	writeLosses(p, entries)
 	writePartitions(p, entries, c.risksByName())
 	writeExplanations(p, entries, len(entries))
@@ -150,7 +151,7 @@ func (c Check) conclusion(entries []entry) string {
 		text += " " + human.Count(c.Groups, "group") + " checked."
 	}
 	if others > 0 {
-		text += " " + human.Count(others, "listed group") + " without effect on the exit code."
+		text += " The table also lists " + human.Count(others, "group") + " with a later or different risk."
 	}
 	if n := len(distinct(c.Unsure, func(u Unsure) string { return u.Group })); n > 0 {
 		text += " " + human.Count(n, "group") + " with an unknown forecast."

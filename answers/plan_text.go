@@ -15,12 +15,13 @@ import (
 // first. Sizes include all replicas.
 func (p Plan) Summary(w io.Writer, now model.Instant) error {
 	out := newPrinter(w)
+	unlimited, unsure := p.splitUnsure()
 	var topics, volumes [][]string
 	for _, t := range sortedBy(p.Topics, func(a, b TopicNeed) int { return cmp.Compare(b.OnDisk, a.OnDisk) }) {
 		topics = append(topics, t.row())
 	}
 	for _, v := range sortedBy(p.Volumes, func(a, b Volume) int { return cmp.Compare(a.Full.sortKey(), b.Full.sortKey()) }) {
-		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.bytes(), v.Free.bytes(), v.growth(Number.bytes), v.Full.timeLeft(now)})
+		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.bytes(), v.Free.bytes(), v.growth(Number.bytes), v.full(v.Full.timeLeft(now))})
 	}
 	out.table([]string{"TOPIC", "WRITTEN PER SECOND", "RULE", "DISK NOW", "DISK NEEDED"}, topics)
 	out.section()
@@ -30,13 +31,15 @@ func (p Plan) Summary(w io.Writer, now model.Instant) error {
 	}
 	out.section()
 	out.lines("surge: ", p.surges())
-	out.lines("cannot tell: ", foldMessages(p.Unsure))
+	writeUnlimited(out, unlimited)
+	out.lines("cannot tell: ", foldMessages(unsure))
 	return out.finish(p.verdict())
 }
 
 // Table writes every partition, with exact sizes and times.
 func (p Plan) Table(w io.Writer) error {
 	out := newPrinter(w)
+	unlimited, unsure := p.splitUnsure()
 	var logs, volumes [][]string
 	for _, t := range p.Topics {
 		for _, n := range t.Partitions {
@@ -53,15 +56,47 @@ func (p Plan) Table(w io.Writer) error {
 	}
 	logs = append(logs, []string{"all topics", "", "", "", "", "", "", p.needed().exact(), "all"})
 	for _, v := range p.Volumes {
-		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.String(), v.Free.String(), v.growth(Number.String), v.Full.String()})
+		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.String(), v.Free.String(), v.growth(Number.String), v.full(v.Full.String())})
 	}
 	out.table([]string{"LOG", "BYTES/S", "RULE", "NOW", "LEAST", "MEAN", "MOST", "ON DISK", "REPLICAS"}, logs)
 	out.section()
 	out.table([]string{"BROKER", "DIR", "TOTAL", "FREE", "GROWTH", "FULL"}, volumes)
 	out.section()
 	out.lines("surge: ", p.surges())
-	out.lines("cannot tell: ", p.Unsure)
+	writeUnlimited(out, unlimited)
+	out.lines("cannot tell: ", unsure)
 	return out.finish(p.verdict())
+}
+
+// splitUnsure returns the topics that merely have no retention limit, and the other lines of Unsure. Such a topic leaves
+// nothing open, because the forecast of a volume lets it grow. The exception is a plan for that topic alone.
+func (p Plan) splitUnsure() (unlimited, unsure []string) {
+	if p.Exit == ExitUnsure && len(p.Topics) == 1 {
+		return nil, p.Unsure
+	}
+	topicOf := map[string]string{} // by the name of a partition, with which its line begins
+	for _, t := range p.Topics {
+		for _, n := range t.Partitions {
+			if n.Rule == none && !n.RateUnknown {
+				topicOf[fmt.Sprintf("%s/%d", t.Topic, n.Partition)] = t.Topic
+			}
+		}
+	}
+	for _, line := range p.Unsure {
+		partition, _, _ := strings.Cut(line, ": ")
+		if topic, found := topicOf[partition]; found {
+			unlimited = append(unlimited, topic)
+		} else {
+			unsure = append(unsure, line)
+		}
+	}
+	return slices.Compact(unlimited), unsure
+}
+
+func writeUnlimited(out *printer, topics []string) {
+	if len(topics) > 0 {
+		out.linef("No retention limit applies to %s, so the disk needed includes only what is there now.", human.List(topics, maxNames))
+	}
 }
 
 // surges returns a line for each topic whose traffic is far above its usual rate.
@@ -87,6 +122,15 @@ func (v Volume) growth(format func(Number) string) string {
 		return "no limit"
 	}
 	return format(v.Growth)
+}
+
+// full returns formatted, the time at which the volume is full. A volume that grows without limit does fill up, so it has
+// "100y or more" in place of "never".
+func (v Volume) full(formatted string) string {
+	if v.growsWithoutLimit() && v.Full.Or(0) == model.Forever {
+		return human.Duration(model.UnlimitedAge)
+	}
+	return formatted
 }
 
 func (t TopicNeed) row() []string {

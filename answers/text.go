@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -22,6 +23,7 @@ type printer struct {
 	out          *bufio.Writer // keeps the first error until Flush
 	started, gap bool
 	brief        bool            // it leaves out the Strimzi patches
+	login        wording.Login   // for the commands in a line
 	patches      map[string]bool // the Strimzi patches written so far
 }
 
@@ -41,7 +43,7 @@ func (p *printer) begin() {
 
 func (p *printer) linef(format string, args ...any) {
 	p.begin()
-	fmt.Fprintln(p.out, human.Escape(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(p.out, human.Escape(p.login.AddTo(fmt.Sprintf(format, args...))))
 }
 
 func (p *printer) lines(prefix string, lines []string) {

@@ -1,6 +1,7 @@
 package answers_test
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
@@ -109,6 +111,11 @@ func TestNominalEstimateIsMarked(t *testing.T) {
 	wantSummary(t, answers.NewCheck(nil, &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}, nil, 1), "time (nominal)")
 }
 
+func TestADeadlineThatHasComeIsDue(t *testing.T) {
+	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon))}}
+	wantSummary(t, answers.NewCheck(nil, report, nil, 1), " due late orders")
+}
+
 func TestWhatIfSummary(t *testing.T) {
 	wantSummary(t, answers.WhatIf{Exit: answers.ExitRisk, Topics: []answers.Outcome{
 		{Topic: "calm", Safe: []string{"a", "b", "c", "d"}, Pending: []answers.Loss{{Group: "d", At: inMinutes(2880)}}},
@@ -131,6 +138,56 @@ func TestPlanSummary(t *testing.T) {
 		Unsure:  []string{"a/0: no limit", "a/1: no limit"},
 	}, "b 2 KiB time 6 MiB 1 GiB", "a unknown - unknown unknown", "/b unknown 2 KiB no limit 1h 1m", "/a", "a/0: no limit (and 1 more like it)",
 		"A volume fills up within 2h.", "at least 1 GiB.")
+}
+
+// The state topic of protect is compacted, and gets a few bytes each second.
+func TestPlanWithASmallCompactedTopic(t *testing.T) {
+	state := advice.TopicNeed{Topic: "_retention_protect", OnDisk: 2048, Incomplete: true, Now: model.Known[model.Bytes](2048), Partitions: []advice.PartitionNeed{
+		{Rate: 9, Now: model.Known[model.Bytes](2048), Replicas: 1, Unlimited: true},
+	}}
+	need := advice.Need{
+		At: noon, Within: advice.PlanHorizon, Topics: []advice.TopicNeed{state, {Topic: "orders"}},
+		Volumes: []advice.Volume{{Dir: "/data", Free: model.Known[model.Bytes](1 << 40), Full: model.Known(model.Forever)}},
+		Unsure:  []string{"_retention_protect/0: no retention limit applies, so it grows without bound"},
+	}
+	plan := answers.NewPlan(need, false)
+	wantSummary(t, plan, "/data unknown 1 TiB no limit 100y or more", "No retention limit applies to _retention_protect,", "No volume fills up within 90d.")
+	var out strings.Builder
+	err := errors.Join(plan.Summary(&out, noon), plan.Table(&out))
+	if text := out.String(); err != nil || strings.Contains(text, "cannot tell") || strings.Contains(text, "never") || len(plan.Unsure) != 1 {
+		t.Errorf("%v, unsure %q:\n%s", err, plan.Unsure, text)
+	}
+
+	need.Topics = need.Topics[:1]
+	wantSummary(t, answers.NewPlan(need, true), "cannot tell: _retention_protect/0: no retention limit applies", "Cannot tell whether")
+}
+
+func TestWhatIfGivesItsLimitsReadableUnits(t *testing.T) {
+	wantSummary(t, answers.WhatIf{Topics: []answers.Outcome{{
+		Topic: "orders", Changes: []string{"retention.ms=3600000", "retention.bytes=-1", "segment.bytes=1048576", "segment.ms=7", "cleanup.policy=delete"},
+		Losing:   []answers.Loss{{Group: "billing", At: inMinutes(2)}},
+		Smallest: answers.Smallest{RetentionMs: known(18636444), RetentionBytes: known(1_300_000_000)},
+	}}}, "orders with retention.ms=3600000 (1h), retention.bytes=-1, segment.bytes=1048576 (1 MiB), segment.ms=7 (7ms), cleanup.policy=delete",
+		"retention.ms=18636444 (about 5h 10m), retention.bytes=1300000000 (about 1.21 GiB)")
+}
+
+func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
+	f := forecast("old", model.Known(noon))
+	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
+	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
+	for _, secured := range []bool{false, true} {
+		c := answers.NewCheck(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1)
+		var out strings.Builder
+		err := errors.Join(c.Summary(&out, noon), c.Table(&out))
+		commands, logins := strings.Count(out.String(), ".sh "), strings.Count(out.String(), "--command-config admin.properties")
+		if err != nil || commands != 4 || secured && logins != commands || !secured && logins != 0 {
+			t.Errorf("secured %t: %v, %d commands, %d with a login:\n%s", secured, err, commands, logins, &out)
+		}
+		encoded, err := json.Marshal(c)
+		if err != nil || strings.Contains(string(encoded), "--command-config") {
+			t.Errorf("secured %t: %v: %s", secured, err, encoded)
+		}
+	}
 }
 
 // fillStrings sets every exported string, and gives every slice one element.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/advice"
@@ -74,11 +75,31 @@ func (o Outcome) firstLoss() model.Instant {
 
 func (o Outcome) writeHeading(p *printer, unsure []string) {
 	p.section()
-	p.linef("%s with %s", o.Topic, strings.Join(o.Changes, ", "))
+	var changes []string
+	for _, change := range o.Changes {
+		changes = append(changes, withUnit(change, ""))
+	}
+	p.linef("%s with %s", o.Topic, strings.Join(changes, ", "))
 	p.lines("cannot tell: ", unsure)
 	if o.Empties {
 		p.linef("This empties the topic. Without a unit, retention.ms is in milliseconds and retention.bytes in bytes.")
 	}
+}
+
+// withUnit adds a readable time or size to a config entry, as in "retention.ms=3600000 (1h)". qualifier comes before that
+// time or size. An entry that has neither is returned as it is.
+func withUnit(entry, qualifier string) string {
+	key, value, _ := strings.Cut(entry, "=")
+	n, err := strconv.ParseInt(value, 10, 64)
+	switch {
+	case err != nil || n <= 0:
+		return entry
+	case strings.HasSuffix(key, ".ms"):
+		return entry + " (" + qualifier + human.Retention(model.Millis(n)) + ")"
+	case strings.HasSuffix(key, ".bytes"):
+		return entry + " (" + qualifier + human.Bytes(n) + ")"
+	}
+	return entry
 }
 
 // writeNextCheck sums the next retention check over the partitions.
@@ -162,7 +183,8 @@ func (s Smallest) write(p *printer, lag string) {
 	default:
 		return
 	}
-	p.linef("Smallest safe retention for groups that keep consuming, at %g x the largest lag (%s): retention.ms=%s, retention.bytes=%s", s.Factor, lag, s.RetentionMs, s.RetentionBytes)
+	p.linef("Smallest safe retention for groups that keep consuming, at %g x the largest lag (%s): %s, %s", s.Factor, lag,
+		withUnit("retention.ms="+s.RetentionMs.String(), "about "), withUnit("retention.bytes="+s.RetentionBytes.String(), "about "))
 	p.linef("That leaves no time for an outage. Add as long as a stopped consumer may take to come back.")
 }
 

@@ -61,7 +61,7 @@ func TestOnlyTheExpiryOfAGroupInUseCountsForCheck(t *testing.T) {
 		}{
 			"group=expiring":            {answers.ExitRisk, 1, "critical 2h expiring orders 1 40 no members offsets expire expiring on orders: It has stopped"},
 			"group=expiring&within=2h":  {answers.ExitRisk, 1, "1 of 1 group at risk within 2h: 1 critical."},
-			"group=expiring&within=1h":  {answers.ExitSafe, 1, "No group is at risk within 1h. 1 listed group without effect on the exit code."},
+			"group=expiring&within=1h":  {answers.ExitSafe, 1, "No group is at risk within 1h. The table also lists 1 group with a later or different risk."},
 			"group=unseen":              {answers.ExitSafe, 1, "warning 30m unseen"},
 			"group=tombstones":          {answers.ExitSafe, 1, "A higher delete.retention.ms does not keep"},
 			"group=retention":           {answers.ExitSafe, 0, "No group is at risk. 1 group checked."},

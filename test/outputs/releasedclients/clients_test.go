@@ -31,7 +31,7 @@ func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 	// The phrases show that the incident has each form of advice.
 	for command, phrases := range map[string][]string{
 		"check":          {"1. kafka-configs.sh", "2. printf", "3. kafka-consumer-groups.sh", "This raises the retention", "--execute"},
-		"check --detail": {"--to-earliest --dry-run", "kubectl patch", " # deletes the records"},
+		"check --detail": {"--shift-by 0 --dry-run", "kubectl patch", " # deletes the records"},
 		"whatif --topic=orders --set=retention.ms=60000": {"billing"},
 		"plan --topic=orders":                            {"orders"},
 	} {
@@ -43,7 +43,7 @@ func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 				}
 			}
 			for r, binary := range released {
-				t.Run(r.Number, func(t *testing.T) { compare(t, run(t, binary, command, url), want.inWordsOf(r)) })
+				t.Run(r.Number, func(t *testing.T) { compare(t, withoutSeconds(run(t, binary, command, url), r), want.inWordsOf(r)) })
 			}
 		})
 	}
@@ -65,8 +65,25 @@ var lossSummary = regexp.MustCompile(`(?m)^Records (may be )?lost: .*\n|records 
 // padding matches the space between the columns of a table, which depends on the widest cell.
 var padding = regexp.MustCompile(`(\S) {2,}`)
 
+// readableUnit matches what a client since 0.7.0 adds to a config entry, such as the " (1m)" of "retention.ms=60000 (1m)".
+var readableUnit = regexp.MustCompile(`(\.(?:ms|bytes)=\d+) \([^)]*\)`)
+
+// secondsLeft matches a cell with a time left of ten minutes or more, whose seconds a client since 0.7.0 leaves out.
+var secondsLeft = regexp.MustCompile(`((?:  |next loss in )\d\dm) \d+s(  | if stopped)`)
+
+// withoutSeconds returns the result of a released client with its times left as precise as the present client's.
+func withoutSeconds(released result, r releases.Release) result {
+	if r.Before("0.7.0") {
+		released.text = secondsLeft.ReplaceAllString(released.text, "$1$2")
+	}
+	return released
+}
+
 // inWordsOf returns the result of the present client as the client of a release words it.
 func (present result) inWordsOf(r releases.Release) result {
+	if r.Before("0.7.0") {
+		present.text = readableUnit.ReplaceAllString(present.text, "$1")
+	}
 	if !r.Before("0.6.0") {
 		return present
 	}
