@@ -14,24 +14,31 @@ import (
 // usual names, such as kafka-acls.sh. Put it in PATH to run documented commands verbatim.
 func Tools(t testing.TB) (folder string) {
 	t.Helper()
+	return ToolsOf(t, DefaultVersion)
+}
+
+// ToolsOf is Tools for another version. In Kafka 3, kafka-acls.sh and kafka-configs.sh do not start, because their classes
+// have other names there.
+func ToolsOf(t testing.TB, version string) (folder string) {
+	t.Helper()
 	Require(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	folder = t.TempDir()
-	if err := writeTools(ctx, folder); err != nil {
+	if err := writeTools(ctx, folder, version); err != nil {
 		t.Fatalf("prepare kafka's tools: %v", err)
 	}
 	return folder
 }
 
 // writeTools writes the launcher scripts. The CSV jar is needed for offset reset files.
-func writeTools(ctx context.Context, folder string) error {
-	own, err := jars(ctx, DefaultVersion)
+func writeTools(ctx context.Context, folder, version string) error {
+	own, err := jars(ctx, version)
 	if err != nil {
 		return err
 	}
 	tools, err := extraJars(ctx, []string{
-		"org.apache.kafka:kafka-tools:" + DefaultVersion + ":jar",
+		"org.apache.kafka:kafka-tools:" + version + ":jar",
 		"com.fasterxml.jackson.dataformat:jackson-dataformat-csv:2.21.7:jar",
 	})
 	if err != nil {
@@ -42,7 +49,7 @@ func writeTools(ctx context.Context, folder string) error {
 		all = append(all, filepath.Join(dir, "*"))
 	}
 	classPath := strings.Join(all, string(os.PathListSeparator))
-	log := logging(DefaultVersion)
+	log := logging(version)
 	logFile := filepath.Join(folder, log.file)
 	quiet := strings.ReplaceAll(log.text, "INFO", "WARN")
 	if err := os.WriteFile(logFile, []byte(quiet), 0o644); err != nil {
