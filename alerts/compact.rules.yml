@@ -194,7 +194,7 @@ groups:
               {{ $group := reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup -}}
               {{ $topic := or $labels.topic "its topics" -}}
               {{ $parts := `(?s)^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?.*` -}}
-              {{ $headline := reReplaceAll $parts "$2" $labels.message -}}
+              {{ $headline := reReplaceAll $parts "$2" (or $labels.message "") -}}
               {{ if not $labels.message }}{{ $group }}: a warning about {{ $topic }} is ending
               {{- else if $headline }}{{ $group }}{{ reReplaceAll "this topic" $topic $headline }}
                 {{- $left := humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
@@ -206,7 +206,7 @@ groups:
                 {{ $deadline := printf "vector(time() + %f)" $value | query | first | value -}}
                 Deadline: {{ humanizeTimestamp $deadline | printf "%.16s" }} UTC. {{ end -}}
               {{ $parts := `^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?` -}}
-              {{ reReplaceAll $parts "$1" $labels.message }}
+              {{ reReplaceAll $parts "$1" (or $labels.message "") }}
             link: |-
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
             status_page: |-

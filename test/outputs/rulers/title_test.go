@@ -24,7 +24,10 @@ func TestEachRulerMakesTheTitleAndTheClockTime(t *testing.T) {
 func readTheTitle(t *testing.T, start startFunc, f form) {
 	const left = 26*time.Hour + 30*time.Minute
 	exporter, pager, began := startStubExporter(t), startPager(t), time.Now()
-	exporter.set(verdict{"RecordsLost", "billing", "critical", "It has lost records of this topic, and will lose more. Why.", left})
+	exporter.set(
+		verdict{"RecordsLost", "billing", "critical", "It has lost records of this topic, and will lose more. Why.", left},
+		verdict{"RecordsLost", "silent", "critical", "", left}, // A warning that is ending has no message either.
+	)
 	start(t, exporter.scrapes(), renderAt(t, f, moveScale), pager.alertmanager)
 	paged := pager.await(t, "billing", "firing")
 
@@ -38,5 +41,9 @@ func readTheTitle(t *testing.T, start startFunc, f form) {
 	const title = "billing has lost records of orders, and will lose more in 1d 2h"
 	if have := pager.about("billing")[0].Annotations; have["title"] != title || !slices.Contains(texts, have["text"]) {
 		t.Errorf("the annotations are %q, want the title %q and one of the texts %q", have, title, texts)
+	}
+	pager.await(t, "silent", "firing")
+	if have := pager.about("silent")[0].Annotations; have["title"] != "silent: a warning about orders is ending" || have["text"] != "" {
+		t.Errorf("without a message, the annotations are %q", have)
 	}
 }
