@@ -6,7 +6,9 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -30,28 +32,61 @@ type incident struct {
 	programs programs
 	prefix   string
 	workDir  string // of commands
+
+	// The exporter and the commands connect to this listener. The test's own clients always use the one without a login.
+	bootstrap  string
+	loginFlags []string // of the exporter
 }
 
 func newIncident(t *testing.T, kafka *kafkatest.Cluster, p programs, prefix string) *incident {
-	return &incident{t: t, kafka: kafka.For(t), programs: p, prefix: prefix, workDir: t.TempDir()}
+	return &incident{t: t, kafka: kafka.For(t), programs: p, prefix: prefix, workDir: t.TempDir(), bootstrap: kafka.Addresses()[0]}
 }
 
 // monitor watches the groups and topics of the incident, with shortened waits.
 func (in *incident) monitor() *monitor {
-	m := startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), timing{scale, time.Second},
-		"--poll.interval=1s", "--group.include=^"+in.prefix, "--topic.include=^"+in.prefix)
+	flags := append([]string{"--poll.interval=1s", "--group.include=^" + in.prefix, "--topic.include=^" + in.prefix}, in.loginFlags...)
+	m := startMonitor(in.t, in.programs.exporter, []string{in.bootstrap}, timing{scale, time.Second}, flags...)
 	harness.Await(in.t, "Prometheus has scraped a poll", func() bool { return len(m.query("kafka_retention_polls_total > 3")) > 0 })
 	return m
 }
 
-// run runs a command as a person would paste it.
+// run runs a command as a person would paste it, and requires that it works. kafka-consumer-groups.sh may report an error
+// only in its output.
 func (in *incident) run(command string) {
 	in.t.Helper()
+	if out, err := in.paste(command); err != nil || strings.Contains(out, "Error: ") {
+		in.t.Fatalf("%s: %v\n%s", command, err, out)
+	}
+}
+
+// paste runs a command in a shell, and returns its output.
+func (in *incident) paste(command string) (string, error) {
 	shell := exec.CommandContext(in.t.Context(), "bash", "-euc", command)
 	shell.Dir = in.workDir
-	shell.Env = append(os.Environ(), "PATH="+in.programs.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+in.kafka.Addresses()[0])
-	if out, err := shell.CombinedOutput(); err != nil {
-		in.t.Fatalf("%s: %v\n%s", command, err, out)
+	shell.Env = append(os.Environ(), "PATH="+in.programs.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+in.bootstrap)
+	out, err := shell.CombinedOutput()
+	return string(out), err
+}
+
+// wantSaved checks that the commands have saved one file of offsets, and that it has these rows in any order. It returns
+// the path of the file, whose name begins with stem.
+func (in *incident) wantSaved(stem string, rows ...string) string {
+	in.t.Helper()
+	files, err := filepath.Glob(filepath.Join(in.workDir, stem+"-offsets-*.csv"))
+	if err != nil || len(files) != 1 {
+		in.t.Fatalf("the saved files are %q, want one: %v", files, err)
+	}
+	in.wantRows(files[0], rows...)
+	return files[0]
+}
+
+// wantRows checks that a file has these rows, in any order. They must be given in ascending order.
+func (in *incident) wantRows(file string, rows ...string) {
+	in.t.Helper()
+	saved, err := os.ReadFile(file)
+	harness.Must(in.t, err)
+	if !slices.Equal(slices.Sorted(slices.Values(strings.Fields(string(saved)))), rows) {
+		in.t.Errorf("%s has %q, want the rows %q", file, saved, rows)
 	}
 }
 

@@ -56,7 +56,9 @@ func podMoves(t *testing.T, p programs) {
 		t.Errorf("the offsets %v have not expired", left)
 	}
 	d.wantFiring(map[string]string{stopped: "critical"})
-	if pages := d.sent(pager); len(pages) != 1 {
-		t.Errorf("the pager got %d notifications, want one", len(pages))
+	// The advice has changed from a start to a reset, which is notified within three minutes.
+	d.expect(pager, due, 13*time.Minute+30*time.Second, stopped, "has lost its offsets on orders", "Reset it first")
+	if pages := d.sent(pager); len(pages) != 2 {
+		t.Errorf("the pager got %d notifications, want one before the expiry and one after it", len(pages))
 	}
 }

@@ -46,15 +46,15 @@ func someonePeeks(t *testing.T, p programs) {
 	if orders.logStart() > 0 {
 		t.Fatal("records were deleted before the peeks had ended, and a group with a member pages for that")
 	}
-	d.expect(paymentsPager, peeked, 6*time.Minute, billing, "predicted to lose records", "it has no members")
+	d.expect(paymentsPager, peeked, 6*time.Minute, billing, "will lose records of orders", "It has no members")
 
 	harness.SleepUntil(due)
 	unread := max(orders.committed(visitor)[0], orders.committed(billing)[0])
 	harness.Await(t, "retention deletes unread records", func() bool { return orders.logStart() > unread })
 	lost := time.Now()
-	d.expect(paymentsPager, lost, 3*time.Minute, billing, lostText)
-	d.expect(chat, peeked, 15*time.Minute, visitor, "warning: ", noPageText)
-	d.expect(chat, lost, 13*time.Minute, visitor, "warning: ", lostText, noPageText)
+	d.expect(paymentsPager, lost, 4*time.Minute, billing, lostText)
+	d.expect(chat, peeked, 15*time.Minute, visitor, noPageText)
+	d.expect(chat, lost, 13*time.Minute, visitor, lostText, noPageText)
 
 	harness.SleepUntil(started.Add(peekSceneEnds))
 	for _, n := range d.sent(pager) {

@@ -73,7 +73,7 @@ func exportersRestart(t *testing.T, p programs) {
 	downFor3.stop()
 	downFor7.stop()
 	d.compareUntil(6 * time.Minute)
-	d.expect(paymentsPager, d.began, 5*time.Minute, billing, "it has no members")
+	d.expect(paymentsPager, d.began, 5*time.Minute, billing, "It has no members")
 	d.start(downFor3)
 	d.compareUntil(7 * time.Minute)
 	scraped.stop()
@@ -85,7 +85,7 @@ func exportersRestart(t *testing.T, p programs) {
 
 	d.compareUntil(outageBegins)
 	d.expect(chat, d.began, 14*time.Minute, slow)
-	stalledPage := d.expect(pager, d.began, outageBegins, stalled, "It has stalled")
+	stalledPage := d.expect(pager, d.began, outageBegins, stalled, stalled+" has stalled")
 	if first := d.sent(pager)[0]; first.at.Before(d.began.Add(stallPages)) {
 		t.Errorf("%v before the page of the stalled group, the pager got:\n%s\n%s", stalledPage.at.Sub(first.at), first.Title, first.Text)
 	}

@@ -80,7 +80,7 @@ func surgeAfterABurst(t *testing.T, p programs) {
 	if len(pages) == 0 {
 		t.Fatal("the surge did not page before the loss")
 	}
-	pages[0].wantSaying(t, overtaken, "predicted to lose records")
+	pages[0].wantSaying(t, overtaken, "will lose records of events")
 	lead := lost.Sub(pages[0].at)
 	t.Logf("the page of the surge had a lead of %.0f s", lead.Seconds())
 	if lead < leastLead {

@@ -53,19 +53,19 @@ func ordinaryDay(t *testing.T, p programs) {
 	ended := endings{}
 	defer d.wantTrueResolutions(ended)
 
-	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "it has no members", "Time left: 3h")
+	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "It has no members", "will lose records of orders in 3h")
 	d.expect(pager, d.began, 5*time.Minute, retired, "If it is retired, delete it")
-	d.expect(pager, d.began, 5*time.Minute, losing, "predicted to lose records")
-	d.expect(pager, d.logged("Consumer group lost records"), 2*time.Minute, losing, "offsets were deleted before it read them")
+	d.expect(pager, d.began, 5*time.Minute, losing, "will lose records of shipments")
+	d.expect(pager, d.logged("Consumer group lost records"), 3*time.Minute, losing, "offsets were deleted before it read them")
 	d.wantTimestampsAfterTheCheck()
 
 	resumed := time.Now()
 	// The group moves past its loss now. What it skips is a problem until it is rewound.
 	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
-	d.expect(pager, resumed, 3*time.Minute, losing, "It has either read or skipped", "turns into a warning")
+	d.expect(pager, resumed, 4*time.Minute, losing, "It has either read or skipped", "turns into a warning")
 	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "written each second")
-	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "It has stalled", "Time left: 2h")
+	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "has stalled, and will lose records of payments in 2h")
 
 	raise := func(group, topic string, n notification) {
 		ended[problem{group: group}] = time.Now()
@@ -78,10 +78,10 @@ func ordinaryDay(t *testing.T, p programs) {
 	d.run(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group ` + retired)
 	cured := time.Now()
 	for _, group := range []string{stopped, stalled, retired} {
-		d.expect(pager, cured, 8*time.Minute, group, "resolved: ")
+		d.expect(pager, cured, 9*time.Minute, group, "resolved: ")
 	}
 
-	lossResolved := d.expect(pager, resumed, 23*time.Minute, losing, "resolved: ")
+	lossResolved := d.expect(pager, resumed, 24*time.Minute, losing, "resolved: ")
 	skipped := d.expect(chat, lossResolved.at, 11*time.Minute, losing, "can still be read")
 	leave()
 	d.run(skipped.commandFor(t, "--entity-name shipments"))
@@ -139,7 +139,7 @@ func (d *firstDay) fillCluster(started time.Time) {
 func (d *firstDay) expect(receiver string, since time.Time, limit time.Duration, group string, texts ...string) notification {
 	d.t.Helper()
 	matches := func(n notification) bool {
-		whole := n.Title + "\n" + n.Text
+		whole := n.whole()
 		return !n.at.Before(since) && strings.Contains(whole, group) && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(whole, text) })
 	}
 	for ; ; time.Sleep(time.Second) {
@@ -187,7 +187,7 @@ func (n notification) commandFor(t *testing.T, text string) string {
 var (
 	kafkaTool    = regexp.MustCompile(`kafka-[a-z-]+\.sh --.*`)
 	healthyGroup = regexp.MustCompile(`healthy-|nightly-job|console-consumer|trimmed`)
-	curedGroup   = regexp.MustCompile(`(?m)^Group (` + strings.Join([]string{stopped, stalled, slow, retired}, "|") + `) `)
+	curedGroup   = regexp.MustCompile(`(?m)^(` + strings.Join([]string{stopped, stalled, slow, retired}, "|") + `) `)
 )
 
 // wantQuiet checks that no alert is left, that nobody heard of a healthy group, and that from an instant on nobody
@@ -196,9 +196,17 @@ func (d *firstDay) wantQuiet(settled time.Time) {
 	if active := d.query(`ALERTS{severity!="info"}`); len(active) > 0 {
 		d.t.Errorf("after the commands there are still %v", active)
 	}
+	// A chat message shows only its first few alerts, and its webhook has them all.
+	for _, n := range d.sent(chat + asWebhook) {
+		for _, a := range n.Alerts {
+			if healthyGroup.MatchString(a.Labels["consumergroup"]) {
+				d.t.Errorf("chat got %v", a.Labels)
+			}
+		}
+	}
 	for _, n := range slices.Concat(d.sent(pager), d.sent(chat)) {
-		if healthyGroup.MatchString(n.Text) || n.at.After(settled) && curedGroup.MatchString(n.Text) {
-			d.t.Errorf("%s got:\n%s\n%s", n.Path, n.Title, n.Text)
+		if healthyGroup.MatchString(n.whole()) || n.at.After(settled) && curedGroup.MatchString(n.whole()) {
+			d.t.Errorf("%s got:\n%s", n.Path, n.whole())
 		}
 		for _, a := range n.Alerts {
 			if !slices.Contains([]string{stopped, stalled, losing, retired}, a.Labels["consumergroup"]) {

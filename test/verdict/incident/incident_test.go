@@ -3,9 +3,6 @@ package incident
 import (
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -71,7 +68,8 @@ func serviceStops(in *incident) {
 		topics[i].writeBacklog(500, time.Now().Add(seconds*time.Second))
 	}
 
-	m.await(pager, "the first page", anything).wantSaying(t, "Group "+group, "it has no members", "Time left: ", "/group?name="+group)
+	m.await(pager, "the first page", anything).wantSaying(t, group+" has stopped, and will lose records of service-", " in 4m",
+		"Deadline: ", "It has no members", "/group?name="+group)
 	page := m.await(pager, "a page about all topics", func(n notification) bool { return len(n.Alerts.Firing()) >= len(topics) })
 	commands := page.commands()
 	if len(commands) != len(topics) {
@@ -84,7 +82,7 @@ func serviceStops(in *incident) {
 	m.await(pager, "the page is resolved", resolved)
 	harness.SleepUntil(raised.Add(settled))
 
-	if active := m.query(`ALERTS{alert!="Raised", reason!="paged"} or kafka_retention_verdict_alert{alert!="Raised"}`); len(active) > 0 {
+	if active := m.query(`ALERTS{alert!="Raised"} or kafka_retention_verdict_alert{alert!="Raised"}`); len(active) > 0 {
 		t.Errorf("after the commands there are still %v", active)
 	}
 	if notices := m.query(`ALERTS{alert="Raised", severity="info", reason="unsafe"}`); len(notices) != len(topics) {
@@ -117,7 +115,18 @@ func fortyGroupsLag(in *incident) {
 	l.writeBacklog(500, time.Now().Add(12*time.Minute))
 
 	message := m.await(chat, "a chat message", anything)
-	message.wantSaying(in.t, "warning: ", "40 groups", "forty-00", "forty-39")
+	alerts := m.await(chat+asWebhook, "the alerts of that message", anything).Alerts.Firing()
+	warned := map[string]bool{}
+	for _, a := range alerts {
+		if a.Labels["severity"] == "warning" {
+			warned[a.Labels["consumergroup"]] = true
+		}
+	}
+	if len(warned) != groups {
+		in.t.Errorf("the message warns of %d groups, want %d", len(warned), groups)
+	}
+	shown := strings.Count(message.whole(), " has stopped, and will lose records of "+l.name)
+	message.wantSaying(in.t, "forty-00 has stopped", fmt.Sprintf("+%d more", len(alerts)-1), fmt.Sprintf("Alerts not shown: %d.", len(alerts)-shown))
 	harness.SleepUntil(message.at.Add(settled))
 	if messages, pages := len(m.sent(chat)), len(m.sent(pager)); messages != 1 || pages != 0 {
 		in.t.Errorf("%d chat messages and %d pages, want one message", messages, pages)
@@ -172,9 +181,8 @@ func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.
 	if reported > skipped*103/100 {
 		t.Errorf("the page reports %d skipped records, and the consumer missed %d", reported, skipped)
 	}
-	// Prometheus sends an alert's text again only once a minute, so the time left may be that old.
-	if late := page.deadline(t).Sub(readableUntil); late < -5*time.Second || late > time.Minute+5*time.Second {
-		t.Errorf("the page's time left ends %v after the deletion", late)
+	if late := page.deadline(t).Sub(readableUntil); late < -time.Minute-5*time.Second || late > 5*time.Second {
+		t.Errorf("the page's deadline is %v after the deletion", late)
 	}
 	return page
 }
@@ -195,7 +203,7 @@ func transactionIsOpen(in *incident) {
 	harness.Must(t, producer.BeginTransaction())
 	harness.Must(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: l.name, Timestamp: written}).FirstErr())
 	l.writeBacklog(500, written.Add(retention))
-	m.await(pager, "the first page", anything).wantSaying(t, "Group "+group, "blocked by an open transaction")
+	m.await(pager, "the first page", anything).wantSaying(t, group+" is blocked", "blocked by an open transaction")
 
 	harness.Must(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
 	m.await(pager, "the page is resolved", resolved)
@@ -214,13 +222,9 @@ func offsetsExpire(in *incident) {
 	if !maps.Equal(l.committed(group), stoppedAt) {
 		t.Error("the page came after the expiry")
 	}
-	page.wantSaying(t, "it has no members", "offsets will expire", "whatever the topic's retention")
+	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "offsets will expire", "whatever the topic's retention")
 	in.run(onlyCommand(t, page))
-	saved, err := os.ReadFile(filepath.Join(in.workDir, group+"-offsets.csv"))
-	harness.Must(t, err)
-	if rows := slices.Sorted(slices.Values(strings.Fields(string(saved)))); !slices.Equal(rows, []string{l.name + ",0,10", l.name + ",1,10", l.name + ",2,10"}) {
-		t.Errorf("the page's command saved %q", saved)
-	}
+	in.wantSaved(group, l.name+",0,10", l.name+",1,10", l.name+",2,10")
 	harness.Await(t, "the exporter reports the expiry", func() bool {
 		return len(m.query(`kafka_retention_verdict_severity{risk="offsets_expired"} == 3`)) > 0
 	})
@@ -312,11 +316,7 @@ func topicIsLeft(in *incident) {
 		return len(alerts) > 0
 	})
 	in.run(onlyCommand(t, notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}))
-	saved, err := os.ReadFile(filepath.Join(in.workDir, "left_behind-offsets.csv"))
-	harness.Must(t, err)
-	if rows := slices.Sorted(slices.Values(strings.Fields(string(saved)))); !slices.Equal(rows, []string{kept.name + ",0,10", left.name + ",0,10", left.name + ",1,10"}) {
-		t.Errorf("the command saved %q", saved)
-	}
+	in.wantSaved("left_behind", kept.name+",0,10", left.name+",0,10", left.name+",1,10")
 }
 
 func onlyCommand(t *testing.T, n notification) string {

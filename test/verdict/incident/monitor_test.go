@@ -185,11 +185,14 @@ func (m *monitor) wantOneIncident() {
 	}
 }
 
+// whole returns the title and the text. Only the title names the group and the topic of the first alert.
+func (n notification) whole() string { return n.Title + "\n" + n.Text }
+
 // wantSaying checks that a notification contains each of the texts.
 func (n notification) wantSaying(t *testing.T, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
-		if !strings.Contains(n.Title+"\n"+n.Text, text) {
+		if !strings.Contains(n.whole(), text) {
 			t.Errorf("no %q in:\n%s\n%s", text, n.Title, n.Text)
 		}
 	}
@@ -205,12 +208,12 @@ func (n notification) find(t *testing.T, pattern string) string {
 	return match[1]
 }
 
-// deadline returns the time at which the first "Time left" ends.
+// deadline returns the first deadline in the text, which is rounded down to a minute.
 func (n notification) deadline(t *testing.T) time.Time {
 	t.Helper()
-	left, err := time.ParseDuration(strings.ReplaceAll(n.find(t, `Time left: (.+)\.\n`), " ", ""))
+	deadline, err := time.Parse("2006-01-02 15:04", n.find(t, `Deadline: (.{16}) UTC\.`))
 	harness.Must(t, err)
-	return n.at.Add(left)
+	return deadline
 }
 
 var commandAtLineEnd = regexp.MustCompile(`(?m)(?::|^\d\.) ((?:kafka-[a-z-]+\.sh --|printf ).*)$`)
