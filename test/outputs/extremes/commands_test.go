@@ -69,7 +69,7 @@ func harm(t *topic, own config, command, text string) string {
 		return `it deletes offsets and does not say "if it is retired"`
 	case has("--reset-offsets") && !has("--dry-run"):
 		return "it is no dry run"
-	case has("--reset-offsets") && !has("--to-earliest", "--to-current", "--from-file"):
+	case has("--reset-offsets") && !has("--to-earliest", "--shift-by 0 ", "--to-current", "--from-file"):
 		return "it may move offsets forward"
 	}
 	return ""
@@ -92,17 +92,18 @@ func TestHarmfulCommandsAreRecognized(t *testing.T) {
 	const alter = "kafka-configs.sh --alter --add-config "
 	tiered := config{"remote.storage.enable": "true", "local.retention.ms": "1000"}
 	for command, own := range map[string]config{
-		alter + "'retention.ms=1000'":                                    {},
-		alter + "retention.bytes=1000000000000":                          {},
-		alter + "retention.ms=9223372036854775808":                       {},
-		alter + "retention.ms=999 # deletes the records older than that": tiered,
-		alter + "'cleanup.policy=[compact,delete]'":                      {"cleanup.policy": "compact"},
-		alter + "segment.ms=1000":                                        {},
-		"kafka-configs.sh --alter --delete-config retention.ms":          {"retention.ms": "-1"},
-		"kafka-consumer-groups.sh --reset-offsets --to-latest --dry-run": {},
-		"kafka-consumer-groups.sh --delete --group g":                    {},
-		"kafka-consumer-groups.sh --topic app.logs: --describe":          {},
-		"kafka-delete-records.sh --offset-json-file offsets.json":        {},
+		alter + "'retention.ms=1000'":                                     {},
+		alter + "retention.bytes=1000000000000":                           {},
+		alter + "retention.ms=9223372036854775808":                        {},
+		alter + "retention.ms=999 # deletes the records older than that":  tiered,
+		alter + "'cleanup.policy=[compact,delete]'":                       {"cleanup.policy": "compact"},
+		alter + "segment.ms=1000":                                         {},
+		"kafka-configs.sh --alter --delete-config retention.ms":           {"retention.ms": "-1"},
+		"kafka-consumer-groups.sh --reset-offsets --to-latest --dry-run":  {},
+		"kafka-consumer-groups.sh --reset-offsets --shift-by 5 --dry-run": {},
+		"kafka-consumer-groups.sh --delete --group g":                     {},
+		"kafka-consumer-groups.sh --topic app.logs: --describe":           {},
+		"kafka-delete-records.sh --offset-json-file offsets.json":         {},
 	} {
 		if harm(&topic{}, own, command, command) == "" {
 			t.Errorf("%s passes on %v", command, own)
