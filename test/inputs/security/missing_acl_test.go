@@ -76,7 +76,7 @@ func degradations() []degradation {
 
 // missingForecasts returns the sorted series that report the groups on the closed topic as without a forecast.
 func missingForecasts(reason, topic, partition string) (series []string) {
-	message := "It has no forecast (reason " + reason + "), so retention could delete unread records without a page beforehand. " +
+	message := "It has no forecast on this topic. Without a forecast (reason " + reason + "), retention could delete unread records with no page beforehand. " +
 		"The runbook of KafkaRetentionForecastMissing has the fix for each reason."
 	for kind := range readers() {
 		series = append(series,

@@ -107,7 +107,7 @@ func hangsOnFewRecords(s *stage) {
 	orders.write(0, 10)
 	orders.awaitRaise()
 	s.sleepUntil(quietReturnsAt)
-	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "It has stalled"})
+	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "Its members do not commit"})
 	billing.rate.Store(fullSpeed)
 	wantQuietRecovery(billing)
 }
