@@ -17,7 +17,7 @@ type Recoveries struct {
 	// Growing and Shrinking have the offsets read and the milliseconds that this took, before and after the peak.
 	Growing   [2]int64 `json:"g,omitzero"`
 	Shrinking [2]int64 `json:"k,omitzero"`
-	// Offset is the committed offset at the time At, when the backlog was last observed.
+	// Offset is the committed offset at the time At, when the backlog was last observed. At is 0 if the group was resting then.
 	Offset model.Offset  `json:"o,omitempty"`
 	At     model.Instant `json:"a,omitempty"`
 }
@@ -71,11 +71,15 @@ func (q *Pair) ObserveBacklog(b Backlog) {
 func (r *Recoveries) observe(b Backlog, offset model.Offset, at model.Instant) {
 	reset := offset < r.Offset || offset > r.Offset && b.MovedByTool
 	r.Helped = r.Helped || reset || b.Limit != r.Limit || b.Unread >= b.Limit
-	if !b.Resting {
+	// A group that was resting at either poll has read for an unknown part of the time between them.
+	if !b.Resting && r.At != 0 {
 		r.Shrinking[offsetsRead] += int64(offset - r.Offset)
 		r.Shrinking[millisTaken] += int64(at.Sub(r.At))
 	}
 	r.Offset, r.At = offset, at
+	if b.Resting {
+		r.At = 0
+	}
 	if b.Unread >= r.Peak {
 		r.Peak = b.Unread
 		r.Growing[offsetsRead] += r.Shrinking[offsetsRead]
