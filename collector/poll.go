@@ -113,6 +113,7 @@ func (p *poll) snapshot(c *Collector) *model.Snapshot {
 		Beside:       c.local.sidecarOf(),
 		Problems:     slices.DeleteFunc(p.listProblems(), c.brokers.isNotOffered),
 		Platform:     c.brokers.platform(p),
+		Secured:      c.config.TLS != nil || c.config.SASL != nil,
 	}
 	c.topology.copyTo(next)
 	c.groups.copyTo(next)

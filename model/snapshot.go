@@ -102,6 +102,8 @@ type Snapshot struct {
 	// GroupsNamed are the groups that are watched by name, listed or not. One without offsets may be
 	// missing from Groups.
 	GroupsNamed []string
+	// Secured is set if the connection to the brokers uses TLS or SASL.
+	Secured bool
 }
 
 // Broker is the state of one broker.

@@ -48,8 +48,12 @@ var missingRules = []missingRule{
 	{"a replacing group is a visitor", "TestOrdinaryCompany SEED=164",
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 
-	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
-		mutant.Replace(verdictPackage+"/plan.go", "case len(reset) > 0:", "case len(reset) > 0 && c.risk != OffsetsExpire:")},
+	{"the nearest risk alone gives the steps", "TestStories/raised-after-loss",
+		mutant.Replace(verdictPackage+"/plan.go", "case !reset.IsEmpty():", "case !reset.IsEmpty() && c.risk != OffsetsExpire:")},
+	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=53",
+		mutant.Replace(verdictPackage+"/wording/commands.go", "--reset-offsets --shift-by 0", "--reset-offsets --to-earliest")},
+	{"an expiry under an open page is not sent", "TestOperatorWhoObeys SEED=31",
+		mutant.Replace(verdictPackage+"/decide.go", "l.markNeededReset()", "")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
 		mutant.Replace(verdictPackage+"/rates.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
 

@@ -1,9 +1,9 @@
 package stories
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,12 +14,11 @@ import (
 // The number of random stories with an operator in test/run and in test/full.
 const quickObeyed, fullObeyed = 12, 300
 
-// TestOperatorWhoObeys holds random stories to one promise: from the first step that an operator takes for a page, the
-// group loses no record that is still in the log, and reads none twice.
+// TestOperatorWhoObeys holds random stories to one promise: an operator who acts on the last notification, however late, and
+// heeds its conditions, makes the group skip or lose no record that is still in the log. It reads none twice, except by a
+// rewind. Only an offset that has become invalid in the last five minutes is excepted.
 //
-// The operator comes in time or only after a loss, and either runs a page's steps as they came or reads the page again
-// after each. Records may be read twice only after a skip that no page could prevent: someone has started the consumer
-// without reading the page, or its offset became invalid after the operator had read it.
+// The operator comes in time, minutes or hours after a loss, or after someone else has started the consumer.
 func TestOperatorWhoObeys(t *testing.T) {
 	judgeSeeds(t, quickObeyed, fullObeyed, func(seed uint64) judgement {
 		run, err := newObeyedRun(seed)
@@ -46,11 +45,14 @@ type obeyedRun struct {
 
 	// goneAtFirstStep counts the records that Kafka had deleted unread when the operator took the first step.
 	goneAtFirstStep model.Offset
-	// invalidAtReading counts the invalid offsets at the time that the operator last read a page.
-	invalidAtReading int
-	mayRepeat        bool
-	// repeatedBefore is the result of repeated at time 0.
+	// repeatedBefore is the result of repeated at the first step.
 	repeatedBefore model.Offset
+	// invalid is the result of invalidOffsets at the last tick, and changedAt is when that last grew.
+	invalid   int
+	changedAt model.Millis
+	// mayRepeat is set after a rewind, and after a start that the promise excepts.
+	mayRepeat bool
+	err       error
 }
 
 // newObeyedRun draws a surge or a consumer that fails, and an operator.
@@ -66,7 +68,6 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 		return nil, err
 	}
 	r.operator.delay = r.duration(sim.Minute, 15*sim.Minute)
-	r.operator.rereads = r.oneIn(2)
 	return r, nil
 }
 
@@ -75,7 +76,7 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 	failing.end = latestLoss
 	failing.drawTopic()
 	failing.drawFailure()
-	if failing.oneIn(4) {
+	if failing.oneIn(2) {
 		for i := range failing.cluster {
 			failing.cluster[i] = strings.Replace(failing.cluster[i], " latest", "", 1)
 		}
@@ -90,13 +91,17 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 
 	r := &obeyedRun{script: &failing.script, kind: "in time"}
 	r.operator.curedSpeed = 200
-	if !r.oneIn(3) {
+	if !r.oneIn(4) {
 		r.kind = "after a loss"
-		r.operator.awayUntil = lostAt + r.duration(10*sim.Minute, min(failing.retention, 20*sim.Hour))
+		longest := min(failing.retention, 20*sim.Hour)
+		if r.oneIn(2) {
+			longest = sim.Hour // The notification has not been repeated yet.
+		}
+		r.operator.awayUntil = lostAt + r.duration(5*sim.Minute, longest)
 	}
-	if r.operator.awayUntil > 0 && r.oneIn(4) {
-		r.kind, r.mayRepeat = "after a start without a reset", true
-		r.add(r.operator.awayUntil-5*sim.Minute, "read billing %g", r.operator.curedSpeed)
+	if r.operator.awayUntil > 0 && r.oneIn(3) {
+		r.kind = "after a start without a reset"
+		r.add(r.operator.awayUntil-3*sim.Minute, "read billing %g", r.operator.curedSpeed)
 	}
 	r.end = max(lostAt, r.operator.awayUntil) + 14*sim.Hour
 	return r, nil
@@ -105,27 +110,50 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 func (r *obeyedRun) play() (string, error) {
 	s := newStory()
 	r.operator.story = s
-	s.After(-s.Elapsed(), func() {
-		r.billing = s.Consumer("billing", "orders")
-		r.repeatedBefore = r.repeated()
-	})
-	r.operator.onRead = func() { r.invalidAtReading = r.invalidOffsets() }
-	r.operator.onStep = func() {
-		if len(r.operator.done) == 0 {
-			r.goneAtFirstStep = recordsGone(r.billing)
+	s.After(-s.Elapsed(), func() { r.billing = s.Consumer("billing", "orders") })
+	s.everyTick(func() {
+		if r.billing == nil {
+			return
 		}
-		// A consumer that runs applies auto.offset.reset by itself.
-		hasSkipped := len(r.operator.done) == 0 && len(r.billing.Skipped) > 0
-		r.mayRepeat = r.mayRepeat || hasSkipped || r.invalidOffsets() > r.invalidAtReading
-	}
+		invalid := r.invalidOffsets()
+		if invalid > r.invalid {
+			r.changedAt = s.Elapsed()
+		}
+		r.invalid = invalid
+	})
+	r.operator.onStep = r.beforeStep
 	s.exporter.polled = append(s.exporter.polled, r.operator.watch)
 	return s.play(r.text())
 }
 
-// invalidOffsets counts the partitions on which a consumer that started now would apply auto.offset.reset.
+// beforeStep notes what the promise allows from a step on, and checks that the consumer is not started without a valid offset.
+func (r *obeyedRun) beforeStep(command string) {
+	s := r.operator.story
+	if len(r.operator.done) == 0 {
+		r.goneAtFirstStep, r.repeatedBefore = recordsGone(r.billing), r.repeated()
+	}
+	isRewind := len(r.billing.Skipped) > 0 && len(r.operator.offsetsIn(command)) > 0
+	r.mayRepeat = r.mayRepeat || isRewind
+	if command != mend || r.invalid == 0 || r.billing.Running && r.billing.Speed > 0 {
+		return
+	}
+	if s.Elapsed()-r.changedAt <= 5*sim.Minute {
+		r.mayRepeat = true
+		return
+	}
+	r.err = cmp.Or(r.err, fmt.Errorf("at %s billing is started, although it has had an invalid offset since %s", clock(s.Elapsed()), clock(r.changedAt)))
+}
+
+// invalidOffsets counts the partitions with unread records on which a consumer that started now would apply auto.offset.reset.
+// An offset that has expired counts twice, so that the count also grows when one below the log start expires.
 func (r *obeyedRun) invalidOffsets() (count int) {
 	for i, p := range r.billing.Topic.Partitions {
-		if !r.billing.HasOffset(i) || r.billing.Offsets[i] < p.Log.Start() {
+		switch {
+		case r.billing.Offsets[i] >= p.Log.End():
+			continue
+		case !r.billing.HasOffset(i):
+			count += 2
+		case r.billing.Offsets[i] < p.Log.Start():
 			count++
 		}
 	}
@@ -142,6 +170,9 @@ func (r *obeyedRun) repeated() model.Offset {
 }
 
 func (r *obeyedRun) checkNothingMoreLost() error {
+	if r.err != nil {
+		return r.err
+	}
 	_, deletedAhead := r.billing.Unread()
 	if missed := r.billing.Missed + deletedAhead; missed > r.goneAtFirstStep {
 		return fmt.Errorf("billing misses %d records, of which only %d were deleted before the first step", missed, r.goneAtFirstStep)
@@ -149,7 +180,7 @@ func (r *obeyedRun) checkNothingMoreLost() error {
 	if repeated := r.repeated() - r.repeatedBefore; repeated > 0 && !r.mayRepeat {
 		return fmt.Errorf("billing reads %d records twice", repeated)
 	}
-	if !r.billing.Running && !slices.Contains(r.operator.todo, mend) && r.kind != "surge" {
+	if !r.billing.Running && !r.operator.busy && r.kind != "surge" {
 		return errors.New("no page has said to start billing")
 	}
 	return nil

@@ -9,31 +9,31 @@ import (
 
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// operator does what the pages for the group billing say, and nothing else. It knows their text and the consumer.
+// operator does what the last notification about the group billing says, and nothing else. It heeds only the conditions
+// that the text states, and can tell from the consumer's logs whether they hold.
 type operator struct {
 	story *story
-	// awayUntil is the time before which it reads no page.
+	phone phone
+	// awayUntil is the time before which it takes no step.
 	awayUntil model.Millis
-	// delay is how long it takes for each step.
+	// delay is how long it takes to begin, and to go on after a raise.
 	delay model.Millis
-	// rereads is set if it reads the page again after each step, and otherwise it runs all steps of the page as it came.
-	rereads bool
 	// curedSpeed is how many records the consumer reads each second once its fault is mended.
 	curedSpeed float64
 
-	page *wording.Text // page is the present page, or nil.
-	// todo has the steps that it has yet to take, and done the commands that it has run.
-	todo []string
-	done []string
-	busy bool
-	// onRead and onStep are called when it reads a page, and before each step.
-	onRead, onStep func()
+	// obeyed is the notification from which todo has the remaining steps. done has the commands that it has run.
+	obeyed *notification
+	todo   []wording.Step
+	done   []string
+	busy   bool
+	// onStep is called before each step.
+	onStep func(command string)
 }
 
 // mend is the step that starts, repairs or speeds up the consumer.
@@ -41,105 +41,145 @@ const mend = "mend the consumer"
 
 var (
 	asksToMend  = regexp.MustCompile(`(?i)start its consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
+	commandLine = regexp.MustCompile(`(?m)(kafka-[\w-]+\.sh --|printf ).*$`)
 	addedConfig = regexp.MustCompile(`(retention\.\w+)=(-?\d+)`)
-	resetTarget = regexp.MustCompile(`--topic orders:([\d,]+) --reset-offsets --to-(?:earliest|offset (\d+))`)
+	resetTarget = regexp.MustCompile(`--topic orders(?::([\d,]+))? --reset-offsets --(to-earliest|shift-by 0|to-offset (\d+))`)
 	resetRow    = regexp.MustCompile(`orders,(\d+),(\d+)`)
 )
 
-// watch notes the present page, and begins to work on it.
+// watch takes in a poll, and begins to work if there is a new notification. Only a page makes it look at the phone.
 func (o *operator) watch(result *engine.Result) {
-	o.page = nil
-	for _, v := range result.Verdicts {
-		if v.Group == "billing" && v.Severity == alertconfig.Critical {
-			o.page = new(wording.Of(v.Alerts[0].Decision))
-		}
-	}
-	if !o.busy && o.story.Elapsed() >= o.awayUntil {
-		o.read()
-		o.scheduleStep()
+	o.phone.watch(o.story, result)
+	hasNews := o.phone.hasPaged && o.phone.last != o.obeyed
+	if hasNews && !o.busy && o.story.Elapsed() >= o.awayUntil {
+		o.busy = true
+		o.story.After(o.delay, o.work)
 	}
 }
 
-// read replaces the steps to take by those of the present page, if there is one. It leaves out those that were taken.
-func (o *operator) read() {
-	if o.page == nil {
+// work takes the next step of the last notification.
+func (o *operator) work() {
+	if o.phone.last != o.obeyed {
+		o.obeyed = o.phone.last
+		o.todo = o.stepsOf(o.obeyed.text)
+	}
+	if len(o.todo) == 0 {
+		o.busy = false
 		return
 	}
-	o.todo = nil
-	// The operator can tell from the consumer's logs whether it has skipped records.
-	if strings.Contains(o.page.Advice, "If it has read them") && len(o.story.Consumer("billing", "orders").Skipped) == 0 {
-		return
+	step := o.todo[0]
+	o.todo = o.todo[1:]
+	if o.applies(step) {
+		o.onStep(step.Command)
+		o.take(step)
 	}
-	for _, step := range o.page.Steps() {
-		// A reset from a file is one step for the operator, who writes the file first.
-		if !slices.Contains(o.done, step.Command) && !strings.Contains(step.Command, "--from-file") {
-			o.todo = append(o.todo, step.Command)
-		}
+	pause := sim.Minute
+	if addedConfig.MatchString(step.Command) {
+		pause = o.delay
 	}
-	if asksToMend.MatchString(o.page.Advice) && !slices.Contains(o.done, mend) {
-		o.todo = append(o.todo, mend)
-	}
-	o.onRead()
+	o.story.After(pause, o.work)
 }
 
-func (o *operator) scheduleStep() {
-	o.busy = len(o.todo) > 0
-	if !o.busy {
-		return
+// stepsOf returns the steps of a message. Writing the offsets to a file and reading that are one step.
+func (o *operator) stepsOf(message string) (steps []wording.Step) {
+	if strings.Contains(message, "If it has read them") && len(o.billing().Skipped) == 0 {
+		return nil
 	}
-	o.story.After(o.delay, func() {
-		o.onStep()
-		o.take(o.todo[0])
-		o.done, o.todo = append(o.done, o.todo[0]), o.todo[1:]
-		o.story.After(2*o.story.Configs, func() {
-			if o.rereads {
-				o.read()
-			}
-			o.scheduleStep()
-		})
-	})
+	for _, line := range commandLine.FindAllString(message, -1) {
+		command, note := human.CutShellComment(line)
+		if strings.Contains(command, "--from-file") {
+			steps[len(steps)-1].Note = note
+		} else {
+			steps = append(steps, wording.Step{Command: command, Note: note})
+		}
+	}
+	if asksToMend.MatchString(message) {
+		steps = append(steps, wording.Step{Command: mend})
+	}
+	return steps
+}
+
+func (o *operator) billing() *sim.Consumer { return o.story.Consumer("billing", "orders") }
+
+// applies reports whether a step is still to be taken.
+func (o *operator) applies(step wording.Step) bool {
+	if slices.Contains(o.done, step.Command) && !strings.Contains(step.Command, "--shift-by") {
+		return false
+	}
+	if !strings.Contains(step.Note, "Skip it if the group has read there since") {
+		return true
+	}
+	for partition := range o.offsetsIn(step.Command) {
+		if o.billing().RecordsRead(partition) > o.obeyed.recordsRead[partition] {
+			return false
+		}
+	}
+	return true
 }
 
 // take carries out one step, as Kafka's tools would.
-func (o *operator) take(step string) {
-	s := o.story
-	c := s.Consumer("billing", "orders")
-	s.out.addf("the operator: %s", shorten.Replace(step))
+func (o *operator) take(step wording.Step) {
+	s, c := o.story, o.billing()
+	s.out.addf("the operator: %s", shorten.Replace(step.Command))
 	s.out.check.forgetForecasts()
-	switch offsets := offsetsIn(step); {
-	case step == mend:
+	o.done = append(o.done, step.Command)
+	switch offsets := o.offsetsIn(step.Command); {
+	case step.Command == mend:
 		s.batches[c]++
 		s.Read(c, o.curedSpeed)
-	case strings.Contains(step, "--add-config"):
-		for _, entry := range addedConfig.FindAllStringSubmatch(step, -1) {
+	case strings.Contains(step.Command, "--add-config"):
+		for _, entry := range addedConfig.FindAllStringSubmatch(step.Command, -1) {
 			value, _ := strconv.ParseInt(entry[2], 10, 64)
 			s.Set(c.Topic, topicconfig.Key(entry[1]), sim.Override(value))
 		}
 	case len(offsets) > 0:
-		wasRunning := c.Running
-		for partition, p := range c.Topic.Partitions {
-			if to, listed := offsets[partition]; listed {
-				s.Reset(c, partition, max(to, p.Log.Start()))
+		o.reset(step, offsets)
+	case !strings.Contains(step.Command, "-offsets"): // Saving the offsets changes nothing.
+		s.out.fail(fmt.Errorf("the operator does not understand %q", step.Command))
+	}
+}
+
+// reset moves the group to some offsets. The tool refuses to shift an offset that does not exist.
+func (o *operator) reset(step wording.Step, offsets map[int]model.Offset) {
+	s, c := o.story, o.billing()
+	for partition := range offsets {
+		if strings.Contains(step.Command, "--shift-by") && !c.HasOffset(partition) {
+			s.out.addf("the step fails")
+			if strings.Contains(step.Note, "If it fails, see the group's page") {
+				o.phone.last = o.phone.present
 			}
+			return
 		}
-		if wasRunning {
-			s.After(s.Poll, func() { s.Read(c, c.Speed) })
+	}
+	wasRunning := c.Running
+	for partition, p := range c.Topic.Partitions {
+		if to, listed := offsets[partition]; listed {
+			s.Reset(c, partition, max(to, p.Log.Start()))
 		}
-	case !strings.Contains(step, "-offsets.csv"): // Saving the offsets changes nothing.
-		s.out.fail(fmt.Errorf("the operator does not understand %q", step))
+	}
+	if wasRunning {
+		s.After(s.Poll, func() { s.Read(c, c.Speed) })
 	}
 }
 
 // offsetsIn returns, by partition, the offsets to which a command resets the group. The log start is 0.
-func offsetsIn(command string) map[int]model.Offset {
+func (o *operator) offsetsIn(command string) map[int]model.Offset {
 	offsets := map[int]model.Offset{}
-	if target := resetTarget.FindStringSubmatch(command); target != nil {
-		for partition := range strings.SplitSeq(target[1], ",") {
-			offsets[int(number(partition))] = model.Offset(number(target[2]))
-		}
-	}
 	for _, row := range resetRow.FindAllStringSubmatch(command, -1) {
 		offsets[int(number(row[1]))] = model.Offset(number(row[2]))
+	}
+	target := resetTarget.FindStringSubmatch(command)
+	if target == nil {
+		return offsets
+	}
+	for partition := range o.billing().Topic.Partitions {
+		isNamed := target[1] == "" || slices.Contains(strings.Split(target[1], ","), strconv.Itoa(partition))
+		switch {
+		case isNamed && target[2] == "shift-by 0":
+			offsets[partition] = o.billing().Offsets[partition]
+		case isNamed:
+			offsets[partition] = model.Offset(number(target[3]))
+		}
 	}
 	return offsets
 }

@@ -83,7 +83,11 @@ func (t *transcript) addResult(r *engine.Result) {
 	for _, v := range r.Verdicts {
 		for _, a := range v.Alerts {
 			subject := strings.Join(strings.Fields(fmt.Sprint(v.Group, " on ", v.Topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
-			say(subject, statement{string(a.Severity), wording.Message(a.Decision)}, func() string { return timeLeft(a, t.cluster.Now) })
+			s := statement{string(a.Severity), wording.Message(a.Decision, wording.NoLogin)}
+			if s != t.said[subject] {
+				t.fail(checkFitsWithLongNames(&a))
+			}
+			say(subject, s, func() string { return timeLeft(a, t.cluster.Now) })
 		}
 	}
 	for _, raise := range r.Raises {

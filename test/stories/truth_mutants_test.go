@@ -15,9 +15,9 @@ type untrueFigure struct {
 	edit               mutant.Edit
 }
 
-var longerTimeLeft = mutant.Replace(verdictPackage+"/decide.go", "Deadline: r.deadlineOf(lead),",
+var longerTimeLeft = mutant.Replace(verdictPackage+"/decide.go", "Deadline: deadline,",
 	`Deadline: func() model.Maybe[model.Instant] {
-		at, known := r.deadlineOf(lead).Get()
+		at, known := deadline.Get()
 		if known && at != model.Forever {
 			at = r.now.Add(at.Sub(r.now) * 14 / 10)
 		}

@@ -189,6 +189,10 @@ func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Al
 	}
 	m.forecastAt = now
 	c, prose := key.consumer, m.text.Why+m.text.What+m.text.Advice
+	// NotConsumed gives the time left of its own partitions only, and another alert those of the rest.
+	if key.name == verdict.NotConsumed && v.Deadline.Or(at) < at {
+		return
+	}
 	if key.name == verdict.HalfUsed {
 		prose += wording.Of(v.Decision).What
 	}
@@ -203,7 +207,7 @@ func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Al
 		return
 	}
 	isBound := sized || slices.ContainsFunc(conditionalWords, func(words string) bool { return strings.Contains(prose, words) })
-	assumesStop := strings.Contains(prose, "It has stopped") || strings.Contains(prose, "It has stalled")
+	assumesStop := a.Decision.Cause == verdict.NoMembers || a.Decision.Cause == verdict.Stalled
 	t.forecasts = append(t.forecasts, statedTimeLeft{key, now, at, isBound, assumesStop, v.Expiry.IsKnown(), rewindOf(key, losses)})
 }
 

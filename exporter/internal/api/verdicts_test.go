@@ -59,7 +59,7 @@ func TestOnlyTheExpiryOfAGroupInUseCountsForCheck(t *testing.T) {
 			exit, verdicts int
 			text           string
 		}{
-			"group=expiring":            {answers.ExitRisk, 1, "critical 2h expiring orders 1 40 no members offsets expire expiring on orders: It has stopped"},
+			"group=expiring":            {answers.ExitRisk, 1, "critical 2h expiring orders 1 40 no members offsets expire expiring on orders: It has no members"},
 			"group=expiring&within=2h":  {answers.ExitRisk, 1, "1 of 1 group at risk within 2h: 1 critical."},
 			"group=expiring&within=1h":  {answers.ExitSafe, 1, "No group is at risk within 1h. The table also lists 1 group with a later or different risk."},
 			"group=unseen":              {answers.ExitSafe, 1, "warning 30m unseen"},

@@ -6,7 +6,6 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -59,7 +58,7 @@ func addProtection(out sampleSet, v *view.View) {
 	if status.StateKnown {
 		out.add(protectExtensions, float64(len(extended)), nil)
 	}
-	addProtectProblems(out, status.Problems, v.Settings)
+	addProtectProblems(out, status.Problems, v)
 }
 
 func changeReasons() []protect.Reason {
@@ -87,7 +86,7 @@ func addExtension(out sampleSet, t *protect.TopicStatus) {
 }
 
 // addProtectProblems adds one series per topic, group and reason. A critical problem takes the place of a warning.
-func addProtectProblems(out sampleSet, problems []protect.Problem, settings alertconfig.Settings) {
+func addProtectProblems(out sampleSet, problems []protect.Problem, v *view.View) {
 	seen := map[protect.Problem]bool{}
 	for _, critical := range []bool{true, false} {
 		for _, p := range problems {
@@ -96,8 +95,8 @@ func addProtectProblems(out sampleSet, problems []protect.Problem, settings aler
 				continue
 			}
 			seen[id] = true
-			severity, owner := p.Routing(settings)
-			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), p.Message}.addTo(out)
+			severity, owner := p.Routing(v.Settings)
+			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), v.Login().AddTo(p.Message)}.addTo(out)
 		}
 	}
 }

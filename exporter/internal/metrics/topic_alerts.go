@@ -33,7 +33,7 @@ func addRaises(out sampleSet, v *view.View) {
 		if r.Safe {
 			reason = "safe"
 		}
-		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(r.Message, r.Command)}.addTo(out)
+		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(r.Message, v.Login().AddTo(r.Command))}.addTo(out)
 	}
 }
 

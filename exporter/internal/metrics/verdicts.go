@@ -43,7 +43,7 @@ func addVerdicts(out sampleSet, v *view.View) {
 		one := &v.Verdicts[i]
 		count[one.Severity]++
 		if len(one.Alerts) > 0 && (one.Severity == alertconfig.Critical || !v.OverLimit(one)) {
-			addVerdict(out, one, messages)
+			addVerdict(out, one, v.Login(), messages)
 		}
 		lossIsDistant := len(one.Alerts) == 0 && one.Deadline.Or(model.Forever) != model.Forever
 		if lossIsDistant && one.Owner != "" && !v.OverLimit(one) {
@@ -70,7 +70,7 @@ func addOwner(out sampleSet, v *verdict.Verdict) {
 	topicAlert{group: v.Group, topic: v.Topic, severity: alertconfig.Info, owner: v.Owner}.addTo(out)
 }
 
-func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Decision]labelID) {
+func addVerdict(out sampleSet, v *verdict.Verdict, login wording.Login, messages map[*verdict.Decision]labelID) {
 	subject := out.labels("consumergroup", view.LabelValue(v.Group), "topic", view.LabelValue(v.Topic))
 	owner := view.LabelValue(v.Owner)
 	if v.Severity != "" {
@@ -81,10 +81,12 @@ func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Decisio
 		a := &v.Alerts[i]
 		message, known := messages[a.Decision]
 		if !known {
-			message = out.id("message", strings.ToValidUTF8(wording.Message(a.Decision), "?"))
+			message = out.id("message", strings.ToValidUTF8(wording.Message(a.Decision, login), "?"))
 			messages[a.Decision] = message
 		}
-		out.add(verdictAlert, view.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
-			"alert", string(a.Name), "severity", string(a.Severity), "owner", owner, "status", a.Status, "reason", a.Reason))
+		for _, reason := range a.Reasons() {
+			out.add(verdictAlert, view.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
+				"alert", string(a.Name), "severity", string(a.Severity), "owner", owner, "status", a.Status, "reason", reason))
+		}
 	}
 }

@@ -3,6 +3,7 @@
 package view
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -43,6 +44,9 @@ func newView(s *State, fresh Freshness) *View {
 	}
 	return v
 }
+
+// Login returns whether a command that a person pastes must log in.
+func (v *View) Login() wording.Login { return wording.Login(v.Snapshot != nil && v.Snapshot.Secured) }
 
 // countDropped corrects Unknown for the pairs that are stale or over the limit, and ends the view when the next
 // forecast goes stale.

@@ -41,6 +41,10 @@ type state struct {
 	Recovering bool `json:"rc,omitempty"`
 	// Visitor is set while the group is a visitor without members, whose alerts are at most warnings.
 	Visitor bool `json:"vi,omitempty"`
+	// AfterPage is set while a HalfUsed alert is only info, because its group pages or is catching up after a page.
+	AfterPage bool `json:"ap,omitempty"`
+	// OverlapUntil is until when an alert that has a reason for a reset is also reported without it; see [Alert.Reasons].
+	OverlapUntil model.Instant `json:"-"`
 	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
 	StaleSince model.Instant `json:"to,omitempty"`
 }
@@ -48,7 +52,13 @@ type state struct {
 // alerts are the alerts of one group on one topic.
 type alerts []Alert
 
-func (a *Alert) id() alertID { return alertID{a.Name, a.Status, a.Reason} }
+// id returns what identifies an alert from one report to the next. It stays the same when the alert gets a reason for a reset.
+func (a *Alert) id() alertID {
+	if a.Reason == expiredReason || a.Reason == needsResetReason {
+		return alertID{name: a.Name}
+	}
+	return alertID{a.Name, a.Status, a.Reason}
+}
 
 // index returns the position of the alert with that id, or -1.
 func (as alerts) index(id alertID) int {
@@ -56,6 +66,17 @@ func (as alerts) index(id alertID) int {
 }
 
 func (as alerts) hasID(id alertID) bool { return as.index(id) >= 0 }
+
+// withID returns the alert with that id. If there is none, it returns the zero value, which stands for an alert that is off.
+func (as alerts) withID(id alertID) Alert {
+	if i := as.index(id); i >= 0 {
+		return as[i]
+	}
+	return Alert{}
+}
+
+// hasStopped reports whether the alert's cause is that its group reads nothing.
+func (a *Alert) hasStopped() bool { return a.state.Cause == NoMembers || a.state.Cause == Stalled }
 
 // isPageForLoss reports whether an alert for a predicted or an actual loss is critical, before its severity is capped.
 func (a Alert) isPageForLoss() bool {

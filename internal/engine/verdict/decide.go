@@ -3,6 +3,7 @@ package verdict
 import (
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -45,6 +46,7 @@ func (d *decider) alertsFor(r *risks) alerts {
 	*l = lifecycle{situation: r.situation, risks: r, raised: l.raised[:0]}
 	l.raiseAlerts()
 	l.capSeverities()
+	l.markNeededReset()
 	l.dropMissingBesidePage()
 	l.notePaging()
 	slices.SortStableFunc(l.raised, compareAlerts)
@@ -60,6 +62,7 @@ func (v *Verdict) summarize(r *risks) {
 		if first.Name != ForecastMissing || r.thresholds.waitIsOver(first.state, threshold.MissingWait) {
 			v.Severity = first.Severity
 		}
+		v.hasPaged = v.Severity == alertconfig.Critical && r.thresholds.waitIsOver(first.state, threshold.PageWait)
 	}
 	isRetention := func(c condition) bool { return c.risk == Retention }
 	shown, found := v.alertToShow(r)
@@ -123,14 +126,15 @@ func describe(r *risks, lead *condition, next state) Alert {
 		next.StaleSince = diagnosis.staleSince(lead.pair)
 		next.Cause, next.Rates = diagnosis.causeAndRates(lead, next.Rates)
 	}
+	deadline := r.deadlineOf(lead)
 	decision := &Decision{
-		Alert: lead.id.name, Risk: next.Risk, Cause: next.Cause,
+		Alert: lead.id.name, Risk: next.Risk, Cause: next.Cause, HasDeadline: deadline.Or(model.Forever) != model.Forever,
 		Evidence: diagnosis.evidence(lead, next),
 		Threat:   threatOf(r, lead),
 		Plan:     planFor(r, lead, next),
 	}
 	return Alert{
 		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,
-		Deadline: r.deadlineOf(lead), Decision: decision, state: next,
+		Deadline: deadline, Decision: decision, state: next,
 	}
 }

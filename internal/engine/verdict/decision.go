@@ -11,6 +11,8 @@ type Decision struct {
 	Alert AlertName // Alert is empty for a verdict that only lacks a forecast.
 	Risk  Risk
 	Cause Cause
+	// HasDeadline is set if the alert's deadline is a time. That time is no part of the message, because it keeps changing.
+	HasDeadline bool
 
 	Evidence Evidence // Evidence has the figures for Cause.
 	Threat   Threat   // Threat has the figures for Risk.

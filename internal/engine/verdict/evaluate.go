@@ -81,11 +81,29 @@ type evaluation struct {
 
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
 	groupLosses map[string][]predictor.LossRecord
-	established map[string]bool // established has the new groups that can no longer be visitors.
+	established map[string]bool     // established has the new groups that can no longer be visitors.
+	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
 	lowered     map[string][]Lowering
 	resets      groupResets
 	raises      retentionRaises
 	shared      shared
+}
+
+// ownedGroup is a group with the owner of some of its topics.
+type ownedGroup struct{ group, owner string }
+
+// recallGroups fills e.established and e.paged with what the last verdict on any topic says about its whole group.
+func (e *evaluation) recallGroups(last []Verdict) {
+	e.established, e.paged = map[string]bool{}, map[ownedGroup]bool{}
+	for i := range last {
+		v := &last[i]
+		if v.established {
+			e.established[v.Group] = true
+		}
+		if v.hasPaged {
+			e.paged[ownedGroup{v.Group, v.Owner}] = true
+		}
+	}
 }
 
 // indexLosses fills e.groupLosses with the report's losses that still matter to a verdict, by group.
@@ -192,7 +210,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		shared:   newShared(),
 	}
 	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
-	e.established = establishedGroups(j.last)
+	e.recallGroups(j.last)
 	e.indexLosses()
 	return e
 }

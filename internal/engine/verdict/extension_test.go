@@ -44,7 +44,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 			if v.Severity != test.want || v.Deadline != c.in(max(test.left, test.protected)) {
 				t.Errorf("the severity is %q and the deadline %v: %+v", v.Severity, v.Deadline, v)
 			}
-			message := wording.Message(v.Decision)
+			message := wording.Message(v.Decision, wording.NoLogin)
 			for _, want := range []string{"would be deleted by the original retention.ms (7d)", "protected until " + wording.Timestamp(c.now.Add(test.protected))} {
 				if !strings.Contains(message, want) {
 					t.Errorf("%q lacks %q", message, want)
@@ -61,8 +61,8 @@ func TestAGroupPagesDuringAnExtensionIfItsProtectionIsUnknown(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
 	v := c.extended(verdict.Protection{Quiet: true})
-	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(wording.Message(v.Decision), "protected") {
-		t.Errorf("the verdict is %+v: %s", v, wording.Message(v.Decision))
+	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(wording.Message(v.Decision, wording.NoLogin), "protected") {
+		t.Errorf("the verdict is %+v: %s", v, wording.Message(v.Decision, wording.NoLogin))
 	}
 }
 

@@ -153,8 +153,7 @@ func (l *lifecycle) redescribeIfResumed(kept Alert) Alert {
 	if lead == nil || lead.risk != Retention || lead.pair.Key.Partition != kept.state.Partition {
 		return kept
 	}
-	wasStopped := kept.state.Cause == Stalled || kept.state.Cause == NoMembers
-	if !wasStopped || lead.pair.Unmoved || !lacksHistory(lead.pair) {
+	if !kept.hasStopped() || lead.pair.Unmoved || !lacksHistory(lead.pair) {
 		return kept
 	}
 	return describe(l.risks, lead, kept.state)

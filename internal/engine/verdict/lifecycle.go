@@ -63,10 +63,7 @@ func (l *lifecycle) raiseAlerts() {
 // The invariant is that missing data never looks like a recovery: a severity falls only if the report shows a lower
 // risk on all partitions that raised it, or shows that their committed offsets are gone.
 func (l *lifecycle) alert(id alertID) (a Alert, raised bool) {
-	var old Alert // The zero value has no severity, and stands for an alert that was off.
-	if i := l.previous.index(id); i >= 0 {
-		old = l.previous[i]
-	}
+	old := l.previous.withID(id)
 	oldSeverity := old.state.Severity
 
 	severity, partitions := l.risks.highestSeverity(id, toRaise)
@@ -139,8 +136,8 @@ func (l *lifecycle) withRecovery(next state, wasRecovering bool) state {
 	return next
 }
 
-// capSeverities sets the severity that each raised alert shows. The overrides file can lower it, and so can a visitor or a
-// lag that ends soon.
+// capSeverities sets the severity that each raised alert shows. The overrides file can lower it, and so can a visitor. A
+// large lag is only info if it ends soon, or if a page has reported it.
 func (l *lifecycle) capSeverities() {
 	isVisitor := l.isVisitor()
 	for i := range l.raised {
@@ -150,10 +147,26 @@ func (l *lifecycle) capSeverities() {
 		if isVisitor {
 			a.Severity = a.Severity.AtMost(alertconfig.Warning)
 		}
-		if a.state.Recovering {
+		a.state.AfterPage = a.Name == HalfUsed && l.followsPage(a)
+		if a.state.Recovering || a.state.AfterPage {
 			a.Severity = a.Severity.AtMost(alertconfig.Info)
 		}
 	}
+}
+
+// followsPage reports whether the owner of a HalfUsed alert is being paged for its group, or the group has run since such a page.
+// As a warning, the alert would reach chat when the page ends, about a lag that someone has just dealt with.
+func (l *lifecycle) followsPage(a *Alert) bool {
+	if l.paged[ownedGroup{l.group, l.thresholds.Owner}] {
+		return true
+	}
+	isLeftStopped := l.isStillStopped(a) && !slices.ContainsFunc(l.raised, Alert.isPageForLoss)
+	return l.previous.withID(a.id()).state.AfterPage && !isLeftStopped
+}
+
+// isStillStopped reports whether the present report shows that an alert's group has stopped. A kept alert does not.
+func (l *lifecycle) isStillStopped(a *Alert) bool {
+	return a.hasStopped() && a.state.Confirmed == l.now
 }
 
 // dropMissingBesidePage drops the ForecastMissing alerts for an unknown consumption rate and for stale external offsets
@@ -187,7 +200,6 @@ func (l *lifecycle) notePaging() {
 func (l *lifecycle) pagingOf(a *Alert) Paging {
 	pages := slices.ContainsFunc(l.raised, Alert.isPageForLoss)
 	isAboutBacklog := a.id().mergesIntoLoss() || a.Name == HalfUsed
-	hasStopped := a.state.Cause == NoMembers || a.state.Cause == Stalled
 	switch {
 	case a.Name == ForecastMissing && pages:
 		return PageIsOpen
@@ -195,7 +207,7 @@ func (l *lifecycle) pagingOf(a *Alert) Paging {
 		return PagingUnstated
 	case a.state.Visitor:
 		return NoPageForVisitor
-	case !pages && hasStopped && l.risks.earliestPageTime(alertID{name: LossPredicted}) != 0:
+	case !pages && l.isStillStopped(a) && l.risks.earliestPageTime(alertID{name: LossPredicted}) != 0:
 		return PageFollows
 	}
 	return PagingUnstated

@@ -116,13 +116,13 @@ func (n topicNeed) shareOf(k topicconfig.Key) float64 {
 	return n.sizeUsed
 }
 
-// limitsBefore returns the values that the lowered limits had before. ok is false if none was lowered, or if a lag has
-// nearly outgrown those values too.
+// limitsBefore returns the values that the lowered limits had before. ok is false if none was lowered, if one was
+// unlimited, or if a lag has nearly outgrown those values too.
 func (n topicNeed) limitsBefore(lowered []Lowering) (limits topicconfig.Limits, ok bool) {
 	for _, l := range lowered {
 		lag := n.shareOf(l.Key) * float64(n.limits.Get(l.Key))
 		wouldStillPage := float64(l.From)-lag < float64(l.From)/threshold.PageDivisor
-		if l.From != topicconfig.Unlimited && wouldStillPage {
+		if l.From == topicconfig.Unlimited || wouldStillPage {
 			return topicconfig.Limits{}, false
 		}
 		limits = limits.With(l.Key, l.From)

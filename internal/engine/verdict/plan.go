@@ -123,19 +123,19 @@ func (p *planner) isCovered() bool {
 func (p *planner) planOffsets(plan *Plan) {
 	c := p.lead
 	reset := p.resets.of(p.group)
-	if c.risk == Losing {
-		reset = reset.withLogStart(c.pair) // A page may have stayed for an offset that looks harmless by itself.
+	if c.risk == Losing { // A page may have stayed for an offset that looks harmless by itself.
+		reset = reset.withShift(p.pairs, p.snapshot.Topics[p.topic].Partitions)
 	}
 	switch {
 	case c.risk == Skipped:
-		plan.Offsets, plan.Reset = Rewind, reset.withSkips(p.group, p.losses).of(p.group)
+		plan.Offsets, plan.Reset = Rewind, reset.withRewind(p.losses)
 		// protect keeps a raised retention while a required group can still read skipped records.
 		holdsExtension := func(loss predictor.LossRecord) bool { return loss.Topic == p.topic && p.readers.WarnsOfSkip(&loss) }
 		if p.extended && p.required && slices.ContainsFunc(p.losses, holdsExtension) {
 			plan.HeldTopic = p.topic
 		}
-	case len(reset) > 0:
-		plan.Offsets, plan.Reset = ResetOffsets, reset.of(p.group)
+	case !reset.IsEmpty():
+		plan.Offsets, plan.Reset = ResetOffsets, reset
 	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
 		plan.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
@@ -151,7 +151,7 @@ func (p *planner) planForUnconsumed(plan *Plan) {
 	case StatusOf(f).Retired():
 		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
 	case f.Status == predictor.StatusNeverCommitted:
-		plan.Offsets, plan.Reset = ReadUnconsumed, firstUnconsumed(p.pairs, p.alert.Partitions).of(p.group)
+		plan.Offsets, plan.Reset = ReadUnconsumed, toFirstUnconsumed(p.pairs, p.alert.Partitions)
 	}
 }
 

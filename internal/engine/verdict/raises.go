@@ -89,12 +89,15 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 	if previous == nil || previous.from != need.limits {
 		previous = &Raise{}
 	}
-	limits, undoes := need.limitsBefore(r.lowered[name])
+	// A limit may have been lowered to free a disk. If its earlier value does not fit, only a smaller raise is suggested.
+	earlier, earlierSuffices := need.limitsBefore(r.lowered[name])
+	limits, undoes := earlier, earlierSuffices && r.fitsOnDisk(name, earlier)
 	if !undoes {
 		need = need.withLogForSmallLag()
 		limits = need.keepIfEnough(previous.Limits, need.raisedLimits(r.roomPerReplica(name)))
 	}
-	if limits == (topicconfig.Limits{}) {
+	fillsDisk := earlierSuffices && !undoes && !r.fitsOnDisk(name, limits)
+	if fillsDisk || limits == (topicconfig.Limits{}) {
 		return nil
 	}
 	// Brokers may have different defaults. The suggestion must not be below the limits of any of them.
@@ -115,11 +118,21 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 	return raise
 }
 
+// fitsOnDisk reports whether the brokers have room for a topic under raised limits, or do not say how much they have.
+func (r *retentionRaises) fitsOnDisk(topic string, raised topicconfig.Limits) bool {
+	var replicas int
+	for n := range r.snapshot.Topics[topic].Partitions {
+		replicas += len(r.snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: n}].Replicas)
+	}
+	room, known := r.roomPerReplica(topic).Get()
+	return !known || r.extraDisk(topic, raised)/model.Bytes(max(1, replicas)) <= room
+}
+
 // roomPerReplica returns by how many bytes each replica of a topic can grow before a log dir runs short of space. It is
 // unknown if no broker reports its free space.
 func (r *retentionRaises) roomPerReplica(topic string) (room model.Maybe[model.Bytes]) {
-	if r.needs[topic].surgeGrowth == 0 {
-		return room // Only a surge needs the answer.
+	if r.needs[topic].surgeGrowth == 0 && len(r.lowered[topic]) == 0 {
+		return room // Only a surge and a lowered limit need the answer.
 	}
 	for _, broker := range r.snapshot.Brokers {
 		for _, dir := range broker.Dirs {

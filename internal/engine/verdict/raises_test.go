@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -63,6 +64,32 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		}}}
 		if text := wording.Of(c.expect(0, critical).Decision); text.Raise.Size != test.want || !strings.Contains(text.Advice, test.says) {
 			t.Errorf("%s: %s", name, text.Message())
+		}
+	}
+}
+
+// A limit may have been lowered because the disk was full.
+func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
+	for name, test := range map[string]struct{ earlier, free, want model.Bytes }{
+		"it fits":                     {100 * gib, 1000 * gib, 100 * gib},
+		"it was unlimited":            {topicconfig.Unlimited, 1000 * gib, 30 * gib},
+		"only a smaller raise fits":   {100 * gib, 50 * gib, 30 * gib},
+		"not even a small raise fits": {100 * gib, 5 * gib, 0},
+	} {
+		c := newCluster(t)
+		partition := c.lagUnderBothLimits(0.01, 0.9).Key.PartitionKey
+		settings := model.Settings{RetentionMs: topicconfig.Unlimited, RetentionBytes: 10 * gib}
+		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, c.now)}}}
+		c.snapshot.Partitions = map[model.PartitionKey]model.Partition{partition: {Leader: 1, Replicas: []model.BrokerID{1}}}
+		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{
+			"/data": {Usable: model.ReadAt(test.free, c.now), Replicas: map[model.PartitionKey]model.Bytes{partition: 10 * gib}},
+		}}}
+		c.report.At = c.now
+		lowered := map[string][]verdict.Lowering{"orders": {{Key: topicconfig.RetentionBytes, From: int64(test.earlier), At: c.now}}}
+		d := c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Lowered: lowered})[0].Decision
+		message := wording.Message(d, wording.NoLogin)
+		if d.SuggestedLimits().Size != test.want || strings.Contains(message, "more disk") != (test.want > 0) {
+			t.Errorf("%s: %s", name, message)
 		}
 	}
 }

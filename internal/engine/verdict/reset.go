@@ -9,71 +9,87 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Reset says where to move a group's committed offsets. The zero value moves nothing.
+// Reset says how to move a group's committed offsets, so that it reads every unread record that is still in the log. The
+// zero value moves nothing.
 type Reset struct {
-	Group   string
+	Group string
+	// Offsets are where the group must resume on partitions without an offset, and where it has skipped records. They are
+	// right only until the group reads there. Kafka's tool takes an offset below the log start for the log start.
 	Offsets map[model.PartitionKey]model.Offset
-	// ToLogStart is set if the log start can stand for each of the offsets.
-	ToLogStart bool
+	// IsRewind is set if some of Offsets lead back to skipped records.
+	IsRewind bool
+	// Shifted lists, by topic, the partitions whose offsets must be moved to the log start if they are below it. That is right
+	// at any time. It covers all that have an offset, because more may fall below the log start before someone acts.
+	Shifted []TopicPartitions
 }
+
+// TopicPartitions names some partitions of a topic, in ascending order.
+type TopicPartitions struct {
+	Topic      string
+	Partitions []int32
+	AreAll     bool // AreAll is set if the topic has no others.
+}
+
+// IsEmpty reports whether the reset moves nothing.
+func (r Reset) IsEmpty() bool { return len(r.Offsets) == 0 && len(r.Shifted) == 0 }
 
 // RewindOf returns the reset that moves a group back to the first record that it skipped on each partition, on all
 // topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
 // stored outside Kafka.
-func RewindOf(group string, records []predictor.LossRecord) Reset {
-	return reset{}.withSkips(group, records).of(group)
+func RewindOf(group string, losses []predictor.LossRecord) Reset {
+	return Reset{Group: group}.withRewind(losses)
 }
 
-// reset has the offsets to which a group must be moved, so that it reads every unread record that is still in the log.
-// kafka-consumer-groups.sh treats an offset below the log start as the log start, so a reset stays valid while retention
-// deletes more.
-type reset map[model.PartitionKey]resetOffset
-
-// resetOffset is where a group must resume on one partition.
-type resetOffset struct {
-	offset model.Offset
-	// isLogStart is set if the command can name the log start in place of the offset. It then stays the same after each
-	// deletion.
-	isLogStart bool
-}
-
-// withSkips returns a copy of r that also moves a group back to the records that it has skipped and can still read.
-func (r reset) withSkips(group string, losses []predictor.LossRecord) reset {
-	merged := reset{}
-	maps.Copy(merged, r)
+// withRewind returns a copy of r that also moves the group back to the records that it has skipped and can still read.
+func (r Reset) withRewind(losses []predictor.LossRecord) Reset {
+	offsets := map[model.PartitionKey]model.Offset{}
+	maps.Copy(offsets, r.Offsets)
 	for _, loss := range losses {
-		if loss.Group != group || !CanRewind(loss) || loss.External {
+		if loss.Group != r.Group || !CanRewind(loss) || loss.External {
 			continue
 		}
 		partition := loss.Key().PartitionKey
-		if old, listed := merged[partition]; !listed || loss.Skipped.From < old.offset {
-			merged[partition] = resetOffset{offset: loss.Skipped.From}
+		if old, listed := offsets[partition]; !listed || loss.Skipped.From < old {
+			offsets[partition] = loss.Skipped.From
+		}
+		r.IsRewind = true
+	}
+	r.Offsets = offsets
+	return r.withoutNeedlessShifts()
+}
+
+// withoutNeedlessShifts returns a copy of r that does not shift a partition whose offset it sets.
+func (r Reset) withoutNeedlessShifts() Reset {
+	var needed []TopicPartitions
+	for _, all := range r.Shifted {
+		rest := slices.DeleteFunc(slices.Clone(all.Partitions), func(partition int32) bool {
+			_, isSet := r.Offsets[model.PartitionKey{Topic: all.Topic, Partition: partition}]
+			return isSet
+		})
+		if len(rest) > 0 {
+			needed = append(needed, TopicPartitions{all.Topic, rest, all.AreAll && len(rest) == len(all.Partitions)})
 		}
 	}
-	return merged
+	r.Shifted = needed
+	return r
 }
 
-// withLogStart returns a copy of r that also moves the group to the log start on the partition of f, if Kafka's tool can.
-func (r reset) withLogStart(f *predictor.Forecast) reset {
-	if _, listed := r[f.Key.PartitionKey]; listed || !canReset(f) {
+// withShift returns a copy of r that also shifts the offsets of some pairs, which must be all of the group's on one topic.
+// partitions is how many the topic has.
+func (r Reset) withShift(pairs []*predictor.Forecast, partitions int32) Reset {
+	shifted := TopicPartitions{Topic: pairs[0].Key.Topic}
+	for _, f := range pairs {
+		if f.Position.IsKnown() && canReset(f) {
+			shifted.Partitions = append(shifted.Partitions, f.Key.Partition)
+		}
+	}
+	isListed := slices.ContainsFunc(r.Shifted, func(other TopicPartitions) bool { return other.Topic == shifted.Topic })
+	if isListed || len(shifted.Partitions) == 0 {
 		return r
 	}
-	merged := reset{f.Key.PartitionKey: {offset: f.Position.Or(0), isLogStart: true}}
-	maps.Copy(merged, r)
-	return merged
-}
-
-// of returns r as the Reset of a group.
-func (r reset) of(group string) Reset {
-	if len(r) == 0 {
-		return Reset{}
-	}
-	out := Reset{Group: group, Offsets: map[model.PartitionKey]model.Offset{}, ToLogStart: true}
-	for partition, to := range r {
-		out.Offsets[partition] = to.offset
-		out.ToLogStart = out.ToLogStart && to.isLogStart
-	}
-	return out
+	shifted.AreAll = len(shifted.Partitions) == int(partitions)
+	r.Shifted = append(slices.Clip(r.Shifted), shifted)
+	return r
 }
 
 // groupResets finds the partitions on which a group has no offset from which a consumer could resume. It looks at all
@@ -83,47 +99,60 @@ type groupResets struct {
 	*evaluation
 	verdicts []Verdict                       // verdicts are those of the report, sorted by group.
 	cover    func(group, topic string) Cover // cover is Input.Cover, and may be nil.
-	group    string
-	last     reset
+	last     *Reset
 }
 
 // of returns the reset that a group needs before it starts. The caller must not modify it.
-func (g *groupResets) of(group string) reset {
-	if g.last != nil && g.group == group {
-		return g.last
+func (g *groupResets) of(group string) Reset {
+	if g.last != nil && g.last.Group == group {
+		return *g.last
 	}
-	g.group, g.last = group, reset{}
+	g.last = &Reset{Group: group, Offsets: map[model.PartitionKey]model.Offset{}}
 	first := sort.Search(len(g.verdicts), func(i int) bool { return g.verdicts[i].Group >= group })
 	for v := first; v < len(g.verdicts) && g.verdicts[v].Group == group; v++ {
-		for i := g.verdicts[v].From; i < g.verdicts[v].To; i++ {
-			f := g.report.Pair(i)
-			if to, needed := g.offsetFor(&f); needed {
-				g.last[f.Key.PartitionKey] = to
-			}
-		}
+		g.addTopic(&g.verdicts[v])
 	}
-	return g.last
+	return *g.last
 }
 
-// offsetFor returns where a group must resume on a partition, if a consumer would apply auto.offset.reset there: its offset
-// is below the log start, has expired, or was never committed. It may change the status in f.
-func (g *groupResets) offsetFor(f *predictor.Forecast) (to resetOffset, needed bool) {
-	belowLogStart := f.State == model.Known(predictor.Lost) || hasStoppedOutOfRange(f)
-	expiredOffset, expired := f.ExpiredOffset.Get()
-	if !belowLogStart && !expired && !hasUncommittedBacklog(f) {
-		return resetOffset{}, false
+// addTopic adds the partitions of a verdict to g.last, if a consumer would apply auto.offset.reset on any of them.
+func (g *groupResets) addTopic(v *Verdict) {
+	needsShift := false
+	for i := v.From; i < v.To; i++ {
+		f := g.report.Pair(i)
+		isBelow := f.State == model.Known(predictor.Lost) || hasStoppedOutOfRange(&f)
+		if !isBelow && !f.ExpiredOffset.IsKnown() && !hasUncommittedBacklog(&f) {
+			continue
+		}
+		g.readers.Apply(g.snapshot, &f)
+		if StatusOf(&f).Retired() {
+			continue
+		}
+		if offset, needed := g.missingOffset(&f); needed {
+			g.last.Offsets[f.Key.PartitionKey] = offset
+			// After one offset, the others may expire without a notification. The shift then fails, where a start would skip records.
+			needsShift = needsShift || f.ExpiredOffset.IsKnown()
+		} else if isBelow {
+			needsShift = true
+		}
 	}
-	g.readers.Apply(g.snapshot, f)
-	switch {
-	case StatusOf(f).Retired():
-		return resetOffset{}, false
-	case expired:
+	if !needsShift {
+		return
+	}
+	var pairs []*predictor.Forecast
+	for i := v.From; i < v.To; i++ {
+		pairs = append(pairs, new(g.report.Pair(i)))
+	}
+	*g.last = g.last.withShift(pairs, g.snapshot.Topics[v.Topic].Partitions)
+}
+
+// missingOffset returns where a group must resume on a partition whose offset has expired, or was never committed.
+func (g *groupResets) missingOffset(f *predictor.Forecast) (offset model.Offset, needed bool) {
+	if expired, known := f.ExpiredOffset.Get(); known {
 		restoredByProtect := g.cover != nil && g.cover(f.Key.Group, f.Key.Topic).RestoresOffsets
-		return resetOffset{offset: expiredOffset}, !restoredByProtect
-	case belowLogStart:
-		return resetOffset{offset: f.Position.Or(0), isLogStart: true}, canReset(f)
+		return expired, !restoredByProtect
 	}
-	return resetOffset{offset: f.FirstUnread.Or(0)}, canReset(f)
+	return f.FirstUnread.Or(0), !f.Position.IsKnown() && canReset(f)
 }
 
 // canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
@@ -133,16 +162,20 @@ func canReset(f *predictor.Forecast) bool {
 	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
 }
 
-// firstUnconsumed returns the reset that moves the group to its first unread record on each of the given partitions,
+// toFirstUnconsumed returns the reset that moves a group to its first unread record on each of the given partitions,
 // which it is not expected to read.
-func firstUnconsumed(pairs []*predictor.Forecast, partitions []int32) reset {
-	r := reset{}
+func toFirstUnconsumed(pairs []*predictor.Forecast, partitions []int32) Reset {
+	r := Reset{Group: pairs[0].Key.Group, Offsets: map[model.PartitionKey]model.Offset{}}
 	for _, f := range pairs {
 		unread, known := f.Unconsumed.Offsets.Get()
-		if known && canReset(f) && slices.Contains(partitions, f.Key.Partition) {
-			firstUnread := f.Inputs.End.Or(0) - unread
-			r[f.Key.PartitionKey] = resetOffset{offset: firstUnread, isLogStart: firstUnread <= f.Inputs.LogStart.Or(0)}
+		if !known || !canReset(f) || !slices.Contains(partitions, f.Key.Partition) {
+			continue
 		}
+		first := f.Inputs.End.Or(0) - unread
+		if first <= f.Inputs.LogStart.Or(0) {
+			first = 0 // This means the log start too, and keeps the message the same after each deletion.
+		}
+		r.Offsets[f.Key.PartitionKey] = first
 	}
 	return r
 }

@@ -6,10 +6,12 @@ import (
 )
 
 // RetentionAlerts reports whether a group that is expected to read has a warning or page that a higher retention
-// would postpone.
+// would postpone. A large lag counts although it is only info after a page.
 func (v *Verdict) RetentionAlerts() bool {
 	for i := range v.Alerts {
-		if a := &v.Alerts[i]; a.concernsRetention() && a.Severity.Rank() >= alertconfig.Warning.Rank() {
+		a := &v.Alerts[i]
+		warns := a.Severity.Rank() >= alertconfig.Warning.Rank() || a.state.AfterPage
+		if warns && a.concernsRetention() {
 			return true
 		}
 	}

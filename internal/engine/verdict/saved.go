@@ -110,6 +110,7 @@ func (saved *savedAlert) toAlert() Alert {
 	a.state.Restored = true
 	if saved.Deadline != nil {
 		a.Deadline = model.Known(*saved.Deadline)
+		decision.HasDeadline = *saved.Deadline != model.Forever
 	}
 	return a
 }

@@ -12,7 +12,7 @@ import (
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	const (
 		raise   = `kafka-configs\.sh [^#]* --add-config 'retention.ms=1814400000' # This raises the retention to 21 days[^#]*\.`
-		preview = ` --dry-run # This previews the reset\. Stop the group, repeat it with --execute in place of --dry-run, and wait a minute\.`
+		preview = ` --dry-run # Stop the group, repeat this with --execute in place of --dry-run, and wait a minute\. Rewind only once\.`
 	)
 	for name, test := range map[string]struct {
 		arrange func(*cluster)
@@ -37,14 +37,14 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 		},
 		"offsets expire just before the records": {
 			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
-			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --export >'billing-offsets\.csv' # This saves the offsets to a file\.`},
+			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --export >billing-offsets-\$\(date \+%s\)\.csv # After an expiry, restore them .*`},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			test.arrange(c)
 			v := c.after(0)
-			message := wording.Message(v.Decision)
+			message := wording.Message(v.Decision, wording.NoLogin)
 			lines := strings.Split(message, "\n")
 			if len(lines) != 1+len(test.steps) || strings.Contains(message, "&&") || strings.Contains(lines[0], "This raises") {
 				t.Fatalf("want the advice and %d steps:\n%s", len(test.steps), message)
@@ -58,7 +58,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 				t.Errorf("the patch is joined to a dry run: %s", wording.Of(v.Decision).Strimzi)
 			}
 			restored := new(verdict.Judge).Restore(verdict.Save(c.last, wording.ToSave))
-			if got, want := wording.Message(restored[0].Alerts[0].Decision), wording.Message(v.Alerts[0].Decision); got != want {
+			if got, want := wording.Message(restored[0].Alerts[0].Decision, wording.NoLogin), wording.Message(v.Alerts[0].Decision, wording.NoLogin); got != want {
 				t.Errorf("the state file turns the message\n%s\ninto\n%s", want, got)
 			}
 		})

@@ -57,6 +57,7 @@ type Verdict struct {
 
 	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.
 	departures  *departures // departures counts how often the group has lost its last member on the topic.
+	hasPaged    bool        // hasPaged is set once a critical verdict has lasted for as long as the rule of a page waits.
 	established bool        // established is set for a new group that can no longer be a visitor.
 }
 
@@ -81,7 +82,8 @@ type Alert struct {
 	Name     AlertName
 	Severity Severity
 	// Status and Reason are Prometheus label values. Status is set only for NotConsumed, and says why the group is not
-	// expected to read. Reason says why a forecast is missing, or is "skipped" for an alert about skipped records.
+	// expected to read. Reason says why a forecast is missing, or is "skipped" for an alert about skipped records. For a
+	// predicted loss, it may also say that the group must be reset before it starts.
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // Deadline is when records are next lost, or model.Forever for never.
 	Decision       *Decision

@@ -40,7 +40,7 @@ func TestVerdicts(t *testing.T) {
 		"a near loss":    {arrange: func(c *cluster) { c.stop(20 * hour) }, want: "warning retention no_members 20h0m LossPredicted"},
 		"a stopped group": {
 			arrange: func(c *cluster) { c.stop(3 * hour).Used = model.Known(0.98) }, want: "critical retention no_members 3h0m LossPredicted HalfUsed",
-			says: []string{"It has stopped: it has no members.", "retention.ms (7d)", "--entity-name orders --add-config 'retention.ms=1814400000'"},
+			says: []string{"It has stopped, and will lose records of this topic. It has no members.", "retention.ms (7d)", "--entity-name orders --add-config 'retention.ms=1814400000'"},
 		},
 		"a short retention pages later": {
 			arrange: func(c *cluster) { c.stop(2 * hour).Inputs.Lifetime = model.Known(6 * hour) }, want: "warning retention no_members 2h0m LossPredicted",
@@ -174,11 +174,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a group that keeps losing": {
 			arrange: func(c *cluster) { c.fallBehind(4 * minute).LastLost = c.in(-hour) }, want: "critical next_deletion no_members 4m RecordsLost HalfUsed",
-			says: []string{"--topic orders:0 --reset-offsets --to-earliest --dry-run"},
+			says: []string{"--topic orders:0,1 --reset-offsets --shift-by 0 --dry-run"},
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Reset it first", "--to-earliest"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Reset it first", "--shift-by 0"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {
@@ -186,7 +186,7 @@ func TestVerdicts(t *testing.T) {
 				f.LastLost, f.OffsetExpires = c.in(-hour), c.in(6*day)
 				clear(c.report.Partitions)
 			},
-			want: "critical next_deletion no_members unknown RecordsLost HalfUsed", expiry: true, says: []string{"--to-earliest"},
+			want: "critical next_deletion no_members unknown RecordsLost HalfUsed", expiry: true, says: []string{"--shift-by 0"},
 		},
 		"a losing group loses another partition first": {
 			arrange: func(c *cluster) {
@@ -239,8 +239,8 @@ func TestVerdicts(t *testing.T) {
 				t.Errorf("risk %q has the text %v", v.Risk, wording.Of(v.Decision))
 			}
 			for _, part := range test.says {
-				if !strings.Contains(wording.Message(v.Decision), part) {
-					t.Errorf("the message lacks %q: %s", part, wording.Message(v.Decision))
+				if !strings.Contains(wording.Message(v.Decision, wording.NoLogin), part) {
+					t.Errorf("the message lacks %q: %s", part, wording.Message(v.Decision, wording.NoLogin))
 				}
 			}
 		})

@@ -40,14 +40,3 @@ func (s *situation) isEstablished(v *Verdict) bool {
 	dependsOnRetention := usedFor.Duration() < s.thresholds.Page && slices.ContainsFunc(s.pairs, s.thresholds.isPastVisit)
 	return isNew && (v.Severity == alertconfig.Critical || dependsOnRetention)
 }
-
-// establishedGroups returns the names of the groups that a verdict on any topic marks as established.
-func establishedGroups(verdicts []Verdict) map[string]bool {
-	groups := map[string]bool{}
-	for i := range verdicts {
-		if v := &verdicts[i]; v.established {
-			groups[v.Group] = true
-		}
-	}
-	return groups
-}

@@ -471,8 +471,8 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 			undated := f.ExpiredUnread.IsKnown() && !f.ExpiredDeadline.IsKnown()
 			complete = complete && !f.Incomplete && !undated
 		}
-		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision), "protected until") {
-			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision))
+		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision, wording.NoLogin), "protected until") {
+			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision, wording.NoLogin))
 			c.fail(8, "the page for %s does not say until when it is protected", g.Group)
 		}
 	case p.step.disturbed:

@@ -168,7 +168,7 @@ func (s *incident) messageChanges(g *sim.Consumer, from, to model.Millis) (n int
 	for _, t := range s.shown {
 		var text string
 		if v := t.of(g); v.Decision != nil {
-			text = wording.Message(v.Decision)
+			text = wording.Message(v.Decision, wording.NoLogin)
 		}
 		for _, p := range t.status.Problems {
 			text += " | " + p.Message

@@ -261,7 +261,7 @@ func TestOffsetsExpire(t *testing.T) {
 			s.expect(s.always(135*second, never, func(t shown) bool {
 				text := ""
 				if pages(s.billing)(t) {
-					text = wording.Message(t.of(s.billing).Decision)
+					text = wording.Message(t.of(s.billing).Decision, wording.NoLogin)
 				}
 				for _, p := range t.status.Problems {
 					if p.Critical {

@@ -46,6 +46,9 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file lacks %s, which shows whether a new group is a visitor", field)
 		}
 	}
+	if !bytes.Contains(state, []byte(`"ap":true`)) {
+		t.Error("the state file has no large lag that follows a page")
+	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)

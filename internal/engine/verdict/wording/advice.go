@@ -26,13 +26,13 @@ func (t *Text) advise(d *verdict.Decision) {
 	case verdict.KeepOffsets:
 		t.Advice = sentences(cure, retirement)
 	case verdict.ResetOffsets:
-		t.Advice = sentences("Reset it first, or auto.offset.reset=latest will skip unread records.", then(cure), retirement, "To reset its offsets:")
+		t.Advice = sentences(resetAdvice(d), then(cure), retirement, "To reset it:")
 	case verdict.Rewind:
 		t.Advice = sentences(retirement, ifSkipWasReadAdvice(plan), toReadThem(steps))
 	case verdict.RestoreOffsets:
 		t.Advice = sentences("Restore its offsets before it starts.", retirement)
 	case verdict.SaveOffsets:
-		steps = saveOffsetsSteps(d)
+		steps = Steps{saveOffsetsStep(d)}
 		t.Advice = sentences(cure, weeklyJobAdvice(plan), retirement, "If it cannot run in time, save its offsets:")
 	case verdict.ReadUnconsumed:
 		t.Advice = sentences(cure, retirement, toReadThem(steps))
@@ -79,6 +79,15 @@ func remedy(d *verdict.Decision) string {
 		return startConsumers // Only a consumer that runs keeps its offsets from expiring, whatever the cause is.
 	}
 	return ofCause
+}
+
+// resetAdvice says why a reset is needed. A consumer that runs moves past a deleted offset by itself.
+func resetAdvice(d *verdict.Decision) string {
+	const reason = ", or auto.offset.reset=latest will skip unread records."
+	if d.Evidence.HasMembers && len(d.Plan.Reset.Offsets) == 0 {
+		return "If it is still stuck, reset it first" + reason
+	}
+	return "Reset it first" + reason
 }
 
 // then returns advice as the step that follows another. It returns "" for "".

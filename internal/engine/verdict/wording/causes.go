@@ -15,6 +15,8 @@ type causeWords struct {
 	cause verdict.Cause
 	// name stands for the cause on the status page and in check.
 	name string
+	// state follows the word "It" in the headline of a message.
+	state string
 	// sentence explains the cause with its evidence.
 	sentence func(*verdict.Evidence) string
 	// remedy says how to remove the cause. It may return "" if the figures show that nothing is needed.
@@ -35,23 +37,26 @@ const (
 )
 
 var causes = []causeWords{
-	{verdict.NoMembers, "no members", noMembersText, advises(startConsumers)},
-	{verdict.Stalled, "stalled", stalledText, stalledRemedy},
+	{verdict.NoMembers, "no members", "has stopped", noMembersText, advises(startConsumers)},
+	{verdict.Stalled, "stalled", "has stalled", stalledText, stalledRemedy},
 	{
-		verdict.OpenTransaction, "open transaction",
+		verdict.OpenTransaction, "open transaction", "is blocked",
 		says("It is blocked by an open transaction at the last stable offset."),
 		advises("Find the transaction with kafka-transactions.sh describe-producers, and end it."),
 	},
-	{verdict.Slow, "lagging", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
-	{verdict.Rebalancing, "rebalancing", rebalancingText, rebalancingRemedy},
-	{verdict.Batch, "batch", batchText, batchRemedy},
-	{verdict.OffsetReset, "offset reset", says("It has moved past the gap."), advises(backfill)},
-	{verdict.StaleOffsets, "stale offsets", staleOffsetsText, advises("Check the consumer and the source of its offsets.")},
-	{verdict.Behind, "lagging at an unknown rate", behindText, advises(checkConsumers)},
-	{verdict.Abandoned, "abandoned", says(abandonedText), advises(checkConsumers)},
-	{verdict.Left, "left the topic", says(leftText), advises("Start its consumer of this topic.")},
-	{verdict.NeverCommitted, "never committed", neverCommittedText, advises(checkPartitions)},
-	{verdict.Remainder, "last offsets unread", says(remainderText), remainderRemedy},
+	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
+	{verdict.Rebalancing, "rebalancing", "is rebalancing", rebalancingText, rebalancingRemedy},
+	{verdict.Batch, "batch", "reads in batches", batchText, batchRemedy},
+	{verdict.OffsetReset, "offset reset", "was reset", says("It has moved past the gap."), advises(backfill)},
+	{
+		verdict.StaleOffsets, "stale offsets", "has stale offsets",
+		staleOffsetsText, advises("Check the consumer and the source of its offsets."),
+	},
+	{verdict.Behind, "lagging at an unknown rate", "lags", behindText, advises(checkConsumers)},
+	{verdict.Abandoned, "abandoned", "seems abandoned", says(abandonedText), advises(checkConsumers)},
+	{verdict.Left, "left the topic", "has unsubscribed", says(leftText), advises("Start its consumer of this topic.")},
+	{verdict.NeverCommitted, "never committed", "lacks an offset", neverCommittedText, advises(checkPartitions)},
+	{verdict.Remainder, "last offsets unread", "has a few offsets left", says(remainderText), remainderRemedy},
 }
 
 // says returns a sentence that needs no evidence.
@@ -69,7 +74,7 @@ func wordsFor(cause verdict.Cause) causeWords {
 	if i := slices.IndexFunc(causes, func(w causeWords) bool { return w.cause == cause }); i >= 0 {
 		return causes[i]
 	}
-	return causeWords{cause, strings.ReplaceAll(string(cause), "_", " "), says(""), advises(checkConsumers)}
+	return causeWords{cause, strings.ReplaceAll(string(cause), "_", " "), "", says(""), advises(checkConsumers)}
 }
 
 // Causes lists every cause.
@@ -85,14 +90,17 @@ func Causes() []verdict.Cause {
 func Cause(c verdict.Cause) string { return wordsFor(c).name }
 
 func noMembersText(e *verdict.Evidence) string {
-	return sentences("It has stopped: it has no members.", noProgressText(e))
+	return sentences("It has no members.", noProgressText(e))
 }
 
 func stalledText(e *verdict.Evidence) string {
-	if !e.HasMembers {
+	switch {
+	case !e.HasMembers:
 		return sentences("It has stopped committing"+whereText(e)+".", noProgressText(e))
+	case len(e.Partitions) > 0:
+		return sentences("It has stalled"+whereText(e)+".", noProgressText(e))
 	}
-	return sentences("It has stalled"+whereText(e)+".", noProgressText(e))
+	return sentences("Its members do not commit.", noProgressText(e))
 }
 
 func stalledRemedy(d *verdict.Decision) string {

@@ -27,8 +27,8 @@ func TestEachCauseHasItsWords(t *testing.T) {
 		t.Fatalf("the causes are\n%q, but these have words:\n%q", declared, Causes())
 	}
 	for _, w := range causes {
-		if w.name == "" || w.sentence == nil || w.remedy == nil {
-			t.Fatalf("%s lacks its name, its sentence or its remedy", w.cause)
+		if w.name == "" || w.state == "" || w.sentence == nil || w.remedy == nil {
+			t.Fatalf("%s lacks its name, its state, its sentence or its remedy", w.cause)
 		}
 		d := &verdict.Decision{Cause: w.cause, Evidence: verdict.Evidence{Partitions: []int32{0}}}
 		for _, text := range []string{w.sentence(&d.Evidence), w.remedy(d)} {

@@ -17,71 +17,78 @@ func consumerGroupsCommand(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
-// previewNote asks for a wait, so that a poll sees the reset. Otherwise, a consumer that reads its whole backlog at once
+// executeNote asks for a wait, so that a poll sees the reset. Otherwise, a consumer that reads its whole backlog at once
 // would look as if it had skipped it.
-const previewNote = "This previews the reset. Stop the group, repeat it with --execute in place of --dry-run, and wait a minute."
+const executeNote = "Stop the group, repeat this with --execute in place of --dry-run, and wait a minute."
 
-// ResetSteps returns a dry run of a reset, or nil if the reset is empty. For offsets on several partitions, a first step
-// writes them to a file.
+// ResetSteps returns the dry runs of a reset, or nil if it is empty. Someone may run them much later, so each is either right at
+// any time or says when it no longer is.
 func ResetSteps(r verdict.Reset) Steps {
-	group, offsets := r.Group, r.Offsets
-	partitions := slices.SortedFunc(maps.Keys(offsets), model.PartitionKey.Compare)
-	switch {
-	case len(partitions) == 0:
+	steps := offsetSteps(r)
+	if len(r.Shifted) == 0 {
+		return steps
+	}
+	note := executeNote
+	if len(steps) > 0 {
+		note = "Do likewise."
+	}
+	return append(steps, Step{shiftCommand(r), note + " If it fails, see the group's page."})
+}
+
+// offsetSteps returns the steps that set r.Offsets. For several partitions, a first step writes them to a file.
+func offsetSteps(r verdict.Reset) Steps {
+	note := executeNote + " Skip it if the group has read there since."
+	if r.IsRewind {
+		note = executeNote + " Rewind only once."
+	}
+	partitions := slices.SortedFunc(maps.Keys(r.Offsets), model.PartitionKey.Compare)
+	switch len(partitions) {
+	case 0:
 		return nil
-	case r.ToLogStart:
-		return logStartSteps(group, partitions)
-	case len(partitions) == 1:
+	case 1:
 		p := partitions[0]
-		preview := fmt.Sprintf("%s --topic %s:%d --reset-offsets --to-offset %d --dry-run", consumerGroupsCommand(group), human.ShellWord(p.Topic), p.Partition, offsets[p])
-		return Steps{{preview, previewNote}}
+		options := fmt.Sprintf(" --topic %s:%d --reset-offsets --to-offset %d --dry-run", human.ShellWord(p.Topic), p.Partition, r.Offsets[p])
+		return Steps{{consumerGroupsCommand(r.Group) + options, note}}
 	}
 	rows := make([]string, len(partitions))
 	for i, p := range partitions {
-		rows[i] = fmt.Sprintf("%s,%d,%d", human.ShellWord(p.Topic), p.Partition, offsets[p])
+		rows[i] = fmt.Sprintf("%s,%d,%d", human.ShellWord(p.Topic), p.Partition, r.Offsets[p])
 	}
 	return Steps{
 		{`printf '%s\n' ` + strings.Join(rows, " ") + " >reset.csv", "This writes the offsets to a file."},
-		{consumerGroupsCommand(group) + " --reset-offsets --from-file reset.csv --dry-run", previewNote},
+		{consumerGroupsCommand(r.Group) + " --reset-offsets --from-file reset.csv --dry-run", note},
 	}
 }
 
-// logStartSteps returns a dry run that moves a group to the log start on the given partitions, which must be sorted. The
-// command lists them, because a reset of a whole topic would also rewind the group on its other partitions.
-func logStartSteps(group string, partitions []model.PartitionKey) Steps {
+// shiftCommand returns the dry run for r.Shifted. A shift by 0 moves an offset that is below the log start to the log start,
+// leaves any other alone, and fails if a partition has no offset.
+func shiftCommand(r verdict.Reset) string {
 	var topics strings.Builder
-	for i, p := range partitions {
-		if i > 0 && p.Topic == partitions[i-1].Topic {
-			fmt.Fprintf(&topics, ",%d", p.Partition)
-		} else {
-			fmt.Fprintf(&topics, " --topic %s:%d", human.ShellWord(p.Topic), p.Partition)
+	for _, shifted := range r.Shifted {
+		topics.WriteString(" --topic " + human.ShellWord(shifted.Topic))
+		if !shifted.AreAll {
+			topics.WriteString(":" + strings.Join(partitionNumbers(shifted.Partitions), ","))
 		}
 	}
-	return Steps{{consumerGroupsCommand(group) + topics.String() + " --reset-offsets --to-earliest --dry-run", previewNote}}
+	return consumerGroupsCommand(r.Group) + topics.String() + " --reset-offsets --shift-by 0 --dry-run"
 }
 
-// saveOffsetsSteps returns the step that saves a group's offsets. It needs a note only if a raise comes before it.
-func saveOffsetsSteps(d *verdict.Decision) Steps {
-	step := Step{Command: saveOffsetsCommand(d.Plan.Group, &d.Evidence)}
-	if d.Plan.Raise != nil {
-		step.Note = "This saves the offsets to a file."
+// saveOffsetsStep returns the step that saves a group's committed offsets in a file. The file's name has the time, because a
+// second run after the expiry would otherwise empty it.
+func saveOffsetsStep(d *verdict.Decision) Step {
+	group := d.Plan.Group
+	export := " --all-topics --reset-offsets --to-current --dry-run --export"
+	if d.Evidence.HasMembers {
+		// The tool refuses to export the offsets of a group with members. A row of --describe begins with the group's name,
+		// which may have spaces. The topic, partition and offset follow.
+		topicColumn := len(strings.Fields(group)) + 1
+		export = fmt.Sprintf(` --describe | awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`,
+			topicColumn, topicColumn+1, topicColumn+2)
 	}
-	return Steps{step}
-}
-
-// saveOffsetsCommand returns a command that saves the group's committed offsets in a file for --reset-offsets
-// --from-file. kafka-consumer-groups.sh refuses to export the offsets of a group with members, so for such a group the
-// command takes them from the output of --describe.
-func saveOffsetsCommand(group string, e *verdict.Evidence) string {
-	file := human.ShellQuote(fileName(group) + "-offsets.csv")
-	if !e.HasMembers {
-		return consumerGroupsCommand(group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
+	return Step{
+		Command: consumerGroupsCommand(group) + export + " >" + fileName(group) + "-offsets-$(date +%s).csv",
+		Note:    "After an expiry, restore them first from the last file that is not empty, with --reset-offsets --from-file FILE --execute.",
 	}
-	// A row of --describe begins with the group's name, which may have spaces. The topic, partition and offset follow.
-	topicColumn := len(strings.Fields(group)) + 1
-	filter := fmt.Sprintf(`awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`,
-		topicColumn, topicColumn+1, topicColumn+2)
-	return consumerGroupsCommand(group) + " --describe | " + filter + " >" + file
 }
 
 // fileName turns the first 100 bytes of a group's name into a safe file name. Every character other than an ASCII

@@ -21,14 +21,19 @@ const (
 
 // partitionsText returns a phrase such as "partition 2". The list must not be empty.
 func partitionsText(partitions []int32) string {
-	numbers := make([]string, len(partitions))
-	for i, p := range partitions {
-		numbers[i] = strconv.Itoa(int(p))
-	}
+	numbers := partitionNumbers(partitions)
 	if len(numbers) == 1 {
 		return "partition " + numbers[0]
 	}
 	return "partitions " + human.List(numbers, maxNamedPartitions)
+}
+
+func partitionNumbers(partitions []int32) []string {
+	numbers := make([]string, len(partitions))
+	for i, p := range partitions {
+		numbers[i] = strconv.Itoa(int(p))
+	}
+	return numbers
 }
 
 // Timestamp formats an instant for a message, in UTC and to the second.

@@ -4,6 +4,7 @@
 //   - causes.go has the name, the sentence and the remedy of each cause.
 //   - threat.go says what has happened and will happen to the records.
 //   - advice.go says what to do, and commands.go has the commands for that.
+//   - message.go joins those into the message of an alert, after a headline.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
 package wording
 
@@ -15,13 +16,10 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 )
 
-// MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
-const MaxMessage = 1000
-
 // Text explains a decision in whole sentences, without the group, the topic or the time left. It changes only when
 // the facts do, so that it can be a label value.
 type Text struct {
-	Why    string // Why gives any loss so far and then the cause, such as "It has stopped: it has no members."
+	Why    string // Why gives any loss so far and then the cause, such as "It has no members."
 	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
 	Advice string // Advice says what to do. It ends with a colon if there is a Command.
 	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
@@ -44,14 +42,19 @@ func Of(d *verdict.Decision) Text {
 		return Text{}
 	}
 	t := Text(ToSave(d))
-	switch d.Paging {
-	case verdict.PageFollows:
-		t.What += " A page will follow."
-	case verdict.NoPageForVisitor:
-		t.What += " It does not page, because it ran only briefly. If it must, set required: true."
-	default:
-	}
+	t.What = sentences(t.What, pagingText(d.Paging))
 	return t
+}
+
+func pagingText(paging verdict.Paging) string {
+	switch paging {
+	case verdict.PageFollows:
+		return "A page will follow."
+	case verdict.NoPageForVisitor:
+		return "It does not page, because it ran only briefly. If it must, set required: true."
+	default:
+		return ""
+	}
 }
 
 // ToSave returns the text of a decision for the state file. That leaves out whether a page follows, which can change before a
@@ -64,35 +67,6 @@ func ToSave(d *verdict.Decision) verdict.SavedText {
 	t.advise(d)
 	return verdict.SavedText(t)
 }
-
-// Message returns the whole text of a decision as one string, with the commands last. If that is longer than MaxMessage, it
-// leaves out the advice for a retired group and a weekly job.
-func Message(d *verdict.Decision) string {
-	t := Of(d)
-	if whole := t.whole(); len(whole) <= MaxMessage {
-		return whole
-	}
-	brief := *d
-	brief.Plan.Retirement, brief.Plan.MayRunWeekly = verdict.NotRetired, false
-	if shorter := Of(&brief).whole(); len(shorter) <= MaxMessage {
-		return shorter
-	}
-	return t.Message()
-}
-
-// Message returns the text as one string, with the commands last. If that is longer than MaxMessage, it refers to the
-// group's web page for the commands.
-func (t Text) Message() string {
-	if whole := t.whole(); len(whole) <= MaxMessage {
-		return whole
-	}
-	if strings.Contains(t.Command, "\n") {
-		return sentences(t.Why, t.What, t.Advice, "The steps are on the group's page.")
-	}
-	return sentences(t.Why, t.What, t.Advice, "The command is on the group's page.")
-}
-
-func (t Text) whole() string { return sentences(t.Why, t.What, t.Advice) + t.Steps().MessageSuffix() }
 
 // Steps returns each line of Command with its note.
 func (t Text) Steps() Steps { return StepsOf(t.Command, t.Notes) }

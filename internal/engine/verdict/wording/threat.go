@@ -55,7 +55,7 @@ func missingText(d *verdict.Decision) string {
 	if d.Paging == verdict.PageIsOpen {
 		return "Its forecast cannot be updated " + reason + ", so its time left may be wrong."
 	}
-	return "It has no forecast " + reason + ", so retention could delete unread records without a page beforehand."
+	return "Without a forecast " + reason + ", retention could delete unread records with no page beforehand."
 }
 
 // retentionText says which limit will delete the group's unread records. It also mentions faulty producer timestamps.

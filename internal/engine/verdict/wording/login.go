@@ -1,0 +1,23 @@
+package wording
+
+import "regexp"
+
+// Login says whether Kafka's tools need a file of client properties to reach a cluster, as they do with TLS or SASL.
+type Login bool
+
+// These are the values of a Login.
+const (
+	NoLogin    Login = false
+	NeedsLogin Login = true
+)
+
+// AddTo returns a text in which each of Kafka's tools has the option that it needs to log in. That is for people, who paste
+// a command. The JSON API leaves the option out, because scripts add their own.
+func (l Login) AddTo(text string) string {
+	if l == NoLogin {
+		return text
+	}
+	return toolWithServer.ReplaceAllString(text, "$0 --command-config admin.properties")
+}
+
+var toolWithServer = regexp.MustCompile(`\.sh --bootstrap-server \S+`)

@@ -1,0 +1,120 @@
+package wording
+
+import (
+	"strings"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+)
+
+// MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
+const MaxMessage = 1000
+
+// Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
+// the commands stay and sentences go, beginning with the least important. The group's page has them all.
+func Message(d *verdict.Decision, login Login) string {
+	withoutSideAdvice := *d
+	withoutSideAdvice.Plan.Retirement, withoutSideAdvice.Plan.MayRunWeekly = verdict.NotRetired, false
+
+	first, t := headline(d), Of(d)
+	commands := login.AddTo(t.Steps().MessageSuffix())
+	if message := sentences(first, t.Why, t.What, t.Advice) + commands; len(message) <= MaxMessage {
+		return message
+	}
+	advice := Of(&withoutSideAdvice).Advice
+	for _, explanation := range []string{sentences(t.Why, t.What), sentences(t.Why, pagingText(d.Paging)), ""} {
+		if message := sentences(first, explanation, advice) + commands; len(message) <= MaxMessage {
+			return message
+		}
+	}
+	if message := first + " " + login.AddTo(bareSteps(&withoutSideAdvice)); len(message) <= MaxMessage {
+		return message
+	}
+	return sentences(first, t.Why, t.What, advice, t.referral())
+}
+
+// bareSteps returns the steps of a decision with as few words as keep them safe.
+func bareSteps(d *verdict.Decision) string {
+	t := Of(d)
+	steps := t.Steps()
+	if t.RaiseWords != "" {
+		steps[0].Note = ""
+	}
+	if d.Plan.Offsets == verdict.ResetOffsets {
+		t.Advice = "Reset it before it starts:"
+	}
+	return t.Advice + steps.MessageSuffix()
+}
+
+// Message returns a text as one string, with the commands last. If that is longer than MaxMessage, it refers to the
+// group's page for the commands.
+func (t Text) Message() string {
+	prose := sentences(t.Why, t.What, t.Advice)
+	if whole := prose + t.Steps().MessageSuffix(); len(whole) <= MaxMessage {
+		return whole
+	}
+	return sentences(prose, t.referral())
+}
+
+// referral stands in for commands that do not fit into a message.
+func (t Text) referral() string {
+	if strings.Contains(t.Command, "\n") {
+		return "The steps are on the group's page."
+	}
+	return "The command is on the group's page."
+}
+
+// headline returns the first sentence of a message, from which the Prometheus rules make the title of a notification. They put
+// the group in place of its first word "It", and the topic in place of "this topic". Then they add the time left, as in
+// "billing has stopped, and will lose records of orders in 27m". So it must end with the event of the deadline, if there is one.
+func headline(d *verdict.Decision) string {
+	present, event := headlineClauses(d)
+	switch {
+	case event == "":
+		return "It " + present + "."
+	case present == "":
+		return "It " + event + "."
+	}
+	return "It " + present + ", and " + event + "."
+}
+
+// headlineClauses returns what is wrong now, and what will happen. Either may be "", and exactly one has "this topic".
+func headlineClauses(d *verdict.Decision) (present, event string) {
+	atDeadline := func(event string) string {
+		if !d.HasDeadline {
+			return ""
+		}
+		return event
+	}
+	switch {
+	case d.Risk == verdict.Skipped:
+		return "may have skipped records of this topic", atDeadline("retention deletes them")
+	case d.Alert == verdict.RecordsLost && d.Risk == verdict.OffsetsExpire:
+		return "has lost records of this topic", atDeadline("will lose its offsets")
+	case d.Alert == verdict.RecordsLost, d.Risk == verdict.Losing:
+		return "has lost records of this topic", atDeadline("will lose more")
+	case d.Risk == verdict.OffsetsExpired:
+		return "has lost its offsets on this topic", atDeadline("will lose records")
+	case d.Risk == verdict.Unknown:
+		return "has no forecast on this topic", ""
+	}
+	return wordsFor(d.Cause).state, eventOf(d)
+}
+
+// eventOf returns what will happen to a group that has lost nothing yet.
+func eventOf(d *verdict.Decision) string {
+	switch {
+	case d.Risk == verdict.OffsetsExpire:
+		return "will lose its offsets on this topic"
+	case d.Risk == verdict.Tombstones:
+		return "may miss tombstones of this topic"
+	case d.Risk == verdict.Failover:
+		return "would lose records of this topic in a leader change"
+	case d.HasDeadline && d.Threat.ProtectedUntil.IsKnown():
+		return "even with protect will lose records of this topic"
+	case d.HasDeadline:
+		return "will lose records of this topic"
+	case d.Risk == verdict.RetentionUsed:
+		return "is far behind on this topic"
+	}
+	return "may lose records of this topic"
+}

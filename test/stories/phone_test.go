@@ -1,0 +1,65 @@
+package stories
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// phone has what Alertmanager has sent about the group billing: a message when an alert with new labels begins, and a
+// repeat of a page each hour. A change of the text alone is not sent.
+type phone struct {
+	// last is the last notification that had a text. present is what the group's page has shown last.
+	last, present *notification
+	hasPaged      bool
+	// seenAt has, by its labels, when each alert was last reported.
+	seenAt map[alertLabels]model.Millis
+}
+
+type alertLabels struct {
+	name     verdict.AlertName
+	severity verdict.Severity
+	reason   string
+}
+
+type notification struct {
+	at   model.Millis
+	text string
+	// recordsRead has, by partition, how many records the group had read by then.
+	recordsRead []model.Offset
+}
+
+func (p *phone) watch(s *story, result *engine.Result) {
+	i := slices.IndexFunc(result.Verdicts, func(v verdict.Verdict) bool { return v.Group == "billing" })
+	if i < 0 || len(result.Verdicts[i].Alerts) == 0 {
+		return
+	}
+	a := result.Verdicts[i].Alerts[0]
+	p.present = &notification{at: s.Elapsed(), text: wording.Message(a.Decision, wording.NoLogin)}
+	billing := s.Consumer("billing", "orders")
+	for partition := range billing.Topic.Partitions {
+		p.present.recordsRead = append(p.present.recordsRead, billing.RecordsRead(partition))
+	}
+	if a.Severity == alertconfig.Info || a.Name == verdict.ForecastMissing {
+		return
+	}
+	isPage := a.Severity == alertconfig.Critical
+	p.hasPaged = p.hasPaged || isPage
+	if p.seenAt == nil {
+		p.seenAt = map[alertLabels]model.Millis{}
+	}
+	labels := alertLabels{a.Name, a.Severity, a.Reason}
+	seenAt, seen := p.seenAt[labels]
+	isFiring := seen && (s.Elapsed()-seenAt).Duration() <= threshold.Hold
+	if !isFiring || isPage && s.Elapsed()-p.last.at >= sim.Hour {
+		p.last = p.present
+		s.out.addf("the phone rings")
+	}
+	p.seenAt[labels] = s.Elapsed()
+}
