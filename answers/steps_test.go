@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/internal/engine/verdict"
 )
 
 func TestCheckNumbersStepsAndExplainsEachBelowItsCommand(t *testing.T) {
@@ -47,4 +48,13 @@ func tableOf(t *testing.T, explanation string) string {
 		t.Fatal(err)
 	}
 	return out.String()
+}
+
+func TestAMessageThatTheCallerGivesIsShown(t *testing.T) {
+	given := &verdict.Text{Why: "It has no members."}
+	v := verdict.Verdict{Text: given, Alerts: []verdict.Alert{{Text: given}}}
+	got := answers.NewVerdict(&v, nil, 0)
+	if got.Why != given.Why || got.Alerts[0].Why != given.Why {
+		t.Errorf("the verdict says %q and its alert %q, want %q", got.Why, got.Alerts[0].Why, given.Why)
+	}
 }

@@ -21,7 +21,7 @@ type Decision struct {
 
 	// Saved is set for an alert from the state file that no report has updated yet. The file has the message in place of
 	// its figures.
-	Saved *SavedText
+	Saved *Text
 }
 
 // Paging is what the reader of an alert must know about the page of the same group.

@@ -32,8 +32,8 @@ type savedAlert struct {
 	RaiseWords string             `json:"xw,omitempty"`
 }
 
-// SavedText is the message of an alert in the state file. The package wording explains its fields.
-type SavedText struct {
+// Text is the message of an alert in words, as the state file has it. The package wording explains its fields.
+type Text struct {
 	Why, What, Advice, Command, Notes, Strimzi string
 	Raise                                      topicconfig.Limits
 	RaiseWords                                 string
@@ -41,7 +41,7 @@ type SavedText struct {
 
 // Save returns the records of the state file for the verdicts. It leaves out NotConsumed alerts, which are about groups
 // that are not expected to read: there can be very many, and the first poll raises them again. textOf words a decision.
-func Save(verdicts []Verdict, textOf func(*Decision) SavedText) (records []json.RawMessage) {
+func Save(verdicts []Verdict, textOf func(*Decision) Text) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
 		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, Established: v.established}
@@ -61,7 +61,7 @@ func Save(verdicts []Verdict, textOf func(*Decision) SavedText) (records []json.
 }
 
 // toSaved converts an alert to the format of the state file.
-func (a *Alert) toSaved(t SavedText) savedAlert {
+func (a *Alert) toSaved(t Text) savedAlert {
 	saved := savedAlert{
 		state: a.state, Name: a.Name, Reason: a.Reason,
 		Text:  [4]string{t.Why, t.What, t.Advice, t.Command},
@@ -101,7 +101,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 
 // toAlert converts an alert from the format of the state file, and marks it as restored.
 func (saved *savedAlert) toAlert() Alert {
-	text := &SavedText{
+	text := &Text{
 		Why: saved.Text[0], What: saved.Text[1], Advice: saved.Text[2], Command: saved.Text[3],
 		Notes: saved.Notes, Strimzi: saved.Strimzi, Raise: saved.Raise, RaiseWords: saved.RaiseWords,
 	}

@@ -59,13 +59,13 @@ func pagingText(paging verdict.Paging) string {
 
 // ToSave returns the text of a decision for the state file. That leaves out whether a page follows, which can change before a
 // report updates the restored alert.
-func ToSave(d *verdict.Decision) verdict.SavedText {
+func ToSave(d *verdict.Decision) verdict.Text {
 	if d.Saved != nil {
 		return *d.Saved
 	}
 	t := Text{Why: why(d), What: sentences(what(d), loweredText(d.Threat.Lowered))}
 	t.advise(d)
-	return verdict.SavedText(t)
+	return verdict.Text(t)
 }
 
 // Steps returns each line of Command with its note.
