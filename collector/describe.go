@@ -99,6 +99,9 @@ func (mr *memberReader) describe(p *poll, groups map[string]*group, work map[mod
 	for _, o := range fanOutIsolated(p, work, fetch) {
 		if o.err != nil {
 			p.problems.add(model.StageGroups, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
+			for _, name := range o.work {
+				groups[name].Members = nil
+			}
 			continue
 		}
 		for _, m := range o.result {
@@ -121,6 +124,7 @@ func (mr *memberReader) describe(p *poll, groups map[string]*group, work map[mod
 func (mr *memberReader) applyMembers(p *poll, b *brokerClient, g *group, m members) {
 	mr.recordDescribe(g, m.code)
 	if m.code != 0 {
+		g.Members = nil
 		if m.code != kerr.GroupIDNotFound.Code {
 			p.problems.addCode(model.StageGroups, m.code, scope{broker: b, group: g.Name})
 		}

@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net"
+	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -76,6 +79,15 @@ func (top *topology) copyTo(s *model.Snapshot) {
 func (top *topology) prune(s *model.Snapshot) {
 	retainKeys(top.missing, s.Topics)
 	retainKeys(top.denied, s.Topics)
+}
+
+// addressOf returns the host:port of a live broker, or "" if the metadata does not list it.
+func (top *topology) addressOf(id model.BrokerID) string {
+	i := slices.IndexFunc(top.live, func(b brokerAddress) bool { return b.id == id })
+	if i < 0 {
+		return ""
+	}
+	return net.JoinHostPort(top.live[i].host, strconv.Itoa(int(top.live[i].port)))
 }
 
 // invalidate schedules a refresh for the next poll.

@@ -120,6 +120,10 @@ func (p *poll) snapshot(c *Collector) *model.Snapshot {
 	for _, b := range p.brokers {
 		next.Reached = next.Reached || b.responded()
 	}
+	next.MetadataAsOf = p.before.MetadataAsOf
+	if next.Reached && !c.topology.failed {
+		next.MetadataAsOf = model.Known(p.started)
+	}
 	next.At = p.now()
 	return next
 }
@@ -135,6 +139,7 @@ func (p *poll) snapshotBrokers(c *Collector) map[model.BrokerID]model.Broker {
 		broker := model.Broker{
 			ID: id, LastAnswer: p.before.Brokers[id].LastAnswer,
 			Settings: c.configs.settings[id], Version: c.brokers.releases[id], Unverified: c.brokers.unverified(id), Dirs: c.sizes.dirs[id],
+			Address: c.topology.addressOf(id),
 		}
 		if b := p.brokers[id]; b != nil && b.responded() {
 			broker.LastAnswer = b.lastResponse

@@ -1,6 +1,7 @@
 package collector_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -185,7 +186,10 @@ func TestFailedMetadataRemovesNoTopic(t *testing.T) {
 	f.topic("orders", nil, 0)
 	c := newCollector(t, f.config())
 	now := clock()
-	pollOK(t, c, now)
+	first := pollOK(t, c, now)
+	if first.MetadataAsOf != model.Known(first.Started) || !slices.Contains(f.ListenAddrs(), first.Brokers[0].Address) {
+		t.Errorf("the metadata is as of %v, and broker 0 is at %q", first.MetadataAsOf, first.Brokers[0].Address)
+	}
 
 	failed := f.metadata()
 	failed.Topics, failed.ErrorCode = nil, kerr.UnknownServerError.Code
@@ -194,6 +198,9 @@ func TestFailedMetadataRemovesNoTopic(t *testing.T) {
 		s := poll(t, c, now)
 		problem(t, s, model.StageMetadata, "UNKNOWN_SERVER_ERROR")
 		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+		if s.MetadataAsOf != first.MetadataAsOf {
+			t.Errorf("metadata that cannot be read counts as current at %v", s.MetadataAsOf)
+		}
 	}
 }
 

@@ -76,6 +76,12 @@ func Start(c Config, logger *slog.Logger) (*Runtime, error) {
 // except kafka_retention_build_info, which would describe the host program.
 func (r *Runtime) Collectors() []prometheus.Collector { return r.app.Collectors() }
 
+// KafkaExporterCollector returns a collector of the metrics of danielqsj/kafka_exporter, such as
+// kafka_consumergroup_lag. Its values come from the last poll, whatever Config.Metrics says.
+func (r *Runtime) KafkaExporterCollector() prometheus.Collector {
+	return r.app.KafkaExporterCollector()
+}
+
 // Ready reports whether a poll that reached a broker has been published.
 func (r *Runtime) Ready() bool { return r.app.Ready() }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"kafka-retention-exporter/embedded"
 	"kafka-retention-exporter/model"
@@ -60,7 +61,7 @@ func TestTwoClustersInOneRegistry(t *testing.T) {
 		}
 		t.Cleanup(runtime.Close)
 		labelled := prometheus.WrapRegistererWith(prometheus.Labels{"kafka_cluster": name}, registry)
-		for _, c := range runtime.Collectors() {
+		for _, c := range append(runtime.Collectors(), runtime.KafkaExporterCollector()) {
 			if err := labelled.Register(c); err != nil {
 				t.Fatal(err)
 			}
@@ -77,6 +78,11 @@ func TestTwoClustersInOneRegistry(t *testing.T) {
 	lags := lags(t, registry)
 	if len(lags) != 2 || lags["east/readers-east"] != 2 || lags["west/readers-west"] != 2 {
 		t.Errorf("lags = %v, want 2 for each cluster's group", lags)
+	}
+	for _, name := range []string{"kafka_consumergroup_lag", "kafka_brokers"} {
+		if series, err := testutil.GatherAndCount(registry, name); err != nil || series != 2 {
+			t.Errorf("%s has %d series, want one for each cluster: %v", name, series, err)
+		}
 	}
 }
 

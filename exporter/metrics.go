@@ -12,6 +12,11 @@ func (r *Runtime) Collectors() []prometheus.Collector {
 	return append(metrics.Collectors(r.cfg.Metrics.options(), r.view), r.pollDuration)
 }
 
+// KafkaExporterCollector returns the metrics that Handler serves at KafkaExporterPath.
+func (r *Runtime) KafkaExporterCollector() prometheus.Collector {
+	return metrics.KafkaExporterCollector(r.view)
+}
+
 // Family describes a metric for documentation.
 type Family struct {
 	Name, Type, Help string

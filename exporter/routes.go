@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"kafka-retention-exporter/exporter/internal/api"
+	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/manual"
 	"kafka-retention-exporter/exporter/internal/metrics"
 	"kafka-retention-exporter/exporter/internal/statuspage"
@@ -25,8 +26,11 @@ const (
 	DefaultFactor  = query.DefaultFactor
 )
 
-// Handler returns the handler for the metrics at telemetryPath, the JSON API, the health probes, the
-// status page and the runbooks. The extra collectors are collected at every scrape.
+// KafkaExporterPath is where Handler serves the metrics of danielqsj/kafka_exporter.
+const KafkaExporterPath = "/metrics/kafka_exporter"
+
+// Handler returns the handler for the metrics at telemetryPath and KafkaExporterPath, the JSON API, the health probes, the
+// status page and the runbooks. The extra collectors are collected at every scrape of telemetryPath.
 func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (http.Handler, error) {
 	if err := CheckTelemetryPath(telemetryPath); err != nil {
 		return nil, fmt.Errorf("check telemetry path: %w", err)
@@ -49,6 +53,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		"/api/v1/check":     queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":    queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":      queries.limit(v1.ServePlan),
+		KafkaExporterPath:   pages.limit(r.metricsHandler(metrics.NewKafkaExporterEncoder(), &r.kafkaExporterResponses)),
 		"/{$}":              pages.limit(status.ServeList),
 		"/group":            pages.limit(status.ServeGroup),
 		"/pair":             pages.limit(status.ServePair),
@@ -59,8 +64,8 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, handler := range manual.Routes() {
 		routes[path] = pages.limit(handler)
 	}
-	// This may replace /group, /api/v1/losses or a route of the manual, which earlier releases accept as the telemetry path.
-	serveMetrics := r.metricsHandler(encoder)
+	// This may replace /group, /api/v1/losses, KafkaExporterPath or a route of the manual, which earlier releases accept as the telemetry path.
+	serveMetrics := r.metricsHandler(encoder, &r.responses)
 	if telemetryPath == "/group" {
 		serveMetrics = ifNamed(status.ServeGroup, serveMetrics)
 	}
@@ -98,7 +103,7 @@ func CheckTelemetryPath(path string) error {
 	return nil
 }
 
-func (r *Runtime) metricsHandler(encoder *metrics.Encoder) http.HandlerFunc {
+func (r *Runtime) metricsHandler(encoder *metrics.Encoder, responses *httpcache.Cache) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
 		format := expfmt.NegotiateAccept(req.Header, expfmt.DefaultOpenMetricsAcceptedFormats()...)
 		w.Header().Add("Vary", "Accept")
@@ -107,7 +112,7 @@ func (r *Runtime) metricsHandler(encoder *metrics.Encoder) http.HandlerFunc {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		r.responses.Serve(w, req, r.view(), string(format), func(to io.Writer, v *view.View) error {
+		responses.Serve(w, req, r.view(), string(format), func(to io.Writer, v *view.View) error {
 			return encoder.Encode(to, v, format)
 		}, tail)
 	}

@@ -154,6 +154,15 @@ func errorText(err error) string {
 	return err.Error()
 }
 
+func TestTheTelemetryPathTakesPrecedenceOverThatOfKafkaExporter(t *testing.T) {
+	r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+	var err error
+	if r.Handler, err = r.Runtime.Handler(exporter.KafkaExporterPath); err != nil {
+		t.Fatal(err)
+	}
+	exportertest.Has(t, r.Get(exporter.KafkaExporterPath).Body.String(), "kafka_retention_up 0")
+}
+
 func TestTheTelemetryPathTakesPrecedenceOverTheLossesRoute(t *testing.T) {
 	var neverPolled struct{ exporter.Source }
 	r, err := exporter.New(exporter.Config{PollInterval: time.Minute}, neverPolled, predictor.New(predictor.Config{}), nil, nil)

@@ -65,6 +65,7 @@ func (r *Runtime) poll(parent context.Context) {
 	r.problemLog.Update(next)
 	r.publish(next)
 	r.responses.Prerender(r.view())
+	r.kafkaExporterResponses.Prerender(r.view())
 }
 
 // protectStep returns nil unless the command is protect. The step has its own time limit, apart from the poll's.

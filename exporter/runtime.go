@@ -43,7 +43,8 @@ type Runtime struct {
 	pollDuration prometheus.Histogram
 	logs         *query.LogReader
 	views        view.Cache
-	responses    httpcache.Cache
+	// Each path of metrics has its own cache.
+	responses, kafkaExporterResponses httpcache.Cache
 }
 
 // New returns a Runtime that has not polled yet. A nil clock is time.Now, a nil logger slog.Default().

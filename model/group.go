@@ -41,7 +41,7 @@ type Group struct {
 	OffsetsRead  Read[struct{}]        // the last time all its offsets were read
 	Assigned     map[PartitionKey]bool // nil unless the group was described; for a share group, partitions with share state
 	Subscribed   map[string]bool       // topics; nil unless the group was described
-	Members      []Member              // sorted; nil unless the group was described
+	Members      []Member              // sorted; nil unless the last attempt described the group
 	Assignments  []Assignment          // of the members, as of Assigned
 	// Earlier is each pair's commit history from __consumer_offsets, if that topic is read. A pair's
 	// history appears in one snapshot only.
@@ -98,6 +98,12 @@ func (g Group) Lapsed(now Instant) bool {
 // HasMembers reports whether the group's state implies that it has members.
 func (g Group) HasMembers() bool {
 	return g.State != "Empty" && g.State != "Dead" && g.State != ""
+}
+
+// MemberCount returns the number of members. It is unknown for a group that may have some and was not described.
+func (g Group) MemberCount() Maybe[int] {
+	isEmpty := g.State != "" && !g.HasMembers()
+	return MaybeOf(len(g.Members), g.Members != nil || isEmpty)
 }
 
 // Rebalancing reports whether the group is between assignments.

@@ -104,6 +104,9 @@ type Snapshot struct {
 	GroupsNamed []string
 	// Secured is set if the connection to the brokers uses TLS or SASL.
 	Secured bool
+	// MetadataAsOf is the time up to which the brokers, leaders and replicas count as current. That is the last poll that
+	// reached a broker while no refresh of the metadata was failing.
+	MetadataAsOf Maybe[Instant]
 }
 
 // Broker is the state of one broker.
@@ -117,6 +120,7 @@ type Broker struct {
 	// Its forecasts are then nominal; see Settings.On.
 	Unverified string
 	Dirs       map[string]Volume // log dirs by path, from the last response; nil if never read
+	Address    string            // host:port; empty if the metadata does not list the broker
 }
 
 // BrokerSettings holds the broker configs that schedule retention checks and offset expiry.

@@ -25,27 +25,27 @@ const (
 
 // Collectors returns collectors that call current at each collection.
 func Collectors(opts Options, current func() *view.View) []prometheus.Collector {
-	return []prometheus.Collector{viewCollector{opts, current}, auditHistogram{current}}
+	return []prometheus.Collector{viewCollector{retentionCatalog(opts), current}, auditHistogram{current}}
 }
 
 // viewCollector is a stateless prometheus.Collector. Each collection builds constant metrics from one
 // view, so the series of deleted topics and groups disappear and concurrent scrapes are
 // independent.
 type viewCollector struct {
-	opts Options
+	catalog
 	view func() *view.View
 }
 
 // Describe sends every family, including those that have no samples now.
 func (m viewCollector) Describe(ch chan<- *prometheus.Desc) {
-	for _, f := range allFamilies() {
+	for _, f := range m.families {
 		ch <- f.descFor(m.opts)
 	}
 }
 
 // Collect implements prometheus.Collector.
 func (m viewCollector) Collect(ch chan<- prometheus.Metric) {
-	set := samplesOf(m.view(), m.opts, appendPlainLabel)
+	set := m.samplesOf(m.view(), appendPlainLabel)
 	pairs := make([]dto.LabelPair, len(set.all))
 	for id, l := range set.all {
 		pairs[id].Name, pairs[id].Value = new(l.name), new(l.encoded[len(l.name)+1:])
@@ -65,9 +65,24 @@ func appendPlainLabel(b []byte, name, value string) []byte {
 	return append(append(append(b, name...), '='), value...)
 }
 
-// samplesOf returns all counter and gauge samples of a view.
-func samplesOf(v *view.View, opts Options, encodeLabel func(b []byte, name, value string) []byte) sampleSet {
-	out := newSampleSet(opts, encodeLabel)
+// catalog has the counters and gauges that one path serves.
+type catalog struct {
+	families []*family
+	add      func(sampleSet, *view.View) // add adds the samples of those families.
+	opts     Options
+}
+
+// samplesOf returns the catalog's samples of a view.
+func (c catalog) samplesOf(v *view.View, encodeLabel func(b []byte, name, value string) []byte) sampleSet {
+	out := newSampleSet(c.opts, encodeLabel)
+	c.add(out, v)
+	return out
+}
+
+// retentionCatalog returns the metrics with the prefix kafka_retention_.
+func retentionCatalog(opts Options) catalog { return catalog{allFamilies(), addRetention, opts} }
+
+func addRetention(out sampleSet, v *view.View) {
 	addVerdicts(out, v)
 	addRaises(out, v)
 	addProtection(out, v)
@@ -78,7 +93,6 @@ func samplesOf(v *view.View, opts Options, encodeLabel func(b []byte, name, valu
 	addCluster(out, v)
 	addSelf(out, v)
 	addAudit(out, v)
-	return out
 }
 
 // constMetric is a constant prometheus.Metric that shares its labels with others.

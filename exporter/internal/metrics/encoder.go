@@ -15,15 +15,16 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 )
 
-// Encoder writes the body of /metrics in two parts: Encode, which can be cached until the view
+// Encoder writes the body of a scrape in two parts: Encode, which can be cached until the view
 // changes, and Tail, which cannot.
 //
 // Counters and gauges bypass the registry, which copies, checks and sorts every sample: that takes
 // seconds and a gigabyte of memory at 100,000 pairs. Tests compare the output with expfmt's.
 type Encoder struct {
-	opts         Options
-	pollDuration prometheus.Collector
-	extra        *prometheus.Registry
+	catalog
+	// histograms returns the collectors of a view's metrics that are not in the catalog.
+	histograms func(current func() *view.View) []prometheus.Collector
+	extra      *prometheus.Registry
 }
 
 // NewEncoder returns an error if the extra collectors conflict with each other or with this
@@ -34,19 +35,28 @@ func NewEncoder(opts Options, pollDuration prometheus.Collector, extra []prometh
 		return nil, err
 	}
 	registry, err := newRegistry(extra...)
-	return &Encoder{opts, pollDuration, registry}, err
+	histograms := func(current func() *view.View) []prometheus.Collector {
+		return []prometheus.Collector{pollDuration, auditHistogram{current}}
+	}
+	return &Encoder{retentionCatalog(opts), histograms, registry}, err
+}
+
+// NewKafkaExporterEncoder returns an encoder of the metrics of kafka_exporter, and no others.
+func NewKafkaExporterEncoder() *Encoder {
+	none := func(func() *view.View) []prometheus.Collector { return nil }
+	return &Encoder{kafkaExporterCatalog(), none, prometheus.NewRegistry()}
 }
 
 // Encode writes the metrics of v, sorted by name.
 func (e *Encoder) Encode(to io.Writer, v *view.View, format expfmt.Format) error {
 	current := func() *view.View { return v }
-	collectors := []prometheus.Collector{e.pollDuration, auditHistogram{current}}
+	collectors := e.histograms(current)
 	var own sampleSet
 	writer := writerFor(format)
 	if writer != nil {
-		own = samplesOf(v, e.opts, writer.appendLabel)
+		own = e.samplesOf(v, writer.appendLabel)
 	} else {
-		collectors = append(collectors, viewCollector{e.opts, current})
+		collectors = append(collectors, viewCollector{e.catalog, current})
 	}
 	gathered, err := gather(collectors)
 	if err != nil {

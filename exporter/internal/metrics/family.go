@@ -19,11 +19,10 @@ type family struct {
 }
 
 func newFamily(kind prometheus.ValueType, name, help string, labels []string) *family {
-	full := prometheus.BuildFQName(namespace, "", name)
 	topicLabels := slices.DeleteFunc(slices.Clone(labels), func(l string) bool { return l == "partition" })
 	return &family{
-		name: full, help: help, valueType: kind, labels: labels,
-		desc: prometheus.NewDesc(full, help, labels, nil), topicDesc: prometheus.NewDesc(full, help, topicLabels, nil),
+		name: name, help: help, valueType: kind, labels: labels,
+		desc: prometheus.NewDesc(name, help, labels, nil), topicDesc: prometheus.NewDesc(name, help, topicLabels, nil),
 	}
 }
 
@@ -52,11 +51,11 @@ func (f *family) typeName() string {
 }
 
 func gauge(name, help string, labels ...string) *family {
-	return newFamily(prometheus.GaugeValue, name, help, labels)
+	return newFamily(prometheus.GaugeValue, namespace+"_"+name, help, labels)
 }
 
 func counter(name, help string, labels ...string) *family {
-	return newFamily(prometheus.CounterValue, name, help, labels)
+	return newFamily(prometheus.CounterValue, namespace+"_"+name, help, labels)
 }
 
 // Family describes a metric for documentation.

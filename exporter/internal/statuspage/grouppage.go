@@ -155,7 +155,7 @@ func memberListOf(g model.Group) *memberList {
 		}
 	}
 	list.None = "The members could not be read."
-	if g.Members != nil || g.State == "Empty" || g.State == "Dead" {
+	if g.MemberCount().IsKnown() {
 		list.None = "The group has no members."
 	}
 	return list

@@ -53,6 +53,7 @@ func (s *State) unchangedUntil(fresh Freshness) model.Instant {
 
 func (h *expiryScan) addSnapshot(s *model.Snapshot) {
 	h.add(s.At)
+	h.addMaybe(s.MetadataAsOf)
 	addRead(h, s.Local)
 	for _, p := range s.Partitions {
 		if at, ok := p.LogStartAsOf(); ok {

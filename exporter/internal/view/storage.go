@@ -16,12 +16,7 @@ type Partition struct {
 // Partition returns the fresh values of a partition. The next deletion and the failover log start derive
 // from the leader's offsets, and go stale with them.
 func (v *View) Partition(p model.Partition) (values Partition) {
-	if start, ok := v.fresh.logStart(p); ok {
-		values.LogStart = model.Known(start)
-	}
-	if end, ok := v.fresh.offset(p.End); ok {
-		values.HighWatermark = model.Known(end)
-	}
+	values.LogStart, values.HighWatermark = v.Offsets(&p)
 	if size, ok := v.fresh.size(p.Size, v.Snapshot.Brokers[p.Leader].LastAnswer, v.sizesFailed[p.Leader]); ok {
 		values.Size = model.Known(size.Bytes)
 	}
@@ -40,6 +35,11 @@ func (v *View) Partition(p model.Partition) (values Partition) {
 		values.NextDeletion, values.NextDeletionBytes = outlook.NextDeletion, outlook.NextBytes
 	}
 	return values
+}
+
+// Offsets returns the log start offset and the high watermark of a partition, each if it is fresh.
+func (v *View) Offsets(p *model.Partition) (start, end model.Maybe[model.Offset]) {
+	return model.MaybeOf(v.fresh.logStart(*p)), model.MaybeOf(v.fresh.offset(p.End))
 }
 
 // oldestTimestamp returns the timestamp of the record at the log start. A record's timestamp never changes,

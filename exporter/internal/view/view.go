@@ -83,5 +83,17 @@ func (v *View) Current() bool {
 	return ok && v.fresh.isFresh(at)
 }
 
+// MetadataIsFresh reports whether the snapshot's brokers, leaders and replicas may still be served.
+func (v *View) MetadataIsFresh() bool {
+	at, ok := v.Snapshot.MetadataAsOf.Get()
+	return ok && v.fresh.isFresh(at)
+}
+
+// CommittedOffset returns one of a group's offsets, and whether it is fresh.
+func (v *View) CommittedOffset(g *model.Group, read model.Read[model.Commit]) (model.Offset, bool) {
+	commit, fresh := g.LastRead(read).FreshSince(v.fresh.since())
+	return commit.Offset, fresh
+}
+
 // IsFresh reports whether a value read at the given time may still be served.
 func (v *View) IsFresh(at model.Instant) bool { return v.fresh.isFresh(at) }

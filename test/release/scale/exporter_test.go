@@ -2,6 +2,7 @@ package scale
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -15,6 +16,7 @@ import (
 	"runtime"
 	"runtime/pprof"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -36,6 +38,7 @@ type job struct {
 	Polls              int
 	Onset              time.Duration // polls before it are not counted
 	Detail             exporter.Detail
+	KafkaExporter      bool // The metrics of kafka_exporter are scraped too.
 }
 
 // result is what a job cost, from its onset on, and how it ended.
@@ -44,16 +47,27 @@ type result struct {
 	PeakMB                 float64 // resident; 0 without /proc
 	LiveMB                 float64 // heap after the last poll
 	Series, Marked         int     // all series, and those with the job's Mark
+	Requests               int64   // to the broker, since the start
+	// KafkaExporterSeconds is the time of the first scrape of those metrics, which no poll has prepared.
+	KafkaExporterSeconds float64
 }
 
 var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, idle: `status="never_committed"`}
 
 // measure runs the exporter against c in a child process, and checks that it saw the intended workload.
-func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) (r result) {
-	j := job{
-		Broker: serve(tb, func() cluster { return c }), ResultFile: filepath.Join(tb.TempDir(), "result.json"),
-		Polls: polls, Onset: time.Duration(c.onset) * time.Second, Detail: detail, Mark: marks[c.workload],
-	}
+func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) result {
+	return measureJob(tb, c, job{Polls: polls, Detail: detail})
+}
+
+// measureJob is measure for a job of which the caller has set the polls and what is scraped.
+func measureJob(tb testing.TB, c cluster, j job) (r result) {
+	var requests atomic.Int64
+	j.Broker = serve(tb, func() cluster {
+		requests.Add(1)
+		return c
+	})
+	j.ResultFile = filepath.Join(tb.TempDir(), "result.json")
+	j.Onset, j.Mark = time.Duration(c.onset)*time.Second, marks[c.workload]
 	args := []string{"-test.run=^TestWorkloads$"}
 	if *profiles != "" {
 		if err := os.MkdirAll(*profiles, 0o750); err != nil {
@@ -72,8 +86,9 @@ func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) (r res
 	if err := json.Unmarshal(text, &r); err != nil {
 		tb.Fatal(err)
 	}
+	r.Requests = requests.Load()
 	want := c.topics * c.readers
-	if detail != exporter.Summary {
+	if j.Detail != exporter.Summary {
 		want *= partitionsPerTopic
 	}
 	if r.Marked != want {
@@ -111,19 +126,24 @@ func (j job) run(t *testing.T) {
 	}
 	a.Start(t.Context())
 	var before totals
+	var firstScrape time.Duration
 	uncounted := int(j.Onset / config.PollInterval)
 	for wait, i := config.PollInterval/2, -uncounted; i < j.Polls; wait, i = config.PollInterval, i+1 {
 		if i == 0 && uncounted > 0 {
 			before = readTotals()
 		}
 		time.Sleep(wait)
-		scrape(handler, &httptest.ResponseRecorder{}, "gzip") // keeps no body
+		scrape(handler, "/metrics", &httptest.ResponseRecorder{}, "gzip") // keeps no body
+		if j.KafkaExporter {
+			firstScrape = cmp.Or(firstScrape, timeKafkaExporter(t, handler))
+		}
 	}
 	r, last := usage(before, j.Polls), httptest.NewRecorder()
 	if j.HeapProfile != "" {
 		writeHeapProfile(t, j.HeapProfile)
 	}
-	scrape(handler, last, "identity")
+	r.KafkaExporterSeconds = firstScrape.Seconds()
+	scrape(handler, "/metrics", last, "identity")
 	r.Series, r.Marked = countSeries(last.Body.String(), j.Mark)
 	text, _ := json.Marshal(r)
 	if err := os.WriteFile(j.ResultFile, text, 0o600); err != nil {
@@ -131,8 +151,20 @@ func (j job) run(t *testing.T) {
 	}
 }
 
-func scrape(handler http.Handler, w http.ResponseWriter, encoding string) {
-	request := httptest.NewRequest(http.MethodGet, "/metrics", nil)
+// timeKafkaExporter scrapes the metrics of kafka_exporter, and returns how long that took by the real clock.
+func timeKafkaExporter(t *testing.T, handler http.Handler) time.Duration {
+	var began, ended syscall.Timeval
+	w := &httptest.ResponseRecorder{}
+	err := syscall.Gettimeofday(&began)
+	scrape(handler, exporter.KafkaExporterPath, w, "gzip")
+	if err := errors.Join(err, syscall.Gettimeofday(&ended)); err != nil || w.Code != http.StatusOK {
+		t.Fatalf("status %d: %v", w.Code, err)
+	}
+	return time.Duration(ended.Nano() - began.Nano())
+}
+
+func scrape(handler http.Handler, path string, w http.ResponseWriter, encoding string) {
+	request := httptest.NewRequest(http.MethodGet, path, nil)
 	request.Header.Set("Accept-Encoding", encoding)
 	handler.ServeHTTP(w, request)
 }
