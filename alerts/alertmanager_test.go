@@ -78,6 +78,8 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{pair("KafkaRetentionLossPredicted", "critical", "billing", "3", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "warning", "billing", "3", "east"), true},
 		{pair("KafkaRetentionHalfUsed", "warning", "billing", "3", "east"), true},
+		{pair("KafkaRetentionMaxLagExceeded", "warning", "billing", "", "east"), true},
+		{pair("KafkaRetentionMaxLagExceeded", "warning", "stopped", "", "east"), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "billing", "4", "east"), true},
 		{with("topic", "refunds", pair("KafkaRetentionNotConsumed", "warning", "billing", "", "east")), true},
 		{with("owner", "payments", pair("KafkaRetentionHalfUsed", "warning", "billing", "5", "east")), false},

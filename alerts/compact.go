@@ -25,8 +25,8 @@ type relay struct {
 	Severity       string // empty if it is that of the series
 	// WaitsUnlessUrgent is set if the expression holds the wait of a page, which it skips when little time is left.
 	WaitsUnlessUrgent bool
-	// neverPages is set if no alert of the rule is critical.
-	neverPages bool
+	// lateBy is by how many evaluations the rule's series may outlast that of a page which ends at the same time.
+	lateBy int
 }
 
 func newRelay(name, wait, summary string) relay {
@@ -46,20 +46,23 @@ func (r relay) Warnings() relay {
 	return r.NeverPages()
 }
 
-// NeverPages returns the rule for an alert that is at most a warning.
+// NeverPages returns the rule for an alert that is at most a warning. Its series lasts one evaluation longer than its verdict.
 func (r relay) NeverPages() relay {
-	r.neverPages = true
+	r.lateBy++
 	return r
 }
 
-// hold returns how long the rule's alerts outlast their series. The series of a warning lasts one evaluation longer
-// than its verdict, so its hold is a fifth shorter. Otherwise it would outlast the page that inhibits it.
+// InOtherGroup returns the rule for a group that does not record its series, and may see it one evaluation later.
+func (r relay) InOtherGroup() relay {
+	r.lateBy++
+	return r
+}
+
+// hold returns how long the rule's alerts outlast their series. That is a fifth less for each evaluation by which the series
+// is late, or a warning would outlast the page that inhibits it.
 func (r relay) hold(scale promql.Scale) time.Duration {
 	hold := scale.Window(threshold.Hold)
-	if r.neverPages {
-		return hold - hold/5
-	}
-	return hold
+	return hold - time.Duration(r.lateBy)*hold/5
 }
 
 func mergedAlerts(name, matchers string) string {

@@ -480,3 +480,17 @@ groups:
             {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
             {{- if lt $value 1e9 }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
               {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}.{{ end }}
+
+  # This group reads the series of the previous one, which has no room for another rule.
+  - name: kafka-retention-lag
+    rules:
+      # The exporter has already waited for the max_lag of its overrides file.
+      - alert: KafkaRetentionMaxLagExceeded
+        expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="MaxLagExceeded"}) - time(), 0)
+        keep_firing_for: 3m
+        labels:
+          message: ""
+        annotations:
+          summary: A record has waited for longer than max_lag.
+          runbook_url: http://localhost:10059/runbooks/KafkaRetentionMaxLagExceeded.md
+          <<: *group_annotations

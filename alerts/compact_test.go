@@ -100,6 +100,7 @@ func TestCompactGroupsFitMimir(t *testing.T) {
 }
 
 // An alert in another group than its series would come an evaluation later. One that moves loses its state at a reload.
+// Only the warning on max_lag is in another group, because that of the series is full.
 func TestCompactAlertsStayInTheGroupOfTheirSeries(t *testing.T) {
 	for form, o := range compactForms() {
 		for _, g := range renderedFile(t, o).Groups {
@@ -108,13 +109,20 @@ func TestCompactAlertsStayInTheGroupOfTheirSeries(t *testing.T) {
 				if isMerge && i > 0 {
 					t.Errorf("%s: %s is not the first rule of its group", form, r.Record)
 				}
-				if (isMerge || r.Alert != "") && g.Name != "kafka-retention" {
+				want := "kafka-retention"
+				if r.Alert == "KafkaRetentionMaxLagExceeded" {
+					want = "kafka-retention-lag"
+				}
+				if (isMerge || r.Alert != "") && g.Name != want {
 					t.Errorf("%s: %s%s is in the group %s", form, r.Record, r.Alert, g.Name)
 				}
 			}
 		}
 	}
 }
+
+// onlyCompact are the alerts that the full rule set lacks.
+var onlyCompact = []string{"KafkaRetentionExporterTooOld", "KafkaRetentionMaxLagExceeded"}
 
 func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 	for _, scale := range []float64{1, 1.0 / 60} {
@@ -123,7 +131,7 @@ func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 		others := rendered(t, o)
 		for _, r := range alertRules(t, compact(o)) {
 			same := slices.ContainsFunc(others, func(other rule) bool { return other.Alert == r.Alert && other.For == r.wait() })
-			if !same && r.Alert != "KafkaRetentionExporterTooOld" {
+			if !same && !slices.Contains(onlyCompact, r.Alert) {
 				t.Errorf("%s waits %q at scale %v", r.Alert, r.wait(), scale)
 			}
 		}

@@ -3,6 +3,7 @@ package alerts
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -96,5 +97,7 @@ func (o Options) thresholds() alertconfig.Thresholds {
 }
 
 func (o Options) full() full.Options {
-	return full.Options{Thresholds: o.thresholds(), Scale: promql.Scale(o.Scale), Overrides: configsOf(o.Overrides), Portable: o.Portable, Runbook: o.runbook}
+	setsOnlyMaxLag := func(v alertconfig.Override) bool { return !v.HidesLaterEntries() && v.Required == nil }
+	overrides := slices.DeleteFunc(configsOf(o.Overrides), setsOnlyMaxLag)
+	return full.Options{Thresholds: o.thresholds(), Scale: promql.Scale(o.Scale), Overrides: overrides, Portable: o.Portable, Runbook: o.runbook}
 }

@@ -18,6 +18,8 @@ type Override struct {
 	Owner    string         `yaml:"owner"`    // value of the owner label
 	// Required says whether the groups must read the topics. These rules treat false as the severity info.
 	Required *bool `yaml:"required"`
+	// MaxLag is for the exporter. These rules ignore it.
+	MaxLag *time.Duration `yaml:"max_lag"`
 }
 
 // Severity is the value of the severity label: critical pages, warning can wait for working hours,
@@ -40,13 +42,16 @@ func ReadOverrides(text []byte) ([]Override, error) {
 
 func overridesOf(file alertconfig.File) (out []Override) {
 	for _, v := range file.Overrides {
-		out = append(out, Override{v.Group, v.Topic, v.Used, v.Warn, v.Page, Severity(v.Severity), v.Owner, v.Required})
+		out = append(out, Override{v.Group, v.Topic, v.Used, v.Warn, v.Page, Severity(v.Severity), v.Owner, v.Required, v.MaxLag})
 	}
 	return out
 }
 
 func (v Override) config() alertconfig.Override {
-	return alertconfig.Override{Group: v.Group, Topic: v.Topic, Used: v.Used, Warn: v.Warn, Page: v.Page, Severity: alertconfig.Severity(v.Severity), Owner: v.Owner, Required: v.Required}
+	return alertconfig.Override{
+		Group: v.Group, Topic: v.Topic, Used: v.Used, Warn: v.Warn, Page: v.Page,
+		Severity: alertconfig.Severity(v.Severity), Owner: v.Owner, Required: v.Required, MaxLag: v.MaxLag,
+	}
 }
 
 func configsOf(overrides []Override) (out []alertconfig.Override) {

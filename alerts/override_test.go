@@ -36,6 +36,18 @@ func overridden(t *testing.T, text string) alerts.Options {
 	return o
 }
 
+func TestTheFullRulesIgnoreMaxLag(t *testing.T) {
+	for with, without := range map[string]string{
+		"[{group: '.*', max_lag: 15m}]":                                             "[]",
+		"[{group: '.*', max_lag: 15m}, {group: billing, page: 8h, max_lag: 1h}]":    "[{group: billing, page: 8h}]",
+		"[{group: old, required: false, max_lag: 1h}, {group: '.*', owner: kafka}]": "[{group: old, required: false}, {group: '.*', owner: kafka}]",
+	} {
+		if !reflect.DeepEqual(rendered(t, overridden(t, with)), rendered(t, overridden(t, without))) {
+			t.Errorf("%s gives other rules than %s", with, without)
+		}
+	}
+}
+
 // teams returns n overrides that differ in every setting.
 func teams(t *testing.T, n int) alerts.Options {
 	t.Helper()

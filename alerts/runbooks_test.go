@@ -41,7 +41,9 @@ func TestEveryAlertHasARunbookWithAllSections(t *testing.T) {
 		have[p.name] = p.text
 	}
 	names := alertNames()
-	names["KafkaRetentionExporterTooOld"] = nil // only in the compact rules
+	for _, name := range onlyCompact {
+		names[name] = nil
+	}
 	for name := range names {
 		for _, section := range []string{"# " + name, "## Meaning", "## Check", "## Fix"} {
 			if !strings.Contains(have[name], section+"\n") {

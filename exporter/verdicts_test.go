@@ -92,6 +92,39 @@ func TestThePollAfterAChangeAppliesTheOverrides(t *testing.T) {
 	})
 }
 
+func TestALateGroupIsShownLikeAnyOtherWarning(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const (
+			series   = `kafka_retention_verdict_severity{cause="behind",consumergroup="billing",owner="payments",risk="late",topic="orders"} 2`
+			sentence = "Its oldest unread record has waited for more than 30 minutes, and max_lag is 15 minutes."
+		)
+		path := filepath.Join(t.TempDir(), "overrides.yml")
+		write := func(maxLag string) {
+			if err := os.WriteFile(path, []byte("[{group: '.*', max_lag: "+maxLag+"}, {group: billing, owner: payments}]"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write("15m")
+		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{Warn: time.Minute, Page: time.Second, OverridesFile: path}})
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+			report := exportertest.SimpleReport(s, now)
+			report.Pairs[0].Waited = model.Known(model.MillisOf(40 * time.Minute))
+			return report
+		}
+		r.Start()
+		exportertest.Has(t, scrapeAfter(r, 0), series, `kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="billing",topic="orders"} 9.466884e+08`)
+		for _, route := range []string{"/", "/group?name=billing", "/api/v1/check?within=1m"} {
+			if body := r.Get(route).Body.String(); !strings.Contains(body, sentence) || !strings.Contains(body, "MaxLagExceeded") {
+				t.Errorf("%s lacks the warning:\n%s", route, body)
+			}
+		}
+		write("1000")
+		exportertest.Has(t, scrapeAfter(r, 30*time.Second), series, "kafka_retention_overrides_reload_failing 1")
+		write("2h")
+		exportertest.HasNot(t, scrapeAfter(r, 30*time.Second), "kafka_retention_verdict_severity{")
+	})
+}
+
 // examples/prometheus/stopped-groups.rules.yml takes the owner from this series.
 func TestTheOwnerOfAGroupIsServedWhileItsLossIsTooFarOffToAlert(t *testing.T) {
 	const alert = "kafka_retention_verdict_alert{"

@@ -21,6 +21,7 @@ type requirements struct {
 	isRequired func(group, topic string) bool
 	isExempt   func(group, topic string) bool
 	offsets    []PairMemory
+	maxLag     func(group, topic string) model.Millis // See [Predictor.LimitWaits].
 }
 
 // Require says, for later polls, which groups must read which topics. Where such a group has no committed offset, it is

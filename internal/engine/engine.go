@@ -163,6 +163,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	}
 	// Tell the predictor which groups must read which topics, and the committed offsets that protect has saved.
 	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
+	e.predictor.LimitWaits(r.Settings)
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
 		r.Problems = append(r.Problems, e.RunSearch(ctx, e.config.Lookup, search)...)

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -35,6 +36,9 @@ type (
 		Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory)
 		Exempt(isExempt func(group, topic string) bool)
 		RequireNow(isRequired func(group, topic string) bool, offsets []predictor.PairMemory, skips []predictor.LossRecord)
+	}
+	waitLimiter interface {
+		LimitWaits(maxLag func(group, topic string) model.Millis)
 	}
 	logsWithoutReaders interface {
 		LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
@@ -150,6 +154,19 @@ func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.P
 	if p, ok := l.p.(requirementSetter); ok {
 		p.Exempt(readers.IsExempt)
 		p.Require(readers.IsRequired, offsets)
+	}
+}
+
+// LimitWaits gives the predictor each group's max_lag for the following polls, unless it lacks that method.
+func (l *lockedPredictor) LimitWaits(settings alertconfig.Settings) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	p, ok := l.p.(waitLimiter)
+	switch {
+	case ok && settings.SetsMaxLag():
+		p.LimitWaits(settings.MaxLag)
+	case ok:
+		p.LimitWaits(nil)
 	}
 }
 

@@ -59,6 +59,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
 	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
+	{regexp.MustCompile(`has waited for more than (\d+ \w+)`), (*claim).checkWaited},
 }
 
 // claimsIn returns the phrases of a message that state a figure.
@@ -314,6 +315,14 @@ func (c *claim) checkSkipped() error {
 		return nil // It has read them, which the message allows for.
 	}
 	return c.checkCount(skipped)
+}
+
+// checkWaited accepts any shorter wait than the true one.
+func (c *claim) checkWaited() error {
+	if waited := longestWait(c.cluster, c.consumer); waited < lengthOf(c.values[0]) {
+		return fmt.Errorf("it has waited for %s", clock(waited))
+	}
+	return nil
 }
 
 func (c *claim) checkLowered() error {

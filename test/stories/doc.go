@@ -53,7 +53,7 @@
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late, or if a figure in a message is untrue.
 //
-// TestRandomSurges, TestHealthyGroups, TestRandomRestarts, TestQuietTopics, TestOperatorWhoObeys and TestOrdinaryCompany write
-// their own stories, and judge them by what the consumers missed.
+// TestRandomSurges, TestHealthyGroups, TestRandomRestarts, TestQuietTopics, TestOperatorWhoObeys, TestOrdinaryCompany and
+// TestMaxLag write their own stories, and judge them by what happened to the consumers.
 // They print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
 package stories

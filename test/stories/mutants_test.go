@@ -57,6 +57,11 @@ var missingRules = []missingRule{
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
 		mutant.Replace(verdictPackage+"/rates.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
 
+	{"a marker waits like a record", "TestMaxLag",
+		mutant.Replace(pairStatePackage+"/wait.go", "min(committed+maxMarkers, log.End())", "committed")},
+	{"arrivals are dated coarsely", "TestMaxLag", withConstant(pairStatePackage, "maxArrivals      = 4096", "1")},
+	{"a lag at its limit flaps", "TestStories/max-lag-hovers", withConstant(verdictPackage, "waitMargin = 2.0 / 3", "1")},
+
 	{"coarse old periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "periodsPerAge = 4", "0.25")},
 	{"coarse new periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "finestShare   = 1. / 32", "2.")},
 	{"a short memory pages late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "keptLimits = 2", "0.25")},

@@ -88,7 +88,7 @@ func (o Options) overrideRecords(rules []rule) []ruleEntry {
 		}
 	}
 	for i, v := range o.Overrides {
-		if !v.SetsOnlyRequired() {
+		if v.HidesLaterEntries() {
 			matches = append(matches, fmt.Sprintf("%d * %s%s", i+1, knownTable, matchers(v)))
 		}
 	}

@@ -1,7 +1,7 @@
 # Holds with and without --portable.
 rule_files: [compact.yml]
 evaluation_interval: 1m
-group_eval_order: [kafka-retention-exporter-health, kafka-retention]
+group_eval_order: [kafka-retention-exporter-health, kafka-retention, kafka-retention-lag]
 tests:
   - name: each alert fires after its wait, with its labels and text, and resolves
     interval: 1m
@@ -14,7 +14,19 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="NotConsumed", consumergroup="left", topic="t", severity="warning", message="Why.", status="left"}', values: 60+0x20 stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="FailoverExposed", consumergroup="exposed", topic="t", severity="warning", message="Why."}', values: 645.7+0x20 stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="ForecastMissing", consumergroup="hidden", severity="warning", message="Why.", reason="unreadable"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf stale}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="MaxLagExceeded", consumergroup="late", topic="t", severity="warning", message="Why.", owner="shop"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf stale}
     alert_rule_test:
+      - eval_time: 0m
+        alertname: KafkaRetentionMaxLagExceeded
+        exp_alerts:
+          - exp_labels: {alert: MaxLagExceeded, severity: warning, consumergroup: late, topic: t, owner: shop}
+            exp_annotations:
+              summary: A record has waited for longer than max_lag.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionMaxLagExceeded.md
+              description: |-
+                Group late on topic t.
+                Why.
+                http://localhost:10059/group?name=late
       - eval_time: 0m
         alertname: KafkaRetentionRecordsLost
         exp_alerts:

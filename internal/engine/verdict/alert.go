@@ -100,5 +100,5 @@ func (n AlertName) order() int {
 		// NotConsumed ranks the same as LossPredicted, because both predict a deletion.
 		n = LossPredicted
 	}
-	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, HalfUsed, ForecastMissing}, n)
+	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, MaxLagExceeded, HalfUsed, ForecastMissing}, n)
 }

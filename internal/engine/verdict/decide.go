@@ -98,6 +98,9 @@ func (v *Verdict) summarize(r *risks) {
 func (v *Verdict) alertToShow(r *risks) (shown Alert, found bool) {
 	if len(v.Alerts) > 0 {
 		shown, found = v.Alerts[0], true
+		if shown.Name == MaxLagExceeded { // The alert has no deadline, but the group may have one.
+			shown.Deadline = r.orNextLoss(shown.Deadline)
+		}
 		if shown.Name != HalfUsed && shown.Name != ForecastMissing {
 			return shown, true
 		}

@@ -170,6 +170,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		s = situation{
 			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group],
 			extended: extension.Original != nil, protection: extension.Groups[v.Group], pairs: s.pairs[:0],
+			maxLag: in.Settings.MaxLag(v.Group, v.Topic),
 		}
 		if in.Cover != nil {
 			s.cover = in.Cover(v.Group, v.Topic)

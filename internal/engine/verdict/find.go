@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// riskFinder lists the risks of a group on a topic. expiry.go, missing.go and ending.go each add one kind.
+// riskFinder lists the risks of a group on a topic. expiry.go, late.go, missing.go and ending.go each add one kind.
 type riskFinder struct{ risks }
 
 func (rf *riskFinder) add(c condition) { rf.conditions = append(rf.conditions, c) }
@@ -19,6 +19,7 @@ func (rf *riskFinder) add(c condition) { rf.conditions = append(rf.conditions, c
 func (rf *riskFinder) findConditions() {
 	for _, f := range rf.pairs {
 		rf.addConditions(f)
+		rf.addLateness(f)
 	}
 	rf.postponePages()
 	if reason, unknown := rf.report.UnknownGroups[rf.group]; unknown && rf.topic == "" {

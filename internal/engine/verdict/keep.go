@@ -67,6 +67,9 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 		// This alert reports the missing input itself, so a missing input must not keep it from ending.
 		return false
 	}
+	if a.Name == MaxLagExceeded && l.maxLag == 0 {
+		return false // The operator has removed the limit.
+	}
 	if len(l.pairs) == 0 {
 		return l.groupIsUnreadable(l.group)
 	}
@@ -94,6 +97,8 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 		return true
 	case risk == RetentionUsed && lacksUsedRatio(f):
 		return true
+	case risk == Late: // A wait needs only the offsets.
+		return f.Incomplete && !unreadOffsets(f).IsKnown()
 	}
 	// Any other missing input counts, unless a changed retention or threshold lowers the alert regardless of it.
 	return f.Incomplete && !l.loweredByNewSettings(a, f)

@@ -111,7 +111,7 @@ func (l *lifecycle) marginApplies(a *Alert) bool {
 			return false
 		}
 		risk := a.state.Risk
-		if risk == OffsetsExpire || risk == Tombstones || risk == RetentionUsed {
+		if risk == OffsetsExpire || risk == Tombstones || risk == RetentionUsed || risk == Late {
 			// These risks are estimated even without a loss forecast, and even for a group that keeps up.
 			return true
 		}

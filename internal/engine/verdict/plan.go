@@ -74,6 +74,8 @@ func planFor(r *risks, lead *condition, a state) Plan {
 	case lead.risk == Unknown, lead.risk == Failover: // Neither a raise nor a reset helps against these.
 	case lead.id.name == NotConsumed:
 		p.planForUnconsumed(&plan)
+	case lead.risk == Late: // A raise does not help, but the group may need a reset before it starts.
+		p.planOffsets(&plan)
 	default:
 		p.planRaise(&plan)
 		p.planOffsets(&plan)

@@ -111,6 +111,11 @@ func (r *risks) deadlineOf(lead *condition) model.Maybe[model.Instant] {
 	if lead.risk != RetentionUsed {
 		return deadline
 	}
+	return r.orNextLoss(deadline)
+}
+
+// orNextLoss returns a deadline, or that of the group's next loss on the topic if that is earlier.
+func (r *risks) orNextLoss(deadline model.Maybe[model.Instant]) model.Maybe[model.Instant] {
 	next := r.earliestCondition(func(c *condition) bool { return c.id.mergesIntoLoss() && !c.secondary })
 	if next == nil {
 		return deadline

@@ -77,7 +77,7 @@ func (a *Alert) toSaved(t Text) savedAlert {
 // the first Evaluate. It skips a record or an alert that it cannot understand, because the next forecast raises the
 // alert again if it still applies.
 func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
-	savedNames := []AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed}
+	savedNames := []AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed, MaxLagExceeded}
 	for _, record := range records {
 		var saved savedVerdict
 		if json.Unmarshal(record, &saved) != nil {

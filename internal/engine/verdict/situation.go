@@ -20,6 +20,8 @@ type situation struct {
 	thresholds thresholds
 	// required is set if the overrides file or the policy of protect says that the group must read the topic.
 	required bool
+	// maxLag is how long a record may wait for its commit without a warning, or 0 for no limit.
+	maxLag model.Millis
 	// extended is set if protect has raised the topic's retention. The forecasts in pairs then assume the original one.
 	extended   bool
 	protection Protection

@@ -25,6 +25,9 @@ type Threat struct {
 	// UsedThreshold is the share of the retention at which a lag warns. NearlyUsed is set if the lag has fallen just below it.
 	UsedThreshold float64
 	NearlyUsed    bool
+	// MaxLag is the operator's limit on the wait of a record. WaitedOver is a wait that the oldest unread record has exceeded,
+	// or 0 if its wait has fallen somewhat below the limit.
+	MaxLag, WaitedOver model.Millis
 	// Lowered has the topic's retention limits that were lowered lately.
 	Lowered []Lowering
 	// Extended is set if protect has raised the topic's retention. ProtectedUntil is when that stops protecting the group.
@@ -108,7 +111,7 @@ func threatOf(r *risks, c *condition) Threat {
 	if c.id.name == RecordsLost {
 		t.Lost = lostRecords(r.situation)
 	}
-	isMatterOfRetention := c.risk != OffsetsExpire && c.risk != Tombstones && c.id.name != NotConsumed
+	isMatterOfRetention := c.risk != OffsetsExpire && c.risk != Tombstones && c.risk != Late && c.id.name != NotConsumed
 	if isMatterOfRetention {
 		t.Lowered = r.lowered[r.topic]
 	}
@@ -117,6 +120,8 @@ func threatOf(r *risks, c *condition) Threat {
 		t.addDeletion(r, c)
 	case OffsetsExpire, OffsetsExpired:
 		t.addExpiry(r, c)
+	case Late:
+		t.MaxLag, t.WaitedOver = r.maxLag, roundWait(c.waited, r.maxLag)
 	case Skipped:
 		t.Jump = jumpOf(r.situation)
 	case Lost:

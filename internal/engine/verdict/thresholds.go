@@ -25,11 +25,11 @@ const (
 
 // severity returns the severity of a condition under the group's thresholds, or "" if the condition reaches none. The
 // mode toKeep widens the thresholds a little, so that a firing alert does not flap. Besides a near deadline, a lag
-// that takes up too large a share of the retention (c.used) warns too.
+// that takes up too large a share of the retention (c.used) or exceeds max_lag (c.waited) warns too.
 func (t *thresholds) severity(c *condition, mode thresholdMode) Severity {
-	timeFactor, usedFactor, deadline := 1.0, 1.0, cmp.Or(c.expected, c.deadline)
+	timeFactor, usedFactor, waitFactor, deadline := 1.0, 1.0, 1.0, cmp.Or(c.expected, c.deadline)
 	if mode == toKeep {
-		timeFactor, usedFactor, deadline = timeMargin, usedMargin, c.deadline
+		timeFactor, usedFactor, waitFactor, deadline = timeMargin, usedMargin, waitMargin, c.deadline
 	}
 	isWithin := func(horizon model.Millis, deadline model.Instant) bool {
 		return horizon > 0 && deadline != model.Forever && float64(deadline.Sub(t.now)) <= timeFactor*float64(horizon)
@@ -42,7 +42,7 @@ func (t *thresholds) severity(c *condition, mode thresholdMode) Severity {
 	switch {
 	case c.minSeverity == alertconfig.Critical, isWithin(t.pageHorizon(c), pageBy):
 		return alertconfig.Critical
-	case isWithin(t.warnHorizon(c), warnBy), c.used > usedFactor*t.Used:
+	case isWithin(t.warnHorizon(c), warnBy), c.used > usedFactor*t.Used, c.waited > waitFactor:
 		return alertconfig.Warning
 	}
 	return c.minSeverity

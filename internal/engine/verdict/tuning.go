@@ -5,10 +5,12 @@ import "kafka-retention-exporter/model"
 const minute = model.Millis(60_000)
 
 // These margins keep an alert from flapping. An alert stays until the time left exceeds timeMargin times the time
-// threshold, or until the share of the retention that the lag has used falls to usedMargin times its threshold.
+// threshold, until the share of the retention that the lag has used falls to usedMargin times its threshold, or until the
+// wait of the oldest unread record falls to waitMargin times max_lag.
 const (
 	timeMargin = 1.3
 	usedMargin = 0.9
+	waitMargin = 2.0 / 3
 )
 
 // A group that has twice recovered by itself from some share of retention.bytes pages only from gateMargin above that

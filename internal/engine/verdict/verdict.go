@@ -104,6 +104,7 @@ const (
 	FailoverExposed AlertName = "FailoverExposed"
 	ForecastMissing AlertName = "ForecastMissing"
 	HalfUsed        AlertName = "HalfUsed"
+	MaxLagExceeded  AlertName = "MaxLagExceeded"
 )
 
 // Risk is what will happen to a group's records. Its values appear in the label and the JSON field "risk".
@@ -121,6 +122,7 @@ const (
 	Tombstones     Risk = "tombstones"      // Compaction may remove tombstones that the group has not read.
 	Failover       Risk = "failover"        // A leader change would lose unread records.
 	RetentionUsed  Risk = "retention_used"  // The lag takes up more of the retention than its threshold allows.
+	Late           Risk = "late"            // A record has waited for its commit for longer than max_lag.
 	Unknown        Risk = "unknown"         // There is no forecast.
 )
 

@@ -130,6 +130,16 @@ func (l *Log) SawArrive(o model.Offset) bool {
 	return ok && int64(o) >= end
 }
 
+// SeenAt returns the time of the oldest remembered poll that found offset o in the log. Old polls are thinned out, so o may
+// have arrived long before.
+func (l *Log) SeenAt(o model.Offset) (at model.Instant, ok bool) {
+	if !l.SawArrive(o) {
+		at, _, ok = l.ends.First()
+		return at, ok
+	}
+	return l.ends.Passed(int64(o) + 1)
+}
+
 // Save writes the log's offsets, its sizes and the history of its high watermark to a checkpoint.
 func (l *Log) Save(c *checkpoint.Partition) {
 	c.At = l.startAt

@@ -35,6 +35,7 @@ type Checkpoint struct {
 	Restored   model.Instant
 	LastRead   *expiry.LastRead
 	Recoveries *Recoveries
+	Wait       *Wait
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -59,6 +60,7 @@ func (q *Pair) Save() Checkpoint {
 		Restored:      q.rare().restoredAt,
 		LastRead:      cloneOf(q.LastRead()),
 		Recoveries:    cloneOf(q.rare().recoveries),
+		Wait:          q.rare().wait.clone(),
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -116,6 +118,7 @@ func Restore(c Checkpoint) *Pair {
 	}
 	rare := uncommonState{
 		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
+		wait: c.Wait.clone(),
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare

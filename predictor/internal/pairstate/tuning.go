@@ -63,6 +63,14 @@ const (
 	slowerDivisor = 8
 )
 
+// The arrival of unread records is dated to within a group's max_lag divided by arrivalsPerLimit, and to within
+// coarsestArrival if that needs no more than maxArrivals entries.
+const (
+	arrivalsPerLimit = 30
+	coarsestArrival  = model.Millis(120_000)
+	maxArrivals      = 4096
+)
+
 // These constants decide whether a group has recovered by itself from a backlog under retention.bytes.
 const (
 	// A group has recovered once its backlog is at most recoveredShare of the limit.

@@ -94,7 +94,8 @@ type Partition struct {
 // batch is the base offset and the timestamp of some records, or of a transaction marker.
 type batch struct {
 	model.Stamped
-	newest model.Instant // This is the largest timestamp up to and including this batch.
+	newest  model.Instant // This is the largest timestamp up to and including this batch.
+	arrived model.Instant
 }
 
 // New returns a cluster without topics, one and a half retentions before Epoch.
@@ -196,6 +197,19 @@ func (c *Cluster) produce(t *Topic, p *Partition, records model.Offset) {
 	}
 }
 
+// Waited returns how long the first record from an offset on has been in the log, or 0 if there is none.
+func (c *Cluster) Waited(p *Partition, from model.Offset) model.Millis {
+	from = max(from, p.Log.Start())
+	for from < p.Log.End() && p.Records(from, from+1) == 0 {
+		from++
+	}
+	if from >= p.Log.End() {
+		return 0
+	}
+	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > from })
+	return c.Now.Sub(p.batches[next-1].arrived)
+}
+
 // Records counts the offsets in [from, to) that are not transaction markers.
 func (p *Partition) Records(from, to model.Offset) model.Offset {
 	first, _ := slices.BinarySearch(p.markers, from)
@@ -209,7 +223,7 @@ func (c *Cluster) appendBatch(p *Partition, n model.Offset, timestamp model.Inst
 	if len(p.batches) > 0 {
 		newest = max(newest, p.batches[len(p.batches)-1].newest)
 	}
-	p.batches = append(p.batches, batch{model.Stamped{Offset: base, Stamp: timestamp, Found: true}, newest})
+	p.batches = append(p.batches, batch{model.Stamped{Offset: base, Stamp: timestamp, Found: true}, newest, c.Now})
 	for _, log := range []*model.Log{p.Log, p.Plain} {
 		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * RecordBytes, MaxStamp: timestamp, Stamped: true})
 		if err != nil {

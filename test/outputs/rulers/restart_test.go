@@ -26,7 +26,7 @@ func TestARestartWithNewMessagesInterruptsNoAlert(t *testing.T) {
 // everyVerdict returns one verdict for each rule that relays a message, each about a group of its own.
 func everyVerdict(message string, left time.Duration) []verdict {
 	all := []verdict{{"LossPredicted", "page", "critical", message, left}, {"RecordsLost", "lost", "critical", message, left}}
-	for _, name := range []string{"LossPredicted", "HalfUsed", "NotConsumed", "FailoverExposed", "ForecastMissing", "ProtectFailing", "Raised"} {
+	for _, name := range []string{"LossPredicted", "HalfUsed", "MaxLagExceeded", "NotConsumed", "FailoverExposed", "ForecastMissing", "ProtectFailing", "Raised"} {
 		all = append(all, verdict{name, name, "warning", message, left})
 	}
 	return all

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -178,6 +179,8 @@ func newIncident(t *testing.T, stateFile string) *incident {
 	must(t, err)
 	in := &incident{t: t, cluster: c, config: configFor(t, c), policy: rules, rates: map[string]int{}, ends: map[string]model.Offset{}}
 	in.config.StateFile = stateFile
+	in.config.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")
+	must(t, os.WriteFile(in.config.Alerts.OverridesFile, []byte("[{group: '.*', max_lag: 15m}]"), 0o600))
 
 	must(t, c.CreateTopic(t.Context(), rules.StateTopic, 1, map[string]string{"cleanup.policy": "compact"}))
 	// The second partition of each topic stays empty.

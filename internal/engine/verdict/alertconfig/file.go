@@ -118,8 +118,10 @@ func (file *File) readEntry(entry *yaml.Node) (v Override, err error) {
 			v.Owner, err = input.OptionalScalar(f.Value)
 		case "required":
 			v.Required, err = readOptional(f.Value, input.Switch)
+		case "max_lag":
+			v.MaxLag, err = readOptional(f.Value, input.PositiveDuration)
 		default:
-			err = errors.New("unknown key; use group, topic, used, warn, page, severity, owner or required")
+			err = errors.New("unknown key; use group, topic, used, warn, page, severity, owner, required or max_lag")
 		}
 		if err != nil {
 			return v, f.Wrap(err)

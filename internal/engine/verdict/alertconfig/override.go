@@ -24,12 +24,16 @@ type Override struct {
 	Owner    string   // Owner is the alerts' "owner" label, for routing. It may be a template.
 	// Required says whether the groups must read the topics. The first matching entry that sets it decides.
 	Required *bool
+	// MaxLag is how long a record may wait for its commit without a warning. The first matching entry that sets it decides.
+	MaxLag *time.Duration
 }
 
-// SetsOnlyRequired reports whether v sets Required and nothing else besides its patterns. Normally only the first entry
-// that matches a group and topic applies, but such an entry does not keep later ones from applying.
-func (v Override) SetsOnlyRequired() bool {
-	return v.Required != nil && v == Override{Group: v.Group, Topic: v.Topic, Required: v.Required}
+// HidesLaterEntries reports whether v keeps later entries from setting the thresholds, the severity and the owner of what it
+// matches. Every entry does, except one that sets just Required, MaxLag or both.
+func (v Override) HidesLaterEntries() bool {
+	setsEither := v.Required != nil || v.MaxLag != nil
+	setsOthers := v != Override{Group: v.Group, Topic: v.Topic, Required: v.Required, MaxLag: v.MaxLag}
+	return setsOthers || !setsEither
 }
 
 func (v Override) validate() error {
@@ -49,9 +53,9 @@ func validatePattern(key, pattern string) error {
 // Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, an entry that has no effect
 // because an earlier entry always matches first, or a required group that another entry keeps from paging.
 func Warnings(overrides []Override) (warnings []string) {
-	// The first matching entry that sets "required" decides that key, and the first that sets anything else decides the
-	// other keys. Earlier entries are therefore tracked separately for the two.
-	settingsEntries, requiredEntries := firstEntries{}, firstEntries{}
+	// The first matching entry that sets "required" or "max_lag" decides that key, and the first that sets anything else
+	// decides the other keys. Earlier entries are therefore tracked separately for the three.
+	settingsEntries, requiredEntries, maxLagEntries := firstEntries{}, firstEntries{}, firstEntries{}
 	entries := make([]entry, len(overrides))
 	for i, v := range overrides {
 		entries[i] = newEntry(v)
@@ -65,13 +69,14 @@ func Warnings(overrides []Override) (warnings []string) {
 		if hint := input.PatternHint(v.Topic); hint != "" {
 			warn("topic: " + hint)
 		}
-		if !v.SetsOnlyRequired() {
-			hiddenBy := settingsEntries.add(v, number)
-			switch {
-			case hiddenBy > 0 && v.Required == nil:
-				warn(fmt.Sprintf("never applies, because entry %d matches first; merge or reorder them", hiddenBy))
-			case hiddenBy > 0:
-				warn(fmt.Sprintf("only required applies, because entry %d matches first; merge or reorder them", hiddenBy))
+		if v.HidesLaterEntries() {
+			if hiddenBy := settingsEntries.add(v, number); hiddenBy > 0 {
+				warn(fmt.Sprintf("%s, because entry %d matches first; merge or reorder them", v.effectIfHidden(), hiddenBy))
+			}
+		}
+		if v.MaxLag != nil {
+			if hiddenBy := maxLagEntries.add(v, number); hiddenBy > 0 {
+				warn(fmt.Sprintf("max_lag never applies, because entry %d sets it first; merge or reorder them", hiddenBy))
 			}
 		}
 		if v.Required != nil {
@@ -88,10 +93,23 @@ func Warnings(overrides []Override) (warnings []string) {
 	return warnings
 }
 
+// effectIfHidden says what is left of v if an earlier entry matches all that it matches.
+func (v Override) effectIfHidden() string {
+	switch {
+	case v.Required != nil && v.MaxLag != nil:
+		return "only required and max_lag apply"
+	case v.Required != nil:
+		return "only required applies"
+	case v.MaxLag != nil:
+		return "only max_lag applies"
+	}
+	return "never applies"
+}
+
 // entryThatStopsPages returns the number of an entry whose severity keeps groups from paging that v only marks as required.
 // It returns 0 if there is none.
 func entryThatStopsPages(v Override, entries []entry) int {
-	if !v.SetsOnlyRequired() || !*v.Required {
+	if v.HidesLaterEntries() || v.Required == nil || !*v.Required {
 		return 0
 	}
 	for _, group := range sampleNames(v.Group) {
@@ -122,6 +140,9 @@ type firstEntries map[patterns]int
 // add returns the number of an earlier entry that matches everything that v matches, and so hides v. If there is no
 // such entry, add records v under its own number and returns 0.
 func (f firstEntries) add(v Override, number int) (hiddenBy int) {
+	if v.Group == ".*" {
+		v.Group = "" // Both match every group.
+	}
 	both := patterns{v.Group, v.Topic}
 	hiddenBy = cmp.Or(f[both], f[patterns{group: v.Group}], f[patterns{topic: v.Topic}])
 	if hiddenBy == 0 {

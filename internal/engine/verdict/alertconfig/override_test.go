@@ -3,6 +3,7 @@ package alertconfig
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestARequiredGroupThatAnotherEntryKeepsFromPagingIsReported(t *testing.T) {
@@ -28,6 +29,58 @@ func TestARequiredGroupThatAnotherEntryKeepsFromPagingIsReported(t *testing.T) {
 		warns := strings.HasPrefix(got, "overrides: entry 1: its required groups do not page, because the severity of entry 2")
 		if warns != wantWarning || !warns && got != "" {
 			t.Errorf("%s: the warnings are %q", entries, got)
+		}
+	}
+}
+
+func TestMaxLagComesFromTheFirstEntryThatSetsIt(t *testing.T) {
+	file, err := Decode([]byte(`
+- {group: nightly, max_lag: 1d}
+- {group: billing, owner: payments}
+- {topic: orders, max_lag: 15m}
+- {group: '.*', severity: warning}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := NewSettings(Default(), file.Overrides)
+	if warnings := Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+		t.Fatal(err, warnings)
+	}
+	for _, c := range []struct {
+		group, topic string
+		maxLag       time.Duration
+		highest      Severity
+	}{
+		{"nightly", "orders", 24 * time.Hour, Warning},
+		{"billing", "orders", 15 * time.Minute, ""},
+		{"search", "orders", 15 * time.Minute, Warning},
+		{"search", "clicks", 0, Warning},
+	} {
+		if maxLag, highest := s.MaxLag(c.group, c.topic).Duration(), s.For(c.group, c.topic).Highest; maxLag != c.maxLag || highest != c.highest {
+			t.Errorf("%+v: max_lag is %s, and the severity %q", c, maxLag, highest)
+		}
+	}
+}
+
+func TestAWrongMaxLagIsNamed(t *testing.T) {
+	for _, value := range []string{"1000", "0", "-5m", "soon", "[15m]"} {
+		_, err := Decode([]byte("- group: billing\n  max_lag: " + value))
+		if err == nil || !strings.Contains(err.Error(), "line 2: max_lag: ") {
+			t.Errorf("max_lag: %s gives the error %v", value, err)
+		}
+		t.Log(err)
+	}
+}
+
+func TestAHiddenMaxLagIsReported(t *testing.T) {
+	for entries, want := range map[string]string{
+		"{group: a, max_lag: 1h}, {group: a, topic: b, max_lag: 2h}": "max_lag never applies, because entry 1 sets it first",
+		"{group: a, owner: b}, {group: a, page: 1h, max_lag: 2h}":    "only max_lag applies, because entry 1 matches first",
+		"{group: '.*', max_lag: 1h}, {group: nightly, max_lag: 1d}":  "max_lag never applies, because entry 1 sets it first",
+	} {
+		file, err := Decode([]byte("[" + entries + "]"))
+		if got := strings.Join(Warnings(file.Overrides), "\n"); err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s: %v, and the warnings are %q", entries, err, got)
 		}
 	}
 }

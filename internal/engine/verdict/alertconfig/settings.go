@@ -9,6 +9,7 @@ import (
 	"text/template"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 )
 
 // Settings are valid thresholds and overrides. The zero value has the default thresholds.
@@ -96,8 +97,23 @@ func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required
 	return false, false
 }
 
+// SetsMaxLag reports whether any entry sets "max_lag".
+func (s Settings) SetsMaxLag() bool {
+	return slices.ContainsFunc(s.entries, func(e entry) bool { return e.MaxLag != nil })
+}
+
+// MaxLag returns how long a record of the topic may wait for the group's commit, or 0 if there is no limit.
+func (s Settings) MaxLag(group, topic string) model.Millis {
+	for i := range s.entries {
+		if e := &s.entries[i]; e.MaxLag != nil && e.matches(group, topic) {
+			return model.MillisOf(*e.MaxLag)
+		}
+	}
+	return 0
+}
+
 // For returns the thresholds, the severity limit and the owner of a group on a topic. They come from the first
-// matching entry that sets more than "required". Without such an entry, only the general thresholds apply.
+// matching entry that sets more than "required" and "max_lag". Without such an entry, only the general thresholds apply.
 func (s Settings) For(group, topic string) Match {
 	i := firstToApply(s.entries, group, topic)
 	if i < 0 {
@@ -112,9 +128,9 @@ func (s Settings) For(group, topic string) Match {
 	return match
 }
 
-// firstToApply returns the index of the first entry that matches and sets more than "required", or -1.
+// firstToApply returns the index of the first entry that matches and hides later ones, or -1.
 func firstToApply(entries []entry, group, topic string) int {
-	return slices.IndexFunc(entries, func(e entry) bool { return !e.SetsOnlyRequired() && e.matches(group, topic) })
+	return slices.IndexFunc(entries, func(e entry) bool { return e.HidesLaterEntries() && e.matches(group, topic) })
 }
 
 // parseOwner compiles the template for an alert's owner label, and tries it on a sample group and topic. It returns nil

@@ -105,6 +105,8 @@ func eventOf(d *verdict.Decision) string {
 	switch {
 	case d.Risk == verdict.OffsetsExpire:
 		return "will lose its offsets on this topic"
+	case d.Risk == verdict.Late:
+		return "is late on this topic"
 	case d.Risk == verdict.Tombstones:
 		return "may miss tombstones of this topic"
 	case d.Risk == verdict.Failover:

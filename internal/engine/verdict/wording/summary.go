@@ -48,6 +48,8 @@ func TimeLeft(v *verdict.Verdict, loss verdict.Loss, now model.Instant) string {
 		return TimeUntil(v.Risk, v.Deadline, now)
 	case v.Risk == verdict.RetentionUsed:
 		return "far behind"
+	case v.Risk == verdict.Late:
+		return "late"
 	}
 	return "no deadline"
 }

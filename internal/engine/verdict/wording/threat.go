@@ -43,6 +43,8 @@ func what(d *verdict.Decision) string {
 			" A higher delete.retention.ms does not keep the tombstones that are already compacted."
 	case verdict.Failover:
 		return "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
+	case verdict.Late:
+		return lateText(t)
 	case verdict.Unknown:
 		return missingText(d)
 	case verdict.NoRisk: // No decision has this risk.
@@ -99,6 +101,18 @@ func usedText(t *verdict.Threat) string {
 		relation = "nearly "
 	}
 	return "Its lag has used " + relation + percent(t.UsedThreshold) + " of " + limitsText(t.Deletion) + "."
+}
+
+// lateText says how long the oldest unread record has waited.
+func lateText(t *verdict.Threat) string {
+	limit := human.Words(t.MaxLag)
+	if t.WaitedOver == 0 {
+		return "The wait of its oldest unread record is now somewhat below max_lag, which is " + limit + "."
+	}
+	if t.WaitedOver == t.MaxLag {
+		return "Its oldest unread record has waited for more than " + limit + " (max_lag)."
+	}
+	return "Its oldest unread record has waited for more than " + human.Words(t.WaitedOver) + ", and max_lag is " + limit + "."
 }
 
 // losingText describes a committed offset below the log start.

@@ -6,6 +6,8 @@ overrides:
     required: true
   - group: test-group-.*
     required: false
+  - group: '.*'
+    max_lag: 15m
   # A blank value is accepted, with a warning.
   - group: search
     topic:

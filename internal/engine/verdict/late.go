@@ -1,0 +1,35 @@
+package verdict
+
+import (
+	"cmp"
+	"math"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// addLateness adds a condition if the oldest unread record on the partition of f has waited for nearly max_lag, or longer.
+// The predictor has left out transaction markers and remainders.
+func (rf *riskFinder) addLateness(f *predictor.Forecast) {
+	if rf.maxLag == 0 || unreadOffsets(f).Or(0) == 0 || StatusOf(f).Retired() {
+		return
+	}
+	waited := float64(f.Waited.Or(0)) / float64(rf.maxLag)
+	if waited > waitMargin {
+		rf.add(condition{id: alertID{name: MaxLagExceeded}, risk: Late, deadline: never(), pair: f, waited: waited, secondary: true})
+	}
+}
+
+// unreadOffsets counts the offsets in the log after the group's committed offset, or after its expired one.
+func unreadOffsets(f *predictor.Forecast) model.Maybe[model.Offset] {
+	return cmp.Or(f.Lag, f.ExpiredUnread)
+}
+
+// roundWait rounds a wait down to the limit times a power of two, because each new message starts a new Prometheus series.
+// waited is a multiple of the limit. A wait within the limit becomes 0.
+func roundWait(waited float64, limit model.Millis) model.Millis {
+	if waited <= 1 {
+		return 0
+	}
+	return limit << int(math.Log2(waited))
+}
