@@ -66,6 +66,7 @@ defaults:
   # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
   #   - {group: billing-.*, page: 8h, owner: payments}
   #   - {group: tmp-.*, required: false}
+  #   - {group: .*, max_lag: 15m}
   overrides: []
   # Runs `protect`, which raises retention before a loss. Read docs/guide/protect.md first. A changed policy restarts the pod.
   protect:
@@ -125,6 +126,10 @@ serviceMonitor:
   scrapeTimeout: 10s
   endpoint: {} # extra endpoint fields, such as tlsConfig, basicAuth and metricRelabelings
   relabelings: [] # after the one that sets kafka_cluster
+  # A second endpoint with the metrics of kafka_exporter; see docs/reference/metrics.md. Two replicas double its sums.
+  kafkaExporter:
+    enabled: false
+    job: "" # its job label, such as that of your old scrape job; the Service's name with -kafka-exporter if empty
 
 prometheusRule:
   enabled: false # needs the Prometheus operator

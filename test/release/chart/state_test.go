@@ -156,3 +156,21 @@ func TestReplicasPreferDifferentNodes(t *testing.T) {
 		t.Errorf("the user's affinity became %+v", own)
 	}
 }
+
+func TestTheMetricsOfKafkaExporterGetAJobOfTheirOwn(t *testing.T) {
+	for values, wantJob := range map[string]string{"{enabled: true}": "kre-main-kafka-exporter", "{enabled: true, job: old}": "old"} {
+		o := renderedFrom(t, `{defaults: {config: {web.route-prefix: /kre, web.telemetry-path: /own}},
+			serviceMonitor: {enabled: true, relabelings: [{targetLabel: job, replacement: ours}], kafkaExporter: `+values+`}}`)
+		var got []string
+		for _, endpoint := range o.monitors[0].Spec.Endpoints {
+			labels := map[string]string{}
+			for _, relabeling := range endpoint.RelabelConfigs {
+				labels[relabeling.TargetLabel] = *relabeling.Replacement
+			}
+			got = append(got, strings.Join([]string{endpoint.Port, endpoint.Path, labels["kafka_cluster"], labels["job"]}, " "))
+		}
+		if want := []string{"metrics /kre/own main ours", "metrics /kre/metrics/kafka_exporter main " + wantJob}; !slices.Equal(got, want) {
+			t.Errorf("%s: the endpoints are %q, want %q", values, got, want)
+		}
+	}
+}

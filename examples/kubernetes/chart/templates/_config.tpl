@@ -80,10 +80,15 @@ log.format: logfmt
 {{ toString $value | trim }}
 {{- end }}
 
-{{- /* The path to scrape, including the route prefix. Takes a cluster. */}}
-{{- define "kafkaRetention.metricsPath" -}}
+{{- /* The prefix of all routes, such as /retention, or nothing. Takes a cluster. */}}
+{{- define "kafkaRetention.routePrefix" -}}
 {{- $external := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.external-url") -}}
 {{- $prefix := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.route-prefix") | default (regexReplaceAll "^([A-Za-z]+://)?[^/]*" $external "") -}}
+{{ with trimAll "/" $prefix }}/{{ . }}{{ end }}
+{{- end }}
+
+{{- /* The path to scrape, including the route prefix. Takes a cluster. */}}
+{{- define "kafkaRetention.metricsPath" -}}
 {{- $path := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.telemetry-path") | default "/metrics" -}}
-{{ with trimAll "/" $prefix }}/{{ . }}{{ end }}/{{ trimPrefix "/" $path }}
+{{ include "kafkaRetention.routePrefix" . }}/{{ trimPrefix "/" $path }}
 {{- end }}

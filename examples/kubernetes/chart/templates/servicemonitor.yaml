@@ -25,5 +25,17 @@ spec:
         {{- with concat (default (list) $monitor.relabelings) (default (list) $endpoint.relabelings) }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+    {{- if dig "kafkaExporter" "enabled" false $monitor }}
+    {{- $path := print (include "kafkaRetention.routePrefix" .) "/metrics/kafka_exporter" }}
+    - {{ set (omit $endpoint "relabelings") "path" $path | toYaml | indent 6 | trim }}
+      relabelings:
+        - targetLabel: kafka_cluster
+          replacement: {{ quote .name }}
+        {{- with concat (default (list) $monitor.relabelings) (default (list) $endpoint.relabelings) }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        - targetLabel: job
+          replacement: {{ $monitor.kafkaExporter.job | default (print (include "kafkaRetention.objectName" $of) "-kafka-exporter") | quote }}
+    {{- end }}
 {{- end }}
 {{- end }}
