@@ -55,6 +55,12 @@ scrape_configs: [{job_name: kafka-retention, static_configs: [%s]}]
 `, ruleFile, strings.Join(targets, ", ")), rules)
 }
 
+// StartWith runs Prometheus with a configuration that names its own rule files.
+func StartWith(t testing.TB, config string) *Prometheus {
+	t.Helper()
+	return start(t, config, nil)
+}
+
 // ruleFile is relative to the configuration file.
 const ruleFile = "rules.yml"
 
