@@ -19,8 +19,9 @@ type Wait struct {
 	Arrivals []Arrival `json:"a,omitempty"`
 }
 
-// Arrival says that the offsets below End were in the log at a time.
-type Arrival struct {
+// Arrival says that the offsets below End were in the log at a time. It is an alias, so that predictor.WaitMemory exposes no
+// internal type.
+type Arrival = struct {
 	End model.Offset  `json:"e"`
 	At  model.Instant `json:"t"`
 }
