@@ -83,7 +83,8 @@ func (t *truthCheck) checkPoll(r *engine.Result) {
 				continue
 			}
 			m := t.messages[key]
-			if text := wording.Of(a.Decision); m == nil || m.text != text {
+			// ToSave leaves out whether a page follows. That can change in a kept message, whose figures stay as old as they are.
+			if text := wording.Text(wording.ToSave(a.Decision)); m == nil || m.text != text {
 				m = &checkedMessage{text: text, claims: claimsIn(text)}
 			}
 			messages[key] = m
