@@ -36,8 +36,7 @@ func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 	if unread < 1 || unread > maxMarkers {
 		return false
 	}
-	// Offset 0 is always a record, and for a share group the broker counts the unacknowledged offsets itself.
-	if q.offset == 0 || q.share != nil {
+	if !q.canStopBeforeMarkers() {
 		return false
 	}
 	if endOfRecords, exact := recordsEnd(part.Leader().Files, log.End()); exact {
@@ -45,6 +44,10 @@ func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 	}
 	return grewSoonAfterCommit(log, &q.consumer)
 }
+
+// canStopBeforeMarkers reports whether the pair's offset can be that of a transaction marker. Offset 0 is always a record, and
+// for a share group the broker counts the unacknowledged offsets itself.
+func (q *Pair) canStopBeforeMarkers() bool { return q.offset != 0 && q.share == nil }
 
 // hasSkippedMarkers reports whether the next offset to read is known to be a record, and not a transaction marker. That
 // holds if q.remainder marks where the trailing markers end, and the group must read the topic (Required). For any

@@ -42,7 +42,10 @@ func (q *Pair) ObserveWait(log *history.Log, limit model.Millis) {
 		w = &Wait{Committed: -1}
 		q.editRare().wait = w
 	}
-	w.passMarkers(q.SlowestOffset(log), q.readAt, log)
+	w.noteCommit(q.SlowestOffset(log), q.readAt)
+	if q.canStopBeforeMarkers() {
+		w.passMarkers(log)
+	}
 	// A remainder is a guess, which keeps a warning from starting but does not end one.
 	isOverLimit := len(w.Arrivals) > 0 && polledAt.Sub(w.Arrivals[0].At) > limit
 	if q.remainder != nil && !isOverLimit {
@@ -80,17 +83,21 @@ func (w *Wait) wasTruncated(end model.Offset) bool {
 	return len(w.Arrivals) > 0 && end < w.Arrivals[len(w.Arrivals)-1].End
 }
 
-// passMarkers sets FirstRecord for the committed offset that a poll read at readAt. Many clients do not commit past a
-// trailing transaction marker, so the first few offsets do not count if they arrive along with the last record read.
-func (w *Wait) passMarkers(committed model.Offset, readAt model.Instant, log *history.Log) {
+// noteCommit takes in the committed offset that a poll read at readAt.
+func (w *Wait) noteCommit(committed model.Offset, readAt model.Instant) {
 	if committed != w.Committed {
 		w.Committed, w.FirstRecord = committed, committed
 		w.MarkersUntil = readAt.Add(markerDelay)
 	}
-	if w.MarkersUntil == 0 || committed == 0 { // Offset 0 is always a record.
+}
+
+// passMarkers moves FirstRecord past what may be markers. Many clients do not commit past a trailing transaction marker, so
+// the first few offsets do not count if they arrive along with the last record read.
+func (w *Wait) passMarkers(log *history.Log) {
+	if w.MarkersUntil == 0 {
 		return
 	}
-	w.FirstRecord = max(w.FirstRecord, min(committed+maxMarkers, log.End()))
+	w.FirstRecord = max(w.FirstRecord, min(w.Committed+maxMarkers, log.End()))
 	if polledAt, _ := log.EndRead().At(); polledAt >= w.MarkersUntil {
 		w.MarkersUntil = 0
 	}
