@@ -10,6 +10,8 @@ counts=$(mktemp) || exit
 trap 'rm -f "$counts"' EXIT
 names=() seconds=() results=()
 mkdir -p "$bin" "$logs"
+events=$logs/tests.json # The output of go test -json, which has what passed tests logged.
+: >"$events"
 
 # Use the vectors recorded from real brokers if they are next to the repository.
 if [ -z "${RETENTION_VECTORS:-}" ] && [ -d ../shared/vectors ]; then
@@ -49,9 +51,9 @@ plain_tests() {
 
 # counted COMMAND...: a go test -json, its tests counted one by one.
 counted() {
-	"$@" | "$bin/summary" "$counts"
+	"$@" | tee -a "$events" | "$bin/summary" "$counts"
 	local codes=("${PIPESTATUS[@]}")
-	[ "${codes[0]}" = 0 ] && [ "${codes[1]}" = 0 ]
+	[ "${codes[0]}" = 0 ] && [ "${codes[2]}" = 0 ]
 }
 
 # modules lists the nested modules. They keep large test dependencies out of the exporter's go.mod.
