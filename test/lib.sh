@@ -11,7 +11,6 @@ trap 'rm -f "$counts"' EXIT
 names=() seconds=() results=()
 mkdir -p "$bin" "$logs"
 events=$logs/tests.json # The output of go test -json, which has what passed tests logged.
-: >"$events"
 
 # Use the vectors recorded from real brokers if they are next to the repository.
 if [ -z "${RETENTION_VECTORS:-}" ] && [ -d ../shared/vectors ]; then
@@ -164,6 +163,7 @@ grafana_packages() {
 
 # prepare_tests NEED...: what every run needs, and the programs that missing_packages knows by these names.
 prepare_tests() {
+	: >"$events"
 	prepare "Go" need_go
 	prepare "programs: $*" install_missing "$@"
 	prepare "Go modules" go mod download
