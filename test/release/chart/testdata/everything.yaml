@@ -62,6 +62,7 @@ serviceMonitor:
   labels: {release: prometheus}
   endpoint: {honorLabels: true}
   relabelings: [{targetLabel: region, replacement: north}]
+  kafkaExporter: {enabled: true}
 prometheusRule:
   enabled: true
   labels: {role: alert-rules}
