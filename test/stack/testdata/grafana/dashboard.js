@@ -1,10 +1,9 @@
-// Opens a dashboard: its variables, its links and the queries of its panels. Variables, interpolation and escaping
-// are Grafana's. The requests to Prometheus and the frames made from them imitate Grafana's server.
+// Opens a dashboard: its variables, its links and the queries of its panels. Variables and interpolation are
+// Grafana's. The requests to Prometheus imitate Grafana's server.
 const { dateTime, rangeUtil } = require('@grafana/data');
 const { EmbeddedScene, MultiValueVariable, SceneCanvasText, SceneVariableSet, TextBoxVariable, sceneGraph } = require('@grafana/scenes');
 const { from, lastValueFrom } = require('rxjs');
-const { interpolateQueryExpr } = require('./node_modules/@grafana/prometheus/dist/esm/escaping.mjs');
-const { transformV2 } = require('./node_modules/@grafana/prometheus/dist/esm/result_transformer.mjs');
+const { formatVariable, framesOf } = require('./prometheus.js');
 
 const scrapeSeconds = 30;
 
@@ -89,7 +88,7 @@ class Dashboard {
   }
 
   async labelValues(query) {
-    const { selector, label } = this.interpolate(query, {}, interpolateQueryExpr).match(/^label_values\((?<selector>.+), (?<label>\w+)\)$/).groups;
+    const { selector, label } = this.interpolate(query, {}, formatVariable).match(/^label_values\((?<selector>.+), (?<label>\w+)\)$/).groups;
     const values = await this.request(`label/${label}/values`, { 'match[]': selector, ...this.range() });
     return values.map((value) => ({ label: value, value }));
   }
@@ -108,26 +107,14 @@ class Dashboard {
     };
     const frames = [];
     for (const target of panel.targets) {
-      const query = this.interpolate(target.expr, builtIn, interpolateQueryExpr);
+      const query = this.interpolate(target.expr, builtIn, formatVariable);
       const { result } = target.instant
         ? await this.request('query', { query, time: end })
         : await this.request('query_range', { query, step, start: start - (start % step), end: end - (end % step) });
-      const empty = { refId: target.refId, length: 0, fields: [] };
-      frames.push(...(result.length > 0 ? result.map((series) => frameOf(target, series)) : [empty]));
+      frames.push(...framesOf(panel, target, result));
     }
-    return transformV2({ data: frames }, { targets: panel.targets }, {}).data;
+    return frames;
   }
-}
-
-function frameOf(target, series) {
-  const samples = series.values ?? [series.value];
-  const legend = target.legendFormat?.replace(/{{(\w+)}}/g, (_, label) => series.metric[label] ?? '');
-  const time = { name: 'Time', type: 'time', config: {}, values: samples.map(([at]) => at * 1000) };
-  const value = {
-    name: 'Value', type: 'number', labels: series.metric, config: { displayNameFromDS: legend },
-    values: samples.map(([, text]) => parseFloat(text.replace('Inf', 'Infinity'))),
-  };
-  return { refId: target.refId, length: samples.length, fields: [time, value] };
 }
 
 module.exports = { openDashboard, unitHeight, unitWidth };
