@@ -12,6 +12,7 @@ ARG TARGETARCH
 RUN CGO_ENABLED=0 GOOS=${TARGETOS} GOARCH=${TARGETARCH} go build -trimpath -buildvcs=false \
     -ldflags "-s -w -X github.com/prometheus/common/version.Version=${VERSION} -X github.com/prometheus/common/version.Revision=${REVISION}" \
     -o /out/kafka-retention-exporter .
+RUN GOOS=${TARGETOS} GOARCH=${TARGETARCH} sh packaging/licenses >/out/THIRD_PARTY_LICENSES
 RUN mkdir /out/state
 
 FROM gcr.io/distroless/static-debian13:nonroot
@@ -24,6 +25,7 @@ LABEL org.opencontainers.image.title="kafka-retention-exporter" \
       org.opencontainers.image.revision="${REVISION}" \
       org.opencontainers.image.base.name="gcr.io/distroless/static-debian13:nonroot"
 COPY LICENSE /LICENSE
+COPY --from=build /out/THIRD_PARTY_LICENSES /THIRD_PARTY_LICENSES
 COPY --from=build /out/kafka-retention-exporter /bin/kafka-retention-exporter
 # The directory for --state.file. A new named volume that is mounted here gets its owner.
 COPY --from=build --chown=65532:65532 /out/state /var/lib/kafka-retention-exporter

@@ -17,6 +17,7 @@ import (
 const (
 	built    = "/out/kafka-retention-exporter"     // in the build stage
 	program  = "/bin/kafka-retention-exporter"     // in the final stage
+	notices  = "/THIRD_PARTY_LICENSES"             // in the final stage
 	stateDir = "/var/lib/kafka-retention-exporter" // in the final stage
 )
 
@@ -39,6 +40,27 @@ func TestBuildIsReproducibleAndStatic(t *testing.T) {
 			checkStatic(t, first, machine)
 			checkInfo(t, first, arch)
 		})
+	}
+}
+
+func TestImageHasTheLicensesAndNoticesOfItsModules(t *testing.T) {
+	image := makeRoot(t)
+	text, err := os.ReadFile(image + notices)
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, err := buildinfo.ReadFile(image + program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"==> Go: LICENSE", "==> github.com/prometheus/client_golang: NOTICE", "Mozilla Public License"}
+	for _, module := range info.Deps {
+		want = append(want, "==> "+module.Path+": ")
+	}
+	for _, words := range want {
+		if !strings.Contains(string(text), words) {
+			t.Errorf("%s lacks %q", notices, words)
+		}
 	}
 }
 

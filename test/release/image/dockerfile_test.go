@@ -87,7 +87,8 @@ func TestFinalStageHoldsTheProgramAndRunsItConfined(t *testing.T) {
 	for _, c := range commandsOf[*instructions.CopyCommand](final) {
 		copies = append(copies, c.From+":"+strings.Join(c.SourcePaths, ",")+" "+c.DestPath)
 	}
-	if want := []string{":LICENSE /LICENSE", "build:" + built + " " + program, "build:/out/state " + stateDir}; !slices.Equal(copies, want) {
+	want := []string{":LICENSE /LICENSE", "build:/out" + notices + " " + notices, "build:" + built + " " + program, "build:/out/state " + stateDir}
+	if !slices.Equal(copies, want) {
 		t.Errorf("copies %q, want %q", copies, want)
 	}
 }

@@ -93,6 +93,9 @@ func TestReleaseHasEveryTarget(t *testing.T) {
 		if got := run(t, r.dir, "dpkg-deb", "--field", r.deb(arch), "Architecture"); got != arch {
 			t.Errorf("the package for %s is marked %s", arch, got)
 		}
+		if !strings.Contains(run(t, r.dir, "dpkg-deb", "--contents", r.deb(arch)), "/THIRD_PARTY_LICENSES") {
+			t.Errorf("the package for %s lacks the licences of its modules", arch)
+		}
 	}
 	for sum := range strings.Lines(read(t, buildRelease(t, host).dir, "SHA256SUMS")) {
 		if !strings.Contains(read(t, r.dir, "SHA256SUMS"), sum) {
