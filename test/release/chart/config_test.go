@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -135,6 +136,21 @@ func TestDottedKeyReplacesAReleasedDefault(t *testing.T) {
 				if !slices.Equal(valuesOf(config, key), want) {
 					t.Errorf("the values of %s with %s: %v give\n%s", release, key, value, text)
 				}
+			}
+		}
+	}
+}
+
+func TestOwnKeyReplacesEachRecommendedOneInEveryForm(t *testing.T) {
+	if config := values(t, recommended)["defaults"].(map[string]any)["config"]; !reflect.DeepEqual(config, inline(t, "metrics: {detail: summary}")) {
+		t.Fatalf("the recommended values set %v; add each new key to this test and to _config.tpl", config)
+	}
+	for _, detail := range []string{"full", "standard", "summary"} {
+		for _, form := range []string{"{metrics.detail: %s}", "{metrics: {detail: %s}}"} {
+			own := "defaults: {config: " + fmt.Sprintf(form, detail) + "}"
+			text, config := rendered(t, recommendedWith(t, own)).config(t, "main")
+			if !slices.Equal(valuesOf(config, "metrics.detail"), []any{detail}) {
+				t.Errorf("%s gives\n%s", own, text)
 			}
 		}
 	}

@@ -22,15 +22,19 @@ log.level: info
 log.format: logfmt
 {{- end }}
 
-{{- /* Adds section to settings, with prefix before each key. Of two values for a key, one must be its preset. */}}
+{{- /*
+Adds section to settings, with prefix before each key. Of two values for a key, one must be its preset, or the nested one
+must be what values-recommended.yaml sets. A nested key comes before its dotted form.
+*/}}
 {{- define "kafkaRetention.flatten" -}}
 {{- range $name, $value := .section -}}
   {{- $key := print $.prefix $name -}}
   {{- $known := toJson (get $.settings $key) -}}
   {{- $preset := ternary (toJson (get $.presets $key)) "" (hasKey $.presets $key) -}}
+  {{- $isRecommended := and (hasKey $.presets $key) (eq $key "metrics.detail") (eq $known (toJson "summary")) -}}
   {{- if kindIs "map" $value -}}
     {{- include "kafkaRetention.flatten" (dict "section" $value "prefix" (print $key ".") "settings" $.settings "presets" $.presets "where" $.where) -}}
-  {{- else if or (not (hasKey $.settings $key)) (eq $known $preset) -}}
+  {{- else if or (not (hasKey $.settings $key)) (eq $known $preset) $isRecommended -}}
     {{- $_ := set $.settings $key $value -}}
   {{- else if not (has (toJson $value) (list $known $preset)) -}}
     {{- fail (printf "%s sets %s twice with different values; keep either the nested or the dotted key" $.where $key) -}}
