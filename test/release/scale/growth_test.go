@@ -35,8 +35,8 @@ func BenchmarkWorkload(b *testing.B) {
 	}
 }
 
-// BenchmarkGrowth compares the first ten minutes on 10,000 and 100,000 partitions. Neither cpu-growth
-// nor peak-growth should exceed 12.
+// BenchmarkGrowth compares the first ten minutes on 10,000 and 100,000 partitions. It fails if the cost grows
+// clearly faster than the cluster.
 func BenchmarkGrowth(b *testing.B) {
 	for _, phase := range []workload{calm, incident} {
 		for _, readers := range []int{1, 5} {
@@ -71,9 +71,19 @@ func compareSizes(b *testing.B, phase workload, readers int) {
 			b.Skip("the ratio needs both sizes, and /proc for the peak memory")
 		}
 		b.ReportMetric(0, "ns/op")
-		b.ReportMetric(large.CPUMillis/small.CPUMillis, "cpu-growth")
-		b.ReportMetric(large.PeakMB/small.PeakMB, "peak-growth")
+		const maxGrowth = 12 // Linear growth is 10.
+		reportRatio(b, "cpu-growth", large.CPUMillis/small.CPUMillis, maxGrowth)
+		reportRatio(b, "peak-growth", large.PeakMB/small.PeakMB, maxGrowth)
 	})
+}
+
+// reportRatio fails the benchmark if a ratio of two costs is above its limit.
+func reportRatio(b *testing.B, name string, ratio, limit float64) {
+	b.Helper()
+	b.ReportMetric(ratio, name)
+	if ratio > limit {
+		b.Errorf("%s is %.2f, want at most %g", name, ratio, limit)
+	}
 }
 
 // BenchmarkUptime shows how memory levels off as the histories of 1,000 partitions fill up.

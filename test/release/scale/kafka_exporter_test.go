@@ -18,9 +18,9 @@ func BenchmarkKafkaExporter(b *testing.B) {
 			with.add(measureJob(b, c, job{Polls: 20, Detail: exporter.Summary, KafkaExporter: true}))
 		}
 		b.ReportMetric(0, "ns/op")
-		b.ReportMetric(float64(with.Requests)/float64(without.Requests), "requests-ratio")
-		b.ReportMetric(with.CPUMillis/without.CPUMillis, "cpu-ratio")
-		b.ReportMetric(with.PeakMB/without.PeakMB, "peak-ratio")
+		reportRatio(b, "requests-ratio", float64(with.Requests)/float64(without.Requests), 1)
+		reportRatio(b, "cpu-ratio", with.CPUMillis/without.CPUMillis, 1.5)
+		reportRatio(b, "peak-ratio", with.PeakMB/without.PeakMB, 1.25)
 	})
 	b.Run("pairs=100000", func(b *testing.B) {
 		c := cluster{layout: defaultConfigs, workload: calm, topics: 10_000, readers: 1}
