@@ -5,7 +5,7 @@ REVISION := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 # A name without a registry would refer to Docker Hub.
 IMAGE    ?= localhost/kafka-retention-exporter
 
-.PHONY: build dist test check full docs vectors image clean
+.PHONY: build dist test check full vulnerabilities docs vectors image clean
 
 build: ## the static binary
 	packaging/build kafka-retention-exporter
@@ -21,6 +21,9 @@ check: ## lint, guards and tests with a real broker; what CI runs
 
 full: ## the long tests; PARTS="fuzz chart" selects some
 	test/full $(PARTS)
+
+vulnerabilities: ## known vulnerabilities in what the binary calls; needs the internet
+	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 .
 
 docs: ## regenerate the tables in docs
 	go test -run '^TestManualTables$$' ./internal/cli ./internal/connection/clientoptions ./alerts -update

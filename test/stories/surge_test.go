@@ -3,6 +3,7 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 
@@ -15,15 +16,13 @@ import (
 // The number of random stories in test/run and in test/full.
 const quickSurges, fullSurges = 80, 900
 
-// tracesFolder has recorded traffic, if it lies beside the repository.
-const tracesFolder = "../../../shared/traces"
-
-// recordedTraffic returns the traces that test/full mixes into the random stories. test/run uses none.
+// recordedTraffic returns the traces in the folder $TRACES, which test/full mixes into the random stories. test/run uses none.
 func recordedTraffic(t *testing.T) []backtest.Trace {
-	if !tier.IsFull() {
+	folder := os.Getenv("TRACES")
+	if !tier.IsFull() || folder == "" {
 		return nil
 	}
-	traces, err := backtest.Traces(tracesFolder)
+	traces, err := backtest.Traces(folder)
 	if err != nil {
 		t.Fatal(err)
 	}

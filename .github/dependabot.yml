@@ -1,0 +1,14 @@
+version: 2
+updates:
+  # The nested modules require the exporter's, so one pull request updates them all.
+  - package-ecosystem: gomod
+    directories: [/, /dashboards/build, /test/outputs/page, /test/release/*, /test/tools, /test/tools/*]
+    schedule: {interval: weekly}
+    groups:
+      go: {patterns: ["*"]}
+  - package-ecosystem: docker
+    directory: /
+    schedule: {interval: weekly}
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: {interval: monthly}
