@@ -1,7 +1,7 @@
 # Three exporters that shard a large Kafka cluster. Use this instead of deployment.yml, with the same
 # Service and monitors. It needs one more ACL: Read on the group kafka-retention-exporter.
 #
-# If a Deployment of this name runs, apply this file and then delete it:
+# If a Deployment of this name runs, apply this file and then delete the Deployment:
 #   kubectl -n kafka delete deployment kafka-retention-exporter
 apiVersion: v1
 kind: ServiceAccount

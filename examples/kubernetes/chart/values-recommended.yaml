@@ -6,10 +6,11 @@
 defaults:
   config:
     metrics:
-      detail: summary # no series per partition; to change it, nest the key as here
+      detail: summary # no series per partition
   state:
     # Each replica keeps its state file on a claim, so that a replaced pod interrupts no page.
     # If Kubernetes has no default storage class, set storageClass, or the pod stays pending.
+    # Some classes also need a size of 4Gi.
     claim:
       enabled: true
 

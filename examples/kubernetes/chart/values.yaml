@@ -89,7 +89,7 @@ defaults:
     claim: # recommended: a PersistentVolumeClaim for each replica instead
       enabled: false
       existing: "" # name of an existing claim for the first replica; one is created if empty
-      size: 256Mi
+      size: 256Mi # some storage classes need 4Gi; see docs/reference/deployment.md
       storageClass: "" # the cluster's default if empty
       accessModes: [ReadWriteOnce]
   # Replicas shard the work if config.cluster.group is set, and duplicate it otherwise.

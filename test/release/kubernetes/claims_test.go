@@ -137,3 +137,22 @@ func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
 		t.Errorf("with one replica, the claims %v became %v", claims, now)
 	}
 }
+
+// pendingClaimIsReplaced follows the manual's steps for a claim that is too small for its storage class.
+func pendingClaimIsReplaced(t *testing.T, s *server) {
+	const claim, larger = "kre-main", "defaults.state.claim.size=4Gi"
+	n := s.namespace(t)
+	n.helm("install", "kre", chart, "{}", recommended)
+	n.awaitClaims(claim)
+	resize := n.command("helm", "upgrade", "kre", chart, "--namespace="+n.name, recommended, "--set="+larger)
+	if out, err := resize.CombinedOutput(); err == nil || !strings.Contains(string(out), "immutable") {
+		t.Fatalf("the resize of a pending claim is not refused as the manual says: %v\n%s", err, out)
+	}
+
+	output(t, n.kubectl(nil, "delete", "pvc", claim))
+	n.helm("upgrade", "kre", chart, "{}", recommended, "--set="+larger)
+	n.awaitClaims(claim)
+	if size := output(t, n.kubectl(nil, "get", "pvc", claim, "--output=jsonpath={.spec.resources.requests.storage}")); string(size) != "4Gi" {
+		t.Errorf("the new claim has the size %s", size)
+	}
+}

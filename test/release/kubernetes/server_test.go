@@ -45,6 +45,7 @@ func TestOnAPIServer(t *testing.T) {
 		"UniqueNamesKeepTheClaim":      uniqueNamesKeepTheClaim,
 		"DefaultsUpgradeToRecommended": defaultsUpgradeToRecommended,
 		"EachReplicaKeepsItsClaim":     eachReplicaKeepsItsClaim,
+		"PendingClaimIsReplaced":       pendingClaimIsReplaced,
 		"SidecarsCanHaveAClaim":        sidecarsCanHaveAClaim,
 		"ManifestsInstall":             manifestsInstall,
 		"ManifestsUpgrade":             manifestsUpgrade,
@@ -104,7 +105,7 @@ func startServer(t *testing.T) *server {
 	}
 	output(t, s.command("kubectl", "wait", "--for=condition=Established", "customresourcedefinitions", "--all"))
 	s.start(t, "kube-controller-manager", "--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0",
-		"--controllers=deployment,replicaset,statefulset,garbagecollector")
+		"--controllers=deployment,replicaset,statefulset,garbagecollector,pvc-protection")
 	return s
 }
 
