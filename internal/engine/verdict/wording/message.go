@@ -21,7 +21,11 @@ func Message(d *verdict.Decision, login Login) string {
 		return message
 	}
 	advice := Of(&withoutSideAdvice).Advice
-	for _, explanation := range []string{sentences(t.Why, t.What), sentences(t.Why, pagingText(d.Paging)), ""} {
+	protection := "" // The end of a protection outlasts the other explanations, because it says how urgent the page is.
+	if d.Risk == verdict.Retention {
+		protection = protectionText(&d.Threat)
+	}
+	for _, explanation := range []string{sentences(t.Why, t.What), sentences(t.Why, protection, pagingText(d.Paging)), protection, ""} {
 		if message := sentences(first, explanation, advice) + commands; len(message) <= MaxMessage {
 			return message
 		}
