@@ -48,6 +48,7 @@ type scene struct {
 	kafka      tools
 	exporter   *endtoend.Program
 	prometheus *stack.Prometheus
+	running    samples // running has the number of each group's consumers that the test runs.
 }
 
 func TestInPlaceOfALagExporter(t *testing.T) {
@@ -61,15 +62,15 @@ func TestInPlaceOfALagExporter(t *testing.T) {
 	s.join("billing")
 	leaving := s.join("billing")
 	s.join("search", kgo.ServerSideBalancer(), kgo.Balancers(kgo.RangeBalancer()))
-	s.awaitKafka("the members have joined", func() bool {
-		return maps.Equal(s.kafka.members(), samples{members("billing"): 2, members("search"): 1, members("archive"): 0})
-	})
+	s.running = samples{members("billing"): 2, members("search"): 1, members("archive"): 0}
+	s.membersAtRest()
 	s.start()
 	s.wantEverything(time.Now().Add(offsetsDelay), 1, 2, 3)
 	s.awaitAlerts(oldAlerts, "NoNewRecords")
 
 	t.Log("a member leaves, a leader moves and a backlog arrives")
 	leaving.Close()
+	s.running[members("billing")]--
 	memberLeft := time.Now()
 	c.Must(c.MoveLeader(ctx, "orders", 0, 2))
 	s.want(time.Now().Add(metadataDelay), s.kafka.metadata())
@@ -84,7 +85,7 @@ func TestInPlaceOfALagExporter(t *testing.T) {
 		return s.kafka.offsets("oldest_offset", "earliest")[partitionSeries("oldest_offset", "orders", "1")] > 0
 	})
 	s.want(time.Now().Add(retentionCheck), s.kafka.offsets("oldest_offset", "earliest"), s.kafka.lags(partitions))
-	s.want(memberLeft.Add(membersDelay), s.kafka.members())
+	s.want(memberLeft.Add(membersDelay), s.membersAtRest())
 	s.wantEverything(time.Now().Add(retentionCheck), 1, 2)
 	s.awaitAlerts(oldAlerts, "LagIsLarge", "NoNewRecords", "UnderReplicated")
 	s.awaitAlerts(newAlerts, "KafkaRetentionMaxLagExceeded")
@@ -186,6 +187,18 @@ func (s *scene) awaitKafka(what string, happened func() bool) {
 	}
 }
 
+// membersAtRest returns the members that Kafka's tool shows once every running consumer has joined. When a coordinator
+// stops, a consumer can miss its session timeout and be out of its group for a while.
+func (s *scene) membersAtRest() samples {
+	s.t.Helper()
+	var shown samples
+	s.awaitKafka("every consumer has joined", func() bool {
+		shown = s.kafka.members()
+		return maps.Equal(shown, s.running)
+	})
+	return shown
+}
+
 func (s *scene) brokers(ids ...int32) samples {
 	out := samples{"kafka_brokers": float64(len(ids))}
 	for _, id := range ids {
@@ -235,7 +248,7 @@ func (s *scene) want(deadline time.Time, parts ...samples) samples {
 func (s *scene) wantEverything(deadline time.Time, brokers ...int32) {
 	s.t.Helper()
 	k := s.kafka
-	want := s.want(deadline, s.brokers(brokers...), k.metadata(), k.lags(partitions), k.members(),
+	want := s.want(deadline, s.brokers(brokers...), k.metadata(), k.lags(partitions), s.membersAtRest(),
 		k.offsets("oldest_offset", "earliest"), k.offsets("current_offset", "latest"))
 	if got := s.scrape(); !maps.Equal(got, want) {
 		s.t.Errorf("the exporter has %v\nwant %v", got, want)
