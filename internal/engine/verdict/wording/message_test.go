@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/model"
 )
 
 func TestEveryHeadlineCanBecomeATitle(t *testing.T) {
@@ -46,5 +47,30 @@ func TestOnlyAMessageLogsIn(t *testing.T) {
 	}
 	if others := Message(d, NoLogin) + Of(d).Command; strings.Contains(others, "--command-config") {
 		t.Errorf("want no login in: %s", others)
+	}
+}
+
+func TestShortenedPageKeepsTheEndOfAProtection(t *testing.T) {
+	shortened := 0
+	for length := 1; length < MaxMessage; length += 10 {
+		d := &verdict.Decision{
+			Alert: verdict.LossPredicted, Risk: verdict.Retention, Cause: verdict.NoMembers, HasDeadline: true,
+			Threat: verdict.Threat{Deletion: &verdict.Deletion{}, Extended: true, ProtectedUntil: model.Known(model.Instant(1))},
+			Plan: verdict.Plan{
+				Offsets: verdict.ResetOffsets,
+				Reset:   verdict.Reset{Group: strings.Repeat("g", length), Shifted: []verdict.TopicPartitions{{Topic: "orders", AreAll: true}}},
+			},
+		}
+		message := Message(d, NoLogin)
+		hasCause, hasThreat := strings.Contains(message, why(d)), strings.Contains(message, retentionText(&d.Threat))
+		if hasCause && !hasThreat {
+			shortened++
+		}
+		if hasCause && !strings.Contains(message, "It is protected until") {
+			t.Errorf("the page keeps its cause, but not the end of the protection: %s", message)
+		}
+	}
+	if shortened == 0 {
+		t.Error("no page was shortened")
 	}
 }
