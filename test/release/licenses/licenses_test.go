@@ -134,11 +134,21 @@ distributed with this file, You can obtain one at http://mozilla.org/MPL/2.0/.`
 	}
 }
 
+// A vendor folder does not tell go list where a module's directory is.
+func TestVendoredModulesAreAnError(t *testing.T) {
+	vendor := exec.CommandContext(t.Context(), "go", "mod", "vendor")
+	vendor.Dir = programWithLibrary(t, nil)
+	harness.Must(t, vendor.Run())
+	if err := checkProgram(t, vendor.Dir, "linux"); !strings.Contains(fmt.Sprint(err), "vendored") {
+		t.Errorf("got the error %v, want one about vendoring", err)
+	}
+}
+
 // programWithLibrary writes a program that links the package "copied" of a module with these files, and returns its directory.
 func programWithLibrary(t *testing.T, files map[string]string) string {
 	t.Helper()
 	tree := fstest.MapFS{
-		"go.mod":                   {Data: []byte("module program\nrequire example.com/library v1.0.0\nreplace example.com/library => ./library\n")},
+		"go.mod":                   {Data: []byte("module program\ngo 1.21\nrequire example.com/library v1.0.0\nreplace example.com/library => ./library\n")},
 		"main.go":                  {Data: []byte("package main\nimport _ \"example.com/library/copied\"\nfunc main() {}\n")},
 		"library/go.mod":           {Data: []byte("module example.com/library\n")},
 		"library/copied/copied.go": {Data: []byte("package copied\n")},
