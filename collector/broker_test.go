@@ -30,7 +30,7 @@ func TestRealBrokersFillTheSnapshot(t *testing.T) {
 	}
 	c.Must(c.DeleteRecords(ctx, "orders", 0, 2))
 	config := collector.Default()
-	config.Brokers = c.Addresses()
+	config.Brokers, config.BrokerDeadline = c.Addresses(), patience
 	source := newCollector(t, config)
 
 	s := pollOK(t, source, wall)

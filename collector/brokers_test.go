@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -18,38 +19,40 @@ import (
 )
 
 func TestBrokerThatRefusesConnectionsIsDownNotGone(t *testing.T) {
-	f := newFake(t)
-	f.topic("orders", nil, 0, 1)
-	c := newCollector(t, f.config())
-	now := clock()
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.topic("orders", nil, 0, 1)
+		c := newCollector(t, f.config())
+		now := clock()
 
-	// List a fourth broker on a closed port.
-	changed := f.metadata()
-	dead := kmsg.NewMetadataResponseBroker()
-	dead.NodeID, dead.Host, dead.Port = 9, "127.0.0.1", int32(freePort(t))
-	changed.Brokers = append(changed.Brokers, dead)
-	for i := range changed.Topics[0].Partitions {
-		if p := &changed.Topics[0].Partitions[i]; p.Partition == 1 {
-			p.Leader, p.Replicas = 9, []int32{9}
+		// List a fourth broker on a closed port.
+		changed := f.metadata()
+		dead := kmsg.NewMetadataResponseBroker()
+		dead.NodeID, dead.Host, dead.Port = 9, "127.0.0.1", 9092
+		changed.Brokers = append(changed.Brokers, dead)
+		for i := range changed.Topics[0].Partitions {
+			if p := &changed.Topics[0].Partitions[i]; p.Partition == 1 {
+				p.Leader, p.Replicas = 9, []int32{9}
+			}
 		}
-	}
-	end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return changed })
-	started := time.Now()
-	s := poll(t, c, now)
-	if took := time.Since(started); took > f.config().BrokerDeadline {
-		t.Errorf("a refusal took %v", took)
-	}
-	fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
-	if _, ok := s.Partitions[key("orders", 1)].End.Get(); ok || s.Brokers[9].Up {
-		t.Errorf("broker: %+v, partition: %+v", s.Brokers[9], s.Partitions[key("orders", 1)])
-	}
-	if p := problem(t, s, model.StageEnds, "refused"); p.Broker != 9 || p.Count != 1 {
-		t.Errorf("problem: %+v", p)
-	}
+		end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return changed })
+		started := time.Now()
+		s := poll(t, c, now)
+		if took := time.Since(started); took > f.config().BrokerDeadline {
+			t.Errorf("a refusal took %v", took)
+		}
+		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+		if _, ok := s.Partitions[key("orders", 1)].End.Get(); ok || s.Brokers[9].Up {
+			t.Errorf("broker: %+v, partition: %+v", s.Brokers[9], s.Partitions[key("orders", 1)])
+		}
+		if p := problem(t, s, model.StageEnds, "refused"); p.Broker != 9 || p.Count != 1 {
+			t.Errorf("problem: %+v", p)
+		}
 
-	end()
-	s = pollOK(t, c, now)
-	fresh(t, "end on the live leader", s, s.Partitions[key("orders", 1)].End)
+		end()
+		s = pollOK(t, c, now)
+		fresh(t, "end on the live leader", s, s.Partitions[key("orders", 1)].End)
+	})
 }
 
 func TestBrokerThatLeftIsListedWhileItHoldsReplicas(t *testing.T) {
@@ -83,22 +86,22 @@ func TestRefusingSeedIsSkipped(t *testing.T) {
 }
 
 func TestUnresponsiveSeedIsSkipped(t *testing.T) {
-	f := newFake(t)
-	f.topic("orders", nil, 0)
-	silent, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts connections, but nothing responds
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer silent.Close()
-	config := f.config()
-	config.BrokerDeadline = time.Second
-	config.Brokers = append([]string{silent.Addr().String()}, config.Brokers...)
-	pollOK(t, newCollector(t, config), clock())
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.topic("orders", nil, 0)
+		silent := newFakeOn(t, f.network, kfake.NumBrokers(1))
+		silent.silence(0)
+		config := f.config()
+		config.BrokerDeadline = time.Second
+		config.Brokers = append(silent.ListenAddrs(), config.Brokers...)
+		pollOK(t, newCollector(t, config), clock())
+	})
 }
 
 func TestClusterStartsAfterCollector(t *testing.T) {
 	port := freePort(t)
 	config := collector.Default()
+	config.BrokerDeadline = patience
 	config.Brokers = []string{net.JoinHostPort("127.0.0.1", strconv.Itoa(port))}
 	c := newCollector(t, config)
 	now := clock()
@@ -129,36 +132,39 @@ func TestClusterStartsAfterCollector(t *testing.T) {
 
 // All brokers get new addresses behind the bootstrap name, and packets to the old ones are dropped.
 func TestReplacedBrokersAreFoundByTheConfiguredAddress(t *testing.T) {
-	const name = "bootstrap:9092"
-	old, replaced := newFake(t, kfake.NumBrokers(12)), newFake(t)
-	old.topic("orders", nil, 0)
-	replaced.topic("orders", nil, 0)
-	var moved atomic.Bool
-	before, after := old.ListenAddrs(), replaced.ListenAddrs()
-	config := old.steady()
-	config.Brokers, config.BrokerDeadline = []string{name}, 600*time.Millisecond
-	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-		switch {
-		case address == name && moved.Load():
-			address = after[0]
-		case address == name:
-			address = before[0]
-		case moved.Load() && slices.Contains(before, address):
-			<-ctx.Done()
-			return nil, ctx.Err()
+	synctest.Test(t, func(t *testing.T) {
+		const name = "bootstrap:9092"
+		old := newVirtualFake(t, kfake.NumBrokers(12))
+		replaced := newFakeOn(t, old.network)
+		old.topic("orders", nil, 0)
+		replaced.topic("orders", nil, 0)
+		var moved atomic.Bool
+		before, after := old.ListenAddrs(), replaced.ListenAddrs()
+		config := old.steady()
+		config.Brokers, config.BrokerDeadline = []string{name}, 600*time.Millisecond
+		config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+			switch {
+			case address == name && moved.Load():
+				address = after[0]
+			case address == name:
+				address = before[0]
+			case moved.Load() && slices.Contains(before, address):
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			return old.network.Dial(ctx, network, address)
 		}
-		return (&net.Dialer{}).DialContext(ctx, network, address)
-	}
-	c := newCollector(t, config)
-	now := clock()
-	pollOK(t, c, now)
-	moved.Store(true)
-	old.Close()
-	if s := poll(t, c, now); s.Reached {
-		t.Fatal("Reached is set after the brokers stopped")
-	}
-	s := poll(t, c, now)
-	fresh(t, "end in the second poll", s, s.Partitions[key("orders", 0)].End)
+		c := newCollector(t, config)
+		now := clock()
+		pollOK(t, c, now)
+		moved.Store(true)
+		old.Close()
+		if s := poll(t, c, now); s.Reached {
+			t.Fatal("Reached is set after the brokers stopped")
+		}
+		s := poll(t, c, now)
+		fresh(t, "end in the second poll", s, s.Partitions[key("orders", 0)].End)
+	})
 }
 
 func freePort(t *testing.T) int {

@@ -5,6 +5,7 @@ import (
 	"net"
 	"runtime"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -83,28 +84,30 @@ func TestPollEndsWithItsContext(t *testing.T) {
 }
 
 func TestCloseLeavesNoGoroutineBehind(t *testing.T) {
-	f := newFake(t)
-	f.threeTopics()
-	before := runtime.NumGoroutine()
-	config := f.config()
-	config.BrokerDeadline = 300 * time.Millisecond
-	c, err := collector.New(config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	now := clock()
-	end := f.silence(1)
-	poll(t, c, now)
-	poll(t, c, now)
-	end()
-	c.Close()
-	// What serves the connections ends when it sees them closed.
-	for range 500 {
-		if runtime.NumGoroutine() <= before {
-			return
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.threeTopics()
+		before := runtime.NumGoroutine()
+		config := f.config()
+		config.BrokerDeadline = 300 * time.Millisecond
+		c, err := collector.New(config)
+		if err != nil {
+			t.Fatal(err)
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	stacks := make([]byte, 1<<20)
-	t.Errorf("%d goroutines before, %d after Close:\n%s", before, runtime.NumGoroutine(), stacks[:runtime.Stack(stacks, true)])
+		now := clock()
+		end := f.silence(1)
+		poll(t, c, now)
+		poll(t, c, now)
+		end()
+		c.Close()
+		// What serves the connections ends when it sees them closed.
+		for range 500 {
+			if runtime.NumGoroutine() <= before {
+				return
+			}
+			time.Sleep(10 * time.Millisecond)
+		}
+		stacks := make([]byte, 1<<20)
+		t.Errorf("%d goroutines before, %d after Close:\n%s", before, runtime.NumGoroutine(), stacks[:runtime.Stack(stacks, true)])
+	})
 }

@@ -3,6 +3,7 @@ package collector_test
 import (
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,9 +16,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// offsetsTopic returns a cluster with __consumer_offsets, which kfake does not create.
-func offsetsTopic(t *testing.T) *fake {
-	f := newFake(t)
+// withOffsetsTopic adds the topic orders, and __consumer_offsets, which kfake does not create.
+func (f *fake) withOffsetsTopic() *fake {
 	f.topic("orders", nil, 0, 1)
 	f.topic(committed.Topic, map[string]string{"cleanup.policy": "compact"}, 0, 1, 2, 0)
 	return f
@@ -63,7 +63,7 @@ func committedAt(t *testing.T, s *model.Snapshot, group string, at model.Maybe[m
 }
 
 func TestCommitTimesFromTheOffsetsTopic(t *testing.T) {
-	f := offsetsTopic(t)
+	f := newFake(t).withOffsetsTopic()
 	for group, offset := range map[string]int64{"plain": 7, "again": 7, "newer": 9, "gone": 7, "odd": 7} {
 		f.commit(group, "orders", 0, offset)
 	}
@@ -108,7 +108,7 @@ func TestCommitTimesFromTheOffsetsTopic(t *testing.T) {
 // Markers, aborted records and a log start above 0 must not keep the reader from catching up.
 // Aborted commits do not count.
 func TestCommitTimesWithTransactionsAndDeletedRecords(t *testing.T) {
-	f := offsetsTopic(t)
+	f := newFake(t).withOffsetsTopic()
 	tx, err := kgo.NewClient(kgo.SeedBrokers(f.ListenAddrs()...), kgo.TransactionalID("tx"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err != nil {
 		t.Fatal(err)
@@ -140,79 +140,85 @@ func TestCommitTimesWithTransactionsAndDeletedRecords(t *testing.T) {
 
 // Commit times are unknown until their partition has been read to its end.
 func TestCommitTimesAreReadOverSeveralPolls(t *testing.T) {
-	f := offsetsTopic(t)
-	f.commit("g", "orders", 0, 7)
-	filler := make([]byte, 200<<10) // two exceed the fetch size
-	rand.NewChaCha8([32]byte{}).Read(filler)
-	for range 4 {
-		f.write(f.client, &kgo.Record{Topic: committed.Topic, Partition: model.OffsetsPartition("g", 4), Key: []byte{0, 2, 0}, Value: filler})
-	}
-	f.commitAt("g", 0, 7, 100)
-	f.write(f.client, &kgo.Record{Topic: committed.Topic, Partition: model.OffsetsPartition("g", 4), Key: []byte{0, 2, 0}, Value: filler})
-	f.commitAt("g", 0, 7, 900)
-	config := f.offsetsTopicConfig()
-	config.BrokerDeadline = 120 * time.Millisecond // two rounds or so
-	c, now := newCollector(t, config), clock()
-	s, polls := poll(t, c, now), 1
-	for ; len(s.Groups) == 0 || !value(t, "commit", s.Groups["g"].Offsets[key("orders", 0)]).At.IsKnown(); s = poll(t, c, now) {
-		if polls++; polls > 100 {
-			t.Fatal("the end is never reached")
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t).withOffsetsTopic()
+		f.commit("g", "orders", 0, 7)
+		filler := make([]byte, 200<<10) // two exceed the fetch size
+		rand.NewChaCha8([32]byte{}).Read(filler)
+		for range 4 {
+			f.write(f.client, &kgo.Record{Topic: committed.Topic, Partition: model.OffsetsPartition("g", 4), Key: []byte{0, 2, 0}, Value: filler})
 		}
-	}
-	if polls < 2 {
-		t.Error("it took one poll only")
-	}
-	committedAt(t, s, "g", model.Known(model.Instant(900)))
+		f.commitAt("g", 0, 7, 100)
+		f.write(f.client, &kgo.Record{Topic: committed.Topic, Partition: model.OffsetsPartition("g", 4), Key: []byte{0, 2, 0}, Value: filler})
+		f.commitAt("g", 0, 7, 900)
+		config := f.offsetsTopicConfig()
+		config.BrokerDeadline = 120 * time.Millisecond // three rounds of fetches
+		c, now := newCollector(t, config), clock()
+		s, polls := poll(t, c, now), 1
+		for ; len(s.Groups) == 0 || !value(t, "commit", s.Groups["g"].Offsets[key("orders", 0)]).At.IsKnown(); s = poll(t, c, now) {
+			if polls++; polls > 100 {
+				t.Fatal("the end is never reached")
+			}
+		}
+		if polls < 2 {
+			t.Error("it took one poll only")
+		}
+		committedAt(t, s, "g", model.Known(model.Instant(900)))
+	})
 }
 
 // The authorization error is reported in every poll, is not retried at once and affects nothing
 // else.
 func TestWithoutReadOnTheOffsetsTopic(t *testing.T) {
-	f := offsetsTopic(t)
-	f.commit("g", "orders", 0, 7)
-	f.commitAt("g", 0, 7, 100)
-	refused := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: committed.Topic, Err: kerr.TopicAuthorizationFailed, Count: -1})
-	config := f.offsetsTopicConfig()
-	config.ConfigsEvery = 500 * time.Millisecond
-	c, now := newCollector(t, config), clock()
-	for range 3 {
-		s := poll(t, c, now)
-		if p := problem(t, s, model.StageOffsets, "TOPIC_AUTHORIZATION_FAILED"); len(s.Problems) != 1 || p.Topic != committed.Topic {
-			t.Errorf("problems: %+v", s.Problems)
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t).withOffsetsTopic()
+		f.commit("g", "orders", 0, 7)
+		f.commitAt("g", 0, 7, 100)
+		refused := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: committed.Topic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+		config := f.offsetsTopicConfig()
+		config.ConfigsEvery = 500 * time.Millisecond
+		c, now := newCollector(t, config), clock()
+		for range 3 {
+			s := poll(t, c, now)
+			if p := problem(t, s, model.StageOffsets, "TOPIC_AUTHORIZATION_FAILED"); len(s.Problems) != 1 || p.Topic != committed.Topic {
+				t.Errorf("problems: %+v", s.Problems)
+			}
+			committedAt(t, s, "g", model.Maybe[model.Instant]{})
+			fresh(t, "commit", s, s.Groups["g"].Offsets[key("orders", 0)])
 		}
-		committedAt(t, s, "g", model.Maybe[model.Instant]{})
-		fresh(t, "commit", s, s.Groups["g"].Offsets[key("orders", 0)])
-	}
-	if n := c.Requests()["Fetch"]; n > 3 {
-		t.Errorf("%d Fetch requests despite the authorization error", n)
-	}
-	refused.Remove()
-	time.Sleep(config.ConfigsEvery)
-	committedAt(t, pollOK(t, c, now), "g", model.Known(model.Instant(100)))
+		if n := c.Requests()["Fetch"]; n > 3 {
+			t.Errorf("%d Fetch requests despite the authorization error", n)
+		}
+		refused.Remove()
+		time.Sleep(config.ConfigsEvery)
+		committedAt(t, pollOK(t, c, now), "g", model.Known(model.Instant(100)))
+	})
 }
 
 // Known commit times stay, and the rest of the poll succeeds.
 func TestOffsetsTopicThatHangs(t *testing.T) {
-	f := offsetsTopic(t)
-	f.commit("g", "orders", 0, 7)
-	f.commitAt("g", 0, 7, 100)
-	config := f.offsetsTopicConfig()
-	config.BrokerDeadline = time.Second
-	c, now := newCollector(t, config), clock()
-	committedAt(t, pollOK(t, c, now), "g", model.Known(model.Instant(100)))
-	f.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
-		f.KeepControl()
-		return nil, nil, true
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t).withOffsetsTopic()
+		f.commit("g", "orders", 0, 7)
+		f.commitAt("g", 0, 7, 100)
+		config := f.offsetsTopicConfig()
+		config.BrokerDeadline = time.Second
+		c, now := newCollector(t, config), clock()
+		committedAt(t, pollOK(t, c, now), "g", model.Known(model.Instant(100)))
+		f.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			f.KeepControl()
+			return nil, nil, true
+		})
+		began := time.Now()
+		s := poll(t, c, now)
+		if took := time.Since(began); took > 2*config.BrokerDeadline+time.Second {
+			t.Errorf("the poll took %v", took)
+		}
+		if p := problem(t, s, model.StageOffsets, "deadline"); len(s.Problems) != 1 || p.Topic != model.OffsetsTopic {
+			t.Errorf("problems: %+v", s.Problems)
+		}
+		committedAt(t, s, "g", model.Known(model.Instant(100)))
+		fresh(t, "commit", s, s.Groups["g"].Offsets[key("orders", 0)])
+		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
 	})
-	began := time.Now()
-	s := poll(t, c, now)
-	if took := time.Since(began); took > 2*config.BrokerDeadline+time.Second {
-		t.Errorf("the poll took %v", took)
-	}
-	if p := problem(t, s, model.StageOffsets, "deadline"); len(s.Problems) != 1 || p.Topic != model.OffsetsTopic {
-		t.Errorf("problems: %+v", s.Problems)
-	}
-	committedAt(t, s, "g", model.Known(model.Instant(100)))
-	fresh(t, "commit", s, s.Groups["g"].Offsets[key("orders", 0)])
-	fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
 }

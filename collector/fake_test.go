@@ -19,12 +19,17 @@ import (
 	"kafka-retention-exporter/test/kfaketest"
 )
 
+// patience is the broker deadline in real time, where it only guards against a hang. A test in which a deadline
+// passes uses newVirtualFake.
+const patience = 30 * time.Second
+
 // fake is an in-process cluster with a setup client and a request recorder.
 type fake struct {
 	*kfake.Cluster
-	t      *testing.T
-	client *kgo.Client
-	admin  *kadm.Client
+	t       *testing.T
+	client  *kgo.Client
+	admin   *kadm.Client
+	network *kfaketest.Network // nil for TCP
 
 	mu       sync.Mutex
 	watching bool
@@ -40,10 +45,26 @@ type request struct {
 
 func newFake(t *testing.T, options ...kfake.Opt) *fake {
 	t.Helper()
+	return newFakeOn(t, nil, options...)
+}
+
+// newVirtualFake is newFake for a synctest bubble.
+func newVirtualFake(t *testing.T, options ...kfake.Opt) *fake {
+	t.Helper()
+	return newFakeOn(t, kfaketest.NewNetwork(t), options...)
+}
+
+func newFakeOn(t *testing.T, network *kfaketest.Network, options ...kfake.Opt) *fake {
+	t.Helper()
 	defaults := []kfake.Opt{kfake.NumBrokers(3), kfaketest.CheckInterval(time.Second)}
+	clientOptions := []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableClientMetrics()}
+	if network != nil {
+		defaults = append(defaults, kfake.ListenFn(network.Listen))
+		clientOptions = append(clientOptions, kgo.Dialer(network.Dial))
+	}
 	cluster := kfaketest.Start(t, append(defaults, options...)...)
-	f := &fake{Cluster: cluster, t: t}
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableClientMetrics())
+	f := &fake{Cluster: cluster, t: t, network: network}
+	client, err := kgo.NewClient(append(clientOptions, kgo.SeedBrokers(cluster.ListenAddrs()...))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,13 +152,19 @@ func (f *fake) deleteTopic(name string) {
 	}
 }
 
+// tick passes before each poll, so that a refresh with this interval comes due in virtual time too.
+const tick = time.Nanosecond
+
 // config returns a configuration that refreshes everything at every poll.
 func (f *fake) config() collector.Config {
 	c := collector.Default()
 	c.Brokers = f.ListenAddrs()
-	c.BrokerDeadline = 5 * time.Second
-	c.MetadataEvery, c.ConfigsEvery, c.SizesEvery = time.Nanosecond, time.Nanosecond, time.Nanosecond
-	c.ReplicasEvery, c.DescribeEvery = time.Nanosecond, time.Nanosecond
+	c.BrokerDeadline = patience
+	if f.network != nil {
+		c.Dial, c.BrokerDeadline = f.network.Dial, 5*time.Second
+	}
+	c.MetadataEvery, c.ConfigsEvery, c.SizesEvery = tick, tick, tick
+	c.ReplicasEvery, c.DescribeEvery = tick, tick
 	return c
 }
 
@@ -173,7 +200,8 @@ func clock() func() model.Instant {
 
 func poll(t *testing.T, c *collector.Collector, now func() model.Instant) *model.Snapshot {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	time.Sleep(tick)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	return c.Poll(ctx, now)
 }

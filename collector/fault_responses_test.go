@@ -3,6 +3,7 @@ package collector_test
 import (
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -48,31 +49,33 @@ func TestNotLeaderRetriesAreBounded(t *testing.T) {
 // kgo sends nothing while throttled. That must not be reported as a timeout or affect other
 // brokers.
 func TestThrottlingIsReported(t *testing.T) {
-	f := newFake(t)
-	f.threeTopics()
-	config := f.steady()
-	config.BrokerDeadline = 500 * time.Millisecond
-	c := newCollector(t, config)
-	now := clock()
-	pollOK(t, c, now)
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.threeTopics()
+		config := f.steady()
+		config.BrokerDeadline = 500 * time.Millisecond
+		c := newCollector(t, config)
+		now := clock()
+		pollOK(t, c, now)
 
-	end := f.respond(kmsg.ListOffsets, func(r kmsg.Request) kmsg.Response {
-		if f.CurrentNode() != 1 {
-			return nil
+		end := f.respond(kmsg.ListOffsets, func(r kmsg.Request) kmsg.Response {
+			if f.CurrentNode() != 1 {
+				return nil
+			}
+			response := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+			response.ThrottleMillis = 3_000
+			return response
+		})
+		s := poll(t, c, now)
+		problem(t, s, model.StageGroups, "throttled")
+		end()
+		fresh(t, "end elsewhere", s, s.Partitions[key("a", 0)].End)
+		carried(t, "end", s, s.Partitions[key("b", 0)].End)
+		if s.Brokers[1].Up {
+			t.Error("a throttling broker counts as up")
 		}
-		response := r.ResponseKind().(*kmsg.ListOffsetsResponse)
-		response.ThrottleMillis = 3_000
-		return response
+		pollUntil(t, c, now, "the end of the throttling", func(s *model.Snapshot) bool { return len(s.Problems) == 0 })
 	})
-	s := poll(t, c, now)
-	problem(t, s, model.StageGroups, "throttled")
-	end()
-	fresh(t, "end elsewhere", s, s.Partitions[key("a", 0)].End)
-	carried(t, "end", s, s.Partitions[key("b", 0)].End)
-	if s.Brokers[1].Up {
-		t.Error("a throttling broker counts as up")
-	}
-	pollUntil(t, c, now, "the end of the throttling", func(s *model.Snapshot) bool { return len(s.Problems) == 0 })
 }
 
 // The coordinator already lists its groups but has not loaded their offsets.
@@ -114,6 +117,7 @@ func TestOversizedResponseIsRejected(t *testing.T) {
 		}
 	}()
 	config := collector.Default()
+	config.BrokerDeadline = patience
 	config.Brokers = []string{listener.Addr().String()}
 	s := poll(t, newCollector(t, config), clock())
 	problem(t, s, model.StageMetadata, "too_large")

@@ -2,6 +2,7 @@ package collector_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -40,48 +41,50 @@ func (f *fake) threeTopics() {
 }
 
 func TestUnresponsiveBrokerAffectsOnlyItsPartitions(t *testing.T) {
-	f := newFake(t)
-	f.threeTopics()
-	config := f.steady()
-	config.BrokerDeadline = time.Second
-	c := newCollector(t, config)
-	now := clock()
-	pollOK(t, c, now)
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.threeTopics()
+		config := f.steady()
+		config.BrokerDeadline = time.Second
+		c := newCollector(t, config)
+		now := clock()
+		pollOK(t, c, now)
 
-	end := f.silence(1)
-	started := time.Now()
-	s := poll(t, c, now)
-	if took := time.Since(started); took > 2*config.BrokerDeadline+5*time.Second {
-		t.Errorf("the poll took %v with a deadline of %v for one broker", took, config.BrokerDeadline)
-	}
-	for topic, broker := range map[string]model.BrokerID{"a": 0, "b": 1, "c": 2} {
-		p := s.Partitions[key(topic, 0)]
-		if broker == 1 {
-			carried(t, "log start of the unresponsive broker", s, p.LogStart)
-			carried(t, "end of the unresponsive broker", s, p.End)
-		} else {
-			fresh(t, "log start", s, p.LogStart)
-			fresh(t, "end", s, p.End)
+		end := f.silence(1)
+		started := time.Now()
+		s := poll(t, c, now)
+		if took := time.Since(started); took > 2*config.BrokerDeadline+5*time.Second {
+			t.Errorf("the poll took %v with a deadline of %v for one broker", took, config.BrokerDeadline)
 		}
-		if up := s.Brokers[broker].Up; up != (broker != 1) {
-			t.Errorf("broker %d: up is %v", broker, up)
+		for topic, broker := range map[string]model.BrokerID{"a": 0, "b": 1, "c": 2} {
+			p := s.Partitions[key(topic, 0)]
+			if broker == 1 {
+				carried(t, "log start of the unresponsive broker", s, p.LogStart)
+				carried(t, "end of the unresponsive broker", s, p.End)
+			} else {
+				fresh(t, "log start", s, p.LogStart)
+				fresh(t, "end", s, p.End)
+			}
+			if up := s.Brokers[broker].Up; up != (broker != 1) {
+				t.Errorf("broker %d: up is %v", broker, up)
+			}
 		}
-	}
-	if len(s.Groups) != 3 {
-		t.Errorf("groups of the unresponsive broker were removed: %v", s.Groups)
-	}
-	for _, stage := range []model.Stage{model.StageLogStarts, model.StageEnds, model.StageGroups} {
-		if p := problem(t, s, stage, "deadline"); !p.HasBroker || p.Broker != 1 {
-			t.Errorf("problem of %s: %+v", stage, p)
+		if len(s.Groups) != 3 {
+			t.Errorf("groups of the unresponsive broker were removed: %v", s.Groups)
 		}
-	}
+		for _, stage := range []model.Stage{model.StageLogStarts, model.StageEnds, model.StageGroups} {
+			if p := problem(t, s, stage, "deadline"); !p.HasBroker || p.Broker != 1 {
+				t.Errorf("problem of %s: %+v", stage, p)
+			}
+		}
 
-	end()
-	s = pollUntil(t, c, now, "the broker's return", func(s *model.Snapshot) bool { return len(s.Problems) == 0 })
-	fresh(t, "log start after the broker is back", s, s.Partitions[key("b", 0)].LogStart)
-	if !s.Brokers[1].Up {
-		t.Error("the recovered broker is not up")
-	}
+		end()
+		s = pollUntil(t, c, now, "the broker's return", func(s *model.Snapshot) bool { return len(s.Problems) == 0 })
+		fresh(t, "log start after the broker is back", s, s.Partitions[key("b", 0)].LogStart)
+		if !s.Brokers[1].Up {
+			t.Error("the recovered broker is not up")
+		}
+	})
 }
 
 func TestDeniedTopicAffectsNoOther(t *testing.T) {

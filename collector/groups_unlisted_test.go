@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -67,30 +68,32 @@ func TestUnlistedGroupStaysWithoutCoordinatorConfirmation(t *testing.T) {
 
 // Only the coordinator's list counts. All unlisted groups together cost one FindCoordinator.
 func TestDeletedGroupIsRemovedWhileAnotherBrokerHangs(t *testing.T) {
-	f := newFake(t)
-	f.topic("orders", nil, 0)
-	deleted, hidden := f.groupAt(0), f.groupAt(2)
-	config := f.steady()
-	config.BrokerDeadline = 500 * time.Millisecond
-	c := newCollector(t, config)
-	now := clock()
-	pollOK(t, c, now)
-	if _, err := f.admin.DeleteGroups(t.Context(), deleted); err != nil {
-		t.Fatal(err)
-	}
-	f.silence(2)
-	var s *model.Snapshot
-	for range 2 {
-		before := c.Requests()["FindCoordinator"]
-		s = poll(t, c, now)
-		if requested := c.Requests()["FindCoordinator"] - before; requested != 1 {
-			t.Errorf("%d lookups of coordinators, want 1", requested)
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.topic("orders", nil, 0)
+		deleted, hidden := f.groupAt(0), f.groupAt(2)
+		config := f.steady()
+		config.BrokerDeadline = 500 * time.Millisecond
+		c := newCollector(t, config)
+		now := clock()
+		pollOK(t, c, now)
+		if _, err := f.admin.DeleteGroups(t.Context(), deleted); err != nil {
+			t.Fatal(err)
 		}
-	}
-	if _, there := s.Groups[deleted]; there {
-		t.Error("the group remains two polls after its deletion")
-	}
-	carried(t, "commit of the unresponsive broker's group", s, s.Groups[hidden].Offsets[key("orders", 0)])
+		f.silence(2)
+		var s *model.Snapshot
+		for range 2 {
+			before := c.Requests()["FindCoordinator"]
+			s = poll(t, c, now)
+			if requested := c.Requests()["FindCoordinator"] - before; requested != 1 {
+				t.Errorf("%d lookups of coordinators, want 1", requested)
+			}
+		}
+		if _, there := s.Groups[deleted]; there {
+			t.Error("the group remains two polls after its deletion")
+		}
+		carried(t, "commit of the unresponsive broker's group", s, s.Groups[hidden].Offsets[key("orders", 0)])
+	})
 }
 
 // Brokers that list an unauthorized group list all groups, so its absence is conclusive.

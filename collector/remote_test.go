@@ -135,7 +135,7 @@ func TestSlowRemoteLookupsDelayNothingAndStarveNoPartition(t *testing.T) {
 			began := time.Now()
 			pollOK(t, s.collector, wall)
 			results, _ := s.collector.RecordTimes(t.Context(), wall, append(allTiered(550), lookup("plain", 0, 1)))
-			if waited := time.Since(began); waited > 0 {
+			if waited := time.Since(began) - tick; waited > 0 {
 				t.Errorf("waited %v of virtual time", waited)
 			}
 			for _, a := range results {

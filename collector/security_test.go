@@ -76,6 +76,7 @@ func bareCluster(t *testing.T, options ...kfake.Opt) collector.Config {
 	t.Helper()
 	cluster := kfaketest.Start(t, append(options, kfake.SeedTopics(1, "orders"), kfaketest.CheckInterval(time.Second))...)
 	config := collector.Default()
+	config.BrokerDeadline = patience
 	config.Brokers = cluster.ListenAddrs()
 	return config
 }

@@ -3,6 +3,7 @@ package collector_test
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -146,24 +147,26 @@ func TestFailedLogDirsBackOff(t *testing.T) {
 		}, "deadline"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFake(t, kfake.NumBrokers(1))
-			f.topic("orders", map[string]string{"retention.bytes": "1000"}, 0)
-			f.commit("billing", "orders", 0, 0)
-			c.make(f)
-			config := f.steady()
-			config.BrokerDeadline = 500 * time.Millisecond
-			source := newCollector(t, config)
-			now := clock()
-			for range 2 {
-				s := poll(t, source, now)
+			synctest.Test(t, func(t *testing.T) {
+				f := newVirtualFake(t, kfake.NumBrokers(1))
+				f.topic("orders", map[string]string{"retention.bytes": "1000"}, 0)
+				f.commit("billing", "orders", 0, 0)
+				c.make(f)
+				config := f.steady()
+				config.BrokerDeadline = 500 * time.Millisecond
+				source := newCollector(t, config)
+				now := clock()
+				for range 2 {
+					s := poll(t, source, now)
+					problem(t, s, model.StageLogDirs, c.cause)
+					source.Attend(deferAll(s))
+				}
+				var s *model.Snapshot
+				if requested := f.watch(func() { s = poll(t, source, now) }); len(requested) != 3 {
+					t.Errorf("%d requests to one broker in a poll with all reads deferred, want 3", len(requested))
+				}
 				problem(t, s, model.StageLogDirs, c.cause)
-				source.Attend(deferAll(s))
-			}
-			var s *model.Snapshot
-			if requested := f.watch(func() { s = poll(t, source, now) }); len(requested) != 3 {
-				t.Errorf("%d requests to one broker in a poll with all reads deferred, want 3", len(requested))
-			}
-			problem(t, s, model.StageLogDirs, c.cause)
+			})
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -23,16 +24,19 @@ import (
 // like a broker that has lost the controller. A real broker cannot be held in that state.
 type staleCluster struct {
 	*kfake.Cluster
+	config   collector.Config
 	client   *kgo.Client
 	caughtUp atomic.Bool
 }
 
 func newStaleCluster(t *testing.T) *staleCluster {
 	t.Helper()
-	cluster := kfaketest.Start(t, kfake.NumBrokers(2), kfaketest.CheckInterval(time.Second))
-	b := &staleCluster{Cluster: cluster}
+	network := kfaketest.NewNetwork(t)
+	cluster := kfaketest.Start(t, kfake.ListenFn(network.Listen), kfake.NumBrokers(2), kfaketest.CheckInterval(time.Second))
+	b := &staleCluster{Cluster: cluster, config: collector.Default()}
+	b.config.Brokers, b.config.Dial = cluster.ListenAddrs(), network.Dial
 	var err error
-	if b.client, err = kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...)); err != nil {
+	if b.client, err = kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.Dial)); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(b.client.Close)
@@ -73,9 +77,7 @@ func (b *staleCluster) describe(r kmsg.Request) (response kmsg.Response, err err
 
 func notAppliedFindings(t *testing.T, b *staleCluster) []answers.Finding {
 	t.Helper()
-	config := collector.Default()
-	config.Brokers = b.ListenAddrs()
-	polled, err := command.Look(t.Context(), config, time.Second, nil)
+	polled, err := command.Look(t.Context(), b.config, time.Second, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,13 +90,15 @@ func notAppliedFindings(t *testing.T, b *staleCluster) []answers.Finding {
 }
 
 func TestCheckFindsStaleReplicaConfig(t *testing.T) {
-	b := newStaleCluster(t)
-	found := notAppliedFindings(t, b)
-	if len(found) != 1 || !strings.Contains(found[0].Evidence, "broker 1 applies retention.ms=604800000") || !strings.Contains(found[0].Cure[0], "HOST_OF_BROKER_1") {
-		t.Errorf("%+v", found)
-	}
-	b.caughtUp.Store(true)
-	if still := notAppliedFindings(t, b); len(still) > 0 {
-		t.Errorf("findings after the broker caught up: %+v", still)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := newStaleCluster(t)
+		found := notAppliedFindings(t, b)
+		if len(found) != 1 || !strings.Contains(found[0].Evidence, "broker 1 applies retention.ms=604800000") || !strings.Contains(found[0].Cure[0], "HOST_OF_BROKER_1") {
+			t.Errorf("%+v", found)
+		}
+		b.caughtUp.Store(true)
+		if still := notAppliedFindings(t, b); len(still) > 0 {
+			t.Errorf("findings after the broker caught up: %+v", still)
+		}
+	})
 }

@@ -4,10 +4,12 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kafka-retention-exporter/embedded"
 	"kafka-retention-exporter/model"
@@ -51,46 +53,48 @@ func errorText(err error) string {
 }
 
 func TestTwoClustersInOneRegistry(t *testing.T) {
-	registry := prometheus.NewPedanticRegistry()
-	for _, name := range []string{"east", "west"} {
-		config := embedded.Default()
-		config.Cluster.Brokers, config.PollInterval = startCluster(t, "readers-"+name), 100*time.Millisecond
-		runtime, err := embedded.Start(config, slog.New(slog.DiscardHandler))
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(runtime.Close)
-		labelled := prometheus.WrapRegistererWith(prometheus.Labels{"kafka_cluster": name}, registry)
-		for _, c := range append(runtime.Collectors(), runtime.KafkaExporterCollector()) {
-			if err := labelled.Register(c); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		registry := prometheus.NewPedanticRegistry()
+		for _, name := range []string{"east", "west"} {
+			config := startCluster(t, "readers-"+name)
+			runtime, err := embedded.Start(config, slog.New(slog.DiscardHandler))
+			if err != nil {
 				t.Fatal(err)
 			}
-		}
-		for end := time.Now().Add(30 * time.Second); !runtime.Ready(); time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatal("no poll was published")
+			t.Cleanup(runtime.Close)
+			labelled := prometheus.WrapRegistererWith(prometheus.Labels{"kafka_cluster": name}, registry)
+			for _, c := range append(runtime.Collectors(), runtime.KafkaExporterCollector()) {
+				if err := labelled.Register(c); err != nil {
+					t.Fatal(err)
+				}
+			}
+			for end := time.Now().Add(30 * time.Second); !runtime.Ready(); time.Sleep(10 * time.Millisecond) {
+				if time.Now().After(end) {
+					t.Fatal("no poll was published")
+				}
+			}
+			if !runtime.Healthy() {
+				t.Error("a runtime that has just polled is not healthy")
 			}
 		}
-		if !runtime.Healthy() {
-			t.Error("a runtime that has just polled is not healthy")
+		lags := lags(t, registry)
+		if len(lags) != 2 || lags["east/readers-east"] != 2 || lags["west/readers-west"] != 2 {
+			t.Errorf("lags = %v, want 2 for each cluster's group", lags)
 		}
-	}
-	lags := lags(t, registry)
-	if len(lags) != 2 || lags["east/readers-east"] != 2 || lags["west/readers-west"] != 2 {
-		t.Errorf("lags = %v, want 2 for each cluster's group", lags)
-	}
-	for _, name := range []string{"kafka_consumergroup_lag", "kafka_brokers"} {
-		if series, err := testutil.GatherAndCount(registry, name); err != nil || series != 2 {
-			t.Errorf("%s has %d series, want one for each cluster: %v", name, series, err)
+		for _, name := range []string{"kafka_consumergroup_lag", "kafka_brokers"} {
+			if series, err := testutil.GatherAndCount(registry, name); err != nil || series != 2 {
+				t.Errorf("%s has %d series, want one for each cluster: %v", name, series, err)
+			}
 		}
-	}
+	})
 }
 
-// startCluster starts a cluster with three records, of which group has read one.
-func startCluster(t *testing.T, group string) []string {
+// startCluster starts a cluster with three records, of which group has read one, and returns a configuration
+// that polls it. It needs a synctest bubble.
+func startCluster(t *testing.T, group string) embedded.Config {
 	t.Helper()
 	ctx := t.Context()
-	c, err := fakebroker.Start(ctx, fakebroker.Options{})
+	c, err := fakebroker.Start(ctx, fakebroker.Options{Network: &kfake.VirtualNetwork{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +109,9 @@ func startCluster(t *testing.T, group string) []string {
 	if err := c.Commit(ctx, group, "orders", 0, 1); err != nil {
 		t.Fatal(err)
 	}
-	return c.Addresses()
+	config := embedded.Default()
+	config.Cluster.Brokers, config.Cluster.Dial, config.PollInterval = c.Addresses(), c.Dial, 100*time.Millisecond
+	return config
 }
 
 // lags returns the lag by "cluster/group".
@@ -134,22 +140,23 @@ func lags(t *testing.T, registry prometheus.Gatherer) map[string]float64 {
 }
 
 func TestCloseStopsPolling(t *testing.T) {
-	config := embedded.Default()
-	config.Cluster.Brokers, config.PollInterval = startCluster(t, "readers"), 100*time.Millisecond
-	runtime, err := embedded.Start(config, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	registry := prometheus.NewPedanticRegistry()
-	registry.MustRegister(runtime.Collectors()...)
-	for end := time.Now().Add(30 * time.Second); !runtime.Ready() && time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-	}
-	runtime.Close()
-	at := polls(t, registry)
-	time.Sleep(3 * config.PollInterval)
-	if later := polls(t, registry); at == 0 || later != at {
-		t.Errorf("%v polls at Close, %v later", at, later)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		config := startCluster(t, "readers")
+		runtime, err := embedded.Start(config, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		registry := prometheus.NewPedanticRegistry()
+		registry.MustRegister(runtime.Collectors()...)
+		for end := time.Now().Add(30 * time.Second); !runtime.Ready() && time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		}
+		runtime.Close()
+		at := polls(t, registry)
+		time.Sleep(3 * config.PollInterval)
+		if later := polls(t, registry); at == 0 || later != at {
+			t.Errorf("%v polls at Close, %v later", at, later)
+		}
+	})
 }
 
 func polls(t *testing.T, registry prometheus.Gatherer) float64 {

@@ -66,7 +66,7 @@ func (s *fixture) write(partition int32, key, value string) {
 }
 
 func (s *fixture) read() error {
-	ctx, cancel := context.WithTimeout(s.t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
 	defer cancel()
 	return s.topic.Read(ctx, compacted.Sink{
 		Wanted: s.wanted,

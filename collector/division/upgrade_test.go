@@ -2,6 +2,7 @@ package division
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -12,28 +13,31 @@ import (
 
 // Version 0.1.0 offers only the cooperative-sticky protocol.
 func TestRollingUpgradeFromTheStickyAssignor(t *testing.T) {
-	cluster := kfaketest.Start(t, kfake.SeedTopics(6, Topic))
-	seeds := kgo.SeedBrokers(cluster.ListenAddrs()...)
-	old, err := kgo.NewClient(seeds, kgo.ConsumerGroup("exporters"), kgo.ConsumeTopics(Topic),
-		kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.HeartbeatInterval(100*time.Millisecond))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer old.Close()
-	m, err := Join("exporters", seeds)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer m.Close()
-	await := func(partitions int) {
-		t.Helper()
-		for end := time.Now().Add(time.Minute); len(m.claims()) != partitions; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("the member owns %v, want %d partitions (%v)", m.claims(), partitions, m.Err())
+	synctest.Test(t, func(t *testing.T) {
+		network := kfaketest.NewNetwork(t)
+		cluster := kfaketest.Start(t, kfake.ListenFn(network.Listen), kfake.SeedTopics(6, Topic))
+		seeds, dialer := kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.Dial)
+		old, err := kgo.NewClient(seeds, dialer, kgo.ConsumerGroup("exporters"), kgo.ConsumeTopics(Topic),
+			kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.HeartbeatInterval(100*time.Millisecond))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer old.Close()
+		m, err := Join("exporters", seeds, dialer)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer m.Close()
+		await := func(partitions int) {
+			t.Helper()
+			for end := time.Now().Add(time.Minute); len(m.claims()) != partitions; time.Sleep(10 * time.Millisecond) {
+				if time.Now().After(end) {
+					t.Fatalf("the member owns %v, want %d partitions (%v)", m.claims(), partitions, m.Err())
+				}
 			}
 		}
-	}
-	await(3)
-	old.LeaveGroup()
-	await(6)
+		await(3)
+		old.LeaveGroup()
+		await(6)
+	})
 }

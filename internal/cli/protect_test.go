@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -65,8 +66,12 @@ func (c riskyCluster) config(t *testing.T, key string) string {
 	return configs[slices.IndexFunc(configs, func(c kadm.Config) bool { return c.Key == key })].MaybeValue()
 }
 
-// serveUntil runs the exporter until /metrics has a text, stops it and returns its log.
-func serveUntil(t *testing.T, env variables, metric string, args ...string) string {
+func hasExtended(page, _ string) bool {
+	return strings.Contains(page, "kafka_retention_protect_extensions 1")
+}
+
+// serveUntil runs the exporter until done accepts /metrics and the log, stops it and returns its log.
+func serveUntil(t *testing.T, env variables, done func(page, log string) bool, args ...string) string {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -75,7 +80,7 @@ func serveUntil(t *testing.T, env variables, metric string, args ...string) stri
 	go func() {
 		exit <- Run(ctx, append(args, "--web.listen-address="+address, "--poll.interval=200ms"), env.lookup, io.Discard, &log)
 	}()
-	awaitBody(t, "http://"+address+"/metrics", func(page string) bool { return strings.Contains(page, metric) || len(exit) > 0 })
+	awaitBody(t, "http://"+address+"/metrics", func(page string) bool { return done(page, log.String()) || len(exit) > 0 })
 	stop()
 	if code := <-exit; code != 0 {
 		t.Fatalf("exit %d: %s", code, log.String())
@@ -94,7 +99,7 @@ func expect(t *testing.T, wantExit int, want string, args ...string) {
 func extend(t *testing.T, key, value string) (c riskyCluster, policy string) {
 	t.Helper()
 	c, policy = startRiskyCluster(t, map[string]string{key: value}), "--policy="+savedFile(t, livePolicy)
-	log := serveUntil(t, nil, "kafka_retention_protect_extensions 1", "protect", policy, c.brokers)
+	log := serveUntil(t, nil, hasExtended, "protect", policy, c.brokers)
 	if !strings.Contains(log, "dry_run=false") || !strings.Contains(log, "stays raised") || c.config(t, key) == value {
 		t.Fatalf("%s is %s after:\n%s", key, c.config(t, key), log)
 	}
@@ -242,12 +247,14 @@ func TestOnlyProtectWrites(t *testing.T) {
 	} {
 		commands.Go(func() { expect(t, run.exit, run.want, append(strings.Fields(run.args), c.brokers)...) })
 	}
-	const polled = "kafka_retention_polls_total 5\n"
+	fiveOrMore := regexp.MustCompile(`(?m)^kafka_retention_polls_total ([5-9]|\d{2,})$`)
+	polled := func(page, _ string) bool { return fiveOrMore.MatchString(page) }
+	decided := func(page, log string) bool { return polled(page, log) && strings.Contains(log, "would change a topic") }
 	env := variables{variableName("policy"): strings.TrimPrefix(live, "--policy=")}
 	if log := serveUntil(t, env, polled, calm.brokers); strings.Contains(log, "protect") {
 		t.Errorf("serve took the policy from the environment:\n%s", log)
 	}
-	if log := serveUntil(t, nil, polled, "protect", dry, calm.brokers); !strings.Contains(log, "dry_run=true") || !strings.Contains(log, "would change a topic") {
+	if log := serveUntil(t, nil, decided, "protect", dry, calm.brokers); !strings.Contains(log, "dry_run=true") || !strings.Contains(log, "would change a topic") {
 		t.Errorf("the dry run logged:\n%s", log)
 	}
 	commands.Wait()
@@ -255,7 +262,7 @@ func TestOnlyProtectWrites(t *testing.T) {
 		t.Errorf("sent %v", got)
 	}
 
-	serveUntil(t, env, "kafka_retention_protect_extensions 1", "protect", calm.brokers)
+	serveUntil(t, env, hasExtended, "protect", calm.brokers)
 	if got := calmWrites(); !slices.Contains(got, "IncrementalAlterConfigs") || !slices.Contains(got, "Produce") {
 		t.Errorf("of the writes of protect, only %v were recorded", got)
 	}

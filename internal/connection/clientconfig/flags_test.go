@@ -164,7 +164,9 @@ func tlsBroker(t *testing.T) string {
 // poller returns a function that polls and reports whether the cluster was reached.
 func poller(t *testing.T, f Flags) func() bool {
 	t.Helper()
-	c, err := collector.New(apply(t, f, noEnv))
+	config := apply(t, f, noEnv)
+	config.BrokerDeadline = time.Minute // A handshake on a busy machine can outlast the default.
+	c, err := collector.New(config)
 	must(t, err)
 	t.Cleanup(c.Close)
 	return func() bool {

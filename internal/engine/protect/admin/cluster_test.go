@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -20,44 +21,48 @@ import (
 var orders = []string{"orders"}
 
 func TestAlterSetsAndDeletesOnlyItsKeys(t *testing.T) {
-	k, ctx := newFake(t, kfake.SeedTopics(1, "orders"), kfake.AllowAutoTopicCreation()), within(t, time.Minute)
-	must(t, k.AlterTopic(ctx, "orders", map[string]string{"retention.bytes": "7", "cleanup.policy": "delete"}))
-	c := k.client(t, "state")
-	age := func() topicconfig.Setting {
-		return c.Describe(ctx, orders)["orders"].Replicas[0][topicconfig.RetentionMs].Setting
-	}
-	inherited := age()
-	must(t, c.Validate(ctx, change("orders", topicconfig.RetentionMs, override(5)))["orders"])
-	errs := c.Alter(ctx, map[string]map[topicconfig.Key]topicconfig.Setting{"orders": {topicconfig.RetentionMs: override(5), "segment.ms": override(5)}})
-	wantError(t, errs["orders"], "protect does not write segment.ms")
-	if got := age(); got != inherited || !got.Inherited() {
-		t.Errorf("%+v after a validation and a refused change", got)
-	}
-	for _, want := range []topicconfig.Setting{override(5), inherited} {
-		must(t, c.Alter(ctx, change("orders", topicconfig.RetentionMs, want))["orders"])
-		if got := age(); got != want {
-			t.Errorf("%+v, want %+v", got, want)
+	synctest.Test(t, func(t *testing.T) {
+		k, ctx := newVirtualFake(t, kfake.SeedTopics(1, "orders"), kfake.AllowAutoTopicCreation()), within(t, time.Minute)
+		must(t, k.AlterTopic(ctx, "orders", map[string]string{"retention.bytes": "7", "cleanup.policy": "delete"}))
+		c := k.client(t, "state")
+		age := func() topicconfig.Setting {
+			return c.Describe(ctx, orders)["orders"].Replicas[0][topicconfig.RetentionMs].Setting
 		}
-	}
-	if configs := k.fake.TopicInfo("orders").Configs; len(configs) != 2 || *configs["retention.bytes"] != "7" {
-		t.Errorf("the overrides are %v", configs)
-	}
-	for _, err := range []error{c.Describe(ctx, []string{"absent"})["absent"].Err, c.Alter(ctx, change("absent", topicconfig.RetentionMs, override(5)))["absent"]} {
-		if !errors.Is(err, protect.ErrNoTopic) || k.fake.TopicInfo("absent") != nil {
-			t.Errorf("got %v, or the topic was created", err)
+		inherited := age()
+		must(t, c.Validate(ctx, change("orders", topicconfig.RetentionMs, override(5)))["orders"])
+		errs := c.Alter(ctx, map[string]map[topicconfig.Key]topicconfig.Setting{"orders": {topicconfig.RetentionMs: override(5), "segment.ms": override(5)}})
+		wantError(t, errs["orders"], "protect does not write segment.ms")
+		if got := age(); got != inherited || !got.Inherited() {
+			t.Errorf("%+v after a validation and a refused change", got)
 		}
-	}
+		for _, want := range []topicconfig.Setting{override(5), inherited} {
+			must(t, c.Alter(ctx, change("orders", topicconfig.RetentionMs, want))["orders"])
+			if got := age(); got != want {
+				t.Errorf("%+v, want %+v", got, want)
+			}
+		}
+		if configs := k.fake.TopicInfo("orders").Configs; len(configs) != 2 || *configs["retention.bytes"] != "7" {
+			t.Errorf("the overrides are %v", configs)
+		}
+		for _, err := range []error{c.Describe(ctx, []string{"absent"})["absent"].Err, c.Alter(ctx, change("absent", topicconfig.RetentionMs, override(5)))["absent"]} {
+			if !errors.Is(err, protect.ErrNoTopic) || k.fake.TopicInfo("absent") != nil {
+				t.Errorf("got %v, or the topic was created", err)
+			}
+		}
+	})
 }
 
 func TestDescribeSeesARecreationAtOnce(t *testing.T) {
-	k, ctx := newFake(t, kfake.SeedTopics(1, "orders")), within(t, time.Minute)
-	c := k.client(t, "state")
-	before := c.Describe(ctx, orders)["orders"]
-	must(t, k.fake.DeleteTopic("orders"))
-	must(t, k.fake.CreateTopic("orders", 1, nil))
-	if after := c.Describe(ctx, orders)["orders"]; after.ID == before.ID || after.ID != k.fake.TopicInfo("orders").TopicID {
-		t.Errorf("the ID was %v and is %v", before.ID, after.ID)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		k, ctx := newVirtualFake(t, kfake.SeedTopics(1, "orders")), within(t, time.Minute)
+		c := k.client(t, "state")
+		before := c.Describe(ctx, orders)["orders"]
+		must(t, k.fake.DeleteTopic("orders"))
+		must(t, k.fake.CreateTopic("orders", 1, nil))
+		if after := c.Describe(ctx, orders)["orders"]; after.ID == before.ID || after.ID != k.fake.TopicInfo("orders").TopicID {
+			t.Errorf("the ID was %v and is %v", before.ID, after.ID)
+		}
+	})
 }
 
 func TestInheritedValue(t *testing.T) {
@@ -101,27 +106,29 @@ func TestRefusedAlterNamesTheCause(t *testing.T) {
 
 // A request per topic would not fit in the time that a change may take.
 func TestEqualChangesShareARequest(t *testing.T) {
-	k, ctx := newFake(t, kfake.SeedTopics(1, "a", "b", "c", "d")), within(t, time.Minute)
-	var requests atomic.Int32
-	k.observe(func(r kmsg.Request) {
-		if r.Key() == kmsg.IncrementalAlterConfigs.Int16() {
-			requests.Add(1)
+	synctest.Test(t, func(t *testing.T) {
+		k, ctx := newVirtualFake(t, kfake.SeedTopics(1, "a", "b", "c", "d")), within(t, time.Minute)
+		var requests atomic.Int32
+		k.observe(func(r kmsg.Request) {
+			if r.Key() == kmsg.IncrementalAlterConfigs.Int16() {
+				requests.Add(1)
+			}
+		})
+		want := map[string]int64{"a": 5, "absent": 5, "b": 6, "c": 5, "d": 6}
+		changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
+		for topic, value := range want {
+			changes[topic] = map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: override(value)}
+		}
+		c := k.client(t, "state")
+		if errs := c.Alter(ctx, changes); len(errs) != 1 || !errors.Is(errs["absent"], protect.ErrNoTopic) || requests.Load() != 2 {
+			t.Errorf("%d requests, want 2; %v", requests.Load(), errs)
+		}
+		for topic, d := range c.Describe(ctx, []string{"a", "b", "c", "d"}) {
+			if got := d.Replicas[0][topicconfig.RetentionMs].Setting; got != override(want[topic]) {
+				t.Errorf("%s has %+v, want %d", topic, got, want[topic])
+			}
 		}
 	})
-	want := map[string]int64{"a": 5, "absent": 5, "b": 6, "c": 5, "d": 6}
-	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
-	for topic, value := range want {
-		changes[topic] = map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: override(value)}
-	}
-	c := k.client(t, "state")
-	if errs := c.Alter(ctx, changes); len(errs) != 1 || !errors.Is(errs["absent"], protect.ErrNoTopic) || requests.Load() != 2 {
-		t.Errorf("%d requests, want 2; %v", requests.Load(), errs)
-	}
-	for topic, d := range c.Describe(ctx, []string{"a", "b", "c", "d"}) {
-		if got := d.Replicas[0][topicconfig.RetentionMs].Setting; got != override(want[topic]) {
-			t.Errorf("%s has %+v, want %d", topic, got, want[topic])
-		}
-	}
 }
 
 func TestAlterIsNotSentAgainOrLate(t *testing.T) {
@@ -147,27 +154,28 @@ func TestAlterIsNotSentAgainOrLate(t *testing.T) {
 
 // The calls would not return without their own limit, because the frozen broker never responds.
 func TestFrozenBrokerIsLeftOut(t *testing.T) {
-	t.Parallel()
-	const frozen = 0
-	k := newFake(t, kfake.SeedTopics(1, "orders"))
-	k.fake.Control(func(r kmsg.Request) (kmsg.Response, error, bool) {
-		k.fake.KeepControl()
-		if k.fake.CurrentNode() == frozen {
-			k.fake.SleepControl(func() { <-t.Context().Done() })
+	synctest.Test(t, func(t *testing.T) {
+		const frozen = 0
+		k := newVirtualFake(t, kfake.SeedTopics(1, "orders"))
+		k.fake.Control(func(r kmsg.Request) (kmsg.Response, error, bool) {
+			k.fake.KeepControl()
+			if k.fake.CurrentNode() == frozen {
+				k.fake.SleepControl(func() { <-t.Context().Done() })
+			}
+			return nil, nil, false
+		})
+		c, ctx := k.client(t, "state"), within(t, 30*time.Second)
+		d := c.Describe(ctx, orders)["orders"]
+		if d.Err != nil || len(d.Replicas) != 2 || d.Replicas[frozen] != nil {
+			t.Errorf("%+v", d)
 		}
-		return nil, nil, false
+		for range 4 { // kgo would take each broker in turn
+			must(t, c.Alter(ctx, change("orders", topicconfig.RetentionMs, override(5)))["orders"])
+		}
+		_, err := c.LogDirs(ctx, orders)
+		wantError(t, err, "broker 0: no response in time")
+		must(t, ctx.Err())
 	})
-	c, ctx := k.client(t, "state"), within(t, 30*time.Second)
-	d := c.Describe(ctx, orders)["orders"]
-	if d.Err != nil || len(d.Replicas) != 2 || d.Replicas[frozen] != nil {
-		t.Errorf("%+v", d)
-	}
-	for range 4 { // kgo would take each broker in turn
-		must(t, c.Alter(ctx, change("orders", topicconfig.RetentionMs, override(5)))["orders"])
-	}
-	_, err := c.LogDirs(ctx, orders)
-	wantError(t, err, "broker 0: no response in time")
-	must(t, ctx.Err())
 }
 
 func TestLogDirs(t *testing.T) {

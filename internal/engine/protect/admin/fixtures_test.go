@@ -3,12 +3,14 @@ package admin
 import (
 	"context"
 	"maps"
+	"net"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/internal/connection/kafkaconn"
@@ -23,20 +25,35 @@ type cluster struct {
 	*kafkatest.Ops
 	addresses []string
 	fake      *kfake.Cluster // nil for a real one
+	dial      dialFunc       // nil for TCP
 }
+
+type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
 
 func newFake(t *testing.T, options ...kfake.Opt) *cluster {
 	t.Helper()
+	return startFake(t, nil, options...)
+}
+
+// newVirtualFake is newFake for a synctest bubble, in which no broker seems slow because the machine is.
+func newVirtualFake(t *testing.T, options ...kfake.Opt) *cluster {
+	t.Helper()
+	network := kfaketest.NewNetwork(t)
+	return startFake(t, network.Dial, append(options, kfake.ListenFn(network.Listen))...)
+}
+
+func startFake(t *testing.T, dial dialFunc, options ...kfake.Opt) *cluster {
+	t.Helper()
 	fake := kfaketest.Start(t, append([]kfake.Opt{kfake.NumBrokers(3)}, options...)...)
-	ops, err := kafkatest.NewOps(fake.ListenAddrs())
+	ops, err := kafkatest.NewOps(fake.ListenAddrs(), kgo.Dialer(dial))
 	must(t, err)
 	t.Cleanup(ops.Close)
-	return &cluster{ops, fake.ListenAddrs(), fake}
+	return &cluster{ops, fake.ListenAddrs(), fake, dial}
 }
 
 func (k *cluster) client(t *testing.T, stateTopic string) *Client {
 	t.Helper()
-	connector, err := kafkaconn.New(kafkaconn.Config{Brokers: k.addresses, BrokerDeadline: time.Minute, MaxResponseBytes: kafkaconn.DefaultMaxResponseBytes})
+	connector, err := kafkaconn.New(kafkaconn.Config{Brokers: k.addresses, Dial: k.dial, BrokerDeadline: time.Minute, MaxResponseBytes: kafkaconn.DefaultMaxResponseBytes})
 	must(t, err)
 	c := New(connector, stateTopic)
 	t.Cleanup(c.Close)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -41,7 +42,17 @@ func runStoreTests(t *testing.T, k *cluster) {
 	}
 }
 
-func TestStore(t *testing.T) { runStoreTests(t, newFake(t)) }
+func TestStore(t *testing.T) {
+	for name, test := range storeTests {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				k := newVirtualFake(t)
+				k.createState(t, name)
+				test(t, k, name)
+			})
+		})
+	}
+}
 
 func testCommits(t *testing.T, k *cluster, state string) {
 	ctx, reader := within(t, time.Minute), k.client(t, state)
@@ -127,7 +138,7 @@ func testDeadWriter(t *testing.T, k *cluster, state string) {
 // An open transaction of another ID hides the commits after it, so Acquire must not return without them.
 func testOtherWriter(t *testing.T, k *cluster, state string) {
 	ctx, c := within(t, time.Minute), k.acquired(t, state, nil)
-	other, err := kgo.NewClient(kgo.SeedBrokers(k.addresses...), kgo.TransactionalID("other"))
+	other, err := kgo.NewClient(kgo.SeedBrokers(k.addresses...), kgo.Dialer(k.dial), kgo.TransactionalID("other"))
 	must(t, err)
 	defer other.Close()
 	must(t, other.BeginTransaction())
@@ -191,33 +202,35 @@ func testUnsuitedTopics(t *testing.T, k *cluster, _ string) {
 }
 
 func TestUnchangedLoadIsOneFetchThatDoesNotWait(t *testing.T) {
-	k := newFake(t, kfake.NumBrokers(1))
-	k.createState(t, "state")
-	c := k.acquired(t, "state", nil)
-	must(t, c.Commit(t.Context(), one("a", "1")))
-	awaitLoad(t, c, map[string]string{"a": "1"})
-	k.Close()
-	var (
-		mu   sync.Mutex
-		sent []string
-	)
-	k.observe(func(r kmsg.Request) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newVirtualFake(t, kfake.NumBrokers(1))
+		k.createState(t, "state")
+		c := k.acquired(t, "state", nil)
+		must(t, c.Commit(t.Context(), one("a", "1")))
+		awaitLoad(t, c, map[string]string{"a": "1"})
+		k.Close()
+		var (
+			mu   sync.Mutex
+			sent []string
+		)
+		k.observe(func(r kmsg.Request) {
+			mu.Lock()
+			defer mu.Unlock()
+			if fetch, ok := r.(*kmsg.FetchRequest); !ok || fetch.MaxWaitMillis > 0 {
+				sent = append(sent, "another request: "+kmsg.NameForKey(r.Key()))
+			} else {
+				sent = append(sent, "Fetch")
+			}
+		})
+		for range 3 {
+			awaitLoad(t, c, map[string]string{"a": "1"})
+		}
 		mu.Lock()
 		defer mu.Unlock()
-		if fetch, ok := r.(*kmsg.FetchRequest); !ok || fetch.MaxWaitMillis > 0 {
-			sent = append(sent, "another request: "+kmsg.NameForKey(r.Key()))
-		} else {
-			sent = append(sent, "Fetch")
+		if !slices.Equal(sent, []string{"Fetch", "Fetch", "Fetch"}) {
+			t.Errorf("three loads sent %q", sent)
 		}
 	})
-	for range 3 {
-		awaitLoad(t, c, map[string]string{"a": "1"})
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	if !slices.Equal(sent, []string{"Fetch", "Fetch", "Fetch"}) {
-		t.Errorf("three loads sent %q", sent)
-	}
 }
 
 func TestLoadFollowsTheLeaderAndTheLogStart(t *testing.T) {
@@ -272,11 +285,13 @@ func TestErrorsHaveNoAddress(t *testing.T) {
 }
 
 func TestAcquireExplainsTooFewBrokersForTransactions(t *testing.T) {
-	k := newFake(t, kfake.NumBrokers(1), kfake.BrokerConfigs(map[string]string{"transaction.state.log.replication.factor": "3"}))
-	k.createState(t, "state")
-	respond(k, kmsg.FindCoordinator, func(_ kmsg.Request, r *kmsg.FindCoordinatorResponse) {
-		r.ErrorCode = kerr.CoordinatorNotAvailable.Code
+	synctest.Test(t, func(t *testing.T) {
+		k := newVirtualFake(t, kfake.NumBrokers(1), kfake.BrokerConfigs(map[string]string{"transaction.state.log.replication.factor": "3"}))
+		k.createState(t, "state")
+		respond(k, kmsg.FindCoordinator, func(_ kmsg.Request, r *kmsg.FindCoordinatorResponse) {
+			r.ErrorCode = kerr.CoordinatorNotAvailable.Code
+		})
+		_, err := k.client(t, "state").Acquire(within(t, 10*time.Second))
+		wantError(t, err, "transaction.state.log.replication.factor is 3 and the cluster has 1 broker")
 	})
-	_, err := k.client(t, "state").Acquire(within(t, 10*time.Second))
-	wantError(t, err, "transaction.state.log.replication.factor is 3 and the cluster has 1 broker")
 }
