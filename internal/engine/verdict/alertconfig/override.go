@@ -28,6 +28,11 @@ type Override struct {
 	MaxLag *time.Duration
 }
 
+// SetsOnlyRequired reports whether v sets Required and nothing else besides its patterns.
+//
+// Deprecated: Use HidesLaterEntries.
+func (v Override) SetsOnlyRequired() bool { return v.MaxLag == nil && !v.HidesLaterEntries() }
+
 // HidesLaterEntries reports whether v keeps later entries from setting the thresholds, the severity and the owner of what it
 // matches. Every entry does, except one that sets just Required, MaxLag or both.
 func (v Override) HidesLaterEntries() bool {
