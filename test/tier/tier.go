@@ -25,3 +25,7 @@ func Full(t testing.TB) {
 
 // IsFull reports whether tests should take their long form.
 func IsFull() bool { return os.Getenv("KRE_FULL") == "1" }
+
+// Uncached keeps test/run from reusing the result of the calling package. A test must call it if another program reads
+// the tree for it, as go build does, because Go's result cache does not see those files. That cache does see this variable.
+func Uncached() { _ = os.Getenv("TEST_RUN_ID") }

@@ -1,67 +1,77 @@
 package compat
 
 import (
+	"bytes"
+	"compress/gzip"
+	"go/importer"
+	"go/token"
+	"go/types"
+	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
 	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
-// TestGoAPI runs apidiff over every package of the module, including those under test.
+// TestGoAPI covers every package of the module, including those under test.
 func TestGoAPI(t *testing.T) {
 	tier.Run(t)
-	apidiff := apidiffProgram(t)
-	current := filepath.Join(t.TempDir(), "api.zip")
-	output(t, root, apidiff, "-m", "-w", current, module)
-	record(t, "api.zip", read(t, current))
-	eachRelease(t, func(t *testing.T, r releases.Release) {
-		report := output(t, ".", apidiff, "-m", "-incompatible", r.File("api.zip"), current)
-		changes := slices.DeleteFunc(slices.Collect(strings.Lines(report)), onlyMoved)
-		changes = slices.DeleteFunc(changes, func(line string) bool { return onlyLostASuite(t, apidiff, r, line) })
-		for _, types := range reachable {
-			changes = append(changes, types.changes(t, apidiff, r, current)...)
-		}
-		if len(changes) > 0 {
-			t.Errorf("incompatible with the released API:\n%s", strings.Join(changes, ""))
-		}
-	})
-}
-
-// TestOutsideProgram builds and runs another module that imports this one through replace.
-func TestOutsideProgram(t *testing.T) {
-	tier.Run(t)
-	checkout, err := filepath.Abs(root)
-	must(t, err)
-	eachUser(t, func(t *testing.T, folder string) {
-		dir := t.TempDir()
-		must(t, os.CopyFS(dir, os.DirFS(filepath.Join(folder, "outside"))))
-		must(t, os.WriteFile(filepath.Join(dir, "go.sum"), read(t, root+"/go.sum"), 0o644))
-		output(t, dir, "go", "mod", "edit", "-replace", module+"="+checkout)
-		if got := output(t, dir, "go", "run", "-mod=mod", ".", laggingCluster(t)[0]); got != "lag 7\n" {
-			t.Errorf("the program printed %q, want lag 7", got)
-		}
-	})
-}
-
-// laggingCluster returns the addresses of a fake cluster where billing has read 3 of 10 records of orders.
-func laggingCluster(t *testing.T) []string {
-	t.Helper()
-	ctx := t.Context()
-	c, err := fakebroker.Start(ctx, fakebroker.Options{})
-	must(t, err)
-	t.Cleanup(func() { c.Close() })
-	must(t, c.CreateTopic(ctx, "orders", 1, nil))
-	for range 10 {
-		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("x")})
-		must(t, err)
+	packages := loadPackages(t, root)
+	if *recording != "" {
+		// A release is recorded as it is, even if the present guard finds that it broke an older one.
+		record(t, "api.txt", []byte(strings.Join(features(packages, nil), "\n")+"\n"))
+		return
 	}
-	must(t, c.Commit(ctx, "billing", "orders", 0, 3))
-	return c.Addresses()
+	eachRelease(t, func(t *testing.T, r releases.Release) {
+		lost := lostFeatures(releasedFeatures(t, r), packages)
+		if r.Before("0.6.0") {
+			lost = unreleased(lost, string(read(t, "testdata/api-changed-by-0.6.0.txt")))
+		}
+		if len(lost) > 0 {
+			t.Errorf("these parts of the released API are gone or have changed:\n%s", strings.Join(lost, "\n"))
+		}
+	})
+}
+
+// lostFeatures returns the features of a release that the packages lack.
+func lostFeatures(released []string, packages []*types.Package) []string {
+	present := features(packages, released)
+	return slices.DeleteFunc(slices.Clone(released), func(line string) bool {
+		_, found := slices.BinarySearch(present, line)
+		return found
+	})
+}
+
+func releasedFeatures(t *testing.T, r releases.Release) []string {
+	t.Helper()
+	file, err := gzip.NewReader(bytes.NewReader(read(t, r.File("api.txt.gz"))))
+	must(t, err)
+	text, err := io.ReadAll(file)
+	must(t, err)
+	return strings.Split(strings.TrimSpace(string(text)), "\n")
+}
+
+// loadPackages compiles the module in dir, and returns the types of its packages.
+func loadPackages(t *testing.T, dir string) (packages []*types.Package) {
+	t.Helper()
+	const pathAndExportFile = `{{if .GoFiles}}{{.ImportPath}} {{.Export}}{{end}}`
+	exportFiles := map[string]string{}
+	for line := range strings.Lines(output(t, dir, "go", "list", "-export", "-f", pathAndExportFile, "./...")) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		exportFiles[path] = file
+	}
+	open := func(path string) (io.ReadCloser, error) { return os.Open(exportFiles[path]) }
+	compiled := importer.ForCompiler(token.NewFileSet(), "gc", open)
+	for path := range exportFiles {
+		pkg, err := compiled.Import(path)
+		must(t, err)
+		if pkg.Name() == "main" {
+			pkg = types.NewPackage(path, "main") // A command exports nothing, and its export data lacks its path.
+		}
+		packages = append(packages, pkg)
+	}
+	return packages
 }

@@ -1,10 +1,7 @@
 package compat
 
 import (
-	"go/importer"
-	"go/token"
 	"go/types"
-	"io"
 	"maps"
 	"os"
 	"slices"
@@ -101,26 +98,13 @@ func unreleased(lines []string, released string) []string {
 // its signature. A line omits the type's package, because an internal package may move.
 func exposedInternalTypes(t *testing.T, dir string) []string {
 	t.Helper()
-	const pathAndExportFile = `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}} {{.Export}}{{end}}`
-	exportFiles := map[string]string{}
-	for line := range strings.Lines(output(t, dir, "go", "list", "-export", "-f", pathAndExportFile, "./...")) {
-		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
-		exportFiles[path] = file
-	}
-	open := func(path string) (io.ReadCloser, error) { return os.Open(exportFiles[path]) }
-	packages := importer.ForCompiler(token.NewFileSet(), "gc", open)
-
 	walk := apiWalk{found: names{}, visited: map[types.Object]bool{}}
-	for path := range exportFiles {
-		if isInternal(path) {
+	for _, pkg := range loadPackages(t, dir) {
+		if isInternal(pkg.Path()) {
 			continue
 		}
-		pkg, err := packages.Import(path)
-		must(t, err)
-		for _, name := range pkg.Scope().Names() {
-			if token.IsExported(name) {
-				walk.declaration(pkg.Scope().Lookup(name))
-			}
+		for _, object := range exports(pkg) {
+			walk.declaration(object)
 		}
 	}
 	return slices.Sorted(maps.Keys(walk.found))
@@ -197,8 +181,7 @@ func (w apiWalk) reference(name string, t *types.Named) {
 		w.visit(name, argument)
 	}
 	pkg := t.Obj().Pkg()
-	inModule := pkg != nil && strings.HasPrefix(pkg.Path(), module+"/")
-	if !inModule {
+	if !inModule(pkg) {
 		return
 	}
 	if isInternal(pkg.Path()) {

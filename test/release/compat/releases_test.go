@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/tier"
 )
 
 const (
@@ -62,6 +63,7 @@ func TestEachReleaseHasItsFixtures(t *testing.T) {
 // output runs a program in dir and returns its standard output.
 func output(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
+	tier.Uncached()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), program, args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
