@@ -11,5 +11,6 @@
 // Run it from the root of a clone with its history, on an idle Linux machine with Java and
 // Prometheus. -write merges the new figures into test/bench/results.json and renders the pages from
 // that file. A trial fails if a phase is not what it claims to be. It then prints and keeps the figures
-// that it has, but does not write them, and the next trial starts. A missed limit is only reported.
+// that it has, but does not write them, and the next trial starts. A figure that misses its limit is written,
+// and makes the command exit with 1. The limits do not apply to -quick.
 package main

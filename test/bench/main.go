@@ -30,6 +30,7 @@ func main() {
 type workspace struct {
 	temp     string // binaries and data
 	kept     string // logs, scrapes and results
+	quick    bool   // The clusters are too small for the limits to apply.
 	out      io.Writer
 	versions func() (versions, error) // builds them on first use
 }
@@ -94,7 +95,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	}
 	defer func() { _ = os.RemoveAll(temp) }()
 	built := sync.OnceValues(func() (versions, error) { return buildVersions(ctx, temp) })
-	return measureAll(ctx, chosen, workspace{temp: temp, kept: cmp.Or(*keep, temp), out: out, versions: built}, *write)
+	return measureAll(ctx, chosen, workspace{temp: temp, kept: cmp.Or(*keep, temp), quick: *quick, out: out, versions: built}, *write)
 }
 
 // measureAll runs the trials in order, and prints and saves the figures of each when it ends. With
@@ -116,6 +117,9 @@ func measureAll(ctx context.Context, chosen []trial, w workspace, write bool) er
 		err := t.measure(ctx, w, &measured)
 		if err == nil && write {
 			err = publish(measured)
+		}
+		if !w.quick {
+			err = errors.Join(err, measured.checkLimits())
 		}
 		all.merge(measured)
 		if err := errors.Join(err, all.save(filepath.Join(w.kept, "results.json"))); err != nil {

@@ -14,6 +14,7 @@ import (
 // allocations and bytes.
 func TestSmallClusterPollCost(t *testing.T) {
 	tier.Run(t)
+	tier.Uncached()
 	current, err := build(t.Context(), "../..", t.TempDir())
 	must(t, err)
 	address := laggingCluster(t)

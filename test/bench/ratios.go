@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,10 +17,34 @@ const (
 	sameTime   = 1.1
 )
 
-// ratios compares the working tree with the release, both with summary, as far as both were measured.
-// The table is only printed: its figures mean nothing once there is a newer release.
+// ratios returns the table that compares the working tree with the release. It is only printed, because its figures mean
+// nothing once there is a newer release.
 func (r *results) ratios() string {
-	var rows [][]string
+	rows := r.ratioRows()
+	if rows == nil {
+		return ""
+	}
+	return "\n" + docs.Table([]string{"With `summary`", "Release " + releases.Latest().Number, "Working tree", "Ratio", "At most", "Result"}, rows)
+}
+
+// checkLimits returns an error that names each measured figure that has missed its limit.
+func (r *results) checkLimits() error {
+	var errs []error
+	for _, row := range r.ratioRows() {
+		if slices.Contains(row, missed) {
+			errs = append(errs, fmt.Errorf("missed its limit: %s", row[0]))
+		}
+	}
+	if r.Protect.Plain.Polls > 1 {
+		if ratio, _ := r.Protect.ratio(); ratio > protectLimit {
+			errs = append(errs, errors.New("missed its limit: broker CPU of protect"))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// ratioRows compares the working tree with the release, both with summary, as far as both were measured.
+func (r *results) ratioRows() (rows [][]string) {
 	add := func(f figure, release, current, limit float64) {
 		if release > 0 && current > 0 { // NaN without polls
 			ratio := current / release
@@ -44,10 +69,7 @@ func (r *results) ratios() string {
 	add(figure{name: "Exporter peak memory" + idle, unit: "MB"}, release.PeakMB, current.PeakMB, sameMemory)
 	add(figure{name: "Exporter CPU per poll and scrape" + idle, unit: "ms"}, release.SettledCPUMs, current.SettledCPUMs, 1.2)
 	add(figure{name: "Broker CPU per poll" + idle, unit: "ms"}, release.SettledBrokerMs, current.SettledBrokerMs, 1.2)
-	if rows == nil {
-		return ""
-	}
-	return "\n" + docs.Table([]string{"With `summary`", "Release " + releases.Latest().Number, "Working tree", "Ratio", "At most", "Result"}, rows)
+	return rows
 }
 
 func formatByPoll(counts map[int]int) string {
@@ -58,9 +80,11 @@ func formatByPoll(counts map[int]int) string {
 	return strings.Join(parts, ", ")
 }
 
+const missed = "missed"
+
 func outcome(met bool) string {
 	if met {
 		return "met"
 	}
-	return "missed"
+	return missed
 }
