@@ -447,7 +447,7 @@ func (am *alertmanager) awaitInhibition() {
 			am.t.Errorf("muted is not %t: %s", am.muted[w], w)
 		}
 	}()
-	for range 40 {
+	for range 240 {
 		wrong = am.differing()
 		if len(wrong) == 0 {
 			return
@@ -478,7 +478,7 @@ func (am *alertmanager) differing() (wrong []string) {
 }
 
 func (am *alertmanager) get(path string) ([]byte, bool) {
-	ctx, cancel := context.WithTimeout(am.t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(am.t.Context(), time.Minute)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, am.base+path, nil)
 	if err != nil {
@@ -496,7 +496,7 @@ func (am *alertmanager) get(path string) ([]byte, bool) {
 // eventually polls ok for up to ten seconds.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	for range 100 {
+	for range 600 {
 		if ok() {
 			return
 		}

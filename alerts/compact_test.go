@@ -13,6 +13,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/test/tier"
 )
 
 func compact(o alerts.Options) alerts.Options {
@@ -180,6 +181,9 @@ func TestPromtoolRunsCompactRuleTests(t *testing.T) {
 	promtool := requireTool(t, "promtool", "prometheus")
 	for form, o := range compactForms() {
 		t.Run(form, func(t *testing.T) {
+			if o.Portable {
+				tier.Full(t)
+			}
 			t.Parallel()
 			text, err := alerts.Render(o)
 			if err != nil {

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/test/docs"
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/tier"
 )
 
 const manual = "../docs/reference/alerts.md"
@@ -56,6 +57,7 @@ func alertTable(rules []rule) string {
 
 // TestManualCommands runs the manual's commands.
 func TestManualCommands(t *testing.T) {
+	tier.Full(t)
 	text := string(read(t, manual)) + string(read(t, "../docs/reference/full-rule-set.md"))
 	requireTool(t, "promtool", "prometheus")
 	shell := shell{dir: t.TempDir(), env: append(os.Environ(), "PATH="+filepath.Dir(endtoend.Build(t))+":"+os.Getenv("PATH"))}

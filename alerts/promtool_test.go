@@ -82,15 +82,12 @@ func TestPromtoolAcceptsRules(t *testing.T) {
 }
 
 func TestPromtoolRunsRuleTests(t *testing.T) {
+	tier.Full(t)
 	promtool := requireTool(t, "promtool", "prometheus")
 	for _, file := range ruleTests(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
-			if tier.IsFull() {
-				run(t, promtool, "test", "rules", file)
-			} else {
-				runPruned(t, promtool, file)
-			}
+			run(t, promtool, "test", "rules", file)
 		})
 	}
 	t.Run("overridden", func(t *testing.T) {

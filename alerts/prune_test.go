@@ -8,35 +8,10 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// promtool evaluates every rule, and parses the templates of every active alert, at each step of a
-// case. runPruned gives each case only the rules that can affect it. test/full runs them all.
-func runPruned(t *testing.T, promtool, path string) {
-	t.Helper()
-	var file struct {
-		RuleFiles []string `yaml:"rule_files"`
-		Tests     []yaml.Node
-		Rest      map[string]any `yaml:",inline"`
-	}
-	unmarshal(t, read(t, path), &file)
-	if !slices.Equal(file.RuleFiles, []string{"../rules.yml"}) {
-		run(t, promtool, "test", "rules", path)
-		return
-	}
-	var rules ruleFile
-	unmarshal(t, read(t, "rules.yml"), &rules)
-	args := []string{"test", "rules"}
-	for _, node := range file.Tests {
-		dir := t.TempDir()
-		file.Tests = []yaml.Node{*withoutAliases(&node)}
-		file.RuleFiles = []string{write(t, dir, "rules.yml", marshal(t, rules.prunedFor(marshal(t, file.Tests))))}
-		args = append(args, write(t, dir, "test.yml", marshal(t, file)))
-	}
-	run(t, promtool, args...)
-}
-
 var identifier = regexp.MustCompile(`[\w:]*kafka_retention[_:][\w:]+|KafkaRetention\w+|absent\(|exp_annotations`)
 
-// prunedFor drops rules that read no series of the test case, directly or through a record. If the
+// promtool evaluates every rule, and parses the templates of every active alert, at each step of a case.
+// So prunedFor drops rules that read no series of the test case, directly or through a record. If the
 // case checks no annotations, it also drops those and the records behind them.
 func (f ruleFile) prunedFor(testCase []byte) ruleFile {
 	present := map[string]bool{"absent(": true}

@@ -54,6 +54,7 @@ type container struct {
 func TestProgramAcceptsTheArguments(t *testing.T) {
 	tier.Run(t)
 	program := filepath.Join(t.TempDir(), "kafka-retention-exporter")
+	tier.Uncached()
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "kafka-retention-exporter").CombinedOutput(); err != nil {
 		t.Fatalf("build the program: %v\n%s", err, out)
 	}

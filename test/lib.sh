@@ -2,21 +2,16 @@
 # their table. To be sourced with the root of the repository as working directory.
 
 export PATH="$PATH:/usr/local/go/bin"
-# Without what only a debugger reads, a test links in two thirds of the time, and there are eighty.
-export GOFLAGS="${GOFLAGS:+$GOFLAGS }-ldflags=-s"
+# Without what only a debugger reads, a package compiles faster, and a test links in two thirds of the time.
+export GOFLAGS="${GOFLAGS:+$GOFLAGS }-gcflags=all=-dwarf=false -ldflags=-s"
 bin=$PWD/.cache/bin
 logs=$PWD/.cache/logs
-counts=$(mktemp) || exit
-trap 'rm -f "$counts"' EXIT
-names=() seconds=() results=()
+scratch=$(mktemp -d) || exit
+trap 'rm -rf "$scratch"' EXIT
+counts=$scratch/counts table=$scratch/table
 mkdir -p "$bin" "$logs"
+: >"$counts"
 events=$logs/tests.json # The output of go test -json, which has what passed tests logged.
-
-# Use the vectors recorded from real brokers if they are next to the repository.
-if [ -z "${RETENTION_VECTORS:-}" ] && [ -d ../shared/vectors ]; then
-	RETENTION_VECTORS=$(cd ../shared/vectors && pwd)
-	export RETENTION_VECTORS
-fi
 
 # prepare NAME COMMAND...: a download or the first build of a tool. Without it there is no test.
 prepare() {
@@ -35,7 +30,29 @@ step() {
 	shift
 	printf '\n== %s\n' "$name"
 	"$@" || result=FAILED
-	names+=("$name") seconds+=($((SECONDS - start))) results+=("$result")
+	printf '%-58s %8d  %s\n' "$name" $((SECONDS - start)) "$result" >>"$table"
+}
+
+# in_background COMMAND...: runs steps that only compute at the lowest priority, so that they use the time in which the
+# next steps wait. await_background must follow.
+in_background() {
+	: >"$logs/background.log"
+	(
+		trap - INT # A background job would ignore Ctrl-C.
+		renice -n 19 -p $BASHPID >/dev/null
+		events=$scratch/background.json table=$scratch/background.table
+		touch "$events" "$table"
+		"$@"
+	) >"$logs/background.log" 2>&1 &
+	background=$!
+}
+
+# await_background shows the output of those steps until they have ended, and adds their results.
+await_background() {
+	tail -n +1 -f --pid="$background" "$logs/background.log"
+	wait "$background" || step "the steps in the background have ended early" false
+	cat "$scratch/background.json" >>"$events"
+	cat "$scratch/background.table" >>"$table"
 }
 
 # race_tests FLAG... PACKAGE...: plain_tests with the race detector.
@@ -46,6 +63,27 @@ race_tests() {
 # plain_tests FLAG... PACKAGE...: runs each test once, never from the result cache.
 plain_tests() {
 	counted go test -vet=off -count=1 -json "$@"
+}
+
+# cached_tests FLAG... PACKAGE...: like plain_tests, but reuses a pass if use_result_cache has allowed that.
+cached_tests() {
+	counted go test -vet=off "${cache_flag:--count=1}" -json -p 3 -timeout 20m "$@"
+}
+
+# use_result_cache lets cached_tests reuse a pass while the test's inputs are unchanged. Go sees the test's binary, the
+# variables that it reads, and the files of this module that it opens. This function covers the other inputs.
+use_result_cache() {
+	[ -z "${CI:-}${RETENTION_VECTORS:-}${TRACES:-}" ] || return 0
+	export TEST_RUN_ID=$scratch # tier.Uncached reads this.
+	local programs
+	programs=$(ls -lL $(command -v bash promtool prometheus amtool prometheus-alertmanager))
+	if [ "$(cat "$bin/programs" 2>/dev/null)" != "$programs" ]; then
+		go clean -testcache && printf '%s\n' "$programs" >"$bin/programs" || return
+	fi
+	# Most test binaries would embed the manual. If they read it from disk, a changed page repeats only the tests that open it.
+	printf 'package docs\nimport "os"\nvar Files = os.DirFS(`%s`)\n' "$PWD/docs" >"$bin/docs.go"
+	printf '{"Replace": {"docs/docs.go": ".cache/bin/docs.go"}}' >"$bin/overlay.json"
+	cache_flag=-overlay=$bin/overlay.json
 }
 
 # counted COMMAND...: a go test -json, its tests counted one by one.
@@ -60,10 +98,20 @@ modules() {
 	find . -name '.?*' -prune -o -name testdata -prune -o -path './*/go.mod' -printf '%h\n' | grep -v '^./test/tools' | sort
 }
 
-# each_module COMMAND...: runs it in the main module and in every nested one.
-each_module() {
-	local dir ok=0
-	for dir in . $(modules); do
+# changed_modules lists the nested modules that differ from the latest release, or all in a clone without that commit.
+changed_modules() {
+	local release dir
+	release=$(sed -nE 's/^## .*commit ([0-9a-f]+)\)$/\1/p' CHANGELOG.md | head -n 1)
+	for dir in $(modules); do
+		git diff --quiet "$release" -- "$dir" .golangci.yml 2>/dev/null && [ -z "$(git status --short "$dir")" ] || echo "$dir"
+	done
+}
+
+# in_modules "DIR..." COMMAND...: runs it in each of these modules.
+in_modules() {
+	local dirs=$1 dir ok=0
+	shift
+	for dir in $dirs; do
 		(cd "$dir" && "$@") || { echo "failed in $dir"; ok=1; }
 	done
 	return $ok
@@ -77,6 +125,22 @@ packages_except() {
 	for dir in ${all//kafka-retention-exporter/.}; do
 		[[ " $* " = *" $dir "* ]] || echo "$dir"
 	done
+}
+
+# packages_with PATTERN DIR...: lists the packages with tests in which a Go file matches the pattern.
+packages_with() {
+	local pattern=$1 dir
+	shift
+	for dir in "$@"; do
+		if compgen -G "$dir/*_test.go" >/dev/null && grep -qE "$pattern" "$dir"/*.go; then echo "$dir"; fi
+	done
+}
+
+starts_goroutine='^\s*go |\.Go\('
+
+# concurrent_packages lists the product's packages whose code or tests start a goroutine.
+concurrent_packages() {
+	packages_with "$starts_goroutine" $(find ./collector ./command ./embedded ./exporter ./internal -type d | sort)
 }
 
 # missing_packages NEED...: prints the Debian packages that are still to be installed.
@@ -133,6 +197,11 @@ tools() {
 	fi
 }
 
+# lint DIR...: runs golangci-lint in these modules.
+lint() {
+	tools && in_modules "$*" "$bin/golangci-lint" run --allow-serial-runners ./...
+}
+
 # with_kubernetes COMMAND...: runs it with etcd, kube-apiserver, kubectl and helm on PATH. micromamba
 # installs pinned ones into .cache. Without micromamba, those on PATH are used.
 with_kubernetes() {
@@ -178,14 +247,13 @@ formatted() {
 
 # finish prints the table and, alone on the last line, the counts: every test and every other step.
 finish() {
-	local i passed failed skipped failed_steps=0
+	local passed failed skipped
 	printf '\n%-58s %8s  %s\n' step seconds result
-	for i in "${!names[@]}"; do
-		printf '%-58s %8d  %s\n' "${names[$i]}" "${seconds[$i]}" "${results[$i]}"
-		[ "${results[$i]}" = passed ] || failed_steps=$((failed_steps + 1))
-	done
+	cat "$table"
+	printf '%-58s %8d\n' "the whole run" $SECONDS
 	read -r passed failed skipped < <(awk '{p += $1; f += $2; s += $3} END {print p + 0, f + 0, s + 0}' "$counts")
-	passed=$((passed + ${#names[@]} - failed_steps)) failed=$((failed + failed_steps))
+	passed=$((passed + $(grep -c 'passed$' "$table")))
+	failed=$((failed + $(grep -c 'FAILED$' "$table")))
 	printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
 	[ "$failed" = 0 ]
 }

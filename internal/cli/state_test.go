@@ -16,11 +16,13 @@ import (
 	"kafka-retention-exporter/test/fakebroker"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/tier"
 )
 
 // Losses before, during and after two SIGKILLs must add up, and the time of the first loss must not
 // change.
 func TestLossesSurviveAKill(t *testing.T) {
+	tier.Full(t)
 	ctx := t.Context()
 	// A log start offset far from any group may be read only once per check interval.
 	c, err := fakebroker.Start(ctx, fakebroker.Options{CheckInterval: time.Second})

@@ -5,10 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestAFolderSaysWhichPartToRun checks that each suite below test/PART runs in that part of test/full.
 func TestAFolderSaysWhichPartToRun(t *testing.T) {
+	tier.Uncached()
 	list, err := exec.CommandContext(t.Context(), "../full", "--list").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -25,6 +28,13 @@ func TestAFolderSaysWhichPartToRun(t *testing.T) {
 	}
 	if len(partsOf) == 0 {
 		t.Fatalf("no suite in:\n%s", list)
+	}
+	_, weekly, _ := strings.Cut(textOf(t, "../../.github/workflows/ci.yml"), "part: [")
+	weekly, _, _ = strings.Cut(weekly, "]")
+	for part := range isPart {
+		if !slices.Contains(strings.Split(weekly, ", "), part) {
+			t.Errorf("the weekly workflow does not run the part %s", part)
+		}
 	}
 	for suite, parts := range partsOf {
 		folder, _, _ := strings.Cut(suite, "/")

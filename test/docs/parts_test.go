@@ -13,8 +13,11 @@ import (
 
 var getenvCall = regexp.MustCompile(`os\.Getenv\("(KRE_[A-Z_]+)"\)`)
 
-// TestEveryPackageIsInAPart checks the list of test/full against the tree and against the manual.
-func TestEveryPackageIsInAPart(t *testing.T) {
+// longForm matches a test of which test/run leaves out a part.
+var longForm = regexp.MustCompile(`tier\.(Is)?Full\(|kafkatest\.(Start|Require)`)
+
+// TestEveryLongFormIsInAPart checks the list of test/full against the tree and against the manual.
+func TestEveryLongFormIsInAPart(t *testing.T) {
 	list, err := exec.CommandContext(t.Context(), "../full", "--list").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +41,10 @@ func TestEveryPackageIsInAPart(t *testing.T) {
 		case e.IsDir() && path != "." && (e.Name()[0] == '.' || e.Name() == "testdata"):
 			return fs.SkipDir
 		case strings.HasSuffix(path, "_test.go") && !slices.Contains(words, strings.TrimSuffix("./"+filepath.Dir(path), "/.")):
-			t.Errorf("no part of test/full runs %s", path)
+			_, err := os.Stat(filepath.Join("../..", filepath.Dir(path), "go.mod"))
+			if isModule := err == nil; isModule || longForm.MatchString(textOf(t, "../../"+path)) {
+				t.Errorf("no part of test/full runs %s", path)
+			}
 		}
 		return nil
 	})

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/test/invariants"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/locked"
+	"kafka-retention-exporter/test/tier"
 )
 
 // Program is a running exporter.
@@ -82,6 +83,7 @@ func (p *Program) ProcessorTime() time.Duration {
 func Build(t testing.TB) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "kafka-retention-exporter")
+	tier.Uncached()
 	cmd := exec.Command("go", "build", "-o", binary, "kafka-retention-exporter")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("build the program: %v\n%s", err, out)

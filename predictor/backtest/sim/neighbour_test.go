@@ -10,7 +10,7 @@ import (
 // No group is near a loss, so log start reads are deferred. The timing must still be learned after
 // a few retention checks, and to within seconds after a day.
 func TestCheckTimingIsLearnedFromNeighbours(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	healthy, learned := family(t, "healthy"), 0
 	for episode := range 12 {
 		p := Draw(healthy, Options{Seed: 3}, episode)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestAnOracleIsNoWorseThanTheForecast(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	forecast, oracle, n := 0.0, 0.0, 0
 	for i := 0; n < 2000 && i < 40; i++ {
 		p := Draw(family(t, "size"), short, i)

@@ -67,7 +67,7 @@ func TestNamedVolumeKeepsTheState(t *testing.T) {
 		defer cluster.Close()
 		p := start(t, image, volume, "--kafka.brokers="+cluster.ListenAddrs()[0])
 		defer p.stop(t)
-		return p.awaitMetrics(t, `(?m)^kafka_retention_polls_total [3-9]`)
+		return p.awaitMetrics(t, `(?m)^kafka_retention_polls_total ([3-9]|\d\d)`)
 	}
 	const written, notWritten = "kafka_retention_state_file_write_failing 0\n", "kafka_retention_state_file_write_failing 1\n"
 	if !strings.Contains(run("first"), written) {

@@ -35,6 +35,7 @@ func read(t *testing.T, path ...string) string {
 // run returns the trimmed output of a command that must succeed in dir.
 func run(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
+	tier.Uncached()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/tier"
 )
 
 const module = "kafka-retention-exporter"
@@ -101,6 +103,7 @@ func (a architecture) allows(pkg, imported string) bool {
 // productImports returns the direct imports of each package, without tests, test helpers and examples.
 func productImports(t *testing.T) graph {
 	t.Helper()
+	tier.Uncached()
 	list := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")
 	list.Dir, list.Stderr = "../../..", t.Output()
 	out, err := list.Output()

@@ -17,6 +17,7 @@ import (
 	"github.com/google/licensecheck"
 
 	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/tier"
 )
 
 const (
@@ -41,6 +42,7 @@ func linkedFiles(t *testing.T, dir, goos string) ([]file, error) {
 	script, err := filepath.Abs(root + "/packaging/licenses")
 	harness.Must(t, err)
 	var problems strings.Builder
+	tier.Uncached()
 	cmd := exec.CommandContext(t.Context(), script)
 	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "GOOS="+goos), &problems
 	out, err := cmd.Output()
