@@ -1,6 +1,6 @@
 version: 2
 updates:
-  # The nested modules require the exporter's, so one pull request updates them all.
+  # The nested modules require the exporter's, so one pull request updates them all. If it misses one, run test/tidy.
   - package-ecosystem: gomod
     directories: [/, /dashboards/build, /test/outputs/page, /test/release/*, /test/tools, /test/tools/*]
     schedule: {interval: weekly}

@@ -25,7 +25,35 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
+      - uses: actions/cache@v5
+        with: &caches
+          path: |
+            ~/.cache/go-build
+            ~/.cache/golangci-lint
+            /go/pkg/mod
+            .cache/bin
+          key: go-${{ hashFiles('**/go.sum') }}
+          restore-keys: go-
       - run: test/run
+
+  full:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    # The step "image" mounts a file system.
+    container: {image: "golang:1.26-bookworm", options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined}
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [predictor, collector, faults, verdict, scenarios, outputs, protect, inputs, day, release]
+    steps:
+      - uses: actions/checkout@v6
+        with: {persist-credentials: false, fetch-depth: 0}
+      - uses: actions/cache/restore@v5
+        with: *caches
+      - if: matrix.part == 'release'
+        uses: mamba-org/setup-micromamba@v2
+      - run: test/full ${{ matrix.part }}
 
   vulnerabilities:
     if: github.event_name == 'schedule'
