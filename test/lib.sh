@@ -82,7 +82,7 @@ use_result_cache() {
 	fi
 	# Most test binaries would embed the manual. If they read it from disk, a changed page repeats only the tests that open it.
 	printf 'package docs\nimport "os"\nvar Files = os.DirFS(`%s`)\n' "$PWD/docs" >"$bin/docs.go"
-	printf '{"Replace": {"docs/docs.go": ".cache/bin/docs.go"}}' >"$bin/overlay.json"
+	printf '{"Replace": {"docs/embed.go": ".cache/bin/docs.go"}}' >"$bin/overlay.json"
 	cache_flag=-overlay=$bin/overlay.json
 }
 
