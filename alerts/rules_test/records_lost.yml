@@ -40,7 +40,7 @@ tests:
                 Group billing on topic orders, partition 3 has lost records: 4900 offsets were deleted before it read them, by retention.ms (1d 0h 0m 0s) or DeleteRecords. Its committed offset is 100, and the log starts at 5000: with auto.offset.reset=earliest it resumes there; with latest it also skips its 4000 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=172800000
                 With Strimzi or Terraform, see the runbook.
-                To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'billing' --topic orders:3 --reset-offsets --to-earliest --dry-run
+                To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'billing' --topic orders:3 --reset-offsets --shift-by 0 --dry-run
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
       - {eval_time: 100m, alertname: KafkaRetentionRecordsLost, exp_alerts: *lost}
 

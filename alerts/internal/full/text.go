@@ -141,7 +141,7 @@ func lostText() string {
 {{- else if and $start $committed }} It has since moved to offset {{ printf "%.0f" $committed.Value }}. If auto.offset.reset=latest moved it, it also skipped records that are still in the log. The status page and /api/v1/losses show their range and the rewind command.
 {{- else if not (or $lost $labels.partition) }} If it has reset to latest, it also skipped records that are still in the log. The status page and /api/v1/losses show the partitions and the rewind command.{{ end }}` +
 		buyTime + `{{ if $below }}
-To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: ` + groupsTool + groupOption + ` --topic {{ $labels.topic }}:{{ $labels.partition }} --reset-offsets --to-earliest --dry-run
+To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: ` + groupsTool + groupOption + ` --topic {{ $labels.topic }}:{{ $labels.partition }} --reset-offsets --shift-by 0 --dry-run
 {{- else if and $lost (not $labels.partition) }}
 To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{ end }}
 {{- with $skipped }}

@@ -358,7 +358,7 @@ spec:
                 {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
               {{- end}}
               With Strimzi or Terraform, see the runbook.{{if $below}}
-              To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}' --topic {{$labels.topic}}:{{$labels.partition}} --reset-offsets --to-earliest --dry-run
+              To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}' --topic {{$labels.topic}}:{{$labels.partition}} --reset-offsets --shift-by 0 --dry-run
               {{- else if and $lost (not $labels.partition)}}
               To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{end}}
               {{- with $skipped}}
