@@ -48,9 +48,11 @@ type Risk struct {
 	Records   Number `json:"records"`
 	Bytes     Number `json:"bytes"`
 	Lost      int64  `json:"lost_records"`
-	Status    string `json:"status"`            // see predictor.Status
-	Urgency   string `json:"urgency"`           // see predictor.Urgency
-	Nominal   bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see predictor.Nominal
+	// Backfill counts the offsets of the pair's recorded losses that are gone. Unlike Lost, it includes those that were skipped first.
+	Backfill int64  `json:"backfill_records,omitempty"`
+	Status   string `json:"status"`            // see predictor.Status
+	Urgency  string `json:"urgency"`           // see predictor.Urgency
+	Nominal  bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see predictor.Nominal
 	// Original is set during an extension by protect. The times are then those of the original retention.
 	Original bool `json:"original_retention,omitempty"`
 	// Note explains a status other than active or stopped. Command deletes the offsets, if the note's condition holds.

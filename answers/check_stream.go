@@ -171,8 +171,14 @@ func (p *checkedPairs) at(index int) advice.Risk {
 }
 
 func (p *checkedPairs) allRisks(yield func(Risk) bool) {
+	backfill := map[model.PairKey]int64{}
+	for _, loss := range p.report.Losses {
+		backfill[loss.Key()] += loss.Account().Gone.Len()
+	}
 	for _, r := range p.risks {
-		if !yield(riskOf(p.at(r.index), p.report.At)) {
+		risk := riskOf(p.at(r.index), p.report.At)
+		risk.Backfill = backfill[p.report.Key(r.index)]
+		if !yield(risk) {
 			return
 		}
 	}

@@ -1,9 +1,11 @@
 package predictor
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/internal/reset"
 )
 
 // describeTopics sets those fields of each entry (one group on one partition) that depend on the group's other
@@ -24,6 +26,7 @@ func (p *Predictor) describeTopics(entries []entry) {
 			to++
 		}
 		setSeenReading(entries[from:to])
+		p.setNeverJoined(entries[from:to])
 		setOffsetsExpire(&schedule, entries[from:to])
 		estimateUnknownExpiries(&schedule, entries[from:to])
 		inDoubt := p.deletionWouldLookLikeExpiry(entries[from:to])
@@ -84,12 +87,34 @@ func setSeenReading(entries []entry) {
 	}
 }
 
+// setNeverJoined marks the entries of one group on one topic if the group never joined. Only its commits then show whether
+// it runs.
+func (p *Predictor) setNeverJoined(entries []entry) {
+	neverJoined := p.groups.NeverJoined(entries[0].group.Name)
+	var latest model.Instant
+	for i := range entries {
+		e := &entries[i]
+		e.neverJoined = neverJoined
+		// A commit of the log start may be a tool's.
+		if neverJoined && e.hasOffset() && e.pair.Offset().Value > e.part.state.Log().Start() {
+			latest = max(latest, e.pair.LastCommit().MadeAfter())
+		}
+	}
+	runs := p.snapshot.At.Sub(latest).Duration() < threshold.FirstCommitWait
+	for i := range entries {
+		e := &entries[i]
+		e.commitsElsewhere = runs && e.pair != nil && latest.Sub(e.pair.LastCommit().MadeBefore()) > reset.MaxCommitInterval
+	}
+}
+
 // addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
 // LooksUnused, UsedFor, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
 func (e *entry) addTopicFields(f *Forecast) {
 	f.SeenReading = e.seenReading
 	f.LooksUnused = e.pair != nil && e.pair.LooksUnused()
 	f.UsedFor = e.usedFor
+	f.NeverJoined, f.CommitsElsewhere = e.neverJoined, e.commitsElsewhere
+	f.ResetUnproven = e.neverJoined && e.pair != nil && e.pair.ResetUnproven()
 	compacted := f.Inputs.DeleteRetention.IsKnown()
 	if e.seenReading && compacted {
 		f.TombstonesExpire = tombstonesExpire(f, e)

@@ -73,6 +73,7 @@ type entry struct {
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	deletionLooksLikeExpiry                        bool
+	neverJoined, commitsElsewhere                  bool
 	offsetExpiresEstimated                         bool // offsetExpires is only an estimate, for Forecast.OffsetMayExpire.
 	offsetExpires                                  model.Instant
 	usedFor                                        model.Maybe[model.Millis]

@@ -3,7 +3,6 @@ package predictor
 import (
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/lookup"
 	"kafka-retention-exporter/predictor/internal/pairstate"
@@ -136,8 +135,7 @@ func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 		if part == nil || part.state.ID() != r.TopicID {
 			continue
 		}
-		recent := p.snapshot.At.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
-		if r.Rewound || !recent {
+		if r.hasSettledRewind() || !r.changedLately(p.snapshot.At) {
 			continue
 		}
 		firstReadable := max(r.Skipped.From, part.state.Log().Start())

@@ -21,13 +21,14 @@ func (l *lossRecords) merge(records []LossRecord) {
 		}
 		own := unmatched[i]
 		unmatched = slices.Delete(unmatched, i, i+1)
-		rewound := other.Rewound || own.Rewound
 		if other.Deleted.Len()+other.Skipped.Len() > own.Deleted.Len()+own.Skipped.Len() {
 			other.ID = own.ID
 			other.At = own.At
-			*own = other
+			*own, other = other, *own
 		}
-		own.Rewound = rewound
+		if other.Rewound && !own.Rewound {
+			own.Rewound, own.Rewind, own.DoubtedAt = true, other.Rewind, other.DoubtedAt
+		}
 	}
 }
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -70,11 +70,26 @@ type LossRecord struct {
 	Expired bool `json:"ex,omitempty"`
 	// Rewound is true once the group has moved its committed offset back far enough to read offsets that it had skipped.
 	Rewound bool `json:"rw,omitempty"`
+	// JumpedTo is the first commit after the jump. Skipped.To is only an estimate, but no skip reaches beyond JumpedTo.
+	// It is 0 in older state files.
+	JumpedTo model.Offset   `json:"j,omitempty"`
+	Rewind   RewindProgress `json:"rp,omitzero"`
+	// DoubtedAt is when a group that never joined committed beyond Skipped, straight after a tool's reset or rewind. Its
+	// consumer may have ignored the tool. It is 0 if there is no such doubt.
+	DoubtedAt model.Instant `json:"da,omitempty"`
+	// UnreadToTime is no earlier than the timestamps of the skipped records that were not read again, or 0 if unknown.
+	UnreadToTime model.Instant `json:"ut,omitempty"`
 
 	// Readable is the part of Skipped that is still in the log. ReadableUntil is when retention is expected to delete
-	// the first offset of Readable. Both are set only in a Report.
+	// the first offset of Readable. These and the following fields are set only in a Report.
 	Readable      OffsetRange                `json:"-"`
 	ReadableUntil model.Maybe[model.Instant] `json:"-"`
+	// ReadableFromTime is no earlier than the timestamp at the first offset of Readable, or 0 if unknown.
+	ReadableFromTime model.Instant `json:"-"`
+	// AtGap is true while the group has not read past Deleted, so that the next deletion adds to it.
+	AtGap bool `json:"-"`
+	// RecentDoubt is true for a day from DoubtedAt, while some of the offsets in doubt are still in the log.
+	RecentDoubt bool `json:"-"`
 }
 
 // Key names the record's group and partition.
@@ -118,7 +133,7 @@ func (l *lossRecords) add(r LossRecord) {
 		old.ToTime = 0 // The timestamp at the range's end is now unknown, until reportLosses looks it up.
 	}
 	old.Lost += r.Lost
-	old.Skipped = r.Skipped
+	old.Skipped, old.JumpedTo, old.DoubtedAt = r.Skipped, r.JumpedTo, r.DoubtedAt
 	old.MaybeRead, old.Unwatched = r.MaybeRead, r.Unwatched
 	old.AutoReset, old.Unsuspected = r.AutoReset, r.Unsuspected
 	old.Expired = old.Expired || r.Expired
@@ -169,9 +184,13 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 		}
 		if loss.Skipped > 0 {
 			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
+			r.JumpedTo = max(r.Skipped.To, loss.JumpedTo)
 			r.MaybeRead, r.Unwatched = loss.MaybeRead, loss.Unwatched
 			r.AutoReset = loss.AutoReset
 			r.Unsuspected = loss.AutoReset // If a detector has found the same skip, add keeps that one instead.
+		}
+		if loss.AfterToolReset {
+			r.DoubtedAt = loss.At
 		}
 		l.add(r)
 	}
@@ -201,64 +220,6 @@ func (l *lossRecords) addSkipOnce(r LossRecord) {
 	if !l.hasSkip(r.Key(), r.TopicID, r.Skipped.To) {
 		l.adopt(r)
 	}
-}
-
-// markRewound marks the records whose group has moved its committed offset back to offsets that it had skipped.
-func (l *lossRecords) markRewound(all *pairs) {
-	for _, r := range l.all {
-		if r.Rewound || r.Skipped.Len() == 0 {
-			continue
-		}
-		if pair := all.get(r.Key()); pair != nil && pair.HasOffset() {
-			o := pair.Offset()
-			r.observeOffset(o.Topic, o.Value, o.ReadAt)
-		}
-	}
-}
-
-// observeSample marks a group's losses on a partition as rewound if a committed offset that was read between polls is
-// back in or below the skipped range. The next poll could miss that, because the group may have caught up again by
-// then.
-func (l *lossRecords) observeSample(s model.OffsetSample, topic model.TopicID) {
-	if l.newest[s.Key] == nil {
-		return
-	}
-	for _, r := range l.all {
-		if r.Key() == s.Key {
-			r.observeOffset(topic, s.Committed, s.At)
-		}
-	}
-}
-
-// observeOffset marks the record as rewound if a committed offset of its pair, read after the skip, is below the end of
-// the skipped range.
-func (r *LossRecord) observeOffset(topic model.TopicID, offset model.Offset, readAt model.Instant) {
-	if r.Skipped.Len() == 0 || topic != r.TopicID {
-		return
-	}
-	if readAt > r.Updated && offset < r.Skipped.To {
-		r.Rewound = true
-	}
-}
-
-// awaitingRewind returns the groups and partitions with skipped offsets that are still in the log, so that a rewind
-// could recover them. Normally a skip counts only if it warns and is less than a day old. For a group that must read
-// the topic every skip counts, because the protect command keeps retention extended for it.
-func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
-	keys := map[model.PairKey]bool{}
-	for i := range reported {
-		r := &reported[i]
-		if r.Readable.Len() == 0 || r.Rewound || r.External {
-			continue
-		}
-		recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
-		warns := !r.MaybeRead || r.Unwatched || r.AutoReset
-		holdsExtension := !r.Unsuspected && p.required.mustRead(groupTopicOf(r.Key()))
-		if recent && warns || holdsExtension {
-			keys[r.Key()] = true
-		}
-	}
-	return keys
 }
 
 // insert appends a LossRecord that already has its ID. It becomes the newest of its group and partition, unless they
@@ -321,31 +282,52 @@ func (l *lossRecords) list() []LossRecord {
 }
 
 // reportLosses returns copies of the loss records for a Report. Each copy says which skipped offsets are still in the
-// log, and until when. It also tightens ToTime, the timestamp at the end of the deleted range, in both the copy and the
-// original.
+// log, and until when. It also tightens the stored timestamps at the ends of the ranges.
 func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 	out := p.losses.list()
 	for i, stored := range p.losses.all {
-		r := &out[i]
-		part := p.partitions.Get(r.Key().PartitionKey)
-		if part == nil || part.state.ID() != r.TopicID {
+		part := p.partitions.Get(stored.Key().PartitionKey)
+		if part == nil || part.state.ID() != stored.TopicID {
 			continue
 		}
 		log := part.state.Log()
-		// Newest returns a lower and an exclusive upper bound on the largest record timestamp up to an offset.
-		_, upperBound := log.Times().Newest(r.Deleted.To)
-		if below, ok := upperBound.Get(); ok && (r.ToTime == 0 || below <= r.ToTime) {
-			r.ToTime = below - 1 // below is an exclusive bound, and ToTime is inclusive.
-			stored.ToTime = r.ToTime
+		stored.ToTime = latestTimestamp(log, stored.Deleted.To, stored.ToTime)
+		if stored.Skipped.Len() > 0 {
+			stored.UnreadToTime = latestTimestamp(log, stored.unreadTo(), stored.UnreadToTime)
 		}
+		out[i] = *stored
+		r := &out[i]
+		r.AtGap = p.isAtGap(stored, log)
 		if r.Skipped.To <= log.Start() {
 			continue
 		}
 		r.Readable = OffsetRange{max(log.Start(), r.Skipped.From), r.Skipped.To}
+		r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
+		r.RecentDoubt = r.DoubtedAt != 0 && isUnresolved(r.DoubtedAt, now) && r.Readable.From < r.unreadTo()
 		schedule := p.forecaster.reset(part, now).estimator.Schedule()
 		if due, ok := schedule.Due(r.Readable.From); ok {
 			r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
 		}
 	}
 	return out
+}
+
+// isAtGap reports whether the next deletion would extend a stored record, because its group has not read past it.
+func (p *Predictor) isAtGap(r *LossRecord, log *history.Log) bool {
+	pair := p.pairs.get(r.Key())
+	if pair == nil || p.losses.newest[r.Key()] != r || r.Skipped.Len() > 0 {
+		return false
+	}
+	next := pair.Offset().Value
+	return next <= r.Deleted.To && next < log.End()
+}
+
+// latestTimestamp returns a bound on the timestamps up to and including an offset: the lower of an earlier bound and
+// that which the log gives now. An unknown bound is 0.
+func latestTimestamp(log *history.Log, offset model.Offset, earlier model.Instant) model.Instant {
+	_, exclusive := log.Times().Newest(offset)
+	if below, known := exclusive.Get(); known && (earlier == 0 || below <= earlier) {
+		return below - 1
+	}
+	return earlier
 }

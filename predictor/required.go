@@ -63,7 +63,7 @@ func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offset
 		p.losses.addSkipOnce(r)
 	}
 	p.completePositions()
-	p.losses.markRewound(&p.pairs)
+	p.observeRewinds()
 	p.index.described = false
 }
 

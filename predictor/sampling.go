@@ -16,7 +16,7 @@ func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 			losses := pair.ObserveSample(&g, s)
 			p.losses.record(s.Key, &g, losses)
 			lost = lost || len(losses) > 0
-			p.losses.observeSample(s, pair.Offset().Topic)
+			p.observeSampledRewind(s, pair.Offset().Topic)
 		}
 	}
 	return lost

@@ -60,6 +60,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
 	{regexp.MustCompile(`has waited for more than (\d+ \w+)`), (*claim).checkWaited},
+	{regexp.MustCompile(`moved past the gap`), (*claim).checkPastTheGap},
 }
 
 // claimsIn returns the phrases of a message that state a figure.
@@ -264,6 +265,9 @@ func (c *claim) checkBothBind() error {
 
 // checkUsed allows for the uncertainty of a timestamp between two lookups.
 func (c *claim) checkUsed() error {
+	if c.consumer.Checkpoints && c.consumer.Missed > 0 {
+		return nil // The lag may be that of a tool's commit, which the job has ignored or overwritten.
+	}
 	const slack = 0.03
 	used, stated := 0.0, number(c.values[1])/100
 	for i := range c.facts.partitions { // A required group must also read those that its consumer ignores.

@@ -20,7 +20,8 @@
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
 //	                              it does not join its group; with lazy, it commits only just after a record that it has read;
 //	                              with kip848, its offsets expire one by one; with only=N, it reads just that partition;
-//	                              with noepoch, its commits have no leader epoch;
+//	                              with noepoch, its commits have no leader epoch; with none, it stops when it is out of range;
+//	                              with checkpoint, it does not join, and starts from offsets of its own;
 //	                              with members=N, that many members share the partitions (by default each has its own)
 //	external GROUP spark|file     makes it store its offsets in a Spark checkpoint, or in a file that becomes stale
 //	produce TOPIC PARTITION N     appends N records
@@ -37,6 +38,9 @@
 //	shift GROUP[/TOPIC] N         stops it and moves its offsets by N, as an operator does
 //	delete GROUP[/TOPIC]          deletes its committed offsets
 //	rewind GROUP[/TOPIC]          stops it and resets it to the records that it skipped
+//	reset GROUP[/TOPIC]           stops it and moves the offsets that are below the log start to there
+//	restore GROUP HOW             makes a job with a checkpoint start next "with earliest" or "without state"
+//	backfill                      prints the account of each loss
 //	overrides YAML                sets the content of the overrides file
 //	policy YAML                   makes the exporter run protect from its next start, with this list of rules
 //	deny GROUP...                 takes from protect the ACL to commit for these groups
@@ -51,7 +55,8 @@
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a
 // config change of protect, or the notice of a raise. When a message changes, "-" marks the start of the sentences that
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
-// Whatever the file expects, a story fails if a floor is late, or if a figure in a message is untrue.
+// Whatever the file expects, a story fails if a floor is late, if a figure in a message or an all-clear is untrue, or if a
+// backfill is incomplete.
 //
 // TestRandomSurges, TestHealthyGroups, TestRandomRestarts, TestQuietTopics, TestOperatorWhoObeys, TestOrdinaryCompany and
 // TestMaxLag write their own stories, and judge them by what happened to the consumers.

@@ -92,6 +92,8 @@ func (e *exporter) start() {
 		saved, _, err := memory.Decode(bytes.NewReader(e.stateFile.Bytes()))
 		e.out.fail(err)
 		e.engine.Recall(saved)
+	} else {
+		e.out.check.noteNewExporter()
 	}
 	if e.policy != nil {
 		e.controller = &protect.Controller{
@@ -129,6 +131,9 @@ func (e *exporter) poll() {
 	result := e.engine.Step(context.Background(), in)
 	e.out.addResult(result)
 	mayKeepOldMessage := e.gaps != (sim.Gaps{})
+	if !mayKeepOldMessage {
+		e.out.check.checkEnds(result)
+	}
 	if !mayKeepOldMessage && !e.figuresUnchecked {
 		e.out.check.checkPoll(result)
 	}

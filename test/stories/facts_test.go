@@ -55,8 +55,12 @@ func (f *facts) note(now model.Instant) {
 		if c.Offsets == nil {
 			continue
 		}
-		if c.HasOffset(i) && c.Offsets[i] != p.offset {
-			p.offset, p.movedAt, p.waitingSince = c.Offsets[i], now, now
+		offset := c.Offsets[i]
+		if c.Checkpoints {
+			offset = c.CommittedOffset(i) // A message can only describe the offset in Kafka.
+		}
+		if c.HasOffset(i) && offset != p.offset {
+			p.offset, p.movedAt, p.waitingSince = offset, now, now
 		}
 		if c.HasOffset(i) && !p.hadOffset {
 			p.waitingSince = now

@@ -36,6 +36,13 @@ var missingRules = []missingRule{
 	{"no rate over the latest bytes", "TestRandomSurges",
 		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
 
+	{"skipped records that are deleted later need no backfill", "TestOperatorWhoObeys",
+		mutant.Replace("predictor/lossaccount.go", "if goneTo > r.Skipped.From {", "if false {")},
+	{"a tool's reset proves a read", "TestOperatorWhoObeys SEED=170",
+		mutant.Replace(pairStatePackage+"/resume.go", "q.ResetUnproven() && poll.Absence.NeverJoined", "false")},
+	{"a tool's rewind proves a read", "TestStories/checkpoint-ignores",
+		mutant.Replace("predictor/rewind.go", "!p.groups.NeverJoined(r.Group)", "true")},
+
 	{"a page ends without a new fact", "TestQuietTopics",
 		mutant.Replace(verdictPackage+"/decide.go", "finder.holdPage()", "")},
 	{"a resume at the log end is silent", "TestQuietTopics",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,7 +19,9 @@ const quickObeyed, fullObeyed = 12, 300
 // heeds its conditions, makes the group skip or lose no record that is still in the log. It reads none twice, except by a
 // rewind. Only an offset that has become invalid in the last five minutes is excepted.
 //
-// The operator comes in time, minutes or hours after a loss, or after someone else has started the consumer.
+// The operator comes in time, minutes or hours after a loss, or after someone else has started the consumer. Some rewind
+// late, partly or never, or restore a job from its checkpoint without the runbook. The promise does not cover the last three,
+// but the truth check still requires a complete backfill and no false all-clear.
 func TestOperatorWhoObeys(t *testing.T) {
 	judgeSeeds(t, quickObeyed, fullObeyed, func(seed uint64) judgement {
 		run, err := newObeyedRun(seed)
@@ -26,9 +29,15 @@ func TestOperatorWhoObeys(t *testing.T) {
 			return judgement{err: err}
 		}
 		story, err := run.play()
+		if err == nil && run.billing.Assigns {
+			t.Logf("seed %d: billing does not join; it has skipped records: %t; a tool's commit was in doubt: %t",
+				seed, len(run.billing.Skipped) > 0, run.operator.story.out.check.hasDoubtedATool)
+		}
 		switch {
 		case err != nil:
 			return judgement{story: story, err: err}
+		case run.operator.rewinds < 1 || !run.operator.readsRunbook:
+			return judgement{promise: "not obeyed in full"}
 		case len(run.operator.done) == 0:
 			return judgement{}
 		}
@@ -63,7 +72,7 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 			next += fullObeyed
 		}
 		r = &obeyedRun{script: &surge.script, kind: "surge"}
-		r.operator.curedSpeed = 10 * surge.surge.rate
+		r.operator = operator{curedSpeed: 10 * surge.surge.rate, rewinds: 1, readsRunbook: true}
 	} else if r, err = drawFailingConsumer(seed); err != nil {
 		return nil, err
 	}
@@ -81,6 +90,15 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 			failing.cluster[i] = strings.Replace(failing.cluster[i], " latest", "", 1)
 		}
 	}
+	hasCheckpoint := seed%4 == 2
+	if hasCheckpoint {
+		i := slices.IndexFunc(failing.cluster, func(line string) bool { return strings.HasPrefix(line, "group billing") })
+		failing.options = "assign checkpoint noepoch " + failing.oneOf("latest", "latest", "earliest", "none")
+		failing.cluster[i] = "group billing orders " + failing.options
+		if !failing.oneIn(4) {
+			failing.describe("offsets.retention 100d") // An expiry takes nothing from such a job.
+		}
+	}
 	billing, err := untilFirstLoss(failing.text())
 	if err != nil {
 		return nil, err
@@ -90,7 +108,7 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 	failing.drawExporter(lostAt, unwatched.threshold())
 
 	r := &obeyedRun{script: &failing.script, kind: "in time"}
-	r.operator.curedSpeed = 200
+	r.operator = operator{curedSpeed: 200, rewinds: 1, readsRunbook: !hasCheckpoint || r.oneIn(2)}
 	if !r.oneIn(4) {
 		r.kind = "after a loss"
 		longest := min(failing.retention, 20*sim.Hour)
@@ -102,9 +120,22 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 	if r.operator.awayUntil > 0 && r.oneIn(3) {
 		r.kind = "after a start without a reset"
 		r.add(r.operator.awayUntil-3*sim.Minute, "read billing %g", r.operator.curedSpeed)
+		r.drawRewind(min(failing.retention/2, 20*sim.Hour))
 	}
 	r.end = max(lostAt, r.operator.awayUntil) + 14*sim.Hour
 	return r, nil
+}
+
+// drawRewind makes the operator rewind at once, up to some time later, partly or never.
+func (r *obeyedRun) drawRewind(latest model.Millis) {
+	switch r.oneOf("at once", "late", "late", "partly", "never") {
+	case "late":
+		r.operator.awayUntil += r.moment(latest/2, latest)
+	case "partly":
+		r.operator.rewinds = r.between(0.2, 0.8)
+	case "never":
+		r.operator.rewinds = 0
+	}
 }
 
 func (r *obeyedRun) play() (string, error) {
@@ -134,7 +165,7 @@ func (r *obeyedRun) beforeStep(command string) {
 	}
 	isRewind := len(r.billing.Skipped) > 0 && len(r.operator.offsetsIn(command)) > 0
 	r.mayRepeat = r.mayRepeat || isRewind
-	if command != mend || r.invalid == 0 || r.billing.Running && r.billing.Speed > 0 {
+	if command != mend || r.invalid == 0 || r.billing.Checkpoints || r.billing.Running && r.billing.Speed > 0 {
 		return
 	}
 	if s.Elapsed()-r.changedAt <= 5*sim.Minute {

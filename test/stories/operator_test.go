@@ -26,6 +26,10 @@ type operator struct {
 	delay model.Millis
 	// curedSpeed is how many records the consumer reads each second once its fault is mended.
 	curedSpeed float64
+	// rewinds is the share of the skipped records to which it rewinds the group. With 0, it leaves that step out.
+	rewinds float64
+	// readsRunbook is set if it follows the runbook's steps for a job with a checkpoint when a message says so.
+	readsRunbook bool
 
 	// obeyed is the notification from which todo has the remaining steps. done has the commands that it has run.
 	obeyed *notification
@@ -82,7 +86,7 @@ func (o *operator) work() {
 
 // stepsOf returns the steps of a message. Writing the offsets to a file and reading that are one step.
 func (o *operator) stepsOf(message string) (steps []wording.Step) {
-	if strings.Contains(message, "If it has read them") && len(o.billing().Skipped) == 0 {
+	if strings.Contains(message, "If it has read its backlog") && len(o.billing().Skipped) == 0 {
 		return nil
 	}
 	for _, line := range commandLine.FindAllString(message, -1) {
@@ -106,6 +110,9 @@ func (o *operator) applies(step wording.Step) bool {
 	if slices.Contains(o.done, step.Command) && !strings.Contains(step.Command, "--shift-by") {
 		return false
 	}
+	if isRewind(step) && o.rewinds == 0 || o.isAlreadyHigher(step) {
+		return false
+	}
 	if !strings.Contains(step.Note, "Skip it if the group has read there since") {
 		return true
 	}
@@ -115,6 +122,16 @@ func (o *operator) applies(step wording.Step) bool {
 		}
 	}
 	return true
+}
+
+func isRewind(step wording.Step) bool { return strings.Contains(step.Note, "Rewind only once") }
+
+// isAlreadyHigher reports whether a step would lower a limit, and its message warns of that.
+func (o *operator) isAlreadyHigher(step wording.Step) bool {
+	lowers := func(entry []string) bool {
+		return float64(o.billing().Topic.Config().Overrides[topicconfig.Key(entry[1])]) > number(entry[2])
+	}
+	return strings.Contains(o.obeyed.text, "already higher") && slices.ContainsFunc(addedConfig.FindAllStringSubmatch(step.Command, -1), lowers)
 }
 
 // take carries out one step, as Kafka's tools would.
@@ -153,8 +170,20 @@ func (o *operator) reset(step wording.Step, offsets map[int]model.Offset) {
 	}
 	wasRunning := c.Running
 	for partition, p := range c.Topic.Partitions {
-		if to, listed := offsets[partition]; listed {
-			s.Reset(c, partition, max(to, p.Log.Start()))
+		to, listed := offsets[partition]
+		if !listed {
+			continue
+		}
+		to = max(to, p.Log.Start())
+		if isRewind(step) {
+			to += model.Offset((1 - o.rewinds) * float64(max(0, c.Skipped[partition].To-to)))
+		}
+		s.Reset(c, partition, to)
+	}
+	if c.Checkpoints && o.readsRunbook && strings.Contains(o.obeyed.text, wording.CheckpointNote) {
+		c.Latest, c.Fails = false, false
+		if isRewind(step) {
+			s.DropCheckpoint(c)
 		}
 	}
 	if wasRunning {
@@ -176,7 +205,7 @@ func (o *operator) offsetsIn(command string) map[int]model.Offset {
 		isNamed := target[1] == "" || slices.Contains(strings.Split(target[1], ","), strconv.Itoa(partition))
 		switch {
 		case isNamed && target[2] == "shift-by 0":
-			offsets[partition] = o.billing().Offsets[partition]
+			offsets[partition] = o.billing().CommittedOffset(partition)
 		case isNamed:
 			offsets[partition] = model.Offset(number(target[3]))
 		}

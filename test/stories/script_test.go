@@ -92,7 +92,7 @@ func (s *story) runLine(line string, comments []string) error {
 		return fmt.Errorf("%s needs %d arguments", words[0], command.arguments)
 	}
 	s.ended = words[0] == "end"
-	if onlyWatches := slices.Contains([]string{"check", "plan", "status", "exporter", "unreadable"}, words[0]); !onlyWatches {
+	if onlyWatches := slices.Contains([]string{"check", "backfill", "plan", "status", "exporter", "unreadable"}, words[0]); !onlyWatches {
 		s.out.check.forgetForecasts()
 	}
 	return command.run(s, words[1:])
@@ -127,6 +127,9 @@ var commands = map[string]struct {
 	"recreate":          {1, (*story).recreate},
 	"delete":            {1, onConsumers((*story).delete)},
 	"rewind":            {1, onConsumers((*story).rewind)},
+	"reset":             {1, onConsumers((*story).reset)},
+	"restore":           {2, onConsumers((*story).restore)},
+	"backfill":          {0, func(s *story, _ []string) error { return s.exporter.printBackfill() }},
 	"overrides":         {1, (*story).overrides},
 	"policy":            {1, (*story).policy},
 	"exporter":          {1, func(s *story, args []string) error { return s.exporter.control(strings.Join(args, " ")) }},
@@ -236,6 +239,8 @@ func (s *story) group(args []string) error {
 	c.Latest, c.Assigns = slices.Contains(args[2:], "latest"), slices.Contains(args[2:], "assign")
 	c.Lazy, c.ByCommit = slices.Contains(args[2:], "lazy"), slices.Contains(args[2:], "kip848")
 	c.NoEpoch = slices.Contains(args[2:], "noepoch")
+	c.Checkpoints, c.Fails = slices.Contains(args[2:], "checkpoint"), slices.Contains(args[2:], "none")
+	c.Assigns = c.Assigns || c.Checkpoints
 	for _, option := range args[2:] {
 		if count, given := strings.CutPrefix(option, "members="); given {
 			var err error
@@ -340,6 +345,27 @@ func (s *story) delete(c *sim.Consumer, _ []string) error {
 
 func (s *story) rewind(c *sim.Consumer, _ []string) error {
 	s.Rewind(c)
+	return nil
+}
+
+// reset does what --shift-by 0 does.
+func (s *story) reset(c *sim.Consumer, _ []string) error {
+	for i, p := range c.Topic.Partitions {
+		s.Reset(c, i, max(c.CommittedOffset(i), p.Log.Start()))
+	}
+	return nil
+}
+
+// restore prepares the next start of a job with a checkpoint.
+func (s *story) restore(c *sim.Consumer, args []string) error {
+	switch how := strings.Join(args, " "); how {
+	case "with earliest":
+		c.Latest, c.Fails = false, false
+	case "without state":
+		s.DropCheckpoint(c)
+	default:
+		return fmt.Errorf("a job cannot be restored %q", how)
+	}
 	return nil
 }
 

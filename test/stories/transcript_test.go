@@ -86,6 +86,7 @@ func (t *transcript) addResult(r *engine.Result) {
 			s := statement{string(a.Severity), wording.Message(a.Decision, wording.NoLogin)}
 			if s != t.said[subject] {
 				t.fail(checkFitsWithLongNames(&a))
+				t.fail(checkKeepsItsAdvice(&a))
 			}
 			say(subject, s, func() string { return timeLeft(a, t.cluster.Now) })
 		}
@@ -163,9 +164,11 @@ func (t *transcript) addTruth() {
 // recordsGone counts the records that Kafka has deleted before a consumer read them, including those that it had skipped.
 func recordsGone(c *sim.Consumer) model.Offset {
 	_, records := c.Unread()
-	records += c.PassedDeleted
-	for partition, skip := range c.Skipped {
-		records += max(0, min(skip.To, c.Topic.Partitions[partition].Log.Start())-skip.From)
+	records += c.LostWithTopic
+	for i, p := range c.Topic.Partitions {
+		for _, gap := range c.Gaps(i) {
+			records += max(0, min(gap.To, p.Log.Start())-gap.From)
+		}
 	}
 	return records
 }

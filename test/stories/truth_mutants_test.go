@@ -32,6 +32,8 @@ func withDiskFigure(expression string) mutant.Edit {
 var untrueFigures = []untrueFigure{
 	{"a time left by retention.ms is 40 percent too long", "stopped", "but the loss came after", longerTimeLeft},
 	{"a time left by retention.bytes is 40 percent too long", "size-binds", "but the loss came after", longerTimeLeft},
+	{"a group that will lose records needs nothing", "needs-nothing", "says that it needs nothing",
+		mutant.Replace(verdictPackage+"/threat.go", "r.orNextLoss(c.deadline) == never()", "c.deadline == never()")},
 	{"the disk figure is tenfold", "stopped", "but the raise needs", withDiskFigure("10 * extraDisk")},
 	{"the disk figure leaves out a replica", "stopped", "but the raise needs", withDiskFigure("extraDisk / 2")},
 }

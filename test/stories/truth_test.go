@@ -32,6 +32,14 @@ type truthCheck struct {
 	// forecasts are the times left that were stated since changedAt, when the future last changed.
 	forecasts []statedTimeLeft
 	changedAt model.Instant
+	// neededNothing has when a message since changedAt last said that a consumer needs nothing.
+	neededNothing map[*sim.Consumer]model.Instant
+	// hasDoubtedATool is set once a group has warned that it may have ignored a reset or a rewind.
+	hasDoubtedATool bool
+	// gapSeenAt has when a poll first saw a commit beyond a gap.
+	gapSeenAt map[committedGap]model.Instant
+	// forgottenBelow has the log starts at the last start without a state file. No record need cover what was gone by then.
+	forgottenBelow map[*sim.Partition]model.Offset
 }
 
 type alertKey struct {
@@ -51,7 +59,10 @@ type checkedMessage struct {
 }
 
 func newTruthCheck(c *sim.Cluster, fail func(error)) *truthCheck {
-	return &truthCheck{cluster: c, fail: fail, facts: map[*sim.Consumer]*facts{}}
+	return &truthCheck{
+		cluster: c, fail: fail, facts: map[*sim.Consumer]*facts{},
+		neededNothing: map[*sim.Consumer]model.Instant{}, gapSeenAt: map[committedGap]model.Instant{},
+	}
 }
 
 // noteFacts must be called once in each poll interval, whether or not an exporter runs.
@@ -89,6 +100,9 @@ func (t *truthCheck) checkPoll(r *engine.Result) {
 			}
 			messages[key] = m
 			t.checkClaims(key, m)
+			if strings.Contains(m.text.Advice, "needs nothing") && t.cluster.Now.Sub(t.changedAt) > timeToNotice {
+				t.neededNothing[key.consumer] = t.cluster.Now
+			}
 			t.noteForecast(key, m, a, v, r.Report.Losses)
 		}
 	}
@@ -220,7 +234,7 @@ func rewindOf(key alertKey, losses []predictor.LossRecord) map[int32]model.Offse
 	}
 	c, oldest := key.consumer, map[int32]model.Offset{}
 	for _, loss := range losses {
-		if loss.Group != c.Group || loss.Topic != c.Topic.Name || !verdict.CanRewind(loss) {
+		if loss.Group != c.Group || loss.Topic != c.Topic.Name || !verdict.CanRewind(loss) && !loss.RecentDoubt {
 			continue
 		}
 		from := max(loss.Skipped.From, c.Topic.Partitions[loss.Partition].Log.Start())
@@ -233,7 +247,10 @@ func rewindOf(key alertKey, losses []predictor.LossRecord) map[int32]model.Offse
 
 // forgetForecasts drops the times left that were stated so far. Call it when a command, a schedule or protect
 // changes the future.
-func (t *truthCheck) forgetForecasts() { t.forecasts, t.changedAt = nil, t.cluster.Now }
+func (t *truthCheck) forgetForecasts() {
+	t.forecasts, t.changedAt = nil, t.cluster.Now
+	clear(t.neededNothing)
+}
 
 // event is something that a time left can be about.
 type event int
@@ -247,6 +264,9 @@ const (
 
 // noteEvent compares the times left of a consumer with the present, at which an event happens.
 func (t *truthCheck) noteEvent(c *sim.Consumer, e event) {
+	if at, said := t.neededNothing[c]; said && e == unreadLost {
+		t.untrue(alertKey{consumer: c, name: "an alert"}, at, "that it needs nothing", fmt.Errorf("it loses records at %s", clock(t.cluster.Elapsed())))
+	}
 	t.forecasts = slices.DeleteFunc(t.forecasts, func(f statedTimeLeft) bool {
 		concerned := f.key.consumer == c && (e != skippedLost || f.key.reason == "skipped")
 		foreseeable := e != harmlessExpiry && (e != unreadExpiry || f.knowsExpiry)

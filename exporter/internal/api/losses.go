@@ -32,6 +32,19 @@ type jsonLoss struct {
 	Evidence  string       `json:"evidence"`
 	Deleted   jsonDeleted  `json:"deleted"`
 	Skipped   *jsonSkipped `json:"skipped"`
+	Backfill  jsonBackfill `json:"backfill"`
+}
+
+// jsonBackfill is a predictor.LossAccount. Its own range has the offsets that are gone.
+type jsonBackfill struct {
+	jsonRange
+	FromTime  any                 `json:"from_time"`
+	ToTime    any                 `json:"to_time"`
+	Growing   bool                `json:"growing"`
+	Readable  *jsonRange          `json:"readable"`
+	ReadAgain *jsonRange          `json:"read_again"`
+	InDoubt   *jsonRange          `json:"in_doubt"`
+	Doubt     predictor.LossDoubt `json:"doubt,omitempty"`
 }
 
 type jsonRange struct {
@@ -89,6 +102,7 @@ func lossJSON(r predictor.LossRecord) jsonLoss {
 			FromTime:  maybeInstantJSON(view.RecordTime(r.FromTime)), ToTime: maybeInstantJSON(view.RecordTime(r.ToTime)),
 			WithTopic: r.TopicDeleted, Uncertain: r.Uncertain(),
 		},
+		Backfill: backfillJSON(r.Account()),
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
 		out.Skipped = &jsonSkipped{
@@ -97,6 +111,14 @@ func lossJSON(r predictor.LossRecord) jsonLoss {
 		}
 	}
 	return out
+}
+
+func backfillJSON(a predictor.LossAccount) jsonBackfill {
+	return jsonBackfill{
+		jsonRange: jsonRange{a.Gone.From, a.Gone.To, a.Gone.Len()}, Growing: a.Growing,
+		FromTime: maybeInstantJSON(view.RecordTime(a.FromTime)), ToTime: maybeInstantJSON(view.RecordTime(a.ToTime)),
+		Readable: rangeJSON(a.Readable), ReadAgain: rangeJSON(a.ReadAgain), InDoubt: rangeJSON(a.InDoubt), Doubt: a.Doubt,
+	}
 }
 
 // rangeJSON returns nil for an empty range.

@@ -9,10 +9,16 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Losses logs each loss once, and once more if its group later skips records as well.
+// Losses logs each loss once, once more if its group later skips records as well, and when there is more to backfill.
 type Losses struct {
 	logger *slog.Logger
-	logged map[lossID]bool // true if the line included the skipped range
+	logged map[lossID]loggedLoss
+}
+
+// loggedLoss is what the lines about a loss have said.
+type loggedLoss struct {
+	withSkipped bool
+	backfillTo  model.Offset
 }
 
 // NewLosses returns a log in which no loss counts as logged.
@@ -24,23 +30,29 @@ type lossID struct {
 	at model.Instant
 }
 
-// Update logs the records that are new or have gained a skipped range.
+// Update logs the records that are new, have gained a skipped range, or have more to backfill.
 func (l *Losses) Update(records []predictor.LossRecord) {
+	before := l.logged
+	l.MarkLogged(records)
 	for _, r := range slices.Backward(records) {
-		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
+		id := lossID{r.ID, r.At}
+		switch last, logged := before[id]; {
 		case !logged && r.Uncertain() && r.TopicDeleted:
 			l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
 		case !logged && r.Unsuspected && r.Lost == 0:
 			l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
 		case !logged:
 			l.logNew(r)
-		case !withSkipped && r.MaybeRead:
+		case !last.withSkipped && r.MaybeRead:
 			l.logger.Warn("Consumer group may have skipped records after a loss", lossAttributes(r)...)
-		case !withSkipped && r.Skipped.Len() > 0:
+		case !last.withSkipped && r.Skipped.Len() > 0:
 			l.logger.Warn("Consumer group skipped records after a loss", lossAttributes(r)...)
+		case r.AtGap: // An abandoned group would otherwise get a line for every deletion.
+			l.logged[id] = last
+		case r.Account().Gone.To > last.backfillTo:
+			l.logger.Warn("Consumer group has more records to backfill", lossAttributes(r)...)
 		}
 	}
-	l.MarkLogged(records)
 }
 
 // logNew logs the message that every loss has. A second line follows if the group has only skipped records. Operators
@@ -57,9 +69,9 @@ func (l *Losses) logNew(r predictor.LossRecord) {
 
 // MarkLogged replaces the set of records that count as logged.
 func (l *Losses) MarkLogged(records []predictor.LossRecord) {
-	l.logged = make(map[lossID]bool, len(records))
+	l.logged = make(map[lossID]loggedLoss, len(records))
 	for _, r := range records {
-		l.logged[lossID{r.ID, r.At}] = r.Skipped.Len() > 0
+		l.logged[lossID{r.ID, r.At}] = loggedLoss{r.Skipped.Len() > 0, r.Account().Gone.To}
 	}
 }
 
@@ -91,6 +103,23 @@ func lossAttributes(r predictor.LossRecord) []any {
 	}
 	if command := view.RewindCommand(r); command != "" {
 		out = append(out, "rewind_command", command)
+	}
+	return append(out, backfillAttributes(r.Account())...)
+}
+
+func backfillAttributes(a predictor.LossAccount) []any {
+	if a.Gone.Len() == 0 {
+		return nil
+	}
+	out := []any{"backfill_from", int64(a.Gone.From), "backfill_to", int64(a.Gone.To), "backfill_growing", a.Growing}
+	if a.FromTime != 0 {
+		out = append(out, "backfill_from_time", a.FromTime.String())
+	}
+	if a.ToTime != 0 {
+		out = append(out, "backfill_to_time", a.ToTime.String())
+	}
+	if a.Doubt != predictor.NoLossDoubt {
+		out = append(out, "backfill_doubt", string(a.Doubt))
 	}
 	return out
 }

@@ -54,3 +54,17 @@ func TestEachLossIsLoggedOnceWithEveryReleasedMessage(t *testing.T) {
 		})
 	}
 }
+
+func TestSkippedRecordsAreLoggedWhenTheyAreDeleted(t *testing.T) {
+	var out strings.Builder
+	log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
+	skipped := predictor.OffsetRange{From: 1179, To: 1994}
+	records := []predictor.LossRecord{{Deleted: predictor.OffsetRange{From: 1092, To: 1179}, Lost: 87, Skipped: skipped, Readable: skipped}}
+	log.MarkLogged(records)
+	records[0].Readable.From = 1484
+	log.Update(records)
+	log.Update(records)
+	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "backfill_from=1092 backfill_to=1484 backfill_growing=true") {
+		t.Errorf("want one line with the whole range; have\n%s", got)
+	}
+}

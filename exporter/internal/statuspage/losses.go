@@ -33,18 +33,43 @@ type rewind struct {
 }
 
 type lossRow struct {
-	At                                 displayTime
-	Group, Topic                       string
-	GroupURL, URL                      string
-	Partition                          int32
-	Evidence                           string
-	Lost, Deleted                      string
-	FromTime, ToTime                   displayTime
-	Skipped, SkippedRange              string
-	MaybeRead, Expired, Rewound        bool
-	TopicDeleted, Unwatched, Uncertain bool
-	Readable                           string
-	ReadableUntil                      displayTime
+	predictor.LossAccount
+	At                               displayTime
+	Group, Topic                     string
+	GroupURL, URL                    string
+	Partition                        int32
+	Evidence                         string
+	Backfill, Skipped                string // These are numbers of records.
+	SkippedRange                     predictor.OffsetRange
+	From, To, ReadableUntil          displayTime
+	MaybeRead, Expired, TopicDeleted bool
+	Uncertain                        bool // All offsets to backfill are in doubt.
+	HowToTell                        string
+}
+
+// howToTell has, for each doubt, the sentences that follow the range of offsets that are in doubt.
+var howToTell = map[predictor.LossDoubt]string{
+	predictor.DoubtTopicDeleted:  "The group kept up until the topic was deleted, and has probably read them.",
+	predictor.DoubtUnwatched:     "The group may have caught up while the exporter could not watch it. If it did not, its consumers have logged an offset reset.",
+	predictor.DoubtReadOrSkipped: "The group skipped them if its auto.offset.reset is latest, and read them otherwise.",
+	predictor.DoubtResetUnproven: "A job with its own checkpoint has ignored the reset, and skipped them if its auto.offset.reset is latest. Any other consumer has read them.",
+	predictor.DoubtRewindPending: "The offsets in Kafka were moved back, but the consumer has not committed since. " + wording.CheckpointNote,
+	predictor.DoubtRewindUnproven: "The offsets in Kafka were moved back, but the next commit lay beyond this range. " +
+		"A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started.",
+	predictor.DoubtRewindUnknown: "An older exporter saw a rewind, but did not record how far it went. The consumer's log shows where it started.",
+}
+
+func newLossRow(r predictor.LossRecord) lossRow {
+	a := r.Account()
+	return lossRow{
+		LossAccount: a, At: formatTime(r.At), Evidence: view.Evidence(r),
+		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
+		Backfill: human.Count(a.Gone.Len(), "record"), Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: r.Skipped,
+		From: formatMaybeTime(view.RecordTime(a.FromTime)), To: formatMaybeTime(view.RecordTime(a.ToTime)),
+		ReadableUntil: formatMaybeTime(r.ReadableUntil),
+		MaybeRead:     r.MaybeRead, Expired: r.Expired, TopicDeleted: r.TopicDeleted,
+		Uncertain: a.InDoubt.Len() > 0 && a.InDoubt.From <= a.Gone.From, HowToTell: howToTell[a.Doubt],
+	}
 }
 
 // lossTable formats the first records. It leaves out a rewind command that one of the cards has.
@@ -53,14 +78,7 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 	var groups []string
 	for _, r := range records[:len(records)-table.More] {
 		groups = appendNew(groups, r.Group)
-		table.Rows = append(table.Rows, lossRow{
-			At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition,
-			GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
-			Evidence: view.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
-			FromTime: formatMaybeTime(view.RecordTime(r.FromTime)), ToTime: formatMaybeTime(view.RecordTime(r.ToTime)),
-			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead, Expired: r.Expired, Rewound: r.Rewound,
-			TopicDeleted: r.TopicDeleted, Unwatched: r.Unwatched, Uncertain: r.Uncertain(), Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
-		})
+		table.Rows = append(table.Rows, newLossRow(r))
 	}
 	for _, group := range groups {
 		steps := wording.ResetSteps(verdict.RewindOf(group, s.Report.Losses))

@@ -14,7 +14,8 @@ import (
 )
 
 // withLosses reports a loss for each group, the latest first. The group "old" is abandoned, "sink" may have skipped
-// records, and "scaled" may have caught up while no exporter watched it.
+// records, and "scaled" may have caught up while no exporter watched it. "late" was rewound after a further deletion, and
+// "upgraded" under an older exporter.
 func withLosses(t *testing.T, groups []string, test func(get func(path string) string)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
@@ -26,13 +27,21 @@ func withLosses(t *testing.T, groups []string, test func(get func(path string) s
 					f.Status = predictor.StatusAbandoned
 				}
 				report.Pairs = append(report.Pairs, f)
-				record := predictor.LossRecord{Group: group, Topic: "orders", At: now}
+				record := predictor.LossRecord{Group: group, Topic: "orders", At: now, Updated: now}
 				if group == "sink" {
 					record.Skipped, record.MaybeRead = predictor.OffsetRange{From: 10, To: 30}, true
 				}
 				if group == "scaled" {
 					record.Deleted, record.Skipped = predictor.OffsetRange{From: 5, To: 10}, predictor.OffsetRange{From: 10, To: 30}
 					record.MaybeRead, record.Unwatched = true, true
+				}
+				if group == "late" || group == "upgraded" {
+					record.Deleted, record.Skipped = predictor.OffsetRange{From: 1092, To: 1179}, predictor.OffsetRange{From: 1179, To: 1994}
+					record.Lost, record.Rewound, record.Readable = 87, true, predictor.OffsetRange{From: 1700, To: 1994}
+					report.Pairs[len(report.Pairs)-1].LastLost = model.Known(now)
+				}
+				if group == "late" {
+					record.JumpedTo, record.Rewind.ReadAgain = 2000, predictor.OffsetRange{From: 1484, To: 2000}
 				}
 				report.Losses = append(report.Losses, record)
 			}
@@ -91,6 +100,34 @@ func TestLossesAreFoundByGroupIDOrLabelValue(t *testing.T) {
 			if !strings.Contains(get("/"+query), "Latest: "+label) {
 				t.Errorf("%q: the status page lacks the loss", name)
 			}
+		}
+	})
+}
+
+func TestEveryOutputHasTheWholeBackfill(t *testing.T) {
+	withLosses(t, []string{"late", "upgraded"}, func(get func(string) string) {
+		for path, phrases := range map[string][]string{
+			"/group?name=late":              {"Backfill offsets 1,092 to 1,483,", "rewound to offsets 1,484 to 1,999."},
+			"/api/v1/losses?group=late":     {`"deleted":{"from":1092,"to":1179,"records":87`, `"backfill":{"from":1092,"to":1484,"records":392`, `"growing":false`},
+			"/api/v1/check":                 {`"backfill_records":392`, "With those that it may have skipped, 392 are gone."},
+			"/group?name=upgraded":          {"Backfill offsets 1,092 to 1,699,", "can still grow", "did not record how far it went"},
+			"/api/v1/losses?group=upgraded": {`"doubt":"rewind_unknown"`},
+		} {
+			body := get(path)
+			for _, phrase := range phrases {
+				if !strings.Contains(body, phrase) {
+					t.Errorf("%s lacks %q", path, phrase)
+				}
+			}
+		}
+	})
+}
+
+func TestAGroupThatIsNotRequiredGetsNoAllClear(t *testing.T) {
+	withLosses(t, []string{"console-consumer-1"}, func(get func(string) string) {
+		page := get("/group?name=console-consumer-1")
+		if !strings.Contains(page, `<p class="left">not required</p>`) || strings.Contains(page, "card level-safe") {
+			t.Errorf("want a card that says \"not required\", and is not green:\n%s", page)
 		}
 	})
 }

@@ -128,6 +128,7 @@ func templateFuncs(login wording.Login) template.FuncMap {
 	return template.FuncMap{
 		"count":       human.Count[int],
 		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
+		"offsets":     rangeText,
 		"withLogin":   login.AddTo,
 		"nameParts":   nameParts,
 		"strimziNote": func() string { return advice.StrimziNote },

@@ -115,7 +115,7 @@ func groupRows(topics []*row) (groups []*row) {
 		g := groups[len(groups)-1]
 		g.topics = topics[i-len(g.topics) : i+1]
 		g.add(t.amounts)
-		if byUrgency(t, g) < 0 {
+		if byUrgency(t, g) < 0 || g.Requirement.Exempt() && !t.Requirement.Exempt() {
 			g.Verdict = t.Verdict
 		}
 	}
@@ -150,7 +150,7 @@ func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
 		f := v.Pair(i)
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
 			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
-			own.From, own.To = i, i+1
+			own.From, own.To, own.Requirement = i, i+1, topic.Requirement
 			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), loss: verdict.LossOf(own, v.Pair), pair: i})
 		}
 	}

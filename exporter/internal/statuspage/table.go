@@ -187,7 +187,8 @@ func (s scene) line(r *row) line {
 
 // levelOf returns the CSS class that gives a verdict its colour. Without an alert, only a known absence of risk is green.
 func levelOf(v *verdict.Verdict) string {
-	if v.Severity == "" && v.Risk == verdict.NoRisk && v.Deadline == model.Known(model.Forever) {
+	hasNoRisk := v.Severity == "" && v.Risk == verdict.NoRisk && v.Deadline == model.Known(model.Forever)
+	if hasNoRisk && !v.Requirement.Exempt() {
 		return "level-safe"
 	}
 	return "level-" + severityName(v.Severity)

@@ -185,7 +185,7 @@ func (t *topic) dependentGroups() []string {
 // still read.
 func (t *topic) readableSkips() []predictor.LossRecord {
 	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(loss predictor.LossRecord) bool {
-		return loss.Topic != t.name || !verdict.CanRewind(loss) || loss.Unsuspected
+		return loss.Topic != t.name || !verdict.IsSuspectedSkip(loss)
 	})
 }
 
@@ -196,7 +196,10 @@ func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
 	from, to := map[int32]model.Offset{}, map[int32]model.Offset{}
 	maps.Copy(from, g.SkippedFrom)
 	maps.Copy(to, g.SkippedTo)
+	doubts := map[int32]skipDoubt{}
+	maps.Copy(doubts, g.SkipDoubts)
 	remove := func(partition int32) {
+		delete(doubts, partition)
 		delete(from, partition)
 		delete(to, partition)
 	}
@@ -204,15 +207,21 @@ func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
 		if loss.Group != g.Name || loss.Topic != t.name {
 			continue
 		}
-		if loss.Rewound && loss.Skipped.To >= to[loss.Partition] {
-			remove(loss.Partition)
+		if (loss.Rewound || loss.DoubtedAt != 0) && loss.Skipped.To >= to[loss.Partition] {
+			remove(loss.Partition) // A recent doubt is added again below.
 		}
 	}
 	for _, loss := range t.readableSkips() {
 		if loss.Group != g.Name {
 			continue
 		}
-		if _, noted := to[loss.Partition]; !noted || loss.Skipped.From < from[loss.Partition] {
+		_, noted := to[loss.Partition]
+		if !loss.RecentDoubt {
+			delete(doubts, loss.Partition)
+		} else if !noted {
+			doubts[loss.Partition] = skipDoubt{loss.DoubtedAt, loss.Rewound}
+		}
+		if !noted || loss.Skipped.From < from[loss.Partition] {
 			from[loss.Partition] = loss.Skipped.From
 		}
 		to[loss.Partition] = max(to[loss.Partition], loss.Skipped.To)
@@ -225,5 +234,5 @@ func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
 			remove(f.Key.Partition)
 		}
 	}
-	g.SkippedFrom, g.SkippedTo = from, to
+	g.SkippedFrom, g.SkippedTo, g.SkipDoubts = from, to, doubts
 }

@@ -94,8 +94,16 @@ type Group struct {
 	// skipped and can still read. SkippedFrom is missing if an earlier version of this program wrote the entry.
 	SkippedTo   map[int32]model.Offset `json:"skipped,omitempty"`
 	SkippedFrom map[int32]model.Offset `json:"skipped_from,omitempty"`
+	// SkipDoubts has those of the ranges that count only for a day, because the consumer may have ignored a tool's commit.
+	SkipDoubts map[int32]skipDoubt `json:"skip_doubts,omitempty"`
 	// Suspended is set if the group must catch up before the topic's retention is raised for it again.
 	Suspended bool `json:"suspended,omitempty"`
+}
+
+// skipDoubt has the fields DoubtedAt and Rewound of a predictor.LossRecord.
+type skipDoubt struct {
+	At      model.Instant `json:"at"`
+	Rewound bool          `json:"rewound,omitempty"`
 }
 
 // Reason is why protect changes a config.

@@ -172,10 +172,12 @@ func (s *State) skips() (out []predictor.LossRecord) {
 		for _, g := range r.Groups {
 			for _, partition := range slices.Sorted(maps.Keys(g.SkippedTo)) {
 				from := g.SkippedFrom[partition]
+				doubt, doubted := g.SkipDoubts[partition]
 				out = append(out, predictor.LossRecord{
 					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID,
 					At: r.At, Updated: r.At,
 					Inferred: true, MaybeRead: true,
+					Unsuspected: doubted, DoubtedAt: doubt.At, Rewound: doubt.Rewound, JumpedTo: g.SkippedTo[partition],
 					Deleted: predictor.OffsetRange{From: from, To: from}, // The range is empty: nothing was deleted.
 					Skipped: predictor.OffsetRange{From: from, To: g.SkippedTo[partition]},
 				})

@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -90,7 +91,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	case len(safety.Losing) > 0:
 		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
 	case len(skipping) > 0:
-		return raise.withoutRollback("A rollback would put at risk the records that " + groupNames(skipping) + " skipped.")
+		return raise.withoutRollback("A rollback would put at risk the records that " + groupNames(skipping) + " may have skipped.")
 	case len(alerting) > 0:
 		return raise.withoutRollback("After a rollback, " + groupNames(alerting) + " would still be at risk of losing records.")
 	case !safety.Safe():
@@ -109,6 +110,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	if r.AnnouncedAt == 0 {
 		r.AnnouncedAt = now
 	}
+	plan.notes = append(plan.notes, skipsAtStake(&in.Poll, r.Topic)...)
 	return r.withRollback(raise, plan)
 }
 
@@ -121,6 +123,24 @@ func groupsWithSkips(p *Poll, topic string) (groups []string) {
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(groups)))
+}
+
+// skipsAtStake returns a sentence that names the records which a group may have skipped, and which do not hold up a rollback.
+// It returns nil if the topic has none.
+func skipsAtStake(p *Poll, topic string) []string {
+	var ranges []string
+	for i := range p.Report.Losses {
+		loss := &p.Report.Losses[i]
+		readable := loss.Account().Readable
+		if loss.Topic == topic && readable.Len() > 0 && !p.Readers.Of(p.Snapshot, loss.Group, topic).Exempt() {
+			ranges = append(ranges, fmt.Sprintf("offsets %s to %s of partition %d (group %s)",
+				human.Int(readable.From), human.Int(readable.To-1), loss.Partition, human.Escape(loss.Group)))
+		}
+	}
+	if ranges == nil {
+		return nil
+	}
+	return []string{"That leaves out records that may have been skipped, so see the group's page first: " + human.List(ranges, namesShown) + "."}
 }
 
 // maxBehind limits record.Behind, the list of groups that are at risk under the old retention. Without a limit,
@@ -215,7 +235,7 @@ func (r *record) describeChange() string {
 type plan struct {
 	limits  topicconfig.Limits  // limits are the topic's retention limits after the rollback.
 	command topicconfig.Command // command carries out the rollback.
-	notes   []string            // notes are sentences that warn of a broker default that has changed or is unknown.
+	notes   []string            // notes are sentences that the operator must read before the rollback.
 }
 
 // plan works out how to return each raised limit to its old setting. An old override is set again. If the old value was

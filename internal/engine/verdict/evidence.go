@@ -16,6 +16,9 @@ type Evidence struct {
 	Members    []Member // Members are those to which Partitions are assigned, if that is known.
 	// HasMembers is set if the group has members. Without them, nothing shows whether a stalled consumer still runs.
 	HasMembers bool
+	// NeverJoined is set if the consumer may keep its own offsets, and so ignore those in Kafka. ResetUnproven is set if such a
+	// group has not advanced since its offsets were reset, and CommitsElsewhere if it runs, although it has stalled on Partitions.
+	NeverJoined, ResetUnproven, CommitsElsewhere bool
 
 	// NoProgressSince is when the group last advanced, or when the exporter first saw it if SinceFirstSeen is set.
 	NoProgressSince model.Maybe[model.Instant]
@@ -42,6 +45,8 @@ type Member struct{ Name, Host string }
 // evidence returns the figures for the cause in a, the state of an alert whose message is about c.
 func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
+	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
+	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
 	switch a.Cause {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)
@@ -49,6 +54,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *predictor.Forecast) bool { return !d.hasStopped(f) })
 		d.notePartitions(&e, stalled)
 		d.noteLastProgress(&e, stalled)
+		e.CommitsElsewhere = d.commitsElsewhere(c.pair)
 	case Slow:
 		lagging := d.laggingWith(c.pair)
 		d.notePartitions(&e, lagging)

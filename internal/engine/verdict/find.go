@@ -102,7 +102,7 @@ func (rf *riskFinder) addLoss(f *predictor.Forecast) {
 	}
 	for _, loss := range rf.losses {
 		onThisPartition := loss.Topic == f.Key.Topic && loss.Partition == f.Key.Partition
-		if onThisPartition && CanRewind(loss) {
+		if onThisPartition && isOpenSkip(loss) {
 			rf.add(condition{id: alertID{name: LossPredicted}, risk: Skipped, deadline: loss.ReadableUntil, pair: f})
 		}
 	}
@@ -225,7 +225,7 @@ func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 // warnsWithoutPage reports whether a loss is a jump on this topic that warns even if it has not paged, and whose records
 // can still be read.
 func (rf *riskFinder) warnsWithoutPage(loss predictor.LossRecord) bool {
-	return loss.Topic == rf.topic && (loss.Unwatched || loss.AutoReset) && CanRewind(loss)
+	return loss.Topic == rf.topic && (loss.Unwatched || loss.AutoReset || loss.RecentDoubt) && isOpenSkip(loss)
 }
 
 // mergeIntoLoss makes a single RecordsLost alert replace LossPredicted once records are lost, so that one incident is one

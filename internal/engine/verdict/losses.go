@@ -11,6 +11,14 @@ import (
 // CanRewind reports whether a group has skipped records that are still in the log, and has not moved back to them yet.
 func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
 
+// isOpenSkip reports whether a group may still have to go back to skipped records, even if a tool has rewound it.
+func isOpenSkip(r predictor.LossRecord) bool { return CanRewind(r) || r.RecentDoubt }
+
+// IsSuspectedSkip reports whether a skip is open, and more than a commit at the log end points to it.
+func IsSuspectedSkip(r predictor.LossRecord) bool {
+	return CanRewind(r) && !r.Unsuspected || r.RecentDoubt
+}
+
 // isRecent reports whether a loss has grown so recently that it still pages.
 func (s *situation) isRecent(loss predictor.LossRecord) bool {
 	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss

@@ -166,7 +166,7 @@ func (p *planner) retirement() Retirement {
 	}
 	stillCommits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
 	switch {
-	case stillCommits || p.departures.areRecurring(p.now):
+	case stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
 		return NotRetired
 	case f.DeletionLooksLikeExpiry || f.ExpiredUnread.IsKnown():
 		return RetireByOverride

@@ -93,6 +93,9 @@ func (r *risks) leadingFurtherLoss(id alertID) *condition {
 		// first is too far off to warn. Showing its deadline would hide that the further loss may come at any time.
 		return furtherLoss
 	}
+	if first.risk == OffsetsExpire && furtherLoss.risk == Skipped {
+		return furtherLoss // The page for a skip is sent only once, so it must have the rewind.
+	}
 	// The committed offsets expire first. That needs its own advice, because a higher retention does not prevent it.
 	if first.risk == OffsetsExpire {
 		return first

@@ -81,6 +81,13 @@ func (s *situation) hasStoppedAtItsOffset(f *predictor.Forecast) bool {
 	return f.Position.IsKnown() && s.hasStopped(f)
 }
 
+// commitsElsewhere reports whether a group that never joined has gone on committing since it stopped on the partition of f,
+// and on any other.
+func (s *situation) commitsElsewhere(f *predictor.Forecast) bool {
+	stoppedLast := func(other *predictor.Forecast) bool { return s.hasStopped(other) && !other.CommitsElsewhere }
+	return f.CommitsElsewhere && !slices.ContainsFunc(s.pairs, stoppedLast)
+}
+
 // anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.
 func (s *situation) anyAlertingPair(a *Alert, test func(*predictor.Forecast) bool) bool {
 	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {

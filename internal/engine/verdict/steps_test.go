@@ -11,8 +11,8 @@ import (
 
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	const (
-		raise   = `kafka-configs\.sh [^#]* --add-config 'retention.ms=1814400000' # This raises the retention to 21 days[^#]*\.`
-		preview = ` --dry-run # Stop the group, repeat this with --execute in place of --dry-run, and wait a minute\. Rewind only once\.`
+		raise   = `kafka-configs\.sh [^#]* --add-config 'retention.ms=1814400000' # Keeps 21 days[^#]*\.`
+		preview = ` --dry-run # Stop the group, use --execute in place of --dry-run, and wait a minute\. Rewind only once\.`
 	)
 	for name, test := range map[string]struct {
 		arrange func(*cluster)
@@ -37,7 +37,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 		},
 		"offsets expire just before the records": {
 			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
-			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --export >billing-offsets-\$\(date \+%s\)\.csv # After an expiry, restore them .*`},
+			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --export >billing-offsets-\$\(date \+%s\)\.csv # After an expiry, first restore .*`},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			v := c.after(0)
 			message := wording.Message(v.Decision, wording.NoLogin)
 			lines := strings.Split(message, "\n")
-			if len(lines) != 1+len(test.steps) || strings.Contains(message, "&&") || strings.Contains(lines[0], "This raises") {
+			if len(lines) != 1+len(test.steps) || strings.Contains(message, "&&") || strings.Contains(lines[0], "Keeps") {
 				t.Fatalf("want the advice and %d steps:\n%s", len(test.steps), message)
 			}
 			for i, step := range test.steps {

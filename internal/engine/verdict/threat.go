@@ -13,7 +13,7 @@ import (
 type Threat struct {
 	// MissingReason says why there is no forecast.
 	MissingReason string
-	// NoLossExpected is set if the partition will lose no further record.
+	// NoLossExpected is set if the group will lose no further record of the topic.
 	NoLossExpected bool
 	// BelowLogStart is set if a committed offset is below the log start, although the risk is another.
 	BelowLogStart bool
@@ -87,6 +87,7 @@ const (
 // LostRecords sums up a group's current losses on a topic.
 type LostRecords struct {
 	Offsets    int64 // Offsets is 0 if their number is unknown.
+	Backfill   int64 // Backfill also counts the skipped offsets that were deleted since. It is 0 if there are none.
 	IsEstimate bool
 	Recreated  bool // Recreated is set if the topic was deleted and created again.
 	WereNotDue bool // WereNotDue is set if the retention does not explain their deletion.
@@ -100,6 +101,8 @@ type Jump struct {
 	Deleted, Skipped, Readable int64
 	AfterExpiry                bool // AfterExpiry is set if the group's offsets had expired.
 	Unwatched                  bool // Unwatched is set if no exporter could watch the group at the time.
+	// AfterReset and AfterRewind are set if the consumer may have ignored such a commit by a tool.
+	AfterReset, AfterRewind bool
 }
 
 // threatOf returns the figures for a message about c, one of the risks.
@@ -107,7 +110,8 @@ func threatOf(r *risks, c *condition) Threat {
 	if c.risk == Unknown {
 		return Threat{MissingReason: c.id.reason}
 	}
-	t := Threat{NoLossExpected: c.deadline == never(), Extended: r.extended, ProtectedUntil: r.protection.Until}
+	t := Threat{Extended: r.extended, ProtectedUntil: r.protection.Until}
+	t.NoLossExpected = r.orNextLoss(c.deadline) == never() && !r.lacksForecast
 	if c.id.name == RecordsLost {
 		t.Lost = lostRecords(r.situation)
 	}
@@ -190,15 +194,22 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	return d
 }
 
-// lostRecords sums up the current losses. It returns nil if the group has only skipped records.
+// lostRecords sums up the current losses. It returns nil if the group has only skipped records, and all are still in the log.
 func lostRecords(s *situation) *LostRecords {
 	lost := &LostRecords{WereNotDue: s.lostBeforeDue()}
+	var gone, deletedAtOnce int64
 	for _, loss := range s.losses {
 		if s.isCurrent(loss) {
 			lost.Offsets = model.Sum(lost.Offsets, loss.Lost)
 			lost.IsEstimate = lost.IsEstimate || loss.Inferred || loss.TopicDeleted || loss.Lost != loss.Deleted.Len()
 			lost.Recreated = lost.Recreated || loss.TopicDeleted
+			gone = model.Sum(gone, loss.Account().Gone.Len())
+			deletedAtOnce = model.Sum(deletedAtOnce, loss.Deleted.Len())
 		}
+	}
+	if gone > deletedAtOnce {
+		lost.Backfill = gone
+		return lost
 	}
 	isSkip := func(loss predictor.LossRecord) bool { return loss.Topic == s.topic && loss.Skipped.Len() > 0 }
 	if lost.Offsets == 0 && slices.ContainsFunc(s.losses, isSkip) {
@@ -208,14 +219,16 @@ func lostRecords(s *situation) *LostRecords {
 }
 
 func jumpOf(s *situation) *Jump {
-	jump := &Jump{Unwatched: true}
+	jump := &Jump{Unwatched: true, AfterRewind: true}
 	for _, loss := range s.losses {
-		if loss.Topic == s.topic && CanRewind(loss) {
+		if loss.Topic == s.topic && isOpenSkip(loss) {
 			jump.Deleted = model.Sum(jump.Deleted, loss.Deleted.Len())
 			jump.Skipped = model.Sum(jump.Skipped, loss.Skipped.Len())
 			jump.Readable = model.Sum(jump.Readable, loss.Readable.Len())
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
 			jump.Unwatched = jump.Unwatched && loss.Unwatched
+			jump.AfterReset = jump.AfterReset || loss.RecentDoubt && !loss.Rewound
+			jump.AfterRewind = jump.AfterRewind && loss.Rewound
 		}
 	}
 	return jump

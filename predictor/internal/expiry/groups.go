@@ -264,7 +264,10 @@ func (gs *Groups) expiresIfEmpty(g *group, commits []Commit) model.Maybe[model.I
 // NeverJoined reports whether a classic group has only been used to commit offsets, as by consumers that call assign():
 // it has no protocol type, and no member has ever been seen in it.
 func (gs *Groups) NeverJoined(name string) bool {
-	g := gs.all[name]
+	return gs.all[name].neverJoined()
+}
+
+func (g *group) neverJoined() bool {
 	if g == nil || g.joined || g.lastMembersAt.IsKnown() {
 		return false
 	}
@@ -354,22 +357,24 @@ func (gs *Groups) Listed(yield func(string, Listing) bool) {
 // Absence is what earlier polls saw of a group. When a group without offsets commits again, this helps to decide
 // whether it has read or skipped its backlog.
 type Absence struct {
-	Idle       model.Instant // The group was last missing or without members at this earlier poll; 0 if never.
-	Listed     model.Instant // Listed is the last earlier poll that listed all groups; 0 if none.
-	HadMembers bool          // A poll has seen the group with members.
-	Created    bool          // The group was created after the previous poll that listed all groups.
-	Expiring   bool          // The group's offsets can expire, and offsets.retention.minutes is known.
+	Idle        model.Instant // The group was last missing or without members at this earlier poll; 0 if never.
+	Listed      model.Instant // Listed is the last earlier poll that listed all groups; 0 if none.
+	HadMembers  bool          // A poll has seen the group with members.
+	NeverJoined bool          // See Groups.NeverJoined.
+	Created     bool          // The group was created after the previous poll that listed all groups.
+	Expiring    bool          // The group's offsets can expire, and offsets.retention.minutes is known.
 }
 
 // absence returns what the polls before the current one saw of g: when it was last missing or empty, and whether it has
 // been created since the previous complete list of groups.
 func (gs *Groups) absence(g *group) Absence {
 	return Absence{
-		Idle:       g.idleAt,
-		Listed:     gs.previousListing,
-		HadMembers: g.lastMembersAt.IsKnown(),
-		Created:    g.createdAt > gs.previousListing,
-		Expiring:   g.canExpire() && gs.policy.retention > 0,
+		Idle:        g.idleAt,
+		Listed:      gs.previousListing,
+		HadMembers:  g.lastMembersAt.IsKnown(),
+		NeverJoined: g.neverJoined(),
+		Created:     g.createdAt > gs.previousListing,
+		Expiring:    g.canExpire() && gs.policy.retention > 0,
 	}
 }
 

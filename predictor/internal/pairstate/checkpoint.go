@@ -32,10 +32,11 @@ type Checkpoint struct {
 	Assumed bool
 	Expires model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
 	// Restored is when the protect feature last committed the group's expired offset again, or 0.
-	Restored   model.Instant
-	LastRead   *expiry.LastRead
-	Recoveries *Recoveries
-	Wait       *Wait
+	Restored      model.Instant
+	LastRead      *expiry.LastRead
+	Recoveries    *Recoveries
+	Wait          *Wait
+	ResetUnproven bool
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -61,6 +62,7 @@ func (q *Pair) Save() Checkpoint {
 		LastRead:      cloneOf(q.LastRead()),
 		Recoveries:    cloneOf(q.rare().recoveries),
 		Wait:          q.rare().wait.clone(),
+		ResetUnproven: q.ResetUnproven(),
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -118,7 +120,7 @@ func Restore(c Checkpoint) *Pair {
 	}
 	rare := uncommonState{
 		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
-		wait: c.Wait.clone(),
+		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven,
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare

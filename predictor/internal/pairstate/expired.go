@@ -57,6 +57,7 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	from := max(q.remainder.NextToRead(q.offset), q.counter.countedUpTo)
 	if offset != q.offset {
 		q.remainder = nil
+		q.uncommon.resetUnproven = true
 	}
 	q.offset = offset
 	q.offsetRemoved = false

@@ -16,6 +16,7 @@ type Loss struct {
 	From, To model.Offset  // The offsets [From, To) were deleted.
 	Lost     model.Offset  // Lost is how many of the deleted offsets count as unread.
 	Skipped  model.Offset  // Skipped is how many offsets from To on the group jumped over.
+	JumpedTo model.Offset  // JumpedTo is the first commit after the jump. It is set only if Skipped is an estimate.
 	FromTime model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
 	// The loss is inferred from a jump of the committed offset, which no poll saw below the log start.
 	Inferred bool
@@ -24,11 +25,13 @@ type Loss struct {
 	Unwatched bool // The group may have caught up while no poll watched it, so no offset counts as lost either.
 	// AutoReset marks a range that only repeats what the offsets show: the group had no valid offset, and then committed at
 	// the log end. Another Loss may have the same skipped offsets, with a verdict on whether they were read.
-	AutoReset    bool
-	Expired      bool // The committed offset had expired.
-	TopicDeleted bool // The offsets were deleted with their topic.
-	Early        bool // The offsets were not due under the topic's retention.
-	Preexisting  bool // The offsets were deleted before the pair was first seen.
+	AutoReset bool
+	// AfterToolReset is set, with AutoReset, if a tool had given the group a valid offset, which its consumer may have ignored.
+	AfterToolReset bool
+	Expired        bool // The committed offset had expired.
+	TopicDeleted   bool // The offsets were deleted with their topic.
+	Early          bool // The offsets were not due under the topic's retention.
+	Preexisting    bool // The offsets were deleted before the pair was first seen.
 }
 
 // Counters sums up a pair's losses.
@@ -233,6 +236,7 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 			To:        gap.Start,
 			Lost:      gap.Lost,
 			Skipped:   max(0, gap.Resumed-gap.Start),
+			JumpedTo:  gap.Committed,
 			Inferred:  !gap.Observed,
 			MaybeRead: gap.MaybeRead,
 			Unwatched: gap.Unwatched,

@@ -59,6 +59,7 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
 	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
 	q.noteResumeAtEnd(poll)
+	q.noteToolReset(poll)
 	jumpedOver := q.countReturn(poll)
 	if jumpedOver == nil {
 		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))

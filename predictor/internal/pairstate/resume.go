@@ -15,7 +15,11 @@ func (q *Pair) noteResumeAtEnd(poll *Poll) {
 	log := poll.Partition.Log()
 	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
 	advanced := fresh && commit.Offset > q.offset
-	if !advanced || !log.HasOffsets() || !q.resumesByAutoReset(poll, commit) {
+	if !advanced || !log.HasOffsets() {
+		return
+	}
+	afterToolReset := q.ResetUnproven() && poll.Absence.NeverJoined
+	if !afterToolReset && !q.resumesByAutoReset(poll, commit) {
 		return
 	}
 	firstUnread := max(q.offset, log.Start()) // A rewind to a transaction marker is harmless, so none is left out.
@@ -24,13 +28,42 @@ func (q *Pair) noteResumeAtEnd(poll *Poll) {
 	if !hadBacklog || !reset.ReachesEnd(commit.Offset, firstUnread, previousEnd) {
 		return
 	}
-	if !q.counter.BelowLogStart() && !q.mayHaveRestartedWithBacklog(poll, firstUnread) {
+	if !afterToolReset && !q.counter.BelowLogStart() && !q.mayHaveRestartedWithBacklog(poll, firstUnread) {
 		return
 	}
 	q.editRare().possibleSkip = &Loss{
 		At: poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: commit.Offset - firstUnread,
-		MaybeRead: true, AutoReset: true, Expired: q.Expired(), Inferred: !q.counter.BelowLogStart(),
+		MaybeRead: true, AutoReset: true, AfterToolReset: afterToolReset, Expired: q.Expired(), Inferred: !q.counter.BelowLogStart(),
 	}
+}
+
+// ResetUnproven reports whether a tool may have moved the group to the log start, and the group has not advanced since. A
+// consumer that takes its offsets from a checkpoint of its own is then still out of range.
+func (q *Pair) ResetUnproven() bool { return q.rare().resetUnproven }
+
+// noteToolReset updates ResetUnproven. It must be called before the pair stores the commit.
+func (q *Pair) noteToolReset(poll *Poll) {
+	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
+	switch {
+	case !fresh:
+		return
+	case q.ResetUnproven():
+		q.uncommon.resetUnproven = commit.Offset <= poll.Partition.Log().Start()
+	case poll.Absence.NeverJoined && q.mayBeToolReset(poll, commit):
+		q.editRare().resetUnproven = true
+	}
+}
+
+// mayBeToolReset reports whether a tool may have made a commit for a consumer that is below the log start.
+func (q *Pair) mayBeToolReset(poll *Poll, commit model.Commit) bool {
+	log := poll.Partition.Log()
+	if commit.LeaderEpoch >= 0 || commit.Offset != log.Start() || commit.Offset == 0 {
+		return false
+	}
+	if isFirstPoll := !q.offsetKnown && poll.previousPoll() == 0; isFirstPoll {
+		return log.End()-commit.Offset > minBacklogAfterReset
+	}
+	return q.offset < commit.Offset && q.resumesByAutoReset(poll, commit)
 }
 
 // resumesByAutoReset reports whether a consumer that started before this commit would have applied auto.offset.reset: the

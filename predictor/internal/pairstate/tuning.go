@@ -78,3 +78,7 @@ const (
 	// A group that works off its backlog at more than speedUpFactor times its earlier rate was probably scaled up.
 	speedUpFactor = 1.5
 )
+
+// A new exporter takes an offset at the log start for a tool's reset only if more than minBacklogAfterReset offsets follow
+// it. A healthy group on a quiet topic also stands there, once retention has deleted all that it has read.
+const minBacklogAfterReset = 500

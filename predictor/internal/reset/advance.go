@@ -7,6 +7,8 @@ import "kafka-retention-exporter/model"
 type Gap struct {
 	At                   model.Instant
 	From, Start, Resumed model.Offset
+	// Committed is the first commit after the reset. Resumed is an estimate, which lies no further on.
+	Committed model.Offset
 	// Lost estimates how many of the deleted offsets the group had not read, less those already counted as lost.
 	Lost model.Offset
 	// Observed is true if the committed offset was seen below the log start.
@@ -185,6 +187,7 @@ func (a *advance) suggestsReset() bool {
 func (a *advance) gap() Gap {
 	start := max(a.from, min(a.after.Start, a.after.Committed))
 	g := Gap{At: a.after.At, From: max(a.from, a.after.Counted), Start: start, Resumed: start, Observed: a.seenBelowStart}
+	g.Committed = a.after.Committed
 	elapsed := a.after.At.Sub(a.since)
 	beyondStart := a.after.Committed - start
 	var readBefore model.Offset // The group read this many offsets between its previous commit and the reset.

@@ -143,6 +143,7 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 		if consumer.Topic == t {
 			unread, _ := consumer.Unread()
 			consumer.PassedDeleted += unread
+			consumer.LostWithTopic = consumer.PassedDeleted
 			consumer.forget()
 		}
 	}

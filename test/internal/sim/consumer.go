@@ -13,6 +13,10 @@ type Consumer struct {
 	Topic *Topic
 	// Latest is auto.offset.reset=latest; otherwise it is earliest.
 	Latest bool
+	// Fails is auto.offset.reset=none, with which it stops when its offset is out of range.
+	Fails bool
+	// Checkpoints is set if it starts from offsets of its own, as a Flink job does, and so ignores those in Kafka.
+	Checkpoints bool
 	// Running is set while it is a member of its group.
 	Running bool
 	Speed   float64 // records per second and partition
@@ -37,8 +41,10 @@ type Consumer struct {
 	Offsets []model.Offset
 	// Missed counts the records that it has passed without reading them.
 	Missed model.Offset
-	// PassedDeleted counts the records before its offsets that Kafka deleted unread.
+	// PassedDeleted counts the records that Kafka had deleted when it passed them.
 	PassedDeleted model.Offset
+	// LostWithTopic counts those of them that were on earlier topics of the same name.
+	LostWithTopic model.Offset
 	// Skipped has, by partition, the missed records that were still in the log, until it is rewound.
 	Skipped map[int]Skip
 	// Repeated counts the records that it had read, and to which CommitOffsets has moved it back.
@@ -69,6 +75,9 @@ type partitionState struct {
 	pastMarker bool
 	// resets is set if it has started without an offset, and has yet to apply auto.offset.reset.
 	resets bool
+	// ignoredCommit is the offset that a tool has committed for a consumer with Checkpoints, until that commits again.
+	ignoredCommit model.Maybe[model.Offset]
+	gaps          []Gap
 }
 
 // Unread returns how many records it has yet to read, and how many of those Kafka has deleted.
@@ -79,6 +88,12 @@ func (c *Consumer) Unread() (unread, deleted model.Offset) {
 		}
 	}
 	return unread, deleted
+}
+
+// IsOutOfRange reports whether Kafka has deleted the next offset that it would read on some partition.
+func (c *Consumer) IsOutOfRange() bool {
+	_, deleted := c.Unread()
+	return deleted > 0
 }
 
 // AddConsumer adds one that starts at the log start and keeps up.
@@ -92,7 +107,7 @@ func (c *Cluster) AddConsumer(group string, t *Topic) *Consumer {
 // Read makes a consumer read at a multiple of the cluster's Rate. With 0 it stays a member and commits nothing.
 func (c *Cluster) Read(consumer *Consumer, factor float64) {
 	c.Logf("%s reads %s at %g times the rate", consumer.Group, consumer.Topic.Name, factor)
-	if !consumer.Running {
+	if !consumer.Running && !consumer.Checkpoints {
 		for i := range consumer.partitions {
 			consumer.Offsets[i] = consumer.CommittedOffset(i)
 			state := &consumer.partitions[i]
@@ -135,6 +150,10 @@ func (c *Consumer) share(partition int, now model.Instant) model.Offset {
 func (c *Consumer) consume(now model.Instant, tick model.Millis) {
 	c.owed += c.Speed * tick.Duration().Seconds()
 	if c.CommitEvery > 0 && model.Millis(now)%c.CommitEvery >= tick {
+		return
+	}
+	if c.Fails && c.IsOutOfRange() {
+		c.Running = false
 		return
 	}
 	n, joins := model.Offset(c.owed), c.Offsets == nil
@@ -181,15 +200,16 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	}
 	if records > 0 || !c.Lazy || outOfRange && state.committed {
 		state.committed, state.expired, state.committedAt = true, false, now
+		state.ignoredCommit = model.Maybe[model.Offset]{}
 	}
 }
 
 // moveTo puts it at an offset. The records up to there count as missed, and skipped ones from there on no longer do.
 func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
 	c.pass(partition, to, now)
+	c.noteGap(partition, to, now)
 	if skipped := c.Skipped[partition]; to < skipped.To {
 		c.Missed -= skipped.To - max(to, skipped.From)
-		c.PassedDeleted += max(0, to-skipped.From)
 		delete(c.Skipped, partition)
 	}
 	c.Offsets[partition] = to
@@ -198,6 +218,9 @@ func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
 
 // CommittedOffset returns the offset that it last committed on a partition, even if that has expired.
 func (c *Consumer) CommittedOffset(partition int) model.Offset {
+	if offset, ignored := c.partitions[partition].ignoredCommit.Get(); ignored {
+		return offset
+	}
 	if c.partitions[partition].pastMarker {
 		return c.Offsets[partition] - 1
 	}
@@ -237,8 +260,7 @@ func (c *Consumer) LastRead(partition int) (timestamp model.Instant, ok bool) {
 	if offset <= p.Log.Start() {
 		return 0, false
 	}
-	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= offset })
-	return p.batches[next-1].Stamp, true
+	return p.Timestamp(offset - 1), true
 }
 
 // RecordsRead returns how many records it has read on a partition, including those that it has read twice.

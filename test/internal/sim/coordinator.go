@@ -66,7 +66,18 @@ func (c *Cluster) Rewind(consumer *Consumer) {
 			c.Reset(consumer, i, to)
 		}
 	}
-	consumer.Skipped = nil
+	if !consumer.Checkpoints {
+		consumer.Skipped = nil
+	}
+}
+
+// DropCheckpoint stops a consumer with Checkpoints, and makes it start from the offsets in Kafka once.
+func (c *Cluster) DropCheckpoint(consumer *Consumer) {
+	c.Stop(consumer)
+	for i := range consumer.partitions {
+		consumer.moveTo(i, consumer.CommittedOffset(i), c.Now)
+		consumer.partitions[i].resets = !consumer.HasOffset(i)
+	}
 }
 
 // Delete stops a consumer and deletes its committed offsets.
@@ -119,10 +130,12 @@ func (c *Cluster) commitAsTool(consumer *Consumer, partition int, to model.Offse
 	if !exists {
 		c.setRecommitted(consumer.Group, true)
 	}
-	if !consumer.Running {
+	state := &consumer.partitions[partition]
+	if consumer.Checkpoints {
+		state.ignoredCommit = model.Known(to)
+	} else if !consumer.Running {
 		consumer.moveTo(partition, to, c.Now)
 	}
-	state := &consumer.partitions[partition]
 	state.committed, state.expired, state.committedAt, state.byTool = true, false, c.Now, true
 }
 

@@ -30,7 +30,7 @@ func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 
 	// The phrases show that the incident has each form of advice.
 	for command, phrases := range map[string][]string{
-		"check":          {"1. kafka-configs.sh", "2. printf", "3. kafka-consumer-groups.sh", "This raises the retention", "--execute"},
+		"check":          {"1. kafka-configs.sh", "2. printf", "3. kafka-consumer-groups.sh", "Skip if already higher", "--execute"},
 		"check --detail": {"--shift-by 0 --dry-run", "kubectl patch", " # deletes the records"},
 		"whatif --topic=orders --set=retention.ms=60000": {"billing"},
 		"plan --topic=orders":                            {"orders"},

@@ -201,7 +201,7 @@ func savedOffsetsAreRestored(in *incident) {
 
 	// The note has only the options of the restore. They replace those of the save.
 	tool, _, _ := strings.Cut(save, " --all-topics")
-	options := page.find(t, `restore them first from the last file that is not empty, with (.+)\.`)
+	options := page.find(t, `first restore the last non-empty file with (.+)\.`)
 	in.run(tool + " " + strings.Replace(options, "FILE", filepath.Base(file), 1))
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 }

@@ -7,83 +7,101 @@ import (
 	"kafka-retention-exporter/internal/human"
 )
 
-// advise sets the advice and the commands of t from the plan of a decision.
-func (t *Text) advise(d *verdict.Decision) {
-	plan := &d.Plan
-	retirement := retirementAdvice(plan.Retirement)
-	switch {
-	case d.Risk == verdict.Unknown:
-		t.Advice = sentences("The runbook of KafkaRetentionForecastMissing has the fix for each reason.", retirement)
-		return
-	case d.Risk == verdict.Failover:
-		t.Advice = "Do not move leaders or restart the leader until it has read past them."
+// advise sets the advice and the commands from the plan of a decision.
+func (m *draft) advise(d *verdict.Decision) {
+	m.advice, m.further = adviceOnOffsets(d)
+	if len(m.further) == 0 {
+		m.advice = append(m.advice, sentence{essential, raiseAdvice(d)})
+	}
+	raise := d.Plan.Raise
+	if raise == nil {
 		return
 	}
-
-	cure := sentences(remedy(d), surgeRemedy(d.Evidence.Surge))
-	steps := ResetSteps(plan.Reset)
-	switch plan.Offsets {
-	case verdict.KeepOffsets:
-		t.Advice = sentences(cure, retirement)
-	case verdict.ResetOffsets:
-		t.Advice = sentences(resetAdvice(d), then(cure), retirement, "To reset it:")
-	case verdict.Rewind:
-		t.Advice = sentences(retirement, ifSkipWasReadAdvice(plan), toReadThem(steps))
-	case verdict.RestoreOffsets:
-		t.Advice = sentences("Restore its offsets before it starts.", retirement)
-	case verdict.SaveOffsets:
-		steps = Steps{saveOffsetsStep(d)}
-		t.Advice = sentences(cure, weeklyJobAdvice(plan), retirement, "If it cannot run in time, save its offsets:")
-	case verdict.ReadUnconsumed:
-		t.Advice = sentences(cure, retirement, toReadThem(steps))
-	case verdict.DeleteOffsets:
-		// The command that deletes them is left out, because Kafka has no dry run for it.
-		note := NoteOn(*plan.Standing)
-		t.Advice = note.Condition + ", delete its offsets with the command on the group's page. List them first:"
-		t.Command = note.Preview
-		return
-	}
-	t.setCommands(plan.Raise, steps)
-	if len(steps) == 0 {
-		t.Advice = sentences(t.Advice, raiseAdvice(d, t.RaiseWords))
+	m.raise = raise.Change.Command().Shell
+	if len(m.further) > 0 {
+		m.raiseNote = []sentence{{cost, "Keeps " + raiseWords(raise) + "."}, {essential, "Skip if already higher."}}
 	}
 }
 
-// setCommands sets the commands of t: first the one that raises the retention, and then the further steps. Either may be nil.
-func (t *Text) setCommands(raise *verdict.Raise, further Steps) {
-	if raise != nil {
-		command := raise.Change.Command()
-		t.Command, t.Strimzi = command.Shell, command.Strimzi
-		t.Raise, t.RaiseWords = raise.Limits, raise.Limits.Words(raise.ExtraDisk)
+func raiseWords(raise *verdict.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
+
+// adviceOnOffsets returns all advice and steps but those for a raise.
+func adviceOnOffsets(d *verdict.Decision) ([]sentence, Steps) {
+	plan := &d.Plan
+	retirement := sentence{answer, retirementAdvice(plan.Retirement)}
+	switch {
+	case d.Risk == verdict.Unknown:
+		return []sentence{{essential, "The runbook of KafkaRetentionForecastMissing has the fix for each reason."}, retirement}, nil
+	case d.Risk == verdict.Failover:
+		return []sentence{{essential, "Do not move leaders or restart the leader until it has read past them."}}, nil
 	}
-	if len(further) == 0 {
-		return
+
+	cure := sentences(remedy(d), surgeRemedy(d.Evidence.Surge))
+	checkpoint := sentence{essential, checkpointAdvice(d)}
+	steps := ResetSteps(plan.Reset)
+	switch plan.Offsets {
+	case verdict.ResetOffsets:
+		return []sentence{{essential, resetAdvice(d)}, {cause, then(cure)}, checkpoint, retirement, {essential, "Run:"}}, steps
+	case verdict.Rewind:
+		return []sentence{retirement, checkpoint, {essential, rewindAdvice(plan, steps)}}, steps
+	case verdict.RestoreOffsets:
+		return []sentence{{essential, "Restore its offsets before it starts."}, retirement}, steps
+	case verdict.SaveOffsets:
+		return []sentence{
+			{essential, cure}, {essential, lateStartAdvice(d)}, checkpoint, {answer, weeklyJobAdvice(plan)}, retirement,
+			{essential, "If it cannot run in time, save its offsets:"},
+		}, Steps{saveOffsetsStep(d)}
+	case verdict.ReadUnconsumed:
+		return []sentence{{cause, cure}, retirement, {essential, toReadThem(steps)}}, steps
+	case verdict.DeleteOffsets:
+		// The command that deletes them is left out, because Kafka has no dry run for it.
+		note := NoteOn(*plan.Standing)
+		advice := note.Condition + ", delete its offsets with the command on the group's page. List them first:"
+		return []sentence{{essential, advice}}, Steps{{Command: note.Preview}}
+	default:
+		return []sentence{{essential, cure}, {essential, lateStartAdvice(d)}, checkpoint, retirement}, steps
 	}
-	var steps Steps
-	if raise != nil {
-		steps = Steps{{t.Command, "This raises the retention to " + t.RaiseWords + "."}}
-	}
-	steps = append(steps, further...)
-	t.Command, t.Notes = steps.Commands(), steps.Notes()
 }
 
 // remedy returns the advice that removes the cause, or "" if the group needs none.
 func remedy(d *verdict.Decision) string {
 	ofCause := wordsFor(d.Cause).remedy(d)
-	isAboutExpiry := d.Risk == verdict.OffsetsExpire || d.Risk == verdict.OffsetsExpired
-	isDownOrStuck := d.Cause == verdict.Stalled && !d.Evidence.HasMembers
 	switch {
 	case d.Plan.MayBeStopped:
 		return sentences("Start its consumers if they do not run.", ofCause)
-	case isAboutExpiry && !isDownOrStuck:
-		return startConsumers // Only a consumer that runs keeps its offsets from expiring, whatever the cause is.
+	case mustRunToKeepOffsets(d):
+		return startConsumers
 	}
 	return ofCause
 }
 
+// mustRunToKeepOffsets reports whether the remedy is that for an expiry, whatever the cause is. A stalled group without
+// members has a remedy of its own, which covers that.
+func mustRunToKeepOffsets(d *verdict.Decision) bool {
+	isAboutExpiry := d.Risk == verdict.OffsetsExpire || d.Risk == verdict.OffsetsExpired
+	return isAboutExpiry && (d.Cause != verdict.Stalled || d.Evidence.HasMembers)
+}
+
+// lateStartAdvice goes with the advice to start a group, which will need a reset first once its deadline has passed.
+func lateStartAdvice(d *verdict.Decision) string {
+	isDown := d.Cause == verdict.NoMembers || d.Cause == verdict.Left || d.Cause == verdict.Stalled && mayBeDown(&d.Evidence)
+	if !d.HasDeadline || !isDown && !mustRunToKeepOffsets(d) {
+		return ""
+	}
+	return "After the deadline, see the group's page first."
+}
+
+// checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
+func checkpointAdvice(d *verdict.Decision) string {
+	if d.Evidence.ResetUnproven || d.Evidence.NeverJoined && !d.Plan.Reset.IsEmpty() {
+		return CheckpointNote
+	}
+	return ""
+}
+
 // resetAdvice says why a reset is needed. A consumer that runs moves past a deleted offset by itself.
 func resetAdvice(d *verdict.Decision) string {
-	const reason = ", or auto.offset.reset=latest will skip unread records."
+	const reason = ", or it may skip its backlog."
 	if d.Evidence.HasMembers && len(d.Plan.Reset.Offsets) == 0 {
 		return "If it is still stuck, reset it first" + reason
 	}
@@ -103,19 +121,21 @@ func toReadThem(steps Steps) string {
 	if len(steps) == 0 {
 		return ""
 	}
-	return "To read them:"
+	return "To read its unread records:"
 }
 
-// raiseAdvice introduces a raise as the only command, or leaves it to protect. kept describes the new limits.
-func raiseAdvice(d *verdict.Decision, kept string) string {
+// raiseAdvice introduces a raise as the only command, or leaves it to protect.
+func raiseAdvice(d *verdict.Decision) string {
 	raise := d.Plan.Raise
 	switch {
 	case d.Plan.ProtectRaises:
 		return "protect will raise the retention to buy time."
 	case raise == nil:
 		return ""
-	case raise.UndoesLowering:
-		return "To undo that change, keep " + kept + ":"
+	}
+	keep := ", keep " + raiseWords(raise) + ", unless the value is already higher:"
+	if raise.UndoesLowering {
+		return "To undo that change" + keep
 	}
 	bought := "time"
 	if raise.BuysInSurge > 0 && d.Evidence.Surge != (verdict.Surge{}) {
@@ -124,15 +144,21 @@ func raiseAdvice(d *verdict.Decision, kept string) string {
 	if d.Threat.Extended {
 		bought += " without protect, which will then leave the topic alone"
 	}
-	return "To buy " + bought + ", keep " + kept + ":"
+	return "To buy " + bought + keep
 }
 
-// ifSkipWasReadAdvice says how to end the alert of a group that has read the records that it may have skipped.
-func ifSkipWasReadAdvice(plan *verdict.Plan) string {
+// rewindAdvice says how to end the alert of a group that has read the records that it may have skipped, and introduces the
+// steps for one that has not.
+func rewindAdvice(plan *verdict.Plan, steps Steps) string {
+	end := "silence this alert."
 	if plan.HeldTopic != "" {
-		return "If it has read them, run protect release --force --topic=" + human.ShellWord(plan.HeldTopic) + " and silence this alert."
+		end = "run protect release --force --topic=" + human.ShellWord(plan.HeldTopic) + " and " + end
 	}
-	return "If it has read them, silence this alert."
+	otherwise := "Otherwise:"
+	if len(steps) == 0 {
+		otherwise = "Otherwise see the runbook."
+	}
+	return sentences("If it has read its backlog,", end, otherwise)
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {

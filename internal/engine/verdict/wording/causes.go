@@ -37,7 +37,7 @@ const (
 )
 
 var causes = []causeWords{
-	{verdict.NoMembers, "no members", "has stopped", noMembersText, advises(startConsumers)},
+	{verdict.NoMembers, "no members", "has stopped", says("It has no members."), advises(startConsumers)},
 	{verdict.Stalled, "stalled", "has stalled", stalledText, stalledRemedy},
 	{
 		verdict.OpenTransaction, "open transaction", "is blocked",
@@ -47,7 +47,7 @@ var causes = []causeWords{
 	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
 	{verdict.Rebalancing, "rebalancing", "is rebalancing", rebalancingText, rebalancingRemedy},
 	{verdict.Batch, "batch", "reads in batches", batchText, batchRemedy},
-	{verdict.OffsetReset, "offset reset", "was reset", says("It has moved past the gap."), advises(backfill)},
+	{verdict.OffsetReset, "offset reset", "was reset", resetText, advises(backfill)},
 	{
 		verdict.StaleOffsets, "stale offsets", "has stale offsets",
 		staleOffsetsText, advises("Check the consumer and the source of its offsets."),
@@ -89,23 +89,32 @@ func Causes() []verdict.Cause {
 // Cause returns the name of a cause for the status page and the check command. It is empty for NoCause.
 func Cause(c verdict.Cause) string { return wordsFor(c).name }
 
-func noMembersText(e *verdict.Evidence) string {
-	return sentences("It has no members.", noProgressText(e))
+func resetText(e *verdict.Evidence) string {
+	if e.ResetUnproven {
+		return "Its offsets were reset."
+	}
+	return "It has moved past the gap."
 }
 
 func stalledText(e *verdict.Evidence) string {
 	switch {
-	case !e.HasMembers:
-		return sentences("It has stopped committing"+whereText(e)+".", noProgressText(e))
+	case mayBeDown(e):
+		return "It has stopped committing" + whereText(e) + "."
 	case len(e.Partitions) > 0:
-		return sentences("It has stalled"+whereText(e)+".", noProgressText(e))
+		return "It has stalled" + whereText(e) + "."
 	}
-	return sentences("Its members do not commit.", noProgressText(e))
+	return "Its members do not commit."
 }
 
+// mayBeDown reports whether nothing shows that a consumer of the group runs.
+func mayBeDown(e *verdict.Evidence) bool { return !e.HasMembers && !e.CommitsElsewhere }
+
 func stalledRemedy(d *verdict.Decision) string {
-	if !d.Evidence.HasMembers {
-		return "Start its consumers, or find out why they do not commit."
+	switch e := &d.Evidence; {
+	case mayBeDown(e):
+		return "Start its consumers, or find out why they hang."
+	case e.CommitsElsewhere:
+		return "Find out why its running consumer does not commit" + whereText(e) + "."
 	}
 	return "Find out why its consumers do not commit."
 }
@@ -122,6 +131,8 @@ func slowRemedy(d *verdict.Decision) string {
 	switch {
 	case catchesUp && d.Threat.NoLossExpected:
 		return "It needs nothing if that lasts."
+	case catchesUp && d.Risk == verdict.Late:
+		return "It may still lose records, so see the group's page."
 	case catchesUp:
 		return ""
 	case d.Evidence.AnotherConsumerHelps:
@@ -174,7 +185,7 @@ func staleOffsetsText(e *verdict.Evidence) string {
 }
 
 func behindText(e *verdict.Evidence) string {
-	return sentences("It lags"+whereText(e)+", and its consumption rate is not known.", noProgressText(e), noCommitText(e))
+	return "It lags" + whereText(e) + ", and its consumption rate is not known."
 }
 
 func neverCommittedText(e *verdict.Evidence) string {

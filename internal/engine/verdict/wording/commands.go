@@ -19,7 +19,10 @@ func consumerGroupsCommand(group string) string {
 
 // executeNote asks for a wait, so that a poll sees the reset. Otherwise, a consumer that reads its whole backlog at once
 // would look as if it had skipped it.
-const executeNote = "Stop the group, repeat this with --execute in place of --dry-run, and wait a minute."
+const executeNote = "Stop the group, use --execute in place of --dry-run, and wait a minute."
+
+// CheckpointNote goes with each reset of a group that never joined.
+const CheckpointNote = "A job with its own checkpoint ignores a reset: see the runbook."
 
 // ResetSteps returns the dry runs of a reset, or nil if it is empty. Someone may run them much later, so each is either right at
 // any time or says when it no longer is.
@@ -87,7 +90,7 @@ func saveOffsetsStep(d *verdict.Decision) Step {
 	}
 	return Step{
 		Command: consumerGroupsCommand(group) + export + " >" + fileName(group) + "-offsets-$(date +%s).csv",
-		Note:    "After an expiry, restore them first from the last file that is not empty, with --reset-offsets --from-file FILE --execute.",
+		Note:    "After an expiry, first restore the last non-empty file with --reset-offsets --from-file FILE --execute.",
 	}
 }
 

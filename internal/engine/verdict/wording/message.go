@@ -1,7 +1,7 @@
 package wording
 
 import (
-	"strings"
+	"slices"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 )
@@ -10,43 +10,25 @@ import (
 const MaxMessage = 1000
 
 // Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
-// the commands stay and sentences go, beginning with the least important. The group's page has them all.
+// the commands stay and sentences go, in the order of their importance. The group's page has them all.
 func Message(d *verdict.Decision, login Login) string {
-	withoutSideAdvice := *d
-	withoutSideAdvice.Plan.Retirement, withoutSideAdvice.Plan.MayRunWeekly = verdict.NotRetired, false
-
-	first, t := headline(d), Of(d)
-	commands := login.AddTo(t.Steps().MessageSuffix())
-	if message := sentences(first, t.Why, t.What, t.Advice) + commands; len(message) <= MaxMessage {
+	m := draftOf(d)
+	prose := slices.Concat([]sentence{{essential, headline(d)}}, m.why, m.what, []sentence{{answer, pagingText(d.Paging)}}, m.advice)
+	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
+	if message, fits := fit(prose, commands); fits {
 		return message
 	}
-	advice := Of(&withoutSideAdvice).Advice
-	protection := "" // The end of a protection outlasts the other explanations, because it says how urgent the page is.
-	if d.Risk == verdict.Retention {
-		protection = protectionText(&d.Threat)
-	}
-	for _, explanation := range []string{sentences(t.Why, t.What), sentences(t.Why, protection, pagingText(d.Paging)), protection, ""} {
-		if message := sentences(first, explanation, advice) + commands; len(message) <= MaxMessage {
-			return message
-		}
-	}
-	if message := first + " " + login.AddTo(bareSteps(&withoutSideAdvice)); len(message) <= MaxMessage {
-		return message
-	}
-	return sentences(first, t.Why, t.What, advice, t.referral())
+	message, _ := fit(prose, func(importance) string { return " " + m.steps(essential).referral() })
+	return message
 }
 
-// bareSteps returns the steps of a decision with as few words as keep them safe.
-func bareSteps(d *verdict.Decision) string {
-	t := Of(d)
-	steps := t.Steps()
-	if t.RaiseWords != "" {
-		steps[0].Note = ""
+// fit leaves out the least important sentences until they and an ending fit into a message.
+func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
+	for least := background; least <= essential && !fits; least++ {
+		message = join(prose, least) + ending(least)
+		fits = len(message) <= MaxMessage
 	}
-	if d.Plan.Offsets == verdict.ResetOffsets {
-		t.Advice = "Reset it before it starts:"
-	}
-	return t.Advice + steps.MessageSuffix()
+	return message, fits
 }
 
 // Message returns a text as one string, with the commands last. If that is longer than MaxMessage, it refers to the
@@ -56,12 +38,12 @@ func (t Text) Message() string {
 	if whole := prose + t.Steps().MessageSuffix(); len(whole) <= MaxMessage {
 		return whole
 	}
-	return sentences(prose, t.referral())
+	return sentences(prose, t.Steps().referral())
 }
 
 // referral stands in for commands that do not fit into a message.
-func (t Text) referral() string {
-	if strings.Contains(t.Command, "\n") {
+func (s Steps) referral() string {
+	if len(s) > 1 {
 		return "The steps are on the group's page."
 	}
 	return "The command is on the group's page."

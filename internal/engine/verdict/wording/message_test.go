@@ -62,7 +62,7 @@ func TestShortenedPageKeepsTheEndOfAProtection(t *testing.T) {
 			},
 		}
 		message := Message(d, NoLogin)
-		hasCause, hasThreat := strings.Contains(message, why(d)), strings.Contains(message, retentionText(&d.Threat))
+		hasCause, hasThreat := strings.Contains(message, "It has no members."), strings.Contains(message, retentionText(&d.Threat))
 		if hasCause && !hasThreat {
 			shortened++
 		}

@@ -39,6 +39,9 @@ func Loss(l verdict.Loss) string {
 // TimeLeft returns the time until a verdict's deadline. After a loss it is the time until the next one, and empty if
 // none is forecast. An alert without a deadline says what it is about, because "no loss expected" would contradict it.
 func TimeLeft(v *verdict.Verdict, loss verdict.Loss, now model.Instant) string {
+	if v.Requirement.Exempt() {
+		return "not required"
+	}
 	if loss != verdict.NoLoss {
 		return nextLoss(v.Deadline.Or(model.Forever), now)
 	}

@@ -2,9 +2,9 @@
 // decisions, and decides nothing itself.
 //
 //   - causes.go has the name, the sentence and the remedy of each cause.
-//   - threat.go says what has happened and will happen to the records.
+//   - threat.go says what will happen to the records, and losses.go what has happened.
 //   - advice.go says what to do, and commands.go has the commands for that.
-//   - message.go joins those into the message of an alert, after a headline.
+//   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
 package wording
 
@@ -63,9 +63,14 @@ func ToSave(d *verdict.Decision) verdict.Text {
 	if d.Saved != nil {
 		return *d.Saved
 	}
-	t := Text{Why: why(d), What: sentences(what(d), loweredText(d.Threat.Lowered))}
-	t.advise(d)
-	return verdict.Text(t)
+	m := draftOf(d)
+	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: join(m.advice, background)}
+	steps := m.steps(background)
+	t.Command, t.Notes = steps.Commands(), steps.Notes()
+	if raise := d.Plan.Raise; raise != nil {
+		t.Strimzi, t.Raise, t.RaiseWords = raise.Change.Command().Strimzi, raise.Limits, raiseWords(raise)
+	}
+	return t
 }
 
 // Steps returns each line of Command with its note.

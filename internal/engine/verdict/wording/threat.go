@@ -2,42 +2,56 @@ package wording
 
 import (
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/model"
 )
 
 const belowLogStartText = "Its committed offset is below the log start"
 
 // why returns the sentences on the records that are lost so far, and on the cause.
-func why(d *verdict.Decision) string {
-	lost := lostText(d.Threat.Lost)
+func why(d *verdict.Decision) []sentence {
+	lost, e := sentence{loss, lostText(d.Threat.Lost)}, &d.Evidence
 	switch d.Risk {
 	case verdict.Skipped:
-		return sentences(lost, jumpCauseText(d.Threat.Jump))
+		return []sentence{lost, {cause, jumpCauseText(d.Threat.Jump)}}
 	case verdict.Lost: // The group's present state follows under what.
-		return lost
+		return []sentence{lost}
 	default:
-		return sentences(lost, wordsFor(d.Cause).sentence(&d.Evidence), surgeText(d.Evidence.Surge))
+		return []sentence{
+			lost, {cause, wordsFor(d.Cause).sentence(e)}, {figure, noProgressText(e)}, {figure, noCommitText(e)}, {figure, surgeText(e.Surge)},
+		}
 	}
 }
 
 // what returns the sentences that say what will happen to the group's records.
-func what(d *verdict.Decision) string {
+func what(d *verdict.Decision) []sentence {
+	t := &d.Threat
+	lowered := sentence{cause, loweredText(t.Lowered)}
+	switch d.Risk {
+	case verdict.Retention, verdict.RetentionUsed:
+		return []sentence{
+			{background, riskText(d)}, {background, expiryBesideText(t.Expiry)}, {cause, protectionText(t)}, {background, uncommittedText(d)}, lowered,
+		}
+	case verdict.OffsetsExpire, verdict.OffsetsExpired:
+		return []sentence{{figure, expiryText(d)}, {background, expiryEffectText(d)}, {background, deletionBesideText(t)}, lowered}
+	case verdict.Skipped:
+		return []sentence{{loss, jumpText(t.Jump)}, {background, endOfPageText(d)}, lowered}
+	default:
+		return []sentence{{background, riskText(d)}, lowered}
+	}
+}
+
+// riskText describes a risk that is neither an expiry nor a skip.
+func riskText(d *verdict.Decision) string {
 	t := &d.Threat
 	switch d.Risk {
 	case verdict.Retention:
-		return sentences(retentionText(t), expiryBesideText(t.Expiry), protectionText(t), uncommittedText(d))
+		return retentionText(t)
 	case verdict.RetentionUsed:
-		return sentences(usedText(t), expiryBesideText(t.Expiry), protectionText(t), uncommittedText(d))
+		return usedText(t)
 	case verdict.Losing:
 		return losingText(t)
 	case verdict.Lost:
 		return pastLossText(d)
-	case verdict.Skipped:
-		return jumpText(d)
-	case verdict.OffsetsExpire, verdict.OffsetsExpired:
-		return sentences(expiryText(d), deletionBesideText(t))
 	case verdict.Tombstones:
 		return "Compaction may remove tombstones that it has not read (delete.retention.ms), and it would then keep deleted keys." +
 			" A higher delete.retention.ms does not keep the tombstones that are already compacted."
@@ -47,9 +61,9 @@ func what(d *verdict.Decision) string {
 		return lateText(t)
 	case verdict.Unknown:
 		return missingText(d)
-	case verdict.NoRisk: // No decision has this risk.
+	default:
+		return ""
 	}
-	return ""
 }
 
 func missingText(d *verdict.Decision) string {
@@ -170,15 +184,24 @@ func expiryText(d *verdict.Decision) string {
 	if d.Risk == verdict.OffsetsExpired {
 		return "Its committed offsets have expired, so auto.offset.reset=earliest would read the whole log again."
 	}
-	expiry := "Its committed offsets " + expiryWords(e) + " (offsets.retention.minutes), whatever the topic's retention."
-	if d.Plan.Offsets == verdict.ResetOffsets {
-		return expiry // The advice to reset the offsets explains the effect.
+	return "Its committed offsets " + expiryWords(e) + " (offsets.retention.minutes), whatever the topic's retention."
+}
+
+// expiryEffectText says what a consumer does that starts after the expiry.
+func expiryEffectText(d *verdict.Decision) string {
+	var ofCheckpoint string
+	if d.Evidence.NeverJoined {
+		ofCheckpoint = "A job misses nothing if it is restored from its own checkpoint before retention deletes its records."
+	}
+	isExplained := d.Risk == verdict.OffsetsExpired || d.Plan.Offsets == verdict.ResetOffsets || d.Threat.Expiry.Restored
+	if isExplained {
+		return ofCheckpoint
 	}
 	skipped := "what is written until it starts"
-	if e.HasUnread {
+	if d.Threat.Expiry.HasUnread {
 		skipped = "its unread records"
 	}
-	return expiry + " With auto.offset.reset=latest it will then skip " + skipped + "; with earliest it reads the whole log again."
+	return sentences("With auto.offset.reset=latest it will then skip "+skipped+"; with earliest it reads the whole log again.", ofCheckpoint)
 }
 
 // expiryWords returns the verb and the time of a coming expiry. An estimated expiry only "may" happen.
@@ -202,70 +225,4 @@ func deletionBesideText(t *verdict.Threat) string {
 		return ""
 	}
 	return sentences("Its unread records "+will(t)+" also be deleted soon by "+limitsText(t.Deletion)+".", protectionText(t))
-}
-
-// lostText says how many offsets were deleted unread, and by what if that was not the retention. lost may be nil.
-func lostText(lost *verdict.LostRecords) string {
-	var text string
-	switch {
-	case lost == nil:
-		return ""
-	case lost.Offsets == 0:
-		text = "Records were deleted before it read them."
-	case lost.Offsets == 1:
-		text = "1 offset was deleted before it read it."
-	case lost.IsEstimate:
-		text = "About " + roughCount(lost.Offsets) + " offsets were deleted before it read them."
-	default:
-		text = human.Int(lost.Offsets) + " offsets were deleted before it read them."
-	}
-	switch {
-	case lost.Recreated:
-		return text + " The topic was deleted and created again."
-	case lost.WereNotDue:
-		return text + " They were not due yet, so look for a call of DeleteRecords or a changed config."
-	}
-	return text
-}
-
-// pastLossText says where a group stands that has lost records, and is not about to lose more.
-func pastLossText(d *verdict.Decision) string {
-	switch lost := d.Threat.Lost; {
-	case lost != nil && lost.Recreated:
-		return ""
-	case len(d.Threat.Uncommitted) > 0:
-		return uncommittedText(d)
-	}
-	return wordsFor(d.Cause).sentence(&d.Evidence)
-}
-
-func jumpCauseText(jump *verdict.Jump) string {
-	switch {
-	case jump.Unwatched:
-		return "It has reached the log end while the exporter could not watch it."
-	case jump.AfterExpiry:
-		return "Its committed offsets had reached their expiry, and it has jumped to the log end."
-	}
-	return "It has jumped to the log end."
-}
-
-// jumpText says that the group has either read or skipped the records that its offset has passed.
-func jumpText(d *verdict.Decision) string {
-	jump := d.Threat.Jump
-	stillReadable := ", which can still be read until retention deletes them."
-	if jump.Readable < jump.Skipped {
-		stillReadable = ", of which some can still be read until retention deletes them."
-	}
-	// The log end at the time of the jump is known only to within a poll.
-	rough := roughCount(jump.Skipped)
-	text := "It has either read or skipped about " + rough + singularIfOne(rough, " record", " records") + stillReadable +
-		" With auto.offset.reset=latest it has skipped them."
-	if jump.Unwatched {
-		text = "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped up to " +
-			human.Count(jump.Skipped, "record") + stillReadable + " If it missed any, its consumers have logged an offset reset."
-	}
-	if d.Alert == verdict.RecordsLost {
-		text += " This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
-	}
-	return text
 }

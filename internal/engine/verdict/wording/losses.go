@@ -1,0 +1,91 @@
+package wording
+
+import (
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+)
+
+// lostText says how many offsets were deleted unread, and by what if that was not the retention. lost may be nil.
+func lostText(lost *verdict.LostRecords) string {
+	var text string
+	switch {
+	case lost == nil:
+		return ""
+	case lost.Offsets == 0 && lost.Backfill > 0:
+		return "Of the offsets that it may have missed, " + human.Int(lost.Backfill) + " are gone."
+	case lost.Offsets == 0:
+		text = "Records were deleted before it read them."
+	case lost.Offsets == 1:
+		text = "1 offset was deleted before it read it."
+	case lost.IsEstimate:
+		text = "About " + roughCount(lost.Offsets) + " offsets were deleted before it read them."
+	default:
+		text = human.Int(lost.Offsets) + " offsets were deleted before it read them."
+	}
+	if lost.Backfill > 0 {
+		text += " With those that it may have skipped, " + human.Int(lost.Backfill) + " are gone."
+	}
+	switch {
+	case lost.Recreated:
+		return text + " The topic was deleted and created again."
+	case lost.WereNotDue:
+		return text + " They were not due yet, so look for a call of DeleteRecords or a changed config."
+	}
+	return text
+}
+
+// pastLossText says where a group stands that has lost records, and is not about to lose more.
+func pastLossText(d *verdict.Decision) string {
+	switch lost := d.Threat.Lost; {
+	case lost != nil && lost.Recreated:
+		return ""
+	case len(d.Threat.Uncommitted) > 0:
+		return uncommittedText(d)
+	}
+	return wordsFor(d.Cause).sentence(&d.Evidence)
+}
+
+// jumpCauseText says what came before a jump.
+func jumpCauseText(jump *verdict.Jump) string {
+	switch {
+	case jump.AfterRewind:
+		return "It was rewound, but no commit shows that it read there."
+	case jump.AfterReset:
+		return "It was reset, and its next commit was at the log end."
+	case jump.Unwatched:
+		return "It has reached the log end while the exporter could not watch it."
+	case jump.AfterExpiry:
+		return "Its offsets had reached their expiry, and it has jumped to the log end."
+	}
+	return "It has jumped to the log end."
+}
+
+// jumpText says that the group has either read or skipped the records that its offset has passed, and how to tell.
+func jumpText(jump *verdict.Jump) string {
+	readable := ", which can still be read"
+	if jump.Readable < jump.Skipped {
+		readable = ", some of which can still be read"
+	}
+	// The log end at the time of the jump is known only to within a poll.
+	rough := roughCount(jump.Skipped)
+	either := "It has either read or skipped about " + rough + singularIfOne(rough, " record", " records") + readable + ". "
+	switch {
+	case jump.AfterRewind:
+		return either + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
+	case jump.AfterReset:
+		return either + "If it ignored the reset, auto.offset.reset=latest has skipped them."
+	case jump.Unwatched:
+		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped up to " +
+			human.Count(jump.Skipped, "record") + readable + ". If it missed any, its consumers have logged an offset reset."
+	}
+	return either + "With auto.offset.reset=latest it has skipped them."
+}
+
+func endOfPageText(d *verdict.Decision) string {
+	if d.Alert != verdict.RecordsLost {
+		return ""
+	}
+	return "This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
+}
