@@ -1,0 +1,108 @@
+package frameworks
+
+import (
+	"fmt"
+	"os/exec"
+	"regexp"
+	"strings"
+
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+)
+
+// A group loses records and skips the rest. Retention deletes some of those before the operator pastes the rewind.
+func skippedRecordsAreDeleted(s *scene) {
+	s.runConsole(harness.Earliest)
+	backlog := s.writeBacklog(100, 300, 1000, 1000)
+	lost, deletedAfterSkip, readAgain := backlog[0], backlog[1], backlog[2]
+	s.expire(lost)
+	s.awaitAlert("critical", deletedText(lost))
+
+	s.runConsole(harness.Latest)
+	s.awaitLosses("the skip", func(l loss) bool { return l.Skipped.From == lost.To })
+	page := s.awaitAlert("critical", eitherReadOrSkipped, "--reset-offsets")
+	s.expire(deletedAfterSkip)
+	gone := span{lost.From, deletedAfterSkip.To}
+	s.awaitLosses("a larger backfill", func(l loss) bool { return l.Backfill.span == gone && l.Backfill.Growing })
+	s.wantBackfillOnPage(gone, true)
+
+	s.pasteReset(page)
+	s.awaitCommit(gone.To)
+	s.runConsole(harness.Latest)
+	s.wantNoGap(gone)
+
+	s.expire(readAgain)
+	s.awaitFreshPoll()
+	s.wantNoGap(gone)
+	s.wantBackfillOnPage(gone, false)
+	s.wantBackfillInLog(gone)
+	s.wantBackfillInCheck(gone)
+	s.wantCountedAsLost(lost)
+}
+
+// runConsole runs the console consumer until it has committed the log end.
+func (s *scene) runConsole(reset harness.ResetPolicy) {
+	consumer := s.startConsole(reset)
+	for range 2 { // The exporter must see the group advance.
+		s.writeUntilRead()
+		s.awaitCommit(s.logEnd())
+	}
+	consumer.Stop(endtoend.Patience)
+}
+
+const eitherReadOrSkipped = "either read or skipped"
+
+func deletedText(gone span) string {
+	return human.Int(partitions*gone.size()) + " offsets were deleted before it read them."
+}
+
+func (s *scene) wantBackfillOnPage(gone span, growing bool) {
+	s.t.Helper()
+	page := string(s.get("/group?name=" + s.group))
+	sentence := fmt.Sprintf("Backfill offsets %s to %s,", human.Int(gone.From), human.Int(gone.To-1))
+	if n := strings.Count(page, sentence); n != partitions {
+		s.t.Errorf("the group's page says %q %d times, want once for each partition", sentence, n)
+	}
+	if says := strings.Contains(page, "This range can still grow."); says != growing {
+		s.t.Errorf("the group's page says that the range can grow: %v, want %v", says, growing)
+	}
+}
+
+// wantBackfillInLog checks the last line about each partition.
+func (s *scene) wantBackfillInLog(gone span) {
+	s.t.Helper()
+	for p := range partitions {
+		lines := regexp.MustCompile(fmt.Sprintf(` partition=%d .* backfill_from=.*`, p)).FindAllString(s.exporter.Log(), -1)
+		if len(lines) == 0 {
+			s.t.Fatalf("the log has no backfill for partition %d", p)
+		}
+		s.wantSaying("the log", lines[len(lines)-1], fmt.Sprintf("backfill_from=%d backfill_to=%d ", gone.From, gone.To))
+	}
+}
+
+func (s *scene) wantBackfillInCheck(gone span) {
+	s.t.Helper()
+	check := exec.CommandContext(s.t.Context(), s.programs.exporter, "check", "--from="+s.address)
+	out, err := check.CombinedOutput()
+	if check.ProcessState.ExitCode() != answers.ExitRisk {
+		s.t.Errorf("check ended with %v, want the exit code %d", err, answers.ExitRisk)
+	}
+	s.wantSaying("check", strings.Join(strings.Fields(string(out)), " "), human.Int(partitions*gone.size())+" are gone.")
+	var total int64
+	for _, risk := range s.check().Risks {
+		total += risk.Backfill
+	}
+	if want := partitions * gone.size(); total != want {
+		s.t.Errorf("the JSON of check has %d records to backfill, want %d", total, want)
+	}
+}
+
+// wantCountedAsLost checks the counter, which has each lost offset once, and none that was skipped first.
+func (s *scene) wantCountedAsLost(lost span) {
+	s.t.Helper()
+	if got, want := s.exporter.Scrape().Lost(), partitions*lost.size(); got != float64(want) {
+		s.t.Errorf("%g records are counted as lost, want %d", got, want)
+	}
+}
