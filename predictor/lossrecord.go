@@ -86,7 +86,7 @@ type LossRecord struct {
 	ReadableUntil model.Maybe[model.Instant] `json:"-"`
 	// ReadableFromTime is no earlier than the timestamp at the first offset of Readable, or 0 if unknown.
 	ReadableFromTime model.Instant `json:"-"`
-	// AtGap is true while the group has not read past Deleted, so that the next deletion adds to it.
+	// AtGap is true while the group is not known to have read past Deleted, so that the loss can grow.
 	AtGap bool `json:"-"`
 	// RecentDoubt is true for a day from DoubtedAt, while some of the offsets in doubt are still in the log.
 	RecentDoubt bool `json:"-"`
@@ -120,6 +120,7 @@ func (l *lossRecords) add(r LossRecord) {
 	old := l.newest[r.Key()]
 	if old != nil && r.AutoReset && old.hasSkipped(&r) {
 		old.AutoReset = true
+		old.DoubtedAt = max(old.DoubtedAt, r.DoubtedAt)
 		old.Skipped.From = min(old.Skipped.From, r.Skipped.From) // The record may have left out presumed markers.
 		return
 	}
@@ -312,14 +313,15 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 	return out
 }
 
-// isAtGap reports whether the next deletion would extend a stored record, because its group has not read past it.
+// isAtGap reports whether the next deletion would extend a stored record, because its group is not known to have read past it.
 func (p *Predictor) isAtGap(r *LossRecord, log *history.Log) bool {
 	pair := p.pairs.get(r.Key())
 	if pair == nil || p.losses.newest[r.Key()] != r || r.Skipped.Len() > 0 {
 		return false
 	}
 	next := pair.Offset().Value
-	return next <= r.Deleted.To && next < log.End()
+	hasNotReadPast := next <= r.Deleted.To && next < log.End()
+	return hasNotReadPast || pair.JumpUnconfirmed()
 }
 
 // latestTimestamp returns a bound on the timestamps up to and including an offset: the lower of an earlier bound and
