@@ -44,14 +44,14 @@ var missingRules = []missingRule{
 		mutant.Replace("predictor/rewind.go", "!p.groups.NeverJoined(r.Group)", "true")},
 
 	{"a page ends without a new fact", "TestQuietTopics",
-		mutant.Replace(verdictPackage+"/decide.go", "finder.holdPage()", "")},
+		mutant.Replace(verdictPackage+"/decide.go", "finder.markOpenPage()", "")},
 	{"a resume at the log end is silent", "TestQuietTopics",
 		mutant.Replace(pairStatePackage+"/observe.go", "q.noteResumeAtEnd(poll)", "")},
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
 		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
 
 	{"a visitor pages", "TestOrdinaryCompany SEED=38",
-		mutant.Replace(verdictPackage+"/lifecycle.go", "isVisitor := l.isVisitor()", "isVisitor := false")},
+		mutant.Replace(verdictPackage+"/pager.go", "visitor.when(s.isVisitor())", "0")},
 	{"a replacing group is a visitor", "TestOrdinaryCompany SEED=164",
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 

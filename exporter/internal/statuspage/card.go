@@ -96,6 +96,9 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 		if a.Name != verdict.HalfUsed && !strings.Contains(text.What, what) { // every table has the used ratio
 			c.OtherSentences = appendNew(c.OtherSentences, what)
 		}
+		if why := wording.WhyNoPage(a.Decision.Paging); !strings.Contains(text.What, why) {
+			c.OtherSentences = appendNew(c.OtherSentences, why)
+		}
 	}
 }
 

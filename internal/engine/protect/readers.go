@@ -144,7 +144,7 @@ func mayNeedRaise(f *predictor.Forecast) bool {
 	if !verdict.Reads(f) {
 		return false
 	}
-	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && !f.LooksUnused
+	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && verdict.ExpiryCounts(f)
 	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 

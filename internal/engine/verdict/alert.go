@@ -11,7 +11,7 @@ import (
 // state is what an alert carries from one report to the next. [lifecycle.alert] describes how it changes. The JSON tags
 // define its format in the state file.
 type state struct {
-	// Severity is warning or critical. It is the severity before [lifecycle.capSeverities] lowers it.
+	// Severity is warning or critical. It is the severity before [lifecycle.lowerToInfo] lowers it.
 	Severity Severity `json:"s"`
 	// Risk, Cause and Partition say what the alert's message is about: what will happen, why, and on which partition.
 	Risk      Risk  `json:"r"`
@@ -49,6 +49,8 @@ type state struct {
 	StaleSince model.Instant `json:"to,omitempty"`
 }
 
+func (s *state) pageIsDue(now model.Instant) bool { return s.PageAt != 0 && s.PageAt <= now }
+
 // alerts are the alerts of one group on one topic.
 type alerts []Alert
 
@@ -78,10 +80,13 @@ func (as alerts) withID(id alertID) Alert {
 // hasStopped reports whether the alert's cause is that its group reads nothing.
 func (a *Alert) hasStopped() bool { return a.state.Cause == NoMembers || a.state.Cause == Stalled }
 
-// isPageForLoss reports whether an alert for a predicted or an actual loss is critical, before its severity is capped.
-func (a Alert) isPageForLoss() bool {
-	return (a.Name == LossPredicted || a.Name == RecordsLost) && a.state.Severity == alertconfig.Critical
+// isUrgentLoss reports whether an alert is about lost records, or pages for a predicted loss.
+func (a Alert) isUrgentLoss() bool {
+	return a.Name == RecordsLost || a.Name == LossPredicted && a.pages()
 }
+
+// pages reports whether an alert is critical. Older state files have that severity for a visitor too.
+func (a Alert) pages() bool { return a.state.Severity == alertconfig.Critical && !a.state.Visitor }
 
 // compareAlerts orders the most urgent alert first: by severity, then by kind of alert, then by deadline. Status and
 // Reason break a tie, so that the order is the same in every report.

@@ -28,15 +28,16 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	needsAttention := len(finder.conditions) > 0 || len(s.previous) > 0 || finder.lacksForecast
 	if needsAttention {
 		s.thresholds = thresholds{s.settings.For(s.group, s.topic), s.now}
+		s.pager = newPager(s)
 		finder.addMissingRates()
-		finder.holdPage()
+		finder.markOpenPage()
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
 		v.Owner = s.thresholds.Owner
 		v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return LostRecently(f, s.now) })
 		v.summarize(&finder.risks)
+		v.Expiry = finder.firstExpiry()
 	}
-	v.Expiry = finder.expiry
 	v.established = s.isEstablished(v)
 }
 
@@ -45,7 +46,7 @@ func (d *decider) alertsFor(r *risks) alerts {
 	l := &d.lifecycle
 	*l = lifecycle{situation: r.situation, risks: r, raised: l.raised[:0]}
 	l.raiseAlerts()
-	l.capSeverities()
+	l.lowerToInfo()
 	l.markNeededReset()
 	l.dropMissingBesidePage()
 	l.notePaging()

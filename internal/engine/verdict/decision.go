@@ -29,10 +29,21 @@ type Paging uint8
 
 // These are the values of a Paging.
 const (
-	PagingUnstated   Paging = iota
-	PageFollows             // The group has stopped, and will page unless someone acts.
-	NoPageForVisitor        // The group does not page, because it is a visitor.
-	PageIsOpen              // The group pages, with a time left that a missing forecast may make wrong.
+	PagingUnstated    Paging = iota
+	PageFollows              // The group will page unless something changes.
+	NoPageForVisitor         // The group does not page, because it is a visitor.
+	PageIsOpen               // The group pages.
+	NoPageByOverrides        // The overrides file limits the severity.
+	NoPageByPolicy           // The policy of protect says "page: false".
+
+	// The other values are the reasons in doubtTable.
+
+	NoPageIfRetired
+	NoPageWithoutOffset
+	NoPageForMarkers
+	NoPageIfUnused
+	NoPageIfRenewed
+	NoPageUntilStopped
 )
 
 // noForecast returns the decision for a group that has no alert, and no forecast for that reason.

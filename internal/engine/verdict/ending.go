@@ -1,6 +1,6 @@
 package verdict
 
-// This file decides whether a page for a loss may end. It ends only on a new fact:
+// This file finds the risks that continue an open page. A page ends only on a new fact:
 //
 //   - The group has committed another offset, has been replaced, or has left the topic.
 //   - Its offsets were renewed, or were deleted with the group or the topic.
@@ -18,9 +18,9 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// holdPage changes rf.conditions so that the page of the last verdict stays on each partition where it has no new fact.
-func (rf *riskFinder) holdPage() {
-	i := slices.IndexFunc(rf.previous, Alert.isPageForLoss)
+// markOpenPage marks the conditions that continue the page of the last verdict, because their partition has no new fact.
+func (rf *riskFinder) markOpenPage() {
+	i := slices.IndexFunc(rf.previous, Alert.isUrgentLoss)
 	if i < 0 {
 		return
 	}
@@ -29,21 +29,24 @@ func (rf *riskFinder) holdPage() {
 		if StatusOf(f).Retired() {
 			continue
 		}
-		// The page also goes on for a partition that has not raised it, if the same cure is needed there.
 		raisedPage := slices.Contains(page.state.Partitions, f.Key.Partition)
+		var open *condition
 		switch {
 		case page.Name == RecordsLost && isBelowLogStart(f):
 			rf.add(lostCondition(f))
-		case f.ExpiredUnread.IsKnown() && (raisedPage || rf.expiryCanPage(f, f.ExpiredUnread.Or(0))):
-			rf.keepCritical(f, OffsetsExpired)
+		case f.ExpiredUnread.IsKnown() && (raisedPage || f.ExpiredUnread.Or(0) > 0):
+			open = rf.keepUrgent(f, OffsetsExpired) // A partition that has not raised the page needs the same cure.
 		case !raisedPage:
 			continue
 		case isOutOfRange(f):
-			rf.holdOutOfRange(f)
+			open = rf.keepOutOfRange(f)
 		case StatusOf(f) == predictor.StatusRemainder:
-			rf.holdRemainder(f)
+			open = rf.conditionOf(f, Retention)
 		case page.state.Risk == OffsetsExpire && rf.renewalIsUnproven(f):
-			rf.keepCritical(f, OffsetsExpire)
+			open = rf.keepUrgent(f, OffsetsExpire)
+		}
+		if open != nil && raisedPage {
+			open.id, open.hasOpenPage = alertID{name: LossPredicted}, page.pages()
 		}
 	}
 }
@@ -57,27 +60,22 @@ func (rf *riskFinder) conditionOf(f *predictor.Forecast, risk Risk) *condition {
 	return &rf.conditions[i]
 }
 
-// keepCritical makes a risk on the partition of f page whatever its deadline, if the partition still has that risk.
-func (rf *riskFinder) keepCritical(f *predictor.Forecast, risk Risk) {
-	if c := rf.conditionOf(f, risk); c != nil {
+// keepUrgent makes a risk on the partition of f urgent whatever its deadline. It returns nil if there is no such risk.
+func (rf *riskFinder) keepUrgent(f *predictor.Forecast, risk Risk) *condition {
+	c := rf.conditionOf(f, risk)
+	if c != nil {
 		c.minSeverity = alertconfig.Critical
 	}
+	return c
 }
 
-// holdOutOfRange keeps the page of a group whose offset has been deleted, even if no loss was counted for that.
-func (rf *riskFinder) holdOutOfRange(f *predictor.Forecast) {
+// keepOutOfRange returns an urgent condition for a group whose offset has been deleted, even if no loss was counted for that.
+func (rf *riskFinder) keepOutOfRange(f *predictor.Forecast) *condition {
 	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
-	rf.add(condition{id: alertID{name: LossPredicted}, risk: Losing, deadline: rf.nextDeletion(f), pair: f, minSeverity: alertconfig.Critical})
-}
-
-// holdRemainder lets the deletion of a few unread offsets go on paging, although they now look like a remainder.
-func (rf *riskFinder) holdRemainder(f *predictor.Forecast) {
-	if c := rf.conditionOf(f, Retention); c != nil {
-		c.id = alertID{name: LossPredicted}
-		c.allowPage(usualRetention(f))
-	}
+	rf.add(condition{risk: Losing, deadline: rf.nextDeletion(f), pair: f})
+	return rf.keepUrgent(f, Losing)
 }
 
 // renewalIsUnproven reports whether a stopped consumer with assign() has only been inferred to have committed its offset

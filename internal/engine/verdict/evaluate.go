@@ -169,7 +169,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		extension := in.Extensions[v.Topic]
 		s = situation{
 			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group],
-			extended: extension.Original != nil, protection: extension.Groups[v.Group], pairs: s.pairs[:0],
+			extended: extension.Original != nil, protection: extension.Groups[v.Group], pairs: s.pairs[:0], inferred: s.inferred[:0],
 			maxLag: in.Settings.MaxLag(v.Group, v.Topic),
 		}
 		if in.Cover != nil {
@@ -180,10 +180,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 			s.previous = last.Alerts
 		}
 		s.trackDepartures(v, last)
-		forecasts = e.forecastsToJudge(v, extension, forecasts)
-		for n := range forecasts {
-			s.pairs = append(s.pairs, &forecasts[n])
-		}
+		forecasts = s.loadPairs(v, extension, forecasts)
 		j.resumeAbsent(&s)
 		d.decide(&s, v)
 		j.rememberAbsent(&s, v.Alerts)
@@ -216,19 +213,21 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	return e
 }
 
-// forecastsToJudge returns adjusted copies of the forecasts for the partitions of v. If protect has raised the
+// loadPairs sets s.pairs to adjusted copies of the forecasts for the partitions of v. If protect has raised the
 // retention, they are the forecasts under the original one. Their status follows v.Requirement, which says whether the
-// group must read the topic, and values older than e.maxAge are unknown. The result reuses the memory of buffer.
-func (e *evaluation) forecastsToJudge(v *Verdict, extension Extension, buffer []predictor.Forecast) []predictor.Forecast {
+// group must read the topic, and values older than s.maxAge are unknown. The copies are in buffer, which is returned.
+func (s *situation) loadPairs(v *Verdict, extension Extension, buffer []predictor.Forecast) []predictor.Forecast {
 	count := v.To - v.From
 	forecasts := slices.Grow(buffer[:0], count)[:count]
 	for n := range forecasts {
 		f := &forecasts[n]
-		*f = e.report.Pair(v.From + n)
+		*f = s.report.Pair(v.From + n)
 		extension.useOriginal(f)
+		s.pairs = append(s.pairs, f)
+		s.inferred = append(s.inferred, inferredDoubts(f))
 		v.Requirement.Apply(f)
-		if e.maxAge != 0 {
-			ClearStale(f, e.now, e.now.Add(-e.maxAge))
+		if s.maxAge != 0 {
+			ClearStale(f, s.now, s.now.Add(-s.maxAge))
 		}
 	}
 	return forecasts

@@ -36,16 +36,11 @@ func hasStoppedOutOfRange(f *predictor.Forecast) bool {
 // record, so its coming deletion can warn but does not page.
 func MayBeMarker(unread model.Maybe[model.Offset]) bool { return unread.Or(0) == 1 }
 
-// mayBeMarker reports whether the group's only unread offset may be a transaction marker. It is false for a group that
-// is configured as required, because the predictor does not count markers as unread for such a group.
-func (s *situation) mayBeMarker(unread model.Maybe[model.Offset]) bool {
-	return !s.required && MayBeMarker(unread)
-}
-
-// expiryCanPage reports whether the expiry of a stopped group's committed offset can page. The group must have unread
-// records, and must have been in use lately.
-func (s *situation) expiryCanPage(f *predictor.Forecast, unread model.Offset) bool {
-	return !f.LooksUnused && unread > 0 && !s.mayBeMarker(model.Known(unread))
+// ExpiryCounts reports whether no inferred doubt would hold back the page for the expiry of a pair's offset. The
+// group's Requirement must have been applied to f.
+func ExpiryCounts(f *predictor.Forecast) bool {
+	_, held := inferredDoubts(f).holding(expiry, ByEvidence.Required())
+	return !held
 }
 
 // OnSchedule reports whether the group is a batch job whose next run comes before any unread record is deleted. Such a

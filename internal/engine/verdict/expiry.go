@@ -9,8 +9,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// addExpiry adds a condition if the committed offset on the partition of f will expire or has expired. A coming expiry
-// pages only for a stopped group that has unread records and was in use lately.
+// addExpiry adds a condition if the committed offset on the partition of f will expire or has expired.
 func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 	if f.ExpiredUnread.IsKnown() {
 		rf.addExpired(f)
@@ -34,14 +33,19 @@ func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 	}
 	offsetsRetention := rf.report.Groups[f.Key.Group].OffsetsRetention
 	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
-	c.allowWarning(period)
-	// A healthy job with assign() also outlives its earliest expiry between two runs, so that starts no page.
+	// A healthy job with assign() also outlives its earliest expiry between two runs.
 	hasOutlived := expiresAt < rf.now && rf.renewalIsUnproven(f)
-	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
-	if stopped && !hasOutlived && rf.expiryCanPage(f, unread) && !rf.cover.mutesExpiry() {
-		c.allowPage(period)
-		rf.noteExpiry(expiresAt)
+	c.doubts = mayStillRun.when(!stopped) | mayRenewOffset.when(hasOutlived)
+	rf.addWithUnread(c, unread, period)
+}
+
+// addWithUnread adds the condition for an expiry that puts some offsets at stake. period sets its thresholds.
+func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period model.Maybe[model.Millis]) {
+	c.warnBy(period)
+	if unread > 0 {
+		c.alertBy(period)
 	}
+	c.doubts |= mayBeMarker.when(MayBeMarker(model.Known(unread)))
 	rf.add(c)
 }
 
@@ -84,17 +88,17 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 		id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f,
 		minSeverity: alertconfig.Warning, secondary: unread == 0,
 	}
-	c.allowWarning(usualRetention(f))
-	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
-	if rf.expiryCanPage(f, unread) && !rf.cover.mutesExpiry() {
-		c.allowPage(usualRetention(f))
-		rf.noteExpiry(expiredAt)
-	}
-	rf.add(c)
+	rf.addWithUnread(c, unread, usualRetention(f))
 }
 
-// noteExpiry records when a committed offset expires, for an expiry that is serious enough to page. rf.expiry keeps the
-// earliest such time.
-func (rf *riskFinder) noteExpiry(at model.Instant) {
-	rf.expiry = model.Known(min(at, rf.expiry.Or(at)))
+// firstExpiry returns when committed offsets first expire or have expired, among the expiries that page now or later. The
+// command check goes by it, whatever the group's severity may be.
+func (r *risks) firstExpiry() (first model.Maybe[model.Instant]) {
+	for _, c := range r.conditions {
+		if c.risk.event() == expiry && !r.pager.forRiskAlone().decide(c, toRaise).isNever() {
+			at := cmp.Or(c.pair.OffsetExpires, c.pair.OffsetMayExpire).Or(r.now)
+			first = model.Known(min(at, first.Or(at)))
+		}
+	}
+	return first
 }

@@ -35,10 +35,6 @@ type Cover struct {
 	Quiet           bool // Quiet is set if the group's rule in protect's policy says "page: false".
 }
 
-// mutesExpiry reports whether the expiry of the group's offsets only warns, because protect will commit them again and
-// the policy says "page: false".
-func (c Cover) mutesExpiry() bool { return c.RestoresOffsets && c.Quiet }
-
 // useOriginal replaces f by the forecast for the same group and partition under the retention before protect raised it.
 // So that no real loss is hidden, it leaves f alone if the group is below the log start, or if the two forecasts
 // disagree on when records were last lost.
@@ -64,24 +60,4 @@ func (s *situation) protectedDeadline(c *condition) model.Maybe[model.Instant] {
 		return model.Known(max(deadline, until))
 	}
 	return c.deadline
-}
-
-// postponePages delays the pages for a coming deletion while protect has raised the retention and the group's policy
-// says "page: false". It splits each such condition in two: one has the deadline under the original retention and only
-// warns, and the other has the deadline under the raised retention and can page.
-func (rf *riskFinder) postponePages() {
-	if !rf.protection.Quiet {
-		return
-	}
-	for i, c := range rf.conditions { // range does not visit the conditions that rf.add appends below.
-		if c.risk == Retention && c.pageWithin > 0 {
-			rf.conditions[i].pageWithin = 0
-			postponed := c
-			postponed.deadline = rf.protectedDeadline(&c)
-			if expected, assumesSurge := c.expected.Get(); assumesSurge {
-				postponed.expected = model.Known(max(expected, postponed.deadline.Or(0)))
-			}
-			rf.add(postponed)
-		}
-	}
 }

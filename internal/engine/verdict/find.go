@@ -17,11 +17,14 @@ func (rf *riskFinder) add(c condition) { rf.conditions = append(rf.conditions, c
 // findConditions sets rf.conditions to the risks of all partitions. It adds a ForecastMissing condition if the group's
 // partitions are unknown, or if an external offset source lists a partition that the cluster does not have.
 func (rf *riskFinder) findConditions() {
-	for _, f := range rf.pairs {
+	for i, f := range rf.pairs {
+		first := len(rf.conditions)
 		rf.addConditions(f)
 		rf.addLateness(f)
+		for n := first; n < len(rf.conditions); n++ {
+			rf.conditions[n].doubts |= rf.inferred[i]
+		}
 	}
-	rf.postponePages()
 	if reason, unknown := rf.report.UnknownGroups[rf.group]; unknown && rf.topic == "" {
 		rf.addMissing(nil, reason.String())
 	}
@@ -143,13 +146,10 @@ func (rf *riskFinder) addRetention(f *predictor.Forecast, assessment predictor.A
 		}
 		return
 	}
-	c.allowWarning(usualRetention(f))
-	// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing. Such
-	// a deadline can page only once the group has gone too long without a commit.
+	c.alertBy(usualRetention(f))
+	// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing.
 	onlyAssumed := assessment.IfStopped && !rf.commitIsOverdue(f)
-	if status.Expected() && !onlyAssumed && !rf.mayBeMarker(f.Lag) {
-		c.allowPage(usualRetention(f))
-	}
+	c.doubts = mayStillRun.when(onlyAssumed) | mayBeMarker.when(MayBeMarker(f.Lag))
 	rf.add(c)
 }
 

@@ -34,15 +34,13 @@ func (l *lifecycle) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
 // deadline still draws nearer, so a warning becomes critical once the deadline is within the page threshold. It stays a
 // warning if a partition has just not been watched for long enough to know its consumption rate.
 func (l *lifecycle) keep(a Alert) Alert {
-	pageIsDue := a.state.PageAt != 0 && a.state.PageAt <= l.now
-	if a.state.Severity != alertconfig.Warning || !pageIsDue {
-		return a
+	pageIsDue := a.state.pageIsDue(l.now) && !l.anyAlertingPair(&a, lacksHistory)
+	switch _, never := l.pager.whyGroupNeverPages(); {
+	case never:
+		a.state.Severity = alertconfig.Warning
+	case a.state.Severity == alertconfig.Warning && (pageIsDue || a.Name == RecordsLost):
+		a.state.Severity, a.state.Since = alertconfig.Critical, l.now
 	}
-	if l.anyAlertingPair(&a, lacksHistory) {
-		return a
-	}
-	a.state.Severity = alertconfig.Critical
-	a.state.Since = l.now
 	return a
 }
 

@@ -136,20 +136,15 @@ func (l *lifecycle) withRecovery(next state, wasRecovering bool) state {
 	return next
 }
 
-// capSeverities sets the severity that each raised alert shows. The overrides file can lower it, and so can a visitor. A
-// large lag is only info if it ends soon, or if a page has reported it.
-func (l *lifecycle) capSeverities() {
-	isVisitor := l.isVisitor()
+// lowerToInfo sets the severity that each raised alert shows. That is info if the overrides file says so, and for a large
+// lag that ends soon or that a page has reported.
+func (l *lifecycle) lowerToInfo() {
 	for i := range l.raised {
 		a := &l.raised[i]
-		a.state.Visitor = isVisitor
-		a.Severity = a.state.Severity.AtMost(l.thresholds.Highest)
-		if isVisitor {
-			a.Severity = a.Severity.AtMost(alertconfig.Warning)
-		}
+		a.Severity = a.state.Severity
 		a.state.AfterPage = a.Name == HalfUsed && l.followsPage(a)
-		if a.state.Recovering || a.state.AfterPage {
-			a.Severity = a.Severity.AtMost(alertconfig.Info)
+		if l.thresholds.Highest == alertconfig.Info || a.state.Recovering || a.state.AfterPage {
+			a.Severity = alertconfig.Info
 		}
 	}
 }
@@ -160,8 +155,16 @@ func (l *lifecycle) followsPage(a *Alert) bool {
 	if l.paged[ownedGroup{l.group, l.thresholds.Owner}] {
 		return true
 	}
-	isLeftStopped := l.isStillStopped(a) && !slices.ContainsFunc(l.raised, Alert.isPageForLoss)
+	isLeftStopped := l.isStillStopped(a) && !l.hasUrgentLoss()
 	return l.previous.withID(a.id()).state.AfterPage && !isLeftStopped
+}
+
+// hasUrgentLoss reports whether the group pages for a loss, or would if it could page at all.
+func (l *lifecycle) hasUrgentLoss() bool {
+	_, never := l.pager.whyGroupNeverPages()
+	return slices.ContainsFunc(l.raised, func(a Alert) bool {
+		return a.isUrgentLoss() || never && a.state.pageIsDue(l.now)
+	})
 }
 
 // isStillStopped reports whether the present report shows that an alert's group has stopped. A kept alert does not.
@@ -172,7 +175,7 @@ func (l *lifecycle) isStillStopped(a *Alert) bool {
 // dropMissingBesidePage drops the ForecastMissing alerts for an unknown consumption rate and for stale external offsets
 // while the group pages, because the page already assumes that the group has stopped.
 func (l *lifecycle) dropMissingBesidePage() {
-	if !slices.ContainsFunc(l.raised, Alert.isPageForLoss) {
+	if !l.hasUrgentLoss() {
 		return
 	}
 	hasStaleSource := slices.ContainsFunc(l.pairs, func(f *predictor.Forecast) bool { return f.StaleAge.IsKnown() })
@@ -186,8 +189,10 @@ func (l *lifecycle) dropMissingBesidePage() {
 // notePaging sets Decision.Paging of each raised alert. It runs once the severities are final, because an alert that keeps
 // its decision for lack of an input can still become a page.
 func (l *lifecycle) notePaging() {
+	_, isVisitor := l.pager.doubts.holding(pastLoss, l.required)
 	for i := range l.raised {
 		a := &l.raised[i]
+		a.state.Visitor = isVisitor
 		if paging := l.pagingOf(a); paging != a.Decision.Paging {
 			changed := *a.Decision // A published verdict may point to the original.
 			changed.Paging = paging
@@ -198,17 +203,20 @@ func (l *lifecycle) notePaging() {
 
 // pagingOf returns what the reader of an alert must know about the group's page.
 func (l *lifecycle) pagingOf(a *Alert) Paging {
-	pages := slices.ContainsFunc(l.raised, Alert.isPageForLoss)
+	pages := l.hasUrgentLoss()
 	isAboutBacklog := a.id().mergesIntoLoss() || a.Name == HalfUsed
+	whyNever, never := l.pager.whyGroupNeverPages()
 	switch {
 	case a.Name == ForecastMissing && pages:
 		return PageIsOpen
-	case !isAboutBacklog || !l.thresholds.Highest.AllowsPage():
+	case never && isAboutBacklog:
+		return whyNever
+	case pages || !isAboutBacklog && a.Name != NotConsumed:
 		return PagingUnstated
-	case a.state.Visitor:
-		return NoPageForVisitor
-	case !pages && l.isStillStopped(a) && l.risks.earliestPageTime(alertID{name: LossPredicted}) != 0:
-		return PageFollows
 	}
-	return PagingUnstated
+	outlook := l.risks.outlook()
+	if outlook == PageFollows && !l.isStillStopped(a) {
+		return PagingUnstated // A group that reads may yet catch up.
+	}
+	return outlook
 }

@@ -26,7 +26,7 @@ func (rf *riskFinder) addMissingRates() {
 			continue
 		}
 		ifStopped := condition{deadline: assessment.Deadline, used: f.Used.Or(0)}
-		ifStopped.allowWarning(usualRetention(f))
+		ifStopped.warnBy(usualRetention(f))
 		if rf.thresholds.severity(&ifStopped, toRaise) != "" {
 			rf.addMissing(f, reason.String())
 		}

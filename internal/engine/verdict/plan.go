@@ -142,7 +142,7 @@ func (p *planner) planOffsets(plan *Plan) {
 		plan.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
 		plan.Offsets, plan.Group = SaveOffsets, p.group
-		pageFollows := p.alert.Severity == alertconfig.Warning && c.pageWithin > 0 && !p.isVisitor()
+		pageFollows := p.alert.Severity == alertconfig.Warning && p.pager.decide(*c, toRaise).why == PageFollows
 		plan.MayRunWeekly = pageFollows && !p.snapshot.Groups[p.group].HasMembers()
 	}
 }

@@ -12,8 +12,7 @@ import (
 type risks struct {
 	*situation
 	conditions    []condition
-	lacksForecast bool                       // lacksForecast is set if some partition has no forecast.
-	expiry        model.Maybe[model.Instant] // expiry is when committed offsets first expire, if that can page.
+	lacksForecast bool // lacksForecast is set if some partition has no forecast.
 }
 
 // earliestCondition returns the condition with the earliest deadline among the conditions that accept is true for, or
@@ -39,7 +38,7 @@ func (r *risks) highestSeverity(id alertID, mode thresholdMode) (highest Severit
 		if c.id != id {
 			continue
 		}
-		severity := r.thresholds.severity(c, mode)
+		severity := r.pager.severity(c, mode)
 		if severity == "" {
 			continue
 		}
@@ -126,21 +125,31 @@ func (r *risks) orNextLoss(deadline model.Maybe[model.Instant]) model.Maybe[mode
 	return slices.MinFunc([]model.Maybe[model.Instant]{deadline, r.protectedDeadline(next)}, compareDeadlines)
 }
 
-// earliestPageTime returns when the first deadline of an alert comes within the page threshold, or 0 if none can page.
+// earliestPageTime returns when the first deadline of an alert comes within the page threshold, or 0 if none can page. It
+// leaves out what holds back all pages of the group, because that may change while the alert lacks an input.
 func (r *risks) earliestPageTime(id alertID) (earliest model.Instant) {
-	for i := range r.conditions {
-		c := &r.conditions[i]
-		deadline := cmp.Or(c.expected, c.deadline).Or(model.Forever)
-		canPage := c.pageWithin > 0 && deadline != model.Forever
-		if c.id != id || !canPage {
+	for _, c := range r.conditions {
+		if c.id != id {
 			continue
 		}
-		pageAt := deadline.Add(-r.thresholds.pageHorizon(c))
-		if earliest == 0 || pageAt < earliest {
-			earliest = pageAt
+		if at := r.pager.forRiskAlone().decide(c, toRaise).at; at != 0 && (earliest == 0 || at < earliest) {
+			earliest = at
 		}
 	}
 	return earliest
+}
+
+// outlook returns PageFollows if some risk of a group that does not page will do so, and otherwise why none does.
+func (r *risks) outlook() (why Paging) {
+	for _, c := range r.conditions {
+		switch answer := r.pager.decide(c, toRaise); {
+		case answer.at != 0:
+			return PageFollows
+		case answer.isNever():
+			why = cmp.Or(why, answer.why)
+		}
+	}
+	return why
 }
 
 // hidesMissingForecast reports whether showing c, if it raises no alert, would hide that retention may delete records at
@@ -179,7 +188,7 @@ func (r *risks) lagEndsSoon() bool {
 		if c.deadline != never() || c.pair.State != model.Known(predictor.Progressing) || catchUp == 0 {
 			return true
 		}
-		c.allowPage(usualRetention(c.pair)) // c is a copy.
+		c.alertBy(usualRetention(c.pair)) // c is a copy.
 		excessShare := 1 - r.thresholds.Used/c.used
 		return excessShare*float64(catchUp) > float64(r.thresholds.pageHorizon(&c))
 	})

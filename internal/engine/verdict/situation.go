@@ -14,10 +14,12 @@ type situation struct {
 	*evaluation
 	key
 	pairs    []*predictor.Forecast  // pairs has a forecast for each partition, in ascending order.
+	inferred []doubts               // inferred has the doubts of each of those pairs, from before its status followed the requirement.
 	losses   []predictor.LossRecord // losses are the group's recent or recoverable losses, on all topics.
 	previous alerts                 // previous are the alerts of the last verdict, the most urgent first.
-	// thresholds is set only for a group that has a risk, because looking it up is costly.
+	// thresholds and pager are set only for a group that has a risk, because looking up its settings is costly.
 	thresholds thresholds
+	pager      pager
 	// required is set if the overrides file or the policy of protect says that the group must read the topic.
 	required bool
 	// maxLag is how long a record may wait for its commit without a warning, or 0 for no limit.

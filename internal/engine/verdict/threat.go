@@ -166,8 +166,8 @@ func (t *Threat) addExpiry(r *risks, c *condition) {
 	}
 	t.BelowLogStart = slices.ContainsFunc(r.conditions, func(other condition) bool { return other.risk == Losing })
 	isNearDeletion := func(other *condition) bool { return other.deadline.IsKnown() && r.deletionIsNear(other) }
-	if deletion := r.earliestCondition(isNearDeletion); deletion != nil {
-		t.Deletion = deletionOf(r.situation, deletion)
+	if near := r.earliestCondition(isNearDeletion); near != nil {
+		t.Deletion = deletionOf(r.situation, near)
 	}
 }
 
@@ -182,8 +182,9 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	case predictor.BySize:
 		d.Limits.Age = topicconfig.Unlimited
 	}
+	_, markerCounts := mayBeMarker.holding(deletion, s.required)
 	switch {
-	case s.mayBeMarker(f.Lag):
+	case MayBeMarker(f.Lag) && markerCounts:
 		d.Premise = IfNoMarker
 	case s.surgeOf(c) != Surge{}, c.expected.IsKnown():
 		d.Premise = IfSurgeLasts

@@ -55,8 +55,7 @@ func (t *thresholds) supportsAlert(c *condition) bool { return t.severity(c, toK
 // slightly wider thresholds that keep a firing alert from flapping.
 func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *predictor.Forecast) Severity {
 	c := condition{deadline: deadline}
-	c.allowWarning(usualRetention(f))
-	c.allowPage(usualRetention(f))
+	c.alertBy(usualRetention(f))
 	return t.severity(&c, toKeep)
 }
 

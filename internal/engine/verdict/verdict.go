@@ -7,8 +7,8 @@
 //
 //   - A riskFinder lists the risks of each pair as conditions. required.go and exemptions.go say which pairs count.
 //   - The thresholds give a condition its severity. size.go has those for retention.bytes.
-//   - The lifecycle decides when an alert starts and ends. ending.go says whether a page may end, keep.go whether an alert
-//     stays while an input is missing, and visitor.go which new groups do not page.
+//   - The pager decides whether a condition pages, from the operator's word, an open page (ending.go) and doubtTable.
+//   - The lifecycle decides when an alert starts and ends. keep.go says whether it stays while an input is missing.
 //   - A diagnosis finds the cause, and a planner the steps against it. With the threat, these are the [Decision].
 package verdict
 

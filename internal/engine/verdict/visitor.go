@@ -12,8 +12,7 @@ import (
 
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.
 func (s *situation) isVisitor() bool {
-	operatorNeedsIt := s.required || s.cover.Matched
-	if operatorNeedsIt || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {
+	if s.cover.Matched || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {
 		return false
 	}
 	if len(s.pairs) == 0 { // Its offsets cannot be read, so it stays what it was.
@@ -25,9 +24,9 @@ func (s *situation) isVisitor() bool {
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
 func (t *thresholds) isPastVisit(f *predictor.Forecast) bool {
 	usedFor, isNew := f.UsedFor.Get()
-	var deletion condition
-	deletion.allowPage(usualRetention(f))
-	return !isNew || usedFor >= t.pageHorizon(&deletion)
+	var c condition
+	c.alertBy(usualRetention(f))
+	return !isNew || usedFor >= t.pageHorizon(&c)
 }
 
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.
