@@ -107,6 +107,10 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 		writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
 	case f.State == model.Known(Batch):
 		f.Inputs.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
+		if schedule, known := tracker.BatchSchedule(fc.now, fc.log.Poll()); known {
+			_, latest := schedule.NextRun(fc.log.Poll())
+			f.RunDueBy = model.Known(latest)
+		}
 		// The rate of earlier runs says nothing about a surge that has begun since.
 		if runRate, runPeriod, known := tracker.RunRate(); known && !surgeOf(fc.part).IsKnown() {
 			readPerMs, period = runRate, runPeriod

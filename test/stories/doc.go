@@ -48,7 +48,7 @@
 //	exporter start|stop|restart   with its state file, unless "without state" follows
 //	poll DURATION                 sets the poll interval, before time 0
 //	unreadable WHAT               makes the polls fail to read: cluster, topic NAME, group NAME, or nothing
-//	check                         prints the exit code and the last line of check
+//	check [WITHIN]                prints the exit code and the last line of check
 //	plan                          prints the lines of plan that follow its tables
 //	end                           ends the story
 //
@@ -56,7 +56,7 @@
 // config change of protect, or the notice of a raise. When a message changes, "-" marks the start of the sentences that
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late, if a figure in a message or an all-clear is untrue, or if a
-// backfill is incomplete.
+// backfill is incomplete. It also fails if a promised page, or that of a required group, does not come in time.
 //
 // TestRandomSurges, TestHealthyGroups, TestRandomRestarts, TestQuietTopics, TestOperatorWhoObeys, TestOrdinaryCompany and
 // TestMaxLag write their own stories, and judge them by what happened to the consumers.

@@ -133,6 +133,7 @@ func (e *exporter) poll() {
 	mayKeepOldMessage := e.gaps != (sim.Gaps{})
 	if !mayKeepOldMessage {
 		e.out.check.checkEnds(result)
+		e.out.check.checkPages(result)
 	}
 	if !mayKeepOldMessage && !e.figuresUnchecked {
 		e.out.check.checkPoll(result)
@@ -164,8 +165,14 @@ func (e *exporter) isNew(result *engine.Result) bool {
 	return result.Polls == 1 && e.stateFile.Len() == 0
 }
 
-// check does what check --from does.
-func (e *exporter) check() error {
+// check does what check --from does. An argument is the value of --within.
+func (e *exporter) check(args []string) (err error) {
+	within := query.NoHorizon
+	if len(args) > 0 {
+		if within, err = time.ParseDuration(args[0]); err != nil {
+			return err
+		}
+	}
 	if e.engine == nil || e.engine.Last().Report == nil {
 		return errors.New("the exporter has not polled")
 	}
@@ -175,9 +182,9 @@ func (e *exporter) check() error {
 		return true
 	})
 	result.Findings = nil
-	check := query.Check(&result, e.now(), query.NoHorizon, query.Filter{}).Collect()
+	check := query.Check(&result, e.now(), within, query.Filter{}).Collect()
 	var text strings.Builder
-	err := check.Summary(&text, e.now())
+	err = check.Summary(&text, e.now())
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
 	e.out.addf("check exits with %d: %s", check.Exit, lines[len(lines)-1])
 	return err

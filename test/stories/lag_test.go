@@ -28,12 +28,12 @@ const (
 func TestMaxLag(t *testing.T) {
 	var total lagTally
 	judgeSeeds(t, 8, 300, func(seed uint64) judgement { return judgeLag(seed, &total) })
-	t.Logf("%d warnings; %d waits of %s past the limit had none in a remainder, and %d after a start without state",
-		total.warnings.Load(), total.inRemainder.Load(), clock(latestLagWarning), total.afterStart.Load())
+	t.Logf("%d warnings; %d waits of %s past the limit had none as possible markers, and %d after a start without state",
+		total.warnings.Load(), total.asMarkers.Load(), clock(latestLagWarning), total.afterStart.Load())
 }
 
 // lagTally counts the warnings, and the long waits that had none for each permitted reason.
-type lagTally struct{ warnings, inRemainder, afterStart atomic.Int64 }
+type lagTally struct{ warnings, asMarkers, afterStart atomic.Int64 }
 
 // judgeLag requires the right warnings. It plays every third story without the limit too, which must change no other alert.
 func judgeLag(seed uint64, tally *lagTally) judgement {
@@ -104,13 +104,13 @@ type lagJudge struct {
 
 // lagFacts is what the judge remembers about a consumer.
 type lagFacts struct {
-	partitions []remainderFacts
+	partitions []markerFacts
 	warns      bool
 	isExcused  bool // isExcused is set while a long wait has no warning, for a permitted reason.
 }
 
-// remainderFacts says below which offset the exporter may take unread offsets for a remainder.
-type remainderFacts struct {
+// markerFacts says below which offset the exporter may take unread offsets for markers.
+type markerFacts struct {
 	committed, end model.Offset
 	committedAt    model.Instant
 }
@@ -123,15 +123,15 @@ func (j *lagJudge) notePoll(r *engine.Result) {
 		v := &r.Verdicts[i]
 		c := j.Consumer(v.Group, v.Topic)
 		if j.groups[c] == nil {
-			j.groups[c] = &lagFacts{partitions: make([]remainderFacts, len(c.Topic.Partitions))}
+			j.groups[c] = &lagFacts{partitions: make([]markerFacts, len(c.Topic.Partitions))}
 		}
-		if err := j.check(c, v, j.waitBeyondRemainders(c, v, r.Report)); err != nil && j.err == nil {
+		if err := j.check(c, v, j.waitBeyondMarkers(c, v, r.Report)); err != nil && j.err == nil {
 			j.err = fmt.Errorf("at %s, %s %w", clock(j.Elapsed()), c.Group, err)
 		}
 	}
 }
 
-// check judges one verdict. certainWait leaves out the records that may be taken for a remainder.
+// check judges one verdict. certainWait leaves out the records that may be taken for markers.
 func (j *lagJudge) check(c *sim.Consumer, v *verdict.Verdict, certainWait model.Millis) error {
 	facts, waited := j.groups[c], longestWait(j.Cluster, c)
 	warned, wasExcused := facts.warns, facts.isExcused
@@ -148,7 +148,7 @@ func (j *lagJudge) check(c *sim.Consumer, v *verdict.Verdict, certainWait model.
 	case facts.warns || waited < j.limit+latestLagWarning:
 		return nil
 	}
-	excuse := &j.tally.inRemainder
+	excuse := &j.tally.asMarkers
 	if isNew := j.Now.Sub(j.newAt) <= j.limit+j.Poll; isNew {
 		excuse = &j.tally.afterStart
 	} else if certainWait >= j.limit+latestLagWarning {
@@ -161,8 +161,8 @@ func (j *lagJudge) check(c *sim.Consumer, v *verdict.Verdict, certainWait model.
 	return nil
 }
 
-// waitBeyondRemainders returns the longest wait of a record that the exporter may not take for part of a remainder.
-func (j *lagJudge) waitBeyondRemainders(c *sim.Consumer, v *verdict.Verdict, report *predictor.Report) (longest model.Millis) {
+// waitBeyondMarkers returns the longest wait of a record that the exporter may not take for a marker.
+func (j *lagJudge) waitBeyondMarkers(c *sim.Consumer, v *verdict.Verdict, report *predictor.Report) (longest model.Millis) {
 	for i := v.From; i < v.To; i++ {
 		f := report.Pair(i)
 		if !f.Position.IsKnown() {
@@ -171,13 +171,10 @@ func (j *lagJudge) waitBeyondRemainders(c *sim.Consumer, v *verdict.Verdict, rep
 		p, facts := c.Topic.Partitions[f.Key.Partition], &j.groups[c].partitions[f.Key.Partition]
 		committed := c.CommittedOffset(int(f.Key.Partition))
 		if committed != facts.committed || j.Now == j.newAt {
-			*facts = remainderFacts{committed: committed, end: committed, committedAt: j.Now}
+			*facts = markerFacts{committed: committed, end: committed, committedAt: j.Now}
 		}
 		if j.Now.Sub(facts.committedAt) <= markersWithin {
 			facts.end = max(facts.end, min(committed+possibleMarkers, p.Log.End()))
-		}
-		if f.Status == predictor.StatusRemainder && !j.groups[c].warns {
-			facts.end = p.Log.End()
 		}
 		longest = max(longest, j.Waited(p, facts.end))
 	}

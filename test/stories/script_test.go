@@ -133,7 +133,7 @@ var commands = map[string]struct {
 	"overrides":         {1, (*story).overrides},
 	"policy":            {1, (*story).policy},
 	"exporter":          {1, func(s *story, args []string) error { return s.exporter.control(strings.Join(args, " ")) }},
-	"check":             {0, func(s *story, _ []string) error { return s.exporter.check() }},
+	"check":             {0, func(s *story, args []string) error { return s.exporter.check(args) }},
 	"plan":              {0, func(s *story, _ []string) error { return s.exporter.plan() }},
 	"end":               {0, func(*story, []string) error { return nil }},
 }

@@ -28,7 +28,7 @@ func TestStories(t *testing.T) {
 			got, err := newStory().play(string(text))
 			switch {
 			case err != nil:
-				t.Errorf("%s: %v", file, err)
+				t.Errorf("%s: %v\n%s", file, err, got)
 			case *update:
 				if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 					t.Error(err)

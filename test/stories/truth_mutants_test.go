@@ -34,6 +34,10 @@ var untrueFigures = []untrueFigure{
 	{"a time left by retention.bytes is 40 percent too long", "size-binds", "but the loss came after", longerTimeLeft},
 	{"a group that will lose records needs nothing", "needs-nothing", "says that it needs nothing",
 		mutant.Replace(verdictPackage+"/threat.go", "r.orNextLoss(c.deadline) == never()", "c.deadline == never()")},
+	{"a required group may renew its offset", "required-outlived", "expire with only a warning",
+		mutant.Replace(verdictPackage+"/doubts.go", "{mayRenewOffset, expiry, false,", "{mayRenewOffset, expiry, true,")},
+	{"a late job is on time", "weekly-job-runs-late", "expire with only a warning",
+		mutant.Replace(verdictPackage+"/expiry.go", "s.now > f.RunDueBy.Or(model.Forever)", "false")},
 	{"the disk figure is tenfold", "stopped", "but the raise needs", withDiskFigure("10 * extraDisk")},
 	{"the disk figure leaves out a replica", "stopped", "but the raise needs", withDiskFigure("extraDisk / 2")},
 }

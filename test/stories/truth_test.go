@@ -26,6 +26,7 @@ type truthCheck struct {
 	fail    func(error)
 
 	facts map[*sim.Consumer]*facts
+	pages map[*sim.Consumer]pageFacts
 	watch watch
 	// messages has the present message of each alert.
 	messages map[alertKey]*checkedMessage
@@ -60,7 +61,7 @@ type checkedMessage struct {
 
 func newTruthCheck(c *sim.Cluster, fail func(error)) *truthCheck {
 	return &truthCheck{
-		cluster: c, fail: fail, facts: map[*sim.Consumer]*facts{},
+		cluster: c, fail: fail, facts: map[*sim.Consumer]*facts{}, pages: map[*sim.Consumer]pageFacts{},
 		neededNothing: map[*sim.Consumer]model.Instant{}, gapSeenAt: map[committedGap]model.Instant{},
 	}
 }
@@ -222,6 +223,8 @@ func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Al
 		return
 	}
 	isBound := sized || slices.ContainsFunc(conditionalWords, func(words string) bool { return strings.Contains(prose, words) })
+	// No poll sees a consumer with assign() commit an unchanged offset, so the manual calls its expiry a lower bound.
+	isBound = isBound || c.Assigns && v.Risk == verdict.OffsetsExpire && c.Topic.Rate == 0
 	assumesStop := a.Decision.Cause == verdict.NoMembers || a.Decision.Cause == verdict.Stalled
 	t.forecasts = append(t.forecasts, statedTimeLeft{key, now, at, isBound, assumesStop, v.Expiry.IsKnown(), rewindOf(key, losses)})
 }
@@ -264,6 +267,9 @@ const (
 
 // noteEvent compares the times left of a consumer with the present, at which an event happens.
 func (t *truthCheck) noteEvent(c *sim.Consumer, e event) {
+	if e == unreadLost || e == unreadExpiry {
+		t.notePageIsDue(c, e)
+	}
 	if at, said := t.neededNothing[c]; said && e == unreadLost {
 		t.untrue(alertKey{consumer: c, name: "an alert"}, at, "that it needs nothing", fmt.Errorf("it loses records at %s", clock(t.cluster.Elapsed())))
 	}

@@ -40,7 +40,7 @@ var doubtTable = []struct {
 	{onlyRemainder, deletion, true, NoPageForMarkers},
 	{mayBeMarker, deletion | expiry, false, NoPageForMarkers},
 	{looksUnused, expiry, false, NoPageIfUnused},
-	{mayRenewOffset, expiry, true, NoPageIfRenewed},
+	{mayRenewOffset, expiry, false, NoPageIfRenewed},
 	{mayStillRun, deletion | expiry, true, NoPageUntilStopped},
 }
 

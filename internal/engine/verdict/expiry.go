@@ -67,7 +67,8 @@ func (s *situation) stoppedBeforeExpiry(f *predictor.Forecast) bool {
 	}
 	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
 	rewoundByOperator := f.State == model.Known(predictor.Rewound) && s.hasLostAllMembers(f)
-	return rewoundByOperator || s.commitIsOverdue(f)
+	runIsOverdue := s.now > f.RunDueBy.Or(model.Forever)
+	return rewoundByOperator || runIsOverdue || s.commitIsOverdue(f)
 }
 
 // addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
@@ -79,7 +80,8 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	tooOldToWarn := !rf.required && rf.now.Sub(expiredAt).Duration() >= threshold.UnresolvedLoss
 	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
 	// its missing offset therefore needs no alert.
-	consumerIsBack := unread == 0 && group.HasMembers() && group.Subscribed[rf.topic]
+	isSubscribed := group.HasMembers() && group.Subscribed[rf.topic]
+	consumerIsBack := unread == 0 && isSubscribed
 	// Retired means that the group is abandoned or has left the topic.
 	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
 		return
@@ -88,6 +90,14 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 		id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f,
 		minSeverity: alertconfig.Warning, secondary: unread == 0,
 	}
+	rf.addWithUnread(c, unread, usualRetention(f))
+	if unread == 0 {
+		return
+	}
+	// Long before that deletion, a consumer that starts would skip the records. That is as urgent as the expiry was.
+	mayCommitSoon := f.NeverJoined && f.Waited.Or(0).Duration() < threshold.FirstCommitWait
+	c.minSeverity = alertconfig.Critical
+	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon) | seemsRetired.when(f.DeletionLooksLikeExpiry)
 	rf.addWithUnread(c, unread, usualRetention(f))
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // addLateness adds a condition if the oldest unread record on the partition of f has waited for nearly max_lag, or longer.
-// The predictor has left out transaction markers and remainders.
+// The predictor has left out transaction markers.
 func (rf *riskFinder) addLateness(f *predictor.Forecast) {
 	if rf.maxLag == 0 || unreadOffsets(f).Or(0) == 0 || StatusOf(f).Retired() {
 		return

@@ -215,8 +215,15 @@ func (l *lifecycle) pagingOf(a *Alert) Paging {
 		return PagingUnstated
 	}
 	outlook := l.risks.outlook()
-	if outlook == PageFollows && !l.isStillStopped(a) {
-		return PagingUnstated // A group that reads may yet catch up.
+	if outlook == PageFollows && !l.lastsUntilPage(a) {
+		return PagingUnstated
 	}
 	return outlook
+}
+
+// lastsUntilPage reports whether a warning stays as it is unless something changes. A group that reads may catch up, the
+// alert for expired offsets ends after a day, and a few offsets that a member leaves unread may come to look like markers.
+func (l *lifecycle) lastsUntilPage(a *Alert) bool {
+	hasBacklog := l.anyAlertingPair(a, func(f *predictor.Forecast) bool { return !l.mayBecomeRemainder(f) })
+	return l.isStillStopped(a) && a.state.Risk != OffsetsExpired && hasBacklog
 }

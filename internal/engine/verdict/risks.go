@@ -113,6 +113,9 @@ func (r *risks) deadlineOf(lead *condition) model.Maybe[model.Instant] {
 	if lead.risk != RetentionUsed {
 		return deadline
 	}
+	if r.mayBecomeRemainder(lead.pair) && deadline != never() {
+		return model.Maybe[model.Instant]{} // So few records do not show whether another will postpone their deletion.
+	}
 	return r.orNextLoss(deadline)
 }
 

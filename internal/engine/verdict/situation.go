@@ -90,6 +90,11 @@ func (s *situation) commitsElsewhere(f *predictor.Forecast) bool {
 	return f.CommitsElsewhere && !slices.ContainsFunc(s.pairs, stoppedLast)
 }
 
+// mayBecomeRemainder reports whether members leave so few offsets unread that those will look like markers once the log is idle.
+func (s *situation) mayBecomeRemainder(f *predictor.Forecast) bool {
+	return !s.required && s.snapshot.Groups[s.group].HasMembers() && f.Lag.Or(0) <= threshold.MaxRemainder
+}
+
 // anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.
 func (s *situation) anyAlertingPair(a *Alert, test func(*predictor.Forecast) bool) bool {
 	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {

@@ -160,6 +160,7 @@ func (t *Threat) addDeletion(r *risks, c *condition) {
 // addExpiry adds the figures for committed offsets that will expire or have expired, and for a deletion that is near too.
 func (t *Threat) addExpiry(r *risks, c *condition) {
 	estimate, isEstimate := c.pair.OffsetMayExpire.Get()
+	isEstimate = isEstimate || c.doubts&mayRenewOffset != 0
 	t.Expiry = Expiry{
 		IsEstimate: isEstimate, From: model.MaybeOf(estimate, estimate > r.now),
 		HasUnread: c.pair.Lag.Or(0) != 0, Restored: r.cover.RestoresOffsets,

@@ -1,6 +1,9 @@
 package pairstate
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+)
 
 // beyondEndPolls is how many polls in a row must see an offset above the log end before that is reported. A single such
 // poll may be a race between the reads of the two offsets.
@@ -35,7 +38,7 @@ const (
 	maxMarkers = 2
 	// Up to maxRemainder unread offsets at the log end may be a small aborted transaction. Their deletion raises a
 	// warning, but does not page.
-	maxRemainder = 16
+	maxRemainder = threshold.MaxRemainder
 	// markerDelay is the longest time from a record to its transaction marker: the default of transaction.timeout.ms.
 	markerDelay = model.Millis(60_000)
 	// A rarely written log counts as idle once it has not grown for idleGaps times its usual time between records.

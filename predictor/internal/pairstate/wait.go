@@ -11,7 +11,7 @@ import (
 // log's own history of polls is too coarse for a limit of minutes. A Wait is saved in the state file.
 type Wait struct {
 	Committed model.Offset `json:"c"`
-	// FirstRecord is the first unread offset that is not taken for a transaction marker or an aborted record.
+	// FirstRecord is the first unread offset that is not taken for a transaction marker.
 	FirstRecord model.Offset `json:"f"`
 	// MarkersUntil is until when the markers of the records before Committed may still arrive. It is 0 afterwards.
 	MarkersUntil model.Instant `json:"m,omitempty"`
@@ -46,10 +46,10 @@ func (q *Pair) ObserveWait(log *history.Log, limit model.Millis) {
 	if q.canStopBeforeMarkers() {
 		w.passMarkers(log)
 	}
-	// A remainder is a guess, which keeps a warning from starting but does not end one.
+	// The markers of a remainder are a guess, which keeps a warning from starting but does not end one.
 	isOverLimit := len(w.Arrivals) > 0 && polledAt.Sub(w.Arrivals[0].At) > limit
-	if q.remainder != nil && !isOverLimit {
-		w.FirstRecord = max(w.FirstRecord, q.remainder.End)
+	if !isOverLimit {
+		w.FirstRecord = q.remainder.FirstRecord(w.FirstRecord)
 	}
 	first := max(w.FirstRecord, log.Start())
 	w.Arrivals = slices.DeleteFunc(w.Arrivals, func(a Arrival) bool { return a.End <= first })

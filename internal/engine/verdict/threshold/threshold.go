@@ -26,6 +26,9 @@ const (
 // counts as stopped. Its usual commit interval is not known until then.
 const FirstCommitWait = 15 * time.Minute
 
+// MaxRemainder is the most unread offsets at the end of an idle log that are taken for markers and aborted records.
+const MaxRemainder = 16
+
 // A suggested retention.ms or retention.bytes is never below these values, because doubling a tiny limit would
 // hardly postpone a loss.
 const (

@@ -1,0 +1,100 @@
+package stories
+
+import (
+	"fmt"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// This file has the part of the truth check that judges whether a page comes:
+//
+//  1. No guess holds back the page of a required group beyond its loss or expiry.
+//  2. If a warning says that a page will follow, and nothing changes, a page comes before the loss.
+
+// firstWait is how long records may wait before a consumer counts as stopped, with a margin for the polls.
+const firstWait = 20 * sim.Minute
+
+// pageFacts is what the polls have said about the page of one consumer.
+type pageFacts struct {
+	polledAt model.Instant
+	// promisedAt is when a warning last promised a page, or 0 if the page has come.
+	promisedAt model.Instant
+	// isOwed is set if the group is required, the operator allows its page, and it does not page.
+	isOwed bool
+	// expiryIsDue is set if the group has a warning about an expiry that is near, and no run of a job is about to start.
+	expiryIsDue bool
+	// expiryIsHarmless is set if protect will commit the offsets again, and its policy wants no page for that.
+	expiryIsHarmless bool
+	// hasLost is set from a loss until the next poll.
+	hasLost bool
+}
+
+// checkPages takes in a poll that could read the whole cluster.
+func (t *truthCheck) checkPages(r *engine.Result) {
+	now := t.cluster.Now
+	for i := range r.Verdicts {
+		v := &r.Verdicts[i]
+		c := t.cluster.Consumer(v.Group, v.Topic)
+		if c == nil {
+			continue
+		}
+		says := func(paging verdict.Paging) bool {
+			return slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Decision.Paging == paging })
+		}
+		p, pages := t.pages[c], v.Severity == alertconfig.Critical
+		p.isOwed = v.Requirement.Required() && !pages && !says(verdict.NoPageByOverrides) && !says(verdict.NoPageByPolicy)
+		if p.hasLost && p.isOwed {
+			t.fail(fmt.Errorf("at %s, the required group %s has lost records or offsets, but does not page", clock(t.cluster.Elapsed()), c.Group))
+		}
+		if says(verdict.PageFollows) {
+			p.promisedAt = now
+		} else if pages || r.Polls == 1 {
+			p.promisedAt = 0
+		}
+		isNear := v.Risk == verdict.OffsetsExpire && v.Deadline.Or(model.Forever).Sub(now) < t.cluster.Poll
+		p.expiryIsDue = isNear && now > r.Report.Pair(v.From).RunDueBy.Or(0)
+		if r.Protection != nil {
+			cover := r.Protection.CoverOf(v.Group, v.Topic)
+			p.expiryIsHarmless = cover.RestoresOffsets && cover.Quiet
+		}
+		p.polledAt, p.hasLost = now, false
+		t.pages[c] = p
+	}
+}
+
+// notePageIsDue must be called when a consumer's unread records are deleted, or its offset expires before some.
+func (t *truthCheck) notePageIsDue(c *sim.Consumer, e event) {
+	p := t.pages[c]
+	isWatched := t.cluster.Now.Sub(p.polledAt) <= t.cluster.Poll
+	if !isWatched || e == unreadExpiry && p.expiryIsHarmless || !t.hasClearlyLost(c) {
+		return
+	}
+	// The manual says that a fast clock makes an estimated expiry late. The page must then come before records are deleted.
+	misledEstimate := e == unreadExpiry && c.Topic.Delay < 0
+	if p.promisedAt > t.changedAt && !misledEstimate && !t.facts[c].hasMovedSince(p.promisedAt) {
+		t.untrue(alertKey{consumer: c, name: "a warning"}, p.promisedAt, "that a page will follow", fmt.Errorf("none came before %s", clock(t.cluster.Elapsed())))
+	}
+	if e == unreadExpiry && p.isOwed && p.expiryIsDue {
+		t.fail(fmt.Errorf("at %s, the offsets of the required group %s expire with only a warning", clock(t.cluster.Elapsed()), c.Group))
+	}
+	// The loss of a consumer that reads is counted only once its commits show it.
+	p.hasLost = !c.Running || c.Speed == 0
+	t.pages[c] = p
+}
+
+// hasClearlyLost reports whether a consumer has lost records or an offset that neither markers nor a first wait explain.
+func (t *truthCheck) hasClearlyLost(c *sim.Consumer) bool {
+	for i, offset := range c.Offsets {
+		p, firstRecord := c.Topic.Partitions[i], offset+mayBeMarkers
+		hasExpired := c.HasExpired(i) && t.cluster.Waited(p, firstRecord) > firstWait
+		if !c.Ignored[i] && (hasExpired || firstRecord < p.Log.Start()) {
+			return true
+		}
+	}
+	return false
+}
