@@ -30,8 +30,8 @@ const (
 	oldGenerated role = "old generated ID"
 )
 
-// isNeeded reports whether the company misses the records that such a group loses. A replay has read its records before.
-func (r role) isNeeded() bool { return r == service || r == weeklyJob }
+// isNeeded reports whether the company misses the records that such a group loses.
+func (r role) isNeeded() bool { return r == service || r == weeklyJob || r == replayed }
 
 // companyGroup is one group in the story of a company.
 type companyGroup struct {
@@ -54,10 +54,12 @@ type companyScript struct {
 	// weekAtStart is how much of the week has passed at time 0, from Monday's midnight on.
 	weekAtStart model.Millis
 	groups      []*companyGroup
+	// lateness draws the late runs of jobs, independently of the rest of the story.
+	lateness script
 }
 
 func newCompanyScript(seed uint64) *companyScript {
-	s := &companyScript{script: newScript(seed)}
+	s := &companyScript{script: newScript(seed), lateness: newScript(^seed)}
 	s.end = fortnight
 	s.weekAtStart = model.Millis(s.random.IntN(7)) * sim.Day
 	s.describe("poll %s", clock(companyPoll))
@@ -191,8 +193,23 @@ func (s *companyScript) runsEvery(period model.Millis) func(*companyGroup) habit
 			s.add(from, "stop %s", g.name)
 			if firstRun := from + s.moment(0, period); firstRun < until {
 				s.add(firstRun, "batch %s %s", g.name, clock(period))
+				s.drawLateRun(g, firstRun, until)
 			}
 		}
+	}
+}
+
+// drawLateRun makes one job in four start one of its runs late. It then returns to its schedule.
+func (s *companyScript) drawLateRun(g *companyGroup, firstRun, until model.Millis) {
+	due := firstRun + g.period*max(1, s.lateness.moment(0, until-firstRun)/g.period)
+	starts := due + s.lateness.duration(10*sim.Minute, min(3*sim.Hour, g.period/2))
+	if !s.lateness.oneIn(4) || starts >= until {
+		return
+	}
+	s.add(due-sim.Minute, "stop %s", g.name)
+	s.add(starts, "batch %s %s", g.name, clock(g.period))
+	if next := due + g.period; next < until {
+		s.add(next, "batch %s %s", g.name, clock(g.period))
 	}
 }
 

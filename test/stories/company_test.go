@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,10 +18,20 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/tier"
 )
 
 // The number of stories of a company in test/run and in test/full.
 const quickCompany, fullCompany = 12, 300
+
+type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
+
+// These are the outcomes for the team that never reads its warnings, and for the one that answers them. The README and
+// docs/design/accuracy.md give those of the long form.
+var (
+	quickOutcomes = [2]companyOutcome{}
+	fullOutcomes  = [2]companyOutcome{}
+)
 
 // TestOrdinaryCompany plays a fortnight on each topic of a company that has set no overrides. It does so for a team that
 // never reads its warnings, and for one that answers them. Both are held to these promises:
@@ -28,7 +39,7 @@ const quickCompany, fullCompany = 12, 300
 //   - No page starts for a visitor without members, unless the exporter has lost its state since the visitor appeared.
 //   - No other group is kept from paging as a visitor.
 //
-// With -v it counts the losses that paged in time, and the needless pages by kind.
+// Their counts must not change unnoticed. With -v it also gives the needless pages by kind.
 func TestOrdinaryCompany(t *testing.T) {
 	var mu sync.Mutex
 	var ignoring, answering companyCount
@@ -54,6 +65,13 @@ func TestOrdinaryCompany(t *testing.T) {
 	})
 	t.Logf("the team that never reads warnings: %v", ignoring)
 	t.Logf("the team that answers warnings: %v", answering)
+	want := quickOutcomes
+	if tier.IsFull() {
+		want = fullOutcomes
+	}
+	if got := [2]companyOutcome{ignoring.outcome(), answering.outcome()}; got != want && os.Getenv("SEED") == "" {
+		t.Errorf("the two teams have %+v, want %+v", got, want)
+	}
 }
 
 // companyRun is what happened on one topic of a company.
@@ -90,6 +108,9 @@ type watchedGroup struct {
 	warnsOf    verdict.Risk
 	warnsSince model.Millis
 	answered   bool
+	// sent has the labels of the warning that chat got last, and warnings counts how often those have changed.
+	sent     alertLabels
+	warnings int
 }
 
 type span struct{ from, to model.Millis }
@@ -145,7 +166,7 @@ func (r *companyRun) judgePoll(result *engine.Result) {
 			r.hasWarned = true
 			if r.answersWarnings && r.isWorkingTime(now) {
 				g.answered = true
-				r.answer(g, wording.Of(v.Alerts[0].Decision))
+				r.answer(g, wording.Message(v.Alerts[0].Decision, wording.NeedsLogin))
 			}
 		}
 	}
@@ -188,6 +209,15 @@ func (g *watchedGroup) noteWarning(v verdict.Verdict, now model.Millis) {
 	if risk != g.warnsOf {
 		g.warnsOf, g.warnsSince, g.answered = risk, now, false
 	}
+	if risk == verdict.NoRisk {
+		g.sent = alertLabels{}
+		return
+	}
+	labels := alertLabels{v.Alerts[0].Name, v.Severity, v.Alerts[0].Reason}
+	if labels != g.sent && (now-g.warnsSince).Duration() >= threshold.WarningWait {
+		g.sent = labels
+		g.warnings++
+	}
 }
 
 // notePage follows the group's pages. A page that returns within the hold of its rule is the same page.
@@ -206,15 +236,17 @@ func (g *watchedGroup) warningIsOpen(now model.Millis) bool {
 	return g.warnsOf != verdict.NoRisk && !g.answered && (now-g.warnsSince).Duration() >= threshold.WarningWait
 }
 
-// answer does what the advice of a warning says. The team knows which groups it needs and when its jobs run, but takes no
+var raisedAge = regexp.MustCompile(`retention\.ms=\d+`)
+
+// answer does what the message of a warning says, as it is sent for a cluster with a login. The team knows which groups it needs and when its jobs run, but takes no
 // step that the advice does not name.
-func (r *companyRun) answer(g *watchedGroup, warning wording.Text) {
-	s, advice := r.story, warning.Advice
+func (r *companyRun) answer(g *watchedGroup, advice string) {
+	s, raise := r.story, raisedAge.FindString(advice)
 	isUnused := !g.role.isNeeded() && s.Elapsed() >= g.unusedFrom
 	waitsForItsRun := g.period > 0 && s.Elapsed()-g.lastRanAt <= g.period
 	var command string
 	switch {
-	case isUnused && (strings.Contains(advice, "delete it or") || strings.Contains(advice, "delete its offsets")):
+	case isUnused && strings.Contains(advice, "delete it"):
 		command = "delete " + g.name
 	case isUnused && strings.Contains(advice, "required: false"):
 		r.exempted = append(r.exempted, g.name)
@@ -223,8 +255,8 @@ func (r *companyRun) answer(g *watchedGroup, warning wording.Text) {
 		return
 	case waitsForItsRun && strings.Contains(advice, "raise offsets.retention.minutes"):
 		command = "offsets.retention " + clock(2*s.OffsetsRetention)
-	case waitsForItsRun && warning.Raise.Age > 0:
-		command = "topic orders retention.ms=" + clock(warning.Raise.Age)
+	case waitsForItsRun && raise != "":
+		command = "topic orders " + raise
 	case waitsForItsRun || !asksToMend.MatchString(advice):
 		return
 	case g.period > 0:
@@ -239,6 +271,7 @@ func (r *companyRun) answer(g *watchedGroup, warning wording.Text) {
 
 // companyCount sums up the stories of one team. Of a group's losses, only the first is counted.
 type companyCount struct {
+	groups, warnings    int
 	losses, pagedInTime int
 	neededPages         int
 	needlessPages       map[role]int
@@ -249,6 +282,8 @@ func (c *companyCount) add(r *companyRun) {
 		c.needlessPages = map[role]int{}
 	}
 	for _, g := range r.watched {
+		c.groups++
+		c.warnings += g.warnings
 		if g.role.isNeeded() && g.lostAt != 0 {
 			c.losses++
 			if r.pagedInTime(g) {
@@ -283,13 +318,15 @@ func (r *companyRun) hasLossNear(g *watchedGroup, page span) bool {
 	return slices.ContainsFunc(g.losses, func(at model.Millis) bool { return page.from-margin <= at && at <= page.to+margin })
 }
 
-func (c companyCount) String() string {
-	pages := c.neededPages
-	var kinds []string
-	for _, kind := range slices.Sorted(maps.Keys(c.needlessPages)) {
-		pages += c.needlessPages[kind]
-		kinds = append(kinds, fmt.Sprint(kind, " ", c.needlessPages[kind]))
+// outcome returns the counts that the manual publishes.
+func (c companyCount) outcome() companyOutcome {
+	o := companyOutcome{losses: c.losses, pagedInTime: c.pagedInTime, warnings: c.warnings}
+	for _, pages := range c.needlessPages {
+		o.needlessPages += pages
 	}
-	return fmt.Sprintf("%d of %d losses paged in time; %d of %d pages were needed; needless: %s",
-		c.pagedInTime, c.losses, c.neededPages, pages, strings.Join(kinds, ", "))
+	return o
+}
+
+func (c companyCount) String() string {
+	return fmt.Sprintf("%d groups, %+v, %d needed pages, needless by kind: %v", c.groups, c.outcome(), c.neededPages, c.needlessPages)
 }
