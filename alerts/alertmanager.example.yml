@@ -54,9 +54,9 @@ inhibit_rules:
   - source_matchers: [alertname =~ "KafkaRetention.+", severity = "critical", consumergroup != ""]
     target_matchers: [alertname =~ "KafkaRetention.+", severity = "warning"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, owner]
-  # A loss replaces its prediction, and a prediction replaces the warning about the lag.
+  # A loss replaces its prediction, and either replaces the warning about the lag.
   - source_matchers: [alertname = "KafkaRetentionRecordsLost"]
-    target_matchers: [alertname = "KafkaRetentionLossPredicted"]
+    target_matchers: [alertname =~ "KafkaRetention(LossPredicted|HalfUsed)"]
     equal: &topic [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
   - source_matchers: [alertname = "KafkaRetentionLossPredicted", severity = "warning"]
     target_matchers: [alertname = "KafkaRetentionHalfUsed"]

@@ -136,7 +136,7 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		t.Errorf("webhook payload lacks the description: %s", page)
 	}
 	chat := box.await(t, "/chat", "GroupStopped")
-	for _, want := range []string{"headline of KafkaRetention", "(cluster east) +", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
+	for _, want := range []string{"headline of KafkaRetention", "(cluster east)", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
 		if !strings.Contains(chat, want) {
 			t.Errorf("the message has no %q: %s", want, chat)
 		}
@@ -186,9 +186,9 @@ Raise b.
 http://exporter/group?name=shop
 Runbook: http://exporter/runbooks/LossPredicted`)
 	chat := decodeNotification(t, box.await(t, "/chat", "lagging"))
-	if chat.Title != "lagging-00 has LossPredicted on a in 2h +39 more" || strings.Count(chat.Text, " has LossPredicted") != 3 ||
-		!strings.HasSuffix(chat.Text, "\nAlerts not shown: 36.\nhttp://exporter/\nRunbook: http://exporter/runbooks/LossPredicted") {
-		t.Errorf("want four of forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
+	if chat.Title != "40 alerts about several consumer groups" || strings.Contains(chat.Text, "shop") ||
+		!strings.HasSuffix(chat.Text, "\nhttp://exporter/\nRunbook: http://exporter/runbooks/LossPredicted") {
+		t.Errorf("want forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
 	}
 
 	am.alerts = []map[string]any{verdictAlert("RecordsLost", "critical", "shop", "b", "Reset it.")}
@@ -308,13 +308,15 @@ func TestNamesStayTextAndAlertmanagerHasNoWarning(t *testing.T) {
 	}
 }
 
+// slackLimit is how many bytes of a message Slack shows.
+const slackLimit = 4000
+
 func TestMessagesFitAChatAtAnySize(t *testing.T) {
-	const slackLimit = 4000
 	for name, c := range map[string]struct {
 		status, want string
 		labels       func(i int) (group, topic string)
 	}{
-		"groups":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
+		"groups":   {"firing", "Alerts not shown: 980.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
 		"topics":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
 		"resolved": {"resolved", "resolved: the alerts about Kafka retention", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
 	} {

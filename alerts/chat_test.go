@@ -1,6 +1,7 @@
 package alerts_test
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -53,7 +54,12 @@ func TestAMessageHasLossesThenPredictionsThenTheRest(t *testing.T) {
 		verdictAlert("HalfUsed", "warning", "a", "orders", "Third."),
 		verdictAlert("LossPredicted", "warning", "b", "orders", "Second."),
 		verdictAlert("RecordsLost", "warning", "c", "orders", "First."))
-	wantMessage(t, m, "c has RecordsLost on orders in 2h +2 more", `First.
+	wantMessage(t, m, "3 alerts about several consumer groups", `- c has RecordsLost on orders in 2h
+- b has LossPredicted on orders in 2h
+- a has HalfUsed on orders in 2h
+
+c has RecordsLost on orders in 2h.
+First.
 
 b has LossPredicted on orders in 2h.
 Second.
@@ -62,6 +68,28 @@ a has HalfUsed on orders in 2h.
 Third.
 http://exporter/
 Runbook: http://exporter/runbooks/RecordsLost`)
+}
+
+func TestAVisitorHidesNoOtherGroupInChat(t *testing.T) {
+	text := strings.Repeat("Why. ", 199) + "End."
+	for _, groups := range []int{3, 20, 1000} {
+		t.Run(fmt.Sprint(groups), func(t *testing.T) {
+			t.Parallel()
+			warnings := []map[string]any{verdictAlert("RecordsLost", "warning", "peek", "orders", text), verdictAlert("HalfUsed", "warning", "peek", "orders", text)}
+			for i := 1; i < groups; i++ {
+				warnings = append(warnings, verdictAlert("MaxLagExceeded", "warning", fmt.Sprint("service-", i), "orders", text))
+			}
+			m := chatAbout(t, warnings...)
+			if want := fmt.Sprint(groups, " alerts about several consumer groups"); m.Title != want {
+				t.Errorf("the title is %q, want %q", m.Title, want)
+			}
+			listsAll := strings.Count("\n"+m.Text, "\n- ") == min(groups, 20)
+			countsTheRest := strings.Contains(m.Text, fmt.Sprintf("Alerts not shown: %d.", groups-20)) == (groups > 20)
+			if !listsAll || !countsTheRest || strings.Count(m.Text, text) < 2 || len(m.Title+m.Text) > slackLimit {
+				t.Errorf("want up to 20 titles, the number of the others, and whole texts within the limit:\n%s", m.Text)
+			}
+		})
+	}
 }
 
 func TestATextThatIsTooLongIsNotCutWithinItsCommand(t *testing.T) {

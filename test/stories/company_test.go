@@ -22,15 +22,21 @@ import (
 )
 
 // The number of stories of a company in test/run and in test/full.
-const quickCompany, fullCompany = 12, 300
+const quickCompany, fullCompany = 24, 300
 
 type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
 
 // These are the outcomes for the team that never reads its warnings, and for the one that answers them. The README and
 // docs/design/accuracy.md give those of the long form.
 var (
-	quickOutcomes = [2]companyOutcome{}
-	fullOutcomes  = [2]companyOutcome{}
+	quickOutcomes = [2]companyOutcome{
+		{losses: 2, pagedInTime: 1, needlessPages: 3, warnings: 33},
+		{losses: 1, pagedInTime: 0, needlessPages: 0, warnings: 28},
+	}
+	fullOutcomes = [2]companyOutcome{
+		{losses: 37, pagedInTime: 35, needlessPages: 45, warnings: 498},
+		{losses: 9, pagedInTime: 7, needlessPages: 10, warnings: 367},
+	}
 )
 
 // TestOrdinaryCompany plays a fortnight on each topic of a company that has set no overrides. It does so for a team that

@@ -35,7 +35,7 @@ func checkFitsWithLongNames(a *verdict.Alert) error {
 // checkKeepsItsAdvice requires that a message with one command for the offsets keeps all its advice on a cluster with a login
 // and names of usual length. The answers go before the cause and the loss do, so it then has those too.
 func checkKeepsItsAdvice(a *verdict.Alert) error {
-	d := withNamesOf(usualName, *a.Decision)
+	d := withNamesOf(usualName, *wording.Brief(a.Decision))
 	if len(wording.ResetSteps(d.Plan.Reset)) > 1 {
 		return nil
 	}

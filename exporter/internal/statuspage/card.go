@@ -50,7 +50,7 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 		if r.Decision == nil {
 			continue
 		}
-		text := wording.Of(r.Decision)
+		text := s.textOf(r.Decision)
 		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, wording.Text{Why: text.Why, What: text.What, Advice: adviceWith(text, "")}}
 		if _, seen := index[key]; !seen {
 			index[key] = len(out)
@@ -64,6 +64,14 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 		}
 	}
 	return out
+}
+
+// textOf returns the text of a decision for the page that is being served.
+func (s scene) textOf(d *verdict.Decision) wording.Text {
+	if s.isList {
+		return wording.Of(wording.Brief(d))
+	}
+	return wording.Of(d)
 }
 
 func (s scene) newCard(r *row, t wording.Text) card {

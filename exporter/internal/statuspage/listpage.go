@@ -32,6 +32,7 @@ type listPage struct {
 // ServeList serves one page of the list, as the URL query describes it.
 func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	s := p.scene()
+	s.isList = true
 	q := parseQuery(req.URL.Query())
 	q.Group = resolveGroup(s.topics, q.Group)
 	apart := s.abandoned

@@ -109,7 +109,7 @@ func TestEveryOutputHasTheWholeBackfill(t *testing.T) {
 		for path, phrases := range map[string][]string{
 			"/group?name=late":              {"Backfill offsets 1,092 to 1,483,", "rewound to offsets 1,484 to 1,999."},
 			"/api/v1/losses?group=late":     {`"deleted":{"from":1092,"to":1179,"records":87`, `"backfill":{"from":1092,"to":1484,"records":392`, `"growing":false`},
-			"/api/v1/check":                 {`"backfill_records":392`, "With those that it may have skipped, 392 are gone."},
+			"/api/v1/check":                 {`"backfill_records":392`, "By now, up to 392 are gone."},
 			"/group?name=upgraded":          {"Backfill offsets 1,092 to 1,699,", "can still grow", "did not record how far it went"},
 			"/api/v1/losses?group=upgraded": {`"doubt":"rewind_unknown"`},
 		} {

@@ -103,15 +103,25 @@ func (o ordering) compare(a, b *row) int {
 // because the reader can only save the records that are still there. An unknown deadline comes after every time.
 func byUrgency(a, b *row) int {
 	return cmp.Or(
-		cmp.Compare(b.Severity.Rank(), a.Severity.Rank()),
+		cmp.Compare(b.rank(), a.rank()),
 		cmp.Compare(a.Deadline.Or(model.Forever-1), b.Deadline.Or(model.Forever-1)),
 		verdict.Compare(a.Verdict, b.Verdict),
 	)
 }
 
-// actionFirst puts the topic rows that warn or page before the others. A finished loss counts among the others.
+// rank is higher for the more severe row. A visitor comes after the other groups with an alert.
+func (r *row) rank() int {
+	if r.Severity != "" && verdict.IsOfVisitor(r.Verdict) {
+		return 1
+	}
+	return 2 * r.Severity.Rank()
+}
+
+// actionFirst puts the topic rows that warn or page before the others. A finished loss and a visitor count among the others.
 func actionFirst(a, b *row) int {
-	needsAction := func(r *row) bool { return r.Severity.Rank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() }
+	needsAction := func(r *row) bool {
+		return r.Severity.Rank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() && !verdict.IsOfVisitor(r.Verdict)
+	}
 	switch {
 	case needsAction(a) == needsAction(b):
 		return 0

@@ -69,7 +69,8 @@ type scene struct {
 	*view.View
 	rows
 	// now is where the time left counts from: the last poll, unless that is stale.
-	now model.Instant
+	now    model.Instant
+	isList bool // The page lists many groups.
 }
 
 // Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.

@@ -140,7 +140,7 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 		text.Toggle = toggle{ID: id, URL: q.toggled(id).url(), Open: q.isOpen(id)}
 	}
 	if topic.Decision != nil && (text.Toggle.Open || topic.Verdict == group.Verdict) {
-		words := wording.Of(topic.Decision)
+		words := s.textOf(topic.Decision)
 		text.Text = &explanation{words, explainedSteps(words), s.verdictChange("row", topic.Verdict, words)}
 	}
 	if !text.Toggle.Open {

@@ -184,3 +184,27 @@ func TestFindingsAreFoldedAndFollowTheFilter(t *testing.T) {
 		}
 	})
 }
+
+func TestAVisitorComesLastAndIsAskedWhetherItMustRead(t *testing.T) {
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		peek := forecast("peek", "orders", 0, now, time.Minute)
+		peek.UsedFor = model.Known[model.Millis](1000)
+		peek.Inputs.RetentionMs = model.Known[model.Millis](86_400_000)
+		finished := forecast("shop", "orders", 0, now, never)
+		finished.LastLost = model.Known(now)
+		return &predictor.Report{At: now, Pairs: []predictor.Forecast{peek, finished, forecast("slow", "refunds", 0, now, 10*time.Hour)}}
+	}, func(r *exportertest.Rig) {
+		if got, want := groupsOf(r.Get("/").Body.String()), []string{"shop", "slow", "peek"}; !slices.Equal(got, want) {
+			t.Errorf("groups %q, want %q", got, want)
+		}
+		if card := topCard(r.Get("/?topic=orders").Body.String()); card != "level-critical records lost" {
+			t.Errorf("the first card is %q, want the finished loss", card)
+		}
+		for path, wantRaise := range map[string]bool{"/?group=peek": false, "/group?name=peek": true} {
+			page := r.Get(path).Body.String()
+			if !strings.Contains(page, "<p>If it must read,") || strings.Contains(page, "To buy time") != wantRaise {
+				t.Errorf("%s: want the question first, and a raise is %t:\n%s", path, wantRaise, page)
+			}
+		}
+	})
+}

@@ -31,6 +31,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		s.pager = newPager(s)
 		finder.addMissingRates()
 		finder.markOpenPage()
+		finder.warnEarlyOfExpiries()
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
 		v.Owner = s.thresholds.Owner

@@ -101,6 +101,21 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	rf.addWithUnread(c, unread, usualRetention(f))
 }
 
+// warnEarlyOfExpiries makes each expiry that will page warn by the share of offsets.retention.minutes that has passed, as
+// a lag does by its share of the retention. The warning of the last day alone could fall into a weekend.
+func (rf *riskFinder) warnEarlyOfExpiries() {
+	period := rf.report.Groups[rf.group].OffsetsRetention
+	// The rule of HalfUsed waits for less time. With this head start it cannot fire first, and so stays inhibited.
+	headStart := min(model.MillisOf(threshold.WarningWait-threshold.HalfUsedWait), period/headStartDivisor)
+	for i := range rf.conditions {
+		c := &rf.conditions[i]
+		if c.risk == OffsetsExpire && period > 0 && !rf.pager.decide(*c, toRaise).isNever() {
+			left := c.deadline.Or(0).Sub(rf.now) - headStart
+			c.used = 1 - float64(left)/float64(period)
+		}
+	}
+}
+
 // firstExpiry returns when committed offsets first expire or have expired, among the expiries that page now or later. The
 // command check goes by it, whatever the group's severity may be.
 func (r *risks) firstExpiry() (first model.Maybe[model.Instant]) {

@@ -89,3 +89,9 @@ func (p pager) whyGroupNeverPages() (why Paging, never bool) {
 	answer := p.decide(lostCondition(nil), toRaise)
 	return answer.why, answer.isNever()
 }
+
+// holdsForVisitor reports whether the group's pages are held back because it is a visitor.
+func (p pager) holdsForVisitor() bool {
+	why, _ := p.doubts.holding(pastLoss, p.required)
+	return why == NoPageForVisitor
+}

@@ -32,6 +32,8 @@ type Plan struct {
 	// because its cure is work for the daytime.
 	MayRunWeekly bool
 	Retirement   Retirement
+	// ForVisitor is set if the group is a visitor, for which the first question is whether it must read at all.
+	ForVisitor bool
 }
 
 // OffsetsStep is what an operator should do with a group's committed offsets.
@@ -69,7 +71,7 @@ type planner struct {
 // planFor returns the steps for an alert with the state a, whose message is about lead.
 func planFor(r *risks, lead *condition, a state) Plan {
 	p := planner{r.situation, r, lead, a}
-	plan := Plan{Retirement: p.retirement()}
+	plan := Plan{Retirement: p.retirement(), ForVisitor: p.pager.holdsForVisitor()}
 	switch {
 	case lead.risk == Unknown, lead.risk == Failover: // Neither a raise nor a reset helps against these.
 	case lead.id.name == NotConsumed:
@@ -142,8 +144,8 @@ func (p *planner) planOffsets(plan *Plan) {
 		plan.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
 		plan.Offsets, plan.Group = SaveOffsets, p.group
-		pageFollows := p.alert.Severity == alertconfig.Warning && p.pager.decide(*c, toRaise).why == PageFollows
-		plan.MayRunWeekly = pageFollows && !p.snapshot.Groups[p.group].HasMembers()
+		mayPage := p.pager.decide(*c, toRaise).why == PageFollows || p.alert.Cause == Batch
+		plan.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.group].HasMembers()
 	}
 }
 

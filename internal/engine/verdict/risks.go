@@ -191,8 +191,7 @@ func (r *risks) lagEndsSoon() bool {
 		if c.deadline != never() || c.pair.State != model.Known(predictor.Progressing) || catchUp == 0 {
 			return true
 		}
-		c.alertBy(usualRetention(c.pair)) // c is a copy.
 		excessShare := 1 - r.thresholds.Used/c.used
-		return excessShare*float64(catchUp) > float64(r.thresholds.pageHorizon(&c))
+		return excessShare*float64(catchUp) > float64(r.thresholds.deletionPageHorizon(c.pair))
 	})
 }

@@ -146,7 +146,10 @@ func (t *Threat) addDeletion(r *risks, c *condition) {
 	t.BelowLogStart = f.State == model.Known(predictor.Lost)
 	t.UsedThreshold, t.NearlyUsed = r.thresholds.Used, c.used <= r.thresholds.Used
 
-	isNearExpiry := func(other condition) bool { return other.risk == OffsetsExpire && r.thresholds.supportsAlert(&other) }
+	isNearExpiry := func(other condition) bool {
+		other.used = 0 // Only its time left makes an expiry near.
+		return other.risk == OffsetsExpire && r.thresholds.supportsAlert(&other)
+	}
 	switch {
 	case c.id.name == NotConsumed || r.cover.RestoresOffsets:
 		return

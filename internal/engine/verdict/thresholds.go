@@ -69,6 +69,13 @@ func (t *thresholds) pageHorizon(c *condition) model.Millis {
 	return min(c.pageWithin, model.MillisOf(t.Page))
 }
 
+// deletionPageHorizon returns the time left at which a deletion on the partition of f pages.
+func (t *thresholds) deletionPageHorizon(f *predictor.Forecast) model.Millis {
+	var c condition
+	c.alertBy(usualRetention(f))
+	return t.pageHorizon(&c)
+}
+
 // lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small
 // share of retention.bytes is then no sign that it is safe.
 func (t *thresholds) lossHasShortenedBacklog(c *condition) bool {

@@ -39,6 +39,9 @@ const extensionLookback = 15 * minute
 // rules that are generated with --scale.
 const fullWaitsFrom = 60 * minute
 
+// headStartDivisor keeps the head start of a warning about an expiry to a small share of a short offsets.retention.minutes.
+const headStartDivisor = 100
+
 // tombstoneDivisor makes unread tombstones warn once at most delete.retention.ms/tombstoneDivisor is left until
 // compaction may remove them.
 const tombstoneDivisor = 5

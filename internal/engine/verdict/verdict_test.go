@@ -135,7 +135,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a reading group that only commits": {arrange: func(c *cluster) { c.lag(never()).OffsetExpires = c.in(7 * day) }, want: "never"},
 		"expired offsets": {
-			arrange: func(c *cluster) { c.expire(c.stop(0)); c.expire(&c.report.Pairs[1]) }, want: "warning offsets_expired no_members 72h0m LossPredicted", expiry: true,
+			arrange: func(c *cluster) { c.expire(c.stop(0)); c.expire(&c.report.Pairs[1]) }, want: "critical offsets_expired no_members 72h0m LossPredicted", expiry: true,
 			says: []string{`printf '%s\n' orders,0,1000 orders,1,1000 >reset.csv`},
 		},
 		"unread tombstones": {

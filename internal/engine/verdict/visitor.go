@@ -10,6 +10,9 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
+// IsOfVisitor reports whether a verdict has alerts that do not page, because its group is a visitor.
+func IsOfVisitor(v *Verdict) bool { return len(v.Alerts) > 0 && v.Alerts[0].state.Visitor }
+
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.
 func (s *situation) isVisitor() bool {
 	if s.cover.Matched || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {
@@ -24,9 +27,7 @@ func (s *situation) isVisitor() bool {
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
 func (t *thresholds) isPastVisit(f *predictor.Forecast) bool {
 	usedFor, isNew := f.UsedFor.Get()
-	var c condition
-	c.alertBy(usualRetention(f))
-	return !isNew || usedFor >= t.pageHorizon(&c)
+	return !isNew || usedFor >= t.deletionPageHorizon(f)
 }
 
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.

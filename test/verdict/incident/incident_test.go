@@ -125,8 +125,7 @@ func fortyGroupsLag(in *incident) {
 	if len(warned) != groups {
 		in.t.Errorf("the message warns of %d groups, want %d", len(warned), groups)
 	}
-	shown := strings.Count(message.whole(), " has stopped, and will lose records of "+l.name)
-	message.wantSaying(in.t, "forty-00 has stopped", fmt.Sprintf("+%d more", len(alerts)-1), fmt.Sprintf("Alerts not shown: %d.", len(alerts)-shown))
+	message.wantSaying(in.t, "forty-00 has stopped", fmt.Sprintf("%d alerts about", len(alerts)), fmt.Sprintf("Alerts not shown: %d.", len(alerts)-20))
 	harness.SleepUntil(message.at.Add(settled))
 	if messages, pages := len(m.sent(chat)), len(m.sent(pager)); messages != 1 || pages != 0 {
 		in.t.Errorf("%d chat messages and %d pages, want one message", messages, pages)

@@ -39,6 +39,9 @@ func adviceOnOffsets(d *verdict.Decision) ([]sentence, Steps) {
 	cure := sentences(remedy(d), surgeRemedy(d.Evidence.Surge))
 	checkpoint := sentence{essential, checkpointAdvice(d)}
 	steps := ResetSteps(plan.Reset)
+	if plan.ForVisitor && plan.Offsets != verdict.Rewind && d.Alert != verdict.NotConsumed {
+		return visitorAdvice(d, steps), steps
+	}
 	switch plan.Offsets {
 	case verdict.ResetOffsets:
 		return []sentence{{essential, resetAdvice(d)}, {cause, then(cure)}, checkpoint, retirement, {essential, "Run:"}}, steps
@@ -61,6 +64,29 @@ func adviceOnOffsets(d *verdict.Decision) ([]sentence, Steps) {
 	default:
 		return []sentence{{essential, cure}, {essential, lateStartAdvice(d)}, checkpoint, retirement}, steps
 	}
+}
+
+// visitorAdvice begins with the question whether the group must read. reset has the steps that it needs before it starts.
+func visitorAdvice(d *verdict.Decision, reset Steps) []sentence {
+	retire := "Otherwise set required: false."
+	if d.Plan.Retirement == verdict.RetireByEither {
+		retire = "Otherwise delete it."
+	}
+	caution := lateStartAdvice(d)
+	if len(reset) > 0 {
+		caution = "Reset it before it starts, or it may skip its backlog:"
+	}
+	return []sentence{{essential, "If it must read, start its consumers and set required: true."}, {essential, retire}, {essential, caution}}
+}
+
+// Brief returns a decision as a message or a list shows it. Those leave the raise for a visitor to its own page.
+func Brief(d *verdict.Decision) *verdict.Decision {
+	if !d.Plan.ForVisitor {
+		return d
+	}
+	brief := *d
+	brief.Plan.Raise = nil
+	return &brief
 }
 
 // remedy returns the advice that removes the cause, or "" if the group needs none.

@@ -11,7 +11,7 @@ type importance int
 
 const (
 	background importance = iota // The sentence adds to what the headline says will happen.
-	figure                       // It gives a time or a rate behind the cause.
+	figure                       // It gives a time, a rate or an observation behind the cause.
 	cost                         // It says how much a raise keeps, and how much disk space that takes.
 	answer                       // It says whether a page follows, or how to end an alert that is not needed.
 	cause                        // It gives the cause, or how to remove it.

@@ -25,7 +25,7 @@ func lostText(lost *verdict.LostRecords) string {
 		text = human.Int(lost.Offsets) + " offsets were deleted before it read them."
 	}
 	if lost.Backfill > 0 {
-		text += " With those that it may have skipped, " + human.Int(lost.Backfill) + " are gone."
+		text += " By now, up to " + human.Int(lost.Backfill) + " are gone."
 	}
 	switch {
 	case lost.Recreated:
@@ -75,7 +75,7 @@ func jumpText(jump *verdict.Jump) string {
 	case jump.AfterRewind:
 		return either + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
 	case jump.AfterReset:
-		return either + "If it ignored the reset, auto.offset.reset=latest has skipped them."
+		return either + "If it ignored its reset, auto.offset.reset=latest has skipped them."
 	case jump.Unwatched:
 		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped up to " +
 			human.Count(jump.Skipped, "record") + readable + ". If it missed any, its consumers have logged an offset reset."

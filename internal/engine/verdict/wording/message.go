@@ -12,7 +12,7 @@ const MaxMessage = 1000
 // Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
 // the commands stay and sentences go, in the order of their importance. The group's page has them all.
 func Message(d *verdict.Decision, login Login) string {
-	m := draftOf(d)
+	m := draftOf(Brief(d))
 	prose := slices.Concat([]sentence{{essential, headline(d)}}, m.why, m.what, []sentence{{answer, pagingText(d.Paging)}}, m.advice)
 	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
 	if message, fits := fit(prose, commands); fits {

@@ -72,3 +72,14 @@ func TestAdviceSaysWhenItIsNoLongerRight(t *testing.T) {
 	d.Plan.Offsets, d.Plan.Reset = verdict.KeepOffsets, verdict.Reset{}
 	wantInMessage(t, d, "Start its consumers. After the deadline, see the group's page first.", "unless the value is already higher:")
 }
+
+func TestShortenedWarningAboutAnExpiryKeepsItsAnswers(t *testing.T) {
+	for _, cause := range []verdict.Cause{verdict.NoMembers, verdict.Stalled, verdict.Batch} {
+		d := lossAfterLowering()
+		d.Alert, d.Risk, d.Cause, d.Paging = verdict.LossPredicted, verdict.OffsetsExpire, cause, verdict.PageFollows
+		d.Threat = verdict.Threat{Deletion: &verdict.Deletion{}}
+		d.Plan.Raise.Limits = topicconfig.Limits{Age: 21 * 24 * 60 * minute}
+		d.Plan.Offsets, d.Plan.Group, d.Plan.Reset, d.Plan.MayRunWeekly = verdict.SaveOffsets, longGroup, verdict.Reset{}, true
+		wantInMessage(t, d, "A page will follow.", "If it runs weekly", "If it is retired", "--export")
+	}
+}

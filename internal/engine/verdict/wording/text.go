@@ -64,7 +64,7 @@ func WhyNoPage(paging verdict.Paging) string { return whyNoPage[paging] }
 var whyNoPage = map[verdict.Paging]string{
 	verdict.NoPageByOverrides:   "It does not page, because the overrides file limits its severity.",
 	verdict.NoPageByPolicy:      "It does not page, because the policy of protect says page: false.",
-	verdict.NoPageForVisitor:    "It does not page, because it ran only briefly. If it must, set required: true.",
+	verdict.NoPageForVisitor:    "It does not page, because it ran only briefly.",
 	verdict.NoPageIfRetired:     "It does not page, because it seems to have given up this topic. If it must, set required: true.",
 	verdict.NoPageWithoutOffset: "It does not page for these records, because it has never committed an offset before them.",
 	verdict.NoPageForMarkers:    "It does not page, because its unread offsets may be transaction markers.",

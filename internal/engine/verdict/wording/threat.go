@@ -12,7 +12,7 @@ func why(d *verdict.Decision) []sentence {
 	lost, e := sentence{loss, lostText(d.Threat.Lost)}, &d.Evidence
 	switch d.Risk {
 	case verdict.Skipped:
-		return []sentence{lost, {cause, jumpCauseText(d.Threat.Jump)}}
+		return []sentence{lost, {figure, jumpCauseText(d.Threat.Jump)}}
 	case verdict.Lost: // The group's present state follows under what.
 		return []sentence{lost}
 	default:

@@ -1,0 +1,57 @@
+package verdict
+
+// This file chooses what an alert says about the page of its group, from the answers of the pager.
+
+import (
+	"cmp"
+
+	"kafka-retention-exporter/predictor"
+)
+
+// notePaging sets Decision.Paging of each raised alert. It runs once the severities are final, because an alert that keeps
+// its decision for lack of an input can still become a page.
+func (l *lifecycle) notePaging() {
+	for i := range l.raised {
+		a := &l.raised[i]
+		a.state.Visitor = l.pager.holdsForVisitor()
+		if paging := l.pagingOf(a); paging != a.Decision.Paging {
+			changed := *a.Decision // A published verdict may point to the original.
+			changed.Paging = paging
+			a.Decision = &changed
+		}
+	}
+}
+
+// pagingOf returns what the reader of an alert must know about the group's page.
+func (l *lifecycle) pagingOf(a *Alert) Paging {
+	pages := l.hasUrgentLoss()
+	isAboutBacklog := a.id().mergesIntoLoss() || a.Name == HalfUsed
+	whyNever, never := l.pager.whyGroupNeverPages()
+	switch {
+	case a.Name == ForecastMissing && pages:
+		return PageIsOpen
+	case never && isAboutBacklog:
+		return whyNever
+	case pages || !isAboutBacklog && a.Name != NotConsumed:
+		return PagingUnstated
+	}
+	outlook := l.risks.outlook()
+	if outlook == PageFollows && !l.lastsUntilPage(a) {
+		return PagingUnstated
+	}
+	return outlook
+}
+
+// lastsUntilPage reports whether a warning stays as it is unless something changes. A group that reads may catch up, a few
+// offsets that a member leaves unread may come to look like markers, and an expiry that does not page ends the alerts.
+func (l *lifecycle) lastsUntilPage(a *Alert) bool {
+	pageAt := l.risks.earliestPageTime(alertID{name: LossPredicted})
+	staysAtRisk := func(f *predictor.Forecast) bool {
+		if l.thresholds.deletionPageHorizon(f) < f.Inputs.CheckInterval.Or(0) {
+			return false // The time of a retention check may be unknown, so the deletion can come before the page.
+		}
+		mayExpireFirst := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Or(l.now) < pageAt
+		return l.required || !mayExpireFirst && !l.mayBecomeRemainder(f)
+	}
+	return l.isStillStopped(a) && l.anyAlertingPair(a, staysAtRisk)
+}
