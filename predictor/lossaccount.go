@@ -51,6 +51,10 @@ func (r *LossRecord) Account() LossAccount {
 		a.Gone = OffsetRange{min(r.Deleted.From, r.Skipped.From), max(r.Deleted.To, goneTo)}
 		a.ToTime = goneToTime
 	}
+	if r.Presumed > 0 {
+		a.Gone.From -= r.Presumed
+		a.FromTime = 0 // The recorded timestamp is that of a later offset.
+	}
 	return a
 }
 

@@ -41,6 +41,8 @@ type LossRecord struct {
 	// Deleted is the range of offsets that were deleted before the group committed past them. It begins at the last
 	// committed offset, so it covers every record that the group may have missed.
 	Deleted OffsetRange `json:"d"`
+	// Presumed is how many offsets just before Deleted were taken for transaction markers, but may have been records.
+	Presumed model.Offset `json:"pm,omitempty"`
 	// Lost counts the offsets in Deleted, except for offsets that the group probably read without committing.
 	Lost int64 `json:"l"`
 	// FromTime and ToTime bracket the timestamps of the deleted records. FromTime is no later than the timestamp at
@@ -182,6 +184,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 			Deleted:      OffsetRange{loss.From, loss.To},
 			Lost:         int64(loss.Lost),
 			FromTime:     loss.FromTime,
+			Presumed:     loss.Presumed,
 		}
 		if loss.Skipped > 0 {
 			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}

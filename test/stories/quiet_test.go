@@ -241,7 +241,9 @@ func rewindsIn(v verdict.Verdict) map[int]model.Offset {
 // judgeReturn checks billing's verdict after it has come back.
 func (r *quietRun) judgeReturn(v verdict.Verdict) {
 	rewinds := rewindsIn(v)
-	if r.resetsFirst && len(r.billing.Skipped) == 0 && len(rewinds) > 0 {
+	// Kafka cannot show whether a consumer that never joins has followed a reset.
+	resetIsProven := r.resetsFirst && !r.billing.Assigns
+	if resetIsProven && len(r.billing.Skipped) == 0 && len(rewinds) > 0 {
 		r.failf("an alert says that billing may have skipped records, although it was reset first")
 	}
 	if r.story.Elapsed() < r.end-timeToReact {

@@ -4,7 +4,9 @@ package verdict
 
 import (
 	"cmp"
+	"slices"
 
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -50,8 +52,12 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 		if l.thresholds.deletionPageHorizon(f) < f.Inputs.CheckInterval.Or(0) {
 			return false // The time of a retention check may be unknown, so the deletion can come before the page.
 		}
+		if lacksExpiryTime(f) {
+			return false // Even a required group would page only once its offsets have expired.
+		}
 		mayExpireFirst := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Or(l.now) < pageAt
 		return l.required || !mayExpireFirst && !l.mayBecomeRemainder(f)
 	}
-	return l.isStillStopped(a) && l.anyAlertingPair(a, staysAtRisk)
+	losesWithoutPage := func(c condition) bool { return c.doubts&onlyRemainder != 0 && c.deadline.Or(model.Forever) < pageAt }
+	return l.isStillStopped(a) && !slices.ContainsFunc(l.risks.conditions, losesWithoutPage) && l.anyAlertingPair(a, staysAtRisk)
 }

@@ -18,6 +18,8 @@ type Loss struct {
 	Skipped  model.Offset  // Skipped is how many offsets from To on the group jumped over.
 	JumpedTo model.Offset  // JumpedTo is the first commit after the jump. It is set only if Skipped is an estimate.
 	FromTime model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
+	// Presumed is how many offsets just before From were taken for markers when they were deleted, but may have been records.
+	Presumed model.Offset
 	// The loss is inferred from a jump of the committed offset, which no poll saw below the log start.
 	Inferred bool
 	// The group may have read the Skipped offsets after all, so they are not added to the skip counter.

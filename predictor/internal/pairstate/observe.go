@@ -56,6 +56,8 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	// Group.Earlier holds the commits that were found in __consumer_offsets.
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 
+	committed, presumedTo := q.offset, q.remainder.deletedInDoubtBelow()
+
 	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
 	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
 	q.noteResumeAtEnd(poll)
@@ -86,6 +88,9 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	for i := range losses {
 		loss := &losses[i]
 		loss.Early = poll.Partition.DeletedEarly() && loss.Lost > 0 && !loss.TopicDeleted
+		if committed < loss.From && loss.From <= presumedTo {
+			loss.Presumed = loss.From - committed
+		}
 	}
 	return losses
 }

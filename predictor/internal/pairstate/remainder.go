@@ -53,6 +53,14 @@ func (r *Remainder) FirstRecord(committed model.Offset) model.Offset {
 	return max(committed, r.NoRecordsBelow)
 }
 
+// deletedInDoubtBelow returns the end of the remainder if a part of it was deleted that may have had records, or else 0. r may be nil.
+func (r *Remainder) deletedInDoubtBelow() model.Offset {
+	if r == nil || r.DeletedAt == 0 {
+		return 0
+	}
+	return r.End
+}
+
 // nextRemainder returns the pair's Remainder after a poll: the unread offsets at the log end that are probably only
 // transaction markers or aborted records, or nil if there are none. It may change q.remainder in place. moved says
 // whether the committed offset changed in this poll. The pair must have stored that offset, and q.consumer must not

@@ -37,7 +37,7 @@ func adviceOnOffsets(d *verdict.Decision) ([]sentence, Steps) {
 	}
 
 	cure := sentences(remedy(d), surgeRemedy(d.Evidence.Surge))
-	checkpoint := sentence{essential, checkpointAdvice(d)}
+	checkpoint := sentence{loss, checkpointAdvice(d)}
 	steps := ResetSteps(plan.Reset)
 	if plan.ForVisitor && plan.Offsets != verdict.Rewind && d.Alert != verdict.NotConsumed {
 		return visitorAdvice(d, steps), steps

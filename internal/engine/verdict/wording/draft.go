@@ -15,7 +15,7 @@ const (
 	cost                         // It says how much a raise keeps, and how much disk space that takes.
 	answer                       // It says whether a page follows, or how to end an alert that is not needed.
 	cause                        // It gives the cause, or how to remove it.
-	loss                         // It says what is lost.
+	loss                         // It says what is lost, or may be lost despite the commands.
 	essential                    // It makes the commands safe, and stays for as long as they do.
 )
 
