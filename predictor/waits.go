@@ -24,7 +24,7 @@ func (p *Predictor) observeWaits() {
 			limits[gt] = p.required.maxLag(gt.group, gt.topic)
 		}
 		if part := p.partitions.Get(key.PartitionKey); part != nil {
-			pair.ObserveWait(part.state.Log(), limits[gt])
+			pair.ObserveWait(&part.state, limits[gt])
 		}
 	}
 }

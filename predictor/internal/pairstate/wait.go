@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/logstate"
 )
 
 // Wait dates a pair's unread records by the polls that first saw them, so that a producer's timestamps do not matter. The
@@ -28,11 +29,12 @@ type Arrival = struct {
 
 // ObserveWait notes when the pair's unread records arrived, as precisely as a limit on their wait needs. A limit of 0 makes
 // it forget them.
-func (q *Pair) ObserveWait(log *history.Log, limit model.Millis) {
+func (q *Pair) ObserveWait(part *logstate.Partition, limit model.Millis) {
 	if limit == 0 {
 		q.ForgetWait()
 		return
 	}
+	log := part.Log()
 	polledAt, hasEnd := log.EndRead().At()
 	if !hasEnd {
 		return
@@ -46,10 +48,8 @@ func (q *Pair) ObserveWait(log *history.Log, limit model.Millis) {
 	if q.canStopBeforeMarkers() {
 		w.passMarkers(log)
 	}
-	// The markers of a remainder are a guess, which keeps a warning from starting but does not end one.
-	isOverLimit := len(w.Arrivals) > 0 && polledAt.Sub(w.Arrivals[0].At) > limit
-	if !isOverLimit {
-		w.FirstRecord = q.remainder.FirstRecord(w.FirstRecord)
+	if endOfRecords, exact := recordsEnd(part.Leader().Files, log.End()); exact && w.FirstRecord >= endOfRecords {
+		w.FirstRecord = log.End()
 	}
 	first := max(w.FirstRecord, log.Start())
 	w.Arrivals = slices.DeleteFunc(w.Arrivals, func(a Arrival) bool { return a.End <= first })
