@@ -32,7 +32,7 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 	if until, _ := got.ReadableUntil.Get(); max(until.Sub(deleted), deleted.Sub(until)) > r.checkInterval {
 		t.Errorf("readable until %v, deleted at %v", until, deleted)
 	}
-	got.Readable, got.ReadableUntil = predictor.OffsetRange{}, model.Maybe[model.Instant]{}
+	got.Readable, got.ReadableUntil, got.ReadableFromTime = predictor.OffsetRange{}, model.Maybe[model.Instant]{}, 0
 	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pairs[0].SkippedOffsets != got.Skipped.Len() {
 		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pairs[0].SkippedOffsets, got)
 	}
