@@ -34,7 +34,7 @@ var untrueFigures = []untrueFigure{
 	{"a time left by retention.bytes is 40 percent too long", "size-binds", "but the loss came after", longerTimeLeft},
 	{"a group that will lose records needs nothing", "needs-nothing", "says that it needs nothing",
 		mutant.Replace(verdictPackage+"/threat.go", "r.orNextLoss(c.deadline) == never()", "c.deadline == never()")},
-	{"a required group may renew its offset", "required-outlived", "expire with only a warning",
+	{"a required group may renew its offset", "required-outlived", "that a page will follow, but none came",
 		mutant.Replace(verdictPackage+"/doubts.go", "{mayRenewOffset, expiry, false,", "{mayRenewOffset, expiry, true,")},
 	{"a late job is on time", "weekly-job-runs-late", "expire with only a warning",
 		mutant.Replace(verdictPackage+"/expiry.go", "s.now > f.RunDueBy.Or(model.Forever)", "false")},
