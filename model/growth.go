@@ -1,5 +1,7 @@
 package model
 
+import "iter"
+
 // A Growth holds at most maxGrowthPoints samples and never drops the newest growthRecent.
 const (
 	maxGrowthPoints = 48
@@ -167,6 +169,17 @@ func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok boo
 	}
 	d = Sum(spent, Saturate[Millis](rest/rate))
 	return d, d < UnlimitedAge
+}
+
+// Samples yields the time and the value of each sample, oldest first.
+func (g *Growth) Samples() iter.Seq2[Instant, int64] {
+	return func(yield func(Instant, int64) bool) {
+		for i := range g.len() {
+			if p := g.point(i); !yield(p.at, p.value) {
+				return
+			}
+		}
+	}
 }
 
 // First returns the oldest sample.

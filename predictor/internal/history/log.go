@@ -8,7 +8,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Log is the observed history of one partition. Only package logstate and the results of timestamp lookups modify it.
+// Log is the observed history of one partition. Only package logstate, the results of timestamp lookups and
+// KeepArrivals modify it.
 //
 // The settings, the log start offset and the high watermark are each unknown until a poll has read them; the settings
 // can become unknown again. Polls and lookups add timestamps and sizes. A high watermark below the previous one
@@ -22,6 +23,7 @@ type Log struct {
 	times            model.TimeCurve // times maps an offset to the largest timestamp up to that offset.
 	bytes            model.ByteCurve // bytes maps an offset to the bytes appended before that offset.
 	ends             model.Growth    // ends is the high watermark over time.
+	backlog          *backlog        // backlog has more of ends while a group lags, and is otherwise nil.
 	volume           model.Growth    // volume is the total of appended bytes over time.
 	delay            model.Millis    // The timestamps of new records are this much older than their arrival.
 }
@@ -107,7 +109,10 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 }
 
 // ForgetPollHistory drops the two time series that polls have recorded: the high watermark and the appended bytes.
-func (l *Log) ForgetPollHistory() { l.ends, l.volume = model.Growth{}, model.Growth{} }
+func (l *Log) ForgetPollHistory() {
+	l.ends, l.volume = model.Growth{}, model.Growth{}
+	l.backlog = nil
+}
 
 // Unread returns the number of offsets in the log from o on.
 func (l *Log) Unread(o model.Offset) model.Maybe[model.Offset] {

@@ -30,3 +30,10 @@ const (
 
 // maxDeleteRetentions is how many successive values of a topic's delete.retention.ms are remembered for one log.
 const maxDeleteRetentions = 4
+
+const (
+	// A log gets a backlog once a record has been unread for backlogPolls poll intervals. Log.ends has every poll until then.
+	backlogPolls = 10
+	// A backlog dates a record to within a poll interval plus its age divided by backlogAgeDivisor.
+	backlogAgeDivisor = 20
+)

@@ -1,0 +1,40 @@
+package predictor
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/pairstate"
+)
+
+// keepArrivals lets each log remember when the records arrived that its groups have yet to read.
+func (p *Predictor) keepArrivals() {
+	var offsets []model.Offset
+	for _, part := range p.partitions.All() {
+		log := part.state.Log()
+		offsets = offsets[:0]
+		for _, g := range p.pairs.onPartition(part.key) {
+			if needsTimestamps(g.pair) && !retired(g.pair) {
+				offsets = g.pair.AppendOffsetsToDate(offsets, log)
+			}
+		}
+		slices.Sort(offsets)
+		log.KeepArrivals(offsets)
+	}
+}
+
+// measureAge fills in the age of the oldest unread record at a time. f's lag must be set.
+func (fc *forecaster) measureAge(f *Forecast, pair *pairstate.Pair, at model.Instant) {
+	if !f.Lag.IsKnown() && !f.ExpiredUnread.IsKnown() {
+		return
+	}
+	oldest := pair.OldestUnread(fc.part)
+	if oldest >= fc.log.End() {
+		f.Age = model.Known[model.Millis](0)
+		return
+	}
+	if arrival, dated := fc.log.ArrivalOf(oldest); dated {
+		f.Age = model.Known(max(0, at.Sub(arrival.At)))
+		f.AgeMargin = arrival.Margin
+	}
+}
