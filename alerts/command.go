@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/input"
@@ -21,6 +22,7 @@ type Command struct {
 	OverridesFile string // optional; see ReadOverrides
 	Format        string
 	Warnings      io.Writer // optional; gets one line for each likely mistake
+	Notes         io.Writer // optional; gets one line that recommends Compact, unless that is set
 }
 
 // Run writes the rules to out, or nothing if it fails.
@@ -45,6 +47,9 @@ func (c Command) Run(out io.Writer) error {
 		return err
 	}
 	c.warn(file.Warnings, len(text))
+	if !c.Compact && c.Notes != nil {
+		fmt.Fprintln(c.Notes, "note:", recommendCompact(file.Overrides))
+	}
 	if _, err := out.Write(text); err != nil {
 		return fmt.Errorf("write rules: %w", err)
 	}
@@ -74,4 +79,19 @@ func (c Command) warn(warnings []string, size int) {
 	for _, w := range warnings {
 		fmt.Fprintln(c.Warnings, "warning:", w)
 	}
+}
+
+// recommendCompact says what the full rule set lacks, and names the entries whose max_lag it ignores.
+func recommendCompact(overrides []alertconfig.Override) string {
+	var entries []string
+	for i, v := range overrides {
+		if v.MaxLag != nil {
+			entries = append(entries, fmt.Sprintf("%v in entry %d", *v.MaxLag, i+1))
+		}
+	}
+	text := "use --compact. Without it, the rules page later, page for a group that only looked at a topic, and ignore max_lag"
+	if len(entries) > 0 {
+		text += " (" + strings.Join(entries, ", ") + ")"
+	}
+	return text
 }

@@ -26,6 +26,9 @@ func runDoctor(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 		return answers.ExitUnsure, err
 	}
 	examined := doctor.Config{Cluster: config.CollectorConfig(), ClockTolerance: config.ClockTolerance, User: s.user}
+	if examined.Alerts, err = s.readAlerts(config); err != nil {
+		s.warn("the required groups are not checked: %v", err)
+	}
 	if s.protect.checked {
 		if examined.Policy, err = s.protect.readPolicy(); err != nil {
 			return answers.ExitUnsure, err

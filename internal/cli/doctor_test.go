@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -38,6 +39,22 @@ func TestDoctorCommand(t *testing.T) {
 		exit := Run(t.Context(), strings.Fields("doctor --kafka.brokers="+cluster.ListenAddrs()[0]+" "+c.flags), env, &out, &out)
 		if exit != c.exit || !strings.Contains(out.String(), c.want) || strings.Contains(out.String(), "sesame") {
 			t.Errorf("%s: exit code %d, want %d and %q in:\n%s", c.flags, exit, c.exit, c.want, &out)
+		}
+	}
+}
+
+func TestDoctorNamesARequiredGroupThatDoesNotExist(t *testing.T) {
+	args := []string{"doctor", "--kafka.brokers=" + kfaketest.Start(t).ListenAddrs()[0]}
+	noVariables := func(string) (string, bool) { return "", false }
+	usual := Run(t.Context(), args, noVariables, io.Discard, io.Discard)
+	for text, want := range map[string]string{"[{group: [biling], required: true}]": `requires the group "biling"`, "[{": "not checked"} {
+		overrides := filepath.Join(t.TempDir(), "overrides.yml")
+		if err := os.WriteFile(overrides, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		if exit := Run(t.Context(), append(args, "--alerts.overrides="+overrides), noVariables, &out, &out); exit != usual || !strings.Contains(out.String(), want) {
+			t.Errorf("exit code %d, want %d and %q in:\n%s", exit, usual, want, &out)
 		}
 	}
 }

@@ -14,7 +14,7 @@ func TestDefaultRulesMatchTheShippedFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if exit, out, log := runCLI(t, rulesCommand, "--format="+format); exit != 0 || log != "" || out != string(want) {
+		if exit, out, log := runCLI(t, rulesCommand, "--format="+format); exit != 0 || !strings.HasPrefix(log, "note: use --compact") || out != string(want) {
 			t.Errorf("%s: exit code %d, stderr %q; want 0 and the content of %s", format, exit, log, file)
 		}
 	}
@@ -130,5 +130,16 @@ func TestAlertsLinkToTheExternalURL(t *testing.T) {
 		if code != 0 || !strings.Contains(out.String(), want+"KafkaRetentionRecordsLost.md") {
 			t.Errorf("%s: exit code %d, want links to %s", args, code, want)
 		}
+	}
+}
+
+func TestFullRulesNameTheMaxLagThatTheyIgnore(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "overrides.yml")
+	if err := os.WriteFile(file, []byte("overrides: [{group: a, owner: b}, {group: '.*', max_lag: 15m}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	exit, _, log := runCLI(t, rulesCommand, "--overrides="+file)
+	if exit != 0 || strings.Count(log, "\n") != 1 || !strings.HasSuffix(log, "ignore max_lag (15m0s in entry 2)\n") {
+		t.Errorf("exit code %d, stderr %q", exit, log)
 	}
 }

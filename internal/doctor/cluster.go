@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/internal/connection/acl"
 	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -89,6 +90,15 @@ func describeForecasts(snap *model.Snapshot, s engine.Coverage) []diagnosis.Resu
 	if len(s.NamedNotFound) > 0 {
 		results = append(results, warning(diagnosis.Forecasts, diagnosis.NoForecast,
 			"no committed offsets for "+human.List(s.NamedNotFound, maxNames), "Check the spelling in --group.name."))
+	}
+	return results
+}
+
+// checkRequired warns of each required group that does not exist.
+func checkRequired(snap *model.Snapshot, settings alertconfig.Settings) (results []diagnosis.Result) {
+	unmatched, _ := (&engine.Result{Snapshot: snap, Settings: settings}).UnmatchedRequired()
+	for _, sentence := range unmatched {
+		results = append(results, warning(diagnosis.Forecasts, diagnosis.NoMatch, sentence, "Check its spelling and case, and whether the group was renamed."))
 	}
 	return results
 }

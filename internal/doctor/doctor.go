@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/command"
 	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 )
 
 // maxNames limits a list of names in a message.
@@ -20,8 +21,9 @@ const maxNames = 10
 type Config struct {
 	Cluster        collector.Config // as the exporter would use it
 	ClockTolerance time.Duration
-	User           string         // the SASL user name, for the commands that grant ACLs
-	Policy         *policy.Policy // adds the checks for protect, unless it is nil
+	User           string               // the SASL user name, for the commands that grant ACLs
+	Policy         *policy.Policy       // adds the checks for protect, unless it is nil
+	Alerts         alertconfig.Settings // its required groups are looked for
 	// LookupHost replaces the system's resolver in tests, together with Cluster.Dial.
 	LookupHost func(ctx context.Context, host string) ([]string, error)
 }
@@ -60,6 +62,7 @@ func Run(ctx context.Context, c Config) (Report, error) {
 	results = append(results, acls.run(ctx)...)
 	results = append(results, describePlatform(snap)...)
 	results = append(results, describeForecasts(snap, summary)...)
+	results = append(results, checkRequired(snap, c.Alerts)...)
 	if c.Policy != nil {
 		more, err := checkProtect(ctx, c, newGrantee(c, working[0]), snap, forecasts, results)
 		if err != nil {

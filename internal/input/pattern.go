@@ -103,13 +103,23 @@ func Patterns(n *yaml.Node) (string, error) {
 
 // Literals returns the plain names among the alternatives of a pattern. A dot counts as itself.
 func Literals(pattern string) (names []string) {
+	for _, alternative := range Alternatives(pattern) {
+		name := unescapeName.Replace(strings.TrimSuffix(strings.TrimPrefix(alternative, "^"), "$"))
+		if name != "" && !strings.ContainsAny(name, `\+*?()|[]{}^$`) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Alternatives splits a pattern at each "|" outside parentheses and brackets. It leaves out empty alternatives.
+func Alternatives(pattern string) (alternatives []string) {
 	depth, from := 0, 0
 	for i := 0; i <= len(pattern); i++ {
 		switch {
 		case i == len(pattern) || pattern[i] == '|' && depth == 0:
-			name := unescapeName.Replace(strings.TrimSuffix(strings.TrimPrefix(pattern[from:i], "^"), "$"))
-			if name != "" && !strings.ContainsAny(name, `\+*?()|[]{}^$`) {
-				names = append(names, name)
+			if i > from {
+				alternatives = append(alternatives, pattern[from:i])
 			}
 			from = i + 1
 		case pattern[i] == '\\' && i+1 < len(pattern):
@@ -120,7 +130,7 @@ func Literals(pattern string) (names []string) {
 			depth--
 		}
 	}
-	return names
+	return alternatives
 }
 
 var unescapeName = strings.NewReplacer(`\.`, ".", `\-`, "-")

@@ -76,6 +76,11 @@ func (t *thresholds) deletionPageHorizon(f *predictor.Forecast) model.Millis {
 	return t.pageHorizon(&c)
 }
 
+// PageHorizon returns the time left at which a deletion on the partition of f pages under a group's settings.
+func PageHorizon(settings alertconfig.Match, f *predictor.Forecast) model.Millis {
+	return (&thresholds{Match: settings}).deletionPageHorizon(f)
+}
+
 // lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small
 // share of retention.bytes is then no sign that it is safe.
 func (t *thresholds) lossHasShortenedBacklog(c *condition) bool {

@@ -97,6 +97,21 @@ func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required
 	return false, false
 }
 
+// RequiredNames returns the distinct alternatives of the group patterns of the entries with "required: true", sorted.
+func (s Settings) RequiredNames() (patterns []string) {
+	for _, e := range s.entries {
+		switch {
+		case e.Required == nil || !*e.Required:
+		case strings.Contains(e.Group, "(?i)"): // The flag also applies to the later alternatives.
+			patterns = append(patterns, e.Group)
+		default:
+			patterns = append(patterns, input.Alternatives(e.Group)...)
+		}
+	}
+	slices.Sort(patterns)
+	return slices.Compact(patterns)
+}
+
 // SetsMaxLag reports whether any entry sets "max_lag".
 func (s Settings) SetsMaxLag() bool {
 	return slices.ContainsFunc(s.entries, func(e entry) bool { return e.MaxLag != nil })

@@ -1,0 +1,48 @@
+package engine
+
+import (
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+)
+
+func TestUnmatchedRequired(t *testing.T) {
+	shard := model.PortionOf(50, []int32{model.OffsetsPartition("biling", 50)})
+	for _, c := range []struct {
+		pattern string
+		portion model.Portion
+		want    string
+	}{
+		{pattern: "billing|bill.*|filtered|hidden|expired"},
+		{pattern: "(?i)EXPIRED|Billing"},
+		{pattern: ""},
+		{pattern: "billing|biling|Billing|invoices-.*", want: "Billing biling invoices-.*"},
+		{pattern: "biling|elsewhere|invoices-.*", portion: shard, want: "biling"},
+	} {
+		settings, err := alertconfig.NewSettings(alertconfig.Default(), []alertconfig.Override{
+			{Group: c.pattern, Topic: "orders", Required: new(true)}, {Group: "retired", Required: new(false)},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := Result{Settings: settings, Verdicts: []verdict.Verdict{{Group: "expired"}}, Snapshot: &model.Snapshot{
+			Reached: true, Portion: c.portion, Groups: map[string]model.Group{"billing": {}},
+			GroupsUnwatched: []string{"filtered"}, GroupsHidden: []string{"hidden"},
+		}}
+		sentences, known := r.UnmatchedRequired()
+		var names []string
+		for _, sentence := range sentences {
+			names = append(names, strings.Split(sentence, `"`)[1])
+		}
+		if !known || strings.Join(names, " ") != c.want {
+			t.Errorf("%s: %q, want %s", c.pattern, sentences, c.want)
+		}
+		r.Snapshot.Problems = []model.Problem{{Stage: model.StageGroups}}
+		if _, known := r.UnmatchedRequired(); known {
+			t.Errorf("%s: known although ListGroups failed", c.pattern)
+		}
+	}
+}
