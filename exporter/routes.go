@@ -36,7 +36,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		return nil, fmt.Errorf("check telemetry path: %w", err)
 	}
 	status, err := statuspage.New(statuspage.Config{
-		View: r.view, Now: r.now, Logs: r.engine.LogsWithoutReaders, MetricsPath: telemetryPath, Refresh: r.cfg.PollInterval,
+		View: r.view, Now: r.now, Logs: r.engine.LogsWithoutReaders, Lags: r.lags, MetricsPath: telemetryPath, PollInterval: r.cfg.PollInterval,
 	})
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		"/api/v1/check":     queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":    queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":      queries.limit(v1.ServePlan),
-		KafkaExporterPath:   pages.limit(r.metricsHandler(metrics.NewKafkaExporterEncoder(), &r.kafkaExporterResponses)),
+		KafkaExporterPath:   pages.limit(r.kafkaExporterHandler()),
 		"/{$}":              pages.limit(status.ServeList),
 		"/group":            pages.limit(status.ServeGroup),
 		"/pair":             pages.limit(status.ServePair),
@@ -101,6 +101,14 @@ func CheckTelemetryPath(path string) error {
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil
+}
+
+func (r *Runtime) kafkaExporterHandler() http.HandlerFunc {
+	serve := r.metricsHandler(metrics.NewKafkaExporterEncoder(), &r.kafkaExporterResponses)
+	return func(w http.ResponseWriter, req *http.Request) {
+		r.scrapes.Observe(req, r.clock())
+		serve(w, req)
+	}
 }
 
 func (r *Runtime) metricsHandler(encoder *metrics.Encoder, responses *httpcache.Cache) http.HandlerFunc {

@@ -63,6 +63,8 @@ func (r *Runtime) poll(parent context.Context) {
 	next := r.current.Load().After(result, r.source.Requests())
 	next.StateFileFailing, next.OverridesFailing = r.stateFile.Failing(), r.overridesFailing()
 	r.problemLog.Update(next)
+	next.SetupNotes = r.setup.Update(parent, result, r.clock())
+	r.lags.Record(result)
 	r.publish(next)
 	r.responses.Prerender(r.view())
 	r.kafkaExporterResponses.Prerender(r.view())

@@ -11,7 +11,9 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/eventlog"
 	"kafka-retention-exporter/exporter/internal/httpcache"
+	"kafka-retention-exporter/exporter/internal/lag"
 	"kafka-retention-exporter/exporter/internal/metrics"
+	"kafka-retention-exporter/exporter/internal/setup"
 	"kafka-retention-exporter/exporter/internal/statefile"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine"
@@ -34,6 +36,7 @@ type Runtime struct {
 	lossLog    *eventlog.Losses
 	stateFile  *statefile.File
 	alerts     *alertconfig.Source
+	setup      setup.Notes
 	logger     *slog.Logger
 	controller *protect.Controller // nil unless the command is protect
 
@@ -42,6 +45,8 @@ type Runtime struct {
 	progress     atomic.Int64               // nanoseconds from started until the loop last began or ended a poll
 	pollDuration prometheus.Histogram
 	logs         *query.LogReader
+	lags         *lag.History
+	scrapes      *setup.Scrapes
 	views        view.Cache
 	// Each path of metrics has its own cache.
 	responses, kafkaExporterResponses httpcache.Cache
@@ -70,7 +75,9 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 		cfg: cfg, source: source, clock: clock, started: time.Now(),
 		problemLog: eventlog.NewProblems(logger), lossLog: eventlog.NewLosses(logger), pollDuration: metrics.NewPollDuration(),
 		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger,
+		lags: lag.NewHistory(model.MillisOf(cfg.PollInterval)), scrapes: setup.NewScrapes(cfg.PollInterval),
 	}
+	r.setup = setup.Notes{Logger: logger, HasStateFile: cfg.StateFile != "", Scrapes: r.scrapes}
 	r.engine = engine.New(engine.Config{
 		Predictor: p, Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
 	})

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -157,6 +158,11 @@ func TestLossComesWhenItWasForecast(t *testing.T) {
 	forecast, seen := d.awaitLoss("exports")
 	if forecast == 0 {
 		t.Fatal("no forecast half a minute before the loss")
+	}
+	for group, want := range map[string]string{"analytics": "falling behind", "search": "catching up"} {
+		if _, page := d.get("/?q=" + group); !strings.Contains(page, "</svg>"+want) {
+			t.Errorf("%s is not %s on:\n%s", group, want, page)
+		}
 	}
 	// The deletion happened at most one poll interval before it was seen.
 	check := model.MillisOf(world.CheckInterval)

@@ -1,7 +1,7 @@
 // Command demo runs the exporter on a simulated cluster: go run ./examples/demo
 //
 // The cluster (examples/world) has one minute of retention, six-second segments and a retention
-// check every two seconds. One group keeps up, one is too slow, one stops during the demo, and one
+// check every two seconds. One group keeps up, one is too slow, one catches up, one stops during the demo, and one
 // is already stuck and loses records in the first minute. This repeats until Ctrl-C or --duration.
 //
 // The table comes from /api/v1/forecasts. Each loss is compared with the forecast from 30 seconds

@@ -36,7 +36,7 @@ type phase struct {
 
 const fast = 20 // a speed that catches up almost at once
 
-// scripts returns four common consumer behaviours.
+// scripts returns five common consumer behaviours.
 func scripts() []script {
 	return []script{
 		{group: "billing", phases: []phase{ // keeps up
@@ -45,6 +45,10 @@ func scripts() []script {
 		{group: "analytics", initialLag: 20 * time.Second, phases: []phase{ // too slow until it is scaled out
 			{duration: 140 * time.Second, speed: 0.6},
 			{duration: 20 * time.Second, speed: fast, minLag: 20 * time.Second, resets: true},
+		}},
+		{group: "search", initialLag: 25 * time.Second, phases: []phase{ // catches up, and later slows down again
+			{duration: 80 * time.Second, speed: 1.3},
+			{duration: 80 * time.Second, speed: 0.7},
 		}},
 		{group: "audit", phases: []phase{ // stops after a deployment
 			{duration: 25 * time.Second, speed: fast, resets: true},

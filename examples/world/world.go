@@ -1,5 +1,5 @@
 // Package world is the simulated cluster behind the examples: in-process brokers (test/fakebroker)
-// that apply Kafka's retention rules on a short time scale, one topic, four consumer groups and an
+// that apply Kafka's retention rules on a short time scale, one topic, five consumer groups and an
 // exporter.
 //
 // The exporter is the real one and knows only the brokers' addresses. The groups repeat their

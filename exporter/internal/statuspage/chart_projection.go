@@ -12,13 +12,6 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Size and margins of the chart, in viewBox units. pair.html repeats them.
-const (
-	chartWidth, chartHeight = 960, 300
-	marginLeft, marginRight = 100, 24
-	marginTop, marginBottom = 16, 34
-)
-
 // projectionChart plots the projected log start, committed offset and high watermark over time.
 type projectionChart struct {
 	Known    bool
@@ -31,35 +24,13 @@ type projectionChart struct {
 	IntervalX, IntervalWidth float64
 	Crossing                 *crossing
 	Times                    []xLabel
-	Offsets                  []yLabel
+	Ticks                    []yLabel
 }
 
 type crossing struct {
 	X, Y   float64
 	Anchor string
 	Text   string
-}
-
-// yLabel is a tick on the offset axis.
-type yLabel struct {
-	Y    float64
-	Text string
-}
-
-// axes maps milliseconds after now, and offsets, to chart coordinates.
-type axes struct {
-	now  model.Instant
-	span float64 // milliseconds
-	low  float64 // offsets
-	high float64
-}
-
-func (p axes) x(after float64) float64 {
-	return round(marginLeft + (chartWidth-marginLeft-marginRight)*min(max(after, 0), p.span)/p.span)
-}
-
-func (p axes) y(o float64) float64 {
-	return round(chartHeight - marginBottom - (chartHeight-marginTop-marginBottom)*min(max(o-p.low, 0), p.high-p.low)/(p.high-p.low))
 }
 
 // projection extrapolates the three offsets. Times are milliseconds after now; rates are offsets per
@@ -84,10 +55,10 @@ func newProjectionChart(f predictor.Forecast, log predictor.Log, now model.Insta
 	if rate, ok := f.Inputs.ProduceRate.Get(); ok {
 		r.produceRate = rate / 1000
 	}
-	p := axes{now: now, span: span, low: float64(log.Marks.Start)}
+	p := axes{start: now, span: span, low: float64(log.Marks.Start)}
 	p.high = 1.1*(max(r.committedAt(span), r.logStartAt(span))-p.low) + p.low
 	p.high = max(p.high, p.low+1)
-	out := projectionChart{Known: true, Times: p.timeTicks(), Offsets: p.offsetTicks()}
+	out := projectionChart{Known: true, Times: p.timeTicks(), Ticks: p.offsetTicks()}
 	out.LogStart, out.Deleted = r.logStartPaths(p)
 	out.Group = p.line(r.committedAt, r.caughtUp(), span)
 	if r.end < p.high {
@@ -188,8 +159,8 @@ func (p axes) interval(f predictor.Forecast) (x, width float64) {
 	if loss, ok := f.Loss.Get(); !ok || loss == model.Forever || !e || !l {
 		return 0, 0
 	}
-	x = p.x(float64(earliest.Sub(p.now)))
-	return x, round(p.x(float64(latest.Sub(p.now))) - x)
+	x = p.xAt(earliest)
+	return x, round(p.xAt(latest) - x)
 }
 
 func (r projection) crossing(f predictor.Forecast, p axes) *crossing {
@@ -204,24 +175,10 @@ func (r projection) crossing(f predictor.Forecast, p axes) *crossing {
 func (p axes) timeTicks() []xLabel {
 	out := []xLabel{{X: p.x(0), Anchor: "start", Text: "now"}}
 	step := roundStep(p.span / 5)
-	for after := step; after <= p.span*0.97; after += step {
+	for after := step; after <= p.span*0.92; after += step {
 		out = append(out, xLabel{X: p.x(after), Anchor: "middle", Text: human.Duration(model.Millis(after))})
 	}
 	return out
-}
-
-// roundStep rounds milliseconds up to a convenient tick interval.
-func roundStep(least float64) float64 {
-	const second, hour, day = 1000.0, 3_600_000.0, 86_400_000.0
-	for _, step := range []float64{
-		second, 2 * second, 5 * second, 10 * second, 30 * second, 60 * second, 120 * second, 300 * second, 600 * second, 1800 * second,
-		hour, 2 * hour, 3 * hour, 6 * hour, 12 * hour, day, 2 * day, 5 * day, 10 * day, 30 * day, 100 * day,
-	} {
-		if step >= least {
-			return step
-		}
-	}
-	return math.Ceil(least/(365*day)) * 365 * day
 }
 
 func (p axes) offsetTicks() (out []yLabel) {

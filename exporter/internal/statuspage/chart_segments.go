@@ -9,7 +9,6 @@ import (
 )
 
 const (
-	logWidth       = 960
 	maxBoxes       = 240 // above this, adjacent segments share a box
 	maxSegmentRows = 60  // rows of the segment table
 )
@@ -31,13 +30,6 @@ type box struct {
 	Class    string // next, read, at, unread, or plain if the committed offset is unknown
 }
 
-// xLabel is a labelled x coordinate.
-type xLabel struct {
-	X      float64
-	Anchor string // SVG text-anchor, chosen to keep the label inside the chart
-	Text   string
-}
-
 type segmentRow struct {
 	From, To, Size   string
 	Newest, Deletion string
@@ -50,11 +42,8 @@ func (s scale) x(o model.Offset) float64 {
 	if s.to <= s.from {
 		return 0
 	}
-	return round(logWidth * float64(min(max(o, s.from), s.to)-s.from) / float64(s.to-s.from))
+	return round(chartWidth * float64(min(max(o, s.from), s.to)-s.from) / float64(s.to-s.from))
 }
-
-// round rounds to one decimal, which keeps the page small and identical across platforms.
-func round(x float64) float64 { return float64(int(x*10+0.5)) / 10 }
 
 func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant) segmentChart {
 	start, end := log.Marks.Start, log.Marks.HighWatermark
@@ -63,9 +52,9 @@ func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant)
 	if ok {
 		s = scale{min(start, committed), max(end, committed)}
 	}
-	p := segmentChart{Known: true, Start: s.label(start, "log start "+human.Int(start))}
+	p := segmentChart{Known: true, Start: labelAt(s.x(start), "log start "+human.Int(start))}
 	if ok {
-		p.Committed = s.label(committed, "committed offset "+human.Int(committed))
+		p.Committed = labelAt(s.x(committed), "committed offset "+human.Int(committed))
 	}
 	for i := range log.Segments {
 		from, to := segmentRange(log, i)
@@ -147,15 +136,4 @@ func mergeBoxes(boxes []box) []box {
 		}
 	}
 	return out
-}
-
-func (s scale) label(o model.Offset, text string) xLabel {
-	m := xLabel{X: s.x(o), Anchor: "middle", Text: text}
-	switch {
-	case m.X < logWidth/6:
-		m.Anchor = "start"
-	case m.X > logWidth*5/6:
-		m.Anchor = "end"
-	}
-	return m
 }

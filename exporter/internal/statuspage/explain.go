@@ -125,13 +125,13 @@ func usageText(f predictor.Forecast, now model.Instant) string {
 	fault, faulty := model.TimestampFaultOf(timestamp, now)
 	switch {
 	case !known:
-		return "The age of its next record is unknown."
+		return "The timestamp of its next record is unknown."
 	case faulty:
 		return "The producer's timestamps are " + string(fault) + "."
 	case timestamp > now:
 		return "Its next record has a timestamp in the future."
 	}
-	return "Its next record is " + human.Duration(now.Sub(timestamp)) + " old."
+	return "Its next record is at most " + human.Duration(now.Sub(timestamp)) + " old by its timestamp."
 }
 
 // isPaused reports whether the group's state, rather than a rate, explains its progress.

@@ -66,7 +66,7 @@ func (f filter) withPartitions(v *view.View, topics []*row) (out []*row) {
 		var selected amounts
 		for i := r.From; i < r.To; i++ {
 			if pair := v.Pair(i); f.selectsPartition(&pair, r.Verdict, partitions.Deadlines(r.Verdict, pair)[0].Risk) {
-				selected.add(amountsOf(pair))
+				selected.add(amountsOf(pair, r.Requirement))
 			}
 		}
 		if selected.partitions > 0 {

@@ -95,13 +95,13 @@ func captures(page, pattern string) (out []string) {
 func groupsOf(page string) []string { return captures(page, `"row" class="c-group"><a [^>]*>([^<]*)`) }
 
 func partitionsOf(page string) []string {
-	return captures(page, `"row" class="c-partitions"><a [^>]*>Partition (\d+)`)
+	return captures(page, `"row" class="c-partitions" [^>]*><a [^>]*>Partition (\d+)`)
 }
 
 // verdictsOf returns the severity and time left of each group and topic in the tables.
 func verdictsOf(page string) (out []string) {
 	for _, cell := range captures(page, `<td class="c-time"><span class="severity">(.*?)</td>`) {
-		out = append(out, regexp.MustCompile(`<[^>]*>`).ReplaceAllString(cell, ""))
+		out = append(out, strings.TrimSuffix(withoutTags(cell), " left"))
 	}
 	return out
 }

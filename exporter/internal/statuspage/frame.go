@@ -23,7 +23,7 @@ type frame struct {
 func (p *Pages) frame(v *view.View, title string) frame {
 	f := frame{
 		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
-		Refresh: max(1, int(p.cfg.Refresh.Seconds())), Audit: auditText(v),
+		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Audit: auditText(v),
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		f.Polled = formatTime(at)

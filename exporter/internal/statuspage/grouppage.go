@@ -30,6 +30,7 @@ type groupPage struct {
 	Summary    line // of all its topics
 	Cards      []card
 	MoreCards  int
+	Progress   []progress
 	Protection protection
 	Extended   bool // one of Topics is
 	Owned      bool // one of Topics has an owner
@@ -63,9 +64,11 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	cards := s.cards(shown, pageRows)
 	page.Cards, page.MoreCards = cards[:min(len(cards), maxCards)], max(0, len(cards)-maxCards)
 	page.Protection, page.Notes = s.protectionOf(name, ""), s.deletionNotes(shown)
+	page.Progress = p.progressOn(s, shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)
-		text.URL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), requirementText(topic)
+		text.ShortPage = s.shortPageText(topic)
+		text.AllURL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), requirementText(topic)
 		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
 	}
 	groups := groupRows(topics)

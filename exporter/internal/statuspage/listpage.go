@@ -17,7 +17,9 @@ type listPage struct {
 	frame
 	Query           query
 	Owners, Causes  []option
-	HasGroups       bool // before filtering
+	HasGroups       bool    // before filtering
+	TopicFacts      []input // of the topic that the URL names
+	SetupNotes      []string
 	Top             topCard
 	Losses          lossTable
 	Protection      protection
@@ -54,6 +56,8 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		Owners:          s.ownerOptions(q.Owner),
 		Causes:          causeOptions(q.Cause),
 		HasGroups:       len(s.topics) > 0,
+		TopicFacts:      s.topicSummary(q.Topic),
+		SetupNotes:      s.SetupNotes,
 		Top:             top,
 		Losses:          s.lossTable(losses, listLosses, top.cards()),
 		Protection:      s.protection(q.Group, q.Topic),

@@ -19,6 +19,7 @@ const (
 	byOwner      column = "owner"
 	byTopic      column = "topic"
 	byPartitions column = "partitions"
+	byLag        column = "behind"
 	byUnread     column = "unread"
 	byUsed       column = "used"
 )
@@ -32,7 +33,8 @@ var columns = []struct {
 	{byGroup, "Group", false},
 	{byOwner, "Owner", false},
 	{byTopic, "Topics", false},
-	{byPartitions, "Partitions", false},
+	{byPartitions, "", false}, // It has no column, but bookmarks may have it.
+	{byLag, "Behind by", true},
 	{byUnread, "Unread offsets", true},
 	{byUsed, "Retention used", true},
 }
@@ -71,7 +73,7 @@ func (o ordering) sorted(rows []*row) []*row {
 	return rows
 }
 
-// compare puts the more urgent first if the column does not decide.
+// compare puts the more urgent first if the column does not decide, and then the one that is further behind.
 func (o ordering) compare(a, b *row) int {
 	var own int
 	switch o.column {
@@ -88,13 +90,15 @@ func (o ordering) compare(a, b *row) int {
 		if a.Group == b.Group && a.Topic == b.Topic {
 			own = o.directed(cmp.Compare(a.Partition, b.Partition))
 		}
+	case byLag:
+		own = compareKnown(o, a.lag.Age, b.lag.Age)
 	case byUnread:
-		own = compareKnown(o, a.unread, b.unread)
+		own = compareKnown(o, a.unread.Maybe, b.unread.Maybe)
 	case byUsed:
-		own = compareKnown(o, a.used, b.used)
+		own = compareKnown(o, a.used.Maybe, b.used.Maybe)
 	}
 	return cmp.Or(
-		own, byUrgency(a, b),
+		own, byUrgency(a, b), cmp.Compare(b.lag.Backlog(), a.lag.Backlog()),
 		strings.Compare(a.Group, b.Group), strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition),
 	)
 }
@@ -158,7 +162,7 @@ type header struct {
 
 func (s scene) headers(q query) (out []header) {
 	for _, c := range columns {
-		if c.name == byOwner && len(s.owners) == 0 {
+		if c.label == "" || c.name == byOwner && len(s.owners) == 0 {
 			continue
 		}
 		h, next := header{Column: c.name, Label: c.label}, ordering{c.name, c.largestFirst}

@@ -18,6 +18,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/httpcache"
+	"kafka-retention-exporter/exporter/internal/lag"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -39,9 +40,10 @@ type Config struct {
 	Now  func() model.Instant
 	// Logs returns the estimated segments of a topic's partitions.
 	Logs        func(topic string, now model.Instant) []predictor.Log
+	Lags        *lag.History
 	MetricsPath string
-	// Refresh is how often an open page updates itself.
-	Refresh time.Duration
+	// PollInterval is also how often an open page updates itself.
+	PollInterval time.Duration
 }
 
 // Pages serves the list and the pages of groups and pairs.
@@ -70,6 +72,8 @@ type scene struct {
 	rows
 	// now is where the time left counts from: the last poll, unless that is stale.
 	now    model.Instant
+	poll   model.Millis
+	lags   *lag.History
 	isList bool // The page lists many groups.
 }
 
@@ -82,7 +86,7 @@ func (s scene) Pair(i int) predictor.Forecast {
 
 func (p *Pages) scene() scene {
 	v := p.cfg.View()
-	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now()}
+	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now(), poll: model.MillisOf(p.cfg.PollInterval), lags: p.cfg.Lags}
 	if v.Current() {
 		s.now = v.Report.At
 	}
@@ -127,6 +131,7 @@ func New(cfg Config) (*Pages, error) {
 // through "withLogin" if its names are quoted for a shell and it may have several lines. Both add the login option.
 func templateFuncs(login wording.Login) template.FuncMap {
 	return template.FuncMap{
+		"across":      across,
 		"count":       human.Count[int],
 		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
 		"offsets":     rangeText,

@@ -59,9 +59,6 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	otherPartition := func(r predictor.LossRecord) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses, page.Cards)
 	log, known := p.logOf(f, v)
-	if known && assumesSurge(f) {
-		log.Goes = deletionsInSurge(log, f.Inputs.ByteRate.Or(0), v.Report.At)
-	}
 	if known {
 		page.Projection = newProjectionChart(f, log, v.Report.At)
 	}
@@ -95,14 +92,18 @@ func (p *Pages) logOf(f predictor.Forecast, v *view.View) (predictor.Log, bool) 
 		return predictor.Log{}, false
 	}
 	for _, l := range p.cfg.Logs(f.Key.Topic, v.Report.At) {
-		if l.Key == f.Key.PartitionKey {
-			return l, len(l.Segments) > 0
+		if l.Key != f.Key.PartitionKey {
+			continue
 		}
+		if assumesSurge(f) {
+			l.Goes = deletionsInSurge(l, f.Inputs.ByteRate.Or(0), v.Report.At)
+		}
+		return l, len(l.Segments) > 0
 	}
 	return predictor.Log{}, false
 }
 
-// input is a row in the table of forecast inputs.
+// input is a named value, such as an input of a forecast.
 type input struct{ Name, Value string }
 
 func inputsOf(f predictor.Forecast, v *view.View) []input {

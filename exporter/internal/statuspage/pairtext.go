@@ -24,6 +24,7 @@ type pairText struct {
 	Rule             string // the retention limit that deletes its next record
 	Why              string
 	Lag, Used        string
+	Behind           lagText
 	AwaitsDeletion   bool        // as in amounts
 	OriginalUsed     string      // empty unless the topic is extended
 	Earliest, Latest displayTime // of that deletion; zero if none is forecast
@@ -39,14 +40,14 @@ type deadlineText struct {
 
 // pairText formats a pair of the given group and topic.
 func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
-	amounts := amountsOf(f)
+	amounts := amountsOf(f, topic.Requirement)
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
 		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(filter{Topic: f.Key.Topic}),
 		RowURL: listURL(filter{Group: f.Key.Group, Topic: f.Key.Topic}),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
 		Lag: orUnknown(advice.Unread(f), human.Int), Used: amounts.usedText(), AwaitsDeletion: amounts.awaitsDeletion(),
-		ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
+		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
 	}
 	if s.extensions[f.Key.Topic] != nil {
 		t.OriginalUsed = orUnknown(s.original(f).Used, percentText)

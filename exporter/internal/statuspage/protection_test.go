@@ -12,6 +12,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/exporter/internal/lag"
 	"kafka-retention-exporter/exporter/internal/statuspage"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine"
@@ -46,7 +47,7 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
 	pages, err := statuspage.New(statuspage.Config{
 		View: func() *view.View { return v }, Now: func() model.Instant { return polledAt.Add(age) },
-		Logs: func(string, model.Instant) []predictor.Log { return nil },
+		Logs: func(string, model.Instant) []predictor.Log { return nil }, Lags: lag.NewHistory(30_000),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/exporter/internal/lag"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -16,22 +17,21 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// amounts describe one or more partitions: the sum of their unread offsets and the highest used ratio.
+// amounts describe one or more partitions: the sum of their unread offsets, the highest used ratio and the worst lag.
 type amounts struct {
 	partitions int
-	unread     model.Maybe[model.Offset]
-	used       model.Maybe[float64]
-	// If a partition's value is unknown, the total is only a lower bound.
-	unreadPartial, usedPartial bool
+	unread     total[model.Offset]
+	used       total[float64]
+	lag        lag.Lag
+	lagTopic   string // the topic of that lag
 	// belowLogStart is set if a partition's next unread record has been deleted.
 	belowLogStart bool
 }
 
-func amountsOf(f predictor.Forecast) amounts {
-	unread := advice.Unread(f)
+func amountsOf(f predictor.Forecast, requirement verdict.Requirement) amounts {
 	return amounts{
-		partitions: 1, unread: unread, used: f.Used, unreadPartial: !unread.IsKnown(), usedPartial: !f.Used.IsKnown(),
-		belowLogStart: view.IsLost(f),
+		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Used), belowLogStart: view.IsLost(f),
+		lag: lag.Of(&f, requirement), lagTopic: f.Key.Topic,
 	}
 }
 
@@ -40,19 +40,20 @@ func (a *amounts) awaitsDeletion() bool { return a.used.Or(0) > 1 && !a.belowLog
 
 // usedText formats the used ratio. More than 100% would look like a loss, which it need not be.
 func (a *amounts) usedText() string {
-	switch {
-	case a.used.Or(0) > 1:
+	if a.used.Or(0) > 1 {
 		return "over the limit"
-	case a.used.IsKnown() && a.usedPartial:
-		return "≥ " + orUnknown(a.used, percentText)
 	}
-	return orUnknown(a.used, percentText)
+	return a.used.text(percentText)
 }
 
 func (a *amounts) add(b amounts) {
 	a.partitions, a.belowLogStart = a.partitions+b.partitions, a.belowLogStart || b.belowLogStart
-	a.unread, a.unreadPartial = view.Sum(a.unread, b.unread), a.unreadPartial || b.unreadPartial
-	a.used, a.usedPartial = view.Max(a.used, b.used), a.usedPartial || b.usedPartial
+	a.unread.add(b.unread, view.Sum)
+	a.used.add(b.used, view.Max)
+	if lag.Compare(b.lag, a.lag) > 0 {
+		a.lagTopic = b.lagTopic
+	}
+	a.lag.Add(b.lag)
 }
 
 // row is a group, one of its topics or a partition. Only the rows that a page shows are formatted. Requests share
@@ -96,7 +97,7 @@ func topicRows(v *view.View) []*row {
 		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
 		for j := r.From; j < r.To; j++ {
 			f := v.Pair(j)
-			r.add(amountsOf(f))
+			r.add(amountsOf(f, r.Requirement))
 			r.anyExpected = r.anyExpected || f.Status.Expected()
 			r.anyAbandoned = r.anyAbandoned || f.Status == predictor.StatusAbandoned
 		}
@@ -151,7 +152,7 @@ func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
 			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
 			own.From, own.To, own.Requirement = i, i+1, topic.Requirement
-			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), loss: verdict.LossOf(own, v.Pair), pair: i})
+			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f, topic.Requirement), loss: verdict.LossOf(own, v.Pair), pair: i})
 		}
 	}
 	return rows

@@ -2,6 +2,8 @@ package statuspage
 
 import (
 	"cmp"
+	"strings"
+	"unicode"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
@@ -28,7 +30,10 @@ type line struct {
 	Severity       string
 	Loss           string // comes before TimeLeft, which may then be empty
 	TimeLeft       string
-	Owners         []link // to the list of their groups
+	Counts         bool // TimeLeft is a time
+	Lag            lagText
+	Tags           []string // of a group or a topic
+	Owners         []link   // to the list of their groups
 	MoreOwners     int
 	Risk, Cause    string
 	Partitions     string
@@ -58,6 +63,7 @@ type topicText struct {
 	line
 	Name, URL string
 	Required  string // on a group's page: whether it must read the topic, and why
+	ShortPage string // on a group's page: see shortPageText
 	Toggle    toggle
 	Text      *explanation    // set for the most urgent topic and for open ones
 	Rows      []partitionText // empty while the row is closed
@@ -120,11 +126,14 @@ func (s scene) groupTable(q query, groups []*row, id string, size, page int, pag
 }
 
 func (s scene) groupText(g *row) groupText {
-	return groupText{line: s.line(g), Name: nameText(g.Group), URL: groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
+	text := groupText{line: s.line(g), Name: nameText(g.Group), URL: groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
+	text.Lag, text.Tags = s.lagText(g), s.pagingTags(g.topics...)
+	return text
 }
 
 func (s scene) topicText(topic *row) topicText {
 	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: listURL(filter{Topic: topic.Topic})}
+	text.Lag, text.Tags = s.lagText(topic), s.pagingTags(topic)
 	if all := topic.To - topic.From; topic.partitions < all {
 		text.Partitions = human.Int(topic.partitions) + " of " + human.Count(all, "partition")
 	}
@@ -158,6 +167,7 @@ func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 	for _, p := range partitions {
 		f := s.Pair(p.pair)
 		text := partitionText{line: s.line(p), Number: p.Partition, URL: pairURL(f.Key), Why: explain(f, s.Report.At)}
+		text.Lag = ageOf(p.lag)
 		text.Extended = false // the row above the partitions says so
 		if s.InputsFresh(f) {
 			text.Bar = barOf(f)
@@ -172,12 +182,10 @@ func (s scene) line(r *row) line {
 		Level: levelOf(r.Verdict), Severity: wording.Severity(r.Severity),
 		Loss: wording.Loss(r.loss), TimeLeft: wording.TimeLeft(r.Verdict, r.loss, s.now),
 		Risk: wording.Risk(r.Risk), Cause: wording.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
-		Unread: orUnknown(r.unread, human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
+		Unread: r.unread.text(human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
 	}
 	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdict.NoLoss
-	if r.unread.IsKnown() && r.unreadPartial {
-		l.Unread = "≥ " + l.Unread
-	}
+	l.Counts = strings.IndexFunc(l.TimeLeft, unicode.IsDigit) == 0
 	l.MoreOwners = max(0, len(r.owners)-rowOwners)
 	for _, owner := range r.owners[:len(r.owners)-l.MoreOwners] {
 		l.Owners = append(l.Owners, link{human.Escape(owner), listURL(filter{Owner: owner})})

@@ -107,9 +107,9 @@ func TestRowFoldsItsPartitions(t *testing.T) {
 	withPairs(t, mixed, func(get func(string) string) {
 		for query, wanted := range map[string][]string{
 			"?group=a": {
-				`<tr class="level-critical">`, "</span> 2h<", ">3 partitions<", ">≥ 1,300<", ">≥ 40%<", "Most urgent for this group", `"left">2h<`,
+				`<tr class="level-critical">`, "</span> 2h left<", " 3 pairs<", ">≥ 1,300<", ">≥ 40%<", "Most urgent for this group", `"left">2h<`,
 			},
-			"?group=a&risk=safe": {`<tr class="level-critical">`, ">1 partition<", ">700<", ">40%<", "critical</strong> 1 group<"},
+			"?group=a&risk=safe": {`<tr class="level-critical">`, " 1 pair<", ">700<", ">40%<", "critical</strong> 1 group<"},
 		} {
 			for _, want := range wanted {
 				if !strings.Contains(get(query), want) {
@@ -124,7 +124,7 @@ func TestHeadingsSort(t *testing.T) {
 	withPairs(t, mixed, func(get func(string) string) {
 		for column, clicks := range map[string][]string{ // the rows, then the partitions of a, after each click
 			"time": {"cab 021", "bac 120"}, "group": {"abc 120", "cba 120"}, "topic": {"cab 120", "bac 120"},
-			"partitions": {"cba 012", "abc 210"}, "unread": {"abc 012", "bac 102"}, "used": {"bac 012", "abc 102"},
+			"unread": {"abc 012", "bac 102"}, "used": {"bac 012", "abc 102"},
 		} {
 			page := get(toggles(get(""))[1])
 			for i, want := range clicks {
@@ -132,6 +132,17 @@ func TestHeadingsSort(t *testing.T) {
 				if got := strings.Join(groupsOf(page), "") + " " + strings.Join(partitionsOf(page), ""); got != want {
 					t.Errorf("%s, click %d: got %s, want %s", column, i+1, got, want)
 				}
+			}
+		}
+	})
+}
+
+func TestABookmarkStillSortsByPartitions(t *testing.T) {
+	withPairs(t, mixed, func(get func(string) string) {
+		for order, want := range map[string]string{"partitions": "cba 012", "-partitions": "abc 210"} {
+			page := get(toggles(get(""))[1] + "&sort=" + order)
+			if got := strings.Join(groupsOf(page), "") + " " + strings.Join(partitionsOf(page), ""); got != want {
+				t.Errorf("%s: got %s, want %s", order, got, want)
 			}
 		}
 	})

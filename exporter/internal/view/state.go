@@ -16,6 +16,8 @@ type State struct {
 
 	// Each is unknown without its file.
 	StateFileFailing, OverridesFailing model.Maybe[bool]
+	// SetupNotes are the likely mistakes in how the exporter is set up.
+	SetupNotes []string
 
 	maxPairs  int
 	overLimit []bool // see pairsOverLimit

@@ -12,7 +12,7 @@ func checkCharts(t *testing.T, s *testServer) {
 	b := openTab(t)
 	for _, group := range []string{"search-index&topic=orders", "fraud-report&topic=payments"} {
 		b.open(s.url + "/pair?partition=0&group=" + group)
-		at := eval[struct{ X, Y float64 }](b, `(() => { const c = document.querySelector(".crossing"); return {X: +c.getAttribute("cx"), Y: +c.getAttribute("cy")}; })()`)
+		at := eval[struct{ X, Y float64 }](b, `(() => { const c = document.querySelector(".crossing"); return {X: 10 * parseFloat(c.getAttribute("cx")), Y: +c.getAttribute("cy")}; })()`)
 		// The distance from a point to a path.
 		const near = `((selector, x, y) => {
 			const path = document.querySelector(selector), length = path.getTotalLength();

@@ -1,10 +1,12 @@
 package page
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -62,10 +64,9 @@ type cluster struct {
 	policy           string       // of protect; empty for the plain exporter
 	overrides        string       // the text of the overrides file, if any
 
-	mu        sync.Mutex
-	now       model.Instant
-	pollsLeft int // polls before stop is called
-	stop      func()
+	mu   sync.Mutex
+	now  model.Instant
+	stop func() // ends the poll loop
 }
 
 // origin is the timestamp of offset 0. It is long ago, so that offsets are large.
@@ -100,11 +101,6 @@ func (t topic) logStart(now model.Instant) model.Offset {
 func (c *cluster) Poll(context.Context, func() model.Instant) *model.Snapshot {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.pollsLeft == 0 {
-		c.stop() // a cancelled poll is not published
-		return &model.Snapshot{Started: c.now, At: c.now}
-	}
-	c.pollsLeft--
 	c.now = c.now.Add(pollEvery)
 	s := &model.Snapshot{
 		Started: c.now, At: c.now, Reached: true, ClusterID: "Dv0Wq3mTQ1KpYh7rXs2LbA", GroupsSeen: len(c.groups),
@@ -166,13 +162,16 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 	if g.State == "Stable" {
 		for i := range 3 {
 			g.Members = append(g.Members, model.Member{Host: fmt.Sprint("10.4.17.", 21+i), ClientID: fmt.Sprintf("consumer-%s-%d", name, i+1)})
+			for _, r := range consumers {
+				g.Assignments = append(g.Assignments, model.Assignment{Member: g.Members[i], Topic: r.topic, Partitions: []int32{int32(i)}})
+			}
 		}
 	}
 	return g
 }
 
-// Attend does nothing: every poll reads everything.
-func (c *cluster) Attend(model.Attention) {}
+// Attend ends the poll loop after this poll. Every poll reads everything.
+func (c *cluster) Attend(model.Attention) { c.stop() }
 
 // RecordTimes computes offsets from the constant produce rate.
 func (c *cluster) RecordTimes(_ context.Context, _ func() model.Instant, lookups []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
@@ -211,7 +210,7 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 	t.Helper()
 	c.now = begin
 	forecasts := predictor.New(predictor.Config{Poll: pollEvery, ClockTolerance: 1000})
-	cfg := exporter.Config{PollInterval: 100 * time.Millisecond, SizesEvery: time.Minute}
+	cfg := exporter.Config{PollInterval: pollEvery.Duration(), SizesEvery: time.Minute}
 	if c.overrides != "" {
 		cfg.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")
 		if err := os.WriteFile(cfg.Alerts.OverridesFile, []byte(c.overrides), 0o600); err != nil {
@@ -230,7 +229,7 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 		t.Fatal(err)
 	}
 	const prefix = "/kafka/retention" // an absolute link would get 404
-	server := httptest.NewServer(http.StripPrefix(prefix, h))
+	server := httptest.NewServer(http.StripPrefix(prefix, refreshingEverySecond(h)))
 	t.Cleanup(server.Close)
 	s := &testServer{t: t, cluster: c, runtime: r, server: server, url: server.URL + prefix}
 	s.poll(polls)
@@ -240,10 +239,21 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 // poll runs the given number of polls. The clock then stops, so the page no longer changes.
 func (s *testServer) poll(polls int) {
 	s.t.Helper()
-	ctx, cancel := context.WithCancel(s.t.Context())
-	defer cancel()
-	s.cluster.mu.Lock()
-	s.cluster.pollsLeft, s.cluster.stop = polls, cancel
-	s.cluster.mu.Unlock()
-	s.runtime.Run(ctx)
+	for range polls {
+		ctx, cancel := context.WithCancel(s.t.Context())
+		s.cluster.stop = cancel
+		s.runtime.Run(ctx)
+	}
+}
+
+// refreshingEverySecond spares the browser the wait for a real poll interval.
+func refreshingEverySecond(h http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, req *http.Request) {
+		req.Header.Del("Accept-Encoding")
+		page := httptest.NewRecorder()
+		h.ServeHTTP(page, req)
+		maps.Copy(w.Header(), page.Header())
+		w.WriteHeader(page.Code)
+		w.Write(bytes.Replace(page.Body.Bytes(), []byte(`data-refresh="30"`), []byte(`data-refresh="01"`), 1))
+	}
 }

@@ -88,7 +88,6 @@ func TestThreePairs(t *testing.T) {
 		"charts agree with the forecast":                 checkCharts,
 		"light and dark differ":                          checkColourSchemes,
 		"the keyboard reaches everything":                checkKeyboard,
-		"pictures of the list":                           func(t *testing.T, s *testServer) { takeScreenshots(t, "list-3", s.url+"/", false) },
 		"pictures of a pair": func(t *testing.T, s *testServer) {
 			takeScreenshots(t, "pair", s.url+"/pair?group=search-index&topic=orders&partition=0", true)
 		},

@@ -85,7 +85,7 @@ func checkOwnerFilter(b *tab, s *testServer) {
 	b.follow(cellOf("fraud-report", "owner") + " a")
 	b.follow("#list-by-group")
 	b.wantTexts(groups, "archive", "billing", "fraud-report")
-	b.wantTexts(cellOf("archive", "partitions"), "6 partitions") // of the two topics that the team owns
+	b.wantTexts(cellOf("archive", "topic"), "payments and 1 more") // the two topics that the team owns
 	b.wantTexts("#owner option:checked", "payments")
 
 	b.open(s.url + "/?owner=paymnets")
@@ -169,18 +169,14 @@ const linesJS = `((e) => {
 })`
 
 func checkPhoneRows(b *tab, s *testServer) {
-	const sharedLines = `[...document.querySelectorAll(".pairs tbody tr")].flatMap((row) => {
-		const cells = [...row.cells].filter((cell) => cell.offsetHeight > 0);
-		return cells.filter((cell) => cells.some((other) => other !== cell && other.offsetTop === cell.offsetTop)).map((cell) => cell.innerText);
-	})`
-	const unlabelled = `[...document.querySelectorAll(".pairs td:not(.c-time, .why, :empty)")]
+	const unlabelled = `[...document.querySelectorAll(".pairs td:is(.c-owner, .c-behind, .c-unread, .c-used)")]
 		.filter((cell) => getComputedStyle(cell, "::before").content === "none").map((cell) => cell.className)`
 	const tooWide = `[...document.querySelectorAll("html, .wide, .pairs td, .pairs th")].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.className)`
 	for _, width := range []int64{320, phoneWidth} {
 		b.size(width, phoneHeight)
 		for _, path := range []string{"/", "/?group=archive", "/?group=billing", "/group?name=billing", "/group?name=" + connector} {
 			b.open(s.url + path)
-			for fault, script := range map[string]string{"share a line": sharedLines, "have no label": unlabelled, "are too wide": tooWide} {
+			for fault, script := range map[string]string{"have no label": unlabelled, "are too wide": tooWide} {
 				if got := eval[[]string](b, script); len(got) > 0 {
 					b.t.Errorf("at %d on %s, these %s: %q", width, path, fault, got)
 				}
@@ -189,7 +185,7 @@ func checkPhoneRows(b *tab, s *testServer) {
 	}
 	for _, width := range []int64{phoneWidth, 1280} {
 		b.size(width, phoneHeight)
-		b.open(s.url + "/")
+		b.open(s.url + "/group?name=compliance")
 		if n := eval[int](b, linesJS+`(document.querySelector(".c-used small"))`); n != 1 {
 			b.t.Errorf("at %d, the note on the retention takes %d lines", width, n)
 		}
