@@ -53,6 +53,7 @@ type scene struct {
 
 func TestInPlaceOfALagExporter(t *testing.T) {
 	tier.Full(t)
+	t.Parallel()
 	c := kafkatest.Start(t, kafkatest.Options{Brokers: 3, Properties: map[string]string{
 		"log.retention.check.interval.ms": fmt.Sprint(retentionCheck.Milliseconds()),
 	}})

@@ -39,6 +39,7 @@ type cluster struct {
 	topics   int
 	readers  int   // groups on each topic
 	onset    int64 // seconds for which an incident's groups are still calm
+	uneven   bool  // a lagging group has not committed its last seconds at every second poll
 }
 
 // workload is what the groups do. None has members.
@@ -47,6 +48,7 @@ type workload string
 const (
 	calm     workload = "calm"     // each reads topicsPerGroup topics and is seconds behind
 	incident workload = "incident" // they move past half of the retention and read at half the produce rate
+	slowing  workload = "slowing"  // they begin at the log end and read at half the produce rate
 	idle     workload = "idle"     // each has one old offset on the same partition, and never commits
 )
 
@@ -96,8 +98,15 @@ func (l log) lookUp(millis, now int64) (offset, timestamp int64) {
 
 func (c cluster) lag(group int, now int64) int64 {
 	reader := int64(group % c.readers)
+	fallenBehind := (now - epoch) / 2
+	if c.uneven {
+		fallenBehind += now / 30 % 2 * 5
+	}
+	if c.workload == slowing {
+		return fallenBehind
+	}
 	if c.workload == incident && now >= epoch+c.onset {
-		return c.retention*55/100 + reader*hour + (now-epoch)/2
+		return c.retention*55/100 + reader*hour + fallenBehind
 	}
 	return 5 + reader
 }

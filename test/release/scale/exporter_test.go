@@ -38,7 +38,9 @@ type job struct {
 	Polls              int
 	Onset              time.Duration // polls before it are not counted
 	Detail             exporter.Detail
-	KafkaExporter      bool // The metrics of kafka_exporter are scraped too.
+	KafkaExporter      bool   // The metrics of kafka_exporter are scraped too.
+	Lists              int    // This many further polls are each followed by a request for the status page.
+	binary             string // It is this test binary if empty.
 }
 
 // result is what a job cost, from its onset on, and how it ended.
@@ -50,9 +52,10 @@ type result struct {
 	Requests               int64   // to the broker, since the start
 	// KafkaExporterSeconds is the time of the first scrape of those metrics, which no poll has prepared.
 	KafkaExporterSeconds float64
+	ListSeconds          float64 // the mean time of the status page after a poll
 }
 
-var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, idle: `status="never_committed"`}
+var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, slowing: `state="progressing"`, idle: `status="never_committed"`}
 
 // measure runs the exporter against c in a child process, and checks that it saw the intended workload.
 func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) result {
@@ -77,7 +80,7 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 		args = append(args, "-test.cpuprofile="+filepath.Join(*profiles, "cpu.pprof"), "-test.memprofilerate=65536")
 	}
 	text, _ := json.Marshal(j)
-	child := exec.CommandContext(tb.Context(), os.Args[0], args...)
+	child := exec.CommandContext(tb.Context(), cmp.Or(j.binary, os.Args[0]), args...)
 	child.Env = append(os.Environ(), jobVariable+"="+string(text))
 	if out, err := child.CombinedOutput(); err != nil || strings.Contains(string(out), "WARN") {
 		tb.Fatalf("exporter: %v\n%s", err, out)
@@ -135,7 +138,7 @@ func (j job) run(t *testing.T) {
 		time.Sleep(wait)
 		scrape(handler, "/metrics", &httptest.ResponseRecorder{}, "gzip") // keeps no body
 		if j.KafkaExporter {
-			firstScrape = cmp.Or(firstScrape, timeKafkaExporter(t, handler))
+			firstScrape = cmp.Or(firstScrape, timeRequest(t, handler, exporter.KafkaExporterPath))
 		}
 	}
 	r, last := usage(before, j.Polls), httptest.NewRecorder()
@@ -143,6 +146,10 @@ func (j job) run(t *testing.T) {
 		writeHeapProfile(t, j.HeapProfile)
 	}
 	r.KafkaExporterSeconds = firstScrape.Seconds()
+	for range j.Lists {
+		time.Sleep(config.PollInterval)
+		r.ListSeconds += timeRequest(t, handler, "/").Seconds() / float64(j.Lists)
+	}
 	scrape(handler, "/metrics", last, "identity")
 	r.Series, r.Marked = countSeries(last.Body.String(), j.Mark)
 	text, _ := json.Marshal(r)
@@ -151,12 +158,12 @@ func (j job) run(t *testing.T) {
 	}
 }
 
-// timeKafkaExporter scrapes the metrics of kafka_exporter, and returns how long that took by the real clock.
-func timeKafkaExporter(t *testing.T, handler http.Handler) time.Duration {
+// timeRequest returns how long a request takes by the real clock.
+func timeRequest(t *testing.T, handler http.Handler, path string) time.Duration {
 	var began, ended syscall.Timeval
 	w := &httptest.ResponseRecorder{}
 	err := syscall.Gettimeofday(&began)
-	scrape(handler, exporter.KafkaExporterPath, w, "gzip")
+	scrape(handler, path, w, "gzip")
 	if err := errors.Join(err, syscall.Gettimeofday(&ended)); err != nil || w.Code != http.StatusOK {
 		t.Fatalf("status %d: %v", w.Code, err)
 	}

@@ -1,0 +1,48 @@
+package scale
+
+import (
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/test/internal/releases"
+)
+
+// BenchmarkBesideRelease compares the memory, the allocations and the status page with those of the latest release. The
+// groups commit unevenly, and 40 polls then fill the history of their lag.
+func BenchmarkBesideRelease(b *testing.B) {
+	released := buildOnRelease(b)
+	for _, w := range []struct {
+		cluster cluster
+		polls   int
+	}{
+		{cluster{layout: defaultConfigs, workload: incident, topics: 2000, readers: 5, uneven: true}, 40},
+		{cluster{layout: defaultConfigs, workload: slowing, topics: 1000, readers: 1, uneven: true}, 60},
+		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 14},
+	} {
+		b.Run(string(w.cluster.workload), func(b *testing.B) {
+			j := job{Polls: w.polls, Detail: exporter.Summary, Lists: 5}
+			present := measureJob(b, w.cluster, j)
+			j.binary = released
+			release := measureJob(b, w.cluster, j)
+			b.Logf("\nrelease %+v\npresent %+v", release, present)
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(present.CPUMillis/release.CPUMillis, "cpu-ratio")
+			reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, 1.05)
+			reportRatio(b, "alloc-ratio", present.AllocatedMB/release.AllocatedMB, 1.05)
+			reportRatio(b, "list-ratio", present.ListSeconds/release.ListSeconds, 1.5)
+		})
+	}
+}
+
+// buildOnRelease compiles this package's tests with the product code of the latest release.
+func buildOnRelease(b *testing.B) (binary string) {
+	const script = `git -C ../../.. archive "$1" | tar -x -C "$2" && cp ./*.go "$2/test/release/scale" &&
+		go test -C "$2" -vet=off -c -o scale.test ./test/release/scale`
+	dir := b.TempDir()
+	if out, err := exec.CommandContext(b.Context(), "sh", "-c", script, "sh", releases.Latest().Commit, dir).CombinedOutput(); err != nil {
+		b.Fatalf("build the release, which needs the git history: %v\n%s", err, out)
+	}
+	return filepath.Join(dir, "scale.test")
+}
