@@ -73,7 +73,7 @@ func (o ordering) sorted(rows []*row) []*row {
 	return rows
 }
 
-// compare puts the more urgent first if the column does not decide, and then the one that is further behind.
+// compare puts the more urgent first if the column does not decide.
 func (o ordering) compare(a, b *row) int {
 	var own int
 	switch o.column {
@@ -98,7 +98,7 @@ func (o ordering) compare(a, b *row) int {
 		own = compareKnown(o, a.used.Maybe, b.used.Maybe)
 	}
 	return cmp.Or(
-		own, byUrgency(a, b), cmp.Compare(b.lag.Backlog(), a.lag.Backlog()),
+		own, byUrgency(a, b), furtherBehindFirst(a, b),
 		strings.Compare(a.Group, b.Group), strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition),
 	)
 }
@@ -111,6 +111,14 @@ func byUrgency(a, b *row) int {
 		cmp.Compare(a.Deadline.Or(model.Forever-1), b.Deadline.Or(model.Forever-1)),
 		verdict.Compare(a.Verdict, b.Verdict),
 	)
+}
+
+// furtherBehindFirst orders rows that are equally urgent. Those with an alert stay in the order that check gives them.
+func furtherBehindFirst(a, b *row) int {
+	if a.Severity != "" {
+		return 0
+	}
+	return cmp.Compare(b.lag.Backlog(), a.lag.Backlog())
 }
 
 // rank is higher for the more severe row. A visitor comes after the other groups with an alert.

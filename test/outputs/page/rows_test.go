@@ -28,7 +28,7 @@ func TestOpenAndSortRows(t *testing.T) {
 	if !eval[bool](b, partitions+" === 15 && window.stayed === true") {
 		t.Error("the refresh closed a row or reloaded the page")
 	}
-	if got := b.text("#abandoned tbody th"); got != "console-consumer-48213" {
+	if got := b.text("#abandoned tbody th a"); got != "console-consumer-48213" {
 		t.Errorf("the abandoned group is %q", got)
 	}
 
