@@ -87,6 +87,33 @@ func lostWithTopic(pair *pairstate.Pair, now model.Instant) bool {
 	return lastLoss != 0 && !pair.Offset().Known && now.Sub(lastLoss) <= deletedTopicAge
 }
 
+// keepGroupsOfRecreatedTopics keeps a group that has just vanished from counting as deleted, if all its offsets went with
+// topics that were created again. The coordinator removes such a group by itself, and before Kafka 4.0 at once.
+func (p *Predictor) keepGroupsOfRecreatedTopics(s *model.Snapshot) {
+	vanished := p.groups.DeletedAt(s.At)
+	if len(vanished) == 0 {
+		return
+	}
+	wentWithTopic, hadOtherOffsets := map[string]bool{}, map[string]bool{}
+	for key, pair := range p.pairs.all {
+		if !vanished[key.Group] {
+			continue
+		}
+		part := p.partitions.Get(key.PartitionKey)
+		justRecreated := part != nil && part.state.DeletedLogOf(pair.Offset().Topic) != nil
+		if justRecreated || lostWithTopic(pair, s.At) {
+			wentWithTopic[key.Group] = true
+		} else if pair.HasOffset() {
+			hadOtherOffsets[key.Group] = true
+		}
+	}
+	for group := range wentWithTopic {
+		if !hadOtherOffsets[group] {
+			p.groups.MarkRemovedByCoordinator(group)
+		}
+	}
+}
+
 // countRecreation handles a group that has no committed offset on a partition. If the topic was re-created, it records
 // what the group had not read of the old log as lost. drop tells the caller to discard pair: it is true if the topic
 // was re-created and the group has never lost anything on the partition.
@@ -131,7 +158,8 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 			if removedOnPurpose {
 				continue
 			}
-			revived := p.groups.Revive(key.Group, recreated, s.At)
+			recreatedEarlier := saved.NoOffset && !saved.Assumed && s.At.Sub(saved.LastLost) <= deletedTopicAge
+			revived := p.groups.Revive(key.Group, recreated || recreatedEarlier, s.At)
 			if !revived {
 				continue
 			}

@@ -224,3 +224,27 @@ func TestRecreationIsRecordedWhenCommitHistoryArrivesInTheSamePoll(t *testing.T)
 		t.Errorf("loss records are %+v, want one of 4000 offsets", losses)
 	}
 }
+
+// The coordinator removes a group without offsets: at once before Kafka 4.0, and later at its next check. The collector
+// needs two polls to confirm that, and one or two to see the new topic ID.
+func TestLossOutlastsAGroupThatWentWithItsTopic(t *testing.T) {
+	for _, listedFor := range []int{0, 1, 19} {
+		for _, restartAt := range []int{-1, 0, 1, 2, 25} {
+			s, g := withUnread(t)
+			g.state = "Empty"
+			s.pollAfter(pollInterval)
+			s.id, s.end, g.noCommit = model.TopicID{2}, 200, true
+			for poll := range 32 {
+				if poll == restartAt {
+					s.restart()
+				}
+				g.unlisted = poll >= listedFor
+				s.pollAfter(pollInterval)
+				if all := s.report.Pairs; len(all) != 1 || all[0].LostOffsets != 900 || all[0].ExpiredUnread.IsKnown() {
+					t.Errorf("listed for %d polls, restart at %d: poll %d does not report just the loss", listedFor, restartAt, poll)
+					break
+				}
+			}
+		}
+	}
+}

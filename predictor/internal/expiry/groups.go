@@ -288,6 +288,24 @@ func (gs *Groups) Deleted(name string) bool {
 	return g != nil && g.deletedAt != 0
 }
 
+// DeletedAt returns the names of the groups that the poll at a time found deleted.
+func (gs *Groups) DeletedAt(at model.Instant) map[string]bool {
+	names := map[string]bool{}
+	for _, g := range gs.byName() {
+		if g.deletedAt == at {
+			names[g.name] = true
+		}
+	}
+	return names
+}
+
+// MarkRemovedByCoordinator makes a deleted group count as expired, because it had no offsets left.
+func (gs *Groups) MarkRemovedByCoordinator(name string) {
+	g := gs.all[name]
+	g.expiredAt, g.deletedAt = g.deletedAt, 0
+	g.listed.State, g.listed.Offsets = "Empty", nil
+}
+
 // Gone reports whether a group expired so long ago that it is no longer reported. Such a group remains only in
 // gs.saved, where the field Gone is the time of its expiry.
 func (gs *Groups) Gone(name string) bool { return gs.saved[name].Gone != 0 }
