@@ -84,6 +84,9 @@ func (q *lookupQueue) plan(part *partition) {
 	part.lookups = lookupStatus{done: true, atRisk: part.lookups.atRisk}
 	state := &part.state
 	mayDefer := q.deferring && !part.lookups.atRisk && !q.stopped.searchesOn(part)
+	if mayDefer {
+		state.Lookups().DateByPolls(state.Log(), q.now)
+	}
 	if mayDefer && state.Lookups().CanSkipNextUrgent(state.Log(), state.Bases(), q.now) {
 		return
 	}

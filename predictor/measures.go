@@ -156,13 +156,16 @@ func (fc *forecaster) writtenWhileSteady(steady, waitUnit model.Millis) (perMs f
 
 // timestamp returns a lower bound on the largest record timestamp up to an offset, and whether that bound is accurate
 // to within tolerance. If compaction has removed the offset and all before it, it returns the first remaining record's
-// timestamp.
+// timestamp. For a group that keeps up, the polls may stand in for the bound.
 func (fc *forecaster) timestamp(offset model.Offset, tolerance model.Millis) (model.Instant, bool) {
 	if first, ok := fc.part.Compacted().FirstSurvivorTimestamp(fc.log, offset); ok {
 		return first, true
 	}
 	// The largest record timestamp up to offset lies in [atLeast, below), so a width of 1 means that it is known exactly.
 	atLeast, below := fc.log.Times().Newest(offset)
+	if polled, ok := fc.part.Lookups().TimestampByPolls(fc.log, offset); ok && polled < below.Or(model.Forever) {
+		return max(polled, atLeast.Or(0)), true
+	}
 	width := below.Or(fc.now).Sub(atLeast.Or(0))
 	return atLeast.Or(0), atLeast.IsKnown() && width <= max(tolerance, fc.minTolerance)+1
 }

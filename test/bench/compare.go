@@ -33,7 +33,7 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 	defaults := &contender{name: "default", version: v.current, forecasts: s.pairs(), ruleSets: []ruleSet{fullRules}, costs: &r.Default}
 	contenders := []*contender{release, summary, defaults}
 
-	problems := []error{onBroker(ctx, s, w, contenders)}
+	problems := []error{onBroker(ctx, s, w, contenders, runPhases)}
 	if summary.calmScrape.samples != nil {
 		summary.check(calm, checkReleasedSeries(release.calmScrape, summary.calmScrape))
 	}
@@ -44,8 +44,8 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 	return errors.Join(problems...)
 }
 
-// onBroker fills a broker, and runs the phases with the contenders on it.
-func onBroker(ctx context.Context, s scenario, w workspace, contenders []*contender) error {
+// onBroker fills a broker, and calls run with the contenders on it.
+func onBroker(ctx context.Context, s scenario, w workspace, contenders []*contender, run func(context.Context, scenario, *schedule) error) error {
 	b, err := startBroker(w.temp)
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func onBroker(ctx context.Context, s scenario, w workspace, contenders []*conten
 		}
 		defer c.stop()
 	}
-	return runPhases(ctx, s, &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out})
+	return run(ctx, s, &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out})
 }
 
 const summaryFlag = "--metrics.detail=summary"
@@ -78,7 +78,10 @@ func pollFlags(broker string, interval time.Duration) []string {
 // fill creates the topics, their history and the groups, and warms up the broker.
 func fill(ctx context.Context, l *load, s scenario, out io.Writer) error {
 	start := time.Now()
-	if err := l.createTopics(ctx, nil); err != nil {
+	if s.lag != nil {
+		l.lag = s.lag
+	}
+	if err := l.createTopics(ctx, s.topicConfigs); err != nil {
 		return err
 	}
 	created := time.Now()

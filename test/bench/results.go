@@ -19,6 +19,7 @@ const resultsFile = "test/bench/results.json"
 // results holds the last figures of each trial.
 type results struct {
 	Cluster   comparison        `json:",omitzero"`
+	KeepUp    keepUpComparison  `json:",omitzero"`
 	Idle      idleComparison    `json:",omitzero"`
 	Protect   protectComparison `json:",omitzero"`
 	Predictor predictorCost     `json:",omitzero"`
@@ -28,6 +29,9 @@ type results struct {
 func (r *results) merge(newer results) {
 	if newer.Cluster.Day != "" {
 		r.Cluster = newer.Cluster
+	}
+	if newer.KeepUp.Day != "" {
+		r.KeepUp = newer.KeepUp
 	}
 	if newer.Idle.Day != "" {
 		r.Idle = newer.Idle

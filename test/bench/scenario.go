@@ -27,6 +27,11 @@ type scenario struct {
 	size
 	interval                               time.Duration // of polls, scrapes and rule evaluations
 	startupPolls, calmPolls, incidentPolls int
+	keepUpPolls                            int
+
+	// These are nil for the default configs and for calmLag.
+	topicConfigs map[string]*string
+	lag          func(group int) int64
 }
 
 // slotsPerInterval is the number of contenders.
@@ -37,11 +42,11 @@ func (s scenario) slot() time.Duration { return s.interval / slotsPerInterval }
 
 // fullScenario has five calm minutes, which cover every periodic read but that of non-urgent sizes.
 func fullScenario() scenario {
-	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5}
+	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5, keepUpPolls: 40}
 }
 
 // quickScenario ends its calm phase over two minutes after the first polls. For that long, the compact
 // rules keep an alert pending for the forecasts that those polls lack.
 func quickScenario() scenario {
-	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2}
+	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2, keepUpPolls: cheapestRun}
 }

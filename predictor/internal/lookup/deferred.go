@@ -48,17 +48,14 @@ func (p *Planner) mayDefer(l *history.Log, now model.Instant) bool {
 
 // CanSkipNextUrgent reports whether a call of NextUrgent can be skipped, because it would return no lookup and change
 // nothing. It is a quick test for the usual case: no group lags, and the timestamps at all committed offsets and at the
-// log end are known to lie within FineTolerance of each other.
+// log end are known to lie within lookupTolerance of each other.
 func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	set := l.Settings()
 	if !retention.Timed(set) || retention.Sized(set) || set.Tiered {
 		return false
 	}
-	lowest := l.End() - 1
-	slowest, hasUnread := p.slowest(l)
-	if hasUnread {
-		lowest = slowest
-	}
+	lowest := p.lowestToDate(l)
+	_, hasUnread := p.slowest(l)
 	// Newest returns a lower and an upper bound on the largest timestamp up to an offset.
 	lowestAtLeast, lowestBelow := l.Times().Newest(lowest)
 	endAtLeast, endBelow := l.Times().Newest(l.End() - 1)
@@ -67,7 +64,7 @@ func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model
 		return false
 	}
 	upperBound := max(lowestBelow.Or(0), endBelow.Or(now))
-	if upperBound.Sub(oldest) > FineTolerance(set) {
+	if upperBound.Sub(oldest) > p.lookupTolerance(l) {
 		return false
 	}
 	if hasUnread && oldest <= lagCutoff(l, now) {
@@ -271,7 +268,7 @@ func (p *Planner) nextEssential(l *history.Log, b *segments.Bases, now model.Ins
 		case segmentEnd:
 			continue
 		case nextUnread:
-			goal.tolerance = p.Tolerance(l, goal.offset, now)
+			goal.tolerance = max(goal.tolerance, p.Tolerance(l, goal.offset, now))
 		case logEnd:
 			if lags {
 				goal.tolerance = max(goal.tolerance, CoarseTolerance(l.Settings()))

@@ -30,7 +30,8 @@ type Planner struct {
 	segmentEnds []model.Offset // Each is the last offset that is certainly in the same segment as a committed offset.
 	notFoundAt  model.Instant  // This is the last poll in which ListOffsets found no record at or after a timestamp.
 	tiered      *tiered        // This is nil unless the topic is tiered.
-	catchUpLeft int            // This many more lookups make up for the deferred ones; 0 if none are outstanding.
+	catchUpLeft int32          // This many more lookups make up for the deferred ones; 0 if none are outstanding.
+	byPolls     bool           // Polls date the newest records; see DateByPolls.
 }
 
 // target is an offset for which the largest timestamp up to that offset must be found, to within a tolerance.
@@ -64,7 +65,10 @@ func CoarseTolerance(set *model.Settings) model.Millis {
 
 // ClearTargets forgets the offsets whose timestamps were to be found in the previous poll: the committed offsets and
 // the ends of their segments.
-func (p *Planner) ClearTargets() { p.committed, p.segmentEnds = p.committed[:0], p.segmentEnds[:0] }
+func (p *Planner) ClearTargets() {
+	p.committed, p.segmentEnds = p.committed[:0], p.segmentEnds[:0]
+	p.byPolls = false
+}
 
 // AddCommitted adds a group's committed offset to the offsets whose timestamps the planner must find.
 func (p *Planner) AddCommitted(o model.Offset) { p.committed = append(p.committed, o) }
@@ -225,7 +229,7 @@ func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.O
 // offsets, the last offsets of their segments, and the last offset of the log. If no group reads the log, the last
 // offset of the oldest segment is yielded instead of the groups' offsets, and a lower precision is enough.
 func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segments.Bases, committed []model.Offset) {
-	tolerance := FineTolerance(l.Settings())
+	tolerance := p.lookupTolerance(l)
 	yieldSegmentEnd := func(o model.Offset) bool {
 		_, next := b.Around(o)
 		return !next.IsKnown() || yield(target{next.Or(0) - 1, tolerance, segmentEnd})

@@ -69,3 +69,11 @@ const (
 	// interpolate between the known ones. Otherwise a group would lose its forecast whenever it outran the lookups.
 	enoughLookups = 8
 )
+
+// These constants decide when polls date the newest records in place of lookups.
+const (
+	// A group keeps up if its next record has arrived within the last keepUpPolls poll intervals.
+	keepUpPolls = 2
+	// A lookup shows for trustedPolls poll intervals that the producers' timestamps are current.
+	trustedPolls = 20
+)
