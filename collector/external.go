@@ -140,7 +140,7 @@ func (ex *externalSources) applySource(a sourceResult) (cause, text string) {
 	}
 	expires := a.content.At.Add(model.MillisOf(a.reader.MaxAge))
 	g.Told, g.Lapses = model.Known(a.content.At), model.Known(expires)
-	g.Written, g.Progressed = a.content.Written, a.content.Progressed
+	g.Written, g.Progressed, g.Spark = a.content.Written, a.content.Progressed, a.content.Spark
 	if expires < a.readAt {
 		cause, text = causeSourceStale, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge)
 	}

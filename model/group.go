@@ -68,6 +68,8 @@ type Group struct {
 	// OffsetsUnchanged is true if Offsets is the map of an earlier snapshot, with its read times, because the read at
 	// OffsetsRead returned the same offsets. Only a collector with Config.ShareOffsets sets it; see LastRead.
 	OffsetsUnchanged bool
+	// Spark is true if the offsets of an external group are from a Spark checkpoint.
+	Spark bool
 }
 
 // Member is a member of a group.

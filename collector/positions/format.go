@@ -21,6 +21,7 @@ type Told struct {
 	Written model.Maybe[model.Instant]
 	// Progressed is when Spark completed its last batch, or when a Kafka Connect connector last stored an offset.
 	Progressed model.Maybe[model.Instant]
+	Spark      bool // The offsets are from Spark's offset log.
 }
 
 // maxDocument is enough for over 250,000 offsets.
@@ -71,6 +72,7 @@ func parseDocument(data []byte, at model.Instant) (Told, error) {
 		err = errors.New("the document is HTML or XML; " + wantFormat)
 	case sparkVersion.Match(start):
 		content.Offsets, err = parseSpark(start)
+		content.Spark = true
 	default:
 		content.Offsets, err = parseTable(string(text))
 	}

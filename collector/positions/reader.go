@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector/address"
+	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
 
@@ -94,7 +95,11 @@ func (r *Reader) readFileContext(ctx context.Context, readAt model.Instant) (Tol
 // readPath reads a file or a Spark checkpoint directory. A checkpoint is where the job resumes, so it
 // is current however long ago it was written.
 func readPath(path string, readAt model.Instant) (Told, error) {
-	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+	info, err := os.Stat(path)
+	if hint := input.URLAsPath(path); err != nil && hint != nil {
+		return Told{}, fmt.Errorf("read positions: %w", hint)
+	}
+	if err != nil || !info.IsDir() {
 		return readFile(path)
 	}
 	batch, err := lastSparkBatch(path)

@@ -160,3 +160,12 @@ func FuzzFile(f *testing.F) {
 		}
 	})
 }
+
+func TestACheckpointAtAURLIsNamedByItsScheme(t *testing.T) {
+	for _, scheme := range []string{"s3a://", "hdfs://", "abfss://", "dbfs:/"} {
+		_, err := read(t, positions.Source{Name: "job", File: scheme + "key:secret@bucket/checkpoint", MaxAge: time.Minute})
+		if err == nil || !strings.Contains(err.Error(), "from "+scheme+"; mount or copy") || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%s: %v", scheme, err)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/memory"
 )
 
@@ -20,7 +21,9 @@ func (s *settings) checkPaths() error {
 		}
 	}
 	for _, source := range s.positions {
-		if _, err := os.Stat(source.File); err != nil && source.File != "" {
+		if err := input.URLAsPath(source.File); err != nil {
+			s.warn("%s: %s: %v", positionsKey, source.Name, err)
+		} else if _, err := os.Stat(source.File); err != nil && source.File != "" {
 			s.warn("%s: %s: %s: %v", positionsKey, source.Name, source.File, errors.Unwrap(err))
 		}
 	}

@@ -233,3 +233,13 @@ func TestBooleanFlagCombinations(t *testing.T) {
 		}
 	}
 }
+
+func TestConfigCheckWarnsOfACheckpointAtAURL(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "config.yml")
+	if err := os.WriteFile(file, []byte("positions: [{name: etl, file: 's3a://bucket/etl'}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if code, _, stderr := checkConfig(t, nil, "--kafka.brokers=a:1", "--config.file="+file); code != 0 || !strings.Contains(stderr, "from s3a://; mount or copy") {
+		t.Errorf("exit %d, %q", code, stderr)
+	}
+}

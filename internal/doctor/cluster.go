@@ -48,10 +48,14 @@ func describePlatform(snap *model.Snapshot) []diagnosis.Result {
 	} else if releases := releasesOf(snap); len(releases) > 0 {
 		name += " (protocol of " + strings.Join(releases, " and ") + ")"
 	}
-	if offered := (^platform.Lacks).Names(); len(offered) > 0 {
+	lacks := platform.Lacks
+	if lacksFreeSpace(snap) {
+		lacks |= model.LocalStorage
+	}
+	if offered := (^lacks).Names(); len(offered) > 0 {
 		name += "; offers " + strings.Join(offered, ", ")
 	}
-	results := []diagnosis.Result{passed(diagnosis.Platform, name)}
+	results := append([]diagnosis.Result{passed(diagnosis.Platform, name)}, limitsOfOlderBrokers(snap)...)
 	if platform.Lacks == 0 {
 		return results
 	}

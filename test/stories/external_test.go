@@ -45,7 +45,7 @@ func (src *source) replaceGroup(s *model.Snapshot) {
 	}
 	told := src.writtenAt
 	if src.checkpoint {
-		told = s.At
+		told, g.Spark = s.At, true
 		g.Progressed = model.Known(src.writtenAt)
 	}
 	lapses := told.Add(model.MillisOf(positions.DefaultMaxAge))

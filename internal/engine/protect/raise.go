@@ -139,9 +139,10 @@ func whyUnsupported(s *model.Snapshot, topic string) string {
 		return "It is not raised, because it is compacted, and compaction goes on whatever the retention."
 	case settings.Tiered:
 		return "It is not raised, because it is tiered, and the growth of its local log is unknown."
-	// Nominal means that Kafka's segment rules are not known to apply. Topic IDs exist since Kafka 2.8.
-	case settings.Nominal || s.Topics[topic].ID == model.TopicID{}:
-		return "It is not raised, because its brokers are not known to follow the rules of Apache Kafka 2.8 or later."
+	case settings.Nominal:
+		return "It is not raised, because its brokers are not known to follow the rules of Apache Kafka."
+	case s.Topics[topic].ID == model.TopicID{}:
+		return "It is not raised, because it has no topic ID, which needs Apache Kafka with an inter.broker.protocol.version of 2.8 or later."
 	case s.Platform.Lacks.Has(model.LocalStorage):
 		return "It is not raised, because its brokers do not keep their logs on local disks, so no disk budget can be made."
 	}

@@ -19,6 +19,8 @@ type Evidence struct {
 	// NeverJoined is set if the consumer may keep its own offsets, and so ignore those in Kafka. ResetUnproven is set if such a
 	// group has not advanced since its offsets were reset, and CommitsElsewhere if it runs, although it has stalled on Partitions.
 	NeverJoined, ResetUnproven, CommitsElsewhere bool
+	// SparkFails is set for a Spark query whose next record is deleted, so that it fails at its start.
+	SparkFails bool
 
 	// NoProgressSince is when the group last advanced, or when the exporter first saw it if SinceFirstSeen is set.
 	NoProgressSince model.Maybe[model.Instant]
@@ -47,6 +49,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
 	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
+	e.SparkFails = d.snapshot.Groups[d.group].Spark && slices.ContainsFunc(d.pairs, hasDeletedOffset)
 	switch a.Cause {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)
@@ -81,6 +84,11 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	default: // The other causes have no figures.
 	}
 	return e
+}
+
+// hasDeletedOffset reports whether a group's offset is below the log start, or belongs to a topic that was deleted.
+func hasDeletedOffset(f *predictor.Forecast) bool {
+	return f.State == model.Known(predictor.Lost) || f.Reason == model.Known(predictor.Recreated)
 }
 
 // notePartitions adds the partitions of some pairs to e, with their members, unless those are all that the group reads.

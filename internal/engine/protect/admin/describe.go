@@ -89,7 +89,7 @@ func (m metadata) checkTopicID(name string) error {
 	case topic.ErrorCode != 0:
 		return explain(kerr.ErrorForCode(topic.ErrorCode), acl.DescribeTopics, name)
 	case topic.TopicID == model.TopicID{}:
-		return errors.New("the brokers report no topic IDs, which need Kafka 2.8")
+		return errors.New("the brokers report no topic IDs, which need Kafka 2.8 and an inter.broker.protocol.version of at least 2.8")
 	}
 	return nil
 }

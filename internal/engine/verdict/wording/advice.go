@@ -93,6 +93,8 @@ func Brief(d *verdict.Decision) *verdict.Decision {
 func remedy(d *verdict.Decision) string {
 	ofCause := wordsFor(d.Cause).remedy(d)
 	switch {
+	case d.Evidence.SparkFails:
+		return "Start its Spark query with failOnDataLoss=false, or it fails at once. Remove that option when it has caught up."
 	case d.Plan.MayBeStopped:
 		return sentences("Start its consumers if they do not run.", ofCause)
 	case mustRunToKeepOffsets(d):
