@@ -103,7 +103,7 @@ type logSetup struct {
 // logging picks log4j 1 up to Kafka 3 and log4j 2 from Kafka 4 (KIP-653). It silences the lines
 // about each segment file; UnifiedLog still logs which segment is deleted and why.
 func logging(version string) logSetup {
-	if strings.HasPrefix(version, "3.") {
+	if strings.HasPrefix(version, "2.") || strings.HasPrefix(version, "3.") {
 		return logSetup{profile: "reload4j", file: "log4j.properties", flag: "-Dlog4j.configuration=file:", text: `
 log4j.rootLogger=INFO, out
 log4j.logger.org.apache.kafka.common.config.AbstractConfig=WARN

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/test/process"
 )
 
 // DefaultVersion is the Apache Kafka version used when Options.Version is empty.
@@ -38,6 +40,9 @@ type Cluster struct {
 	t       testing.TB
 	brokers []*Broker
 	prefix  string // of Name; empty unless the broker is shared
+
+	zooKeeperConfig string // the path; empty with KRaft
+	zooKeeper       *process.Process
 }
 
 // Start runs a cluster and waits until every broker is registered and groups can commit, or fails
@@ -116,7 +121,14 @@ func (c *Cluster) prepare(root string, o Options, classPath string, free func() 
 		if err := os.MkdirAll(b.dir, 0o755); err != nil {
 			return err
 		}
-		text := properties(defaults(n), o.Properties, o.PerBroker[b.id])
+		base := defaults(n)
+		if UsesZooKeeper(o.Version) {
+			base, c.zooKeeperConfig = withZooKeeper(n), filepath.Join(root, "zookeeper.properties")
+			if err := os.WriteFile(c.zooKeeperConfig, []byte(zooKeeperProperties(n)), 0o644); err != nil {
+				return err
+			}
+		}
+		text := properties(base, o.Properties, o.PerBroker[b.id])
 		if err := os.WriteFile(b.properties(), []byte(text), 0o644); err != nil {
 			return err
 		}
@@ -129,7 +141,7 @@ func (c *Cluster) prepare(root string, o Options, classPath string, free func() 
 func (c *Cluster) run() error {
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
-	if err := c.each((*Broker).format); err != nil {
+	if err := c.startMetadata(); err != nil {
 		return err
 	}
 	if err := c.each((*Broker).launch); err != nil {
@@ -156,12 +168,20 @@ func (c *Cluster) each(do func(*Broker) error) error {
 	return errors.Join(errs...)
 }
 
-// close kills the brokers and, if the test failed, logs the end of each console log.
-func (c *Cluster) close() {
+// kill closes the client and kills all processes.
+func (c *Cluster) kill() error {
 	if c.Ops != nil {
 		c.Close()
 	}
-	_ = c.each(func(b *Broker) error { b.Kill(); return nil })
+	if c.zooKeeper != nil {
+		defer c.zooKeeper.Kill()
+	}
+	return c.each(func(b *Broker) error { b.Kill(); return nil })
+}
+
+// close kills the brokers and, if the test failed, logs the end of each console log.
+func (c *Cluster) close() {
+	_ = c.kill()
 	if c.t.Failed() {
 		for _, b := range c.brokers {
 			c.t.Logf("end of the console of broker %d:\n%s", b.id, b.tail(40))

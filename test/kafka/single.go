@@ -54,10 +54,7 @@ func (s *Single) PID() int { return s.cluster.brokers[0].started().PID() }
 
 // Close kills the broker and keeps its data.
 func (s *Single) Close() error {
-	if s.cluster.Ops != nil {
-		s.cluster.Close()
-	}
-	err := s.cluster.each(func(b *Broker) error { b.Kill(); return nil })
+	err := s.cluster.kill()
 	for _, free := range s.ports {
 		free()
 	}

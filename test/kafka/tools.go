@@ -17,8 +17,8 @@ func Tools(t testing.TB) (folder string) {
 	return ToolsOf(t, DefaultVersion)
 }
 
-// ToolsOf is Tools for another version. In Kafka 3, kafka-acls.sh and kafka-configs.sh do not start, because their classes
-// have other names there.
+// ToolsOf is Tools for another version. Before Kafka 4, only the tools for groups and the console consumer are sure to
+// start, and with ZooKeeper also kafka-configs.sh.
 func ToolsOf(t testing.TB, version string) (folder string) {
 	t.Helper()
 	Require(t)
@@ -37,10 +37,15 @@ func writeTools(ctx context.Context, folder, version string) error {
 	if err != nil {
 		return err
 	}
-	tools, err := extraJars(ctx, []string{
+	artifacts := []string{
 		"org.apache.kafka:kafka-tools:" + version + ":jar",
 		"com.fasterxml.jackson.dataformat:jackson-dataformat-csv:2.21.7:jar",
-	})
+	}
+	classes, parent := toolClasses, "org.apache.kafka.tools."
+	if UsesZooKeeper(version) { // The broker's own jars have these tools.
+		artifacts, classes, parent = nil, olderToolClasses, "kafka."
+	}
+	tools, err := extraJars(ctx, artifacts)
 	if err != nil {
 		return err
 	}
@@ -55,22 +60,30 @@ func writeTools(ctx context.Context, folder, version string) error {
 	if err := os.WriteFile(logFile, []byte(quiet), 0o644); err != nil {
 		return err
 	}
-	for script, main := range map[string]string{
-		"kafka-acls.sh":             "AclCommand",
-		"kafka-configs.sh":          "ConfigCommand",
-		"kafka-console-consumer.sh": "consumer.ConsoleConsumer",
-		"kafka-consumer-groups.sh":  "consumer.group.ConsumerGroupCommand",
-		"kafka-delete-records.sh":   "DeleteRecordsCommand",
-		"kafka-get-offsets.sh":      "GetOffsetShell",
-		"kafka-log-dirs.sh":         "LogDirsCommand",
-		"kafka-topics.sh":           "TopicCommand",
-	} {
+	for script, main := range classes {
 		quoted := fmt.Sprintf("%q", append(classArchiveFlags(classPath), log.flag+logFile, "-cp", classPath))
-		text := fmt.Sprintf("#!/bin/sh\nexec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=warning:stderr %s org.apache.kafka.tools.%s \"$@\"\n",
-			strings.Trim(quoted, "[]"), main)
+		text := fmt.Sprintf("#!/bin/sh\nexec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=warning:stderr %s %s \"$@\"\n",
+			strings.Trim(quoted, "[]"), parent+main)
 		if err := os.WriteFile(filepath.Join(folder, script), []byte(text), 0o755); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+var toolClasses = map[string]string{
+	"kafka-acls.sh":             "AclCommand",
+	"kafka-configs.sh":          "ConfigCommand",
+	"kafka-console-consumer.sh": "consumer.ConsoleConsumer",
+	"kafka-consumer-groups.sh":  "consumer.group.ConsumerGroupCommand",
+	"kafka-delete-records.sh":   "DeleteRecordsCommand",
+	"kafka-get-offsets.sh":      "GetOffsetShell",
+	"kafka-log-dirs.sh":         "LogDirsCommand",
+	"kafka-topics.sh":           "TopicCommand",
+}
+
+var olderToolClasses = map[string]string{
+	"kafka-configs.sh":          "admin.ConfigCommand",
+	"kafka-console-consumer.sh": "tools.ConsoleConsumer",
+	"kafka-consumer-groups.sh":  "admin.ConsumerGroupCommand",
 }

@@ -14,10 +14,10 @@ import (
 )
 
 // Each Kafka release deletes a stopped group's unread records, and the forecasts must match.
-// Without KRE_FULL=1 only the oldest release runs.
+// Without KRE_FULL=1 only 3.9 runs.
 func TestReleaseDeletesAsForecast(t *testing.T) {
 	kafkatest.Require(t)
-	for _, version := range []string{"3.9.2", "4.0.1", "4.1.2", "4.2.2", "4.3.1", "4.4.0"} {
+	for _, version := range []string{kafkatest.Kafka28, kafkatest.Kafka36, "3.9.2", "4.0.1", "4.1.2", "4.2.2", "4.3.1", "4.4.0"} {
 		t.Run(version, func(t *testing.T) {
 			if version != "3.9.2" && os.Getenv("KRE_FULL") != "1" {
 				t.Skip("runs with KRE_FULL=1")
@@ -27,20 +27,28 @@ func TestReleaseDeletesAsForecast(t *testing.T) {
 	}
 }
 
-const topic, retention = "aged", 10 * time.Second
+const retention = 10 * time.Second
 
 func testRelease(t *testing.T, version string) {
 	c := kafkatest.Start(t, kafkatest.Options{Version: version})
+	if kafkatest.UsesZooKeeper(version) {
+		time.Sleep(10 * time.Second) // The first deletion is then due after the first retention check.
+		t.Run("by size", func(t *testing.T) { testDeletion(t, c.For(t), version, "sized", "retention.bytes", "34000") })
+	}
+	testDeletion(t, c, version, "aged", "retention.ms", "10000")
+}
+
+func testDeletion(t *testing.T, c *kafkatest.Cluster, version, topic, limit, value string) {
 	ctx := c.Context(3 * time.Minute)
-	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "10000", "segment.ms": "1000"}}))
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{limit: value, "segment.ms": "1000"}}))
 	truth := c.Truth(50*time.Millisecond, kafkatest.Key{Topic: topic})
 	w := watch.New(t, c.Addresses(), time.Second)
 
 	producing, stop := context.WithCancel(ctx)
 	defer stop()
-	go produce(producing, c)
-	committed := consumeAndStop(ctx, c, truth)
-	observed := watchUntilLost(ctx, t, w)
+	go produce(producing, c, topic)
+	committed := consumeAndStop(ctx, c, truth, topic)
+	observed := watchUntilLost(ctx, t, w, topic)
 
 	lost, ok := truth.Passed(kafkatest.Key{Topic: topic}, committed)
 	if !ok {
@@ -52,7 +60,7 @@ func testRelease(t *testing.T, version string) {
 	}
 }
 
-func produce(ctx context.Context, c *kafkatest.Cluster) {
+func produce(ctx context.Context, c *kafkatest.Cluster, topic string) {
 	for ctx.Err() == nil {
 		if _, err := c.Produce(ctx, topic, 0, 100, time.Now()); err != nil && ctx.Err() == nil {
 			c.Must(err)
@@ -62,7 +70,7 @@ func produce(ctx context.Context, c *kafkatest.Cluster) {
 }
 
 // consumeAndStop commits the end offset for a few seconds and returns the last commit.
-func consumeAndStop(ctx context.Context, c *kafkatest.Cluster, truth *kafkatest.Truth) (committed int64) {
+func consumeAndStop(ctx context.Context, c *kafkatest.Cluster, truth *kafkatest.Truth, topic string) (committed int64) {
 	for range 4 {
 		time.Sleep(time.Second)
 		if s, ok := truth.Last(kafkatest.Key{Topic: topic}); ok {
@@ -81,7 +89,7 @@ type observation struct {
 }
 
 // watchUntilLost polls until the group's state is lost.
-func watchUntilLost(ctx context.Context, t *testing.T, w *watch.Watch) (observed []observation) {
+func watchUntilLost(ctx context.Context, t *testing.T, w *watch.Watch, topic string) (observed []observation) {
 	t.Helper()
 	for end := time.Now().Add(4 * retention); time.Now().Before(end); time.Sleep(time.Second) {
 		polled := w.Poll(ctx)

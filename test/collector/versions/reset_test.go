@@ -19,7 +19,7 @@ type offsets map[int32]int64
 // The resets in the alerts rely on how kafka-consumer-groups.sh treats an offset that is below the log start, or missing.
 func TestResetsOfKafkasTool(t *testing.T) {
 	kafkatest.Require(t)
-	for _, version := range []string{"3.9.2", kafkatest.DefaultVersion} {
+	for _, version := range []string{kafkatest.Kafka28, kafkatest.Kafka36, "3.9.2", kafkatest.DefaultVersion} {
 		t.Run(version, func(t *testing.T) { testResets(t, version) })
 	}
 }

@@ -1,6 +1,7 @@
 package brokers
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -107,6 +108,7 @@ func TestMain(m *testing.M) {
 // suite is what the scenarios share.
 type suite struct {
 	binary, tools string
+	version       string            // of Kafka; empty for that of each kind of cluster
 	released      map[string]string // binaries, by version number
 	clusters      map[clusterKind]*kafkatest.Cluster
 	alerts        *alertLog
@@ -124,6 +126,18 @@ func TestProtectedReaders(t *testing.T) {
 		all.released[r.Number] = endtoend.BuildRelease(t, r.Commit)
 	}
 	runScenarios(t, all, slices.Concat(upgradeScenarios(), readerScenarios), shortReaderScenarios)
+}
+
+// TestProtectWithZooKeeper runs in the step "versions".
+func TestProtectWithZooKeeper(t *testing.T) {
+	all := newSuite(t)
+	all.version = kafkatest.Kafka36
+	runScenarios(t, all, []scenario{
+		{"01 group stops", shared, groupStops},
+		{"03 group stops by size", shared, groupStopsBySize},
+		{"10 killed around each config change", shared, killedAround(configChange)},
+		{"22 offsets are committed again", shortOffsets, offsetsAreCommittedAgain},
+	}, nil)
 }
 
 func newSuite(t *testing.T) *suite {
@@ -156,7 +170,9 @@ func runScenarios(t *testing.T, all *suite, first, second []scenario) {
 		})
 	}
 	for kind := range all.clusters {
-		c := kafkatest.Start(t, kind.options(t))
+		options := kind.options(t)
+		options.Version = cmp.Or(all.version, options.Version)
+		c := kafkatest.Start(t, options)
 		// This creates __transaction_state, which would delay a controller's first poll by seconds.
 		_, _, err := c.Client(kgo.TransactionalID("first")).ProducerID(c.Context(patience))
 		c.Must(err)
