@@ -36,7 +36,7 @@ func TestAGroupThatKeepsUpNeedsFewLookups(t *testing.T) {
 			f.wantBetween("the next timestamp", f.NextStamp, truth-retention/1000, truth)
 			f.wantBetween("the floor", f.Floor, truth+retention-11*minute, now+retention)
 		})
-		if got > 2 {
+		if got > 4 { // These are the first poll, the first check of the timestamps, and every 20th from then on.
 			t.Errorf("with a retention of %v, %d of 40 polls have a lookup", retention.Duration(), got)
 		}
 	}

@@ -27,7 +27,7 @@ const (
 	NoLossDoubt         LossDoubt = ""
 	DoubtTopicDeleted   LossDoubt = "topic_deleted"   // The group kept up until its topic was deleted.
 	DoubtUnwatched      LossDoubt = "unwatched"       // The group may have caught up while no exporter watched it.
-	DoubtReadOrSkipped  LossDoubt = "read_or_skipped" // Only the consumer's auto.offset.reset tells.
+	DoubtReadOrSkipped  LossDoubt = "read_or_skipped" // Only the consumer's auto.offset.reset shows which.
 	DoubtResetUnproven  LossDoubt = "reset_unproven"  // The consumer may have ignored a tool's reset to the log start.
 	DoubtRewindPending  LossDoubt = "rewind_pending"  // The consumer has not committed since a tool's rewind.
 	DoubtRewindUnproven LossDoubt = "rewind_unproven" // The consumer may have ignored a tool's rewind.

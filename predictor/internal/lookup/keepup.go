@@ -23,8 +23,8 @@ func (p *Planner) DateByPolls(l *history.Log, now model.Instant) {
 	arrivedAfter, watched := l.HighWatermarks().Before(int64(lowest) + 1)
 	keepsUp := watched && now.Sub(arrivedAfter) <= recent
 	known, dated := l.Times().Protector(lowest)
-	seenAt, _ := l.SeenAt(known.Offset)
-	hadCurrentTime := seenAt.Add(-recent) <= known.Stamp && known.Stamp <= seenAt.Add(l.Poll()/2)
+	seenAt, sawArrive := l.HighWatermarks().Passed(int64(known.Offset) + 1)
+	hadCurrentTime := sawArrive && seenAt.Add(-recent) <= known.Stamp && known.Stamp <= seenAt.Add(l.Poll()/2)
 	p.byPolls = keepsUp && dated && hadCurrentTime && now.Sub(known.Stamp) <= trusted
 }
 
