@@ -23,7 +23,7 @@ func (p *Predictor) keepArrivals() {
 	}
 }
 
-// measureAge fills in the age of the oldest unread record at a time. f's lag must be set.
+// measureAge fills in the age of the oldest unread record at a time. f's lag, Status and Waited must be set.
 func (fc *forecaster) measureAge(f *Forecast, pair *pairstate.Pair, at model.Instant) {
 	if !f.Lag.IsKnown() && !f.ExpiredUnread.IsKnown() {
 		return
@@ -36,5 +36,9 @@ func (fc *forecaster) measureAge(f *Forecast, pair *pairstate.Pair, at model.Ins
 	if arrival, dated := fc.log.ArrivalOf(oldest); dated {
 		f.Age = model.Known(max(0, at.Sub(arrival.At)))
 		f.AgeMargin = arrival.Margin
+	}
+	// A remainder may be an aborted transaction, so its age is only an upper bound, unless max_lag counts it.
+	if age, dated := f.Age.Get(); dated && f.Status == StatusRemainder && f.Waited.Or(0) == 0 {
+		f.Age, f.AgeMargin = model.Known[model.Millis](0), age+f.AgeMargin
 	}
 }

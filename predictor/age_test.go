@@ -107,3 +107,33 @@ func TestAMarkerOnAnIdleTopicIsNoLag(t *testing.T) {
 		}
 	}
 }
+
+func TestAMarkerIsNoLagAfterARestart(t *testing.T) {
+	s := newFixture(t, model.DefaultSettings())
+	g := s.addGroup("g", 0)
+	g.state = "Empty"
+	s.pollRange(0, 12*hour, func(now model.Millis) {
+		s.end = 10 + 2*model.Offset(min(now, 3*hour)/hour)
+		g.committed = s.end - 1
+	})
+	s.restart()
+	s.pollAfter(pollInterval)
+	if got := s.forecast("g").Age; got != model.Known[model.Millis](0) {
+		t.Errorf("the marker has the age %v", got)
+	}
+}
+
+func TestWhatMayBeAnAbortedTransactionHasOnlyAnUpperBound(t *testing.T) {
+	s := newFixture(t, model.DefaultSettings())
+	s.editSnapshot = func(snap *model.Snapshot) {
+		g := snap.Groups["g"]
+		g.Assigned = map[model.PartitionKey]bool{key: true}
+		snap.Groups["g"] = g
+	}
+	s.maxTimestamp, s.end = sameTimestamp(0), 105
+	s.addGroup("g", 100)
+	s.pollRange(0, hour, func(model.Millis) {})
+	if f := s.forecast("g"); f.Age != model.Known[model.Millis](0) || f.AgeMargin != hour {
+		t.Errorf("the age is %v ± %v, want at most an hour", f.Age, f.AgeMargin)
+	}
+}

@@ -159,7 +159,8 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 				continue
 			}
 			recreatedEarlier := saved.NoOffset && !saved.Assumed && s.At.Sub(saved.LastLost) <= deletedTopicAge
-			revived := p.groups.Revive(key.Group, recreated || recreatedEarlier, s.At)
+			wentWithTopic := recreated || recreatedEarlier && !p.hasSavedOffset(key.Group)
+			revived := p.groups.Revive(key.Group, wentWithTopic, s.At)
 			if !revived {
 				continue
 			}
@@ -175,6 +176,17 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 			p.pairs.add(key, pair)
 		}
 	}
+}
+
+// hasSavedOffset reports whether a group had a committed offset at the checkpoint that no poll has restored.
+func (p *Predictor) hasSavedOffset(group string) bool {
+	for key, saved := range p.saved.pairs {
+		wasCommitted := !saved.NoOffset && !saved.Expired && saved.TopicDeleted == 0
+		if key.Group == group && wasCommitted {
+			return true
+		}
+	}
+	return false
 }
 
 // offsetsAreKnown reports whether the poll has read all offsets of a group, or shows that the group does not exist.

@@ -210,6 +210,9 @@ func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok boo
 	from := min(max(r.Position, log.Start()), log.End())
 	// This is a lower bound on the largest record timestamp up to offset from.
 	timestamp, _ := log.Times().Newest(from)
+	if polled, ok := fc.part.Lookups().TimestampByPolls(log, from); ok {
+		timestamp = model.Known(polled)
+	}
 	age, dated := model.RecordAge(timestamp.Or(0), fc.now)
 	r.Before = bytesBetween(log, min(firstBase, log.Start()), from)
 	r.Lag = model.MaybeOf(max(0, age), from < log.End() && timestamp.IsKnown() && dated)

@@ -35,6 +35,9 @@ func TestAGroupThatKeepsUpNeedsFewLookups(t *testing.T) {
 			truth := now - 10*second
 			f.wantBetween("the next timestamp", f.NextStamp, truth-retention/1000, truth)
 			f.wantBetween("the floor", f.Floor, truth+retention-11*minute, now+retention)
+			if lag := s.pred.Logs(key.Topic, s.now)[0].Readers[0].Lag; lag.Or(hour) > 10*second+retention/1000 {
+				t.Errorf("whatif gets the lag %v", lag)
+			}
 		})
 		if got > 4 { // These are the first poll, the first check of the timestamps, and every 20th from then on.
 			t.Errorf("with a retention of %v, %d of 40 polls have a lookup", retention.Duration(), got)

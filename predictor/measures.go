@@ -161,11 +161,11 @@ func (fc *forecaster) timestamp(offset model.Offset, tolerance model.Millis) (mo
 	if first, ok := fc.part.Compacted().FirstSurvivorTimestamp(fc.log, offset); ok {
 		return first, true
 	}
+	if polled, ok := fc.part.Lookups().TimestampByPolls(fc.log, offset); ok {
+		return polled, true
+	}
 	// The largest record timestamp up to offset lies in [atLeast, below), so a width of 1 means that it is known exactly.
 	atLeast, below := fc.log.Times().Newest(offset)
-	if polled, ok := fc.part.Lookups().TimestampByPolls(fc.log, offset); ok && polled < below.Or(model.Forever) {
-		return max(polled, atLeast.Or(0)), true
-	}
 	width := below.Or(fc.now).Sub(atLeast.Or(0))
 	return atLeast.Or(0), atLeast.IsKnown() && width <= max(tolerance, fc.minTolerance)+1
 }

@@ -82,6 +82,7 @@ func (h *History) add(key uint64, l Lag, now model.Instant) {
 		return
 	}
 	continues := len(s) > 0 && s.last().At == h.lastPoll && now.Sub(h.lastPoll) <= engine.MaxAge(h.poll)
-	p := Point{At: now, Age: float32(age), AfterGap: !continues, behind: l.IsBehind(h.poll), stopped: l.stopped, rough: l.rough}
+	p := Point{At: now, Age: float32(age), AfterGap: !continues, behind: l.IsBehind(h.poll), rough: l.rough}
+	p.unmoved = l.stopped || l.paused > h.poll/2
 	h.series[key] = s.with(p, h.poll)
 }

@@ -108,3 +108,17 @@ func TestHistoryIsBounded(t *testing.T) {
 		t.Errorf("an hour after the group's deletion: %v", w.series)
 	}
 }
+
+func TestAGroupThatCommitsRarelyIsCatchingUpBetweenItsCommits(t *testing.T) {
+	w := newWatch(2 * hour)
+	for i := range 100 {
+		step := poll
+		w.pair.PositionAt = model.Known(w.now.Add(poll))
+		if i%10 == 0 {
+			step, w.pair.ProgressAt = poll-10*minute, w.pair.PositionAt
+		}
+		if w.run(poll, step); i >= 10 && w.trend() != Shrinking {
+			t.Fatalf("poll %d: %q", i, w.trend())
+		}
+	}
+}

@@ -23,7 +23,8 @@ type Lag struct {
 	inUse   bool // The group is expected to read these partitions.
 	keepsUp bool // The group's commit interval explains the age.
 	stopped bool
-	rough   bool // Further timestamp lookups may correct the age by its margin.
+	paused  model.Millis // paused is the time since the committed offset last advanced.
+	rough   bool         // Further timestamp lookups may correct the age by its margin.
 }
 
 // Of returns the lag of one pair.
@@ -36,6 +37,7 @@ func Of(f *predictor.Forecast, requirement verdict.Requirement) Lag {
 		inUse:   requirement.MustRead(!f.Status.Retired()),
 		keepsUp: f.State == model.Known(predictor.CaughtUp),
 		stopped: f.Status == predictor.StatusStopped,
+		paused:  f.PositionAt.Or(0).Sub(cmp.Or(f.ProgressAt, f.PositionAt).Or(0)),
 		rough:   f.AgeMargin > 0 && !f.NextStamp.IsKnown(),
 	}
 }

@@ -21,8 +21,9 @@ type Point struct {
 	At  model.Instant
 	Age float32 // Age is in milliseconds.
 	// AfterGap is set if the lag is unknown for some time before this point.
-	AfterGap               bool
-	behind, stopped, rough bool // These are as in Lag.
+	AfterGap      bool
+	behind, rough bool // These are as in Lag.
+	unmoved       bool // The committed offset has not advanced since the poll before.
 }
 
 func (s Series) last() Point { return s[len(s)-1] }
@@ -61,7 +62,7 @@ func (s Series) with(p Point, poll model.Millis) Series {
 
 func isStraight(before, middle, after Point, poll model.Millis) bool {
 	tolerance := poll / 50 // A larger one would hide a change of the consumption rate.
-	if before.stopped && after.stopped {
+	if middle.unmoved && after.unmoved {
 		tolerance = poll / 2 // Only the duration of the polls varies.
 	}
 	return before.rough == middle.rough && deviation(before, middle, after) < float64(tolerance)
@@ -107,18 +108,21 @@ const (
 // trendPolls is how many poll intervals a trend looks back.
 const trendPolls = 30
 
-// Trend returns the direction of the latest change that is more than noise. present is the lag at the last point.
+// Trend returns the direction of the latest change that is more than noise. present is the lag at the last point. Every
+// lag grows between two commits, so only the polls that follow a commit are compared.
 func (s Series) Trend(present Lag, poll model.Millis) Trend {
 	switch {
 	case !present.IsBehind(poll):
 		return NoTrend
-	case present.stopped:
+	case present.stopped, present.paused > trendPolls*poll:
 		return Growing
-	case len(s) == 0 || present.Partial:
+	}
+	commits := slices.DeleteFunc(slices.Clone(s), func(p Point) bool { return p.unmoved })
+	if len(commits) == 0 || !commits.last().behind || present.Partial {
 		return NoTrend
 	}
-	last, noise := s.last(), float32(noisePolls*poll)
-	recent := slices.Clone(s).within(last.At.Add(-trendPolls*poll), last.At)
+	last, noise := commits.last(), float32(noisePolls*poll)
+	recent := commits.within(last.At.Add(-trendPolls*poll), last.At)
 	for _, earlier := range slices.Backward(recent) {
 		switch change := last.Age - earlier.Age; {
 		case earlier.rough || last.rough: // The change may only be that of a better estimate.

@@ -49,7 +49,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
 	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
-	e.SparkFails = d.snapshot.Groups[d.group].Spark && slices.ContainsFunc(d.pairs, hasDeletedOffset)
+	e.SparkFails = d.snapshot.Groups[d.group].Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
 	switch a.Cause {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)
@@ -86,9 +86,9 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	return e
 }
 
-// hasDeletedOffset reports whether a group's offset is below the log start, or belongs to a topic that was deleted.
-func hasDeletedOffset(f *predictor.Forecast) bool {
-	return f.State == model.Known(predictor.Lost) || f.Reason == model.Known(predictor.Recreated)
+// standsAtDeletedOffset reports whether a group has stopped below the log start, or at an offset of a deleted topic.
+func standsAtDeletedOffset(f *predictor.Forecast) bool {
+	return isOutOfRange(f) && f.Status != predictor.StatusActive || f.Reason == model.Known(predictor.Recreated)
 }
 
 // notePartitions adds the partitions of some pairs to e, with their members, unless those are all that the group reads.

@@ -28,12 +28,15 @@ func (p *Planner) DateByPolls(l *history.Log, now model.Instant) {
 	p.byPolls = keepsUp && dated && hadCurrentTime && now.Sub(known.Stamp) <= trusted
 }
 
-// TimestampByPolls returns the time of the last poll before a recent offset arrived, if DateByPolls has allowed that.
+// TimestampByPolls returns the time of the last poll before a recent offset arrived, or a later known timestamp. It fails
+// unless DateByPolls has allowed that, and if a lookup contradicts it.
 func (p *Planner) TimestampByPolls(l *history.Log, o model.Offset) (_ model.Instant, ok bool) {
 	if !p.byPolls || o < p.lowestToDate(l) {
 		return 0, false
 	}
-	return l.HighWatermarks().Before(int64(o) + 1)
+	polled, ok := l.HighWatermarks().Before(int64(o) + 1)
+	atLeast, below := l.Times().Newest(o)
+	return max(polled, atLeast.Or(0)), ok && polled < below.Or(model.Forever)
 }
 
 // lookupTolerance returns the precision to which this poll looks up timestamps.

@@ -24,7 +24,7 @@ func trailingMarkers(log *history.Log, committed model.Offset) model.Offset {
 	lastRead, _ := log.ArrivalByPolls(committed - 1)
 	arrivedAlong := func(o model.Offset) bool {
 		arrival, watched := log.ArrivalByPolls(o)
-		return o < log.End() && (!watched || arrival.At.Sub(lastRead.At) <= markerDelay)
+		return o < log.End() && (!watched || arrival.At.Sub(lastRead.At) <= markerDelay+arrival.Margin)
 	}
 	if arrivedAlong(committed + maxMarkers) {
 		return 0
