@@ -122,3 +122,15 @@ func TestAGroupThatCommitsRarelyIsCatchingUpBetweenItsCommits(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoppedGroupThatResumesIsCatchingUp(t *testing.T) {
+	w := newWatch(0)
+	w.pair.Status = predictor.StatusStopped
+	if w.run(hour, poll); w.trend() != Growing || len(w.Of("g", "t")) != 2 {
+		t.Errorf("while stopped: %q in %+v", w.trend(), w.Of("g", "t"))
+	}
+	w.pair.Status = predictor.StatusActive
+	if w.run(2*minute, -poll); w.trend() != Shrinking {
+		t.Errorf("two minutes later: %q", w.trend())
+	}
+}

@@ -65,7 +65,8 @@ func isStraight(before, middle, after Point, poll model.Millis) bool {
 	if middle.unmoved && after.unmoved {
 		tolerance = poll / 2 // Only the duration of the polls varies.
 	}
-	return before.rough == middle.rough && deviation(before, middle, after) < float64(tolerance)
+	neededForTrend := before.rough != middle.rough || before.unmoved && !middle.unmoved
+	return !neededForTrend && deviation(before, middle, after) < float64(tolerance)
 }
 
 // deviation returns by how many milliseconds the line moves if the middle point is dropped. It is infinite next to a gap.
