@@ -134,3 +134,15 @@ func TestAStoppedGroupThatResumesIsCatchingUp(t *testing.T) {
 		t.Errorf("two minutes later: %q", w.trend())
 	}
 }
+
+func TestAGroupIsFallingBehindBeforeItCountsAsStopped(t *testing.T) {
+	w := newWatch(0)
+	w.pair.ProgressAt = model.Known(w.now)
+	for range 8 {
+		w.pair.PositionAt = model.Known(w.now.Add(poll))
+		w.run(poll, poll)
+	}
+	if w.trend() != Growing {
+		t.Errorf("after four minutes without a commit: %q", w.trend())
+	}
+}

@@ -109,21 +109,19 @@ const (
 // trendPolls is how many poll intervals a trend looks back.
 const trendPolls = 30
 
-// Trend returns the direction of the latest change that is more than noise. present is the lag at the last point. Every
-// lag grows between two commits, so only the polls that follow a commit are compared.
+// Trend returns the direction of the latest change that is more than noise. present is the lag at the last point.
 func (s Series) Trend(present Lag, poll model.Millis) Trend {
 	switch {
 	case !present.IsBehind(poll):
 		return NoTrend
 	case present.stopped, present.paused > trendPolls*poll:
 		return Growing
-	}
-	commits := slices.DeleteFunc(slices.Clone(s), func(p Point) bool { return p.unmoved })
-	if len(commits) == 0 || !commits.last().behind || present.Partial {
+	case len(s) == 0 || present.Partial:
 		return NoTrend
 	}
-	last, noise := commits.last(), float32(noisePolls*poll)
-	recent := commits.within(last.At.Add(-trendPolls*poll), last.At)
+	points := s.comparablePoints()
+	last, noise := points.last(), float32(noisePolls*poll)
+	recent := points.within(last.At.Add(-trendPolls*poll), last.At)
 	for _, earlier := range slices.Backward(recent) {
 		switch change := last.Age - earlier.Age; {
 		case earlier.rough || last.rough: // The change may only be that of a better estimate.
@@ -134,4 +132,14 @@ func (s Series) Trend(present Lag, poll model.Millis) Trend {
 		}
 	}
 	return NoTrend
+}
+
+// comparablePoints returns a copy of the points that follow a commit, because every lag grows between two commits. It
+// returns all points until the group has committed twice, and if the present lag began after its last commit.
+func (s Series) comparablePoints() Series {
+	commits := slices.DeleteFunc(slices.Clone(s), func(p Point) bool { return p.unmoved })
+	if len(commits) < 2 || !commits.last().behind {
+		return slices.Clone(s)
+	}
+	return commits
 }
