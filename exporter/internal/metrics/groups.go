@@ -15,7 +15,7 @@ var (
 	groupLag = pairGauge("group_lag_records",
 		"High watermark minus the committed offset, or minus the log start offset if that is higher and the offset is not a stale external one.")
 	groupNextTimestamp = pairGauge("group_next_record_timestamp_seconds",
-		"Largest record timestamp from the log start through the next unread record. Absent if there is no lag, and until a lookup has found it.")
+		"Largest record timestamp from the log start through the next unread record. For a group that keeps up, it can be the time of the last poll before that record arrived. Absent if there is no lag or the timestamp is unknown.")
 	groupUsed = pairGauge("group_retention_used_ratio",
 		"Fraction of retention that the next unread record has used: the larger of age over retention.ms and bytes over retention.bytes. 0 without lag; above 1 when deletion is overdue.")
 	groupLoss = pairGauge("group_loss_timestamp_seconds",
