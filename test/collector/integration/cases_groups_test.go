@@ -91,10 +91,12 @@ func polledWatch(ctx context.Context, t *testing.T, c *kafkatest.Cluster) *watch
 func awaitOffsetExpiry(ctx context.Context, t *testing.T, c *kafkatest.Cluster, w *watch.Watch, group, topic string) (seen time.Time, predicted model.Maybe[model.Instant]) {
 	t.Helper()
 	for ctx.Err() == nil {
+		// A prediction counts only if the offset outlasts its poll. A group without offsets has none that can expire.
+		expires := w.Poll(ctx).Report.Groups[group].OffsetsExpire
 		if !committed(ctx, c, group, topic) {
 			return time.Now(), predicted
 		}
-		if expires := w.Poll(ctx).Report.Groups[group].OffsetsExpire; expires.IsKnown() {
+		if expires.IsKnown() {
 			predicted = expires
 		}
 		time.Sleep(500 * time.Millisecond)
