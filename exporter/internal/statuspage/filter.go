@@ -43,7 +43,15 @@ func (f filter) groupsOf(s scene) []*row {
 	if len(topics) > 0 && (f.State != "" || f.Risk != "") {
 		topics = f.withPartitions(s.View, topics)
 	}
-	return groupRows(topics)
+	var groups []*row
+	for _, whole := range s.groups {
+		if matching := ofGroup(topics, whole.Group); slices.Equal(matching, whole.topics) {
+			groups = append(groups, whole) // A new row would be the same, and there can be very many.
+		} else {
+			groups = append(groups, groupRows(matching)...)
+		}
+	}
+	return groups
 }
 
 // topics returns the topic rows whose names, owner and cause match.

@@ -90,8 +90,11 @@ func testPages(t *testing.T, url string, groups int) {
 		runtime.ReadMemStats(&after)
 		allocated := after.TotalAlloc - before.TotalAlloc
 		t.Logf("%s: %d kB in %v, %d MB allocated", c.path, len(page)/1000, time.Since(began).Round(time.Millisecond), allocated/1e6)
-		if err != nil || !bytes.Contains(page, []byte(c.want)) || len(page) > maxPageBytes || allocated > maxAllocated {
-			t.Errorf("%s: too large, or without %q: %v", c.path, c.want, err)
+		if err != nil || !bytes.Contains(page, []byte(c.want)) {
+			t.Errorf("%s has no %q: %v", c.path, c.want, err)
+		}
+		if len(page) > maxPageBytes || allocated > maxAllocated {
+			t.Errorf("%s is too large, or allocates too much", c.path)
 		}
 	}
 }
