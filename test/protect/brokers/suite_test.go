@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -27,9 +26,6 @@ type scenario struct {
 	cluster clusterKind
 	run     func(*stage)
 }
-
-// Two cores cannot keep the polls of all scenarios on time, so the short ones begin when the long ones are nearly over.
-const secondHalf = 185 * time.Second
 
 var longScenarios = []scenario{
 	{"01 group stops", shared, groupStops},
@@ -147,24 +143,26 @@ func newSuite(t *testing.T) *suite {
 }
 
 // runScenarios starts the servers that the selected scenarios need before it runs any, because a starting broker
-// delays the polls of the others.
+// delays the polls of the others. The second scenarios begin when the first have ended, because two cores cannot keep
+// the polls of both on time.
 func runScenarios(t *testing.T, all *suite, first, second []scenario) {
 	targets := map[string][]string{}
-	var delay time.Duration // of the second ones
+	var firstRunning sync.WaitGroup
 	for i, sc := range slices.Concat(first, second) {
 		t.Run(sc.name, func(t *testing.T) {
 			id := fmt.Sprintf("s%s%c", sc.name[:2], 'a'+i%26)
 			targets[id], all.clusters[sc.cluster] = []string{freeAddress(t), freeAddress(t)}, nil
 			long := i < len(first)
 			if long {
-				delay = secondHalf
+				firstRunning.Add(1)
+				t.Cleanup(firstRunning.Done)
 			}
 			t.Parallel()
 			if all.alerts == nil {
 				t.Fatal("the servers did not start")
 			}
 			if !long {
-				time.Sleep(delay)
+				firstRunning.Wait()
 			}
 			sc.run(newStage(t, all, sc.cluster, id, targets[id]))
 		})
