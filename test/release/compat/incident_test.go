@@ -50,6 +50,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	if !bytes.Contains(state, []byte(`"ap":true`)) {
 		t.Error("the state file has no large lag that follows a page")
 	}
+	for _, field := range []string{`"j":`, `"ut":`, `"rw":true`, `"rp":{"r":`, `"rp":{"m":`, `"da":`, `"ru":true`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which belongs to a skip, a rewind or a doubt", field)
+		}
+	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)
@@ -94,6 +99,9 @@ func (in *incident) play() {
 	search := in.addReader("search", "clicks")
 	indexer := in.addReader("indexer", "views")
 	indexer.rate = 400
+	shipping := in.addReader("shipping", "payments")
+	tracking := in.addReader("tracking", "payments")
+	export := in.addReader("export", "payments")
 
 	// The group archive stops before the first poll.
 	in.runUntil(5)
@@ -103,7 +111,7 @@ func (in *incident) play() {
 
 	// Most groups stall or stop, and the new group reports reads slowly. Only search recovers soon.
 	in.runUntil(14)
-	for _, r := range []*reader{ledger, support, search} {
+	for _, r := range []*reader{ledger, support, search, shipping, tracking, export} {
 		r.rate = 0
 	}
 	reports := in.addReader("reports", "payments")
@@ -143,6 +151,16 @@ func (in *incident) play() {
 	in.runUntil(79)
 	stopProtect = in.startProtect()
 
+	// Two groups skip their backlog, and are rewound a part of the way. Only shipping reads there again.
+	in.runUntil(82)
+	shipping.rate, tracking.rate = fast, fast
+	in.runUntil(85)
+	for _, r := range []*reader{shipping, tracking} {
+		r.offset, r.rate = r.offset-100, 0
+	}
+	in.runUntil(87)
+	shipping.rate, tracking.rate = 20, fast
+
 	// The offsets of billing and audit expire. Those of billing are restored, and audit returns at the log end.
 	in.runUntil(90)
 	stopAudit = in.join("audit", "invoices")
@@ -154,7 +172,12 @@ func (in *incident) play() {
 	in.runUntil(100)
 	in.rates["clicks"] = 400
 	mailer.rate = 7
-	must(in.t, in.cluster.DeleteRecords(in.t.Context(), "payments", 0, in.ends["payments"]/2))
+	logStart := in.ends["payments"] / 2
+	must(in.t, in.cluster.DeleteRecords(in.t.Context(), "payments", 0, logStart))
+
+	// A tool resets export to the log start.
+	in.runUntil(102)
+	export.offset = logStart
 
 	// A new group replays emails.
 	in.runUntil(107)
