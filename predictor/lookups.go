@@ -130,20 +130,21 @@ func needsTimestamps(pair *pairstate.Pair) bool {
 // Reports say when such an offset will be deleted, so it needs timestamp lookups like a committed offset.
 func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 	lowest := map[*partition]model.Offset{}
-	for _, r := range p.losses.all {
-		part := p.partitions.Get(r.Key().PartitionKey)
-		if part == nil || part.state.ID() != r.TopicID {
+	for _, stored := range p.losses.all {
+		if stored.Skipped.Len() == 0 || !stored.changedLately(p.snapshot.At) {
 			continue
 		}
-		if r.hasSettledRewind() || !r.changedLately(p.snapshot.At) {
+		part := p.partitions.Get(stored.Key().PartitionKey)
+		if part == nil || part.state.ID() != stored.TopicID {
 			continue
 		}
-		firstReadable := max(r.Skipped.From, part.state.Log().Start())
-		if firstReadable >= r.Skipped.To {
+		r := *stored
+		r.setReadable(part.state.Log().Start(), p.snapshot.At)
+		if r.Skip().State == SkipClosed {
 			continue
 		}
-		if other, seen := lowest[part]; !seen || firstReadable < other {
-			lowest[part] = firstReadable
+		if other, seen := lowest[part]; !seen || r.Readable.From < other {
+			lowest[part] = r.Readable.From
 		}
 	}
 	return lowest

@@ -17,6 +17,8 @@ type LossAccount struct {
 	// InDoubt are those of Gone and Readable that the consumer may have read after all. Doubt gives the reason.
 	InDoubt OffsetRange
 	Doubt   LossDoubt
+	// Skip says what Readable means for alerts, rewinds and rollbacks.
+	Skip Skip
 }
 
 // LossDoubt is why Kafka cannot show whether a consumer has read some offsets. Its values appear in the JSON field "doubt".
@@ -36,7 +38,7 @@ const (
 
 // Account returns what has become of the offsets of a record in a Report.
 func (r *LossRecord) Account() LossAccount {
-	a := LossAccount{Gone: r.Deleted, FromTime: r.FromTime, ToTime: r.ToTime, Growing: r.AtGap, ReadAgain: r.Rewind.ReadAgain}
+	a := LossAccount{Gone: r.Deleted, FromTime: r.FromTime, ToTime: r.ToTime, Growing: r.AtGap, ReadAgain: r.Rewind.ReadAgain, Skip: r.Skip()}
 	a.Doubt, a.InDoubt = r.doubt()
 	if a.InDoubt.Len() == 0 {
 		a.Doubt, a.InDoubt = NoLossDoubt, OffsetRange{}

@@ -86,21 +86,16 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 	keys := map[model.PairKey]bool{}
 	for i := range reported {
 		r := &reported[i]
-		if r.Readable.Len() == 0 || r.hasSettledRewind() || r.External {
+		skip := r.Skip()
+		if skip.State == SkipClosed || r.External {
 			continue
 		}
-		warns := !r.MaybeRead || r.Unwatched || r.AutoReset || r.RecentDoubt
-		holdsExtension := !r.Unsuspected && !r.Rewound && p.required.mustRead(groupTopicOf(r.Key()))
-		if r.changedLately(now) && warns || holdsExtension {
+		expectsRewind := skip.WarnsWithoutPage() || skip.HoldsRollback() || skip.State == SkipRewindPending
+		if expectsRewind && r.changedLately(now) || skip.HoldsExtension() && p.required.mustRead(groupTopicOf(r.Key())) {
 			keys[r.Key()] = true
 		}
 	}
 	return keys
-}
-
-// hasSettledRewind reports whether the group was rewound, and that is neither pending nor in doubt.
-func (r *LossRecord) hasSettledRewind() bool {
-	return r.Rewound && r.Rewind.PendingSince == 0 && r.DoubtedAt == 0
 }
 
 // changedLately reports whether the loss has grown, or an unproven rewind was seen, within the last day.

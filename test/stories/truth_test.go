@@ -237,7 +237,7 @@ func rewindOf(key alertKey, losses []predictor.LossRecord) map[int32]model.Offse
 	}
 	c, oldest := key.consumer, map[int32]model.Offset{}
 	for _, loss := range losses {
-		if loss.Group != c.Group || loss.Topic != c.Topic.Name || !verdict.CanRewind(loss) && !loss.RecentDoubt {
+		if loss.Group != c.Group || loss.Topic != c.Topic.Name || !loss.Skip().IsRisk() {
 			continue
 		}
 		from := max(loss.Skipped.From, c.Topic.Partitions[loss.Partition].Log.Start())

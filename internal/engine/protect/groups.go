@@ -2,7 +2,6 @@ package protect
 
 import (
 	"iter"
-	"maps"
 	"slices"
 	"strings"
 
@@ -147,7 +146,8 @@ func (t *topic) groupRecovered(pairs []predictor.Forecast) bool {
 // Record, it notes which offsets the group may have skipped and whether it has offsets. It also moves record.End to
 // record.Start plus the longest max_duration of the groups' rules, but never to an earlier time.
 func (t *topic) updateGroups(record *Record) {
-	for _, name := range t.dependentGroups() {
+	skips := t.skipsByGroup()
+	for _, name := range t.dependentGroups(skips) {
 		if record.group(name) == nil && t.in.Policy.RuleFor(name, t.name) != nil {
 			record.Groups = append(record.Groups, Group{Name: name})
 		}
@@ -161,78 +161,22 @@ func (t *topic) updateGroups(record *Record) {
 		if rule := t.in.Policy.RuleFor(g.Name, t.name); rule != nil {
 			record.End = max(record.End, record.Start.Add(rule.MaxDuration))
 		}
-		t.updateSkipped(g, pairs)
+		g.updateSkipped(skips[g.Name], pairs)
 		memory.hadOffsets[g.Name] = slices.ContainsFunc(pairs, hasOffset)
 	}
 }
 
 // dependentGroups returns the groups that depend on a raised retention: they would lose records under the original
 // retention, need a raise, or may have skipped records that are still in the log. A name may occur more than once.
-func (t *topic) dependentGroups() []string {
+func (t *topic) dependentGroups(skips map[string][]*predictor.LossRecord) []string {
 	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {
 		names = append(names, n.group)
 	}
-	for _, loss := range t.readableSkips() {
-		if !t.isExempt(loss.Group) {
-			names = append(names, loss.Group)
+	for group, losses := range skips {
+		if slices.ContainsFunc(losses, holdsExtension) && !t.isExempt(group) {
+			names = append(names, group)
 		}
 	}
 	return names
-}
-
-// readableSkips returns the predictor's loss records for this topic in which a group has skipped offsets that it can
-// still read.
-func (t *topic) readableSkips() []predictor.LossRecord {
-	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(loss predictor.LossRecord) bool {
-		return loss.Topic != t.name || !verdict.IsSuspectedSkip(loss)
-	})
-}
-
-// updateSkipped copies the offset ranges that a group may have skipped from the predictor's loss records into g, so
-// that they outlast a restart. It removes a range once the group has moved back into it, or retention has deleted all
-// of it. pairs are the group's forecasts.
-func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
-	from, to := map[int32]model.Offset{}, map[int32]model.Offset{}
-	maps.Copy(from, g.SkippedFrom)
-	maps.Copy(to, g.SkippedTo)
-	doubts := map[int32]skipDoubt{}
-	maps.Copy(doubts, g.SkipDoubts)
-	remove := func(partition int32) {
-		delete(doubts, partition)
-		delete(from, partition)
-		delete(to, partition)
-	}
-	for _, loss := range t.in.Report.Losses {
-		if loss.Group != g.Name || loss.Topic != t.name {
-			continue
-		}
-		if (loss.Rewound || loss.DoubtedAt != 0) && loss.Skipped.To >= to[loss.Partition] {
-			remove(loss.Partition) // A recent doubt is added again below.
-		}
-	}
-	for _, loss := range t.readableSkips() {
-		if loss.Group != g.Name {
-			continue
-		}
-		_, noted := to[loss.Partition]
-		if !loss.RecentDoubt {
-			delete(doubts, loss.Partition)
-		} else if !noted {
-			doubts[loss.Partition] = skipDoubt{loss.DoubtedAt, loss.Rewound}
-		}
-		if !noted || loss.Skipped.From < from[loss.Partition] {
-			from[loss.Partition] = loss.Skipped.From
-		}
-		to[loss.Partition] = max(to[loss.Partition], loss.Skipped.To)
-	}
-	for _, f := range pairs {
-		end := to[f.Key.Partition]
-		movedBack := f.Position.Or(end) < end
-		allDeleted := f.Inputs.LogStart.Or(0) >= end
-		if movedBack || allDeleted {
-			remove(f.Key.Partition)
-		}
-	}
-	g.SkippedFrom, g.SkippedTo, g.SkipDoubts = from, to, doubts
 }

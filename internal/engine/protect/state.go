@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 // State is the content of the state topic.
@@ -159,30 +157,4 @@ func (s *State) protects(rules *policy.Policy, group, topic string) bool {
 	r, recorded := s.Records[topic]
 	extendedForGroup := recorded && r.extended() && r.group(group) != nil
 	return extendedForGroup || rules.NamesLiterally(group, topic)
-}
-
-// skips returns the offset ranges that groups may have skipped on topics with a raised retention, as the predictor's
-// loss records. Inferred and MaybeRead mark each loss as uncertain: the group may have read the range after all.
-func (s *State) skips() (out []predictor.LossRecord) {
-	for _, topic := range slices.Sorted(maps.Keys(s.Records)) {
-		r := s.Records[topic]
-		if !r.extended() {
-			continue
-		}
-		for _, g := range r.Groups {
-			for _, partition := range slices.Sorted(maps.Keys(g.SkippedTo)) {
-				from := g.SkippedFrom[partition]
-				doubt, doubted := g.SkipDoubts[partition]
-				out = append(out, predictor.LossRecord{
-					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID,
-					At: r.At, Updated: r.At,
-					Inferred: true, MaybeRead: true,
-					Unsuspected: doubted, DoubtedAt: doubt.At, Rewound: doubt.Rewound, JumpedTo: g.SkippedTo[partition],
-					Deleted: predictor.OffsetRange{From: from, To: from}, // The range is empty: nothing was deleted.
-					Skipped: predictor.OffsetRange{From: from, To: g.SkippedTo[partition]},
-				})
-			}
-		}
-	}
-	return out
 }

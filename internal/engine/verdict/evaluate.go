@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -80,7 +79,7 @@ type evaluation struct {
 	maxAge   model.Millis  // maxAge is a copy of Input.MaxAge.
 
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
-	groupLosses map[string][]predictor.LossRecord
+	groupLosses map[string]lossList
 	established map[string]bool     // established has the new groups that can no longer be visitors.
 	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
 	lowered     map[string][]Lowering
@@ -102,16 +101,6 @@ func (e *evaluation) recallGroups(last []Verdict) {
 		}
 		if v.hasPaged {
 			e.paged[ownedGroup{v.Group, v.Owner}] = true
-		}
-	}
-}
-
-// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict, by group.
-func (e *evaluation) indexLosses() {
-	e.groupLosses = map[string][]predictor.LossRecord{}
-	for _, loss := range e.report.Losses {
-		if e.lossIsUnresolved(&loss) {
-			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
 		}
 	}
 }
@@ -168,7 +157,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		}
 		extension := in.Extensions[v.Topic]
 		s = situation{
-			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group],
+			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
 			extended: extension.Original != nil, protection: extension.Groups[v.Group], pairs: s.pairs[:0], inferred: s.inferred[:0],
 			maxLag: in.Settings.MaxLag(v.Group, v.Topic),
 		}
@@ -314,10 +303,4 @@ func (e *evaluation) groupIsUnreadable(group string) bool {
 	return slices.ContainsFunc(e.snapshot.Problems, func(p model.Problem) bool {
 		return p.Stage == model.StageGroups && (p.Group == "" || p.Group == group)
 	})
-}
-
-// lossIsUnresolved reports whether a loss still matters to a verdict: it last grew less than threshold.UnresolvedLoss
-// ago, or the group has skipped records that it can still read.
-func (e *evaluation) lossIsUnresolved(loss *predictor.LossRecord) bool {
-	return e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.readers.WarnsOfSkip(loss)
 }

@@ -103,9 +103,8 @@ func (rf *riskFinder) addLoss(f *predictor.Forecast) {
 	if isUnresolved || LostRecently(f, rf.now) {
 		rf.add(lostCondition(f))
 	}
-	for _, loss := range rf.losses {
-		onThisPartition := loss.Topic == f.Key.Topic && loss.Partition == f.Key.Partition
-		if onThisPartition && isOpenSkip(loss) {
+	for _, loss := range rf.losses.onPartition(f.Key.Partition) {
+		if loss.Skip().IsRisk() {
 			rf.add(condition{id: alertID{name: LossPredicted}, risk: Skipped, deadline: loss.ReadableUntil, pair: f})
 		}
 	}
@@ -196,13 +195,12 @@ func (rf *riskFinder) nextDeletion(f *predictor.Forecast) model.Maybe[model.Inst
 //
 // The warning starts together with the page for the skip, so that it is firing before that page ends. It stays until
 // the records are read again or deleted. If protect has raised the retention and the group is required, the skip keeps
-// protect from lowering it again, and warns even without a page. So does a jump that no exporter has watched, and one that
-// auto.offset.reset has decided. The latter warns only while rf.losses has it, which is a day if the skip is in doubt.
+// protect from lowering it again, and warns even without a page.
 func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 	pagesForSkip := lossID.reason == skippedReason
 	alreadyWarns := rf.previous.hasID(skippedWarning())
 	holdsExtension := rf.extended && rf.required
-	warnsWithoutPage := slices.ContainsFunc(rf.losses, rf.warnsWithoutPage)
+	warnsWithoutPage := slices.ContainsFunc(rf.losses, func(loss *predictor.LossRecord) bool { return loss.Skip().WarnsWithoutPage() })
 	if !pagesForSkip && !alreadyWarns && !holdsExtension && !warnsWithoutPage {
 		return
 	}
@@ -211,21 +209,14 @@ func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 		if StatusOf(f).Retired() {
 			continue
 		}
-		for i := range rf.losses {
-			loss := &rf.losses[i]
-			if loss.Key() == f.Key && (rf.readers.WarnsOfSkip(loss) || rf.warnsWithoutPage(*loss)) {
+		for _, loss := range rf.losses.onPartition(f.Key.Partition) {
+			if loss.Skip().WarnsWithoutPage() || rf.readers.WarnsOfSkip(loss) {
 				rf.add(condition{
 					id: skippedWarning(), risk: Skipped, deadline: loss.ReadableUntil, pair: f, minSeverity: alertconfig.Warning,
 				})
 			}
 		}
 	}
-}
-
-// warnsWithoutPage reports whether a loss is a jump on this topic that warns even if it has not paged, and whose records
-// can still be read.
-func (rf *riskFinder) warnsWithoutPage(loss predictor.LossRecord) bool {
-	return loss.Topic == rf.topic && (loss.Unwatched || loss.AutoReset || loss.RecentDoubt) && isOpenSkip(loss)
 }
 
 // mergeIntoLoss makes a single RecordsLost alert replace LossPredicted once records are lost, so that one incident is one

@@ -1,55 +1,81 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
+	"sort"
+	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// CanRewind reports whether a group has skipped records that are still in the log, and has not moved back to them yet.
-func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
+// lossList has some of a report's losses, sorted by topic and partition.
+type lossList []*predictor.LossRecord
 
-// isOpenSkip reports whether a group may still have to go back to skipped records, even if a tool has rewound it.
-func isOpenSkip(r predictor.LossRecord) bool { return CanRewind(r) || r.RecentDoubt }
+// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those have grown within
+// threshold.UnresolvedLoss, or have a skip that goes on warning.
+func (e *evaluation) indexLosses() {
+	e.groupLosses = map[string]lossList{}
+	for i := range e.report.Losses {
+		loss := &e.report.Losses[i]
+		if e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.readers.WarnsOfSkip(loss) {
+			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
+		}
+	}
+	for _, list := range e.groupLosses {
+		slices.SortFunc(list, func(a, b *predictor.LossRecord) int {
+			return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+		})
+	}
+}
 
-// IsSuspectedSkip reports whether a skip is open, and more than a commit at the log end points to it.
-func IsSuspectedSkip(r predictor.LossRecord) bool {
-	return CanRewind(r) && !r.Unsuspected || r.RecentDoubt
+func (l lossList) onTopic(topic string) lossList {
+	from := sort.Search(len(l), func(i int) bool { return l[i].Topic >= topic })
+	to := sort.Search(len(l), func(i int) bool { return l[i].Topic > topic })
+	return l[from:to]
+}
+
+// onPartition needs a list that has only one topic.
+func (l lossList) onPartition(partition int32) lossList {
+	from := sort.Search(len(l), func(i int) bool { return l[i].Partition >= partition })
+	to := sort.Search(len(l), func(i int) bool { return l[i].Partition > partition })
+	return l[from:to]
 }
 
 // isRecent reports whether a loss has grown so recently that it still pages.
-func (s *situation) isRecent(loss predictor.LossRecord) bool {
+func (s *situation) isRecent(loss *predictor.LossRecord) bool {
 	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss
 }
 
-// isCurrent reports whether a loss is on this topic, and either is recent or the group has not moved past it.
-func (s *situation) isCurrent(loss predictor.LossRecord) bool {
-	return loss.Topic == s.topic && (s.isRecent(loss) || s.hasNotMovedPast(loss))
+// isCurrent reports whether a loss is recent, or the group has not moved past it.
+func (s *situation) isCurrent(loss *predictor.LossRecord) bool {
+	return s.isRecent(loss) || s.hasNotMovedPast(loss)
 }
 
 // hasNotMovedPast reports whether the group's committed offset is still below the end of a loss's deleted records, or
 // the group has a backlog on that partition and has never committed there.
-func (s *situation) hasNotMovedPast(loss predictor.LossRecord) bool {
-	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
-		atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < loss.Deleted.To
-		return f.Key == loss.Key() && (atGap || hasUncommittedBacklog(f))
-	})
+func (s *situation) hasNotMovedPast(loss *predictor.LossRecord) bool {
+	i, found := sort.Find(len(s.pairs), func(i int) int { return cmp.Compare(loss.Partition, s.pairs[i].Key.Partition) })
+	if !found {
+		return false
+	}
+	f := s.pairs[i]
+	atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < loss.Deleted.To
+	return atGap || hasUncommittedBacklog(f)
 }
 
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
 func (s *situation) lostBeforeDue() bool {
-	isEarly := func(loss predictor.LossRecord) bool { return loss.Early && s.isCurrent(loss) }
+	isEarly := func(loss *predictor.LossRecord) bool { return loss.Early && s.isCurrent(loss) }
 	return len(s.lowered[s.topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
 }
 
 // hasSkipped reports whether the group has skipped records of the topic recently, or earlier during the RecordsLost
 // alert that is still firing.
 func (s *situation) hasSkipped() bool {
-	isRecentSkip := func(loss predictor.LossRecord) bool {
-		return loss.Topic == s.topic && loss.Skipped.Len() > 0 && !loss.Unsuspected && s.isRecent(loss)
-	}
+	isRecentSkip := func(loss *predictor.LossRecord) bool { return loss.Skip().WasSuspected && s.isRecent(loss) }
 	reportsSkip := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
 	return slices.ContainsFunc(s.losses, isRecentSkip) || slices.ContainsFunc(s.previous, reportsSkip)
 }

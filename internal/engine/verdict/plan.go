@@ -132,10 +132,9 @@ func (p *planner) planOffsets(plan *Plan) {
 	}
 	switch {
 	case c.risk == Skipped:
-		plan.Offsets, plan.Reset = Rewind, reset.withRewind(p.losses)
+		plan.Offsets, plan.Reset = Rewind, reset.withRewind(p.groupLosses[p.group])
 		// protect keeps a raised retention while a required group can still read skipped records.
-		holdsExtension := func(loss predictor.LossRecord) bool { return loss.Topic == p.topic && p.readers.WarnsOfSkip(&loss) }
-		if p.extended && p.required && slices.ContainsFunc(p.losses, holdsExtension) {
+		if p.extended && p.required && slices.ContainsFunc(p.losses, p.readers.WarnsOfSkip) {
 			plan.HeldTopic = p.topic
 		}
 	case !reset.IsEmpty():

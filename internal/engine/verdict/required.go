@@ -58,15 +58,10 @@ func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, 
 // IsExempt reports whether the overrides say that a group need not read a topic.
 func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
 
-// WarnsOfSkip reports whether a loss deserves a warning for as long as its skipped records can still be read. If it is
-// uncertain whether the group skipped or read them (MaybeRead), that holds only if the group is configured as required,
-// or if the group would have lost records at the rate at which it was last seen (Unwatched). It holds for a day if the consumer
-// may have ignored a tool's commit.
+// WarnsOfSkip reports whether a loss has a skip that holds up a rollback, and warns for as long as it does.
 func (r Readers) WarnsOfSkip(loss *predictor.LossRecord) bool {
-	if !IsSuspectedSkip(*loss) {
-		return false
-	}
-	return !loss.MaybeRead || loss.Unwatched || loss.RecentDoubt || r.IsRequired(loss.Group, loss.Topic)
+	skip := loss.Skip()
+	return skip.HoldsRollback() || skip.HoldsExtension() && r.IsRequired(loss.Group, loss.Topic)
 }
 
 // Apply looks up whether the group of f must read the topic, and changes the status in f to match; see

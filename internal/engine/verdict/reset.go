@@ -37,15 +37,21 @@ func (r Reset) IsEmpty() bool { return len(r.Offsets) == 0 && len(r.Shifted) == 
 // topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
 // stored outside Kafka.
 func RewindOf(group string, losses []predictor.LossRecord) Reset {
-	return Reset{Group: group}.withRewind(losses)
+	var own lossList
+	for i := range losses {
+		if losses[i].Group == group {
+			own = append(own, &losses[i])
+		}
+	}
+	return Reset{Group: group}.withRewind(own)
 }
 
 // withRewind returns a copy of r that also moves the group back to the records that it has skipped and can still read.
-func (r Reset) withRewind(losses []predictor.LossRecord) Reset {
+func (r Reset) withRewind(losses lossList) Reset {
 	offsets := map[model.PartitionKey]model.Offset{}
 	maps.Copy(offsets, r.Offsets)
 	for _, loss := range losses {
-		if loss.Group != r.Group || !CanRewind(loss) || loss.External {
+		if !loss.Skip().OffersRewind() || loss.External {
 			continue
 		}
 		partition := loss.Key().PartitionKey

@@ -13,10 +13,10 @@ import (
 type situation struct {
 	*evaluation
 	key
-	pairs    []*predictor.Forecast  // pairs has a forecast for each partition, in ascending order.
-	inferred []doubts               // inferred has the doubts of each of those pairs, from before its status followed the requirement.
-	losses   []predictor.LossRecord // losses are the group's recent or recoverable losses, on all topics.
-	previous alerts                 // previous are the alerts of the last verdict, the most urgent first.
+	pairs    []*predictor.Forecast // pairs has a forecast for each partition, in ascending order.
+	inferred []doubts              // inferred has the doubts of each of those pairs, from before its status followed the requirement.
+	losses   lossList              // losses are the group's recent or recoverable losses on the topic.
+	previous alerts                // previous are the alerts of the last verdict, the most urgent first.
 	// thresholds and pager are set only for a group that has a risk, because looking up its settings is costly.
 	thresholds thresholds
 	pager      pager

@@ -216,7 +216,7 @@ func lostRecords(s *situation) *LostRecords {
 		lost.Backfill = gone
 		return lost
 	}
-	isSkip := func(loss predictor.LossRecord) bool { return loss.Topic == s.topic && loss.Skipped.Len() > 0 }
+	isSkip := func(loss *predictor.LossRecord) bool { return loss.Skipped.Len() > 0 }
 	if lost.Offsets == 0 && slices.ContainsFunc(s.losses, isSkip) {
 		return nil
 	}
@@ -226,14 +226,14 @@ func lostRecords(s *situation) *LostRecords {
 func jumpOf(s *situation) *Jump {
 	jump := &Jump{Unwatched: true, AfterRewind: true}
 	for _, loss := range s.losses {
-		if loss.Topic == s.topic && isOpenSkip(loss) {
+		if skip := loss.Skip(); skip.IsRisk() {
 			jump.Deleted = model.Sum(jump.Deleted, loss.Deleted.Len())
 			jump.Skipped = model.Sum(jump.Skipped, loss.Skipped.Len())
 			jump.Readable = model.Sum(jump.Readable, loss.Readable.Len())
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
-			jump.Unwatched = jump.Unwatched && loss.Unwatched
-			jump.AfterReset = jump.AfterReset || loss.RecentDoubt && !loss.Rewound
-			jump.AfterRewind = jump.AfterRewind && loss.Rewound
+			jump.Unwatched = jump.Unwatched && skip.State == predictor.SkipUnwatched
+			jump.AfterReset = jump.AfterReset || skip.State == predictor.SkipResetInDoubt
+			jump.AfterRewind = jump.AfterRewind && skip.State == predictor.SkipRewindInDoubt
 		}
 	}
 	return jump

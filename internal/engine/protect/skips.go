@@ -1,0 +1,104 @@
+package protect
+
+import (
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// This file keeps the skips that hold an extension in the state topic, so that they outlast a takeover.
+
+// skipsByGroup returns the topic's losses that have a skip, whether or not it is still open.
+func (t *topic) skipsByGroup() map[string][]*predictor.LossRecord {
+	skips := map[string][]*predictor.LossRecord{}
+	for i := range t.in.Report.Losses {
+		if loss := &t.in.Report.Losses[i]; loss.Topic == t.name && loss.Skipped.Len() > 0 {
+			skips[loss.Group] = append(skips[loss.Group], loss)
+		}
+	}
+	return skips
+}
+
+func holdsExtension(loss *predictor.LossRecord) bool { return loss.Skip().HoldsExtension() }
+
+// updateSkipped replaces the group's saved ranges with those of its skips that hold the extension. A saved range that the
+// predictor does not know stays until the group has moved back into it, or retention has deleted all of it.
+func (g *Group) updateSkipped(skips []*predictor.LossRecord, pairs []predictor.Forecast) {
+	g.SkippedFrom, g.SkippedTo, g.SkipDoubts = editable(g.SkippedFrom), editable(g.SkippedTo), editable(g.SkipDoubts)
+	for _, f := range pairs {
+		end := g.SkippedTo[f.Key.Partition]
+		movedBack := f.Position.Or(end) < end
+		allDeleted := f.Inputs.LogStart.Or(0) >= end
+		if movedBack || allDeleted {
+			g.removeSkip(f.Key.Partition)
+		}
+	}
+	for _, loss := range skips {
+		coversSaved := loss.Skipped.From < g.SkippedTo[loss.Partition] && g.SkippedTo[loss.Partition] <= loss.Readable.To
+		_, savedAsDoubt := g.SkipDoubts[loss.Partition]
+		// Another instance may have had more evidence for a skip that this one only holds possible.
+		knowsAsMuch := savedAsDoubt || loss.Skip().State != predictor.SkipPossible
+		if coversSaved && knowsAsMuch {
+			g.removeSkip(loss.Partition)
+		}
+	}
+	for _, loss := range skips {
+		if holdsExtension(loss) {
+			g.addSkip(loss)
+		}
+	}
+}
+
+// editable returns a copy of a map that is never nil.
+func editable[V model.Offset | skipDoubt](m map[int32]V) map[int32]V {
+	return maps.Collect(maps.All(m))
+}
+
+func (g *Group) removeSkip(partition int32) {
+	delete(g.SkippedFrom, partition)
+	delete(g.SkippedTo, partition)
+	delete(g.SkipDoubts, partition)
+}
+
+// addSkip widens the saved range of a partition to cover a skip. The range is a doubt only if all its skips are.
+func (g *Group) addSkip(loss *predictor.LossRecord) {
+	account, partition := loss.Account(), loss.Partition
+	_, noted := g.SkippedTo[partition]
+	if !account.Skip.DoubtsTool() {
+		delete(g.SkipDoubts, partition)
+	} else if !noted {
+		g.SkipDoubts[partition] = skipDoubt{At: loss.DoubtedAt, Rewound: account.Skip.State == predictor.SkipRewindInDoubt}
+	}
+	if !noted || loss.Skipped.From < g.SkippedFrom[partition] {
+		g.SkippedFrom[partition] = loss.Skipped.From
+	}
+	g.SkippedTo[partition] = max(g.SkippedTo[partition], account.Readable.To)
+}
+
+// skips returns the offset ranges that groups may have skipped on topics with a raised retention, as the predictor's
+// loss records. Inferred and MaybeRead mark each loss as uncertain: the group may have read the range after all.
+func (s *State) skips() (out []predictor.LossRecord) {
+	for _, topic := range slices.Sorted(maps.Keys(s.Records)) {
+		r := s.Records[topic]
+		if !r.extended() {
+			continue
+		}
+		for _, g := range r.Groups {
+			for _, partition := range slices.Sorted(maps.Keys(g.SkippedTo)) {
+				from := g.SkippedFrom[partition]
+				doubt, doubted := g.SkipDoubts[partition]
+				out = append(out, predictor.LossRecord{
+					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID,
+					At: r.At, Updated: r.At,
+					Inferred: true, MaybeRead: true,
+					Unsuspected: doubted, DoubtedAt: doubt.At, Rewound: doubt.Rewound, JumpedTo: g.SkippedTo[partition],
+					Deleted: predictor.OffsetRange{From: from, To: from}, // The range is empty: nothing was deleted.
+					Skipped: predictor.OffsetRange{From: from, To: g.SkippedTo[partition]},
+				})
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,108 @@
+package predictor
+
+// SkipState says what is known of the offsets that a group has jumped over and that are still in the log.
+type SkipState uint8
+
+// These are the values of a SkipState. skipRules says what each means for the operator.
+const (
+	SkipClosed        SkipState = iota // No such offset is left, or the group has gone back to them.
+	SkipCounted                        // The group was too slow to have read them.
+	SkipUncertain                      // The jump looks like a skip, but the group may have been fast enough.
+	SkipPossible                       // Only a commit at the log end points to a skip.
+	SkipUnwatched                      // The group may have read them while no exporter watched it.
+	SkipResetInDoubt                   // The consumer may have ignored a tool's reset. This state lasts for a day.
+	SkipRewindPending                  // A tool has rewound the group, and its consumer has yet to commit.
+	SkipRewindInDoubt                  // No commit shows that the consumer read them again. This state lasts for a day.
+)
+
+// skipCondition says for which groups a column of skipRules applies.
+type skipCondition uint8
+
+const (
+	forNone      skipCondition = iota
+	ifRequired                 // The operator has said that the group must read the topic.
+	ifOutOfRange               // Polls saw the group without a valid offset before its jump.
+	forAll
+)
+
+// skipRules says what each state means. docs/design/losses.md shows the same table.
+var skipRules = [...]struct {
+	// warns says whether the warning begins by itself. If it does not, it begins with a page for the skip.
+	warns skipCondition
+	// rewind is set if the messages offer a rewind.
+	rewind bool
+	// holdsRollback says whether a rollback must wait. The warning then lasts as long as the state, and otherwise for a day.
+	holdsRollback skipCondition
+}{
+	SkipClosed:        {forNone, false, forNone},
+	SkipCounted:       {ifOutOfRange, true, forAll},
+	SkipUncertain:     {ifOutOfRange, true, ifRequired},
+	SkipPossible:      {ifOutOfRange, true, forNone},
+	SkipUnwatched:     {forAll, true, forAll},
+	SkipResetInDoubt:  {forAll, true, forAll},
+	SkipRewindPending: {forNone, false, forNone},
+	SkipRewindInDoubt: {forAll, false, forAll},
+}
+
+// Skip is the part of a LossAccount on which alerts, rewinds, rollbacks and the protect command act.
+type Skip struct {
+	State SkipState
+	// WasSuspected is set if more than a commit at the log end pointed to a skip. It stays set when the skip closes.
+	WasSuspected  bool
+	wasOutOfRange bool
+}
+
+// IsRisk reports whether an alert can be about the skip.
+func (s Skip) IsRisk() bool { return skipRules[s.State].warns != forNone }
+
+// WarnsWithoutPage reports whether the skip warns even if it has not paged.
+func (s Skip) WarnsWithoutPage() bool {
+	warns := skipRules[s.State].warns
+	return warns == forAll || warns == ifOutOfRange && s.wasOutOfRange
+}
+
+// OffersRewind reports whether the operator is told to move the group back.
+func (s Skip) OffersRewind() bool { return skipRules[s.State].rewind }
+
+// HoldsRollback reports whether the skip keeps a raised retention from being called safe, whichever group has made it.
+func (s Skip) HoldsRollback() bool { return skipRules[s.State].holdsRollback == forAll }
+
+// HoldsExtension is HoldsRollback for a required group, as is every group for which protect has raised a retention.
+func (s Skip) HoldsExtension() bool { return skipRules[s.State].holdsRollback != forNone }
+
+// DoubtsTool reports whether the skip is open only because the consumer may not have followed a tool's commit.
+func (s Skip) DoubtsTool() bool { return s.State == SkipResetInDoubt || s.State == SkipRewindInDoubt }
+
+// Skip returns Account().Skip for a record in a Report, without the cost of the ranges.
+func (r *LossRecord) Skip() Skip {
+	return Skip{State: r.skipState(), WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected, wasOutOfRange: r.AutoReset}
+}
+
+func (r *LossRecord) skipState() SkipState {
+	switch {
+	case r.Readable.Len() == 0:
+		return SkipClosed
+	case r.RecentDoubt && r.Rewound:
+		return SkipRewindInDoubt
+	case r.RecentDoubt:
+		return SkipResetInDoubt
+	case r.Rewind.PendingSince != 0:
+		return SkipRewindPending
+	case r.Rewound:
+		return SkipClosed
+	}
+	return r.stateAtJump()
+}
+
+// stateAtJump returns the state that follows from the jump alone.
+func (r *LossRecord) stateAtJump() SkipState {
+	switch {
+	case r.Unsuspected:
+		return SkipPossible
+	case r.Unwatched:
+		return SkipUnwatched
+	case r.MaybeRead:
+		return SkipUncertain
+	}
+	return SkipCounted
+}
