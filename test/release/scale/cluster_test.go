@@ -27,6 +27,7 @@ type layout struct{ retention, segmentSpan, age int64 }
 var (
 	defaultConfigs = layout{7 * day, 7 * day, 6 * day} // as in test/bench
 	hourlySegments = layout{day, hour, 2 * day}
+	shortSegments  = layout{2 * hour, checkInterval, day} // Each retention check deletes from every partition.
 )
 
 // epoch is where the clock of testing/synctest starts.
@@ -46,14 +47,24 @@ type cluster struct {
 type workload string
 
 const (
-	calm     workload = "calm"     // each reads topicsPerGroup topics and is seconds behind
-	incident workload = "incident" // they move past half of the retention and read at half the produce rate
-	slowing  workload = "slowing"  // they begin at the log end and read at half the produce rate
-	idle     workload = "idle"     // each has one old offset on the same partition, and never commits
+	calm      workload = "calm"      // each reads topicsPerGroup topics and is seconds behind
+	incident  workload = "incident"  // they move past half of the retention and read at half the produce rate
+	slowing   workload = "slowing"   // they begin at the log end and read at half the produce rate
+	idle      workload = "idle"      // each has one old offset on the same partition, and never commits
+	expiring  workload = "expiring"  // they are idle, until their offsets expire and their records are deleted
+	stopped   workload = "stopped"   // they stay at the first log start
+	overtaken workload = "overtaken" // they read from the log start at half the produce rate
 )
 
+// The expiring groups have stopped idleFor before the epoch, and their offsets are kept for expireAfter.
+const idleFor, expireAfter = 2 * hour, 16 * hour
+
+func (c cluster) hasExpired(now int64) bool {
+	return c.workload == expiring && now > epoch-idleFor+expireAfter
+}
+
 func (c cluster) groups() int {
-	if c.workload == idle {
+	if c.workload == idle || c.workload == expiring {
 		return c.readers
 	}
 	return c.topics / topicsPerGroup * c.readers
@@ -125,8 +136,11 @@ func (c cluster) metadata(port int) kmsg.Response {
 	return out
 }
 
-func (c cluster) listGroups() kmsg.Response {
+func (c cluster) listGroups(now int64) kmsg.Response {
 	out := &kmsg.ListGroupsResponse{}
+	if c.hasExpired(now) {
+		return out
+	}
 	for i := range c.groups() {
 		out.Groups = append(out.Groups, kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: "Empty", GroupType: "classic"})
 	}
@@ -142,22 +156,37 @@ func (c cluster) offsetFetch(r *kmsg.OffsetFetchRequest, now int64) kmsg.Respons
 }
 
 func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchResponseGroupTopic) {
-	offsetAt := func(topic string, partition int32, produced int64) kmsg.OffsetFetchResponseGroupTopicPartition {
-		return kmsg.OffsetFetchResponseGroupTopicPartition{Partition: partition, Offset: c.logOf(topic, partition).end(produced), Metadata: new("")}
+	if c.hasExpired(now) {
+		return nil
 	}
-	if c.workload == idle {
-		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(0)}
-		t.Partitions = append(t.Partitions, offsetAt(t.Topic, 0, epoch-day-int64(group)))
-		return append(topics, t)
+	topicCount, partitions := topicsPerGroup, int32(partitionsPerTopic)
+	if c.workload == idle || c.workload == expiring {
+		topicCount, partitions = 1, 1
 	}
-	for i := range topicsPerGroup {
+	for i := range topicCount {
 		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(group/c.readers*topicsPerGroup + i)}
-		for p := range int32(partitionsPerTopic) {
-			t.Partitions = append(t.Partitions, offsetAt(t.Topic, p, now-c.lag(group, now)))
+		for p := range partitions {
+			offset := c.offset(group, c.logOf(t.Topic, p), now)
+			t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: offset, Metadata: new("")})
 		}
 		topics = append(topics, t)
 	}
 	return topics
+}
+
+func (c cluster) offset(group int, l log, now int64) int64 {
+	switch c.workload {
+	case idle:
+		return l.end(epoch - day - int64(group))
+	case expiring:
+		return l.end(epoch - idleFor - int64(group)%hour)
+	case stopped:
+		return l.start(epoch)
+	case overtaken:
+		return l.start(now) + now%checkInterval/2
+	default:
+		return l.end(now - c.lag(group, now))
+	}
 }
 
 func (c cluster) listOffsets(r *kmsg.ListOffsetsRequest, now int64) kmsg.Response {
@@ -191,6 +220,10 @@ func (c cluster) logDirs(now int64) kmsg.Response {
 }
 
 func (c cluster) configs() map[string]string {
+	offsetsRetention := 7 * day
+	if c.workload == expiring {
+		offsetsRetention = expireAfter
+	}
 	return map[string]string{
 		"retention.ms": fmt.Sprint(c.retention * 1000), "segment.ms": fmt.Sprint(c.segmentSpan*1000 - 1),
 		"cleanup.policy": "delete", "retention.bytes": "-1", "segment.bytes": "1073741824", "segment.jitter.ms": "0",
@@ -199,7 +232,7 @@ func (c cluster) configs() map[string]string {
 		"local.retention.ms": "-2", "local.retention.bytes": "-2", "remote.log.copy.disable": "false",
 
 		"log.retention.check.interval.ms": strconv.Itoa(checkInterval * 1000), "log.cleaner.backoff.ms": "15000",
-		"offsets.retention.minutes": "10080", "offsets.retention.check.interval.ms": "600000",
+		"offsets.retention.minutes": strconv.Itoa(offsetsRetention / 60), "offsets.retention.check.interval.ms": "600000",
 	}
 }
 

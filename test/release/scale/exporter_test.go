@@ -7,6 +7,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -38,9 +39,12 @@ type job struct {
 	Polls              int
 	Onset              time.Duration // polls before it are not counted
 	Detail             exporter.Detail
-	KafkaExporter      bool   // The metrics of kafka_exporter are scraped too.
-	Lists              int    // This many further polls are each followed by a request for the status page.
-	binary             string // It is this test binary if empty.
+	KafkaExporter      bool          // The metrics of kafka_exporter are scraped too.
+	Lists              int           // This many further polls are each followed by a request for the status page.
+	Interval           time.Duration // It is the default poll interval if 0.
+	// StateFile is set for a workload that loses records, which is judged by its losses and not by a Mark.
+	StateFile string
+	binary    string // It is this test binary if empty.
 }
 
 // result is what a job cost, from its onset on, and how it ended.
@@ -53,6 +57,10 @@ type result struct {
 	// KafkaExporterSeconds is the time of the first scrape of those metrics, which no poll has prepared.
 	KafkaExporterSeconds float64
 	ListSeconds          float64 // the mean time of the status page after a poll
+	// These are set only with a state file. Half is the result after half of the polls.
+	PairsWithLoss, LossRecords int
+	StateMB                    float64
+	Half                       *result
 }
 
 var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, slowing: `state="progressing"`, idle: `status="never_committed"`}
@@ -94,7 +102,7 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 	if j.Detail != exporter.Summary {
 		want *= partitionsPerTopic
 	}
-	if r.Marked != want {
+	if r.Marked != want && j.StateFile == "" {
 		tb.Fatalf("%+v: %d series have %s, want %d", c, r.Marked, j.Mark, want)
 	}
 	return r
@@ -118,6 +126,10 @@ func (j job) run(t *testing.T) {
 	config.TuneGC()
 	config.Cluster.Brokers, config.Cluster.Dial = []string{j.Broker}, dialWithClock
 	config.Metrics.Detail, config.Logger = j.Detail, slog.Default()
+	config.PollInterval, config.StateFile = cmp.Or(j.Interval, config.PollInterval), j.StateFile
+	if j.StateFile != "" {
+		config.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))
+	}
 	a, err := app.New(config)
 	if err != nil {
 		t.Fatal(err)
@@ -129,11 +141,15 @@ func (j job) run(t *testing.T) {
 	}
 	a.Start(t.Context())
 	var before totals
+	var half *result
 	var firstScrape time.Duration
 	uncounted := int(j.Onset / config.PollInterval)
 	for wait, i := config.PollInterval/2, -uncounted; i < j.Polls; wait, i = config.PollInterval, i+1 {
 		if i == 0 && uncounted > 0 {
 			before = readTotals()
+		}
+		if i == j.Polls/2 && j.StateFile != "" {
+			half = new(usage(before, i))
 		}
 		time.Sleep(wait)
 		scrape(handler, "/metrics", &httptest.ResponseRecorder{}, "gzip") // keeps no body
@@ -152,6 +168,10 @@ func (j job) run(t *testing.T) {
 	}
 	scrape(handler, "/metrics", last, "identity")
 	r.Series, r.Marked = countSeries(last.Body.String(), j.Mark)
+	if j.StateFile != "" {
+		r.Half = half
+		r.addLosses(t, j.StateFile)
+	}
 	text, _ := json.Marshal(r)
 	if err := os.WriteFile(j.ResultFile, text, 0o600); err != nil {
 		t.Fatal(err)

@@ -103,7 +103,7 @@ func (c cluster) respond(request kmsg.Request, now int64, port int) kmsg.Respons
 		}
 		return c.metadata(port)
 	case *kmsg.ListGroupsRequest:
-		return c.listGroups()
+		return c.listGroups(now)
 	case *kmsg.OffsetFetchRequest:
 		return c.offsetFetch(r, now)
 	case *kmsg.ListOffsetsRequest:

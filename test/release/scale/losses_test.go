@@ -1,0 +1,67 @@
+package scale
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/memory"
+	"kafka-retention-exporter/model"
+)
+
+// claimMB is the size of the chart's volume claim. It must hold two state files while one replaces the other.
+const claimMB = 256 * 1024 * 1024 / 1e6
+
+// BenchmarkLosses compares the cost of many losses with that in the latest release. 100,000 pairs lose records at each of six
+// retention checks, or 65,000 idle groups expire and then lose records for a day.
+func BenchmarkLosses(b *testing.B) {
+	released := buildOnRelease(b)
+	for _, w := range []struct {
+		cluster   cluster
+		job       job
+		pairs     int
+		peakLimit float64
+	}{
+		{cluster{layout: shortSegments, workload: stopped, topics: 2000, readers: 5, onset: checkInterval}, job{Polls: 60}, 100_000, 1.2},
+		{cluster{layout: shortSegments, workload: overtaken, topics: 2000, readers: 5, onset: checkInterval}, job{Polls: 60}, 100_000, 1.2},
+		{cluster{layout: hourlySegments, workload: expiring, topics: 1, readers: 65_000}, job{Polls: 24, Interval: 2 * time.Hour}, 65_000, 1.05},
+	} {
+		b.Run(string(w.cluster.workload), func(b *testing.B) {
+			run := func(binary string) result {
+				j := w.job
+				j.Detail, j.binary, j.StateFile = exporter.Summary, binary, filepath.Join(b.TempDir(), "state")
+				return measureJob(b, w.cluster, j)
+			}
+			present, release := run(""), run(released)
+			b.Logf("\nrelease %+v\npresent %+v\nits first half %+v", release, present, *present.Half)
+			if present.PairsWithLoss != w.pairs {
+				b.Errorf("%d pairs have a range, want %d", present.PairsWithLoss, w.pairs)
+			}
+			b.ReportMetric(0, "ns/op")
+			reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, w.peakLimit)
+			reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, 1.2)
+			reportRatio(b, "peak-growth", present.PeakMB/present.Half.PeakMB, 1.1)
+			reportRatio(b, "cpu-growth", present.CPUMillis/present.Half.CPUMillis, 1.1)
+			reportRatio(b, "claim-used", 2*present.StateMB/claimMB, 1)
+		})
+	}
+}
+
+// addLosses adds the size of a state file, and counts its losses.
+func (r *result) addLosses(t *testing.T, stateFile string) {
+	saved, _, err := memory.Load(stateFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pairs := map[model.PairKey]bool{}
+	for _, loss := range saved.Losses {
+		pairs[loss.Key()] = true
+	}
+	info, err := os.Stat(stateFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.PairsWithLoss, r.LossRecords, r.StateMB = len(pairs), len(saved.Losses), float64(info.Size())/1e6
+}
