@@ -32,6 +32,9 @@ type Check struct {
 	Unsure   []Unsure  `json:"unsure"`
 	Problems []string  `json:"problems"`         // what the last poll could not read
 	Groups   int       `json:"groups,omitempty"` // how many were checked
+	// ExpiredLosses and LossesIncomplete come only from a running exporter, and do not change the exit code.
+	ExpiredLosses    []ExpiredLoss `json:"expired_losses,omitempty"`
+	LossesIncomplete bool          `json:"losses_incomplete,omitempty"`
 
 	login wording.Login // of the commands in the text; a result that was read from JSON has none
 }
@@ -49,10 +52,12 @@ type Risk struct {
 	Bytes     Number `json:"bytes"`
 	Lost      int64  `json:"lost_records"`
 	// Backfill counts the offsets of the pair's recorded losses that are gone. Unlike Lost, it includes those that were skipped first.
-	Backfill int64  `json:"backfill_records,omitempty"`
-	Status   string `json:"status"`            // see predictor.Status
-	Urgency  string `json:"urgency"`           // see predictor.Urgency
-	Nominal  bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see predictor.Nominal
+	Backfill int64 `json:"backfill_records,omitempty"`
+	// BackfillInDoubt counts those of them that the group may have read after all.
+	BackfillInDoubt int64  `json:"backfill_records_in_doubt,omitempty"`
+	Status          string `json:"status"`            // see predictor.Status
+	Urgency         string `json:"urgency"`           // see predictor.Urgency
+	Nominal         bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see predictor.Nominal
 	// Original is set during an extension by protect. The times are then those of the original retention.
 	Original bool `json:"original_retention,omitempty"`
 	// Note explains a status other than active or stopped. Command deletes the offsets, if the note's condition holds.

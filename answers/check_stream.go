@@ -36,6 +36,7 @@ func NewCheckStream(s *model.Snapshot, report *predictor.Report, findings []advi
 		return out
 	}
 	out.rest.At = at(report.At)
+	out.rest.ExpiredLosses, out.rest.LossesIncomplete = expiredLosses(report.Losses), len(report.DroppedLosses) > 0
 	if s != nil {
 		out.rest.Groups = len(s.Groups)
 	}
@@ -171,13 +172,16 @@ func (p *checkedPairs) at(index int) advice.Risk {
 }
 
 func (p *checkedPairs) allRisks(yield func(Risk) bool) {
-	backfill := map[model.PairKey]int64{}
+	backfill, inDoubt := map[model.PairKey]int64{}, map[model.PairKey]int64{}
 	for _, loss := range p.report.Losses {
-		backfill[loss.Key()] += loss.Account().Gone.Len()
+		a := loss.Account()
+		backfill[loss.Key()] += a.GoneRecords
+		inDoubt[loss.Key()] += a.GoneRecords - a.CertainRecords
 	}
 	for _, r := range p.risks {
 		risk := riskOf(p.at(r.index), p.report.At)
-		risk.Backfill = backfill[p.report.Key(r.index)]
+		key := p.report.Key(r.index)
+		risk.Backfill, risk.BackfillInDoubt = backfill[key], inDoubt[key]
 		if !yield(risk) {
 			return
 		}

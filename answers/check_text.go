@@ -29,6 +29,8 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 			writeNote(p, risks)
 		}
 	}
+	writeExpiredLosses(p, c.ExpiredLosses, maxExplanations)
+	omitted = omitted || len(c.ExpiredLosses) > maxExplanations
 	writeRaises(p, c.Raises)
 	for _, kind := range groupBy(findingsThatConcern(entries, c.Findings), func(f Finding) string { return f.Finding }) {
 		topics := distinct(kind, func(f Finding) string { return f.Topic })
@@ -78,6 +80,7 @@ func (c Check) Table(w io.Writer) error {
 			writeNote(p, risks)
 		}
 	}
+	writeExpiredLosses(p, c.ExpiredLosses, len(c.ExpiredLosses))
 	writeRaises(p, c.Raises)
 	for _, f := range c.Findings {
 		p.section()
@@ -155,6 +158,12 @@ func (c Check) conclusion(entries []entry) string {
 	}
 	if n := len(distinct(c.Unsure, func(u Unsure) string { return u.Group })); n > 0 {
 		text += " " + human.Count(n, "group") + " with an unknown forecast."
+	}
+	if n := len(distinct(c.ExpiredLosses, func(l ExpiredLoss) string { return l.Group })); n > 0 {
+		text += " " + human.Count(n, "expired group") + " with records deleted unread."
+	}
+	if c.LossesIncomplete {
+		text += " The list of losses is incomplete."
 	}
 	if n := len(c.Raises); n > 0 {
 		text += " " + human.Count(n, "topic") + " with a raised retention."

@@ -98,6 +98,8 @@ func addEntry(m *predictor.Memory, l line) bool {
 		return appendJSON(&m.Partitions, l.Value)
 	case kindLoss:
 		return appendJSON(&m.Losses, l.Value)
+	case kindDropped:
+		return appendJSON(&m.DroppedLosses, l.Value)
 	case kindVerdict:
 		return appendJSON(&m.Verdicts, l.Value)
 	case kindRaise:

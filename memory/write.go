@@ -29,6 +29,7 @@ const (
 	kindPartition   = "partition"
 	kindPair        = "pair"
 	kindLoss        = "loss"
+	kindDropped     = "dropped"
 	kindVerdict     = "verdict"
 	kindRaise       = "raise"
 	kindEnd         = "end"
@@ -61,7 +62,8 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	e.lines.SetEscapeHTML(false)
 	e.values = json.NewEncoder(&e.value)
 	e.err = e.lines.Encode(header{format, version, m.Cluster, m.At})
-	writeEntries(&e, kindLoss, m.Losses) // these two first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindLoss, m.Losses) // these three first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindDropped, m.DroppedLosses)
 	writeEntries(&e, kindRaise, m.Raises)
 	writeEntries(&e, kindVerdict, m.Verdicts)
 	writeEntries(&e, kindCheckTiming, m.Phases)

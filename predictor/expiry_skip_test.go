@@ -97,11 +97,10 @@ func TestRecordsDeletedAfterAnExpiryAreLost(t *testing.T) {
 
 func TestOtherReturnsAfterAnExpiryAreNoLoss(t *testing.T) {
 	for name, play := range map[string]func(*fixture){
-		"from earliest":               func(s *fixture) { s.returnAt(expire(s, 5000), 300) },
-		"from earliest, past its own": func(s *fixture) { s.returnAt(expire(s, 5000), 30_000) },
-		"restored":                    func(s *fixture) { s.returnAt(expire(s, 5000), 5000) },
-		"nothing unread":              func(s *fixture) { s.returnAt(expire(s, s.end), 100_005) },
-		"a marker unread":             func(s *fixture) { s.returnAt(expire(s, s.end-1), 100_005) },
+		"from earliest":   func(s *fixture) { s.returnAt(expire(s, 5000), 300) },
+		"restored":        func(s *fixture) { s.returnAt(expire(s, 5000), 5000) },
+		"nothing unread":  func(s *fixture) { s.returnAt(expire(s, s.end), 100_005) },
+		"a marker unread": func(s *fixture) { s.returnAt(expire(s, s.end-1), 100_005) },
 		"only missing from the responses": func(s *fixture) {
 			g := s.addGroup("g", 100)
 			s.maxTimestamp = sameTimestamp(-20 * day)
@@ -176,14 +175,49 @@ func TestAJumpAfterAnExpiryPagesOnlyIfItIsCertainAndUnintended(t *testing.T) {
 	}
 }
 
-func TestAnExpiredGroupIsForgottenAfterAWeek(t *testing.T) {
+func TestAReturnWithinTheBacklogIsOnlyInDoubt(t *testing.T) {
+	s := longLog(t)
+	s.returnAt(expire(s, 5000), 30_000)
+	r, f := s.onlyLoss(), s.forecast("g")
+	a := r.Account()
+	if !isOnlyInDoubt(r) || a.InDoubt != (predictor.OffsetRange{From: 5000, To: 30_000}) || a.Skip.State != predictor.SkipListed {
+		t.Errorf("the account is %+v", a)
+	}
+	if f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
+		t.Errorf("skipped %d, last at %v", f.SkippedOffsets, f.LastLost)
+	}
+}
+
+func TestADeletionAfterAnExpiryMovesNoCounter(t *testing.T) {
 	s := longLog(t)
 	expire(s, 100)
-	for range 9 {
-		s.pollAfter(day)
+	s.start = 40_000
+	s.pollAfter(hour)
+	r, f := s.onlyLoss(), s.forecast("g")
+	if a := r.Account(); !r.OnlyListed() || a.CertainRecords != 39_900 || !a.Growing || f.LostOffsets != 0 || f.LastLost.IsKnown() {
+		t.Errorf("the account is %+v, with %d counted at %v", a, f.LostOffsets, f.LastLost)
 	}
-	if m := s.pred.Memory(); len(m.Pairs)+len(m.Groups) > 0 {
-		t.Errorf("the state has pairs %+v and groups %+v", m.Pairs, m.Groups)
+	s.pred.Exempt(func(string, string) bool { return true })
+	if s.pollAfter(pollInterval); len(s.report.Losses) > 0 {
+		t.Errorf("a group that need not read keeps %+v", s.report.Losses)
+	}
+}
+
+func TestAnExpiredGroupIsForgotten(t *testing.T) {
+	for isVisitor, days := range map[bool]int{true: 7, false: 30} {
+		s := longLog(t)
+		s.pred.IgnoreVisitors(func(string, string) bool { return isVisitor })
+		expire(s, 100)
+		for range days - 1 {
+			s.pollAfter(day)
+		}
+		if m := s.pred.Memory(); len(m.Pairs) != 1 {
+			t.Errorf("before %d days, the state has the pairs %+v", days, m.Pairs)
+		}
+		s.pollAfter(2 * day)
+		if m := s.pred.Memory(); len(m.Pairs)+len(m.Groups) > 0 {
+			t.Errorf("after %d days, the state has pairs %+v and groups %+v", days, m.Pairs, m.Groups)
+		}
 	}
 }
 
@@ -271,5 +305,25 @@ func TestAGroupThatOnlyCommitsSkipsOnlyAnOldBacklog(t *testing.T) {
 		if len(s.report.Losses) != losses {
 			t.Errorf("after a backlog of %v the losses are %+v", age.Duration(), s.report.Losses)
 		}
+	}
+}
+
+// An older exporter has ended the warning at a short rewind, and has saved nothing about the rest.
+func TestAnUpgradeReopensNoWarning(t *testing.T) {
+	s := longLog(t)
+	g := expire(s, 100)
+	s.returnAt(g, 100_005)
+	g.state, g.committed, g.epoch = "Empty", 60_000, noEpoch
+	s.pollAfter(pollInterval)
+	if r := s.onlyLoss(); r.Skip().State != predictor.SkipRewoundShort {
+		t.Fatalf("the account is %+v", r.Account())
+	}
+	older := s.pred.Memory()
+	older.Losses[0].Rewind.FellShort = false
+	s.pred = predictor.New(predictor.Config{Poll: pollInterval})
+	s.pred.Recall(older)
+	s.pollAfter(pollInterval)
+	if r := s.onlyLoss(); r.Skip().IsRisk() || r.Account().Readable != (predictor.OffsetRange{From: 100, To: 60_000}) {
+		t.Errorf("the account is %+v", r.Account())
 	}
 }

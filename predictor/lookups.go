@@ -134,13 +134,13 @@ func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 		if stored.Skipped.Len() == 0 || !stored.changedLately(p.snapshot.At) {
 			continue
 		}
-		part := p.partitions.Get(stored.Key().PartitionKey)
-		if part == nil || part.state.ID() != stored.TopicID {
+		part := p.partitionOf(stored.Key(), stored.TopicID)
+		if part == nil {
 			continue
 		}
 		r := *stored
 		r.setReadable(part.state.Log().Start(), p.snapshot.At)
-		if r.Skip().State == SkipClosed {
+		if skip := r.Skip(); !skip.IsRisk() && skip.State != SkipRewindPending {
 			continue
 		}
 		if other, seen := lowest[part]; !seen || r.Readable.From < other {

@@ -8,8 +8,14 @@ type LossAccount struct {
 	Gone OffsetRange
 	// FromTime and ToTime enclose the timestamps of Gone. Each is 0 if it is unknown.
 	FromTime, ToTime model.Instant
-	// Growing is set while a further deletion can add to Gone.
-	Growing bool
+	// Certain is the first part of Gone, which is not in doubt. CertainToTime is its ToTime.
+	Certain       OffsetRange
+	CertainToTime model.Instant
+	// Merged is set if the ranges span several losses, and so include offsets that were read. The three counts leave those out.
+	Merged                                      bool
+	GoneRecords, CertainRecords, InDoubtRecords int64
+	// Growing is set while a further deletion can add to Gone. Unfollowed is set if it would, but is no longer recorded.
+	Growing, Unfollowed bool
 	// Readable are the skipped offsets that are still in the log, and to which the consumer is not known to have gone back.
 	Readable OffsetRange
 	// ReadAgain are the skipped offsets to which the consumer has gone back.
@@ -32,32 +38,62 @@ const (
 	DoubtReadOrSkipped  LossDoubt = "read_or_skipped" // Only the consumer's auto.offset.reset shows which.
 	DoubtResetUnproven  LossDoubt = "reset_unproven"  // The consumer may have ignored a tool's reset to the log start.
 	DoubtRewindPending  LossDoubt = "rewind_pending"  // The consumer has not committed since a tool's rewind.
-	DoubtRewindUnproven LossDoubt = "rewind_unproven" // The consumer may have ignored a tool's rewind.
+	DoubtRewindUnproven LossDoubt = "rewind_unproven" // The consumer may have ignored a rewind, or that fell short.
 	DoubtRewindUnknown  LossDoubt = "rewind_unknown"  // An older state file does not say how far a rewind went.
 )
 
 // Account returns what has become of the offsets of a record in a Report.
 func (r *LossRecord) Account() LossAccount {
-	a := LossAccount{Gone: r.Deleted, FromTime: r.FromTime, ToTime: r.ToTime, Growing: r.AtGap, ReadAgain: r.Rewind.ReadAgain, Skip: r.Skip()}
-	a.Doubt, a.InDoubt = r.doubt()
-	if a.InDoubt.Len() == 0 {
-		a.Doubt, a.InDoubt = NoLossDoubt, OffsetRange{}
+	a := LossAccount{
+		Gone: r.Deleted, FromTime: r.FromTime, ToTime: r.ToTime, Growing: r.AtGap, Unfollowed: r.Unfollowed,
+		ReadAgain: r.Rewind.ReadAgain, Skip: r.Skip(),
 	}
 	goneTo, goneToTime := r.unreadTo(), r.UnreadToTime
-	if r.Readable.Len() > 0 && r.Readable.From < goneTo {
-		a.Readable = OffsetRange{r.Readable.From, min(r.Readable.To, goneTo)}
+	if a.Readable = r.unreadInLog(); a.Readable.Len() > 0 {
 		a.Growing = true
-		goneTo, goneToTime = r.Readable.From, r.ReadableFromTime
+		goneTo, goneToTime = a.Readable.From, r.ReadableFromTime
 	}
-	if goneTo > r.Skipped.From {
-		a.Gone = OffsetRange{min(r.Deleted.From, r.Skipped.From), max(r.Deleted.To, goneTo)}
+	if goneTo > r.jumpStart() {
+		a.Gone = OffsetRange{min(r.Deleted.From, r.jumpStart()), max(r.Deleted.To, goneTo)}
 		a.ToTime = goneToTime
 	}
 	if r.Presumed > 0 {
 		a.Gone.From -= r.Presumed
 		a.FromTime = 0 // The recorded timestamp is that of a later offset.
 	}
+
+	inDoubt := OffsetRange{r.jumpStart(), r.unreadTo()}
+	if r.Uncertain() {
+		inDoubt = OffsetRange{a.Gone.From, max(r.Deleted.To, inDoubt.To)}
+	}
+	if inDoubt.Len() > 0 {
+		a.InDoubt, a.Doubt = inDoubt, r.doubt()
+	}
+	if certain := (OffsetRange{a.Gone.From, min(a.Gone.To, inDoubt.From)}); certain.Len() > 0 {
+		a.Certain, a.CertainToTime = certain, r.ToTime
+	}
+	a.GoneRecords, a.CertainRecords, a.InDoubtRecords = a.Gone.Len(), a.Certain.Len(), a.InDoubt.Len()
+	if m := r.Merged; m != nil {
+		a.Merged, a.InDoubt.From = true, m.InDoubtFrom
+		a.GoneRecords, a.CertainRecords, a.InDoubtRecords = m.Certain+m.InDoubt, m.Certain, m.InDoubt
+	}
 	return a
+}
+
+// unreadInLog returns the part of Readable to which the consumer is not known to have gone back.
+func (r *LossRecord) unreadInLog() OffsetRange {
+	if unread := (OffsetRange{r.Readable.From, min(r.Readable.To, r.unreadTo())}); unread.Len() > 0 {
+		return unread
+	}
+	return OffsetRange{}
+}
+
+// jumpStart returns the first offset that was still in the log when the group moved on.
+func (r *LossRecord) jumpStart() model.Offset {
+	if r.Skipped.Len() > 0 {
+		return r.Skipped.From
+	}
+	return r.Deleted.To
 }
 
 // jumpEnd returns the offset up to which the group can have skipped records, or 0 if it has skipped none.
@@ -71,31 +107,22 @@ func (r *LossRecord) unreadTo() model.Offset {
 	return r.jumpEnd()
 }
 
-// doubt returns the offsets that the group may have read after all, with the latest reason.
-func (r *LossRecord) doubt() (LossDoubt, OffsetRange) {
-	skipped := OffsetRange{r.Skipped.From, r.unreadTo()}
-	offsets := skipped
-	switch {
-	case r.Uncertain():
-		offsets = OffsetRange{r.Deleted.From, max(r.Deleted.To, skipped.To)}
-	case !r.MaybeRead:
-		offsets.From = max(skipped.From, r.Rewind.MovedTo)
-	}
+// doubt returns the latest reason why the group may have read some offsets after all. Every jump has one, because Kafka does
+// not show what a consumer has fetched.
+func (r *LossRecord) doubt() LossDoubt {
 	switch {
 	case r.Rewound && r.JumpedTo == 0:
-		return DoubtRewindUnknown, skipped
+		return DoubtRewindUnknown
 	case r.Rewind.PendingSince != 0:
-		return DoubtRewindPending, offsets
+		return DoubtRewindPending
 	case r.DoubtedAt != 0 && r.Rewound:
-		return DoubtRewindUnproven, offsets
+		return DoubtRewindUnproven
 	case r.DoubtedAt != 0:
-		return DoubtResetUnproven, offsets
+		return DoubtResetUnproven
 	case r.Unwatched:
-		return DoubtUnwatched, offsets
-	case r.MaybeRead:
-		return DoubtReadOrSkipped, offsets
+		return DoubtUnwatched
 	case r.Uncertain():
-		return DoubtTopicDeleted, offsets
+		return DoubtTopicDeleted
 	}
-	return NoLossDoubt, OffsetRange{}
+	return DoubtReadOrSkipped
 }

@@ -8,66 +8,98 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// lossRecords lists the gaps in what groups have read, as one LossRecord per gap. The zero value is empty.
+// lossRecords lists the gaps in what groups have read, as one LossRecord per gap.
 //
 // A loss starts a new entry, or extends the newest entry for the same group and partition. An entry stops growing once
 // the group has skipped offsets, and is marked as rewound if the group later moves back to them.
 //
-// Invariant: every entry in newest is also in all, and no entry has an ID above lastID.
+// Invariant: all and byPair have the same entries, and no entry has an ID above lastID.
 type lossRecords struct {
 	all []*LossRecord
-	// newest holds, for each group and partition, the entry that a further loss may extend.
-	newest map[model.PairKey]*LossRecord
+	// byPair has the entries of each group and partition. The last is the one that a further loss may extend.
+	byPair map[model.PairKey][]*LossRecord
 	lastID int64
+	// mergeAbove is Config.LossRecords.
+	mergeAbove int
+	dropped    map[model.PartitionKey]DroppedLosses
+	// reported is the list of the last packed report.
+	reported []LossRecord
+}
+
+func newLossRecords(mergeAbove int) lossRecords {
+	return lossRecords{mergeAbove: mergeAbove, byPair: map[model.PairKey][]*LossRecord{}, dropped: map[model.PartitionKey]DroppedLosses{}}
+}
+
+// newest returns the entry of a group and partition that a further loss may extend, or nil.
+func (l *lossRecords) newest(key model.PairKey) *LossRecord {
+	if list := l.byPair[key]; len(list) > 0 {
+		return list[len(list)-1]
+	}
+	return nil
 }
 
 // add stores loss r. If r continues the newest loss of the same group and partition, it extends that entry. Otherwise
 // it inserts r under a new ID.
 func (l *lossRecords) add(r LossRecord) {
-	old := l.newest[r.Key()]
-	if old != nil && r.AutoReset && old.hasSkipped(&r) {
+	old := l.newest(r.Key())
+	hasOnlyCommit := r.Deleted.Len() == 0 && r.Skipped.Len() == 0
+	isContinued := old != nil && old.continuedBy(&r)
+	isKnownSkip := old != nil && old.hasSkipped(&r)
+	switch {
+	case r.AutoReset && isKnownSkip:
 		old.AutoReset = true
 		old.DoubtedAt = max(old.DoubtedAt, r.DoubtedAt)
 		old.Skipped.From = min(old.Skipped.From, r.Skipped.From) // The record may have left out presumed markers.
-		return
-	}
-	if old == nil || !old.continuedBy(&r) {
+	case hasOnlyCommit && (isKnownSkip || r.JumpedTo <= r.Deleted.To):
+		return // The commit puts no further offset in doubt.
+	case hasOnlyCommit && isContinued:
+		old.JumpedTo = r.JumpedTo
+	case isContinued:
+		old.extend(&r)
+	case r.Uncounted > 0 && l.excess() >= 0:
+		l.noteDropped(droppedOf(&r, r.At)) // The next poll would drop it, and then find it again.
+	default:
 		r.ID = l.lastID + 1
 		l.insert(r)
-		return
 	}
-	if r.Deleted.Len() > 0 {
-		old.Deleted.To = r.Deleted.To
-		old.ToTime = 0 // The timestamp at the range's end is now unknown, until reportLosses looks it up.
+}
+
+// extend adds a later loss that continues r.
+func (r *LossRecord) extend(later *LossRecord) {
+	nowCounted := min(r.Uncounted, later.Lost, int64(r.Deleted.To-later.Deleted.From))
+	r.Lost += later.Lost - nowCounted
+	r.Uncounted += later.Uncounted - nowCounted
+	if later.Deleted.Len() > 0 {
+		r.Deleted.To = later.Deleted.To
+		r.ToTime = 0 // The timestamp at the range's end is now unknown, until reportLosses looks it up.
 	}
-	old.Lost += r.Lost
-	old.Skipped, old.JumpedTo, old.DoubtedAt = r.Skipped, r.JumpedTo, r.DoubtedAt
-	old.MaybeRead, old.Unwatched = r.MaybeRead, r.Unwatched
-	old.AutoReset, old.Unsuspected = r.AutoReset, r.Unsuspected
-	old.Expired = old.Expired || r.Expired
-	old.Early = old.Early || r.Early
-	old.TopicDeleted = r.TopicDeleted
-	old.Updated = r.Updated
+	r.Skipped, r.JumpedTo, r.DoubtedAt = later.Skipped, later.JumpedTo, later.DoubtedAt
+	r.MaybeRead, r.Unwatched = later.MaybeRead, later.Unwatched
+	r.AutoReset, r.Unsuspected = later.AutoReset, later.Unsuspected
+	r.Expired = r.Expired || later.Expired
+	r.Early = r.Early || later.Early
+	r.TopicDeleted = later.TopicDeleted
+	r.Updated, r.ClosedAt = later.Updated, 0
 }
 
 // hasSkipped reports whether r already has a skip of the offsets that a later loss of the same group and partition skips.
 func (r *LossRecord) hasSkipped(later *LossRecord) bool {
-	return r.TopicID == later.TopicID && !r.Rewound && r.Skipped.To > later.Skipped.From
+	return r.TopicID == later.TopicID && !r.Rewound && r.Skipped.To > later.jumpStart()
 }
 
 // continuedBy reports whether a later loss of the same group and partition extends the gap that r describes. The later
-// deleted range must start no later than r's end and finish no earlier, and r must have no skipped offsets.
+// deleted range must start no later than r's end and finish no earlier, and the group must not have jumped since r.
 func (r *LossRecord) continuedBy(later *LossRecord) bool {
 	adjoins := later.Deleted.From <= r.Deleted.To && r.Deleted.To <= later.Deleted.To
-	return r.TopicID == later.TopicID && adjoins && r.Skipped.Len() == 0
+	addsDeletedInDoubt := later.Unwatched && later.Deleted.To > r.Deleted.To
+	return r.TopicID == later.TopicID && adjoins && r.jumpEnd() == 0 && r.Merged == nil && !addsDeletedInDoubt
 }
 
 // record converts the losses just counted for one group on one partition to LossRecords, and adds them to the list.
 func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairstate.Loss) {
 	for _, loss := range losses {
-		if loss.Preexisting {
-			// These offsets were deleted before the group was first seen here. An earlier run of the exporter may have listed
-			// some of them already, so leave those out.
+		if loss.Preexisting || loss.Uncounted {
+			// No counter shows which of these offsets are listed already, so leave those out here.
 			loss.From = max(loss.From, l.recordedUpTo(key, loss.Topic))
 			loss.Lost = loss.To - loss.From
 			if loss.Lost <= 0 {
@@ -90,11 +122,18 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 			Lost:         int64(loss.Lost),
 			FromTime:     loss.FromTime,
 			Presumed:     loss.Presumed,
+			Unwatched:    loss.Unwatched,
+		}
+		if loss.Uncounted {
+			r.Uncounted = r.Lost
+		}
+		if isOnlyDoubt := loss.Lost == 0; isOnlyDoubt {
+			r.JumpedTo = loss.JumpedTo
 		}
 		if loss.Skipped > 0 {
 			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
 			r.JumpedTo = max(r.Skipped.To, loss.JumpedTo)
-			r.MaybeRead, r.Unwatched = loss.MaybeRead, loss.Unwatched
+			r.MaybeRead = loss.MaybeRead
 			r.AutoReset = loss.AutoReset
 			r.Unsuspected = loss.AutoReset // If a detector has found the same skip, add keeps that one instead.
 		}
@@ -108,7 +147,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 // recordedUpTo returns the end of the deleted range in the newest LossRecord of a group and partition. It returns 0 if
 // there is no such entry with this topic ID.
 func (l *lossRecords) recordedUpTo(key model.PairKey, topic model.TopicID) model.Offset {
-	newest := l.newest[key]
+	newest := l.newest(key)
 	if newest == nil || newest.TopicID != topic {
 		return 0
 	}
@@ -117,9 +156,8 @@ func (l *lossRecords) recordedUpTo(key model.PairKey, topic model.TopicID) model
 
 // hasSkip reports whether a LossRecord of the group and partition has a skipped range that ends at or after end.
 func (l *lossRecords) hasSkip(key model.PairKey, topic model.TopicID, end model.Offset) bool {
-	return slices.ContainsFunc(l.all, func(r *LossRecord) bool {
-		samePair := r.Key() == key && r.TopicID == topic
-		return samePair && r.Skipped.Len() > 0 && r.Skipped.To >= end
+	return slices.ContainsFunc(l.byPair[key], func(r *LossRecord) bool {
+		return r.TopicID == topic && r.Skipped.Len() > 0 && r.jumpEnd() >= end
 	})
 }
 
@@ -131,17 +169,28 @@ func (l *lossRecords) addSkipOnce(r LossRecord) {
 	}
 }
 
-// insert appends a LossRecord that already has its ID. It becomes the newest of its group and partition, unless they
-// already have one with an ID at least as high.
+// insert appends a LossRecord that already has its ID.
 func (l *lossRecords) insert(r LossRecord) {
-	if l.newest == nil {
-		l.newest = map[model.PairKey]*LossRecord{}
-	}
-	if old := l.newest[r.Key()]; old == nil || old.ID < r.ID {
-		l.newest[r.Key()] = &r
-	}
+	list := l.byPair[r.Key()]
+	i, _ := slices.BinarySearchFunc(list, &r, oldestFirst)
+	l.byPair[r.Key()] = slices.Insert(list, i, &r)
 	l.all = append(l.all, &r)
 	l.lastID = max(l.lastID, r.ID)
+}
+
+// deleteFunc calls del once for each record, and removes the record if del returns true.
+func (l *lossRecords) deleteFunc(del func(*LossRecord) bool) {
+	l.all = slices.DeleteFunc(l.all, func(r *LossRecord) bool {
+		if !del(r) {
+			return false
+		}
+		key := r.Key()
+		l.byPair[key] = slices.DeleteFunc(l.byPair[key], func(other *LossRecord) bool { return other == r })
+		if len(l.byPair[key]) == 0 {
+			delete(l.byPair, key)
+		}
+		return true
+	})
 }
 
 // renumberFrom sorts the records just added, l.all[first:], by group and partition, and reassigns their IDs in that
@@ -156,28 +205,14 @@ func (l *lossRecords) renumberFrom(first int) {
 	}
 }
 
-// trim drops the records beyond MaxLossRecords and the records older than maxLossRecordAge. It runs before a poll is
-// observed, so that every record is in at least one Report.
-func (l *lossRecords) trim(now model.Instant) {
-	l.sort()
-	for len(l.all) > 0 {
-		last := len(l.all) - 1
-		oldest := l.all[last]
-		if len(l.all) <= MaxLossRecords && now.Sub(oldest.Updated) <= maxLossRecordAge {
-			return
-		}
-		if l.newest[oldest.Key()] == oldest {
-			delete(l.newest, oldest.Key())
-		}
-		l.all = slices.Delete(l.all, last, last+1)
-	}
+// oldestFirst orders records by their last update, and then by ID.
+func oldestFirst(a, b *LossRecord) int {
+	return cmp.Or(cmp.Compare(a.Updated, b.Updated), cmp.Compare(a.ID, b.ID))
 }
 
-// sort orders the records by their last update, and then by ID, with the newest first.
+// sort puts the most recently updated record first.
 func (l *lossRecords) sort() {
-	slices.SortFunc(l.all, func(a, b *LossRecord) int {
-		return cmp.Or(cmp.Compare(b.Updated, a.Updated), cmp.Compare(b.ID, a.ID))
-	})
+	slices.SortFunc(l.all, func(a, b *LossRecord) int { return oldestFirst(b, a) })
 }
 
 // list returns copies of the records, the most recently updated first.

@@ -9,18 +9,23 @@ import (
 // offsets is kept, under this exporter's ID and detection time.
 func (l *lossRecords) merge(records []LossRecord) {
 	// A group can lose the same offsets twice, so records are matched one to one, oldest first.
-	unmatched := slices.SortedFunc(slices.Values(l.all), func(a, b *LossRecord) int { return cmp.Compare(a.At, b.At) })
+	matched := map[*LossRecord]bool{}
+	lastOwnID := l.lastID
 	incoming := slices.SortedFunc(slices.Values(records), func(a, b LossRecord) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID))
 	})
 	for _, other := range incoming {
-		i := slices.IndexFunc(unmatched, other.sameLoss)
+		list := l.byPair[other.Key()]
+		if slices.ContainsFunc(list, other.isPartOf) {
+			continue
+		}
+		i := slices.IndexFunc(list, func(own *LossRecord) bool { return own.ID <= lastOwnID && !matched[own] && other.sameLoss(own) })
 		if i < 0 {
 			l.adopt(other)
 			continue
 		}
-		own := unmatched[i]
-		unmatched = slices.Delete(unmatched, i, i+1)
+		own := list[i]
+		matched[own] = true
 		if other.Deleted.Len()+other.Skipped.Len() > own.Deleted.Len()+own.Skipped.Len() {
 			other.ID = own.ID
 			other.At = own.At
@@ -30,17 +35,21 @@ func (l *lossRecords) merge(records []LossRecord) {
 			own.Rewound, own.Rewind, own.DoubtedAt = true, other.Rewind, other.DoubtedAt
 		}
 	}
+	l.deleteFunc(func(r *LossRecord) bool { return slices.ContainsFunc(l.byPair[r.Key()], r.isPartOf) })
+}
+
+// isPartOf reports whether another record of the same pair has r among its merged losses.
+func (r *LossRecord) isPartOf(other *LossRecord) bool {
+	if other.Merged == nil || other == r || r.mergeClass() != other.mergeClass() {
+		return false
+	}
+	return other.Deleted.From <= r.Deleted.From && r.Deleted.To <= other.Deleted.To
 }
 
 // adopt inserts a loss record of another exporter. The record keeps its ID, unless this exporter may have used that ID.
 func (l *lossRecords) adopt(r LossRecord) {
 	r.ID = max(r.ID, l.lastID+1)
-	newest := l.newest[r.Key()]
 	l.insert(r)
-	if newest != nil && newest.Updated > r.Updated {
-		// This exporter's record for the group and partition is more recent and may still grow, so it stays the newest.
-		l.newest[r.Key()] = newest
-	}
 }
 
 // sameLoss reports whether two records are of one group and log, and their deleted ranges overlap or begin together.

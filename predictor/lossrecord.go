@@ -2,7 +2,7 @@ package predictor
 
 import "kafka-retention-exporter/model"
 
-// MaxLossRecords is the most loss records that are kept. The records that changed longest ago are dropped first.
+// MaxLossRecords is the number of loss records above which the closed ones of each pair are merged.
 const MaxLossRecords = 2000
 
 // OffsetRange is the half-open range of offsets [From, To).
@@ -38,6 +38,9 @@ type LossRecord struct {
 	Presumed model.Offset `json:"pm,omitempty"`
 	// Lost counts the offsets in Deleted, except for offsets that the group probably read without committing.
 	Lost int64 `json:"l"`
+	// Uncounted is how many of Lost were deleted after the group's offset had expired. They join Forecast.LostOffsets only
+	// if the group returns.
+	Uncounted int64 `json:"uc,omitempty"`
 	// FromTime and ToTime bracket the timestamps of the deleted records. FromTime is no later than the timestamp at
 	// offset Deleted.From, and ToTime no earlier than the one at offset Deleted.To. Each is 0 if it is unknown.
 	FromTime model.Instant `json:"df,omitempty"`
@@ -47,8 +50,7 @@ type LossRecord struct {
 	// MaybeRead is true if the group may have read the Skipped range rather than jumped over it.
 	// Forecast.SkippedOffsets does not count such a range.
 	MaybeRead bool `json:"mr,omitempty"`
-	// Unwatched is true if the group reached the log end while no exporter watched it, and has kept up since. It may
-	// then have read both ranges, so Lost is 0 and MaybeRead is true.
+	// Unwatched is true if the group moved on while no exporter watched it. It may then have read both ranges, so Lost is 0.
 	Unwatched bool `json:"uw,omitempty"`
 	// AutoReset is true if polls saw the group's offset expired or below the log start, and a consumer then committed at
 	// the log end. Its auto.offset.reset has decided whether it skipped or read the Skipped range.
@@ -66,23 +68,30 @@ type LossRecord struct {
 	// Rewound is true once the group has moved its committed offset back far enough to read offsets that it had skipped.
 	Rewound bool `json:"rw,omitempty"`
 	// JumpedTo is the first commit after the jump. Skipped.To is only an estimate, but no skip reaches beyond JumpedTo.
-	// It is 0 in older state files.
+	// Without Skipped, the offsets from Deleted up to it are only in doubt. It is 0 in older state files.
 	JumpedTo model.Offset   `json:"j,omitempty"`
 	Rewind   RewindProgress `json:"rp,omitzero"`
 	// DoubtedAt is when a group that never joined committed beyond Skipped, straight after a tool's reset or rewind. Its
-	// consumer may have ignored the tool. It is 0 if there is no such doubt.
+	// consumer may have ignored the tool. It is also when a group was found reading after a rewind that may have fallen short.
+	// It is 0 if there is no such doubt.
 	DoubtedAt model.Instant `json:"da,omitempty"`
 	// UnreadToTime is no earlier than the timestamps of the skipped records that were not read again, or 0 if unknown.
 	UnreadToTime model.Instant `json:"ut,omitempty"`
+	// ClosedAt is since when the loss can neither grow nor be read. It is 0 while the record is open.
+	ClosedAt model.Instant `json:"cl,omitempty"`
+	// Merged is set if Deleted also spans earlier losses of the pair. Its value never changes.
+	Merged *MergedLosses `json:"mg,omitempty"`
 
-	// Readable is the part of Skipped that is still in the log. ReadableUntil is when retention is expected to delete
-	// the first offset of Readable. These and the following fields are set only in a Report.
+	// Readable is the part of the jump, up to JumpedTo, that is still in the log. ReadableUntil is when retention is expected to
+	// delete the first offset of Readable. These and the following fields are set only in a Report.
 	Readable      OffsetRange                `json:"-"`
 	ReadableUntil model.Maybe[model.Instant] `json:"-"`
 	// ReadableFromTime is no earlier than the timestamp at the first offset of Readable, or 0 if unknown.
 	ReadableFromTime model.Instant `json:"-"`
 	// AtGap is true while the group is not known to have read past Deleted, so that the loss can grow.
 	AtGap bool `json:"-"`
+	// Unfollowed is true if the group has not returned since its offset expired, and further deletions are no longer recorded.
+	Unfollowed bool `json:"-"`
 	// RecentDoubt is true for a day from DoubtedAt, while some of the offsets in doubt are still in the log.
 	RecentDoubt bool `json:"-"`
 }
@@ -95,3 +104,9 @@ func (r *LossRecord) Key() model.PairKey {
 // Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before
 // their topic was deleted, or may have read them while no exporter watched it.
 func (r *LossRecord) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) && r.Lost == 0 }
+
+// OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
+// a skip, or that were deleted after the expiry of a group that has not returned.
+func (r *LossRecord) OnlyListed() bool {
+	return r.Lost == r.Uncounted && r.Skipped.Len() == 0 && (r.Uncounted > 0 || r.JumpedTo > 0)
+}

@@ -21,7 +21,8 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 	if first := r.timestamps[gap.from]; got.FromTime > first || got.FromTime < first.Add(-r.poll) || got.ToTime != r.timestamps[start] {
 		t.Errorf("record times are %v to %v, want %v to %v", got.FromTime, got.ToTime, first, r.timestamps[start])
 	}
-	if got.Skipped.From != start || max(got.Skipped.To-gap.to, gap.to-got.Skipped.To) > 200 || got.Readable != got.Skipped {
+	upToCommit := predictor.OffsetRange{From: start, To: got.JumpedTo}
+	if got.Skipped.From != start || max(got.Skipped.To-gap.to, gap.to-got.Skipped.To) > 200 || got.Readable != upToCommit {
 		t.Errorf("skipped %v of which %v is readable, want %d to %d", got.Skipped, got.Readable, start, gap.to)
 	}
 
@@ -33,6 +34,7 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 		t.Errorf("readable until %v, deleted at %v", until, deleted)
 	}
 	got.Readable, got.ReadableUntil, got.ReadableFromTime = predictor.OffsetRange{}, model.Maybe[model.Instant]{}, 0
+	got.ClosedAt = r.report.Losses[0].ClosedAt
 	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pairs[0].SkippedOffsets != got.Skipped.Len() {
 		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pairs[0].SkippedOffsets, got)
 	}
@@ -54,7 +56,7 @@ func TestAStoppedGroupHasOneRecordUntilItResumes(t *testing.T) {
 	}
 }
 
-func TestSamplesAndLossRecordsAreBounded(t *testing.T) {
+func TestSamplesAreBoundedAndEveryPairKeepsItsLoss(t *testing.T) {
 	const groups = predictor.MaxLossRecords + 50
 	s := newFixture(t, settings(hour, -1, 10*minute))
 	s.maxTimestamp, s.end = evenTimestamps(-2*hour, second), 7200
@@ -65,14 +67,26 @@ func TestSamplesAndLossRecordsAreBounded(t *testing.T) {
 		t.Errorf("%d groups are sampled, want 100", n)
 	}
 	s.start = 600
-	for _, want := range []struct {
-		at      model.Millis
-		records int
-	}{{pollInterval, groups}, {2 * pollInterval, predictor.MaxLossRecords}, {31 * day, 0}} {
-		if n := len(s.pollAt(want.at).Losses); n != want.records {
-			t.Errorf("%d records at %v, want %d", n, want.at.Duration(), want.records)
+	want := func(records int, at model.Millis) {
+		t.Helper()
+		if n := len(s.pollAt(at).Losses); n != records {
+			t.Errorf("%d records at %v, want %d", n, at.Duration(), records)
 		}
 	}
+	want(groups, pollInterval)
+	s.restart()
+	want(groups, 2*pollInterval)
+	want(groups, 31*day)
+
+	// The 30 days begin when the groups have moved on.
+	for _, committed := range []model.Offset{600, 601} {
+		for _, g := range s.groups {
+			g.committed = committed
+		}
+		s.pollAfter(pollInterval)
+	}
+	want(groups, 60*day)
+	want(0, 62*day)
 }
 
 func TestMovingARetiredGroupToTheEndDoesNotPage(t *testing.T) {

@@ -1,58 +1,97 @@
 package predictor
 
 import (
+	"cmp"
+	"slices"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// reportLosses returns copies of the loss records for a Report. Each copy says which skipped offsets are still in the
-// log, and until when. It also tightens the stored timestamps at the ends of the ranges.
+// reportLosses returns copies of the loss records for a Report. A packed report gets the last list again if that is still right.
 func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
-	out := p.losses.list()
+	p.losses.sort()
+	out, isShared := p.losses.reported, true
+	if len(out) != len(p.losses.all) {
+		out, isShared = make([]LossRecord, len(p.losses.all)), false
+	}
 	for i, stored := range p.losses.all {
-		part := p.partitions.Get(stored.Key().PartitionKey)
-		if part == nil || part.state.ID() != stored.TopicID {
-			continue
+		r := p.reportLoss(stored, now)
+		if isShared && r != out[i] {
+			out, isShared = slices.Clone(out), false
 		}
-		log := part.state.Log()
-		stored.ToTime = latestTimestamp(log, stored.Deleted.To, stored.ToTime)
-		if stored.Skipped.Len() > 0 {
-			stored.UnreadToTime = latestTimestamp(log, stored.unreadTo(), stored.UnreadToTime)
+		if !isShared {
+			out[i] = r
 		}
-		out[i] = *stored
-		r := &out[i]
-		r.AtGap = p.isAtGap(stored, log)
-		r.setReadable(log.Start(), now)
-		if r.Readable.Len() == 0 {
-			continue
-		}
-		r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
-		schedule := p.forecaster.reset(part, now).estimator.Schedule()
-		if due, ok := schedule.Due(r.Readable.From); ok {
-			r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
-		}
+	}
+	if p.cfg.PackReports {
+		p.losses.reported = out
 	}
 	return out
 }
 
-// setReadable fills in the fields on which the state of a skip depends.
-func (r *LossRecord) setReadable(logStart model.Offset, now model.Instant) {
-	if r.Skipped.To <= logStart {
+// reportLoss returns a copy of a record with the fields that only a Report has. It also tightens the stored timestamps, and
+// notes whether the record is closed.
+func (p *Predictor) reportLoss(stored *LossRecord, now model.Instant) LossRecord {
+	r := *stored
+	if part := p.partitionOf(r.Key(), r.TopicID); part != nil {
+		p.compareWithLog(&r, part, now)
+		r.AtGap, r.Unfollowed = p.standingOf(stored, part.state.Log())
+	}
+	r.ClosedAt = cmp.Or(r.ClosedAt, now)
+	if r.AtGap || r.unreadInLog().Len() > 0 {
+		r.ClosedAt = 0
+	}
+	stored.ToTime, stored.UnreadToTime, stored.ClosedAt = r.ToTime, r.UnreadToTime, r.ClosedAt
+	return r
+}
+
+// compareWithLog sets the timestamps at the ends of a record's ranges, which of its offsets are readable, and until when.
+func (p *Predictor) compareWithLog(r *LossRecord, part *partition, now model.Instant) {
+	log := part.state.Log()
+	r.ToTime = latestTimestamp(log, r.Deleted.To, r.ToTime)
+	if r.jumpEnd() == 0 {
 		return
 	}
-	r.Readable = OffsetRange{max(logStart, r.Skipped.From), r.Skipped.To}
+	r.UnreadToTime = latestTimestamp(log, r.unreadTo(), r.UnreadToTime)
+	r.setReadable(log.Start(), now)
+	if r.Readable.Len() == 0 {
+		return
+	}
+	r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
+	schedule := p.forecaster.reset(part, now).estimator.Schedule()
+	if due, ok := schedule.Due(r.Readable.From); ok {
+		r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
+	}
+}
+
+// setReadable fills in the fields on which the state of a skip depends.
+func (r *LossRecord) setReadable(logStart model.Offset, now model.Instant) {
+	if r.jumpEnd() <= max(logStart, r.jumpStart()) {
+		return
+	}
+	r.Readable = OffsetRange{max(logStart, r.jumpStart()), r.jumpEnd()}
 	r.RecentDoubt = r.DoubtedAt != 0 && isUnresolved(r.DoubtedAt, now) && r.Readable.From < r.unreadTo()
 }
 
-// isAtGap reports whether the next deletion would extend a stored record, because its group is not known to have read past it.
-func (p *Predictor) isAtGap(r *LossRecord, log *history.Log) bool {
-	pair := p.pairs.get(r.Key())
-	if pair == nil || p.losses.newest[r.Key()] != r || r.Skipped.Len() > 0 {
-		return false
+// standingOf returns the fields AtGap and Unfollowed for a stored record.
+func (p *Predictor) standingOf(r *LossRecord, log *history.Log) (atGap, unfollowed bool) {
+	key := r.Key()
+	if r.jumpEnd() > 0 || r.Merged != nil || p.losses.newest(key) != r {
+		return false, false
+	}
+	pair := p.pairs.get(key)
+	if pair == nil {
+		saved := p.saved.pairs[key]
+		follows := p.followsSaved(key, &saved)
+		return follows && saved.Position <= r.Deleted.To, !follows && r.Uncounted > 0
+	}
+	if pair.Expired() && !p.followsPair(key, pair) {
+		return false, r.Uncounted > 0
 	}
 	next := pair.Offset().Value
 	hasNotReadPast := next <= r.Deleted.To && next < log.End()
-	return hasNotReadPast || pair.JumpUnconfirmed()
+	return hasNotReadPast || pair.JumpUnconfirmed(), false
 }
 
 // latestTimestamp returns a bound on the timestamps up to and including an offset: the lower of an earlier bound and

@@ -27,8 +27,11 @@ type Report struct {
 	// records that it has skipped. Until the next poll, the caller should read their offsets every model.SampleInterval
 	// and pass them to ObserveSamples.
 	Sample []model.PairKey
-	// Losses are the recorded losses, the most recently updated first.
+	// Losses are the recorded losses, the most recently updated first. With Config.PackReports, successive reports share the
+	// list while it does not change.
 	Losses []LossRecord
+	// DroppedLosses is empty unless Losses is incomplete, because there were too many.
+	DroppedLosses []DroppedLosses
 
 	packed *packedReport
 }
@@ -153,7 +156,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	p.describeTopics(entries)
 	out := p.newReportWriter(r)
 	reads := p.newReadPlan()
-	r.Losses = p.reportLosses(now)
+	r.Losses, r.DroppedLosses = p.reportLosses(now), p.losses.listDropped()
 	awaitsRewind := p.awaitingRewind(r.Losses, now)
 	var samples sampleCandidates
 	var f Forecast

@@ -20,6 +20,7 @@ func (k groupTopic) pairKey(part *partition) model.PairKey {
 type requirements struct {
 	isRequired func(group, topic string) bool
 	isExempt   func(group, topic string) bool
+	isVisitor  func(group, topic string) bool
 	offsets    []PairMemory
 	maxLag     func(group, topic string) model.Millis // See [Predictor.LimitWaits].
 }
@@ -41,6 +42,12 @@ func (p *Predictor) Require(isRequired func(group, topic string) bool, offsets [
 // partitions under separate group IDs: a partition that only an exempt group reads does not count as covered for the
 // other groups. Exempt is not a stable API.
 func (p *Predictor) Exempt(isExempt func(group, topic string) bool) { p.required.isExempt = isExempt }
+
+// IgnoreVisitors says which groups have only looked at a topic. What is deleted after their offsets have expired is not
+// recorded. IgnoreVisitors is not a stable API.
+func (p *Predictor) IgnoreVisitors(isVisitor func(group, topic string) bool) {
+	p.required.isVisitor = isVisitor
+}
 
 // RequireNow says which groups must read which topics, like Require, but takes effect without waiting for the next
 // poll. Each offset's Ago is its age at the last poll. skips are losses with skipped offsets, which are added unless
@@ -75,6 +82,10 @@ func (r *requirements) mustRead(gt groupTopic) bool {
 // exempts reports whether the caller has said that the group need not read the topic.
 func (r *requirements) exempts(gt groupTopic) bool {
 	return r.isExempt != nil && r.isExempt(gt.group, gt.topic)
+}
+
+func (r *requirements) onlyVisits(gt groupTopic) bool {
+	return r.isVisitor != nil && r.isVisitor(gt.group, gt.topic)
 }
 
 // completePositions gives a position to each group that must read a partition but has no committed offset there. It

@@ -3,6 +3,7 @@ package predictor_test
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/model"
@@ -219,6 +220,8 @@ func (r *resetRun) lateReports() (late int) {
 }
 
 func TestGroupsThatEscapeADeletionAreNotReported(t *testing.T) {
+	// If no reading shows a commit before the deletion, the offsets that it passes are in doubt.
+	mayCommitAfterDeletion := map[string]bool{"catches up 8 s before": true, "catches up while the exporter is down": true}
 	slow := client{perSecond: 40, commitEvery: 5 * second, latest: true}
 	for name, advance := range map[string]func(r *resetRun){
 		"catches up 35 s before": func(r *resetRun) {
@@ -258,10 +261,18 @@ func TestGroupsThatEscapeADeletionAreNotReported(t *testing.T) {
 				r := newResetRun(t, slow, byTime(), seed)
 				advance(r)
 				r.runUntil(r.firstDeletion() + 130*second)
+				if mayCommitAfterDeletion[name] {
+					r.report.Losses = slices.DeleteFunc(r.report.Losses, isOnlyInDoubt)
+				}
 				r.wantQuiet()
 			}
 		})
 	}
+}
+
+// isOnlyInDoubt reports whether a record calls no offset certain, and raises no alert.
+func isOnlyInDoubt(r predictor.LossRecord) bool {
+	return r.OnlyListed() && r.Account().CertainRecords == 0
 }
 
 // A group that commits rarely may be seen below the log start although it has caught up. Its next commit is at the log end,
@@ -274,8 +285,8 @@ func TestGroupThatCatchesUpBeforeItsCommitIsOnlyInDoubt(t *testing.T) {
 		r.runUntil(r.firstDeletion() - 35*second)
 		r.perSecond = 20_000
 		r.runUntil(r.firstDeletion() + 130*second)
-		for _, loss := range r.report.Losses {
-			if !loss.Unsuspected || !loss.MaybeRead || loss.Lost > 0 {
+		for _, loss := range slices.DeleteFunc(r.report.Losses, isOnlyInDoubt) {
+			if !loss.Unsuspected || !loss.MaybeRead || loss.Lost > 0 || loss.Account().CertainRecords > 0 {
 				t.Errorf("seed %d: a client that missed nothing has the record %+v", seed, loss)
 			}
 			inDoubt++

@@ -6,6 +6,7 @@ type SkipState uint8
 // These are the values of a SkipState. skipRules says what each means for the operator.
 const (
 	SkipClosed        SkipState = iota // No such offset is left, or the group has gone back to them.
+	SkipListed                         // They are in doubt, but nothing points to a skip, or the day of a doubt has passed.
 	SkipCounted                        // The group was too slow to have read them.
 	SkipUncertain                      // The jump looks like a skip, but the group may have been fast enough.
 	SkipPossible                       // Only a commit at the log end points to a skip.
@@ -13,6 +14,7 @@ const (
 	SkipResetInDoubt                   // The consumer may have ignored a tool's reset. This state lasts for a day.
 	SkipRewindPending                  // A tool has rewound the group, and its consumer has yet to commit.
 	SkipRewindInDoubt                  // No commit shows that the consumer read them again. This state lasts for a day.
+	SkipRewoundShort                   // The group was seen standing at the target of a rewind that left some of them out.
 )
 
 // skipCondition says for which groups a column of skipRules applies.
@@ -35,6 +37,7 @@ var skipRules = [...]struct {
 	holdsRollback skipCondition
 }{
 	SkipClosed:        {forNone, false, forNone},
+	SkipListed:        {forNone, false, forNone},
 	SkipCounted:       {ifOutOfRange, true, forAll},
 	SkipUncertain:     {ifOutOfRange, true, ifRequired},
 	SkipPossible:      {ifOutOfRange, true, forNone},
@@ -42,6 +45,7 @@ var skipRules = [...]struct {
 	SkipResetInDoubt:  {forAll, true, forAll},
 	SkipRewindPending: {forNone, false, forNone},
 	SkipRewindInDoubt: {forAll, false, forAll},
+	SkipRewoundShort:  {forAll, true, forAll},
 }
 
 // Skip is the part of a LossAccount on which alerts, rewinds, rollbacks and the protect command act.
@@ -80,8 +84,12 @@ func (r *LossRecord) Skip() Skip {
 
 func (r *LossRecord) skipState() SkipState {
 	switch {
-	case r.Readable.Len() == 0:
+	case r.unreadInLog().Len() == 0:
 		return SkipClosed
+	case r.Skipped.Len() == 0:
+		return SkipListed
+	case r.Rewind.FellShort && r.Readable.From < r.Rewind.target():
+		return SkipRewoundShort
 	case r.RecentDoubt && r.Rewound:
 		return SkipRewindInDoubt
 	case r.RecentDoubt:
@@ -89,7 +97,7 @@ func (r *LossRecord) skipState() SkipState {
 	case r.Rewind.PendingSince != 0:
 		return SkipRewindPending
 	case r.Rewound:
-		return SkipClosed
+		return SkipListed
 	}
 	return r.stateAtJump()
 }
@@ -97,6 +105,8 @@ func (r *LossRecord) skipState() SkipState {
 // stateAtJump returns the state that follows from the jump alone.
 func (r *LossRecord) stateAtJump() SkipState {
 	switch {
+	case r.Skipped.Len() == 0:
+		return SkipListed
 	case r.Unsuspected:
 		return SkipPossible
 	case r.Unwatched:

@@ -54,8 +54,11 @@ const (
 	// maxSavedAge is how long the checkpoint of a partition, pair or group is kept if no poll finds it again. It is the
 	// default of offsets.retention.minutes.
 	maxSavedAge = model.Millis(7 * retention.Day)
-	// maxLossRecordAge is how long a loss record is kept after its last update. It leaves time for a backfill.
+	// maxLossRecordAge is how long a loss record is kept once it is closed, which leaves time for a backfill. A group that
+	// is not required is followed for as long after its offsets have expired.
 	maxLossRecordAge = model.Millis(30 * retention.Day)
+	// Loss records are dropped above hardLimitFactor times MaxLossRecords. That allows two for each of 100,000 pairs.
+	hardLimitFactor = 100
 	// remainderDeletedFor is how long it is reported that retention deleted the last few unread offsets of an idle log,
 	// which were probably transaction markers (StatusRemainder). It is long enough for a warning to fire.
 	remainderDeletedFor = model.Millis(3_600_000)

@@ -17,7 +17,9 @@ func (v vanishedOffsets) add(key model.PairKey, proof expiry.Proof) { v[key] = m
 // reported until it commits again.
 func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
-	if pair.HasOffset() {
+	if p.isClearedByMember(key, pair) {
+		pair.MarkCleared()
+	} else if pair.HasOffset() {
 		proof := p.proofOfDeletion(key, pair)
 		p.vanished.add(key, proof)
 		if proof != expiry.NoProof {
@@ -28,6 +30,16 @@ func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 	if pair.Required() && pair.Expired() && p.groups.Get(key.Group) != nil {
 		p.groups.KeepExpired(key.Group, p.snapshot.At)
 	}
+}
+
+// isClearedByMember reports whether an offset has just vanished that was out of range, while members subscribe to its topic.
+// Kafka neither expires such an offset, nor lets a tool delete it.
+func (p *Predictor) isClearedByMember(key model.PairKey, pair *pairstate.Pair) bool {
+	if !pair.HasOffset() {
+		return false
+	}
+	part, g := p.partitionOf(key, pair.Offset().Topic), p.snapshot.Groups[key.Group]
+	return part != nil && pairstate.Subscribed(&g, key.Topic) && pair.Offset().Value < part.state.Log().Start()
 }
 
 // proofOfDeletion returns what would show that a pair's offset was deleted, if it were missing at the last poll.

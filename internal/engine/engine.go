@@ -56,6 +56,7 @@ type Engine struct {
 // New returns an Engine that has seen no poll.
 func New(config Config) *Engine {
 	e := &Engine{config: config, predictor: &lockedPredictor{p: config.Predictor}}
+	e.predictor.IgnoreVisitors(e.judge.IsVisitor) // Only Observe calls it, in the goroutine of Step.
 	e.last.Store(&Result{})
 	return e
 }

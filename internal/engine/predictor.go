@@ -37,6 +37,9 @@ type (
 		Exempt(isExempt func(group, topic string) bool)
 		RequireNow(isRequired func(group, topic string) bool, offsets []predictor.PairMemory, skips []predictor.LossRecord)
 	}
+	visitorIgnorer interface {
+		IgnoreVisitors(isVisitor func(group, topic string) bool)
+	}
 	waitLimiter interface {
 		LimitWaits(maxLag func(group, topic string) model.Millis)
 	}
@@ -154,6 +157,15 @@ func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.P
 	if p, ok := l.p.(requirementSetter); ok {
 		p.Exempt(readers.IsExempt)
 		p.Require(readers.IsRequired, offsets)
+	}
+}
+
+// IgnoreVisitors tells the predictor which groups have only looked at a topic, unless it lacks that method.
+func (l *lockedPredictor) IgnoreVisitors(isVisitor func(group, topic string) bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if p, ok := l.p.(visitorIgnorer); ok {
+		p.IgnoreVisitors(isVisitor)
 	}
 }
 

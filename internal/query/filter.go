@@ -28,18 +28,24 @@ type Filter struct {
 
 type groupTopic struct{ group, topic string }
 
-// OwnedBy limits a filter to the groups and topics of the verdicts that have one of the owners. Without owners, it
+// OwnedBy limits a filter to the groups and topics of the verdicts and losses that have one of the owners. Without owners, it
 // returns f. ownerOf returns the owner of a group on a topic.
-func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, ownerOf func(group, topic string) string) Filter {
+func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, losses []*predictor.LossRecord, ownerOf func(group, topic string) string) Filter {
 	if len(owners) == 0 {
 		return f
 	}
 	f.owned = map[groupTopic]bool{}
-	for i := range verdicts {
-		if v := &verdicts[i]; slices.Contains(owners, ownerOf(v.Group, v.Topic)) {
-			f.owned[groupTopic{v.Group, v.Topic}] = true
-			f.owned[groupTopic{v.Group, ""}] = true
+	add := func(group, topic string) {
+		if slices.Contains(owners, ownerOf(group, topic)) {
+			f.owned[groupTopic{group, topic}] = true
+			f.owned[groupTopic{group, ""}] = true
 		}
+	}
+	for i := range verdicts {
+		add(verdicts[i].Group, verdicts[i].Topic)
+	}
+	for _, loss := range losses {
+		add(loss.Group, loss.Topic)
 	}
 	return f
 }
@@ -151,7 +157,7 @@ func (f Filter) snapshot(s *model.Snapshot) *model.Snapshot {
 	return &out
 }
 
-// report returns the selected pairs and unknown groups.
+// report returns the selected pairs, losses and unknown groups.
 func (f Filter) report(r *predictor.Report) *predictor.Report {
 	if r == nil || f.IsZero() {
 		return r
@@ -164,6 +170,8 @@ func (f Filter) report(r *predictor.Report) *predictor.Report {
 		}
 		return selected
 	})
+	out.Losses = keep(r.Losses, func(loss *predictor.LossRecord) bool { return f.Selects(loss.Group, loss.Topic) })
+	out.DroppedLosses = keep(r.DroppedLosses, func(d *predictor.DroppedLosses) bool { return f.Selects("", d.Topic) })
 	out.UnknownGroups = maps.Clone(r.UnknownGroups)
 	maps.DeleteFunc(out.UnknownGroups, func(name string, _ predictor.Reason) bool { return !f.Selects(name, "") })
 	return out

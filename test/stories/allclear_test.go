@@ -7,98 +7,93 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/internal/sim"
 )
 
-// This file has the part of the truth check that judges the end of an incident:
+// This file has the part of the truth check that judges the account of what the consumers have missed:
 //
-//  1. The backfill of a recorded loss has every offset of it that the consumer never read and Kafka no longer has.
-//  2. A sentence that gives an all-clear is true for the consumer, or names what is in doubt.
-
-// timeToRecord is how long the exporter may take to judge a jump, once a commit shows it.
-const timeToRecord = 11 * sim.Minute
-
-// recordedGap is a true gap of a consumer, of which the exporter has recorded some part.
-type recordedGap struct {
-	sim.Gap
-	partition *sim.Partition
-	accounts  []predictor.LossAccount // These are of all losses of the group on the partition.
-}
-
-// noteNewExporter must be called when an exporter starts without a state file.
-func (t *truthCheck) noteNewExporter() {
-	t.forgottenBelow = map[*sim.Partition]model.Offset{}
-	for _, topic := range t.cluster.Topics {
-		for _, p := range topic.Partitions {
-			t.forgottenBelow[p] = p.Log.Start()
-		}
-	}
-}
+//  1. Every missed offset is on the account, as lost or in doubt. missed_test.go has the exceptions.
+//  2. What the account calls certain was missed, and a message has no doubt that the account lacks.
+//  3. A sentence that gives an all-clear is true for the consumer, or names what is in doubt.
 
 // checkEnds compares the accounts of the losses and the notices of rollbacks with what the consumers have missed.
 func (t *truthCheck) checkEnds(r *engine.Result) {
-	if r.Report == nil || len(r.Report.Losses) == 0 {
+	if r.Report == nil {
 		return
 	}
-	for _, loss := range r.Report.Losses {
-		if !loss.RecentDoubt {
+	for _, c := range t.cluster.Consumers {
+		var v *verdict.Verdict
+		if i := slices.IndexFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Group == c.Group && v.Topic == c.Topic.Name }); i >= 0 {
+			v = &r.Verdicts[i]
+		}
+		for i := range c.Offsets {
+			pair := t.pairOf(c, i)
+			if err := pair.check(r, v); err != nil {
+				t.fail(fmt.Errorf("at %s, %s on %v: %w", clock(t.cluster.Elapsed()), c.Group, pair.partition.Key, err))
+			}
+			pair.noteSight(r, v)
+		}
+	}
+	for i := range r.Report.Losses {
+		loss := &r.Report.Losses[i]
+		t.hasDoubtedATool = t.hasDoubtedATool || loss.Skip().DoubtsTool()
+		if loss.Skip().State == predictor.SkipResetInDoubt && !t.cluster.Consumer(loss.Group, loss.Topic).Assigns {
+			t.fail(fmt.Errorf("at %s, a tool's reset is in doubt for %s, which joins its group", clock(t.cluster.Elapsed()), loss.Group))
+		}
+	}
+}
+
+// check judges the accounts of one pair. v is its verdict, or nil.
+func (p *watchedPair) check(r *engine.Result, v *verdict.Verdict) error {
+	var accounts []predictor.LossAccount
+	for i := range r.Report.Losses {
+		loss := &r.Report.Losses[i]
+		if loss.Key().PartitionKey != p.partition.Key || loss.Group != p.consumer.Group || loss.TopicID != p.consumer.Topic.Config().ID {
 			continue
 		}
-		t.hasDoubtedATool = true
-		if !t.cluster.Consumer(loss.Group, loss.Topic).Assigns {
-			t.fail(fmt.Errorf("at %s, a tool's commit is in doubt for %s, which joins its group", clock(t.cluster.Elapsed()), loss.Group))
+		a := loss.Account()
+		if a.Skip.IsRisk() && (a.Readable.From < a.InDoubt.From || a.InDoubt.To < a.Readable.To) {
+			return fmt.Errorf("it has either read or skipped records, but the account lacks that doubt: %+v", a)
+		}
+		if missed := p.missedWithin(a.Certain); a.CertainRecords > missed+p.mayReadUnseen(loss) {
+			return fmt.Errorf("it has missed only %d of the offsets that are called certain: %+v", missed, a)
+		}
+		accounts = append(accounts, a)
+	}
+	for _, g := range p.missed(accounts) {
+		if err := errors.Join(g.checkBackfill(), g.checkReadable(), g.checkRollback(r, p.consumer.Group), p.checkWarning(g, v)); err != nil {
+			return fmt.Errorf("it has missed offsets %d to %d, but %w", g.From, g.To-1, err)
 		}
 	}
-	for _, c := range t.cluster.Consumers {
-		for _, gap := range t.recordedGaps(c, r.Report.Losses) {
-			if err := errors.Join(gap.checkBackfill(), gap.checkReadable(), gap.checkRollback(r, c.Group)); err != nil {
-				t.fail(fmt.Errorf("at %s, %s has missed offsets %d to %d of %v, but %w",
-					clock(t.cluster.Elapsed()), c.Group, gap.From, gap.To-1, gap.partition.Key, err))
-			}
-		}
-	}
+	return nil
 }
 
-func (t *truthCheck) recordedGaps(c *sim.Consumer, losses []predictor.LossRecord) (gaps []recordedGap) {
-	for i, p := range c.Topic.Partitions {
-		for _, gap := range c.Gaps(i) {
-			key := committedGap{c, i, gap.At}
-			if t.gapSeenAt[key] == 0 && c.HasOffset(i) && c.CommittedOffset(i) >= gap.To {
-				t.gapSeenAt[key] = t.cluster.Now
-			}
-			if seenAt := t.gapSeenAt[key]; seenAt == 0 || t.cluster.Now.Sub(seenAt) < timeToRecord {
-				continue
-			}
-			gap.From = max(gap.From, t.forgottenBelow[p])
-			recorded, overlaps := recordedGap{Gap: gap, partition: p}, false
-			for _, loss := range losses {
-				if loss.Group == c.Group && loss.Key().PartitionKey == p.Key && loss.TopicID == c.Topic.Config().ID {
-					recorded.accounts = append(recorded.accounts, loss.Account())
-					overlaps = overlaps || loss.Deleted.From < gap.To && gap.From < max(loss.Deleted.To, loss.Skipped.To)
-				}
-			}
-			if overlaps {
-				gaps = append(gaps, recorded)
-			}
-		}
+// checkWarning requires that the warning of a counted skip stays while the group can still read what it has missed.
+func (p *watchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
+	offset, isReadable := g.firstReadable()
+	i := slices.IndexFunc(g.accounts, func(a predictor.LossAccount) bool { return a.Readable.From <= offset && offset < a.Readable.To })
+	if !isReadable || i < 0 || v == nil || !p.sight.mustRead {
+		return nil
 	}
-	return gaps
-}
-
-// committedGap identifies a gap.
-type committedGap struct {
-	consumer  *sim.Consumer
-	partition int
-	at        model.Instant
+	a := g.accounts[i]
+	warns := slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Reason == "skipped" })
+	if warns && a.Skip.State == predictor.SkipCounted {
+		p.warnedOf = g.At
+	}
+	mayHaveGoneBack := a.Doubt == predictor.DoubtRewindPending || a.Doubt == predictor.DoubtRewindUnproven
+	if p.warnedOf == g.At && !warns && !mayHaveGoneBack {
+		return errors.New("its warning has ended")
+	}
+	return nil
 }
 
 // mayBeMarkers is how many offsets at either end of a gap the exporter may take for transaction markers, as its manual says.
 const mayBeMarkers = 2
 
 // checkBackfill requires that the ranges to backfill cover the deleted part of the gap, and that their timestamps enclose them.
-func (g recordedGap) checkBackfill() error {
+func (g missedRange) checkBackfill() error {
 	end := min(g.To-mayBeMarkers, g.partition.Log.Start())
 	for next := g.From + mayBeMarkers; next < end; {
 		i := slices.IndexFunc(g.accounts, func(a predictor.LossAccount) bool { return a.Gone.From <= next && next < a.Gone.To })
@@ -107,8 +102,8 @@ func (g recordedGap) checkBackfill() error {
 		}
 		a := g.accounts[i]
 		first, last := g.partition.Timestamp(next), g.partition.Timestamp(a.Gone.To-1)
-		timestampsAreInOrder := g.partition.Records(a.Gone.From, a.Gone.To) == a.Gone.To-a.Gone.From
-		if timestampsAreInOrder && (a.FromTime > first || a.ToTime != 0 && a.ToTime < last) {
+		encloses := a.FromTime <= first && (a.ToTime == 0 || last <= a.ToTime)
+		if !encloses && g.partition.InOrder(a.Gone.From, a.Gone.To) {
 			return fmt.Errorf("the backfill %+v does not enclose the timestamps %v and %v", a, first, last)
 		}
 		next = a.Gone.To
@@ -117,7 +112,7 @@ func (g recordedGap) checkBackfill() error {
 }
 
 // firstReadable returns the first offset of the gap that is still in the log, if there are more than may be markers.
-func (g recordedGap) firstReadable() (offset model.Offset, found bool) {
+func (g missedRange) firstReadable() (offset model.Offset, found bool) {
 	offset = max(g.From, g.partition.Log.Start()) + mayBeMarkers
 	isBackfilled := func(a predictor.LossAccount) bool { return a.Gone.From <= offset && g.To <= a.Gone.To }
 	return offset, offset < g.To && !slices.ContainsFunc(g.accounts, isBackfilled)
@@ -125,7 +120,7 @@ func (g recordedGap) firstReadable() (offset model.Offset, found bool) {
 
 // checkReadable requires that a backfill is said to grow while a part of the gap is in the log, and that the group is not
 // said to be rewound to that part.
-func (g recordedGap) checkReadable() error {
+func (g missedRange) checkReadable() error {
 	offset, found := g.firstReadable()
 	willGrow := func(a predictor.LossAccount) bool {
 		return a.Growing && a.Readable.From <= offset && (a.ReadAgain.Len() == 0 || g.To <= a.ReadAgain.From)
@@ -137,7 +132,7 @@ func (g recordedGap) checkReadable() error {
 }
 
 // checkRollback requires that a rollback which is called safe names a group whose unread records it would delete.
-func (g recordedGap) checkRollback(r *engine.Result, group string) error {
+func (g missedRange) checkRollback(r *engine.Result, group string) error {
 	topic := g.partition.Key.Topic
 	if _, found := g.firstReadable(); !found || r.Readers().IsExempt(group, topic) {
 		return nil
@@ -174,11 +169,20 @@ func (e *exporter) printBackfill() error {
 			}
 		}
 		add("gone", a.Gone)
+		if a.Certain != a.Gone {
+			add("certain", a.Certain)
+		}
+		if a.Merged {
+			parts = append(parts, fmt.Sprintf("merged with %d records", a.GoneRecords))
+		}
 		add("readable", a.Readable)
 		add("read again", a.ReadAgain)
 		add(string(a.Doubt), a.InDoubt)
 		if a.Growing {
 			parts = append(parts, "growing")
+		}
+		if loss.Unfollowed {
+			parts = append(parts, "no longer followed")
 		}
 		e.out.addf("backfill of %s on %s/%d: %s", loss.Group, loss.Topic, loss.Partition, strings.Join(parts, ", "))
 	}

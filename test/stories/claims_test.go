@@ -311,7 +311,7 @@ func (c *claim) checkDeleted() error {
 func (c *claim) checkSkipped() error {
 	var skipped model.Offset
 	for partition, skip := range c.consumer.Skipped {
-		if c.consumer.HasOffset(partition) { // Nothing shows a skip until the next commit.
+		if c.consumer.HasOffset(partition) && c.consumer.CommittedOffset(partition) >= skip.From { // Nothing shows a skip until the next commit.
 			skipped += skip.To - skip.Jumped
 		}
 	}

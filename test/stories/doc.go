@@ -22,6 +22,8 @@
 //	                              with kip848, its offsets expire one by one; with only=N, it reads just that partition;
 //	                              with noepoch, its commits have no leader epoch; with none, it stops when it is out of range;
 //	                              with checkpoint, it does not join, and starts from offsets of its own;
+//	                              with by_duration=D, that is its auto.offset.reset; with silent, it is lazy even after a
+//	                              reset; with kafkajs, it is lazy, and commits -1 when it is out of range;
 //	                              with members=N, that many members share the partitions (by default each has its own)
 //	external GROUP spark|file     makes it store its offsets in a Spark checkpoint, or in a file that becomes stale
 //	produce TOPIC PARTITION N     appends N records
@@ -37,7 +39,7 @@
 //	replay GROUP[/TOPIC]          stops it and resets it to the log start
 //	shift GROUP[/TOPIC] N         stops it and moves its offsets by N, as an operator does
 //	delete GROUP[/TOPIC]          deletes its committed offsets
-//	rewind GROUP[/TOPIC]          stops it and resets it to the records that it skipped
+//	rewind GROUP[/TOPIC]          stops it and resets it to the offsets of the rewind in its message
 //	reset GROUP[/TOPIC]           stops it and moves the offsets that are below the log start to there
 //	restore GROUP HOW             makes a job with a checkpoint start next "with earliest" or "without state"
 //	backfill                      prints the account of each loss
@@ -47,6 +49,8 @@
 //	status                        prints whether protect covers the groups that it names
 //	exporter start|stop|restart   with its state file, unless "without state" follows
 //	poll DURATION                 sets the poll interval, before time 0
+//	large                         makes the exporter defer lookups, as it does above 200 partitions
+//	cap N                         sets the number of loss records above which they are merged (2,000)
 //	unreadable WHAT               makes the polls fail to read: cluster, topic NAME, group NAME, or nothing
 //	check [WITHIN]                prints the exit code and the last line of check
 //	plan                          prints the lines of plan that follow its tables
@@ -56,7 +60,7 @@
 // config change of protect, or the notice of a raise. When a message changes, "-" marks the start of the sentences that
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late, if a figure in a message or an all-clear is untrue, or if a
-// backfill is incomplete. It also fails if a promised page, or that of a required group, does not come in time.
+// missed record is not on the account. It also fails if a promised page, or that of a required group, does not come in time.
 //
 // TestRandomSurges, TestHealthyGroups, TestRandomRestarts, TestQuietTopics, TestOperatorWhoObeys, TestOrdinaryCompany and
 // TestMaxLag write their own stories, and judge them by what happened to the consumers.

@@ -56,7 +56,7 @@ func (f *facts) note(now model.Instant) {
 			continue
 		}
 		offset := c.Offsets[i]
-		if c.Checkpoints {
+		if c.Checkpoints || c.SilentReset {
 			offset = c.CommittedOffset(i) // A message can only describe the offset in Kafka.
 		}
 		if c.HasOffset(i) && offset != p.offset {

@@ -21,7 +21,8 @@ const quickObeyed, fullObeyed = 12, 300
 //
 // The operator comes in time, minutes or hours after a loss, or after someone else has started the consumer. Some rewind
 // late, partly or never, or restore a job from its checkpoint without the runbook. The promise does not cover the last three,
-// but the truth check still requires a complete backfill and no false all-clear.
+// but the truth check still requires a complete backfill and no false all-clear. Some stories go on long past an expiry, or have an
+// exporter that is down at the loss. A third have a small cap on the loss records, and half defer lookups as on a large cluster.
 func TestOperatorWhoObeys(t *testing.T) {
 	judgeSeeds(t, quickObeyed, fullObeyed, func(seed uint64) judgement {
 		run, err := newObeyedRun(seed)
@@ -77,6 +78,12 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 		return nil, err
 	}
 	r.operator.delay = r.duration(sim.Minute, 15*sim.Minute)
+	if seed%8 < 4 {
+		r.describe("large")
+	}
+	if seed%3 == 0 {
+		r.drawSmallCap()
+	}
 	return r, nil
 }
 
@@ -122,8 +129,46 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 		r.add(r.operator.awayUntil-3*sim.Minute, "read billing %g", r.operator.curedSpeed)
 		r.drawRewind(min(failing.retention/2, 20*sim.Hour))
 	}
+	if seed%8 == 3 || seed%16 == 5 {
+		r.drawUnattended(failing, lostAt)
+		return r, nil
+	}
 	r.end = max(lostAt, r.operator.awayUntil) + 14*sim.Hour
 	return r, nil
+}
+
+// drawUnattended lets nobody answer the first pages. The consumer is started without a reset, either after its offsets and
+// then its records have gone, or while the exporter is down. The operator then obeys what follows.
+func (r *obeyedRun) drawUnattended(failing *restartScript, lostAt model.Millis) {
+	r.commands = slices.DeleteFunc(r.commands, func(c timedCommand) bool { return c.at > lostAt && strings.HasPrefix(c.text, "read billing") })
+	startsAt := lostAt + r.duration(sim.Minute, 6*sim.Hour)
+	if failing.failure == stops && failing.retention <= 10*sim.Day && r.oneIn(2) {
+		r.kind = "long after an expiry"
+		startsAt = max(lostAt, failing.offsetsRetention+sim.Day, 2*failing.retention) + r.duration(sim.Hour, 2*sim.Day)
+	} else {
+		r.kind = "after the exporter was down"
+		r.add(lostAt-sim.Minute/2, "exporter stop")
+		r.add(startsAt+r.duration(sim.Minute, sim.Hour), "exporter start")
+	}
+	r.add(startsAt, "read billing %g", r.operator.curedSpeed)
+	r.operator.awayUntil = startsAt + 70*sim.Minute
+	r.end = r.operator.awayUntil + 14*sim.Hour
+}
+
+// drawSmallCap adds a group that need not read, and whose many losses exceed the cap towards the end of the story.
+func (r *obeyedRun) drawSmallCap() {
+	r.describe("cap 3")
+	const exempt = "{group: sampler, required: false}"
+	if i := slices.IndexFunc(r.cluster, func(line string) bool { return strings.HasPrefix(line, "overrides") }); i >= 0 {
+		r.cluster[i] = strings.Replace(r.cluster[i], "[", "["+exempt+", ", 1)
+	} else {
+		r.describe("overrides [%s]", exempt)
+	}
+	from := max(0, r.end-14*sim.Hour)
+	r.add(from, "topic clicks rate=10 retention.ms=30m segment.ms=10m")
+	r.add(from, "group sampler clicks")
+	r.add(from, "read sampler 2")
+	r.add(from+3*sim.Hour, "read sampler 100")
 }
 
 // drawRewind makes the operator rewind at once, up to some time later, partly or never.

@@ -26,7 +26,7 @@ type operator struct {
 	delay model.Millis
 	// curedSpeed is how many records the consumer reads each second once its fault is mended.
 	curedSpeed float64
-	// rewinds is the share of the skipped records to which it rewinds the group. With 0, it leaves that step out.
+	// rewinds is the share of the way to the offsets in the message by which it rewinds the group. With 0, it leaves that step out.
 	rewinds float64
 	// readsRunbook is set if it follows the runbook's steps for a job with a checkpoint when a message says so.
 	readsRunbook bool
@@ -176,7 +176,7 @@ func (o *operator) reset(step wording.Step, offsets map[int]model.Offset) {
 		}
 		to = max(to, p.Log.Start())
 		if isRewind(step) {
-			to += model.Offset((1 - o.rewinds) * float64(max(0, c.Skipped[partition].To-to)))
+			to += model.Offset((1 - o.rewinds) * float64(max(0, c.CommittedOffset(partition)-to)))
 		}
 		s.Reset(c, partition, to)
 	}

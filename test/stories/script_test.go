@@ -31,6 +31,8 @@ type story struct {
 	batches map[*sim.Consumer]int
 	// rateChanges counts the commands that have set a topic's rate.
 	rateChanges map[*sim.Topic]int
+	// rewinds has the offsets of the last rewind of each consumer, by partition.
+	rewinds map[*sim.Consumer]map[int]model.Offset
 	// isOver, if set, says after each command whether the rest of the story can be left out.
 	isOver func() bool
 	ended  bool
@@ -38,6 +40,7 @@ type story struct {
 
 func newStory() *story {
 	s := &story{Cluster: sim.New(defaults), batches: map[*sim.Consumer]int{}, rateChanges: map[*sim.Topic]int{}}
+	s.rewinds = map[*sim.Consumer]map[int]model.Offset{}
 	s.OffsetsRetention = 7 * sim.Day
 	s.out = newTranscript(s.Cluster)
 	s.exporter = newExporter(s.Cluster, s.out)
@@ -120,6 +123,8 @@ var commands = map[string]struct {
 	"hot":               {3, (*story).hot},
 	"crash":             {2, onConsumers((*story).crash)},
 	"poll":              {1, (*story).pollInterval},
+	"large":             {0, (*story).largeCluster},
+	"cap":               {1, (*story).capLosses},
 	"unreadable":        {1, (*story).unreadable},
 	"deny":              {1, func(s *story, args []string) error { s.exporter.admin.denied = args; return nil }},
 	"status":            {0, func(s *story, _ []string) error { return s.exporter.status() }},
@@ -230,6 +235,17 @@ func (s *story) offsetsRetention(args []string) (err error) {
 	return err
 }
 
+// largeCluster adds an empty topic, because the predictor never defers the lookups of a single partition.
+func (s *story) largeCluster([]string) error {
+	s.exporter.large = true
+	return s.topic([]string{"unused", "rate=0"})
+}
+
+func (s *story) capLosses(args []string) (err error) {
+	s.exporter.lossRecords, err = input.Count(args[0])
+	return err
+}
+
 func (s *story) group(args []string) error {
 	t := s.Topic(args[1])
 	if t == nil {
@@ -241,7 +257,15 @@ func (s *story) group(args []string) error {
 	c.NoEpoch = slices.Contains(args[2:], "noepoch")
 	c.Checkpoints, c.Fails = slices.Contains(args[2:], "checkpoint"), slices.Contains(args[2:], "none")
 	c.Assigns = c.Assigns || c.Checkpoints
+	c.ClearsOffset, c.SilentReset = slices.Contains(args[2:], "kafkajs"), slices.Contains(args[2:], "silent")
+	c.Lazy = c.Lazy || c.ClearsOffset || c.SilentReset
 	for _, option := range args[2:] {
+		if age, given := strings.CutPrefix(option, "by_duration="); given {
+			var err error
+			if c.ByDuration, err = duration(age); err != nil {
+				return err
+			}
+		}
 		if count, given := strings.CutPrefix(option, "members="); given {
 			var err error
 			if c.Members, err = input.Count(count); err != nil {
@@ -343,8 +367,22 @@ func (s *story) delete(c *sim.Consumer, _ []string) error {
 	return nil
 }
 
+// rewind resets a consumer to the offsets that the exporter's message gives. If that gives none, it repeats the last rewind.
 func (s *story) rewind(c *sim.Consumer, _ []string) error {
-	s.Rewind(c)
+	for _, v := range s.exporter.engine.Last().Verdicts {
+		if v.Group == c.Group && v.Topic == c.Topic.Name && len(rewindsIn(v)) > 0 {
+			s.rewinds[c] = rewindsIn(v)
+		}
+	}
+	offsets := s.rewinds[c]
+	if len(offsets) == 0 {
+		return fmt.Errorf("no message has a rewind for %s", c.Group)
+	}
+	for partition, p := range c.Topic.Partitions {
+		if to, listed := offsets[partition]; listed {
+			s.Reset(c, partition, max(to, p.Log.Start()))
+		}
+	}
 	return nil
 }
 

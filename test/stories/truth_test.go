@@ -37,10 +37,8 @@ type truthCheck struct {
 	neededNothing map[*sim.Consumer]model.Instant
 	// hasDoubtedATool is set once a group has warned that it may have ignored a reset or a rewind.
 	hasDoubtedATool bool
-	// gapSeenAt has when a poll first saw a commit beyond a gap.
-	gapSeenAt map[committedGap]model.Instant
-	// forgottenBelow has the log starts at the last start without a state file. No record need cover what was gone by then.
-	forgottenBelow map[*sim.Partition]model.Offset
+	// pairs has what the polls since the last start without a state file could see.
+	pairs map[pairID]*watchedPair
 }
 
 type alertKey struct {
@@ -62,7 +60,7 @@ type checkedMessage struct {
 func newTruthCheck(c *sim.Cluster, fail func(error)) *truthCheck {
 	return &truthCheck{
 		cluster: c, fail: fail, facts: map[*sim.Consumer]*facts{}, pages: map[*sim.Consumer]pageFacts{},
-		neededNothing: map[*sim.Consumer]model.Instant{}, gapSeenAt: map[committedGap]model.Instant{},
+		neededNothing: map[*sim.Consumer]model.Instant{}, pairs: map[pairID]*watchedPair{},
 	}
 }
 

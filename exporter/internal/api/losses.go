@@ -1,11 +1,13 @@
 package api
 
 import (
+	"io"
 	"net/http"
 
+	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -14,6 +16,8 @@ import (
 type jsonLosses struct {
 	Losses  []jsonLoss   `json:"losses"`
 	Rewinds []jsonRewind `json:"group_rewinds,omitempty"` // for the groups in Losses that can still read what they skipped
+	// Incomplete is set if records were dropped, because there were too many.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // jsonRewind has the command that covers every partition and topic of a group.
@@ -37,14 +41,15 @@ type jsonLoss struct {
 
 // jsonBackfill is a predictor.LossAccount. Its own range has the offsets that are gone.
 type jsonBackfill struct {
-	jsonRange
-	FromTime  any                 `json:"from_time"`
-	ToTime    any                 `json:"to_time"`
-	Growing   bool                `json:"growing"`
-	Readable  *jsonRange          `json:"readable"`
-	ReadAgain *jsonRange          `json:"read_again"`
-	InDoubt   *jsonRange          `json:"in_doubt"`
-	Doubt     predictor.LossDoubt `json:"doubt,omitempty"`
+	jsonTimedRange
+	Certain    *jsonTimedRange     `json:"certain"`
+	Merged     bool                `json:"merged,omitempty"`
+	Unfollowed bool                `json:"unfollowed,omitempty"`
+	Growing    bool                `json:"growing"`
+	Readable   *jsonRange          `json:"readable"`
+	ReadAgain  *jsonRange          `json:"read_again"`
+	InDoubt    *jsonRange          `json:"in_doubt"`
+	Doubt      predictor.LossDoubt `json:"doubt,omitempty"`
 }
 
 type jsonRange struct {
@@ -53,10 +58,14 @@ type jsonRange struct {
 	Records int64        `json:"records"`
 }
 
-type jsonDeleted struct {
+type jsonTimedRange struct {
 	jsonRange
-	FromTime  any  `json:"from_time"`
-	ToTime    any  `json:"to_time"`
+	FromTime any `json:"from_time"`
+	ToTime   any `json:"to_time"`
+}
+
+type jsonDeleted struct {
+	jsonTimedRange
 	WithTopic bool `json:"with_topic"` // the topic was deleted
 	Uncertain bool `json:"uncertain"`  // the group may have read them, so they are not counted
 }
@@ -78,29 +87,29 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	body := jsonLosses{Losses: []jsonLoss{}}
-	v, seen := s.View(), map[string]bool{}
-	for _, r := range v.Losses(params.Get("group"), params.Get("topic"), ownersIn(params)...) {
-		body.Losses = append(body.Losses, lossJSON(r))
-		if seen[r.Group] {
-			continue
-		}
-		seen[r.Group] = true
-		if command := wording.ResetSteps(verdict.RewindOf(r.Group, v.Report.Losses)).OneLine(); command != "" {
-			body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(r.Group), command})
-		}
+	v := s.View()
+	losses := v.Losses(params.Get("group"), params.Get("topic"), ownersIn(params)...)
+	body := jsonLosses{Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(params.Get("topic"))}
+	for _, rewind := range v.Rewinds(losses) {
+		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(rewind.Group), wording.ResetSteps(rewind).OneLine()})
 	}
-	respond(w, req, body)
+	lists := jsonstream.Lists{"losses": jsonstream.Items(func(yield func(jsonLoss) bool) {
+		for _, r := range losses {
+			if !yield(lossJSON(r)) {
+				return
+			}
+		}
+	})}
+	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, body, lists) })
 }
 
-func lossJSON(r predictor.LossRecord) jsonLoss {
+func lossJSON(r *predictor.LossRecord) jsonLoss {
 	out := jsonLoss{
 		ID: r.ID, Group: view.LabelValue(r.Group), Topic: view.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: view.Evidence(r),
 		Deleted: jsonDeleted{
-			jsonRange: jsonRange{r.Deleted.From, r.Deleted.To, r.Lost},
-			FromTime:  maybeInstantJSON(view.RecordTime(r.FromTime)), ToTime: maybeInstantJSON(view.RecordTime(r.ToTime)),
-			WithTopic: r.TopicDeleted, Uncertain: r.Uncertain(),
+			jsonTimedRange: timedRangeJSON(r.Deleted, r.Lost, r.FromTime, r.ToTime),
+			WithTopic:      r.TopicDeleted, Uncertain: r.Uncertain(),
 		},
 		Backfill: backfillJSON(r.Account()),
 	}
@@ -114,11 +123,22 @@ func lossJSON(r predictor.LossRecord) jsonLoss {
 }
 
 func backfillJSON(a predictor.LossAccount) jsonBackfill {
-	return jsonBackfill{
-		jsonRange: jsonRange{a.Gone.From, a.Gone.To, a.Gone.Len()}, Growing: a.Growing,
-		FromTime: maybeInstantJSON(view.RecordTime(a.FromTime)), ToTime: maybeInstantJSON(view.RecordTime(a.ToTime)),
-		Readable: rangeJSON(a.Readable), ReadAgain: rangeJSON(a.ReadAgain), InDoubt: rangeJSON(a.InDoubt), Doubt: a.Doubt,
+	out := jsonBackfill{
+		jsonTimedRange: timedRangeJSON(a.Gone, a.GoneRecords, a.FromTime, a.ToTime),
+		Growing:        a.Growing, Merged: a.Merged, Unfollowed: a.Unfollowed,
+		Readable: rangeJSON(a.Readable), ReadAgain: rangeJSON(a.ReadAgain), Doubt: a.Doubt,
 	}
+	if a.CertainRecords > 0 {
+		out.Certain = new(timedRangeJSON(a.Certain, a.CertainRecords, a.FromTime, a.CertainToTime))
+	}
+	if a.InDoubtRecords > 0 {
+		out.InDoubt = &jsonRange{a.InDoubt.From, a.InDoubt.To, a.InDoubtRecords}
+	}
+	return out
+}
+
+func timedRangeJSON(r predictor.OffsetRange, records int64, from, to model.Instant) jsonTimedRange {
+	return jsonTimedRange{jsonRange{r.From, r.To, records}, maybeInstantJSON(view.RecordTime(from)), maybeInstantJSON(view.RecordTime(to))}
 }
 
 // rangeJSON returns nil for an empty range.

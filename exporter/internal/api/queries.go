@@ -72,7 +72,7 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 		return none, err
 	}
 	v := s.View()
-	filter = query.OwnedBy(filter, ownersIn(params), v.LastVerdicts(), v.Owner)
+	filter = query.OwnedBy(filter, ownersIn(params), v.LastVerdicts(), v.Losses("", ""), v.Owner)
 	return query.Check(v.Judged(), s.Now(), within, filter), nil
 }
 

@@ -68,3 +68,26 @@ func TestSkippedRecordsAreLoggedWhenTheyAreDeleted(t *testing.T) {
 		t.Errorf("want one line with the whole range; have\n%s", got)
 	}
 }
+
+func TestRangesWithoutAnAlertGetOneInfoLine(t *testing.T) {
+	var out strings.Builder
+	log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
+	r := predictor.LossRecord{Deleted: predictor.OffsetRange{From: 70, To: 100}, Lost: 30, Uncounted: 30, AtGap: true}
+	want := func(lines int, text string) {
+		t.Helper()
+		out.Reset()
+		log.Update([]predictor.LossRecord{r})
+		if strings.Count(out.String(), "\n") != lines || !strings.Contains(out.String(), text) {
+			t.Errorf("want %d lines with %q, have:\n%s", lines, text, &out)
+		}
+	}
+	want(1, `INFO msg="Records were deleted after the offset of a consumer group had expired"`)
+	r.Deleted.To, r.Lost, r.Uncounted, r.AtGap = 120, 50, 50, false
+	want(0, "")
+	r.Uncounted = 0 // The group has returned.
+	want(1, `WARN msg="Consumer group lost records"`)
+	r.JumpedTo, r.Readable = 200, predictor.OffsetRange{From: 120, To: 200}
+	want(1, `INFO msg="Consumer group has passed offsets that it may not have read"`)
+	r.Readable = predictor.OffsetRange{}
+	want(0, "")
+}

@@ -77,6 +77,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	}
 	if name != "" { // an empty name would match all
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses, page.Cards)
+		page.Losses.AllURL += "?group=" + url.QueryEscape(name)
 	}
 	if watched && group.Kind != model.KindExternal {
 		page.Members = memberListOf(group)
@@ -84,7 +85,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	read := topicsOf(groups)
 	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: filter{Group: name}, harmless: true}.url())
 	code := http.StatusOK
-	if page.Missing != "" {
+	if page.Missing != "" && len(page.Losses.Rows) == 0 {
 		code = http.StatusNotFound
 	}
 	p.render(w, req, s.Login(), code, "group.html", page)

@@ -43,8 +43,10 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	}
 	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
 	named, _ := splitGroups(filter{Group: q.Group, Topic: q.Topic, Owner: q.Owner}.groupsOf(s), apart)
-	// The losses of an abandoned group grow with every deletion, and would always be the latest.
-	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic, q.owners()...), func(r predictor.LossRecord) bool { return apart[r.Group] })
+	// The losses of an abandoned group grow with every deletion, and would always be the latest. So do those after an expiry.
+	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic, q.owners()...), func(r *predictor.LossRecord) bool {
+		return apart[r.Group] || r.OnlyListed() || r.Uncounted > 0
+	})
 	tiles := tilesOf(q, inUse)
 	inUse, abandoned = q.withSeverity(inUse), q.withSeverity(abandoned)
 	otherFindings := q

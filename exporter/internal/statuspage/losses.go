@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -21,9 +21,13 @@ const (
 
 // lossTable is the data of losses.html.
 type lossTable struct {
-	Rows    []lossRow
-	More    int
-	Rewinds []rewind
+	Rows []lossRow
+	// More counts the records that are left out, and MoreGone their offsets to backfill. AllURL lists them all.
+	More       int
+	MoreGone   string
+	AllURL     string
+	Incomplete bool
+	Rewinds    []rewind
 }
 
 // rewind is the command that moves a group back on all its topics.
@@ -34,57 +38,68 @@ type rewind struct {
 
 type lossRow struct {
 	predictor.LossAccount
-	At                               displayTime
-	Group, Topic                     string
-	GroupURL, URL                    string
-	Partition                        int32
-	Evidence                         string
-	Backfill, Skipped                string // These are numbers of records.
-	SkippedRange                     predictor.OffsetRange
-	From, To, ReadableUntil          displayTime
-	MaybeRead, Expired, TopicDeleted bool
-	Uncertain                        bool // All offsets to backfill are in doubt.
-	HowToTell                        string
+	At                                 displayTime
+	Group, Topic                       string
+	GroupURL, URL                      string
+	Partition                          int32
+	Evidence                           string
+	Backfill, MaybeGone, Skipped       string // These are numbers of records.
+	SkippedRange, GoneInDoubt          predictor.OffsetRange
+	From, CertainTo, To, ReadableUntil displayTime
+	MaybeRead, Expired, TopicDeleted   bool
+	HowToTell                          string
 }
 
 // howToTell has, for each doubt, the sentences that follow the range of offsets that are in doubt.
 var howToTell = map[predictor.LossDoubt]string{
 	predictor.DoubtTopicDeleted:  "The group kept up until the topic was deleted, and has probably read them.",
-	predictor.DoubtUnwatched:     "The group may have caught up while the exporter could not watch it. If it did not, its consumers have logged an offset reset.",
-	predictor.DoubtReadOrSkipped: "The group skipped them if its auto.offset.reset is latest, and read them otherwise.",
-	predictor.DoubtResetUnproven: "A job with its own checkpoint has ignored the reset, and skipped them if its auto.offset.reset is latest. Any other consumer has read them.",
+	predictor.DoubtUnwatched:     "The group may have read them while the exporter could not watch it. If it did not, its consumers have logged an offset reset.",
+	predictor.DoubtReadOrSkipped: "The group has skipped some or all of them, unless its auto.offset.reset is earliest.",
+	predictor.DoubtResetUnproven: "A tool may have reset the group. A job with its own checkpoint ignores that, and has skipped them " +
+		"unless its auto.offset.reset is earliest. Any other consumer has read them.",
 	predictor.DoubtRewindPending: "The offsets in Kafka were moved back, but the consumer has not committed since. " + wording.CheckpointNote,
-	predictor.DoubtRewindUnproven: "The offsets in Kafka were moved back, but the next commit lay beyond this range. " +
-		"A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started.",
+	predictor.DoubtRewindUnproven: "The offsets in Kafka were moved back, but no commit shows that the group read these. " +
+		"A job with its own checkpoint ignores a rewind. The consumer's log has the offset at which it started.",
 	predictor.DoubtRewindUnknown: "An older exporter saw a rewind, but did not record how far it went. The consumer's log shows where it started.",
 }
 
-func newLossRow(r predictor.LossRecord) lossRow {
+func newLossRow(r *predictor.LossRecord) lossRow {
 	a := r.Account()
 	return lossRow{
 		LossAccount: a, At: formatTime(r.At), Evidence: view.Evidence(r),
 		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
-		Backfill: human.Count(a.Gone.Len(), "record"), Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: r.Skipped,
-		From: formatMaybeTime(view.RecordTime(a.FromTime)), To: formatMaybeTime(view.RecordTime(a.ToTime)),
+		Backfill: human.Count(a.CertainRecords, "record"), MaybeGone: human.Count(a.GoneRecords-a.CertainRecords, "record"),
+		Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: r.Skipped,
+		From: formatMaybeTime(view.RecordTime(a.FromTime)), CertainTo: formatRangeEnd(a.CertainToTime), To: formatRangeEnd(a.ToTime),
 		ReadableUntil: formatMaybeTime(r.ReadableUntil),
 		MaybeRead:     r.MaybeRead, Expired: r.Expired, TopicDeleted: r.TopicDeleted,
-		Uncertain: a.InDoubt.Len() > 0 && a.InDoubt.From <= a.Gone.From, HowToTell: howToTell[a.Doubt],
+		GoneInDoubt: predictor.OffsetRange{From: a.InDoubt.From, To: min(a.InDoubt.To, a.Gone.To)}, HowToTell: howToTell[a.Doubt],
 	}
 }
 
+// formatRangeEnd rounds the last timestamp of a range up to a second, so that the range leaves no record out.
+func formatRangeEnd(t model.Instant) displayTime {
+	const second = 1000
+	return formatMaybeTime(view.RecordTime(t.Add((second - model.Millis(t)%second) % second)))
+}
+
 // lossTable formats the first records. It leaves out a rewind command that one of the cards has.
-func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card) lossTable {
-	table := lossTable{More: max(0, len(records)-limit)}
-	var groups []string
-	for _, r := range records[:len(records)-table.More] {
-		groups = appendNew(groups, r.Group)
+func (s scene) lossTable(records []*predictor.LossRecord, limit int, cards []card) lossTable {
+	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete("")}
+	shown := records[:len(records)-table.More]
+	for _, r := range shown {
 		table.Rows = append(table.Rows, newLossRow(r))
 	}
-	for _, group := range groups {
-		steps := wording.ResetSteps(verdict.RewindOf(group, s.Report.Losses))
+	var moreGone int64
+	for _, r := range records[len(shown):] {
+		moreGone += r.Account().GoneRecords
+	}
+	table.MoreGone = human.Count(moreGone, "offset")
+	for _, reset := range s.Rewinds(shown) {
+		steps := wording.ResetSteps(reset)
 		command := steps.Commands()
-		if command != "" && !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
-			table.Rewinds = append(table.Rewinds, rewind{nameText(group), steps})
+		if !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
+			table.Rewinds = append(table.Rewinds, rewind{nameText(reset.Group), steps})
 		}
 	}
 	return table
@@ -126,7 +141,7 @@ func newLossHelp(f predictor.Forecast, external bool) *lossHelp {
 	}
 	s.Choices = []string{fmt.Sprintf("If restarted with auto.offset.reset=earliest, it resumes at offset %s and skips nothing else.", human.Int(start))}
 	if end, ok := f.Inputs.End.Get(); ok && end > start {
-		s.Choices = append(s.Choices, fmt.Sprintf("With latest, it also skips %s still in the log.", human.Count(end-start, "offset")))
+		s.Choices = append(s.Choices, fmt.Sprintf("Otherwise it also skips up to %s still in the log.", human.Count(end-start, "offset")))
 	}
 	return s
 }

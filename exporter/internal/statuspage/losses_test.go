@@ -14,7 +14,7 @@ import (
 )
 
 // withLosses reports a loss for each group, the latest first. The group "old" is abandoned, "sink" may have skipped
-// records, and "scaled" may have caught up while no exporter watched it. "late" was rewound after a further deletion, and
+// records, and "scaled" may have read them while no exporter watched it. "late" was rewound after a further deletion, and
 // "upgraded" under an older exporter.
 func withLosses(t *testing.T, groups []string, test func(get func(path string) string)) {
 	synctest.Test(t, func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestASkipThatMayBeReadingIsMarked(t *testing.T) {
 func TestALossThatMayBeCatchingUpIsMarked(t *testing.T) {
 	withLosses(t, []string{"scaled"}, func(get func(string) string) {
 		page, api := get("/"), get("/api/v1/losses")
-		for _, want := range []string{"uncertain: possibly none", "may have caught up while the exporter could not watch it", "uncertain: 20 records or none"} {
+		for _, want := range []string{"uncertain: possibly none", "may have read them while the exporter could not watch it", "uncertain: 20 records or none"} {
 			if !strings.Contains(page, want) {
 				t.Errorf("the page lacks %q", want)
 			}
@@ -107,10 +107,11 @@ func TestLossesAreFoundByGroupIDOrLabelValue(t *testing.T) {
 func TestEveryOutputHasTheWholeBackfill(t *testing.T) {
 	withLosses(t, []string{"late", "upgraded"}, func(get func(string) string) {
 		for path, phrases := range map[string][]string{
-			"/group?name=late":              {"Backfill offsets 1,092 to 1,483,", "rewound to offsets 1,484 to 1,999."},
+			"/group?name=late":              {"Backfill offsets 1,092 to 1,178,", "missed them, backfill offsets 1,179 to 1,483 ", "rewound to offsets 1,484 to 1,999."},
 			"/api/v1/losses?group=late":     {`"deleted":{"from":1092,"to":1179,"records":87`, `"backfill":{"from":1092,"to":1484,"records":392`, `"growing":false`},
-			"/api/v1/check":                 {`"backfill_records":392`, "By now, up to 392 are gone."},
-			"/group?name=upgraded":          {"Backfill offsets 1,092 to 1,699,", "can still grow", "did not record how far it went"},
+			"/api/v1/losses":                {`"certain":{"from":1092,"to":1179,"records":87`, `"in_doubt":{"from":1179,"to":1484,"records":305},"doubt":"read_or_skipped"`},
+			"/api/v1/check":                 {`"backfill_records":392,"backfill_records_in_doubt":305`, "By now, up to 392 are gone."},
+			"/group?name=upgraded":          {"Backfill offsets 1,092 to 1,178,", "backfill offsets 1,179 to 1,699 ", "Each deletion can add", "did not record how far it went"},
 			"/api/v1/losses?group=upgraded": {`"doubt":"rewind_unknown"`},
 		} {
 			body := get(path)
@@ -128,6 +129,49 @@ func TestAGroupThatIsNotRequiredGetsNoAllClear(t *testing.T) {
 		page := get("/group?name=console-consumer-1")
 		if !strings.Contains(page, `<p class="left">not required</p>`) || strings.Contains(page, "card level-safe") {
 			t.Errorf("want a card that says \"not required\", and is not green:\n%s", page)
+		}
+	})
+}
+
+// The group has expired long ago, and has lost records on more partitions than its page shows.
+func TestTheAccountOfAnExpiredGroup(t *testing.T) {
+	at := func(second, milli int) model.Instant {
+		return model.InstantOf(time.Date(1999, 12, 1, 3, 48, second, milli*1e6, time.UTC))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+			report := &predictor.Report{At: now, DroppedLosses: []predictor.DroppedLosses{{Topic: "orders", At: now}}}
+			for partition := range int32(2100) {
+				report.Losses = append(report.Losses, predictor.LossRecord{
+					Group: "retired", Topic: "orders", Partition: partition, At: now, Updated: now, Unfollowed: true,
+					Deleted: predictor.OffsetRange{From: 10, To: 50}, Lost: 40, Uncounted: 40, FromTime: at(10, 900), ToTime: at(55, 668),
+				})
+			}
+			return report
+		}
+		r.Start()
+		synctest.Wait()
+		get := func(path string) string { return r.Get(path).Body.String() }
+		for path, phrases := range map[string][]string{
+			"/group?name=retired": {
+				"Backfill offsets 10 to 49,", "03:48:10 UTC", "03:48:56 UTC", "no longer followed", "timestamps are in order",
+				"leaves out 2,050 older loss records, with 82,000 offsets", "api/v1/losses?group=retired", "This list is incomplete",
+			},
+			"/api/v1/losses": {`"partition":2099`, `"unfollowed":true`, `"incomplete":true`, "03:48:55.668"},
+			"/api/v1/check":  {`"exit":0`, `"risks":[]`, `"partition":2099,"from":10,"to":50,"records":40`, `"losses_incomplete":true`},
+		} {
+			body := get(path)
+			for _, phrase := range phrases {
+				if !strings.Contains(body, phrase) {
+					t.Errorf("%s lacks %q", path, phrase)
+				}
+			}
+		}
+		for _, path := range []string{"/", "/api/v1/check?group=other"} {
+			if strings.Contains(get(path), "retired") {
+				t.Errorf("%s names the group", path)
+			}
 		}
 	})
 }

@@ -27,7 +27,7 @@ func TestLostPairShowsDeletedRange(t *testing.T) {
 		for _, want := range []string{
 			"Offsets 4 to 9, 6 offsets, were deleted before the group read them",
 			"with auto.offset.reset=earliest, it resumes at offset 10",
-			"With latest, it also skips 90 offsets",
+			"Otherwise it also skips up to 90 offsets",
 			"--group &#39;reports&#39; --topic orders --reset-offsets --shift-by 0 --dry-run",
 		} {
 			if !strings.Contains(strings.ToLower(page), strings.ToLower(want)) {

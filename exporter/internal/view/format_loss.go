@@ -8,7 +8,7 @@ import (
 )
 
 // Evidence returns "observed" or "inferred".
-func Evidence(r predictor.LossRecord) string {
+func Evidence(r *predictor.LossRecord) string {
 	if r.Inferred {
 		return "inferred"
 	}
@@ -17,8 +17,8 @@ func Evidence(r predictor.LossRecord) string {
 
 // RewindCommand returns a dry run that moves the group back to the skipped records of one partition, or "" if none
 // are left or Kafka does not store the group's offsets.
-func RewindCommand(r predictor.LossRecord) string {
-	if r.Readable.Len() == 0 || r.External {
+func RewindCommand(r *predictor.LossRecord) string {
+	if r.Skipped.Len() == 0 || r.Readable.Len() == 0 || r.External {
 		return ""
 	}
 	return fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic %s:%d --reset-offsets --to-offset %d --dry-run`,

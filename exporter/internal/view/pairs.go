@@ -2,6 +2,7 @@ package view
 
 import (
 	"math"
+	"slices"
 
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -64,14 +65,36 @@ func (v *View) judgedReport() *predictor.Report {
 
 // Losses returns the loss records of a group on a topic, newest first. An empty name matches all, and so does an
 // empty list of owners.
-func (v *View) Losses(group, topic string, owners ...string) (out []predictor.LossRecord) {
+func (v *View) Losses(group, topic string, owners ...string) (out []*predictor.LossRecord) {
 	if v.Report == nil {
 		return nil
 	}
-	for _, r := range v.Report.Losses {
+	for i := range v.Report.Losses {
+		r := &v.Report.Losses[i]
 		named := (group == "" || r.Group == group || LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic)
-		if named && len(out) < predictor.MaxLossRecords && v.IsOwnedBy(owners, r.Group, r.Topic) {
+		if named && v.IsOwnedBy(owners, r.Group, r.Topic) {
 			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// LossesIncomplete reports whether loss records of a topic were dropped, because there were too many. An empty name matches all.
+func (v *View) LossesIncomplete(topic string) bool {
+	isOfTopic := func(d predictor.DroppedLosses) bool { return topic == "" || d.Topic == topic }
+	return v.Report != nil && slices.ContainsFunc(v.Report.DroppedLosses, isOfTopic)
+}
+
+// Rewinds returns the rewind of each group that has one of these losses and can still read what it skipped, in their order.
+func (v *View) Rewinds(losses []*predictor.LossRecord) (out []verdict.Reset) {
+	if len(losses) == 0 {
+		return nil
+	}
+	unlisted := verdict.Rewinds(v.Verdicts, v.Report.Losses)
+	for _, r := range losses {
+		if rewind, found := unlisted[r.Group]; found {
+			out = append(out, rewind)
+			delete(unlisted, r.Group)
 		}
 	}
 	return out

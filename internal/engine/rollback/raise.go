@@ -131,8 +131,10 @@ func skipsAtStake(p *Poll, topic string) []string {
 	var ranges []string
 	for i := range p.Report.Losses {
 		loss := &p.Report.Losses[i]
-		readable := loss.Account().Readable
-		if loss.Topic == topic && readable.Len() > 0 && !p.Readers.Of(p.Snapshot, loss.Group, topic).Exempt() {
+		if loss.Topic != topic {
+			continue
+		}
+		if readable := loss.Account().Readable; readable.Len() > 0 && !p.Readers.Of(p.Snapshot, loss.Group, topic).Exempt() {
 			ranges = append(ranges, fmt.Sprintf("offsets %s to %s of partition %d (group %s)",
 				human.Int(readable.From), human.Int(readable.To-1), loss.Partition, human.Escape(loss.Group)))
 		}

@@ -50,6 +50,10 @@ func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 	if len(lower.Partitions) == 0 {
 		s.Unknown = append(s.Unknown, "the topic is not watched")
 	}
+	mayHideSkip := func(d predictor.DroppedLosses) bool { return d.Topic == topic && d.UnreadTo > 0 }
+	if slices.ContainsFunc(p.Report.DroppedLosses, mayHideSkip) {
+		s.Unknown = append(s.Unknown, "the list of skipped records is incomplete")
+	}
 	// UnknownGroups are the groups for which it is unknown which partitions they read, so each might read this topic.
 	for group, reason := range p.Report.UnknownGroups {
 		if p.Readers.Of(p.Snapshot, group, topic).Exempt() {

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 const (
@@ -45,6 +46,20 @@ func TestFromRaiseToRollback(t *testing.T) {
 	if c.run(hour); c.changes != 2 || len(c.tracker.Save()) != 0 {
 		t.Errorf("%d changes, and %s is left", c.changes, c.tracker.Save())
 	}
+}
+
+func TestADroppedSkipHoldsTheRollbackUntilRetentionHasPassedIt(t *testing.T) {
+	c := atRisk(t)
+	c.setAge(2 * day)
+	c.predictor.Recall(predictor.Memory{DroppedLosses: []predictor.DroppedLosses{{Topic: orders.Topic, TopicID: c.id, At: c.now, UnreadTo: 20}}})
+	c.want("", wouldLose)
+	c.recover("", "the list of skipped records is incomplete")
+	c.edit = func(s *model.Snapshot) {
+		p := s.Partitions[orders]
+		p.LogStart = model.ReadAt[model.Offset](20, c.now)
+		s.Partitions[orders] = p
+	}
+	c.recover(inherit, "safe again")
 }
 
 func TestTheCommandRestoresValueAndSource(t *testing.T) {

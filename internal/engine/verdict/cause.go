@@ -142,7 +142,8 @@ func (d *diagnosis) ratesAreKnown(f *predictor.Forecast) bool {
 // hasJustResumed reports whether the group has only just started to read again: its members have returned since the
 // last verdict, or its committed offset has advanced in this poll while the forecast f still calls it stalled.
 func (d *diagnosis) hasJustResumed(f *predictor.Forecast) bool {
-	if d.previousCause() == NoMembers && d.snapshot.Groups[d.group].HasMembers() {
+	hadNoMembers := slices.ContainsFunc(d.previous, func(a Alert) bool { return a.state.Cause == NoMembers })
+	if hadNoMembers && d.snapshot.Groups[d.group].HasMembers() {
 		return true
 	}
 	return f.State == model.Known(predictor.Stalled) && d.hasJustAdvanced(f)

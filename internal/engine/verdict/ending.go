@@ -86,7 +86,8 @@ func (s *situation) renewalIsUnproven(f *predictor.Forecast) bool {
 
 // isBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
 func isBelowLogStart(f *predictor.Forecast) bool {
-	backlogWasDeleted := hasUncommittedBacklog(f) && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
+	mustReadWithoutOffset := hasUncommittedBacklog(f) || f.FirstUnread.IsKnown() && f.ExpiredUnread.IsKnown()
+	backlogWasDeleted := mustReadWithoutOffset && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
 	return StatusOf(f).Expected() && (f.State == model.Known(predictor.Lost) || backlogWasDeleted)
 }
 

@@ -20,7 +20,8 @@ func (e *evaluation) indexLosses() {
 	e.groupLosses = map[string]lossList{}
 	for i := range e.report.Losses {
 		loss := &e.report.Losses[i]
-		if e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.readers.WarnsOfSkip(loss) {
+		hasGrownLately := e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
+		if hasGrownLately && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss) {
 			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
 		}
 	}
@@ -49,10 +50,16 @@ func (s *situation) isRecent(loss *predictor.LossRecord) bool {
 	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss
 }
 
-// isCurrent reports whether a loss is recent, or the group has not moved past it.
+// isCurrent reports whether a loss is recent, or the group has not moved past it. The partitions of one skip may commit minutes
+// apart, so a loss that the open page for a skip has counted stays current.
 func (s *situation) isCurrent(loss *predictor.LossRecord) bool {
-	return s.isRecent(loss) || s.hasNotMovedPast(loss)
+	hasCountedIt := func(a Alert) bool {
+		return reportsSkip(a) && a.state.Since.Sub(loss.Updated).Duration() < threshold.RecentLoss
+	}
+	return s.isRecent(loss) || s.hasNotMovedPast(loss) || slices.ContainsFunc(s.previous, hasCountedIt)
 }
+
+func reportsSkip(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
 
 // hasNotMovedPast reports whether the group's committed offset is still below the end of a loss's deleted records, or
 // the group has a backlog on that partition and has never committed there.
@@ -63,7 +70,8 @@ func (s *situation) hasNotMovedPast(loss *predictor.LossRecord) bool {
 	}
 	f := s.pairs[i]
 	atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < loss.Deleted.To
-	return atGap || hasUncommittedBacklog(f)
+	expiredAtGap := f.ExpiredUnread.IsKnown() && loss.AtGap
+	return atGap || expiredAtGap || hasUncommittedBacklog(f)
 }
 
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
@@ -76,7 +84,6 @@ func (s *situation) lostBeforeDue() bool {
 // alert that is still firing.
 func (s *situation) hasSkipped() bool {
 	isRecentSkip := func(loss *predictor.LossRecord) bool { return loss.Skip().WasSuspected && s.isRecent(loss) }
-	reportsSkip := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
 	return slices.ContainsFunc(s.losses, isRecentSkip) || slices.ContainsFunc(s.previous, reportsSkip)
 }
 

@@ -21,6 +21,9 @@ type Reset struct {
 	// Shifted lists, by topic, the partitions whose offsets must be moved to the log start if they are below it. That is right
 	// at any time. It covers all that have an offset, because more may fall below the log start before someone acts.
 	Shifted []TopicPartitions
+
+	// outOfRange has the committed offsets that are below the log start.
+	outOfRange map[model.PartitionKey]model.Offset
 }
 
 // TopicPartitions names some partitions of a topic, in ascending order.
@@ -33,17 +36,28 @@ type TopicPartitions struct {
 // IsEmpty reports whether the reset moves nothing.
 func (r Reset) IsEmpty() bool { return len(r.Offsets) == 0 && len(r.Shifted) == 0 }
 
-// RewindOf returns the reset that moves a group back to the first record that it skipped on each partition, on all
-// topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
-// stored outside Kafka.
-func RewindOf(group string, losses []predictor.LossRecord) Reset {
-	var own lossList
+// Rewinds returns, by group, the reset that moves it back to the first record that it skipped on each partition, on all
+// topics. A group is missing if it has no such record in the log, or stores its offsets outside Kafka.
+func Rewinds(verdicts []Verdict, losses []predictor.LossRecord) map[string]Reset {
+	skips := map[string]lossList{}
 	for i := range losses {
-		if losses[i].Group == group {
-			own = append(own, &losses[i])
+		if loss := &losses[i]; loss.Skip().OffersRewind() && !loss.External {
+			skips[loss.Group] = append(skips[loss.Group], loss)
 		}
 	}
-	return Reset{Group: group}.withRewind(own)
+	rewinds := map[string]Reset{}
+	for i := range verdicts {
+		for _, a := range verdicts[i].Alerts {
+			// A message also covers the partitions on which the group has yet to commit after its skip.
+			if planned := a.Decision.Plan.Reset; planned.IsRewind && skips[planned.Group] != nil {
+				rewinds[planned.Group] = planned
+			}
+		}
+	}
+	for group, own := range skips {
+		rewinds[group] = Reset{Group: group, Offsets: rewinds[group].Offsets}.withRewind(own)
+	}
+	return rewinds
 }
 
 // withRewind returns a copy of r that also moves the group back to the records that it has skipped and can still read.
@@ -59,6 +73,12 @@ func (r Reset) withRewind(losses lossList) Reset {
 			offsets[partition] = loss.Skipped.From
 		}
 		r.IsRewind = true
+	}
+	// The consumer may have skipped on these partitions too, and commit that before someone acts. A shift would then do nothing.
+	for partition, committed := range r.outOfRange {
+		if _, listed := offsets[partition]; r.IsRewind && !listed {
+			offsets[partition] = committed
+		}
 	}
 	r.Offsets = offsets
 	return r.withoutNeedlessShifts()
@@ -113,7 +133,7 @@ func (g *groupResets) of(group string) Reset {
 	if g.last != nil && g.last.Group == group {
 		return *g.last
 	}
-	g.last = &Reset{Group: group, Offsets: map[model.PartitionKey]model.Offset{}}
+	g.last = &Reset{Group: group, Offsets: map[model.PartitionKey]model.Offset{}, outOfRange: map[model.PartitionKey]model.Offset{}}
 	first := sort.Search(len(g.verdicts), func(i int) bool { return g.verdicts[i].Group >= group })
 	for v := first; v < len(g.verdicts) && g.verdicts[v].Group == group; v++ {
 		g.addTopic(&g.verdicts[v])
@@ -140,6 +160,9 @@ func (g *groupResets) addTopic(v *Verdict) {
 			needsShift = needsShift || f.ExpiredOffset.IsKnown()
 		} else if isBelow {
 			needsShift = true
+			if canReset(&f) {
+				g.last.outOfRange[f.Key.PartitionKey] = f.Position.Or(0)
+			}
 		}
 	}
 	if !needsShift {
@@ -162,10 +185,10 @@ func (g *groupResets) missingOffset(f *predictor.Forecast) (offset model.Offset,
 }
 
 // canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
-// outside Kafka, nor for share groups and streams groups, which have their own tools.
+// outside Kafka, nor for share groups, which have their own tool.
 func canReset(f *predictor.Forecast) bool {
 	kind := f.Inputs.GroupKind
-	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
+	return kind != model.KindExternal && kind != model.KindShare
 }
 
 // toFirstUnconsumed returns the reset that moves a group to its first unread record on each of the given partitions,

@@ -23,11 +23,25 @@ func (r *risks) earliestCondition(accept func(*condition) bool) (first *conditio
 		if !accept(c) {
 			continue
 		}
-		if first == nil || compareConditions(c, first) < 0 {
+		if first == nil || r.compare(c, first) < 0 {
 			first = c
 		}
 	}
 	return first
+}
+
+// compare orders the earlier real deadline first, and then the larger lag.
+func (r *risks) compare(a, b *condition) int {
+	return cmp.Or(compareDeadlines(r.realDeadline(a), r.realDeadline(b)), compareConditions(a, b))
+}
+
+// realDeadline returns the deadline by which c is compared with other risks. A raise by protect postpones a deletion beyond an
+// expiry, which matters unless protect will undo that expiry too.
+func (r *risks) realDeadline(c *condition) model.Maybe[model.Instant] {
+	if r.cover.RestoresOffsets {
+		return c.deadline
+	}
+	return r.protectedDeadline(c)
 }
 
 // highestSeverity returns the highest severity that any partition gives the alert id, and the partitions that give it.
@@ -83,6 +97,9 @@ func (r *risks) leadingCondition(id alertID) *condition {
 // nil if neither is the case.
 func (r *risks) leadingFurtherLoss(id alertID) *condition {
 	furtherLoss := r.earliestCondition(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
+	if id.reason == skippedReason { // The page for a skip is sent only once, so it must have the rewind.
+		furtherLoss = cmp.Or(r.earliestCondition(func(c *condition) bool { return c.id == id && c.risk == Skipped }), furtherLoss)
+	}
 	if furtherLoss == nil {
 		return nil
 	}
@@ -93,7 +110,7 @@ func (r *risks) leadingFurtherLoss(id alertID) *condition {
 		return furtherLoss
 	}
 	if first.risk == OffsetsExpire && furtherLoss.risk == Skipped {
-		return furtherLoss // The page for a skip is sent only once, so it must have the rewind.
+		return furtherLoss
 	}
 	// The committed offsets expire first. That needs its own advice, because a higher retention does not prevent it.
 	if first.risk == OffsetsExpire {
@@ -176,7 +193,7 @@ func (r *risks) deletionIsNear(c *condition) bool {
 // expiresFirst reports whether committed offsets expire, with records unread, before the known deadline of c.
 func (r *risks) expiresFirst(c *condition) bool {
 	return c.deadline.IsKnown() && slices.ContainsFunc(r.conditions, func(other condition) bool {
-		return other.risk == OffsetsExpire && !other.secondary && compareDeadlines(other.deadline, c.deadline) < 0
+		return other.risk == OffsetsExpire && !other.secondary && compareDeadlines(other.deadline, r.realDeadline(c)) < 0
 	})
 }
 

@@ -103,6 +103,7 @@ type Jump struct {
 	Unwatched                  bool // Unwatched is set if no exporter could watch the group at the time.
 	// AfterReset and AfterRewind are set if the consumer may have ignored such a commit by a tool.
 	AfterReset, AfterRewind bool
+	FellShort               bool // FellShort is set if a rewind has left out the skipped offsets.
 }
 
 // threatOf returns the figures for a message about c, one of the risks.
@@ -208,7 +209,7 @@ func lostRecords(s *situation) *LostRecords {
 			lost.Offsets = model.Sum(lost.Offsets, loss.Lost)
 			lost.IsEstimate = lost.IsEstimate || loss.Inferred || loss.TopicDeleted || loss.Lost != loss.Deleted.Len()
 			lost.Recreated = lost.Recreated || loss.TopicDeleted
-			gone = model.Sum(gone, loss.Account().Gone.Len())
+			gone = model.Sum(gone, loss.Account().GoneRecords)
 			deletedAtOnce = model.Sum(deletedAtOnce, loss.Deleted.Len())
 		}
 	}
@@ -228,8 +229,10 @@ func jumpOf(s *situation) *Jump {
 	for _, loss := range s.losses {
 		if skip := loss.Skip(); skip.IsRisk() {
 			jump.Deleted = model.Sum(jump.Deleted, loss.Deleted.Len())
-			jump.Skipped = model.Sum(jump.Skipped, loss.Skipped.Len())
-			jump.Readable = model.Sum(jump.Readable, loss.Readable.Len())
+			readable := loss.Account().Readable
+			jump.Skipped = model.Sum(jump.Skipped, int64(readable.To-loss.Skipped.From))
+			jump.Readable = model.Sum(jump.Readable, readable.Len())
+			jump.FellShort = jump.FellShort || skip.State == predictor.SkipRewoundShort
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
 			jump.Unwatched = jump.Unwatched && skip.State == predictor.SkipUnwatched
 			jump.AfterReset = jump.AfterReset || skip.State == predictor.SkipResetInDoubt

@@ -13,6 +13,12 @@ import (
 // IsOfVisitor reports whether a verdict has alerts that do not page, because its group is a visitor.
 func IsOfVisitor(v *Verdict) bool { return len(v.Alerts) > 0 && v.Alerts[0].state.Visitor }
 
+// IsVisitor reports whether the last verdict on a group and topic was that of a visitor, or of one of Kafka's tools.
+func (j *Judge) IsVisitor(group, topic string) bool {
+	v := find(j.last, key{group, topic})
+	return v != nil && (IsOfVisitor(v) || v.Requirement == ExemptByName)
+}
+
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.
 func (s *situation) isVisitor() bool {
 	if s.cover.Matched || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {

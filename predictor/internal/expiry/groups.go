@@ -17,7 +17,7 @@ import (
 //
 //   - Listed: the last poll returned the group. A group in any other state becomes listed when a poll returns it.
 //   - Expired: the group vanished when its offsets may have expired. After reportFor it is gone.
-//   - Gone: the group is no longer reported. ForgetGone drops it goneFor after it vanished.
+//   - Gone: the group is no longer reported. ForgetGone drops it goneFor after it vanished, at the earliest.
 //   - Deleted: the group vanished before its offsets could expire. It is dropped after recentPolls.
 //   - Restored: the group is known only from a checkpoint. Revive and KeepExpired can make it expired.
 //
@@ -310,11 +310,11 @@ func (gs *Groups) MarkRemovedByCoordinator(name string) {
 // gs.saved, where the field Gone is the time of its expiry.
 func (gs *Groups) Gone(name string) bool { return gs.saved[name].Gone != 0 }
 
-// ForgetGone removes and returns the groups that expired too long ago to be expected back.
-func (gs *Groups) ForgetGone(now model.Instant) (names map[string]bool) {
+// ForgetGone removes and returns the groups that expired too long ago to be expected back, except for the followed ones.
+func (gs *Groups) ForgetGone(now model.Instant, followed map[string]bool) (names map[string]bool) {
 	names = map[string]bool{}
 	for name, c := range gs.saved {
-		if c.Gone != 0 && now.Sub(c.Gone) > goneFor {
+		if c.Gone != 0 && now.Sub(c.Gone) > goneFor && !followed[name] {
 			names[name] = true
 			delete(gs.saved, name)
 		}
@@ -380,20 +380,23 @@ type Absence struct {
 	HadMembers  bool          // A poll has seen the group with members.
 	NeverJoined bool          // See Groups.NeverJoined.
 	Created     bool          // The group was created after the previous poll that listed all groups.
-	Expiring    bool          // The group's offsets can expire, and offsets.retention.minutes is known.
+	Retention   model.Millis  // Retention is offsets.retention.minutes, or 0 if it is unknown or does not apply to the group.
 }
 
 // absence returns what the polls before the current one saw of g: when it was last missing or empty, and whether it has
 // been created since the previous complete list of groups.
 func (gs *Groups) absence(g *group) Absence {
-	return Absence{
+	a := Absence{
 		Idle:        g.idleAt,
 		Listed:      gs.previousListing,
 		HadMembers:  g.lastMembersAt.IsKnown(),
 		NeverJoined: g.neverJoined(),
 		Created:     g.createdAt > gs.previousListing,
-		Expiring:    g.canExpire() && gs.policy.retention > 0,
 	}
+	if g.canExpire() {
+		a.Retention = gs.policy.retention
+	}
+	return a
 }
 
 // Retention returns the shortest offsets.retention.minutes of the brokers; 0 if unknown.

@@ -33,7 +33,7 @@ const (
 	lingerDivisor = 10
 )
 
-// goneFor is how long an expired group is remembered, in case it returns.
+// goneFor is how long an expired group is remembered in case it returns, even if its losses are not followed.
 const goneFor = model.Millis(7 * retention.Day)
 
 // The timestamp of the last record that a stopped group has read is found to within offsets.retention.minutes /

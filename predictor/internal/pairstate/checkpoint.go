@@ -37,6 +37,8 @@ type Checkpoint struct {
 	Recoveries    *Recoveries
 	Wait          *Wait
 	ResetUnproven bool
+	Cleared       bool
+	Unfollowed    bool
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -63,6 +65,8 @@ func (q *Pair) Save() Checkpoint {
 		Recoveries:    cloneOf(q.rare().recoveries),
 		Wait:          q.rare().wait.clone(),
 		ResetUnproven: q.ResetUnproven(),
+		Cleared:       q.rare().cleared,
+		Unfollowed:    q.Unfollowed(),
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -120,7 +124,7 @@ func Restore(c Checkpoint) *Pair {
 	}
 	rare := uncommonState{
 		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
-		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven,
+		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, cleared: c.Cleared, unfollowed: c.Unfollowed,
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare

@@ -69,6 +69,38 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	return q.countLoss(Loss{At: at, From: from, To: offset, Lost: max(0, offset-from), Expired: true})
 }
 
+// MarkCleared records that a member has removed the offset, because it was out of range. KafkaJS does that by committing -1.
+func (q *Pair) MarkCleared() { q.editRare().cleared = true }
+
+// Unfollow records that the deletions after the expired offset are of no interest, until the group commits again.
+func (q *Pair) Unfollow() { q.editRare().unfollowed = true }
+
+// Unfollowed reports whether Unfollow applies.
+func (q *Pair) Unfollowed() bool { return q.rare().unfollowed }
+
+// DeletedSinceExpiry returns the offsets after an expired one that are deleted and not counted yet. It counts them only for a
+// group that must read the topic, because most others are retired.
+func (q *Pair) DeletedSinceExpiry(log *history.Log, now model.Instant) []Loss {
+	next := q.remainder.NextToRead(q.offset)
+	from := max(next, q.counter.countedUpTo)
+	mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers()
+	if log.Start() <= from || mayBeMarker || !q.longRemoved(log, now) {
+		return nil
+	}
+	loss := Loss{
+		At: now, From: from, To: log.Start(), Lost: log.Start() - from,
+		Inferred: !q.counter.BelowLogStart(), Expired: !q.rare().cleared, Uncounted: !q.Required(),
+	}
+	if from == next && from-q.offset > maxMarkers {
+		loss.Presumed = from - q.offset
+	}
+	if loss.Uncounted {
+		return q.describe(loss)
+	}
+	q.counter.markCountedUpTo(loss.To)
+	return q.countLoss(loss)
+}
+
 // lastIdleAt returns the time of the last earlier poll at which no member of the group was consuming the topic, or 0 if
 // there was no such poll. poll.Absence.Idle is the last poll at which the group was absent or empty.
 func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
@@ -77,13 +109,16 @@ func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
 		// offsets (PreviousRead) was idle too.
 		return max(poll.Absence.Idle, poll.PreviousRead)
 	}
+	if q.rare().cleared {
+		return max(poll.Absence.Idle, q.readAt) // The group read nothing while it was out of range.
+	}
 	return poll.Absence.Idle
 }
 
 // canHaveExpired reports whether the group's offsets are known to expire, and no member has kept them all the time since
 // this one was last fetched.
 func (q *Pair) canHaveExpired(poll *Poll) bool {
-	return poll.Absence.Expiring && q.lastIdleAt(poll) >= q.readAt
+	return poll.Absence.Retention > 0 && q.lastIdleAt(poll) >= q.readAt
 }
 
 // mayHaveReset reports whether a consumer may have started without a committed offset since the last poll, so that
@@ -97,7 +132,8 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 		return false
 	}
 	if q.Expired() {
-		return true
+		// The reset detector judges a commit that follows soon after a member has cleared the offset.
+		return !q.rare().cleared || q.longRemoved(poll.Partition.Log(), poll.Snapshot.Started)
 	}
 	if !q.HasOffset() {
 		return false
@@ -149,7 +185,9 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	hasRead := q.Assumed() && restart.HasEpoch && restart.Committed <= restart.End
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
-		loss.MaybeRead = restart.MaybeRead()
+		// A member that had cleared its offset would have committed long ago, had it read its backlog.
+		loss.MaybeRead = restart.MaybeRead() && !q.rare().cleared
+		loss.Unwatched = loss.MaybeRead && loss.Lost == 0 && q.isUnwatched(poll)
 	} else if q.HasOffset() {
 		// No poll saw the offset missing and the commit skipped nothing, so there is no sign of a reset.
 		return nil
@@ -162,6 +200,7 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	q.counter.markCountedUpTo(log.Start())
 	q.resets.tracker = nil // The reset detector must not count the same jump again.
 	q.resets.jumped = true
+	q.yieldToDetector()
 	// A group that once had members and now has no protocol type was removed, and then re-created by an operator's tool
 	// that set its offsets. Such a deliberate skip does not page.
 	byOperator := poll.Absence.HadMembers && hasOnlyCommitted(poll.Group) && !q.mayHaveStartedBeforeRestore(poll)
@@ -175,7 +214,7 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 // the offset from, which the group was to read next, to the log start. It is not added to the counters.
 func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	to := max(from, poll.Partition.Log().Start())
-	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed()}
+	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && !q.rare().cleared}
 	// A single deleted offset may be a transaction marker, and a group that purges the log has read what it deletes.
 	if to-from > 1 && !q.purgesLog(poll) {
 		loss.Lost = max(0, to-max(from, q.counter.countedUpTo))

@@ -16,7 +16,7 @@ type Loss struct {
 	From, To model.Offset  // The offsets [From, To) were deleted.
 	Lost     model.Offset  // Lost is how many of the deleted offsets count as unread.
 	Skipped  model.Offset  // Skipped is how many offsets from To on the group jumped over.
-	JumpedTo model.Offset  // JumpedTo is the first commit after the jump. It is set only if Skipped is an estimate.
+	JumpedTo model.Offset  // JumpedTo is the first commit after the jump. Without Skipped, the offsets up to it are only in doubt.
 	FromTime model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
 	// Presumed is how many offsets just before From were taken for markers when they were deleted, but may have been records.
 	Presumed model.Offset
@@ -33,6 +33,7 @@ type Loss struct {
 	Expired        bool // The committed offset had expired.
 	TopicDeleted   bool // The offsets were deleted with their topic.
 	Early          bool // The offsets were not due under the topic's retention.
+	Uncounted      bool // The offset has expired, and the loss is counted only if the group returns.
 	Preexisting    bool // The offsets were deleted before the pair was first seen.
 }
 
@@ -246,6 +247,7 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 		if counted := q.countLoss(loss); counted != nil {
 			losses = append(losses, counted...)
 			q.counter.markCountedUpTo(gap.Start)
+			q.yieldToDetector()
 		}
 		// Setting counter.Last makes the skip page. Without members, an operator has moved the offset on purpose, which
 		// does not page.
@@ -256,8 +258,7 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 	return losses
 }
 
-// countLoss adds a loss to the counters, and returns it with Topic and FromTime (the saved timestamp of the first
-// unread record) filled in. It returns nil if the loss has neither lost nor skipped offsets.
+// countLoss adds a loss to the counters and returns it. It returns nil if the loss has neither lost nor skipped offsets.
 func (q *Pair) countLoss(loss Loss) []Loss {
 	if loss.Lost <= 0 && loss.Skipped == 0 {
 		return nil
@@ -269,6 +270,11 @@ func (q *Pair) countLoss(loss Loss) []Loss {
 	if !loss.MaybeRead {
 		q.counter.Skipped += int64(loss.Skipped)
 	}
+	return q.describe(loss)
+}
+
+// describe returns a loss with its Topic and FromTime, which is the saved timestamp of the first unread record.
+func (q *Pair) describe(loss Loss) []Loss {
 	loss.Topic = q.topic
 	loss.FromTime = model.Instant(q.resets.nextTimestamp) * 1000
 	return []Loss{loss}

@@ -61,6 +61,7 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
 	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
 	q.noteResumeAtEnd(poll)
+	q.noteDoubt(poll)
 	q.noteToolReset(poll)
 	jumpedOver := q.countReturn(poll)
 	if jumpedOver == nil {
@@ -127,7 +128,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.offsetKnown = true
 	q.offsetRemoved = false
 	if q.uncommon != nil {
-		q.uncommon.assumed = false
+		q.uncommon.assumed, q.uncommon.cleared, q.uncommon.unfollowed = false, false, false
 	}
 
 	// These steps compare the new offset with the log end.

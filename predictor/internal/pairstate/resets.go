@@ -63,8 +63,12 @@ func (q *Pair) hasComparableOffset(poll *Poll) bool {
 	if !q.counter.hasBaseline || q.fromEarlierTopic {
 		return false
 	}
-	longRemoved := q.offsetRemoved && poll.Snapshot.Started.Sub(q.readAt) > missingPolls*poll.Partition.Log().Poll()
-	return !longRemoved && !q.sourceHadGap(poll)
+	return !q.longRemoved(poll.Partition.Log(), poll.Snapshot.Started) && !q.sourceHadGap(poll)
+}
+
+// longRemoved reports whether the offset has been missing for longer than a coordinator that is loading may omit it.
+func (q *Pair) longRemoved(log *history.Log, now model.Instant) bool {
+	return q.offsetRemoved && now.Sub(q.readAt) > missingPolls*log.Poll()
 }
 
 // resetReading returns the offsets of a poll in the form that a reset.Tracker needs to detect an offset reset. OldStart
@@ -149,13 +153,17 @@ func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) b
 	return wasReading && now.Sub(state.ActiveAt) <= q.consumer.CommitInterval()+maxObsoleteAge
 }
 
-// resumeTracker returns a copy of the detector's reset.Tracker. If there is none, it starts one from the offsets of the
-// pair's last poll and from the recent rises of its committed offset. q.counter.countedUpTo, the offset up to which
-// deletions are accounted for, stands in for the log start of that poll.
+// resumeTracker returns a copy of the detector's reset.Tracker, or a new one if there is none.
 func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	if d.tracker != nil {
 		return *d.tracker
 	}
+	return q.newTracker(log)
+}
+
+// newTracker starts a reset.Tracker from the offsets of the pair's last poll and from the recent rises of its committed
+// offset. q.counter.countedUpTo, the offset up to which deletions are accounted for, stands in for the log start of that poll.
+func (q *Pair) newTracker(log *history.Log) reset.Tracker {
 	last := reset.Reading{At: q.readAt, Start: q.counter.countedUpTo, Committed: q.remainder.NextToRead(q.offset), End: q.offset}
 	// The log end at that poll is known only if the history of the log end reaches back that far.
 	if firstSampleAt, _, ok := log.HighWatermarks().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {

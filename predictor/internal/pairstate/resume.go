@@ -33,8 +33,10 @@ func (q *Pair) noteResumeAtEnd(poll *Poll) {
 	}
 	q.editRare().possibleSkip = &Loss{
 		At: poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: commit.Offset - firstUnread,
-		MaybeRead: true, AutoReset: true, AfterToolReset: afterToolReset, Expired: q.Expired(), Inferred: !q.counter.BelowLogStart(),
+		MaybeRead: true, AutoReset: true, AfterToolReset: afterToolReset, Expired: q.Expired() && !q.rare().cleared,
+		Inferred: !q.counter.BelowLogStart(),
 	}
+	q.addUncounted(q.uncommon.possibleSkip)
 }
 
 // ResetUnproven reports whether a tool may have moved the group to the log start, and the group has not advanced since. A
@@ -69,9 +71,7 @@ func (q *Pair) mayBeToolReset(poll *Poll, commit model.Commit) bool {
 // resumesByAutoReset reports whether a consumer that started before this commit would have applied auto.offset.reset: the
 // earlier polls saw the pair's offset expired or below the log start, and no operator has set the new one.
 func (q *Pair) resumesByAutoReset(poll *Poll, commit model.Commit) bool {
-	hadOffsetOnThisLog := q.offsetKnown && !q.fromEarlierTopic
-	usesConsumerOffsets := q.share == nil && poll.Group.Kind != model.KindExternal
-	if !hadOffsetOnThisLog || !usesConsumerOffsets || isByOperator(poll, commit) {
+	if !q.hadConsumerOffset(poll) || isByOperator(poll, commit) {
 		return false
 	}
 	// An offset is out of range even if all that was deleted after it are transaction markers.
@@ -81,6 +81,11 @@ func (q *Pair) resumesByAutoReset(poll *Poll, commit model.Commit) bool {
 		return q.counter.BelowLogStart() || onlyMarkersDeleted
 	}
 	return q.Expired() && q.canHaveExpired(poll)
+}
+
+// hadConsumerOffset reports whether the pair has or had an offset on this log to which auto.offset.reset applies.
+func (q *Pair) hadConsumerOffset(poll *Poll) bool {
+	return q.offsetKnown && !q.fromEarlierTopic && q.share == nil && poll.Group.Kind != model.KindExternal
 }
 
 // isByOperator reports whether a commit looks like that of Kafka's tools: it has no leader epoch, and its group is
@@ -102,12 +107,15 @@ func (q *Pair) mayHaveRestartedWithBacklog(poll *Poll, firstUnread model.Offset)
 	return wasWithoutMembers || poll.previousPoll().Sub(backlogSince) >= reset.MaxCommitInterval
 }
 
-// takePossibleSkip returns the skip that noteResumeAtEnd has remembered, once the reset detector has judged that jump.
+// takePossibleSkip returns the skip that noteResumeAtEnd or noteDoubt has remembered, once the reset detector has judged that jump.
 func (q *Pair) takePossibleSkip() []Loss {
 	skip := q.rare().possibleSkip
 	if skip == nil || q.JumpUnconfirmed() {
 		return nil
 	}
 	q.uncommon.possibleSkip = nil
-	return q.countLoss(*skip)
+	if !skip.AutoReset && q.pagesForSkipped(*skip) {
+		q.counter.Last = skip.At
+	}
+	return q.describe(*skip)
 }

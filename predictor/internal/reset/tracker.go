@@ -210,7 +210,7 @@ func (t *Tracker) describeAdvance(r Reading) advance {
 		resolution:        t.poll,
 		wasRunning:        t.isRunning(),
 		seenBelowStart:    t.last.belowStart(),
-		unwatched:         r.At.Sub(t.last.At) > t.poll+MaxCommitInterval,
+		unwatched:         IsUnwatched(r.At.Sub(t.last.At), t.poll),
 		endBeforeDeletion: t.endBeforeDeletion,
 	}
 	if t.isSampled(r.At) {
@@ -363,6 +363,14 @@ func (t *Tracker) isRunning() bool {
 	seenWithoutCommit := t.last.At.Sub(t.advancedAt) - t.unseen
 	return seenWithoutCommit <= t.commitTimeout()
 }
+
+// RunsFastEnough reports whether the group was running at the last reading, and can have read that many offsets by now.
+func (t *Tracker) RunsFastEnough(offsets model.Offset, now model.Instant) bool {
+	return t.isRunning() && !t.rate.exceeded(Step{offsets, now.Sub(t.advancedAt)}, t.poll, inferredJumpFactor)
+}
+
+// IsUnwatched reports whether two readings are so far apart that a group may have changed its speed unseen.
+func IsUnwatched(between, poll model.Millis) bool { return between > poll+MaxCommitInterval }
 
 // isSampled reports whether the committed offset is also being fetched between polls: such an extra fetch happened less
 // than one poll interval before now.

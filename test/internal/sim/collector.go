@@ -31,6 +31,10 @@ type Collector struct {
 	Now func() model.Instant
 	// Plain is set if it watches the cluster as it would be without protect.
 	Plain bool
+	// Large is set if the predictor defers lookups from two partitions on, as it otherwise does above 200.
+	Large bool
+	// LossRecords, if positive, replaces predictor.MaxLossRecords.
+	LossRecords int
 
 	last model.Snapshot
 	// unreachable is set if no broker responded to the last poll.
@@ -40,7 +44,13 @@ type Collector struct {
 // NewEngine returns an engine that is set up as that of a running exporter.
 func (c *Collector) NewEngine() *engine.Engine {
 	poll := c.Cluster.Poll
-	forecasts := predictor.New(predictor.Config{Poll: poll, ClockTolerance: Second, PackReports: true, BackgroundLookups: engine.BackgroundLookups})
+	config := predictor.Config{
+		Poll: poll, ClockTolerance: Second, PackReports: true, BackgroundLookups: engine.BackgroundLookups, LossRecords: c.LossRecords,
+	}
+	if c.Large {
+		config.BackgroundLookups = 1
+	}
+	forecasts := predictor.New(config)
 	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.lookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
 }
 

@@ -13,6 +13,12 @@ type Consumer struct {
 	Topic *Topic
 	// Latest is auto.offset.reset=latest; otherwise it is earliest.
 	Latest bool
+	// ByDuration, if positive, is auto.offset.reset=by_duration.
+	ByDuration model.Millis
+	// ClearsOffset is set if it commits -1 when it is out of range, as KafkaJS does.
+	ClearsOffset bool
+	// SilentReset is set if a Lazy consumer does not commit the offset to which it was reset.
+	SilentReset bool
 	// Fails is auto.offset.reset=none, with which it stops when its offset is out of range.
 	Fails bool
 	// Checkpoints is set if it starts from offsets of its own, as a Flink job does, and so ignores those in Kafka.
@@ -45,7 +51,7 @@ type Consumer struct {
 	PassedDeleted model.Offset
 	// LostWithTopic counts those of them that were on earlier topics of the same name.
 	LostWithTopic model.Offset
-	// Skipped has, by partition, the missed records that were still in the log, until it is rewound.
+	// Skipped has, by partition, the missed records that were still in the log, until it is rewound to all of them.
 	Skipped map[int]Skip
 	// Repeated counts the records that it had read, and to which CommitOffsets has moved it back.
 	Repeated model.Offset
@@ -75,7 +81,7 @@ type partitionState struct {
 	pastMarker bool
 	// resets is set if it has started without an offset, and has yet to apply auto.offset.reset.
 	resets bool
-	// ignoredCommit is the offset that a tool has committed for a consumer with Checkpoints, until that commits again.
+	// ignoredCommit is the committed offset while the consumer is elsewhere: after a tool's commit with Checkpoints, or a SilentReset.
 	ignoredCommit model.Maybe[model.Offset]
 	gaps          []Gap
 }
@@ -163,7 +169,7 @@ func (c *Consumer) consume(now model.Instant, tick model.Millis) {
 	}
 	for i := range c.Topic.Partitions {
 		if joins {
-			c.Offsets[i] = c.resetOffset(i)
+			c.Offsets[i] = c.resetOffset(i, now)
 		}
 		if !c.Ignored[i] {
 			c.consumePartition(i, n*c.share(i, now), now)
@@ -172,11 +178,16 @@ func (c *Consumer) consume(now model.Instant, tick model.Millis) {
 }
 
 // resetOffset returns where auto.offset.reset puts it.
-func (c *Consumer) resetOffset(partition int) model.Offset {
-	if c.Latest {
-		return c.Topic.Partitions[partition].Log.End()
+func (c *Consumer) resetOffset(partition int, now model.Instant) model.Offset {
+	p := c.Topic.Partitions[partition]
+	switch {
+	case c.Latest:
+		return p.Log.End()
+	case c.ByDuration > 0:
+		isRecent := func(i int) bool { return p.Timestamp(p.Log.Start()+model.Offset(i)) >= now.Add(-c.ByDuration) }
+		return p.Log.Start() + model.Offset(sort.Search(int(p.Log.End()-p.Log.Start()), isRecent))
 	}
-	return c.Topic.Partitions[partition].Log.Start()
+	return p.Log.Start()
 }
 
 // consumePartition reads up to n records, and commits.
@@ -184,8 +195,14 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	partition, state := c.Topic.Partitions[i], &c.partitions[i]
 	log := partition.Log
 	outOfRange := n > 0 && c.Offsets[i] < log.Start()
+	if outOfRange && c.SilentReset {
+		state.ignoredCommit = model.Known(c.CommittedOffset(i))
+	}
 	if state.resets && !state.committed || outOfRange {
-		c.moveTo(i, c.resetOffset(i), now)
+		c.moveTo(i, c.resetOffset(i, now), now)
+	}
+	if outOfRange && c.ClearsOffset {
+		state.committed = false
 	}
 	state.resets = false
 	read := min(n, log.End()-c.Offsets[i])
@@ -198,7 +215,7 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 		state.recordsRead += records
 		state.readTo, state.byTool = c.CommittedOffset(i), false
 	}
-	if records > 0 || !c.Lazy || outOfRange && state.committed {
+	if records > 0 || !c.Lazy || outOfRange && state.committed && !c.SilentReset {
 		state.committed, state.expired, state.committedAt = true, false, now
 		state.ignoredCommit = model.Maybe[model.Offset]{}
 	}
@@ -210,7 +227,11 @@ func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
 	c.noteGap(partition, to, now)
 	if skipped := c.Skipped[partition]; to < skipped.To {
 		c.Missed -= skipped.To - max(to, skipped.From)
-		delete(c.Skipped, partition)
+		skipped.To = to
+		c.Skipped[partition] = skipped
+		if to <= max(skipped.From, c.Topic.Partitions[partition].Log.Start()) {
+			delete(c.Skipped, partition)
+		}
 	}
 	c.Offsets[partition] = to
 	c.partitions[partition].pastMarker = false

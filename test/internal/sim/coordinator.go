@@ -135,6 +135,7 @@ func (c *Cluster) commitAsTool(consumer *Consumer, partition int, to model.Offse
 		state.ignoredCommit = model.Known(to)
 	} else if !consumer.Running {
 		consumer.moveTo(partition, to, c.Now)
+		state.ignoredCommit = model.Maybe[model.Offset]{}
 	}
 	state.committed, state.expired, state.committedAt, state.byTool = true, false, c.Now, true
 }

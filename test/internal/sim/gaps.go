@@ -11,6 +11,8 @@ import (
 type Gap struct {
 	From, To model.Offset
 	At       model.Instant
+	// Sought is set if a tool has moved the consumer past records that were still in the log.
+	Sought bool
 }
 
 // Gaps returns its gaps on a partition, in ascending order.
@@ -23,7 +25,8 @@ func (c *Consumer) Gaps(partition int) []Gap {
 
 // noteGap updates the gaps for a move of the consumer to an offset.
 func (c *Consumer) noteGap(partition int, to model.Offset, now model.Instant) {
-	gaps := append(c.Gaps(partition), Gap{c.Offsets[partition], to, now})
+	sought := !c.Running && to > c.Topic.Partitions[partition].Log.Start()
+	gaps := append(c.Gaps(partition), Gap{c.Offsets[partition], to, now, sought})
 	for i := range gaps {
 		gaps[i].To = min(gaps[i].To, to)
 	}
@@ -34,4 +37,14 @@ func (c *Consumer) noteGap(partition int, to model.Offset, now model.Instant) {
 func (p *Partition) Timestamp(offset model.Offset) model.Instant {
 	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > offset })
 	return p.batches[next-1].Stamp
+}
+
+// InOrder reports whether the offsets [from, to) have no marker, and the timestamps up to them never fall.
+func (p *Partition) InOrder(from, to model.Offset) bool {
+	for i := 1; i < len(p.batches) && p.batches[i].Offset < to; i++ {
+		if p.batches[i].Stamp < p.batches[i-1].Stamp {
+			return false
+		}
+	}
+	return p.Records(from, to) == to-from
 }

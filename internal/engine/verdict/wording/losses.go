@@ -50,12 +50,14 @@ func pastLossText(d *verdict.Decision) string {
 // jumpCauseText says what came before a jump.
 func jumpCauseText(jump *verdict.Jump) string {
 	switch {
+	case jump.FellShort:
+		return "It was rewound, but not far enough."
 	case jump.AfterRewind:
 		return "It was rewound, but no commit shows that it read there."
 	case jump.AfterReset:
-		return "It was reset, and its next commit was at the log end."
+		return "A tool may have reset it, and its next commit was at the log end."
 	case jump.Unwatched:
-		return "It has reached the log end while the exporter could not watch it."
+		return "It has moved on while the exporter could not watch it."
 	case jump.AfterExpiry:
 		return "Its offsets had reached their expiry, and it has jumped to the log end."
 	}
@@ -63,7 +65,8 @@ func jumpCauseText(jump *verdict.Jump) string {
 }
 
 // jumpText says that the group has either read or skipped the records that its offset has passed, and how to tell.
-func jumpText(jump *verdict.Jump) string {
+func jumpText(d *verdict.Decision) string {
+	jump := d.Threat.Jump
 	readable := ", which can still be read"
 	if jump.Readable < jump.Skipped {
 		readable = ", some of which can still be read"
@@ -71,16 +74,21 @@ func jumpText(jump *verdict.Jump) string {
 	// The log end at the time of the jump is known only to within a poll.
 	rough := roughCount(jump.Skipped)
 	either := "It has either read or skipped about " + rough + singularIfOne(rough, " record", " records") + readable + ". "
+	const howToTell = "If it missed any, its consumers have logged an offset reset."
 	switch {
+	case jump.AfterRewind && !d.Evidence.NeverJoined:
+		return "It has either read or skipped up to " + human.Count(jump.Skipped, "record") + readable + ". Its log shows at which offset it started."
 	case jump.AfterRewind:
 		return either + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
 	case jump.AfterReset:
-		return either + "If it ignored its reset, auto.offset.reset=latest has skipped them."
-	case jump.Unwatched:
+		return either + "If it ignored a reset, it has skipped them unless auto.offset.reset is earliest."
+	case jump.Unwatched && jump.Deleted > 0:
 		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped up to " +
-			human.Count(jump.Skipped, "record") + readable + ". If it missed any, its consumers have logged an offset reset."
+			human.Count(jump.Skipped, "record") + readable + ". " + howToTell
+	case jump.Unwatched:
+		return either + howToTell
 	}
-	return either + "With auto.offset.reset=latest it has skipped them."
+	return either + "It has skipped them unless auto.offset.reset is earliest."
 }
 
 func endOfPageText(d *verdict.Decision) string {

@@ -34,7 +34,7 @@ func what(d *verdict.Decision) []sentence {
 	case verdict.OffsetsExpire, verdict.OffsetsExpired:
 		return []sentence{{figure, expiryText(d)}, {background, expiryEffectText(d)}, {background, deletionBesideText(t)}, lowered}
 	case verdict.Skipped:
-		return []sentence{{loss, jumpText(t.Jump)}, {background, endOfPageText(d)}, lowered}
+		return []sentence{{loss, jumpText(d)}, {background, endOfPageText(d)}, lowered}
 	default:
 		return []sentence{{background, riskText(d)}, lowered}
 	}
@@ -181,6 +181,9 @@ func expiryText(d *verdict.Decision) string {
 	if e.Restored {
 		return "Its committed offsets expire (offsets.retention.minutes), and protect then commits them again."
 	}
+	if d.Risk == verdict.OffsetsExpired && d.Evidence.HasMembers && d.Cause != verdict.Left {
+		return "Its members have no committed offset, so they skip its backlog unless auto.offset.reset is earliest."
+	}
 	if d.Risk == verdict.OffsetsExpired {
 		return "Its committed offsets have expired, so auto.offset.reset=earliest would read the whole log again."
 	}
@@ -201,7 +204,7 @@ func expiryEffectText(d *verdict.Decision) string {
 	if d.Threat.Expiry.HasUnread {
 		skipped = "its unread records"
 	}
-	return sentences("With auto.offset.reset=latest it will then skip "+skipped+"; with earliest it reads the whole log again.", ofCheckpoint)
+	return sentences("It will then skip "+skipped+", unless auto.offset.reset is earliest, which rereads the whole log.", ofCheckpoint)
 }
 
 // expiryWords returns the verb and the time of a coming expiry. An estimated expiry only "may" happen.

@@ -1,0 +1,101 @@
+package pairstate
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/reset"
+)
+
+// If a group's offset may have been invalid before a commit, all that the commit has passed is on the group's account. The
+// detectors say which of that is lost or skipped. This file puts the rest in doubt.
+
+// noteDoubt remembers the offsets that a commit has passed, if the group may have applied auto.offset.reset before it. It must be
+// called before the pair stores the commit.
+func (q *Pair) noteDoubt(poll *Poll) {
+	log := poll.Partition.Log()
+	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
+	hasAdvancedIntoLog := fresh && commit.Offset > q.offset && log.HasOffsets() && commit.Offset >= log.Start()
+	if !hasAdvancedIntoLog || q.rare().possibleSkip != nil {
+		return
+	}
+	from := q.lastKnownPosition()
+	firstReadable := max(from, log.Start())
+	seenInvalid := q.resumesByAutoReset(poll, commit) && (q.counter.BelowLogStart() || q.mayHaveRestartedWithBacklog(poll, firstReadable))
+	invalidUnseen := q.mayHaveBecomeInvalid(poll, from)
+	if !seenInvalid && !invalidUnseen {
+		return
+	}
+
+	now, tracker := poll.Snapshot.At, q.newTracker(log)
+	isUnwatched := invalidUnseen && q.isUnwatched(poll)
+	if !isUnwatched && tracker.RunsFastEnough(commit.Offset-firstReadable, now) {
+		return // The reset detector judges a running group by its rate.
+	}
+	doubt := Loss{At: now, From: firstReadable, To: firstReadable, JumpedTo: commit.Offset, Inferred: true}
+	q.addUncounted(&doubt)
+	if commit.Offset-doubt.From <= maxMarkers {
+		return
+	}
+	needsAlert := isUnwatched && !isByOperator(poll, commit) && !tracker.RunsFastEnough(commit.Offset-from, now)
+	if needsAlert {
+		doubt.Skipped = commit.Offset - firstReadable
+		doubt.MaybeRead, doubt.Unwatched = true, true
+	}
+	q.editRare().possibleSkip = new(doubt)
+}
+
+// addUncounted puts the deleted offsets before a jump in doubt, if they are not counted as lost. A single one may be a marker.
+func (q *Pair) addUncounted(jump *Loss) {
+	if from := max(q.lastKnownPosition(), q.counter.countedUpTo); jump.To-from > 1 {
+		jump.From, jump.Unwatched = from, true
+	}
+}
+
+// lastKnownPosition returns the next offset to read as of the last poll, or of a later reading that showed no jump.
+func (q *Pair) lastKnownPosition() model.Offset {
+	position := q.remainder.NextToRead(q.offset)
+	if tracker := q.resets.tracker; tracker != nil && !tracker.JumpedSince(q.readAt) {
+		return max(position, tracker.Committed())
+	}
+	return position
+}
+
+// mayHaveBecomeInvalid reports whether a group was at risk with a valid offset when it was last seen at a position, and Kafka
+// has since deleted the records there, or may have expired the offset.
+func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position model.Offset) bool {
+	held := q.counter.held
+	wasAtRisk := (held.Losing || held.Urgency != 0) && !q.consumer.State().KeepsUp && !poll.Retired
+	wasValid := q.hadConsumerOffset(poll) && q.HasOffset() && !q.counter.BelowLogStart()
+	if !wasAtRisk || !wasValid {
+		return false
+	}
+	isDeleted := poll.Partition.Log().Start()-position > 1 && !q.purgesLog(poll)
+	return isDeleted || q.canHaveExpired(poll) && q.estimatedExpiry(poll.Absence.Retention) <= poll.Snapshot.At
+}
+
+// estimatedExpiry returns when the offset of a stopped group is due, even if that was far off when it was last seen.
+func (q *Pair) estimatedExpiry(retention model.Millis) model.Instant {
+	if q.Expiry() != 0 {
+		return q.Expiry()
+	}
+	if lastRead := q.LastRead(); lastRead != nil && lastRead.Timestamp != 0 {
+		return lastRead.Timestamp.Add(retention)
+	}
+	return q.consumer.ProgressAt().Add(retention)
+}
+
+// isUnwatched reports whether the offset was last read so long ago that the group may have caught up unseen.
+func (q *Pair) isUnwatched(poll *Poll) bool {
+	return q.HasOffset() && reset.IsUnwatched(poll.Snapshot.Started.Sub(q.readAt), poll.Partition.Log().Poll())
+}
+
+// yieldToDetector must be called when a detector has counted a jump. Only the offsets that it leaves out then stay in doubt.
+func (q *Pair) yieldToDetector() {
+	doubt := q.rare().possibleSkip
+	if doubt == nil {
+		return
+	}
+	doubt.From, doubt.Unwatched = doubt.To, false
+	if !doubt.AutoReset {
+		doubt.Skipped = 0
+	}
+}
