@@ -58,6 +58,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
 	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
 	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},
+	{regexp.MustCompile(`skipped up to ([\d,]+) record`), (*claim).checkSkippedAtMost},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
 	{regexp.MustCompile(`has waited for more than (\d+ \w+)`), (*claim).checkWaited},
 	{regexp.MustCompile(`moved past the gap`), (*claim).checkPastTheGap},
@@ -308,17 +309,38 @@ func (c *claim) checkDeleted() error {
 	return c.checkCount(total)
 }
 
-func (c *claim) checkSkipped() error {
-	var skipped model.Offset
+// skipped counts the records of the consumer's last skips that a commit shows, and those that it has passed up to that commit.
+func (c *claim) skipped() (skipped, passed model.Offset) {
 	for partition, skip := range c.consumer.Skipped {
-		if c.consumer.HasOffset(partition) && c.consumer.CommittedOffset(partition) >= skip.From { // Nothing shows a skip until the next commit.
+		if skip.FirstCommit != 0 || c.consumer.HasOffset(partition) && c.consumer.CommittedOffset(partition) >= skip.To {
 			skipped += skip.To - skip.Jumped
+			passed += max(skip.To, skip.FirstCommit) - skip.Jumped
 		}
 	}
-	if skipped == 0 {
-		return nil // It has read them, which the message allows for.
+	return skipped, passed
+}
+
+// checkSkipped allows for the records that the consumer has read, because the message does.
+func (c *claim) checkSkipped() error {
+	skipped, passed := c.skipped()
+	if skipped == 0 || c.checkCount(passed) == nil {
+		return nil
 	}
 	return c.checkCount(skipped)
+}
+
+// checkSkippedAtMost requires that a bound covers the skipped records that are still in the log.
+func (c *claim) checkSkippedAtMost() error {
+	var readable model.Offset
+	for partition, skip := range c.consumer.Skipped {
+		if c.consumer.CommittedOffset(partition) >= skip.To && skip.FirstCommit != 0 {
+			readable += max(0, skip.To-max(skip.Jumped, c.consumer.Topic.Partitions[partition].Log.Start())-mayBeMarkers)
+		}
+	}
+	if number(c.values[0]) < float64(readable) {
+		return fmt.Errorf("there were over %d", readable)
+	}
+	return nil
 }
 
 // checkWaited accepts any shorter wait than the true one.

@@ -39,12 +39,17 @@ func TestOperatorWhoObeys(t *testing.T) {
 			return judgement{story: story, err: err}
 		case run.operator.rewinds < 1 || !run.operator.readsRunbook:
 			return judgement{promise: "not obeyed in full"}
+		case run.kind == downBriefly:
+			return judgement{promise: downBriefly}
 		case len(run.operator.done) == 0:
 			return judgement{}
 		}
 		return judgement{run.kind, story, run.checkNothingMoreLost()}
 	})
 }
+
+// downBriefly is the kind of story in which a skip must be on the account, but gets no alert to obey.
+const downBriefly = "after the exporter was down for under five minutes"
 
 // obeyedRun is a random story with an operator, and what happened in it.
 type obeyedRun struct {
@@ -147,8 +152,12 @@ func (r *obeyedRun) drawUnattended(failing *restartScript, lostAt model.Millis) 
 		startsAt = max(lostAt, failing.offsetsRetention+sim.Day, 2*failing.retention) + r.duration(sim.Hour, 2*sim.Day)
 	} else {
 		r.kind = "after the exporter was down"
-		r.add(lostAt-sim.Minute/2, "exporter stop")
-		r.add(startsAt+r.duration(sim.Minute, sim.Hour), "exporter start")
+		downAt, upAt := lostAt-sim.Minute/2, startsAt+r.duration(sim.Minute, sim.Hour)
+		r.add(downAt, "exporter stop")
+		r.add(upAt, "exporter start")
+		if upAt-downAt < 5*sim.Minute+defaults.Poll {
+			r.kind = downBriefly
+		}
 	}
 	r.add(startsAt, "read billing %g", r.operator.curedSpeed)
 	r.operator.awayUntil = startsAt + 70*sim.Minute

@@ -14,14 +14,14 @@ import (
 // lossList has some of a report's losses, sorted by topic and partition.
 type lossList []*predictor.LossRecord
 
-// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those have grown within
-// threshold.UnresolvedLoss, or have a skip that goes on warning.
+// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those can still grow, have
+// grown within threshold.UnresolvedLoss, or have a skip that goes on warning.
 func (e *evaluation) indexLosses() {
 	e.groupLosses = map[string]lossList{}
 	for i := range e.report.Losses {
 		loss := &e.report.Losses[i]
-		hasGrownLately := e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
-		if hasGrownLately && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss) {
+		isUnresolved := loss.AtGap || e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
+		if isUnresolved && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss) {
 			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
 		}
 	}

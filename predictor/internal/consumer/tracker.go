@@ -293,6 +293,13 @@ func (t *Tracker) restart(at model.Instant, offset model.Offset) {
 	t.finished = false
 }
 
+// RestartRate starts the measurement of the consumption rate over, unless the consumer keeps up.
+func (t *Tracker) RestartRate() {
+	if !t.keepsUp && t.offsets.len() > 0 {
+		t.restart(t.seenAt, t.offsets.last)
+	}
+}
+
 // rewind records that the committed offset has moved back to the given offset. That ends a stall.
 func (t *Tracker) rewind(at model.Instant, offset model.Offset) {
 	t.restart(at, offset)

@@ -89,6 +89,9 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	for i := range losses {
 		loss := &losses[i]
 		loss.Early = poll.Partition.DeletedEarly() && loss.Lost > 0 && !loss.TopicDeleted
+		if loss.Unwatched && loss.Skipped > 0 {
+			q.consumer.RestartRate() // The group has either jumped or changed its speed.
+		}
 		if committed < loss.From && loss.From <= presumedTo {
 			loss.Presumed = loss.From - committed
 		}

@@ -68,6 +68,8 @@ type Skip struct {
 	From, To model.Offset
 	Jumped   model.Offset // Jumped is where the last of these skips began.
 	At       model.Instant
+	// FirstCommit is the first offset that it has committed since, or 0.
+	FirstCommit model.Offset
 }
 
 // partitionState is what a consumer and its coordinator know of one partition.
@@ -218,6 +220,10 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	if records > 0 || !c.Lazy || outOfRange && state.committed && !c.SilentReset {
 		state.committed, state.expired, state.committedAt = true, false, now
 		state.ignoredCommit = model.Maybe[model.Offset]{}
+		if skip, skipped := c.Skipped[i]; skipped && skip.FirstCommit == 0 {
+			skip.FirstCommit = c.Offsets[i]
+			c.Skipped[i] = skip
+		}
 	}
 }
 

@@ -67,28 +67,34 @@ func jumpCauseText(jump *verdict.Jump) string {
 // jumpText says that the group has either read or skipped the records that its offset has passed, and how to tell.
 func jumpText(d *verdict.Decision) string {
 	jump := d.Threat.Jump
-	readable := ", which can still be read"
+	readable := ", which can still be read. "
 	if jump.Readable < jump.Skipped {
-		readable = ", some of which can still be read"
+		readable = ", some of which can still be read. "
 	}
-	// The log end at the time of the jump is known only to within a poll.
+	// The log end at the time of the jump is known to within a poll, and not at all without one.
 	rough := roughCount(jump.Skipped)
-	either := "It has either read or skipped about " + rough + singularIfOne(rough, " record", " records") + readable + ". "
-	const howToTell = "If it missed any, its consumers have logged an offset reset."
+	about := "about " + rough + singularIfOne(rough, " record", " records") + readable
+	upTo := "up to " + human.Count(jump.Skipped, "record") + readable
+	const (
+		either      = "It has either read or skipped "
+		unless      = "has skipped them unless auto.offset.reset is earliest."
+		loggedReset = "If it missed any, its consumers have logged an offset reset."
+	)
 	switch {
-	case jump.AfterRewind && !d.Evidence.NeverJoined:
-		return "It has either read or skipped up to " + human.Count(jump.Skipped, "record") + readable + ". Its log shows at which offset it started."
+	case jump.FellShort:
+		return either + upTo + "It " + unless
+	case jump.AfterRewind && d.Evidence.NeverJoined:
+		return either + upTo + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
 	case jump.AfterRewind:
-		return either + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
+		return either + upTo + "Its log shows at which offset it started."
 	case jump.AfterReset:
-		return either + "If it ignored a reset, it has skipped them unless auto.offset.reset is earliest."
+		return either + about + "If it ignored a reset, it " + unless
 	case jump.Unwatched && jump.Deleted > 0:
-		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped up to " +
-			human.Count(jump.Skipped, "record") + readable + ". " + howToTell
+		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped " + upTo + loggedReset
 	case jump.Unwatched:
-		return either + howToTell
+		return either + upTo + loggedReset
 	}
-	return either + "It has skipped them unless auto.offset.reset is earliest."
+	return either + about + "It " + unless
 }
 
 func endOfPageText(d *verdict.Decision) string {
