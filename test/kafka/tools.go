@@ -61,14 +61,25 @@ func writeTools(ctx context.Context, folder, version string) error {
 		return err
 	}
 	for script, main := range classes {
+		main = parent + main
+		if script == "kafka-configs.sh" && configToolIsInBroker(version) {
+			main = "kafka.admin.ConfigCommand"
+		}
 		quoted := fmt.Sprintf("%q", append(classArchiveFlags(classPath), log.flag+logFile, "-cp", classPath))
 		text := fmt.Sprintf("#!/bin/sh\nexec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=warning:stderr %s %s \"$@\"\n",
-			strings.Trim(quoted, "[]"), parent+main)
+			strings.Trim(quoted, "[]"), main)
 		if err := os.WriteFile(filepath.Join(folder, script), []byte(text), 0o755); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// configToolIsInBroker reports whether a version is before 4.4, which moved kafka-configs.sh to the jar of the tools.
+func configToolIsInBroker(version string) bool {
+	var major, minor int
+	_, err := fmt.Sscanf(version, "%d.%d", &major, &minor)
+	return err == nil && (major < 4 || major == 4 && minor < 4)
 }
 
 var toolClasses = map[string]string{
