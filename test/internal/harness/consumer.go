@@ -19,6 +19,8 @@ const (
 	FranzGo            Client = "franz"
 	Streams            Client = "streams"             // exactly-once
 	StreamsRepartition Client = "streams-repartition" // the same through a repartition topic, which it purges
+	StreamsKIP1071     Client = "streams1071"         // Streams with group.protocol=streams
+	KafkaJS            Client = "kafkajs"             // needs Suite.StartKafkaJS
 )
 
 // The clients of consumer groups, without and with Kafka Streams.
@@ -27,7 +29,9 @@ var (
 	AllClients   = []Client{JavaClassic, JavaKIP848, Librdkafka, FranzGo, Streams}
 )
 
-func (c Client) isStreams() bool { return c == Streams || c == StreamsRepartition }
+func (c Client) isStreams() bool {
+	return c == Streams || c == StreamsRepartition || c == StreamsKIP1071
+}
 
 // ResetPolicy is a value of auto.offset.reset.
 type ResetPolicy string
@@ -70,6 +74,15 @@ func (c Consumer) Expecting(sequence int64) Consumer {
 	return c
 }
 
+// Resetting returns the consumer with another reset policy.
+func (c Consumer) Resetting(policy ResetPolicy) Consumer {
+	c.reset = policy
+	return c
+}
+
+// Client returns the consumer's library.
+func (c Consumer) Client() Client { return c.client }
+
 // mode selects the loop that a client program runs.
 func (c Consumer) mode() string {
 	switch {
@@ -77,7 +90,7 @@ func (c Consumer) mode() string {
 		return "share"
 	case c.client == JavaAssign:
 		return "assign"
-	case c.client == Streams:
+	case c.client == Streams, c.client == StreamsKIP1071:
 		return "stream"
 	case c.client == StreamsRepartition:
 		return "repartition"
@@ -102,6 +115,9 @@ func (c Consumer) properties(brokers []string) (all []string) {
 		set("fetch.queue.backoff.ms", 20) // the default of 1 s would limit it to one fetch a second
 	} else {
 		set("max.partition.fetch.bytes", c.Buffer)
+	}
+	if c.client == StreamsKIP1071 {
+		set("group.protocol", "streams")
 	}
 	if c.client.isStreams() {
 		set("application.id", c.Group)

@@ -54,6 +54,18 @@ func PythonCommand(t *testing.T) *exec.Cmd {
 	return exec.Command(filepath.Join(venv, "bin", "python"), programFile(t, "consumers.py"))
 }
 
+// nodeCommand installs the pinned KafkaJS, and returns the command that runs its clients. Only the first use downloads it.
+func nodeCommand(t *testing.T) *exec.Cmd {
+	program := programFile(t, "consumers.js")
+	install := exec.CommandContext(t.Context(), "npm", "ci", "--ignore-scripts", "--no-audit", "--no-update-notifier",
+		"--prefer-offline", "--cache="+filepath.Join(kafkatest.CacheDir(t), "npm"))
+	install.Dir = filepath.Dir(program)
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Fatalf("install KafkaJS (needs the Debian packages nodejs and npm): %v\n%s", err, out)
+	}
+	return exec.Command("node", program)
+}
+
 func runPython(t *testing.T, python string, args ...string) []byte {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), python, args...).CombinedOutput()

@@ -13,7 +13,7 @@
 //
 //	gaps.json             the clients' gaps
 //	offsets.jsonl         log start, end and committed offsets, twice a second
-//	java.log, python.log  output of the client programs
+//	java.log, python.log  output of the client programs, and node.log with KafkaJS
 //	NAME.log              log of the exporter NAME
 //	NAME-losses.json      its /api/v1/losses at the end
 //	NAME-metrics.txt      its /metrics at the end
@@ -68,6 +68,7 @@ type Suite struct {
 	options       Options
 	java          *ProcessHost
 	python, franz Host
+	node          Host // It is nil until StartKafkaJS.
 }
 
 // NewSuite starts the client programs and the trace.
@@ -81,6 +82,11 @@ func NewSuite(t *testing.T, kafka *kafkatest.Cluster, o Options) *Suite {
 	return s
 }
 
+// StartKafkaJS starts the program for that client, which needs Node.js and npm. Call it before any subtest runs.
+func (s *Suite) StartKafkaJS() {
+	s.node = StartProcessHost(s.T, nodeCommand(s.T), s.Kafka.Addresses(), s.Path("node.log"))
+}
+
 // Host returns the host that runs a client.
 func (s *Suite) Host(c Client) Host {
 	switch c {
@@ -88,6 +94,8 @@ func (s *Suite) Host(c Client) Host {
 		return s.python
 	case FranzGo:
 		return s.franz
+	case KafkaJS:
+		return s.node
 	}
 	return s.java
 }
@@ -200,8 +208,12 @@ func (s *Suite) AwaitPurge(t *testing.T, g Group) {
 
 // Gaps returns the gaps so far by group, oldest first.
 func (s *Suite) Gaps() map[string][]Gap {
+	gaps := slices.Concat(s.java.Gaps(), s.python.Gaps(), s.franz.Gaps())
+	if s.node != nil {
+		gaps = append(gaps, s.node.Gaps()...)
+	}
 	all := map[string][]Gap{}
-	for _, g := range slices.Concat(s.java.Gaps(), s.python.Gaps(), s.franz.Gaps()) {
+	for _, g := range gaps {
 		all[g.Group] = append(all[g.Group], g)
 	}
 	return all

@@ -2,8 +2,6 @@ package frameworks
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -135,15 +133,10 @@ func (s *scene) awaitOnAllPartitions(value int64, series func(partition int) str
 	}
 }
 
-// paste runs a command in a shell, with --execute in place of --dry-run. Kafka's tool may report an error only in its output.
-func (s *scene) paste(command string) {
+// paste runs a command in a shell, with --execute in place of --dry-run.
+func (s *scene) paste(command string, variables ...string) {
 	s.t.Helper()
-	shell := exec.CommandContext(s.t.Context(), "bash", "-euc", strings.ReplaceAll(command, "--dry-run", "--execute"))
-	shell.Dir = s.dir
-	shell.Env = append(os.Environ(), "PATH="+s.programs.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+s.kafka.Addresses()[0])
-	if out, err := shell.CombinedOutput(); err != nil || strings.Contains(string(out), "Error: ") {
-		s.t.Fatalf("%s: %v\n%s", command, err, out)
-	}
+	harness.Shell{Dir: s.dir, Tools: s.programs.tools, Bootstrap: s.kafka.Addresses()[0]}.Paste(s.t, command, variables...)
 }
 
 // pasteReset runs the steps of an alert, except for a raise of the retention.
