@@ -40,6 +40,7 @@ func skippedRecordsAreDeleted(s *scene) {
 	s.wantBackfillInLog(gone)
 	s.wantBackfillInCheck(gone)
 	s.wantCountedAsLost(lost)
+	s.wantBackfillFromMirror(gone)
 }
 
 // runConsole runs the console consumer until it has committed the log end.
