@@ -7,7 +7,7 @@
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestRestart ./test/verdict/clients       # about 4 minutes
 //
-// It needs Prometheus and whatever package test/internal/harness needs.
+// It needs Prometheus and whatever package test/internal/harness needs. TestRestartAfterDeletion also needs npm.
 //
 // # What is compared
 //
@@ -36,7 +36,11 @@
 //
 // TestRestartAfterDeletion and TestRestartAfterExpiry start a Java consumer with auto.offset.reset=latest
 // after its group has lost its valid offset. They compare the exporter's own verdicts with the consumer's
-// gap, without Prometheus. Each scene has its own quiet topic and its own exporter.
+// gap, without Prometheus. Each scene has its own quiet topic and its own exporter. Some scenes use
+// KafkaJS, or Kafka Streams with group.protocol=streams, which TestRestartOnOlderKafka repeats on Kafka 4.2.
+//
+// TestRestartAfterManyLosses lets one deletion pass 2,100 pairs, and compares the list of losses with what
+// the consumers miss, before and after a restart of the exporter.
 //
 // # Debugging
 //

@@ -28,6 +28,7 @@ func TestRestartAfterDeletion(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	s := newSuite(t, kafkatest.Start(t, kafkatest.Options{}), autoCommit)
+	s.StartKafkaJS()
 	oneThenAll := func(sc *scene) {
 		paged := sc.loseToRetention(smallBacklog, 1, largeBacklog)
 		sc.restartAndSkip()
@@ -47,6 +48,9 @@ func TestRestartAfterDeletion(t *testing.T) {
 		{"just-started-auto", autoCommit, justStarted},
 		{"just-started-manual", manualCommit, justStarted},
 		{"reset-first", autoCommit, resetFirst},
+		{"kafkajs-latest", manualCommit, kafkaJSSkips},
+		{"kafkajs-earliest", manualCommit, kafkaJSReadsFromBeginning},
+		{"streams", autoCommit, streamsGroupIsReset(kafkatest.DefaultVersion)},
 	})
 }
 
@@ -70,6 +74,7 @@ func TestRestartAfterExpiry(t *testing.T) {
 		{"reset-first", autoCommit, resetFirst},
 		{"future-timestamp", autoCommit, futureTimestamp},
 		{"subscribed-then-assigned", autoCommit, subscribedThenAssigned},
+		{"deleted-after-expiry", autoCommit, deletedAfterExpiry},
 	})
 }
 

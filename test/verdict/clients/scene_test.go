@@ -75,7 +75,8 @@ func (s *suite) play(t *testing.T, scripts []script) {
 	for _, script := range scripts {
 		sc := &scene{suite: s, consumer: s.Reader(script.name, harness.JavaClassic, "latest")}
 		sc.consumer.CommitEvery = script.commitEvery
-		sc.producer = s.Kafka.Client(kgo.DefaultProduceTopic(script.name))
+		// KafkaJS cannot read Snappy, which is the default.
+		sc.producer = s.Kafka.Client(kgo.DefaultProduceTopic(script.name), kgo.ProducerBatchCompression(kgo.GzipCompression()))
 		harness.Must(t, s.Kafka.CreateTopic(s.Kafka.Context(harness.WaitTimeout), kafkatest.Topic{
 			Name: script.name, Configs: map[string]string{"segment.ms": fmt.Sprint((45 * time.Minute).Milliseconds())},
 		}))
@@ -88,7 +89,18 @@ func (s *suite) play(t *testing.T, scripts []script) {
 	scenes.Run(t)
 }
 
-func (sc *scene) host() harness.Host { return sc.Host(harness.JavaClassic) }
+func (sc *scene) host() harness.Host { return sc.Host(sc.consumer.Client()) }
+
+// use replaces the Java consumer, before it has started.
+func (sc *scene) use(client harness.Client, reset harness.ResetPolicy) {
+	sc.consumer = sc.Reader(sc.consumer.Topic, client, string(reset)).Resetting(reset)
+}
+
+// paste runs the commands of a verdict with the tools of a Kafka version.
+func (sc *scene) paste(version, command string) {
+	sc.t.Helper()
+	harness.Shell{Dir: sc.t.TempDir(), Tools: kafkatest.ToolsOf(sc.t, version), Bootstrap: sc.Kafka.Addresses()[0]}.Paste(sc.t, command)
+}
 
 func (sc *scene) write(count int64, timestamp time.Time) {
 	var records []*kgo.Record
@@ -156,10 +168,15 @@ func (sc *scene) restartAndSkip() verdict {
 	return sc.awaitVerdict("still reports the skip", reportsSkip)
 }
 
-// resetAndRead resets the group as the verdict says, and then starts the consumer. It requires that the consumer
-// receives every record that is left, and that no alert ever reports a skip.
+// resetAndRead resets the group as the verdict says, and then starts the consumer.
 func (sc *scene) resetAndRead() {
 	sc.CommitFirst(sc.t, sc.consumer.Expecting(sc.firstKept))
+	sc.readAfterReset()
+}
+
+// readAfterReset starts the consumer. It requires that the consumer receives every record that is left, and that no alert
+// ever reports a skip.
+func (sc *scene) readAfterReset() {
 	sc.exporter.AwaitPolls(sc.t, 2) // The verdict says to wait after the reset.
 	sc.host().Start(sc.consumer.Expecting(sc.firstKept))
 	sc.awaitCommitAtEnd()

@@ -17,13 +17,17 @@ const (
 )
 
 // suite is one broker with its clients.
-type suite struct{ *harness.Suite }
+type suite struct {
+	*harness.Suite
+	binary string // This is the path of the exporter.
+}
 
 func newSuite(t *testing.T, kafka *kafkatest.Cluster, commitEvery time.Duration) *suite {
 	flags, _ := os.LookupEnv("KRE_CLIENTS_FLAGS")
+	binary := endtoend.Build(t)
 	return &suite{harness.NewSuite(t, kafka, harness.Options{
-		Binary: endtoend.Build(t), Flags: strings.Fields(flags), Dir: artifactDir(t), CommitEvery: commitEvery,
-	})}
+		Binary: binary, Flags: strings.Fields(flags), Dir: artifactDir(t), CommitEvery: commitEvery,
+	}), binary}
 }
 
 func (s *suite) startTopic(name string, by harness.Limit, retention, backdated time.Duration) *harness.Topic {
