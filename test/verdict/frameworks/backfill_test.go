@@ -26,17 +26,17 @@ func skippedRecordsAreDeleted(s *scene) {
 	s.expire(deletedAfterSkip)
 	gone := span{lost.From, deletedAfterSkip.To}
 	s.awaitLosses("a larger backfill", func(l loss) bool { return l.Backfill.span == gone && l.Backfill.Growing })
-	s.wantBackfillOnPage(gone, true)
+	s.wantBackfillOnPage(lost, deletedAfterSkip, true)
 
 	s.pasteReset(page)
 	s.awaitCommit(gone.To)
 	s.runConsole(harness.Latest)
-	s.wantNoGap(gone)
+	s.wantNoGap(lost, deletedAfterSkip)
 
 	s.expire(readAgain)
 	s.awaitFreshPoll()
-	s.wantNoGap(gone)
-	s.wantBackfillOnPage(gone, false)
+	s.wantNoGap(lost, deletedAfterSkip)
+	s.wantBackfillOnPage(lost, deletedAfterSkip, false)
 	s.wantBackfillInLog(gone)
 	s.wantBackfillInCheck(gone)
 	s.wantCountedAsLost(lost)
@@ -59,15 +59,23 @@ func deletedText(gone span) string {
 	return human.Int(partitions*gone.size()) + " offsets were deleted before it read them."
 }
 
-func (s *scene) wantBackfillOnPage(gone span, growing bool) {
+// wantBackfillOnPage checks that the page shows the lost offsets apart from those that were skipped before their deletion.
+func (s *scene) wantBackfillOnPage(lost, skipped span, growing bool) {
 	s.t.Helper()
 	page := string(s.get("/group?name=" + s.group))
-	sentence := fmt.Sprintf("Backfill offsets %s to %s,", human.Int(gone.From), human.Int(gone.To-1))
-	if n := strings.Count(page, sentence); n != partitions {
-		s.t.Errorf("the group's page says %q %d times, want once for each partition", sentence, n)
+	for _, sentence := range []string{
+		fmt.Sprintf("Backfill offsets %s to %s,", human.Int(lost.From), human.Int(lost.To-1)),
+		fmt.Sprintf("Only if the group has missed them, backfill offsets %s to %s ", human.Int(skipped.From), human.Int(skipped.To-1)),
+	} {
+		if n := strings.Count(page, sentence); n != partitions {
+			s.t.Errorf("the group's page says %q %d times, want once for each partition", sentence, n)
+		}
 	}
-	if says := strings.Contains(page, "This range can still grow."); says != growing {
-		s.t.Errorf("the group's page says that the range can grow: %v, want %v", says, growing)
+	if says := strings.Contains(page, "Each deletion can add offsets that are in doubt."); says != growing {
+		s.t.Errorf("the group's page says that the range in doubt can grow: %v, want %v", says, growing)
+	}
+	if strings.Contains(page, "This range can still grow.") {
+		s.t.Error("the group's page says that the certain range can grow")
 	}
 }
 

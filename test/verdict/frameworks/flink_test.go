@@ -142,7 +142,7 @@ func (s *scene) awaitRaiseNotice(phrase string) {
 // wantFlinkRecovered checks that the job has read all that Kafka still has and kept its state, and that no doubt is left.
 func (s *scene) wantFlinkRecovered(lost span) {
 	s.t.Helper()
-	s.wantNoGap(lost)
+	s.wantNoGap(lost, span{})
 	s.wantCountedAsLost(lost)
 	if total := len(s.reads()); !strings.Contains(s.consumerLog(), fmt.Sprintf("\tCount:%d\n", total)) {
 		s.t.Errorf("the job has lost its state: it has not counted all %d records that it has read", total)

@@ -31,6 +31,7 @@ type loss struct {
 		FromTime  struct{ Time time.Time } `json:"from_time"`
 		ToTime    struct{ Time time.Time } `json:"to_time"`
 		Growing   bool
+		Certain   span
 		ReadAgain span `json:"read_again"`
 		InDoubt   span `json:"in_doubt"`
 		Doubt     string
@@ -126,14 +127,23 @@ func (s *scene) unread(partition int) (offsets []int64) {
 }
 
 // wantNoGap checks that the consumer has read all offsets but those that are gone, and that these are the final backfill.
-func (s *scene) wantNoGap(gone span) {
+// The lost ones are certain. Only those that it skipped before their deletion stay in doubt, if there are any.
+func (s *scene) wantNoGap(lost, skipped span) {
 	s.t.Helper()
-	for _, l := range s.awaitLosses("a final backfill", func(l loss) bool { return !l.Backfill.Growing && l.Backfill.Doubt == "" }) {
+	gone := span{lost.From, lost.To + skipped.size()}
+	doubt := ""
+	if skipped.size() > 0 {
+		doubt = "read_or_skipped"
+	}
+	for _, l := range s.awaitLosses("a final backfill", func(l loss) bool { return !l.Backfill.Growing && l.Backfill.Doubt == doubt }) {
 		backfill, unread := l.Backfill, s.unread(l.Partition)
 		s.t.Logf("partition %d: %d records, %d read, %d to backfill, %d reported as skipped",
 			l.Partition, s.logEnd(), s.logEnd()-int64(len(unread)), backfill.size(), l.Skipped.size())
 		if backfill.span != gone || int64(len(unread)) != gone.size() {
 			s.t.Errorf("partition %d: the backfill is %v and %d offsets are unread, want %v for both", l.Partition, backfill.span, len(unread), gone)
+		}
+		if backfill.Certain != lost || backfill.InDoubt != skipped {
+			s.t.Errorf("partition %d: %v is certain and %v in doubt, want %v and %v", l.Partition, backfill.Certain, backfill.InDoubt, lost, skipped)
 		}
 		if gap := slices.DeleteFunc(unread, backfill.contains); len(gap) > 0 {
 			s.t.Errorf("partition %d: %d offsets from %d on were neither read nor backfilled", l.Partition, len(gap), gap[0])
