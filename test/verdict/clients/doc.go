@@ -5,7 +5,7 @@
 //
 //	KRE_BROKER=1 go test -v ./test/verdict/clients                                                # about 90 s
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes
-//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestRestart ./test/verdict/clients       # about 4 minutes
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestRestart ./test/verdict/clients       # about 5 minutes
 //
 // It needs Prometheus and whatever package test/internal/harness needs. TestRestartAfterDeletion also needs npm.
 //
