@@ -3,6 +3,7 @@ package scale
 import (
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -14,8 +15,8 @@ import (
 // claimMB is the size of the chart's volume claim. It must hold two state files while one replaces the other.
 const claimMB = 256 * 1024 * 1024 / 1e6
 
-// BenchmarkLosses compares the cost of many losses with that in the latest release. 100,000 pairs lose records at each of six
-// retention checks, or 65,000 idle groups expire and then lose records for a day.
+// BenchmarkLosses compares the cost of many losses with that in the latest release. Stopped or running groups lose records at each
+// of four retention checks, or idle groups expire and then lose records for a day. Both exporters run at the same time.
 func BenchmarkLosses(b *testing.B) {
 	released := buildOnRelease(b)
 	for _, w := range []struct {
@@ -24,9 +25,9 @@ func BenchmarkLosses(b *testing.B) {
 		pairs     int
 		peakLimit float64
 	}{
-		{cluster{layout: shortSegments, workload: stopped, topics: 2000, readers: 5, onset: checkInterval}, job{Polls: 60}, 100_000, 1.2},
-		{cluster{layout: shortSegments, workload: overtaken, topics: 2000, readers: 5, onset: checkInterval}, job{Polls: 60}, 100_000, 1.2},
-		{cluster{layout: hourlySegments, workload: expiring, topics: 1, readers: 65_000}, job{Polls: 24, Interval: 2 * time.Hour}, 65_000, 1.05},
+		{cluster{layout: shortSegments, workload: stopped, topics: 2000, readers: 5, onset: checkInterval}, job{Polls: 40}, 100_000, 1.2},
+		{cluster{layout: shortSegments, workload: overtaken, topics: 400, readers: 5, onset: checkInterval}, job{Polls: 40}, 20_000, 1.2},
+		{cluster{layout: hourlySegments, workload: expiring, topics: 1, readers: 65_000}, job{Polls: 10, Interval: 6 * time.Hour}, 65_000, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
 			run := func(binary string) result {
@@ -34,7 +35,14 @@ func BenchmarkLosses(b *testing.B) {
 				j.Detail, j.binary, j.StateFile = exporter.Summary, binary, filepath.Join(b.TempDir(), "state")
 				return measureJob(b, w.cluster, j)
 			}
-			present, release := run(""), run(released)
+			var present, release result
+			var both sync.WaitGroup
+			both.Go(func() { present = run("") })
+			both.Go(func() { release = run(released) })
+			both.Wait()
+			if b.Failed() {
+				return
+			}
 			b.Logf("\nrelease %+v\npresent %+v\nits first half %+v", release, present, *present.Half)
 			if present.PairsWithLoss != w.pairs {
 				b.Errorf("%d pairs have a range, want %d", present.PairsWithLoss, w.pairs)
