@@ -41,7 +41,8 @@ func TestManual(t *testing.T) {
 				t.Errorf("%s names the unknown metric %s", page, name)
 			}
 		}
-		for line := range strings.Lines(text) {
+		withoutContinuations := strings.ReplaceAll(text, "\\\n", "")
+		for line := range strings.Lines(withoutContinuations) {
 			for _, name := range flagName.FindAllString(line, -1) {
 				if !slices.Contains(flags, name) && !otherProgram.MatchString(line) {
 					t.Errorf("%s names the unknown flag %s", page, name)
