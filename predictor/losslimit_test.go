@@ -89,3 +89,15 @@ func TestTheHardLimitDropsOpenRecordsLast(t *testing.T) {
 		}
 	}
 }
+
+func TestARecordStaysOpenWhileAnotherSidecarHasItsPartition(t *testing.T) {
+	open := closedLoss(100, 5)
+	open.Topic, open.ClosedAt = "orders", 0
+	p := trimmed([]predictor.LossRecord{open})
+	for _, topic := range []string{"orders", "another"} {
+		p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt, Topics: map[string]model.Topic{topic: {Name: topic, Partitions: 1}}})
+		if isOpen := p.Report(trimmedAt).Losses[0].ClosedAt == 0; isOpen != (topic == "orders") {
+			t.Errorf("in a cluster with only the topic %s, the record is open: %t", topic, isOpen)
+		}
+	}
+}

@@ -37,6 +37,8 @@ func (p *Predictor) reportLoss(stored *LossRecord, now model.Instant) LossRecord
 	if part := p.partitionOf(r.Key(), r.TopicID); part != nil {
 		p.compareWithLog(&r, part, now)
 		r.AtGap, r.Unfollowed = p.standingOf(stored, part.state.Log())
+	} else if p.isWatchedElsewhere(&r) && now.Sub(r.Updated) <= maxLossRecordAge {
+		return r // Nothing shows that the record has closed.
 	}
 	r.ClosedAt = cmp.Or(r.ClosedAt, now)
 	if r.AtGap || r.unreadInLog().Len() > 0 {
@@ -44,6 +46,12 @@ func (p *Predictor) reportLoss(stored *LossRecord, now model.Instant) LossRecord
 	}
 	stored.ToTime, stored.UnreadToTime, stored.ClosedAt = r.ToTime, r.UnreadToTime, r.ClosedAt
 	return r
+}
+
+// isWatchedElsewhere reports whether a partition that was not polled still exists, as when its leader has left a sidecar.
+func (p *Predictor) isWatchedElsewhere(r *LossRecord) bool {
+	topic, exists := p.snapshot.Topics[r.Topic]
+	return exists && topic.ID == r.TopicID
 }
 
 // compareWithLog sets the timestamps at the ends of a record's ranges, which of its offsets are readable, and until when.

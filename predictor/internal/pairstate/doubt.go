@@ -20,7 +20,7 @@ func (q *Pair) noteDoubt(poll *Poll) {
 	from := q.lastKnownPosition()
 	firstReadable := max(from, log.Start())
 	seenInvalid := q.resumesByAutoReset(poll, commit) && (q.counter.BelowLogStart() || q.mayHaveRestartedWithBacklog(poll, firstReadable))
-	invalidUnseen := q.mayHaveBecomeInvalid(poll, from)
+	invalidUnseen := q.mayHaveBecomeInvalid(poll, from, commit.Offset)
 	if !seenInvalid && !invalidUnseen {
 		return
 	}
@@ -61,14 +61,16 @@ func (q *Pair) lastKnownPosition() model.Offset {
 
 // mayHaveBecomeInvalid reports whether a group was at risk with a valid offset when it was last seen at a position, and Kafka
 // has since deleted the records there, or may have expired the offset.
-func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position model.Offset) bool {
+func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position, committed model.Offset) bool {
 	held := q.counter.held
 	wasAtRisk := (held.Losing || held.Urgency != 0) && !q.consumer.State().KeepsUp && !poll.Retired
 	wasValid := q.hadConsumerOffset(poll) && q.HasOffset() && !q.counter.BelowLogStart()
 	if !wasAtRisk || !wasValid {
 		return false
 	}
-	isDeleted := poll.Partition.Log().Start()-position > 1 && !q.purgesLog(poll)
+	logStart := poll.Partition.Log().Start()
+	hasPurged := q.purgesLog(poll) || poll.Partition.DeletedEarly() && logStart == committed
+	isDeleted := logStart-position > 1 && !hasPurged
 	return isDeleted || q.canHaveExpired(poll) && q.estimatedExpiry(poll.Absence.Retention) <= poll.Snapshot.At
 }
 

@@ -128,7 +128,7 @@ func (j job) run(t *testing.T) {
 	config.Metrics.Detail, config.Logger = j.Detail, slog.Default()
 	config.PollInterval, config.StateFile = cmp.Or(j.Interval, config.PollInterval), j.StateFile
 	if j.StateFile != "" {
-		config.Logger = slog.New(slog.NewTextHandler(io.Discard, nil))
+		config.Logger = slog.New(slog.NewTextHandler(io.Discard, nil)) //nolint:sloglint // Formatting the lines is part of the cost.
 	}
 	a, err := app.New(config)
 	if err != nil {
