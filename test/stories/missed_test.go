@@ -62,8 +62,9 @@ type sight struct {
 	mustRead, required bool
 	hasAlert           bool
 	// isStopped is set if it has records to read, and neither reads nor waits for its next run.
-	isStopped   bool
-	isRemainder bool
+	isStopped bool
+	// remainderTo is the log end when its unread offsets were last taken for a remainder.
+	remainderTo model.Offset
 	// readPerCommit is how many records it reads between two commits that polls see.
 	readPerCommit model.Offset
 }
@@ -102,7 +103,9 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 			f := r.Report.Pair(v.From + p.number)
 			s.mustRead = !verdict.StatusOf(&f).Retired() && !verdict.IsOfVisitor(v)
 			s.isStopped = s.isStopped && !verdict.OnSchedule(&f)
-			s.isRemainder = f.Status == predictor.StatusRemainder
+			if f.Status == predictor.StatusRemainder {
+				s.remainderTo = p.partition.Log.End()
+			}
 		}
 	}
 	s.mustRead = requirement.MustRead(s.mustRead)
@@ -117,7 +120,7 @@ func (s sight) exception(gap sim.Gap) string {
 		return "a group that need not read"
 	case gap.Sought:
 		return "a deliberate seek"
-	case s.isRemainder && size <= threshold.MaxRemainder:
+	case gap.To <= s.remainderTo+mayBeMarkers && size <= threshold.MaxRemainder:
 		return "markers and remainders"
 	case size <= s.readPerCommit:
 		return "a small gap of a running group"
