@@ -84,7 +84,9 @@ func (q *Pair) DeletedSinceExpiry(log *history.Log, now model.Instant) []Loss {
 	next := q.remainder.NextToRead(q.offset)
 	from := max(next, q.counter.countedUpTo)
 	mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers()
-	if log.Start() <= from || mayBeMarker || !q.longRemoved(log, now) {
+	// An offset may only be missing from a few responses, while its group reads on.
+	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.rare().cleared
+	if log.Start() <= from || mayBeMarker || !hasStopped {
 		return nil
 	}
 	loss := Loss{
