@@ -60,7 +60,7 @@ func (l *lossRecords) add(r LossRecord) {
 		l.noteDropped(droppedOf(&r, r.At)) // The next poll would drop it, and then find it again.
 	default:
 		r.ID = l.lastID + 1
-		l.insert(r)
+		l.insertAt(len(l.byPair[r.Key()]), r) // It is the newest, even if the clock was set back.
 	}
 }
 
@@ -169,11 +169,15 @@ func (l *lossRecords) addSkipOnce(r LossRecord) {
 	}
 }
 
-// insert appends a LossRecord that already has its ID.
+// insert adds a LossRecord that already has its ID, in the order of its last update.
 func (l *lossRecords) insert(r LossRecord) {
-	list := l.byPair[r.Key()]
-	i, _ := slices.BinarySearchFunc(list, &r, oldestFirst)
-	l.byPair[r.Key()] = slices.Insert(list, i, &r)
+	i, _ := slices.BinarySearchFunc(l.byPair[r.Key()], &r, oldestFirst)
+	l.insertAt(i, r)
+}
+
+// insertAt adds a LossRecord at index i among those of its group and partition.
+func (l *lossRecords) insertAt(i int, r LossRecord) {
+	l.byPair[r.Key()] = slices.Insert(l.byPair[r.Key()], i, &r)
 	l.all = append(l.all, &r)
 	l.lastID = max(l.lastID, r.ID)
 }
