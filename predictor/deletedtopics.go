@@ -36,8 +36,9 @@ func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 // saveDeleted keeps a group's state on a partition of a just deleted topic in p.saved. It does so only if the group has
 // unread records or past losses there, which must be reported if the topic is re-created.
 func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, pair *pairstate.Pair) {
-	part, offset := p.partitions.Get(key.PartitionKey), pair.Offset()
-	if part == nil || part.state.ID() != offset.Topic || removedEarlier(offset, s.At, p.cfg.Poll) {
+	offset := pair.Offset()
+	part := p.partitionOf(key, offset.Topic)
+	if part == nil || removedEarlier(offset, s.At, p.cfg.Poll) {
 		return // The pair had no offset on the log that was deleted.
 	}
 	if !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {

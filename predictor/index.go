@@ -202,8 +202,8 @@ func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 		if !needsReport || retired(pair) || p.groups.Deleted(key.Group) {
 			continue
 		}
-		part := p.partitions.Get(key.PartitionKey)
-		if part == nil || part.state.ID() != offset.Topic {
+		part := p.partitionOf(key, offset.Topic)
+		if part == nil {
 			continue
 		}
 		g := p.snapshot.Groups[key.Group]

@@ -13,11 +13,10 @@ import (
 // cannot be compared with the offset, because the partition was not polled, its topic was re-created, or the group's
 // offsets were not read.
 func (p *Predictor) partitionFor(lastKnown PairMemory) *partition {
-	part := p.partitions.Get(lastKnown.key().PartitionKey)
-	if part == nil || part.state.ID() != lastKnown.ID || !offsetsAreKnown(p.snapshot, lastKnown.Group) {
+	if !offsetsAreKnown(p.snapshot, lastKnown.Group) {
 		return nil
 	}
-	return part
+	return p.partitionOf(lastKnown.key(), lastKnown.ID)
 }
 
 // savedAt returns when the protect command saved a group's last known offset.

@@ -65,7 +65,7 @@ func (s Skip) WarnsWithoutPage() bool {
 	return warns == forAll || warns == ifOutOfRange && s.wasOutOfRange
 }
 
-// OffersRewind reports whether the operator is told to move the group back.
+// OffersRewind reports whether the operator is advised to move the group back.
 func (s Skip) OffersRewind() bool { return skipRules[s.State].rewind }
 
 // HoldsRollback reports whether the skip keeps a raised retention from being called safe, whichever group has made it.

@@ -68,8 +68,8 @@ func (p *Predictor) writtenBeforeCommit(key model.PairKey, pair *pairstate.Pair)
 	if removedUnseen || mayBeOperatorCommit {
 		return model.Maybe[model.Instant]{}
 	}
-	part := p.partitions.Get(key.PartitionKey)
-	if part == nil || part.state.ID() != offset.Topic {
+	part := p.partitionOf(key, offset.Topic)
+	if part == nil {
 		return model.Maybe[model.Instant]{}
 	}
 	written := part.state.Log().WrittenBefore(offset.Value)

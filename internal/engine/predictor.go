@@ -160,7 +160,7 @@ func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.P
 	}
 }
 
-// IgnoreVisitors tells the predictor which groups have only looked at a topic, unless it lacks that method.
+// IgnoreVisitors passes the groups that have only looked at a topic to the predictor, unless it lacks that method.
 func (l *lockedPredictor) IgnoreVisitors(isVisitor func(group, topic string) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -72,7 +72,9 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 		return none, err
 	}
 	v := s.View()
-	filter = query.OwnedBy(filter, ownersIn(params), v.LastVerdicts(), v.Losses("", ""), v.Owner)
+	if owners := ownersIn(params); len(owners) > 0 {
+		filter = query.OwnedBy(filter, owners, v.LastVerdicts(), v.Losses("", ""), v.Owner)
+	}
 	return query.Check(v.Judged(), s.Now(), within, filter), nil
 }
 

@@ -58,19 +58,6 @@ func (c *Cluster) Reset(consumer *Consumer, partition int, to model.Offset) {
 	c.commitAsTool(consumer, partition, to)
 }
 
-// Rewind stops a consumer and resets it to the records that it skipped.
-func (c *Cluster) Rewind(consumer *Consumer) {
-	c.Stop(consumer)
-	for i := range consumer.Offsets {
-		if to := consumer.FirstUnread(i); to < consumer.Skipped[i].To {
-			c.Reset(consumer, i, to)
-		}
-	}
-	if !consumer.Checkpoints {
-		consumer.Skipped = nil
-	}
-}
-
 // DropCheckpoint stops a consumer with Checkpoints, and makes it start from the offsets in Kafka once.
 func (c *Cluster) DropCheckpoint(consumer *Consumer) {
 	c.Stop(consumer)
