@@ -1,8 +1,7 @@
 package advice
 
 import (
-	"fmt"
-
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 )
 
@@ -12,23 +11,12 @@ func LeftToOthers(s *model.Snapshot, topic string) []string {
 	if s == nil {
 		return nil
 	}
-	if !s.Portion.Whole() {
-		return []string{"this exporter covers only a part of the groups: run the command directly against the cluster"}
+	part := s.Part()
+	if topic != "" {
+		part = part.OnTopic(s, topic)
 	}
-	watched, total := 0, int(s.Topics[topic].Partitions)
-	for i := range s.Topics[topic].Partitions {
-		if _, ok := s.Partitions[model.PartitionKey{Topic: topic, Partition: i}]; ok {
-			watched++
-		}
+	if limit := wording.PartClause(part); limit != "" {
+		return []string{limit + ": run the command directly against the cluster"}
 	}
-	if topic == "" {
-		watched = len(s.Partitions)
-		for _, t := range s.Topics {
-			total += int(t.Partitions)
-		}
-	}
-	if watched >= total {
-		return nil
-	}
-	return []string{fmt.Sprintf("this exporter watches %d of %d partitions: run the command directly against the cluster", watched, total)}
+	return nil
 }

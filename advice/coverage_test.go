@@ -35,3 +35,30 @@ func TestPartialCoverageIsReported(t *testing.T) {
 		t.Errorf("another topic: %q", got)
 	}
 }
+
+// The volume has three partitions that grow without a limit, and the sidecar's broker leads at most one.
+func TestSidecarCountsEveryReplicaOnItsVolume(t *testing.T) {
+	const rate = 1000 // A partition of 100 MiB gets this many bytes a second.
+	for _, leadsOne := range []bool{true, false} {
+		c := healthy()
+		c.configure(func(s *model.Settings) { s.RetentionMs = -1 })
+		c.files.Replicas = map[model.PartitionKey]*model.LocalReplica{}
+		for n, size := range []model.Bytes{100 * mib, 100 * mib, 200 * mib} {
+			key := model.PartitionKey{Topic: "t", Partition: int32(n)}
+			c.volume.Replicas[key] = size
+			c.files.Replicas[key] = &model.LocalReplica{Segments: []model.Segment{{Size: size}}, First: model.Known(noon.Add(-model.Millis(100*mib) * second / rate))}
+		}
+		s := c.snapshot()
+		s.Beside = model.Known[model.BrokerID](1)
+		s.Topics["t"] = model.Topic{Name: "t", Partitions: 3, Settings: s.Topics["t"].Settings}
+		if leadsOne {
+			clear(c.files.Replicas)
+		} else {
+			clear(s.Partitions)
+		}
+		got := advice.Volumes(s, c.report(), noon)[0].Full.Or(0).Sub(noon)
+		if want := model.Millis(50*gib) * second / (4 * rate); max(got-want, want-got) > second {
+			t.Errorf("leads one: %t: full in %v, want %v", leadsOne, got.Duration(), want.Duration())
+		}
+	}
+}

@@ -28,7 +28,7 @@ func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *predictor.Rep
 	var out []Finding
 	w, dirs := clusterView{s, lags, now, consumedTopics(s), verdict.SuggestedLimits(verdicts)}, logDirsOf(s)
 	for t := range topicsOf(s, report) {
-		dirs.add(t, overrides{})
+		dirs.add(s, t, overrides{})
 		for _, find := range []func(*topic, clusterView) (Finding, bool){
 			inertRetention, outlivesRetention, futureTimestamp, brokersDisagree, brokerDefault, retentionShort,
 			bytesExceedVolume, activeExceedsCap, oldTimestamps, replicaAhead, notApplied, uncovered, brokerUnverified, filesDisagree,

@@ -69,7 +69,7 @@ func Plan(s *model.Snapshot, report *predictor.Report, topic string, rate model.
 	}
 	assumed, dirs := overrides{topic, rate, changes}, logDirsOf(s)
 	for t := range topicsOf(s, report) {
-		dirs.add(t, assumed)
+		dirs.add(s, t, assumed)
 		if topic != "" && t.name != topic {
 			continue
 		}

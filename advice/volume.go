@@ -31,7 +31,7 @@ func Volumes(s *model.Snapshot, report *predictor.Report, now model.Instant) []V
 	}
 	dirs := logDirsOf(s)
 	for t := range topicsOf(s, report) {
-		dirs.add(t, overrides{})
+		dirs.add(s, t, overrides{})
 	}
 	return dirs.volumes(now)
 }
@@ -79,7 +79,10 @@ func logDirsOf(s *model.Snapshot) logDirs {
 	return dirs
 }
 
-func (dirs logDirs) add(t *topic, assumed overrides) {
+func (dirs logDirs) add(s *model.Snapshot, t *topic, assumed overrides) {
+	if s.Beside.IsKnown() {
+		dirs.addLedElsewhere(s, t, assumed)
+	}
 	for _, p := range t.partitions {
 		for _, id := range p.Replicas {
 			for _, dir := range dirs[id] {
@@ -89,6 +92,52 @@ func (dirs logDirs) add(t *topic, assumed overrides) {
 			}
 		}
 	}
+}
+
+// addLedElsewhere adds the replicas of the partitions that a sidecar does not watch, because other brokers lead them.
+func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *topic, assumed overrides) {
+	for n := range t.Partitions {
+		key := model.PartitionKey{Topic: t.name, Partition: n}
+		if _, watched := s.Partitions[key]; watched {
+			continue
+		}
+		for _, own := range dirs {
+			for _, dir := range own {
+				if size, hosted := dir.Replicas[key]; hosted && dir.known {
+					p := partition{Partition: model.Partition{Key: key, Leader: s.Beside.Or(0)}}
+					p.ByteRate = cmp.Or(t.rateForSize(size), rateOnDisk(s, key))
+					dir.known = dir.add(t, &p, size, assumed)
+				}
+			}
+		}
+	}
+}
+
+// rateForSize estimates the bytes per second of a partition from those of the watched ones, in proportion to its size.
+func (t *topic) rateForSize(size model.Bytes) model.Maybe[float64] {
+	var rates, sizes float64
+	for _, p := range t.partitions {
+		rate, hasRate := p.ByteRate.Get()
+		if read, hasSize := p.Size.Get(); hasRate && hasSize {
+			rates += rate
+			sizes += float64(read.Bytes)
+		}
+	}
+	return model.MaybeOf(rates*float64(size)/sizes, rates > 0 && sizes > 0)
+}
+
+// rateOnDisk returns the mean bytes per second of a local replica since its first record.
+func rateOnDisk(s *model.Snapshot, key model.PartitionKey) model.Maybe[float64] {
+	local, _ := s.Local.Get()
+	replica := local.Replicas[key]
+	if replica == nil {
+		return model.Maybe[float64]{}
+	}
+	if replica.Size() == 0 {
+		return model.Known(0.0)
+	}
+	age := s.At.Sub(replica.First.Or(s.At))
+	return model.MaybeOf(float64(replica.Size())/age.Duration().Seconds(), age > 0)
 }
 
 // add adds a replica under its own broker's config. It returns false if the replica's growth is unknown.

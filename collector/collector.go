@@ -81,7 +81,7 @@ func (c *Collector) createOwners() {
 	c.sources = &externalSources{config: config, shard: c.shard, topology: c.topology, groups: c.groups, conflicts: map[string]bool{}}
 	c.offsets = &offsetReader{config: config, brokers: c.brokers, topology: c.topology, followersAt: map[model.BrokerID]time.Time{}}
 	c.sizes = newSizeReader(config, c.client, c.brokers, c.topology)
-	c.configs = newConfigReader(config, c.brokers, c.topology, c.groups)
+	c.configs = newConfigReader(config, c.brokers, c.topology, c.groups, c.local)
 	c.times = newTimeReader(config, c.topology, c.offsets, &remoteClient{connector: c.connector, monitor: c.monitor})
 
 	c.shard.onChange = c.topology.invalidate

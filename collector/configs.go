@@ -21,6 +21,7 @@ type configReader struct {
 	brokers  *brokerInfo
 	topology *topology
 	groups   *groupReader
+	local    *localReader
 
 	readAt    time.Time           // of all configs
 	polls     int                 // since readAt
@@ -29,9 +30,9 @@ type configReader struct {
 	settings  map[model.BrokerID]model.Read[model.BrokerSettings]
 }
 
-func newConfigReader(config *Config, brokers *brokerInfo, top *topology, groups *groupReader) *configReader {
+func newConfigReader(config *Config, brokers *brokerInfo, top *topology, groups *groupReader, local *localReader) *configReader {
 	return &configReader{
-		config: config, brokers: brokers, topology: top, groups: groups,
+		config: config, brokers: brokers, topology: top, groups: groups, local: local,
 		responded: map[configKey]bool{}, errors: map[configKey]error{}, settings: map[model.BrokerID]model.Read[model.BrokerSettings]{},
 	}
 }
@@ -81,6 +82,16 @@ func (cr *configReader) read(p *poll, schedule *model.Attention) {
 		cr.markUnreadable(p)
 	}
 	cr.reportConfigErrors(p)
+}
+
+// brokersToAsk returns the brokers with a watched replica of a topic. A sidecar that watches none asks its own broker, because
+// the forecast of its volume also needs the configs of followers.
+func (cr *configReader) brokersToAsk(topic string) []model.BrokerID {
+	replicas := cr.topology.replicasOf(topic)
+	if id, isSidecar := cr.local.sidecarOf().Get(); isSidecar && len(replicas) == 0 {
+		return []model.BrokerID{id}
+	}
+	return replicas
 }
 
 func (cr *configReader) describeConfigs(p *poll, work map[model.BrokerID]configWork) {
@@ -238,7 +249,7 @@ func (cr *configReader) markUnreadable(p *poll) {
 			key := configKey{part.Leader, name}
 			return errs[key] != nil && p.online(part) && !cr.mayBeTransient(p, key)
 		})
-		replicas[name] = cr.topology.replicasOf(name)
+		replicas[name] = cr.brokersToAsk(name)
 		t.Settings = without(t.Settings, func(id model.BrokerID) bool { return !slices.Contains(replicas[name], id) })
 	}
 	maps.DeleteFunc(errs, func(k configKey, _ error) bool { return k.topic != "" && !slices.Contains(replicas[k.topic], k.broker) })

@@ -32,7 +32,7 @@ func (cr *configReader) dueWork(p *poll, all bool) map[model.BrokerID]configWork
 		}
 	}
 	for topic := range cr.topology.topics {
-		for _, id := range cr.topology.replicasOf(topic) {
+		for _, id := range cr.brokersToAsk(topic) {
 			if p.brokers[id] != nil && wanted(configKey{id, topic}) {
 				w := work[id]
 				w.topics = append(w.topics, topic)

@@ -22,6 +22,7 @@ func TestSidecarWatchesLocallyLedPartitions(t *testing.T) {
 		f.produce("spread", p, 1000)
 	}
 	f.commit("group", "spread", 0, 1)
+	f.topic("elsewhere", nil, 2)
 	all, own := []int32{0, 1, 2}, []int32{broker}
 	for name, c := range map[string]struct {
 		dirs    []string
@@ -45,6 +46,9 @@ func TestSidecarWatchesLocallyLedPartitions(t *testing.T) {
 			}
 			if id, alone := s.Beside.Get(); alone != (len(c.want) == 1) || alone && id != broker {
 				t.Errorf("sidecar of broker %d: %t", id, alone)
+			}
+			if len(s.Topics["elsewhere"].Settings) == 0 {
+				t.Error("the config of a topic that another broker leads was not read")
 			}
 			if c.problem == "" && len(s.Problems) > 0 {
 				t.Errorf("problems: %+v", s.Problems)

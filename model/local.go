@@ -66,3 +66,21 @@ type LocalBroker struct {
 	// Replicas excludes future, deleted and stray replicas.
 	Replicas map[PartitionKey]*LocalReplica
 }
+
+// LeaderFiles returns the leader's segment files, as read from a local log directory. It returns nil if this poll has
+// not read them. It also returns nil if they have another topic id or disagree with the broker's responses (Differs),
+// because they are then not the log that the broker is serving.
+func (s *Snapshot) LeaderFiles(p *Partition) *LocalReplica {
+	broker, ok := s.Local.FreshSince(s.Started)
+	if !ok || !p.LeaderKnown || broker.ID != p.Leader {
+		return nil
+	}
+	replica := broker.Replicas[p.Key]
+	if replica == nil || len(replica.Segments) == 0 {
+		return nil
+	}
+	if replica.TopicID != p.TopicID || replica.Differs.IsKnown() {
+		return nil
+	}
+	return replica
+}

@@ -88,14 +88,16 @@ func TestGapOfOneOffset(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		marker model.Maybe[bool]
-		start  model.Offset // log start according to the files
+		start  model.Offset   // log start according to the files
+		disk   model.BrokerID // The leader is broker 1.
 		lost   int64
 		reason predictor.Reason
 	}{
-		{"record", model.Known(false), 6, 1, 0},
-		{"marker", model.Known(true), 6, 0, 0},
-		{"not read", unread, 6, 0, predictor.SingleOffsetGap},
-		{"files have another log start", model.Known(true), 5, 0, predictor.SingleOffsetGap},
+		{"record", model.Known(false), 6, 1, 1, 0},
+		{"marker", model.Known(true), 6, 1, 0, 0},
+		{"not read", unread, 6, 1, 0, predictor.SingleOffsetGap},
+		{"marker on a follower's disk", model.Known(true), 6, 2, 0, predictor.SingleOffsetGap},
+		{"files have another log start", model.Known(true), 5, 1, 0, predictor.SingleOffsetGap},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
@@ -104,6 +106,7 @@ func TestGapOfOneOffset(t *testing.T) {
 			later := *r
 			later.Below = model.Below{Start: c.start, Marker: c.marker}
 			snap := localSnapshot(settings(100_000, -1, 1<<40), &later, now+1000)
+			snap.Local = model.ReadAt(model.LocalBroker{ID: c.disk, Replicas: map[model.PartitionKey]*model.LocalReplica{key: &later}}, now+1000)
 			part := snap.Partitions[key]
 			part.LogStart = model.ReadAt(model.Offset(6), now+1000)
 			snap.Partitions[key] = part

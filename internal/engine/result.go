@@ -20,6 +20,8 @@ type Result struct {
 	Polls int64
 	// Snapshot is nil before the first poll.
 	Snapshot *model.Snapshot
+	// Part is the part of the cluster that this exporter watches. Each output says so unless that is the whole.
+	Part model.Part
 	// Problems lists the failures of the poll and of its timestamp lookups.
 	Problems []model.Problem
 	Settings alertconfig.Settings
@@ -50,6 +52,7 @@ func (r *Result) copyForPoll(in Input) *Result {
 	next := *r
 	next.Polls++
 	next.Snapshot = in.Snapshot
+	next.Part = in.Snapshot.Part()
 	next.Problems = problemsOf(in.Snapshot)
 	next.Settings = in.Settings
 	next.SaveNow = false

@@ -22,6 +22,7 @@ type (
 	jsonReport struct {
 		Up               bool                 `json:"up"`
 		ClusterID        string               `json:"cluster_id"`
+		Part             *jsonPart            `json:"part,omitempty"`
 		LastPoll         any                  `json:"last_poll"`
 		ForecastsUnknown map[string]int       `json:"forecasts_unknown"`
 		UnknownGroups    []jsonUnknown        `json:"unknown_groups"`
@@ -115,7 +116,7 @@ func (s *Server) ServeForecasts(w http.ResponseWriter, req *http.Request) {
 // reportJSON returns the body without its verdicts and pairs.
 func reportJSON(v *view.View, only selection) jsonReport {
 	out := jsonReport{
-		Up: v.Up(), LastPoll: nil,
+		Up: v.Up(), Part: partJSON(v.Part), LastPoll: nil,
 		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{view.Truncate(nil), view.Truncate(nil)},
 		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
 		Raises: answers.Raises(only.Raises(v.Raises)),

@@ -14,6 +14,7 @@ import (
 
 // jsonLosses is the body of /api/v1/losses. Offset ranges include "from" and exclude "to".
 type jsonLosses struct {
+	Part    *jsonPart    `json:"part,omitempty"`
 	Losses  []jsonLoss   `json:"losses"`
 	Rewinds []jsonRewind `json:"group_rewinds,omitempty"` // for the groups in Losses that can still read what they skipped
 	// Incomplete is set if records were dropped, because there were too many.
@@ -24,6 +25,7 @@ type jsonLosses struct {
 type jsonRewind struct {
 	Group   string `json:"consumergroup"`
 	Command string `json:"command"`
+	Partial bool   `json:"partial,omitempty"` // Partial is set if other sidecars have the rest.
 }
 
 type jsonLoss struct {
@@ -89,9 +91,9 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	}
 	v := s.View()
 	losses := v.Losses(params.Get("group"), params.Get("topic"), ownersIn(params)...)
-	body := jsonLosses{Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(params.Get("topic"))}
+	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(params.Get("topic"))}
 	for _, rewind := range v.Rewinds(losses) {
-		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(rewind.Group), wording.ResetSteps(rewind).OneLine()})
+		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(rewind.Group), wording.ResetSteps(rewind).OneLine(), rewind.IsPart})
 	}
 	lists := jsonstream.Lists{"losses": jsonstream.Items(func(yield func(jsonLoss) bool) {
 		for _, r := range losses {

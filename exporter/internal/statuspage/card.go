@@ -98,6 +98,9 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	if text.Advice != c.Text.Advice {
 		c.Text.Advice = adviceWith(text, human.List(c.raises, topTopics))
 	}
+	if note := s.estimateNote(v); note != "" {
+		c.OtherSentences = appendNew(c.OtherSentences, note)
+	}
 	for _, a := range v.Alerts {
 		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})
 		what := wording.Of(a.Decision).What
@@ -108,6 +111,20 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 			c.OtherSentences = appendNew(c.OtherSentences, why)
 		}
 	}
+}
+
+// estimateNote says, on a sidecar, that another one reads the segments on which a verdict's deadline depends.
+func (s scene) estimateNote(v *verdict.Verdict) string {
+	local, isSidecar := s.Snapshot.Local.Get()
+	if !isSidecar || v.Decision.Threat.Deletion == nil {
+		return ""
+	}
+	for i := v.From; i < v.To; i++ {
+		if f := s.Pair(i); f.Lag.Or(1) > 0 && f.Inputs.Leader.Or(local.ID) != local.ID {
+			return "This time is an estimate, because this sidecar does not have every leader's disk. If an alert has an earlier deadline, go by that."
+		}
+	}
+	return ""
 }
 
 // addSteps adds the steps of one more topic. A rewind covers all topics of the group, so it is listed once.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -13,6 +14,7 @@ type frame struct {
 	MetricsPath string
 	Title       string
 	Headline    string
+	Part        string // empty if the exporter watches the whole cluster
 	Good        bool
 	Polled      displayTime // zero before the first successful poll
 	ClusterID   string
@@ -23,7 +25,7 @@ type frame struct {
 func (p *Pages) frame(v *view.View, title string) frame {
 	f := frame{
 		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
-		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Audit: auditText(v),
+		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Audit: auditText(v), Part: wording.PartNotice(v.Part),
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		f.Polled = formatTime(at)

@@ -93,6 +93,7 @@ func (v *View) Rewinds(losses []*predictor.LossRecord) (out []verdict.Reset) {
 	unlisted := verdict.Rewinds(v.Verdicts, v.Report.Losses)
 	for _, r := range losses {
 		if rewind, found := unlisted[r.Group]; found {
+			rewind.IsPart = v.Part.LeadersOf.IsKnown()
 			out = append(out, rewind)
 			delete(unlisted, r.Group)
 		}

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -87,6 +88,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.LastAtRisk = now
 		r.AnnouncedAt = 0
 	}
+	onlyPart := wording.PartClause(in.Snapshot.Part().OnTopic(in.Snapshot, r.Topic))
 	switch {
 	case len(safety.Losing) > 0:
 		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
@@ -94,6 +96,10 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		return raise.withoutRollback("A rollback would put at risk the records that " + groupNames(skipping) + " may have skipped.")
 	case len(alerting) > 0:
 		return raise.withoutRollback("After a rollback, " + groupNames(alerting) + " would still be at risk of losing records.")
+	case onlyPart != "":
+		raise = raise.withUnknownSafety(onlyPart)
+		raise.Message += " Once no group has an alert on the topic, ask the whole cluster: " + r.whatIfCommand(plan, in.Snapshot)
+		return raise
 	case !safety.Safe():
 		return raise.withUnknownSafety(safety.WhyUnsafe())
 	}
@@ -112,6 +118,21 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	}
 	plan.notes = append(plan.notes, skipsAtStake(&in.Poll, r.Topic)...)
 	return r.withRollback(raise, plan)
+}
+
+// whatIfCommand returns the command that judges a rollback by all groups and partitions.
+func (r *record) whatIfCommand(p plan, s *model.Snapshot) string {
+	words := []string{`kafka-retention-exporter whatif --kafka.brokers="$BOOTSTRAP"`}
+	if s.Secured {
+		words = append(words, wording.LoginOption)
+	}
+	words = append(words, "--topic="+human.ShellWord(r.Topic))
+	for i, k := range topicconfig.Keys() {
+		if r.Limits[i].Raised {
+			words = append(words, fmt.Sprintf("--set=%s=%d", k, p.limits.Get(k)))
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // groupsWithSkips returns, sorted, the groups that have skipped records of a topic and can still read them.

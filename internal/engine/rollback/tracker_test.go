@@ -389,3 +389,16 @@ func BenchmarkCalmCluster(b *testing.B) {
 		c.tracker.Update(&in)
 	}
 }
+
+func TestSidecarNamesTheWhatIfForARollback(t *testing.T) {
+	c := atRisk(t)
+	c.edit = func(s *model.Snapshot) {
+		topic := s.Topics[orders.Topic]
+		topic.Partitions = 3
+		s.Topics[orders.Topic], s.Secured = topic, true
+	}
+	c.setAge(3 * day)
+	c.poll()
+	c.recover("", "watches 1 of 3 partitions",
+		`whatif --kafka.brokers="$BOOTSTRAP" --command-config admin.properties --topic=orders --set=retention.ms=36000000`)
+}

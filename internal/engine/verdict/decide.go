@@ -138,6 +138,10 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Threat:   threatOf(r, lead),
 		Plan:     planFor(r, lead, next),
 	}
+	if r.part.LeadersOf.IsKnown() {
+		decision.Part = r.part.OnTopic(r.snapshot, r.topic)
+		decision.Plan.Reset.IsPart = true
+	}
 	return Alert{
 		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,
 		Deadline: deadline, Decision: decision, state: next,

@@ -18,6 +18,8 @@ type Decision struct {
 	Threat   Threat   // Threat has the figures for Risk.
 	Plan     Plan
 	Paging   Paging
+	// Part is the part of the topic that the figures cover. It is set only on a sidecar that leaves partitions to others.
+	Part model.Part
 
 	// Saved is set for an alert from the state file that no report has updated yet. The file has the message in place of
 	// its figures.

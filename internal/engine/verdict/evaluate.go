@@ -20,6 +20,7 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
+	Part     model.Part // Part is the part of the cluster that Snapshot covers.
 	// Protected reports whether the policy of protect, which extends retention, covers a group on a topic. Such a group
 	// must read the topic. The function may be nil.
 	Protected func(group, topic string) bool
@@ -73,6 +74,7 @@ type evaluation struct {
 	snapshot *model.Snapshot
 	report   *predictor.Report
 	settings alertconfig.Settings
+	part     model.Part
 	readers  Readers
 	now      model.Instant // now is the time of the report.
 	started  model.Instant // started is the time of the first report since the exporter started.
@@ -189,6 +191,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}),
 		report:   in.Report,
 		settings: in.Settings,
+		part:     in.Part,
 		readers:  Readers{Settings: in.Settings, Protected: in.Protected},
 		now:      in.Report.At,
 		started:  j.started,

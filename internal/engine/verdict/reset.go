@@ -21,6 +21,8 @@ type Reset struct {
 	// Shifted lists, by topic, the partitions whose offsets must be moved to the log start if they are below it. That is right
 	// at any time. It covers all that have an offset, because more may fall below the log start before someone acts.
 	Shifted []TopicPartitions
+	// IsPart is set if the group may need a reset on further partitions, which other sidecars watch.
+	IsPart bool
 
 	// outOfRange has the committed offsets that are below the log start.
 	outOfRange map[model.PartitionKey]model.Offset

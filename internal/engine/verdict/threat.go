@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -22,6 +23,8 @@ type Threat struct {
 
 	// Deletion is nil if the message is not about a deletion, and none is near.
 	Deletion *Deletion
+	// MayBeSooner is set if only the estimated end of a segment keeps the deadline beyond the page threshold.
+	MayBeSooner bool
 	// UsedThreshold is the share of the retention at which a lag warns. NearlyUsed is set if the lag has fallen just below it.
 	UsedThreshold float64
 	NearlyUsed    bool
@@ -143,6 +146,7 @@ func threatOf(r *risks, c *condition) Threat {
 func (t *Threat) addDeletion(r *risks, c *condition) {
 	f := c.pair
 	t.Deletion = deletionOf(r.situation, c)
+	t.MayBeSooner = r.restsOnSegmentEstimate(f) && r.thresholds.severityOfDeadline(c.deadline, f) != alertconfig.Critical
 	t.Uncommitted = r.uncommittedPartitions()
 	t.BelowLogStart = f.State == model.Known(predictor.Lost)
 	t.UsedThreshold, t.NearlyUsed = r.thresholds.Used, c.used <= r.thresholds.Used
@@ -198,6 +202,17 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	}
 	d.TimestampFault, _ = model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now)
 	return d
+}
+
+// restsOnSegmentEstimate reports whether a pair's next unread record is older than retention.ms, so that only the newer records
+// of its segment keep it, and the end of that segment was not read from disk.
+func (s *situation) restsOnSegmentEstimate(f *predictor.Forecast) bool {
+	if s.extended || f.State == model.Known(predictor.Lost) {
+		return false
+	}
+	retention, limited := f.Inputs.RetentionMs.Get()
+	isOlder := limited && s.now.Sub(f.NextStamp.Or(s.now)) > retention
+	return isOlder && s.snapshot.LeaderFiles(new(s.snapshot.Partitions[f.Key.PartitionKey])) == nil
 }
 
 // lostRecords sums up the current losses. It returns nil if the group has only skipped records, and all are still in the log.

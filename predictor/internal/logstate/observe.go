@@ -63,7 +63,7 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	p.segments.Extend(l, s.At)
 
 	p.leader.Files = nil
-	if files := leaderFiles(s, f); files != nil && plain {
+	if files := s.LeaderFiles(f); files != nil && plain {
 		p.leader.Files = files
 		p.segments.ObserveFiles(files.Segments)
 	}
@@ -316,22 +316,4 @@ func (p *Partition) observeOldest(r model.Read[model.Stamped]) {
 		p.compacted = p.compacted.WithOldest(oldest)
 		p.log.Times().Trim(oldest.Offset)
 	}
-}
-
-// leaderFiles returns the leader's segment files, as read from a local log directory. It returns nil if this poll has
-// not read them. It also returns nil if they have another topic id or disagree with the broker's responses (Differs),
-// because they are then not the log that the broker is serving.
-func leaderFiles(s *model.Snapshot, f *model.Partition) *model.LocalReplica {
-	broker, ok := s.Local.FreshSince(s.Started)
-	if !ok || !f.LeaderKnown || broker.ID != f.Leader {
-		return nil
-	}
-	replica := broker.Replicas[f.Key]
-	if replica == nil || len(replica.Segments) == 0 {
-		return nil
-	}
-	if replica.TopicID != f.TopicID || replica.Differs.IsKnown() {
-		return nil
-	}
-	return replica
 }

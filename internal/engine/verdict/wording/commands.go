@@ -21,6 +21,11 @@ func consumerGroupsCommand(group string) string {
 // would look as if it had skipped it.
 const executeNote = "Stop the group, use --execute in place of --dry-run, and wait a minute."
 
+const (
+	likewiseNote = "Do likewise."
+	shiftOptions = " --reset-offsets --shift-by 0 --dry-run"
+)
+
 // CheckpointNote goes with each reset of a group that never joined.
 const CheckpointNote = "A job with its own checkpoint ignores a reset: see the runbook."
 
@@ -28,14 +33,17 @@ const CheckpointNote = "A job with its own checkpoint ignores a reset: see the r
 // any time or says when it no longer is.
 func ResetSteps(r verdict.Reset) Steps {
 	steps := offsetSteps(r)
-	if len(r.Shifted) == 0 {
-		return steps
+	if len(r.Shifted) > 0 {
+		note := executeNote
+		if len(steps) > 0 {
+			note = likewiseNote
+		}
+		steps = append(steps, Step{shiftCommand(r), note + " If it fails, see the group's page."})
 	}
-	note := executeNote
-	if len(steps) > 0 {
-		note = "Do likewise."
+	if r.IsPart && len(steps) > 0 {
+		steps[len(steps)-1].Note += " " + partialResetNote
 	}
-	return append(steps, Step{shiftCommand(r), note + " If it fails, see the group's page."})
+	return steps
 }
 
 // offsetSteps returns the steps that set r.Offsets. For several partitions, a first step writes them to a file.
@@ -73,7 +81,7 @@ func shiftCommand(r verdict.Reset) string {
 			topics.WriteString(":" + strings.Join(partitionNumbers(shifted.Partitions), ","))
 		}
 	}
-	return consumerGroupsCommand(r.Group) + topics.String() + " --reset-offsets --shift-by 0 --dry-run"
+	return consumerGroupsCommand(r.Group) + topics.String() + shiftOptions
 }
 
 // saveOffsetsStep returns the step that saves a group's committed offsets in a file. The file's name has the time, because a

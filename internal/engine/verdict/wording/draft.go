@@ -42,7 +42,7 @@ func draftOf(d *verdict.Decision) draft {
 			further: StepsOf(saved.Command, saved.Notes),
 		}
 	}
-	m := draft{why: why(d), what: what(d)}
+	m := draft{why: why(d), what: append(what(d), sentence{essential, partText(d.Part)})}
 	m.advise(d)
 	return m
 }

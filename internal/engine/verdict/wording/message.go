@@ -14,11 +14,24 @@ const MaxMessage = 1000
 func Message(d *verdict.Decision, login Login) string {
 	m := draftOf(Brief(d))
 	prose := slices.Concat([]sentence{{essential, headline(d)}}, m.why, m.what, []sentence{{answer, pagingText(d.Paging)}}, m.advice)
+	referral := m.steps(essential).referral()
+	// Only one sidecar's message is delivered, so its commands must cover the partitions of all.
+	if reset := d.Plan.Reset; reset.IsPart && !reset.IsEmpty() {
+		if len(reset.Offsets) > 0 {
+			return withReferral(prose, sidecarsReferral)
+		}
+		m.further, referral = wholeShiftSteps(reset), sidecarsReferral
+	}
 	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
 	if message, fits := fit(prose, commands); fits {
 		return message
 	}
-	message, _ := fit(prose, func(importance) string { return " " + m.steps(essential).referral() })
+	return withReferral(prose, referral)
+}
+
+// withReferral returns a message that says where its commands are.
+func withReferral(prose []sentence, referral string) string {
+	message, _ := fit(prose, func(importance) string { return " " + referral })
 	return message
 }
 

@@ -29,7 +29,8 @@ func what(d *verdict.Decision) []sentence {
 	switch d.Risk {
 	case verdict.Retention, verdict.RetentionUsed:
 		return []sentence{
-			{background, riskText(d)}, {background, expiryBesideText(t.Expiry)}, {cause, protectionText(t)}, {background, uncommittedText(d)}, lowered,
+			{background, riskText(d)}, {loss, soonerText(t)}, {background, expiryBesideText(t.Expiry)},
+			{cause, protectionText(t)}, {background, uncommittedText(d)}, lowered,
 		}
 	case verdict.OffsetsExpire, verdict.OffsetsExpired:
 		return []sentence{{figure, expiryText(d)}, {background, expiryEffectText(d)}, {background, deletionBesideText(t)}, lowered}
@@ -87,6 +88,13 @@ func retentionText(t *verdict.Threat) string {
 		text += " The producer's timestamps are " + string(fault) + "."
 	}
 	return text
+}
+
+func soonerText(t *verdict.Threat) string {
+	if !t.MayBeSooner {
+		return ""
+	}
+	return "Some unread records are already older than retention.ms, and may go sooner than forecast."
 }
 
 // will returns the verb for a deletion. While protect has raised the retention, the text says what the original one would do.

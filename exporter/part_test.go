@@ -1,0 +1,95 @@
+package exporter_test
+
+import (
+	"html"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// asSidecar leaves two further partitions of orders to a second broker.
+func asSidecar(s *model.Snapshot) {
+	topic := s.Topics["orders"]
+	topic.Partitions = 3
+	s.Topics["orders"], s.Brokers[2], s.Beside = topic, model.Broker{ID: 2, Up: true}, model.Known[model.BrokerID](1)
+}
+
+func TestEveryOutputNamesItsPart(t *testing.T) {
+	const sidecar, shard = "only the 1 of 3 partitions that broker 1 leads", "only a part of the groups"
+	belowLogStart := func(f *predictor.Forecast) {
+		f.State, f.Position, f.LostOffsets, f.LastLost = model.Known(predictor.Lost), model.Known[model.Offset](4), 6, f.PositionAt
+	}
+	expired := func(f *predictor.Forecast) {
+		*f = predictor.Forecast{
+			Key: f.Key, Reason: model.Known(predictor.ExpiredPosition), SeenReading: true, OffsetExpires: f.PositionAt,
+			ExpiredOffset: f.Position, ExpiredUnread: f.Lag, ExpiredDeadline: f.Loss,
+		}
+	}
+	type texts map[string][]string // The key is a path.
+	for name, c := range map[string]struct {
+		cluster        func(*model.Snapshot)
+		pair           func(*predictor.Forecast)
+		want, unwanted texts
+	}{
+		"the sidecar of the only broker": {
+			cluster: func(s *model.Snapshot) { s.Beside = model.Known[model.BrokerID](1) }, pair: belowLogStart,
+			want:     texts{"/metrics": {"--topic orders --reset-offsets"}},
+			unwanted: texts{"/": {"sidecar"}, "/api/v1/losses": {`"part"`}, "/metrics": {"--all-topics", "All figures"}},
+		},
+		"a shard": {
+			cluster: func(s *model.Snapshot) {
+				s.Portion = model.PortionOf(50, []int32{model.OffsetsPartition("billing", 50)})
+			}, pair: expired,
+			want: texts{"/": {shard}, "/api/v1/losses": {shard}, "/metrics": {"--to-offset 60"}},
+		},
+		"a reset": {
+			cluster: asSidecar, pair: belowLogStart,
+			want: texts{
+				"/metrics": {"All figures are for the 1 of 3 partitions", "--topic orders --reset-offsets --shift-by 0", "--all-topics --reset-offsets --shift-by 0"},
+				"/":        {sidecar, "With --log.dirs.all-leaders"}, "/group?name=billing": {sidecar}, "/api/v1/losses": {sidecar},
+			},
+			unwanted: texts{"/metrics": {"orders:0"}},
+		},
+		"a restore": {
+			cluster: asSidecar, pair: expired,
+			want: texts{
+				"/metrics":            {"Run those of all sidecars before the group starts"},
+				"/group?name=billing": {"--to-offset 60", "only the partitions of one sidecar"},
+				"/api/v1/forecasts":   {sidecar, "--to-offset 60", "only the partitions of one sidecar"},
+			},
+			unwanted: texts{"/metrics": {"--to-offset"}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				rig := exportertest.NewRig(t, 30*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
+					s := exportertest.HealthyCluster(now)
+					c.cluster(s)
+					return s
+				})
+				rig.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+					report := exportertest.SimpleReport(s, now)
+					c.pair(&report.Pairs[0])
+					return report
+				}
+				rig.Start()
+				synctest.Wait()
+				for wanted, byPath := range map[bool]texts{true: c.want, false: c.unwanted} {
+					for path, all := range byPath {
+						body := html.UnescapeString(rig.Get(path).Body.String())
+						for _, text := range all {
+							if strings.Contains(body, text) != wanted {
+								t.Errorf("%s has %q: %t", path, text, !wanted)
+							}
+						}
+					}
+				}
+			})
+		})
+	}
+}
