@@ -1,6 +1,7 @@
-# Three brokers, each with the exporter as a sidecar. It reads exact segment data from the log dirs,
-# for the partitions that its broker leads. Copy the exporter container, its state volume and the PodMonitor
-# to your own brokers.
+# Prefer sidecar-recommended.yml. This file is for brokers that already run from it.
+#
+# Three brokers, each with a sidecar that watches only the partitions that its broker leads. Its counts and
+# commands cover only those, and its state ends with the pod.
 #
 # A pod is unready while any of its containers is down, even one without probes. So "supervise" restarts
 # the exporter inside its container, and nothing here lets Kubernetes stop that container: add no

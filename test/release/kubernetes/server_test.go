@@ -47,6 +47,7 @@ func TestOnAPIServer(t *testing.T) {
 		"EachReplicaKeepsItsClaim":     eachReplicaKeepsItsClaim,
 		"PendingClaimIsReplaced":       pendingClaimIsReplaced,
 		"SidecarsCanHaveAClaim":        sidecarsCanHaveAClaim,
+		"RunningBrokersGetAClaim":      runningBrokersGetAClaim,
 		"ManifestsInstall":             manifestsInstall,
 		"ManifestsUpgrade":             manifestsUpgrade,
 		"StrimziCAKeyIsReplaced":       strimziCAKeyIsReplaced,

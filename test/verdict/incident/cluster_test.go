@@ -99,7 +99,8 @@ type topic struct {
 
 func (in *incident) createTopic(name string, partitions int32) topic {
 	name = in.prefix + "-" + name
-	in.kafka.Must(in.kafka.CreateTopic(in.t.Context(), kafkatest.Topic{Name: name, Partitions: partitions, Configs: map[string]string{
+	replicas := int16(len(in.kafka.Addresses()))
+	in.kafka.Must(in.kafka.CreateTopic(in.t.Context(), kafkatest.Topic{Name: name, Partitions: partitions, Replicas: replicas, Configs: map[string]string{
 		"retention.ms": fmt.Sprint(retention.Milliseconds()), "segment.ms": "5000",
 	}}))
 	return topic{in, name, partitions}

@@ -66,27 +66,36 @@ type timing struct {
 
 // startMonitor takes the exporter's flags.
 func startMonitor(t *testing.T, binary string, brokers []string, speed timing, flags ...string) *monitor {
-	m := &monitor{t: t, began: time.Now()}
+	m, alertmanager := startAlertmanager(t, speed)
+	m.address = freeAddress(t)
+	m.exporter = endtoend.RunAt(t, binary, m.address, brokers, nil, flags...)
+	t.Logf("the exporter listens on http://%s", m.address)
+	m.prometheus = stack.StartEvery(t, speed.interval, m.address, compactRules(t, speed), alertmanager)
+	return m
+}
+
+// startAlertmanager returns a monitor that has neither an exporter nor Prometheus yet, and the address of its Alertmanager.
+func startAlertmanager(t *testing.T, speed timing) (m *monitor, alertmanager string) {
+	m = &monitor{t: t, began: time.Now()}
 	receiver := httptest.NewServer(http.HandlerFunc(m.receive))
 	t.Cleanup(receiver.Close)
 	t.Cleanup(m.logNotifications)
 
 	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), speed.scale)
 	harness.Must(t, err)
-	alertmanager, exporter := freeAddress(t), freeAddress(t)
+	alertmanager = freeAddress(t)
 	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), alertmanager, withChatWebhooks(t, config))
 	harness.Must(t, err)
 	t.Cleanup(server.Stop)
+	return m, alertmanager
+}
 
-	m.address = exporter
-	m.exporter = endtoend.RunAt(t, binary, exporter, brokers, nil, flags...)
-	t.Logf("the exporter listens on http://%s", exporter)
+func compactRules(t *testing.T, speed timing) []byte {
 	options := alerts.Default()
 	options.Compact, options.Scale = true, speed.scale
 	rules, err := alerts.Render(options)
 	harness.Must(t, err)
-	m.prometheus = stack.StartEvery(t, speed.interval, exporter, rules, alertmanager)
-	return m
+	return rules
 }
 
 var chatReceiver = regexp.MustCompile(`(?m)^    slack_configs:\n      - api_url: (\S+chat)$`)
