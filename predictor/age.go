@@ -29,6 +29,9 @@ func (fc *forecaster) measureAge(f *Forecast, pair *pairstate.Pair, at model.Ins
 		return
 	}
 	oldest := pair.OldestUnread(fc.part)
+	if first := pair.Remainder().FirstRecord(fc.log.Start()); f.Status == StatusRemainder && !fc.log.SawArrive(first) {
+		oldest = first // No poll saw whether these offsets arrived together.
+	}
 	if oldest >= fc.log.End() {
 		f.Age = model.Known[model.Millis](0)
 		return

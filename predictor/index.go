@@ -197,8 +197,7 @@ func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 	for key, pair := range p.pairs.all {
 		offset := pair.Offset()
 		expired := offset.Removed && !offset.Deleted
-		assumed := pair.Assumed() && pair.Required()
-		needsReport := expired || assumed || lostWithTopic(pair, p.snapshot.At)
+		needsReport := expired || pair.AwaitsFirstCommit() || lostWithTopic(pair, p.snapshot.At)
 		if !needsReport || retired(pair) || p.groups.Deleted(key.Group) {
 			continue
 		}

@@ -122,8 +122,7 @@ func needsTimestamps(pair *pairstate.Pair) bool {
 		return true
 	}
 	expiredInUse := pair.Expired() && !retired(pair)
-	assumed := pair.Assumed() && pair.Required()
-	return expiredInUse || assumed
+	return expiredInUse || pair.AwaitsFirstCommit()
 }
 
 // skippedOffsets returns, by partition, the lowest offset that a group has skipped lately and that is still in the log.

@@ -1,6 +1,8 @@
 package predictor
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
@@ -22,6 +24,35 @@ func (p *Predictor) assumeOffsets() {
 	if p.pairs.anyWithoutOffset() {
 		p.observeAssumed()
 	}
+}
+
+// assumeAddedPartitions expects the groups that are reading a topic to read all of each partition that is new since the
+// previous poll. Some clients never notice such a partition.
+func (p *Predictor) assumeAddedPartitions(previous *model.Snapshot) {
+	if previous == nil {
+		return
+	}
+	for _, gt := range p.partlyCommitted {
+		before, now := previous.Topics[gt.topic], p.snapshot.Topics[gt.topic]
+		hasGrown := before.Partitions > 0 && before.Partitions < now.Partitions && before.ID == now.ID
+		g := p.groups.Get(gt.group)
+		if !hasGrown || !usesConsumerOffsets(g) || !g.HasMembers() {
+			continue
+		}
+		for _, part := range p.partitions.Topic(gt.topic) {
+			if part.key.Partition >= before.Partitions && !has(g.Offsets, part.key) {
+				p.pairWithoutOffset(gt.pairKey(part), part).AssumeAdded(&part.state)
+			}
+		}
+	}
+}
+
+// hasGivenUp reports whether a group that is not required to read a topic seems to be abandoned, or to have left it.
+func (p *Predictor) hasGivenUp(gt groupTopic) bool {
+	return slices.ContainsFunc(p.partitions.Topic(gt.topic), func(part *partition) bool {
+		pair := p.pairs.get(gt.pairKey(part))
+		return pair != nil && retired(pair)
+	})
 }
 
 // usesConsumerOffsets reports whether a group commits to __consumer_offsets. Share groups and external sources do not.
@@ -87,7 +118,7 @@ func logEndAt(log *history.Log, t model.Maybe[model.Instant]) (_ model.Offset, k
 // another instance of the same service (a sibling) reads the partition. The group's state on the partition is then
 // dropped too, unless it has had a loss.
 func (p *Predictor) observeAssumed() {
-	usesTopic := map[groupTopic]bool{} // This map caches the results of hasOrHadOffsets.
+	usesTopic := map[groupTopic]bool{}
 	forgotten := map[*pairstate.Pair]bool{}
 	for key, pair := range p.pairs.all {
 		if !pair.Assumed() {
@@ -99,7 +130,7 @@ func (p *Predictor) observeAssumed() {
 		}
 		gt := groupTopicOf(key)
 		if !has(usesTopic, gt) {
-			usesTopic[gt] = p.hasOrHadOffsets(gt)
+			usesTopic[gt] = p.hasOrHadOffsets(gt) && !p.hasGivenUp(gt)
 		}
 		stillApplies := usesTopic[gt] && part.state.ID() == pair.Offset().Topic && !p.siblingReads(key)
 		if stillApplies {

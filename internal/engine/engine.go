@@ -183,7 +183,8 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 // makeVerdicts sets r.Verdicts, the severity and message for each group and topic, from the forecasts in r.Report.
 func (e *Engine) makeVerdicts(r *Result) {
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
-		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, MaxAge: e.config.MaxAge, Lowered: e.raises.Lowered(),
+		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: e.raises.Lowered(),
+		Poll: e.config.Interval, MaxAge: e.config.MaxAge,
 		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
 	})

@@ -1,6 +1,7 @@
 package invariants
 
 import (
+	"slices"
 	"strings"
 
 	dto "github.com/prometheus/client_model/go"
@@ -46,7 +47,8 @@ func (p *scrape) add(name string, l map[string]string, v float64) {
 	case "poll_failures_total":
 		p.stages[l["stage"]] = v
 	}
-	if !strings.HasPrefix(name, "group_") || name == "group_offsets_expire_timestamp_seconds" || name == "group_positions_timestamp_seconds" {
+	notOfPairs := []string{"group_offsets_expire_timestamp_seconds", "group_positions_timestamp_seconds", "group_lag_seconds", "group_info"}
+	if !strings.HasPrefix(name, "group_") || slices.Contains(notOfPairs, name) {
 		return
 	}
 	key := pair{l["consumergroup"], l["topic"], l["partition"]}

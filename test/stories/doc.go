@@ -13,7 +13,9 @@
 //	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), segment.bytes (1GiB),
 //	                              delete.retention.ms (which makes it compacted), delay (the age of a timestamp on
 //	                              arrival), ahead (how fast the producer's clock is) and quiet (the partition that gets
-//	                              no records). With transactional, a marker follows each batch. A record has 500 bytes
+//	                              no records). With transactional, a marker follows each batch, or N with transactional=N.
+//	                              A record has 500 bytes
+//	notice GROUP[/TOPIC]          makes it find the partitions that were added since it began
 //	recreate TOPIC                deletes a topic and creates it again
 //	purge TOPIC                   deletes all but its newest records, as DeleteRecords does
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)

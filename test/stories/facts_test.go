@@ -49,6 +49,9 @@ func (f *facts) note(now model.Instant) {
 	if _, ahead := c.Unread(); ahead+c.PassedDeleted != f.deleted[len(f.deleted)-1] {
 		f.deleted = append(f.deleted, ahead+c.PassedDeleted)
 	}
+	for len(f.partitions) < len(c.Topic.Partitions) {
+		f.partitions = append(f.partitions, partitionFacts{totals: make([]totals, len(f.partitions[0].totals))})
+	}
 	for i := range f.partitions {
 		p, end := &f.partitions[i], c.Topic.Partitions[i].Log.End()
 		p.totals = append(p.totals, totals{c.RecordsRead(i), c.Topic.Partitions[i].Written})

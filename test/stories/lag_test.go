@@ -18,10 +18,10 @@ import (
 // latestLagWarning is by how much a wait may exceed the limit without a warning.
 const latestLagWarning = 10 * sim.Minute
 
-// The manual says that up to two offsets count as transaction markers if they are there within a minute of a commit. A poll
+// The manual says that up to 16 offsets count as transaction markers if they are there within a minute of a commit. A poll
 // may see either event late.
 const (
-	possibleMarkers = 2
+	possibleMarkers = 16
 	markersWithin   = sim.Minute + 30*sim.Second
 )
 

@@ -115,6 +115,7 @@ var commands = map[string]struct {
 	"commit":            {2, onConsumers((*story).commit)},
 	"turns":             {2, onConsumers((*story).turns)},
 	"pause":             {2, onConsumers((*story).pause)},
+	"notice":            {1, onConsumers((*story).notice)},
 	"replay":            {1, onConsumers((*story).replay)},
 	"shift":             {2, onConsumers((*story).shift)},
 	"external":          {2, onConsumers((*story).external)},
@@ -149,13 +150,16 @@ func (s *story) topic(args []string) (err error) {
 		key, value, _ := strings.Cut(setting, "=")
 		settings[key] = value
 	}
+	partitions, err := input.Count(cmp.Or(settings["partitions"], "1"))
+	if err != nil {
+		return err
+	}
 	t := s.Topic(args[0])
 	if t == nil {
-		partitions, err := input.Count(cmp.Or(settings["partitions"], "1"))
-		if err != nil {
-			return err
-		}
 		t = s.AddTopic(args[0], partitions, sim.Overrides{})
+	}
+	for len(t.Partitions) < partitions {
+		s.AddPartition(t)
 	}
 	limits := sim.Overrides{}
 	for key, value := range settings {
@@ -179,6 +183,7 @@ func (s *story) topic(args []string) (err error) {
 			t.DeleteRetention, err = duration(value)
 		case "transactional":
 			t.Transactional = true
+			t.Producers, err = input.Count(cmp.Or(value, "1"))
 		case "quiet":
 			for i, p := range t.Partitions {
 				p.Quiet = strconv.Itoa(i) == value
@@ -288,6 +293,11 @@ func (s *story) partition(topic, number string) (*sim.Partition, error) {
 		return nil, fmt.Errorf("there is no partition %s of %q", number, topic)
 	}
 	return t.Partitions[i], nil
+}
+
+func (*story) notice(c *sim.Consumer, _ []string) error {
+	c.Unnoticed = nil
+	return nil
 }
 
 func (s *story) produce(args []string) error {

@@ -131,6 +131,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 	caughtUp.Position, caughtUp.Lag, caughtUp.Used = model.Known(model.Offset(100)), model.Known(model.Offset(0)), model.Known(0.0)
 	caughtUp.FailoverExposed = model.Known(model.Offset(0))
 	caughtUp.NextStamp = model.Maybe[model.Instant]{}
+	caughtUp.Age = model.Known[model.Millis](0)
 	never := model.Known(model.Forever)
 	caughtUp.Loss, caughtUp.Earliest, caughtUp.Latest, caughtUp.Stopped = never, never, never, never
 	caughtUp.Closest = model.Known(model.Millis(7_200_000))
@@ -169,7 +170,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 		Partitions: map[model.PartitionKey]predictor.Outlook{
 			{Topic: "orders"}: {
 				Basis:        predictor.TimeOnly | predictor.Arrival,
-				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0),
+				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0), WriteRate: model.Known(10.0),
 				FailoverLogStart: model.Known(model.Offset(67)), Lifetime: model.Known(model.Millis(10_800_500)),
 				Blocker: model.Known(model.Stamped{Offset: 33, Stamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),
 			},

@@ -1,3 +1,4 @@
+// Package lag keeps the last hours of each group's lag in time, for the graphs of the status page.
 package lag
 
 import (
@@ -48,7 +49,7 @@ func (h *History) Record(r *engine.Result) {
 	now := r.Report.At
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
-		h.add(h.key(v.Group, v.Topic), h.lagOf(r, v), now)
+		h.add(h.key(v.Group, v.Topic), verdict.LagOf(v), now)
 	}
 	// The series of a deleted group soon ends, or groups with generated names would fill the memory.
 	maps.DeleteFunc(h.series, func(_ uint64, s Series) bool { return h.lastPoll.Sub(s.last().At) > maxAbsence })
@@ -58,22 +59,9 @@ func (h *History) Record(r *engine.Result) {
 // maxAbsence is for how long a series is kept while polls succeed without dating its lag.
 const maxAbsence = model.Millis(3_600_000)
 
-// lagOf returns the lag on the partitions of a verdict, by the committed offsets that this poll has read.
-func (h *History) lagOf(r *engine.Result, v *verdict.Verdict) (worst Lag) {
-	for i := v.From; i < v.To; i++ {
-		f := r.Report.Pair(i)
-		verdict.ClearStale(&f, r.Report.At, r.Report.At.Add(-engine.MaxAge(h.poll)))
-		if f.PositionAt.Or(r.Report.At) < r.Snapshot.Started && f.Inputs.GroupKind != model.KindExternal {
-			f.Age = model.Maybe[model.Millis]{}
-		}
-		worst.Add(Of(&f, v.Requirement))
-	}
-	return worst
-}
-
-func (h *History) add(key uint64, l Lag, now model.Instant) {
+func (h *History) add(key uint64, l verdict.Lag, now model.Instant) {
 	age, known := l.Age.Get()
-	if !known || l.Partial || l.Margin > age {
+	if !known || l.Partial || l.Carried || l.Margin > age {
 		return
 	}
 	s := h.series[key].within(now.Add(-span), now)
@@ -82,7 +70,6 @@ func (h *History) add(key uint64, l Lag, now model.Instant) {
 		return
 	}
 	continues := len(s) > 0 && s.last().At == h.lastPoll && now.Sub(h.lastPoll) <= engine.MaxAge(h.poll)
-	p := Point{At: now, Age: float32(age), AfterGap: !continues, behind: l.IsBehind(h.poll), rough: l.rough}
-	p.unmoved = l.stopped || l.paused > h.poll/2
+	p := Point{At: now, Age: float32(age), AfterGap: !continues, behind: l.IsBehind(h.poll)}
 	h.series[key] = s.with(p, h.poll)
 }

@@ -29,45 +29,16 @@ func (w *watch) run(length, step model.Millis) {
 	for range length / poll {
 		w.age += step
 		w.pair.Age = model.Known(w.age)
-		w.record(true, verdict.Verdict{Group: "g", Topic: "t", To: 1})
+		w.pair.Key.Group, w.pair.Key.Topic = "g", "t"
+		w.record(true, w.pair)
 	}
 }
 
-func (w *watch) record(reached bool, verdicts ...verdict.Verdict) {
+func (w *watch) record(reached bool, pairs ...predictor.Forecast) {
 	w.now = w.now.Add(poll)
-	w.Record(&engine.Result{
-		Snapshot: &model.Snapshot{Started: w.now, Reached: reached}, Verdicts: verdicts,
-		Report: &predictor.Report{At: w.now, Pairs: []predictor.Forecast{w.pair}},
-	})
-}
-
-func (w *watch) trend() Trend { return w.Of("g", "t").Trend(Of(&w.pair, verdict.ByEvidence), poll) }
-
-func TestTrendFollowsTheLatestChange(t *testing.T) {
-	w := newWatch(0)
-	for _, step := range []struct {
-		length, change model.Millis
-		want           Trend
-	}{
-		{hour, 0, NoTrend}, {5 * hour, poll, Growing}, {2 * minute, -poll, Shrinking}, {20 * minute, 0, NoTrend},
-		{15 * minute, poll / 10, Growing}, {15 * minute, -poll / 10, Shrinking},
-	} {
-		if w.run(step.length, step.change); w.trend() != step.want {
-			t.Errorf("%+v: %q", step, w.trend())
-		}
-	}
-}
-
-func TestABetterEstimateIsNoTrend(t *testing.T) {
-	w := newWatch(9 * hour)
-	for _, margin := range []model.Millis{4 * hour, 10 * minute, 0} {
-		w.age, w.pair.AgeMargin = 5*hour+margin, margin
-		for range 6 {
-			if w.run(poll, 0); w.trend() != NoTrend {
-				t.Errorf("with a margin of %v: %q", margin.Duration(), w.trend())
-			}
-		}
-	}
+	snapshot, report := &model.Snapshot{Started: w.now, Reached: reached}, &predictor.Report{At: w.now, Pairs: pairs}
+	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: snapshot, Report: report, Poll: poll})
+	w.Record(&engine.Result{Snapshot: snapshot, Report: report, Verdicts: verdicts})
 }
 
 func TestATimeThatNoPollSawIsAGap(t *testing.T) {
@@ -106,43 +77,5 @@ func TestHistoryIsBounded(t *testing.T) {
 	}
 	if len(w.series) > 0 {
 		t.Errorf("an hour after the group's deletion: %v", w.series)
-	}
-}
-
-func TestAGroupThatCommitsRarelyIsCatchingUpBetweenItsCommits(t *testing.T) {
-	w := newWatch(2 * hour)
-	for i := range 100 {
-		step := poll
-		w.pair.PositionAt = model.Known(w.now.Add(poll))
-		if i%10 == 0 {
-			step, w.pair.ProgressAt = poll-10*minute, w.pair.PositionAt
-		}
-		if w.run(poll, step); i >= 10 && w.trend() != Shrinking {
-			t.Fatalf("poll %d: %q", i, w.trend())
-		}
-	}
-}
-
-func TestAStoppedGroupThatResumesIsCatchingUp(t *testing.T) {
-	w := newWatch(0)
-	w.pair.Status = predictor.StatusStopped
-	if w.run(hour, poll); w.trend() != Growing || len(w.Of("g", "t")) != 2 {
-		t.Errorf("while stopped: %q in %+v", w.trend(), w.Of("g", "t"))
-	}
-	w.pair.Status = predictor.StatusActive
-	if w.run(2*minute, -poll); w.trend() != Shrinking {
-		t.Errorf("two minutes later: %q", w.trend())
-	}
-}
-
-func TestAGroupIsFallingBehindBeforeItCountsAsStopped(t *testing.T) {
-	w := newWatch(0)
-	w.pair.ProgressAt = model.Known(w.now)
-	for range 8 {
-		w.pair.PositionAt = model.Known(w.now.Add(poll))
-		w.run(poll, poll)
-	}
-	if w.trend() != Growing {
-		t.Errorf("after four minutes without a commit: %q", w.trend())
 	}
 }

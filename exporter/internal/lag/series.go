@@ -21,9 +21,8 @@ type Point struct {
 	At  model.Instant
 	Age float32 // Age is in milliseconds.
 	// AfterGap is set if the lag is unknown for some time before this point.
-	AfterGap      bool
-	behind, rough bool // These are as in Lag.
-	unmoved       bool // The committed offset has not advanced since the poll before.
+	AfterGap bool
+	behind   bool // See [verdict.Lag.IsBehind].
 }
 
 func (s Series) last() Point { return s[len(s)-1] }
@@ -49,7 +48,8 @@ func ageBetween(before, after Point, at model.Instant) float32 {
 // with appends a point, in place. A straight line, such as that of a stopped group, keeps only its ends.
 func (s Series) with(p Point, poll model.Millis) Series {
 	n := len(s)
-	if n >= 2 && isStraight(s[n-2], s[n-1], p, poll) {
+	tolerance := float64(poll) / 50 // A larger one would hide a change of the consumption rate.
+	if n >= 2 && deviation(s[n-2], s[n-1], p) < tolerance {
 		s[n-1] = p
 		return s
 	}
@@ -58,15 +58,6 @@ func (s Series) with(p Point, poll model.Millis) Series {
 		s = slices.Delete(s, i, i+1)
 	}
 	return append(s, p)
-}
-
-func isStraight(before, middle, after Point, poll model.Millis) bool {
-	tolerance := poll / 50 // A larger one would hide a change of the consumption rate.
-	if middle.unmoved && after.unmoved {
-		tolerance = poll / 2 // Only the duration of the polls varies.
-	}
-	neededForTrend := before.rough != middle.rough || before.unmoved && !middle.unmoved
-	return !neededForTrend && deviation(before, middle, after) < float64(tolerance)
 }
 
 // deviation returns by how many milliseconds the line moves if the middle point is dropped. It is infinite next to a gap.
@@ -94,52 +85,4 @@ func (s Series) leastVisible(now model.Instant) (index int) {
 		return 0
 	}
 	return index
-}
-
-// Trend is the direction in which a lag has changed lately.
-type Trend string
-
-// These are the trends, as the status page words them.
-const (
-	NoTrend   Trend = ""
-	Growing   Trend = "falling behind"
-	Shrinking Trend = "catching up"
-)
-
-// trendPolls is how many poll intervals a trend looks back.
-const trendPolls = 30
-
-// Trend returns the direction of the latest change that is more than noise. present is the lag at the last point.
-func (s Series) Trend(present Lag, poll model.Millis) Trend {
-	switch {
-	case !present.IsBehind(poll):
-		return NoTrend
-	case present.stopped, present.paused > trendPolls*poll:
-		return Growing
-	case len(s) == 0 || present.Partial:
-		return NoTrend
-	}
-	points := s.comparablePoints()
-	last, noise := points.last(), float32(noisePolls*poll)
-	recent := points.within(last.At.Add(-trendPolls*poll), last.At)
-	for _, earlier := range slices.Backward(recent) {
-		switch change := last.Age - earlier.Age; {
-		case earlier.rough || last.rough: // The change may only be that of a better estimate.
-		case change > noise:
-			return Growing
-		case change < -noise:
-			return Shrinking
-		}
-	}
-	return NoTrend
-}
-
-// comparablePoints returns a copy of the points that follow a commit, because every lag grows between two commits. It
-// returns all points until the group has committed twice, and if the present lag began after its last commit.
-func (s Series) comparablePoints() Series {
-	commits := slices.DeleteFunc(slices.Clone(s), func(p Point) bool { return p.unmoved })
-	if len(commits) < 2 || !commits.last().behind {
-		return slices.Clone(s)
-	}
-	return commits
 }

@@ -31,12 +31,13 @@ func sameGroupAndTopic(a, b model.PairKey) bool { return a.Group == b.Group && a
 // flush adds the series of the current row.
 func (r *topicRows) flush() {
 	if r.served {
+		labels := pairLabelSet(r.out, r.pairs[0].Key)
+		addReadRate(r.out, r.view, labels, r.pairs...)
 		row, singleOffsets := topicRow(r.pairs, r.view.Report.At)
 		row.LostOffsets, row.SkippedOffsets = r.view.LossTotals(row.Key.Group, row.Key.Topic)
 		if r.out.opts.Detail == Summary && row.FailoverExposed.Or(0) == 0 { // saves a series that is nearly always 0
 			row.FailoverExposed = unknown.FailoverExposed
 		}
-		labels := pairLabelSet(r.out, row.Key)
 		addPair(r.out, r.view, &row, labels)
 		if singleOffsets {
 			r.out.add(groupSingleOffsets, 1, labels)

@@ -89,6 +89,7 @@ func addRetention(out sampleSet, v *view.View) {
 	addPartitions(out, v)
 	addReplicas(out, v)
 	addTopics(out, v)
+	addWriteRates(out, v)
 	addGroups(out, v)
 	addCluster(out, v)
 	addSelf(out, v)

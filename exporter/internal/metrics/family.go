@@ -80,7 +80,7 @@ func Families() []Family {
 }
 
 func allFamilies() []*family {
-	return slices.Concat(verdictFamilies(), partitionFamilies(), replicaFamilies(), topicFamilies(), groupFamilies(),
+	return slices.Concat(verdictFamilies(), lagFamilies(), partitionFamilies(), replicaFamilies(), topicFamilies(), groupFamilies(),
 		clusterFamilies(), volumeFamilies(), protectFamilies(), selfFamilies(), auditFamilies())
 }
 

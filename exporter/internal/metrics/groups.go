@@ -15,7 +15,7 @@ var (
 	groupLag = pairGauge("group_lag_records",
 		"High watermark minus the committed offset, or minus the log start offset if that is higher and the offset is not a stale external one.")
 	groupNextTimestamp = pairGauge("group_next_record_timestamp_seconds",
-		"Largest record timestamp from the log start through the next unread record. For a group that keeps up, it can be the time of the last poll before that record arrived. Absent if there is no lag or the timestamp is unknown.")
+		"Largest record timestamp from the log start through the next unread record. It can be a thousandth of retention.ms too early, which is 10 minutes for a week, or the time of the last poll before that record arrived. For the lag, use kafka_retention_group_lag_seconds. Absent if there is no lag or the timestamp is unknown.")
 	groupUsed = pairGauge("group_retention_used_ratio",
 		"Fraction of retention that the next unread record has used: the larger of age over retention.ms and bytes over retention.bytes. 0 without lag; above 1 when deletion is overdue.")
 	groupLoss = pairGauge("group_loss_timestamp_seconds",
@@ -95,7 +95,9 @@ func addGroups(out sampleSet, v *view.View) {
 		if out.opts.ByTopic {
 			rows.add(f, withinLimit)
 		} else if withinLimit {
-			addPair(out, v, f, pairLabelSet(out, f.Key))
+			labels := pairLabelSet(out, f.Key)
+			addPair(out, v, f, labels)
+			addReadRate(out, v, labels, *f)
 		}
 	}
 	rows.flush()

@@ -30,6 +30,8 @@ func TestContractNamesAreServed(t *testing.T) {
 		"kafka_retention_group_stale_offset_timestamp_seconds", "kafka_retention_overrides_reload_failing",
 		"kafka_retention_verdict_severity", "kafka_retention_verdict_deadline_timestamp_seconds", "kafka_retention_verdict_alert",
 		"kafka_retention_verdicts", "kafka_retention_verdict_threshold_seconds",
+		"kafka_retention_group_lag_seconds", "kafka_retention_group_read_records_per_second", "kafka_retention_topic_written_records_per_second",
+		"kafka_retention_group_info", "kafka_retention_verdict_info", "kafka_retention_verdict_risk_timestamp_seconds",
 	}
 	for _, name := range served {
 		if !slices.Contains(append(additional, contract...), name) && !strings.HasPrefix(name, "kafka_retention_replica_") && !strings.HasPrefix(name, "kafka_retention_protect_") {

@@ -39,8 +39,8 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 	verdicts := strings.Count(page, "\nkafka_retention_verdict")
 	series := strings.Count(page, "\nkafka_retention_") - verdicts
 	t.Logf("%d series, and %d of verdicts", series, verdicts)
-	if verdicts > 4*1000+5 {
-		t.Error("want at most four verdict series for each group and topic")
+	if verdicts > 6*1000+5 {
+		t.Error("want at most six verdict series for each group and topic")
 	}
 	const mostFindings = 11*100 + 1000 // see TestSeriesOfTopicsWithEveryFinding
 	if series+mostFindings > 18_000 || strings.Contains(page, "partition=") {

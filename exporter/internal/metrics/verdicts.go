@@ -42,11 +42,15 @@ func addVerdicts(out sampleSet, v *view.View) {
 	for i := range v.Verdicts {
 		one := &v.Verdicts[i]
 		count[one.Severity]++
-		if len(one.Alerts) > 0 && (one.Severity == alertconfig.Critical || !v.OverLimit(one)) {
+		if one.Severity != alertconfig.Critical && v.OverLimit(one) {
+			continue
+		}
+		addStanding(out, v, one)
+		if len(one.Alerts) > 0 {
 			addVerdict(out, one, v.Login(), messages)
 		}
 		lossIsDistant := len(one.Alerts) == 0 && one.Deadline.Or(model.Forever) != model.Forever
-		if lossIsDistant && one.Owner != "" && !v.OverLimit(one) {
+		if lossIsDistant && one.Owner != "" {
 			addOwner(out, one)
 		}
 	}
@@ -70,8 +74,12 @@ func addOwner(out sampleSet, v *verdict.Verdict) {
 	topicAlert{group: v.Group, topic: v.Topic, severity: alertconfig.Info, owner: v.Owner}.addTo(out)
 }
 
+func subjectOf(out sampleSet, v *verdict.Verdict) labelSet {
+	return out.labels("consumergroup", view.LabelValue(v.Group), "topic", view.LabelValue(v.Topic))
+}
+
 func addVerdict(out sampleSet, v *verdict.Verdict, login wording.Login, messages map[*verdict.Decision]labelID) {
-	subject := out.labels("consumergroup", view.LabelValue(v.Group), "topic", view.LabelValue(v.Topic))
+	subject := subjectOf(out, v)
 	owner := view.LabelValue(v.Owner)
 	if v.Severity != "" {
 		out.add(verdictSeverity, float64(v.Severity.Rank()), out.with(subject, "risk", string(v.Risk), "cause", string(v.Cause), "owner", owner))

@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"cmp"
 	"fmt"
 
 	"kafka-retention-exporter/internal/human"
@@ -16,6 +17,7 @@ const (
 // segmentChart draws a log segment by segment.
 type segmentChart struct {
 	Known     bool
+	AtRisk    bool // The next deletion is marked only if the group is forecast to lose records.
 	Label     string
 	Boxes     []box
 	Start     xLabel
@@ -53,12 +55,16 @@ func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant)
 		s = scale{min(start, committed), max(end, committed)}
 	}
 	p := segmentChart{Known: true, Start: labelAt(s.x(start), "log start "+human.Int(start))}
+	p.AtRisk = cmp.Or(f.ExpiredDeadline, f.Assess(now).Deadline).Or(model.Forever) != model.Forever
 	if ok {
 		p.Committed = labelAt(s.x(committed), "committed offset "+human.Int(committed))
 	}
 	for i := range log.Segments {
 		from, to := segmentRange(log, i)
 		class := segmentClass(log, i, f.Position)
+		if p.AtRisk && isDeletedNext(log, i) {
+			class = "next"
+		}
 		p.Boxes = append(p.Boxes, box{s.x(from), round(s.x(to) - s.x(from)), class})
 		if len(p.Rows) < maxSegmentRows {
 			p.Rows = append(p.Rows, newSegmentRow(log, i, now))
@@ -77,12 +83,14 @@ func segmentRange(log predictor.Log, i int) (from, to model.Offset) {
 	return from, max(from, model.Upper(log.Segments, i, log.Marks.HighWatermark))
 }
 
+func isDeletedNext(log predictor.Log, i int) bool {
+	return log.Goes != nil && log.Goes[i] != model.Forever && log.Goes[i] == log.Goes[0]
+}
+
 func segmentClass(log predictor.Log, i int, offset model.Maybe[model.Offset]) string {
 	from, to := segmentRange(log, i)
 	committed, known := offset.Get()
 	switch {
-	case log.Goes != nil && log.Goes[i] != model.Forever && log.Goes[i] == log.Goes[0]:
-		return "next"
 	case !known:
 		return "plain"
 	case committed >= to:

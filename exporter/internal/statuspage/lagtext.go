@@ -1,7 +1,8 @@
 package statuspage
 
 import (
-	"kafka-retention-exporter/exporter/internal/lag"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -9,7 +10,7 @@ import (
 // lagText is the cell "Behind by".
 type lagText struct {
 	Age, Margin string
-	Trend       lag.Trend
+	Trend       string
 	Graph       lagGraph // zero unless the row is behind and has a history
 }
 
@@ -18,22 +19,21 @@ func (s scene) lagText(r *row) lagText {
 	text := ageOf(r.lag)
 	if r.lag.IsBehind(s.poll) {
 		series := s.lags.Of(r.Group, r.lagTopic)
-		text.Trend, text.Graph = series.Trend(r.lag, s.poll), newLagGraph(series, s.now, s.poll)
+		text.Trend, text.Graph = wording.Trend(r.lag.Trend), newLagGraph(series, s.now, s.poll)
 	}
 	return text
 }
 
 // ageOf formats an age with its precision.
-func ageOf(l lag.Lag) (text lagText) {
-	age, known := l.Age.Get()
-	isUpperBound := l.Margin >= age && l.Margin > 0
+func ageOf(l verdict.Lag) (text lagText) {
+	age, known := l.BehindBy().Get()
 	switch {
-	case !known, l.Partial && (isUpperBound || age == 0):
+	case l.IsUpperBound() && !l.Partial:
+		return lagText{Age: "under " + roundedUp(l.Age.Or(0)+l.Margin)}
+	case !known:
 		return lagText{Age: "unknown"}
-	case isUpperBound:
-		return lagText{Age: "under " + roundedUp(age+l.Margin)}
 	case l.Partial:
-		return lagText{Age: "≥ " + ageText(age-l.Margin)}
+		return lagText{Age: "≥ " + ageText(age)}
 	case age > 24*hour && l.Margin < hour: // Such an age is shown in whole hours.
 	case l.Margin > 0:
 		text.Margin = "± " + roundedUp(l.Margin)

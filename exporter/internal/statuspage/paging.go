@@ -9,17 +9,12 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-func (s scene) canPage(topic *row) bool {
-	capped := !s.Settings.For(topic.Group, topic.Topic).Highest.AllowsPage()
-	return !capped && !topic.Requirement.Exempt() && !verdict.IsOfVisitor(topic.Verdict)
-}
-
 // pagingTags says whether a group is required on any of some topics, and whether it can page on none of them.
-func (s scene) pagingTags(topics ...*row) (tags []string) {
+func pagingTags(topics ...*row) (tags []string) {
 	if slices.ContainsFunc(topics, func(t *row) bool { return t.Requirement.Required() }) {
 		tags = append(tags, "required")
 	}
-	if !slices.ContainsFunc(topics, s.canPage) {
+	if !slices.ContainsFunc(topics, func(t *row) bool { return t.mayPage }) {
 		tags = append(tags, "cannot page")
 	}
 	return tags
@@ -34,7 +29,7 @@ func (s scene) shortPageText(topic *row) string {
 		judged := verdict.Judged(s.View.Pair(i), extensions)
 		shortest = min(shortest, verdict.PageHorizon(settings, &judged))
 	}
-	if ageText(shortest) == ageText(configured) || !s.canPage(topic) {
+	if ageText(shortest) == ageText(configured) || !topic.mayPage {
 		return ""
 	}
 	return fmt.Sprintf("It pages %s before a loss and not %s, because page is capped at a sixth of the retention.",

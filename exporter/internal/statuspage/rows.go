@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/exporter/internal/lag"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -22,7 +21,7 @@ type amounts struct {
 	partitions int
 	unread     total[model.Offset]
 	used       total[float64]
-	lag        lag.Lag
+	lag        verdict.Lag
 	lagTopic   string // the topic of that lag
 	// belowLogStart is set if a partition's next unread record has been deleted.
 	belowLogStart bool
@@ -31,7 +30,7 @@ type amounts struct {
 func amountsOf(f predictor.Forecast, requirement verdict.Requirement) amounts {
 	return amounts{
 		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Used), belowLogStart: view.IsLost(f),
-		lag: lag.Of(&f, requirement), lagTopic: f.Key.Topic,
+		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,
 	}
 }
 
@@ -50,7 +49,7 @@ func (a *amounts) add(b amounts) {
 	a.partitions, a.belowLogStart = a.partitions+b.partitions, a.belowLogStart || b.belowLogStart
 	a.unread.add(b.unread, view.Sum)
 	a.used.add(b.used, view.Max)
-	if lag.Compare(b.lag, a.lag) > 0 {
+	if verdict.CompareLags(b.lag, a.lag) > 0 {
 		a.lagTopic = b.lagTopic
 	}
 	a.lag.Add(b.lag)
@@ -71,6 +70,7 @@ type row struct {
 	pair       int    // of a partition: its index in the report
 	// Of a topic: whether one of its partitions has such a status.
 	anyExpected, anyAbandoned bool
+	mayPage                   bool // of a topic
 }
 
 // lossIsFinished reports whether a topic row has lost records, and has none at stake.
@@ -101,6 +101,7 @@ func topicRows(v *view.View) []*row {
 			r.anyExpected = r.anyExpected || f.Status.Expected()
 			r.anyAbandoned = r.anyAbandoned || f.Status == predictor.StatusAbandoned
 		}
+		r.lag, r.mayPage = verdict.LagOf(r.Verdict), verdict.MayPage(&verdicts[i])
 		rows[i] = r
 	}
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.Group, b.Group) }) // a predictor may use any order

@@ -127,13 +127,13 @@ func (s scene) groupTable(q query, groups []*row, id string, size, page int, pag
 
 func (s scene) groupText(g *row) groupText {
 	text := groupText{line: s.line(g), Name: nameText(g.Group), URL: groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
-	text.Lag, text.Tags = s.lagText(g), s.pagingTags(g.topics...)
+	text.Lag, text.Tags = s.lagText(g), pagingTags(g.topics...)
 	return text
 }
 
 func (s scene) topicText(topic *row) topicText {
 	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: listURL(filter{Topic: topic.Topic})}
-	text.Lag, text.Tags = s.lagText(topic), s.pagingTags(topic)
+	text.Lag, text.Tags = s.lagText(topic), pagingTags(topic)
 	if all := topic.To - topic.From; topic.partitions < all {
 		text.Partitions = human.Int(topic.partitions) + " of " + human.Count(all, "partition")
 	}

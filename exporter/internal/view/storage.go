@@ -42,6 +42,15 @@ func (v *View) Offsets(p *model.Partition) (start, end model.Maybe[model.Offset]
 	return model.MaybeOf(v.fresh.logStart(*p)), model.MaybeOf(v.fresh.offset(p.End))
 }
 
+// WriteRate returns the offsets appended to a partition each second, if its high watermark is fresh.
+func (v *View) WriteRate(p *model.Partition) (none model.Maybe[float64]) {
+	if _, fresh := v.fresh.offset(p.End); !fresh {
+		return none
+	}
+	outlook, _ := v.Report.Outlook(p.Key)
+	return outlook.WriteRate
+}
+
 // oldestTimestamp returns the timestamp of the record at the log start. A record's timestamp never changes,
 // so a reading of any age is valid while a fresh log start has not passed it.
 func (v *View) oldestTimestamp(p model.Partition) (none model.Maybe[model.Instant]) {

@@ -25,10 +25,12 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	if len(s.pairs) > 0 {
 		v.Partition = s.pairs[0].Key.Partition
 	}
+	s.thresholds = thresholds{s.settings.For(s.group, s.topic), s.now}
+	s.pager = newPager(s)
+	_, neverPages := s.pager.whyGroupNeverPages()
+	v.mayPage = !neverPages
 	needsAttention := len(finder.conditions) > 0 || len(s.previous) > 0 || finder.lacksForecast
 	if needsAttention {
-		s.thresholds = thresholds{s.settings.For(s.group, s.topic), s.now}
-		s.pager = newPager(s)
 		finder.addMissingRates()
 		finder.markOpenPage()
 		finder.warnEarlyOfExpiries()
@@ -40,6 +42,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		v.Expiry = finder.firstExpiry()
 	}
 	v.established = s.isEstablished(v)
+	v.lag.Trend = (&diagnosis{s}).trendOf(v)
 }
 
 // alertsFor returns the present alerts, with the most urgent first. The next call overwrites them.

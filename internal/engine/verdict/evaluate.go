@@ -31,6 +31,8 @@ type Input struct {
 	// alert that was restored from the state file outlasts missing committed offsets, because a coordinator that is
 	// loading may omit them without an error.
 	MaxAge model.Millis
+	// Poll is the poll interval.
+	Poll model.Millis
 	// Extensions are the topics whose retention protect has raised.
 	Extensions map[string]Extension
 	// Lowered has, by topic, the retention limits that were lowered lately.
@@ -78,7 +80,8 @@ type evaluation struct {
 	readers  Readers
 	now      model.Instant // now is the time of the report.
 	started  model.Instant // started is the time of the first report since the exporter started.
-	maxAge   model.Millis  // maxAge is a copy of Input.MaxAge.
+	poll     model.Millis
+	maxAge   model.Millis // maxAge is a copy of Input.MaxAge.
 
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
 	groupLosses map[string]lossList
@@ -153,6 +156,8 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	for i := range verdicts {
 		v := &verdicts[i]
 		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
+		forecasts = e.appendPairs(forecasts[:0], v)
+		v.lag = e.lagOn(forecasts, v.Requirement)
 		if v.Requirement.Exempt() {
 			v.Deadline = never()
 			continue
@@ -171,7 +176,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 			s.previous = last.Alerts
 		}
 		s.trackDepartures(v, last)
-		forecasts = s.loadPairs(v, extension, forecasts)
+		s.loadPairs(v, extension, forecasts)
 		j.resumeAbsent(&s)
 		d.decide(&s, v)
 		j.rememberAbsent(&s, v.Alerts)
@@ -195,6 +200,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		readers:  Readers{Settings: in.Settings, Protected: in.Protected},
 		now:      in.Report.At,
 		started:  j.started,
+		poll:     in.Poll,
 		maxAge:   in.MaxAge,
 		lowered:  in.Lowered,
 		shared:   newShared(),
@@ -205,15 +211,25 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	return e
 }
 
-// loadPairs sets s.pairs to adjusted copies of the forecasts for the partitions of v. If protect has raised the
-// retention, they are the forecasts under the original one. Their status follows v.Requirement, which says whether the
-// group must read the topic, and values older than s.maxAge are unknown. The copies are in buffer, which is returned.
-func (s *situation) loadPairs(v *Verdict, extension Extension, buffer []predictor.Forecast) []predictor.Forecast {
-	count := v.To - v.From
-	forecasts := slices.Grow(buffer[:0], count)[:count]
+// appendPairs appends copies of the forecasts for the partitions of v.
+func (e *evaluation) appendPairs(forecasts []predictor.Forecast, v *Verdict) []predictor.Forecast {
+	for i := v.From; i < v.To; i++ {
+		forecasts = append(forecasts, e.report.Pair(i))
+	}
+	return forecasts
+}
+
+// isStale reports whether the inputs of a forecast are older than e.maxAge.
+func (e *evaluation) isStale(f *predictor.Forecast) bool {
+	return e.maxAge != 0 && e.now.Sub(InputsAt(f, e.now)) > e.maxAge
+}
+
+// loadPairs adjusts the forecasts for the partitions of v, and sets s.pairs to them. If protect has raised the
+// retention, they become the forecasts under the original one. Their status follows v.Requirement, which says whether the
+// group must read the topic, and values older than s.maxAge are unknown.
+func (s *situation) loadPairs(v *Verdict, extension Extension, forecasts []predictor.Forecast) {
 	for n := range forecasts {
 		f := &forecasts[n]
-		*f = s.report.Pair(v.From + n)
 		extension.useOriginal(f)
 		s.pairs = append(s.pairs, f)
 		s.inferred = append(s.inferred, inferredDoubts(f))
@@ -222,7 +238,6 @@ func (s *situation) loadPairs(v *Verdict, extension Extension, buffer []predicto
 			ClearStale(f, s.now, s.now.Add(-s.maxAge))
 		}
 	}
-	return forecasts
 }
 
 // blankVerdicts returns a verdict, not yet judged, for each group and topic that has partitions in the report, or may

@@ -130,14 +130,14 @@ func (q Requirement) Apply(f *predictor.Forecast) {
 		if StatusOf(f).Retired() {
 			setStatusStopped(f)
 		}
-		if hasUncommittedBacklog(f) {
-			countAsStopped(f)
-		}
+	}
+	if hasUncommittedBacklog(f) {
+		countAsStopped(f)
 	}
 }
 
 // hasUncommittedBacklog reports whether a group that must read the topic has unread records on a partition where it
-// never committed. FirstUnread is known only for such required groups, and Position is the committed offset.
+// never committed. On a partition that was added while it ran, that is any group. Position is the committed offset.
 func hasUncommittedBacklog(f *predictor.Forecast) bool {
 	return f.FirstUnread.IsKnown() && !f.Position.IsKnown() && f.Lag.Or(0) > 0
 }

@@ -17,7 +17,7 @@ type situation struct {
 	inferred []doubts              // inferred has the doubts of each of those pairs, from before its status followed the requirement.
 	losses   lossList              // losses are the group's recent or recoverable losses on the topic.
 	previous alerts                // previous are the alerts of the last verdict, the most urgent first.
-	// thresholds and pager are set only for a group that has a risk, because looking up its settings is costly.
+	// thresholds and pager are set once the risks are listed.
 	thresholds thresholds
 	pager      pager
 	// required is set if the overrides file or the policy of protect says that the group must read the topic.

@@ -210,8 +210,12 @@ func (s *situation) restsOnSegmentEstimate(f *predictor.Forecast) bool {
 	if s.extended || f.State == model.Known(predictor.Lost) {
 		return false
 	}
+	timestamp, known := f.NextStamp.Get()
+	if !known { // The timestamp of a moving offset is missing in some polls, which must not change the message.
+		return slices.ContainsFunc(s.previous, func(a Alert) bool { return a.Decision.Threat.MayBeSooner })
+	}
 	retention, limited := f.Inputs.RetentionMs.Get()
-	isOlder := limited && s.now.Sub(f.NextStamp.Or(s.now)) > retention
+	isOlder := limited && s.now.Sub(timestamp) > retention
 	return isOlder && s.snapshot.LeaderFiles(new(s.snapshot.Partitions[f.Key.PartitionKey])) == nil
 }
 

@@ -73,3 +73,6 @@ const (
 	surgeReserve = 12 * 60 * minute
 	diskShare    = 0.8
 )
+
+// noisePolls is how many poll intervals of lag the timing of polls and commits can explain.
+const noisePolls = 2

@@ -57,22 +57,29 @@ type Verdict struct {
 	// Text is a released field, in which a caller of answers.NewVerdict may pass its own message. The Judge leaves it nil.
 	Text *Text
 
+	lag         Lag
+	mayPage     bool        // mayPage is set unless the pager holds back every page of the group on the topic.
 	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.
 	departures  *departures // departures counts how often the group has lost its last member on the topic.
 	hasPaged    bool        // hasPaged is set once a critical verdict has lasted for as long as the rule of a page waits.
 	established bool        // established is set for a new group that can no longer be a visitor.
 }
 
+// MayPage reports whether a risk of a verdict's group on its topic can page at all.
+func MayPage(v *Verdict) bool { return v.mayPage }
+
 // Outdated returns the verdict to show once its report is too old. A verdict with an alert stays as it is, so that an
 // outage does not end a page. The verdict of a group that need not read the topic also stays. Any other verdict gets
 // the risk Unknown.
 func (v *Verdict) Outdated() Verdict {
 	if len(v.Alerts) > 0 || v.Requirement.Exempt() {
-		return *v
+		kept := *v
+		kept.lag = Lag{}
+		return kept
 	}
 	return Verdict{
 		Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Requirement: v.Requirement,
-		Risk: Unknown, Decision: outdated,
+		Risk: Unknown, Decision: outdated, mayPage: v.mayPage,
 	}
 }
 

@@ -30,6 +30,7 @@ type Checkpoint struct {
 	ShareEpisode model.Maybe[int64]
 	// The group must read the topic but has no committed offset, and Offset.Value is where it should begin.
 	Assumed bool
+	Added   bool          // See Pair.AssumeAdded.
 	Expires model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
 	// Restored is when the protect feature last committed the group's expired offset again, or 0.
 	Restored      model.Instant
@@ -59,6 +60,7 @@ func (q *Pair) Save() Checkpoint {
 		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
 		Assumed:       q.Assumed(),
+		Added:         q.rare().added,
 		Expires:       q.Expiry(),
 		Restored:      q.rare().restoredAt,
 		LastRead:      cloneOf(q.LastRead()),
@@ -124,7 +126,7 @@ func Restore(c Checkpoint) *Pair {
 	}
 	rare := uncommonState{
 		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
-		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, cleared: c.Cleared, unfollowed: c.Unfollowed,
+		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, cleared: c.Cleared, unfollowed: c.Unfollowed, added: c.Added,
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare

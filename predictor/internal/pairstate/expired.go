@@ -128,7 +128,9 @@ func (q *Pair) canHaveExpired(poll *Poll) bool {
 // topic (Required) and has never committed here (Assumed).
 func (q *Pair) mayHaveReset(poll *Poll) bool {
 	if q.Assumed() {
-		return q.Required() && q.lastIdleAt(poll) != 0
+		// A group that merely picks up an added partition must not page for where it begins.
+		hasLostThere := q.rare().added && q.counter.Lost > 0
+		return (q.Required() || hasLostThere) && q.lastIdleAt(poll) != 0
 	}
 	if poll.Retired || !q.canHaveExpired(poll) {
 		return false

@@ -99,6 +99,11 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	return losses
 }
 
+// shiftedByTool reports whether the offset of a group without members has advanced by a commit that lacks its consumers' leader epoch.
+func (q *Pair) shiftedByTool(g *model.Group, commit model.Commit) bool {
+	return q.HasOffset() && commit.Offset > q.offset && ConsumersLeft(g) && q.commit.HasEpoch() && commit.LeaderEpoch < 0
+}
+
 // observeCommit stores a commit as the pair's offset, and updates what depends on that offset: the commit time, the
 // evidence that the group is in use, the remainder (trailing offsets that are probably transaction markers), and the
 // consumption rate. It counts no losses.
@@ -110,6 +115,9 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 		// A move by a tool does not postpone the expiry of a classic group's offsets, so only a consumer ends a stop.
 		q.SetLastRead(nil)
 		q.consumer.MarkReading()
+	}
+	if q.consumer.State().Advancing && q.shiftedByTool(poll.Group, commit) {
+		q.resets.jumped = true // The move is no part of the consumption rate.
 	}
 	q.dateCommit(poll, commit, readAt)
 	offset := q.interpretCommit(poll, commit, readAt)
@@ -131,7 +139,8 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.offsetKnown = true
 	q.offsetRemoved = false
 	if q.uncommon != nil {
-		q.uncommon.assumed, q.uncommon.cleared, q.uncommon.unfollowed = false, false, false
+		q.uncommon.assumed, q.uncommon.added = false, false
+		q.uncommon.cleared, q.uncommon.unfollowed = false, false
 	}
 
 	// These steps compare the new offset with the log end.

@@ -1,49 +1,72 @@
 package pairstate
 
 import (
+	"sort"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 )
 
 // OldestUnread returns the first offset in the log that the group has not read and that is not taken for a transaction
-// marker. The pair must have a Position.
+// marker. It decides the lag in time and the wait under max_lag, but no page. The pair must have a Position.
 func (q *Pair) OldestUnread(part *logstate.Partition) model.Offset {
 	log := part.Log()
-	next := q.remainder.FirstRecord(q.SlowestOffset(log))
-	_, filesShowMarkers := recordsEnd(part.Leader().Files, log.End())
-	if q.remainder == nil && !filesShowMarkers && !q.Assumed() && q.canStopBeforeMarkers() {
-		next += trailingMarkers(log, next)
+	committed := q.SlowestOffset(log)
+	next := committed
+	endOfRecords, exact := recordsEnd(part.Leader().Files, log.End())
+	switch w := q.rare().wait; {
+	case exact && committed >= endOfRecords:
+		next = log.End()
+	case w.hasSettled(committed):
+		return max(w.FirstRecord, log.Start())
+	case !exact && !q.Assumed() && q.canStopBeforeMarkers():
+		next += q.trailingMarkers(log, committed)
 	}
-	return max(next, log.Start())
+	return max(q.remainder.FirstRecord(next), log.Start())
 }
 
-// trailingMarkers counts the offsets from a committed one on that look like transaction markers: they are few, arrived
-// along with the last record read, and were followed by a pause.
-func trailingMarkers(log *history.Log, committed model.Offset) model.Offset {
-	lastRead, _ := log.ArrivalByPolls(committed - 1)
-	arrivedAlong := func(o model.Offset) bool {
-		arrival, watched := log.ArrivalByPolls(o)
-		return o < log.End() && (!watched || arrival.At.Sub(lastRead.At) <= markerDelay+arrival.Margin)
-	}
-	if arrivedAlong(committed + maxMarkers) {
+// trailingMarkers counts the offsets from a committed one on that look like transaction markers, because they arrived along with
+// the last record read. Up to maxRemainder count if the log and the consumer then paused, since each producer writes its own marker.
+func (q *Pair) trailingMarkers(log *history.Log, committed model.Offset) model.Offset {
+	isOldBacklog := committed+maxRemainder < log.End() && !log.SawArrive(committed+maxRemainder)
+	if committed >= log.End() || isOldBacklog {
 		return 0
 	}
-	var markers model.Offset
-	for arrivedAlong(committed + markers) {
-		markers++
+	lastRead, _ := log.ArrivalByPolls(committed - 1)
+	along := model.Offset(sort.Search(maxRemainder+1, func(n int) bool { return !arrivedSoonAfter(log, committed+model.Offset(n), lastRead) }))
+	if along <= maxMarkers || along > maxRemainder {
+		return min(along, maxMarkers)
 	}
-	return markers
+	last, watched := log.ArrivalByPolls(committed + along - 1)
+	// Offsets from before the first poll are a backlog, unless a running consumer leaves them unread.
+	isDoubtful := last.Margin > markerDelay || !watched && q.activity.Inactive
+	polledAt, _ := log.EndRead().At()
+	_, committedAt, _ := q.consumer.OffsetChangesAgo(0)
+	hasPaused := polledAt.Sub(max(last.At, committedAt)) > markerDelay && !arrivedSoonAfter(log, committed+along, last)
+	if isDoubtful || !hasPaused {
+		return maxMarkers
+	}
+	return along
+}
+
+// arrivedSoonAfter reports whether an offset is in the log, and may have arrived within markerDelay of an earlier one.
+func arrivedSoonAfter(log *history.Log, o model.Offset, earlier history.Arrival) bool {
+	if o >= log.End() {
+		return false
+	}
+	arrival, watched := log.ArrivalByPolls(o)
+	return !watched || arrival.At.Sub(earlier.At) <= markerDelay+arrival.Margin
 }
 
 // AppendOffsetsToDate appends the offsets whose arrival decides the age of the group's oldest unread record: the last one
 // read, any markers, and that record. It appends none if nothing is unread.
 func (q *Pair) AppendOffsetsToDate(offsets []model.Offset, log *history.Log) []model.Offset {
 	next := max(q.remainder.FirstRecord(q.SlowestOffset(log)), log.Start())
-	if next >= log.End() || !log.SawArrive(next+maxMarkers) {
+	if next >= log.End() || !log.SawArrive(next+maxRemainder) {
 		return offsets
 	}
-	for o := next - 1; o <= next+maxMarkers && o < log.End(); o++ {
+	for o := next - 1; o <= next+maxRemainder && o < log.End(); o++ {
 		offsets = append(offsets, o)
 	}
 	return offsets

@@ -15,7 +15,7 @@ func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 		return 0, false
 	}
 	if q.Assumed() {
-		return q.offset, q.Required()
+		return q.offset, q.AwaitsFirstCommit()
 	}
 	deleted := q.offsetRemoved && q.commit.Deleted()
 	if !q.offsetKnown || deleted {
@@ -91,17 +91,26 @@ func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 	q.offset = offset
 }
 
+// AssumeAdded is Assume for a partition that was just added to a topic which the group reads, whether or not it is required to.
+func (q *Pair) AssumeAdded(part *logstate.Partition) {
+	q.Assume(part, part.Log().Start())
+	q.editRare().added = true
+}
+
+// AwaitsFirstCommit reports whether the group is expected to read from an assumed offset.
+func (q *Pair) AwaitsFirstCommit() bool { return q.Assumed() && (q.Required() || q.rare().added) }
+
 // ForgetAssumed drops the starting offset that Assume has set, and leaves the pair without an offset.
 func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 
 // ObserveStillUncommitted records that a poll found no committed offset for a pair that only has a starting offset from
-// Assume. If the group must read the topic (Required), it counts and returns the records from that offset on that were
+// Assume. If AwaitsFirstCommit holds, it counts and returns the records from that offset on that were
 // newly deleted.
 func (q *Pair) ObserveStillUncommitted(log *history.Log, now model.Instant) []Loss {
 	from := max(q.offset, q.counter.countedUpTo)
 	q.readAt = now
 	q.counter.markCountedUpTo(log.Start())
-	if !q.Required() || log.Start() <= from {
+	if !q.AwaitsFirstCommit() || log.Start() <= from {
 		return nil
 	}
 	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})

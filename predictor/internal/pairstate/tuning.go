@@ -41,6 +41,8 @@ const (
 	maxRemainder = threshold.MaxRemainder
 	// markerDelay is the longest time from a record to its transaction marker: the default of transaction.timeout.ms.
 	markerDelay = model.Millis(60_000)
+	// markersSettle is the time after a commit by which polls have seen its markers, and whether a pause followed.
+	markersSettle = 3 * markerDelay
 	// A rarely written log counts as idle once it has not grown for idleGaps times its usual time between records.
 	idleGaps = 3
 	// A log is idle after minIdlePolls poll intervals at the earliest, so that two polls see no change.

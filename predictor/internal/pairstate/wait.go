@@ -12,9 +12,9 @@ import (
 // log's own history of polls is too coarse for a limit of minutes. A Wait is saved in the state file.
 type Wait struct {
 	Committed model.Offset `json:"c"`
-	// FirstRecord is the first unread offset that is not taken for a transaction marker.
+	// FirstRecord keeps the result of OldestUnread, which could not be found again after a restart.
 	FirstRecord model.Offset `json:"f"`
-	// MarkersUntil is until when the markers of the records before Committed may still arrive. It is 0 afterwards.
+	// MarkersUntil is until when FirstRecord may still change. It is 0 afterwards.
 	MarkersUntil model.Instant `json:"m,omitempty"`
 	// Arrivals ascend in both offset and time. Each covers some unread record.
 	Arrivals []Arrival `json:"a,omitempty"`
@@ -45,13 +45,11 @@ func (q *Pair) ObserveWait(part *logstate.Partition, limit model.Millis) {
 		q.editRare().wait = w
 	}
 	w.noteCommit(q.SlowestOffset(log), q.readAt)
-	if q.canStopBeforeMarkers() {
-		w.passMarkers(log)
+	first := q.OldestUnread(part)
+	w.FirstRecord = first
+	if polledAt >= w.MarkersUntil {
+		w.MarkersUntil = 0
 	}
-	if endOfRecords, exact := recordsEnd(part.Leader().Files, log.End()); exact && w.FirstRecord >= endOfRecords {
-		w.FirstRecord = log.End()
-	}
-	first := max(w.FirstRecord, log.Start())
 	w.Arrivals = slices.DeleteFunc(w.Arrivals, func(a Arrival) bool { return a.End <= first })
 	if log.End() > first {
 		w.add(Arrival{log.End(), polledAt}, limit)
@@ -86,21 +84,14 @@ func (w *Wait) wasTruncated(end model.Offset) bool {
 // noteCommit takes in the committed offset that a poll read at readAt.
 func (w *Wait) noteCommit(committed model.Offset, readAt model.Instant) {
 	if committed != w.Committed {
-		w.Committed, w.FirstRecord = committed, committed
-		w.MarkersUntil = readAt.Add(markerDelay)
+		w.Committed = committed
+		w.MarkersUntil = readAt.Add(markersSettle)
 	}
 }
 
-// passMarkers moves FirstRecord past what may be markers. Many clients do not commit past a trailing transaction marker, so
-// the first few offsets do not count if they arrive along with the last record read.
-func (w *Wait) passMarkers(log *history.Log) {
-	if w.MarkersUntil == 0 {
-		return
-	}
-	w.FirstRecord = max(w.FirstRecord, min(w.Committed+maxMarkers, log.End()))
-	if polledAt, _ := log.EndRead().At(); polledAt >= w.MarkersUntil {
-		w.MarkersUntil = 0
-	}
+// hasSettled reports whether FirstRecord is final for a committed offset. w may be nil.
+func (w *Wait) hasSettled(committed model.Offset) bool {
+	return w != nil && w.Committed == committed && w.MarkersUntil == 0
 }
 
 // add appends an arrival, unless the previous one is nearly the same. Of those that are older than the limit, only the

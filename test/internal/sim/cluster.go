@@ -67,8 +67,10 @@ type Topic struct {
 	DeleteRetention model.Millis
 	// Transactional is set if a transaction marker follows each batch.
 	Transactional bool
-	Partitions    []*Partition
-	Versions      []*Version
+	// Producers is how many transactional producers write each batch together, each with its own marker. 0 means one.
+	Producers  int
+	Partitions []*Partition
+	Versions   []*Version
 }
 
 // Partition has one log, which all its replicas share.
@@ -135,6 +137,22 @@ func (c *Cluster) AddTopic(name string, partitions int, overrides Overrides) *To
 	return t
 }
 
+// AddPartition adds an empty partition to a topic. Its consumers do not notice it while it is in their Unnoticed.
+func (c *Cluster) AddPartition(t *Topic) {
+	first, n := t.Partitions[0], len(t.Partitions)
+	t.Partitions = append(t.Partitions, &Partition{
+		Key: model.PartitionKey{Topic: t.Name, Partition: int32(n)}, Replicas: first.Replicas, leader: first.leader,
+		Log: model.NewLog(first.Log.Settings(), c.Now), Plain: model.NewLog(first.Plain.Settings(), c.Now),
+	})
+	for _, consumer := range c.Consumers {
+		if consumer.Topic == t && consumer.Offsets != nil {
+			consumer.Offsets = append(consumer.Offsets, 0)
+			consumer.partitions = append(consumer.partitions, partitionState{resets: true})
+			consumer.Unnoticed = append(consumer.Unnoticed, n)
+		}
+	}
+}
+
 // Create gives a topic a new ID and empty logs, and removes its committed offsets.
 func (c *Cluster) Create(t *Topic, overrides Overrides) {
 	c.created++
@@ -192,7 +210,10 @@ func (c *Cluster) Produce(p *Partition, records model.Offset) {
 func (c *Cluster) produce(t *Topic, p *Partition, records model.Offset) {
 	p.Written += records
 	c.appendBatch(p, records, c.Now.Add(-t.Delay))
-	if t.Transactional {
+	if !t.Transactional {
+		return
+	}
+	for range max(1, t.Producers) {
 		p.markers = append(p.markers, p.Log.End())
 		c.appendBatch(p, 1, c.Now) // The broker's clock dates a marker.
 	}

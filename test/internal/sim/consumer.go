@@ -42,6 +42,8 @@ type Consumer struct {
 	NoEpoch bool
 	// Paused has the partitions that it does not read for now, and Ignored those that are not its own.
 	Paused, Ignored map[int]bool
+	// Unnoticed has the added partitions that it does not know of.
+	Unnoticed []int
 
 	// Offsets are where it stands. They are nil before it first runs and after a deletion, and stay when they expire.
 	Offsets []model.Offset
@@ -173,7 +175,7 @@ func (c *Consumer) consume(now model.Instant, tick model.Millis) {
 		if joins {
 			c.Offsets[i] = c.resetOffset(i, now)
 		}
-		if !c.Ignored[i] {
+		if !c.Ignored[i] && !slices.Contains(c.Unnoticed, i) {
 			c.consumePartition(i, n*c.share(i, now), now)
 		}
 	}

@@ -24,6 +24,9 @@ func Risk(r verdict.Risk) string {
 	}
 }
 
+// Trend returns the name of a trend. It is empty for NoTrend.
+func Trend(t verdict.Trend) string { return strings.ReplaceAll(string(t), "_", " ") }
+
 // Loss returns the words that come before the time left. They are empty for NoLoss.
 func Loss(l verdict.Loss) string {
 	switch l {

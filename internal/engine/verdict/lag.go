@@ -1,0 +1,171 @@
+package verdict
+
+// This file says how far a group is behind, and which way it is going. No alert depends on it.
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Lag is the age of the oldest unread record on the worst of some partitions. The zero value covers no partition.
+type Lag struct {
+	Age    model.Maybe[model.Millis]
+	Margin model.Millis // Margin is that of [predictor.Forecast.AgeMargin].
+	Trend  Trend        // Trend is set only for a whole topic.
+	// Partial is set if the age on some partition is unknown, so that Age is only a lower bound.
+	Partial bool
+	// Carried is set if a committed offset comes from an earlier poll.
+	Carried bool
+
+	inUse   bool // The group is expected to read these partitions.
+	keepsUp bool // The group's commit interval explains the age.
+}
+
+// Trend is the direction in which a group's backlog changes. Its values appear in the label "trend".
+type Trend string
+
+// These are the trends.
+const (
+	NoTrend       Trend = ""
+	FallingBehind Trend = "falling_behind"
+	CatchingUp    Trend = "catching_up"
+)
+
+// LagOf returns the lag of a verdict's group on its topic.
+func LagOf(v *Verdict) Lag { return v.lag }
+
+// PairLag returns the lag on one partition.
+func PairLag(f *predictor.Forecast, requirement Requirement) Lag {
+	if hasNoPosition(f) {
+		return Lag{}
+	}
+	return Lag{
+		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown(),
+		inUse:   requirement.MustRead(!f.Status.Retired()),
+		keepsUp: f.State == model.Known(predictor.CaughtUp),
+	}
+}
+
+func hasNoPosition(f *predictor.Forecast) bool {
+	return f.Status == predictor.StatusNeverCommitted && !f.Lag.IsKnown()
+}
+
+// CompareLags orders the worse lag last. A partition that is in use is worse than any that the group has left.
+func CompareLags(a, b Lag) int {
+	switch {
+	case a.inUse == b.inUse:
+		return cmp.Compare(a.Age.Or(-1), b.Age.Or(-1))
+	case a.inUse:
+		return 1
+	}
+	return -1
+}
+
+// Add makes l cover further partitions.
+func (l *Lag) Add(other Lag) {
+	if CompareLags(other, *l) > 0 {
+		*l, other = other, *l
+	}
+	if other.Partial && other.inUse == l.inUse {
+		l.Partial = true
+	}
+}
+
+// IsUpperBound reports whether the true age may be anything up to Age plus Margin.
+func (l Lag) IsUpperBound() bool { return l.Margin > 0 && l.Margin >= l.Age.Or(0) }
+
+// BehindBy returns the figure that every output shows. It is a lower bound if the lag is partial.
+func (l Lag) BehindBy() model.Maybe[model.Millis] {
+	age, known := l.Age.Get()
+	if l.Partial {
+		return model.MaybeOf(age-l.Margin, age > l.Margin)
+	}
+	return model.MaybeOf(age, known && !l.IsUpperBound())
+}
+
+// Backlog returns the least age of a lag that matters: it is 0 if the group keeps up or has left the partitions.
+func (l Lag) Backlog() model.Millis {
+	if !l.inUse || l.keepsUp {
+		return 0
+	}
+	return max(0, l.Age.Or(0)-l.Margin)
+}
+
+// IsBehind reports whether a group in use is certainly further behind than polls and commits explain.
+func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > noisePolls*poll }
+
+// lagOn returns the lag on all of a group's partitions of a topic, without a trend.
+func (e *evaluation) lagOn(pairs []predictor.Forecast, requirement Requirement) (lag Lag) {
+	var hasUndated, isCarried bool
+	for i := range pairs {
+		f := &pairs[i]
+		own := PairLag(f, requirement)
+		if e.isStale(f) {
+			own = Lag{Partial: true, inUse: own.inUse}
+		}
+		lag.Add(own)
+		hasUndated = hasUndated || hasNoPosition(f) && f.Unconsumed.Offsets.Or(0) > 0
+		isCarried = isCarried || f.PositionAt.Or(e.now) < e.snapshot.Started && f.Inputs.GroupKind != model.KindExternal
+	}
+	lag.Partial = lag.Partial || hasUndated
+	lag.Carried = isCarried
+	return lag
+}
+
+// trendOf returns the trend for a finished verdict. It goes by the rates in the verdict's message, or by those that a message
+// would have. They leave out deletions and skips.
+func (d *diagnosis) trendOf(v *Verdict) Trend {
+	if !v.lag.IsBehind(d.poll) {
+		return NoTrend
+	}
+	isStuck := func(f *predictor.Forecast) bool {
+		return PairLag(f, v.Requirement).IsBehind(d.poll) && d.standsStill(f)
+	}
+	if slices.ContainsFunc(d.pairs, isStuck) {
+		return FallingBehind
+	}
+	if v.Cause == Slow && v.Decision.Saved == nil {
+		return v.Decision.Evidence.Rates.trend()
+	}
+	worst := slices.MaxFunc(d.pairs, func(a, b *predictor.Forecast) int {
+		return CompareLags(PairLag(a, v.Requirement), PairLag(b, v.Requirement))
+	})
+	if OnSchedule(worst) || !worst.Inputs.RecentRead.IsKnown() {
+		return NoTrend
+	}
+	lagging := d.laggingWith(worst)
+	rates, _ := ratesOf(lagging)
+	rates.CatchUp = timeToCatchUp(lagging...)
+	return rates.trend()
+}
+
+// standsStill reports whether nothing reads a partition, and no run of a batch job is still to come in time.
+func (d *diagnosis) standsStill(f *predictor.Forecast) bool {
+	switch {
+	case f.RunDueBy.IsKnown():
+		return d.now > f.RunDueBy.Or(0)
+	case d.hasJustAdvanced(f) || f.Inputs.RecentRead.IsKnown():
+		return false
+	case f.Status == predictor.StatusStopped || f.ExpiredUnread.IsKnown():
+		return true
+	}
+	return d.now.Sub(f.ProgressAt.Or(d.now)) > noisePolls*d.poll
+}
+
+// ReadRate returns the offsets per second that a group reads on a partition. It is unknown for a few polls after a group that
+// is behind has started or was reset.
+func ReadRate(report *predictor.Report, f *predictor.Forecast) model.Maybe[float64] {
+	switch {
+	case f.Reason == model.Known(predictor.Stale):
+		return model.Maybe[float64]{}
+	case f.Status != predictor.StatusActive || f.ExpiredUnread.IsKnown():
+		return model.Known(0.0)
+	case keepsUp(f):
+		outlook, _ := report.Outlook(f.Key.PartitionKey)
+		return outlook.WriteRate
+	}
+	return f.Inputs.RecentRead
+}
