@@ -1,6 +1,7 @@
 package dashboards_test
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/test/names"
 )
 
@@ -173,23 +175,19 @@ func TestMatchersUseEveryVariable(t *testing.T) {
 	}
 }
 
-// TestOverviewExcludesUnsubscribedTopics exists because such pairs stay lost forever and would top
-// every list.
-func TestOverviewExcludesUnsubscribedTopics(t *testing.T) {
-	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
-		for _, q := range p.Targets {
-			byLabel := strings.Contains(q.Expr, "unless on (kafka_cluster, consumergroup, topic, partition) kafka_retention_group_unsubscribed{")
-			byAlert := strings.Contains(q.Expr, "kafka_retention_verdict_alert{")
-			if d.File == "retention-overview.json" && strings.Contains(q.Expr, "kafka_retention_group_") && !byLabel && !byAlert {
-				t.Errorf("query %s includes unsubscribed topics: %s", q.RefID, q.Expr)
-			}
+func TestTablesHaveTheWordsOfTheStatusPage(t *testing.T) {
+	text := strings.Join(strings.Fields(textOf(t, "retention-overview.json")), " ")
+	for _, cause := range wording.Causes() {
+		words := strings.TrimSuffix(wording.Cause(cause), " at an unknown rate") // The column is too narrow for that.
+		if words != string(cause) && !strings.Contains(text, fmt.Sprintf(`%q: { "text": %q`, cause, words)) {
+			t.Errorf("the cause %s is not shown as %q", cause, words)
 		}
-	})
+	}
 }
 
 func TestVariables(t *testing.T) {
 	want := map[string][]string{
-		"retention-overview.json":  {"datasource", "kafka_cluster", "job", "group", "topic", "exporter_url"},
+		"retention-overview.json":  {"datasource", "kafka_cluster", "job", "owner", "group", "topic", "exporter_url"},
 		"group-and-partition.json": {"datasource", "kafka_cluster", "job", "group", "topic", "partition", "exporter_url"},
 		"exporter-health.json":     {"datasource", "kafka_cluster", "job", "instance", "exporter_url"},
 	}
@@ -202,18 +200,6 @@ func TestVariables(t *testing.T) {
 			t.Errorf("%s has the variables %v, want %v", d.File, have, want[d.File])
 		}
 	}
-}
-
-// TestInstantQueriesRunAtPresent checks that instant panels override a range that ends in the
-// future, where there is no data.
-func TestInstantQueriesRunAtPresent(t *testing.T) {
-	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
-		for _, q := range p.Targets {
-			if q.Instant && d.Time.To != "now" && p.TimeFrom == "" {
-				t.Errorf("query %s is evaluated at %s", q.RefID, d.Time.To)
-			}
-		}
-	})
 }
 
 // TestLinksLeadToRunbooks checks that links lead to the exporter's status page or to existing runbooks.
@@ -230,7 +216,7 @@ func TestLinksLeadToRunbooks(t *testing.T) {
 		}
 		toStatusPage := func(link []string) bool {
 			path, _, _ := strings.Cut(link[1], "?")
-			return path == "${exporter_url:raw}/"
+			return path == "${exporter_url:raw}/" || path == "${exporter_url:raw}/group"
 		}
 		if !slices.ContainsFunc(links, toStatusPage) {
 			t.Errorf("%s has no link to the status page", d.File)

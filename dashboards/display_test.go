@@ -1,8 +1,8 @@
 package dashboards_test
 
 import (
+	"cmp"
 	"encoding/json"
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -71,7 +71,7 @@ func fieldName(t *testing.T, p dashboards.Panel, q dashboards.Query, label strin
 	if err := json.Unmarshal(p.Transformations[1].Options, &organize); err != nil {
 		t.Fatal(err)
 	}
-	return organize.RenameByName["Value #"+q.RefID]
+	return cmp.Or(organize.RenameByName["Value #"+q.RefID], organize.RenameByName["Value"])
 }
 
 func TestStylesDoNotDependOnLabelValues(t *testing.T) {
@@ -101,29 +101,6 @@ func TestStylesDoNotDependOnLabelValues(t *testing.T) {
 	})
 }
 
-func TestBandsEndAtASeriesWithAFixedName(t *testing.T) {
-	bands := 0
-	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
-		for _, o := range fieldConfigOf(t, d, p).Overrides {
-			for _, property := range o.Properties {
-				if property.ID != "custom.fillBelowTo" {
-					continue
-				}
-				bands++
-				isEdge := func(q dashboards.Query) bool {
-					return fmt.Sprintf("%q", fieldName(t, p, q, "main")) == string(property.Value)
-				}
-				if !slices.ContainsFunc(p.Targets, isEdge) {
-					t.Errorf("no series is named %s", property.Value)
-				}
-			}
-		}
-	})
-	if bands == 0 {
-		t.Error("no panel has a band")
-	}
-}
-
 func TestInfinityIsDroppedOrShownAsText(t *testing.T) {
 	var infinite []string
 	for _, f := range exporter.Families() {
@@ -137,8 +114,8 @@ func TestInfinityIsDroppedOrShownAsText(t *testing.T) {
 	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
 		config := fieldConfigOf(t, d, p)
 		for _, q := range p.Targets {
-			// The first metric gives the value; others filter.
-			if !slices.Contains(infinite, metricsIn(q.Expr)[0]) || strings.Contains(q.Expr, "< Inf") || strings.HasPrefix(q.Expr, "(count(") {
+			// The first metric gives the value; others filter. A column named 1 is hidden.
+			if !slices.Contains(infinite, metricsIn(q.Expr)[0]) || strings.Contains(q.Expr, "< Inf") || strings.HasPrefix(q.Expr, "(count(") || fieldName(t, p, q, "") == "1" {
 				continue
 			}
 			mappings := config.Defaults.Mappings

@@ -20,6 +20,7 @@ var choices = map[string]string{
 	"options.percentChangeColorMode": "standard inverted same_as_value",
 	"options.reduceOptions.calcs":    "last lastNotNull",
 	"options.legend.displayMode":     "list table hidden",
+	"options.legend.calcs":           "sum",
 	"options.legend.placement":       "bottom right",
 	"options.tooltip.mode":           "single multi none",
 	"options.tooltip.sort":           "asc desc none",

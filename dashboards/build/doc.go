@@ -9,7 +9,4 @@
 //   - Open rows use only series of --metrics.detail=summary. Other panels are in collapsed rows.
 //   - Histograms are read in both forms, native and classic.
 //   - +Inf is mapped to text in tables and stats, and dropped from charts, where it would break the axis.
-//
-// The range of "Group and partition" ends in the future, to draw the forecast (projection.go). Its
-// panels for current values override that range.
 package main

@@ -14,11 +14,12 @@ func exporterHealth() (classic, error) {
 		multiSelect("instance", "Instance", "Exporter instances.", string("kafka_retention_up{"+clusters+"}"), "instance"))
 	return page{
 		uid: healthUID, title: "Kafka retention / Exporter health",
-		text: "Poll failures, missing forecasts and resource usage of the exporter.",
-		from: "now-6h", to: "now", variables: variables,
+		text:      "Poll failures, missing forecasts and resource usage of the exporter.",
+		variables: variables,
 		sections: []section{
 			{"Now", panels(scraped(), reached(), lastPoll(), watched(), failingBrokers(), builds())},
 			{"Polls", panels(pollDuration(), pollFailures(), unknownReasons(), brokerResponses())},
+			{"Forecast accuracy", audit()},
 			{"Cost", panels(requests(), cpu(), memory(), goroutines())},
 		},
 	}.build()
@@ -60,7 +61,7 @@ const latePoll = 120
 
 func lastPoll() panel {
 	age := "time() - min(" + instances.of("last_poll_timestamp_seconds") + ")"
-	return statPanel(panelInfo{"Last poll", "Time since the last successful poll, for the exporter furthest behind. Unknown while a cluster has no exporter that reaches it. Series are withdrawn after three poll intervals.", units.DurationSeconds, 4, 4},
+	return statPanel(panelInfo{"Last poll", "Time since the last successful poll, for the exporter furthest behind. Unknown while a cluster has no exporter that reaches it. Series are withdrawn after three poll intervals.", units.Seconds, 4, 4},
 		query{fmt.Sprintf("%s >= %d or %s", age, latePoll, unlessAny(age, unwatched(instances))), "age"}).
 		Thresholds(steps(from(0, good), from(latePoll, warning), from(300, bad)))
 }
@@ -104,7 +105,7 @@ func unknownReasons() panel {
 }
 
 func brokerResponses() panel {
-	return chart(panelInfo{"Time since last broker response", "Time since each broker last responded to any of the selected exporters.", units.DurationSeconds, 12, 8},
+	return chart(panelInfo{"Time since last broker response", "Time since each broker last responded to any of the selected exporters.", units.Seconds, 12, 8},
 		query{fmt.Sprintf("time() - %s", maxBy(byCluster+", broker", instances.of("broker_last_answer_timestamp_seconds"))), "broker {{broker}} {{kafka_cluster}}"}).
 		Min(0)
 }
@@ -128,4 +129,23 @@ func memory() panel {
 func goroutines() panel {
 	return chart(panelInfo{"Goroutines", "Goroutines in the exporter. Steady growth indicates a leak; please report it.", units.NoUnit, 12, 8},
 		query{ofExporters(standard("go_goroutines"), "$__rate_interval"), instanceLegend}).Min(0)
+}
+
+// audit returns the panels on the accuracy of the last day's forecasts.
+func audit() []panel {
+	const window = "1d"
+	counted := func(metric, by string) string { return sumBy(by, increase(clusters.of(metric), window)) }
+	const unscored = "no scores"
+	errors := histogram{clusters, "audit_deadline_error_seconds", func(counter string) string { return increase(counter, window) }}
+	quantile := func(q string) string { return errors.quantile(q, byCluster) + " >= 0" }
+	return panels(
+		statPanel(panelInfo{"Forecasts scored", "Forecast deletion times that were compared with the actual deletion in the last day, summed over the exporters.", units.Short, 4, 4},
+			query{"round(" + counted("audit_deadlines_total", byCluster) + ")", "scored {{kafka_cluster}}"}).NoValue(unscored),
+		statPanel(panelInfo{"Interval coverage", "Share of scored forecasts whose deletion fell within the 90% prediction interval.", units.PercentUnit, 4, 4},
+			query{counted("audit_band_hits_total", byCluster) + " / (" + counted("audit_deadlines_total", byCluster) + " > 0)", "inside {{kafka_cluster}}"}).NoValue(unscored),
+		statPanel(panelInfo{"Floor violations", "Deletions before the floor (lower bound) in the last day, by cause. Every cause except unexplained is a documented exception.", units.Short, 11, 4},
+			query{"round(" + counted("audit_floor_violations_total", "cause") + ")", "{{cause}}"}).NoValue(unscored),
+		statPanel(panelInfo{"Error", "Median and 90th percentile of the absolute error of scored forecasts.", units.Seconds, 5, 4},
+			query{quantile("0.5"), "median {{kafka_cluster}}"}, query{quantile("0.9"), "p90 {{kafka_cluster}}"}).NoValue(unscored),
+	)
 }

@@ -3,13 +3,17 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 )
 
+// chartFolder has copies, because a Helm chart can read only its own files.
+const chartFolder = "../../examples/kubernetes/chart/files/dashboards"
+
 func main() {
-	if err := write(".."); err != nil {
+	if err := errors.Join(write(".."), write(chartFolder)); err != nil {
 		fmt.Fprintln(os.Stderr, "build:", err)
 		os.Exit(1)
 	}

@@ -30,7 +30,7 @@ const needsFull = " (needs --metrics.detail=full)"
 // page defines one dashboard.
 type page struct {
 	uid, title, text string
-	from, to         string
+	alerts           scope  // selects the alerts that the charts mark, if it is set
 	statusQuery      string // filters the status page
 	overviewQuery    string // filters the overview
 	variables        []cog.Builder[dashboard.VariableModel]
@@ -38,7 +38,7 @@ type page struct {
 	collapsed        []section // follow the others; their titles say what they need
 }
 
-// section is a row with a title and the panels below it.
+// section is a row with the panels below it. The first may have no title.
 type section struct {
 	title  string
 	panels []panel
@@ -55,10 +55,12 @@ func (p page) build() (classic, error) {
 	//nolint:staticcheck // deprecated, see classic
 	d := dashboard.NewDashboardBuilder(p.title).Uid(p.uid).Description(p.text).
 		Tags([]string{"kafka-retention", "kafka"}).Timezone("browser").Editable().
-		Time(p.from, p.to).Refresh("1m").Tooltip(dashboard.DashboardCursorSyncCrosshair).
-		Annotations(nil).Variables(p.variables).WithVariable(exporterURL()).Links(p.links())
+		Time("now-6h", "now").Refresh("1m").Tooltip(dashboard.DashboardCursorSyncCrosshair).
+		Annotations(p.annotations()).Variables(p.variables).WithVariable(exporterURL()).Links(p.links())
 	for _, s := range p.sections {
-		d.WithRow(dashboard.NewRowBuilder(s.title))
+		if s.title != "" {
+			d.WithRow(dashboard.NewRowBuilder(s.title))
+		}
 		for _, one := range s.panels {
 			d.WithPanel(one)
 		}
@@ -73,6 +75,18 @@ func (p page) build() (classic, error) {
 	built, err := d.Build()
 	assignIDs(built.Panels)
 	return built, err
+}
+
+// annotations marks the times at which alerts fired.
+func (p page) annotations() []cog.Builder[dashboard.AnnotationQuery] {
+	if p.alerts == "" {
+		return nil
+	}
+	expr := fmt.Sprintf(`ALERTS{alertname=~"KafkaRetention.+",alertstate="firing",%s}`, p.alerts)
+	return []cog.Builder[dashboard.AnnotationQuery]{
+		dashboard.NewAnnotationQueryBuilder().Name("Alerts").Datasource(source()).Enable(true).IconColor(bad).
+			Expr(expr).TitleFormat("{{alertname}}").TextFormat("{{consumergroup}} on {{topic}}"),
+	}
 }
 
 // links returns the links in the header. Grafana's own list of dashboards would pass on every variable, and "All" is
@@ -145,12 +159,3 @@ func singleSelect(name, title, text, series, label string) *dashboard.QueryVaria
 		Query(dashboard.StringOrMap{Map: map[string]any{"query": query, "refId": name}}).Definition(query).
 		Refresh(dashboard.VariableRefreshOnTimeRangeChanged).Sort(dashboard.VariableSortNaturalAsc)
 }
-
-// timed is a panel whose range can differ from the dashboard's.
-type timed[P any] interface {
-	TimeFrom(string) P
-	HideTimeOverride(bool) P
-}
-
-// atPresent makes a panel show the present on a dashboard whose range ends in the future.
-func atPresent[P timed[P]](p P) P { return p.HideTimeOverride(true).TimeFrom("5m") }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
@@ -9,8 +10,6 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/stat"
-	"github.com/grafana/grafana-foundation-sdk/go/statetimeline"
-	"github.com/grafana/grafana-foundation-sdk/go/statushistory"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
@@ -36,12 +35,12 @@ type builder[P any] interface {
 	Targets([]cog.Builder[variants.Dataquery]) P
 }
 
-// twoUnits is the number of decimals with which Grafana shows 47 hours as "1 day, 23 hours" and not as "1 day".
-const twoUnits = 1
+// timeDecimals makes Grafana show 36 hours as "1.5 days".
+const timeDecimals = 1
 
 func describe[P builder[P]](p P, a panelInfo, targets []cog.Builder[variants.Dataquery]) P {
-	if a.unit == units.DurationSeconds {
-		p.Decimals(twoUnits)
+	if a.unit == units.Seconds {
+		p.Decimals(timeDecimals)
 	}
 	return p.Title(a.title).Description(a.text).Unit(a.unit).Span(a.width).Height(a.height).
 		Datasource(source()).Targets(targets)
@@ -91,27 +90,12 @@ func statPanel(a panelInfo, queries ...query) *stat.PanelBuilder {
 func chart(a panelInfo, queries ...query) *timeseries.PanelBuilder {
 	return describe(timeseries.NewPanelBuilder(), a, rangeTargets(queries)).
 		LineWidth(1).FillOpacity(0).ShowPoints(common.VisibilityModeNever).
-		Legend(common.NewVizLegendOptionsBuilder().DisplayMode(common.LegendDisplayModeList).Placement(common.LegendPlacementBottom).ShowLegend(true)).
+		Legend(legend()).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderAscending))
 }
 
-// statusHistory draws a row of colored cells per series.
-func statusHistory(a panelInfo, queries ...query) *statushistory.PanelBuilder {
-	return describe(statushistory.NewPanelBuilder(), a, rangeTargets(queries)).
-		ShowValue(common.VisibilityModeNever).RowHeight(0.9).ColWidth(0.95).MaxDataPoints(120).Tooltip(singleTooltip()).
-		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdThresholds)).
-		Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeList).Placement(common.LegendPlacementBottom))
-}
-
-// timeline draws a bar per series. All are blue, because Grafana would choose green for the value 1.
-func timeline(a panelInfo, queries ...query) *statetimeline.PanelBuilder {
-	return describe(statetimeline.NewPanelBuilder(), a, rangeTargets(queries)).
-		ShowValue(common.VisibilityModeAuto).MergeValues(true).RowHeight(0.8).Tooltip(singleTooltip()).
-		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor("blue"))
-}
-
-func singleTooltip() *common.VizTooltipOptionsBuilder {
-	return common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeSingle).Sort(common.SortOrderNone)
+func legend() *common.VizLegendOptionsBuilder {
+	return common.NewVizLegendOptionsBuilder().DisplayMode(common.LegendDisplayModeList).Placement(common.LegendPlacementBottom).ShowLegend(true)
 }
 
 // Threshold colors.
@@ -147,28 +131,29 @@ func (f fixed[T]) Build() (T, error) { return f.T, nil }
 
 // timeLeftSteps follow the shipped alerts: a page below four hours, a warning below a day.
 func timeLeftSteps() fixed[dashboard.ThresholdsConfig] {
-	return steps(from(0, bad), from(4*3600, warning), from(day, good))
+	return steps(from(0, bad), from(4*3600, warning), from(24*3600, good))
 }
 
-// usedSteps mark the HalfUsed threshold and the retention limit.
-func usedSteps() fixed[dashboard.ThresholdsConfig] {
-	return steps(from(0, good), from(0.5, warning), from(1, bad))
-}
-
-// infAs displays +Inf as text. Older Grafana releases take a range's missing end for 0, so the value is also mapped
-// by name, as JavaScript and Prometheus print it. No real duration or timestamp reaches 1e15.
+// infAs displays +Inf as text. It maps the value by name, as JavaScript and Prometheus print it.
 func infAs(text string) []dashboard.ValueMapping {
-	result := dashboard.ValueMappingResult{Text: new(text)}
-	return []dashboard.ValueMapping{
-		{ValueMap: &dashboard.ValueMap{
-			Type: dashboard.MappingTypeValueToText, Options: map[string]dashboard.ValueMappingResult{"Infinity": result, "+Inf": result},
-		}},
-		{RangeMap: &dashboard.RangeMap{
-			Type: dashboard.MappingTypeRangeToText, Options: dashboard.DashboardRangeMapOptions{From: new(1e15), Result: result},
-		}},
-	}
+	return []dashboard.ValueMapping{valuesAs(map[string]string{"Infinity": text, "+Inf": text})}
 }
 
-const noLoss = "no loss predicted"
+// valuesAs displays some values as texts.
+func valuesAs(texts map[string]string) dashboard.ValueMapping {
+	options := map[string]dashboard.ValueMappingResult{}
+	for value, text := range texts {
+		options[value] = dashboard.ValueMappingResult{Text: new(text)}
+	}
+	return dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText, Options: options}}
+}
+
+// aboveAs displays the values from a limit on as a text.
+func aboveAs(limit float64, text string) dashboard.ValueMapping {
+	options := dashboard.DashboardRangeMapOptions{From: new(limit), To: new(math.MaxFloat64), Result: dashboard.ValueMappingResult{Text: new(text)}}
+	return dashboard.ValueMapping{RangeMap: &dashboard.RangeMap{Type: dashboard.MappingTypeRangeToText, Options: options}}
+}
+
+const noDeadline = "no deadline"
 
 type panel = cog.Builder[dashboard.Panel]

@@ -14,12 +14,10 @@ const (
 	clusters scope = `job=~"$job",kafka_cluster=~"$kafka_cluster"`
 	topics         = clusters + `,topic=~"$topic"`
 	pairs          = topics + `,consumergroup=~"$group"`
+	ownPairs       = pairs + `,owner=~"$owner"` // This is for the metrics that have that label.
 
-	oneTopic      = clusters + `,topic="$topic"`
-	onePartition  = oneTopic + `,partition="$partition"`
-	oneGroup      = clusters + `,consumergroup="$group"`
-	oneGroupTopic = oneTopic + `,consumergroup="$group"`
-	onePair       = oneGroupTopic + `,partition="$partition"`
+	oneGroup    = clusters + `,consumergroup="$group"`
+	groupTopics = oneGroup + `,topic=~"$topic"`
 )
 
 // of returns the selector of a metric, named without its prefix.
@@ -78,43 +76,16 @@ func (h histogram) mean() string {
 	return fmt.Sprintf("histogram_sum(%s) / histogram_count(%[1]s) or %s / %s", h.series(""), h.series("_sum"), h.series("_count"))
 }
 
-// inUse excludes abandoned and left pairs, as the paging alerts do. They would hide other groups'
-// losses.
-func inUse(series string) string {
-	return withoutRetired(series, func(selector string) string { return selector })
-}
-
-// inUseAtEnd is inUse evaluated at the end of the range.
-func inUseAtEnd(metric string) string { return withoutRetired(atEnd(pairs.of(metric)), atEnd) }
-
-func withoutRetired(series string, when func(string) string) string {
-	for _, retired := range []string{pairs.of("group_unsubscribed"), pairs.where(`status=~"abandoned|left"`).of("group_status")} {
-		series += fmt.Sprintf(" unless on (%s) %s", byPair, when(retired))
-	}
-	return series
-}
-
 // effectiveRetention is how long a topic keeps a record, under whichever limit applies first. retention.ms stands in
-// only for a topic without retention.bytes. partitions selects the partitions of the topics in all.
-func effectiveRetention(all, partitions scope) string {
-	sized := minBy(byTopic, partitions.of("partition_effective_retention_seconds"))
-	timed := minBy(byTopic, all.of("topic_retention_seconds"))
-	unsized := minBy(byTopic, all.of("topic_retention_bytes")) + " == Inf"
+// only for a topic without retention.bytes.
+func effectiveRetention() string {
+	sized := minBy(byTopic, topics.of("partition_effective_retention_seconds"))
+	timed := minBy(byTopic, topics.of("topic_retention_seconds"))
+	unsized := minBy(byTopic, topics.of("topic_retention_bytes")) + " == Inf"
 	return fmt.Sprintf("(%s or (%s and %s))", sized, timed, unsized)
-}
-
-// atEnd evaluates a selector at the end of the range for every step.
-func atEnd(metric string) string { return metric + " @ end()" }
-
-// firstN keeps the n series that order (topk or bottomk) picks from ranked. Charts must rank with
-// atEnd, so that every step picks the same series.
-func firstN(n int, order, labels, ranked, expr string) string {
-	return fmt.Sprintf("(%s) and on (%s) %s(%d, %s)", expr, labels, order, n, ranked)
 }
 
 // orUnknown gives a stat that shows a label the text "unknown" for an empty result. Grafana would leave it blank.
 func orUnknown(expr, label string) string {
 	return fmt.Sprintf(`(%s) or on () label_replace(vector(0), %q, "unknown", "", "")`, expr, label)
 }
-
-func lines(parts ...string) string { return strings.Join(parts, "\n") }

@@ -19,14 +19,34 @@ type column struct {
 	show        []dashboard.DynamicConfigValue
 }
 
-// tablePanel joins instant queries by their labels, and sorts by the column sortBy, ascending.
-func tablePanel(a panelInfo, sortBy string, columns ...column) *table.PanelBuilder {
+// sized gives a column a fixed width. The other columns share the rest.
+func (c column) sized(pixels int) column {
+	c.show = append(c.show, property("custom.width", pixels))
+	return c
+}
+
+// order is how a table is sorted at first.
+type order = []cog.Builder[common.TableSortByFieldState]
+
+func ascending(name string) order {
+	return order{common.NewTableSortByFieldStateBuilder().DisplayName(name).Desc(false)}
+}
+
+func descending(names ...string) (by order) {
+	for _, name := range names {
+		by = append(by, common.NewTableSortByFieldStateBuilder().DisplayName(name).Desc(true))
+	}
+	return by
+}
+
+// tablePanel joins instant queries by their labels.
+func tablePanel(a panelInfo, sortBy order, columns ...column) *table.PanelBuilder {
 	queries, arranged := arrange(columns)
 	t := describe(table.NewPanelBuilder(), a, instantTargets(queries, prometheus.PromQueryFormatTable)).
 		Transformations([]dashboard.DataTransformerConfig{{Id: "merge", Options: map[string]any{}}, arranged}).
-		SortBy([]cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(sortBy).Desc(false)}).
+		SortBy(sortBy).
 		Footer(common.NewTableFooterOptionsBuilder().Show(false).Reducer([]string{})). // without a reducer it does not decode strictly
-		Filterable(true).Thresholds(steps()).NoValue("unknown")
+		Thresholds(steps()).NoValue("unknown")
 	for _, c := range columns {
 		if len(c.show) > 0 {
 			t.OverrideByName(c.name, c.show)
@@ -65,13 +85,13 @@ func arrange(columns []column) (queries []query, arranged dashboard.DataTransfor
 }
 
 func label(name, label string, show ...dashboard.DynamicConfigValue) column {
-	return column{name: name, label: label, show: show}
+	return column{name: name, label: label, show: append(show, property("noValue", " "))}
 }
 
 func value(name, unit, expr string, show ...dashboard.DynamicConfigValue) column {
 	show = append(show, property("unit", unit))
-	if unit == units.DurationSeconds {
-		show = append(show, property("decimals", twoUnits))
+	if unit == units.Seconds {
+		show = append(show, property("decimals", timeDecimals))
 	}
 	return column{name: name, expr: expr, show: show}
 }
@@ -81,14 +101,12 @@ func labelSource(expr string) column { return column{name: "1", expr: expr, hidd
 
 // timeLeft is a column of seconds, colored by the alert thresholds.
 func timeLeft(name, expr, infText string) column {
-	return value(name, units.DurationSeconds, expr, mapped(infText), property("thresholds", timeLeftSteps().T), colorText())
+	return value(name, units.Seconds, expr, mapped(infText), property("thresholds", timeLeftSteps().T), colorText())
 }
 
-// usedColumn shows the used ratio as a bar.
+// usedColumn shows no figure above 100%, which would look like a loss.
 func usedColumn(expr string) column {
-	return value("Retention used", units.PercentUnit, expr, property("thresholds", usedSteps().T),
-		property("min", 0), property("max", 1),
-		property("custom.cellOptions", map[string]any{"type": "gauge", "mode": "basic"}))
+	return value("Retention used", units.PercentUnit, expr, property("decimals", 0), property("mappings", []dashboard.ValueMapping{aboveAs(1, "over the limit")}))
 }
 
 func timeColumn(name, expr, infText string) column {
@@ -102,6 +120,12 @@ func property(id string, value any) dashboard.DynamicConfigValue {
 func mapped(infText string) dashboard.DynamicConfigValue {
 	return property("mappings", infAs(infText))
 }
+
+func words(texts map[string]string) dashboard.DynamicConfigValue {
+	return property("mappings", []dashboard.ValueMapping{valuesAs(texts)})
+}
+
+func wrapped() dashboard.DynamicConfigValue { return property("custom.wrapText", true) }
 
 // colorText colors a cell's text by its threshold.
 func colorText() dashboard.DynamicConfigValue {

@@ -22,6 +22,7 @@ import (
 func TestPanelValues(t *testing.T) {
 	s := recordScenes(t)
 	s.checkCases(t, s.queryCells)
+	s.checkAgainstStatusPage(t)
 }
 
 // scenes has the incident and the outage in one Prometheus.
@@ -96,14 +97,11 @@ func find(cells []cell, panel, title string) (cell, bool) {
 	return found[0], true
 }
 
-// view fills in the variables without Grafana. One that the URL lacks is All, or empty if it has a single value.
+// view fills in the variables without Grafana. One that the URL lacks is All.
 func (v visit) view(t *testing.T) stack.View {
 	view := stack.View{
 		From: v.now.Add(-12 * time.Hour).Truncate(time.Minute), To: v.now, Now: v.now, Step: time.Minute, Scrape: incidentScrape,
-		Variables: map[string]string{"job": ".*", "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*", "partition": ""},
-	}
-	if v.uid == groupUID {
-		view.To = v.now.Add(12 * time.Hour)
+		Variables: map[string]string{"job": ".*", "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*", "partition": ".*", "owner": ".*"},
 	}
 	query, err := url.ParseQuery(v.query)
 	noError(t, err)
@@ -193,10 +191,8 @@ func near(k kind, value, tolerance float64) truth {
 
 func exactly(n float64) truth { return near(plainNumber, n, 0) }
 
-// lasts and at allow for the time since the last poll, and for a step of a chart.
+// lasts allows for the time since the last poll, and for a step of a chart.
 func lasts(d time.Duration) truth { return near(duration, d.Seconds(), forecastError.Seconds()) }
-
-func at(t time.Time) truth { return during(t.Add(-incidentScrape), t.Add(incidentScrape)) }
 
 func during(from, to time.Time) truth {
 	return between(date, float64(from.UnixMilli()), float64(to.UnixMilli()))
@@ -211,7 +207,7 @@ func infinite(text string) truth { return mapped(math.Inf(1), text) }
 
 func absent(text string) truth { return mapped(math.NaN(), text) }
 
-// labeled is the text of a label.
+// labeled is the text of a label, or its first sentences.
 func labeled(text string) truth { return truth{text: text} }
 
 func (w truth) in(color string) truth {
@@ -240,7 +236,9 @@ func (w truth) isMetBy(c cell) bool {
 	}
 	inRange := w.low-c.precision <= c.value && c.value <= w.high+c.precision
 	switch {
-	case w.kind == "", w.kind == words && c.displayed:
+	case w.kind == "":
+		return c.Text == w.text || strings.HasPrefix(c.Text, w.text+" ")
+	case w.kind == words && c.displayed:
 		return c.Text == w.text
 	case math.IsNaN(w.low):
 		return math.IsNaN(c.value)

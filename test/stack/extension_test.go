@@ -50,10 +50,8 @@ rules: [{topic: payments, group: '.*', max_retention_ms: 10m, max_retention_byte
 // checkExtension expects one row with the values of payments, and none from the plain exporter.
 func checkExtension(t *testing.T, protected, plain *stack.Prometheus, v stack.View, d dashboards.Dashboard) {
 	panel := d.Panels[slices.IndexFunc(d.Panels, func(p dashboards.Panel) bool { return p.Title == extensionsPanel })]
-	ms := func(at time.Time) float64 { return float64(at.Add(time.Hour).UnixMilli()) }
 	bounds := [][2]float64{
 		{1, 200_000}, // extra bytes, of a log that grows by about 1 kB/s
-		{ms(v.From), ms(v.Now)},
 		{(time.Hour - v.Now.Sub(v.From)).Seconds(), time.Hour.Seconds()},
 		{60, 60},
 		{10_000_000, 10_000_000},

@@ -8,6 +8,8 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,9 +82,10 @@ type incident struct {
 	began, now time.Time
 	// These are the times after now at which the broker next deleted unread records of the two groups.
 	analyticsLoses, exportsLoses time.Time
-	// These describe the first partition of orders: its segments at now, and its deletions before and after.
-	segments  []model.Segment
+	// deletions are those on the first partition of orders, before and after now.
 	deletions []fakebroker.Change
+	// groupPages has the HTML of each group's page at now, by job.
+	groupPages map[string]map[string]string
 }
 
 // recordIncident plays the incident in virtual time, at the default timings.
@@ -100,8 +103,6 @@ func recordIncident(t *testing.T) *incident {
 			produceEverywhere(t, cluster, in.began.Add(-ago))
 		}
 		in.play(t, cluster)
-		in.segments, err = cluster.Segments(t.Context(), model.PartitionKey{Topic: "orders"})
-		noError(t, err)
 
 		time.Sleep(3 * time.Hour)
 		in.deletions = cluster.Changes(model.PartitionKey{Topic: "orders"})
@@ -154,9 +155,11 @@ func (in *incident) play(t *testing.T, cluster *fakebroker.Cluster) {
 	defer running.Wait()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	handlers := map[string]http.Handler{
-		"summary": serve(ctx, t, &running, configOf(cluster, exporter.Summary)),
-		"full":    serve(ctx, t, &running, configOf(cluster, exporter.Full)),
+	handlers := map[string]http.Handler{}
+	for job, detail := range map[string]exporter.Detail{"summary": exporter.Summary, "full": exporter.Full} {
+		config := configOf(cluster, detail)
+		config.Alerts.OverridesFile = overridesFile(t, "{group: analytics, owner: data}")
+		handlers[job] = serve(ctx, t, &running, config)
 	}
 	time.Sleep(time.Second) // Clients and scrapes come between the polls.
 	for elapsed := time.Duration(0); elapsed <= incidentLength; elapsed += incidentScrape {
@@ -171,8 +174,27 @@ func (in *incident) play(t *testing.T, cluster *fakebroker.Cluster) {
 		for job, handler := range handlers {
 			target{job, job, "main"}.scrape(t, &in.samples, handler)
 		}
+		if elapsed == incidentLength {
+			in.groupPages = map[string]map[string]string{"summary": groupPages(handlers["summary"]), "full": groupPages(handlers["full"])}
+		}
 		time.Sleep(incidentScrape)
 	}
+}
+
+func groupPages(handler http.Handler) map[string]string {
+	pages := map[string]string{}
+	for _, r := range incidentReaders {
+		page := httptest.NewRecorder()
+		handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/group?name="+r.group, nil))
+		pages[r.group] = page.Body.String()
+	}
+	return pages
+}
+
+func overridesFile(t *testing.T, entry string) string {
+	path := filepath.Join(t.TempDir(), "overrides.yml")
+	noError(t, os.WriteFile(path, []byte("overrides: ["+entry+"]"), 0o644))
+	return path
 }
 
 // offset returns what the reader commits at that time after the start.

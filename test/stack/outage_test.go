@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -138,12 +137,10 @@ func (p pods) failToScrape(samples *bytes.Buffer) {
 }
 
 func edgeConfigs(t *testing.T, cluster *fakebroker.Cluster) map[string]app.Config {
-	dir := t.TempDir()
-	overrides := filepath.Join(dir, "overrides.yml")
-	noError(t, os.WriteFile(overrides, []byte("overrides: [{group: retired, required: false}]"), 0o644))
+	overrides := overridesFile(t, "{group: retired, required: false}")
 	stateful, stateless := configOf(cluster, exporter.Full), configOf(cluster, exporter.Full)
 	stateful.Alerts.OverridesFile, stateless.Alerts.OverridesFile = overrides, overrides
-	stateful.StateFile = filepath.Join(dir, "state")
+	stateful.StateFile = filepath.Join(t.TempDir(), "state")
 	return map[string]app.Config{"stateful": stateful, "stateless": stateless}
 }
 

@@ -2,7 +2,6 @@ package stack_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"math"
 	"net/url"
 	"os"
@@ -102,36 +101,29 @@ var (
 	}{
 		"": {plainNumber, 1}, "K": {plainNumber, 1e3}, "%": {percentage, 0.01}, "ops/s": {perSecond, 1}, "req/s": {perSecond, 1},
 		"B": {byteSize, 1}, "KiB": {byteSize, 1 << 10}, "MiB": {byteSize, 1 << 20}, "GiB": {byteSize, 1 << 30}, "TiB": {byteSize, 1 << 40},
-		"ms": {duration, 1e-3}, "s": {duration, 1}, "millisecond": {duration, 1e-3}, "second": {duration, 1},
-		"minute": {duration, 60}, "hour": {duration, 3600}, "day": {duration, 86400}, "week": {duration, 7 * 86400},
+		"ms": {duration, 1e-3}, "s": {duration, 1}, "min": {duration, 60}, "hour": {duration, 3600}, "day": {duration, 86400}, "week": {duration, 7 * 86400},
 	}
 )
 
-// readText returns the quantity that a person reads in a text, and how much its last digit stands for.
+// readText returns the quantity that a person reads in a text, and by how much it may be rounded.
 func readText(text string) (k kind, value, precision float64) {
 	if at, err := time.Parse(time.DateTime, text); err == nil {
 		return date, float64(at.UnixMilli()), 1000
 	}
-	for part := range strings.SplitSeq(text, ", ") { // as in "1 day, 23 hours"
-		found := numberWithUnit.FindStringSubmatch(part)
-		if found == nil {
-			return words, math.NaN(), 0
-		}
-		unit, ok := shownUnits[found[2]]
-		if !ok {
-			unit = shownUnits[strings.TrimSuffix(found[2], "s")]
-		}
-		number, err := strconv.ParseFloat(strings.ReplaceAll(found[1], ",", ""), 64)
-		if err != nil || unit.size == 0 {
-			return words, math.NaN(), 0
-		}
-		_, decimals, _ := strings.Cut(found[1], ".")
-		k, value, precision = unit.kind, value+number*unit.size, unit.size*math.Pow10(-len(decimals))
+	found := numberWithUnit.FindStringSubmatch(text)
+	if found == nil {
+		return words, math.NaN(), 0
 	}
-	if k != duration { // Only durations are cut off. Other numbers are rounded.
-		precision /= 2
+	unit, ok := shownUnits[found[2]]
+	if !ok {
+		unit = shownUnits[strings.TrimSuffix(found[2], "s")]
 	}
-	return k, value, precision
+	number, err := strconv.ParseFloat(strings.ReplaceAll(found[1], ",", ""), 64)
+	if err != nil || unit.size == 0 {
+		return words, math.NaN(), 0
+	}
+	_, decimals, _ := strings.Cut(found[1], ".")
+	return unit.kind, number * unit.size, unit.size * math.Pow10(-len(decimals)) / 2
 }
 
 const exporterURL = "https://ops.example.com/retention"
@@ -150,35 +142,29 @@ func checkHeaderLinks(t *testing.T, g grafana) {
 				t.Errorf("%s, opened from %s, has %v and %v", to, from, page.Variables, page.Links)
 			}
 			if to == groupUID {
-				checkOpensOn(t, page, "analytics", "orders", "0")
+				checkOpensOn(t, page, "analytics")
 			}
 		}
 	}
 }
 
-func checkOpensOn(t *testing.T, page opened, group, topic, partition string) {
+func checkOpensOn(t *testing.T, page opened, group string) {
 	t.Helper()
-	if v := page.Variables; v["group"] != group || v["topic"] != topic || v["partition"] != partition {
-		t.Errorf("it opens with %v, want %s on %s %s", v, group, topic, partition)
-	}
-	if !slices.ContainsFunc(page.Cells, func(c cell) bool { return c.Panel == "Lag" && c.value > 0 }) {
-		t.Errorf("it shows no lag with %v", page.Variables)
+	showsLag := slices.ContainsFunc(page.Cells, func(c cell) bool { return c.Panel == "Behind by" && c.value > 0 })
+	if page.Variables["group"] != group || !showsLag {
+		t.Errorf("it opens with %v, want the lag of %s", page.Variables, group)
 	}
 }
 
 func checkTableLinks(t *testing.T, g grafana) {
-	for job, partition := range map[string]string{"full": "1", "summary": ""} {
-		overview := g.open(t, visit{overviewUID, fmt.Sprintf("var-job=%s&var-exporter_url=%s", job, url.QueryEscape(exporterURL)), g.incident.now})
-		row := strings.TrimSpace("exports orders " + partition)
-		linkOf := func(column string) string {
-			found, _ := find(overview.Cells, "Forecasts", row+": "+column)
-			return found.Link
-		}
-		page := g.follow(t, linkOf("Group"))
-		checkOpensOn(t, page, "exports", "orders", partition)
-		const want = exporterURL + "/?group=exports&topic=orders"
-		if page.Links["Status page"] != want || linkOf("Topic") != want {
-			t.Errorf("the links to the status page are %s and %s", page.Links["Status page"], linkOf("Topic"))
-		}
+	overview := g.open(t, visit{overviewUID, "var-job=summary&var-exporter_url=" + url.QueryEscape(exporterURL), g.incident.now})
+	linkOf := func(column string) string {
+		found, _ := find(overview.Cells, "Groups", "exports orders: "+column)
+		return found.Link
+	}
+	page := g.follow(t, linkOf("Group"))
+	checkOpensOn(t, page, "exports")
+	if page.Links["Status page"] != exporterURL+"/group?name=exports" || linkOf("Topic") != exporterURL+"/?group=exports&topic=orders" {
+		t.Errorf("the links to the status page are %s and %s", page.Links["Status page"], linkOf("Topic"))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"net"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -52,6 +51,7 @@ func TestEveryPanelShowsData(t *testing.T) {
 	}
 	monitor := func(flags ...string) *stack.Prometheus {
 		address := net.JoinHostPort("127.0.0.1", strconv.Itoa(kafkatest.FreePort(t)))
+		flags = append(flags, "--alerts.overrides="+overridesFile(t, "{group: orders.analytics, owner: data}"))
 		// The state topic is empty at the first read of sizes. Its byte rate, and so the volume's forecast, needs another.
 		endtoend.Run(t, binary, cluster.Addresses(), nil, append(flags, "--web.listen-address="+address, "--topic.exclude=^_protect$")...)
 		return stack.Start(t, address, rules, stack.DiscardAlerts(t))
@@ -75,16 +75,12 @@ func TestEveryPanelShowsData(t *testing.T) {
 		if d.UID == "kafka-retention-overview" {
 			t.Run("the extension's values", func(t *testing.T) { checkExtension(t, prometheus, summary, v, d) })
 		}
-		if d.UID == "kafka-retention-group-partition" {
-			t.Run("forecast lines meet at the loss", func(t *testing.T) { checkCrossing(t, prometheus, v, d) })
-		}
 	}
 	t.Run("every metric is declared", func(t *testing.T) { checkNames(t, prometheus) })
 }
 
 // checkSummary expects data from every query of the panels that show at first.
 func checkSummary(t *testing.T, p *stack.Prometheus, v stack.View, d dashboards.Dashboard) {
-	v.Variables["partition"] = ""
 	for _, panel := range d.Panels {
 		if panel.CollapsedIn != "" {
 			continue
@@ -108,16 +104,14 @@ func checkNames(t *testing.T, p *stack.Prometheus) {
 	}
 }
 
-// viewOf selects all values of each variable. For the dashboard whose range ends in the future, it
-// selects one pair.
+// viewOf selects all values of each variable. On the dashboard of a group, it selects the slow one.
 func viewOf(d dashboards.Dashboard, from, now time.Time) stack.View {
 	v := stack.View{
 		From: from, To: now, Now: now, Step: time.Second, Scrape: time.Second,
-		Variables: map[string]string{"job": ".*", "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*"},
+		Variables: map[string]string{"job": ".*", "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*", "owner": ".*", "partition": ".*"},
 	}
-	if d.Time.To != "now" {
-		v.To = now.Add(2 * time.Minute)
-		v.Variables["group"], v.Variables["topic"], v.Variables["partition"] = "orders.analytics", "orders", "0"
+	if d.UID == groupUID {
+		v.Variables["group"] = "orders.analytics"
 	}
 	return v
 }
@@ -139,42 +133,4 @@ func checkHasData(t *testing.T, p *stack.Prometheus, v stack.View, panel dashboa
 			}
 		}
 	}
-}
-
-// checkCrossing checks that the projected log start and committed offset meet at the predicted loss
-// time.
-func checkCrossing(t *testing.T, p *stack.Prometheus, v stack.View, d dashboards.Dashboard) {
-	line := func(legend string) []stack.Point {
-		for _, panel := range d.Panels {
-			for _, q := range panel.Targets {
-				if panel.Title == "Log start, committed offset and end" && strings.HasPrefix(q.Legend, legend) {
-					got, err := v.Ask(t.Context(), p, panel, q)
-					if err != nil || len(got) != 1 {
-						t.Fatalf("%s: %d series, %v", legend, len(got), err)
-					}
-					return got[0].Points
-				}
-			}
-		}
-		t.Fatalf("no line %q", legend)
-		return nil
-	}
-	start, committed := line("forecast: log start"), line("forecast: committed")
-	loss, err := p.Instant(t.Context(), `kafka_retention_group_loss_timestamp_seconds{consumergroup="orders.analytics"}`, v.Now)
-	if err != nil || len(loss) != 1 {
-		t.Fatalf("loss: %v, %v", loss, err)
-	}
-	at := time.UnixMilli(int64(loss[0].Points[0].Value * 1000))
-	first, last := start[0], start[len(start)-1]
-	if last.At.After(at) || at.Sub(last.At) > v.Step || committed[len(committed)-1].At != last.At {
-		t.Errorf("loss at %v, but the lines end at %v and %v", at, last.At, committed[len(committed)-1].At)
-	}
-	if first.At.Before(v.Now.Add(-5 * time.Second)) {
-		t.Errorf("the forecast begins at %v, in the past", first.At)
-	}
-	step := (last.Value - first.Value) / last.At.Sub(first.At).Seconds() * v.Step.Seconds()
-	if gap := committed[len(committed)-1].Value - last.Value; gap < 0 || gap > step+1 {
-		t.Errorf("the lines end %v offsets apart, a step is %v", gap, step)
-	}
-	t.Logf("from %v offset %.0f to %v offset %.0f", first.At, first.Value, last.At, last.Value)
 }

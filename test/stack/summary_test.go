@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math"
 	"os"
 	"os/exec"
 	"regexp"
@@ -58,9 +57,6 @@ func TestIncident(t *testing.T) {
 		t.Run(d.UID+" has data in the rows that need more", func(t *testing.T) { b.checkFullRows(t, d) })
 	}
 	for _, job := range []string{"summary", "full"} {
-		t.Run(job+"/the retention is the limit that applies", func(t *testing.T) { b.checkRetention(t, job) })
-		t.Run(job+"/the next loss is still to come", func(t *testing.T) { b.checkNextLoss(t, job) })
-		t.Run(job+"/the time left falls to zero at the loss", func(t *testing.T) { b.checkTimeLeft(t, job) })
 		t.Run(job+"/the example rule finds the stopped groups", func(t *testing.T) { b.checkExampleRule(t, job) })
 	}
 }
@@ -69,12 +65,10 @@ func TestIncident(t *testing.T) {
 func (b board) view(uid, job string) stack.View {
 	v := stack.View{
 		From: b.now.Add(-12 * time.Hour), To: b.now, Now: b.now, Step: time.Minute, Scrape: incidentScrape,
-		Variables: map[string]string{"job": job, "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*"},
+		Variables: map[string]string{"job": job, "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*", "owner": ".*", "partition": ".*"},
 	}
 	if uid == groupUID {
-		v.To = b.now.Add(12 * time.Hour)
-		v.Variables["group"], v.Variables["topic"] = "analytics", "orders"
-		v.Variables["partition"] = map[string]string{"summary": "", "full": "0"}[job]
+		v.Variables["group"] = "analytics"
 	}
 	return v
 }
@@ -146,83 +140,8 @@ func (b board) checkFullRows(t *testing.T, d dashboards.Dashboard) {
 	}
 }
 
-// ask runs the query of a panel that has the given ID.
-func (b board) ask(t *testing.T, v stack.View, uid, title, refID string) []stack.Series {
-	t.Helper()
-	for _, panel := range b.dashboards[uid].Panels {
-		for _, q := range panel.Targets {
-			if panel.Title == title && q.RefID == refID {
-				got, err := v.Ask(t.Context(), b.prometheus, panel, q)
-				noError(t, err)
-				return got
-			}
-		}
-	}
-	t.Fatalf("%s has no query %s in %q", uid, refID, title)
-	return nil
-}
-
-// lastOf returns the last point of a result that must have one series.
-func lastOf(t *testing.T, got []stack.Series) stack.Point {
-	t.Helper()
-	if len(got) != 1 {
-		t.Fatalf("%d series: %v", len(got), got)
-	}
-	return got[0].Points[len(got[0].Points)-1]
-}
-
-func (b board) checkRetention(t *testing.T, job string) {
-	for topic, want := range map[string]float64{"orders": 6, "clicks": 23, "metrics": 48, "mails": 168, "ledger": math.Inf(1)} {
-		v := b.view(overviewUID, job)
-		v.Variables["topic"] = topic
-		hours := lastOf(t, b.ask(t, v, overviewUID, "Effective retention", "A")).Value / 3600
-		if hours < 0.97*want || hours > 1.03*want {
-			t.Errorf("%s keeps records for %.1f hours, want %v", topic, hours, want)
-		}
-		t.Logf("%s: %.2f hours", topic, hours)
-	}
-	v := b.view(groupUID, job)
-	v.Variables["group"], v.Variables["topic"] = "search", "clicks"
-	if hours := lastOf(t, b.ask(t, v, groupUID, "Time lag and retention", "B")).Value / 3600; math.Abs(hours-23) > 0.7 {
-		t.Errorf("the group's chart has a retention of %.1f hours, want 23", hours)
-	}
-}
-
 // forecastError allows for a poll and a step of a chart.
 const forecastError = 90 * time.Second
-
-func (b board) checkNextLoss(t *testing.T, job string) {
-	value := func(title, groups string) float64 {
-		v := b.view(overviewUID, job)
-		v.Variables["group"] = groups
-		return lastOf(t, b.ask(t, v, overviewUID, title, "A")).Value
-	}
-	if lost := value("Lost", ".*"); lost != 2 {
-		t.Errorf("%v pairs are below the log start, want 2", lost)
-	}
-	for groups, at := range map[string]time.Time{
-		"analytics":         b.analyticsLoses,
-		"analytics|reports": b.analyticsLoses, // A loss in the past does not hide it.
-		".*":                b.exportsLoses,   // That group is below the log start, and loses more.
-	} {
-		left, want := value("Next loss", groups), at.Sub(b.now).Seconds()
-		if math.Abs(left-want) > incidentScrape.Seconds() {
-			t.Errorf("%s: the next loss is in %.0f s, want %.0f", groups, left, want)
-		}
-		t.Logf("%s: in %.0f s; it came after %.0f s", groups, left, want)
-	}
-	if left := value("Next loss", "billing"); !math.IsInf(left, 1) {
-		t.Errorf("a group that keeps up loses records in %v s", left)
-	}
-}
-
-func (b board) checkTimeLeft(t *testing.T, job string) {
-	v := b.view(groupUID, job)
-	end := lastOf(t, b.ask(t, v, groupUID, "Time until a loss", "D"))
-	if end.Value > v.Step.Seconds() || end.At.Sub(b.analyticsLoses).Abs() > forecastError {
-		t.Errorf("the line ends at %v with %v s, and the loss came at %v", end.At, end.Value, b.analyticsLoses)
-	}
-}
 
 func (b board) checkExampleRule(t *testing.T, job string) {
 	text, err := os.ReadFile("../../examples/prometheus/stopped-groups.rules.yml")

@@ -15,10 +15,14 @@ const (
 	red    = "red"
 	orange = "orange"
 	green  = "green"
-	noLoss = "no loss predicted"
+
+	nextLoss = "Next loss with an alert"
 )
 
-var unknown = absent("unknown")
+var (
+	unknown    = absent("unknown")
+	ordersRate = near(plainNumber, 2.0/60, 0.2/60)
+)
 
 func (s *scenes) cases() []panelCase {
 	return slices.Concat(s.incident.overviewCases(), s.incident.groupCases(), s.incident.healthCases(), s.outage.cases())
@@ -30,10 +34,11 @@ const (
 	analyticsAge    = 5 * time.Hour // of its next record: it lagged by 4 h 15 min, and stopped 45 minutes ago
 	analyticsLag    = float64(analyticsAge / time.Minute)
 	analyticsOffset = ordersEnd - analyticsLag + 1
+	analyticsUnread = 2*analyticsLag - 15 // The other partition lags 15 minutes less.
 	analyticsUsed   = float64(analyticsAge) / float64(6*time.Hour)
 	// The offsets that the other two groups had committed when they stopped, and the log start of mails.
 	exportsOffset, reportsOffset, mailsStart = 26, 66, 120
-	// The floor and the prediction interval may be a segment and a retention check away from the loss.
+	// The floor may be a segment and a retention check away from the loss.
 	forecastSpread = 11 * time.Minute
 )
 
@@ -46,146 +51,97 @@ func (in *incident) logStart() float64 { return float64(in.nextDeletion().From) 
 
 func (in *incident) left() time.Duration { return in.analyticsLoses.Sub(in.now) }
 
-func (in *incident) notBeforeLoss() truth {
-	return during(in.analyticsLoses.Add(-incidentScrape), in.analyticsLoses.Add(forecastSpread))
-}
-
 func (in *incident) notAfterLoss() truth {
 	return during(in.analyticsLoses.Add(-forecastSpread), in.analyticsLoses)
 }
 
 func (in *incident) overviewCases() []panelCase {
-	exportsLost, reportsLost := in.logStart()-exportsOffset, float64(mailsStart-reportsOffset)
-	atEitherDetail := func(analytics, billing string) []want {
-		return []want{
-			{"Groups at risk", "exports orders: Severity", mapped(3, "critical").in(red)},
-			{"Groups at risk", "exports orders: Risk", labeled("next_deletion")},
-			{"Groups at risk", "analytics orders: Time left", lasts(in.left())},
-			{"Next loss", "", lasts(in.exportsLoses.Sub(in.now)).in(red)},
-			{"Lost", "", exactly(2).in(red)},                 // exports and reports
-			{"Loss within a day", "", exactly(2).in(orange)}, // exports and analytics
-			{"Half used", "", exactly(1).in(orange)},         // analytics
-			{"Records lost in the range", "", exactly(exportsLost + reportsLost).in(red)},
-			{"Without a forecast", "", exactly(0).in(green)},
-			{"Forecasts", analytics + ": State", labeled("stalled")},
-			{"Forecasts", analytics + ": Time left", lasts(in.left()).in(red)},
-			{"Forecasts", analytics + ": Loss", at(in.analyticsLoses)},
-			{"Forecasts", analytics + ": Latest", in.notBeforeLoss()},
-			{"Forecasts", analytics + ": If stopped", lasts(in.left()).in(red)},
-			{"Forecasts", analytics + ": Floor", in.notAfterLoss()},
-			{"Forecasts", analytics + ": Retention used", near(percentage, analyticsUsed, 0.005).in(orange)},
-			{"Forecasts", billing + ": Time left", infinite(noLoss).in(green)},
-			{"Forecasts", billing + ": Loss", infinite("none")},
-			{"Time left by group", "billing", infinite(noLoss).in(green)},
-			{"Time left by group", "exports", lasts(0).in(red)},
-			{"Retention used", "analytics / orders", near(percentage, analyticsUsed, 0.01)},
-			{"Time left if stopped", "analytics", lasts(in.left())},
-			{"Records lost", "reports / mails", exactly(0).withBars(reportsLost)},
-			{"Pairs by state", "lost", exactly(2)},
-			{"Findings", "orders: Finding", labeled("retention_short")},
-			{"Effective retention", "clicks: Retention", near(duration, 23*3600, 2400)},
-			{"Effective retention", "clicks: retention.ms", lasts(72 * time.Hour)},
-			{"Effective retention", "clicks: retention.bytes", near(byteSize, 23*60*batchBytes, 0)},
-			{"Effective retention", "ledger: Retention", infinite("unlimited")},
-			{"Volumes", "0: Full in", infinite("never").in(green)},
-		}
+	atEitherDetail := []want{
+		{"Critical", "", exactly(2).in(red)},   // exports and reports
+		{"Warning", "", exactly(1).in(orange)}, // analytics
+		{nextLoss, "", lasts(in.exportsLoses.Sub(in.now))},
+		{"Without a forecast", "", exactly(0).in(green)},
+		{"Groups", "exports orders: Severity", mapped(3, "critical").in(red)},
+		{"Groups", "analytics orders: Cause", labeled("stalled")},
+		{"Groups", "analytics orders: Owner", labeled("data")},
+		{"Groups", "analytics orders: Time left", lasts(in.left())},
+		{"Groups", "analytics orders: Behind by", lasts(analyticsAge)},
+		{"Groups", "analytics orders: Unread", near(plainNumber, analyticsUnread, 2)},
+		{"Groups", "analytics orders: Retention used", near(percentage, analyticsUsed, 0.005)},
+		{"Groups", "billing orders: Severity", mapped(0, "no alert")},
+		{"Groups", "billing orders: Time left", infinite("no deadline")},
+		{"Groups", "billing orders: Behind by", near(duration, 0, 0)},
+		{"Behind by", "analytics / orders", lasts(analyticsAge)},
+		{"Unread offsets", "analytics / orders", near(plainNumber, analyticsUnread, 4)},
+		{"Retention used", "analytics / orders", near(percentage, analyticsUsed, 0.01)},
+		{"Records lost", "reports / mails", exactly(0).withBars(mailsStart - reportsOffset)},
+		{"Findings", "orders: Finding", labeled("retention_short")},
+		{"Topics", "clicks: Retention", near(duration, 23*3600, 2400)},
+		{"Topics", "metrics: Retention", near(duration, 48*3600, 5000)},
+		{"Topics", "mails: Retention", lasts(168 * time.Hour)},
+		{"Topics", "ledger: Retention", infinite("unlimited")},
+		{"Topics", "orders: Written/s", ordersRate},
+		{"Volumes", "0: Full in", infinite("never").in(green)},
 	}
-	end := in.began.Add(48 * time.Hour)
 	// The broker has just passed exports for the first time, and the exporter has not seen that yet.
 	first := in.deletions[slices.IndexFunc(in.deletions, func(c fakebroker.Change) bool { return c.To > exportsOffset })]
 	due := time.UnixMilli(int64(first.At)).Add(12 * time.Second)
 	return []panelCase{
-		{name: "overview on the summary", visit: visit{overviewUID, "var-job=summary", in.now}, wants: atEitherDetail("analytics orders", "billing orders")},
+		{name: "overview on the summary", visit: visit{overviewUID, "var-job=summary", in.now}, wants: atEitherDetail},
+		{name: "overview", visit: visit{overviewUID, "var-job=full", in.now}, wants: atEitherDetail},
 		{name: "an extension", visit: visit{overviewUID, "var-kafka_cluster=main", in.now}, wants: []want{
-			{"Extensions", "orders: End", at(end)},
-			{"Extensions", "orders: Ends in", lasts(end.Sub(in.now))},
+			{"Extensions", "orders: Ends in", lasts(48*time.Hour - incidentLength)},
 			{"Extensions", "orders: Extra", near(byteSize, 3<<20, 0)},
 			{"Extensions", "orders: Original time", lasts(2 * time.Hour)},
 		}},
 		{name: "a loss is due now", visit: visit{overviewUID, "var-job=summary&var-group=exports", due}, wants: []want{
-			{"Groups at risk", "exports orders: Severity", mapped(3, "critical").in(red)},
-			{"Next loss", "", near(duration, 0, 0).in(red)},
-			{"Loss within a day", "", exactly(1).in(orange)},
+			{"Groups", "exports orders: Time left", mapped(0, "due")},
+			{nextLoss, "", mapped(0, "due")},
 		}},
-		{name: "overview", visit: visit{overviewUID, "var-job=full", in.now}, wants: append(atEitherDetail("analytics orders 0", "billing orders 0"),
-			want{"Forecasts", "analytics orders 0: Lag", near(plainNumber, analyticsLag, 1)},
-			want{"Prediction intervals", "analytics orders 0: Earliest", in.notAfterLoss()},
-			want{"Prediction intervals", "analytics orders 0: Loss", at(in.analyticsLoses)},
-			want{"Prediction intervals", "analytics orders 0: Latest", in.notBeforeLoss()},
-			want{"Topic configs", "orders: Policy", labeled("delete")},
-		)},
-		{name: "a healthy group is green", visit: visit{overviewUID, "var-job=full&var-group=billing", in.now}, wants: append(counts(exactly(0).in(green)),
-			want{"Next loss", "", infinite(noLoss).in(green)},
-			want{"Groups at risk", "", absent("none reported")},
-		)},
-		{name: "a cluster that is not reached could hide a loss", visit: visit{overviewUID, "var-group=billing", in.now}, wants: append(counts(unknown),
-			want{"Next loss", "", unknown},
-		)},
+		{name: "an owner sees only its groups", visit: visit{overviewUID, "var-job=summary&var-owner=data", in.now}, wants: []want{
+			{"Critical", "", exactly(0).in(green)},
+			{nextLoss, "", lasts(in.left())},
+		}, only: map[string][]string{"Behind by": {"analytics / orders main"}}},
+		{name: "a healthy group is green", visit: visit{overviewUID, "var-job=full&var-group=billing", in.now}, wants: allClear()},
+		{name: "a cluster that is not reached could hide a loss", visit: visit{overviewUID, "var-group=billing", in.now}, wants: allUnknown()},
 	}
 }
 
-// counts expects the same of each count of the overview.
-func counts(all truth) []want {
-	return []want{{"Lost", "", all}, {"Loss within a day", "", all}, {"Half used", "", all}, {"Records lost in the range", "", all}}
+func allClear() []want {
+	zero := exactly(0).in(green)
+	return []want{{"Critical", "", zero}, {"Warning", "", zero}, {nextLoss, "", infinite("none")}, {"Without a forecast", "", zero}}
+}
+
+func allUnknown() []want {
+	return []want{{"Critical", "", unknown}, {"Warning", "", unknown}, {nextLoss, "", unknown}, {"Without a forecast", "", unknown}}
 }
 
 func (in *incident) groupCases() []panelCase {
-	const analytics = "var-group=analytics&var-topic=orders"
-	next, size := in.nextDeletion(), float64(model.TotalSize(in.segments))
-	oldestAge := time.Duration(ordersEnd-in.logStart()) * time.Minute
 	atEitherDetail := []want{
-		{"State", "", labeled("stalled")},
-		{"Time left", "at current rate", lasts(in.left()).in(red).withName()},
-		{"Time left", "if stopped", lasts(in.left()).in(red).withName()},
-		{"Loss time", "estimate", at(in.analyticsLoses).withName()},
-		{"Loss time", "latest", in.notBeforeLoss().withName()},
-		{"Safe until (floor)", "", in.notAfterLoss()},
-		{"Retention used", "", near(percentage, analyticsUsed, 0.005).in(orange)},
-		{"Lost so far", "", exactly(0)},
-		{"Offsets expire in", "", lasts(7*24*time.Hour - 45*time.Minute).in(green)},
-		{"Time until a loss", "forecast: estimate", lasts(0)},
-		{"Time lag and retention", "retention", lasts(6 * time.Hour)},
-		{"State over time", "stalled", exactly(1).in("blue")},
-		{"Forecasts scored", "", between(plainNumber, 1, 2*float64(len(in.deletions)))},
-		{"Interval coverage", "", between(percentage, 0.9, 1)},
-		{"Floor violations", "records_deleted", exactly(1).withName()}, // of reports
-		{"Floor violations", "unexplained", exactly(0).withName()},
-		{"Error", "median", between(duration, 0, 300).withName()},
-		{"Error", "p90", between(duration, 0, 300).withName()},
+		{"Topics", "analytics orders: Severity", mapped(2, "warning").in(orange)},
+		{"Topics", "analytics orders: Cause", labeled("stalled")},
+		{"Topics", "analytics orders: Time left", lasts(in.left())},
+		{"Topics", "analytics orders: Lost", exactly(0)},
+		{"What to do", "orders: Message", labeled("It has stalled, and will lose records of this topic.")},
+		{"Behind by", "orders", lasts(analyticsAge)},
+		{"Unread offsets", "orders", near(plainNumber, analyticsUnread, 4)},
+		{"Read and written per second", "read: orders", exactly(0)},
+		{"Read and written per second", "written: orders", ordersRate},
+		{"Retention used", "orders", near(percentage, analyticsUsed, 0.01)},
+		{"Time left", "orders", lasts(in.left())},
 	}
-	// The last point of a chart is up to five minutes after the last sample, because the range ends in the future.
-	const lookback = 6 * time.Minute
 	return []panelCase{
-		{name: "group on the summary", visit: visit{groupUID, "var-job=summary&" + analytics, in.now}, wants: slices.Concat(atEitherDetail, []want{
-			{"Lag", "", near(plainNumber, 2*analyticsLag-15, 2)}, // The other partition lags 15 minutes less.
-			{"Next deletion", "", absent("see the status page")},
-			{"Exposed to failover", "", absent("none known")},
+		{name: "group on the summary", visit: visit{groupUID, "var-job=summary&var-group=analytics", in.now}, wants: atEitherDetail},
+		{name: "a released link to a pair", visit: visit{groupUID, "var-job=full&var-group=analytics&var-topic=orders&var-partition=0", in.now}, wants: slices.Concat(atEitherDetail, []want{
+			{"Partitions", "orders 0: Time left", lasts(in.left()).in(red)},
+			{"Partitions", "orders 0: Safe until", in.notAfterLoss()},
+			{"Partitions", "orders 0: Committed offset", exactly(analyticsOffset)},
+			{"Partitions", "orders 0: Unread", near(plainNumber, analyticsLag, 1)},
 		})},
-		{name: "group", visit: visit{groupUID, "var-job=full&var-partition=0&" + analytics, in.now}, wants: slices.Concat(atEitherDetail, []want{
-			{"Lag", "", near(plainNumber, analyticsLag, 1)},
-			{"Lag over time", "lag", near(plainNumber, analyticsLag, 1)},
-			{"Time lag and retention", "next unread record", near(duration, analyticsAge.Seconds(), lookback.Seconds())},
-			{"Partitions", "0: Loss", at(in.analyticsLoses)},
-			{"Partitions", "1: Time left", lasts(in.left() + 15*time.Minute).in(red)},
-			{"Partitions", "1: Lag", near(plainNumber, analyticsLag-15, 1)},
-			{"Log start, committed offset and end", "log start", exactly(in.logStart())},
-			{"Log start, committed offset and end", "committed", exactly(analyticsOffset)},
-			{"Log start, committed offset and end", "end", exactly(ordersEnd)},
-			{"Log start, committed offset and end", "forecast: log start", near(plainNumber, analyticsOffset, 2)},
-			{"Log start, committed offset and end", "forecast: end", near(plainNumber, ordersEnd+12*60, 60)},
-			{"Next deletion", "", lasts(time.UnixMilli(int64(next.At)).Sub(in.now))},
-			{"Oldest record", "", lasts(oldestAge)},
-			{"Exposed to failover", "", exactly(0).in(green)},
-			{"Earliest loss time", "", in.notAfterLoss()},
-			{"Log size and retention.bytes", "log", near(byteSize, size, 5*batchBytes)}, // Sizes are not read at every poll.
-			{"Log size and retention.bytes", "retention.bytes", near(byteSize, 1e9, 0)},
-			{"Prediction interval", "estimate", near(duration, in.left().Seconds(), lookback.Seconds())},
-		})},
-		{name: "a group below the log start", visit: visit{groupUID, "var-job=summary&var-group=exports&var-topic=orders", in.now}, wants: []want{
-			{"State", "", labeled("lost")},
-			{"State over time", "lost", exactly(1).in("blue")},
-			{"Time left", "at current rate", lasts(0).in(red)},
-			{"Lost so far", "", exactly(in.logStart() - exportsOffset).in(red)},
+		{name: "a group below the log start", visit: visit{groupUID, "var-job=summary&var-group=exports", in.now}, wants: []want{
+			{"Topics", "exports orders: Time left", lasts(in.exportsLoses.Sub(in.now))},
+			{"Topics", "exports orders: Lost", exactly(in.logStart() - exportsOffset).in(red)},
+			{"What to do", "orders: Message", labeled("It has lost records of this topic, and will lose more.")},
 		}},
 	}
 }
@@ -205,6 +161,12 @@ func (in *incident) healthCases() []panelCase {
 			{"Pairs without a forecast, by reason", "stale", exactly(0)},
 			{"Time since last broker response", "broker 0", between(duration, 0, 30)},
 			{"Requests to brokers", "OffsetFetch", near(perSecond, 1.0/30, 0.001)},
+			{"Forecasts scored", "", between(plainNumber, 1, 2*float64(len(in.deletions)))},
+			{"Interval coverage", "", between(percentage, 0.9, 1)},
+			{"Floor violations", "records_deleted", exactly(1).withName()}, // of reports
+			{"Floor violations", "unexplained", exactly(0).withName()},
+			{"Error", "median", between(duration, 0, 300).withName()},
+			{"Error", "p90", between(duration, 0, 300).withName()},
 			{"CPU", "full", between(percentage, 0, 1)},
 			{"Memory", "full", positive(byteSize)},
 			{"Goroutines", "full", positive(plainNumber)},
@@ -226,54 +188,35 @@ func (out *outage) cases() []panelCase {
 	deleted := time.UnixMilli(int64(out.deleted.At))
 	// Prometheus has no marker for the end of a recorded series, so it serves the last sample for five minutes.
 	down, end := out.began.Add(podsReturn-incidentScrape), out.began.Add(outageLength+5*time.Second)
+	losses := []want{
+		{"Records lost", "archiver / events", exactly(0).withBars(segmentRecords)},
+		{"Records lost", "importer / jobs", exactly(0).withBars(firstTruncated, secondTruncated)},
+	}
 	expiry := out.began.Add(groupsStop + offsetsRetention)
 	return []panelCase{
 		{name: "a missing forecast could hide a loss", visit: visit{overviewUID, stateful, out.began.Add(time.Minute)}, wants: []want{
-			{"Lost", "", unknown},
-			{"Without a forecast", "", between(plainNumber, 2, 4).in(orange)}, // A rate takes several polls.
+			{"Critical", "", unknown},
+			{"Without a forecast", "", between(plainNumber, 1, 3).in(orange)}, // A rate takes several polls.
 		}},
 		{name: "of two groups near a loss, one must read", visit: visit{overviewUID, stateful + "&var-topic=events", deleted.Add(-time.Minute)}, wants: []want{
-			{"Groups at risk", "archiver events: Severity", mapped(3, "critical").in(red)},
-			{"Loss within a day", "", exactly(1).in(orange)},
-			{"Half used", "", exactly(1).in(orange)},
-		}},
-		{name: "one deletion is one bar", visit: visit{overviewUID, stateful, deleted.Add(7 * time.Minute)}, wants: []want{
-			{"Lost", "", exactly(1).in(red)},
-			{"Pairs by state", "lost", exactly(1)},
-			{"Records lost in the range", "", exactly(segmentRecords).in(red)},
-			{"Records lost", "archiver / events", exactly(0).withBars(segmentRecords)},
-		}},
-		{name: "a group that need not read is not counted", visit: visit{overviewUID, stateful + "&var-group=retired", end}, wants: counts(exactly(0).in(green))},
-		{name: "losses are counted across a new pod", visit: visit{overviewUID, stateful, end}, wants: []want{
-			{"Records lost in the range", "", exactly(segmentRecords + firstTruncated + secondTruncated).in(red)},
-			{"Records lost", "archiver / events", exactly(0).withBars(segmentRecords)},
-			{"Records lost", "importer / jobs", exactly(0).withBars(firstTruncated, secondTruncated)},
-		}},
-		{name: "replicas count a loss once", visit: visit{overviewUID, stateful + "&var-job=stateless", end}, wants: []want{
-			{"Records lost in the range", "", exactly(segmentRecords + firstTruncated + secondTruncated).in(red)},
-			{"Lost", "", exactly(2).in(red)},
-		}},
-		{name: "a pod without state repeats no loss", visit: visit{overviewUID, "var-job=stateless&var-group=archiver", end}, wants: []want{
-			{"Records lost in the range", "", exactly(segmentRecords).in(red)},
-		}},
+			{"Critical", "", exactly(1).in(red)},
+			{"Groups", "archiver events: Severity", mapped(3, "critical").in(red)},
+			{"Groups", "retired events: Time left", mapped(-1, "not required")},
+		}, only: map[string][]string{"Behind by": {"archiver / events edge"}}},
+		{name: "a group that need not read is not counted", visit: visit{overviewUID, stateful + "&var-group=retired", end}, wants: allClear()},
+		{name: "losses are counted across a new pod", visit: visit{overviewUID, stateful, end}, wants: losses},
+		{name: "replicas double no figure", visit: visit{overviewUID, stateful + "&var-job=stateless", end}, wants: slices.Concat(losses, []want{
+			{"Critical", "", exactly(3).in(red)},
+			{"Groups", "worker jobs: Unread", near(plainNumber, (outageLength - groupsStop).Minutes(), 1)},
+			{"Topics", "jobs: Written/s", near(plainNumber, 1.0/60, 0.1/60)},
+		})},
+		{name: "a pod without state repeats no loss", visit: visit{overviewUID, "var-job=stateless&var-group=archiver", end}, wants: losses[:1]},
 		{name: "offsets expire before records", visit: visit{overviewUID, stateful + "&var-group=worker", end}, wants: []want{
-			{"Groups at risk", "worker jobs: Risk", labeled("offsets_expire")},
-			{"Next loss", "", lasts(expiry.Sub(end)).in(red)},
-			{"Time left by group", "worker", near(duration, expiry.Sub(end).Seconds(), 600).in(red)}, // A cell spans 10 minutes.
-			{"Loss within a day", "", exactly(1).in(orange)},
+			{nextLoss, "", lasts(expiry.Sub(end))},
+			{"Groups", "worker jobs: Time left", lasts(expiry.Sub(end))},
 		}},
-		{name: "overview while the exporter is down", visit: visit{overviewUID, stateful + "&var-group=worker", down}, wants: append(counts(unknown),
-			want{"Next loss", "", unknown},
-			want{"Without a forecast", "", unknown},
-			want{"Groups at risk", "", absent("none reported")},
-		)},
-		{name: "group while the exporter is down", visit: visit{groupUID, stateful + "&var-group=worker&var-topic=jobs&var-partition=0", down}, wants: []want{
-			{"State", "", labeled("unknown")},
-			{"Time left", "", unknown},
-			{"Retention used", "", unknown},
-			{"Lost so far", "", unknown},
-			{"Offsets expire in", "", unknown},
-		}},
+		{name: "overview while the exporter is down", visit: visit{overviewUID, stateful + "&var-group=worker", down}, wants: append(allUnknown(), want{"Groups", "", unknown})},
+		{name: "group while the exporter is down", visit: visit{groupUID, stateful + "&var-group=worker", down}, wants: []want{{"Topics", "", unknown}}},
 		{name: "health while the exporter is down", visit: visit{healthUID, stateful, down}, wants: []want{
 			{"Scraped", "up", exactly(0).withName()},
 			{"Scraped", "down", exactly(1).in(red).withName()},
@@ -281,8 +224,6 @@ func (out *outage) cases() []panelCase {
 			{"Failing brokers", "", unknown},
 			{"Version", "", labeled("unknown")},
 		}},
-		{name: "an exporter that never reached Kafka", visit: visit{overviewUID, "var-job=unreachable", end}, wants: append(counts(unknown),
-			want{"Without a forecast", "", unknown},
-		)},
+		{name: "an exporter that never reached Kafka", visit: visit{overviewUID, "var-job=unreachable", end}, wants: allUnknown()},
 	}
 }

@@ -138,3 +138,8 @@ prometheusRule:
   exporterUrl: "" # for the links in alerts; may contain {{ $labels.kafka_cluster }}. http://localhost:10059 if empty
   # Replaces the default alerts. Paste the groups that `kafka-retention-exporter rules` prints.
   groups: []
+
+dashboards:
+  enabled: false # one ConfigMap for each, with the label grafana_dashboard, which Grafana's sidecar loads
+  labels: {}
+  exporterUrl: "" # where a browser reaches the exporter; http://localhost:10059 if empty

@@ -151,3 +151,14 @@ func TestPagesShowTheLossIfASurgeLasts(t *testing.T) {
 		}
 	})
 }
+
+func TestNextDeletionIsRedOnlyForARisk(t *testing.T) {
+	withStatusPage(t, withInputs, func(r *exportertest.Rig) {
+		for group, atRisk := range map[string]bool{"billing": true, "archive": false} {
+			page := r.Get("/pair?topic=orders&partition=0&group=" + group).Body.String()
+			if !strings.Contains(page, "being read") || strings.Contains(page, "s-next") != atRisk || strings.Contains(page, "deleted next") != atRisk {
+				t.Errorf("%s: want a log whose next deletion is marked: %t", group, atRisk)
+			}
+		}
+	})
+}

@@ -29,7 +29,7 @@ func TestEverydayUse(t *testing.T) {
 	plain := endtoend.RunAt(t, binary, plainAt, c.Addresses(), nil)
 	guided := followStepNine(t, c, binary, plainAt)
 	t.Run("with traffic", func(t *testing.T) {
-		checkAges(t, startTraffic(t, c.For(t)), plain)
+		checkAges(t, startTraffic(t, c.For(t), kafkatest.Topic{Name: "orders"}), plain)
 		guided.checkRates()
 	})
 	const note = "Set --poll.interval=15s."

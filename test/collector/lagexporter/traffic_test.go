@@ -15,20 +15,21 @@ import (
 
 const perSecond = 100
 
-// traffic writes perSecond records to the topic orders, and runs its consumers.
+// traffic writes perSecond records to a topic, and runs its consumers.
 type traffic struct {
 	*kafkatest.Cluster
 	t     *testing.T
 	began time.Time
+	topic string
 }
 
-func startTraffic(t *testing.T, c *kafkatest.Cluster) *traffic {
-	c.Must(c.CreateTopic(t.Context(), kafkatest.Topic{Name: "orders"}))
-	tr, written := &traffic{c, t, time.Now()}, 0
+func startTraffic(t *testing.T, c *kafkatest.Cluster, topic kafkatest.Topic) *traffic {
+	c.Must(c.CreateTopic(t.Context(), topic))
+	tr, written := &traffic{c, t, time.Now(), topic.Name}, 0
 	harness.Every(t, time.Second/2, func(ctx context.Context) error {
 		due := max(1, int(time.Since(tr.began).Seconds()*perSecond)-written)
 		written += due
-		_, err := c.Produce(ctx, "orders", 0, 10, slices.Repeat([]time.Time{time.Now()}, due)...)
+		_, err := c.Produce(ctx, tr.topic, 0, 10, slices.Repeat([]time.Time{time.Now()}, due)...)
 		return err
 	})
 	return tr
@@ -37,7 +38,7 @@ func startTraffic(t *testing.T, c *kafkatest.Cluster) *traffic {
 // consume runs a member that stays as far behind as lag says for the time since the start. It returns a function for
 // the age of the last record that the member has committed.
 func (tr *traffic) consume(group string, lag func(running time.Duration) time.Duration) (age func() time.Duration) {
-	client := tr.Client(kgo.ConsumerGroup(group), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+	client := tr.Client(kgo.ConsumerGroup(group), kgo.ConsumeTopics(tr.topic), kgo.DisableAutoCommit())
 	var committed atomic.Pointer[kgo.Record]
 	committed.Store(&kgo.Record{})
 	harness.Every(tr.t, 2*time.Second, func(ctx context.Context) error {

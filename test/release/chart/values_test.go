@@ -53,8 +53,12 @@ func TestEveryValueReachesTheManifests(t *testing.T) {
 	}
 }
 
-// unhide removes the first test cluster's claim if it masks the default at path, and turns on the default claim for its other values.
+// unhide removes the first test cluster's claim if it masks the default at path, and turns on the default claim and the dashboards for their other values.
 func unhide(all map[string]any, path string) (undo func(), ok bool) {
+	if dashboards := all["dashboards"].(map[string]any); strings.HasPrefix(path, ".dashboards.") && path != ".dashboards.enabled" {
+		dashboards["enabled"] = true
+		return func() { dashboards["enabled"] = false }, true
+	}
 	ofClaim := strings.HasPrefix(path, ".defaults.state.claim.")
 	if !ofClaim && path != ".defaults.state.sizeLimit" {
 		return nil, false

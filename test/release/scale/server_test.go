@@ -104,6 +104,12 @@ func (c cluster) respond(request kmsg.Request, now int64, port int) kmsg.Respons
 		return c.metadata(port)
 	case *kmsg.ListGroupsRequest:
 		return c.listGroups(now)
+	case *kmsg.FindCoordinatorRequest: // The exporter looks for the groups that are no longer listed.
+		out, broker := kmsg.NewPtrFindCoordinatorResponse(), c.metadata(port).(*kmsg.MetadataResponse).Brokers[0]
+		for _, group := range r.CoordinatorKeys {
+			out.Coordinators = append(out.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: group, NodeID: broker.NodeID, Host: broker.Host, Port: broker.Port})
+		}
+		return out
 	case *kmsg.OffsetFetchRequest:
 		return c.offsetFetch(r, now)
 	case *kmsg.ListOffsetsRequest:

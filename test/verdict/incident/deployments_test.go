@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
@@ -140,6 +141,7 @@ func loseRecords(v *victim) {
 
 func resetAtOnce(v *victim) {
 	loseRecords(v)
+	v.wantOneRowInOverview()
 	v.obey()
 	v.wantResumesAt(readAtFirst + deletedUnread)
 }
@@ -310,6 +312,22 @@ func (v *victim) wantResumesAt(want int64) {
 	for partition, got := range v.in.consume(v.name, latest(), v.topic).awaitRecords(v.topic) {
 		if got != want {
 			v.t.Errorf("the group reads partition %d from %d, want %d", partition, got, want)
+		}
+	}
+}
+
+// wantOneRowInOverview checks that the dashboard's table has the group once, with all records that loseRecords leaves unread.
+func (v *victim) wantOneRowInOverview() {
+	all, err := dashboards.All()
+	harness.Must(v.t, err)
+	overview := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "kafka-retention-overview" })]
+	table := overview.Panels[slices.IndexFunc(overview.Panels, func(p dashboards.Panel) bool { return p.Title == "Groups" })]
+	time.Sleep(2 * fleetPoll) // Prometheus must have scraped every exporter since the loss.
+	view := stack.View{To: time.Now(), Variables: map[string]string{"job": ".*", "kafka_cluster": ".*", "owner": ".*", "topic": ".*", "group": v.name}}
+	for metric, want := range map[string]float64{"verdict_severity{": 3, "lag_records{": partitionCount * 301} {
+		query := table.Targets[slices.IndexFunc(table.Targets, func(q dashboards.Query) bool { return strings.Contains(q.Expr, metric) })]
+		if got, err := view.Ask(v.t.Context(), v.fleet.prometheus, table, query); err != nil || len(got) != 1 || got[0].Points[0].Value != want {
+			v.t.Errorf("%s: got %v (%v), want %v", query.Expr, got, err, want)
 		}
 	}
 }

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+	"github.com/grafana/grafana-foundation-sdk/go/units"
+)
+
+// The queries and columns in this file give what the status page shows for a group on a topic. Both dashboards use them.
+
+// worst is the highest value on any partition and exporter.
+func (s scope) worst(metric string) string { return maxBy(byGroupAndTopic, s.of(metric)) }
+
+// total adds up the partitions, each of which counts once however many exporters report it.
+func (s scope) total(metric string) string {
+	return sumBy(byGroupAndTopic, maxBy(byPair, s.of(metric)))
+}
+
+func (s scope) written() string {
+	return sumBy(byTopic, maxBy(byTopic+", partition", s.of("topic_written_records_per_second")))
+}
+
+func (s scope) timeLeft() string {
+	return timeUntil(minBy(byGroupAndTopic, s.of("verdict_risk_timestamp_seconds")))
+}
+
+// labelsOf takes some labels from one exporter, because replicas that disagree would give two rows.
+func labelsOf(labels, series string) string {
+	return fmt.Sprintf("topk by (%s) (1, %s)", byGroupAndTopic, maxBy(byGroupAndTopic+", "+labels, series))
+}
+
+func (s scope) severityColumn() column {
+	names := words(map[string]string{"0": "no alert", "1": "info", "2": "warning", "3": "critical"})
+	return value("Severity", units.NoUnit, s.worst("verdict_severity")+" or 0 * "+s.worst("group_lost_records_total"),
+		names, colorText(), property("thresholds", steps(from(2, warning), from(3, bad)).T), property("custom.align", "left")).sized(92)
+}
+
+// timeLeftColumn has -1 for a group that need not read, and +Inf for one without a risk.
+func (s scope) timeLeftColumn() column {
+	expr := fmt.Sprintf("%s or -%s or Inf + %s unless on (%s) %s", s.timeLeft(), s.where(`required="false"`).worst("group_info"),
+		s.worst("group_lost_records_total"), byGroupAndTopic, s.where(`risk!=""`).of("verdict_info"))
+	names := append(infAs(noDeadline), valuesAs(map[string]string{"-1": "not required", "0": "due"}))
+	return value("Time left", units.Seconds, expr, property("mappings", names)).sized(100)
+}
+
+// causeNames are the status page's words for the causes whose label value differs.
+var causeNames = map[string]string{
+	"no_members": "no members", "open_transaction": "open transaction", "slow": "lagging", "behind": "lagging", "reset": "offset reset",
+	"stale_offsets": "stale offsets", "left": "left the topic", "never_committed": "never committed", "remainder": "last offsets unread",
+}
+
+// standingColumns are those that follow the names.
+func (s scope) standingColumns() []column {
+	return []column{
+		label("Cause", "cause", words(causeNames)).sized(136),
+		s.timeLeftColumn(),
+		value("Behind by", units.Seconds, "round("+s.worst("group_lag_seconds")+")").sized(102),
+		label("Trend", "trend", words(map[string]string{"falling_behind": "falling behind", "catching_up": "catching up"})).sized(104),
+		value("Unread", units.LocaleFormat, s.total("group_lag_records")).sized(102),
+		usedColumn(s.worst("group_retention_used_ratio")).sized(114),
+		labelSource(labelsOf("cause, trend", s.of("verdict_info"))),
+	}
+}
+
+func clusterColumn() column { return label("Cluster", "kafka_cluster", wrapped()).sized(72) }
+
+const (
+	aboutBehind = "Age of the oldest unread record on the worst partition."
+	aboutUnread = "Offsets that are in the log after the committed ones."
+	aboutUsed   = "The lag as a share of the retention, by time or size. By default it warns above 50%."
+)
+
+// withHalfLine marks half of the retention, and all of it.
+func withHalfLine(p *timeseries.PanelBuilder) panel {
+	return p.Min(0).AxisSoftMax(1).Thresholds(steps(from(0.5, warning), from(1, bad))).
+		ThresholdsStyle(common.NewGraphThresholdsStyleConfigBuilder().Mode(common.GraphThresholdsStyleModeDashed))
+}

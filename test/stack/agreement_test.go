@@ -1,0 +1,64 @@
+package stack_test
+
+import (
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/input"
+)
+
+var (
+	rowOfTopic = regexp.MustCompile(`(?s)<section id="topics".*?<tbody>(.*?)</tbody>`)
+	markup     = regexp.MustCompile(`<[^>]*>`)
+	timeSpan   = regexp.MustCompile(`\d+[dhms]\b( \d+[hms]\b)?`)
+)
+
+// checkAgainstStatusPage compares each row of the overview's table with the group's page at the end of the incident.
+func (s *scenes) checkAgainstStatusPage(t *testing.T) {
+	for job, pages := range s.incident.groupPages {
+		compared := 0
+		for _, c := range cellsOf(s.queryCells(t, visit{overviewUID, "var-job=" + job, s.incident.now}), "Groups") {
+			class, isOnPage := map[string]string{
+				"Severity": "time", "Time left": "time", "Cause": "risk", "Behind by": "behind", "Trend": "behind", "Unread": "unread", "Retention used": "used",
+			}[c.Name]
+			if !isOnPage {
+				continue
+			}
+			compared++
+			row := rowOfTopic.FindStringSubmatch(pages[c.Row["Group"]])[1]
+			html := regexp.MustCompile(`(?s)<td class="c-` + class + `.*?</td>`).FindString(row)
+			if shown := strings.TrimSpace(markup.ReplaceAllString(html, " ")); !c.agreesWith(shown) {
+				t.Errorf("%s: the table has %v, and the status page %q", job, c, shown)
+			}
+		}
+		if compared < 5*len(pages) {
+			t.Errorf("%s: only %d cells for %d groups", job, compared, len(pages))
+		}
+	}
+}
+
+func (c cell) agreesWith(shown string) bool {
+	switch c.Name {
+	case "Severity":
+		return strings.HasPrefix(shown, []string{"no alert", "info", "warning", "critical"}[int(c.value)])
+	case "Time left", "Behind by":
+		span, err := input.Millis(strings.ReplaceAll(timeSpan.FindString(shown), " ", ""))
+		if err != nil {
+			return math.IsInf(c.value, 1)
+		}
+		return math.Abs(float64(span)/1000-c.value) <= 2+c.value/50 // The page rounds to two units.
+	case "Unread":
+		return strings.ReplaceAll(strings.Fields(shown)[0], ",", "") == strconv.Itoa(int(c.value))
+	case "Retention used":
+		figure, _, _ := strings.Cut(shown, "%")
+		percent, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimPrefix(figure, "&lt;")), 64)
+		if err != nil {
+			return c.value >= 1 && strings.HasPrefix(shown, "over the limit")
+		}
+		return math.Abs(percent-100*c.value) <= 1
+	}
+	return strings.Contains(shown, strings.ReplaceAll(c.Text, "_", " "))
+}
