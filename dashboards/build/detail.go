@@ -47,7 +47,7 @@ func topicsOfGroup() panel {
 func messages() panel {
 	alerts := func(matcher string) string { return groupTopics.where(matcher).of("verdict_alert") }
 	mostUrgent := fmt.Sprintf("%s or on (%s) %s or on (%[2]s) %[4]s", alerts(`severity="critical"`), byTopic, alerts(`severity="warning"`), alerts(`alert!=""`))
-	return tablePanel(panelInfo{"What to do", "The message of the most urgent alert on each topic. The status page has all alerts, and commands to copy.", units.NoUnit, 24, 6},
+	return tablePanel(panelInfo{"What to do", "The message of the most urgent alert on each topic. The status page has all alerts, and commands to copy.", units.NoUnit, 24, 8},
 		ascending("Topic"),
 		label("Topic", "topic").sized(260), label("Message", "message", wrapped()), clusterColumn(),
 		labelSource(fmt.Sprintf("bottomk by (%s) (1, %s)", byTopic, minBy(byTopic+", message", mostUrgent))),

@@ -53,5 +53,5 @@ func TestLagSecondsAndRates(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("the largest errors: %.1f", worst)
+	t.Logf("the largest errors: %v", worst)
 }
