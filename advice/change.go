@@ -136,3 +136,9 @@ func applyChanges(s model.Settings, changes []Change) model.Settings {
 	}
 	return s.Normalized()
 }
+
+// LimitChange returns the change that sets the limit with that name, which must be retention.ms or retention.bytes.
+func LimitChange(name string, value int64) Change {
+	set := func(s *model.Settings) { *s = topicconfig.LimitsOf(*s).With(topicconfig.Key(name), value).Apply(*s) }
+	return Change{Name: name, Value: strconv.FormatInt(value, 10), apply: set}
+}

@@ -26,6 +26,9 @@ type Question struct {
 	Release map[model.BrokerID]model.Release
 	// Consumed is set if a group reads the topic, even one without a committed offset; see Consumed.
 	Consumed bool
+	// Usage has the readers' habits, and WithoutMembers the groups that have no members now.
+	Usage          Usage
+	WithoutMembers map[string]bool
 }
 
 // Outcome is the predicted effect of config changes on one topic.
@@ -43,6 +46,8 @@ type Outcome struct {
 	// Empties is set if the changes delete every record at the next retention check, or keep new ones
 	// for less than a second.
 	Empties bool
+	// Notes name the earlier lags that exceed the new limits, and what was assumed.
+	Notes []string
 }
 
 // Pass is the predicted effect of the next retention check on one partition.
@@ -87,15 +92,26 @@ func (q Question) inputCaveats(logs []predictor.Log) []string {
 func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
 	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic))
 	for _, f := range report.All() {
-		reason, unknown := f.Reason.Get()
-		switch {
-		case f.Key.Topic != topic, f.Status == predictor.StatusNeverCommitted:
-		case f.StaleAge.IsKnown():
-			out = append(out, fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0))))
-		case unknown && !f.Position.IsKnown():
-			out = append(out, fmt.Sprintf("group %s: its committed offset on %s/%d is unknown (%s)", f.Key.Group, topic, f.Key.Partition, reason))
+		if f.Key.Topic == topic && unknownOffset(f) != "" {
+			out = append(out, unknownOffset(f))
 		}
 	}
+	return append(out, unreadableGroups(report)...)
+}
+
+// unknownOffset says why a pair's committed offset cannot be relied on, or returns "".
+func unknownOffset(f *predictor.Forecast) string {
+	switch reason, unknown := f.Reason.Get(); {
+	case f.Status == predictor.StatusNeverCommitted:
+	case f.StaleAge.IsKnown():
+		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0)))
+	case unknown && !f.Position.IsKnown():
+		return fmt.Sprintf("group %s: its committed offset on %s/%d is unknown (%s)", f.Key.Group, f.Key.Topic, f.Key.Partition, reason)
+	}
+	return ""
+}
+
+func unreadableGroups(report *predictor.Report) (out []string) {
 	for _, group := range report.UnreadableGroups() {
 		out = append(out, fmt.Sprintf("group %s: its topics are unknown (%s)", group, report.UnknownGroups[group]))
 	}
@@ -156,14 +172,15 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	for _, l := range logs {
 		check := q.nextCheck(l, now)
 		out.Partitions = append(out.Partitions, check)
-		out.Unsure = append(out.Unsure, q.caveats(l)...)
 		proposed := changedLog{l, applyChanges(l.Settings, q.Changes), check, now}
 		changed = append(changed, proposed)
+		out.Unsure = append(out.Unsure, proposed.caveats()...)
 		for _, r := range l.Readers {
 			safe := proposed.evaluate(r, &out)
 			groups[r.Group] = groups[r.Group] || !safe
 		}
 	}
+	q.judgeHabits(changed, groups, &out)
 	out.Empties = empties(changed)
 	if len(groups) == 0 && !q.Consumed && slices.ContainsFunc(changed, changedLog.keepsLess) {
 		effect := "keeps fewer records"
@@ -181,7 +198,8 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	slices.SortFunc(out.Losing, func(a, b Loss) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
 	})
-	out.Smallest = q.smallest(logs)
+	out.Smallest = q.smallest(changed)
+	out.Notes = append(out.Notes, q.assumptions(changed, out.Safe)...)
 	return out
 }
 

@@ -18,6 +18,7 @@ const (
 	CauseNextCheck  LossCause = iota // the next retention check
 	CauseLaterCheck                  // a later one, once the segment is due
 	CauseCompaction                  // the log cleaner, if a later record has the same key
+	CauseHabit                       // a later check, when the group next has its usual lag; the offsets are unknown
 )
 
 // String returns the value of the JSON field.
@@ -27,6 +28,8 @@ func (c LossCause) String() string {
 		return "later_check"
 	case CauseCompaction:
 		return "compaction"
+	case CauseHabit:
+		return "habit"
 	}
 	return "next_check"
 }

@@ -2,7 +2,6 @@ package advice
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
@@ -86,8 +85,8 @@ func lossOf(r predictor.Reader, l predictor.Log, p Pass) (Loss, bool) {
 }
 
 // caveats lists the missing information that makes the result for a log uncertain.
-func (q Question) caveats(l predictor.Log) (out []string) {
-	set := applyChanges(l.Settings, q.Changes)
+func (l changedLog) caveats() (out []string) {
+	set := l.proposed
 	_, timed := set.TimeLimit()
 	_, sized := set.SizeLimit()
 	name := fmt.Sprintf("%s/%d", l.Key.Topic, l.Key.Partition)
@@ -99,7 +98,7 @@ func (q Question) caveats(l predictor.Log) (out []string) {
 	case l.Settings.Policy.Compacts():
 		return []string{name + ": the log is compacted, so its segment boundaries are unknown"}
 	}
-	if !l.Laid && !set.Nominal {
+	if !l.Laid && !set.Nominal && slices.ContainsFunc(l.Readers, l.dependsOnSegments) {
 		out = append(out, name+": some of its segment boundaries are unknown")
 	}
 	if sized && !l.Sized {
@@ -111,38 +110,12 @@ func (q Question) caveats(l predictor.Log) (out []string) {
 	return out
 }
 
-// smallest returns the retention that covers Factor times the largest lag, current or past. In
-// bytes, that is Factor times the larger of the lag in bytes and the bytes produced during the lag
-// in time.
-func (q Question) smallest(logs []predictor.Log) Smallest {
-	out := Smallest{Lag: q.Seen}
-	rate, wait := 0.0, model.Millis(0)
-	var local topicconfig.Limits // brokers reject a limit below the local one
-	for _, l := range logs {
-		local = local.Longest(localLimits(l.Settings))
-		wait = max(wait, l.Check)
-		if perSecond, ok := l.ByteRate.Get(); ok {
-			rate = max(rate, perSecond)
-		}
-		total := model.TotalSize(l.Segments)
-		for _, r := range l.Readers {
-			if d, ok := r.Lag.Get(); ok && d > out.Lag.Time {
-				out.Lag.Time, out.Lag.Group, out.Lag.Partition = d, r.Group, l.Key.Partition
-			}
-			if n := total - r.Before; l.Sized && r.Position < l.Marks.End && n > out.Lag.Bytes {
-				out.Lag.Bytes, out.Lag.BytesGroup, out.Lag.BytesSeenOn = n, r.Group, l.Key.Partition
-			}
-		}
-	}
-	if out.Lag.Time > 0 { // a stopped group's lag keeps growing until the retention check
-		ms := math.Ceil(max(q.Factor*float64(out.Lag.Time), float64(out.Lag.Time+2*wait)))
-		out.RetentionMs = model.Known(topicconfig.Longest(local.Age, model.Saturate[model.Millis](ms)))
-	}
-	if out.Lag.Bytes > 0 {
-		bytes := q.Factor * max(float64(out.Lag.Bytes), rate*float64(out.Lag.Time)/1000)
-		out.RetentionBytes = model.Known(topicconfig.Longest(local.Size, model.Saturate[model.Bytes](math.Ceil(bytes))))
-	}
-	return out
+// dependsOnSegments reports whether the proposed limits alone may not keep a reader's backlog.
+func (l changedLog) dependsOnSegments(r predictor.Reader) bool {
+	age, size := activeLimits(l.proposed)
+	proposed := topicconfig.Limits{Age: age, Size: size}
+	lagUnknown := r.Position < l.Marks.End && !r.Lag.IsKnown()
+	return lagUnknown || proposed.Longest(l.leastFor(r, Habit{})) != proposed
 }
 
 // Cutoffs returns, for each log, the timestamp lookup that finds the first record to survive the

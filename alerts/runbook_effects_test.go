@@ -63,7 +63,8 @@ func TestRunbookCommandsChangeOnlyWhatTheySay(t *testing.T) {
 		}
 		c.Must(c.Commit(ctx, group, topic, 0, 2))
 		c.Must(c.Commit(ctx, group, topic, 1, 7))
-		sh.run(t, strings.Replace(block(t, "KafkaRetentionDiskFilling", "kafka-delete-records"), `"offset": 0`, `"offset": 5`, 1))
+		sh.run(t, `printf '{"version":1,"partitions":[{"topic":"%s","partition":0,"offset":5}]}' "$TOPIC" >delete.json
+kafka-delete-records.sh --bootstrap-server "$BOOTSTRAP" --offset-json-file delete.json`)
 		sh.run(t, strings.ReplaceAll(block(t, "KafkaRetentionRecordsLost", "--reset-offsets"), " --dry-run\n", " --execute\n"))
 		offsets, err := c.Admin().FetchOffsets(ctx, group)
 		c.Must(err)

@@ -57,16 +57,13 @@ type Volume struct {
 // NewPlan converts a plan and sets its exit code. If the plan is for a single topic, any caveat
 // about that topic gives ExitUnsure.
 func NewPlan(need advice.Need, singleTopic bool) Plan {
-	out := Plan{Topics: []TopicNeed{}, Cluster: int64(need.Cluster), Volumes: []Volume{}, Unsure: append(append([]string{}, need.Unsure...), need.Unread...)}
+	out := Plan{Topics: []TopicNeed{}, Cluster: int64(need.Cluster), Volumes: volumesOf(need.Volumes), Unsure: append(append([]string{}, need.Unsure...), need.Unread...)}
 	out.WithinSeconds = float64(need.Within) / 1000
 	if singleTopic && len(need.Unsure) > 0 || len(need.Topics) == 0 || len(need.Unread) > 0 {
 		out.Exit = ExitUnsure
 	}
 	for _, t := range need.Topics {
 		out.Topics = append(out.Topics, topicNeed(t))
-	}
-	for _, v := range need.Volumes {
-		out.Volumes = append(out.Volumes, Volume{int32(v.Broker), v.Dir, number(v.Total), number(v.Free), number(v.Growth), When{v.Full}})
 	}
 	for _, v := range need.Volumes {
 		fits, known := need.Fits(v).Get()
@@ -77,6 +74,14 @@ func NewPlan(need advice.Need, singleTopic bool) Plan {
 			out.Exit = ExitRisk
 			return out
 		}
+	}
+	return out
+}
+
+func volumesOf(volumes []advice.Volume) []Volume {
+	out := []Volume{}
+	for _, v := range volumes {
+		out = append(out, Volume{int32(v.Broker), v.Dir, number(v.Total), number(v.Free), number(v.Growth), When{v.Full}})
 	}
 	return out
 }

@@ -25,6 +25,7 @@ type Outcome struct {
 	Unsure     []string   `json:"unsure"`
 	Disk       DiskReturn `json:"disk"`
 	Empties    bool       `json:"empties_topic,omitempty"` // see advice.Outcome
+	Notes      []string   `json:"notes,omitempty"`         // see advice.Outcome
 }
 
 // Pass is the predicted effect of the next retention check on one partition.
@@ -52,7 +53,7 @@ type Loss struct {
 	Bytes        int64  `json:"bytes"`
 	UpTo         When   `json:"up_to_record_time"`
 	Status       string `json:"status,omitempty"` // of the pair, unless it is active or stopped
-	Cause        string `json:"cause"`            // next_check, later_check or compaction
+	Cause        string `json:"cause"`            // next_check, later_check, compaction or habit
 	At           When   `json:"at"`
 	BytesUnknown bool   `json:"bytes_unknown,omitempty"` // the byte counts are 0 for lack of a size
 }
@@ -91,7 +92,7 @@ func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 
 func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	out := Outcome{
-		Topic: o.Topic, Empties: o.Empties, Changes: []string{}, Partitions: []Pass{}, Losing: []Loss{},
+		Topic: o.Topic, Empties: o.Empties, Notes: o.Notes, Changes: []string{}, Partitions: []Pass{}, Losing: []Loss{},
 		Safe: append([]string{}, o.Safe...), Unsure: append([]string{}, o.Unsure...),
 		Smallest: Smallest{
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),

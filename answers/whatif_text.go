@@ -35,6 +35,7 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		if len(deadlines) > 0 {
 			p.linef("Must keep reading: %s", human.List(deadlines, maxNames))
 		}
+		p.lines("note: ", foldMessages(o.Notes))
 		if len(o.Losing) > 0 {
 			o.Smallest.write(p, human.Duration(model.Millis(o.Smallest.LargestLagMs)))
 		}
@@ -50,6 +51,10 @@ func (a WhatIf) Table(w io.Writer) error {
 		o.writePartitions(p)
 		var rows [][]string
 		for _, l := range o.Losing {
+			if l.isByHabit() {
+				rows = append(rows, []string{l.who(), "any", "unknown", "unknown", "unknown", "unknown", atUsualLag})
+				continue
+			}
 			rows = append(rows, []string{
 				l.who(), fmt.Sprint(l.Partition), fmt.Sprintf("%d to %d", l.From, l.To-1), fmt.Sprint(l.Records),
 				total{l.Bytes, l.BytesUnknown}.exact(), l.UpTo.String(), l.when(l.At.String()),
@@ -60,6 +65,7 @@ func (a WhatIf) Table(w io.Writer) error {
 		for _, l := range o.Pending {
 			p.linef("  %s must read partition %d up to offset %d by %s UTC", l.Group, l.Partition, l.To-1, l.At)
 		}
+		p.lines("note: ", o.Notes)
 		o.Smallest.write(p, fmt.Sprintf("%d ms", o.Smallest.LargestLagMs))
 	}
 	return p.finish(a.verdict())
@@ -145,6 +151,9 @@ func lossesByGroup(losses []Loss) [][]Loss {
 }
 
 func lossRow(losses []Loss, now model.Instant) []string {
+	if losses[0].isByHabit() {
+		return []string{losses[0].who(), atUsualLag, "unknown", "unknown", "any partition"}
+	}
 	var records int64
 	var size total
 	for _, l := range losses {
@@ -157,6 +166,10 @@ func lossRow(losses []Loss, now model.Instant) []string {
 	}
 	return []string{first.who(), first.when(first.At.timeLeft(now)), human.Int(records), size.bytes(), where}
 }
+
+const atUsualLag = "at its usual lag"
+
+func (l Loss) isByHabit() bool { return l.Cause == advice.CauseHabit.String() }
 
 func (l Loss) who() string {
 	if l.Status == "" {

@@ -121,7 +121,7 @@ func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[predictor
 // AlertSettings are the thresholds and overrides of the verdicts. The zero value is the defaults.
 type AlertSettings = alertconfig.Settings
 
-// SetAlerts sets what later calls of Check use.
+// SetAlerts sets what later calls of Check and PlanOutage use.
 func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
 
 // NoHorizon makes a check look 24 hours ahead. A critical verdict then counts as a risk even beyond them.
@@ -156,6 +156,12 @@ func (c *Cluster) PlanWithin(_ context.Context, topic string, rate float64, sett
 		return answers.Plan{}, err
 	}
 	return query.Plan(c.engine.Last(), now(), topic, rate, changes, within), c.connectionError()
+}
+
+// PlanOutage returns the retention that each topic needs, so that its readers survive an outage. An empty topic means all
+// topics. within is the horizon for the volumes.
+func (c *Cluster) PlanOutage(_ context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error) {
+	return query.PlanOutage(c.engine.ResultUnder(*c.alerts), now(), topic, outage, within), c.connectionError()
 }
 
 // connectionError returns the causes if no poll reached a broker, and otherwise nil.

@@ -87,6 +87,19 @@ func (r Running) PlanWithin(ctx context.Context, topic string, rate float64, set
 	return out, err
 }
 
+// PlanOutage is like [Cluster.PlanOutage].
+func (r Running) PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (out answers.OutagePlan, err error) {
+	query := url.Values{"outage": {outage.String()}, "within": {within.String()}}
+	if topic != "" {
+		query.Set("topic", topic)
+	}
+	err = r.get(ctx, "plan", query, &out.Exit, target{result: &out})
+	if err == nil && out.OutageMs == 0 {
+		return answers.OutagePlan{Exit: answers.ExitUnsure}, errors.New("outage: the exporter is older than 0.9.0 and ignores it; upgrade the exporter, or leave out --from")
+	}
+	return out, err
+}
+
 // get decodes the response of check, whatif or plan. exit points into the target's result.
 func (r Running) get(ctx context.Context, route string, query url.Values, exit *int, to target) error {
 	*exit = -1 // stays if the response has no such field

@@ -57,6 +57,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		"/{$}":              pages.limit(status.ServeList),
 		"/group":            pages.limit(status.ServeGroup),
 		"/pair":             pages.limit(status.ServePair),
+		"/topics":           pages.limit(status.ServeTopics),
 		"/status.css":       pages.limit(statuspage.ServeAsset),
 		"/status.js":        pages.limit(statuspage.ServeAsset),
 		"/status.svg":       pages.limit(statuspage.ServeAsset),
@@ -64,7 +65,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, handler := range manual.Routes() {
 		routes[path] = pages.limit(handler)
 	}
-	// This may replace /group, /api/v1/losses, KafkaExporterPath or a route of the manual, which earlier releases accept as the telemetry path.
+	// This may replace /group, /topics, /api/v1/losses, KafkaExporterPath or a route of the manual, which earlier releases accept as the telemetry path.
 	serveMetrics := r.metricsHandler(encoder, &r.responses)
 	if telemetryPath == "/group" {
 		serveMetrics = ifNamed(status.ServeGroup, serveMetrics)

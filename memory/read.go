@@ -104,6 +104,8 @@ func addEntry(m *predictor.Memory, l line) bool {
 		return appendJSON(&m.Verdicts, l.Value)
 	case kindRaise:
 		return appendJSON(&m.Raises, l.Value)
+	case kindHabits:
+		return appendJSON(&m.Habits, l.Value)
 	case kindPair:
 		return appendJSON(&m.Pairs, l.Value)
 	}

@@ -32,6 +32,7 @@ const (
 	kindDropped     = "dropped"
 	kindVerdict     = "verdict"
 	kindRaise       = "raise"
+	kindHabits      = "habits"
 	kindEnd         = "end"
 )
 
@@ -66,6 +67,7 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	writeEntries(&e, kindDropped, m.DroppedLosses)
 	writeEntries(&e, kindRaise, m.Raises)
 	writeEntries(&e, kindVerdict, m.Verdicts)
+	writeEntries(&e, kindHabits, m.Habits)
 	writeEntries(&e, kindCheckTiming, m.Phases)
 	writeEntries(&e, kindCalibration, m.Widths)
 	writeEntries(&e, kindGroup, m.Groups)

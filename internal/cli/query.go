@@ -30,6 +30,7 @@ type querySettings struct {
 	output   string // table or json
 	detail   bool
 	within   time.Duration
+	outage   time.Duration
 	topic    string
 	set      []string
 	fromFile string
@@ -53,6 +54,7 @@ func (c *commandLine) subcommands() {
 
 	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics. Exits with 0 if every volume has room, 1 if one fills up before --within has passed, and 2 on an error or an unknown result.")
 	plan.Flag("within", "Count a volume that fills up within this time as a risk.").Default("90d").SetValue(parseInto(&q.within, input.PositiveDuration))
+	plan.Flag("outage", "Show instead the retention that each topic needs if its readers stop for this long, such as 3d. Exits with 1 if a topic is too short.").SetValue(parseInto(&q.outage, input.PositiveDuration))
 	plan.Flag("topic", "Topic to plan for. Defaults to all watched topics.").StringVar(&q.topic)
 	plan.Flag("rate", "Write rate per partition, in bytes per second, such as 10MB. Defaults to the measured rate.").SetValue(parseInto(&q.rate, input.Rate))
 	plan.Flag("set", "Topic config to assume, such as retention.ms=7d,retention.bytes=10GiB. Repeatable.").StringsVar(&q.set)
@@ -74,6 +76,7 @@ type backend interface {
 	Check(ctx context.Context, within time.Duration) (answers.Check, error)
 	WhatIf(ctx context.Context, trials []command.Trial, factor float64) (answers.WhatIf, error)
 	PlanWithin(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error)
+	PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error)
 }
 
 // runQuery runs check, whatif or plan, prints the result and returns its exit code.
@@ -111,6 +114,10 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 		out, err := b.WhatIf(ctx, trials, q.factor)
 		return q.printer(out), out.Exit, err
 	default:
+		if q.outage > 0 {
+			out, err := b.PlanOutage(ctx, q.topic, q.outage, q.within)
+			return q.printer(out), out.Exit, err
+		}
 		out, err := b.PlanWithin(ctx, q.topic, q.rate, q.set, q.within)
 		return q.printer(out), out.Exit, err
 	}
@@ -141,7 +148,7 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 		return nil, nil, err
 	}
 	var alerts command.AlertSettings
-	if s.command == checkCommand {
+	if s.command == checkCommand || s.query.outage > 0 {
 		if alerts, err = s.readAlerts(config); err != nil {
 			return nil, nil, err
 		}

@@ -69,6 +69,8 @@ func (s *settings) checkFilter() command.Filter {
 func (s *settings) trials() (trials []command.Trial, notes []string, err error) {
 	q := s.query
 	switch {
+	case q.outage > 0 && (len(q.set) > 0 || q.rate != 0):
+		return nil, nil, query.ErrOutageWithAssumptions
 	case s.command == planCommand && q.from == "": // do not poll first; an exporter rejects at once
 		_, err = query.ParseChanges(q.set)
 		return nil, nil, err

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/habits"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -83,7 +84,7 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		e.followRaises(r)
 		e.makeVerdicts(r)
 		e.raises.NoteRisks(new(e.pollOf(r)), r.Verdicts)
-		r.addTotals()
+		r.addTotals(e.config.Interval)
 		r.addFindings()
 		r.LastSuccess = model.ReadAt(struct{}{}, e.config.Now())
 	}
@@ -101,7 +102,7 @@ func (e *Engine) ObserveSamples(samples []model.OffsetSample) *Result {
 	r.Report = e.predictor.Report(last.Report.At)
 	r.SaveNow = false
 	e.makeVerdicts(&r)
-	r.addTotals()
+	r.addTotals(e.config.Interval)
 	return e.publish(last, &r)
 }
 
@@ -149,7 +150,7 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
 		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
 		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
-		r.addTotals()
+		r.addTotals(e.config.Interval)
 		r.addFindings()
 	}
 	return r
@@ -194,7 +195,7 @@ func (e *Engine) makeVerdicts(r *Result) {
 // raise has begun, changed or ended, it sets r.SaveNow, which asks for the state file to be written. It must run before
 // makeVerdicts, so that the first page after a retention was lowered says so.
 func (e *Engine) followRaises(r *Result) {
-	in := rollback.Input{Poll: e.pollOf(r)}
+	in := rollback.Input{Poll: e.pollOf(r), Habits: r.Habits}
 	if r.Protection != nil {
 		// Pass on the topics that protect itself has raised, so that they are not mistaken for a person's raises.
 		in.Extended = r.Protection.Originals()
@@ -217,19 +218,23 @@ func (e *Engine) publish(last, next *Result) *Result {
 	return next
 }
 
-// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts, and the retentions
-// that people have raised.
+// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts, the readers' habits
+// and the retentions that people have raised.
 func (e *Engine) Memory() predictor.Memory {
 	m := e.predictor.Memory()
 	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts, wording.ToSave), e.raises.Save()
+	m.Habits = e.Last().Habits.Save()
 	return m
 }
 
-// Recall loads the content of a state file into the engine. The saved alerts and retention raises are loaded only
+// Recall loads the content of a state file into the engine. The saved alerts, habits and retention raises are loaded only
 // before the first forecast, so that they do not replace newer ones. The predictor's part is always loaded.
 func (e *Engine) Recall(m predictor.Memory) {
 	e.predictor.Recall(m)
-	if e.Last().Report == nil {
+	if last := e.Last(); last.Report == nil {
+		restored := *last
+		restored.Habits = habits.Restore(m.Habits)
+		e.last.CompareAndSwap(last, &restored)
 		e.judge.Restore(m.Verdicts)
 		e.raises.Restore(m.Raises)
 	}

@@ -1,9 +1,8 @@
 package engine
 
 import (
-	"maps"
-
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/habits"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -12,8 +11,9 @@ import (
 // Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. All totals
 // are computed in a single pass, because a report may store its forecasts encoded, and each pass then decodes them all.
 type Totals struct {
-	// Lags holds the largest lag seen on each topic since the engine started.
-	Lags advice.Lags
+	// Habits holds the lags and the traffic of the last weeks, and Lags the largest lag on each topic in that time.
+	Habits habits.History
+	Lags   advice.Lags
 	// Reasons counts, by reason, the forecasts whose loss time is unknown.
 	Reasons map[predictor.Reason]int
 	// OldestInput is the time of the oldest offset reading that any forecast depends on.
@@ -27,27 +27,25 @@ type Totals struct {
 	counters lossCounters
 }
 
-// addTotals computes r.Totals from r.Report. On entry, r.Totals belongs to the previous report; its largest lags and
-// its loss counters carry over.
-func (r *Result) addTotals() {
+// addTotals computes r.Totals from r.Report. On entry, r.Totals belongs to the previous report; its habits and
+// its loss counters carry over. poll is the poll interval.
+func (r *Result) addTotals(poll model.Millis) {
 	last := r.Totals
 	at := r.Report.At
 	readers := r.Readers()
 	t := Totals{
-		Lags:        last.Lags.With(r.Snapshot, nil), // With copies the lags and drops deleted topics.
+		Lags:        advice.Lags{},
 		Reasons:     map[predictor.Reason]int{},
 		OldestInput: at,
 		counters:    lossCounters{},
 	}
-	exempt := func(group, topic string) bool { return group != "" && readers.Of(r.Snapshot, group, topic).Exempt() }
-	// A group is exempt if it need not read the topic. Its lag must not affect the config advice, so drop any lag that
-	// was recorded before the group became exempt.
-	maps.DeleteFunc(t.Lags, func(topic string, lag advice.Lag) bool {
-		return exempt(lag.Group, topic) || exempt(lag.BytesGroup, topic)
-	})
+	// A group is exempt if it need not read the topic. Its lag must not affect the config advice.
+	exempt := func(group, topic string) bool { return readers.Of(r.Snapshot, group, topic).Exempt() }
+	update := last.Habits.Update(r.Snapshot, at, poll)
 	for _, f := range r.Report.All() {
 		if !exempt(f.Key.Group, f.Key.Topic) {
 			t.Lags.Add(f, at)
+			update.Add(f)
 		}
 		t.counters.add(f, last.counters)
 		t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
@@ -59,5 +57,12 @@ func (r *Result) addTotals() {
 			t.PairsBelowLogStart++
 		}
 	}
+	t.Habits = update.Finish(exempt)
+	t.Habits.AddLargest(t.Lags)
 	r.Totals = t
+}
+
+// UsageOf returns how a topic was written and read in the last weeks. r must have a report.
+func (r *Result) UsageOf(topic string) advice.Usage {
+	return r.Habits.Usage(topic, r.Snapshot, r.Report)
 }

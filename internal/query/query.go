@@ -76,7 +76,13 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	if r.Report == nil {
 		return advice.WhatIf(q, nil, now)
 	}
-	q.Seen = r.Lags[topic]
+	q.Seen, q.Usage = r.Lags[topic], r.UsageOf(topic)
+	q.WithoutMembers = map[string]bool{}
+	for i := range r.Verdicts {
+		if v := &r.Verdicts[i]; v.Topic == topic {
+			q.WithoutMembers[v.Group] = !r.Snapshot.Groups[v.Group].HasMembers()
+		}
+	}
 	q.Replicas = advice.ReplicasOf(r.Snapshot, topic)
 	q.Release = advice.ReleasesOf(r.Snapshot)
 	q.Consumed = advice.Consumed(r.Snapshot, topic)

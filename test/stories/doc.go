@@ -56,6 +56,8 @@
 //	unreadable WHAT               makes the polls fail to read: cluster, topic NAME, group NAME, or nothing
 //	check [WITHIN]                prints the exit code and the last line of check
 //	plan                          prints the lines of plan that follow its tables
+//	outage DURATION               prints plan --outage
+//	whatif TOPIC KEY=VALUE        prints the exit code, the losing groups and the notes of whatif
 //	end                           ends the story
 //
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a

@@ -95,7 +95,7 @@ func (s *story) runLine(line string, comments []string) error {
 		return fmt.Errorf("%s needs %d arguments", words[0], command.arguments)
 	}
 	s.ended = words[0] == "end"
-	if onlyWatches := slices.Contains([]string{"check", "backfill", "plan", "status", "exporter", "unreadable"}, words[0]); !onlyWatches {
+	if onlyWatches := slices.Contains([]string{"check", "backfill", "plan", "outage", "whatif", "status", "exporter", "unreadable"}, words[0]); !onlyWatches {
 		s.out.check.forgetForecasts()
 	}
 	return command.run(s, words[1:])
@@ -141,6 +141,8 @@ var commands = map[string]struct {
 	"exporter":          {1, func(s *story, args []string) error { return s.exporter.control(strings.Join(args, " ")) }},
 	"check":             {0, func(s *story, args []string) error { return s.exporter.check(args) }},
 	"plan":              {0, func(s *story, _ []string) error { return s.exporter.plan() }},
+	"outage":            {1, (*story).printOutage},
+	"whatif":            {2, (*story).printWhatIf},
 	"end":               {0, func(*story, []string) error { return nil }},
 }
 

@@ -31,9 +31,9 @@ func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
 	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor"}, []string{"set"})
 }
 
-// ServePlan reports the disk space that logs need in the steady state.
+// ServePlan reports the disk space that logs need in the steady state, or the retentions that an outage needs.
 func (s *Server) ServePlan(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.plan, []string{"topic", "rate", "within"}, []string{"set"})
+	s.serveQuery(w, req, s.plan, []string{"topic", "rate", "within", "outage"}, []string{"set"})
 }
 
 // queryFunc computes a response body. An error means that a parameter is invalid.
@@ -108,5 +108,14 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 	if err != nil {
 		return nil, err
 	}
-	return query.Plan(v.Fresh(), s.Now(), params.Get("topic"), rate, changes, within), nil
+	switch outage, err := param(params, "outage", 0, input.PositiveDuration); {
+	case err != nil:
+		return nil, err
+	case outage == 0:
+		return query.Plan(v.Fresh(), s.Now(), params.Get("topic"), rate, changes, within), nil
+	case len(changes) > 0 || rate != 0:
+		return nil, query.ErrOutageWithAssumptions
+	default:
+		return query.PlanOutage(v.Fresh(), s.Now(), params.Get("topic"), outage, within), nil
+	}
 }

@@ -32,6 +32,9 @@ type card struct {
 	otherSteps []wording.Steps
 }
 
+const outputTopicsNote = "If the job writes records with the timestamps of its input, as Kafka Streams does, raise its output " +
+	"topics too before it starts. Otherwise Kafka may delete its output at the next retention check."
+
 type link struct{ Text, URL string }
 
 // cards returns the cards for topic rows of one group, in the order of actionFirst and then of lossFirst. A card covers
@@ -94,6 +97,9 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	}
 	if text.RaiseWords != "" {
 		c.raises = append(c.raises, text.RaiseWords+" on "+topicName(v.Topic))
+	}
+	if hasRaise := text.RaiseWords != "" || s.extensions[v.Topic] != nil; hasRaise && !s.isList {
+		c.OtherSentences = appendNew(c.OtherSentences, outputTopicsNote)
 	}
 	if text.Advice != c.Text.Advice {
 		c.Text.Advice = adviceWith(text, human.List(c.raises, topTopics))

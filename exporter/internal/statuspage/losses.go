@@ -65,6 +65,10 @@ var howToTell = map[predictor.LossDoubt]string{
 
 func newLossRow(r *predictor.LossRecord) lossRow {
 	a := r.Account()
+	evidence := howToTell[a.Doubt]
+	if r.External && a.Doubt == predictor.DoubtReadOrSkipped {
+		evidence = "The consumer's log shows at which offset it resumed."
+	}
 	return lossRow{
 		LossAccount: a, At: formatTime(r.At), Evidence: view.Evidence(r),
 		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
@@ -73,7 +77,7 @@ func newLossRow(r *predictor.LossRecord) lossRow {
 		From: formatMaybeTime(view.RecordTime(a.FromTime)), CertainTo: formatRangeEnd(a.CertainToTime), To: formatRangeEnd(a.ToTime),
 		ReadableUntil: formatMaybeTime(r.ReadableUntil),
 		MaybeRead:     r.MaybeRead, Expired: r.Expired, TopicDeleted: r.TopicDeleted,
-		GoneInDoubt: predictor.OffsetRange{From: a.InDoubt.From, To: min(a.InDoubt.To, a.Gone.To)}, HowToTell: howToTell[a.Doubt],
+		GoneInDoubt: predictor.OffsetRange{From: a.InDoubt.From, To: min(a.InDoubt.To, a.Gone.To)}, HowToTell: evidence,
 	}
 }
 

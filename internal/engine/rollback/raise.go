@@ -88,8 +88,11 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.LastAtRisk = now
 		r.AnnouncedAt = 0
 	}
+	byHabit := groupsLosingByHabit(in, r.Topic, lower, plan.limits)
 	onlyPart := wording.PartClause(in.Snapshot.Part().OnTopic(in.Snapshot, r.Topic))
 	switch {
+	case len(byHabit) > 0:
+		return raise.withoutRollback("A rollback would lose records of " + groupNames(byHabit) + ", whose period or repeated lag exceeds the old retention.")
 	case len(safety.Losing) > 0:
 		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
 	case len(skipping) > 0:
@@ -118,6 +121,17 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	}
 	plan.notes = append(plan.notes, skipsAtStake(&in.Poll, r.Topic)...)
 	return r.withRollback(raise, plan)
+}
+
+// groupsLosingByHabit returns, sorted, the groups in lower whose usual lag on a topic exceeds some limits.
+func groupsLosingByHabit(in *Input, topic string, lower *predictor.Report, limits topicconfig.Limits) (groups []string) {
+	usage := in.Habits.Usage(topic, in.Snapshot, in.Report)
+	for _, f := range lower.All() {
+		if verdict.Reads(f) && usage.HabitOf(f.Key.Group).Exceeds(limits.Age, limits.Size) != "" {
+			groups = append(groups, f.Key.Group)
+		}
+	}
+	return slices.Compact(groups)
 }
 
 // whatIfCommand returns the command that judges a rollback by all groups and partitions.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"kafka-retention-exporter/internal/engine/habits"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
@@ -114,6 +115,7 @@ type Input struct {
 	// ExtendedUnknown is set while protect cannot read its state topic. Extended, the map of the topics whose retention
 	// protect has raised, may then be incomplete.
 	ExtendedUnknown bool
+	Habits          habits.History
 }
 
 // Originals are the settings that protect will restore, for the limits that it has raised.

@@ -21,6 +21,8 @@ type Evidence struct {
 	NeverJoined, ResetUnproven, CommitsElsewhere bool
 	// SparkFails is set for a Spark query whose next record is deleted, so that it fails at its start.
 	SparkFails bool
+	// Spark is set for any Spark query. It has no auto.offset.reset.
+	Spark bool
 
 	// NoProgressSince is when the group last advanced, or when the exporter first saw it if SinceFirstSeen is set.
 	NoProgressSince model.Maybe[model.Instant]
@@ -49,7 +51,8 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
 	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
-	e.SparkFails = d.snapshot.Groups[d.group].Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
+	e.Spark = d.snapshot.Groups[d.group].Spark
+	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
 	switch a.Cause {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)

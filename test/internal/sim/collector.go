@@ -51,7 +51,7 @@ func (c *Collector) NewEngine() *engine.Engine {
 		config.BackgroundLookups = 1
 	}
 	forecasts := predictor.New(config)
-	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.lookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
+	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.LookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
 }
 
 func (c *Collector) logOf(p *Partition) *model.Log {
@@ -61,7 +61,8 @@ func (c *Collector) logOf(p *Partition) *model.Log {
 	return p.Log
 }
 
-func (c *Collector) lookUp(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
+// LookUp answers timestamp lookups.
+func (c *Collector) LookUp(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
 	if c.unreachable {
 		return nil, nil
 	}

@@ -49,6 +49,18 @@ func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 	}
 }
 
+func TestAReleasedExporterCannotPlanAnOutage(t *testing.T) {
+	tier.Full(t)
+	c, err := fakebroker.Start(t.Context(), fakebroker.Options{})
+	harness.Must(t, err)
+	t.Cleanup(func() { harness.Must(t, c.Close()) })
+	exporter := endtoend.Run(t, endtoend.BuildRelease(t, releases.Since("0.8.0")[0].Commit), c.Addresses(), nil)
+	got := run(t, endtoend.Build(t), "plan --outage=3d", freeze(t, exporter))
+	if got.exit != 2 || !strings.Contains(got.text, "upgrade the exporter") {
+		t.Errorf("got %+v", got)
+	}
+}
+
 // result is what a client has printed, and its exit code.
 type result struct {
 	text string
@@ -68,6 +80,9 @@ var padding = regexp.MustCompile(`(\S) {2,}`)
 // readableUnit matches what a client since 0.7.0 adds to a config entry, such as the " (1m)" of "retention.ms=60000 (1m)".
 var readableUnit = regexp.MustCompile(`(\.(?:ms|bytes)=\d+) \([^)]*\)`)
 
+// whatIfNote matches a line that only a client since 0.9.0 prints. It never decides the exit code.
+var whatIfNote = regexp.MustCompile(`(?m)^note: (group |the readers ).*\n`)
+
 // secondsLeft matches a cell with a time left of ten minutes or more, whose seconds a client since 0.7.0 leaves out.
 var secondsLeft = regexp.MustCompile(`((?:  |next loss in )\d\dm) \d+s(  | if stopped)`)
 
@@ -81,6 +96,7 @@ func withoutSeconds(released result, r releases.Release) result {
 
 // inWordsOf returns the result of the present client as the client of a release words it.
 func (present result) inWordsOf(r releases.Release) result {
+	present.text = whatIfNote.ReplaceAllString(present.text, "")
 	if r.Before("0.7.0") {
 		present.text = readableUnit.ReplaceAllString(present.text, "$1")
 	}

@@ -81,6 +81,8 @@ func jumpText(d *verdict.Decision) string {
 		loggedReset = "If it missed any, its consumers have logged an offset reset."
 	)
 	switch {
+	case d.Evidence.Spark && !jump.Unwatched:
+		return either + about + "A Spark query has read them, unless it was given a new checkpoint."
 	case jump.FellShort:
 		return either + upTo + "It " + unless
 	case jump.AfterRewind && d.Evidence.NeverJoined:

@@ -1,0 +1,107 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// OutageQuestion asks which retention each topic needs, so that its readers can stop for some time without a loss.
+type OutageQuestion struct {
+	Outage model.Millis
+	Factor float64 // Factor is that of Question.
+	Topic  string  // Topic is empty for all topics.
+	// Usage returns that of a topic.
+	Usage func(topic string) Usage
+	// Unsettled says, by topic, why it must not be shortened at present.
+	Unsettled map[string]string
+	// Restores has, for each topic that protect has extended, the changes that will end the extension.
+	Restores map[string][]Change
+}
+
+// OutagePlan is the answer to an OutageQuestion.
+type OutagePlan struct {
+	// Topics is in the order of Fit, and then of the shortest outage survived or the largest saving.
+	Topics []TopicFit
+	// Volumes assume all raises and no saving.
+	Volumes []Volume
+	// Unsure says why readers may be missing on any topic.
+	Unsure []string
+	Notes  []string
+}
+
+// PlanOutage answers q. The groups that must read are those whose status in the report says so.
+func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, now model.Instant) (out OutagePlan) {
+	if s == nil || report == nil {
+		return OutagePlan{Unsure: []string{"there is no current poll of the cluster"}}
+	}
+	out.Unsure = slices.Concat(LeftToOthers(s, q.Topic), Unlisted(s), ignoredExternalOffsets(s), unreadableGroups(report))
+	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
+	readers, dirs := readersByTopic(report), logDirsOf(s)
+	var expiring []string
+	var watched model.Millis
+	for t := range topicsOf(s, report) {
+		var raises overrides
+		if q.Topic == "" || q.Topic == t.name {
+			sizing := sizing{OutageQuestion: q, topic: t, usage: q.Usage(t.name), readers: readers[t.name], seesAllGroups: seesAllGroups}
+			fit := sizing.fit(s)
+			if fit.Fit == TooShort {
+				raises.changes = fit.Needs
+			}
+			out.Topics = append(out.Topics, fit)
+			expiring = append(expiring, sizing.groupsThatExpire(report)...)
+			watched = max(watched, fit.Watched)
+		}
+		dirs.add(s, t, raises)
+	}
+	if len(out.Topics) == 0 {
+		out.Unsure = append(out.Unsure, "no such topic is known")
+	}
+	slices.SortStableFunc(out.Topics, compareFits)
+	out.Volumes, out.Notes = dirs.volumes(now), []string{watchedNote(watched)}
+	if len(expiring) > 0 {
+		const namesShown = 3
+		slices.Sort(expiring)
+		out.Notes = append(out.Notes, fmt.Sprintf("the committed offsets of %s would expire in such an outage. No topic's retention prevents that: raise offsets.retention.minutes",
+			human.List(slices.Compact(expiring), namesShown)))
+	}
+	return out
+}
+
+func compareFits(a, b TopicFit) int {
+	if a.Fit == TooShort && b.Fit == TooShort {
+		return cmp.Compare(a.Survives.Or(0), b.Survives.Or(0))
+	}
+	return cmp.Or(cmp.Compare(a.Fit, b.Fit), cmp.Compare(a.DiskChange.Or(0), b.DiskChange.Or(0)))
+}
+
+// topicReaders describes the groups that must read a topic.
+type topicReaders struct {
+	groups     []string // These are sorted.
+	unknown    string   // This says why the lag of one is unknown.
+	hasExpired bool
+}
+
+func readersByTopic(report *predictor.Report) map[string]topicReaders {
+	all := map[string]topicReaders{}
+	for _, f := range report.All() {
+		if f.Status.Retired() {
+			continue
+		}
+		r := all[f.Key.Topic]
+		if last := len(r.groups) - 1; last < 0 || r.groups[last] != f.Key.Group {
+			r.groups = append(r.groups, f.Key.Group)
+		}
+		if f.ExpiredUnread.IsKnown() {
+			r.hasExpired = true
+		} else if r.unknown == "" {
+			r.unknown = unknownOffset(f)
+		}
+		all[f.Key.Topic] = r
+	}
+	return all
+}

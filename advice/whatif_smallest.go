@@ -1,0 +1,68 @@
+package advice
+
+import (
+	"math"
+
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// smallest returns the retention that covers Factor times the largest lag, current or past. In
+// bytes, that is Factor times the larger of the lag in bytes and the bytes produced during the lag
+// in time. It is no less than WhatIf accepts.
+func (q Question) smallest(logs []changedLog) Smallest {
+	out := Smallest{Lag: q.Seen}
+	rate := 0.0
+	var least topicconfig.Limits
+	for _, l := range logs {
+		least = least.Longest(localLimits(l.Settings)) // Brokers reject a limit below the local one.
+		rate = max(rate, l.ByteRate.Or(0))
+		for _, r := range l.Readers {
+			habit := q.habitOn(l, r.Group)
+			if d := max(r.Lag.Or(0), habit.Time.Usual); d > out.Lag.Time {
+				out.Lag.Time, out.Lag.Group, out.Lag.Partition = d, r.Group, l.Key.Partition
+			}
+			if n := l.unreadBytes(r); n > out.Lag.Bytes {
+				out.Lag.Bytes, out.Lag.BytesGroup, out.Lag.BytesSeenOn = n, r.Group, l.Key.Partition
+			}
+			least = least.Longest(l.leastFor(r, habit))
+		}
+	}
+	if out.Lag.Time > 0 {
+		out.RetentionMs = model.Known(topicconfig.Longest(least.Age, times(q.Factor, out.Lag.Time)))
+	}
+	if out.Lag.Bytes > 0 {
+		bytes := max(out.Lag.Bytes, q.Usage.mostWritten(out.Lag.Time, rate))
+		out.RetentionBytes = model.Known(topicconfig.Longest(least.Size, times(q.Factor, bytes)))
+	}
+	return out
+}
+
+func times[T ~int64](factor float64, n T) T { return model.Saturate[T](math.Ceil(factor * float64(n))) }
+
+func (l changedLog) unreadBytes(r predictor.Reader) model.Bytes {
+	if !l.Sized || r.Position >= l.Marks.End {
+		return 0
+	}
+	return model.TotalSize(l.Segments) - r.Before
+}
+
+// leastFor returns limits under which WhatIf finds no loss for a reader. They keep its backlog until it is read or the
+// horizon has passed, and for two retention checks more.
+func (l changedLog) leastFor(r predictor.Reader, habit Habit) topicconfig.Limits {
+	wait := 2 * l.Check
+	unread := l.Marks.End - max(r.Position, l.Marks.Start)
+	if rate, known := r.Rate.Get(); known && unread > 0 {
+		wait += min(WhatIfHorizon, model.Saturate[model.Millis](1000*float64(unread)/rate))
+	}
+	written := model.Saturate[model.Bytes](max(l.Arriving, l.ByteRate.Or(0)) * float64(wait) / 1000)
+	least := topicconfig.Limits{
+		Age:  max(r.Lag.Or(0)+wait, withPollError(habit.Time.Usual)),
+		Size: max(model.Sum(l.unreadBytes(r), written), withPollError(habit.Bytes.Usual)),
+	}
+	if r.FallsBehind { // No lower limit is known to be safe for it.
+		return least.Longest(topicconfig.LimitsOf(l.Settings))
+	}
+	return least
+}
