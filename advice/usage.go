@@ -48,7 +48,8 @@ func (u Usage) HabitOf(group string) Habit {
 		h = u.Habits[i]
 	}
 	h.Time.Usual = max(h.Time.Usual, h.Period+u.Delay)
-	if h.Time.Largest <= withPollError(h.Time.Usual) {
+	// Runs count as regular if their gaps differ by up to a quarter, so such a lag is no exception.
+	if h.Time.Largest <= h.Time.Usual+h.Time.Usual/4 {
 		h.Time.Usual = max(h.Time.Usual, h.Time.Largest)
 	}
 	if h.Period > 0 && h.Time.Largest > 0 { // A job's backlog recurs, even if only one whole period was seen.
