@@ -57,7 +57,7 @@ spec:
         - name: kafka
           image: apache/kafka:4.1.0
           # Kafka does not start with lost+found in a log dir, so a new volume gets a subdirectory.
-          # A volume that is already a log dir stays one. The link tells the exporter which it is.
+          # A volume that is already a log dir stays one. The link shows the exporter which it is.
           command:
             - bash
             - -ec

@@ -65,7 +65,7 @@ var missingRules = []missingRule{
 		mutant.Replace(verdictPackage+"/rates.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
 
 	{"a marker waits like a record", "TestMaxLag",
-		mutant.Replace(pairStatePackage+"/wait.go", "min(w.Committed+maxMarkers, log.End())", "w.Committed")},
+		mutant.Replace(pairStatePackage+"/oldest.go", "next += q.trailingMarkers(log, committed)", "")},
 	{"arrivals are dated coarsely", "TestMaxLag", withConstant(pairStatePackage, "maxArrivals      = 4096", "1")},
 	{"a lag at its limit flaps", "TestStories/max-lag-hovers", withConstant(verdictPackage, "waitMargin = 2.0 / 3", "1")},
 
