@@ -11,9 +11,9 @@ func LeftToOthers(s *model.Snapshot, topic string) []string {
 	if s == nil {
 		return nil
 	}
-	part := s.Part()
-	if topic != "" {
-		part = part.OnTopic(s, topic)
+	part := s.PartOf(topic)
+	if topic == "" {
+		part = s.Part()
 	}
 	if limit := wording.PartClause(part); limit != "" {
 		return []string{limit + ": run the command directly against the cluster"}

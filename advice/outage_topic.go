@@ -124,14 +124,14 @@ func (z *sizing) readPartitions() (unknown string) {
 	}
 	z.present = topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}
 	for _, p := range z.topic.partitions {
-		age, size := activeLimits(applyChanges(p.settings, z.Restores[z.topic.name]))
+		limits := activeLimits(applyChanges(p.settings, z.Restores[z.topic.name]))
 		switch {
 		case !p.configKnown:
 			return "its config cannot be read"
-		case size >= 0 && !p.ByteRate.IsKnown():
+		case limits.Size >= 0 && !p.ByteRate.IsKnown():
 			return "it has retention.bytes, and its write rate is unknown"
 		}
-		z.present = z.present.Shortest(topicconfig.Limits{Age: age, Size: size})
+		z.present = z.present.Shortest(limits)
 		z.rate = max(z.rate, p.ByteRate.Or(0))
 	}
 	return ""
@@ -187,8 +187,9 @@ func (z *sizing) choose() (_ Fit, needs []Change, reason string) {
 		return FitUnknown, nil, z.readers.unknown
 	case !k.KeepsLess(named.Get(k), z.present.Get(k)):
 		return Enough, nil, ""
-	case z.whyNoSaving() != "":
-		return Enough, nil, z.whyNoSaving()
+	}
+	if why := z.whyNoSaving(); why != "" {
+		return Enough, nil, why
 	}
 	return CanShorten, []Change{LimitChange(string(k), named.Get(k))}, ""
 }

@@ -34,8 +34,7 @@ func (t *topic) suggestedLimits(w clusterView) (l topicconfig.Limits, ok bool) {
 		l.Age = topicconfig.Longest(l.Age, topicconfig.RoundAge(b.limit+2*b.age))
 	}
 	if suggested, alerts := w.raised[t.name]; alerts { // an alert may have no command, as after a loss
-		present := topicconfig.Limits{Age: model.MaybeOf(age, timed).Or(topicconfig.Unlimited), Size: model.MaybeOf(size, sized).Or(topicconfig.Unlimited)}
-		l = l.Longest(suggested).Longest(present.Raised(1, l))
+		l = l.Longest(suggested).Longest(activeLimits(s).Raised(1, l))
 	}
 	return l, ok
 }

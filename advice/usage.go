@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -35,10 +36,9 @@ type Habit struct {
 type Peaks[T ~int64] struct {
 	// Usual is the lag that was reached on at least two occasions.
 	Usual T
-	// Largest was seen on Partition at At.
-	Largest   T
-	Partition int32
-	At        model.Instant
+	// Largest was seen at At.
+	Largest T
+	At      model.Instant
 }
 
 // HabitOf returns the habit of any group that reads the topic. Its usual lag is at least its period and the delay.
@@ -93,9 +93,12 @@ func (h Habit) onceExceeded(age model.Millis, size model.Bytes) string {
 
 func dayOf(at model.Instant) string { return time.UnixMilli(int64(at)).UTC().Format(time.DateOnly) }
 
-// activeLimits returns the limits that delete records under some settings, and -1 for any other.
-func activeLimits(s model.Settings) (model.Millis, model.Bytes) {
-	return model.MaybeOf(s.TimeLimit()).Or(-1), model.MaybeOf(s.SizeLimit()).Or(-1)
+// activeLimits returns the limits that delete records under some settings. Any other is unlimited.
+func activeLimits(s model.Settings) topicconfig.Limits {
+	return topicconfig.Limits{
+		Age:  model.MaybeOf(s.TimeLimit()).Or(topicconfig.Unlimited),
+		Size: model.MaybeOf(s.SizeLimit()).Or(topicconfig.Unlimited),
+	}
 }
 
 const (

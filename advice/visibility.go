@@ -40,7 +40,7 @@ func Unlisted(s *model.Snapshot) (out []string) {
 		return nil
 	}
 	for _, p := range s.Problems {
-		if p.Stage != model.StageGroups || p.Group != "" { // a problem with Group set comes from describing that group
+		if !p.IsOfGroupListing() {
 			continue
 		}
 		who := "some groups"

@@ -92,8 +92,11 @@ func (q Question) inputCaveats(logs []predictor.Log) []string {
 func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
 	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic))
 	for _, f := range report.All() {
-		if f.Key.Topic == topic && unknownOffset(f) != "" {
-			out = append(out, unknownOffset(f))
+		if f.Key.Topic != topic {
+			continue
+		}
+		if why := unknownOffset(f); why != "" {
+			out = append(out, why)
 		}
 	}
 	return append(out, unreadableGroups(report)...)

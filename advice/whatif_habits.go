@@ -19,13 +19,13 @@ func (q Question) judgeHabits(logs []changedLog, unsafe map[string]bool, out *Ou
 	}
 	notes := map[string]bool{}
 	for _, l := range logs {
-		age, size := activeLimits(l.proposed)
+		limits := activeLimits(l.proposed)
 		for _, r := range l.Readers {
 			habit := q.habitOn(l, r.Group)
-			if once := habit.onceExceeded(age, size); once != "" {
+			if once := habit.onceExceeded(limits.Age, limits.Size); once != "" {
 				notes[fmt.Sprintf("group %s: it %s, which is more than the topic would keep", r.Group, once)] = true
 			}
-			usually := habit.Exceeds(age, size)
+			usually := habit.Exceeds(limits.Age, limits.Size)
 			if usually == "" || r.Status.Retired() {
 				continue
 			}

@@ -112,8 +112,7 @@ func (l changedLog) caveats() (out []string) {
 
 // dependsOnSegments reports whether the proposed limits alone may not keep a reader's backlog.
 func (l changedLog) dependsOnSegments(r predictor.Reader) bool {
-	age, size := activeLimits(l.proposed)
-	proposed := topicconfig.Limits{Age: age, Size: size}
+	proposed := activeLimits(l.proposed)
 	lagUnknown := r.Position < l.Marks.End && !r.Lag.IsKnown()
 	return lagUnknown || proposed.Longest(l.leastFor(r, Habit{})) != proposed
 }

@@ -6,7 +6,7 @@ import "fmt"
 type Part struct {
 	// Shard is set if other exporters watch some of the groups.
 	Shard bool
-	// LeadersOf is set if the exporter watches only the partitions that this broker leads, and the cluster has others.
+	// LeadersOf is set if the exporter watches only the partitions that this broker leads, and there are others.
 	LeadersOf Maybe[BrokerID]
 	// Watched counts the partitions that it watches, out of Partitions.
 	Watched, Partitions int
@@ -14,23 +14,28 @@ type Part struct {
 
 // Part returns the part of the cluster that the snapshot covers.
 func (s *Snapshot) Part() Part {
-	p := Part{Shard: !s.Portion.Whole(), Watched: len(s.Partitions)}
+	partitions := 0
 	for _, t := range s.Topics {
-		p.Partitions += int(t.Partitions)
+		partitions += int(t.Partitions)
 	}
-	if p.LacksPartitions() {
-		p.LeadersOf = s.Beside
-	}
-	return p
+	return s.partWith(len(s.Partitions), partitions)
 }
 
-// OnTopic returns p, which is the part of s, with the counts of one topic.
-func (p Part) OnTopic(s *Snapshot, topic string) Part {
-	p.Watched, p.Partitions = 0, int(s.Topics[topic].Partitions)
-	for n := range s.Topics[topic].Partitions {
-		if _, watched := s.Partitions[PartitionKey{Topic: topic, Partition: n}]; watched {
-			p.Watched++
+// PartOf returns the part of one topic that the snapshot covers.
+func (s *Snapshot) PartOf(topic string) Part {
+	watched, partitions := 0, s.Topics[topic].Partitions
+	for n := range partitions {
+		if _, ok := s.Partitions[PartitionKey{Topic: topic, Partition: n}]; ok {
+			watched++
 		}
+	}
+	return s.partWith(watched, int(partitions))
+}
+
+func (s *Snapshot) partWith(watched, partitions int) Part {
+	p := Part{Shard: !s.Portion.Whole(), Watched: watched, Partitions: partitions}
+	if p.LacksPartitions() {
+		p.LeadersOf = s.Beside
 	}
 	return p
 }

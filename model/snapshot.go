@@ -234,6 +234,10 @@ type Problem struct {
 	Count     int
 }
 
+// IsOfGroupListing reports whether the groups could not be listed, so that some may be missing. A problem with Group set
+// comes from describing that group.
+func (p Problem) IsOfGroupListing() bool { return p.Stage == StageGroups && p.Group == "" }
+
 // CauseNameTaken is the Problem.Cause for an external offset source that has a consumer group's name.
 const CauseNameTaken = "position_name_taken"
 

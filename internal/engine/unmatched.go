@@ -12,8 +12,7 @@ import (
 // UnmatchedRequired returns a sentence for each name that the overrides mark as required, and that matches no group. A
 // group that another exporter may watch counts as a match. known is false if the poll could not list all groups.
 func (r *Result) UnmatchedRequired() (sentences []string, known bool) {
-	listingFailed := func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" }
-	if !r.Snapshot.Reached || slices.ContainsFunc(r.Snapshot.Problems, listingFailed) {
+	if !r.Snapshot.Reached || slices.ContainsFunc(r.Snapshot.Problems, model.Problem.IsOfGroupListing) {
 		return nil, false
 	}
 	for _, name := range r.Settings.RequiredNames() {

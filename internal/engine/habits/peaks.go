@@ -101,7 +101,7 @@ func (p *peaks[T]) largest() reading[T] {
 
 func (p *peaks[T]) summary() advice.Peaks[T] {
 	first := p.largest()
-	out := advice.Peaks[T]{Largest: first.Value, Partition: first.Partition, At: first.At}
+	out := advice.Peaks[T]{Largest: first.Value, At: first.At}
 	if all := p.all(); len(all) > 1 {
 		out.Usual = all[1].Value
 	}

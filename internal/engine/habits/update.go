@@ -47,7 +47,7 @@ func (h History) Update(s *model.Snapshot, now model.Instant, poll model.Millis)
 			next[name].Readers = slices.Clone(t.Readers)
 		}
 	}
-	mayMissGroups := slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+	mayMissGroups := slices.ContainsFunc(s.Problems, model.Problem.IsOfGroupListing)
 	for name, listed := range s.Topics {
 		if next[name] == nil {
 			next[name] = &topic{ID: listed.ID, At: now}

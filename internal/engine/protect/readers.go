@@ -160,7 +160,5 @@ func offsetsUnreadable(p *rollback.Poll, group string) bool {
 		return true
 	}
 	// An error while reading groups that names no group, such as a failed ListGroups request, may affect any group.
-	return slices.ContainsFunc(p.Snapshot.Problems, func(problem model.Problem) bool {
-		return problem.Stage == model.StageGroups && problem.Group == ""
-	})
+	return slices.ContainsFunc(p.Snapshot.Problems, model.Problem.IsOfGroupListing)
 }

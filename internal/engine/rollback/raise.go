@@ -89,7 +89,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.AnnouncedAt = 0
 	}
 	byHabit := groupsLosingByHabit(in, r.Topic, lower, plan.limits)
-	onlyPart := wording.PartClause(in.Snapshot.Part().OnTopic(in.Snapshot, r.Topic))
+	onlyPart := wording.PartClause(in.Snapshot.PartOf(r.Topic))
 	switch {
 	case len(byHabit) > 0:
 		return raise.withoutRollback("A rollback would lose records of " + groupNames(byHabit) + ", whose period or repeated lag exceeds the old retention.")

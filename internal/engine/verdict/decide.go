@@ -142,7 +142,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Plan:     planFor(r, lead, next),
 	}
 	if r.part.LeadersOf.IsKnown() {
-		decision.Part = r.part.OnTopic(r.snapshot, r.topic)
+		decision.Part = r.snapshot.PartOf(r.topic)
 		decision.Plan.Reset.IsPart = true
 	}
 	return Alert{

@@ -78,7 +78,7 @@ func NewGroups() *Groups {
 // ListedAll reports whether the poll's list of groups is complete. A problem in the groups stage that names no group
 // means that some coordinator did not list its groups.
 func ListedAll(s *model.Snapshot) bool {
-	return !slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+	return !slices.ContainsFunc(s.Problems, model.Problem.IsOfGroupListing)
 }
 
 // Observe updates the groups from the snapshot of one poll. poll is the poll interval. A group that vanished before its

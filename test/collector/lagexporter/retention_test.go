@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/endtoend"
@@ -51,9 +50,7 @@ func TestChoosingARetention(t *testing.T) {
 		return found
 	}
 	setRetention := func(ms string) {
-		altered, err := c.Admin().AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "retention.ms", Value: &ms}}, "orders")
-		c.Must(err)
-		c.Must(altered[0].Err)
+		c.Must(c.AlterTopic(t.Context(), "orders", map[string]string{"retention.ms": ms}))
 	}
 	var next int64
 	missedInRun := func(minute time.Duration) (missed int64) {

@@ -3,7 +3,7 @@
 // with the example configuration. Records are backdated. The tests log every notification.
 //
 //	test/full incident  # TestIncidents and TestIncidentsWithLogin, with shortened waits: about 10 minutes
-//	test/full sidecar   # TestEveryDeployment, in which five deployments share three brokers: about 11 minutes
+//	test/full sidecar   # TestEveryDeployment, in which five deployments share three brokers: about 13 minutes
 //	test/full day       # TestFirstDay, with every timing at its default: about 45 minutes
 //
 // Each scene of TestFirstDay, ordinary, surge, restart, move and peek, can run alone:
