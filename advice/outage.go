@@ -29,6 +29,8 @@ type OutagePlan struct {
 	Topics []TopicFit
 	// Volumes assume all raises and no saving.
 	Volumes []Volume
+	// Unread names the brokers whose volumes may be missing.
+	Unread []string
 	// Unsure says why readers may be missing on any topic.
 	Unsure []string
 	Notes  []string
@@ -62,7 +64,8 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, n
 		out.Unsure = append(out.Unsure, "no such topic is known")
 	}
 	slices.SortStableFunc(out.Topics, compareFits)
-	out.Volumes, out.Notes = dirs.volumes(now), []string{watchedNote(watched)}
+	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, q.Topic)
+	out.Notes = []string{watchedNote(watched)}
 	if len(expiring) > 0 {
 		const namesShown = 3
 		slices.Sort(expiring)

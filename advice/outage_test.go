@@ -36,6 +36,10 @@ func TestPlanOutage(t *testing.T) {
 		"1 too_short [retention.ms=345600000]":    func(s *outageScene) { s.limit(hour, -1) },
 		"The volumes hold that":                   func(s *outageScene) { s.limit(hour, -1) },
 		"A volume would fill up":                  func(s *outageScene) { s.limit(hour, -1); s.volume.Usable = model.ReadAt(mib, noon) },
+		"Whether the volumes hold that is unknown": func(s *outageScene) {
+			s.limit(hour, -1)
+			s.problems = []model.Problem{{Stage: model.StageLogDirs, HasBroker: true, Broker: s.part.Leader, Cause: "timeout"}}
+		},
 		// The busiest three days have 288 MiB, and two minutes and a tenth more make 318 MiB.
 		"1 too_short [retention.bytes=333447168]": func(s *outageScene) { s.limit(-1, 200*mib); s.usage.Hourly = busyDay },
 		"2 unknown [] it has retention.bytes":     func(s *outageScene) { s.limit(-1, gib); s.outlook = predictor.Outlook{} },

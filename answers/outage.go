@@ -42,7 +42,7 @@ type TopicFit struct {
 func NewOutagePlan(plan advice.OutagePlan, outage model.Millis, horizon model.Instant) OutagePlan {
 	out := OutagePlan{
 		OutageMs: int64(outage), Topics: make([]TopicFit, len(plan.Topics)), Volumes: volumesOf(plan.Volumes),
-		RaisesFit: volumesLast(plan.Volumes, horizon), Unsure: append([]string{}, plan.Unsure...), Notes: append([]string{}, plan.Notes...),
+		RaisesFit: volumesLast(&plan, horizon), Unsure: append([]string{}, plan.Unsure...), Notes: append([]string{}, plan.Notes...),
 	}
 	for i := range plan.Topics {
 		out.Topics[i] = topicFit(&plan.Topics[i])
@@ -50,6 +50,7 @@ func NewOutagePlan(plan advice.OutagePlan, outage model.Millis, horizon model.In
 	switch {
 	case out.count(advice.TooShort) > 0:
 		out.Exit = ExitRisk
+		out.Notes = append(out.Notes, plan.Unread...)
 	case out.count(advice.FitUnknown) > 0 || len(out.Unsure) > 0:
 		out.Exit = ExitUnsure
 	}
@@ -65,9 +66,9 @@ func (p OutagePlan) count(fit advice.Fit) (n int) {
 	return n
 }
 
-func volumesLast(volumes []advice.Volume, horizon model.Instant) *bool {
-	allKnown := len(volumes) > 0
-	for _, v := range volumes {
+func volumesLast(plan *advice.OutagePlan, horizon model.Instant) *bool {
+	allKnown := len(plan.Volumes) > 0 && len(plan.Unread) == 0
+	for _, v := range plan.Volumes {
 		if v.Full.Or(model.Forever) <= horizon {
 			return new(false)
 		}

@@ -101,7 +101,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		return raise.withoutRollback("After a rollback, " + groupNames(alerting) + " would still be at risk of losing records.")
 	case onlyPart != "":
 		raise = raise.withUnknownSafety(onlyPart)
-		raise.Message += " Once no group has an alert on the topic, ask the whole cluster: " + r.whatIfCommand(plan, in.Snapshot)
+		raise.Message += " Keep the raise if a job pauses for longer than the old retention. " +
+			"Otherwise, once no group has an alert on the topic, ask the whole cluster: " + r.whatIfCommand(plan, in.Snapshot)
 		return raise
 	case !safety.Safe():
 		return raise.withUnknownSafety(safety.WhyUnsafe())

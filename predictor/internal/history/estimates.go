@@ -183,7 +183,7 @@ func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 	oldest, dated := OldestDated(l, sizeReadAt)
 	if hasSize && dated {
 		bytes, known := l.BytesFrom(oldest.Offset)
-		span := sizeReadAt.Sub(oldest.Stamp)
+		span := sizeReadAt.Sub(oldest.Stamp) - l.delay
 		if known && bytes > 0 && span > l.volume.Span() {
 			return float64(bytes) / float64(span), true
 		}
