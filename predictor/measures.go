@@ -156,7 +156,7 @@ func (fc *forecaster) writtenWhileSteady(steady, waitUnit model.Millis) (perMs f
 
 // timestamp returns a lower bound on the largest record timestamp up to an offset, and whether that bound is accurate
 // to within tolerance. If compaction has removed the offset and all before it, it returns the first remaining record's
-// timestamp. For a group that keeps up, the polls may stand in for the bound.
+// timestamp. Far from a loss, the polls may stand in for the bound.
 func (fc *forecaster) timestamp(offset model.Offset, tolerance model.Millis) (model.Instant, bool) {
 	if first, ok := fc.part.Compacted().FirstSurvivorTimestamp(fc.log, offset); ok {
 		return first, true

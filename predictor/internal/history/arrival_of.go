@@ -45,6 +45,16 @@ func (l *Log) ArrivalByPolls(o model.Offset) (_ Arrival, ok bool) {
 	return arrivalBetween(earliest, estimate, latest), ok
 }
 
+// ArrivedAfter returns a time at most precision before an offset was appended, if the polls show one.
+func (l *Log) ArrivedAfter(o model.Offset, precision model.Millis) (_ model.Instant, ok bool) {
+	before, watched := l.ends.Before(int64(o) + 1)
+	if after, _ := l.ends.Passed(int64(o) + 1); watched && after.Sub(before) <= precision {
+		return before, true
+	}
+	arrival, ok := l.backlog.arrivalOf(o)
+	return arrival.At.Add(-arrival.Margin), ok && 2*arrival.Margin <= precision
+}
+
 // arrivalByTimestamps fails if no timestamp up to the offset is known, or if that is later than the record's arrival.
 func (l *Log) arrivalByTimestamps(o model.Offset) (_ Arrival, ok bool) {
 	if first, known := l.times.FirstPoint(); known && l.Settings().Policy.Compacts() {

@@ -64,7 +64,8 @@ func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model
 		return false
 	}
 	upperBound := max(lowestBelow.Or(0), endBelow.Or(now))
-	if upperBound.Sub(oldest) > p.lookupTolerance(l) {
+	tolerance := min(p.lookupTolerance(l, p.committed...), p.lookupTolerance(l, l.End()-1))
+	if upperBound.Sub(oldest) > tolerance {
 		return false
 	}
 	if hasUnread && oldest <= lagCutoff(l, now) {

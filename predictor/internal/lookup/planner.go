@@ -32,6 +32,8 @@ type Planner struct {
 	tiered      *tiered        // This is nil unless the topic is tiered.
 	catchUpLeft int32          // This many more lookups make up for the deferred ones; 0 if none are outstanding.
 	byPolls     bool           // Polls date the newest records; see DateByPolls.
+	// newestIsCurrent is set if the newest record that a lookup has found arrived with the current time. Only recent polls can show that.
+	newestIsCurrent bool
 }
 
 // target is an offset for which the largest timestamp up to that offset must be found, to within a tolerance.
@@ -85,7 +87,7 @@ func (p *Planner) AddSegmentEnds(it *bounds.Iterator) {
 }
 
 // ForgetResults drops what the planner remembers of earlier lookups. It must be called when the log was truncated.
-func (p *Planner) ForgetResults() { p.notFoundAt, p.tiered = 0, nil }
+func (p *Planner) ForgetResults() { p.notFoundAt, p.tiered, p.newestIsCurrent = 0, nil, false }
 
 // Next returns a timestamp whose lookup with ListOffsets makes a forecast more precise, or false if there is none.
 // round is the number of the current round of lookups. It rotates the choice, so that each useful lookup is made.
@@ -181,6 +183,9 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	if a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) {
 		return false
 	}
+	if newest, _ := l.Times().Head(); a.Found && a.Offset > newest.Offset {
+		p.newestIsCurrent = false
+	}
 	p.keepTargets(l, est.Bases())
 	if p.tiered != nil {
 		p.tiered.learn(l, est, a)
@@ -229,19 +234,20 @@ func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.O
 // offsets, the last offsets of their segments, and the last offset of the log. If no group reads the log, the last
 // offset of the oldest segment is yielded instead of the groups' offsets, and a lower precision is enough.
 func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segments.Bases, committed []model.Offset) {
-	tolerance := p.lookupTolerance(l)
+	var least model.Millis
+	tolerance := func(o model.Offset) model.Millis { return max(least, p.lookupTolerance(l, o)) }
 	yieldSegmentEnd := func(o model.Offset) bool {
 		_, next := b.Around(o)
-		return !next.IsKnown() || yield(target{next.Or(0) - 1, tolerance, segmentEnd})
+		return !next.IsKnown() || yield(target{next.Or(0) - 1, tolerance(next.Or(0) - 1), segmentEnd})
 	}
 	if len(committed) == 0 {
-		tolerance = max(tolerance, l.Settings().RetentionMs/unreadDivisor, l.Poll())
+		least = max(l.Settings().RetentionMs/unreadDivisor, l.Poll())
 		if !yieldSegmentEnd(l.Start()) {
 			return
 		}
 	}
 	for _, o := range committed {
-		if o < l.End() && !yield(target{o, tolerance, nextUnread}) {
+		if o < l.End() && !yield(target{o, tolerance(o), nextUnread}) {
 			return
 		}
 		if !yieldSegmentEnd(o) {
@@ -251,12 +257,12 @@ func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segme
 	// The segment ends above are estimates. These are the last offsets that are certainly in the same segments, so their
 	// timestamps give a safe bound on how long each committed offset is kept.
 	for _, o := range p.segmentEnds {
-		if !yield(target{o, tolerance, segmentEnd}) {
+		if !yield(target{o, tolerance(o), segmentEnd}) {
 			return
 		}
 	}
 	if l.End() > l.Start() {
-		yield(target{l.End() - 1, max(tolerance, l.Poll()), logEnd})
+		yield(target{l.End() - 1, max(tolerance(l.End()-1), l.Poll()), logEnd})
 	}
 }
 

@@ -72,8 +72,10 @@ const (
 
 // These constants decide when polls date the newest records in place of lookups.
 const (
-	// A group keeps up if its next record has arrived within the last keepUpPolls poll intervals.
-	keepUpPolls = 2
-	// A lookup shows for trustedPolls poll intervals that the producers' timestamps are current.
-	trustedPolls = 20
+	// A record's timestamp is current if a poll found the record within currentPolls poll intervals of it.
+	currentPolls = 2
+	// A lookup shows that the producers' timestamps are current for retention.ms / trustedDivisor, which is an hour of a week,
+	// but at least for trustedPolls poll intervals.
+	trustedDivisor = 168
+	trustedPolls   = 20
 )
