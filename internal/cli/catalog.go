@@ -47,6 +47,9 @@ func (l flagList) suggest(name, prefix string) string {
 	if strings.HasSuffix(name, "password") || strings.HasSuffix(name, "secret") {
 		return "; secrets are read from files, such as " + prefix + "kafka.sasl.password-file, or from the variable " + login.PasswordVariable
 	}
+	if name == "kafka.labels" {
+		return "; give the scrape target labels in Prometheus instead, such as kafka_cluster"
+	}
 	if ours, ok := foreignFlags[name]; ok {
 		return "; use " + prefix + ours
 	}

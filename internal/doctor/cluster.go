@@ -98,11 +98,11 @@ func describeForecasts(snap *model.Snapshot, s engine.Coverage) []diagnosis.Resu
 	return results
 }
 
-// checkRequired warns of each required group that does not exist.
-func checkRequired(snap *model.Snapshot, settings alertconfig.Settings) (results []diagnosis.Result) {
-	unmatched, _ := (&engine.Result{Snapshot: snap, Settings: settings}).UnmatchedRequired()
+// checkOverrides warns of each name in the overrides that should exist and does not.
+func checkOverrides(snap *model.Snapshot, settings alertconfig.Settings) (results []diagnosis.Result) {
+	unmatched, _ := (&engine.Result{Snapshot: snap, Settings: settings}).UnmatchedOverrides()
 	for _, sentence := range unmatched {
-		results = append(results, warning(diagnosis.Forecasts, diagnosis.NoMatch, sentence, "Check its spelling and case, and whether the group was renamed."))
+		results = append(results, warning(diagnosis.Forecasts, diagnosis.NoMatch, sentence, "Check its spelling and case, and whether it was renamed."))
 	}
 	return results
 }

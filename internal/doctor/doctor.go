@@ -62,7 +62,7 @@ func Run(ctx context.Context, c Config) (Report, error) {
 	results = append(results, acls.run(ctx)...)
 	results = append(results, describePlatform(snap)...)
 	results = append(results, describeForecasts(snap, summary)...)
-	results = append(results, checkRequired(snap, c.Alerts)...)
+	results = append(results, checkOverrides(snap, c.Alerts)...)
 	if c.Policy != nil {
 		more, err := checkProtect(ctx, c, newGrantee(c, working[0]), snap, forecasts, results)
 		if err != nil {

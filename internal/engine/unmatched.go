@@ -5,42 +5,54 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
 
-// UnmatchedRequired returns a sentence for each name that the overrides mark as required, and that matches no group. A
+// UnmatchedOverrides returns a sentence for each name that the overrides expect, and that matches nothing in the cluster. A
 // group that another exporter may watch counts as a match. known is false if the poll could not list all groups.
-func (r *Result) UnmatchedRequired() (sentences []string, known bool) {
+func (r *Result) UnmatchedOverrides() (sentences []string, known bool) {
 	if !r.Snapshot.Reached || slices.ContainsFunc(r.Snapshot.Problems, model.Problem.IsOfGroupListing) {
 		return nil, false
 	}
-	for _, name := range r.Settings.RequiredNames() {
-		if !r.mayHaveGroup(name) {
-			sentences = append(sentences, fmt.Sprintf("The overrides file requires the group %s, but no group matches that name.", input.Quote(name)))
+	check := func(names []alertconfig.Name, mayExist func(alertconfig.Name) bool, format string) {
+		for _, name := range names {
+			isOwn := r.Snapshot.Portion.Whole() || slices.ContainsFunc(input.Literals(name.Pattern), r.Snapshot.Portion.Owns)
+			if isOwn && !mayExist(name) {
+				sentences = append(sentences, fmt.Sprintf(format, input.Quote(name.Pattern)))
+			}
 		}
 	}
+	expected := r.Settings.Expected()
+	check(expected.Groups, r.hasGroup, "The overrides file requires the group %s, but no group matches that name.")
+	check(expected.Owned, r.hasGroup, "The overrides file gives the group %s an owner, but no group has that name.")
+	check(expected.Topics, r.hasTopic, "The overrides file requires a reader of the topic %s, but no watched topic matches that name.")
 	return sentences, true
 }
 
-// mayHaveGroup reports whether a group matches a pattern, or another shard may have such a group.
-func (r *Result) mayHaveGroup(pattern string) bool {
-	s := r.Snapshot
-	if _, exists := s.Groups[pattern]; exists {
+func (r *Result) hasGroup(name alertconfig.Name) bool {
+	s, matches := r.Snapshot, name.Matches.MatchString
+	if hasKey(s.Groups, name) {
 		return true
-	}
-	isOwn := s.Portion.Whole() || slices.ContainsFunc(input.Literals(pattern), s.Portion.Owns)
-	compiled, err := input.WholeName(pattern)
-	if !isOwn || err != nil {
-		return true
-	}
-	matches := compiled.MatchString
-	for name := range s.Groups {
-		if matches(name) {
-			return true
-		}
 	}
 	// A group whose offsets have expired is gone from Kafka, but still has a verdict.
 	hasVerdict := slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return matches(v.Group) })
 	return hasVerdict || slices.ContainsFunc(s.GroupsUnwatched, matches) || slices.ContainsFunc(s.GroupsHidden, matches)
+}
+
+func (r *Result) hasTopic(name alertconfig.Name) bool {
+	return hasKey(r.Snapshot.Topics, name) || slices.ContainsFunc(r.Snapshot.TopicsHidden, name.Matches.MatchString)
+}
+
+func hasKey[T any](byName map[string]T, name alertconfig.Name) bool {
+	if _, exists := byName[name.Pattern]; exists {
+		return true
+	}
+	for key := range byName {
+		if name.Matches.MatchString(key) {
+			return true
+		}
+	}
+	return false
 }

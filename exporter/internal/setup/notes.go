@@ -36,7 +36,7 @@ func (n *Notes) Update(ctx context.Context, r *engine.Result, now time.Time) (no
 			n.Logger.Log(ctx, level, "Note on the set-up", "note", note)
 		}
 	}
-	if unmatched, known := r.UnmatchedRequired(); known {
+	if unmatched, known := r.UnmatchedOverrides(); known {
 		n.unmatched = unmatched
 	}
 	for _, note := range n.unmatched {

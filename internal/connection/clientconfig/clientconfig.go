@@ -70,6 +70,9 @@ func Parse(text string, env login.Lookup) (Config, error) {
 
 var errNotProperties = errors.New("want client properties with lines such as security.protocol=SASL_SSL; YAML goes into --config.file, and a JAAS entry after sasl.jaas.config=")
 
+// springPrefix precedes the client properties in the configuration of Spring Boot.
+const springPrefix = "spring.kafka.properties."
+
 // whyRefused returns why a key that was not read cannot be skipped, or "" if it can.
 func whyRefused(key string, values map[string]string, protocol string) string {
 	if strings.HasPrefix(key, "config.providers") {
@@ -83,6 +86,8 @@ func whyRefused(key string, values map[string]string, protocol string) string {
 	switch {
 	case row.Handling == clientoptions.Ignored:
 		return ""
+	case strings.HasPrefix(key, springPrefix) && securityKey.MatchString(key):
+		return "remove " + springPrefix + " from the start of each key, and give the brokers as bootstrap.servers"
 	case protocol == "" && slices.Contains(protocols, strings.ToUpper(values[key])):
 		return "unknown key; write security.protocol"
 	case protocol == "" && (isTLS || isSASL):

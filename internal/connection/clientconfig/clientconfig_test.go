@@ -132,6 +132,8 @@ func TestUnusedKeysAreListed(t *testing.T) {
 
 // refusals maps a file to a part of its error.
 var refusals = map[string]string{
+	"spring.kafka.properties.security.protocol=SSL":      "remove spring.kafka.properties.",
+	"spring.kafka.properties.sasl.mechanism=PLAIN":       "remove spring.kafka.properties.",
 	"secuirty.protocol=SSL":                              "write security.protocol",
 	"security.protocol=SSL # on":                         "without quotes or a comment",
 	"ssl.truststore.password=hush":                       "needs security.protocol",

@@ -16,6 +16,7 @@ import (
 type Settings struct {
 	thresholds Thresholds
 	entries    []entry
+	expected   Expected
 	lowestUsed float64 // lowestUsed is the lowest Thresholds.Used among the general thresholds and all overrides.
 }
 
@@ -69,6 +70,7 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 		s.entries = append(s.entries, e)
 		s.lowestUsed = min(s.lowestUsed, t.With(v).Used)
 	}
+	s.expected = expectedBy(overrides)
 	return s, nil
 }
 
@@ -95,21 +97,6 @@ func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required
 		return *e.Required, true
 	}
 	return false, false
-}
-
-// RequiredNames returns the distinct alternatives of the group patterns of the entries with "required: true", sorted.
-func (s Settings) RequiredNames() (patterns []string) {
-	for _, e := range s.entries {
-		switch {
-		case e.Required == nil || !*e.Required:
-		case strings.Contains(e.Group, "(?i)"): // The flag also applies to the later alternatives.
-			patterns = append(patterns, e.Group)
-		default:
-			patterns = append(patterns, input.Alternatives(e.Group)...)
-		}
-	}
-	slices.Sort(patterns)
-	return slices.Compact(patterns)
 }
 
 // SetsMaxLag reports whether any entry sets "max_lag".
