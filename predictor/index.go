@@ -154,6 +154,9 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 		slices.SortFunc(added, func(a, b entry) int { return a.part.rank - b.part.rank })
 		p.markReadBySiblings(g, added)
 	}
+	if mostHaveGone := len(x.entries) < cap(x.entries)/4; mostHaveGone {
+		x.entries = slices.Clone(x.entries)
+	}
 	x.link()
 	return x.entries
 }

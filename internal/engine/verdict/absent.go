@@ -29,11 +29,11 @@ func (s *situation) offsetsAbsent(a *Alert) bool {
 }
 
 // rememberAbsent stores in j.absent each alert of the group and topic that has ended in this report while the group's
-// committed offsets are missing, so that the alert can resume if they return.
+// committed offsets are missing, so that the alert can resume if they return. Like Save, it leaves out NotConsumed.
 func (j *Judge) rememberAbsent(s *situation, raised alerts) {
 	for _, a := range s.previous {
 		stillRaised := raised.hasID(a.id())
-		if stillRaised || !s.offsetsAbsent(&a) {
+		if stillRaised || a.Name == NotConsumed || !s.offsetsAbsent(&a) {
 			continue
 		}
 		if j.absent == nil {

@@ -49,6 +49,7 @@ func BenchmarkLosses(b *testing.B) {
 			}
 			b.ReportMetric(0, "ns/op")
 			reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, w.peakLimit)
+			b.ReportMetric(present.LiveMB/release.LiveMB, "live-ratio")
 			reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, 1.2)
 			reportRatio(b, "peak-growth", present.PeakMB/present.Half.PeakMB, 1.1)
 			reportRatio(b, "cpu-growth", present.CPUMillis/present.Half.CPUMillis, 1.1)
