@@ -106,8 +106,9 @@ func (t *topic) loadPartition(p *partition, s *model.Snapshot, report *predictor
 	if p.LeaderKnown && !t.Unreadable {
 		p.settings, p.configKnown = t.Settings[p.Leader].Get()
 	}
-	p.settings = p.settings.On(s.Brokers[p.Leader])
-	p.checkInterval = s.Brokers[p.Leader].CheckInterval(p.settings.Policy)
+	leader := s.Brokers[p.Leader]
+	p.settings = p.settings.On(leader)
+	p.checkInterval = leader.CheckInterval(p.settings.Policy)
 }
 
 // settings returns the config of the first partition for which it is known.

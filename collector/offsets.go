@@ -131,11 +131,13 @@ func (p *poll) discardOffsets(part *partition) {
 func (off *offsetReader) readLocalStarts(p *poll) {
 	var parts []*partition
 	for _, part := range off.topology.parts.All() {
+		if _, fresh := part.LogStart.FreshSince(p.started); !fresh {
+			continue
+		}
 		leader := p.brokers[part.Leader]
-		_, fresh := part.LogStart.FreshSince(p.started)
 		settings, _ := off.topology.leaderSettings(part).Get()
 		tiered := settings.Tiered && !settings.Nominal // as in Apache Kafka, not by a vendor
-		if fresh && leader != nil && leader.versions.Supports(platform.LocalLogStart) && tiered {
+		if tiered && leader != nil && leader.versions.Supports(platform.LocalLogStart) {
 			parts = append(parts, part)
 		}
 	}

@@ -24,6 +24,8 @@ type Config struct {
 	// CollectGarbage runs Go's garbage collector after each poll, which saves CPU time and memory. It
 	// affects the whole process: set it for at most one Runtime, in a process that does little else.
 	CollectGarbage bool
+	// TuneGC lets Run set the GOGC of the whole process.
+	TuneGC bool
 }
 
 // Alerts decide when a verdict is a warning or critical. A threshold of 0 is the default.

@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"context"
-	"runtime"
 	"time"
 
 	"kafka-retention-exporter/exporter/internal/view"
@@ -16,6 +15,7 @@ import (
 func (r *Runtime) Run(ctx context.Context) {
 	ticker := time.NewTicker(r.cfg.PollInterval)
 	defer ticker.Stop()
+	r.tuneGC(leastGCPercent)
 	r.stateFile.Load()
 	r.lossLog.MarkLogged(r.stateFile.LoadedLosses())
 	if source, ok := r.source.(restoringSource); ok {
@@ -24,9 +24,7 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer r.stateFile.Close(r.engine)
 	for ctx.Err() == nil {
 		r.poll(ctx)
-		if r.cfg.CollectGarbage {
-			runtime.GC() // during a poll two snapshots are alive, which would raise the heap goal
-		}
+		r.collectGarbage()
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
 		default:

@@ -109,6 +109,17 @@ func (r *Report) Derive(keep func(*Forecast) bool) *Report {
 	return &out
 }
 
+// WriteRate returns that field of a partition's outlook, at a fraction of the cost of Outlook.
+func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
+	if r.packed == nil {
+		return r.Partitions[key].WriteRate
+	}
+	if rank, ok := r.packed.partitions.ranks[key]; ok {
+		rate = r.packed.writeRate(rank)
+	}
+	return rate
+}
+
 // Outlook returns the outlook of a partition. ok is false if the partition was not polled.
 func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
 	if r.packed == nil {

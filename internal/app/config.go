@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"runtime/debug"
 	"time"
 
 	"kafka-retention-exporter/collector"
@@ -27,6 +26,7 @@ type Config struct {
 	Alerts    exporter.Alerts
 	// CollectGarbage is as in [exporter.Config].
 	CollectGarbage bool
+	tuneGC         bool
 
 	Logger *slog.Logger     // nil means slog.Default()
 	Clock  func() time.Time // nil means time.Now
@@ -41,14 +41,8 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
-// gcPercent is about what a calm poll allocates. Most of the heap is long-lived, so Go's 100 would waste memory.
-const gcPercent = 40
-
 // TuneGC sets up the garbage collector for a process that runs only this exporter.
-func (c *Config) TuneGC() {
-	debug.SetGCPercent(gcPercent)
-	c.CollectGarbage = true
-}
+func (c *Config) TuneGC() { c.CollectGarbage, c.tuneGC = true, true }
 
 // Field names a field of [Config] in an error.
 type Field string
@@ -116,6 +110,6 @@ func (c Config) predictorConfig() predictor.Config {
 func (c Config) exporterConfig() exporter.Config {
 	return exporter.Config{
 		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics,
-		Alerts: c.Alerts, CollectGarbage: c.CollectGarbage,
+		Alerts: c.Alerts, CollectGarbage: c.CollectGarbage, TuneGC: c.tuneGC,
 	}
 }

@@ -34,7 +34,7 @@ func (r *Result) addTotals(poll model.Millis) {
 	at := r.Report.At
 	readers := r.Readers()
 	t := Totals{
-		Lags:        advice.Lags{},
+		Lags:        make(advice.Lags, len(last.Lags)),
 		Reasons:     map[predictor.Reason]int{},
 		OldestInput: at,
 		counters:    lossCounters{},

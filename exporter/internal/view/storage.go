@@ -47,8 +47,7 @@ func (v *View) WriteRate(p *model.Partition) (none model.Maybe[float64]) {
 	if _, fresh := v.fresh.offset(p.End); !fresh {
 		return none
 	}
-	outlook, _ := v.Report.Outlook(p.Key)
-	return outlook.WriteRate
+	return v.Report.WriteRate(p.Key)
 }
 
 // oldestTimestamp returns the timestamp of the record at the log start. A record's timestamp never changes,

@@ -164,8 +164,7 @@ func ReadRate(report *predictor.Report, f *predictor.Forecast) model.Maybe[float
 	case f.Status != predictor.StatusActive || f.ExpiredUnread.IsKnown():
 		return model.Known(0.0)
 	case keepsUp(f):
-		outlook, _ := report.Outlook(f.Key.PartitionKey)
-		return outlook.WriteRate
+		return report.WriteRate(f.Key.PartitionKey)
 	}
 	return f.Inputs.RecentRead
 }

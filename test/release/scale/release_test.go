@@ -3,6 +3,7 @@ package scale
 import (
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/exporter"
@@ -34,6 +35,26 @@ func BenchmarkBesideRelease(b *testing.B) {
 			reportRatio(b, "list-ratio", present.ListSeconds/release.ListSeconds, 1.5)
 		})
 	}
+}
+
+// BenchmarkCalmPoll compares a poll and its scrape on 10,000 calm pairs with the latest release's, by the median of three
+// paired runs. The CPU time leaves out the first five minutes.
+func BenchmarkCalmPoll(b *testing.B) {
+	const runs = 3
+	released := buildOnRelease(b)
+	c := cluster{layout: defaultConfigs, workload: calm, topics: 1000, readers: 1, onset: 300}
+	var cpu, peak []float64
+	for range runs {
+		release := measureJob(b, c, job{Polls: 40, Detail: exporter.Summary, binary: released})
+		present := measure(b, c, 40, exporter.Summary)
+		b.Logf("\nrelease %+v\npresent %+v", release, present)
+		cpu, peak = append(cpu, present.CPUMillis/release.CPUMillis), append(peak, present.PeakMB/release.PeakMB)
+	}
+	slices.Sort(cpu)
+	slices.Sort(peak)
+	b.ReportMetric(0, "ns/op")
+	reportRatio(b, "cpu-ratio", cpu[runs/2], 1.1)
+	reportRatio(b, "peak-ratio", peak[runs/2], 1.1)
 }
 
 // buildOnRelease compiles this package's tests with the product code of the latest release.
