@@ -99,6 +99,8 @@ type LostRecords struct {
 // Jump sums up the jumps of a group's offsets to the log end whose records can still be read. A jump does not show whether the
 // group has read the records in between.
 type Jump struct {
+	// Warns is set if a warning outlasts the page.
+	Warns bool
 	// Deleted counts the offsets that were gone before the jump, Skipped those that it passed, and Readable those of them
 	// that are still in the log.
 	Deleted, Skipped, Readable int64
@@ -132,6 +134,7 @@ func threatOf(r *risks, c *condition) Threat {
 		t.MaxLag, t.WaitedOver = r.maxLag, roundWait(c.waited, r.maxLag)
 	case Skipped:
 		t.Jump = jumpOf(r.situation)
+		t.Jump.Warns = slices.ContainsFunc(r.conditions, func(c condition) bool { return c.id == skippedWarning() })
 	case Lost:
 		// FirstUnread is known only for a group that must read the topic, and Position is the committed offset.
 		if c.pair.FirstUnread.IsKnown() && !c.pair.Position.IsKnown() {

@@ -103,5 +103,9 @@ func endOfPageText(d *verdict.Decision) string {
 	if d.Alert != verdict.RecordsLost {
 		return ""
 	}
-	return "This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
+	lasts := human.Words(model.MillisOf(threshold.RecentLoss))
+	if !d.Threat.Jump.Warns {
+		return "This alert ends within " + lasts + "."
+	}
+	return "This alert turns into a warning after " + lasts + "."
 }
