@@ -12,13 +12,14 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/recorder"
+	"kafka-retention-exporter/test/wait"
 )
 
 const exampleConfig = "alertmanager.example.yml"
@@ -203,7 +204,7 @@ Runbook: http://exporter/runbooks/RecordsLost`)
 	if key := decodeJSON[webhook](t, second).GroupKey; key != decodeJSON[webhook](t, first).GroupKey {
 		t.Errorf("the loss opened another incident: %s", key)
 	}
-	if n := box.count("/chat"); n != 1 {
+	if n := len(box.To("/chat")); n != 1 {
 		t.Errorf("%d chat messages, want 1", n)
 	}
 }
@@ -255,7 +256,7 @@ func TestAlertsAboutProtectJoinTheirIncidents(t *testing.T) {
 	add("Raised", "info", "", "c", "safe", "It is safe again.")
 	am.postAll()
 	expect("/digest", "Summary of Raised.", "It is safe again.")
-	if n := box.count("/page"); n != 3 {
+	if n := len(box.To("/page")); n != 3 {
 		t.Errorf("%d pages, want 3", n)
 	}
 }
@@ -443,18 +444,11 @@ func (am *alertmanager) postAll() {
 // awaitInhibition waits until exactly the expected alerts are inhibited or silenced.
 func (am *alertmanager) awaitInhibition() {
 	am.t.Helper()
-	var wrong []string
-	defer func() {
-		for _, w := range wrong {
-			am.t.Errorf("muted is not %t: %s", am.muted[w], w)
-		}
-	}()
-	for range 240 {
-		wrong = am.differing()
-		if len(wrong) == 0 {
-			return
-		}
-		time.Sleep(250 * time.Millisecond)
+	if wait.Holds(time.Minute, func() bool { return len(am.differing()) == 0 }) {
+		return
+	}
+	for _, w := range am.differing() {
+		am.t.Errorf("muted is not %t: %s", am.muted[w], w)
 	}
 }
 
@@ -495,57 +489,25 @@ func (am *alertmanager) get(path string) ([]byte, bool) {
 	return body, err == nil && res.StatusCode == http.StatusOK
 }
 
-// eventually polls ok for up to ten seconds.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for range 600 {
-		if ok() {
-			return
-		}
-		time.Sleep(100 * time.Millisecond)
+// mailbox finds notifications by their receiver's URL path and their body.
+type mailbox struct{ *recorder.Recorder }
+
+func newMailbox(t *testing.T) *mailbox { return &mailbox{recorder.Start(t)} }
+
+func (b *mailbox) port() string { return b.Address[strings.LastIndex(b.Address, ":")+1:] }
+
+func (b *mailbox) all(path string) (bodies []string) {
+	for _, n := range b.To(path) {
+		bodies = append(bodies, n.Body)
 	}
-	t.Fatalf("timed out waiting until %s", what)
-}
-
-// mailbox records notifications by URL path.
-type mailbox struct {
-	server *httptest.Server
-	mu     sync.Mutex
-	bodies map[string][]string
-}
-
-func newMailbox(t *testing.T) *mailbox {
-	b := &mailbox{bodies: map[string][]string{}}
-	b.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		b.bodies[r.URL.Path] = append(b.bodies[r.URL.Path], string(body))
-		fmt.Fprint(w, "ok")
-	}))
-	t.Cleanup(b.server.Close)
-	return b
-}
-
-func (b *mailbox) port() string { return b.server.URL[strings.LastIndex(b.server.URL, ":")+1:] }
-
-func (b *mailbox) count(path string) int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.bodies[path])
+	return bodies
 }
 
 // await returns the first notification to path that contains text.
 func (b *mailbox) await(t testing.TB, path, text string) (body string) {
 	t.Helper()
-	eventually(t, path+" gets a message with "+text, func() bool {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		i := slices.IndexFunc(b.bodies[path], func(m string) bool { return strings.Contains(m, text) })
-		if i >= 0 {
-			body = b.bodies[path][i]
-		}
-		return i >= 0
-	})
-	return body
+	hasText := func(body string) bool { return strings.Contains(body, text) }
+	wait.Until(t, time.Minute, path+" gets a message with "+text, func() bool { return slices.ContainsFunc(b.all(path), hasText) })
+	bodies := b.all(path)
+	return bodies[slices.IndexFunc(bodies, hasText)]
 }

@@ -23,13 +23,6 @@ func end(alerts ...map[string]any) {
 	}
 }
 
-// all returns the notifications to path, oldest first.
-func (b *mailbox) all(path string) []string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.bodies[path]
-}
-
 // endingWarning returns a warning that still fires although its verdict has ended.
 func endingWarning(name, group string) map[string]any {
 	alert := verdictAlert(name, "warning", group, "orders", "")
@@ -139,7 +132,7 @@ func TestThePagerHearsOfTheEndsAfterARenamedJobOnlyAFewTimes(t *testing.T) {
 		time.Sleep(minute)
 	}
 	// One message has the page, and up to three have the ends until one has both.
-	if n := box.count("/page"); n < 2 || n > 4 {
+	if n := len(box.To("/page")); n < 2 || n > 4 {
 		t.Errorf("the pager got %d notifications in 10 minutes, want 2 to 4", n)
 	}
 }

@@ -18,8 +18,8 @@ const pagerDutyOwner, opsgenieOwner = "pagerduty", "opsgenie"
 func startWithPagers(t *testing.T, box *mailbox) *alertmanager {
 	t.Helper()
 	receivers := strings.NewReplacer(
-		"- routing_key:", "- url: "+box.server.URL+"/pagerduty\n        routing_key:",
-		"- api_key:", "- api_url: "+box.server.URL+"/opsgenie/\n        api_key:",
+		"- routing_key:", "- url: http://"+box.Address+"/pagerduty\n        routing_key:",
+		"- api_key:", "- api_url: http://"+box.Address+"/opsgenie/\n        api_key:",
 	).Replace(endtoend.YAMLExample(t, string(read(t, "../docs/reference/notifications.md")), "receivers"))
 	const team = "        - matchers: [owner = \"payments\"]\n"
 	routes := "        - {matchers: [owner = pagerduty], receiver: pagerduty}\n        - {matchers: [owner = opsgenie], receiver: opsgenie}\n"

@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/wait"
 )
 
 // member joins a group and waits until it is assigned something.
@@ -45,14 +46,12 @@ func (f *fake) member(group, topic string, options ...kgo.Opt) {
 // pollUntil polls until a condition holds.
 func pollUntil(t *testing.T, c *collector.Collector, now func() model.Instant, what string, condition func(*model.Snapshot) bool) *model.Snapshot {
 	t.Helper()
-	for range 300 {
-		if s := poll(t, c, now); condition(s) {
-			return s
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-	t.Fatalf("timed out waiting for %s", what)
-	return nil
+	var s *model.Snapshot
+	wait.Until(t, time.Minute, what, func() bool {
+		s = poll(t, c, now)
+		return condition(s)
+	})
+	return s
 }
 
 func TestGroupAssignmentAndSubscription(t *testing.T) {

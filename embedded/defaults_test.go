@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/embedded"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestStartWithoutALogger(t *testing.T) {
@@ -18,10 +19,8 @@ func TestStartWithoutALogger(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer runtime.Close()
-		for end := time.Now().Add(30 * time.Second); !runtime.Ready(); time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatal("no poll was published")
-			}
+		if !wait.Holds(30*time.Second, func() bool { return runtime.Ready() }) {
+			t.Fatal("no poll was published")
 		}
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/embedded"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestValidate(t *testing.T) {
@@ -68,10 +69,8 @@ func TestTwoClustersInOneRegistry(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			for end := time.Now().Add(30 * time.Second); !runtime.Ready(); time.Sleep(10 * time.Millisecond) {
-				if time.Now().After(end) {
-					t.Fatal("no poll was published")
-				}
+			if !wait.Holds(30*time.Second, func() bool { return runtime.Ready() }) {
+				t.Fatal("no poll was published")
 			}
 			if !runtime.Healthy() {
 				t.Error("a runtime that has just polled is not healthy")

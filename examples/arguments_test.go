@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -53,11 +54,7 @@ type container struct {
 // directories in place of volumes.
 func TestProgramAcceptsTheArguments(t *testing.T) {
 	tier.Run(t)
-	program := filepath.Join(t.TempDir(), "kafka-retention-exporter")
-	tier.Uncached()
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "kafka-retention-exporter").CombinedOutput(); err != nil {
-		t.Fatalf("build the program: %v\n%s", err, out)
-	}
+	program := build.Program(t, build.Exporter)
 	accept := func(t *testing.T, args []string) {
 		out, err := exec.CommandContext(t.Context(), program, append(args, "--config.check")...).CombinedOutput()
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/wait"
 )
 
 // Version 0.1.0 offers only the cooperative-sticky protocol.
@@ -30,10 +31,8 @@ func TestRollingUpgradeFromTheStickyAssignor(t *testing.T) {
 		defer m.Close()
 		await := func(partitions int) {
 			t.Helper()
-			for end := time.Now().Add(time.Minute); len(m.claims()) != partitions; time.Sleep(10 * time.Millisecond) {
-				if time.Now().After(end) {
-					t.Fatalf("the member owns %v, want %d partitions (%v)", m.claims(), partitions, m.Err())
-				}
+			if !wait.Holds(time.Minute, func() bool { return len(m.claims()) == partitions }) {
+				t.Fatalf("the member owns %v, want %d partitions (%v)", m.claims(), partitions, m.Err())
 			}
 		}
 		await(3)

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/examples/world"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -35,10 +35,7 @@ type demo struct {
 }
 
 func startDemo(t *testing.T, args ...string) *demo {
-	binary := filepath.Join(t.TempDir(), "demo")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v: %s", err, out)
-	}
+	binary := build.Program(t, build.Exporter+"/examples/demo")
 	d := &demo{t: t, started: time.Now(), command: exec.Command(binary, append(args, "--web.listen-address=127.0.0.1:0")...), ended: make(chan error, 1)}
 	d.command.Stderr = os.Stderr
 	out, err := d.command.StdoutPipe()

@@ -13,10 +13,12 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/build"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/locked"
 	"kafka-retention-exporter/test/monitoring"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 // The stack runs in real time, so these tests need an idle machine.
@@ -32,19 +34,12 @@ type stack struct {
 	addresses []string
 }
 
-func build(t *testing.T) string {
-	t.Helper()
-	binary := filepath.Join(t.TempDir(), "stack")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v: %s", err, out)
-	}
-	return binary
-}
+const importPath = build.Exporter + "/examples/stack"
 
 func startStack(t *testing.T) *stack {
 	t.Helper()
 	s := &stack{t: t, dir: t.TempDir()}
-	s.command = exec.Command(build(t))
+	s.command = exec.Command(build.Program(t, importPath))
 	for _, flag := range []string{"web.listen-address", "prometheus", "alertmanager"} {
 		address := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
 		s.command.Args = append(s.command.Args, "--"+flag+"="+address)
@@ -67,10 +62,8 @@ func startStack(t *testing.T) *stack {
 // await waits for text in the output.
 func (s *stack) await(text string) {
 	s.t.Helper()
-	for end := time.Now().Add(alertTimeout); !strings.Contains(normalize(s.out.String()), normalize(text)); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			s.t.Fatalf("not printed within %v:\n%s", alertTimeout, text)
-		}
+	if !wait.Holds(alertTimeout, func() bool { return strings.Contains(normalize(s.out.String()), normalize(text)) }) {
+		s.t.Fatalf("not printed within %v:\n%s", alertTimeout, text)
 	}
 }
 
@@ -167,7 +160,7 @@ func TestNamesMissingPackages(t *testing.T) {
 	tier.Run(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	command := exec.CommandContext(ctx, build(t), "--web.listen-address=127.0.0.1:0")
+	command := exec.CommandContext(ctx, build.Program(t, importPath), "--web.listen-address=127.0.0.1:0")
 	command.Env = []string{"PATH=" + t.TempDir()}
 	out, err := command.CombinedOutput()
 	if exit := new(exec.ExitError); !errors.As(err, &exit) || exit.ExitCode() != 1 {

@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/test/locked"
+	"kafka-retention-exporter/test/wait"
 )
 
 // repoRoot is the repository's root, relative to this package.
@@ -93,19 +94,19 @@ func TestVersionAndHelpExitWithZero(t *testing.T) {
 // awaitBody fetches url until wanted accepts the body.
 func awaitBody(t *testing.T, url string, wanted func(string) bool) (page string) {
 	t.Helper()
-	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	wait.NoError(t, testTimeout, func() error {
 		response, err := http.Get(url)
 		if err != nil {
-			continue // not listening yet
+			return err
 		}
+		defer response.Body.Close()
 		body, err := io.ReadAll(response.Body)
-		response.Body.Close()
-		if page = string(body); err == nil && wanted(page) {
-			return page
+		if page = string(body); err == nil && !wanted(page) {
+			return fmt.Errorf("%s has the body:\n%s", url, page)
 		}
-	}
-	t.Fatalf("%s: timed out after %s; last body:\n%s", url, testTimeout, page)
-	return ""
+		return err
+	})
+	return page
 }
 
 // freeAddress returns an unused loopback address.

@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"kafka-retention-exporter/test/locked"
+	"kafka-retention-exporter/test/wait"
 )
 
 const (
@@ -58,10 +58,8 @@ func TestWebConfiguration(t *testing.T) {
 		defer response.Body.Close()
 		return response.StatusCode
 	}
-	for end := time.Now().Add(testTimeout); status("https", scrapePassword) != http.StatusOK; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("no successful scrape with TLS and the password:\n%s", log.String())
-		}
+	if !wait.Holds(testTimeout, func() bool { return status("https", scrapePassword) == http.StatusOK }) {
+		t.Fatalf("no successful scrape with TLS and the password:\n%s", log.String())
 	}
 	for password, want := range map[string]int{"": http.StatusUnauthorized, "wrong": http.StatusUnauthorized} {
 		if got := status("https", password); got != want {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/test/wait"
 )
 
 // Page is one scrape. Keys are series without the kafka_retention_ prefix and with sorted labels:
@@ -62,13 +64,14 @@ func cutLast(s, sep string) (before, after string, found bool) {
 func (p *Program) Await(t testing.TB, what string, timeout time.Duration, expected func(Page) bool) Page {
 	t.Helper()
 	var page Page
-	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if page = p.Scrape(); page != nil && expected(page) {
-			return page
-		}
+	isExpected := func() bool {
+		page = p.Scrape()
+		return page != nil && expected(page)
 	}
-	t.Fatalf("timed out waiting for %s after %v; last scrape:\n%s", what, timeout, page)
-	return nil
+	if !wait.Holds(timeout, isExpected) {
+		t.Fatalf("timed out waiting for %s after %v; last scrape:\n%s", what, timeout, page)
+	}
+	return page
 }
 
 // AwaitPolls waits until n more polls have completed.

@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/invariants"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/locked"
-	"kafka-retention-exporter/test/tier"
 )
 
 // Program is a running exporter.
@@ -82,13 +82,7 @@ func (p *Program) ProcessorTime() time.Duration {
 // Build builds the exporter into the test's temporary directory and returns its path.
 func Build(t testing.TB) string {
 	t.Helper()
-	binary := filepath.Join(t.TempDir(), "kafka-retention-exporter")
-	tier.Uncached()
-	cmd := exec.Command("go", "build", "-o", binary, "kafka-retention-exporter")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("build the program: %v\n%s", err, out)
-	}
-	return binary
+	return build.Program(t, build.Exporter)
 }
 
 // stop sends SIGTERM and requires a clean exit.

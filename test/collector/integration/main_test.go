@@ -5,13 +5,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/watch"
@@ -29,13 +28,7 @@ var (
 		sharedBroker, err = kafkatest.StartSingle(workDir, kafkatest.Options{Properties: map[string]string{"log.retention.hours": "48"}})
 		return err
 	})
-	buildExporter = sync.OnceValues(func() (string, error) {
-		binary := filepath.Join(workDir, "kafka-retention-exporter")
-		if out, err := exec.Command("go", "build", "-o", binary, "kafka-retention-exporter").CombinedOutput(); err != nil {
-			return "", fmt.Errorf("build the exporter: %w\n%s", err, out)
-		}
-		return binary, nil
-	})
+	buildExporter = sync.OnceValues(func() (string, error) { return build.Into(workDir, build.Exporter) })
 )
 
 func TestMain(m *testing.M) {

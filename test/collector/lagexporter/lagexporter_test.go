@@ -19,6 +19,7 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/stack"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 // These are the delays that the reference states.
@@ -181,11 +182,7 @@ func (s *scene) awaitAlerts(selector string, want ...string) {
 
 func (s *scene) awaitKafka(what string, happened func() bool) {
 	s.t.Helper()
-	for deadline := time.Now().Add(2 * retentionCheck); !happened(); time.Sleep(2 * time.Second) {
-		if time.Now().After(deadline) {
-			s.t.Fatalf("timed out waiting until %s", what)
-		}
-	}
+	wait.Until(s.t, 2*retentionCheck, what, happened)
 }
 
 // membersAtRest returns the members that Kafka's tool shows once every running consumer has joined. When a coordinator

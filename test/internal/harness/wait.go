@@ -5,6 +5,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/test/wait"
 )
 
 // WaitTimeout bounds every wait for a condition.
@@ -21,11 +23,7 @@ func Must(t *testing.T, err error) {
 // Await polls a condition until it holds, or ends the test after WaitTimeout.
 func Await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(WaitTimeout); !done(); time.Sleep(250 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited %v until %s", WaitTimeout, what)
-		}
-	}
+	wait.Until(t, WaitTimeout, what, done)
 }
 
 // Every calls do in the background until the test ends. An error fails the test and ends the calls.

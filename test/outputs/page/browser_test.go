@@ -15,6 +15,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"kafka-retention-exporter/test/wait"
 )
 
 // tab is a browser tab that records console output, exceptions and requests.
@@ -142,12 +144,7 @@ func eval[T any](b *tab, expression string) T {
 // await waits until an expression holds in the page.
 func (b *tab) await(expression string) {
 	b.t.Helper()
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if eval[bool](b, expression) {
-			return
-		}
-	}
-	b.t.Fatalf("never true: %s", expression)
+	wait.Until(b.t, time.Minute, expression, func() bool { return eval[bool](b, expression) })
 }
 
 func (b *tab) text(selector string) string {

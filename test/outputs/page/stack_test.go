@@ -6,10 +6,11 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/test/build"
 )
 
 // This only takes the screenshot of Prometheus for the docs. examples/stack has its own tests.
@@ -31,12 +32,7 @@ func TestStackScreenshot(t *testing.T) {
 // startStack starts the example stack, waits until an alert pages and returns Prometheus' URL.
 func startStack(t *testing.T) (prometheus string) {
 	t.Helper()
-	binary := filepath.Join(t.TempDir(), "stack")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "kafka-retention-exporter/examples/stack")
-	build.Dir = "../../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build: %v: %s", err, out)
-	}
+	binary := build.Program(t, build.Exporter+"/examples/stack")
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestAGroupCatchesUpAfterItsPageWithoutAWarningToChat(t *testing.T) {
@@ -28,7 +29,7 @@ func catchUpAfterAPage(t *testing.T, start startFunc, f form) {
 	exporter.set(page, lag, bystander)
 	api := start(t, exporter.scrapes(), renderAt(t, f, moveScale), pager.alertmanager)
 	pager.await(t, "cured", "firing")
-	eventually(t, func() error {
+	wait.NoError(t, patience, func() error {
 		if len(pager.chatTexts()) == 0 {
 			return errors.New("chat has not heard of the other group")
 		}

@@ -12,6 +12,7 @@ import (
 
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 // minute is how long a minute of the rules lasts in these tests.
@@ -65,7 +66,7 @@ func replaceThePodTwice(t *testing.T, start startFunc, f form) {
 	pods[0].set(pageAndWarning("First.", 3*time.Hour)...)
 	api := start(t, scrapesOf(targets...), renderAt(t, f, moveScale), pager.alertmanager)
 	pager.await(t, "page", "firing")
-	eventually(t, func() error {
+	wait.NoError(t, patience, func() error {
 		if len(pager.chatTexts()) == 0 {
 			return errors.New("chat has not heard of the warning")
 		}
@@ -118,7 +119,7 @@ func rename(t *testing.T, binary, label string, f form) {
 	verdicts := pageAndWarning("Why.", 3*time.Hour)
 	exporter.set(verdicts...)
 	server := runPrometheus(t, binary, dir, address, config)
-	eventually(t, func() error { return api.fires(t, verdicts) })
+	wait.NoError(t, patience, func() error { return api.fires(t, verdicts) })
 
 	renamed := strings.Replace(config, label+": old", label+": new", 1)
 	must(t, os.WriteFile(filepath.Join(dir, filepath.Base(binary)+".yml"), []byte(renamed), 0o644))
@@ -140,7 +141,7 @@ func dieBesideAnotherTeam(t *testing.T, start startFunc, f form) {
 	exporter.set(verdicts...)
 	api := start(t, scrapesOf(exporter.target("job: ours"), other.target("job: theirs")), renderAt(t, f, moveScale), pager.alertmanager)
 	pager.await(t, "page", "firing")
-	eventually(t, func() error { return api.fires(t, verdicts) })
+	wait.NoError(t, patience, func() error { return api.fires(t, verdicts) })
 	time.Sleep(15 * minute) // The other exporter is then too old to be a successor.
 
 	exporter.stop()

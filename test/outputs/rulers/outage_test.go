@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 // The rules are not scaled here, because the times are those of Prometheus and Alertmanager.
@@ -40,7 +41,7 @@ func stopPrometheusDuringAPage(t *testing.T, flags ...string) *pager {
 	server.Stop()
 	time.Sleep(outage)
 	runPrometheus(t, "prometheus", dir, address, config, flags...)
-	eventually(t, func() error { return ruler(address).fires(t, verdicts) })
+	wait.NoError(t, patience, func() error { return ruler(address).fires(t, verdicts) })
 	time.Sleep(notification)
 	return pager
 }

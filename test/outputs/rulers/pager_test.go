@@ -12,6 +12,8 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/recorder"
+	"kafka-retention-exporter/test/wait"
 )
 
 // verdict is one series of kafka_retention_verdict_alert.
@@ -86,11 +88,8 @@ func scrapesOf(targets ...string) string {
 
 // pager records what an Alertmanager with the example configuration sends to its receiver of pages.
 type pager struct {
+	*recorder.Recorder
 	alertmanager string
-
-	mu    sync.Mutex
-	pages []page
-	chat  []string // These are the texts that the other receivers got.
 }
 
 // page is one alert in one notification.
@@ -101,36 +100,21 @@ type page struct {
 
 // startPager starts an Alertmanager that reports each change within a second, so that it hides no short interruption.
 func startPager(t *testing.T) *pager {
-	p := &pager{alertmanager: loopback(t)}
-	handler, err := monitoring.Receiver(p.receive)
-	must(t, err)
-	receiver := httptest.NewServer(handler)
-	t.Cleanup(receiver.Close)
-	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), 1.0/30)
-	must(t, err)
-	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), p.alertmanager, config)
-	must(t, err)
-	t.Cleanup(server.Stop)
+	p := &pager{recorder.Start(t), loopback(t)}
+	p.StartAlertmanager(t, p.alertmanager, 1.0/30)
 	return p
 }
 
-func (p *pager) receive(m monitoring.Message) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if m.Path != "/page" {
-		p.chat = append(p.chat, m.Text)
-		return
-	}
-	for _, a := range m.Alerts {
-		p.pages = append(p.pages, page{a, time.Now()})
-	}
-}
-
 // about returns the pages about a consumer group, oldest first.
-func (p *pager) about(group string) []page {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(p.pages), func(one page) bool { return one.Labels["consumergroup"] != group })
+func (p *pager) about(group string) (pages []page) {
+	for _, n := range p.To("/page") {
+		for _, a := range n.Alerts {
+			if a.Labels["consumergroup"] == group {
+				pages = append(pages, page{a, n.At})
+			}
+		}
+	}
+	return pages
 }
 
 // expect compares the statuses of the pages about a consumer group. The pages about the exporter have no group.
@@ -146,16 +130,19 @@ func (p *pager) expect(t *testing.T, group string, want ...string) {
 }
 
 // chatTexts returns what the other receivers got, oldest first.
-func (p *pager) chatTexts() []string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return slices.Clone(p.chat)
+func (p *pager) chatTexts() (texts []string) {
+	for _, n := range p.All() {
+		if n.Path != "/page" {
+			texts = append(texts, n.Text)
+		}
+	}
+	return texts
 }
 
 // await returns when the pager first heard that an alert about a group has a status.
 func (p *pager) await(t *testing.T, group, status string) (at time.Time) {
 	t.Helper()
-	eventually(t, func() error {
+	wait.NoError(t, patience, func() error {
 		for _, one := range p.about(group) {
 			if one.Status == status {
 				at = one.at
@@ -167,19 +154,8 @@ func (p *pager) await(t *testing.T, group, status string) (at time.Time) {
 	return at
 }
 
-// eventually waits until check returns nil, and otherwise ends the test with its last error.
-func eventually(t *testing.T, check func() error) {
-	t.Helper()
-	for end := time.Now().Add(3 * time.Minute); ; time.Sleep(250 * time.Millisecond) {
-		err := check()
-		if err == nil {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatal(err)
-		}
-	}
-}
+// patience bounds a wait for an alert or a notification.
+const patience = 4 * time.Minute
 
 // renderAt returns one form of the rules at a scale.
 func renderAt(t *testing.T, f form, scale float64) string {

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestARestartWithNewMessagesInterruptsNoAlert(t *testing.T) {
@@ -42,7 +43,7 @@ func restartWithNewMessages(t *testing.T, binary string, f form) {
 	before := everyVerdict("Old.", 3*time.Hour)
 	exporter.set(before...)
 	server := runPrometheus(t, binary, dir, address, withRules, gracePeriod)
-	eventually(t, func() error { return api.fires(t, before) })
+	wait.NoError(t, patience, func() error { return api.fires(t, before) })
 	pager.await(t, "page", "firing")
 	pager.await(t, "lost", "firing")
 	server.Stop()
@@ -57,8 +58,8 @@ func restartWithNewMessages(t *testing.T, binary string, f form) {
 
 	runPrometheus(t, binary, dir, address, withRules, gracePeriod)
 	api.awaitSeries(t, `kafka_retention:alert:min{message="New."} and ignoring (message) kafka_retention:alert:min{message="Old."}`)
-	eventually(t, func() error { return api.fires(t, after) })
-	eventually(t, func() error { return api.hasWaitedSince(t, "HalfUsed", stopped) })
+	wait.NoError(t, patience, func() error { return api.fires(t, after) })
+	wait.NoError(t, patience, func() error { return api.hasWaitedSince(t, "HalfUsed", stopped) })
 	for _, group := range []string{"page", "lost"} {
 		if pages := pager.about(group); len(pages) != 1 {
 			t.Errorf("the pager got %+v, want one page", pages)
@@ -69,7 +70,7 @@ func restartWithNewMessages(t *testing.T, binary string, f form) {
 // awaitSeries waits until a query has a result.
 func (r ruler) awaitSeries(t *testing.T, expr string) {
 	t.Helper()
-	eventually(t, func() error {
+	wait.NoError(t, patience, func() error {
 		var data struct{ Result []any }
 		must(t, r.get(t, "query?query="+url.QueryEscape(expr), &data))
 		if len(data.Result) == 0 {

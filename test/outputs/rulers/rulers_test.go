@@ -1,6 +1,7 @@
 package rulers
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"kafka-retention-exporter/test/fakebroker"
 	"kafka-retention-exporter/test/stack"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 const (
@@ -256,20 +258,15 @@ func incident(portable bool) expected {
 // await waits until all rulers fire exactly the expected alerts at the same time.
 func await(t *testing.T, subjects []subject, want func(form) expected) {
 	t.Helper()
-	for end := time.Now().Add(4 * time.Minute); ; time.Sleep(time.Second) {
-		var report strings.Builder
+	wait.NoError(t, patience, func() error {
+		var all []error
 		for _, s := range subjects {
 			for _, d := range s.differences(t, want(s.form)) {
-				fmt.Fprintf(&report, "\n%s: %s", s.name, d)
+				all = append(all, fmt.Errorf("%s: %s", s.name, d))
 			}
 		}
-		if report.Len() == 0 {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatal(report.String())
-		}
-	}
+		return errors.Join(all...)
+	})
 }
 
 // differences compares the ruler's alerts with want, which it consumes.

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/wait"
 )
 
 // second counts from the first record of a scenario.
@@ -148,11 +149,7 @@ func (s *stage) sleep(d second)               { time.Sleep(d.duration()) }
 // await ends the scenario unless a condition holds within patience.
 func (s *stage) await(what string, done func() bool) {
 	s.t.Helper()
-	for end := time.Now().Add(patience); !done(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(end) {
-			s.t.Fatalf("at %.0f s, still waiting until %s", s.now(), what)
-		}
-	}
+	wait.Until(s.t, patience, fmt.Sprintf("%s (from %.0f s on)", what, s.now()), done)
 }
 
 func (s *stage) wantText(what, text string, parts ...string) {

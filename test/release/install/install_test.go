@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestInstalledProgramForecasts(t *testing.T) {
@@ -111,11 +112,11 @@ func checkSupervised(t *testing.T, c stoppedGroup, binary string) {
 	child, err := strconv.Atoi(run(t, ".", "pgrep", "-P", strconv.Itoa(p.PID())))
 	must(t, err)
 	must(t, syscall.Kill(child, syscall.SIGKILL))
-	await(t, "the exit in the log", func() bool { return strings.Contains(p.Log(), "signal: killed") })
+	wait.Until(t, time.Minute, "the exit in the log", func() bool { return strings.Contains(p.Log(), "signal: killed") })
 	c.awaitForecast(t, p, "")
 
 	invalid := endtoend.Run(t, entrypoint, c.brokers, nil, "--misspelt")
-	await(t, "a restart after an invalid flag", func() bool { return strings.Count(invalid.Log(), "Exporter exited") >= 2 })
+	wait.Until(t, time.Minute, "a restart after an invalid flag", func() bool { return strings.Count(invalid.Log(), "Exporter exited") >= 2 })
 }
 
 // stoppedGroup is a real broker with a group that has unread records.
@@ -141,7 +142,7 @@ func startStoppedGroup(t *testing.T) stoppedGroup {
 func (c stoppedGroup) awaitForecast(t *testing.T, p *endtoend.Program, prefix string) {
 	t.Helper()
 	series := regexp.MustCompile(`(?m)^kafka_retention_group_stopped_loss_timestamp_seconds\{.*"billing".*\} (\S+)`)
-	await(t, "a loss time within a minute of "+c.expires.String(), func() bool {
+	wait.Until(t, time.Minute, "a loss time within a minute of "+c.expires.String(), func() bool {
 		page, _ := p.Get(prefix + "/metrics")
 		sample := series.FindSubmatch(page)
 		if sample == nil {
@@ -152,14 +153,5 @@ func (c stoppedGroup) awaitForecast(t *testing.T, p *endtoend.Program, prefix st
 	})
 	if status := p.Status(prefix + "/runbooks/KafkaRetentionGroupStopped.md"); status != http.StatusOK {
 		t.Errorf("runbook: status %d", status)
-	}
-}
-
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
 	}
 }

@@ -2,51 +2,31 @@ package kubernetes
 
 import (
 	"fmt"
-	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/recorder"
 )
 
 // page is an alert in a notification to the pager.
 type page struct{ cluster, group, alert, status string }
 
 // pager records what the pager of the example Alertmanager configuration gets.
-type pager struct {
-	mu    sync.Mutex
-	pages []page
-}
+type pager struct{ *recorder.Recorder }
 
 // startPager runs Alertmanager, and a Prometheus that scrapes the node's pods and has the release's rules.
 func startPager(t *testing.T, n *node) *pager {
-	p, began := &pager{}, time.Now()
-	handler, err := monitoring.Receiver(func(m monitoring.Message) {
-		if m.Path != "/page" {
-			return
-		}
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		for _, a := range m.Alerts {
-			got := page{a.Labels["kafka_cluster"], a.Labels["consumergroup"], a.Labels["alertname"], a.Status}
-			p.pages = append(p.pages, got)
-			t.Logf("after %.0f s, the pager gets %v", time.Since(began).Seconds(), got)
+	p, address := &pager{recorder.Start(t)}, freeAddress(t)
+	p.StartAlertmanager(t, address, 1)
+	t.Cleanup(func() {
+		for _, got := range p.To("/page") {
+			t.Logf("at %s, the pager got: %s", got.At.Format(time.TimeOnly), got.Title)
 		}
 	})
-	harness.Must(t, err)
-	receiver := httptest.NewServer(handler)
-	t.Cleanup(receiver.Close)
-
-	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), 1)
-	harness.Must(t, err)
-	address := freeAddress(t)
-	alertmanager, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), address, config)
-	harness.Must(t, err)
-	t.Cleanup(alertmanager.Stop)
 
 	dir := t.TempDir()
 	rules := output(t, n.kubectl(nil, "get", "prometheusrules", "--output=jsonpath={.items[0].spec}"))
@@ -64,9 +44,14 @@ alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}`, n.targetsFile
 // about returns the pages about a cluster, sorted by group. It leaves out a prediction that opens the incident of losing.
 // That group's retention leaves less than a poll interval for one, so it comes only in some runs.
 func (p *pager) about(cluster string) []page {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	pages := slices.DeleteFunc(slices.Clone(p.pages), func(one page) bool { return one.cluster != cluster })
+	var pages []page
+	for _, n := range p.To("/page") {
+		for _, a := range n.Alerts {
+			if a.Labels["kafka_cluster"] == cluster {
+				pages = append(pages, page{cluster, a.Labels["consumergroup"], a.Labels["alertname"], a.Status})
+			}
+		}
+	}
 	slices.SortStableFunc(pages, func(a, b page) int { return strings.Compare(a.group, b.group) })
 	prediction := page{cluster, losing, "KafkaRetentionLossPredicted", "firing"}
 	if len(pages) > 0 && pages[0] == prediction {

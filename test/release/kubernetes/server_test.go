@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/internal/releases"
 	kafkatest "kafka-retention-exporter/test/kafka"
@@ -63,10 +64,9 @@ func TestOnAPIServer(t *testing.T) {
 
 func startServer(t *testing.T) *server {
 	dir := t.TempDir()
-	s := &server{home: dir, exporter: filepath.Join(dir, "kafka-retention-exporter"), released: examplesOf(t, upgradedReleases()[0].Commit)}
-	build := exec.Command("go", "build", "-o", s.exporter, "kafka-retention-exporter")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // A pod has no shared libraries.
-	output(t, build)
+	exporter, err := build.Into(dir, build.Exporter, "CGO_ENABLED=0") // A pod has no shared libraries.
+	harness.Must(t, err)
+	s := &server{home: dir, exporter: exporter, released: examplesOf(t, upgradedReleases()[0].Commit)}
 
 	clients, peers := fmt.Sprintf("http://127.0.0.1:%d", kafkatest.FreePort(t)), fmt.Sprintf("http://127.0.0.1:%d", kafkatest.FreePort(t))
 	port, token := kafkatest.FreePort(t), rand.Text()

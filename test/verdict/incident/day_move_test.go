@@ -43,7 +43,7 @@ func podMoves(t *testing.T, p programs) {
 		t.Fatalf("the pager got this before the page threshold:\n%s\n%s", pages[0].Title, pages[0].Text)
 	}
 	page := d.expect(pager, d.began, due.Sub(d.began), stopped, "Its committed offsets may expire from")
-	lead := due.Sub(page.at)
+	lead := due.Sub(page.At)
 	t.Logf("the page came %.0f s before the offsets were due", lead.Seconds())
 	if halfThreshold := shortOffsetsRetention / 12; lead < halfThreshold {
 		t.Errorf("the page came %v before the offsets were due, want at least %v", lead, halfThreshold)

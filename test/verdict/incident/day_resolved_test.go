@@ -3,7 +3,6 @@ package incident
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -37,8 +36,8 @@ func (m *monitor) falseResolutions(ended endings) (found []string) {
 	for _, n := range m.all() {
 		for _, a := range n.Alerts.Resolved() {
 			end, isOver := ended[problemOf(a)]
-			if !isOver || n.at.Before(end) {
-				found = append(found, fmt.Sprintf("after %.0f s, %s got a resolved %v", n.at.Sub(m.began).Seconds(), n.Path, a.Labels))
+			if !isOver || n.At.Before(end) {
+				found = append(found, fmt.Sprintf("after %.0f s, %s got a resolved %v", n.At.Sub(m.began).Seconds(), n.Path, a.Labels))
 			}
 		}
 	}
@@ -55,18 +54,11 @@ func (m *monitor) wantTrueResolutions(ended endings) {
 // The first day takes too long to show that its check can fail, so this test sends it a warning through Alertmanager.
 func TestAFalseResolutionInChatIsNoticed(t *testing.T) {
 	tier.Run(t)
-	m := &monitor{t: t, began: time.Now()}
-	receiver := httptest.NewServer(http.HandlerFunc(m.receive))
-	t.Cleanup(receiver.Close)
-	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), 0) // Every wait takes a second.
-	harness.Must(t, err)
-	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), freeAddress(t), withChatWebhooks(t, config))
-	harness.Must(t, err)
-	t.Cleanup(server.Stop)
+	m, alertmanager := startAlertmanager(t, timing{}) // Every wait takes a second.
 	post := func(ends time.Time) {
 		const alert = `[{"labels": {"alertname": "KafkaRetentionHalfUsed", "severity": "warning", "consumergroup": %q}, "startsAt": %q, "endsAt": %q}]`
 		body := fmt.Sprintf(alert, slow, m.began.Format(time.RFC3339Nano), ends.Format(time.RFC3339Nano))
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, server.URL+"/api/v2/alerts", strings.NewReader(body))
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+alertmanager+"/api/v2/alerts", strings.NewReader(body))
 		harness.Must(t, err)
 		request.Header.Set("Content-Type", "application/json")
 		response, err := http.DefaultClient.Do(request)
@@ -88,7 +80,7 @@ func TestAFalseResolutionInChatIsNoticed(t *testing.T) {
 		want  int
 	}{
 		"cured before":           {endings{{group: slow}: cured}, 0},
-		"cured afterwards":       {endings{{group: slow}: n.at.Add(time.Second)}, 1},
+		"cured afterwards":       {endings{{group: slow}: n.At.Add(time.Second)}, 1},
 		"another group is cured": {endings{{group: stopped}: cured}, 1},
 	} {
 		if got := m.falseResolutions(test.ended); len(got) != test.want {

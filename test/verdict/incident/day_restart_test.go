@@ -86,8 +86,8 @@ func exportersRestart(t *testing.T, p programs) {
 	d.compareUntil(outageBegins)
 	d.expect(chat, d.began, 14*time.Minute, slow)
 	stalledPage := d.expect(pager, d.began, outageBegins, stalled, stalled+" has stalled")
-	if first := d.sent(pager)[0]; first.at.Before(d.began.Add(stallPages)) {
-		t.Errorf("%v before the page of the stalled group, the pager got:\n%s\n%s", stalledPage.at.Sub(first.at), first.Title, first.Text)
+	if first := d.sent(pager)[0]; first.At.Before(d.began.Add(stallPages)) {
+		t.Errorf("%v before the page of the stalled group, the pager got:\n%s\n%s", stalledPage.At.Sub(first.At), first.Title, first.Text)
 	}
 	uncured := map[string]string{billing: "critical", stalled: "critical", slow: "warning"}
 	d.wantSeverities(uncured)
@@ -226,7 +226,7 @@ func (d *restartDay) wantExporterDown(status string, since time.Time, limit time
 	n := d.await(pager, exporterDown+" is "+status, func(n notification) bool {
 		return slices.ContainsFunc(n.Alerts, func(a monitoring.Alert) bool { return a.Labels["alertname"] == exporterDown && a.Status == status })
 	})
-	after := n.at.Sub(since)
+	after := n.At.Sub(since)
 	d.t.Logf("%s was %s after %.0f s, of at most %v", exporterDown, status, after.Seconds(), limit)
 	if after < 0 || after > limit {
 		d.t.Errorf("%s was %s after %v, want at most %v", exporterDown, status, after, limit)

@@ -76,12 +76,12 @@ func surgeAfterABurst(t *testing.T, p programs) {
 
 	lost := events.awaitLoss(overtaken)
 	t.Logf("the first unread record was deleted %.0f s after the surge began", lost.Sub(surged).Seconds())
-	pages := slices.DeleteFunc(m.sent(pager), func(n notification) bool { return n.at.After(lost) })
+	pages := slices.DeleteFunc(m.sent(pager), func(n notification) bool { return n.At.After(lost) })
 	if len(pages) == 0 {
 		t.Fatal("the surge did not page before the loss")
 	}
 	pages[0].wantSaying(t, overtaken, "will lose records of events")
-	lead := lost.Sub(pages[0].at)
+	lead := lost.Sub(pages[0].At)
 	t.Logf("the page of the surge had a lead of %.0f s", lead.Seconds())
 	if lead < leastLead {
 		t.Errorf("the page came %v before the loss, want at least %v", lead, leastLead)

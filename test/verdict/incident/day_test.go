@@ -82,7 +82,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	}
 
 	lossResolved := d.expect(pager, resumed, 24*time.Minute, losing, "resolved: ")
-	skipped := d.expect(chat, lossResolved.at, 11*time.Minute, losing, "can still be read")
+	skipped := d.expect(chat, lossResolved.At, 11*time.Minute, losing, "can still be read")
 	leave()
 	d.run(skipped.commandFor(t, "--entity-name shipments"))
 	ended[problem{group: losing, skipped: true}] = time.Now()
@@ -140,14 +140,14 @@ func (d *firstDay) expect(receiver string, since time.Time, limit time.Duration,
 	d.t.Helper()
 	matches := func(n notification) bool {
 		whole := n.whole()
-		return !n.at.Before(since) && strings.Contains(whole, group) && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(whole, text) })
+		return !n.At.Before(since) && strings.Contains(whole, group) && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(whole, text) })
 	}
 	for ; ; time.Sleep(time.Second) {
 		all := d.sent(receiver)
 		i := slices.IndexFunc(all, matches)
 		switch {
-		case i >= 0 && all[i].at.Sub(since) <= limit:
-			d.t.Logf("%s got %q about %s after %.0f s, of at most %v", receiver, texts, group, all[i].at.Sub(since).Seconds(), limit)
+		case i >= 0 && all[i].At.Sub(since) <= limit:
+			d.t.Logf("%s got %q about %s after %.0f s, of at most %v", receiver, texts, group, all[i].At.Sub(since).Seconds(), limit)
 			return all[i]
 		case time.Since(since) > limit:
 			d.t.Fatalf("%s did not get %q about %s within %v", receiver, texts, group, limit)
@@ -205,7 +205,7 @@ func (d *firstDay) wantQuiet(settled time.Time) {
 		}
 	}
 	for _, n := range slices.Concat(d.sent(pager), d.sent(chat)) {
-		if healthyGroup.MatchString(n.whole()) || n.at.After(settled) && curedGroup.MatchString(n.whole()) {
+		if healthyGroup.MatchString(n.whole()) || n.At.After(settled) && curedGroup.MatchString(n.whole()) {
 			d.t.Errorf("%s got:\n%s", n.Path, n.whole())
 		}
 		for _, a := range n.Alerts {

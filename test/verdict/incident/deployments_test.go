@@ -253,8 +253,8 @@ func (v *victim) awaitPage(text string) {
 func (v *victim) wantNoFurtherPage() {
 	v.t.Helper()
 	pages := v.pages()
-	if last := pages[len(pages)-1]; last.at.After(v.page.at) {
-		v.t.Errorf("%v after its page, the pager got:\n%s", last.at.Sub(v.page.at), last.whole())
+	if last := pages[len(pages)-1]; last.At.After(v.page.At) {
+		v.t.Errorf("%v after its page, the pager got:\n%s", last.At.Sub(v.page.At), last.whole())
 	}
 }
 

@@ -126,7 +126,7 @@ func fortyGroupsLag(in *incident) {
 		in.t.Errorf("the message warns of %d groups, want %d", len(warned), groups)
 	}
 	message.wantSaying(in.t, "forty-00 has stopped", fmt.Sprintf("%d alerts about", len(alerts)), fmt.Sprintf("Alerts not shown: %d.", len(alerts)-20))
-	harness.SleepUntil(message.at.Add(settled))
+	harness.SleepUntil(message.At.Add(settled))
 	if messages, pages := len(m.sent(chat)), len(m.sent(pager)); messages != 1 || pages != 0 {
 		in.t.Errorf("%d chat messages and %d pages, want one message", messages, pages)
 	}

@@ -1,16 +1,10 @@
 package incident
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -18,7 +12,7 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/recorder"
 	"kafka-retention-exporter/test/stack"
 )
 
@@ -47,16 +41,10 @@ type monitor struct {
 	address    string // Prometheus scrapes the exporter here.
 	prometheus *stack.Prometheus
 	began      time.Time
-
-	mu       sync.Mutex
-	received []notification
+	received   *recorder.Recorder
 }
 
-type notification struct {
-	monitoring.Message
-	groupKey string // of the Alertmanager group; only webhooks have one
-	at       time.Time
-}
+type notification recorder.Notification
 
 // timing is the speed of a monitor.
 type timing struct {
@@ -76,17 +64,10 @@ func startMonitor(t *testing.T, binary string, brokers []string, speed timing, f
 
 // startAlertmanager returns a monitor that has neither an exporter nor Prometheus yet, and the address of its Alertmanager.
 func startAlertmanager(t *testing.T, speed timing) (m *monitor, alertmanager string) {
-	m = &monitor{t: t, began: time.Now()}
-	receiver := httptest.NewServer(http.HandlerFunc(m.receive))
-	t.Cleanup(receiver.Close)
+	m = &monitor{t: t, began: time.Now(), received: recorder.Start(t)}
 	t.Cleanup(m.logNotifications)
-
-	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), speed.scale)
-	harness.Must(t, err)
 	alertmanager = freeAddress(t)
-	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), alertmanager, withChatWebhooks(t, config))
-	harness.Must(t, err)
-	t.Cleanup(server.Stop)
+	m.received.StartAlertmanager(t, alertmanager, speed.scale, func(config string) string { return withChatWebhooks(t, config) })
 	return m, alertmanager
 }
 
@@ -110,43 +91,21 @@ func withChatWebhooks(t *testing.T, config string) string {
 
 func freeAddress(t *testing.T) string { return fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)) }
 
-func (m *monitor) receive(w http.ResponseWriter, r *http.Request) {
-	var webhook struct{ GroupKey string }
-	body, err := io.ReadAll(r.Body)
-	if err == nil {
-		err = json.Unmarshal(body, &webhook)
-	}
-	if err != nil {
-		m.t.Errorf("read a notification: %v", err)
-		return
-	}
-	render, err := monitoring.Receiver(func(message monitoring.Message) {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.received = append(m.received, notification{message, webhook.GroupKey, time.Now()})
-	})
-	if err != nil {
-		m.t.Error(err)
-		return
-	}
-	r.Body = io.NopCloser(bytes.NewReader(body))
-	render.ServeHTTP(w, r)
-}
-
 // logNotifications logs each notification whole. That of a webhook is rendered with the example template.
 func (m *monitor) logNotifications() {
 	read := slices.DeleteFunc(m.all(), func(n notification) bool { return strings.HasSuffix(n.Path, asWebhook) })
 	for i, n := range read {
 		m.t.Logf("notification %d of %d, to %s at %s, after %.0f s:\n%s\n%s",
-			i+1, len(read), n.Path, n.at.UTC().Format(time.TimeOnly), n.at.Sub(m.began).Seconds(), n.Title, n.Text)
+			i+1, len(read), n.Path, n.At.UTC().Format(time.TimeOnly), n.At.Sub(m.began).Seconds(), n.Title, n.Text)
 	}
 }
 
 // all returns the notifications to every receiver.
-func (m *monitor) all() []notification {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return slices.Clone(m.received)
+func (m *monitor) all() (all []notification) {
+	for _, n := range m.received.All() {
+		all = append(all, notification(n))
+	}
+	return all
 }
 
 // sent returns the notifications to one receiver.
@@ -187,7 +146,7 @@ func (m *monitor) wantOneIncident() {
 	m.t.Helper()
 	groups := map[string]bool{}
 	for _, n := range m.sent(pager) {
-		groups[n.groupKey] = true
+		groups[n.GroupKey] = true
 	}
 	if len(groups) != 1 || groups[""] {
 		m.t.Errorf("the pages belong to the Alertmanager groups %v, want one", groups)

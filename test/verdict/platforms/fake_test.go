@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/wait"
 )
 
 // fakeCluster has a replicated topic with a day of retention and a record per hour. Without members, the
@@ -74,10 +75,8 @@ func (e exporter) get(path string) string {
 
 func (e exporter) await(path, text string) {
 	e.t.Helper()
-	for end := time.Now().Add(time.Minute); !strings.Contains(e.get(path), text); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			e.t.Fatalf("no %s in %s:\n%s", text, path, e.get(path))
-		}
+	if !wait.Holds(time.Minute, func() bool { return strings.Contains(e.get(path), text) }) {
+		e.t.Fatalf("no %s in %s:\n%s", text, path, e.get(path))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestOnRealBrokers(t *testing.T) {
@@ -49,7 +50,7 @@ func testDefaults(t *testing.T, k *cluster) {
 	defer func() { t.Logf("last read: %+v", got) }()
 	await := func(what string, ages, sizes [3]int64, overridden bool) {
 		t.Helper()
-		eventually(t, what, func() bool {
+		wait.Until(t, time.Minute, what, func() bool {
 			got = c.Describe(ctx, orders)["orders"].Replicas
 			for i := range 3 {
 				for key, inherited := range map[topicconfig.Key]int64{topicconfig.RetentionMs: ages[i], topicconfig.RetentionBytes: sizes[i]} {

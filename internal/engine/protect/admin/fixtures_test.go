@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/wait"
 )
 
 // cluster is a fake or a real one. Each test names its own state topic.
@@ -121,23 +122,13 @@ func within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-// eventually waits for brokers, which apply changes and write markers after they respond.
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 func equal(got map[string][]byte, want map[string]string) bool {
 	return maps.EqualFunc(got, want, func(a []byte, b string) bool { return string(a) == b })
 }
 
 func awaitLoad(t *testing.T, c *Client, want map[string]string) {
 	t.Helper()
-	eventually(t, "the committed values", func() bool {
+	wait.Until(t, time.Minute, "the committed values", func() bool {
 		got, err := c.Load(within(t, time.Minute))
 		return err == nil && equal(got, want)
 	})

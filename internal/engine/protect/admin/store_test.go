@@ -19,6 +19,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/wait"
 )
 
 // storeTests run on a fake cluster and on a real one, each with an empty state topic.
@@ -144,7 +145,7 @@ func testOtherWriter(t *testing.T, k *cluster, state string) {
 	must(t, other.BeginTransaction())
 	must(t, other.ProduceSync(ctx, &kgo.Record{Topic: state, Key: []byte("x"), Value: []byte("aborted")}).FirstErr())
 	must(t, c.Commit(ctx, one("a", "1")))
-	eventually(t, "Acquire to name the open transaction", func() bool {
+	wait.Until(t, time.Minute, "Acquire to name the open transaction", func() bool {
 		got, err := c.Acquire(within(t, 400*time.Millisecond))
 		if err == nil {
 			t.Fatalf("acquired %q", got)
