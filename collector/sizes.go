@@ -57,8 +57,12 @@ func (sr *sizeReader) plan(p *poll, schedule *model.Attention) sizePlan {
 	if plan.all {
 		sr.readAt = time.Now()
 	}
+	paused := map[model.BrokerID]bool{}
+	for id := range p.brokers {
+		paused[id] = sr.dirsPaused(id)
+	}
 	for _, part := range sr.topology.parts.All() {
-		if !p.online(part) || sr.dirsPaused(part.Leader) {
+		if !p.online(part) || paused[part.Leader] {
 			continue
 		}
 		at, sized := part.Size.At()

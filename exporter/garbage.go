@@ -10,7 +10,7 @@ const (
 	leastGCPercent = 40
 	// gcHeadroom is the number of bytes by which a small heap may grow. A calm poll of 10,000 pairs allocates less, and so
 	// needs no collection but the one that follows it.
-	gcHeadroom = 28 << 20
+	gcHeadroom = 34 << 20
 )
 
 // collectGarbage runs between polls. During a poll two snapshots are alive, which would raise the heap goal.

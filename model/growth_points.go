@@ -38,6 +38,10 @@ func (g *Growth) firstAbove(value int64) int {
 
 // firstAtLeast returns the index of the first point that is not less than value, or the length.
 func (g *Growth) firstAtLeast(value int64) int {
+	// The offset of a group that keeps up has arrived since the previous sample.
+	if last := g.len() - 1; last > 0 && g.point(last-1).value < value && value <= g.point(last).value {
+		return last
+	}
 	return sort.Search(g.len(), func(i int) bool { return g.point(i).value >= value })
 }
 

@@ -38,7 +38,16 @@ type index struct {
 // partitionOrder maps between partition keys and their positions in index.sorted. Reports share it, so it is immutable.
 type partitionOrder struct {
 	keys  []model.PartitionKey
-	ranks map[model.PartitionKey]int32
+	first map[string]int32 // first has the position of each topic's first key.
+}
+
+// rank returns the position of a key. It searches only on a topic of which some partitions are not watched.
+func (o *partitionOrder) rank(key model.PartitionKey) (_ int32, found bool) {
+	if i := o.first[key.Topic] + key.Partition; 0 <= i && int(i) < len(o.keys) && o.keys[i] == key {
+		return i, true
+	}
+	i, found := slices.BinarySearchFunc(o.keys, key, model.PartitionKey.Compare)
+	return int32(i), found
 }
 
 // order returns the mapping between partition keys and their positions (ranks) in x.sorted. It is cached until the set
@@ -49,11 +58,11 @@ func (x *index) order() *partitionOrder {
 	}
 	order := &partitionOrder{
 		keys:  make([]model.PartitionKey, len(x.sorted)),
-		ranks: make(map[model.PartitionKey]int32, len(x.sorted)),
+		first: map[string]int32{},
 	}
-	for rank, part := range x.sorted {
+	for rank, part := range slices.Backward(x.sorted) {
 		order.keys[rank] = part.key
-		order.ranks[part.key] = int32(rank)
+		order.first[part.key.Topic] = int32(rank)
 	}
 	x.keys = order
 	return order

@@ -114,7 +114,7 @@ func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
 	if r.packed == nil {
 		return r.Partitions[key].WriteRate
 	}
-	if rank, ok := r.packed.partitions.ranks[key]; ok {
+	if rank, ok := r.packed.partitions.rank(key); ok {
 		rate = r.packed.writeRate(rank)
 	}
 	return rate
@@ -126,7 +126,7 @@ func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
 		o, ok = r.Partitions[key]
 		return o, ok
 	}
-	rank, ok := r.packed.partitions.ranks[key]
+	rank, ok := r.packed.partitions.rank(key)
 	if ok {
 		o = r.packed.outlook(rank)
 	}

@@ -3,7 +3,6 @@ package scale
 import (
 	"os"
 	"path/filepath"
-	"sync"
 	"testing"
 	"time"
 
@@ -30,19 +29,11 @@ func BenchmarkLosses(b *testing.B) {
 		{cluster{layout: hourlySegments, workload: expiring, topics: 1, readers: 65_000}, job{Polls: 10, Interval: 6 * time.Hour}, 65_000, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
-			run := func(binary string) result {
+			release, present := sideBySide(b, released, w.cluster, func() job {
 				j := w.job
-				j.Detail, j.binary, j.StateFile = exporter.Summary, binary, filepath.Join(b.TempDir(), "state")
-				return measureJob(b, w.cluster, j)
-			}
-			var present, release result
-			var both sync.WaitGroup
-			both.Go(func() { present = run("") })
-			both.Go(func() { release = run(released) })
-			both.Wait()
-			if b.Failed() {
-				return
-			}
+				j.Detail, j.StateFile = exporter.Summary, filepath.Join(b.TempDir(), "state")
+				return j
+			})
 			b.Logf("\nrelease %+v\npresent %+v\nits first half %+v", release, present, *present.Half)
 			if present.PairsWithLoss != w.pairs {
 				b.Errorf("%d pairs have a range, want %d", present.PairsWithLoss, w.pairs)

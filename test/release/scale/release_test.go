@@ -4,6 +4,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 
 	"kafka-retention-exporter/exporter"
@@ -45,8 +46,7 @@ func BenchmarkCalmPoll(b *testing.B) {
 	c := cluster{layout: defaultConfigs, workload: calm, topics: 1000, readers: 1, onset: 300}
 	var cpu, peak []float64
 	for range runs {
-		release := measureJob(b, c, job{Polls: 40, Detail: exporter.Summary, binary: released})
-		present := measure(b, c, 40, exporter.Summary)
+		release, present := sideBySide(b, released, c, func() job { return job{Polls: 40, Detail: exporter.Summary} })
 		b.Logf("\nrelease %+v\npresent %+v", release, present)
 		cpu, peak = append(cpu, present.CPUMillis/release.CPUMillis), append(peak, present.PeakMB/release.PeakMB)
 	}
@@ -55,6 +55,20 @@ func BenchmarkCalmPoll(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	reportRatio(b, "cpu-ratio", cpu[runs/2], 1.1)
 	reportRatio(b, "peak-ratio", peak[runs/2], 1.1)
+}
+
+// sideBySide runs the released binary and the present one at the same time, so that a change of the machine's speed affects both.
+func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (release, present result) {
+	ofRelease, ofPresent := newJob(), newJob()
+	ofRelease.binary = released
+	var both sync.WaitGroup
+	both.Go(func() { release = measureJob(b, c, ofRelease) })
+	both.Go(func() { present = measureJob(b, c, ofPresent) })
+	both.Wait()
+	if b.Failed() {
+		b.FailNow()
+	}
+	return release, present
 }
 
 // buildOnRelease compiles this package's tests with the product code of the latest release.
