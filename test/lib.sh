@@ -33,6 +33,27 @@ step() {
 	printf '%-58s %8d  %s\n' "$name" $((SECONDS - start)) "$result" >>"$table"
 }
 
+# recorded_step NAME COMMAND...: a step whose result is added to the file $results, with the commit. A step that has a
+# result for this commit is not run again, whether it passed or failed. One that was interrupted has none.
+recorded_step() {
+	local commit earlier
+	commit=$(git rev-parse HEAD)
+	earlier=$(grep -s "^$commit $1 " "$results")
+	if [ -n "$earlier" ]; then
+		printf '%s\n' "${earlier#* }" >>"$table"
+		return
+	fi
+	trap 'exit 130' INT TERM # Otherwise go test would turn Ctrl-C into a failure.
+	step "$@"
+	if [ "$(git rev-parse HEAD)" != "$commit" ] || ! committed; then
+		echo "the tree has changed during the step $1" >&2
+		exit 1
+	fi
+	printf '%s %s\n' "$commit" "$(tail -n 1 "$table")" >>"$results"
+}
+
+committed() { [ -z "$(git status --porcelain)" ]; }
+
 # in_background COMMAND...: runs steps that only compute at the lowest priority, so that they use the time in which the
 # next steps wait. await_background must follow.
 in_background() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -23,8 +24,8 @@ func TestPlantedFaultsFailTheRun(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("testdata/planted")); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", filepath.Join(dir, ".cache/bin/summary"), ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	if _, err := build.Into(filepath.Join(dir, ".cache/bin"), build.Exporter+"/test/summary"); err != nil {
+		t.Fatal(err)
 	}
 	for _, c := range []struct{ name, command, want string }{
 		{"no fault", "plain_tests -run Passes .", "2 passed, 0 failed, 0 skipped"},
@@ -51,5 +52,30 @@ func TestPlantedFaultsFailTheRun(t *testing.T) {
 				t.Errorf("want %q and a matching exit code; got error %v after\n%s", c.want, err, out)
 			}
 		})
+	}
+}
+
+// Each case goes on with the results of those before it.
+func TestARecordedRunGoesOnWhereItStopped(t *testing.T) {
+	tier.Uncached()
+	lib, err := filepath.Abs("../lib.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const commit = "git -c user.name=test -c user.email=test@example.com commit --quiet --allow-empty --message=next; "
+	dir := t.TempDir()
+	for _, c := range []struct{ name, script, want string }{
+		{"interrupted", "git init --quiet; echo .cache >.git/info/exclude; " + commit + "recorded_step a true; recorded_step b kill $$", "== b"},
+		{"resumed", "recorded_step a false; recorded_step b false", "1 passed, 1 failed, 0 skipped"},
+		{"a failure stays", "recorded_step a true; recorded_step b true", "1 passed, 1 failed, 0 skipped"},
+		{"new commit", commit + "recorded_step a true; recorded_step b true", "2 passed, 0 failed, 0 skipped"},
+		{"changed tree", "recorded_step c touch new", "the tree has changed during the step c"},
+	} {
+		run := exec.CommandContext(t.Context(), "bash", "-c", `. "$0"; results=.cache/results; `+c.script+"; finish", lib)
+		run.Dir = dir
+		out, err := run.CombinedOutput()
+		if !strings.HasSuffix(string(out), c.want+"\n") || (err == nil) != strings.Contains(c.want, " 0 failed") {
+			t.Errorf("%s: want %q and a matching exit code; got error %v after\n%s", c.name, c.want, err, out)
+		}
 	}
 }
