@@ -102,7 +102,7 @@ func TestFailedTrialKeepsItsFiguresAndTheNextRuns(t *testing.T) {
 	if err := measureAll(t.Context(), chosen, workspace{kept: "kept", out: &out}, true); !errors.Is(err, failure) {
 		t.Errorf("error %v", err)
 	}
-	want := `| Exporter peak memory, calm | 100 MB | 60 MB | 0.600 | 1.05 | met |
+	want := `| Exporter peak memory, calm | 100 MB | 60 MB | 0.600 | 1.1 | met |
 | Exporter CPU per poll and scrape, calm | 200 ms | 240 ms | 1.200 | 1.1 | missed |
 | Broker CPU per poll, calm | 100 ms | 100 ms | 1.000 | 1.1 | met |
 | Exporter peak memory, 65,000 idle groups | 1,600 MB | 400 MB | 0.250 | 1.05 | met |
@@ -204,14 +204,14 @@ func TestRuleTimeExcludesPauses(t *testing.T) {
 
 func TestTrafficCountsLookupsApart(t *testing.T) {
 	var got traffic
-	for version, timestamp := range map[int16]int64{4: 0, 7: 1e12, 8: -1} {
+	for version, timestamp := range map[int16]int64{4: 0, 5: time.Now().UnixMilli(), 7: 1e12, 8: -1} {
 		request := listOffsets([]kadm.TopicDetail{{Topic: "a"}}, timestamp)
 		request.SetVersion(version)
 		one, err := trafficOf(kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, request, 1)[4:])
 		must(t, err)
 		got.add(one)
 	}
-	if want := (traffic{Requests: map[string]int{"ListOffsets": 3}, Lookups: 20, Offsets: 10}); !reflect.DeepEqual(got, want) {
+	if want := (traffic{Requests: map[string]int{"ListOffsets": 4}, Lookups: 30, OfOldest: 10, OfRecent: 10, Offsets: 10}); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 }

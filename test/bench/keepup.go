@@ -4,40 +4,32 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"time"
 
 	"kafka-retention-exporter/test/docs"
 )
 
-// cheapestRun is the number of polls in a row whose least mean stands for the cost of a poll without lookups.
-const cheapestRun = 6
+// keepUpScene is a busy cluster on which no group is near a threshold.
+type keepUpScene struct {
+	name         string
+	topicConfigs map[string]*string
+	hasSlow      bool // One group in ten reads half of what is written.
+}
 
-// keepUpComparison is the cost of the first polls on topics with a day's retention, while all groups keep up.
+var keepUpScenes = [...]keepUpScene{
+	{name: "day", topicConfigs: map[string]*string{"retention.ms": new("86400000")}},
+	{name: "week", hasSlow: true},
+}
+
+// keepUpComparison is the cost of the polls in one scene.
 type keepUpComparison struct {
 	Day, Machine     string
-	Size             size
-	Release, Summary firstPolls
+	Release, Summary keepUpCost
 }
 
-type firstPolls struct {
-	Total    phaseCost
-	BrokerMs []float64 // of each poll
-}
+type keepUpCost struct{ Startup, Calm phaseCost }
 
-func (p *firstPolls) cheapestMs() float64 {
-	least, sum := math.Inf(1), 0.0
-	for i, ms := range p.BrokerMs {
-		sum += ms
-		if first := i + 1 - cheapestRun; first >= 0 {
-			least = min(least, sum/cheapestRun)
-			sum -= p.BrokerMs[first]
-		}
-	}
-	return least
-}
-
-func compareKeepUp(ctx context.Context, s scenario, w workspace, r *keepUpComparison) error {
+func compareKeepUp(ctx context.Context, s scenario, scene keepUpScene, w workspace, r *keepUpComparison) error {
 	v, err := w.versions()
 	if err != nil {
 		return err
@@ -46,12 +38,19 @@ func compareKeepUp(ctx context.Context, s scenario, w workspace, r *keepUpCompar
 	for _, c := range both {
 		c.flags = []string{summaryFlag}
 	}
-	*r = keepUpComparison{Day: today(), Machine: machine(), Size: s.size}
-	s.topicConfigs = map[string]*string{"retention.ms": new("86400000")}
+	*r = keepUpComparison{Day: today(), Machine: machine()}
+	s.topicConfigs = scene.topicConfigs
 	s.lag = func(int) int64 { return recordsPerWrite }
 	err = onBroker(ctx, s, w, both, func(ctx context.Context, s scenario, slots *schedule) error {
-		for round := range s.keepUpPolls {
-			if err := r.measureRound(ctx, slots, slots.start.Add(time.Duration(round)*s.interval)); err != nil {
+		if scene.hasSlow {
+			slots.load.slowDown()
+		}
+		costs := [slotsPerInterval]*phaseCost{&r.Release.Startup, &r.Summary.Startup}
+		for round := range firstLookupPolls + s.keepUpPolls {
+			if round == firstLookupPolls {
+				costs = [slotsPerInterval]*phaseCost{&r.Release.Calm, &r.Summary.Calm}
+			}
+			if err := measureRound(ctx, slots, slots.start.Add(time.Duration(round)*s.interval), costs); err != nil {
 				return fmt.Errorf("poll %d: %w", round+1, err)
 			}
 		}
@@ -59,15 +58,18 @@ func compareKeepUp(ctx context.Context, s scenario, w workspace, r *keepUpCompar
 		current, err := scrapeOf(ctx, both[1].exporter)
 		return errors.Join(releaseErr, err, checkForecasts(current, s.groupTopics()), checkReleasedSeries(release, current))
 	})
-	fmt.Fprintf(w.out, "release: %s\nworking tree: %s\n", r.Release.figures(), r.Summary.figures())
+	fmt.Fprint(w.out, keepUpTable(append(r.Release.rows("release"), r.Summary.rows("working tree")...)))
 	return err
 }
 
-// measureRound runs one poll interval. Each slot has a write, and the first two have a poll.
-func (r *keepUpComparison) measureRound(ctx context.Context, s *schedule, start time.Time) error {
-	for i, polls := range [slotsPerInterval]*firstPolls{&r.Release, &r.Summary} {
+// firstLookupPolls is the number of polls in which a new exporter dates the start and the end of every log.
+const firstLookupPolls = 2
+
+// measureRound runs one poll interval. Each slot has a write, and those with a cost to add to have a poll.
+func measureRound(ctx context.Context, s *schedule, start time.Time, costs [slotsPerInterval]*phaseCost) error {
+	for i, total := range costs {
 		at := start.Add(time.Duration(i) * s.slot)
-		if err := s.alone(ctx, at, func() error { return s.load.write(ctx, time.Now()) }); err != nil || polls == nil {
+		if err := s.alone(ctx, at, func() error { return s.load.write(ctx, time.Now()) }); err != nil || total == nil {
 			return err
 		}
 		if err := sleep(ctx, time.Until(at.Add(s.slot/2))); err != nil {
@@ -80,18 +82,39 @@ func (r *keepUpComparison) measureRound(ctx context.Context, s *schedule, start 
 		if cost.stray > 0 {
 			return errors.New("requests preceded its measurement; the machine is too busy")
 		}
-		polls.Total.add(cost)
-		polls.BrokerMs = append(polls.BrokerMs, math.Round(milliseconds(cost.broker)))
-		fmt.Fprintf(s.out, "%2d %-7s %v\n", polls.Total.Polls, s.contenders[i].name, cost)
+		total.add(cost)
+		fmt.Fprintf(s.out, "%2d %-7s %v\n", total.Polls, s.contenders[i].name, cost)
 	}
 	return nil
 }
 
-func (p *firstPolls) figures() []string {
-	return []string{number(p.Total.brokerPerPoll()) + " ms", number(p.cheapestMs()) + " ms", number(p.Total.lookupsPerPoll())}
+func (c *keepUpCost) rows(name string) [][]string {
+	row := func(which string, p *phaseCost) []string {
+		t := p.Traffic
+		return []string{
+			name, fmt.Sprint(which, " ", p.Polls), number(p.brokerPerPoll()) + " ms",
+			number(float64(t.OfOldest)), number(float64(t.OfRecent)), number(float64(t.Lookups - t.OfOldest - t.OfRecent)),
+		}
+	}
+	return [][]string{row("the first", &c.Startup), row("the next", &c.Calm)}
 }
 
-func (r *keepUpComparison) text() string {
-	return fmt.Sprintf("Measured on %s with %s: the first %d polls of %s pairs.\n\n", r.Day, r.Machine, r.Summary.Total.Polls, number(float64(r.Size.pairs()))) +
-		docs.Table([]string{"Broker CPU per poll", "In the cheapest six polls in a row", "Timestamp lookups per poll"}, [][]string{r.Summary.figures()})
+func keepUpTable(rows [][]string) string {
+	return docs.Table([]string{"Scene", "Polls", "Broker CPU per poll", "Lookups of the oldest record", "Of recent records", "Of past traffic"}, rows)
+}
+
+// keepUpText returns "" unless a scene was measured.
+func (r *results) keepUpText() string {
+	var heading string
+	var rows [][]string
+	for i := range r.KeepUp {
+		if scene := &r.KeepUp[i]; scene.Summary.Calm.Polls > 0 {
+			heading = fmt.Sprintf("Measured on %s with %s.\n\n", scene.Day, scene.Machine)
+			rows = append(rows, scene.Summary.rows(keepUpScenes[i].name)...)
+		}
+	}
+	if rows == nil {
+		return ""
+	}
+	return heading + keepUpTable(rows)
 }

@@ -126,6 +126,17 @@ func (l *load) write(ctx context.Context, at time.Time) error {
 	return l.advance(ctx, slices.Repeat([]time.Time{at}, recordsPerWrite))
 }
 
+// slowDown makes one group in ten read half of what is written from now on. The others keep up.
+func (l *load) slowDown() {
+	from := l.end
+	l.lag = func(group int) int64 {
+		if group%10 != 0 {
+			return recordsPerWrite
+		}
+		return recordsPerWrite + (l.end-from)/2
+	}
+}
+
 // startIncident moves every group back to records that are 5 to 5.5 days old. They keep reading at
 // the produce rate.
 func (l *load) startIncident() {

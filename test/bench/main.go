@@ -42,11 +42,14 @@ type trial struct {
 }
 
 func brokerTrials(busy scenario, idle idleScenario, protect protectScenario) []trial {
+	keepUp := func(i int) trial {
+		return trial{"keep-up " + keepUpScenes[i].name, func(ctx context.Context, w workspace, r *results) error {
+			return compareKeepUp(ctx, busy, keepUpScenes[i], w, &r.KeepUp[i])
+		}}
+	}
 	return []trial{
 		{"kafka " + busy.String(), func(ctx context.Context, w workspace, r *results) error { return compare(ctx, busy, w, &r.Cluster) }},
-		{"keep-up " + busy.String(), func(ctx context.Context, w workspace, r *results) error {
-			return compareKeepUp(ctx, busy, w, &r.KeepUp)
-		}},
+		keepUp(0), keepUp(1),
 		{fmt.Sprint("idle ", idle.groups), func(ctx context.Context, w workspace, r *results) error { return compareIdle(ctx, idle, w, &r.Idle) }},
 		{"protect " + protect.String(), func(ctx context.Context, w workspace, r *results) error {
 			return compareProtect(ctx, protect, w, &r.Protect)

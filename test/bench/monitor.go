@@ -47,15 +47,20 @@ func (m *monitor) evaluatedIncident() bool {
 // measure records what the server pays, from the evaluations after since, and returns its rules.
 func (m *monitor) measure(ctx context.Context, since time.Time, cost *prometheusCost) (rules []rule, err error) {
 	cost.RuleMs, cost.Evaluations = m.ruleTime(since)
-	cost.RuleSeries = int(m.own.sum("prometheus_rule_group_last_evaluation_samples"))
 	if cost.PeakMB, err = peakOf(m.PID()); err != nil {
 		return nil, err
 	}
 	if cost.ScrapedSeries, err = m.count(ctx, "scrape_samples_post_metric_relabeling"); err != nil {
 		return nil, err
 	}
+	recorded, err := m.count(ctx, `count({__name__=~".+:.+"})`)
+	if err != nil {
+		return nil, err
+	}
 	rules, err = m.rules(ctx)
 	cost.Alerts = countAlerts(rules)
+	const seriesPerAlert = 2 // These are ALERTS and ALERTS_FOR_STATE.
+	cost.RuleSeries = recorded + seriesPerAlert*total(cost.Alerts)
 	return rules, err
 }
 

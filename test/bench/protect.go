@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"time"
-
-	"kafka-retention-exporter/test/docs"
 )
 
 const (
@@ -170,16 +168,9 @@ func (r *protectComparison) ratio() (ratio, margin float64) {
 }
 
 func (r *protectComparison) text() string {
-	row := func(name, unit string, of func(*phaseCost) float64) []string {
-		f := figure{unit: unit}
-		return []string{name, f.format(of(&r.Plain)), f.format(of(&r.Protect))}
-	}
 	ratio, margin := r.ratio()
 	return fmt.Sprintf("Measured on %s with %s: %s pairs, %d polls each, every %v.\n\n", r.Day, r.Machine, number(float64(r.Size.pairs())), r.Plain.Polls, r.Interval) +
-		docs.Table([]string{"Figure", "Exporter", "`protect`"}, [][]string{
-			row("Broker CPU per poll", "ms", (*phaseCost).brokerPerPoll),
-			row("Requests per poll", "", (*phaseCost).requestsPerPoll),
-			row("Exporter CPU per poll", "ms", (*phaseCost).cpuPerPoll),
-		}) +
-		fmt.Sprintf("\nThe ratio of broker CPU is %.2f ± %.2f (two standard errors).\n", ratio, margin)
+		fmt.Sprintf("A poll has %s requests in place of %s, and takes %.2f times the exporter's CPU.\n",
+			number(r.Protect.requestsPerPoll()), number(r.Plain.requestsPerPoll()), r.Protect.cpuPerPoll()/r.Plain.cpuPerPoll()) +
+		fmt.Sprintf("The ratio of broker CPU is %.2f ± %.2f (two standard errors).\n", ratio, margin)
 }

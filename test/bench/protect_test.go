@@ -14,7 +14,7 @@ func TestProtectRatioHasItsMargin(t *testing.T) {
 	r.Protect.add(poll(50, 5), poll(60, 6))
 	r.Protect.add(poll(150, 5), poll(180, 6))
 	text := r.sections()[0].text
-	for _, want := range []string{"| Requests per poll | 5 | 6 |", "1.20 ± 0.20"} {
+	for _, want := range []string{"6 requests in place of 5", "1.20 ± 0.20"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in:\n%s", want, text)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -14,8 +15,11 @@ import (
 type traffic struct {
 	Requests map[string]int // by API
 	Lookups  int            // partitions in ListOffsets by timestamp
-	Offsets  int            // partitions in other ListOffsets
-	Configs  int            // resources in DescribeConfigs
+	// Of the lookups, these date the oldest record, and the committed offsets and the log end of groups that keep up. The
+	// others find segment boundaries and past traffic.
+	OfOldest, OfRecent int
+	Offsets            int // partitions in other ListOffsets
+	Configs            int // resources in DescribeConfigs
 }
 
 func (t *traffic) add(more traffic) {
@@ -26,8 +30,24 @@ func (t *traffic) add(more traffic) {
 		t.Requests[api] += n
 	}
 	t.Lookups += more.Lookups
+	t.OfOldest += more.OfOldest
+	t.OfRecent += more.OfRecent
 	t.Offsets += more.Offsets
 	t.Configs += more.Configs
+}
+
+// addQuery counts one partition of a ListOffsets request.
+func (t *traffic) addQuery(timestamp int64) {
+	if timestamp < 0 {
+		t.Offsets++
+		return
+	}
+	t.Lookups++
+	if timestamp == 0 {
+		t.OfOldest++
+	} else if time.Since(time.UnixMilli(timestamp)) < time.Hour {
+		t.OfRecent++
+	}
 }
 
 func (t *traffic) requests() int { return total(t.Requests) }
@@ -45,11 +65,7 @@ func trafficOf(frame []byte) (traffic, error) {
 	case *kmsg.ListOffsetsRequest:
 		for _, topic := range request.Topics {
 			for _, p := range topic.Partitions {
-				if p.Timestamp >= 0 {
-					t.Lookups++
-				} else {
-					t.Offsets++
-				}
+				t.addQuery(p.Timestamp)
 			}
 		}
 	}

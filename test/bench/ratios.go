@@ -14,7 +14,9 @@ import (
 // Up to these ratios, a figure is no higher than the release's, allowing for the noise of one run.
 const (
 	sameMemory = 1.05
-	sameTime   = 1.1
+	// smallHeap allows for the room that a small heap has, which saves a garbage collection in each poll.
+	smallHeap = 1.1
+	sameTime  = 1.1
 )
 
 // ratios returns the table that compares the working tree with the release. It is only printed, because its figures mean
@@ -55,7 +57,7 @@ func (r *results) ratioRows() (rows [][]string) {
 	for _, l := range []struct {
 		figure
 		limit float64
-	}{{calmPeak, sameMemory}, {incidentPeak, sameMemory}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentCompact, 1.25}} {
+	}{{calmPeak, smallHeap}, {incidentPeak, smallHeap}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentCompact, 1.25}} {
 		add(l.figure, l.of(&c.Release), l.of(&c.Summary), l.limit)
 	}
 	if v := c.Verdicts; v.Compared > 0 {

@@ -22,8 +22,8 @@ func (r *results) sections() (all []section) {
 	if c := &r.Cluster; c.Summary.Incident.Compact.PeakMB > 0 {
 		all = append(all, section{reportFile, "rules", c.ruleSets()})
 	}
-	if r.KeepUp.Summary.Total.Polls >= cheapestRun {
-		all = append(all, section{reportFile, "keep-up", r.KeepUp.text()})
+	if text := r.keepUpText(); text != "" {
+		all = append(all, section{reportFile, "keep-up", text})
 	}
 	if r.Idle.Summary.Polls > 0 {
 		all = append(all, section{reportFile, "idle", r.Idle.text()})
@@ -40,8 +40,8 @@ func (r *results) sections() (all []section) {
 // headline gives the cost of the recommended setup, summary and the compact rules, in the incident.
 func (r *comparison) headline() string {
 	p := &r.Summary.Incident
-	return fmt.Sprintf("On a [cluster](docs/design/performance.md) with %s pairs of a group and a partition, all of them alerting, the setup above serves %s series and needs %s MB.\n",
-		number(float64(r.Size.pairs())), number(float64(p.Prometheus.ScrapedSeries)), number(p.PeakMB))
+	return fmt.Sprintf("On a [cluster](docs/design/performance.md) with %s pairs of a group and a partition, all of them alerting, the setup above serves %s series.\n",
+		number(float64(r.Size.pairs())), number(float64(p.Prometheus.ScrapedSeries)))
 }
 
 func (r *comparison) measurements() string {

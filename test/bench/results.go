@@ -18,11 +18,11 @@ const resultsFile = "test/bench/results.json"
 
 // results holds the last figures of each trial.
 type results struct {
-	Cluster   comparison        `json:",omitzero"`
-	KeepUp    keepUpComparison  `json:",omitzero"`
-	Idle      idleComparison    `json:",omitzero"`
-	Protect   protectComparison `json:",omitzero"`
-	Predictor predictorCost     `json:",omitzero"`
+	Cluster   comparison                          `json:",omitzero"`
+	KeepUp    [len(keepUpScenes)]keepUpComparison `json:",omitzero"`
+	Idle      idleComparison                      `json:",omitzero"`
+	Protect   protectComparison                   `json:",omitzero"`
+	Predictor predictorCost                       `json:",omitzero"`
 }
 
 // merge replaces the figures of the trials that newer has.
@@ -30,8 +30,10 @@ func (r *results) merge(newer results) {
 	if newer.Cluster.Day != "" {
 		r.Cluster = newer.Cluster
 	}
-	if newer.KeepUp.Day != "" {
-		r.KeepUp = newer.KeepUp
+	for i := range newer.KeepUp {
+		if newer.KeepUp[i].Day != "" {
+			r.KeepUp[i] = newer.KeepUp[i]
+		}
 	}
 	if newer.Idle.Day != "" {
 		r.Idle = newer.Idle

@@ -48,5 +48,5 @@ func fullScenario() scenario {
 // quickScenario ends its calm phase over two minutes after the first polls. For that long, the compact
 // rules keep an alert pending for the forecasts that those polls lack.
 func quickScenario() scenario {
-	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2, keepUpPolls: cheapestRun}
+	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2, keepUpPolls: 4}
 }

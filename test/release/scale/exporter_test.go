@@ -42,7 +42,7 @@ type job struct {
 	KafkaExporter      bool          // The metrics of kafka_exporter are scraped too.
 	Lists              int           // This many further polls are each followed by a request for the status page.
 	Interval           time.Duration // It is the default poll interval if 0.
-	// StateFile is set for a workload that loses records, which is judged by its losses and not by a Mark.
+	// With a StateFile, the result also counts the losses.
 	StateFile string
 	binary    string // It is this test binary if empty.
 }
@@ -102,7 +102,7 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 	if j.Detail != exporter.Summary {
 		want *= partitionsPerTopic
 	}
-	if r.Marked != want && j.StateFile == "" {
+	if r.Marked != want && j.Mark != "" {
 		tb.Fatalf("%+v: %d series have %s, want %d", c, r.Marked, j.Mark, want)
 	}
 	return r

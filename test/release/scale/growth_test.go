@@ -2,6 +2,7 @@ package scale
 
 import (
 	"fmt"
+	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -86,14 +87,12 @@ func reportRatio(b *testing.B, name string, ratio, limit float64) {
 	}
 }
 
-// BenchmarkUptime shows how memory levels off as the histories of 1,000 partitions fill up.
+// BenchmarkUptime gives the memory of 10,000 pairs with a state file, whose groups all alert once the histories are full.
 func BenchmarkUptime(b *testing.B) {
-	const pollsPerHour = 120
-	for _, hours := range []int{1, 12, 24} {
-		b.Run(fmt.Sprintf("hours=%d", hours), func(b *testing.B) {
-			measure(b, cluster{layout: hourlySegments, workload: calm, topics: 100, readers: 1}, hours*pollsPerHour, exporter.Summary).report(b)
-		})
-	}
+	c := cluster{layout: hourlySegments, workload: incident, topics: 1000, readers: 1, onset: 12 * hour}
+	r := measureJob(b, c, job{Polls: 20, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")})
+	r.report(b)
+	b.ReportMetric(r.StateMB, "state-MB")
 }
 
 // BenchmarkDropTopics times the poll that finds a quarter of the topics deleted, responses included.
