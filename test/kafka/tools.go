@@ -86,6 +86,7 @@ var toolClasses = map[string]string{
 	"kafka-acls.sh":             "AclCommand",
 	"kafka-configs.sh":          "ConfigCommand",
 	"kafka-console-consumer.sh": "consumer.ConsoleConsumer",
+	"kafka-console-producer.sh": "ConsoleProducer",
 	"kafka-consumer-groups.sh":  "consumer.group.ConsumerGroupCommand",
 	"kafka-delete-records.sh":   "DeleteRecordsCommand",
 	"kafka-get-offsets.sh":      "GetOffsetShell",
@@ -96,5 +97,6 @@ var toolClasses = map[string]string{
 var olderToolClasses = map[string]string{
 	"kafka-configs.sh":          "admin.ConfigCommand",
 	"kafka-console-consumer.sh": "tools.ConsoleConsumer",
+	"kafka-console-producer.sh": "tools.ConsoleProducer",
 	"kafka-consumer-groups.sh":  "admin.ConsumerGroupCommand",
 }

@@ -42,6 +42,7 @@ func TestFirstDay(t *testing.T) {
 		"surge":    func(t *testing.T) { surgeAfterABurst(t, p) },
 		"restart":  func(t *testing.T) { exportersRestart(t, p) },
 		"move":     func(t *testing.T) { podMoves(t, p) },
+		"drill":    func(t *testing.T) { aTeamTestsItsPager(t, p) },
 		"peek":     func(t *testing.T) { someonePeeks(t, p) },
 	}.Run(t)
 }

@@ -1,0 +1,40 @@
+package incident
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/wait"
+)
+
+var pagerTest = regexp.MustCompile("(?s)To test a team's pager, put `(.*?)`.*?```sh\n(.*?)```")
+
+// aTeamTestsItsPager pastes the entry and the commands of the first day, and ends the page as that says.
+func aTeamTestsItsPager(t *testing.T, p programs) {
+	quoted := pagerTest.FindStringSubmatch(endtoend.ManualPage(t, firstDayPage))
+	if quoted == nil {
+		t.Fatalf("%s has no test of a team's pager", firstDayPage)
+	}
+	entry, commands := quoted[1], quoted[2]
+	overrides := filepath.Join(t.TempDir(), "overrides.yml")
+	write := func(entry string) { harness.Must(t, os.WriteFile(overrides, []byte("overrides:\n  "+entry), 0o600)) }
+	write(entry)
+
+	time.Sleep(7 * time.Minute) // The other scenes must fill their brokers in time.
+	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
+	d.monitor = d.followFirstDay([]string{"--metrics.detail=summary", overridesFlag + overrides})
+	pasted := time.Now()
+	d.run(commands)
+	d.expect(paymentsPager, pasted, 10*time.Minute, "page-test", "40 offsets were deleted")
+
+	write(strings.Replace(entry, "required: true", "required: false", 1))
+	wait.Until(t, 9*time.Minute, "the page ends", func() bool { return slices.ContainsFunc(d.sent(paymentsPager), resolved) })
+}
