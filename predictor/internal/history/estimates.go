@@ -177,14 +177,16 @@ func PriorOffsetRate(l *Log, now model.Instant) model.Maybe[float64] {
 }
 
 // LongRunByteRate returns the mean bytes per millisecond at which the records now in the log were written. If polling
-// began before the oldest of them was written, it returns the rate that polls measured within RateWindow instead.
+// began before the oldest of them was written, or they arrive with old timestamps, it returns the rate that polls measured
+// within RateWindow instead.
 func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 	_, sizeReadAt, hasSize := l.volume.Last()
 	oldest, dated := OldestDated(l, sizeReadAt)
 	if hasSize && dated {
 		bytes, known := l.BytesFrom(oldest.Offset)
-		span := sizeReadAt.Sub(oldest.Stamp) - l.delay
-		if known && bytes > 0 && span > l.volume.Span() {
+		span := sizeReadAt.Sub(oldest.Stamp)
+		preferPolls := span <= l.volume.Span() || l.delay > 0 && l.volume.Span() > 0
+		if known && bytes > 0 && !preferPolls {
 			return float64(bytes) / float64(span), true
 		}
 	}
