@@ -34,7 +34,7 @@ func BenchmarkLosses(b *testing.B) {
 				j.Detail, j.StateFile = exporter.Summary, filepath.Join(b.TempDir(), "state")
 				return j
 			})
-			b.Logf("\nrelease %+v\npresent %+v\nits first half %+v", release, present, *present.Half)
+			b.Logf("\nrelease %+v\nits first half %+v\npresent %+v\nits first half %+v", release, *release.Half, present, *present.Half)
 			if present.PairsWithLoss != w.pairs {
 				b.Errorf("%d pairs have a range, want %d", present.PairsWithLoss, w.pairs)
 			}

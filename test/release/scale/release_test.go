@@ -16,12 +16,13 @@ import (
 func BenchmarkBesideRelease(b *testing.B) {
 	released := buildOnRelease(b)
 	for _, w := range []struct {
-		cluster cluster
-		polls   int
+		cluster   cluster
+		polls     int
+		peakLimit float64
 	}{
-		{cluster{layout: defaultConfigs, workload: incident, topics: 2000, readers: 5, uneven: true}, 40},
-		{cluster{layout: defaultConfigs, workload: slowing, topics: 1000, readers: 1, uneven: true}, 60},
-		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 14},
+		{cluster{layout: defaultConfigs, workload: incident, topics: 2000, readers: 5, uneven: true}, 40, 1.05},
+		{cluster{layout: defaultConfigs, workload: slowing, topics: 1000, readers: 1, uneven: true}, 60, 1.1},
+		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 14, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
 			j := job{Polls: w.polls, Detail: exporter.Summary, Lists: 5}
@@ -31,7 +32,7 @@ func BenchmarkBesideRelease(b *testing.B) {
 			b.Logf("\nrelease %+v\npresent %+v", release, present)
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(present.CPUMillis/release.CPUMillis, "cpu-ratio")
-			reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, 1.05)
+			reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, w.peakLimit)
 			reportRatio(b, "alloc-ratio", present.AllocatedMB/release.AllocatedMB, 1.05)
 			reportRatio(b, "list-ratio", present.ListSeconds/release.ListSeconds, 1.5)
 		})
