@@ -176,18 +176,27 @@ func PriorOffsetRate(l *Log, now model.Instant) model.Maybe[float64] {
 	return model.MaybeOf(float64(offsets)/float64(now.Sub(oldest.Stamp)), dated && offsets > 0)
 }
 
+// rateWithoutDelay returns the rate of bytes whose oldest timestamp is span ago. Records that arrive with old timestamps took
+// less time than that. A slow replay did not, so the correction goes no further than the rate that polls have measured.
+func (l *Log) rateWithoutDelay(bytes float64, span model.Millis) float64 {
+	byTimestamps := bytes / float64(span)
+	if l.delay == 0 {
+		return byTimestamps
+	}
+	polled, _ := l.volume.Rate(RateWindow(l))
+	return max(byTimestamps, min(polled, bytes/float64(max(1, span-l.delay))))
+}
+
 // LongRunByteRate returns the mean bytes per millisecond at which the records now in the log were written. If polling
-// began before the oldest of them was written, or they arrive with old timestamps, it returns the rate that polls measured
-// within RateWindow instead.
+// began before the oldest of them was written, it returns the rate that polls measured within RateWindow instead.
 func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 	_, sizeReadAt, hasSize := l.volume.Last()
 	oldest, dated := OldestDated(l, sizeReadAt)
 	if hasSize && dated {
 		bytes, known := l.BytesFrom(oldest.Offset)
 		span := sizeReadAt.Sub(oldest.Stamp)
-		preferPolls := span <= l.volume.Span() || l.delay > 0 && l.volume.Span() > 0
-		if known && bytes > 0 && !preferPolls {
-			return float64(bytes) / float64(span), true
+		if known && bytes > 0 && span > l.volume.Span() {
+			return l.rateWithoutDelay(float64(bytes), span), true
 		}
 	}
 	if rate, ok := l.volume.Rate(RateWindow(l)); ok {
