@@ -152,7 +152,9 @@ func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
 	// A used ratio is an upper bound, to within a thousandth near the threshold.
 	borderline := min(got, expected) == predictor.UrgencyWarning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
 		max(f.Used.Or(0), want.Used.Or(0)) > 0.5 && f.Used.Or(1) <= 0.501
-	if got != expected && !sooner && !borderline {
+	// A member has five minutes for its first commit. Polls show that these have not passed, where lookups date the records too early.
+	awaitsCommit := expected == predictor.UrgencyLater && f.Status == predictor.StatusNeverCommitted && f.UsedFor.Or(hour) <= hour/12+pollInterval
+	if got != expected && !sooner && !borderline && !awaitsCommit {
 		c.t.Errorf("poll %d, %v: urgency %v, want %v", c.polls, f.Key, got, expected)
 	}
 	if f.Reason != want.Reason || want.Used.IsKnown() && !f.Used.IsKnown() {

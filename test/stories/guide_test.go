@@ -64,14 +64,13 @@ func TestTheFirstDayLetsOnlyListedGroupsPage(t *testing.T) {
 
 func TestTheFirstDaysTestGroupPagesOnlyIfRequired(t *testing.T) {
 	retention := regexp.MustCompile(`retention.ms=\d+`).FindString(firstDay(t, "8."))
-	// The story ends a quarter of an hour before the records are two hours old.
 	story := "topic test rate=0 " + retention + "ms\n10m produce test 0 100\n" +
-		"10m group my-test test\n10m read my-test 1\n10m10s stop my-test\n1h55m end\n"
+		"10m group my-test test\n10m read my-test 1\n10m10s stop my-test\n12m purge test\n14m end\n"
 	for overrides, want := range map[string]verdict.Severity{
 		"overrides []": alertconfig.Warning, "overrides [{group: my-test, required: true}]": alertconfig.Critical,
 	} {
-		if got := lastVerdict(t, newStory(), overrides+"\n"+story, "my-test"); got.Severity != want || got.Risk != verdict.Retention {
-			t.Errorf("with %s, the test group is %q with the risk %q, want %q before its loss", overrides, got.Severity, got.Risk, want)
+		if got := lastVerdict(t, newStory(), overrides+"\n"+story, "my-test"); got.Severity != want || !got.FreshLoss {
+			t.Errorf("with %s, the test group is %q with the risk %q, want %q after its loss", overrides, got.Severity, got.Risk, want)
 		}
 	}
 }

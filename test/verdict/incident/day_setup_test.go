@@ -57,6 +57,7 @@ func TestOwnersAreSetBeforeTheRulesAreLoaded(t *testing.T) {
 			t.Fatalf("%s must have %q once, after the step before it", firstDayPage, step)
 		}
 	}
+	rest = pagerTest.ReplaceAllString(rest, "") // That group gets its owner before it exists.
 	if strings.Contains(rest, "owner") || strings.Contains(rest, overridesFlag) {
 		t.Errorf("%s turns to owners or overrides after it has loaded the rules", firstDayPage)
 	}
