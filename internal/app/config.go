@@ -24,9 +24,7 @@ type Config struct {
 	StateFile string
 	Metrics   exporter.Shape
 	Alerts    exporter.Alerts
-	// CollectGarbage is as in [exporter.Config].
-	CollectGarbage bool
-	tuneGC         bool
+	tuneGC    bool
 
 	Logger *slog.Logger     // nil means slog.Default()
 	Clock  func() time.Time // nil means time.Now
@@ -42,7 +40,7 @@ func Default() Config {
 }
 
 // TuneGC sets up the garbage collector for a process that runs only this exporter.
-func (c *Config) TuneGC() { c.CollectGarbage, c.tuneGC = true, true }
+func (c *Config) TuneGC() { c.tuneGC = true }
 
 // Field names a field of [Config] in an error.
 type Field string
@@ -110,6 +108,6 @@ func (c Config) predictorConfig() predictor.Config {
 func (c Config) exporterConfig() exporter.Config {
 	return exporter.Config{
 		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics,
-		Alerts: c.Alerts, CollectGarbage: c.CollectGarbage, TuneGC: c.tuneGC,
+		Alerts: c.Alerts, CollectGarbage: c.tuneGC, TuneGC: c.tuneGC,
 	}
 }
