@@ -8,7 +8,6 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"slices"
 	"strings"
@@ -332,7 +331,7 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 		if name == "topics" {
 			common = map[string]string{"consumergroup": "shop"}
 		}
-		body, err := json.Marshal(map[string]any{"status": c.status, "alerts": all, "commonLabels": common})
+		body, err := json.Marshal(map[string]any{"groupKey": name, "status": c.status, "alerts": all, "commonLabels": common})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -354,18 +353,13 @@ func chatAbout(t *testing.T, warnings ...map[string]any) monitoring.Message {
 }
 
 // decodeNotification renders a webhook or Slack request as a person would read it.
-func decodeNotification(t *testing.T, body string) (m monitoring.Message) {
+func decodeNotification(t *testing.T, body string) monitoring.Message {
 	t.Helper()
-	receiver, err := monitoring.Receiver(func(received monitoring.Message) { m = received })
+	n, err := recorder.Decode("/", []byte(body))
 	if err != nil {
 		t.Fatal(err)
 	}
-	response := httptest.NewRecorder()
-	receiver.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(body)))
-	if response.Code != http.StatusOK {
-		t.Fatal(response.Body)
-	}
-	return m
+	return n.Message
 }
 
 // alertmanager is a running server, the alerts to post, and whether each should be inhibited.

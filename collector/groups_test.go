@@ -47,7 +47,7 @@ func (f *fake) member(group, topic string, options ...kgo.Opt) {
 func pollUntil(t *testing.T, c *collector.Collector, now func() model.Instant, what string, condition func(*model.Snapshot) bool) *model.Snapshot {
 	t.Helper()
 	var s *model.Snapshot
-	wait.Until(t, time.Minute, what, func() bool {
+	wait.Until(t, 10*time.Second, what, func() bool {
 		s = poll(t, c, now)
 		return condition(s)
 	})

@@ -19,7 +19,7 @@ func TestStartWithoutALogger(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer runtime.Close()
-		if !wait.Holds(30*time.Second, func() bool { return runtime.Ready() }) {
+		if !wait.Holds(30*time.Second, runtime.Ready) {
 			t.Fatal("no poll was published")
 		}
 	})

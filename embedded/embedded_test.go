@@ -69,7 +69,7 @@ func TestTwoClustersInOneRegistry(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if !wait.Holds(30*time.Second, func() bool { return runtime.Ready() }) {
+			if !wait.Holds(30*time.Second, runtime.Ready) {
 				t.Fatal("no poll was published")
 			}
 			if !runtime.Healthy() {
@@ -147,8 +147,7 @@ func TestCloseStopsPolling(t *testing.T) {
 		}
 		registry := prometheus.NewPedanticRegistry()
 		registry.MustRegister(runtime.Collectors()...)
-		for end := time.Now().Add(30 * time.Second); !runtime.Ready() && time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		}
+		wait.Until(t, 30*time.Second, "the first poll", runtime.Ready)
 		runtime.Close()
 		at := polls(t, registry)
 		time.Sleep(3 * config.PollInterval)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 // The demo runs in real time, so this test needs an idle machine.
@@ -64,18 +66,16 @@ func (d *demo) read(out io.Reader) {
 // await waits for a line of output.
 func (d *demo) await(timeout time.Duration, pattern *regexp.Regexp) []string {
 	d.t.Helper()
-	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	var found []string
+	wait.Until(d.t, timeout, "a line matches "+pattern.String(), func() bool {
 		d.mu.Lock()
-		for _, line := range d.lines {
-			if found := pattern.FindStringSubmatch(line); found != nil {
-				d.mu.Unlock()
-				return found
-			}
+		defer d.mu.Unlock()
+		if i := slices.IndexFunc(d.lines, pattern.MatchString); i >= 0 {
+			found = pattern.FindStringSubmatch(d.lines[i])
 		}
-		d.mu.Unlock()
-	}
-	d.t.Fatalf("no line matched %q within %v", pattern, timeout)
-	return nil
+		return found != nil
+	})
+	return found
 }
 
 func (d *demo) get(path string) (status int, body string) {

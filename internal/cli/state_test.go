@@ -17,6 +17,7 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/process"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 // Losses before, during and after two SIGKILLs must add up, and the time of the first loss must not
@@ -98,10 +99,8 @@ func startWithStateFile(t *testing.T, binary, file string, brokers []string) (ki
 
 func awaitFileContains(t *testing.T, path, want string) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if text, err := os.ReadFile(path); err == nil && strings.Contains(string(text), want) {
-			return
-		}
-	}
-	t.Fatalf("%s never contained %s", path, want)
+	wait.Until(t, 30*time.Second, path+" contains "+want, func() bool {
+		text, err := os.ReadFile(path)
+		return err == nil && strings.Contains(string(text), want)
+	})
 }

@@ -16,18 +16,17 @@ import (
 // Exporter is the import path of the exporter's main package.
 const Exporter = "kafka-retention-exporter"
 
-// Program builds a main package into the test's temporary directory, and returns the binary's path. env adds to the
-// compiler's environment.
-func Program(t testing.TB, importPath string, env ...string) string {
+// Program builds a main package into the test's temporary directory, and returns the binary's path.
+func Program(t testing.TB, importPath string) string {
 	t.Helper()
-	binary, err := Into(t.TempDir(), importPath, env...)
+	binary, err := Into(t.TempDir(), importPath)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return binary
 }
 
-// Into is Program for a binary that must lie in dir.
+// Into is Program for a binary that must lie in dir. env adds to the compiler's environment.
 func Into(dir, importPath string, env ...string) (string, error) {
 	tier.Uncached()
 	binary := filepath.Join(dir, path.Base(importPath))

@@ -36,12 +36,12 @@ type Recorder struct {
 func Start(t testing.TB) *Recorder {
 	r := &Recorder{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		body, err := io.ReadAll(req.Body)
-		if err != nil {
-			return // Alertmanager was stopped during the request.
+		body, readErr := io.ReadAll(req.Body)
+		if t.Context().Err() != nil && readErr != nil {
+			return // The end of the test has stopped Alertmanager during the request.
 		}
-		n, err := decode(req.URL.Path, body)
-		if err != nil {
+		n, err := Decode(req.URL.Path, body)
+		if err := errors.Join(readErr, err); err != nil {
 			t.Errorf("read a notification: %v", err)
 		}
 		r.mu.Lock()
@@ -71,7 +71,8 @@ func (r *Recorder) StartAlertmanager(t testing.TB, address string, scale float64
 	t.Cleanup(server.Stop)
 }
 
-func decode(path string, body []byte) (Notification, error) {
+// Decode reads the body of a request to a URL path.
+func Decode(path string, body []byte) (Notification, error) {
 	var fields struct {
 		GroupKey    string
 		Attachments []json.RawMessage

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/wait"
 )
 
 // A scene's topic has an old segment and a new one. Its group has read up to firstUnread.
@@ -77,15 +78,14 @@ func (s *scene) verdict() (v answers.Verdict) {
 
 func (s *scene) awaitPage(risk string) answers.Verdict {
 	s.t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
-		v := s.verdict()
-		if v.Severity == "critical" && v.Risk == risk {
-			return v
+	var v answers.Verdict
+	wait.NoError(s.t, patience, func() error {
+		if v = s.verdict(); v.Severity != "critical" || v.Risk != risk {
+			return fmt.Errorf("no page with the risk %s: %+v", risk, v)
 		}
-		if time.Now().After(deadline) {
-			s.t.Fatalf("no page with the risk %s: %+v", risk, v)
-		}
-	}
+		return nil
+	})
+	return v
 }
 
 // paste runs a command with the broker's own tools, and with --execute in place of --dry-run. Older tools may exit with 0

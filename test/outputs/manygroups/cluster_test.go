@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/wait"
 )
 
 const (
@@ -97,9 +98,7 @@ func startExporter(t *testing.T, groups int) string {
 		runtime.Run(t.Context())
 	}()
 	t.Cleanup(func() { <-done })
-	for !runtime.Ready() {
-		time.Sleep(10 * time.Millisecond)
-	}
+	wait.Until(t, 5*time.Minute, "the first poll", runtime.Ready)
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	return server.URL

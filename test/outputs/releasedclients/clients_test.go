@@ -2,6 +2,7 @@ package releasedclients
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
@@ -17,6 +18,7 @@ import (
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/wait"
 )
 
 func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
@@ -177,15 +179,12 @@ func startIncident(t *testing.T, binary string) *endtoend.Program {
 
 func awaitText(t *testing.T, exporter *endtoend.Program, path, text string) {
 	t.Helper()
-	for deadline := time.Now().Add(endtoend.Patience); ; time.Sleep(100 * time.Millisecond) {
-		body, _ := exporter.Get(path)
-		if strings.Contains(string(body), text) {
-			return
+	wait.NoError(t, endtoend.Patience, func() error {
+		if body, _ := exporter.Get(path); !strings.Contains(string(body), text) {
+			return fmt.Errorf("%s lacks %s:\n%s", path, text, body)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s lacks %s:\n%s", path, text, body)
-		}
-	}
+		return nil
+	})
 }
 
 // freeze returns the URL of a proxy that repeats the exporter's first answer to each request, so that all clients

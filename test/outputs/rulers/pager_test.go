@@ -155,7 +155,7 @@ func (p *pager) await(t *testing.T, group, status string) (at time.Time) {
 }
 
 // patience bounds a wait for an alert or a notification.
-const patience = 4 * time.Minute
+const patience = 3 * time.Minute
 
 // renderAt returns one form of the rules at a scale.
 func renderAt(t *testing.T, f form, scale float64) string {

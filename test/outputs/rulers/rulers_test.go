@@ -258,7 +258,7 @@ func incident(portable bool) expected {
 // await waits until all rulers fire exactly the expected alerts at the same time.
 func await(t *testing.T, subjects []subject, want func(form) expected) {
 	t.Helper()
-	wait.NoError(t, patience, func() error {
+	wait.NoError(t, 4*time.Minute, func() error {
 		var all []error
 		for _, s := range subjects {
 			for _, d := range s.differences(t, want(s.form)) {

@@ -1,13 +1,14 @@
 package platforms
 
 import (
+	"fmt"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/wait"
 )
 
 // awaitStableGroups waits for n stable groups. An exporter that starts earlier rightly warns that it sees none.
@@ -16,13 +17,11 @@ func awaitStableGroups(t *testing.T, brokers []string, n int) {
 	admin, err := kadm.NewOptClient(kgo.SeedBrokers(brokers...))
 	must(t, err)
 	defer admin.Close()
-	for deadline := time.Now().Add(endtoend.Patience); ; time.Sleep(100 * time.Millisecond) {
+	wait.NoError(t, endtoend.Patience, func() error {
 		groups, err := admin.ListGroups(t.Context(), "Stable")
-		if err == nil && len(groups) >= n {
-			return
+		if err == nil && len(groups) < n {
+			return fmt.Errorf("stable groups: %v, want %d", groups.Groups(), n)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("stable groups: %v (%v), want %d", groups.Groups(), err, n)
-		}
-	}
+		return err
+	})
 }
