@@ -19,8 +19,6 @@ func TestStartWithoutALogger(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer runtime.Close()
-		if !wait.Holds(30*time.Second, runtime.Ready) {
-			t.Fatal("no poll was published")
-		}
+		wait.Until(t, 30*time.Second, "a poll is published", runtime.Ready)
 	})
 }

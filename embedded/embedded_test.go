@@ -69,9 +69,7 @@ func TestTwoClustersInOneRegistry(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if !wait.Holds(30*time.Second, runtime.Ready) {
-				t.Fatal("no poll was published")
-			}
+			wait.Until(t, 30*time.Second, "a poll is published", runtime.Ready)
 			if !runtime.Healthy() {
 				t.Error("a runtime that has just polled is not healthy")
 			}

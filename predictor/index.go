@@ -18,7 +18,7 @@ type index struct {
 	stale  bool         // stale is set if a partition was added or removed since the last update.
 	// described is set once describeTopics has filled in the entries for the last poll. The next poll clears it.
 	described bool
-	// usedFor has Forecast.UsedFor for the few groups for which describeTopics knows it.
+	// usedFor has Forecast.UsedFor for the groups for which describeTopics knows it.
 	usedFor map[*model.Group]model.Maybe[model.Millis]
 
 	groups  []*model.Group
