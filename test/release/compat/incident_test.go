@@ -37,7 +37,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	})
 	state := read(t, stateFile)
 
-	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise"} {
+	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise", "habits"} {
 		if !bytes.Contains(state, []byte(`{"k":"`+kind+`"`)) {
 			t.Errorf("the state file has no entry of the kind %s", kind)
 		}
@@ -53,6 +53,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	for _, field := range []string{`"j":`, `"ut":`, `"rw":true`, `"rp":{"r":`, `"rp":{"m":`, `"da":`, `"ru":true`} {
 		if !bytes.Contains(state, []byte(field)) {
 			t.Errorf("the state file lacks %s, which belongs to a skip, a rewind or a doubt", field)
+		}
+	}
+	for _, field := range []string{`"g":"job","p":{`, `"p":[{"v":`, `"b":{"h":[`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which belongs to a job's period, a past lag or the traffic", field)
 		}
 	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
@@ -84,6 +89,7 @@ type reader struct {
 	group, topic string
 	offset       model.Offset
 	rate         model.Offset // It reads at most this many records in a minute.
+	period       int          // It reads in the first three of this many minutes.
 }
 
 // fast is a read rate at which any backlog of the incident is gone in a minute.
@@ -102,6 +108,7 @@ func (in *incident) play() {
 	shipping := in.addReader("shipping", "payments")
 	tracking := in.addReader("tracking", "payments")
 	export := in.addReader("export", "payments")
+	in.addReader("job", "emails").period = 20
 
 	// The group archive stops before the first poll.
 	in.runUntil(5)
@@ -232,6 +239,9 @@ func (in *incident) runUntil(minute int) {
 			in.ends[topic] = first + model.Offset(rate)
 		}
 		for _, r := range in.readers {
+			if in.minute%r.period >= 3 {
+				continue
+			}
 			r.offset = min(r.offset+r.rate, in.ends[r.topic])
 			must(in.t, in.cluster.Commit(ctx, r.group, r.topic, 0, r.offset))
 		}
@@ -240,7 +250,7 @@ func (in *incident) runUntil(minute int) {
 }
 
 func (in *incident) addReader(group, topic string) *reader {
-	r := &reader{group: group, topic: topic, rate: fast}
+	r := &reader{group: group, topic: topic, rate: fast, period: 1}
 	in.readers = append(in.readers, r)
 	return r
 }
