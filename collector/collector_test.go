@@ -1,6 +1,7 @@
 package collector_test
 
 import (
+	"bytes"
 	"context"
 	"net"
 	"runtime"
@@ -83,11 +84,17 @@ func TestPollEndsWithItsContext(t *testing.T) {
 	problem(t, s, model.StageMetadata, "canceled")
 }
 
+// goroutinesInBubble leaves out those of the runtime, which runtime.NumGoroutine counts while they run a finalizer.
+func goroutinesInBubble() int {
+	stacks := make([]byte, 1<<20)
+	return bytes.Count(stacks[:runtime.Stack(stacks, true)], []byte("synctest bubble"))
+}
+
 func TestCloseLeavesNoGoroutineBehind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newVirtualFake(t)
 		f.threeTopics()
-		before := runtime.NumGoroutine()
+		before := goroutinesInBubble()
 		config := f.config()
 		config.BrokerDeadline = 300 * time.Millisecond
 		c, err := collector.New(config)
@@ -102,12 +109,12 @@ func TestCloseLeavesNoGoroutineBehind(t *testing.T) {
 		c.Close()
 		// What serves the connections ends when it sees them closed.
 		for range 500 {
-			if runtime.NumGoroutine() <= before {
+			if goroutinesInBubble() <= before {
 				return
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
 		stacks := make([]byte, 1<<20)
-		t.Errorf("%d goroutines before, %d after Close:\n%s", before, runtime.NumGoroutine(), stacks[:runtime.Stack(stacks, true)])
+		t.Errorf("%d goroutines before, %d after Close:\n%s", before, goroutinesInBubble(), stacks[:runtime.Stack(stacks, true)])
 	})
 }
