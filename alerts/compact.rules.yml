@@ -198,7 +198,7 @@ groups:
               {{ if not $labels.message }}{{ $group }}: a warning about {{ $topic }} is ending
               {{- else if $headline }}{{ $group }}{{ reReplaceAll "this topic" $topic $headline }}
                 {{- $left := humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
-                {{- if lt $value 60.0 }} at any moment{{ else if lt $value 1e9 }} in {{ $left }}{{ end }}
+                {{- if lt $value 60.0 }} at any time{{ else if lt $value 1e9 }} in {{ $left }}{{ end }}
               {{- end }}
             # The text follows the title, so it has neither the names nor the headline.
             text: |-

@@ -113,7 +113,7 @@ func TestNominalEstimateIsMarked(t *testing.T) {
 
 func TestADeadlineThatHasComeIsDue(t *testing.T) {
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon))}}
-	wantSummary(t, answers.NewCheck(nil, report, nil, 1), " due late orders")
+	wantSummary(t, answers.NewCheck(nil, report, nil, 1), " at any time late orders")
 }
 
 func TestWhatIfSummary(t *testing.T) {

@@ -87,7 +87,15 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	total, hasTotal := log.Bytes().At(log.End())
 	read, hasRead := log.Bytes().At(from)
 	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
-	f.Used = fc.usedRatio(from, f.NextStamp, f.Inputs.BytesUnread)
+	timestamp := f.NextStamp
+	retentionMs, timed := log.Settings().TimeLimit()
+	if timed && !timestamp.IsKnown() {
+		timestamp = model.MaybeOf(fc.roughTimestamp(from))
+	}
+	f.Used = fc.usedRatio(timestamp, f.Inputs.BytesUnread)
+	if at, dated := timestamp.Get(); timed && dated && fc.now.Sub(at) > retentionMs/2 {
+		f.DueByAge = model.Known(at.Add(retentionMs))
+	}
 }
 
 // measureProgress fills in when a group that is behind last made progress, and how much it has lately read of what was
@@ -191,16 +199,13 @@ func (fc *forecaster) roughTimestamp(offset model.Offset) (model.Instant, bool) 
 	return 0, false
 }
 
-// usedRatio returns the share of retention that the records from an offset on take up: their age over retention.ms, or
+// usedRatio returns the share of retention that the unread records take up: their age over retention.ms, or
 // their size over retention.bytes, whichever is larger. It is unknown if a limit applies whose input is missing.
-func (fc *forecaster) usedRatio(from model.Offset, nextTimestamp model.Maybe[model.Instant], unreadBytes model.Maybe[model.Bytes]) model.Maybe[float64] {
+func (fc *forecaster) usedRatio(nextTimestamp model.Maybe[model.Instant], unreadBytes model.Maybe[model.Bytes]) model.Maybe[float64] {
 	ratio := 0.0
 	known := fc.log.HasSettings()
 	if ageLimit, applies := fc.log.Settings().TimeLimit(); applies {
 		timestamp, dated := nextTimestamp.Get()
-		if !dated {
-			timestamp, dated = fc.roughTimestamp(from)
-		}
 		ratio = max(ratio, shareOfLimit(float64(fc.now.Sub(timestamp)), float64(ageLimit)))
 		known = known && dated
 	}

@@ -41,7 +41,7 @@ func (s scope) severityColumn() column {
 func (s scope) timeLeftColumn() column {
 	expr := fmt.Sprintf("%s or -%s or Inf + %s unless on (%s) %s", s.timeLeft(), s.where(`required="false"`).worst("group_info"),
 		s.worst("group_lost_records_total"), byGroupAndTopic, s.where(`risk!=""`).of("verdict_info"))
-	names := append(infAs(noDeadline), valuesAs(map[string]string{"-1": "not required", "0": "due"}))
+	names := append(infAs(noDeadline), valuesAs(map[string]string{"-1": "not required", "0": "at any time"}))
 	return value("Time left", units.Seconds, expr, property("mappings", names)).sized(100)
 }
 

@@ -51,7 +51,7 @@ func nextLoss() panel {
 	next := timeUntil("min(" + lossAlerts() + " < Inf)")
 	return statPanel(panelInfo{"Next loss with an alert", "Time until the earliest deadline of an alert about a group that must read." + aboutUnknown, units.Seconds, 6, 3},
 		query{next + " or " + unlessAny("Inf + max("+clusters.of("up")+")", unknowns()), "next loss"}).
-		Mappings(append(infAs("none"), valuesAs(map[string]string{"0": "due"})))
+		Mappings(append(infAs("none"), valuesAs(map[string]string{"0": "at any time"})))
 }
 
 func withoutForecast() panel {

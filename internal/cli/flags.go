@@ -78,7 +78,7 @@ func (c *commandLine) filterFlags() {
 
 func (c *commandLine) alertFlags() {
 	c.flag("alerts.warn", "Warn about a loss within this time, or within half the retention if that is shorter.", "24h", parseInto(&c.alerts.Warn, input.PositiveDuration))
-	c.flag("alerts.page", "Page (severity critical) for a loss within this time, or within a sixth of the retention if that is shorter.", "4h", parseInto(&c.alerts.Page, input.PositiveDuration))
+	c.flag("alerts.page", "Page (severity critical) for a loss within this time. A short retention shortens it.", "4h", parseInto(&c.alerts.Page, input.PositiveDuration))
 	c.flag("alerts.used", "Warn when lag uses more than this fraction of the retention.", "0.5", parseInto(&c.alerts.Used, parseUsed))
 	c.app.Flag("alerts.overrides", "YAML file that sets thresholds, severity and owner per group or topic. It is reread when it changes.").StringVar(&c.alerts.OverridesFile)
 }

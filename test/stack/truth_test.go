@@ -95,8 +95,8 @@ func (in *incident) overviewCases() []panelCase {
 			{"Extensions", "orders: Original time", lasts(2 * time.Hour)},
 		}},
 		{name: "a loss is due now", visit: visit{overviewUID, "var-job=summary&var-group=exports", due}, wants: []want{
-			{"Groups", "exports orders: Time left", mapped(0, "due")},
-			{nextLoss, "", mapped(0, "due")},
+			{"Groups", "exports orders: Time left", mapped(0, "at any time")},
+			{nextLoss, "", mapped(0, "at any time")},
 		}},
 		{name: "an owner sees only its groups", visit: visit{overviewUID, "var-job=summary&var-owner=data", in.now}, wants: []want{
 			{"Critical", "", exactly(0).in(green)},

@@ -30,12 +30,12 @@ type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
 // docs/design/accuracy.md give those of the long form.
 var (
 	quickOutcomes = [2]companyOutcome{
-		{losses: 2, pagedInTime: 1, needlessPages: 3, warnings: 33},
-		{losses: 1, pagedInTime: 0, needlessPages: 0, warnings: 28},
+		{losses: 2, pagedInTime: 1, needlessPages: 3, warnings: 36},
+		{losses: 1, pagedInTime: 0, needlessPages: 0, warnings: 30},
 	}
 	fullOutcomes = [2]companyOutcome{
-		{losses: 37, pagedInTime: 35, needlessPages: 45, warnings: 498},
-		{losses: 9, pagedInTime: 7, needlessPages: 10, warnings: 367},
+		{losses: 37, pagedInTime: 35, needlessPages: 45, warnings: 501},
+		{losses: 10, pagedInTime: 8, needlessPages: 10, warnings: 379},
 	}
 )
 
@@ -65,6 +65,11 @@ func TestOrdinaryCompany(t *testing.T) {
 		for _, g := range ignored.watched {
 			if g.hasPaged || g.lostAt != 0 {
 				logFirstPage(t, seed, fmt.Sprintf("%s (%s)", g.name, g.role), g.history)
+			}
+		}
+		for _, g := range answered.watched {
+			if g.hasPaged || g.lostAt != 0 {
+				logFirstPage(t, seed, fmt.Sprintf("%s (%s, warnings answered)", g.name, g.role), g.history)
 			}
 		}
 		return judgement{"fortnights", story, err}

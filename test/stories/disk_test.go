@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
@@ -30,32 +31,21 @@ func (c *claim) checkDisk() error {
 	}
 	var least, most float64
 	for i, p := range c.consumer.Topic.Partitions {
+		smallest, largest := p.RecordSizes()
 		low, high := math.Inf(1), 0.0
 		for _, written := range c.produceRates(i) {
-			extra := extraBytes(p, c.text.Raise, written)
-			low, high = min(low, extra), max(high, extra)
+			for _, size := range []model.Bytes{smallest, largest} {
+				extra := extraBytes(p, c.text.Raise, written*float64(size))
+				low, high = min(low, extra), max(high, extra)
+			}
 		}
 		least += low
 		most += high
-	}
-	// The exporter divides a log's size by the age of its oldest record, so its figure is low if records are old on arrival.
-	if c.consumer.Topic.Delay > 0 {
-		least *= c.shareOfAgeInLog()
 	}
 	if float64(stated) < least/diskSlack-diskNoise || float64(stated) > most*diskSlack+diskNoise {
 		return fmt.Errorf("the raise needs %s to %s of disk", human.Bytes(least), human.Bytes(most))
 	}
 	return nil
-}
-
-// shareOfAgeInLog returns the share of retention.ms that is left when a record arrives.
-func (c *claim) shareOfAgeInLog() float64 {
-	topic := c.consumer.Topic
-	retention := topic.Partitions[0].Log.Settings().RetentionMs
-	if retention <= topic.Delay {
-		return 0
-	}
-	return 1 - seconds(topic.Delay)/seconds(retention)
 }
 
 // produceRates returns the records that a partition got each second: before time 0, and in each period that ends now.
@@ -69,7 +59,7 @@ func (c *claim) produceRates(partition int) []float64 {
 	return rates
 }
 
-// extraBytes returns how much a raise adds to all replicas of a partition that gets so many records each second. A limit
+// extraBytes returns how much a raise adds to all replicas of a partition that gets so many bytes each second. A limit
 // of 0 in raise stays as it is.
 func extraBytes(p *sim.Partition, raise topicconfig.Limits, written float64) float64 {
 	present := topicconfig.LimitsOf(p.Log.Settings())
@@ -77,12 +67,12 @@ func extraBytes(p *sim.Partition, raise topicconfig.Limits, written float64) flo
 	return float64(len(p.Replicas)) * (bytesKept(raised, written) - bytesKept(present, written))
 }
 
-// bytesKept returns the size of a full log that gets so many records each second. It leaves out the oldest segment, which
+// bytesKept returns the size of a full log that gets so many bytes each second. It leaves out the oldest segment, which
 // a raise does not change.
 func bytesKept(limits topicconfig.Limits, written float64) float64 {
 	kept := math.Inf(1)
 	if limits.Age != topicconfig.Unlimited {
-		kept = written * sim.RecordBytes * seconds(limits.Age)
+		kept = written * seconds(limits.Age)
 	}
 	if limits.Size != topicconfig.Unlimited {
 		kept = min(kept, float64(limits.Size))

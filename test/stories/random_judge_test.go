@@ -152,6 +152,44 @@ func (h *history) firstPage() (at model.Millis, paged bool) {
 	return h.polls[i].at, true
 }
 
+// lead returns for how long the verdict had been critical without a break when the consumer lost records.
+func (h *history) lead() (lead model.Millis) {
+	for _, p := range slices.Backward(h.polls) {
+		if !p.critical {
+			break
+		}
+		lead = h.lostAt - p.at
+	}
+	return lead
+}
+
+// checkHealthy fails if a group has lost records or has paged.
+func (h *history) checkHealthy(group string) error {
+	if h.lostAt != 0 {
+		return fmt.Errorf("%s is not healthy: it loses records at %s", group, clock(h.lostAt))
+	}
+	if at, paged := h.firstPage(); paged {
+		return fmt.Errorf("the healthy group %s pages at %s", group, clock(at))
+	}
+	return nil
+}
+
+// followHealthyGroups returns the histories of the healthyGroups, by name.
+func (s *story) followHealthyGroups() map[string]*history {
+	histories := map[string]*history{}
+	for _, group := range healthyGroups {
+		histories[group] = s.follow(group, 0)
+	}
+	return histories
+}
+
+func checkHealthyGroups(histories map[string]*history) (err error) {
+	for _, group := range healthyGroups {
+		err = errors.Join(err, histories[group].checkHealthy(group))
+	}
+	return err
+}
+
 // logFirstPage logs when a group first paged, so that the output of two commits can be compared.
 func logFirstPage(t *testing.T, seed uint64, group string, h *history) {
 	firstPage := "never"

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
+	backtest "kafka-retention-exporter/predictor/backtest/sim"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
@@ -58,6 +59,15 @@ func (s *script) describe(format string, args ...any) {
 // add adds a command with a time. Commands may be added in any order.
 func (s *script) add(at model.Millis, format string, args ...any) {
 	s.commands = append(s.commands, timedCommand{at, fmt.Sprintf(format, args...)})
+}
+
+// drawDailyTraffic gives the topic orders a daily pattern with noise, around a mean of so many records a second.
+func (s *script) drawDailyTraffic(rate float64) {
+	s.describe("topic orders rate=%.2f", rate)
+	daily := backtest.Daily(s.between(0, 0.8), s.duration(sim.Hour, sim.Day))
+	for at := model.Millis(0); at < s.end; at += 2 * sim.Hour {
+		s.add(at, "topic orders rate=%.2f", rate*daily(model.Instant(at))*s.between(0.8, 1.2))
+	}
 }
 
 // healthyGroups read the same topic as billing, and lose nothing.

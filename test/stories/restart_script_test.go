@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
@@ -59,17 +58,8 @@ func (s *restartScript) drawTopic() {
 	if s.oneIn(3) {
 		s.drawQuietTraffic()
 	} else {
-		s.drawBusyTraffic()
-	}
-}
-
-// drawBusyTraffic draws a daily pattern with noise.
-func (s *restartScript) drawBusyTraffic() {
-	s.rate = s.logBetween(0.2, 3)
-	s.describe("topic orders rate=%.2f", s.rate)
-	daily := backtest.Daily(s.between(0, 0.8), s.duration(sim.Hour, sim.Day))
-	for at := model.Millis(0); at < s.end; at += 2 * sim.Hour {
-		s.add(at, "topic orders rate=%.2f", s.rate*daily(model.Instant(at))*s.between(0.8, 1.2))
+		s.rate = s.logBetween(0.2, 3)
+		s.drawDailyTraffic(s.rate)
 	}
 }
 

@@ -28,7 +28,7 @@ func TestRandomRestarts(t *testing.T) {
 		story, err := run.play()
 		if err == nil {
 			logFirstPage(t, seed, "billing", run.billing)
-			err = run.checkHealthyGroups()
+			err = checkHealthyGroups(run.healthy)
 		}
 		if err != nil || !run.lossCanBeDated() {
 			return judgement{story: story, err: err}
@@ -61,10 +61,7 @@ func (r *restartRun) play() (string, error) {
 	r.drawExporter(r.billing.lostAt, r.threshold())
 
 	s := newStory()
-	r.billing, r.healthy = s.follow("billing", 0), map[string]*history{}
-	for _, group := range healthyGroups {
-		r.healthy[group] = s.follow(group, 0)
-	}
+	r.billing, r.healthy = s.follow("billing", 0), s.followHealthyGroups()
 	s.After(r.lastColdStart()-s.Elapsed(), func() { r.noteLastRead(s.Consumer("billing", "orders")) })
 	return s.play(r.text())
 }
@@ -124,19 +121,6 @@ func (r *restartRun) checkPageInTime() error {
 	}
 	if longestBreak > r.allowedBreak() {
 		return fmt.Errorf("the page of billing is interrupted for %s before its loss at %s", clock(longestBreak), clock(r.billing.lostAt))
-	}
-	return nil
-}
-
-func (r *restartRun) checkHealthyGroups() error {
-	for _, group := range healthyGroups {
-		h := r.healthy[group]
-		if h.lostAt != 0 {
-			return fmt.Errorf("%s is not healthy: it loses records at %s", group, clock(h.lostAt))
-		}
-		if at, paged := h.firstPage(); paged {
-			return fmt.Errorf("the healthy group %s pages at %s", group, clock(at))
-		}
 	}
 	return nil
 }

@@ -177,5 +177,9 @@ func (r *surgeRun) checkNoPage() error {
 
 // usualRatesPage reports whether the usual traffic would fill the group's room within the page threshold.
 func (r *surgeRun) usualRatesPage(p polledVerdict) bool {
-	return p.unread+(r.peakRate()-r.readRate)*seconds(pageThreshold(r.lifetime)) >= r.limit
+	lead := pageThreshold(r.lifetime)
+	if r.readRate == 0 {
+		lead = max(lead, min(30*sim.Minute, r.lifetime-10*sim.Minute))
+	}
+	return p.unread+(r.peakRate()-r.readRate)*seconds(lead) >= r.limit
 }

@@ -81,7 +81,7 @@ func (s scene) newCard(r *row, t wording.Text) card {
 	text := wording.Text{Why: t.Why, What: t.What, Advice: t.Advice}
 	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: groupURL(r.Group), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
-		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Risk, at, s.now)
+		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Verdict, s.now)
 		c.Left = wording.TimeUntil(r.Risk, r.Deadline, s.now)
 	}
 	return c
@@ -119,8 +119,12 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	}
 }
 
-// estimateNote says, on a sidecar, that another one reads the segments on which a verdict's deadline depends.
+// estimateNote gives the estimate beside a deadline by age. On a sidecar, it says if another one reads the segments on which
+// a verdict's deadline depends.
 func (s scene) estimateNote(v *verdict.Verdict) string {
+	if v.Decision.Threat.ByAge && !s.isList {
+		return s.unconfirmedEstimate(v)
+	}
 	local, isSidecar := s.Snapshot.Local.Get()
 	if !isSidecar || v.Decision.Threat.Deletion == nil {
 		return ""
@@ -163,4 +167,18 @@ func appendNew[T comparable](list []T, item T) []T {
 		return list
 	}
 	return append(list, item)
+}
+
+// unconfirmedEstimate says when the forecast expects the deletion for which a verdict has a deadline by age.
+func (s scene) unconfirmedEstimate(v *verdict.Verdict) string {
+	first := model.Forever
+	for i := v.From; i < v.To; i++ {
+		f := s.Pair(i)
+		first = min(first, cmp.Or(f.ExpiredDeadline, f.Loss, f.Stopped).Or(model.Forever))
+	}
+	if first == model.Forever || first <= s.now {
+		return ""
+	}
+	return "The deletion on " + topicName(v.Topic) + " is estimated to come in " + ageText(first.Sub(s.now)) +
+		". Do not count on that, because the exporter cannot see where the segment ends."
 }

@@ -175,9 +175,9 @@ func TestOverduePair(t *testing.T) {
 
 func TestTimeLeftAtUnitBoundaries(t *testing.T) {
 	for left, want := range map[model.Millis]string{
-		400: "due", 59_400: "59s", 59_600: "59s", 61_000: "1m 1s", 3_599_700: "59m",
+		400: "at any time", 59_400: "59s", 59_600: "59s", 61_000: "1m 1s", 3_599_700: "59m",
 		5_400_000: "1h 30m", 86_400_000: "1d", 90_000_000: "1d 1h", 86_399_999: "23h 59m",
-		5 * 86_400_000: "5d", 0: "due", 365 * 5 * 86_400_000: "5y",
+		5 * 86_400_000: "5d", 0: "at any time", 365 * 5 * 86_400_000: "5y",
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
 			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(left)), InputsAt: model.Known(now)}

@@ -32,6 +32,6 @@ func (s scene) shortPageText(topic *row) string {
 	if ageText(shortest) == ageText(configured) || !topic.mayPage {
 		return ""
 	}
-	return fmt.Sprintf("It pages %s before a loss and not %s, because page is capped at a sixth of the retention.",
+	return fmt.Sprintf("It pages %s before a loss and not %s, because the retention is short.",
 		ageText(shortest), human.Duration(configured))
 }

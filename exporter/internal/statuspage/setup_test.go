@@ -62,7 +62,7 @@ func TestNoNoteWithAStateFile(t *testing.T) {
 }
 
 func TestGroupPageSaysWhenTheRetentionCapsItsPage(t *testing.T) {
-	for retention, want := range map[time.Duration]string{time.Hour: "10m before a loss and not 4h", 24 * time.Hour: ""} {
+	for retention, want := range map[time.Duration]string{time.Hour: "30m before a loss and not 4h", 24 * time.Hour: ""} {
 		withPairs(t, func(now model.Instant) []predictor.Forecast {
 			f := forecast("billing", "orders", 0, now, never)
 			f.Inputs.Lifetime = model.Known(model.MillisOf(retention))

@@ -85,7 +85,9 @@ func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 	endedBeforeRecovery := justApplied && r.Reason.suspendsGroups()
 	if foreignChange || endedBeforeRecovery {
 		for i := range r.Groups {
-			r.Groups[i].Suspended = true
+			g := &r.Groups[i]
+			g.Suspended, g.OnceMore = true, false
+			g.ByAge = g.ByAge && r.Reason == MaxDuration && !foreignChange
 		}
 	}
 	r.Pending = r.Pending && stillPending

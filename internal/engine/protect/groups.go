@@ -53,12 +53,12 @@ func (t *topic) assessGroups() {
 		return
 	}
 	afterRestore := t.reportUnder(t.restoredLimits)
+	record := &t.record
+	for i := range record.Groups {
+		t.updateSuspension(&record.Groups[i])
+	}
 	for firstIndex, pairs := range byGroup(afterRestore) {
 		t.addNeed(firstIndex, pairs)
-	}
-	record := &t.record
-	for i, g := range record.Groups {
-		record.Groups[i].Suspended = g.Suspended && t.staysSuspended(g)
 	}
 	record.Groups = slices.DeleteFunc(record.Groups, t.canLeaveRecord)
 	record.ChangedByOthers = record.ChangedByOthers && record.hasSuspendedGroup()
@@ -77,6 +77,29 @@ func (t *topic) assessGroups() {
 			t.addNeedOfWholeLog(g.Name)
 		}
 	}
+}
+
+// updateSuspension lifts a group's suspension once it has caught up, and grants one more extension if its last kept nothing.
+func (t *topic) updateSuspension(g *Group) {
+	switch {
+	case !g.Suspended:
+		return
+	case !t.staysSuspended(*g):
+		g.Suspended, g.ByAge, g.OnceMore = false, false, false
+	case g.ByAge && !t.extended && t.restoreDeletedNothing(g.Name):
+		g.ByAge, g.OnceMore = false, true
+	}
+}
+
+// restoreDeletedNothing reports whether a group still has all its unread records two retention checks after the last restore.
+func (t *topic) restoreDeletedNothing(group string) bool {
+	restoredAt := t.record.At
+	pairs := pairsOf(t.reportUnder(t.presentLimits), group)
+	return len(pairs) > 0 && !slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
+		isTooEarly := t.in.Now.Sub(restoredAt) <= 2*f.Inputs.CheckInterval.Or(0)
+		hasLost := verdict.IsBelowLogStart(&f) || f.LastLost.Or(0) >= restoredAt
+		return isTooEarly || hasLost || verdict.Reads(&f) && !t.in.Fresh(&f)
+	})
 }
 
 // staysSuspended reports whether a suspended group, for which the retention is not raised until it has caught up,
@@ -149,7 +172,8 @@ func (t *topic) updateGroups(record *Record) {
 	skips := t.skipsByGroup()
 	for _, name := range t.dependentGroups(skips) {
 		if record.group(name) == nil && t.in.Policy.RuleFor(name, t.name) != nil {
-			record.Groups = append(record.Groups, Group{Name: name})
+			byAge := slices.ContainsFunc(t.needs, func(n need) bool { return n.group == name && n.byAge })
+			record.Groups = append(record.Groups, Group{Name: name, ByAge: byAge})
 		}
 	}
 	slices.SortFunc(record.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })

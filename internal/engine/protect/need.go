@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -25,6 +26,8 @@ type need struct {
 	reportOnly bool
 	// estimatedLoss is the likely time of the group's next loss. It equals earliestLoss if there is no estimate.
 	estimatedLoss model.Instant
+	// byAge is set if the segments are not known, so that the deletion may come long after earliestLoss.
+	byAge bool
 }
 
 // newNeed returns a blank need for a higher retention: both its loss times are Forever until the caller lowers them.
@@ -78,7 +81,12 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		if !mayNeedRaise(underOriginal) {
 			continue
 		}
-		earliestLoss, hasEarliestLoss := rollback.EarliestLoss(presentReport, underPresent).Get()
+		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()
+		byAge := verdict.GoesByAge(underPresent, t.in.Now) && !t.record.mayExtendAgain(toRaise.group)
+		mayWait := !t.extended && !byAge
+		if mayWait {
+			earliestLoss, hasEarliestLoss = rollback.EarliestLoss(presentReport, underPresent).Get()
+		}
 		lead := t.leadTime(underPresent, rule)
 		n := &toRaise
 		switch {
@@ -90,9 +98,9 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 			// Stopped is the estimated loss time if the group stopped reading now. It is not a lower bound.
 			earliestLoss = underPresent.Stopped.Or(model.Forever)
 			n = &toReport
-		case !t.extended && t.awaitsDeletionEstimate(underPresent, earliestLoss):
+		case mayWait && t.awaitsDeletionEstimate(underPresent, earliestLoss):
 			continue
-		case !t.extended && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
+		case mayWait && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
 			continue
 		case !t.in.Fresh(underOriginal):
 			n = &toReport
@@ -100,6 +108,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		n.pairIndexes = append(n.pairIndexes, index)
 		n.earliestLoss = min(n.earliestLoss, earliestLoss)
 		n.lead = max(n.lead, lead)
+		n.byAge = n.byAge || byAge
 		n.estimatedLoss = min(n.estimatedLoss, lossTime(presentReport, underPresent).Or(earliestLoss))
 	}
 	t.addFirstWithinLead(toRaise, toReport)
@@ -176,7 +185,7 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 		f := &report.Pairs[i]
 		// Without a lower bound, the estimated loss time if the group stopped now is used, or else n.earliestLoss.
 		fallback := f.Stopped.Or(n.earliestLoss)
-		earliestLoss = min(earliestLoss, rollback.EarliestLoss(report, f).Or(fallback))
+		earliestLoss = min(earliestLoss, earliestLossOf(report, f).Or(fallback))
 	}
 	return earliestLoss
 }
@@ -186,7 +195,12 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 func lossTime(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	assessment := f.Assess(r.At)
 	if assessment.Deleted || f.ExpiredUnread.IsKnown() {
-		return rollback.EarliestLoss(r, f)
+		return earliestLossOf(r, f)
 	}
-	return assessment.Deadline
+	return verdict.DeletionDeadline(f, assessment.Deadline, r.At)
+}
+
+// earliestLossOf is rollback.EarliestLoss, but does not count on an estimate that nothing has confirmed.
+func earliestLossOf(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+	return verdict.DeletionDeadline(f, rollback.EarliestLoss(r, f), r.At)
 }

@@ -98,6 +98,10 @@ type Group struct {
 	SkipDoubts map[int32]skipDoubt `json:"skip_doubts,omitempty"`
 	// Suspended is set if the group must catch up before the topic's retention is raised for it again.
 	Suspended bool `json:"suspended,omitempty"`
+	// ByAge is set if the group's extension began by the age of its records, and so may end before it has kept any.
+	ByAge bool `json:"by_age,omitempty"`
+	// OnceMore is set if that has happened. The group then gets one more extension, although it is suspended.
+	OnceMore bool `json:"once_more,omitempty"`
 }
 
 // skipDoubt has the fields DoubtedAt and Rewound of a predictor.LossRecord.
@@ -142,7 +146,13 @@ func (r *Record) group(name string) *Group {
 // isSuspended reports whether a group must catch up before the topic's retention is raised for it again.
 func (r *Record) isSuspended(group string) bool {
 	g := r.group(group)
-	return g != nil && g.Suspended
+	return g != nil && g.Suspended && !g.OnceMore
+}
+
+// mayExtendAgain reports whether a group gets a second extension, because its first has kept nothing.
+func (r *Record) mayExtendAgain(group string) bool {
+	g := r.group(group)
+	return g != nil && g.OnceMore
 }
 
 func (r *Record) hasSuspendedGroup() bool {

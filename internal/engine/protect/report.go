@@ -215,7 +215,8 @@ func (r report) addEndedExtension() {
 		p.Critical = true
 		r.addProblem(p, r.recordedGroups()...)
 	}
-	if record.hasSuspendedGroup() && !record.ChangedByOthers {
+	mayGetAnother := slices.ContainsFunc(record.Groups, func(g Group) bool { return g.OnceMore })
+	if record.hasSuspendedGroup() && !record.ChangedByOthers && !mayGetAnother {
 		r.addNote("It is not raised again until its groups have recovered.")
 	}
 }

@@ -127,6 +127,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 	next.Risk = lead.risk
 	next.Settings = r.thresholds.operatorSettingsOf(lead.pair)
 	next.PageAt = r.earliestPageTime(lead.id)
+	next.ByAge = r.keepsDeadlineByAge(lead.id, next.Severity)
 	diagnosis := diagnosis{r.situation}
 	if lead.pair != nil {
 		next.Partition = lead.pair.Key.Partition

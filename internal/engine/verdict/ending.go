@@ -32,7 +32,7 @@ func (rf *riskFinder) markOpenPage() {
 		raisedPage := slices.Contains(page.state.Partitions, f.Key.Partition)
 		var open *condition
 		switch {
-		case page.Name == RecordsLost && isBelowLogStart(f):
+		case page.Name == RecordsLost && IsBelowLogStart(f):
 			rf.add(lostCondition(f))
 		case f.ExpiredUnread.IsKnown() && (raisedPage || f.ExpiredUnread.Or(0) > 0):
 			open = rf.keepUrgent(f, OffsetsExpired) // A partition that has not raised the page needs the same cure.
@@ -74,7 +74,7 @@ func (rf *riskFinder) keepOutOfRange(f *predictor.Forecast) *condition {
 	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
-	rf.add(condition{risk: Losing, deadline: rf.nextDeletion(f), pair: f})
+	rf.add(rf.withDeadlineByAge(condition{risk: Losing, deadline: rf.nextDeletion(f), pair: f}))
 	return rf.keepUrgent(f, Losing)
 }
 
@@ -84,8 +84,8 @@ func (s *situation) renewalIsUnproven(f *predictor.Forecast) bool {
 	return f.OffsetRenewed && s.stoppedBeforeExpiry(f) && !s.hasLostAllMembers(f)
 }
 
-// isBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
-func isBelowLogStart(f *predictor.Forecast) bool {
+// IsBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
+func IsBelowLogStart(f *predictor.Forecast) bool {
 	mustReadWithoutOffset := hasUncommittedBacklog(f) || f.FirstUnread.IsKnown() && f.ExpiredUnread.IsKnown()
 	backlogWasDeleted := mustReadWithoutOffset && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
 	return StatusOf(f).Expected() && (f.State == model.Known(predictor.Lost) || backlogWasDeleted)

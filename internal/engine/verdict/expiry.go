@@ -86,10 +86,10 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
 		return
 	}
-	c := condition{
+	c := rf.withDeadlineByAge(condition{
 		id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f,
 		minSeverity: alertconfig.Warning, secondary: unread == 0,
-	}
+	})
 	rf.addWithUnread(c, unread, usualRetention(f))
 	if unread == 0 {
 		return

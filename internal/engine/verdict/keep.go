@@ -86,6 +86,7 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 	risk := a.state.Risk
 	isAboutExpiry := risk == OffsetsExpire || risk == OffsetsExpired
+	needsAge := risk == RetentionUsed || a.state.ByAge || a.Decision.Threat.ByAge
 	switch {
 	case isAboutExpiry && f.Reason == model.Known(predictor.ExpiredPosition):
 		// The committed offset has expired, so the only input needed is the count of unread offsets after it. A retired
@@ -93,7 +94,7 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 		return !f.ExpiredUnread.IsKnown() && !StatusOf(f).Retired()
 	case risk == OffsetsExpire && lacksExpiryTime(f):
 		return true
-	case risk == RetentionUsed && lacksUsedRatio(f):
+	case needsAge && lacksUsedRatio(f):
 		return true
 	case risk == Late: // A wait needs only the offsets.
 		return f.Incomplete && !unreadOffsets(f).IsKnown()

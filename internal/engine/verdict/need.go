@@ -121,7 +121,11 @@ func (n topicNeed) shareOf(k topicconfig.Key) float64 {
 func (n topicNeed) limitsBefore(lowered []Lowering) (limits topicconfig.Limits, ok bool) {
 	for _, l := range lowered {
 		lag := n.shareOf(l.Key) * float64(n.limits.Get(l.Key))
-		wouldStillPage := float64(l.From)-lag < float64(l.From)/threshold.PageDivisor
+		pagesWithin := l.From / threshold.PageDivisor
+		if l.Key == topicconfig.RetentionMs {
+			pagesWithin = int64(threshold.PageLead(model.Millis(l.From)))
+		}
+		wouldStillPage := float64(l.From)-lag < float64(pagesWithin)
 		if l.From == topicconfig.Unlimited || wouldStillPage {
 			return topicconfig.Limits{}, false
 		}

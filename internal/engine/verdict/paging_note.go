@@ -48,6 +48,9 @@ func (l *lifecycle) pagingOf(a *Alert) Paging {
 // offsets that a member leaves unread may come to look like markers, and an expiry that does not page ends the alerts.
 func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 	pageAt := l.risks.earliestPageTime(alertID{name: LossPredicted})
+	if a.Deadline.Or(model.Forever) < pageAt {
+		return false // That page would come too late for what the warning is about.
+	}
 	staysAtRisk := func(f *predictor.Forecast) bool {
 		if l.thresholds.deletionPageHorizon(f) < f.Inputs.CheckInterval.Or(0) {
 			return false // The time of a retention check may be unknown, so the deletion can come before the page.

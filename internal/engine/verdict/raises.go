@@ -107,7 +107,10 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 			limits = limits.With(k, topicconfig.Longest(limits.Get(k), longest.Get(k)))
 		}
 	}
-	extra := r.extraDisk(name, limits)
+	var extra model.Bytes
+	if needsRate := limits.Age != 0; !needsRate || r.hasSeenTraffic(name) {
+		extra = r.extraDisk(name, limits)
+	}
 	if limits == previous.Limits && math.Abs(float64(extra-previous.ExtraDisk)) <= diskTolerance*float64(previous.ExtraDisk) {
 		extra = previous.ExtraDisk
 	}
@@ -116,6 +119,17 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 		raise.BuysInSurge = surgeReserve
 	}
 	return raise
+}
+
+// hasSeenTraffic reports whether polls have seen records arrive on a topic. Until then its rate is only a guess, which old
+// timestamps or a purge can make wrong a hundredfold.
+func (r *retentionRaises) hasSeenTraffic(topic string) bool {
+	for n := range r.snapshot.Topics[topic].Partitions {
+		if outlook, _ := r.report.Outlook(model.PartitionKey{Topic: topic, Partition: n}); outlook.Rose.IsKnown() {
+			return true
+		}
+	}
+	return false
 }
 
 // fitsOnDisk reports whether the brokers have room for a topic under raised limits, or do not say how much they have.

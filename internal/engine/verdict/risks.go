@@ -119,7 +119,7 @@ func (r *risks) leadingFurtherLoss(id alertID) *condition {
 	// Otherwise the message keeps the advice on the further loss, which also helps against deletions on other
 	// partitions, and shows the earliest deadline of all.
 	lead := *furtherLoss
-	lead.deadline = first.deadline
+	lead.deadline, lead.byAge = first.deadline, first.byAge
 	return &lead
 }
 

@@ -2,9 +2,11 @@ package verdict
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -34,7 +36,8 @@ func (t *thresholds) severity(c *condition, mode thresholdMode) Severity {
 	isWithin := func(horizon model.Millis, deadline model.Instant) bool {
 		return horizon > 0 && deadline != model.Forever && float64(deadline.Sub(t.now)) <= timeFactor*float64(horizon)
 	}
-	pageBy, warnBy := deadline.Or(model.Forever), deadline.Or(model.Forever)
+	warnBy := deadline.Or(model.Forever)
+	pageBy := min(warnBy, c.pagedFor.Or(model.Forever))
 	if c.risk == Retention && !t.lossHasShortenedBacklog(c) {
 		pageBy = t.deadlineAtGate(c.pair, pageBy, usedFactor*t.pageGate(c.pair))
 		warnBy = t.deadlineAtGate(c.pair, warnBy, usedFactor*t.warnGate())
@@ -55,7 +58,7 @@ func (t *thresholds) supportsAlert(c *condition) bool { return t.severity(c, toK
 // slightly wider thresholds that keep a firing alert from flapping.
 func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *predictor.Forecast) Severity {
 	c := condition{deadline: deadline}
-	c.alertBy(usualRetention(f))
+	c.alertForDeletion(f)
 	return t.severity(&c, toKeep)
 }
 
@@ -72,13 +75,13 @@ func (t *thresholds) pageHorizon(c *condition) model.Millis {
 // deletionPageHorizon returns the time left at which a deletion on the partition of f pages.
 func (t *thresholds) deletionPageHorizon(f *predictor.Forecast) model.Millis {
 	var c condition
-	c.alertBy(usualRetention(f))
+	c.alertForDeletion(f)
 	return t.pageHorizon(&c)
 }
 
 // PageHorizon returns the time left at which a deletion on the partition of f pages under a group's settings.
 func PageHorizon(settings alertconfig.Match, f *predictor.Forecast) model.Millis {
-	return (&thresholds{Match: settings}).deletionPageHorizon(f)
+	return min(model.MillisOf(settings.Page), threshold.PageLead(usualRetention(f).Or(math.MaxInt64)))
 }
 
 // lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small

@@ -33,7 +33,10 @@ func (s *situation) isVisitor() bool {
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
 func (t *thresholds) isPastVisit(f *predictor.Forecast) bool {
 	usedFor, isNew := f.UsedFor.Get()
-	return !isNew || usedFor >= t.deletionPageHorizon(f)
+	// The longer threshold of a short retention does not count, or a new service would lose its page.
+	var c condition
+	c.alertBy(usualRetention(f))
+	return !isNew || usedFor >= t.pageHorizon(&c)
 }
 
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.

@@ -187,6 +187,22 @@ func (l *Log) rateWithoutDelay(bytes float64, span model.Millis) float64 {
 	return max(byTimestamps, min(polled, bytes/float64(max(1, span-l.delay))))
 }
 
+// withoutPurgedBytes corrects the bytes from an offset on, which took span to arrive. After DeleteRecords, the size of a log
+// includes up to a segment of deleted records. The correction goes no further than the record size and the rate that polls
+// have measured.
+func (l *Log) withoutPurgedBytes(bytes model.Bytes, from model.Offset, span model.Millis) float64 {
+	window := l.volume.Span()
+	byteRate, _ := l.volume.Rate(window)
+	offsetRate, _ := l.ends.Rate(window)
+	if byteRate <= 0 || offsetRate <= 0 {
+		return float64(bytes)
+	}
+	byRecordSize := float64(l.End()-from) * byteRate / offsetRate
+	byRate := byteRate * float64(span-l.delay)
+	withoutSegment := float64(bytes - l.Settings().SegmentBytes)
+	return min(float64(bytes), max(byRecordSize, byRate, withoutSegment))
+}
+
 // LongRunByteRate returns the mean bytes per millisecond at which the records now in the log were written. If polling
 // began before the oldest of them was written, it returns the rate that polls measured within RateWindow instead.
 func LongRunByteRate(l *Log) (perMs float64, ok bool) {
@@ -196,7 +212,7 @@ func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 		bytes, known := l.BytesFrom(oldest.Offset)
 		span := sizeReadAt.Sub(oldest.Stamp)
 		if known && bytes > 0 && span > l.volume.Span() {
-			return l.rateWithoutDelay(float64(bytes), span), true
+			return l.rateWithoutDelay(l.withoutPurgedBytes(bytes, oldest.Offset, span), span), true
 		}
 	}
 	if rate, ok := l.volume.Rate(RateWindow(l)); ok {

@@ -49,6 +49,9 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 
 	advance = p.observeOffsets(s, f)
 	p.observeSize(f, s.Started)
+	if l.HasSettings() && !p.confirmed.holdsUnder(set) {
+		p.confirmed = nil
+	}
 	if p.restored && s.At.Sub(savedAt) < retention.MaxSavedAge {
 		l.KeepSavedSize(savedAt)
 	}
@@ -62,9 +65,9 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	l.UpdateTimestampDelay()
 	p.segments.Extend(l, s.At)
 
-	p.leader.Files = nil
+	p.files = nil
 	if files := s.LeaderFiles(f); files != nil && plain {
-		p.leader.Files = files
+		p.files = files
 		p.segments.ObserveFiles(files.Segments)
 	}
 	if advance != nil && !advance.AtSizeLimit {
@@ -129,7 +132,7 @@ func (p *Partition) Learn(s *model.Snapshot, a model.TimeAnswer) {
 // time at which retention can delete it. None are needed if the leader's segment files were read. The iterator is
 // scratch memory and is overwritten.
 func (p *Partition) PlanFloorLookups(it *bounds.Iterator) {
-	if p.leader.Files == nil {
+	if p.files == nil {
 		it.Reset(&p.log, &p.segments, &p.bounds)
 		p.lookups.AddSegmentEnds(it)
 	}
@@ -154,6 +157,8 @@ func (p *Partition) observeLeader(f *model.Partition) {
 	if !f.LeaderKnown {
 		return
 	}
+	wasRemoved := func(id model.BrokerID) bool { return id != f.Leader && !slices.Contains(f.Replicas, id) }
+	p.confirmed.drop(wasRemoved)
 	changed := p.leader.ID != model.Known(f.Leader)
 	if changed && p.leader.ID.IsKnown() {
 		p.leaderChanged = true
@@ -203,6 +208,7 @@ func (p *Partition) observeEnd(r model.Read[model.Offset]) {
 	end, _ := r.Get()
 	if end < p.log.End() { // The log was truncated.
 		p.forgetReplica()
+		p.confirmed = nil
 		p.lookups.ForgetResults()
 		p.arrivals, p.traffic = nil, nil
 	}
@@ -251,6 +257,7 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 		const knownToBeBase = false // The log start is only assumed to be the base offset of a segment.
 		p.segments.Restart(l.Start(), knownToBeBase)
 	} else if advance != nil {
+		p.confirmSegments(advance)
 		p.segments.ObserveAdvance(l, advance.ByRetention, now)
 	}
 	p.segments.ObserveOldest(l)
@@ -285,6 +292,7 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 	}
 	if p.segments.DetectDeleteRecords(l.Bytes(), size) {
 		p.bounds.Invalidate()
+		p.confirmed = nil
 	}
 	if usable := p.segments.ObserveSize(l, size); !usable {
 		return

@@ -223,7 +223,7 @@ func riskCutoff(l *history.Log, now model.Instant) model.Instant {
 	set := l.Settings()
 	retentionMs := set.RetentionMs
 	warnLead := min(model.MillisOf(threshold.WarnHorizon), retentionMs/threshold.WarnDivisor)
-	pageLead := retentionMs / threshold.PageDivisor
+	pageLead := threshold.PageLead(retentionMs)
 	margin := CoarseTolerance(set) + warmupPolls*l.Poll()
 	return min(lagCutoff(l, now), now.Add(max(warnLead, pageLead)+margin-retentionMs))
 }

@@ -186,7 +186,7 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	if newest, _ := l.Times().Head(); a.Found && a.Offset > newest.Offset {
 		p.newestIsCurrent = false
 	}
-	p.keepTargets(l, est.Bases())
+	p.keepTargets(l, est.Bases(), polled)
 	if p.tiered != nil {
 		p.tiered.learn(l, est, a)
 	} else {
@@ -204,14 +204,16 @@ func (p *Planner) hasManyGroups() bool { return len(p.committed) >= manyGroups }
 
 // keepTargets tells l.Times(), which keeps only a limited number of lookup results, which of them it must not drop. On
 // a partition with many groups, these are the results next to each offset whose timestamp is being searched for. On
-// other partitions any result may be dropped.
-func (p *Planner) keepTargets(l *history.Log, b *segments.Bases) {
+// other partitions they are those next to the committed offsets, once a group is near a deadline by age.
+func (p *Planner) keepTargets(l *history.Log, b *segments.Bases, now model.Instant) {
 	var offsets []model.Offset
 	if p.hasManyGroups() {
 		offsets = make([]model.Offset, 0, 2*len(p.committed)+len(p.segmentEnds)+1)
 		for goal := range p.targets(l, b, p.committed) {
 			offsets = append(offsets, goal.offset)
 		}
+	} else if p.slowestIsBehind(l, now.Add(-l.Settings().RetentionMs/2), now) {
+		offsets = p.committed
 	}
 	l.Times().Keep(offsets)
 }

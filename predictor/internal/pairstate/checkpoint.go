@@ -40,6 +40,7 @@ type Checkpoint struct {
 	ResetUnproven bool
 	Cleared       bool
 	Unfollowed    bool
+	Replaying     bool
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -69,6 +70,7 @@ func (q *Pair) Save() Checkpoint {
 		ResetUnproven: q.ResetUnproven(),
 		Cleared:       q.rare().cleared,
 		Unfollowed:    q.Unfollowed(),
+		Replaying:     q.Replaying(),
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -127,6 +129,7 @@ func Restore(c Checkpoint) *Pair {
 	rare := uncommonState{
 		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
 		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, cleared: c.Cleared, unfollowed: c.Unfollowed, added: c.Added,
+		replaying: c.Replaying,
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare

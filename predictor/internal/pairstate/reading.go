@@ -47,14 +47,13 @@ func (q *Pair) observePass(poll *Poll, offset model.Offset) {
 	}
 	nowSeconds := uint32(min(max(1, poll.Snapshot.Started/1000), math.MaxUint32))
 	hasValidStart := q.counter.passStart != 0 && q.counter.passStart <= nowSeconds
-	if !hasValidStart || q.beginsNewPass(poll, offset) {
+	if !hasValidStart || q.isRewind(poll, offset) {
 		q.counter.passStart = nowSeconds
 	}
 }
 
-// beginsNewPass reports whether a move from the pair's offset to the given offset is a rewind, with which the group
-// begins a new read through a compacted log (a pass).
-func (q *Pair) beginsNewPass(poll *Poll, offset model.Offset) bool {
+// isRewind reports whether a move from the pair's offset to the given offset is a rewind.
+func (q *Pair) isRewind(poll *Poll, offset model.Offset) bool {
 	if offset >= q.offset {
 		return false
 	}

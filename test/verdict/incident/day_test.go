@@ -43,6 +43,8 @@ func TestFirstDay(t *testing.T) {
 		"restart":  func(t *testing.T) { exportersRestart(t, p) },
 		"move":     func(t *testing.T) { podMoves(t, p) },
 		"drill":    func(t *testing.T) { aTeamTestsItsPager(t, p) },
+		"short":    func(t *testing.T) { aShortTopicPagesInTime(t, p) },
+		"compress": func(t *testing.T) { theProducerHasBegunToCompress(t, p) },
 		"peek":     func(t *testing.T) { someonePeeks(t, p) },
 	}.Run(t)
 }
@@ -54,9 +56,9 @@ func ordinaryDay(t *testing.T, p programs) {
 	ended := endings{}
 	defer d.wantTrueResolutions(ended)
 
-	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "It has no members", "will lose records of orders in 3h")
+	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "It has no members", "may lose records of orders in 3h")
 	d.expect(pager, d.began, 5*time.Minute, retired, "If it is retired, delete it")
-	d.expect(pager, d.began, 5*time.Minute, losing, "will lose records of shipments")
+	d.expect(pager, d.began, 5*time.Minute, losing, "may lose records of shipments")
 	d.expect(pager, d.logged("Consumer group lost records"), 3*time.Minute, losing, "offsets were deleted before it read them")
 	d.wantTimestampsAfterTheCheck()
 
@@ -66,7 +68,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	leave := d.losses.join(losing, latest(), 0)
 	d.expect(pager, resumed, 4*time.Minute, losing, "It has either read or skipped", "turns into a warning")
 	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "written each second")
-	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "has stalled, and will lose records of payments in 2h")
+	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "has stalled, and may lose records of payments in 2h")
 
 	raise := func(group, topic string, n notification) {
 		ended[problem{group: group}] = time.Now()

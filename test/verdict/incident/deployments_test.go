@@ -100,7 +100,7 @@ func raiseAndRollBack(v *victim) {
 	v.hang()
 	deadline := time.Now().Add(3 * time.Minute)
 	v.writeBacklog(deletedUnread, deadline)
-	v.awaitPage("will lose records")
+	v.awaitPage("lose records")
 	v.paste(v.page.commands()...)
 	harness.SleepUntil(deadline.Add(5 * time.Second))
 	v.stop()
@@ -208,21 +208,17 @@ func (f *fleet) hideSegmentEnd(t *testing.T) func(*testing.T) {
 
 	return v.playing(func(v *victim) {
 		leader, other := d.pods[0], d.pods[1]
-		v.awaitPage("will lose records")
-		if got := v.page.deadline(v.t); got.Sub(deadline).Abs() > time.Minute {
-			v.t.Errorf("the page has the deadline %v, want %v", got, deadline)
-		}
-		for _, text := range []string{"This time is an estimate", "may go sooner"} {
+		v.awaitPage("lose records")
+		isExact := fmt.Sprintf(`abs(kafka_retention_verdict_alert{job="sidecars", consumergroup=%q, severity="critical"} - %d) < 60`, v.name, deadline.Unix())
+		harness.Await(v.t, "the leader's sidecar pages with the true deadline", func() bool { return len(f.query(isExact)) == 1 })
+		for _, text := range []string{"Do not count on that", "may be deleted at any time"} {
 			if !strings.Contains(v.groupPage(other), text) || strings.Contains(v.groupPage(leader), text) {
 				v.t.Errorf("want %q only on the page of the sidecar without the leader's disk, which is:\n%s", text, v.groupPage(other))
 			}
 		}
-		v.wantNoFurtherPage()
 		leader.Stop()
-		harness.Await(v.t, "the page ends with its sidecar", func() bool { return slices.ContainsFunc(v.pages(), resolved) })
-		if missing := f.query(`up{job="sidecars"} == 0`); len(missing) != 1 {
-			v.t.Errorf("the manual's rule finds %v, want the one sidecar", missing)
-		}
+		harness.Await(v.t, "the manual's rule finds the sidecar", func() bool { return len(f.query(`up{job="sidecars"} == 0`)) == 1 })
+		v.wantNoFurtherPage() // The other sidecars go by age, so the page is not resolved.
 		f.startPod(leader)
 		harness.Await(v.t, "the sidecar is back", func() bool { return leader.Status("/-/ready") == http.StatusOK })
 	})

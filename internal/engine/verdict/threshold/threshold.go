@@ -2,7 +2,11 @@
 // ratings of urgency agree.
 package threshold
 
-import "time"
+import (
+	"time"
+
+	"kafka-retention-exporter/model"
+)
 
 // A predicted loss warns when the time left is at most min(WarnHorizon, retention/WarnDivisor), and pages when it is
 // at most min(PageHorizon, retention/PageDivisor).
@@ -12,6 +16,18 @@ const (
 	PageHorizon = 4 * time.Hour
 	PageDivisor = 6
 )
+
+// On a short retention, a deletion pages TimeToAct ahead, as far as that leaves a consumer TimeToRestart without a page.
+const (
+	TimeToAct     = 30 * time.Minute
+	TimeToRestart = 10 * time.Minute
+)
+
+// PageLead returns the time left at which a deletion pages under a retention, unless the operator's threshold is shorter.
+func PageLead(retention model.Millis) model.Millis {
+	atLeast := min(model.MillisOf(TimeToAct), retention-model.MillisOf(TimeToRestart))
+	return max(retention/PageDivisor, atLeast)
+}
 
 // WarnUsed is the default share of the retention that a group's lag may take up. A larger lag raises a warning.
 const WarnUsed = 0.5

@@ -90,9 +90,9 @@ func headlineClauses(d *verdict.Decision) (present, event string) {
 	case d.Alert == verdict.RecordsLost && d.Risk == verdict.OffsetsExpire:
 		return "has lost records of this topic", atDeadline("will lose its offsets")
 	case d.Alert == verdict.RecordsLost, d.Risk == verdict.Losing:
-		return "has lost records of this topic", atDeadline("will lose more")
+		return "has lost records of this topic", atDeadline(loses(d) + " more")
 	case d.Risk == verdict.OffsetsExpired:
-		return "has lost its offsets on this topic", atDeadline("will lose records")
+		return "has lost its offsets on this topic", atDeadline(loses(d) + " records")
 	case d.Risk == verdict.Unknown:
 		return "has no forecast on this topic", ""
 	}
@@ -111,11 +111,21 @@ func eventOf(d *verdict.Decision) string {
 	case d.Risk == verdict.Failover:
 		return "would lose records of this topic in a leader change"
 	case d.HasDeadline && d.Threat.ProtectedUntil.IsKnown():
-		return "even with protect will lose records of this topic"
+		return "even with protect " + loses(d) + " records of this topic"
 	case d.HasDeadline:
-		return "will lose records of this topic"
+		return loses(d) + " records of this topic"
 	case d.Risk == verdict.RetentionUsed:
 		return "is far behind on this topic"
 	}
 	return "may lose records of this topic"
 }
+
+// willOrMay returns the auxiliary verb for what happens at the deadline.
+func willOrMay(t *verdict.Threat) string {
+	if t.ByAge {
+		return "may"
+	}
+	return "will"
+}
+
+func loses(d *verdict.Decision) string { return willOrMay(&d.Threat) + " lose" }

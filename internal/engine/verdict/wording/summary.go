@@ -65,7 +65,7 @@ func nextLoss(deadline, now model.Instant) string {
 	case deadline == model.Forever:
 		return ""
 	case isDue(deadline, now):
-		return "next loss at any moment"
+		return "next loss at any time"
 	}
 	return "next loss in " + roundedTimeLeft(deadline.Sub(now))
 }
@@ -91,18 +91,22 @@ func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], now model.In
 	case at == model.Forever:
 		return "no loss expected"
 	case isDue(at, now):
-		return "due"
+		return "at any time"
 	}
 	return roundedTimeLeft(at.Sub(now))
 }
 
 // Caption returns the words that follow the time left, such as "until retention deletes unread records". The deadline
 // must be a time, not model.Forever.
-func Caption(r verdict.Risk, deadline, now model.Instant) string {
-	event := "retention deletes unread records"
-	switch r {
+func Caption(v *verdict.Verdict, now model.Instant) string {
+	deletes := "retention deletes"
+	if v.Decision.Threat.ByAge {
+		deletes = "retention may delete"
+	}
+	event := deletes + " unread records"
+	switch v.Risk {
 	case verdict.Losing:
-		event = "retention deletes more unread records"
+		event = deletes + " more unread records"
 	case verdict.Skipped:
 		event = "retention deletes the records that it skipped"
 	case verdict.OffsetsExpire:
@@ -112,8 +116,8 @@ func Caption(r verdict.Risk, deadline, now model.Instant) string {
 	default:
 		// All other risks keep the first value of event, which says that retention deletes unread records.
 	}
-	if isDue(deadline, now) {
-		return "at any moment, " + event
+	if isDue(v.Deadline.Or(model.Forever), now) {
+		return event
 	}
 	return "until " + event
 }

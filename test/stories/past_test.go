@@ -1,0 +1,103 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/tier"
+)
+
+// The number of random stories with a past in test/run and in test/full. One in six has a plain past.
+const quickPasts, fullPasts = 12, 240
+
+// TestUnseenPast holds random stories to these promises, whatever happened to the segments before the exporter started:
+//
+//   - A loss by retention.ms is paged at least half of the page threshold ahead.
+//   - The page of a group that stands still does not end.
+//   - A group that keeps up never pages.
+//   - With a plain past and an exporter of ten days, the median page comes at most a tenth before the threshold.
+func TestUnseenPast(t *testing.T) {
+	var mu sync.Mutex
+	leads := map[past][]float64{} // Each lead is a multiple of the page threshold.
+	judgeSeeds(t, quickPasts, fullPasts, func(seed uint64) judgement {
+		script := newPastScript(seed)
+		s := newStory()
+		billing, steady := s.follow("billing", 0), s.follow("steady", 0)
+		story, err := script.playUntilLoss(s)
+		if billing.lostAt == 0 || billing.expired.IsKnown() {
+			return judgement{story: story, err: err}
+		}
+		logFirstPage(t, seed, "billing", billing)
+		mu.Lock()
+		defer mu.Unlock()
+		leads[script.past] = append(leads[script.past], seconds(billing.lead())/seconds(pageThreshold(script.retention)))
+		return judgement{string(script.past), story, errors.Join(script.checkPage(billing), steady.checkHealthy("steady"), err)}
+	})
+	for _, kind := range slices.Sorted(maps.Keys(leads)) {
+		sorted := slices.Sorted(slices.Values(leads[kind]))
+		late, _ := slices.BinarySearch(sorted, 0.5)
+		count, median := len(sorted), sorted[len(sorted)/2]
+		t.Logf("%s: %d of %d in time; the lead is %.2f to %.2f thresholds, with the median %.2f", kind, count-late, count, sorted[0], sorted[count-1], median)
+		if kind == plainPast && tier.IsFull() && median > 1.1 {
+			t.Errorf("with a plain past, the median page comes %.2f thresholds before the loss", median)
+		}
+	}
+}
+
+// playUntilLoss plays the story with its exporter, until just after the first loss of billing.
+func (s *pastScript) playUntilLoss(story *story) (string, error) {
+	unwatched, err := untilFirstLoss(s.text())
+	if err != nil {
+		return s.text(), err
+	}
+	s.end = unwatched.lostAt + sim.Minute
+	s.add(watchedFrom, "exporter start")
+	story.out.check.hasUnseenPast = s.past != plainPast
+	return story.play(s.text())
+}
+
+func (s *pastScript) checkPage(billing *history) error {
+	if lead, least := billing.lead(), pageThreshold(s.retention)/2; lead < least {
+		return fmt.Errorf("%s: billing pages %s before its loss at %s, want %s", s.past, clock(lead), clock(billing.lostAt), clock(least))
+	}
+	if _, longestBreak := billing.pagesSince(0); longestBreak > 0 && s.failure != slowsDown {
+		return fmt.Errorf("%s: the page of billing ends for %s while it stands still", s.past, clock(longestBreak))
+	}
+	return nil
+}
+
+// TestUnseenPastUnderProtect plays the same stories with a policy. The group must keep its records until half of
+// max_duration after they are as old as retention.ms.
+func TestUnseenPastUnderProtect(t *testing.T) {
+	judgeSeeds(t, quickPasts/2, fullPasts, func(seed uint64) judgement {
+		script := newPastScript(seed)
+		maxDuration := script.duration(script.retention/4, min(script.retention, 3*sim.Day))
+		script.describe("policy [{topic: orders, group: billing, max_retention_ms: 21d, max_duration: %s}]", clock(maxDuration))
+		script.add(watchedFrom, "exporter start")
+
+		s := newStory()
+		for _, b := range s.Brokers {
+			b.Total = 1 << 40 // No raise is refused for lack of space.
+		}
+		billing := s.follow("billing", 0)
+		var promisedUntil model.Maybe[model.Millis]
+		s.everyTick(func() {
+			if age, _ := s.RetentionUsed(s.Consumer("billing", "orders"), 0); age >= 1 && !promisedUntil.IsKnown() {
+				promisedUntil = model.Known(s.Elapsed() + maxDuration/2)
+			}
+		})
+		s.isOver = func() bool { return s.Elapsed() > promisedUntil.Or(latestLoss) }
+		_, err := s.play(script.text())
+		if billing.lostAt != 0 && billing.lostAt < promisedUntil.Or(latestLoss) {
+			err = fmt.Errorf("%s: billing loses records at %s, before %s", script.past, clock(billing.lostAt), clock(promisedUntil.Or(latestLoss)))
+		}
+		return judgement{string(script.past), strings.Join(s.out.lines, "\n"), err}
+	})
+}

@@ -1,0 +1,89 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// The number of random stories on short retentions in test/run and in test/full.
+const quickShort, fullShort = 24, 100
+
+// TestShortRetentions holds random stories on topics that keep 20 minutes to 3 hours to these promises:
+//
+//   - A group that stops pages 25 minutes before its loss, or the retention less 12 minutes if that is less.
+//   - No group pages that is deployed for six minutes, or that runs four times within the retention.
+func TestShortRetentions(t *testing.T) {
+	judgeSeeds(t, quickShort, fullShort, func(seed uint64) judgement {
+		script := newShortScript(seed)
+		s := newStory()
+		// Just after such a consumer stops, its message has the mean rate of less than a poll interval, which the truth check lacks.
+		s.exporter.figuresUnchecked = strings.Contains(script.text(), "importer imports assign")
+		billing, healthy := s.follow("billing", 0), s.followHealthyGroups()
+		s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+			if verdict.SeverityOf(r.Verdicts, "importer", "imports") == alertconfig.Critical {
+				s.out.fail(fmt.Errorf("a deploy with old timestamps pages at %s", clock(s.Elapsed())))
+			}
+		})
+		story, err := s.play(script.text())
+		t.Logf("seed %d: retention %s, page %s before the loss", seed, clock(script.retention), clock(billing.lead()))
+		if least := min(25*sim.Minute, script.retention-12*sim.Minute); billing.lead() < least {
+			err = errors.Join(fmt.Errorf("billing pages %s before its loss, want %s", clock(billing.lead()), clock(least)), err)
+		}
+		return judgement{string(script.failure), story, errors.Join(err, checkHealthyGroups(healthy))}
+	})
+}
+
+// shortScript is a random story in which billing stops beside healthy groups. The topic imports has old timestamps.
+type shortScript struct {
+	script
+	retention model.Millis
+	failure   failure
+}
+
+func newShortScript(seed uint64) *shortScript {
+	s := &shortScript{script: newScript(seed)}
+	s.retention = s.duration(20*sim.Minute, 3*sim.Hour)
+	segment := s.duration(s.retention/10, s.retention)
+	failsAt := s.duration(sim.Hour, 12*sim.Hour)
+	s.end = failsAt + s.retention + segment + 2*defaults.Check
+
+	configs := fmt.Sprintf("retention.ms=%s segment.ms=%s", clock(s.retention), clock(segment))
+	s.describe("topic orders partitions=%d %s", 1+s.random.IntN(3), configs)
+	s.drawDailyTraffic(s.logBetween(0.5, 3))
+	// A deploy leaves these records more than a sixth of the retention, at which any stopped group pages.
+	s.describe("topic imports delay=%s %s", clock(s.moment(s.retention/4, s.retention*5/6-8*sim.Minute)), configs)
+
+	s.describe("group billing orders latest %s", s.drawKind())
+	if s.oneIn(3) {
+		s.failure = stalls
+		s.add(failsAt, "read billing 0")
+	} else {
+		s.failure = stops
+		s.add(failsAt, "stop billing")
+	}
+
+	s.describe("group steady orders %s", s.drawKind())
+	s.describe("commit steady %s", s.oneOf("10s", "1m"))
+	s.describe("group scheduled orders %s", s.oneOf("", "kip848", "assign"))
+	s.add(0, "batch scheduled %s", clock(wholeTicks(float64(s.retention/4))))
+	s.drawDeploys("deployed", "orders")
+	s.drawDeploys("importer", "imports")
+	return s
+}
+
+// drawDeploys adds a group that stops for six minutes now and then.
+func (s *shortScript) drawDeploys(group, topic string) {
+	s.describe("group %s %s %s", group, topic, s.drawKind())
+	for at := s.moment(sim.Minute, sim.Hour); at < s.end; at += s.moment(20*sim.Minute, 2*sim.Hour) {
+		s.add(at, "stop %s", group)
+		s.add(at+6*sim.Minute, "read %s 20", group)
+	}
+}
