@@ -3,8 +3,10 @@ package advice
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -34,6 +36,8 @@ type OutagePlan struct {
 	// Unsure says why readers may be missing on any topic.
 	Unsure []string
 	Notes  []string
+	// OffsetsExpire is set if the committed offsets of some reader would expire in the outage.
+	OffsetsExpire bool
 }
 
 // PlanOutage answers q. The groups that must read are those whose status in the report says so.
@@ -43,19 +47,23 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, n
 	}
 	out.Unsure = slices.Concat(LeftToOthers(s, q.Topic), Unlisted(s), ignoredExternalOffsets(s), unreadableGroups(report))
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
-	readers, dirs := readersByTopic(report), logDirsOf(s)
+	pairs, dirs := pairsByTopic(report), logDirsOf(s)
 	var expiring []string
+	named := map[readers.Standing][]string{}
 	var watched model.Millis
 	for t := range topicsOf(s, report) {
 		var raises overrides
 		if q.Topic == "" || q.Topic == t.name {
-			sizing := sizing{OutageQuestion: q, topic: t, usage: q.Usage(t.name), readers: readers[t.name], seesAllGroups: seesAllGroups}
+			sizing := sizing{OutageQuestion: q, topic: t, usage: q.Usage(t.name), pairs: pairs[t.name], seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s)
 			if fit.Fit == TooShort {
 				raises.changes = fit.Needs
 			}
 			out.Topics = append(out.Topics, fit)
 			expiring = append(expiring, sizing.groupsThatExpire(report)...)
+			for _, remark := range sizing.judgement.For(readers.InDoubt, readers.LeftOut) {
+				named[remark.Standing] = append(named[remark.Standing], remark.Group)
+			}
 			watched = max(watched, fit.Watched)
 		}
 		dirs.add(s, t, raises)
@@ -66,13 +74,22 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, n
 	slices.SortStableFunc(out.Topics, compareFits)
 	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, q.Topic)
 	out.Notes = []string{watchedNote(watched)}
-	if len(expiring) > 0 {
-		const namesShown = 3
-		slices.Sort(expiring)
+	for _, standing := range slices.Sorted(maps.Keys(named)) {
+		all := readers.Reader{Group: someNames(named[standing]), Standing: standing}
+		out.Notes = append(out.Notes, readers.Remark{Reader: all, Reason: readers.InDoubt}.String())
+	}
+	out.OffsetsExpire = len(expiring) > 0
+	if out.OffsetsExpire {
 		out.Notes = append(out.Notes, fmt.Sprintf("the committed offsets of %s would expire in such an outage. No topic's retention prevents that: raise offsets.retention.minutes",
-			human.List(slices.Compact(expiring), namesShown)))
+			someNames(expiring)))
 	}
 	return out
+}
+
+func someNames(groups []string) string {
+	const namesShown = 3
+	slices.Sort(groups)
+	return human.List(slices.Compact(groups), namesShown)
 }
 
 func compareFits(a, b TopicFit) int {
@@ -82,15 +99,15 @@ func compareFits(a, b TopicFit) int {
 	return cmp.Or(cmp.Compare(a.Fit, b.Fit), cmp.Compare(a.DiskChange.Or(0), b.DiskChange.Or(0)))
 }
 
-// topicReaders describes the groups that must read a topic.
-type topicReaders struct {
+// topicPairs describes the groups that must read a topic.
+type topicPairs struct {
 	groups     []string // These are sorted.
-	unknown    string   // This says why the lag of one is unknown.
 	hasExpired bool
+	unknown    string // This says why the lag of one is unknown.
 }
 
-func readersByTopic(report *predictor.Report) map[string]topicReaders {
-	all := map[string]topicReaders{}
+func pairsByTopic(report *predictor.Report) map[string]topicPairs {
+	all := map[string]topicPairs{}
 	for _, f := range report.All() {
 		if f.Status.Retired() {
 			continue

@@ -30,7 +30,7 @@ func TestPlanOutage(t *testing.T) {
 	busyDay := slices.Concat(slices.Repeat([]model.Bytes{mib}, 200), slices.Repeat([]model.Bytes{10 * mib}, 24))
 	for want, change := range map[string]func(*outageScene){
 		"0 can_shorten [retention.ms=345600000]":  func(*outageScene) {},
-		"0 can_shorten [retention.ms=1728000000]": func(s *outageScene) { s.usage.Habits = once },
+		"0 can_shorten [retention.ms=1123200000]": func(s *outageScene) { s.usage.Habits = once },
 		"0 can_shorten [retention.ms=1468800000]": func(s *outageScene) { s.usage.Habits = weekly },
 		"0 enough []  No topic":                   func(s *outageScene) { s.usage.Habits = once; s.limit(4*day, -1) },
 		"1 too_short [retention.ms=345600000]":    func(s *outageScene) { s.limit(hour, -1) },
@@ -46,12 +46,12 @@ func TestPlanOutage(t *testing.T) {
 		"2 unknown [] its config":                 func(s *outageScene) { s.part.LeaderKnown = false },
 		"2 unknown [] group g":                    func(s *outageScene) { s.pairs[0].Reason = model.Known(predictor.Stale) },
 
-		"0 enough [] it must be watched for another 3d": func(s *outageScene) { s.usage.Watched = 5 * day },
-		"0 enough [] no reader":                         func(s *outageScene) { s.pairs[0].Status = predictor.StatusAbandoned },
-		"0 enough [] a group's offsets have expired":    func(s *outageScene) { s.pairs[0].ExpiredUnread = model.Known[model.Offset](5) },
-		"0 enough [] it is tiered":                      func(s *outageScene) { s.configure(func(c *model.Settings) { c.Tiered = true }) },
-		"0 enough [] it is compacted":                   func(s *outageScene) { s.configure(func(c *model.Settings) { c.Policy = model.PolicyCompactDelete }) },
-		"0 enough [] protect has extended it":           func(s *outageScene) { s.question.Restores = map[string][]advice.Change{"t": nil} },
+		"0 enough [] it must be watched for another 10d": func(s *outageScene) { s.usage.Watched = 5 * day },
+		"0 enough [] no reader":                          func(s *outageScene) { s.pairs[0].Status = predictor.StatusAbandoned },
+		"0 enough [] a group's offsets have expired":     func(s *outageScene) { s.pairs[0].ExpiredUnread = model.Known[model.Offset](5) },
+		"0 enough [] it is tiered":                       func(s *outageScene) { s.configure(func(c *model.Settings) { c.Tiered = true }) },
+		"0 enough [] it is compacted":                    func(s *outageScene) { s.configure(func(c *model.Settings) { c.Policy = model.PolicyCompactDelete }) },
+		"0 enough [] protect has extended it":            func(s *outageScene) { s.question.Restores = map[string][]advice.Change{"t": nil} },
 		"1 too_short [retention.ms=2592000000]": func(s *outageScene) {
 			s.question.Restores = map[string][]advice.Change{"t": {advice.LimitChange("retention.ms", int64(hour))}}
 		},
@@ -61,7 +61,7 @@ func TestPlanOutage(t *testing.T) {
 		"0 enough [] some groups": func(s *outageScene) { s.adjust = func(c *model.Snapshot) { c.GroupsUnwatched = []string{"other"} } },
 		"2 enough [] some groups": func(s *outageScene) { s.problems = []model.Problem{{Stage: model.StageGroups, Cause: "timeout"}} },
 	} {
-		s := &outageScene{cluster: healthy(), usage: advice.Usage{Watched: 9 * day}, adjust: func(*model.Snapshot) {}}
+		s := &outageScene{cluster: healthy(), usage: advice.Usage{Watched: 15 * day}, adjust: func(*model.Snapshot) {}}
 		s.question = advice.OutageQuestion{Outage: 3 * day, Factor: 2, Usage: func(string) advice.Usage { return s.usage }}
 		s.part.Size = model.ReadAt(model.SizeRead{Bytes: 2500 * mib}, noon)
 		s.limit(30*day, -1)

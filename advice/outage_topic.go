@@ -2,8 +2,8 @@ package advice
 
 import (
 	"slices"
-	"sort"
 
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -43,13 +43,13 @@ type TopicFit struct {
 	Disk, DiskChange model.Maybe[model.Bytes]
 	Watched          model.Millis
 	LastWritten      model.Maybe[model.Instant]
+	// Limits has the values of Needs, by config name.
+	Limits map[string]int64
 }
 
 const (
-	// watchBeforeSaving is long enough to see a weekly job.
-	watchBeforeSaving = 8 * aDay
 	// leastLag is assumed for a reader that keeps up, since it too commits only now and then.
-	leastLag = anHour / 60
+	leastLag = aMinute
 	// sizeHeadroom is the factor by which a named size allows for busier days than those seen.
 	sizeHeadroom = 1.1
 )
@@ -59,34 +59,41 @@ type sizing struct {
 	OutageQuestion
 	topic         *topic
 	usage         Usage
-	readers       topicReaders
+	pairs         topicPairs
 	seesAllGroups bool
 
-	present        topicconfig.Limits // These are the lowest that any leader applies, without an extension.
-	usual, largest topicconfig.Limits // These are the readers' lags.
-	rate           float64            // This is the highest of any partition, in bytes per second.
+	present topicconfig.Limits // These are the lowest that any leader applies, without an extension.
+	known   readers.Topic
+	// usual is the lag of the readers that are expected to read on. The other two are those of all readers.
+	usual, largest, backlog topicconfig.Limits
+	judgement               readers.Judgement // This is of the present limits and the outage.
+	losesTombstones         bool
 }
 
 func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	disk, _ := z.topic.need(s, overrides{})
-	out := TopicFit{Topic: z.topic.name, Readers: z.readers.groups, Disk: disk.Now, Watched: z.usage.Watched, LastWritten: z.topic.lastWritten()}
-	out.Largest = z.readLags()
-	out.Usual = z.usual.Age
+	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, Watched: z.usage.Watched, LastWritten: z.topic.lastWritten()}
+	z.known = z.usage.topic(z.pairs.groups, 0)
+	z.readLags(&out)
 	if out.Reason = z.readPartitions(); out.Reason != "" {
 		out.Fit = FitUnknown
 		return out
 	}
-	keeps, rule := z.keeps()
+	keeps, rule := z.known.Survives(z.present, topicconfig.Limits{})
 	out.Keeps, out.Rule = model.Known(keeps), rule
-	if len(out.Readers) == 0 {
-		out.Fit, out.Reason = Enough, "no reader is known"
-		return out
+	if len(out.Readers) > 0 {
+		out.Survives = model.Known(z.survives())
 	}
-	out.Survives = out.Keeps
-	if keeps < model.UnlimitedAge {
-		out.Survives = model.Known(max(0, keeps-z.usual.Age))
+	z.judgement = z.known.Judge(z.present, z.Outage)
+	var named topicconfig.Limits
+	out.Fit, named, out.Reason = z.choose(keeps)
+	out.Limits = map[string]int64{}
+	for _, k := range topicconfig.Keys() {
+		if value := named.Get(k); value != 0 {
+			out.Needs = append(out.Needs, LimitChange(string(k), value))
+			out.Limits[string(k)] = value
+		}
 	}
-	out.Fit, out.Needs, out.Reason = z.choose()
 	if len(out.Needs) > 0 {
 		after, _ := z.topic.need(s, overrides{changes: out.Needs})
 		change := after.OnDisk - disk.Now.Or(0)
@@ -96,28 +103,34 @@ func (z *sizing) fit(s *model.Snapshot) TopicFit {
 		out.DiskChange = model.MaybeOf(change, disk.Now.IsKnown() && !after.Incomplete)
 	}
 	if savesNothing := out.Fit == CanShorten && out.DiskChange.Or(0) >= 0; savesNothing {
-		out.Fit, out.Needs, out.DiskChange = Enough, nil, model.Maybe[model.Bytes]{}
+		out.Fit, out.Needs, out.Limits, out.DiskChange = Enough, nil, nil, model.Maybe[model.Bytes]{}
 	}
 	return out
 }
 
-// readLags sets usual and largest, and returns the habit with the largest lag. That may be of a group that has gone, since
-// the offsets of a rare job expire between its runs.
-func (z *sizing) readLags() (worst Habit) {
-	for _, group := range z.readers.groups {
-		h := z.usage.HabitOf(group)
-		z.usual = z.usual.Longest(topicconfig.Limits{Age: h.Time.Usual, Size: h.Bytes.Usual})
-	}
-	for _, h := range z.usage.Habits {
-		if h.Time.Largest > worst.Time.Largest {
-			worst = h
+// readLags sums up the lags of the readers, in z and in their topic's row.
+func (z *sizing) readLags(out *TopicFit) {
+	for _, r := range z.known.Readers {
+		if r.Standing.IsLeftOut() {
+			continue
 		}
-		z.largest = z.largest.Longest(topicconfig.Limits{Age: h.Time.Largest, Size: h.Bytes.Largest})
+		out.Readers = append(out.Readers, r.Group)
+		if r.Standing.IsExpected() {
+			z.usual = z.usual.Longest(r.Usual())
+		}
+		z.largest, z.backlog = z.largest.Longest(r.Largest()), z.backlog.Longest(r.Backlog)
+		h := z.usage.HabitOf(r.Group)
+		if h.Replay.Largest > h.Time.Largest {
+			h.Time.Largest, h.Time.At = h.Replay.Largest, h.Replay.At
+		}
+		if h.Time.Largest > out.Largest.Time.Largest {
+			out.Largest = h
+		}
 	}
-	return worst
+	out.Usual = z.usual.Age
 }
 
-// readPartitions sets present and rate, or says why it cannot.
+// readPartitions sets the present limits and the rate, or says why it cannot.
 func (z *sizing) readPartitions() (unknown string) {
 	if len(z.topic.partitions) == 0 {
 		return "none of its partitions is watched"
@@ -132,69 +145,98 @@ func (z *sizing) readPartitions() (unknown string) {
 			return "it has retention.bytes, and its write rate is unknown"
 		}
 		z.present = z.present.Shortest(limits)
-		z.rate = max(z.rate, p.ByteRate.Or(0))
+		z.known.Rate = max(z.known.Rate, p.ByteRate.Or(0))
 	}
 	return ""
 }
 
-// keeps returns the effective retention at the busiest time, and the rule that sets it.
-func (z *sizing) keeps() (kept model.Millis, rule model.Rule) {
-	kept = model.UnlimitedAge
-	if z.present.Age >= 0 {
-		kept, rule = z.present.Age, model.RuleTime
+// survives returns the outage after which a reader with its usual lag misses records or tombstones.
+func (z *sizing) survives() model.Millis {
+	records, _ := z.known.Survives(z.present, z.usual)
+	settings, _ := z.topic.settings()
+	if !settings.DeleteRetentionMs.IsKnown() {
+		return records
 	}
-	overflows := func(period model.Millis) bool { return z.usage.mostWritten(period, z.rate) > z.present.Size }
-	if z.present.Size < 0 || !overflows(kept) {
-		return kept, rule
-	}
-	const step = 10_000 // The steps up to model.UnlimitedAge fit into 32 bits.
-	steps := sort.Search(int(kept/step), func(n int) bool { return overflows(model.Millis(n+1) * step) })
-	return model.Millis(steps) * step, model.RuleSize
+	tombstones := max(0, settings.DeleteRetentionMs.Or(0)-z.usual.Age)
+	z.losesTombstones = tombstones < z.Outage
+	return min(records, tombstones)
 }
 
-// needed returns the limits that cover the outage on top of Factor times the usual lag.
-func (z *sizing) needed() topicconfig.Limits {
-	age := model.Sum(z.Outage, times(z.Factor, max(leastLag, z.usual.Age)))
-	ofBacklog := model.Sum(z.usage.mostWritten(z.Outage, z.rate), times(z.Factor, z.usual.Size))
-	return topicconfig.Limits{Age: age, Size: max(ofBacklog, z.usage.mostWritten(age-z.usage.Delay, z.rate))}
+// named returns limits that cover the outage on top of Factor times the usual lag, and are no lower than least. They also keep
+// each backlog for long enough that WhatIf accepts them.
+func (z *sizing) named(least topicconfig.Limits) topicconfig.Limits {
+	withFactor := topicconfig.Limits{Age: times(z.Factor, max(leastLag, z.usual.Age)), Size: times(z.Factor, z.usual.Size)}
+	needed := z.known.Needs(withFactor, z.Outage).Longest(least)
+	if z.backlog.Age > 0 {
+		needed = needed.Longest(z.known.Needs(z.backlog, WhatIfHorizon))
+	}
+	return topicconfig.Limits{Age: topicconfig.RoundAge(needed.Age), Size: topicconfig.RoundSize(times(sizeHeadroom, needed.Size))}
 }
 
-// choose decides between a raise, a saving and neither.
-func (z *sizing) choose() (_ Fit, needs []Change, reason string) {
-	needed := z.needed()
-	// A lag that was seen once asks for no raise, but WhatIf must accept every limit that is named.
-	named := topicconfig.Limits{
-		Age:  topicconfig.RoundAge(max(needed.Age, times(z.Factor, z.largest.Age))),
-		Size: topicconfig.RoundSize(max(times(sizeHeadroom, needed.Size), times(z.Factor, z.largest.Size))),
-	}
+// raise returns new values for the limits that are too short, and 0 for the others.
+func (z *sizing) raise() (raised topicconfig.Limits) {
 	onAnyBroker, _ := topicconfig.LongestOf(z.topic.Topic)
+	named := z.named(topicconfig.Limits{}).Longest(onAnyBroker)
+	needed := z.known.Needs(z.usual.Longest(z.backlog), z.Outage)
 	for _, k := range topicconfig.Keys() {
 		if k.KeepsLess(z.present.Get(k), needed.Get(k)) {
-			needs = append(needs, LimitChange(string(k), named.Longest(onAnyBroker).Get(k)))
+			raised = raised.With(k, named.Get(k))
 		}
+	}
+	return raised
+}
+
+// choose decides between a raise, a saving and neither. A limit that stays is 0.
+func (z *sizing) choose(keeps model.Millis) (_ Fit, named topicconfig.Limits, reason string) {
+	if len(z.judgement.For(readers.Recurs).OfExpected()) > 0 {
+		return TooShort, z.raise(), ""
+	}
+	if why := z.whyUnknown(keeps); why != "" {
+		return FitUnknown, named, why
 	}
 	// Beside retention.ms, retention.bytes guards the disk, and a lower value would save nothing more.
 	k := topicconfig.RetentionMs
 	if !z.present.Has(k) {
 		k = topicconfig.RetentionBytes
 	}
+	// A lag that was seen once asks for no raise, but a saving must cover it.
+	lower := z.named(z.known.Needs(z.known.AtBusiest(z.largest), z.Outage)).Get(k)
 	switch {
-	case len(needs) > 0:
-		return TooShort, needs, ""
 	case !z.present.Has(k):
-		return Enough, nil, "it has no limit"
-	case z.readers.unknown != "":
-		return FitUnknown, nil, z.readers.unknown
-	case !k.KeepsLess(named.Get(k), z.present.Get(k)):
-		return Enough, nil, ""
+		return Enough, named, "it has no limit"
+	case !k.KeepsLess(lower, z.present.Get(k)):
+		return Enough, named, ""
 	}
-	if why := z.whyNoSaving(); why != "" {
-		return Enough, nil, why
+	if why := z.whyNoSaving(z.present.With(k, lower)); why != "" {
+		return Enough, named, why
 	}
-	return CanShorten, []Change{LimitChange(string(k), named.Get(k))}, ""
+	return CanShorten, named.With(k, lower), ""
 }
 
-func (z *sizing) whyNoSaving() string {
+func (z *sizing) hasExpectedReader() bool {
+	return slices.ContainsFunc(z.known.Readers, func(r readers.Reader) bool { return r.Standing.IsExpected() })
+}
+
+// whyUnknown says why a topic may not survive the outage although no habit rules that out, or returns "".
+func (z *sizing) whyUnknown(keeps model.Millis) string {
+	behind := z.judgement.For(readers.Backlog)
+	switch {
+	case !z.hasExpectedReader() && keeps < z.Outage:
+		return "it keeps less than the outage, and no group is known to read it"
+	case len(behind) > 0:
+		return behind[0].String()
+	case z.losesTombstones:
+		return "its tombstones go first, so a reader may keep deleted keys. If it has any, raise delete.retention.ms"
+	case z.present.Size >= 0 && z.usage.Watched < readers.WatchForTraffic:
+		return "it has retention.bytes, and a week of its traffic has yet to be seen"
+	case keeps == model.UnlimitedAge:
+		return ""
+	}
+	return z.pairs.unknown
+}
+
+func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
+	mayLose := z.known.Judge(lower, 0).For(readers.SeenOnce, readers.InDoubt)
 	settings, _ := z.topic.settings()
 	_, extended := z.Restores[z.topic.name]
 	switch {
@@ -208,23 +250,29 @@ func (z *sizing) whyNoSaving() string {
 		return "protect has extended it"
 	case !z.seesAllGroups:
 		return "some groups or partitions are not watched"
-	case z.readers.hasExpired:
+	case z.pairs.hasExpired: // A Usage that a caller has built may lack the standings.
 		return "a group's offsets have expired"
+	case len(mayLose) > 0:
+		return "group " + mayLose[0].Group + " may lose records"
+	case !z.hasExpectedReader():
+		return "no reader is known"
 	case z.Unsettled[z.topic.name] != "":
 		return z.Unsettled[z.topic.name]
-	case z.usage.Watched < watchBeforeSaving:
-		return "it must be watched for another " + human.Duration(topicconfig.RoundAge(watchBeforeSaving-z.usage.Watched))
+	case z.usage.Watched < readers.WatchForHabits:
+		return "it must be watched for another " + human.Duration(topicconfig.RoundAge(readers.WatchForHabits-z.usage.Watched))
 	}
 	return ""
 }
 
 // groupsThatExpire returns the readers whose committed offsets do not last for their period and the outage.
-func (z *sizing) groupsThatExpire(report *predictor.Report) []string {
-	return slices.DeleteFunc(slices.Clone(z.readers.groups), func(group string) bool {
-		lasts := report.Groups[group].OffsetsRetention
-		pause := z.usage.HabitOf(group).Time.Usual - z.usage.Delay
-		return lasts <= 0 || pause+z.Outage <= lasts
-	})
+func (z *sizing) groupsThatExpire(report *predictor.Report) (groups []string) {
+	for _, r := range z.known.Readers {
+		lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-z.usage.Delay
+		if r.Standing.IsExpected() && lasts > 0 && pause+z.Outage > lasts {
+			groups = append(groups, r.Group)
+		}
+	}
+	return groups
 }
 
 // lastWritten returns when a poll last saw a record arrive.

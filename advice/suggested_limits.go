@@ -1,19 +1,24 @@
 package advice
 
 import (
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
-
-// minLagFactor is how many times the largest lag the retention should be at least.
-const minLagFactor = 2
 
 // readOrNot ends the comment of a command that deletes records which the present config keeps. That
 // comment must name the records.
 const readOrNot = ", read or not: run whatif first"
 
-// tooShort reports whether a limit is below minLagFactor times a lag.
-func tooShort[T ~int64](limit, lag T) bool { return limit/minLagFactor < lag }
+// tooShort reports whether a limit loses records if a group falls twice as far behind as a lag.
+func tooShort(s model.Settings, k topicconfig.Key, lag Lag) bool {
+	// That is an outage as long as the lag, with as much traffic.
+	usual := readers.Reader{Time: readers.Peaks[model.Millis]{Usual: lag.Time}, Bytes: readers.Peaks[model.Bytes]{Usual: lag.Bytes}}
+	outage := max(1, lag.Time)
+	t := readers.Topic{Readers: []readers.Reader{usual}, Traffic: readers.Traffic{Rate: float64(lag.Bytes) / outage.Duration().Seconds()}}
+	onlyLimit := topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}.With(k, activeLimits(s).Get(k))
+	return lag != Lag{} && len(t.Judge(onlyLimit, outage).For(readers.Recurs)) > 0
+}
 
 // suggestedLimits returns the limits that every fix for the topic sets, so that one fix never undoes
 // another, or the command of an alert. They are no lower than any broker's, and cover lagging groups
@@ -22,12 +27,10 @@ func (t *topic) suggestedLimits(w clusterView) (l topicconfig.Limits, ok bool) {
 	l, ok = topicconfig.LongestOf(t.Topic)
 	s, _ := t.settings()
 	lag := w.lags[t.name]
-	age, timed := s.TimeLimit()
-	size, sized := s.SizeLimit()
-	if timed && tooShort(age, lag.Time) {
+	if tooShort(s, topicconfig.RetentionMs, lag) {
 		l.Age = topicconfig.Longest(l.Age, topicconfig.AgeFor(lag.Time))
 	}
-	if sized && tooShort(size, lag.Bytes) {
+	if tooShort(s, topicconfig.RetentionBytes, lag) {
 		l.Size = topicconfig.Longest(l.Size, topicconfig.SizeFor(lag.Bytes))
 	}
 	if b, found := t.backdated(w.now); found {

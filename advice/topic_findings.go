@@ -125,17 +125,17 @@ func brokerDefault(t *topic, w clusterView) (Finding, bool) {
 	}.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
 }
 
-// retentionShort finds a limit below minLagFactor times the largest lag seen.
+// retentionShort finds a limit below twice the lag of a reader.
 func retentionShort(t *topic, w clusterView) (Finding, bool) {
 	s, _ := t.settings()
 	lag := w.lags[t.name]
 	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
-	if age, timed := s.TimeLimit(); timed && tooShort(age, lag.Time) {
-		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Retention(age), lag.Group, human.Duration(lag.Time), lag.Partition)
+	if tooShort(s, topicconfig.RetentionMs, lag) {
+		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Retention(s.RetentionMs), lag.Group, human.Duration(lag.Time), lag.Partition)
 		return f.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
 	}
-	if limit, on := s.SizeLimit(); on && tooShort(limit, lag.Bytes) {
-		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", human.Bytes(limit), lag.BytesGroup, human.Bytes(lag.Bytes), lag.BytesSeenOn)
+	if tooShort(s, topicconfig.RetentionBytes, lag) {
+		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", human.Bytes(s.RetentionBytes), lag.BytesGroup, human.Bytes(lag.Bytes), lag.BytesSeenOn)
 		return f.curedBy(t.setSuggested(w, topicconfig.RetentionBytes)), true
 	}
 	return Finding{}, false

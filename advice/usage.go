@@ -2,12 +2,10 @@ package advice
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"time"
 
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
@@ -15,7 +13,7 @@ import (
 type Usage struct {
 	// Watched is the time that the exporter has polled, without its gaps.
 	Watched model.Millis
-	// Habits is sorted by group. A group that has always kept up has none.
+	// Habits is sorted by group. It may leave out a group that has always kept up.
 	Habits []Habit
 	// Delay is how old the timestamps of the newest records were on arrival. Every reader has at least that lag.
 	Delay model.Millis
@@ -30,6 +28,12 @@ type Habit struct {
 	Period model.Millis
 	Time   Peaks[model.Millis]
 	Bytes  Peaks[model.Bytes]
+	// Replay has the largest lag that began with a rewind or with the group's first read.
+	Replay Peaks[model.Millis]
+	// Backlog has the time and the bytes that it is behind now.
+	Backlog Lag
+	// Standing is empty for a group that reads. Its other values, such as "expired", are not a stable API.
+	Standing string
 }
 
 // Peaks sums up the occasions on which a lag has risen.
@@ -47,51 +51,41 @@ func (u Usage) HabitOf(group string) Habit {
 	if i, found := slices.BinarySearchFunc(u.Habits, group, func(h Habit, name string) int { return cmp.Compare(h.Group, name) }); found {
 		h = u.Habits[i]
 	}
-	h.Time.Usual = max(h.Time.Usual, h.Period+u.Delay)
-	// Runs count as regular if their gaps differ by up to a quarter, so such a lag is no exception.
-	if h.Time.Largest <= h.Time.Usual+h.Time.Usual/4 {
-		h.Time.Usual = max(h.Time.Usual, h.Time.Largest)
-	}
-	if h.Period > 0 && h.Time.Largest > 0 { // A job's backlog recurs, even if only one whole period was seen.
-		share := min(1, float64(h.Time.Usual)/float64(h.Time.Largest))
-		h.Bytes.Usual = max(h.Bytes.Usual, times(share, h.Bytes.Largest))
-	}
+	r := h.reader().WithDelay(u.Delay)
+	h.Time.Usual, h.Bytes.Usual = r.Time.Usual, r.Bytes.Usual
 	return h
 }
 
-// withPollError adds a twentieth, because a lag goes on growing after the last poll that sees it.
-func withPollError[T ~int64](lag T) T { return model.Sum(lag, lag/20) }
+func (h Habit) reader() readers.Reader {
+	return readers.Reader{
+		Group: h.Group, Standing: readers.Standing(h.Standing), Period: h.Period,
+		Time: readers.Peaks[model.Millis](h.Time), Bytes: readers.Peaks[model.Bytes](h.Bytes), Replay: readers.Peaks[model.Millis](h.Replay),
+		Backlog: topicconfig.Limits{Age: h.Backlog.Time, Size: h.Backlog.Bytes},
+	}
+}
+
+// topic returns the groups that have a habit, and some others, for a judgement. rate is in bytes per second.
+func (u Usage) topic(groups []string, rate float64) readers.Topic {
+	t := readers.Topic{Watched: u.Watched, Traffic: readers.Traffic{Hourly: u.Hourly, Rate: rate, Delay: u.Delay}}
+	for _, h := range u.Habits {
+		groups = append(groups, h.Group)
+	}
+	for _, group := range slices.Compact(slices.Sorted(slices.Values(groups))) {
+		t.Readers = append(t.Readers, u.HabitOf(group).reader())
+	}
+	return t
+}
 
 // Exceeds says how the group's usual lag exceeds a limit, as in "runs every 10m". It returns "" if the lag fits both limits.
 // A negative limit is unlimited.
 func (h Habit) Exceeds(age model.Millis, size model.Bytes) string {
-	var lag string
-	switch {
-	case age >= 0 && withPollError(h.Time.Usual) > age:
-		lag = human.Duration(h.Time.Usual)
-	case size >= 0 && withPollError(h.Bytes.Usual) > size:
-		lag = human.Bytes(h.Bytes.Usual)
-	default:
-		return ""
-	}
-	if h.Period > 0 {
-		return "runs every " + human.Duration(h.Period) + " and is then " + lag + " behind"
-	}
-	return "has repeatedly been " + lag + " behind"
-}
-
-// onceExceeded names the group's largest lag if that exceeds a limit, and otherwise returns "".
-func (h Habit) onceExceeded(age model.Millis, size model.Bytes) string {
-	switch {
-	case age >= 0 && h.Time.Largest > age:
-		return fmt.Sprintf("was %s behind on %s", human.Duration(h.Time.Largest), dayOf(h.Time.At))
-	case size >= 0 && h.Bytes.Largest > size:
-		return fmt.Sprintf("was %s behind on %s", human.Bytes(h.Bytes.Largest), dayOf(h.Bytes.At))
+	limits := topicconfig.Limits{Age: max(age, topicconfig.Unlimited), Size: max(size, topicconfig.Unlimited)}
+	alone := readers.Topic{Readers: []readers.Reader{h.reader()}}
+	if losing := alone.Judge(limits, 0).For(readers.Recurs); len(losing) > 0 {
+		return losing[0].Habit()
 	}
 	return ""
 }
-
-func dayOf(at model.Instant) string { return time.UnixMilli(int64(at)).UTC().Format(time.DateOnly) }
 
 // activeLimits returns the limits that delete records under some settings. Any other is unlimited.
 func activeLimits(s model.Settings) topicconfig.Limits {
@@ -101,34 +95,4 @@ func activeLimits(s model.Settings) topicconfig.Limits {
 	}
 }
 
-const (
-	anHour = model.Millis(3_600_000)
-	aDay   = 24 * anHour
-)
-
-// mostWritten returns the most bytes that a partition gets in a period. Until a day has been watched, it goes by a rate in
-// bytes per second.
-func (u Usage) mostWritten(period model.Millis, rate float64) model.Bytes {
-	known := len(u.Hourly)
-	if model.Millis(known)*anHour < aDay {
-		return model.Saturate[model.Bytes](rate * float64(period) / 1000)
-	}
-	// The traffic that was seen is assumed to repeat. A part of an hour goes by the busiest hour.
-	hours := int(period / anHour)
-	repeats := float64(hours/known) * float64(u.busiest(known))
-	rest := float64(period%anHour) / float64(anHour) * float64(u.busiest(1))
-	return model.Saturate[model.Bytes](repeats + float64(u.busiest(hours%known)) + rest)
-}
-
-// busiest returns the largest sum of so many consecutive hours.
-func (u Usage) busiest(hours int) (most model.Bytes) {
-	var sum model.Bytes
-	for i, written := range u.Hourly {
-		sum += written
-		if i >= hours {
-			sum -= u.Hourly[i-hours]
-		}
-		most = max(most, sum)
-	}
-	return most
-}
+const aMinute = model.Millis(60_000)

@@ -173,6 +173,7 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	out.Unsure = append(out.Unsure, q.inputCaveats(logs)...)
 	var changed []changedLog
 	for _, l := range logs {
+		l.Readers = slices.DeleteFunc(slices.Clone(l.Readers), q.leavesOut)
 		check := q.nextCheck(l, now)
 		out.Partitions = append(out.Partitions, check)
 		proposed := changedLog{l, applyChanges(l.Settings, q.Changes), check, now}
@@ -183,7 +184,8 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 			groups[r.Group] = groups[r.Group] || !safe
 		}
 	}
-	q.judgeHabits(changed, groups, &out)
+	topic := q.readersOf(changed)
+	out.addJudgement(topic, changed, groups)
 	out.Empties = empties(changed)
 	if len(groups) == 0 && !q.Consumed && slices.ContainsFunc(changed, changedLog.keepsLess) {
 		effect := "keeps fewer records"
@@ -201,7 +203,7 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	slices.SortFunc(out.Losing, func(a, b Loss) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Key.Partition, b.Key.Partition))
 	})
-	out.Smallest = q.smallest(changed)
+	out.Smallest = q.smallest(topic, changed)
 	out.Notes = append(out.Notes, q.assumptions(changed, out.Safe)...)
 	return out
 }

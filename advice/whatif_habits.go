@@ -1,51 +1,66 @@
 package advice
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// judgeHabits adds a loss for each group whose usual lag exceeds a proposed limit, unless it has one already. unsafe has an
-// entry for each group. The notes name the lags, also those that were seen only once.
-func (q Question) judgeHabits(logs []changedLog, unsafe map[string]bool, out *Outcome) {
-	hasLoss := map[string]bool{}
-	for _, loss := range out.Losing {
-		hasLoss[loss.Group] = true
-	}
-	notes := map[string]bool{}
+// readersOf returns the topic's readers. The logs have the newest word on who falls behind.
+func (q Question) readersOf(logs []changedLog) readers.Topic {
+	fallsBehind, rate := map[string]bool{}, 0.0
 	for _, l := range logs {
-		limits := activeLimits(l.proposed)
+		rate = max(rate, l.ByteRate.Or(0))
 		for _, r := range l.Readers {
-			habit := q.habitOn(l, r.Group)
-			if once := habit.onceExceeded(limits.Age, limits.Size); once != "" {
-				notes[fmt.Sprintf("group %s: it %s, which is more than the topic would keep", r.Group, once)] = true
-			}
-			usually := habit.Exceeds(limits.Age, limits.Size)
-			if usually == "" || r.Status.Retired() {
-				continue
-			}
-			notes[fmt.Sprintf("group %s: it %s, so it would lose records", r.Group, usually)] = true
-			if !hasLoss[r.Group] {
-				out.Losing = append(out.Losing, Loss{Group: r.Group, Key: l.Key, From: l.Marks.End, To: l.Marks.End, Cause: CauseHabit, BytesUnknown: true})
-			}
-			hasLoss[r.Group], unsafe[r.Group] = true, true
+			fallsBehind[r.Group] = fallsBehind[r.Group] || r.FallsBehind
 		}
 	}
-	out.Notes = append(out.Notes, slices.Sorted(maps.Keys(notes))...)
+	t := q.Usage.topic(slices.Collect(maps.Keys(fallsBehind)), rate)
+	for i, r := range t.Readers {
+		if fallsBehind[r.Group] {
+			t.Readers[i].Standing = readers.FallsBehind
+		}
+	}
+	return t
 }
 
-// habitOn returns a group's habit. If sizes were unknown during its lags, it estimates them from the log's rate.
-func (q Question) habitOn(l changedLog, group string) Habit {
-	h := q.Usage.HabitOf(group)
-	if h.Bytes.Usual == 0 {
-		h.Bytes.Usual = q.Usage.mostWritten(h.Time.Usual-q.Usage.Delay, l.ByteRate.Or(0))
+func (q Question) leavesOut(r predictor.Reader) bool {
+	return readers.Standing(q.Usage.HabitOf(r.Group).Standing).IsLeftOut()
+}
+
+// addJudgement adds what the judgement of the proposed limits says, and marks the groups that are unsafe. It leaves out
+// their backlogs, which the logs show segment by segment.
+func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[string]bool) {
+	if len(logs) == 0 {
+		return
 	}
-	return h
+	first := logs[0]
+	limits := activeLimits(first.proposed)
+	for _, l := range logs {
+		limits = limits.Shortest(activeLimits(l.proposed))
+	}
+	keepsLess := slices.ContainsFunc(logs, changedLog.keepsLess)
+	for _, remark := range t.Judge(limits, 0) {
+		hasLoss := slices.ContainsFunc(out.Losing, func(l Loss) bool { return l.Group == remark.Group })
+		loses := remark.Reason == readers.Recurs && (keepsLess || remark.Standing.IsExpected())
+		mayLose := remark.Reason == readers.SeenOnce || remark.Reason == readers.InDoubt
+		switch {
+		case remark.Reason == readers.Backlog, mayLose && hasLoss:
+			continue
+		case mayLose && keepsLess:
+			out.Unsure = append(out.Unsure, remark.String())
+			unsafe[remark.Group] = true
+			continue
+		case loses && !hasLoss:
+			out.Losing = append(out.Losing, Loss{Group: remark.Group, Key: first.Key, From: first.Marks.End, To: first.Marks.End, Cause: CauseHabit, BytesUnknown: true})
+			unsafe[remark.Group] = true
+		}
+		out.Notes = append(out.Notes, remark.String())
+	}
 }
 
 // assumptions returns what the answer takes for granted about the groups.
@@ -71,7 +86,7 @@ func (q Question) assumptions(logs []changedLog, safe []string) (notes []string)
 }
 
 func watchedNote(watched model.Millis) string {
-	if watched < anHour/60 {
+	if watched < aMinute {
 		return "the readers were watched for less than a minute, so their habits are unknown: use --from with an exporter that has run for longer"
 	}
 	return "the readers were watched for " + human.Duration(watched) + ", so rarer runs and peaks are unknown"

@@ -61,9 +61,6 @@ func (l changedLog) evaluate(r predictor.Reader, out *Outcome) (safe bool) {
 			return false
 		case due && !loses:
 			out.Pending = append(out.Pending, loss)
-		case !due && r.FallsBehind && l.tightened():
-			out.Unsure = append(out.Unsure, fmt.Sprintf("group %s: it falls behind on %s/%d and may lose records that are not written yet", r.Group, l.Key.Topic, l.Key.Partition))
-			return false
 		}
 	}
 	if loses {

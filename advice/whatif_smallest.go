@@ -3,6 +3,7 @@ package advice
 import (
 	"math"
 
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -11,29 +12,38 @@ import (
 // smallest returns the retention that covers Factor times the largest lag, current or past. In
 // bytes, that is Factor times the larger of the lag in bytes and the bytes produced during the lag
 // in time. It is no less than WhatIf accepts.
-func (q Question) smallest(logs []changedLog) Smallest {
+func (q Question) smallest(t readers.Topic, logs []changedLog) Smallest {
 	out := Smallest{Lag: q.Seen}
-	rate := 0.0
 	var least topicconfig.Limits
 	for _, l := range logs {
 		least = least.Longest(localLimits(l.Settings)) // Brokers reject a limit below the local one.
-		rate = max(rate, l.ByteRate.Or(0))
 		for _, r := range l.Readers {
-			habit := q.habitOn(l, r.Group)
-			if d := max(r.Lag.Or(0), habit.Time.Usual); d > out.Lag.Time {
+			if d := r.Lag.Or(0); d > out.Lag.Time {
 				out.Lag.Time, out.Lag.Group, out.Lag.Partition = d, r.Group, l.Key.Partition
 			}
 			if n := l.unreadBytes(r); n > out.Lag.Bytes {
 				out.Lag.Bytes, out.Lag.BytesGroup, out.Lag.BytesSeenOn = n, r.Group, l.Key.Partition
 			}
-			least = least.Longest(l.leastFor(r, habit))
+			least = least.Longest(l.leastFor(r))
+		}
+	}
+	for _, r := range t.Readers {
+		if r.Standing.IsLeftOut() || len(logs) == 0 {
+			continue
+		}
+		if r.Time.Usual > out.Lag.Time {
+			out.Lag.Time, out.Lag.Group = r.Time.Usual, r.Group
+		}
+		least = least.Longest(t.Needs(t.AtBusiest(r.Largest()), 0))
+		if r.Standing != readers.Reads { // No lower limit is known to be safe for it.
+			least = least.Longest(topicconfig.LimitsOf(logs[0].Settings))
 		}
 	}
 	if out.Lag.Time > 0 {
 		out.RetentionMs = model.Known(topicconfig.Longest(least.Age, times(q.Factor, out.Lag.Time)))
 	}
 	if out.Lag.Bytes > 0 {
-		bytes := max(out.Lag.Bytes, q.Usage.mostWritten(out.Lag.Time, rate))
+		bytes := max(out.Lag.Bytes, t.MostWritten(out.Lag.Time))
 		out.RetentionBytes = model.Known(topicconfig.Longest(least.Size, times(q.Factor, bytes)))
 	}
 	return out
@@ -50,19 +60,12 @@ func (l changedLog) unreadBytes(r predictor.Reader) model.Bytes {
 
 // leastFor returns limits under which WhatIf finds no loss for a reader. They keep its backlog until it is read or the
 // horizon has passed, and for two retention checks more.
-func (l changedLog) leastFor(r predictor.Reader, habit Habit) topicconfig.Limits {
+func (l changedLog) leastFor(r predictor.Reader) topicconfig.Limits {
 	wait := 2 * l.Check
 	unread := l.Marks.End - max(r.Position, l.Marks.Start)
 	if rate, known := r.Rate.Get(); known && unread > 0 {
 		wait += min(WhatIfHorizon, model.Saturate[model.Millis](1000*float64(unread)/rate))
 	}
 	written := model.Saturate[model.Bytes](max(l.Arriving, l.ByteRate.Or(0)) * float64(wait) / 1000)
-	least := topicconfig.Limits{
-		Age:  max(r.Lag.Or(0)+wait, withPollError(habit.Time.Usual)),
-		Size: max(model.Sum(l.unreadBytes(r), written), withPollError(habit.Bytes.Usual)),
-	}
-	if r.FallsBehind { // No lower limit is known to be safe for it.
-		return least.Longest(topicconfig.LimitsOf(l.Settings))
-	}
-	return least
+	return topicconfig.Limits{Age: r.Lag.Or(0) + wait, Size: model.Sum(l.unreadBytes(r), written)}
 }

@@ -36,6 +36,8 @@ type TopicFit struct {
 	DiskChange   Number   `json:"bytes_change_all_replicas"`
 	WatchedMs    int64    `json:"watched_ms"`
 	LastWritten  When     `json:"last_written"`
+	// Limits has the values of Needs, by config name.
+	Limits map[string]int64 `json:"limits,omitempty"`
 }
 
 // NewOutagePlan converts a plan and sets its exit code. A volume holds the raises unless it is full by horizon.
@@ -48,7 +50,7 @@ func NewOutagePlan(plan advice.OutagePlan, outage model.Millis, horizon model.In
 		out.Topics[i] = topicFit(&plan.Topics[i])
 	}
 	switch {
-	case out.count(advice.TooShort) > 0:
+	case out.count(advice.TooShort) > 0, plan.OffsetsExpire:
 		out.Exit = ExitRisk
 		out.Notes = append(out.Notes, plan.Unread...)
 	case out.count(advice.FitUnknown) > 0 || len(out.Unsure) > 0:
@@ -84,7 +86,7 @@ func topicFit(t *advice.TopicFit) TopicFit {
 	largest := t.Largest.Time
 	out := TopicFit{
 		Topic: t.Topic, Fit: t.Fit.String(), Reason: t.Reason, KeepsMs: limitedTime(t.Keeps), SurvivesMs: limitedTime(t.Survives),
-		Readers: append([]string{}, t.Readers...), UsualLagMs: int64(t.Usual), Needs: []string{},
+		Readers: append([]string{}, t.Readers...), UsualLagMs: int64(t.Usual), Needs: []string{}, Limits: t.Limits,
 		LargestLagMs: int64(largest.Largest), LargestLagBy: t.Largest.Group, LargestLagAt: When{model.MaybeOf(largest.At, largest.At != 0)},
 		Disk: number(t.Disk), DiskChange: number(t.DiskChange), WatchedMs: int64(t.Watched), LastWritten: When{t.LastWritten},
 	}

@@ -3,10 +3,10 @@ package answers
 import (
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -28,24 +28,37 @@ func (t TopicFit) Cells() FitCells {
 	if t.Rule != "" {
 		c.Keeps += " by " + t.Rule
 	}
-	if len(t.Readers) == 0 {
+	switch {
+	case len(t.Readers) == 0:
 		c.Survives = "-"
+	case t.SurvivesMs.Or(0) > 0 && model.Millis(t.WatchedMs) < readers.WatchForHabits:
+		c.Survives = "at most " + c.Survives
 	}
 	if len(t.Needs) == 0 {
 		return c
 	}
-	var limits []string
-	for _, entry := range t.Needs {
-		key, text, _ := strings.Cut(entry, "=")
-		value, _ := strconv.ParseInt(text, 10, 64) // The exporter has formatted it.
-		limits = append(limits, topicconfig.Key(key).Format(value))
-	}
+	limits := t.namedLimits()
 	c.WhatIf = "--topic=" + human.ShellWord(t.Topic) + " --set=" + strings.Join(t.Needs, ",")
 	c.Needs, c.DiskChange = "raise to "+strings.Join(limits, ", "), "+"+t.DiskChange.bytes()
 	if t.Fit == advice.CanShorten.String() {
 		c.Needs, c.DiskChange = "only "+limits[0], "-"+human.Bytes(-t.DiskChange.Or(0))
 	}
 	return c
+}
+
+func (t TopicFit) namedLimits() (texts []string) {
+	for _, k := range topicconfig.Keys() {
+		switch value, named := t.Limits[string(k)]; {
+		case named && k == topicconfig.RetentionBytes && model.Millis(t.WatchedMs) < readers.WatchForTraffic:
+			texts = append(texts, "at least "+k.Format(value))
+		case named:
+			texts = append(texts, k.Format(value))
+		}
+	}
+	if isOlderExporter := len(texts) == 0; isOlderExporter {
+		return t.Needs
+	}
+	return texts
 }
 
 func (t TopicFit) lag() string {
@@ -134,10 +147,12 @@ func (p OutagePlan) Verdict() string {
 	}
 	outage := "an outage of " + human.Duration(model.Millis(p.OutageMs))
 	text := "No topic is too short for " + outage + "."
-	switch p.Exit {
-	case ExitUnsure:
+	switch {
+	case p.Exit == ExitRisk && p.count(advice.TooShort) == 0:
+		text = "Committed offsets would expire in " + outage + "."
+	case p.Exit == ExitUnsure:
 		text = "Cannot tell whether every topic is long enough for " + outage + "."
-	case ExitRisk:
+	case p.Exit == ExitRisk:
 		text = fmt.Sprintf("Too short for %s: %s of %s. More disk needed: %s. %s",
 			outage, human.Int(p.count(advice.TooShort)), human.Count(len(p.Topics), "topic"), more.bytes(), p.room())
 	}

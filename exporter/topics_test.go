@@ -43,7 +43,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 	}
 	saved := predictor.Memory{Cluster: s.ClusterID, At: now}
 	for name := range s.Topics {
-		saved.Habits = append(saved.Habits, fmt.Appendf(nil, `{"n":%q,"a":%d,"w":%d}`, name, now, 9*day))
+		saved.Habits = append(saved.Habits, fmt.Appendf(nil, `{"n":%q,"a":%d,"w":%d}`, name, now, 16*day))
 	}
 	config := exporter.Config{PollInterval: time.Hour, StateFile: filepath.Join(tb.TempDir(), "state")}
 	if err := memory.Save(config.StateFile, saved); err != nil {

@@ -11,7 +11,7 @@ func (f *Forecast) RetentionNeeded(now model.Instant) (age model.Millis, bytes m
 	age, bytes = max(0, f.Age.Or(0)-f.AgeMargin), f.Inputs.BytesUnread.Or(0)
 	// Polls date a record more closely than lookups, so its timestamp counts only if that is clearly older.
 	precision := f.Inputs.RetentionMs.Or(0) / lookup.FineDivisor
-	if byTimestamp, dated := model.RecordAge(f.NextStamp.Or(now), now); dated && byTimestamp > age+precision {
+	if byTimestamp, dated := model.RecordAge(f.NextStamp.Or(now), now); dated && byTimestamp > f.Age.Or(0)+f.AgeMargin+precision {
 		age = byTimestamp
 	}
 	deleted := f.Inputs.LogStart.Or(0) - f.Position.Or(0)

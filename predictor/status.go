@@ -53,6 +53,8 @@ type Unconsumed struct {
 	Deadline model.Maybe[model.Instant]
 	// Deleted is set if some unconsumed offsets are already deleted. Deadline is then the time when that was seen.
 	Deleted bool
+	// Replaced is set if a group with another generated ID has taken over.
+	Replaced bool
 }
 
 // atRisk reports whether retention is known to delete, or to have deleted, some of the unconsumed offsets.
@@ -103,6 +105,7 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 	switch f.Status {
 	case StatusAbandoned, StatusLeft:
 		f.Unconsumed = f.unconsumed()
+		f.Unconsumed.Replaced = pair.Activity().Replaced
 	case StatusNeverCommitted:
 		// Nothing is at risk if the group never commits at all, or another instance of its service reads this partition. If
 		// its offsets are stored outside Kafka and are stale (Lapsed), f.Unconsumed stays unknown.

@@ -11,7 +11,7 @@ import (
 // Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. All totals
 // are computed in a single pass, because a report may store its forecasts encoded, and each pass then decodes them all.
 type Totals struct {
-	// Habits holds the lags and the traffic of the last weeks, and Lags the largest lag on each topic in that time.
+	// Habits holds the lags and the traffic of the last weeks, and Lags the largest lag on each topic that asks for a raise.
 	Habits habits.History
 	Lags   advice.Lags
 	// Reasons counts, by reason, the forecasts whose loss time is unknown.
@@ -34,35 +34,34 @@ func (r *Result) addTotals(poll model.Millis) {
 	at := r.Report.At
 	readers := r.Readers()
 	t := Totals{
-		Lags:        make(advice.Lags, len(last.Lags)),
 		Reasons:     map[predictor.Reason]int{},
 		OldestInput: at,
 		counters:    lossCounters{},
 	}
-	// A group is exempt if it need not read the topic. Its lag must not affect the config advice.
-	exempt := func(group, topic string) bool { return readers.Of(r.Snapshot, group, topic).Exempt() }
-	update := last.Habits.Update(r.Snapshot, at, poll)
-	for _, f := range r.Report.All() {
-		if !exempt(f.Key.Group, f.Key.Topic) {
-			t.Lags.Add(f, at)
-			update.Add(f)
+	update := last.Habits.Update(r.Snapshot, r.Report, poll)
+	var pairs []predictor.Forecast
+	for i := range r.Verdicts { // Each forecast belongs to one verdict.
+		v := &r.Verdicts[i]
+		pairs = pairs[:0]
+		for n := v.From; n < v.To; n++ {
+			pairs = append(pairs, r.Report.Pair(n))
+			t.add(&pairs[n-v.From], &last, at)
 		}
-		t.counters.add(f, last.counters)
-		t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
-		t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
-		if reason, unknown := f.Reason.Get(); unknown {
-			t.Reasons[reason]++
-		}
-		if f.State == model.Known(predictor.Lost) {
-			t.PairsBelowLogStart++
-		}
+		update.Add(v, pairs)
 	}
-	t.Habits = update.Finish(exempt)
-	t.Habits.AddLargest(t.Lags)
+	t.Habits = update.Finish(func(group, topic string) verdict.Requirement { return readers.Of(r.Snapshot, group, topic) })
+	t.Lags = t.Habits.CountedLags()
 	r.Totals = t
 }
 
-// UsageOf returns how a topic was written and read in the last weeks. r must have a report.
-func (r *Result) UsageOf(topic string) advice.Usage {
-	return r.Habits.Usage(topic, r.Snapshot, r.Report)
+func (t *Totals) add(f *predictor.Forecast, last *Totals, at model.Instant) {
+	t.counters.add(f, last.counters)
+	t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
+	t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
+	if reason, unknown := f.Reason.Get(); unknown {
+		t.Reasons[reason]++
+	}
+	if f.State == model.Known(predictor.Lost) {
+		t.PairsBelowLogStart++
+	}
 }

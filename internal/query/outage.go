@@ -7,7 +7,6 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 
@@ -19,9 +18,9 @@ var ErrOutageWithAssumptions = errors.New("outage: cannot be combined with set o
 func PlanOutage(r *engine.Result, now model.Instant, topic string, outage, within time.Duration) answers.OutagePlan {
 	q := advice.OutageQuestion{
 		Outage: max(1, model.MillisOf(outage)), Factor: DefaultFactor, Topic: topic,
-		Usage: r.UsageOf, Unsettled: unsettledTopics(r), Restores: restores(r),
+		Usage: func(topic string) advice.Usage { return usageOf(r, topic) }, Unsettled: unsettledTopics(r), Restores: restores(r),
 	}
-	plan := advice.PlanOutage(q, r.Snapshot, asRequired(r), now)
+	plan := advice.PlanOutage(q, r.Snapshot, withOffsetsToRead(r), now)
 	return answers.NewOutagePlan(plan, q.Outage, now.Add(model.MillisOf(within)))
 }
 
@@ -32,11 +31,8 @@ func unsettledTopics(r *engine.Result) map[string]string {
 		return why
 	}
 	for i := range r.Verdicts {
-		switch v := &r.Verdicts[i]; {
-		case len(v.Alerts) > 0:
+		if v := &r.Verdicts[i]; len(v.Alerts) > 0 {
 			why[v.Topic] = "a group has an alert"
-		case v.Cause == verdict.Slow && why[v.Topic] == "":
-			why[v.Topic] = "a group is falling behind"
 		}
 	}
 	for i := range r.Report.Losses {

@@ -76,7 +76,7 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	if r.Report == nil {
 		return advice.WhatIf(q, nil, now)
 	}
-	q.Seen, q.Usage = r.Lags[topic], r.UsageOf(topic)
+	q.Seen, q.Usage = r.Habits.LargestLag(topic), usageOf(r, topic)
 	q.WithoutMembers = map[string]bool{}
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Topic == topic {
@@ -85,8 +85,8 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	}
 	q.Replicas = advice.ReplicasOf(r.Snapshot, topic)
 	q.Release = advice.ReleasesOf(r.Snapshot)
-	q.Consumed = advice.Consumed(r.Snapshot, topic)
-	q.Unsure = advice.Blind(r.Snapshot, r.Report, topic)
+	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
+	q.Unsure = advice.Blind(r.Snapshot, withOffsetsToRead(r), topic)
 	return advice.WhatIf(q, logs.read(ctx, topic, changes, now), now)
 }
 

@@ -1,197 +1,191 @@
 package stories
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
-	"math"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// whatIf does what whatif --from does.
-func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
-	changes, err := query.ParseChanges(settings)
-	s.out.fail(err)
-	e := s.exporter
-	logs := &query.LogReader{Engine: e.engine, Lookup: e.collector.LookUp, Timeout: time.Hour, SegmentsTimeout: time.Hour}
-	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, topic, changes, query.DefaultFactor)
-	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
+// TestRandomRetentions follows the advice of whatif into ordinary weeks, and that of plan --outage=3d into outages:
+//
+//   - No change that whatif accepts loses a record of a reader whose longest pause the exporter has seen.
+//   - After 15 days, a limit that plan names or calls enough survives the outage for each reader whose pause was seen twice.
+//   - whatif accepts each limit that plan names, all outputs agree, and asking changes no later answer.
+//   - After 35 days, two in three topics that keep over twice their need are offered a saving, if all their groups run.
+//   - At most one named limit in ten is over twice the need.
+func TestRandomRetentions(t *testing.T) {
+	var mu sync.Mutex
+	var count usefulness
+	judgeSeeds(t, 6, 200, func(seed uint64) judgement {
+		run := &retentionRun{retentionScript: newRetentionScript(seed), seed: seed}
+		err := run.ask()
+		if err == nil {
+			err = errors.Join(run.followWhatIf(), run.followPlan())
+			mu.Lock()
+			defer mu.Unlock()
+			count.add(run)
+		}
+		story := fmt.Sprintf("%s\nasked at %s: %+v", strings.Join(run.cluster, "\n"), clock(run.askAt), run.fit)
+		return judgement{"topics that are " + run.fit.Fit, story, err}
+	})
+	t.Logf("%+v", count)
+	if 3*count.offeredSaving < 2*count.tooLong || 10*count.namedTooHigh > count.named {
+		t.Error("the advice is too cautious to be useful")
+	}
 }
 
-// printWhatIf also requires that whatif accepts the smallest limits that it names.
-func (s *story) printWhatIf(args []string) error {
-	answer := s.whatIf(args[0], args[1])
-	outcome := answer.Topics[0]
-	s.out.addf("whatif exits with %d", answer.Exit)
-	for _, loss := range outcome.Losing {
-		s.out.addf("whatif: %s loses by %s", loss.Group, loss.Cause)
-	}
-	for _, note := range append(outcome.Unsure, outcome.Notes...) {
-		s.out.addf("whatif: %s", note)
-	}
-	named := fmt.Sprintf("retention.ms=%d,retention.bytes=%d", outcome.Smallest.RetentionMs.Or(-1), outcome.Smallest.RetentionBytes.Or(-1))
-	if s.whatIf(args[0], named).Exit != answers.ExitSafe {
-		return fmt.Errorf("whatif names %s, and does not accept it", named)
-	}
-	return nil
+// retentionRun is the advice in one story, and what the topic truly needs.
+type retentionRun struct {
+	*retentionScript
+	seed uint64
+
+	fit      answers.TopicFit
+	accepted []string           // These are the lowest values of the two limits that whatif accepts.
+	need     topicconfig.Limits // This is the largest backlog that the outage gives a reader.
 }
 
-func (s *story) planOutage(outage model.Millis) answers.OutagePlan {
-	return query.PlanOutage(s.exporter.engine.Last(), s.Now, "", outage.Duration(), advice.PlanHorizon.Duration())
+// watch plays the story until askAt. With earlier questions, whatif is also asked every two days.
+func (r *retentionRun) watch(earlierQuestions ...string) (*story, error) {
+	script := newRetentionScript(r.seed)
+	if script.oneIn(2) && r.askAt > sim.Day {
+		at := script.moment(sim.Hour, r.askAt-4*sim.Hour)
+		script.add(at, "exporter stop")
+		script.add(at+script.duration(sim.Minute, 3*sim.Hour), "exporter start")
+	}
+	script.end = r.askAt
+	s := newStory()
+	s.exporter.figuresUnchecked = true
+	s.Every(2*sim.Day, func() {
+		for _, question := range earlierQuestions {
+			if s.exporter.engine != nil {
+				s.whatIf("orders", question)
+			}
+		}
+	})
+	_, err := s.play(script.text())
+	return s, err
 }
 
-func (s *story) printOutage(args []string) error {
-	outage, err := duration(args[0])
-	if err != nil {
+func (r *retentionRun) ask() error {
+	s, err := r.watch("retention.ms=1h", "retention.ms=90d")
+	unasked, unaskedErr := r.watch()
+	if err := errors.Join(err, unaskedErr); err != nil {
 		return err
 	}
-	var text strings.Builder
-	plan := s.planOutage(outage)
-	err = plan.Summary(&text, s.Now)
-	s.out.addf("plan exits with %d", plan.Exit)
-	for _, line := range strings.FieldsFunc(text.String(), func(r rune) bool { return r == '\n' }) {
-		s.out.addf("%s", line)
+	r.fit = s.planOutage(longWeekend).Topics[0]
+	if other := unasked.planOutage(longWeekend).Topics[0]; other.Fit != r.fit.Fit || !slices.Equal(other.Needs, r.fit.Needs) {
+		return fmt.Errorf("without earlier questions, the plan is %+v", other)
 	}
-	return err
-}
-
-const longWeekend = 3 * sim.Day
-
-// retentionScript is a topic with daily traffic whose readers keep their habits. The operator asks for advice at askAt.
-type retentionScript struct {
-	script
-	readers []habitualReader
-	askAt   model.Millis
-}
-
-// habitualReader runs at first and then once in each period. With a period of 0, it always runs.
-type habitualReader struct {
-	name          string
-	first, period model.Millis
-}
-
-func newRetentionScript(seed uint64) *retentionScript {
-	s := &retentionScript{script: newScript(seed)}
-	s.askAt = s.moment(15*sim.Day, 16*sim.Day)
-	s.end = s.askAt + 19*sim.Day
-	periods := [][]model.Millis{{0}, {sim.Day}, {7 * sim.Day}, {0, sim.Day}, {0, sim.Day, 7 * sim.Day}}[seed%5]
-	keeps := s.duration(max(2*sim.Hour, periods[len(periods)-1]*3/2), 40*sim.Day)
-	limit := fmt.Sprintf("retention.ms=%d", keeps)
-	if s.oneIn(2) {
-		limit = fmt.Sprintf("retention.ms=%s retention.bytes=%.0f", s.oneOf("-1", "20d"), 1.5*seconds(keeps)*sim.RecordBytes)
-	}
-	s.describe("offsets.retention 30d")
-	s.describe("topic orders partitions=%s segment.ms=%dms %s", s.oneOf("1", "1", "2"), s.duration(sim.Hour, 12*sim.Hour), limit)
-	s.describe("hot orders 0 %.2f", s.between(0, 0.5))
-	for i, period := range periods {
-		r := habitualReader{fmt.Sprint("reader-", i), s.moment(0, period), period}
-		s.readers = append(s.readers, r)
-		s.describe("group %s orders", r.name)
-		if period > 0 {
-			s.add(0, "stop %s", r.name)
-			s.add(r.first, "batch %s %v", r.name, period.Duration())
-		}
-	}
-	swing, phase, weekend := s.between(0.2, 0.8), s.between(0, 24), s.between(0.3, 1)
-	for hour := range s.end / sim.Hour {
-		rate := s.between(0.9, 1.1) * (1 + swing*math.Sin((float64(hour)+phase)*math.Pi/12))
-		if hour/24%7 >= 5 {
-			rate *= weekend
-		}
-		s.add(hour*sim.Hour, "topic orders rate=%.2f", rate)
-	}
-	return s
-}
-
-// advise watches until askAt. It returns the topic's row of the plan, and the lowest value of each limit that whatif accepts.
-func (s *retentionScript) advise() (fit answers.TopicFit, accepted []string, err error) {
-	if s.oneIn(2) {
-		for _, day := range []model.Millis{s.moment(sim.Day, 7*sim.Day), s.moment(13*sim.Day, 14*sim.Day)} {
-			s.add(day, "exporter stop")
-			s.add(day+s.duration(sim.Minute, 3*sim.Hour), "exporter start")
-		}
-	}
-	s.add(s.askAt, "outage 3d")
-	st := newStory()
-	st.exporter.figuresUnchecked = true
-	st.isOver = func() bool { return st.Elapsed() >= s.askAt }
-	if _, err := st.play(s.text()); err != nil {
-		return fit, nil, err
-	}
-	fit = st.planOutage(longWeekend).Topics[0]
-	if answer := st.whatIf("orders", fit.Needs...); answer.Exit != answers.ExitSafe || fit.Fit == "unknown" {
-		return fit, nil, fmt.Errorf("whatif exits with %d: %v %+v", answer.Exit, answer.Topics[0].Unsure, answer.Topics[0].Losing)
-	}
-	for _, key := range []string{"retention.ms", "retention.bytes"} {
+	for _, key := range topicconfig.Keys() {
 		for value := 300_000.0; value < 1e10; value *= 1.05 {
-			if setting := fmt.Sprintf("%s=%.0f", key, value); st.whatIf("orders", setting).Exit == answers.ExitSafe {
-				accepted = append(accepted, setting)
+			if setting := fmt.Sprintf("%s=%.0f", key, value); s.whatIf("orders", setting).Exit == answers.ExitSafe {
+				r.accepted = append(r.accepted, setting)
 				break
 			}
 		}
 	}
-	if len(accepted) < 2 {
-		return fit, nil, fmt.Errorf("whatif accepts only %v", accepted)
+	if answer := s.whatIf("orders", r.fit.Needs...); len(r.fit.Needs) > 0 && answer.Exit != answers.ExitSafe {
+		return fmt.Errorf("whatif refuses the named limit: %v %+v", answer.Topics[0].Unsure, answer.Topics[0].Losing)
 	}
-	return fit, accepted, st.out.err
+	return cmp.Or(s.checkAnswersAgree(), s.out.err)
 }
 
-// addOutage stops all readers for just under three days. A job leaves out its runs in that time.
-func (s *retentionScript) addOutage() {
-	from := s.moment(s.askAt, s.askAt+7*sim.Day)
-	to := from + longWeekend - sim.Minute
-	for _, r := range s.readers {
-		s.add(from, "stop %s", r.name)
-		if r.period == 0 {
-			s.add(to, "read %s 10", r.name)
-		} else {
-			s.add(r.first+((to-r.first)/r.period+1)*r.period, "batch %s %v", r.name, r.period.Duration())
-		}
-	}
-}
-
-// apply plays the whole story without an exporter, sets the limits at askAt, and fails if a reader misses a record.
-func (s *retentionScript) apply(limits ...string) error {
-	s.add(sim.Minute, "exporter stop")
+// losses plays a story without an exporter, sets limits at askAt, and fails if one of some groups then misses a record.
+// It also returns the largest backlog of each group.
+func (s *retentionScript) losses(limits, groups []string) (backlogs map[string]model.Bytes, err error) {
 	s.add(s.askAt, "topic orders %s", strings.Join(limits, " "))
-	st := newStory()
-	if _, err := st.play(s.text()); err != nil {
-		return err
+	story, goneBefore := newStory(), map[string]model.Offset{}
+	story.exporter.startsLater = true
+	backlogs = map[string]model.Bytes{}
+	story.Every(10*sim.Minute, func() {
+		for _, c := range story.Consumers {
+			backlogs[c.Group] = max(backlogs[c.Group], model.Bytes(unreadOfBusiest(c))*sim.RecordBytes)
+		}
+	})
+	story.After(s.askAt-story.Elapsed(), func() {
+		for _, group := range groups {
+			goneBefore[group] = recordsGone(story.Consumer(group, "orders"))
+		}
+	})
+	if _, err := story.play(s.text()); err != nil {
+		return nil, err
 	}
-	for _, c := range st.Consumers {
-		if _, deleted := c.Unread(); c.Missed+deleted > 0 {
-			return fmt.Errorf("with %v, %s has missed %d records", limits, c.Group, c.Missed+deleted)
+	for _, group := range groups {
+		if missed := recordsGone(story.Consumer(group, "orders")) - goneBefore[group]; missed > 0 {
+			return backlogs, fmt.Errorf("with %v, %s misses %d records", limits, group, missed)
 		}
 	}
-	return nil
+	return backlogs, nil
 }
 
-// TestRandomRetentions follows the advice of plan --outage=3d into an outage, and that of whatif into ordinary weeks.
-func TestRandomRetentions(t *testing.T) {
-	judgeSeeds(t, 5, 100, func(seed uint64) judgement {
-		s := newRetentionScript(seed)
-		fit, accepted, err := s.advise()
-		story := fmt.Sprintf("%s\n%+v\n%+v", strings.Join(s.cluster, "\n"), s.readers, fit)
-		if err != nil {
-			return judgement{story: story, err: err}
+// replayWithoutExpiry returns the story again. Its readers keep their offsets, so that no record which they only read a second
+// time counts as a backlog or as missed.
+func (r *retentionRun) replayWithoutExpiry() *retentionScript {
+	script := newRetentionScript(r.seed)
+	script.describe("offsets.retention 100d")
+	script.describe("poll 1h")
+	return script
+}
+
+func (r *retentionRun) followWhatIf() error {
+	var promised []string
+	for _, reader := range r.readers {
+		if reader.wasSeen(1, r.askAt) {
+			promised = append(promised, reader.name)
 		}
-		for _, limit := range fit.Needs {
-			var ms model.Millis
-			if _, notATime := fmt.Sscanf(limit, "retention.ms=%d", &ms); notATime == nil && s.readers[len(s.readers)-1].period == 0 && ms > longWeekend*3/2 {
-				err = fmt.Errorf("a steady reader is said to need %s", limit)
+	}
+	_, err := r.replayWithoutExpiry().losses(r.accepted, promised)
+	return err
+}
+
+func (r *retentionRun) followPlan() error {
+	script := r.replayWithoutExpiry()
+	makesPromise := r.askAt >= 15*sim.Day && r.fit.Fit != advice.FitUnknown.String()
+	var all, promised []string
+	for _, reader := range r.readers {
+		copies := script.addOutages(reader)
+		all = append(all, copies...)
+		if makesPromise && reader.wasSeen(2, r.askAt) {
+			promised = append(promised, copies...)
+		}
+	}
+	backlogs, err := script.losses(r.fit.Needs, promised)
+	r.need.Age = r.longestPause() + longWeekend
+	for _, group := range all {
+		r.need.Size = max(r.need.Size, backlogs[group])
+	}
+	return err
+}
+
+// usefulness counts the topics that keep over twice their need, and the limits that plan names.
+type usefulness struct{ tooLong, offeredSaving, named, namedTooHigh int }
+
+func (u *usefulness) add(r *retentionRun) {
+	keepsTwice := true
+	for _, k := range topicconfig.Keys() {
+		keepsTwice = keepsTwice && k.KeepsLess(2*r.need.Get(k), r.limits.Get(k))
+		if limit, isNamed := r.fit.Limits[string(k)]; isNamed {
+			u.named++
+			if limit > 2*r.need.Get(k) {
+				u.namedTooHigh++
 			}
 		}
-		outage := newRetentionScript(seed)
-		outage.addOutage()
-		err = errors.Join(err, outage.apply(fit.Needs...), newRetentionScript(seed).apply(accepted...))
-		return judgement{"topics that are " + fit.Fit, story, err}
-	})
+	}
+	allRun := !r.hasRetired && r.longestPause() < week // The offsets of a rarer job expire.
+	if keepsTwice && allRun && r.askAt == longestWatch {
+		u.tooLong++
+		if r.fit.Fit == advice.CanShorten.String() {
+			u.offeredSaving++
+		}
+	}
 }

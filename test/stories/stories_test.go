@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
@@ -25,7 +26,9 @@ func TestStories(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := newStory().play(string(text))
+			s := newStory()
+			got, err := s.play(string(text))
+			err = cmp.Or(err, s.checkAnswersAgree())
 			switch {
 			case err != nil:
 				t.Errorf("%s: %v\n%s", file, err, got)

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/habits"
+	"kafka-retention-exporter/internal/engine/readers"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -20,10 +21,10 @@ const (
 // watch is an exporter that polls the topic "t" once an hour.
 type watch struct {
 	habits.History
-	now    model.Instant
-	id     model.TopicID
-	groups int
-	exempt bool
+	now         model.Instant
+	id          model.TopicID
+	groups      int
+	requirement verdict.Requirement
 }
 
 func (w *watch) snapshot() *model.Snapshot {
@@ -31,17 +32,17 @@ func (w *watch) snapshot() *model.Snapshot {
 }
 
 // see makes one poll for each lag, which is in hours. A negative one is unknown.
-func (w *watch) see(lags ...model.Millis) advice.Usage {
+func (w *watch) see(lags ...model.Millis) readers.Topic {
 	for _, lag := range lags {
 		w.now = w.now.Add(hour)
-		update := w.Update(w.snapshot(), w.now, poll)
+		update := w.Update(w.snapshot(), &predictor.Report{At: w.now}, poll)
 		for i := range max(1, w.groups) {
 			key := model.PairKey{Group: fmt.Sprintf("g%03d", i), PartitionKey: model.PartitionKey{Topic: "t"}}
-			update.Add(&predictor.Forecast{Key: key, Position: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)})
+			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []predictor.Forecast{{Key: key, Position: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)}})
 		}
-		w.History = update.Finish(func(string, string) bool { return w.exempt })
+		w.History = update.Finish(func(string, string) verdict.Requirement { return w.requirement })
 	}
-	return w.Usage("t", w.snapshot(), &predictor.Report{})
+	return w.Readers("t", w.snapshot(), &predictor.Report{})
 }
 
 func TestALagIsUsualFromItsSecondOccasion(t *testing.T) {
@@ -57,7 +58,7 @@ func TestALagIsUsualFromItsSecondOccasion(t *testing.T) {
 		"a skip and a rewind":           {[]model.Millis{3, 4, 5, 0, 1, 0, 8, 0}, 1, 8},
 		"a lag that stays":              {slices.Repeat([]model.Millis{3}, 12), 3, 3},
 	} {
-		if got := new(watch).see(c.lags...).HabitOf("g000").Time; got.Usual != c.usual*hour || got.Largest != c.largest*hour {
+		if got := new(watch).see(c.lags...).Readers[0].Time; got.Usual != c.usual*hour || got.Largest != c.largest*hour {
 			t.Errorf("%s: got %+v, want %d h and %d h", name, got, c.usual, c.largest)
 		}
 	}
@@ -68,13 +69,13 @@ func TestALagAgesOnlyWhileItsTopicIsWatched(t *testing.T) {
 	var w watch
 	w.see(5, 0)
 	w.now = w.now.Add(20 * week * hour)
-	if got := w.see(0); got.Watched != hour || len(got.Habits) != 1 {
+	if got := w.see(0); got.Watched != hour || withHabits(got) != 1 {
 		t.Errorf("after a gap: %+v", got)
 	}
-	if got := w.see(make([]model.Millis, 5*week)...); len(got.Habits) != 1 {
+	if got := w.see(make([]model.Millis, 5*week)...); withHabits(got) != 1 {
 		t.Errorf("after five weeks: %+v", got)
 	}
-	if got := w.see(make([]model.Millis, week)...); len(got.Habits) != 0 || got.Watched != 5*week*hour {
+	if got := w.see(make([]model.Millis, week)...); withHabits(got) != 0 || got.Watched != 5*week*hour {
 		t.Errorf("after six weeks: %+v", got)
 	}
 }
@@ -83,14 +84,14 @@ func TestANewTopicAndAnExemptGroupHaveNoHabit(t *testing.T) {
 	var w watch
 	w.see(5, 0)
 	recreated, exempt := w, w
-	recreated.id, exempt.exempt = model.TopicID{1}, true
-	if got := recreated.see(0); got.Watched != 0 || len(got.Habits) != 0 {
+	recreated.id, exempt.requirement = model.TopicID{1}, verdict.ExemptByOverrides
+	if got := recreated.see(0); got.Watched != 0 || withHabits(got) != 0 {
 		t.Errorf("the new topic has %+v", got)
 	}
-	if got := exempt.see(0); len(got.Habits) != 0 {
+	if got := exempt.see(0); withHabits(got) != 0 {
 		t.Errorf("the exempt group has %+v", got)
 	}
-	if got := w.see(); len(got.Habits) != 1 {
+	if got := w.see(); withHabits(got) != 1 {
 		t.Errorf("an update has changed the earlier history to %+v", got)
 	}
 }
@@ -98,7 +99,28 @@ func TestANewTopicAndAnExemptGroupHaveNoHabit(t *testing.T) {
 func TestAHistoryIsRestoredWhole(t *testing.T) {
 	w := watch{groups: 250, id: model.TopicID{1}}
 	w.see(5, 0, 3, 1)
-	if got := habits.Restore(append(w.Save(), []byte("[]"))); !reflect.DeepEqual(got, w.History) {
+	if got := habits.Restore(append(w.Save(), []byte("[]"))); !reflect.DeepEqual(got["t"].Readers, w.History["t"].Readers) || !reflect.DeepEqual(got.Save(), w.Save()) {
 		t.Errorf("got %+v, want %+v", got["t"], w.History["t"])
+	}
+}
+
+func withHabits(t readers.Topic) int {
+	return len(slices.DeleteFunc(t.Readers, func(r readers.Reader) bool { return r.Time.Largest == 0 }))
+}
+
+// Just after a start, the predictor dates a job's last run by a coarse bound on a timestamp.
+func TestAPeriodCountsOnlyIfRecordsHaveWaitedThatLong(t *testing.T) {
+	const waited = 270_000
+	for period, wantUsual := range map[model.Millis]model.Millis{300_000: 300_000, 844_000: 0, 1_336_000: 0} {
+		w := watch{now: model.Instant(hour)}
+		update := w.Update(w.snapshot(), &predictor.Report{At: w.now}, 30_000)
+		update.Add(&verdict.Verdict{Group: "job", Topic: "t"}, []predictor.Forecast{{
+			Position: model.Known[model.Offset](1), Age: model.Known[model.Millis](waited),
+			ProgressAt: model.Known(w.now), RunDueBy: model.Known(w.now.Add(period)),
+		}})
+		w.History = update.Finish(nil)
+		if got := w.see().Readers[0]; got.Period != wantUsual || got.Time.Usual != wantUsual || got.Time.Largest != waited {
+			t.Errorf("with a period of %d ms: %+v", period, got)
+		}
 	}
 }

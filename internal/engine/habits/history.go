@@ -3,11 +3,13 @@
 package habits
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -29,49 +31,79 @@ type topic struct {
 	Traffic traffic       `json:"b,omitzero"`
 	// Readers is sorted by group.
 	Readers []reader `json:"r,omitempty"`
+	// present has the groups of the last poll, sorted. listsAll is set if that poll could read all groups.
+	present  []presence
+	listsAll bool
 }
 
 func (t *topic) week() int32 { return int32(t.Watched / week) }
 
-// reader is a group that has been behind on a topic.
-type reader struct {
-	Group  string                `json:"g"`
-	Period reading[model.Millis] `json:"p,omitzero"`
-	Time   peaks[model.Millis]   `json:"t,omitzero"`
-	Bytes  peaks[model.Bytes]    `json:"b,omitzero"`
+func (t *topic) presenceOf(group string) (p presence, found bool) {
+	i, found := slices.BinarySearchFunc(t.present, group, func(p presence, name string) int { return cmp.Compare(p.group, name) })
+	if found {
+		p = t.present[i]
+	}
+	return p, found
 }
 
-// Usage returns what is known of a topic in a snapshot.
-func (h History) Usage(name string, s *model.Snapshot, report *predictor.Report) (u advice.Usage) {
+func (t *topic) indexOf(group string) (int, bool) {
+	return slices.BinarySearchFunc(t.Readers, group, func(r reader, name string) int { return cmp.Compare(r.Group, name) })
+}
+
+// Readers returns the one list of a topic's readers: the groups of the last poll, and those that are remembered.
+func (h History) Readers(name string, s *model.Snapshot, report *predictor.Report) (out readers.Topic) {
 	t := h[name]
 	if t == nil || t.ID != s.Topics[name].ID {
-		return u
+		return out
 	}
-	u.Watched, u.Hourly = min(t.Watched, keptWeeks*week), t.Traffic.Hourly
-	for _, r := range t.Readers {
-		u.Habits = append(u.Habits, advice.Habit{Group: r.Group, Period: r.Period.Value, Time: r.Time.summary(), Bytes: r.Bytes.summary()})
-	}
+	out.Watched, out.Hourly = min(t.Watched, keptWeeks*week), t.Traffic.Hourly
 	for n := range s.Topics[name].Partitions {
 		outlook, _ := report.Outlook(model.PartitionKey{Topic: name, Partition: n})
-		u.Delay = max(u.Delay, outlook.Delay.Or(0))
+		out.Delay = max(out.Delay, outlook.Delay.Or(0))
+		out.Rate = max(out.Rate, outlook.ByteRate.Or(0))
 	}
-	return u
+	all := slices.Clone(t.Readers)
+	for _, p := range t.present {
+		if _, isRemembered := t.indexOf(p.group); !isRemembered {
+			all = append(all, reader{Group: p.group, Standing: p.standing})
+		}
+	}
+	slices.SortFunc(all, func(a, b reader) int { return cmp.Compare(a.Group, b.Group) })
+	for i := range all {
+		out.Readers = append(out.Readers, all[i].summary().WithDelay(out.Delay))
+		p, _ := t.presenceOf(all[i].Group)
+		out.Readers[i].Backlog = p.backlog
+	}
+	return out
 }
 
-// AddLargest raises each topic's lag in lags to the largest that is remembered.
-func (h History) AddLargest(lags advice.Lags) {
+// LargestLag returns the largest lag that is remembered of a topic's readers, apart from replays.
+func (h History) LargestLag(name string) (lag advice.Lag) {
+	for _, r := range cmp.Or(h[name], &topic{}).Readers {
+		if !r.Standing.IsLeftOut() {
+			r.raise(&lag, r.summary().Largest())
+		}
+	}
+	return lag
+}
+
+// CountedLags returns, by topic, the largest lag that can ask for a raise: a usual lag, or a backlog that is no replay.
+func (h History) CountedLags() advice.Lags {
+	lags := advice.Lags{}
 	for name, t := range h {
 		for i := range t.Readers {
 			r, lag := &t.Readers[i], lags[name]
-			if p := r.Time.largest(); p.Value > lag.Time {
-				lag.Time, lag.Group, lag.Partition = p.Value, r.Group, p.Partition
+			if !r.Standing.IsExpected() {
+				continue
 			}
-			if p := r.Bytes.largest(); p.Value > lag.Bytes {
-				lag.Bytes, lag.BytesGroup, lag.BytesSeenOn = p.Value, r.Group, p.Partition
+			r.raise(&lag, r.summary().Usual())
+			if p, _ := t.presenceOf(r.Group); r.ReplaysSince == 0 {
+				r.raise(&lag, p.backlog)
 			}
 			lags[name] = lag
 		}
 	}
+	return lags
 }
 
 // saved is a line of the state file. A topic with many readers has several, of which the first has its other fields.

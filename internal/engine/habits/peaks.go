@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/model"
 )
 
@@ -99,12 +99,17 @@ func (p *peaks[T]) largest() reading[T] {
 	return p.Turn
 }
 
-func (p *peaks[T]) summary() advice.Peaks[T] {
-	first := p.largest()
-	out := advice.Peaks[T]{Largest: first.Value, At: first.At}
+// second returns the peak of the second highest occasion.
+func (p *peaks[T]) second() (r reading[T]) {
 	if all := p.all(); len(all) > 1 {
-		out.Usual = all[1].Value
+		r = all[1]
 	}
+	return r
+}
+
+func (p *peaks[T]) summary() readers.Peaks[T] {
+	first := p.largest()
+	out := readers.Peaks[T]{Largest: first.Value, At: first.At, Usual: p.second().Value}
 	if !isWellBelow(out.Usual, out.Largest) {
 		out.Usual = out.Largest
 	}

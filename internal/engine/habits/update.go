@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/readers"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -18,36 +20,41 @@ const (
 	keptUnlisted = 24 * hour
 )
 
-// Update adds one poll to a History. Call Add for each forecast in the order of the report, and then Finish.
+// Update adds one poll to a History. Call Add for each verdict in order, and then Finish.
 type Update struct {
-	last, next History
-	snapshot   *model.Snapshot
-	now        model.Instant
-	poll       model.Millis
-	lag        groupLag
+	last, next    History
+	snapshot      *model.Snapshot
+	now           model.Instant
+	poll          model.Millis
+	mayMissGroups bool
+	unknownGroups map[string]predictor.Reason
 }
 
-// groupLag is the worst of the forecasts so far for one group and topic.
+// groupLag is the worst of the forecasts for one group and topic.
 type groupLag struct {
-	group, topic string
-	time         reading[model.Millis]
-	bytes        reading[model.Bytes]
-	period       model.Millis
+	time      reading[model.Millis]
+	bytes     reading[model.Bytes]
+	period    model.Millis
+	waited    model.Millis // This goes by the arrival of the records, whereas time goes by their timestamps.
+	isRewound bool
 	// A figure is partial if it is unknown or imprecise on some partition.
 	partialTime, partialBytes bool
 }
 
 // Update begins the history that follows h. poll is the poll interval.
-func (h History) Update(s *model.Snapshot, now model.Instant, poll model.Millis) *Update {
+func (h History) Update(s *model.Snapshot, report *predictor.Report, poll model.Millis) *Update {
+	now := report.At
 	next := make(History, len(s.Topics))
 	for name, t := range h {
 		listed, exists := s.Topics[name]
 		if exists && listed.ID == t.ID || !exists && now.Sub(t.At) < keptUnlisted {
 			next[name] = new(*t)
 			next[name].Readers = slices.Clone(t.Readers)
+			next[name].present = make([]presence, 0, len(t.present))
 		}
 	}
 	mayMissGroups := slices.ContainsFunc(s.Problems, model.Problem.IsOfGroupListing)
+	allAreReadable := len(report.UnreadableGroups()) == 0
 	for name, listed := range s.Topics {
 		if next[name] == nil {
 			next[name] = &topic{ID: listed.ID, At: now}
@@ -56,25 +63,58 @@ func (h History) Update(s *model.Snapshot, now model.Instant, poll model.Millis)
 		if elapsed := now.Sub(t.At); elapsed > 0 && elapsed <= gapPolls*poll && !mayMissGroups {
 			t.Watched += elapsed
 		}
-		t.At = now
+		t.At, t.listsAll = now, !mayMissGroups && allAreReadable
 		if hasSizeLimit(listed) {
 			t.Traffic.add(s, listed)
 		}
 	}
-	return &Update{last: h, next: next, snapshot: s, now: now, poll: poll}
+	return &Update{last: h, next: next, snapshot: s, now: now, poll: poll, mayMissGroups: mayMissGroups, unknownGroups: report.UnknownGroups}
 }
 
-// Add takes the forecast of a group that is not exempt from reading its topic.
-func (u *Update) Add(f *predictor.Forecast) {
-	t := u.next[f.Key.Topic]
-	if t == nil || !verdict.StatusOf(f).Expected() {
+// Add takes a verdict with its forecasts.
+func (u *Update) Add(v *verdict.Verdict, pairs []predictor.Forecast) {
+	t := u.next[v.Topic]
+	if t == nil || len(pairs) == 0 {
 		return
 	}
-	if f.Key.Group != u.lag.group || f.Key.Topic != u.lag.topic {
-		u.recordLag()
-		u.lag = groupLag{group: f.Key.Group, topic: f.Key.Topic}
+	p := presence{group: v.Group, standing: standingOn(&pairs[0], v)}
+	var lag groupLag
+	for i := range pairs {
+		f := &pairs[i]
+		u.addBacklog(&p, f)
+		if f.Status == predictor.StatusNeverCommitted {
+			continue
+		}
+		standing := standingOn(f, v)
+		if !p.hasOffsets || slices.Index(byWeight, standing) > slices.Index(byWeight, p.standing) {
+			p.standing = standing
+		}
+		p.hasOffsets = true
+		if standing.IsExpected() && f.Status != predictor.StatusRemainder || standing == readers.Visitor {
+			u.addLag(&lag, f, t)
+		}
 	}
-	lag := &u.lag
+	t.present = append(t.present, p)
+	u.remember(v.Topic, p, lag)
+}
+
+// addBacklog adds what a pair has yet to read of the log.
+func (u *Update) addBacklog(p *presence, f *predictor.Forecast) {
+	if f.ExpiredUnread.IsKnown() {
+		return // Such a group is only named.
+	}
+	if f.State == model.Known(predictor.Lost) {
+		inLog := *f
+		inLog.Position = f.Inputs.LogStart
+		f = &inLog
+	}
+	if age, bytes := f.RetentionNeeded(u.now); age > calmPolls*u.poll {
+		p.backlog = p.backlog.Longest(topicconfig.Limits{Age: age, Size: bytes})
+	}
+}
+
+// addLag adds a pair's lag, including what retention has deleted of it.
+func (u *Update) addLag(lag *groupLag, f *predictor.Forecast, t *topic) {
 	if f.Reason == model.Known(predictor.Stale) || !f.Position.IsKnown() {
 		lag.partialTime, lag.partialBytes = true, true
 		if last := u.last[f.Key.Topic]; last != nil && !f.ExpiredUnread.IsKnown() {
@@ -84,6 +124,8 @@ func (u *Update) Add(f *predictor.Forecast) {
 	}
 	lag.partialTime = lag.partialTime || !f.Age.IsKnown() || f.AgeMargin > 0
 	lag.partialBytes = lag.partialBytes || f.Lag.Or(1) > 0 && !f.Inputs.BytesUnread.IsKnown()
+	lag.isRewound = lag.isRewound || f.State == model.Known(predictor.Rewound)
+	lag.waited = max(lag.waited, f.Age.Or(model.UnlimitedAge))
 	age, bytes := f.RetentionNeeded(u.now)
 	if age <= calmPolls*u.poll {
 		return
@@ -101,40 +143,50 @@ func (u *Update) Add(f *predictor.Forecast) {
 	}
 }
 
-// recordLag adds u.lag to the reader's peaks.
-func (u *Update) recordLag() {
-	lag, t := u.lag, u.next[u.lag.topic]
-	if t == nil {
-		return
-	}
-	i, found := slices.BinarySearchFunc(t.Readers, lag.group, func(r reader, name string) int { return cmp.Compare(r.Group, name) })
-	if !found && lag.time.Value == 0 {
+// remember adds a group's standing and lag to what is remembered of it.
+func (u *Update) remember(name string, p presence, lag groupLag) {
+	t, last := u.next[name], cmp.Or(u.last[name], &topic{})
+	i, found := t.indexOf(p.group)
+	isCalm := lag.waited <= calmPolls*u.poll
+	if !found && isCalm && lag.time.Value == 0 && p.standing != readers.Expired {
 		return
 	}
 	if !found {
-		t.Readers = slices.Insert(t.Readers, i, reader{Group: lag.group})
+		t.Readers = slices.Insert(t.Readers, i, reader{Group: p.group})
 	}
 	r := &t.Readers[i]
-	lag.time.At, lag.time.Age, lag.time.Week = u.now, lag.time.Value, t.week()
-	lag.bytes.At, lag.bytes.Age, lag.bytes.Week = u.now, lag.time.Value, t.week()
-	r.Time.add(lag.time, lag.partialTime)
-	r.Bytes.add(lag.bytes, lag.partialTime || lag.partialBytes)
-	if lag.period > 0 {
-		r.Period = reading[model.Millis]{Value: lag.period, At: u.now, Week: t.week()}
+	wasAway := r.Standing == readers.Expired || r.Standing == readers.Gone
+	if wasAway && !p.hasOffsets {
+		return // Its members have yet to commit.
 	}
+	hasReturned := wasAway && p.standing != readers.Expired && p.standing.IsExpected()
+	if hasReturned {
+		r.addReturn(u.now, t.week())
+	}
+	r.Standing, r.SeenAt = p.standing, u.now
+
+	before, _ := last.presenceOf(p.group)
+	isFirstRead := last.listsAll && !before.hasOffsets
+	hasJumped := isWellBelow(before.backlog.Age+u.now.Sub(last.At), lag.waited)
+	hasReadBacklog := lag.waited <= u.now.Sub(r.ReplaysSince) && p.backlog.Age > before.backlog.Age
+	switch {
+	case hasJumped && (lag.isRewound || isFirstRead || hasReturned):
+		r.ReplaysSince = u.now
+	case isCalm && !lag.partialTime, hasReadBacklog:
+		r.ReplaysSince = 0
+	}
+	r.add(lag, u.now, t.week())
 }
 
-// Finish returns the new history, without outdated readings and the groups that need not read.
-func (u *Update) Finish(isExempt func(group, topic string) bool) History {
-	u.recordLag()
+// Finish returns the new history, without outdated readings and the lags of the groups that need not read.
+func (u *Update) Finish(requirementOf func(group, topic string) verdict.Requirement) History {
 	for name, t := range u.next {
 		kept := t.Readers[:0]
 		for _, r := range t.Readers {
-			if r.Period.isOutdated(t.week()) {
-				r.Period = reading[model.Millis]{}
+			if _, isListed := u.snapshot.Topics[name]; isListed && r.SeenAt != u.now {
+				r.Standing, r.ReplaysSince = u.standingOfAbsent(&r, requirementOf(r.Group, name)), 0
 			}
-			noTime, noBytes := r.Time.forget(t.week()), r.Bytes.forget(t.week())
-			if isForgotten := noTime && noBytes; !isForgotten && !isExempt(r.Group, name) {
+			if !r.forget(t.week()) && r.Standing != readers.Exempt {
 				kept = append(kept, r)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
@@ -88,11 +89,13 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.LastAtRisk = now
 		r.AnnouncedAt = 0
 	}
-	byHabit := groupsLosingByHabit(in, r.Topic, lower, plan.limits)
+	// A lag that was seen once holds no rollback, because it is usually the outage that led to the raise.
+	judgement := in.Habits.Readers(r.Topic, in.Snapshot, in.Report).Judge(plan.limits, 0)
+	byHabit, inDoubt := judgement.For(readers.Recurs), judgement.For(readers.InDoubt)
 	onlyPart := wording.PartClause(in.Snapshot.PartOf(r.Topic))
 	switch {
 	case len(byHabit) > 0:
-		return raise.withoutRollback("A rollback would lose records of " + groupNames(byHabit) + ", whose period or repeated lag exceeds the old retention.")
+		return raise.withoutRollback(habitText(byHabit))
 	case len(safety.Losing) > 0:
 		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
 	case len(skipping) > 0:
@@ -106,6 +109,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		return raise
 	case !safety.Safe():
 		return raise.withUnknownSafety(safety.WhyUnsafe())
+	case len(inDoubt) > 0:
+		return raise.withUnknownSafety(human.Escape(inDoubt[0].String()))
 	}
 
 	r.SafeSince = now
@@ -124,15 +129,20 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	return r.withRollback(raise, plan)
 }
 
-// groupsLosingByHabit returns, sorted, the groups in lower whose usual lag on a topic exceeds some limits.
-func groupsLosingByHabit(in *Input, topic string, lower *predictor.Report, limits topicconfig.Limits) (groups []string) {
-	usage := in.Habits.Usage(topic, in.Snapshot, in.Report)
-	for _, f := range lower.All() {
-		if verdict.Reads(f) && usage.HabitOf(f.Key.Group).Exceeds(limits.Age, limits.Size) != "" {
-			groups = append(groups, f.Key.Group)
-		}
+// habitText says why some habits hold a rollback. Two outages look like the pauses of two weekends, so it gives their dates.
+func habitText(losing readers.Judgement) string {
+	var groups []string
+	for _, remark := range losing {
+		groups = append(groups, remark.Group)
 	}
-	return slices.Compact(groups)
+	first := losing[0]
+	isJob := func(r readers.Remark) bool { return r.Period > 0 }
+	if slices.ContainsFunc(losing, isJob) || first.RecurredAt == 0 {
+		return "A rollback would lose records of " + groupNames(groups) + ", whose period or repeated lag exceeds the old retention."
+	}
+	earlier, later := min(first.Time.At, first.RecurredAt), max(first.Time.At, first.RecurredAt)
+	return fmt.Sprintf("The lag of %s has exceeded the old retention more than once, as on %s and on %s. Going back is safe only if those were accidents.",
+		groupNames(groups), readers.Day(earlier), readers.Day(later))
 }
 
 // whatIfCommand returns the command that judges a rollback by all groups and partitions.

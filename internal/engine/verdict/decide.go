@@ -28,7 +28,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	s.thresholds = thresholds{s.settings.For(s.group, s.topic), s.now}
 	s.pager = newPager(s)
 	_, neverPages := s.pager.whyGroupNeverPages()
-	v.mayPage = !neverPages
+	v.mayPage, v.visitor = !neverPages, s.pager.holdsForVisitor()
 	needsAttention := len(finder.conditions) > 0 || len(s.previous) > 0 || finder.lacksForecast
 	if needsAttention {
 		finder.addMissingRates()

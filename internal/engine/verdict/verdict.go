@@ -59,6 +59,7 @@ type Verdict struct {
 
 	lag         Lag
 	mayPage     bool        // mayPage is set unless the pager holds back every page of the group on the topic.
+	visitor     bool        // visitor is set if the group is a visitor without members.
 	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.
 	departures  *departures // departures counts how often the group has lost its last member on the topic.
 	hasPaged    bool        // hasPaged is set once a critical verdict has lasted for as long as the rule of a page waits.

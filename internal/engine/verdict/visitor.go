@@ -13,6 +13,9 @@ import (
 // IsOfVisitor reports whether a verdict has alerts that do not page, because its group is a visitor.
 func IsOfVisitor(v *Verdict) bool { return len(v.Alerts) > 0 && v.Alerts[0].state.Visitor }
 
+// OnlyVisits reports whether the group of a verdict is a visitor, with or without an alert.
+func OnlyVisits(v *Verdict) bool { return v.visitor }
+
 // IsVisitor reports whether the last verdict on a group and topic was that of a visitor, or of one of Kafka's tools.
 func (j *Judge) IsVisitor(group, topic string) bool {
 	v := find(j.last, key{group, topic})

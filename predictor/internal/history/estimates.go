@@ -16,7 +16,8 @@ func (l *Log) UpdateTimestampDelay() {
 	arrivedAt, grew := l.ends.Rose() // arrivedAt is the last poll that saw the high watermark rise.
 	// below is an exclusive upper bound on the log's largest timestamp.
 	_, below := l.times.Newest(l.End() - 1)
-	if !grew || !below.IsKnown() {
+	isEmpty := l.Start() >= l.End() // Any lookup then finds nothing, which says nothing about the timestamps.
+	if !grew || !below.IsKnown() || isEmpty {
 		return
 	}
 	l.delay = arrivedAt.Sub(below.Or(0))

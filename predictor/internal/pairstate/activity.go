@@ -20,6 +20,8 @@ type Activity struct {
 	// Left is set if the group is still in use but has stopped reading this topic. It stays set while the group has no
 	// members.
 	Left bool `json:"l,omitempty"`
+	// Replaced is set with Abandoned if a group with another generated ID has taken over.
+	Replaced bool `json:"r,omitempty"`
 }
 
 // GroupActivity combines the evidence of all pairs of one group in one poll. Call Add for each pair, and then Apply.

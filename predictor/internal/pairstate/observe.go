@@ -153,9 +153,9 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	}
 	q.remainder = q.nextRemainder(poll, moved)
 	if offset > poll.Partition.Log().End() {
-		q.beyondEnd = min(q.beyondEnd+1, beyondEndPolls)
-	} else {
-		q.beyondEnd = 0
+		q.editRare().beyondEnd = min(q.rare().beyondEnd+1, beyondEndPolls)
+	} else if q.uncommon != nil {
+		q.uncommon.beyondEnd = 0
 	}
 	// If several consumers overwrite each other's commits on this partition, only the slowest one's rate is tracked.
 	if byFasterConsumer {

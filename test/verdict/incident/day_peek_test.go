@@ -46,7 +46,7 @@ func someonePeeks(t *testing.T, p programs) {
 	if orders.logStart() > 0 {
 		t.Fatal("records were deleted before the peeks had ended, and a group with a member pages for that")
 	}
-	d.expect(paymentsPager, peeked, 6*time.Minute, billing, "may lose records of orders", "It has no members")
+	d.expect(paymentsPager, peeked, 6*time.Minute, billing, "will lose records of orders", "It has no members")
 
 	harness.SleepUntil(due)
 	unread := max(orders.committed(visitor)[0], orders.committed(billing)[0])

@@ -56,7 +56,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	ended := endings{}
 	defer d.wantTrueResolutions(ended)
 
-	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "It has no members", "may lose records of orders in 3h")
+	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "It has no members", "may lose records of orders in 2h")
 	d.expect(pager, d.began, 5*time.Minute, retired, "If it is retired, delete it")
 	d.expect(pager, d.began, 5*time.Minute, losing, "may lose records of shipments")
 	d.expect(pager, d.logged("Consumer group lost records"), 3*time.Minute, losing, "offsets were deleted before it read them")

@@ -30,13 +30,15 @@ func TestIncidents(t *testing.T) {
 	}})
 	kafka := kafkatest.Start(t, kafkatest.Options{})
 	harness.Scenarios{
-		"a service stops":        func(t *testing.T) { serviceStops(newIncident(t, kafka, p, "service")) },
-		"forty groups lag":       func(t *testing.T) { fortyGroupsLag(newIncident(t, kafka, p, "forty")) },
-		"a group is reset":       func(t *testing.T) { groupIsReset(newIncident(t, kafka, p, "reset")) },
-		"a transaction is open":  func(t *testing.T) { transactionIsOpen(newIncident(t, kafka, p, "blocked")) },
-		"offsets expire":         func(t *testing.T) { offsetsExpire(newIncident(t, expiring, p, "expiry")) },
-		"a raise follows a loss": func(t *testing.T) { raiseFollowsLoss(newIncident(t, expiring, p, "raised")) },
-		"a topic is left":        func(t *testing.T) { topicIsLeft(newIncident(t, expiring, p, "left")) },
+		"a service stops":         func(t *testing.T) { serviceStops(newIncident(t, kafka, p, "service")) },
+		"forty groups lag":        func(t *testing.T) { fortyGroupsLag(newIncident(t, kafka, p, "forty")) },
+		"a group is reset":        func(t *testing.T) { groupIsReset(newIncident(t, kafka, p, "reset")) },
+		"a transaction is open":   func(t *testing.T) { transactionIsOpen(newIncident(t, kafka, p, "blocked")) },
+		"offsets expire":          func(t *testing.T) { offsetsExpire(newIncident(t, expiring, p, "expiry")) },
+		"a raise follows a loss":  func(t *testing.T) { raiseFollowsLoss(newIncident(t, expiring, p, "raised")) },
+		"whatif after an expiry":  func(t *testing.T) { expiredReaderCounts(newIncident(t, expiring, p, "dormant"), p) },
+		"whatif for a slow group": func(t *testing.T) { slowReaderCounts(newIncident(t, kafka, p, "sluggish"), p) },
+		"a topic is left":         func(t *testing.T) { topicIsLeft(newIncident(t, expiring, p, "left")) },
 	}.Run(t)
 }
 

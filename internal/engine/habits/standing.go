@@ -1,0 +1,64 @@
+package habits
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/readers"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// presence is what one poll shows of a group on a topic.
+type presence struct {
+	group      string
+	standing   readers.Standing
+	backlog    topicconfig.Limits
+	hasOffsets bool // It has or had a committed offset, or may have one that cannot be read.
+}
+
+// byWeight orders the standings of a group's partitions. The last one that it has is that of the group.
+var byWeight = []readers.Standing{readers.Replaced, readers.Left, readers.Abandoned, readers.Reads, readers.FallsBehind, readers.Expired}
+
+// standingOn returns the standing of a verdict's group on one partition.
+func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
+	status := verdict.StatusOf(f)
+	isReading := f.State == model.Known(predictor.Progressing) || f.State == model.Known(predictor.CaughtUp)
+	isRetired := status.Retired() && !v.Requirement.Required()
+	switch {
+	case v.Requirement.Exempt():
+		return readers.Exempt
+	case verdict.OnlyVisits(v):
+		return readers.Visitor
+	case isRetired && f.Unconsumed.Replaced:
+		return readers.Replaced
+	case isRetired && status == predictor.StatusLeft:
+		return readers.Left
+	case isRetired:
+		return readers.Abandoned
+	case f.ExpiredUnread.IsKnown():
+		return readers.Expired
+	case isReading && verdict.LagOf(v).Trend == verdict.FallingBehind:
+		return readers.FallsBehind
+	}
+	return readers.Reads
+}
+
+// standingOfAbsent returns the standing of a remembered group that this poll does not report on the topic.
+func (u *Update) standingOfAbsent(r *reader, requirement verdict.Requirement) readers.Standing {
+	isHidden := slices.Contains(u.snapshot.GroupsUnwatched, r.Group) || slices.Contains(u.snapshot.GroupsHidden, r.Group)
+	_, isUnreadable := u.unknownGroups[r.Group]
+	wasJustSeen := u.now.Sub(r.SeenAt) <= gapPolls*u.poll
+	switch {
+	case requirement.Exempt():
+		return readers.Exempt
+	case r.Standing.IsLeftOut(), u.mayMissGroups, isHidden, isUnreadable:
+		return r.Standing
+	case r.Standing == readers.Expired && (requirement.Required() || u.now.Sub(r.SeenAt) <= followedFor):
+		return readers.Expired
+	case wasJustSeen: // An offset that expires is reported as such before it vanishes.
+		return readers.Deleted
+	}
+	return readers.Gone
+}
