@@ -67,7 +67,7 @@ func (r *LossRecord) Account() LossAccount {
 		inDoubt = OffsetRange{a.Gone.From, max(r.Deleted.To, inDoubt.To)}
 	}
 	if inDoubt.Len() > 0 {
-		a.InDoubt, a.Doubt = inDoubt, r.doubt()
+		a.InDoubt, a.Doubt = inDoubt, a.Skip.doubt
 	}
 	if certain := (OffsetRange{a.Gone.From, min(a.Gone.To, inDoubt.From)}); certain.Len() > 0 {
 		a.Certain, a.CertainToTime = certain, r.ToTime
@@ -105,24 +105,4 @@ func (r *LossRecord) unreadTo() model.Offset {
 		return r.Rewind.ReadAgain.From
 	}
 	return r.jumpEnd()
-}
-
-// doubt returns the latest reason why the group may have read some offsets after all. Every jump has one, because Kafka does
-// not show what a consumer has fetched.
-func (r *LossRecord) doubt() LossDoubt {
-	switch {
-	case r.Rewound && r.JumpedTo == 0:
-		return DoubtRewindUnknown
-	case r.Rewind.PendingSince != 0:
-		return DoubtRewindPending
-	case r.DoubtedAt != 0 && r.Rewound:
-		return DoubtRewindUnproven
-	case r.DoubtedAt != 0:
-		return DoubtResetUnproven
-	case r.Unwatched:
-		return DoubtUnwatched
-	case r.Uncertain():
-		return DoubtTopicDeleted
-	}
-	return DoubtReadOrSkipped
 }

@@ -161,12 +161,17 @@ func (l *lossRecords) hasSkip(key model.PairKey, topic model.TopicID, end model.
 	})
 }
 
-// addSkipOnce adds r, a loss with skipped offsets, unless a skip of the same group and partition that reaches at least
-// as far is already listed.
-func (l *lossRecords) addSkipOnce(r LossRecord) {
-	if !l.hasSkip(r.Key(), r.TopicID, r.Skipped.To) {
-		l.adopt(r)
+// addSavedSkip adds a skip of which only the range and a doubt were saved, unless one that reaches as far is listed. It
+// counts as uncertain, or as only possible once its doubt has passed.
+func (l *lossRecords) addSavedSkip(r LossRecord) {
+	if l.hasSkip(r.Key(), r.TopicID, r.Skipped.To) {
+		return
 	}
+	if isWholeRecord := r.Updated != 0; !isWholeRecord {
+		r.Updated, r.JumpedTo, r.Deleted = r.At, r.Skipped.To, OffsetRange{r.Skipped.From, r.Skipped.From}
+		r.Inferred, r.MaybeRead, r.Unsuspected = true, true, r.DoubtedAt != 0
+	}
+	l.adopt(r)
 }
 
 // insert adds a LossRecord that already has its ID, in the order of its last update.

@@ -67,7 +67,7 @@ func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offset
 		pair.SetRequired(required[gt])
 	}
 	for _, r := range skips {
-		p.losses.addSkipOnce(r)
+		p.losses.addSavedSkip(r)
 	}
 	p.completePositions()
 	p.observeRewinds()

@@ -105,11 +105,11 @@ func (p *Predictor) observeRewind(r *LossRecord, topic model.TopicID, s model.Of
 // leavesRest reports whether a rewind to an offset leaves out readable records of a skip that holds up a rollback. A single
 // offset may be a transaction marker.
 func (p *Predictor) leavesRest(r *LossRecord, to, logStart model.Offset) bool {
-	if r.doubt() == DoubtRewindUnknown || to-max(r.jumpStart(), logStart) <= 1 {
+	if r.Skip().doubt == DoubtRewindUnknown || to-max(r.jumpStart(), logStart) <= 1 {
 		return false
 	}
-	skip := Skip{State: r.stateAtJump()}
-	return skip.HoldsRollback() || skip.HoldsExtension() && p.required.mustRead(groupTopicOf(r.Key()))
+	state, _ := r.stateAtJump()
+	return Skip{State: state}.Holds(p.required.mustRead(groupTopicOf(r.Key())))
 }
 
 // awaitingRewind returns the groups and partitions with skipped offsets that are still in the log, so that a rewind
@@ -123,8 +123,9 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 		if skip.State == SkipClosed || r.External {
 			continue
 		}
-		expectsRewind := skip.WarnsWithoutPage() || skip.HoldsRollback() || skip.State == SkipRewindPending
-		if expectsRewind && r.changedLately(now) || skip.HoldsExtension() && p.required.mustRead(groupTopicOf(r.Key())) {
+		required := p.required.mustRead(groupTopicOf(r.Key()))
+		expectsRewind := skip.WarnsWithoutPage() || skip.Holds(required) || skip.State == SkipRewindPending
+		if expectsRewind && r.changedLately(now) || required && skip.Holds(required) {
 			keys[r.Key()] = true
 		}
 	}

@@ -54,6 +54,7 @@ type Skip struct {
 	// WasSuspected is set if more than a commit at the log end pointed to a skip. It stays set when the skip closes.
 	WasSuspected  bool
 	wasOutOfRange bool
+	doubt         LossDoubt // Every jump has one, because Kafka does not show what a consumer has fetched.
 }
 
 // IsRisk reports whether an alert can be about the skip.
@@ -74,45 +75,62 @@ func (s Skip) HoldsRollback() bool { return skipRules[s.State].holdsRollback == 
 // HoldsExtension is HoldsRollback for a required group, as is every group for which protect has raised a retention.
 func (s Skip) HoldsExtension() bool { return skipRules[s.State].holdsRollback != forNone }
 
+// Holds reports whether the skip keeps a raised retention from being called safe, given whether its group is required.
+func (s Skip) Holds(required bool) bool { return s.HoldsRollback() || required && s.HoldsExtension() }
+
 // DoubtsTool reports whether the skip is open only because the consumer may not have followed a tool's commit.
 func (s Skip) DoubtsTool() bool { return s.State == SkipResetInDoubt || s.State == SkipRewindInDoubt }
 
 // Skip returns Account().Skip for a record in a Report, without the cost of the ranges.
 func (r *LossRecord) Skip() Skip {
-	return Skip{State: r.skipState(), WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected, wasOutOfRange: r.AutoReset}
-}
-
-func (r *LossRecord) skipState() SkipState {
+	s := Skip{WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected, wasOutOfRange: r.AutoReset}
+	s.State, s.doubt = r.stateAtJump()
+	// What has happened since the jump replaces that state.
+	switch {
+	case r.Rewound && r.JumpedTo == 0:
+		s.State, s.doubt = SkipListed, DoubtRewindUnknown
+	case r.Rewind.PendingSince != 0:
+		s.State, s.doubt = SkipRewindPending, DoubtRewindPending
+	case r.Rewound && r.DoubtedAt != 0:
+		s.State, s.doubt = SkipListed, DoubtRewindUnproven
+	case r.Rewound:
+		s.State = SkipListed
+	case r.DoubtedAt != 0:
+		s.doubt = DoubtResetUnproven
+	}
+	// These states depend on the log start and the time.
 	switch {
 	case r.unreadInLog().Len() == 0:
-		return SkipClosed
+		s.State = SkipClosed
 	case r.Skipped.Len() == 0:
-		return SkipListed
+		s.State = SkipListed
 	case r.Rewind.FellShort && r.Readable.From < r.Rewind.target():
-		return SkipRewoundShort
+		s.State = SkipRewoundShort
 	case r.RecentDoubt && r.Rewound:
-		return SkipRewindInDoubt
+		s.State = SkipRewindInDoubt
 	case r.RecentDoubt:
-		return SkipResetInDoubt
-	case r.Rewind.PendingSince != 0:
-		return SkipRewindPending
-	case r.Rewound:
-		return SkipListed
+		s.State = SkipResetInDoubt
 	}
-	return r.stateAtJump()
+	return s
 }
 
-// stateAtJump returns the state that follows from the jump alone.
-func (r *LossRecord) stateAtJump() SkipState {
+// stateAtJump returns the state and the doubt that follow from the jump alone.
+func (r *LossRecord) stateAtJump() (SkipState, LossDoubt) {
+	doubt := DoubtReadOrSkipped
+	if r.Unwatched {
+		doubt = DoubtUnwatched
+	} else if r.Uncertain() {
+		doubt = DoubtTopicDeleted
+	}
 	switch {
 	case r.Skipped.Len() == 0:
-		return SkipListed
+		return SkipListed, doubt
 	case r.Unsuspected:
-		return SkipPossible
+		return SkipPossible, doubt
 	case r.Unwatched:
-		return SkipUnwatched
+		return SkipUnwatched, doubt
 	case r.MaybeRead:
-		return SkipUncertain
+		return SkipUncertain, doubt
 	}
-	return SkipCounted
+	return SkipCounted, doubt
 }

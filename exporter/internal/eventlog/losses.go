@@ -72,7 +72,7 @@ func (l *Losses) logChange(r *predictor.LossRecord, last, next loggedLoss) {
 	switch {
 	case isNew && r.Uncertain() && r.TopicDeleted:
 		l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
-	case isNew && r.Unsuspected && r.Lost == 0:
+	case isNew && next.withSkipped && !r.Skip().WasSuspected && r.Lost == 0:
 		l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
 	case isNew:
 		l.logNew(r)

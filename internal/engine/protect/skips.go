@@ -24,14 +24,11 @@ func (t *topic) skipsByGroup() map[string][]*predictor.LossRecord {
 func holdsExtension(loss *predictor.LossRecord) bool { return loss.Skip().HoldsExtension() }
 
 // updateSkipped replaces the group's saved ranges with those of its skips that hold the extension. A saved range that the
-// predictor does not know stays until the group has moved back into it, or retention has deleted all of it.
+// predictor does not know stays until retention has deleted all of it.
 func (g *Group) updateSkipped(skips []*predictor.LossRecord, pairs []predictor.Forecast) {
 	g.SkippedFrom, g.SkippedTo, g.SkipDoubts = editable(g.SkippedFrom), editable(g.SkippedTo), editable(g.SkipDoubts)
 	for _, f := range pairs {
-		end := g.SkippedTo[f.Key.Partition]
-		movedBack := f.Position.Or(end) < end
-		allDeleted := f.Inputs.LogStart.Or(0) >= end
-		if movedBack || allDeleted {
+		if f.Inputs.LogStart.Or(0) >= g.SkippedTo[f.Key.Partition] {
 			g.removeSkip(f.Key.Partition)
 		}
 	}
@@ -78,7 +75,7 @@ func (g *Group) addSkip(loss *predictor.LossRecord) {
 }
 
 // skips returns the offset ranges that groups may have skipped on topics with a raised retention, as the predictor's
-// loss records. Inferred and MaybeRead mark each loss as uncertain: the group may have read the range after all.
+// loss records. They have only the saved facts, and the predictor decides their state.
 func (s *State) skips() (out []predictor.LossRecord) {
 	for _, topic := range slices.Sorted(maps.Keys(s.Records)) {
 		r := s.Records[topic]
@@ -87,15 +84,10 @@ func (s *State) skips() (out []predictor.LossRecord) {
 		}
 		for _, g := range r.Groups {
 			for _, partition := range slices.Sorted(maps.Keys(g.SkippedTo)) {
-				from := g.SkippedFrom[partition]
-				doubt, doubted := g.SkipDoubts[partition]
+				doubt := g.SkipDoubts[partition]
 				out = append(out, predictor.LossRecord{
-					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID,
-					At: r.At, Updated: r.At,
-					Inferred: true, MaybeRead: true,
-					Unsuspected: doubted, DoubtedAt: doubt.At, Rewound: doubt.Rewound, JumpedTo: g.SkippedTo[partition],
-					Deleted: predictor.OffsetRange{From: from, To: from}, // The range is empty: nothing was deleted.
-					Skipped: predictor.OffsetRange{From: from, To: g.SkippedTo[partition]},
+					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID, At: r.At, DoubtedAt: doubt.At, Rewound: doubt.Rewound,
+					Skipped: predictor.OffsetRange{From: g.SkippedFrom[partition], To: g.SkippedTo[partition]},
 				})
 			}
 		}

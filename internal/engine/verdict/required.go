@@ -61,7 +61,7 @@ func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, to
 // WarnsOfSkip reports whether a loss has a skip that holds up a rollback, and warns for as long as it does.
 func (r Readers) WarnsOfSkip(loss *predictor.LossRecord) bool {
 	skip := loss.Skip()
-	return skip.HoldsRollback() || skip.HoldsExtension() && r.IsRequired(loss.Group, loss.Topic)
+	return skip.Holds(r.IsRequired(loss.Group, loss.Topic))
 }
 
 // Apply looks up whether the group of f must read the topic, and changes the status in f to match; see

@@ -61,14 +61,14 @@ func (q *Pair) Save() Checkpoint {
 		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
 		Assumed:       q.Assumed(),
-		Added:         q.rare().added,
+		Added:         q.is(Added),
 		Expires:       q.Expiry(),
 		Restored:      q.rare().restoredAt,
 		LastRead:      cloneOf(q.LastRead()),
 		Recoveries:    cloneOf(q.rare().recoveries),
 		Wait:          q.rare().wait.clone(),
 		ResetUnproven: q.ResetUnproven(),
-		Cleared:       q.rare().cleared,
+		Cleared:       q.is(Cleared),
 		Unfollowed:    q.Unfollowed(),
 		Replaying:     q.Replaying(),
 	}
@@ -127,9 +127,17 @@ func Restore(c Checkpoint) *Pair {
 		q.commit = expiry.RestoreCommit(c.Commit, saved.Value)
 	}
 	rare := uncommonState{
-		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
-		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, cleared: c.Cleared, unfollowed: c.Unfollowed, added: c.Added,
+		expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
+		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, unfollowed: c.Unfollowed,
 		replaying: c.Replaying,
+	}
+	switch {
+	case assumed && c.Added:
+		rare.invalid = Added
+	case assumed:
+		rare.invalid = Uncommitted
+	case c.Cleared:
+		rare.invalid = Cleared
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare

@@ -2,24 +2,22 @@ package pairstate
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/reset"
 )
 
 // If a group's offset may have been invalid before a commit, all that the commit has passed is on the group's account. The
 // detectors say which of that is lost or skipped. This file puts the rest in doubt.
 
-// noteDoubt remembers the offsets that a commit has passed, if the group may have applied auto.offset.reset before it. It must be
-// called before the pair stores the commit.
-func (q *Pair) noteDoubt(poll *Poll) {
-	log := poll.Partition.Log()
-	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
-	hasAdvancedIntoLog := fresh && commit.Offset > q.offset && log.HasOffsets() && commit.Offset >= log.Start()
-	if !hasAdvancedIntoLog || q.rare().possibleSkip != nil {
+// noteDoubt remembers the offsets that a commit has passed, if the group may have applied auto.offset.reset before it.
+func (q *Pair) noteDoubt(c *nextCommit) {
+	poll, log, commit := c.poll, c.log, c.Commit
+	if commit.Offset < log.Start() || q.rare().possibleSkip != nil {
 		return
 	}
 	from := q.lastKnownPosition()
 	firstReadable := max(from, log.Start())
-	seenInvalid := q.resumesByAutoReset(poll, commit) && (q.counter.BelowLogStart() || q.mayHaveRestartedWithBacklog(poll, firstReadable))
+	seenInvalid := q.mayHaveRestartedWithBacklog(c, firstReadable)
 	invalidUnseen := q.mayHaveBecomeInvalid(poll, from, commit.Offset)
 	if !seenInvalid && !invalidUnseen {
 		return
@@ -62,16 +60,25 @@ func (q *Pair) lastKnownPosition() model.Offset {
 // mayHaveBecomeInvalid reports whether a group was at risk with a valid offset when it was last seen at a position, and Kafka
 // has since deleted the records there, or may have expired the offset.
 func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position, committed model.Offset) bool {
-	held := q.counter.held
-	wasAtRisk := (held.Losing || held.Urgency != 0) && !q.consumer.State().KeepsUp && !poll.Retired
 	wasValid := q.hadConsumerOffset(poll) && q.HasOffset() && !q.counter.BelowLogStart()
-	if !wasAtRisk || !wasValid {
+	if !wasValid || !q.wasAtRisk(poll) {
 		return false
 	}
 	logStart := poll.Partition.Log().Start()
 	hasPurged := q.purgesLog(poll) || poll.Partition.DeletedEarly() && logStart == committed
 	isDeleted := logStart-position > 1 && !hasPurged
 	return isDeleted || q.canHaveExpired(poll) && q.estimatedExpiry(poll.Absence.Retention) <= poll.Snapshot.At
+}
+
+// wasAtRisk reports whether a loss was forecast when the group was last seen, or its lag had used half of the retention.
+func (q *Pair) wasAtRisk(poll *Poll) bool {
+	if q.consumer.State().KeepsUp || poll.Retired {
+		return false
+	}
+	log := poll.Partition.Log()
+	_, onSchedule := q.consumer.BatchSchedule(q.readAt, log.Poll())
+	lag := q.readAt.Sub(model.Instant(q.resets.nextTimestamp) * 1000)
+	return q.counter.held.Losing || !onSchedule && lag > history.TimeScale(log, q.readAt)/2
 }
 
 // estimatedExpiry returns when the offset of a stopped group is due, even if that was far off when it was last seen.

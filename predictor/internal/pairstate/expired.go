@@ -61,6 +61,7 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	}
 	q.offset = offset
 	q.offsetRemoved = false
+	q.uncommon.invalid = Valid
 	q.counter.BelowSince = 0
 	q.counter.markCountedUpTo(offset)
 	const isNew = true
@@ -70,7 +71,7 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 }
 
 // MarkCleared records that a member has removed the offset, because it was out of range. KafkaJS does that by committing -1.
-func (q *Pair) MarkCleared() { q.editRare().cleared = true }
+func (q *Pair) MarkCleared() { q.editRare().invalid = Cleared }
 
 // Unfollow records that the deletions after the expired offset are of no interest, until the group commits again.
 func (q *Pair) Unfollow() { q.editRare().unfollowed = true }
@@ -85,13 +86,13 @@ func (q *Pair) DeletedSinceExpiry(log *history.Log, now model.Instant) []Loss {
 	from := max(next, q.counter.countedUpTo)
 	mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers()
 	// An offset may only be missing from a few responses, while its group reads on.
-	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.rare().cleared
+	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.is(Cleared)
 	if log.Start() <= from || mayBeMarker || !hasStopped {
 		return nil
 	}
 	loss := Loss{
 		At: now, From: from, To: log.Start(), Lost: log.Start() - from,
-		Inferred: !q.counter.BelowLogStart(), Expired: !q.rare().cleared, Uncounted: !q.Required(),
+		Inferred: !q.counter.BelowLogStart(), Expired: !q.is(Cleared), Uncounted: !q.Required(),
 	}
 	if from == next && from-q.offset > maxMarkers {
 		loss.Presumed = from - q.offset
@@ -111,7 +112,7 @@ func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
 		// offsets (PreviousRead) was idle too.
 		return max(poll.Absence.Idle, poll.PreviousRead)
 	}
-	if q.rare().cleared {
+	if q.is(Cleared) {
 		return max(poll.Absence.Idle, q.readAt) // The group read nothing while it was out of range.
 	}
 	return poll.Absence.Idle
@@ -129,7 +130,7 @@ func (q *Pair) canHaveExpired(poll *Poll) bool {
 func (q *Pair) mayHaveReset(poll *Poll) bool {
 	if q.Assumed() {
 		// A group that merely picks up an added partition must not page for where it begins.
-		hasLostThere := q.rare().added && q.counter.Lost > 0
+		hasLostThere := q.is(Added) && q.counter.Lost > 0
 		return (q.Required() || hasLostThere) && q.lastIdleAt(poll) != 0
 	}
 	if poll.Retired || !q.canHaveExpired(poll) {
@@ -137,7 +138,7 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 	}
 	if q.Expired() {
 		// The reset detector judges a commit that follows soon after a member has cleared the offset.
-		return !q.rare().cleared || q.longRemoved(poll.Partition.Log(), poll.Snapshot.Started)
+		return !q.is(Cleared) || q.longRemoved(poll.Partition.Log(), poll.Snapshot.Started)
 	}
 	if !q.HasOffset() {
 		return false
@@ -190,7 +191,7 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
 		// A member that had cleared its offset would have committed long ago, had it read its backlog.
-		loss.MaybeRead = restart.MaybeRead() && !q.rare().cleared
+		loss.MaybeRead = restart.MaybeRead() && !q.is(Cleared)
 		loss.Unwatched = loss.MaybeRead && loss.Lost == 0 && q.isUnwatched(poll)
 	} else if q.HasOffset() {
 		// No poll saw the offset missing and the commit skipped nothing, so there is no sign of a reset.
@@ -218,7 +219,7 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 // the offset from, which the group was to read next, to the log start. It is not added to the counters.
 func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	to := max(from, poll.Partition.Log().Start())
-	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && !q.rare().cleared}
+	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && !q.is(Cleared)}
 	// A single deleted offset may be a transaction marker, and a group that purges the log has read what it deletes.
 	if to-from > 1 && !q.purgesLog(poll) {
 		loss.Lost = max(0, to-max(from, q.counter.countedUpTo))

@@ -60,9 +60,7 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 
 	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
 	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
-	q.noteResumeAtEnd(poll)
-	q.noteDoubt(poll)
-	q.noteToolReset(poll)
+	q.judgeCommit(poll)
 	jumpedOver := q.countReturn(poll)
 	if jumpedOver == nil {
 		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))
@@ -140,8 +138,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.offsetKnown = true
 	q.offsetRemoved = false
 	if q.uncommon != nil {
-		q.uncommon.assumed, q.uncommon.added = false, false
-		q.uncommon.cleared, q.uncommon.unfollowed = false, false
+		q.uncommon.invalid, q.uncommon.unfollowed = Valid, false
 	}
 
 	// These steps compare the new offset with the log end.

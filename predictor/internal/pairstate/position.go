@@ -78,7 +78,7 @@ func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
 }
 
 // Assumed reports whether the pair has no committed offset, and uses the offset that was given to Assume instead.
-func (q *Pair) Assumed() bool { return q.rare().assumed }
+func (q *Pair) Assumed() bool { return q.is(Uncommitted) || q.is(Added) }
 
 // Assume sets where a group that must read the topic should begin, on a partition on which it has no committed offset.
 // Records that are deleted already do not count as lost.
@@ -86,7 +86,7 @@ func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 	if !q.Assumed() {
 		q.startOver(part.ID())
 		q.counter.countedUpTo = part.Log().Start()
-		q.editRare().assumed = true
+		q.editRare().invalid = Uncommitted
 	}
 	q.offset = offset
 }
@@ -94,11 +94,11 @@ func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 // AssumeAdded is Assume for a partition that was just added to a topic which the group reads, whether or not it is required to.
 func (q *Pair) AssumeAdded(part *logstate.Partition) {
 	q.Assume(part, part.Log().Start())
-	q.editRare().added = true
+	q.editRare().invalid = Added
 }
 
 // AwaitsFirstCommit reports whether the group is expected to read from an assumed offset.
-func (q *Pair) AwaitsFirstCommit() bool { return q.Assumed() && (q.Required() || q.rare().added) }
+func (q *Pair) AwaitsFirstCommit() bool { return q.Assumed() && (q.Required() || q.is(Added)) }
 
 // ForgetAssumed drops the starting offset that Assume has set, and leaves the pair without an offset.
 func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }

@@ -1,0 +1,71 @@
+package pairstate
+
+import (
+	"cmp"
+
+	"kafka-retention-exporter/model"
+)
+
+// Invalid says why a group has no valid offset on a partition. A consumer that starts then applies auto.offset.reset.
+type Invalid uint8
+
+// These are the values of Invalid. The pair stores the last ones, which its offset and the log do not show.
+const (
+	Valid         Invalid = iota
+	BelowStart            // Records after its offset were deleted.
+	MarkerDeleted         // Its offset is below the log start, but only transaction markers were deleted.
+	Expired               // The coordinator has removed its offset.
+	Cleared               // A member has removed its offset, because that was out of range.
+	Uncommitted           // It must read the topic, and has never committed here.
+	Added                 // It has not committed since a poll saw the partition appear.
+)
+
+// invalidOffset returns why the earlier polls showed no valid offset, and where the group last stood.
+func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
+	logStart := poll.Partition.Log().Start()
+	switch {
+	case q.Assumed():
+		why = q.rare().invalid
+	case !q.hadConsumerOffset(poll):
+		why = Valid
+	case q.Expired() && q.canHaveExpired(poll):
+		why = cmp.Or(q.rare().invalid, Expired)
+	case q.HasOffset() && q.counter.BelowLogStart():
+		why = BelowStart
+	case q.HasOffset() && q.offset < logStart && logStart-q.remainder.NextToRead(q.offset) <= 1:
+		why = MarkerDeleted
+	}
+	return why, q.offset
+}
+
+func (q *Pair) is(why Invalid) bool { return q.rare().invalid == why }
+
+// hadConsumerOffset reports whether the pair has or had an offset on this log to which auto.offset.reset applies.
+func (q *Pair) hadConsumerOffset(poll *Poll) bool {
+	return q.offsetKnown && !q.fromEarlierTopic && q.share == nil && poll.Group.Kind != model.KindExternal
+}
+
+// isByOperator reports whether a commit looks like that of Kafka's tools: it has no leader epoch, and its group is
+// without the members that it usually has.
+func isByOperator(poll *Poll, commit model.Commit) bool {
+	usesMembers := poll.Absence.HadMembers || ConsumersLeft(poll.Group)
+	return commit.LeaderEpoch < 0 && usesMembers && !poll.Group.HasMembers()
+}
+
+// ResetUnproven reports whether a tool may have moved the group to the log start, and the group has not advanced since. A
+// consumer that takes its offsets from a checkpoint of its own is then still out of range.
+func (q *Pair) ResetUnproven() bool { return q.rare().resetUnproven }
+
+// noteToolReset updates ResetUnproven.
+func (q *Pair) noteToolReset(c *nextCommit) {
+	if q.ResetUnproven() {
+		q.uncommon.resetUnproven = c.Offset <= c.log.Start()
+		return
+	}
+	looksLikeReset := c.LeaderEpoch < 0 && c.Offset == c.log.Start() && c.Offset > 0
+	isFirstPoll := !q.offsetKnown && c.poll.previousPoll() == 0
+	neededReset := c.why != Valid && c.stoodAt < c.Offset || isFirstPoll && c.log.End()-c.Offset > minBacklogAfterReset
+	if c.poll.Absence.NeverJoined && looksLikeReset && neededReset {
+		q.editRare().resetUnproven = true
+	}
+}
