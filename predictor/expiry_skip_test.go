@@ -134,7 +134,10 @@ func TestOtherReturnsAfterAnExpiryAreNoLoss(t *testing.T) {
 			s := longLog(t)
 			play(s)
 			s.returnAt(s.groups["g"], s.end) // it catches up
-			if f := s.forecast("g"); len(s.report.Losses) > 0 || f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
+			// No poll shows whether the new records came before or after the start, so they are listed as in doubt.
+			listed := map[string]int{"nothing unread": 1, "a marker unread": 1}[name]
+			isRight := len(s.report.Losses) == listed && (listed == 0 || isOnlyInDoubt(s.report.Losses[0]))
+			if f := s.forecast("g"); !isRight || f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
 				t.Errorf("losses %+v, skipped %d, last at %v", s.report.Losses, f.SkippedOffsets, f.LastLost)
 			}
 		})

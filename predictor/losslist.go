@@ -75,7 +75,7 @@ func (r *LossRecord) extend(later *LossRecord) {
 	}
 	r.Skipped, r.JumpedTo, r.DoubtedAt = later.Skipped, later.JumpedTo, later.DoubtedAt
 	r.MaybeRead, r.Unwatched = later.MaybeRead, later.Unwatched
-	r.AutoReset, r.Unsuspected = later.AutoReset, later.Unsuspected
+	r.AutoReset, r.Unsuspected, r.BeyondEnd = later.AutoReset, later.Unsuspected, later.BeyondEnd
 	r.Expired = r.Expired || later.Expired
 	r.Early = r.Early || later.Early
 	r.TopicDeleted = later.TopicDeleted
@@ -135,7 +135,8 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 			r.JumpedTo = max(r.Skipped.To, loss.JumpedTo)
 			r.MaybeRead = loss.MaybeRead
 			r.AutoReset = loss.AutoReset
-			r.Unsuspected = loss.AutoReset // If a detector has found the same skip, add keeps that one instead.
+			r.BeyondEnd = loss.Why == pairstate.Foreign
+			r.Unsuspected = loss.AutoReset && !loss.Suspected // If a detector has found the same skip, add keeps that one instead.
 		}
 		if loss.AfterToolReset {
 			r.DoubtedAt = loss.At

@@ -65,6 +65,8 @@ type LossRecord struct {
 	Early bool `json:"ea,omitempty"`
 	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
+	// BeyondEnd is true if the group's first offset was beyond the log end, as after a migration.
+	BeyondEnd bool `json:"be,omitempty"`
 	// Rewound is true once the group has moved its committed offset back far enough to read offsets that it had skipped.
 	Rewound bool `json:"rw,omitempty"`
 	// JumpedTo is the first commit after the jump. Skipped.To is only an estimate, but no skip reaches beyond JumpedTo.
@@ -90,7 +92,7 @@ type LossRecord struct {
 	ReadableFromTime model.Instant `json:"-"`
 	// AtGap is true while the group is not known to have read past Deleted, so that the loss can grow.
 	AtGap bool `json:"-"`
-	// Unfollowed is true if the group has not returned since its offset expired, and further deletions are no longer recorded.
+	// Unfollowed is true if the deletions after an expiry ceased to be recorded before the group returned.
 	Unfollowed bool `json:"-"`
 	// RecentDoubt is true for a day from DoubtedAt, while some of the offsets in doubt are still in the log.
 	RecentDoubt bool `json:"-"`

@@ -85,8 +85,12 @@ func (r *LossRecord) setReadable(logStart model.Offset, now model.Instant) {
 // standingOf returns the fields AtGap and Unfollowed for a stored record.
 func (p *Predictor) standingOf(r *LossRecord, log *history.Log) (atGap, unfollowed bool) {
 	key := r.Key()
-	if r.jumpEnd() > 0 || r.Merged != nil || p.losses.newest(key) != r {
+	if r.jumpEnd() > 0 || r.Merged != nil {
 		return false, false
+	}
+	// A return while the group is followed counts all that was deleted.
+	if p.losses.newest(key) != r {
+		return false, r.Uncounted > 0
 	}
 	pair := p.pairs.get(key)
 	if pair == nil {
@@ -99,7 +103,8 @@ func (p *Predictor) standingOf(r *LossRecord, log *history.Log) (atGap, unfollow
 	}
 	next := pair.Offset().Value
 	hasNotReadPast := next <= r.Deleted.To && next < log.End()
-	return hasNotReadPast || pair.JumpUnconfirmed(), false
+	atGap = hasNotReadPast || pair.JumpUnconfirmed()
+	return atGap, !atGap && !pair.Expired() && r.Uncounted > 0
 }
 
 // latestTimestamp returns a bound on the timestamps up to and including an offset: the lower of an earlier bound and

@@ -261,12 +261,25 @@ func TestGroupsThatEscapeADeletionAreNotReported(t *testing.T) {
 				r := newResetRun(t, slow, byTime(), seed)
 				advance(r)
 				r.runUntil(r.firstDeletion() + 130*second)
-				if mayCommitAfterDeletion[name] {
-					r.report.Losses = slices.DeleteFunc(r.report.Losses, isOnlyInDoubt)
+				if mayCommitAfterDeletion[name] && len(r.report.Losses) > 0 {
+					r.wantOnlyDoubt()
+				} else {
+					r.wantQuiet()
 				}
-				r.wantQuiet()
 			}
 		})
+	}
+}
+
+// wantOnlyDoubt requires one record that puts the offsets around the first deletion in doubt, and counts nothing.
+func (r *resetRun) wantOnlyDoubt() {
+	r.t.Helper()
+	loss := r.report.Losses[0]
+	inDoubt := loss.Account().InDoubt
+	spansDeletion := inDoubt.From < loss.Deleted.To && loss.Deleted.To < inDoubt.To && inDoubt.To <= r.simulation.committed
+	isCounted := r.counted > 0 || r.report.Pairs[0].LastLost.IsKnown()
+	if len(r.gaps) > 0 || len(r.report.Losses) > 1 || !isOnlyInDoubt(loss) || !spansDeletion || isCounted {
+		r.t.Errorf("with the gaps %+v, %d records are counted: %+v", r.gaps, r.counted, r.report.Losses)
 	}
 }
 

@@ -26,7 +26,7 @@ func (p *Predictor) assumeOffsets() {
 	}
 }
 
-// assumeAddedPartitions expects the groups that are reading a topic to read all of each partition that is new since the
+// assumeAddedPartitions expects the groups that have offsets on a topic to read all of each partition that is new since the
 // previous poll. Some clients never notice such a partition.
 func (p *Predictor) assumeAddedPartitions(previous *model.Snapshot) {
 	if previous == nil {
@@ -36,7 +36,7 @@ func (p *Predictor) assumeAddedPartitions(previous *model.Snapshot) {
 		before, now := previous.Topics[gt.topic], p.snapshot.Topics[gt.topic]
 		hasGrown := before.Partitions > 0 && before.Partitions < now.Partitions && before.ID == now.ID
 		g := p.groups.Get(gt.group)
-		if !hasGrown || !usesConsumerOffsets(g) || !g.HasMembers() {
+		if !hasGrown || !usesConsumerOffsets(g) || !p.readsWholeTopic(gt, before.Partitions) {
 			continue
 		}
 		for _, part := range p.partitions.Topic(gt.topic) {
@@ -45,6 +45,16 @@ func (p *Predictor) assumeAddedPartitions(previous *model.Snapshot) {
 			}
 		}
 	}
+}
+
+// readsWholeTopic reports whether a group is expected to read a partition that joins so many others.
+func (p *Predictor) readsWholeTopic(gt groupTopic, partitions int32) bool {
+	for partition := range partitions {
+		if p.groups.NeverJoined(gt.group) && !p.hasOrHadOffset(gt, partition) {
+			return false
+		}
+	}
+	return !p.required.onlyVisits(gt) && !p.required.exempts(gt)
 }
 
 // hasGivenUp reports whether a group that is not required to read a topic seems to be abandoned, or to have left it.

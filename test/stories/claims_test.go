@@ -320,22 +320,29 @@ func (c *claim) skipped() (skipped, passed model.Offset) {
 	return skipped, passed
 }
 
-// checkSkipped allows for the records that the consumer has read, because the message does.
+// checkSkipped requires the number that the consumer has passed up to its first commit, because it has read or skipped each.
 func (c *claim) checkSkipped() error {
 	skipped, passed := c.skipped()
-	if skipped == 0 || c.checkCount(passed) == nil {
+	if skipped == 0 {
 		return nil
 	}
-	return c.checkCount(skipped)
+	return c.checkCount(passed)
 }
 
-// checkSkippedAtMost requires that a bound covers the skipped records that are still in the log.
+// checkSkippedAtMost requires that a bound covers the skipped records that are still in the log, and no more than one jump.
 func (c *claim) checkSkippedAtMost() error {
 	var readable model.Offset
 	for partition, skip := range c.consumer.Skipped {
 		if c.consumer.CommittedOffset(partition) >= skip.To && skip.FirstCommit != 0 {
 			readable += max(0, skip.To-max(skip.Jumped, c.consumer.Topic.Partitions[partition].Log.Start())-mayBeMarkers)
 		}
+	}
+	var jumped model.Offset
+	for _, p := range c.facts.partitions {
+		jumped += p.largestStep + mayBeMarkers
+	}
+	if number(c.values[0]) > float64(jumped) {
+		return fmt.Errorf("its commits have passed only %d at once", jumped)
 	}
 	if number(c.values[0]) < float64(readable) {
 		return fmt.Errorf("there were over %d", readable)

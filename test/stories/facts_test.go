@@ -27,6 +27,9 @@ type partitionFacts struct {
 	movedAt, waitingSince model.Instant
 	offset                model.Offset
 	hadOffset             bool
+	// polled is its offset at the last poll, and largestStep the most by which two polls have seen that advance.
+	polled      model.Maybe[model.Offset]
+	largestStep model.Offset
 }
 
 // fewOffsets is how many unread offsets the exporter may take for transaction markers and aborted records.
@@ -50,7 +53,7 @@ func (f *facts) note(now model.Instant) {
 		f.deleted = append(f.deleted, ahead+c.PassedDeleted)
 	}
 	for len(f.partitions) < len(c.Topic.Partitions) {
-		f.partitions = append(f.partitions, partitionFacts{totals: make([]totals, len(f.partitions[0].totals))})
+		f.partitions = append(f.partitions, partitionFacts{waitingSince: now, totals: make([]totals, len(f.partitions[0].totals))})
 	}
 	for i := range f.partitions {
 		p, end := &f.partitions[i], c.Topic.Partitions[i].Log.End()
@@ -72,6 +75,15 @@ func (f *facts) note(now model.Instant) {
 		if end-p.offset <= fewOffsets {
 			p.waitingSince = now
 		}
+	}
+}
+
+// notePoll must be called after note, if an exporter has read the offsets.
+func (f *facts) notePoll() {
+	for i := range f.partitions {
+		p := &f.partitions[i]
+		p.largestStep = max(p.largestStep, p.offset-p.polled.Or(p.offset))
+		p.polled = model.Known(p.offset)
 	}
 }
 

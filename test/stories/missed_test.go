@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/internal/engine"
@@ -40,6 +41,8 @@ type watchedPair struct {
 	number    int
 	partition *sim.Partition
 
+	// appearedBeside is the consumer's partition 0, if a poll saw this one appear.
+	appearedBeside *watchedPair
 	// forgottenBelow is the log start at the first poll.
 	forgottenBelow model.Offset
 	// sight is from the last poll, and before has it for the last poll before each gap, by the time of that gap.
@@ -48,6 +51,8 @@ type watchedPair struct {
 	// shownAt has when a poll first saw a commit beyond each gap, and belowSince is since when polls see the consumer overtaken.
 	shownAt    map[model.Instant]model.Instant
 	belowSince model.Instant
+	// wasWatched is set if the same exporter has made the last two polls, and saw an offset in the first.
+	wasWatched bool
 	// mostPerCommit is the highest readPerCommit so far.
 	mostPerCommit model.Offset
 	// warnedOf is the time of the last gap that has warned as a counted skip.
@@ -63,6 +68,8 @@ type sight struct {
 	hasAlert           bool
 	// isStopped is set if it has records to read, and neither reads nor waits for its next run.
 	isStopped bool
+	// isInvalid is set if it has no offset on a partition that a poll saw appear, or one beyond the log end.
+	isInvalid bool
 	// remainderTo is the log end when its unread offsets were last taken for a remainder.
 	remainderTo model.Offset
 	// readPerCommit is how many records it reads between two commits that polls see.
@@ -80,6 +87,9 @@ func (t *truthCheck) pairOf(c *sim.Consumer, partition int) *watchedPair {
 			cluster: t.cluster, consumer: c, number: partition, partition: p, forgottenBelow: p.Log.Start(),
 			before: map[model.Instant]sight{}, shownAt: map[model.Instant]model.Instant{},
 		}
+		if first := t.pairs[pairID{c, id.topic, 0}]; partition > 0 && first.wasWatched {
+			t.pairs[id].appearedBeside = first
+		}
 	}
 	return t.pairs[id]
 }
@@ -88,6 +98,8 @@ func (t *truthCheck) pairOf(c *sim.Consumer, partition int) *watchedPair {
 func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 	c, s := p.consumer, &p.sight
 	requirement := r.Readers().Of(r.Snapshot, c.Group, c.Topic.Name)
+	p.wasWatched = r.Polls > 1 && s.offsetSeenAt == p.cluster.Now.Add(-p.cluster.Poll)
+	s.isInvalid = p.wasWatched && c.CommittedOffset(p.number) > c.Offsets[p.number] && !c.Checkpoints
 	s.at, s.required = p.cluster.Now, requirement.Required()
 	s.hasAlert = v != nil && slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Name != verdict.ForecastMissing })
 	s.readPerCommit = 0
@@ -100,7 +112,7 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 		s.offsetSeenAt = p.cluster.Now
 		s.mustRead = true
 		if s.hasAlert || s.isStopped {
-			f := r.Report.Pair(v.From + p.number)
+			f := forecastOn(r, v, p.partition)
 			s.mustRead = !verdict.StatusOf(&f).Retired() && !verdict.IsOfVisitor(v)
 			s.isStopped = s.isStopped && !verdict.OnSchedule(&f)
 			if f.Status == predictor.StatusRemainder {
@@ -108,7 +120,22 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 			}
 		}
 	}
+	if c.HasOffset(p.number) {
+		p.appearedBeside = nil
+	} else if first := p.appearedBeside; first != nil && !slices.Contains(slices.Collect(maps.Values(c.Ignored)), true) {
+		s.offsetSeenAt, s.mustRead, s.isInvalid = first.sight.offsetSeenAt, first.sight.mustRead, true
+	}
 	s.mustRead = requirement.MustRead(s.mustRead)
+}
+
+// forecastOn returns a verdict's forecast for a partition, which is empty if it has none.
+func forecastOn(r *engine.Result, v *verdict.Verdict, p *sim.Partition) predictor.Forecast {
+	for i := v.From; i < v.To; i++ {
+		if r.Report.Key(i).PartitionKey == p.Key {
+			return r.Report.Pair(i)
+		}
+	}
+	return predictor.Forecast{}
 }
 
 // exception names the limit under which a gap need not be on the account, or is "". The simulation forgets a deleted group.
@@ -122,6 +149,8 @@ func (s sight) exception(gap sim.Gap) string {
 		return "a deliberate seek"
 	case gap.To <= s.remainderTo+mayBeMarkers && size <= threshold.MaxRemainder:
 		return "markers and remainders"
+	case s.isInvalid && size > mayBeMarkers:
+		return ""
 	case size <= s.readPerCommit:
 		return "a small gap of a running group"
 	case !s.isStopped && !s.hasAlert:

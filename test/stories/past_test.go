@@ -9,7 +9,6 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 	"kafka-retention-exporter/test/tier"
 )
@@ -73,8 +72,8 @@ func (s *pastScript) checkPage(billing *history) error {
 	return nil
 }
 
-// TestUnseenPastUnderProtect plays the same stories with a policy. The group must keep its records until half of
-// max_duration after they are as old as retention.ms.
+// TestUnseenPastUnderProtect plays the same stories with a policy. The group must lose nothing within
+// retention.ms and half of max_duration from its failure.
 func TestUnseenPastUnderProtect(t *testing.T) {
 	judgeSeeds(t, quickPasts/2, fullPasts, func(seed uint64) judgement {
 		script := newPastScript(seed)
@@ -83,20 +82,16 @@ func TestUnseenPastUnderProtect(t *testing.T) {
 		script.add(watchedFrom, "exporter start")
 
 		s := newStory()
+		s.out.check.hasUnseenPast = script.past != plainPast
 		for _, b := range s.Brokers {
 			b.Total = 1 << 40 // No raise is refused for lack of space.
 		}
 		billing := s.follow("billing", 0)
-		var promisedUntil model.Maybe[model.Millis]
-		s.everyTick(func() {
-			if age, _ := s.RetentionUsed(s.Consumer("billing", "orders"), 0); age >= 1 && !promisedUntil.IsKnown() {
-				promisedUntil = model.Known(s.Elapsed() + maxDuration/2)
-			}
-		})
-		s.isOver = func() bool { return s.Elapsed() > promisedUntil.Or(latestLoss) }
+		promisedUntil := script.failsAt + script.retention + maxDuration/2
+		s.isOver = func() bool { return s.Elapsed() > promisedUntil }
 		_, err := s.play(script.text())
-		if billing.lostAt != 0 && billing.lostAt < promisedUntil.Or(latestLoss) {
-			err = fmt.Errorf("%s: billing loses records at %s, before %s", script.past, clock(billing.lostAt), clock(promisedUntil.Or(latestLoss)))
+		if billing.lostAt != 0 && billing.lostAt < promisedUntil {
+			err = fmt.Errorf("%s: billing loses records at %s, before %s", script.past, clock(billing.lostAt), clock(promisedUntil))
 		}
 		return judgement{string(script.past), strings.Join(s.out.lines, "\n"), err}
 	})

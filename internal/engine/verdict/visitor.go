@@ -19,7 +19,7 @@ func OnlyVisits(v *Verdict) bool { return v.visitor }
 // IsVisitor reports whether the last verdict on a group and topic was that of a visitor, or of one of Kafka's tools.
 func (j *Judge) IsVisitor(group, topic string) bool {
 	v := find(j.last, key{group, topic})
-	return v != nil && (IsOfVisitor(v) || v.Requirement == ExemptByName)
+	return v != nil && (v.visitor || IsOfVisitor(v) || v.Requirement == ExemptByName)
 }
 
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.

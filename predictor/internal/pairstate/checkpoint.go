@@ -41,6 +41,8 @@ type Checkpoint struct {
 	Cleared       bool
 	Unfollowed    bool
 	Replaying     bool
+	Foreign       bool
+	Wakes         uint8
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -71,6 +73,8 @@ func (q *Pair) Save() Checkpoint {
 		Cleared:       q.is(Cleared),
 		Unfollowed:    q.Unfollowed(),
 		Replaying:     q.Replaying(),
+		Foreign:       q.is(Foreign),
+		Wakes:         q.rare().wakes,
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -129,13 +133,15 @@ func Restore(c Checkpoint) *Pair {
 	rare := uncommonState{
 		expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
 		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, unfollowed: c.Unfollowed,
-		replaying: c.Replaying,
+		replaying: c.Replaying, wakes: c.Wakes,
 	}
 	switch {
 	case assumed && c.Added:
 		rare.invalid = Added
 	case assumed:
 		rare.invalid = Uncommitted
+	case c.Foreign:
+		rare.invalid = Foreign
 	case c.Cleared:
 		rare.invalid = Cleared
 	}

@@ -16,8 +16,11 @@ func (q *Pair) noteDoubt(c *nextCommit) {
 		return
 	}
 	from := q.lastKnownPosition()
+	if c.why == Foreign {
+		from = c.stoodAt
+	}
 	firstReadable := max(from, log.Start())
-	seenInvalid := q.mayHaveRestartedWithBacklog(c, firstReadable)
+	seenInvalid := q.startBefore(poll, c.why, firstReadable) != noStart
 	invalidUnseen := q.mayHaveBecomeInvalid(poll, from, commit.Offset)
 	if !seenInvalid && !invalidUnseen {
 		return

@@ -131,9 +131,10 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 	if q.Assumed() {
 		// A group that merely picks up an added partition must not page for where it begins.
 		hasLostThere := q.is(Added) && q.counter.Lost > 0
-		return (q.Required() || hasLostThere) && q.lastIdleAt(poll) != 0
+		wasRunning := q.is(Added) && q.startBefore(poll, Added, q.offset) == inUnknownOrder
+		return (q.Required() && !wasRunning || hasLostThere) && q.lastIdleAt(poll) != 0
 	}
-	if poll.Retired || !q.canHaveExpired(poll) {
+	if poll.Retired || q.is(Foreign) || !q.canHaveExpired(poll) {
 		return false
 	}
 	if q.Expired() {

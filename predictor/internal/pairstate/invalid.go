@@ -1,8 +1,6 @@
 package pairstate
 
 import (
-	"cmp"
-
 	"kafka-retention-exporter/model"
 )
 
@@ -18,6 +16,8 @@ const (
 	Cleared               // A member has removed its offset, because that was out of range.
 	Uncommitted           // It must read the topic, and has never committed here.
 	Added                 // It has not committed since a poll saw the partition appear.
+	SeemsForeign          // Its first offset on this log was beyond the end in one poll.
+	Foreign               // That has lasted, as when a migration has left it with the offset of another cluster.
 )
 
 // invalidOffset returns why the earlier polls showed no valid offset, and where the group last stood.
@@ -28,8 +28,13 @@ func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
 		why = q.rare().invalid
 	case !q.hadConsumerOffset(poll):
 		why = Valid
+	case q.is(Foreign):
+		return Foreign, logStart
 	case q.Expired() && q.canHaveExpired(poll):
-		why = cmp.Or(q.rare().invalid, Expired)
+		why = Expired
+		if q.is(Cleared) {
+			why = Cleared
+		}
 	case q.HasOffset() && q.counter.BelowLogStart():
 		why = BelowStart
 	case q.HasOffset() && q.offset < logStart && logStart-q.remainder.NextToRead(q.offset) <= 1:
@@ -39,6 +44,25 @@ func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
 }
 
 func (q *Pair) is(why Invalid) bool { return q.rare().invalid == why }
+
+// invalidAfter returns what the pair stores as invalid once it has an offset. It must be called before the pair stores that.
+func (q *Pair) invalidAfter(poll *Poll, offset model.Offset) Invalid {
+	log := poll.Partition.Log()
+	isBeyondEnd := !log.HasOffsets() || offset > log.End()
+	hasMoved := offset != q.offset
+	isRunning := hasMoved && poll.Group.HasMembers() // Its commit may be newer than the log end.
+	switch {
+	case !isBeyondEnd:
+		return Valid
+	case !q.offsetKnown && !q.Assumed():
+		return SeemsForeign
+	case q.is(SeemsForeign) && !hasMoved && q.rare().beyondEnd > 0 && poll.hasFreshEnd():
+		return Foreign
+	case (q.is(SeemsForeign) || q.is(Foreign)) && !isRunning:
+		return q.rare().invalid
+	}
+	return Valid
+}
 
 // hadConsumerOffset reports whether the pair has or had an offset on this log to which auto.offset.reset applies.
 func (q *Pair) hadConsumerOffset(poll *Poll) bool {
@@ -64,7 +88,7 @@ func (q *Pair) noteToolReset(c *nextCommit) {
 	}
 	looksLikeReset := c.LeaderEpoch < 0 && c.Offset == c.log.Start() && c.Offset > 0
 	isFirstPoll := !q.offsetKnown && c.poll.previousPoll() == 0
-	neededReset := c.why != Valid && c.stoodAt < c.Offset || isFirstPoll && c.log.End()-c.Offset > minBacklogAfterReset
+	neededReset := c.why != Valid && !q.Assumed() && c.stoodAt < c.Offset || isFirstPoll && c.log.End()-c.Offset > minBacklogAfterReset
 	if c.poll.Absence.NeverJoined && looksLikeReset && neededReset {
 		q.editRare().resetUnproven = true
 	}

@@ -28,6 +28,9 @@ type Loss struct {
 	// AutoReset marks a range that only repeats what the offsets show: the group had no valid offset, and then committed at
 	// the log end. Another Loss may have the same skipped offsets, with a verdict on whether they were read.
 	AutoReset bool
+	// Suspected is set, with AutoReset, if the range pages although no detector has found it. Why is the form of the invalid offset.
+	Suspected bool
+	Why       Invalid
 	// AfterToolReset is set, with AutoReset, if a tool had given the group a valid offset, which its consumer may have ignored.
 	AfterToolReset bool
 	Expired        bool // The committed offset had expired.

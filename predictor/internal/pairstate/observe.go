@@ -134,11 +134,14 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	}
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 
+	if invalid := q.invalidAfter(poll, offset); !q.is(invalid) {
+		q.editRare().invalid = invalid
+	}
 	q.offset, q.readAt = offset, readAt
 	q.offsetKnown = true
 	q.offsetRemoved = false
 	if q.uncommon != nil {
-		q.uncommon.invalid, q.uncommon.unfollowed = Valid, false
+		q.uncommon.unfollowed = false
 	}
 
 	// These steps compare the new offset with the log end.

@@ -1,6 +1,7 @@
 package pairstate
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/reset"
@@ -28,7 +29,12 @@ func (q *Pair) judgeCommit(poll *Poll) {
 		return
 	}
 	c.why, c.stoodAt = q.invalidOffset(poll)
-	if isByOperator(poll, commit) || q.Assumed() {
+	if c.why == Foreign && q.invalidAfter(poll, c.Offset) == Foreign {
+		return // The offset is still beyond the end.
+	}
+	// A migrated group has never had members here, so any change without one may be an operator's.
+	isSetByTool := isByOperator(poll, commit) || c.why == Foreign && c.LeaderEpoch < 0 && hasOnlyCommitted(poll.Group) && !c.reachesEnd(c.stoodAt)
+	if isSetByTool && c.Offset != q.offset || c.why == Uncommitted { // countReturn judges the latter.
 		c.why = Valid
 	}
 	if c.Offset > c.stoodAt && !q.noteSkip(&c) {
@@ -37,41 +43,97 @@ func (q *Pair) judgeCommit(poll *Poll) {
 	q.noteToolReset(&c)
 }
 
+func (c *nextCommit) endAt(at model.Instant) model.Offset {
+	return model.Offset(c.log.HighWatermarks().At(at))
+}
+
+// reachesEnd reports whether the commit is at the end of the backlog that the previous poll saw from an offset on.
+func (c *nextCommit) reachesEnd(from model.Offset) bool {
+	return reset.ReachesEnd(c.Offset, from, c.endAt(c.poll.previousPoll()))
+}
+
 // noteSkip remembers a possible skip, and reports whether the commit is one.
 func (q *Pair) noteSkip(c *nextCommit) bool {
 	firstUnread := max(c.stoodAt, c.log.Start()) // A rewind to a transaction marker is harmless, so none is left out.
 	afterToolReset := q.ResetUnproven() && c.poll.Absence.NeverJoined
-	if !afterToolReset && !q.mayHaveRestartedWithBacklog(c, firstUnread) {
+	start := q.startBefore(c.poll, c.why, firstUnread)
+	if !afterToolReset && start < afterShortStop {
 		return false
 	}
-	previousEnd := model.Offset(c.log.HighWatermarks().At(c.poll.previousPoll()))
-	hadBacklog := previousEnd-firstUnread > maxMarkers
-	if !hadBacklog || !reset.ReachesEnd(c.Offset, firstUnread, previousEnd) {
+	hadBacklog := c.why == Foreign || c.endAt(c.poll.previousPoll())-firstUnread > maxMarkers
+	// A commit has a leader epoch only if a record was read, and none before the end is read after a reset to there.
+	hasReadAdded := c.why == Added && c.LeaderEpoch >= 0 && c.Offset <= c.endAt(q.lastIdleAt(c.poll))
+	if !hadBacklog || hasReadAdded {
+		return false
+	}
+	reachesEnd := c.reachesEnd(firstUnread)
+	isWake := c.why == MarkerDeleted && start == afterShortStop
+	isUsualWake := isWake && !q.countWake(reachesEnd)
+	if isUsualWake || !reachesEnd {
 		return false
 	}
 	q.editRare().possibleSkip = &Loss{
-		At: c.poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: c.Offset - firstUnread,
+		At: c.poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: c.Offset - firstUnread, Why: c.why,
 		MaybeRead: true, AutoReset: true, AfterToolReset: afterToolReset, Expired: c.why == Expired,
-		Inferred: !q.counter.BelowLogStart(),
+		Inferred: !q.counter.BelowLogStart(), Suspected: c.why == Foreign && q.Required(),
 	}
 	q.addUncounted(q.uncommon.possibleSkip)
 	return true
 }
 
-// mayHaveRestartedWithBacklog reports whether a consumer may have started while records from firstUnread on were waiting.
-// A consumer that was running all along has fetched past any marker, and needs no committed offset. It has not been running
-// if its group was without members then, or if the records have waited for longer than a running consumer leaves them.
-func (q *Pair) mayHaveRestartedWithBacklog(c *nextCommit, firstUnread model.Offset) bool {
-	if c.why == Valid || q.counter.BelowLogStart() {
-		return c.why != Valid
+// countWake counts a start after a deleted marker, and reports whether such a start still warns.
+func (q *Pair) countWake(reachesEnd bool) (warns bool) {
+	wakes := &q.editRare().wakes
+	if !reachesEnd {
+		*wakes = readsOnWake
 	}
-	poll := c.poll
-	backlogSince, sawArrival := poll.Partition.Log().HighWatermarks().Passed(int64(firstUnread + maxMarkers + 1))
-	if !sawArrival {
+	if *wakes < maxWakes {
+		*wakes++
 		return true
 	}
-	wasWithoutMembers := !hasOnlyCommitted(poll.Group) && q.lastIdleAt(poll) >= backlogSince
-	return wasWithoutMembers || poll.previousPoll().Sub(backlogSince) >= reset.MaxCommitInterval
+	return q.Required() && *wakes != readsOnWake
+}
+
+// start says whether a consumer has started without a valid offset while records waited.
+type start uint8
+
+const (
+	noStart        start = iota // A consumer that runs all along has fetched past any marker, and needs no committed offset.
+	inUnknownOrder              // It has started, and the records may have come before or after that.
+	afterShortStop
+	afterLongStop
+)
+
+// startBefore returns what the polls show of a start while the records from firstUnread on waited.
+func (q *Pair) startBefore(poll *Poll, why Invalid, firstUnread model.Offset) start {
+	if why == Valid {
+		return noStart
+	}
+	log := poll.Partition.Log()
+	backlogSince, sawArrival := log.HighWatermarks().Passed(int64(firstUnread + maxMarkers + 1))
+	if why == Added && !sawArrival { // The records came with the partition, or have yet to come.
+		backlogSince, _, _ = log.HighWatermarks().First()
+	} else if why == Foreign || !sawArrival || q.counter.BelowLogStart() {
+		return afterLongStop
+	}
+	waited := poll.previousPoll().Sub(backlogSince)
+	// A poll reads the members and the log ends at slightly different times.
+	wasIdleSince := func(at model.Instant) bool {
+		return !hasOnlyCommitted(poll.Group) && q.lastIdleAt(poll) >= at.Add(-log.Poll()/2)
+	}
+	switch {
+	case waited.Duration() >= threshold.FirstCommitWait:
+		return afterLongStop
+	case wasIdleSince(backlogSince):
+		return afterShortStop
+	case why == Added: // A running consumer takes minutes to notice a partition.
+		return inUnknownOrder
+	case waited >= reset.MaxCommitInterval:
+		return afterShortStop
+	case wasIdleSince(backlogSince.Add(-log.Poll())):
+		return inUnknownOrder
+	}
+	return noStart
 }
 
 // takePossibleSkip returns the skip that noteSkip or noteDoubt has remembered, once the reset detector has judged that jump.
@@ -81,7 +143,7 @@ func (q *Pair) takePossibleSkip() []Loss {
 		return nil
 	}
 	q.uncommon.possibleSkip = nil
-	if !skip.AutoReset && q.pagesForSkipped(*skip) {
+	if (!skip.AutoReset || skip.Suspected) && q.pagesForSkipped(*skip) {
 		q.counter.Last = skip.At
 	}
 	return q.describe(*skip)

@@ -87,3 +87,10 @@ const (
 // A new exporter takes an offset at the log start for a tool's reset only if more than minBacklogAfterReset offsets follow
 // it. A healthy group on a quiet topic also stands there, once retention has deleted all that it has read.
 const minBacklogAfterReset = 500
+
+// A consumer that is scaled to zero may start after a deleted marker many times a day. It warns for the first maxWakes times.
+// readsOnWake replaces that count once it was seen to read its backlog.
+const (
+	maxWakes    = 3
+	readsOnWake = 255
+)

@@ -87,7 +87,9 @@ type partitionState struct {
 	resets bool
 	// ignoredCommit is the committed offset while the consumer is elsewhere: after a tool's commit with Checkpoints, or a SilentReset.
 	ignoredCommit model.Maybe[model.Offset]
-	gaps          []Gap
+	// foreign is set while ignoredCommit is the offset of another cluster.
+	foreign bool
+	gaps    []Gap
 }
 
 // Unread returns how many records it has yet to read, and how many of those Kafka has deleted.
@@ -119,8 +121,10 @@ func (c *Cluster) Read(consumer *Consumer, factor float64) {
 	c.Logf("%s reads %s at %g times the rate", consumer.Group, consumer.Topic.Name, factor)
 	if !consumer.Running && !consumer.Checkpoints {
 		for i := range consumer.partitions {
-			consumer.Offsets[i] = consumer.CommittedOffset(i)
 			state := &consumer.partitions[i]
+			if !state.foreign {
+				consumer.Offsets[i] = consumer.CommittedOffset(i)
+			}
 			state.resets, state.pastMarker = !state.committed, false
 		}
 	}
@@ -198,6 +202,18 @@ func (c *Consumer) resetOffset(partition int, now model.Instant) model.Offset {
 func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	partition, state := c.Topic.Partitions[i], &c.partitions[i]
 	log := partition.Log
+	if state.foreign {
+		to := c.CommittedOffset(i)
+		if to > log.End() {
+			to = c.resetOffset(i, now)
+		}
+		c.moveTo(i, to, now)
+		if skip, skipped := c.Skipped[i]; skipped && to == c.CommittedOffset(i) {
+			skip.FirstCommit = to
+			c.Skipped[i] = skip
+		}
+		state.foreign = false
+	}
 	outOfRange := n > 0 && c.Offsets[i] < log.Start()
 	if outOfRange && c.SilentReset {
 		state.ignoredCommit = model.Known(c.CommittedOffset(i))

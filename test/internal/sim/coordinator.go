@@ -113,6 +113,7 @@ func (c *Cluster) CommitOffsets(group, topic string, offsets map[int32]protect.C
 
 // commitAsTool creates the group if it does not exist. A consumer with assign() that is running does not notice.
 func (c *Cluster) commitAsTool(consumer *Consumer, partition int, to model.Offset) {
+	consumer.partitions[partition].foreign = false
 	exists := slices.ContainsFunc(c.Consumers, func(one *Consumer) bool { return one.Group == consumer.Group && (one.Committed() || one.isMember()) })
 	if !exists {
 		c.setRecommitted(consumer.Group, true)
@@ -153,4 +154,16 @@ func (c *Cluster) ExpiryOf(consumer *Consumer, partition int) model.Instant {
 		}
 	}
 	return emptied.Add(c.OffsetsRetention)
+}
+
+// Migrate stops a new consumer, and gives it offsets that are so far beyond the log ends. It has yet to read the whole log.
+func (c *Cluster) Migrate(consumer *Consumer, beyond model.Offset) {
+	c.Stop(consumer)
+	for _, p := range consumer.Topic.Partitions {
+		consumer.Offsets = append(consumer.Offsets, p.Log.Start())
+		consumer.partitions = append(consumer.partitions, partitionState{
+			committed: true, committedAt: c.Now, byTool: true, foreign: true, ignoredCommit: model.Known(p.Log.End() + beyond),
+		})
+	}
+	c.setRecommitted(consumer.Group, true)
 }

@@ -38,6 +38,9 @@ func TestIncidents(t *testing.T) {
 		"a raise follows a loss":  func(t *testing.T) { raiseFollowsLoss(newIncident(t, expiring, p, "raised")) },
 		"whatif after an expiry":  func(t *testing.T) { expiredReaderCounts(newIncident(t, expiring, p, "dormant"), p) },
 		"whatif for a slow group": func(t *testing.T) { slowReaderCounts(newIncident(t, kafka, p, "sluggish"), p) },
+		"a partition is added":    func(t *testing.T) { partitionIsAdded(newIncident(t, kafka, p, "added")) },
+		"an offset is foreign":    func(t *testing.T) { offsetIsBeyondTheEnd(newIncident(t, kafka, p, "foreign")) },
+		"a marker is deleted":     func(t *testing.T) { wakesAfterItsMarker(newIncident(t, kafka, p, "marker")) },
 		"a topic is left":         func(t *testing.T) { topicIsLeft(newIncident(t, expiring, p, "left")) },
 	}.Run(t)
 }

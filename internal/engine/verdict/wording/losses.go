@@ -58,6 +58,8 @@ func jumpCauseText(jump *verdict.Jump) string {
 		return "A tool may have reset it, and its next commit was at the log end."
 	case jump.Unwatched:
 		return "It has moved on while the exporter could not watch it."
+	case jump.BeyondEnd:
+		return "Its committed offset was beyond the log end, as after a migration."
 	case jump.AfterExpiry:
 		return "Its offsets had reached their expiry, and it has jumped to the log end."
 	}
@@ -91,6 +93,8 @@ func jumpText(d *verdict.Decision) string {
 		return either + upTo + "Its log shows at which offset it started."
 	case jump.AfterReset:
 		return either + about + "If it ignored a reset, it " + unless
+	case jump.BeyondEnd: // Even earliest skips them if the log has grown past that offset first.
+		return either + about + "It has skipped them unless it has read this log from its start."
 	case jump.Unwatched && jump.Deleted > 0:
 		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped " + upTo + loggedReset
 	case jump.Unwatched:

@@ -1,0 +1,77 @@
+package stories
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// TestInvalidOffsets adds partitions under stopped, periodic and running groups, beside one that begins beyond the log end. The
+// truth check requires all that they miss on their accounts. A group that is not required pages only for a deletion.
+func TestInvalidOffsets(t *testing.T) {
+	judgeSeeds(t, 12, 300, func(seed uint64) judgement {
+		s := newStory()
+		s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+			for _, v := range r.Verdicts {
+				c := s.Consumer(v.Group, v.Topic)
+				if c != nil && v.Severity == alertconfig.Critical && !v.Requirement.Required() && v.Group != "stopped" {
+					s.out.fail(fmt.Errorf("at %s, %s pages", clock(s.Elapsed()), v.Group))
+				}
+				if c != nil && v.FreshLoss && !v.Requirement.Required() && c.PassedDeleted == 0 && !c.IsOutOfRange() {
+					s.out.fail(fmt.Errorf("at %s, %s pages for a range in doubt", clock(s.Elapsed()), v.Group))
+				}
+			}
+		})
+		story, err := s.play(newInvalidScript(seed).text())
+		if !slices.ContainsFunc(s.Consumers, func(c *sim.Consumer) bool { return c.Missed > 0 }) {
+			return judgement{story: story, err: err}
+		}
+		return judgement{"missed records", story, err}
+	})
+}
+
+func newInvalidScript(seed uint64) *script {
+	s := new(newScript(seed))
+	retention := []model.Millis{defaults.Retention, s.duration(12*sim.Hour, sim.Day)}[s.random.IntN(2)]
+	addedAt := s.moment(6*sim.Hour, 8*sim.Hour)
+	returnsAt := addedAt + s.duration(2*sim.Minute, 2*sim.Day)
+	s.end = returnsAt + 4*sim.Hour
+	partitions := 1 + s.random.IntN(2)
+	s.describe("topic orders partitions=%d retention.ms=%s segment.ms=%s", partitions, clock(retention), s.oneOf("1h", "7d"))
+	s.drawDailyTraffic(s.logBetween(0.2, 3))
+	s.add(addedAt, "topic orders partitions=%d", partitions+1+s.random.IntN(2))
+	if s.oneIn(4) {
+		s.describe("overrides [{group: %s, required: true}]", s.oneOf("stopped", "periodic", "running", "migrated"))
+	}
+	options := func() string { return s.oneOf("latest ", "latest ", "earliest ") + s.drawKind() }
+
+	s.describe("group stopped orders %s", options())
+	s.add(s.moment(sim.Hour, addedAt), "stop stopped")
+	s.add(returnsAt, "notice stopped")
+	s.add(returnsAt, "read stopped %.0f", s.logBetween(20, 5000))
+
+	s.describe("group running orders %s", options())
+	s.add(addedAt+s.duration(defaults.Tick, 5*sim.Minute), "notice running")
+
+	s.describe("group periodic orders %s", options())
+	for at, period := sim.Minute, s.duration(20*sim.Minute, 2*sim.Hour); at < s.end; at += period {
+		s.add(at, "notice periodic")
+		s.add(at, "read periodic 500")
+		s.add(at+3*sim.Minute, "stop periodic")
+	}
+
+	// The log grows past the smaller offsets before the group starts.
+	migratedAt := s.moment(sim.Hour, 2*sim.Hour)
+	s.add(migratedAt-sim.Hour/2, "topic moved partitions=%d", partitions)
+	s.add(migratedAt, "group migrated moved beyond=%.0f %s", s.logBetween(200, 5e6), options())
+	s.add(migratedAt+s.duration(5*sim.Minute, 4*sim.Hour), "read migrated %.0f", s.logBetween(20, 5000))
+	if s.oneIn(2) {
+		s.add(s.moment(sim.Hour, s.end), "exporter restart")
+	}
+	return s
+}

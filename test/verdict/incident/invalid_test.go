@@ -1,0 +1,74 @@
+package incident
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/test/internal/harness"
+)
+
+// wantWarningOfSkip starts a consumer with latest, and requires a warning with the rewind to an offset, and no page.
+func (m *monitor) wantWarningOfSkip(l topic, group string, rewindTo int) {
+	l.in.consume(group, latest(), l).awaitRecords(l)
+	aboutSkip := func(n notification) bool { return strings.Contains(n.whole(), "either read or skipped") }
+	m.await(chat, "a warning about the skip", aboutSkip).wantSaying(m.t, fmt.Sprintf("--to-offset %d ", rewindTo))
+	for _, n := range m.sent(pager) {
+		if strings.Contains(n.whole(), "skipped") {
+			m.t.Errorf("a range in doubt has paged:\n%s", n.whole())
+		}
+	}
+}
+
+func partitionIsAdded(in *incident) {
+	l := in.createTopic("orders", 1)
+	l.write(10, time.Now())
+	m := in.readAndStop(in.prefix, l)
+	_, err := in.kafka.Admin().UpdatePartitions(in.t.Context(), 2, l.name)
+	in.kafka.Must(err)
+	l.partitions = 2
+	harness.Await(in.t, "the test's producer finds the partition", func() bool {
+		_, err := in.kafka.Produce(in.t.Context(), l.name, 1, 50, slices.Repeat([]time.Time{time.Now()}, 500)...)
+		return err == nil
+	})
+	time.Sleep(5 * time.Second) // Polls see the records wait.
+	m.wantWarningOfSkip(l, in.prefix, 0)
+}
+
+func offsetIsBeyondTheEnd(in *incident) {
+	l := in.createTopic("orders", 1)
+	l.write(458, time.Now())
+	in.kafka.Must(in.kafka.Commit(in.t.Context(), in.prefix, l.name, 0, 5_000_000))
+	m := in.monitor()
+	m.await(chat, "a warning about the offset", anything).wantSaying(in.t, "will skip the log or read all of it again", "--to-datetime")
+	m.wantWarningOfSkip(l, in.prefix, 0)
+}
+
+// wakesAfterItsMarker polls every 30 s, so that only one poll sees the records wait.
+func wakesAfterItsMarker(in *incident) {
+	t, l := in.t, in.createTopic("orders", 1)
+	producer := in.kafka.Client(kgo.TransactionalID(in.prefix))
+	harness.Must(t, producer.BeginTransaction())
+	harness.Must(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: l.name}).FirstErr())
+	reader := in.consume(in.prefix, earliest(), l)
+	l.awaitRead(in.prefix)
+	reader.stop()
+	harness.Must(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
+	m := startMonitor(t, in.programs.exporter, []string{in.bootstrap}, timing{scale, time.Second}, "--group.include=^"+in.prefix, "--topic.include=^"+in.prefix)
+	awaitPoll := func(query string) { harness.Await(t, query, func() bool { return len(m.query(query)) > 0 }) }
+	awaitPoll("kafka_retention_polls_total > 0")
+
+	setRetention := func(d time.Duration) {
+		in.kafka.Must(in.kafka.AlterTopic(t.Context(), l.name, map[string]string{"retention.ms": fmt.Sprint(d.Milliseconds())}))
+	}
+	setRetention(time.Second)
+	harness.Await(t, "retention deletes the marker", func() bool { return l.logStart() == 2 })
+	setRetention(retention)
+	awaitPoll("kafka_retention_partition_log_start_offset == 2")
+	l.write(30, time.Now())
+	awaitPoll("kafka_retention_partition_end_offset == 32")
+	m.wantWarningOfSkip(l, in.prefix, 2)
+}
