@@ -75,7 +75,7 @@ func (in *incident) overviewCases() []panelCase {
 		{"Unread offsets", "analytics / orders", near(plainNumber, analyticsUnread, 4)},
 		{"Retention used", "analytics / orders", near(percentage, analyticsUsed, 0.01)},
 		{"Records lost", "reports / mails", exactly(0).withBars(mailsStart - reportsOffset)},
-		{"Findings", "orders: Finding", labeled("retention_short")},
+		{"Findings", "clicks: Finding", labeled("active_exceeds_cap")},
 		{"Topics", "clicks: Retention", near(duration, 23*3600, 2400)},
 		{"Topics", "metrics: Retention", near(duration, 48*3600, 5000)},
 		{"Topics", "mails: Retention", lasts(168 * time.Hour)},

@@ -39,7 +39,7 @@ var missingRules = []missingRule{
 	{"skipped records that are deleted later need no backfill", "TestOperatorWhoObeys",
 		mutant.Replace("predictor/lossaccount.go", "if goneTo > r.jumpStart() {", "if false {")},
 	{"a tool's reset proves a read", "TestOperatorWhoObeys SEED=170",
-		mutant.Replace(pairStatePackage+"/resume.go", "q.ResetUnproven() && poll.Absence.NeverJoined", "false")},
+		mutant.Replace(pairStatePackage+"/resume.go", "q.ResetUnproven() && c.poll.Absence.NeverJoined", "false")},
 	{"a tool's rewind proves a read", "TestStories/checkpoint-ignores",
 		mutant.Replace("predictor/rewind.go", "!p.groups.NeverJoined(r.Group)", "true")},
 

@@ -95,7 +95,8 @@ func TestWhatIfAppliesRetentionRules(t *testing.T) {
 		if len(o.Losing) != 1 || o.Losing[0].Records != 20 || o.Losing[0].Bytes != 200 {
 			t.Errorf("losing %+v", o.Losing)
 		}
-		if ms, _ := o.Smallest.RetentionMs.Get(); ms != 8*3_600_000 {
+		// Twice the lag is 8 hours, but no limit below the present day is safe for the topic's other readers.
+		if ms, _ := o.Smallest.RetentionMs.Get(); ms != 24*3_600_000 || o.Smallest.LargestLagMs != 4*3_600_000 {
 			t.Errorf("smallest %+v", o.Smallest)
 		}
 		if safe := getJSON[answers.WhatIf](r, "/api/v1/whatif?topic=orders&set=retention.ms=18000001"); safe.Exit != answers.ExitUnsure || safe.Topics[0].Safe[0] != "billing" || !slices.Contains(safe.Topics[0].Unsure, "group fresh: its committed offset on orders/0 is unknown (no_commit)") {

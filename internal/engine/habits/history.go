@@ -38,12 +38,12 @@ type topic struct {
 
 func (t *topic) week() int32 { return int32(t.Watched / week) }
 
-func (t *topic) presenceOf(group string) (p presence, found bool) {
+func (t *topic) presenceOf(group string) (p presence) {
 	i, found := slices.BinarySearchFunc(t.present, group, func(p presence, name string) int { return cmp.Compare(p.group, name) })
 	if found {
 		p = t.present[i]
 	}
-	return p, found
+	return p
 }
 
 func (t *topic) indexOf(group string) (int, bool) {
@@ -71,8 +71,7 @@ func (h History) Readers(name string, s *model.Snapshot, report *predictor.Repor
 	slices.SortFunc(all, func(a, b reader) int { return cmp.Compare(a.Group, b.Group) })
 	for i := range all {
 		out.Readers = append(out.Readers, all[i].summary().WithDelay(out.Delay))
-		p, _ := t.presenceOf(all[i].Group)
-		out.Readers[i].Backlog = p.backlog
+		out.Readers[i].Backlog = t.presenceOf(all[i].Group).backlog
 	}
 	return out
 }
@@ -89,19 +88,21 @@ func (h History) LargestLag(name string) (lag advice.Lag) {
 
 // CountedLags returns, by topic, the largest lag that can ask for a raise: a usual lag, or a backlog that is no replay.
 func (h History) CountedLags() advice.Lags {
-	lags := advice.Lags{}
+	lags := make(advice.Lags, len(h))
 	for name, t := range h {
+		var lag advice.Lag
 		for i := range t.Readers {
-			r, lag := &t.Readers[i], lags[name]
-			if !r.Standing.IsExpected() {
-				continue
+			if r := &t.Readers[i]; r.Standing.IsExpected() {
+				r.raise(&lag, r.summary().Usual())
 			}
-			r.raise(&lag, r.summary().Usual())
-			if p, _ := t.presenceOf(r.Group); r.ReplaysSince == 0 {
-				r.raise(&lag, p.backlog)
-			}
-			lags[name] = lag
 		}
+		for _, p := range t.present {
+			i, isRemembered := t.indexOf(p.group)
+			if replays := isRemembered && t.Readers[i].ReplaysSince != 0; p.standing.IsExpected() && !replays {
+				p.raise(&lag)
+			}
+		}
+		lags[name] = lag
 	}
 	return lags
 }

@@ -38,12 +38,7 @@ func (r *reader) summary() readers.Reader {
 
 // raise makes lag that of this reader where its own is larger.
 func (r *reader) raise(lag *advice.Lag, own topicconfig.Limits) {
-	if own.Age > lag.Time {
-		lag.Time, lag.Group, lag.Partition = own.Age, r.Group, r.Time.largest().Partition
-	}
-	if own.Size > lag.Bytes {
-		lag.Bytes, lag.BytesGroup, lag.BytesSeenOn = own.Size, r.Group, r.Bytes.largest().Partition
-	}
+	presence{group: r.Group, backlog: own, oldestOn: r.Time.largest().Partition, largestOn: r.Bytes.largest().Partition}.raise(lag)
 }
 
 // add takes the lag of one poll.

@@ -3,6 +3,7 @@ package habits
 import (
 	"slices"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -12,10 +13,21 @@ import (
 
 // presence is what one poll shows of a group on a topic.
 type presence struct {
-	group      string
-	standing   readers.Standing
-	backlog    topicconfig.Limits
-	hasOffsets bool // It has or had a committed offset, or may have one that cannot be read.
+	group               string
+	standing            readers.Standing
+	backlog             topicconfig.Limits
+	oldestOn, largestOn int32 // These are the partitions of the backlog's age and size.
+	hasOffsets          bool  // It has or had a committed offset, or may have one that cannot be read.
+}
+
+// raise makes lag that of this group where its backlog is larger.
+func (p presence) raise(lag *advice.Lag) {
+	if p.backlog.Age > lag.Time {
+		lag.Time, lag.Group, lag.Partition = p.backlog.Age, p.group, p.oldestOn
+	}
+	if p.backlog.Size > lag.Bytes {
+		lag.Bytes, lag.BytesGroup, lag.BytesSeenOn = p.backlog.Size, p.group, p.largestOn
+	}
 }
 
 // byWeight orders the standings of a group's partitions. The last one that it has is that of the group.

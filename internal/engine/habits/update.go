@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/readers"
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -16,6 +15,8 @@ const (
 	calmPolls = 2
 	// gapPolls is the time between two polls, in poll intervals, above which it does not count as watched.
 	gapPolls = 10
+	// maxMarkers is how many offsets at the end of a log may be transaction markers.
+	maxMarkers = 2
 	// keptUnlisted is how long a topic is remembered while the cluster does not list it.
 	keptUnlisted = 24 * hour
 )
@@ -108,8 +109,12 @@ func (u *Update) addBacklog(p *presence, f *predictor.Forecast) {
 		inLog.Position = f.Inputs.LogStart
 		f = &inLog
 	}
-	if age, bytes := f.RetentionNeeded(u.now); age > calmPolls*u.poll {
-		p.backlog = p.backlog.Longest(topicconfig.Limits{Age: age, Size: bytes})
+	age, bytes := f.RetentionNeeded(u.now)
+	if age > max(p.backlog.Age, calmPolls*u.poll) {
+		p.backlog.Age, p.oldestOn = age, f.Key.Partition
+	}
+	if bytes > p.backlog.Size {
+		p.backlog.Size, p.largestOn = bytes, f.Key.Partition
 	}
 }
 
@@ -127,7 +132,8 @@ func (u *Update) addLag(lag *groupLag, f *predictor.Forecast, t *topic) {
 	lag.isRewound = lag.isRewound || f.State == model.Known(predictor.Rewound)
 	lag.waited = max(lag.waited, f.Age.Or(model.UnlimitedAge))
 	age, bytes := f.RetentionNeeded(u.now)
-	if age <= calmPolls*u.poll {
+	mayBeOldMarkers := f.Unmoved && f.Lag.Or(0) <= maxMarkers
+	if age <= calmPolls*u.poll || mayBeOldMarkers {
 		return
 	}
 	if age > lag.time.Value {
@@ -165,7 +171,7 @@ func (u *Update) remember(name string, p presence, lag groupLag) {
 	}
 	r.Standing, r.SeenAt = p.standing, u.now
 
-	before, _ := last.presenceOf(p.group)
+	before := last.presenceOf(p.group)
 	isFirstRead := last.listsAll && !before.hasOffsets
 	hasJumped := isWellBelow(before.backlog.Age+u.now.Sub(last.At), lag.waited)
 	hasReadBacklog := lag.waited <= u.now.Sub(r.ReplaysSince) && p.backlog.Age > before.backlog.Age

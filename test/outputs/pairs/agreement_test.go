@@ -169,7 +169,11 @@ func (e running) compareAnswers(m int) {
 			var whatif struct{ Exit int }
 			body := e.get("/api/v1/whatif?set=retention.ms=3600000&topic=" + name)
 			must(e.t, json.Unmarshal([]byte(body), &whatif))
-			if whatif.Exit != map[bool]int{true: 1}[means.atRisk] {
+			wantExit := map[bool]int{true: 1}[means.atRisk]
+			if want.status == "left" { // The group is no reader, so the cut has none.
+				wantExit = 2
+			}
+			if whatif.Exit != wantExit {
 				wrong("whatif", body)
 			}
 		}

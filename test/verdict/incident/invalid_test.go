@@ -53,10 +53,10 @@ func wakesAfterItsMarker(in *incident) {
 	producer := in.kafka.Client(kgo.TransactionalID(in.prefix))
 	harness.Must(t, producer.BeginTransaction())
 	harness.Must(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: l.name}).FirstErr())
-	reader := in.consume(in.prefix, earliest(), l)
-	l.awaitRead(in.prefix)
-	reader.stop()
 	harness.Must(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
+	reader := in.consume(in.prefix, earliest(), l)
+	harness.Await(t, "the consumer commits the offset of the marker", func() bool { return l.committed(in.prefix)[0] == 1 })
+	reader.stop()
 	m := startMonitor(t, in.programs.exporter, []string{in.bootstrap}, timing{scale, time.Second}, "--group.include=^"+in.prefix, "--topic.include=^"+in.prefix)
 	awaitPoll := func(query string) { harness.Await(t, query, func() bool { return len(m.query(query)) > 0 }) }
 	awaitPoll("kafka_retention_polls_total > 0")
