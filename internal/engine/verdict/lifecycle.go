@@ -91,6 +91,9 @@ func (l *lifecycle) alert(id alertID) (a Alert, raised bool) {
 	if severity.Rank() <= oldSeverity.Rank() {
 		next.Since = min(old.state.Since, l.now)
 	}
+	if loss := l.previous.index(alertID{name: RecordsLost}); id.name == RecordsLost && loss >= 0 {
+		next.Since = min(next.Since, l.previous[loss].state.Since) // The alert for a skip continues that for the loss before it.
+	}
 	if id.name == HalfUsed {
 		next = l.withRecovery(next, old.state.Recovering)
 	}

@@ -50,11 +50,11 @@ func (s *situation) isRecent(loss *predictor.LossRecord) bool {
 	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss
 }
 
-// isCurrent reports whether a loss is recent, or the group has not moved past it. The partitions of one skip may commit minutes
-// apart, so a loss that the open page for a skip has counted stays current.
+// isCurrent reports whether a loss is recent, or the group has not moved past it. Partitions lose records and commit at
+// different times, so a loss that the open alert has counted stays current.
 func (s *situation) isCurrent(loss *predictor.LossRecord) bool {
 	hasCountedIt := func(a Alert) bool {
-		return reportsSkip(a) && a.state.Since.Sub(loss.Updated).Duration() < threshold.RecentLoss
+		return a.Name == RecordsLost && a.state.Since.Sub(loss.Updated).Duration() < threshold.RecentLoss
 	}
 	return s.isRecent(loss) || s.hasNotMovedPast(loss) || slices.ContainsFunc(s.previous, hasCountedIt)
 }
