@@ -100,9 +100,5 @@ const (
 	currentRatePolls = 4
 )
 
-// maxTurnUnits is the longest time for which a group is assumed to read one partition before it moves to the next. It
-// is a multiple of consumer.WaitUnit, which is usually the poll interval, and comes to 15 minutes by default.
-const maxTurnUnits = 30
-
 // writeRatePolls is how many poll intervals Outlook.WriteRate covers at most: five minutes by default, as is usual for a graph.
 const writeRatePolls = 10

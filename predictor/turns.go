@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/history"
@@ -72,7 +73,7 @@ func (ts turns) setRates(rotating []backlog, waitUnit model.Millis) {
 		totalRate += rate
 		totalLag = model.Sum(totalLag, b.lag)
 	}
-	longestRotation := model.Millis(len(rotating)) * maxTurnUnits * waitUnit
+	longestRotation := model.Millis(len(rotating)) * threshold.MaxTurnUnits * waitUnit
 	for _, b := range rotating {
 		tracker := b.pair.Consumer()
 		ownRate, period, known := tracker.RunRate()
@@ -94,7 +95,7 @@ func (ts turns) setRates(rotating []backlog, waitUnit model.Millis) {
 func inRotation(all []backlog, waitUnit model.Millis) []backlog {
 	slices.SortFunc(all, func(a, b backlog) int { return cmp.Compare(b.activeAt(), a.activeAt()) })
 	n := 1
-	for n < len(all) && all[n-1].activeAt().Sub(all[n].activeAt()) <= maxTurnUnits*waitUnit {
+	for n < len(all) && all[n-1].activeAt().Sub(all[n].activeAt()) <= threshold.MaxTurnUnits*waitUnit {
 		n++
 	}
 	return all[:n]

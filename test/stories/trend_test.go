@@ -31,6 +31,7 @@ func followApp(t *testing.T, text string, from model.Millis, check func(*story, 
 func TestTrend(t *testing.T) {
 	const app = "topic orders partitions=2; group app orders; overrides [{group: app, max_lag: 15m}]; "
 	const overtaken = "topic orders retention.ms=1h segment.ms=10m; group app orders"
+	const inTurns = "topic orders partitions=4; group app orders; 1h stop app; 2h turns app 2m; "
 	type trends = []verdict.Trend
 	falling, catching, none := trends{verdict.FallingBehind}, trends{verdict.CatchingUp}, trends{verdict.NoTrend}
 	for name, c := range map[string]struct {
@@ -38,20 +39,26 @@ func TestTrend(t *testing.T) {
 		from    model.Millis
 		allowed trends
 	}{
-		"it keeps up":                     {app + "1h end", 0, none},
-		"it stops":                        {app + "1h stop app; 2h end", 63 * sim.Minute, falling},
-		"it hangs":                        {app + "1h read app 0; 2h end", 65 * sim.Minute, falling},
-		"it reads half":                   {app + "1h read app 0.5; 3h end", 70 * sim.Minute, falling},
-		"it holds its lag":                {app + "1h stop app; 2h read app 1; 3h end", 125 * sim.Minute, none},
-		"it restarts and reads twice":     {app + "1h stop app; 2h read app 2; 2h55m end", 122 * sim.Minute, catching},
-		"it slows down and is cured":      {app + "1h read app 0.5; 3h read app 2; 3h50m end", 190 * sim.Minute, catching},
-		"a burst drains":                  {app + "50m read app 6; 1h produce orders 0 12000; 1h38m end", 63 * sim.Minute, catching},
-		"it commits rarely":               {app + "0s commit app 5m; 1h stop app; 3h read app 2; 4h30m end", 195 * sim.Minute, catching},
-		"one partition stands still":      {app + "1h stop app; 3h read app 1.2; 3h30m pause app 1; 4h end", 220 * sim.Minute, falling},
-		"it reads half and loses records": {overtaken + "; 1h read app 0.5; 6h end", 70 * sim.Minute, falling},
-		"it reads half and skips":         {overtaken + " latest; 1h read app 0.5; 6h end", 70 * sim.Minute, slices.Concat(falling, none)},
-		"a job is punctual":               {app + "0s batch app 10m; 3h end", 41 * sim.Minute, none},
-		"a job is overdue":                {app + "0s batch app 10m; 1h55m stop app; 3h end", 130 * sim.Minute, falling},
+		"it keeps up":                      {app + "1h end", 0, none},
+		"it stops":                         {app + "1h stop app; 2h end", 63 * sim.Minute, falling},
+		"it hangs":                         {app + "1h read app 0; 2h end", 65 * sim.Minute, falling},
+		"it reads half":                    {app + "1h read app 0.5; 3h end", 70 * sim.Minute, falling},
+		"it holds its lag":                 {app + "1h stop app; 2h read app 1; 3h end", 125 * sim.Minute, none},
+		"it restarts and reads twice":      {app + "1h stop app; 2h read app 2; 2h55m end", 122 * sim.Minute, catching},
+		"it slows down and is cured":       {app + "1h read app 0.5; 3h read app 2; 3h50m end", 190 * sim.Minute, catching},
+		"a burst drains":                   {app + "50m read app 6; 1h produce orders 0 12000; 1h38m end", 63 * sim.Minute, catching},
+		"a burst of five minutes ends":     {app + "50m read app 6; 1h topic orders rate=30; 1h5m topic orders rate=1; 1h25m end", 67 * sim.Minute, slices.Concat(catching, none)},
+		"a burst of half an hour ends":     {app + "50m read app 3; 1h topic orders rate=6; 1h30m topic orders rate=1; 2h10m end", 92 * sim.Minute, slices.Concat(catching, none)},
+		"a burst ends and it gains slowly": {app + "50m read app 1.5; 1h topic orders rate=20; 1h3m topic orders rate=1; 2h end", 65 * sim.Minute, slices.Concat(catching, none)},
+		"it catches up in turns":           {inTurns + "2h read app 3; 2h25m end", 122 * sim.Minute, slices.Concat(catching, none)},
+		"one partition gets no turn":       {app + "1h stop app; 5h read app 4; 5h5m pause app 1; 6h end", 330 * sim.Minute, falling},
+		"it falls behind in turns":         {inTurns + "2h read app 0.5; 3h end", 135 * sim.Minute, falling},
+		"it commits rarely":                {app + "0s commit app 5m; 1h stop app; 3h read app 2; 4h30m end", 195 * sim.Minute, catching},
+		"one partition stands still":       {app + "1h stop app; 3h read app 1.2; 3h30m pause app 1; 4h end", 220 * sim.Minute, falling},
+		"it reads half and loses records":  {overtaken + "; 1h read app 0.5; 6h end", 70 * sim.Minute, falling},
+		"it reads half and skips":          {overtaken + " latest; 1h read app 0.5; 6h end", 70 * sim.Minute, slices.Concat(falling, none)},
+		"a job is punctual":                {app + "0s batch app 10m; 3h end", 41 * sim.Minute, none},
+		"a job is overdue":                 {app + "0s batch app 10m; 1h55m stop app; 3h end", 130 * sim.Minute, falling},
 	} {
 		t.Run(name, func(t *testing.T) {
 			followApp(t, c.story, c.from, func(s *story, _ *engine.Result, v *verdict.Verdict) {

@@ -42,7 +42,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		v.Expiry = finder.firstExpiry()
 	}
 	v.established = s.isEstablished(v)
-	v.lag.Trend = (&diagnosis{s}).trendOf(v)
+	(&diagnosis{s}).setTrend(v)
 }
 
 // alertsFor returns the present alerts, with the most urgent first. The next call overwrites them.

@@ -173,7 +173,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		}
 		last := find(j.last, s.key)
 		if last != nil {
-			s.previous = last.Alerts
+			s.previous, v.course = last.Alerts, last.course
 		}
 		s.trackDepartures(v, last)
 		s.loadPairs(v, extension, forecasts)

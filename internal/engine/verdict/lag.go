@@ -1,10 +1,9 @@
 package verdict
 
-// This file says how far a group is behind, and which way it is going. No alert depends on it.
+// This file says how far a group is behind. No alert depends on it.
 
 import (
 	"cmp"
-	"slices"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -15,6 +14,8 @@ type Lag struct {
 	Age    model.Maybe[model.Millis]
 	Margin model.Millis // Margin is that of [predictor.Forecast.AgeMargin].
 	Trend  Trend        // Trend is set only for a whole topic.
+	// CatchUp is the time until the group has read its backlog. It is 0 unless the trend is CatchingUp.
+	CatchUp model.Millis
 	// Partial is set if the age on some partition is unknown, so that Age is only a lower bound.
 	Partial bool
 	// Carried is set if a committed offset comes from an earlier poll.
@@ -113,46 +114,6 @@ func (e *evaluation) lagOn(pairs []predictor.Forecast, requirement Requirement) 
 	lag.Partial = lag.Partial || hasUndated
 	lag.Carried = isCarried
 	return lag
-}
-
-// trendOf returns the trend for a finished verdict. It goes by the rates in the verdict's message, or by those that a message
-// would have. They leave out deletions and skips.
-func (d *diagnosis) trendOf(v *Verdict) Trend {
-	if !v.lag.IsBehind(d.poll) {
-		return NoTrend
-	}
-	isStuck := func(f *predictor.Forecast) bool {
-		return PairLag(f, v.Requirement).IsBehind(d.poll) && d.standsStill(f)
-	}
-	if slices.ContainsFunc(d.pairs, isStuck) {
-		return FallingBehind
-	}
-	if v.Cause == Slow && v.Decision.Saved == nil {
-		return v.Decision.Evidence.Rates.trend()
-	}
-	worst := slices.MaxFunc(d.pairs, func(a, b *predictor.Forecast) int {
-		return CompareLags(PairLag(a, v.Requirement), PairLag(b, v.Requirement))
-	})
-	if OnSchedule(worst) || !worst.Inputs.RecentRead.IsKnown() {
-		return NoTrend
-	}
-	lagging := d.laggingWith(worst)
-	rates, _ := ratesOf(lagging)
-	rates.CatchUp = timeToCatchUp(lagging...)
-	return rates.trend()
-}
-
-// standsStill reports whether nothing reads a partition, and no run of a batch job is still to come in time.
-func (d *diagnosis) standsStill(f *predictor.Forecast) bool {
-	switch {
-	case f.RunDueBy.IsKnown():
-		return d.now > f.RunDueBy.Or(0)
-	case d.hasJustAdvanced(f) || f.Inputs.RecentRead.IsKnown():
-		return false
-	case f.Status == predictor.StatusStopped || f.ExpiredUnread.IsKnown():
-		return true
-	}
-	return d.now.Sub(f.ProgressAt.Or(d.now)) > noisePolls*d.poll
 }
 
 // ReadRate returns the offsets per second that a group reads on a partition. It is unknown for a few polls after a group that

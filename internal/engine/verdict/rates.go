@@ -50,16 +50,6 @@ func (r Rates) update(current Rates) Rates {
 // FallsBehind reports whether the group reads, but clearly less than is written.
 func (r Rates) FallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.Written }
 
-func (r Rates) trend() Trend {
-	switch {
-	case r.CatchUp > 0:
-		return CatchingUp
-	case r.Read < behindShare*r.Written:
-		return FallingBehind
-	}
-	return NoTrend
-}
-
 // timeToCatchUp returns how long the group takes to read its backlog on some partitions together. It returns 0 unless the
 // group clearly gains on it.
 func timeToCatchUp(pairs ...*predictor.Forecast) model.Millis {

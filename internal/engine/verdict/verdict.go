@@ -58,6 +58,7 @@ type Verdict struct {
 	Text *Text
 
 	lag         Lag
+	course      backlogCourse
 	mayPage     bool        // mayPage is set unless the pager holds back every page of the group on the topic.
 	visitor     bool        // visitor is set if the group is a visitor without members.
 	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.

@@ -72,3 +72,7 @@ const (
 	// restart of the exporter, and the PageWait of a page that replaces the alert.
 	Hold = 5 * time.Minute
 )
+
+// MaxTurnUnits is the longest time for which a group is assumed to read one partition before it moves to the next. It
+// is a multiple of consumer.WaitUnit, which is usually the poll interval, and comes to 15 minutes by default.
+const MaxTurnUnits = 30
