@@ -59,7 +59,7 @@ inhibit_rules:
     target_matchers: [alertname =~ "KafkaRetention(LossPredicted|HalfUsed)"]
     equal: &topic [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
   - source_matchers: [alertname = "KafkaRetentionLossPredicted", severity = "warning"]
-    target_matchers: [alertname = "KafkaRetentionHalfUsed"]
+    target_matchers: [alertname =~ "KafkaRetention(HalfUsed|MaxLagExceeded)"]
     equal: *topic
   # An alert gets a new reason when its advice changes, and then replaces the earlier one.
   - source_matchers: [alertname = "KafkaRetentionLossPredicted", reason =~ "offsets_expired|needs_reset"]

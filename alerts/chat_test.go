@@ -41,25 +41,45 @@ func TestAWarningThatIsEndingHasNoAdvice(t *testing.T) {
 	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "a: a warning about orders is ending", "http://exporter/group?name=a")
 }
 
+func TestAMessageAboutSeveralGroupsHasALineForEachByTimeLeft(t *testing.T) {
+	t.Parallel()
+	warning := func(name, group, topic, left string) map[string]any {
+		alert := verdictAlert(name, "warning", group, topic, strings.Repeat("Why. ", 60))
+		alert["annotations"].(map[string]string)["title"] = group + " has stopped, and will lose records of " + topic + left
+		return alert
+	}
+	m := chatAbout(t,
+		warning("HalfUsed", "a", "orders", ""), warning("LossPredicted", "a", "mails", " in 1d"),
+		warning("LossPredicted", "b", "orders", " in 9h 10m"), warning("LossPredicted", "b", "mails", " in 10h"),
+		warning("LossPredicted", "c", "orders", " in 9h 5m"),
+		warning("LossPredicted", "d", "orders", " in 8m"), warning("LossPredicted", "d", "mails", " in 12m"),
+		warning("NotConsumed", "e", "orders", " at any time"))
+	wantMessage(t, m, "8 alerts about several consumer groups", `- e has stopped, and will lose records of orders at any time
+- d has stopped, and will lose records of orders in 8m
+- c has stopped, and will lose records of orders in 9h 5m
+- b has stopped, and will lose records of orders in 9h 10m
+- a has stopped, and will lose records of mails in 1d
+http://exporter/`)
+	if words := len(strings.Fields(m.Title + " " + m.Text)); words > 120 {
+		t.Errorf("the message has %d words", words)
+	}
+}
+
 func TestAMessageHasLossesThenPredictionsThenTheRest(t *testing.T) {
 	t.Parallel()
 	m := chatAbout(t,
-		verdictAlert("HalfUsed", "warning", "a", "orders", "Third."),
-		verdictAlert("LossPredicted", "warning", "b", "orders", "Second."),
-		verdictAlert("RecordsLost", "warning", "c", "orders", "First."))
-	wantMessage(t, m, "3 alerts about several consumer groups", `- c has RecordsLost on orders in 2h
-- b has LossPredicted on orders in 2h
-- a has HalfUsed on orders in 2h
+		verdictAlert("HalfUsed", "warning", "app", "a", "Third."),
+		verdictAlert("LossPredicted", "warning", "app", "b", "Second."),
+		verdictAlert("MaxLagExceeded", "warning", "app", "b", "The prediction replaces this."),
+		verdictAlert("RecordsLost", "warning", "app", "c", "First."))
+	wantMessage(t, m, "app has RecordsLost on c in 2h +2 more", `First.
 
-c has RecordsLost on orders in 2h.
-First.
-
-b has LossPredicted on orders in 2h.
+app has LossPredicted on b in 2h.
 Second.
 
-a has HalfUsed on orders in 2h.
+app has HalfUsed on a in 2h.
 Third.
-http://exporter/
+http://exporter/group?name=app
 Runbook: http://exporter/runbooks/RecordsLost`)
 }
 
@@ -78,8 +98,8 @@ func TestAVisitorHidesNoOtherGroupInChat(t *testing.T) {
 			}
 			listsAll := strings.Count("\n"+m.Text, "\n- ") == min(groups, 20)
 			countsTheRest := strings.Contains(m.Text, fmt.Sprintf("Alerts not shown: %d.", groups-20)) == (groups > 20)
-			if !listsAll || !countsTheRest || strings.Count(m.Text, text) < 2 || len(m.Title+m.Text) > slackLimit {
-				t.Errorf("want up to 20 titles, the number of the others, and whole texts within the limit:\n%s", m.Text)
+			if !listsAll || !countsTheRest || len(m.Title+m.Text) > slackLimit {
+				t.Errorf("want up to 20 titles and the number of the others within the limit:\n%s", m.Text)
 			}
 		})
 	}
