@@ -233,7 +233,7 @@ func brokerUnverified(t *topic, w clusterView) (Finding, bool) {
 		return Finding{
 			Kind:        BrokerUnverified,
 			Evidence:    fmt.Sprintf("partition %d: broker %d is not Apache Kafka (%s)", p.Key.Partition, p.Leader, evidence),
-			Consequence: "The broker may not follow Apache Kafka's retention rules, so forecasts are nominal and have no floor.",
+			Consequence: "The broker may not follow Apache Kafka's retention rules, so forecasts are nominal, and no time is known to be safe.",
 			Cure:        []string{"--assume.apache-retention # exporter flag, if you know that the rules are the same"},
 		}, true
 	}

@@ -64,7 +64,7 @@ func (t TopicFit) namedLimits() (texts []string) {
 func (t TopicFit) lag() string {
 	switch {
 	case t.LargestLagMs > t.UsualLagMs:
-		return human.Duration(model.Millis(t.LargestLagMs)) + " once"
+		return human.Duration(model.Millis(t.LargestLagMs)) + " (one time)"
 	case t.UsualLagMs > 0:
 		return human.Duration(model.Millis(t.UsualLagMs))
 	case len(t.Readers) > 0:
@@ -127,7 +127,7 @@ func (p OutagePlan) writeNotes(out *printer, limit int) {
 		if first := alike[0]; first.Fit == advice.FitUnknown.String() {
 			out.linef("cannot tell for %s: %s", names, first.Reason)
 		} else if first.Reason != "" {
-			out.linef("no saving on %s: %s", names, first.Reason)
+			out.linef("do not shorten %s: %s", names, first.Reason)
 		}
 	}
 	out.lines("cannot tell: ", foldMessages(p.Unsure))

@@ -64,6 +64,7 @@ func TestTopicsForAnOutage(t *testing.T) {
 	for path, want := range map[string]string{
 		"/topics":                                    "Too short for an outage of 3d: 50 of 150 topics.",
 		"/topics?outage=3d":                          "--topic=payments.transactions.eu-0002 --set=retention.ms=345600000",
+		"/topics?outage=72h":                         "--entity-name payments.transactions.eu-0000 --add-config &#39;retention.ms=345600000",
 		"/topics?page=1":                             answers.ShorteningWarning,
 		"/topics?outage=12h":                         "No topic is too short for an outage of 12h.",
 		"/topics?outage=10d&page=2":                  `href="topics?outage=10d&amp;page=1#fits"`,
@@ -75,7 +76,9 @@ func TestTopicsForAnOutage(t *testing.T) {
 	} {
 		want, rejected := strings.CutPrefix(want, "400 ")
 		res := r.Get(path)
-		if body := res.Body.String(); !strings.Contains(body, want) || strings.Contains(body, "kafka-configs") || rejected != (res.Code == http.StatusBadRequest) {
+		body := res.Body.String()
+		onlyRaisesHaveCommands := strings.Count(body, "kafka-configs") == strings.Count(body, ">raise to ")
+		if !strings.Contains(body, want) || !onlyRaisesHaveCommands || rejected != (res.Code == http.StatusBadRequest) {
 			t.Errorf("%s: want %q, got %d:\n%.2000s", path, want, res.Code, body)
 		}
 	}

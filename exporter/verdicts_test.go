@@ -113,7 +113,7 @@ func TestALateGroupIsShownLikeAnyOtherWarning(t *testing.T) {
 		}
 		r.Start()
 		exportertest.Has(t, scrapeAfter(r, 0), series, `kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="billing",topic="orders"} 9.466884e+08`)
-		for _, route := range []string{"/", "/group?name=billing", "/api/v1/check?within=1m"} {
+		for _, route := range []string{"/?group=billing", "/group?name=billing", "/api/v1/check?within=1m"} {
 			if body := r.Get(route).Body.String(); !strings.Contains(body, sentence) || !strings.Contains(body, "MaxLagExceeded") {
 				t.Errorf("%s lacks the warning:\n%s", route, body)
 			}

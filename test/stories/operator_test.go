@@ -162,7 +162,7 @@ func (o *operator) reset(step wording.Step, offsets map[int]model.Offset) {
 	for partition := range offsets {
 		if strings.Contains(step.Command, "--shift-by") && !c.HasOffset(partition) {
 			s.out.addf("the step fails")
-			if strings.Contains(step.Note, "If it fails, see the group's page") {
+			if strings.Contains(step.Note, "If it fails, see its status page") {
 				o.phone.last = o.phone.present
 			}
 			return

@@ -179,3 +179,17 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 		},
 	}
 }
+
+// CatchingUp is a report in which each group reads 3 offsets a second of 1 that is written, with a backlog of 7,200.
+func CatchingUp(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := SimpleReport(s, now)
+	report.Partitions = map[model.PartitionKey]predictor.Outlook{}
+	for i := range report.Pairs {
+		f := &report.Pairs[i]
+		f.Lag, f.Age, f.Loss = model.Known[model.Offset](7200), model.Known[model.Millis](7_200_000), model.Known(model.Forever)
+		f.Earliest, f.Latest, f.Stopped = f.Loss, f.Loss, model.Known(now+22*3_600_000)
+		f.Inputs.RecentRead, f.Inputs.RecentWritten = model.Known(3.0), model.Known(1.0)
+		report.Partitions[f.Key.PartitionKey] = predictor.Outlook{WriteRate: f.Inputs.RecentWritten}
+	}
+	return report
+}

@@ -1,8 +1,11 @@
 package metrics
 
 import (
+	"cmp"
+	"sort"
 	"strconv"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
@@ -14,6 +17,12 @@ var (
 	groupLagSeconds = gauge("group_lag_seconds",
 		"Age of the group's oldest unread record on its worst partition, which the status page shows as Behind by. 0 without unread records. A lower bound if the age on some partition is unknown, and absent if only an upper bound is known.",
 		"consumergroup", "topic")
+	groupCatchUp = gauge("group_catch_up_seconds",
+		"Time until the group has read its backlog at its recent rates, as in its messages. Absent unless it clearly gains on it.",
+		"consumergroup", "topic")
+	memberLag = gauge("group_member_lag_records",
+		"Unread offsets on the partitions of a member. Members with the same host and client ID are summed. An assignment can be five minutes old. Absent unless all those partitions have a known lag. The summary has it only with an alert about the group and topic.",
+		"consumergroup", "topic", "member_host", "client_id")
 	groupReadRate = pairGauge("group_read_records_per_second",
 		"Offsets that the group has lately read each second, without resets and skips. It is the write rate while the group keeps up, and the mean from run to run for a batch job. Absent until it is measured.")
 	topicWriteRate = gauge("topic_written_records_per_second",
@@ -30,7 +39,7 @@ var (
 )
 
 func lagFamilies() []*family {
-	return []*family{groupLagSeconds, groupReadRate, topicWriteRate, groupInfo, verdictInfo, verdictRiskAt}
+	return []*family{groupLagSeconds, groupCatchUp, memberLag, groupReadRate, topicWriteRate, groupInfo, verdictInfo, verdictRiskAt}
 }
 
 // addStanding adds the lag, the owner and the risk of one verdict.
@@ -38,6 +47,12 @@ func addStanding(out sampleSet, v *view.View, one *verdict.Verdict) {
 	subject, lag := subjectOf(out, one), verdict.LagOf(one)
 	if behind, known := lag.BehindBy().Get(); known {
 		out.add(groupLagSeconds, behind.Duration().Seconds(), subject)
+	}
+	if lag.CatchUp > 0 {
+		out.add(groupCatchUp, lag.CatchUp.Duration().Seconds(), subject)
+	}
+	if out.opts.Detail != Summary || one.Severity != "" { // Client IDs can change with every start.
+		addMemberLags(out, v, one, subject)
 	}
 	var required string
 	if one.Requirement != verdict.ByEvidence {
@@ -52,6 +67,45 @@ func addStanding(out sampleSet, v *view.View, one *verdict.Verdict) {
 	if one.Risk != verdict.NoRisk {
 		out.addTime(verdictRiskAt, one.Deadline, subject)
 	}
+}
+
+// addMemberLags adds the unread offsets of each member on a verdict's topic.
+func addMemberLags(out sampleSet, v *view.View, one *verdict.Verdict, subject labelSet) {
+	if !v.Current() {
+		return
+	}
+	var members []model.Member
+	assigned := map[model.Member][]int32{}
+	for _, a := range v.Snapshot.Groups[one.Group].Assignments {
+		if a.Topic != one.Topic || len(a.Partitions) == 0 {
+			continue
+		}
+		if assigned[a.Member] == nil {
+			members = append(members, a.Member)
+		}
+		assigned[a.Member] = append(assigned[a.Member], a.Partitions...)
+	}
+	for _, m := range members {
+		if unread, known := unreadOn(v, one, assigned[m]); known {
+			out.add(memberLag, float64(unread), out.with(subject, "member_host", view.LabelValue(m.Host), "client_id", view.LabelValue(m.ClientID)))
+		}
+	}
+}
+
+// unreadOn returns the sum over some of a verdict's partitions, if all are known.
+func unreadOn(v *view.View, one *verdict.Verdict, partitions []int32) (sum model.Offset, known bool) {
+	for _, n := range partitions {
+		i, found := sort.Find(one.To-one.From, func(i int) int { return cmp.Compare(n, v.Report.Key(one.From+i).Partition) })
+		if !found {
+			return 0, false
+		}
+		unread, known := advice.Unread(v.Pair(one.From + i)).Get()
+		if !known {
+			return 0, false
+		}
+		sum += unread
+	}
+	return sum, true
 }
 
 // addReadRate adds the sum over some pairs, unless the rate of one is unknown.

@@ -59,8 +59,9 @@ func TestPedanticRegistryAndLint(t *testing.T) {
 			t.Fatal(err)
 		}
 		// The varied cluster produces every family except build_info, which the binary registers,
-		// group_single_offsets_at_risk, which only the summary has, group_info, which needs overrides, and the nine of protect.
-		if want := len(exporter.Families()) - 3 - 9; len(families) != want {
+		// group_single_offsets_at_risk, which only the summary has, group_info, which needs overrides, the nine of protect,
+		// and the two that need members or a group that catches up.
+		if want := len(exporter.Families()) - 3 - 9 - 2; len(families) != want {
 			t.Errorf("%d families served, %d declared", len(families), want)
 		}
 	})

@@ -15,6 +15,8 @@ var (
 		"Effective retention.ms: the minimum over the topic's leaders. +Inf if unlimited, or if cleanup.policy is compact only or (unless tiered) empty.", "topic")
 	topicRetentionBytes = gauge("topic_retention_bytes",
 		"Effective retention.bytes per partition: the minimum over the topic's leaders. +Inf if unlimited or disabled by cleanup.policy.", "topic")
+	topicSize = gauge("topic_size_bytes",
+		"Size of the topic on the brokers' disks, with each replica as large as its leader. Absent unless this exporter knows the size of every partition.", "topic")
 	topicInfo = gauge("topic_info",
 		"Constant 1, labeled with the topic's cleanup policy, its timestamp type and whether it uses tiered storage.", "topic", "cleanup_policy", "timestamp_type", "tiered").omitAt(Summary)
 	topicFinding = gauge("topic_finding",
@@ -24,7 +26,7 @@ var (
 )
 
 func topicFamilies() []*family {
-	return []*family{topicRetention, topicRetentionBytes, topicInfo, topicFinding, topicBasis}
+	return []*family{topicRetention, topicRetentionBytes, topicSize, topicInfo, topicFinding, topicBasis}
 }
 
 // topicConfig merges the configs that the leaders of one topic apply.
@@ -55,6 +57,7 @@ func addTopics(out sampleSet, v *view.View) {
 		topic := out.labels("topic", view.LabelValue(name))
 		out.add(topicRetention, a.seconds, topic)
 		out.add(topicRetentionBytes, a.bytes, topic)
+		addInt(out, topicSize, v.TopicSize(name), topic)
 		if out.serves(topicInfo) {
 			out.add(topicInfo, 1, out.with(topic, "cleanup_policy", a.info.policy.String(),
 				"timestamp_type", a.info.timestampType.String(), "tiered", strconv.FormatBool(a.info.tiered)))

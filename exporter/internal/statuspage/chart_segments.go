@@ -17,7 +17,7 @@ const (
 // segmentChart draws a log segment by segment.
 type segmentChart struct {
 	Known     bool
-	AtRisk    bool // The next deletion is marked only if the group is forecast to lose records.
+	AtRisk    bool // The next deletion is marked only if the group is forecast to lose records soon.
 	Label     string
 	Boxes     []box
 	Start     xLabel
@@ -47,7 +47,7 @@ func (s scale) x(o model.Offset) float64 {
 	return round(chartWidth * float64(min(max(o, s.from), s.to)-s.from) / float64(s.to-s.from))
 }
 
-func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant) segmentChart {
+func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant, topic *row) segmentChart {
 	start, end := log.Marks.Start, log.Marks.HighWatermark
 	s := scale{start, end}
 	committed, ok := f.Position.Get()
@@ -55,7 +55,7 @@ func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant)
 		s = scale{min(start, committed), max(end, committed)}
 	}
 	p := segmentChart{Known: true, Start: labelAt(s.x(start), "log start "+human.Int(start))}
-	p.AtRisk = cmp.Or(f.ExpiredDeadline, f.Assess(now).Deadline).Or(model.Forever) != model.Forever
+	p.AtRisk = topic.isAtRisk() && cmp.Or(f.ExpiredDeadline, f.Assess(now).Deadline).Or(model.Forever) != model.Forever
 	if ok {
 		p.Committed = labelAt(s.x(committed), "committed offset "+human.Int(committed))
 	}

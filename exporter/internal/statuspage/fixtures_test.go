@@ -106,7 +106,7 @@ func verdictsOf(page string) (out []string) {
 	return out
 }
 
-// topCard returns the class and the headline of the first card.
+// topCard returns the level and the headline of the first card.
 func topCard(page string) string {
-	return captures(page, `<section class="card ([^"]*)`)[0] + " " + captures(page, `<p class="left">([^<]*)`)[0]
+	return captures(page, `<section class="card (?:brief )?([^"]*)`)[0] + " " + captures(page, `(?:<p class="left">|: <strong>)([^<]*)`)[0]
 }

@@ -1,15 +1,13 @@
 package statuspage
 
 import (
-	"fmt"
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
-	"kafka-retention-exporter/internal/human"
 )
 
-// frame is the data of the header and footer.
+// frame is the data of the header.
 type frame struct {
 	MetricsPath string
 	Title       string
@@ -19,13 +17,12 @@ type frame struct {
 	Polled      displayTime // zero before the first successful poll
 	ClusterID   string
 	Refresh     int // seconds between refreshes by status.js
-	Audit       string
 }
 
 func (p *Pages) frame(v *view.View, title string) frame {
 	f := frame{
 		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
-		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Audit: auditText(v), Part: wording.PartNotice(v.Part),
+		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Part: wording.PartNotice(v.Part),
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		f.Polled = formatTime(at)
@@ -48,23 +45,12 @@ func headline(v *view.View) string {
 	switch nothing, _ := v.NothingToMonitor(); {
 	case nothing != "":
 		return "The cluster is reachable, but there is nothing to monitor."
-	case len(v.Problems) > 0, len(v.Snapshot.TopicsHidden) > 0, len(v.Snapshot.GroupsHidden) > 0:
+	case missesData(v):
 		return "The cluster is reachable, but some data could not be read."
 	}
 	return "The cluster is reachable."
 }
 
-// auditText summarizes the accuracy of recent forecasts.
-func auditText(v *view.View) string {
-	last := v.Audit().Recent
-	median, ok := last.Median.Get()
-	if !ok {
-		return "Forecast accuracy: not scored yet."
-	}
-	early := "No deletion"
-	if last.Late > 0 {
-		early = human.Count(last.Late, "deletion")
-	}
-	return fmt.Sprintf("Forecast accuracy: the median error of the last %s is %s. %s came before the earliest time that was forecast.",
-		human.Count(last.Scored, "scored forecast"), human.Duration(median), early)
+func missesData(v *view.View) bool {
+	return len(v.Problems) > 0 || len(v.Snapshot.TopicsHidden) > 0 || len(v.Snapshot.GroupsHidden) > 0
 }

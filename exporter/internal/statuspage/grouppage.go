@@ -67,6 +67,9 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	page.Progress = p.progressOn(s, shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)
+		if !slices.ContainsFunc(page.Progress, func(p progress) bool { return p.Topic == text.Name }) {
+			text.Rates = s.ratesText(topic)
+		}
 		text.ShortPage = s.shortPageText(topic)
 		text.AllURL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), requirementText(topic)
 		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended

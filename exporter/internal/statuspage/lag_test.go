@@ -69,3 +69,12 @@ func TestTopicViewBeginsWithWhatTheTopicKeeps(t *testing.T) {
 		}
 	})
 }
+
+func TestAGroupHasItsRatesAndTheTimeToCatchUp(t *testing.T) {
+	withStatusPage(t, exportertest.CatchingUp, func(r *exportertest.Rig) {
+		got := captures(r.Get("/group?name=billing").Body.String(), `(It reads [^<]*)`)
+		if want := "It reads 3 offsets/s. Producers write 1 offsets/s. Catching up takes about 1 hour."; !slices.Equal(got, []string{want}) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}

@@ -51,7 +51,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	inUse, abandoned = q.withSeverity(inUse), q.withSeverity(abandoned)
 	otherFindings := q
 	otherFindings.harmless = !q.harmless
-	top := s.topCard(named)
+	top := s.topCard(named, q.Group != "")
 	page := listPage{
 		frame:           p.frame(s.View, "Kafka retention"),
 		Query:           q,
@@ -114,14 +114,16 @@ func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row)
 
 // topCard sums up the cluster, or the group, topic and owner that the URL names.
 type topCard struct {
-	Card            *card // the most urgent verdict; nil if none has an alert or a deadline
+	Card            *card // the most urgent verdict; nil if none is at risk
+	Open            bool  // The card has its advice and commands, and not just one line.
+	IsWhole         bool  // The last poll is recent, and has read the whole cluster.
 	OtherTopics     int   // of that group, with an alert that Card does not describe
 	FreshLoss       bool  // of any group
 	Groups, Unknown int   // Unknown counts the groups that lack a forecast
 }
 
 func (t topCard) cards() []card {
-	if t.Card == nil {
+	if !t.Open {
 		return nil
 	}
 	return []card{*t.Card}
@@ -130,14 +132,14 @@ func (t topCard) cards() []card {
 // topTopics is how many topics the top card covers. The group's page has all.
 const topTopics = 5
 
-func (s scene) topCard(groups []*row) topCard {
-	top := topCard{Groups: len(groups)}
+func (s scene) topCard(groups []*row, isOfOneGroup bool) topCard {
+	top := topCard{Groups: len(groups), IsWhole: s.Up() && !missesData(s.View) && wording.PartNotice(s.Part) == ""}
 	if len(groups) == 0 {
 		return top
 	}
 	first, topics := groups[0].topics[0], groups[0].topics
 	for _, g := range groups {
-		if g.Risk == verdict.Unknown {
+		if slices.ContainsFunc(g.topics, func(t *row) bool { return !t.Deadline.IsKnown() }) {
 			top.Unknown++
 		}
 		for _, t := range g.topics {
@@ -148,8 +150,8 @@ func (s scene) topCard(groups []*row) topCard {
 		}
 	}
 	cards := s.cards(topics, topTopics)
-	if len(cards) > 0 && (first.Severity != "" || first.Risk != verdict.Unknown) {
-		top.Card = &cards[0]
+	if len(cards) > 0 && (first.isAtRisk() || isOfOneGroup && first.Risk != verdict.Unknown) {
+		top.Card, top.Open = &cards[0], first.Severity == alertconfig.Critical || isOfOneGroup
 		alerting := slices.DeleteFunc(slices.Clone(topics), func(t *row) bool { return t.Severity == "" })
 		top.OtherTopics = max(0, len(alerting)-len(top.Card.Topics)-top.Card.More)
 	}

@@ -98,13 +98,30 @@ func TestTopCardWithoutARisk(t *testing.T) {
 	safe := func(now model.Instant) predictor.Forecast { return forecast("safe", "t", 0, now, never) }
 	unknown := predictor.Forecast{Key: model.PairKey{Group: "unknown"}}
 	for want, pairs := range map[string]func(model.Instant) []predictor.Forecast{
-		"level-safe No loss expected":           func(now model.Instant) []predictor.Forecast { return []predictor.Forecast{safe(now)} },
 		"level-none No known risk":              func(now model.Instant) []predictor.Forecast { return []predictor.Forecast{safe(now), unknown} },
 		"level-none Unknown":                    func(model.Instant) []predictor.Forecast { return []predictor.Forecast{unknown} },
 		"level-none No committed offsets found": func(model.Instant) []predictor.Forecast { return nil },
 	} {
 		withPairs(t, pairs, func(get func(string) string) {
 			if got := topCard(get("")); got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
+	for want, cluster := range map[string]func(model.Instant) *model.Snapshot{
+		"level-safe All is well": exportertest.HealthyCluster, "level-none No known risk": exportertest.VariedCluster,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := exportertest.NewRig(t, 30*time.Second, time.Now, cluster)
+			r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+				return &predictor.Report{At: now, Pairs: []predictor.Forecast{forecast("job", "orders", 0, now, 167*time.Hour)}}
+			}
+			r.Start()
+			synctest.Wait()
+			if got := topCard(r.Get("/").Body.String()); got != want {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})
@@ -137,7 +154,7 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 		want            string
 	}{
 		{4 * hour, 48 * hour, "critical"}, {4*hour + 1, 48 * hour, "warning"}, {24 * hour, 48 * hour, "warning"}, {24*hour + 1, 48 * hour, "none"},
-		{hour, 6 * hour, "critical"}, {hour + 1, 6 * hour, "warning"}, {3 * hour, 6 * hour, "warning"}, {3*hour + 1, 6 * hour, "none"},
+		{hour, 6 * hour, "critical"}, {hour + 1, 6 * hour, "warning"}, {3 * hour, 6 * hour, "warning"}, {3*hour + 1, 6 * hour, "soon"},
 		{4 * hour, 0, "critical"}, {24 * hour, 0, "warning"}, {25 * hour, 0, "none"}, {-hour, 48 * hour, "critical"},
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
@@ -183,7 +200,7 @@ func TestTimeLeftAtUnitBoundaries(t *testing.T) {
 			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(left)), InputsAt: model.Known(now)}
 			return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
 		}, func(r *exportertest.Rig) {
-			if page := r.Get("/").Body.String(); !strings.Contains(page, `<p class="left">`+want+`</p>`) {
+			if page := r.Get("/?group=g").Body.String(); !strings.Contains(page, `<p class="left">`+want+`</p>`) {
 				t.Errorf("%d ms: %s", left, regexp.MustCompile(`<p class="left">[^<]*`).FindString(page))
 			}
 		})

@@ -126,13 +126,21 @@ func (r *row) rank() int {
 	if r.Severity != "" && verdict.IsOfVisitor(r.Verdict) {
 		return 1
 	}
-	return 2 * r.Severity.Rank()
+	return 2 * r.severityRank()
+}
+
+// severityRank counts a deadline that is due soon as a warning.
+func (r *row) severityRank() int {
+	if r.dueSoon {
+		return alertconfig.Warning.Rank()
+	}
+	return r.Severity.Rank()
 }
 
 // actionFirst puts the topic rows that warn or page before the others. A finished loss and a visitor count among the others.
 func actionFirst(a, b *row) int {
 	needsAction := func(r *row) bool {
-		return r.Severity.Rank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() && !verdict.IsOfVisitor(r.Verdict)
+		return r.severityRank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() && !verdict.IsOfVisitor(r.Verdict)
 	}
 	switch {
 	case needsAction(a) == needsAction(b):

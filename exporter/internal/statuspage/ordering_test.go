@@ -3,6 +3,7 @@ package statuspage_test
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,14 +33,14 @@ func TestWhatCanBeSavedComesBeforeALoss(t *testing.T) {
 	}{
 		"another group":        {never, 3 * time.Minute, "shop", "Most urgent", "level-critical 3m", []string{"shop", "billing"}},
 		"another topic":        {never, 3 * time.Minute, "billing", "Most urgent", "level-critical 3m", []string{"billing"}},
-		"a warning":            {never, 10 * time.Hour, "shop", "Most urgent", "level-warning 10h", []string{"billing", "shop"}},
+		"a warning":            {never, 10 * time.Hour, "shop", "Most urgent", "level-warning 10h left", []string{"billing", "shop"}},
 		"a later next loss":    {time.Hour, 3 * time.Minute, "shop", "Most urgent", "level-critical 3m", []string{"shop", "billing"}},
 		"an earlier next loss": {time.Minute, 3 * time.Minute, "shop", "Most urgent", "level-critical records lost", []string{"billing", "shop"}},
 		"no other alert":       {never, 100 * time.Hour, "shop", "Recent loss", "level-critical records lost", []string{"billing", "shop"}},
 	} {
 		afterALoss(t, c.nextLoss, c.group, c.left, func(r *exportertest.Rig) {
 			page := r.Get("/").Body.String()
-			heading := captures(page, `id="next-title">([^<]*)`)[0]
+			heading := captures(page, `(Most urgent|Recent loss)`)[0]
 			if heading != c.heading || topCard(page) != c.card || !slices.Equal(groupsOf(page), c.rows) {
 				t.Errorf("%s: %q, %q and the rows %q", name, heading, topCard(page), groupsOf(page))
 			}
@@ -52,6 +53,34 @@ func TestWhatCanBeSavedComesBeforeALoss(t *testing.T) {
 			var check answers.Check
 			if err := json.Unmarshal(r.Get("/api/v1/check").Body.Bytes(), &check); err != nil || check.Verdicts[0].Topic != "orders" {
 				t.Errorf("%s: %v; the JSON does not begin with the loss: %+v", name, err, check.Verdicts)
+			}
+		})
+	}
+}
+
+func TestAGroupThatIsDueSoonComesBeforeOldWarnings(t *testing.T) {
+	withPairs(t, func(now model.Instant) []predictor.Forecast {
+		soon := forecast("soon", "logs", 0, now, 25*time.Minute)
+		soon.Inputs.Lifetime = model.Known(model.MillisOf(30 * time.Minute))
+		return []predictor.Forecast{forecast("distant", "t", 0, now, 18*24*time.Hour), forecast("old", "t", 0, now, 20*time.Hour), soon}
+	}, func(get func(string) string) {
+		page := get("")
+		if got := verdictsOf(page); !slices.Equal(got, []string{"no alert 25m", "warning 20h", "no alert 18d"}) || topCard(page) != "level-soon 25m left" {
+			t.Errorf("the card is %q, and the rows are %q", topCard(page), got)
+		}
+	})
+}
+
+func TestOnlyAPageOpensTheCardAndOnlyARiskIsRed(t *testing.T) {
+	for left, want := range map[time.Duration][2]bool{time.Hour: {true, true}, 20 * time.Hour: {false, true}, 18 * 24 * time.Hour: {false, false}} {
+		withPairs(t, func(now model.Instant) []predictor.Forecast {
+			f := forecast("billing", "orders", 0, now, left)
+			f.Position, f.Lag = model.Known[model.Offset](60), model.Known[model.Offset](40)
+			return []predictor.Forecast{f}
+		}, func(get func(string) string) {
+			isOpen, isRed := strings.Contains(get(""), "<dt>Runbook"), strings.Contains(get("group?name=billing"), `class="s-next"`)
+			if [2]bool{isOpen, isRed} != want {
+				t.Errorf("with %v left, the card is open: %t, and a segment is red: %t", left, isOpen, isRed)
 			}
 		})
 	}

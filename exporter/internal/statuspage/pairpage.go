@@ -41,7 +41,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	f, topic, ok := s.findPair(q)
 	if !ok {
 		requested := nameText(q.Get("group")) + " on " + nameText(q.Get("topic")) + ", partition " + nameText(q.Get("partition"))
-		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No such pair"), Requested: requested})
+		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No committed offset"), Requested: requested})
 		return
 	}
 	text := s.pairText(f, topic)
@@ -63,7 +63,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 		page.Projection = newProjectionChart(f, log, v.Report.At)
 	}
 	if known && !log.Settings.Nominal {
-		page.Log = newSegmentChart(f, log, v.Report.At)
+		page.Log = newSegmentChart(f, log, v.Report.At, topic)
 	}
 	page.Assumptions = assumptions(f, log, known, v.Report.At)
 	p.render(w, req, v.Login(), http.StatusOK, "pair.html", page)

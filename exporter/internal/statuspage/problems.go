@@ -64,7 +64,7 @@ func unknownRows(v *view.View) (out []unknownRow) {
 func unknownCount(pairs, groups int) string {
 	var parts []string
 	if pairs > 0 {
-		parts = append(parts, human.Count(pairs, "pair"))
+		parts = append(parts, human.Count(pairs, "committed offset"))
 	}
 	if groups > 0 {
 		parts = append(parts, human.Count(groups, "group"))

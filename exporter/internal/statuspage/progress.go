@@ -3,7 +3,10 @@ package statuspage
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -15,6 +18,7 @@ const worstPartitions = 5
 type progress struct {
 	Topic      string
 	Lag        lagText
+	Rates      string
 	Chart      lagChart
 	Log        segmentChart // of the first of Partitions
 	Partitions []assignedPartition
@@ -37,10 +41,10 @@ func (p *Pages) progressOn(s scene, topics []*row) (out []progress) {
 		}
 		partitions := ordering{column: byTime}.sorted(partitionRows(s.View, topic, filter{}))
 		worst := s.Pair(partitions[0].pair)
-		shown := progress{Topic: topicName(topic.Topic), Lag: s.lagText(topic)}
+		shown := progress{Topic: topicName(topic.Topic), Lag: s.lagText(topic), Rates: s.ratesText(topic)}
 		shown.Chart = newLagChart(series, s.lagLimits(topic, worst.Inputs.Lifetime), deadline, s.now, s.poll)
 		if log, known := p.logOf(worst, s.View); known && !log.Settings.Nominal {
-			shown.Log = newSegmentChart(worst, log, s.Report.At)
+			shown.Log = newSegmentChart(worst, log, s.Report.At, topic)
 		}
 		if len(partitions) > worstPartitions {
 			partitions = partitions[:worstPartitions]
@@ -76,4 +80,30 @@ func memberOf(g model.Group, topic string, partition int32) string {
 		return "none"
 	}
 	return "unknown"
+}
+
+// ratesText says how fast a group reads a topic, and when it will have caught up. It leaves out a rate that some partition lacks.
+func (s scene) ratesText(topic *row) string {
+	if !s.Current() {
+		return ""
+	}
+	var read, written total[float64]
+	sum := func(a, b model.Maybe[float64]) model.Maybe[float64] { return model.Known(a.Or(0) + b.Or(0)) }
+	for i := topic.From; i < topic.To; i++ {
+		f := s.Pair(i)
+		partition := s.Snapshot.Partitions[f.Key.PartitionKey]
+		read.add(totalOf(verdict.ReadRate(s.Report, &f)), sum)
+		written.add(totalOf(s.WriteRate(&partition)), sum)
+	}
+	var sentences []string
+	if rate, known := read.Get(); known && !read.partial {
+		sentences = append(sentences, "It reads "+formatRate(rate)+".")
+	}
+	if rate, known := written.Get(); known && !written.partial {
+		sentences = append(sentences, "Producers write "+formatRate(rate)+".")
+	}
+	if topic.lag.CatchUp > 0 {
+		sentences = append(sentences, "Catching up takes "+wording.CatchUp(topic.lag.CatchUp)+".")
+	}
+	return strings.Join(sentences, " ")
 }

@@ -133,7 +133,7 @@ func TestExtensionIsOnEveryPageOfItsTopic(t *testing.T) {
 
 func TestProblemShowsItsCommandOnce(t *testing.T) {
 	const command = "reset the offsets"
-	for _, message := range []string{"Restore them: " + command, "The command is on the group's page."} {
+	for _, message := range []string{"Restore them: " + command, "The command is on its status page."} {
 		problems := []protect.Problem{{Topic: "clicks", Group: "gone", Reason: protect.OffsetsExpired, Message: message, Command: command}}
 		page := pagesAfter(t, protecting(problems, extension("clicks", "gone")), 0)("/group?name=gone")
 		says(t, page, 1, command)

@@ -71,7 +71,12 @@ type row struct {
 	// Of a topic: whether one of its partitions has such a status.
 	anyExpected, anyAbandoned bool
 	mayPage                   bool // of a topic
+	// dueSoon is set if a group or topic has no alert yet, although its deadline is within the page threshold.
+	dueSoon bool
 }
+
+// isAtRisk reports whether a row has an alert, or will soon have one.
+func (r *row) isAtRisk() bool { return r.Severity != "" || r.dueSoon }
 
 // lossIsFinished reports whether a topic row has lost records, and has none at stake.
 func (r *row) lossIsFinished() bool {
@@ -102,6 +107,9 @@ func topicRows(v *view.View) []*row {
 			r.anyAbandoned = r.anyAbandoned || f.Status == predictor.StatusAbandoned
 		}
 		r.lag, r.mayPage = verdict.LagOf(r.Verdict), verdict.MayPage(&verdicts[i])
+		if deadline := r.Deadline.Or(model.Forever); deadline != model.Forever && r.Severity == "" && r.mayPage {
+			r.dueSoon = deadline.Sub(v.Report.At) < model.MillisOf(v.Settings.For(r.Group, r.Topic).Page)
+		}
 		rows[i] = r
 	}
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.Group, b.Group) }) // a predictor may use any order
@@ -112,13 +120,13 @@ func topicRows(v *view.View) []*row {
 func groupRows(topics []*row) (groups []*row) {
 	for i, t := range topics {
 		if i == 0 || t.Group != topics[i-1].Group {
-			groups = append(groups, &row{Verdict: t.Verdict})
+			groups = append(groups, &row{Verdict: t.Verdict, dueSoon: t.dueSoon})
 		}
 		g := groups[len(groups)-1]
 		g.topics = topics[i-len(g.topics) : i+1]
 		g.add(t.amounts)
 		if byUrgency(t, g) < 0 || g.Requirement.Exempt() && !t.Requirement.Exempt() {
-			g.Verdict = t.Verdict
+			g.Verdict, g.dueSoon = t.Verdict, t.dueSoon
 		}
 	}
 	for _, g := range groups {
@@ -131,7 +139,7 @@ func groupRows(topics []*row) (groups []*row) {
 // lossFirst orders the topics of one group by severity, then those with a loss before the others, then by urgency.
 func lossFirst(a, b *row) int {
 	return cmp.Or(
-		cmp.Compare(b.Severity.Rank(), a.Severity.Rank()), cmp.Compare(b.loss.Rank(), a.loss.Rank()),
+		cmp.Compare(b.severityRank(), a.severityRank()), cmp.Compare(b.loss.Rank(), a.loss.Rank()),
 		ordering{column: byTime}.compare(a, b),
 	)
 }

@@ -63,6 +63,7 @@ type topicText struct {
 	line
 	Name, URL string
 	Required  string // on a group's page: whether it must read the topic, and why
+	Rates     string // on a group's page, unless the topic has a section with its progress
 	ShortPage string // on a group's page: see shortPageText
 	Toggle    toggle
 	Text      *explanation    // set for the most urgent topic and for open ones
@@ -184,6 +185,9 @@ func (s scene) line(r *row) line {
 		Risk: wording.Risk(r.Risk), Cause: wording.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
 		Unread: r.unread.text(human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
 	}
+	if r.dueSoon {
+		l.Level = "level-soon"
+	}
 	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdict.NoLoss
 	l.Counts = strings.IndexFunc(l.TimeLeft, unicode.IsDigit) == 0
 	l.MoreOwners = max(0, len(r.owners)-rowOwners)
@@ -205,11 +209,7 @@ func levelOf(v *verdict.Verdict) string {
 func topicName(topic string) string { return cmp.Or(nameText(topic), "all topics") }
 
 func totalsText(groups []*row) string {
-	pairs := 0
-	for _, g := range groups {
-		pairs += g.partitions
-	}
 	topics := topicsOf(groups)
 	delete(topics, "")
-	return human.Count(len(topics), "topic") + ", " + human.Count(pairs, "pair")
+	return human.Count(len(topics), "topic")
 }

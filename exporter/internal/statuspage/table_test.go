@@ -57,9 +57,9 @@ func TestListOrderAndPagination(t *testing.T) {
 
 func TestStatusPageFilters(t *testing.T) {
 	const (
-		all     = " of 250 groups, 1 topic, 500 pairs"
-		one     = "1 group, 1 topic, 2 pairs"
-		stalled = "5 groups, 1 topic, 5 pairs"
+		all     = " of 250 groups, 1 topic"
+		one     = "1 group, 1 topic"
+		stalled = "5 groups, 1 topic"
 		none    = "No groups match."
 	)
 	withPairs(t, grid(250, 2), func(get func(string) string) {
@@ -107,9 +107,9 @@ func TestRowFoldsItsPartitions(t *testing.T) {
 	withPairs(t, mixed, func(get func(string) string) {
 		for query, wanted := range map[string][]string{
 			"?group=a": {
-				`<tr class="level-critical">`, "</span> 2h left<", " 3 pairs<", ">≥ 1,300<", ">≥ 40%<", "Most urgent for this group", `"left">2h<`,
+				`<tr class="level-critical">`, "</span> 2h left<", ">≥ 1,300<", ">≥ 40%<", "Most urgent for this group", `"left">2h<`,
 			},
-			"?group=a&risk=safe": {`<tr class="level-critical">`, " 1 pair<", ">700<", ">40%<", "critical</strong> 1 group<"},
+			"?group=a&risk=safe": {`<tr class="level-critical">`, ">700<", ">40%<", "critical</strong> 1 group<"},
 		} {
 			for _, want := range wanted {
 				if !strings.Contains(get(query), want) {
@@ -182,7 +182,7 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 		if !slices.Equal(groupsOf(top), []string{"Group-0"}) || len(groupsOf(apart)) != 20 {
 			t.Errorf("in use: %v; abandoned: %v", groupsOf(top), groupsOf(apart))
 		}
-		for _, want := range []string{">Group-0</a></dd>", "</strong> 1 group<", "abandoned or not required</strong> 25 groups"} {
+		for _, want := range []string{">Group-0</a> on events", "</strong> 1 group<", "abandoned or not required</strong> 25 groups"} {
 			if !strings.Contains(top, want) {
 				t.Errorf("the page lacks %q", want)
 			}
@@ -224,7 +224,7 @@ func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
 			t.Fatalf("verdicts %q in %s", got, closed)
 		}
 		group := get(toggles(closed)[0])
-		if got := topicsOf(group); len(got) != 20 || got[0] != "t24" || partitionsOf(group) != nil || !strings.Contains(group, "List all on the group") {
+		if got := topicsOf(group); len(got) != 20 || got[0] != "t24" || partitionsOf(group) != nil || !strings.Contains(group, ">List all<") {
 			t.Fatalf("topics %q in %s", got, group)
 		}
 		topic := get(toggles(group)[2])

@@ -17,9 +17,7 @@ type Partition struct {
 // from the leader's offsets, and go stale with them.
 func (v *View) Partition(p model.Partition) (values Partition) {
 	values.LogStart, values.HighWatermark = v.Offsets(&p)
-	if size, ok := v.fresh.size(p.Size, v.Snapshot.Brokers[p.Leader].LastAnswer, v.sizesFailed[p.Leader]); ok {
-		values.Size = model.Known(size.Bytes)
-	}
+	values.Size = v.size(&p)
 	values.Oldest = v.oldestTimestamp(p)
 	if v.Report == nil || !values.LogStart.IsKnown() {
 		return values
@@ -98,4 +96,24 @@ func (v *View) VolumeFresh(vol advice.Volume) bool {
 // LocalBroker returns what was read from --log.dirs, and whether it is fresh.
 func (v *View) LocalBroker() (model.LocalBroker, bool) {
 	return v.Snapshot.Local.FreshSince(v.fresh.since())
+}
+
+func (v *View) size(p *model.Partition) model.Maybe[model.Bytes] {
+	size, isFresh := v.fresh.size(p.Size, v.Snapshot.Brokers[p.Leader].LastAnswer, v.sizesFailed[p.Leader])
+	return model.MaybeOf(size.Bytes, isFresh)
+}
+
+// TopicSize returns the size of all replicas of a topic, if that of every partition is fresh.
+func (v *View) TopicSize(topic string) (none model.Maybe[model.Bytes]) {
+	var sum model.Bytes
+	partitions := v.Snapshot.Topics[topic].Partitions
+	for n := range partitions {
+		p := v.Snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: n}]
+		size, known := v.size(&p).Get()
+		if !known {
+			return none
+		}
+		sum += size * model.Bytes(max(1, len(p.Replicas)))
+	}
+	return model.MaybeOf(sum, partitions > 0)
 }

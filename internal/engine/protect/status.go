@@ -123,7 +123,7 @@ func (t *TopicStatus) NoteWith(problems []Problem) string {
 		message := p.Message
 		// A note is a single line, so it cannot hold a message's numbered steps.
 		if prose, _, hasSteps := strings.Cut(message, "\n1. "); hasSteps {
-			message = prose + " The steps are on the group's page."
+			message = prose + " The steps are on the group's status page."
 		}
 		if !slices.Contains(sentences, message) {
 			sentences = append(sentences, message)

@@ -188,7 +188,7 @@ func skipsAtStake(p *Poll, topic string) []string {
 	if ranges == nil {
 		return nil
 	}
-	return []string{"That leaves out records that may have been skipped, so see the group's page first: " + human.List(ranges, namesShown) + "."}
+	return []string{"That leaves out records that may have been skipped, so see the group's status page first: " + human.List(ranges, namesShown) + "."}
 }
 
 // maxBehind limits record.Behind, the list of groups that are at risk under the old retention. Without a limit,

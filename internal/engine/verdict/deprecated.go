@@ -61,9 +61,9 @@ func (t *Text) Message() string {
 	case len(whole) <= 1000:
 		return whole
 	case len(steps) > 1:
-		return prose + " The steps are on the group's page."
+		return prose + " The steps are on its status page."
 	}
-	return prose + " The command is on the group's page."
+	return prose + " The command is on its status page."
 }
 
 // Steps returns each line of Command with the same line of Notes.

@@ -19,7 +19,7 @@ func TestDeprecatedMethodsKeepTheirResults(t *testing.T) {
 		{two.Steps().OneLine(), "a && b"},
 		{two.Steps().Commands(), two.Command},
 		{two.Steps().Notes(), two.Notes},
-		{long.Message(), "Why. The command is on the group's page."},
+		{long.Message(), "Why. The command is on its status page."},
 	} {
 		if c.got != c.want {
 			t.Errorf("got %q, want %q", c.got, c.want)

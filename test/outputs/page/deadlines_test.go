@@ -26,7 +26,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		polls   int
 		want    []string
 	}{
-		"healthy": {shop(), 12, []string{"No loss expected"}},
+		"healthy": {shop(), 12, []string{"All is well"}},
 		"retention": {shopWith(stopped, "orders", "payments", "refunds", "shipments"), 20, []string{
 			"critical", "until retention deletes unread records", "no members", "--entity-name orders --add-config", "--entity-name shipments --add-config",
 			"more disk) on orders, 3 days (about",
@@ -39,6 +39,9 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s, b := serve(t, c.cluster, c.polls), openTab(t)
 			pages := map[string]string{"list": "/"}
+			if c.want[0] == "warning" { // The list of all groups has only a line for it.
+				pages["list"] = "/?group=billing"
+			}
 			if name != "healthy" {
 				pages["group"] = "/group?name=billing"
 				pages["pair"] = "/pair?group=billing&partition=0&topic=" + c.cluster.groups["billing"][0].topic

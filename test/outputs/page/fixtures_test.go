@@ -126,7 +126,8 @@ func teams() *cluster {
 	c.overrides = `overrides:
 - {group: 'billing|fraud-.*', owner: payments}
 - {group: archive, topic: 'payments|refunds', owner: payments}
-- {group: 'archive|connect-.*|compliance', owner: data-platform}
+- {group: compliance, owner: data-platform, severity: warning} # It would page by its records' age.
+- {group: 'archive|connect-.*', owner: data-platform}
 - {group: 'search-.*', owner: search}
 `
 	return c

@@ -118,22 +118,22 @@ func checkFiltering(t *testing.T, s *testServer) {
 	b := openTab(t)
 	b.open(s.url + "/")
 	b.do(chromedp.KeyEvent("/"), chromedp.KeyEvent("writ fraud"))
-	b.await(`document.querySelector("#count").innerText === "1 group, 10 topics, 100 pairs"`)
+	b.await(`document.querySelector("#count").innerText === "1 group, 10 topics"`)
 	if at := eval[string](b, "location.search"); at != "?q=writ+fraud" {
 		t.Errorf("the address ends in %q", at)
 	}
 	b.do(chromedp.SetValue(chromedp.CSS("#cause"), "stalled"))
 	eval[bool](b, `document.querySelector("#cause").dispatchEvent(new Event("input", {bubbles: true}))`)
-	b.await(`document.querySelector("#count").innerText === "1 group, 1 topic, 10 pairs"`)
+	b.await(`document.querySelector("#count").innerText === "1 group, 1 topic"`)
 	if got := eval[[]string](b, `[...new Set([...document.querySelectorAll(".pairs tbody th a")].map((a) => a.firstChild.data))]`); len(got) != 1 || got[0] != "fraud-writer" {
 		t.Errorf("groups in the rows: %v", got)
 	}
 	b.open(eval[string](b, "location.href")) // the URL alone must restore the filter
-	if got := b.text("#count"); got != "1 group, 1 topic, 10 pairs" {
+	if got := b.text("#count"); got != "1 group, 1 topic" {
 		t.Errorf("after reload: %s", got)
 	}
 	b.follow("#all a")
-	b.await(`document.querySelector("#count").innerText === "100 groups, 10 topics, 10,000 pairs"`)
+	b.await(`document.querySelector("#count").innerText === "100 groups, 10 topics"`)
 	b.follow(".tile.level-critical")
 	b.await(rowCountJS + ` === document.querySelectorAll(".pairs tr.level-critical").length`)
 	b.follow(".chip")
@@ -147,7 +147,7 @@ func checkWithoutScript(t *testing.T, s *testServer) {
 	b.open(s.url + "/")
 	b.do(chromedp.SendKeys(chromedp.CSS("#q"), "ments"))
 	b.follow("#filter button")
-	if got := b.text("#count"); got != "100 groups, 2 topics, 2,000 pairs" {
+	if got := b.text("#count"); got != "100 groups, 2 topics" {
 		t.Errorf("filtered: %s", got)
 	}
 	b.follow("#list-by-topic")
@@ -216,7 +216,7 @@ func checkPageSize(t *testing.T, s *testServer) {
 	}
 	started := time.Now()
 	b.do(chromedp.KeyEvent("/"), chromedp.KeyEvent("price"))
-	b.await(`document.querySelector("#count").innerText === "100 groups, 1 topic, 1,000 pairs"`)
+	b.await(`document.querySelector("#count").innerText === "100 groups, 1 topic"`)
 	t.Logf("%d bytes, loaded in %.0f ms; filtered within %v of the first key", bytes,
 		eval[float64](b, `performance.getEntriesByType("navigation")[0].duration`), time.Since(started).Round(time.Millisecond))
 	b.checkClean(s.url)

@@ -74,7 +74,7 @@ func checkOwnerFilter(b *tab, s *testServer) {
 
 	b.do(chromedp.SetValue(chromedp.CSS("#owner"), "search"))
 	eval[bool](b, `document.querySelector("#owner").dispatchEvent(new Event("input", {bubbles: true}))`)
-	b.await(`location.search === "?owner=search" && document.querySelector("#count").innerText === "1 group, 1 topic, 3 pairs"`)
+	b.await(`location.search === "?owner=search" && document.querySelector("#count").innerText === "1 group, 1 topic"`)
 	b.wantTexts(groups, "search-index")
 	if top := b.text("#next"); !strings.Contains(top, "search-index") || strings.Contains(top, "billing") {
 		b.t.Errorf("the top of the page is not about the team's own group:\n%s", top)
@@ -158,7 +158,7 @@ func checkWords(b *tab, s *testServer) {
 	b.wantTexts(cellOf("compliance", "used"), "over the limit not deleted yet")
 	b.wantTexts(cellOf("billing", "used"), "over the limit")
 	b.open(s.url + "/group?name=fraud-report")
-	b.wantTexts("#topics tbody th small", "The group seems to use this topic.")
+	b.wantTexts("#topics tbody th small", "The group seems to use this topic. It reads 93 offsets/s. Producers write 93 offsets/s.")
 }
 
 // linesJS is a function that returns the number of lines that the text of an element takes.

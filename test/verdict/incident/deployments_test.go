@@ -280,7 +280,7 @@ func (v *victim) obey() {
 	}
 	v.stop()
 	v.paste(v.page.commands()...)
-	if !strings.Contains(v.page.Text, "The steps are on the group's page at each sidecar") {
+	if !strings.Contains(v.page.Text, "The steps are on its status page at each sidecar") {
 		return
 	}
 	for _, p := range v.deployment.pods {

@@ -38,7 +38,7 @@ func expiredReaderCounts(in *incident, p programs) {
 	if exit, text := m.ask(p, cut...); exit != answers.ExitUnsure || !strings.Contains(text, named) {
 		in.t.Errorf("whatif exits with %d:\n%s", exit, text)
 	}
-	if _, text := m.ask(p, "plan", "--outage=1m", "--topic="+l.name); !strings.Contains(text, named) || !strings.Contains(text, "no saving") {
+	if _, text := m.ask(p, "plan", "--outage=1m", "--topic="+l.name); !strings.Contains(text, named) || !strings.Contains(text, "do not shorten") {
 		in.t.Errorf("plan says:\n%s", text)
 	}
 }

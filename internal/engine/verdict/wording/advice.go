@@ -59,7 +59,7 @@ func adviceOnOffsets(d *verdict.Decision) ([]sentence, Steps) {
 	case verdict.DeleteOffsets:
 		// The command that deletes them is left out, because Kafka has no dry run for it.
 		note := NoteOn(*plan.Standing)
-		advice := note.Condition + ", delete its offsets with the command on the group's page. List them first:"
+		advice := note.Condition + ", delete its offsets with the command on its status page. List them first:"
 		return []sentence{{essential, advice}}, Steps{{Command: note.Preview}}
 	default:
 		return []sentence{{essential, cure}, {essential, lateStartAdvice(d)}, checkpoint, retirement}, steps
@@ -116,7 +116,7 @@ func lateStartAdvice(d *verdict.Decision) string {
 	if !d.HasDeadline || !isDown && !mustRunToKeepOffsets(d) {
 		return ""
 	}
-	return "After the deadline, see the group's page first."
+	return "After the deadline, see its status page first."
 }
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.

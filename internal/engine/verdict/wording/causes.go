@@ -28,7 +28,7 @@ const (
 	startConsumers  = "Start its consumers."
 	checkConsumers  = "Check that its consumers run and keep up."
 	checkPartitions = "Check that its consumers know all partitions of the topic."
-	backfill        = "The group's page lists the offsets to backfill."
+	backfill        = "Its status page lists the offsets to backfill."
 	leftText        = "The group goes on without this topic: its consumer has died or was removed."
 	remainderText   = "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."
 	abandonedText   = "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, " +
@@ -132,7 +132,7 @@ func slowRemedy(d *verdict.Decision) string {
 	case catchesUp && d.Threat.NoLossExpected:
 		return "It needs nothing if that lasts."
 	case catchesUp && d.Risk == verdict.Late:
-		return "It may still lose records, so see the group's page."
+		return "It may still lose records, so see its status page."
 	case catchesUp:
 		return ""
 	case d.Evidence.AnotherConsumerHelps:

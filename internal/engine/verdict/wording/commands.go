@@ -38,7 +38,7 @@ func ResetSteps(r verdict.Reset) Steps {
 		if len(steps) > 0 {
 			note = likewiseNote
 		}
-		steps = append(steps, Step{shiftCommand(r), note + " If it fails, see the group's page."})
+		steps = append(steps, Step{shiftCommand(r), note + " If it fails, see its status page."})
 	}
 	if r.IsPart && len(steps) > 0 {
 		steps[len(steps)-1].Note += " " + partialResetNote

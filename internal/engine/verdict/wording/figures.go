@@ -51,7 +51,7 @@ func ratesClause(r verdict.Rates) string {
 	read, written := roundRate(r.Read, 2), roundRate(r.Written, 2)
 	if r.CatchUp > 0 { // A low produce rate varies a lot, and would change the message in every poll.
 		return fmt.Sprintf("reads %s %s each second, and is catching up, which takes %s.",
-			read, singularIfOne(read, "record", "records"), catchUpWords(r.CatchUp))
+			read, singularIfOne(read, "record", "records"), CatchUp(r.CatchUp))
 	}
 	// The two rates look equal when rounded, so one more digit may show their difference.
 	if read == written {
@@ -64,8 +64,8 @@ func ratesClause(r verdict.Rates) string {
 		read, singularIfOne(read, "record", "records"), written, singularIfOne(written, "is", "are"))
 }
 
-// catchUpWords returns the time to catch up, such as "about 2 hours".
-func catchUpWords(catchUp model.Millis) string {
+// CatchUp returns the time to catch up, such as "about 2 hours".
+func CatchUp(catchUp model.Millis) string {
 	if catchUp < 6*minute { // A shorter time would change the message in almost every poll.
 		return "a few minutes"
 	}

@@ -57,9 +57,9 @@ func (t Text) Message() string {
 // referral stands in for commands that do not fit into a message.
 func (s Steps) referral() string {
 	if len(s) > 1 {
-		return "The steps are on the group's page."
+		return "The steps are on its status page."
 	}
-	return "The command is on the group's page."
+	return "The command is on its status page."
 }
 
 // headline returns the first sentence of a message, from which the Prometheus rules make the title of a notification. They put

@@ -11,9 +11,9 @@ import (
 
 const (
 	// partialResetNote goes with a reset that leaves out the partitions of other sidecars.
-	partialResetNote = "This covers only the partitions of one sidecar. Before the group starts, also run the steps on its page at each other sidecar."
+	partialResetNote = "This covers only the partitions of one sidecar. Before the group starts, also run the steps on its status page at each other sidecar."
 	// sidecarsReferral stands in for such a reset in a message.
-	sidecarsReferral = "The steps are on the group's page at each sidecar. Run those of all sidecars before the group starts. " +
+	sidecarsReferral = "The steps are on its status page at each sidecar. Run those of all sidecars before the group starts. " +
 		"If a leader has moved since, some may be missing, so reset the topic with --to-earliest instead."
 )
 
@@ -55,7 +55,7 @@ func wholeShiftSteps(r verdict.Reset) Steps {
 		whole.Shifted = append(whole.Shifted, verdict.TopicPartitions{Topic: shifted.Topic, AreAll: true})
 	}
 	return Steps{
-		{shiftCommand(whole), executeNote + " If it fails, see the group's page at each sidecar."},
+		{shiftCommand(whole), executeNote + " If it fails, see its status page at each sidecar."},
 		{consumerGroupsCommand(r.Group) + " --all-topics" + shiftOptions, likewiseNote},
 	}
 }

@@ -70,7 +70,7 @@ func TestAdviceSaysWhenItIsNoLongerRight(t *testing.T) {
 	d := lossAfterLowering()
 	d.Alert, d.Risk, d.Threat.Lost = verdict.LossPredicted, verdict.Retention, nil
 	d.Plan.Offsets, d.Plan.Reset = verdict.KeepOffsets, verdict.Reset{}
-	wantInMessage(t, d, "Start its consumers. After the deadline, see the group's page first.", "unless the value is already higher:")
+	wantInMessage(t, d, "Start its consumers. After the deadline, see its status page first.", "unless the value is already higher:")
 }
 
 func TestShortenedWarningAboutAnExpiryKeepsItsAnswers(t *testing.T) {

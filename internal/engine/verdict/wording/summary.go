@@ -17,6 +17,8 @@ func Risk(r verdict.Risk) string {
 	switch r {
 	case verdict.RetentionUsed:
 		return "large lag"
+	case verdict.Late:
+		return "long wait"
 	case verdict.Failover:
 		return "leader change"
 	default:
@@ -55,7 +57,7 @@ func TimeLeft(v *verdict.Verdict, loss verdict.Loss, now model.Instant) string {
 	case v.Risk == verdict.RetentionUsed:
 		return "far behind"
 	case v.Risk == verdict.Late:
-		return "late"
+		return "over max_lag"
 	}
 	return "no deadline"
 }
