@@ -148,9 +148,42 @@ func TestTimestampsAreNeverAveraged(t *testing.T) {
 }
 
 func averagesTimestamps(expr string) bool {
-	mixing := regexp.MustCompile(`\b(avg|sum|stddev|stdvar|quantile)(_over_time)?\b`)
+	mixing := regexp.MustCompile(`\b(avg|sum|stddev|stdvar|quantile)(_over_time)?( (by|without) \([^)]*\))? ?\(`)
 	timestamp := regexp.MustCompile(`_timestamp_seconds|_time_to_loss_seconds|_topic_retention_`)
-	return mixing.MatchString(expr) && timestamp.MatchString(expr)
+	return slices.ContainsFunc(mixing.FindAllStringIndex(expr, -1), func(at []int) bool {
+		return timestamp.MatchString(untilClosed(expr[at[1]:]))
+	})
+}
+
+// untilClosed returns the text before the parenthesis that closes one which is already open.
+func untilClosed(text string) string {
+	depth := 1
+	for i, c := range text {
+		if depth += map[rune]int{'(': 1, ')': -1}[c]; depth == 0 {
+			return text[:i]
+		}
+	}
+	return text
+}
+
+// Google's and Azure's managed Prometheus refuse such a matcher.
+func TestNoRegularExpressionOnAMetricName(t *testing.T) {
+	files := []string{"../alerts/compact.tmpl", "../alerts/compact.rules.yml"}
+	for _, d := range all(t) {
+		files = append(files, d.File)
+	}
+	for _, file := range files {
+		if found := regexp.MustCompile(`__name__\s*[=!]~.{0,60}`).FindString(textOf(t, file)); found != "" {
+			t.Errorf("%s has %s", file, found)
+		}
+	}
+}
+
+func TestTextWrapsInGrafana11And12(t *testing.T) {
+	text := textOf(t, "group-and-partition.json")
+	if older, newer := strings.Count(text, `"wrapText": true`), strings.Count(text, `"custom.wrapText"`); older == 0 || older != newer {
+		t.Errorf("%d columns wrap in Grafana 11, and %d in Grafana 12", older, newer)
+	}
 }
 
 // TestMatchersUseEveryVariable also checks that every selector filters by job and cluster.
@@ -168,7 +201,7 @@ func TestMatchersUseEveryVariable(t *testing.T) {
 			}
 		}
 		for _, v := range d.Templating.List {
-			if v.Name != "datasource" && v.Name != "exporter_url" && !strings.Contains(exprs.String(), `"$`+v.Name+`"`) {
+			if v.Name != "datasource" && v.Name != "exporter_url" && !regexp.MustCompile(`\$\{?`+v.Name+`[":]`).MatchString(exprs.String()) {
 				t.Errorf("%s offers the variable %s and does not use it", d.File, v.Name)
 			}
 		}

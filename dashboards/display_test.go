@@ -68,7 +68,7 @@ func fieldName(t *testing.T, p dashboards.Panel, q dashboards.Query, label strin
 		return regexp.MustCompile(`\{\{\w+\}\}`).ReplaceAllLiteralString(q.Legend, label)
 	}
 	var organize struct{ RenameByName map[string]string }
-	if err := json.Unmarshal(p.Transformations[1].Options, &organize); err != nil {
+	if err := json.Unmarshal(p.Transformations[len(p.Transformations)-1].Options, &organize); err != nil {
 		t.Fatal(err)
 	}
 	return cmp.Or(organize.RenameByName["Value #"+q.RefID], organize.RenameByName["Value"])

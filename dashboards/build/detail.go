@@ -27,9 +27,8 @@ func groupAndPartition() (classic, error) {
 			byTopicChart(panelInfo{"Behind by", aboutBehind, units.Seconds, 8, 8}, groupTopics.worst("group_lag_seconds")),
 			byTopicChart(panelInfo{"Unread offsets", aboutUnread, units.Short, 8, 8}, groupTopics.total("group_lag_records")),
 			readAndWritten(),
-			withHalfLine(byTopicChart(panelInfo{"Retention used", aboutUsed, units.PercentUnit, 12, 7}, groupTopics.worst("group_retention_used_ratio"))),
-			byTopicChart(panelInfo{"Time left", "Time until the group loses records or offsets, while a loss is forecast.", units.Seconds, 12, 7},
-				finite(groupTopics.timeLeft())).NoValue(noneReported),
+			withHalfLine(byTopicChart(panelInfo{"Retention used", aboutUsed, units.PercentUnit, 8, 8}, groupTopics.worst("group_retention_used_ratio"))),
+			timeLeftAndToCatchUp(), members(),
 		)}},
 		collapsed: []section{{"Partitions" + needsFull, panels(partitions())}},
 	}.build()
@@ -38,10 +37,10 @@ func groupAndPartition() (classic, error) {
 func topicsOfGroup() panel {
 	lost := value("Lost", units.LocaleFormat, groupTopics.total("group_lost_records_total"), colorText(), property("thresholds", steps(from(1, bad)).T))
 	return tablePanel(panelInfo{"Topics", "The group on each topic, as on the status page. Lost counts the offsets that were deleted unread since the exporter's state began.", units.NoUnit, 24, 5},
-		descending("Severity", "Behind by"), slices.Concat(
+		nil, neverEmpty(groupTopics.rows(), slices.Concat(
 			[]column{groupTopics.severityColumn(), label("Group", "consumergroup"), label("Topic", "topic")},
 			groupTopics.standingColumns(),
-			[]column{lost.sized(92), clusterColumn()})...)
+			[]column{lost.sized(92), clusterColumn()})...)...)
 }
 
 func messages() panel {
@@ -49,7 +48,7 @@ func messages() panel {
 	mostUrgent := fmt.Sprintf("%s or on (%s) %s or on (%[2]s) %[4]s", alerts(`severity="critical"`), byTopic, alerts(`severity="warning"`), alerts(`alert!=""`))
 	return tablePanel(panelInfo{"What to do", "The message of the most urgent alert on each topic. The status page has all alerts, and commands to copy.", units.NoUnit, 24, 8},
 		ascending("Topic"),
-		label("Topic", "topic").sized(260), label("Message", "message", wrapped()), clusterColumn(),
+		label("Topic", "topic").sized(260), label("Message", "message", wrapped()...), clusterColumn(),
 		labelSource(fmt.Sprintf("bottomk by (%s) (1, %s)", byTopic, minBy(byTopic+", message", mostUrgent))),
 	).NoValue(noneReported)
 }
@@ -58,6 +57,20 @@ const topicLegend = "{{topic}} {{kafka_cluster}}"
 
 func byTopicChart(a panelInfo, expr string) *timeseries.PanelBuilder {
 	return chart(a, query{expr, topicLegend}).Min(0).LineWidth(2)
+}
+
+func timeLeftAndToCatchUp() panel {
+	return chart(panelInfo{"Time left", "Time until the group loses records or offsets, while a loss is forecast, and until it has caught up, while it gains on its backlog.", units.Seconds, 8, 8},
+		query{finite(groupTopics.timeLeft()), topicLegend},
+		query{groupTopics.worst("group_catch_up_seconds"), "to catch up: " + topicLegend},
+	).Min(0).LineWidth(2).NoValue(noneReported)
+}
+
+func members() panel {
+	const byMember = byCluster + ", member_host, client_id"
+	unread := sumBy(byMember, maxBy(byMember+", topic", groupTopics.of("group_member_lag_records")))
+	return chart(panelInfo{"Unread offsets by member", "The line of a member that is stuck keeps rising. With --metrics.detail=summary, only topics with an alert count.", units.Short, 8, 8},
+		query{unread, "{{client_id}} on {{member_host}} {{kafka_cluster}}"}).Min(0).LineWidth(2).NoValue(noneReported)
 }
 
 func readAndWritten() panel {
@@ -74,14 +87,14 @@ func partitions() panel {
 	const byPartition = byTopic + ", partition"
 	pair := groupTopics.where(`partition=~"$partition"`).of
 	return tablePanel(panelInfo{"Partitions", "The forecast by retention for each partition. Safe until is the earliest loss if the group stopped now.", units.NoUnit, 24, 9},
-		ascending("Time left"),
-		label("Topic", "topic").sized(260), label("Partition", "partition").sized(90),
-		timeLeft("Time left", timeUntil(minBy(byPartition, pair("group_loss_timestamp_seconds"))), noDeadline),
-		timeColumn("Safe until", minBy(byPartition, pair("group_stopped_loss_floor_timestamp_seconds")), "forever"),
-		value("Committed offset", units.LocaleFormat, maxBy(byPartition, pair("group_committed_offset"))),
-		value("Unread", units.LocaleFormat, maxBy(byPartition, pair("group_lag_records"))),
-		usedColumn(maxBy(byPartition, pair("group_retention_used_ratio"))),
-		value("Lost", units.LocaleFormat, maxBy(byPartition, pair("group_lost_records_total"))),
-		clusterColumn(),
-	)
+		ascending("Time left"), neverEmpty(maxBy(byPartition, pair("group_lost_records_total")),
+			label("Topic", "topic").sized(260), label("Partition", "partition").sized(90),
+			timeLeft("Time left", timeUntil(minBy(byPartition, pair("group_loss_timestamp_seconds"))), noDeadline),
+			timeColumn("Safe until", minBy(byPartition, pair("group_stopped_loss_floor_timestamp_seconds")), "forever"),
+			value("Committed offset", units.LocaleFormat, maxBy(byPartition, pair("group_committed_offset"))),
+			value("Unread", units.LocaleFormat, maxBy(byPartition, pair("group_lag_records"))),
+			usedColumn(maxBy(byPartition, pair("group_retention_used_ratio"))),
+			value("Lost", units.LocaleFormat, maxBy(byPartition, pair("group_lost_records_total"))),
+			clusterColumn(),
+		)...)
 }

@@ -99,7 +99,7 @@ func pollFailures() panel {
 }
 
 func unknownReasons() panel {
-	return chart(panelInfo{"Pairs without a forecast, by reason", "Group-partition pairs with an unknown loss time. A group with unknown partitions counts once. /api/v1/forecasts lists them.", units.NoUnit, 12, 8},
+	return chart(panelInfo{"Missing forecasts, by reason", "Partitions on which a group has an unknown loss time. A group with unknown partitions counts once. /api/v1/forecasts lists them.", units.NoUnit, 12, 8},
 		query{sumBy("reason", maxBy(byCluster+", reason", instances.of("forecasts_unknown"))), "{{reason}}"}).
 		Min(0).FillOpacity(40).Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal))
 }
@@ -122,7 +122,7 @@ func cpu() panel {
 }
 
 func memory() panel {
-	return chart(panelInfo{"Memory", "Resident memory of the exporter. It depends on the number of group-partition pairs and should level off.", units.BytesIEC, 12, 8},
+	return chart(panelInfo{"Memory", "Resident memory of the exporter. It depends on the number of committed offsets and should level off.", units.BytesIEC, 12, 8},
 		query{ofExporters(standard("process_resident_memory_bytes"), "$__rate_interval"), instanceLegend}).Min(0)
 }
 
@@ -143,7 +143,7 @@ func audit() []panel {
 			query{"round(" + counted("audit_deadlines_total", byCluster) + ")", "scored {{kafka_cluster}}"}).NoValue(unscored),
 		statPanel(panelInfo{"Interval coverage", "Share of scored forecasts whose deletion fell within the 90% prediction interval.", units.PercentUnit, 4, 4},
 			query{counted("audit_band_hits_total", byCluster) + " / (" + counted("audit_deadlines_total", byCluster) + " > 0)", "inside {{kafka_cluster}}"}).NoValue(unscored),
-		statPanel(panelInfo{"Floor violations", "Deletions before the floor (lower bound) in the last day, by cause. Every cause except unexplained is a documented exception.", units.Short, 11, 4},
+		statPanel(panelInfo{"Early deletions", "Deletions before the earliest time that was forecast, in the last day, by cause. Every cause except unexplained is a documented exception.", units.Short, 11, 4},
 			query{"round(" + counted("audit_floor_violations_total", "cause") + ")", "{{cause}}"}).NoValue(unscored),
 		statPanel(panelInfo{"Error", "Median and 90th percentile of the absolute error of scored forecasts.", units.Seconds, 5, 4},
 			query{quantile("0.5"), "median {{kafka_cluster}}"}, query{quantile("0.9"), "p90 {{kafka_cluster}}"}).NoValue(unscored),

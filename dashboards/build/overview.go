@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -23,19 +24,30 @@ func overview() (classic, error) {
 		sections: []section{
 			{"", panels(
 				groupsWith("Critical", 3, bad), groupsWith("Warning", 2, warning), nextLoss(), withoutForecast(), groupTable(),
-				worstGroups("Behind by", aboutBehind, units.Seconds, "group_lag_seconds", pairs.worst),
-				worstGroups("Unread offsets", aboutUnread, units.Short, "group_lag_records", pairs.total),
-				withHalfLine(worstGroups("Retention used", aboutUsed, units.PercentUnit, "group_retention_used_ratio", pairs.worst)),
-				lostOverTime())},
-			{"Topics and volumes", panels(topicTable(), findings(), volumes())},
+				logarithmic(worstGroups("Behind by", aboutBehind, units.Seconds, "group_lag_seconds", pairs.worst)),
+				logarithmic(worstGroups("Unread offsets", aboutUnread, units.Short, "group_lag_records", pairs.total)),
+				withHalfLine(worstGroups("Retention used", aboutUsed, units.PercentUnit, "group_retention_used_ratio", pairs.worst)))},
+			{"Topics and volumes", panels(topicTable(), volumes())},
 		},
-		collapsed: []section{{"Raised retention (needs the command protect)", panels(extensions())}},
+		collapsed: []section{
+			{"Losses and findings", panels(lostOverTime(), findings())},
+			{"Raised retention (needs the command protect)", panels(extensions())},
+		},
 	}.build()
 }
 
-// owned keeps the groups and topics of the selected owners. Only group_info has an owner, so the other two metrics match only All.
+// ofOwners selects the groups and topics of the selected owners. Those without an owner match only All.
+func ofOwners(modified func(selector string) string) string {
+	var selectors []string
+	for _, metric := range []string{"group_info", "verdict_severity", "group_lost_records_total"} {
+		selectors = append(selectors, modified(ownPairs.of(metric)))
+	}
+	return "(" + strings.Join(selectors, " or ") + ")"
+}
+
+// owned keeps the groups and topics of the selected owners.
 func owned(expr string) string {
-	return fmt.Sprintf(`(%s) and on (%s) {__name__=~"kafka_retention_(group_info|verdict_info|group_lost_records_total)",owner=~"$owner"}`, expr, byGroupAndTopic)
+	return fmt.Sprintf("(%s) and on (%s) %s", expr, byGroupAndTopic, ofOwners(func(selector string) string { return selector }))
 }
 
 const aboutUnknown = " Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast."
@@ -48,10 +60,11 @@ func groupsWith(title string, rank int, color string) panel {
 }
 
 func nextLoss() panel {
-	next := timeUntil("min(" + lossAlerts() + " < Inf)")
-	return statPanel(panelInfo{"Next loss with an alert", "Time until the earliest deadline of an alert about a group that must read." + aboutUnknown, units.Seconds, 6, 3},
+	inUse := fmt.Sprintf("%s unless on (%s) %s", owned(pairs.deadline()), byGroupAndTopic, notInUse(""))
+	next := timeUntil("min(" + finite(lossAlerts()+" or "+inUse) + ")")
+	return statPanel(panelInfo{"Least time left", "Time until the earliest deadline of a group that must read." + aboutUnknown, units.Seconds, 6, 3},
 		query{next + " or " + unlessAny("Inf + max("+clusters.of("up")+")", unknowns()), "next loss"}).
-		Mappings(append(infAs("none"), valuesAs(map[string]string{"0": "at any time"})))
+		Mappings(append(infAs(noDeadline), valuesAs(map[string]string{"0": "at any time"})))
 }
 
 func withoutForecast() panel {
@@ -67,7 +80,7 @@ func groupTable() panel {
 	detail := link("The group's dashboard", dashboardURL(detailUID)+"&var-group=${__data.fields.Group:percentencode}")
 	status := link("Its partitions on the status page", statusPage+"?group=${__data.fields.Group:percentencode}&topic=${__data.fields.Topic:percentencode}")
 	columns := slices.Concat(
-		[]column{pairs.severityColumn(), label("Group", "consumergroup", detail), label("Topic", "topic", status), label("Owner", "owner", wrapped()).sized(92)},
+		[]column{pairs.severityColumn(), label("Group", "consumergroup", detail), label("Topic", "topic", status), label("Owner", "owner", wrapped()...).sized(92)},
 		pairs.standingColumns(),
 		[]column{clusterColumn()})
 	for i, c := range columns {
@@ -76,20 +89,20 @@ func groupTable() panel {
 		}
 	}
 	columns = append(columns, labelSource(labelsOf("owner", ownPairs.of("group_info"))))
-	return tablePanel(panelInfo{"Groups", "Each group on each topic, as on the status page. Click a group for its dashboard, or a topic for the partitions.", units.NoUnit, 24, 10},
-		descending("Severity", "Behind by"), columns...)
+	return tablePanel(panelInfo{"Groups", "Each group on each topic, the most urgent first. Click a group for its dashboard, or a topic for the partitions.", units.NoUnit, 24, 10},
+		nil, neverEmpty(owned(pairs.rows()), columns...)...)
 }
 
-// maxSeries limits the groups in one chart, so that its legend fits.
-const maxSeries = 4
-
-// worstGroups draws a metric for the groups in use whose peak in the range is highest.
+// worstGroups draws the same groups in every chart. Grafana colors a series by its position, so a group that lacks the metric gets NaN.
 func worstGroups(title, text, unit, metric string, merged func(metric string) string) *timeseries.PanelBuilder {
-	peak := maxBy(byGroupAndTopic, "max_over_time("+pairs.of(metric)+"[$__range] @ end())")
-	notInUse := clusters.where(`cause=~"abandoned|left"`).of("verdict_info") + " or " + notRequired()
-	expr := fmt.Sprintf("%s and topk(%d, %s unless on (%s) (%s))", merged(metric), maxSeries, owned(peak), byGroupAndTopic, notInUse)
-	return chart(panelInfo{title, fmt.Sprintf("%s It has the %d groups in use with the highest peaks.", text, maxSeries), unit, 8, 9},
-		query{expr, pairLegend}).Min(0).LineWidth(2)
+	text = fmt.Sprintf("%s It has %d groups: those with the most urgent alerts, and then those with the largest lags.", text, maxSeries)
+	expr := fmt.Sprintf("%s and %s or NaN * %[2]s unless on (%s) %s", merged(metric), charted(), byGroupAndTopic, inRange(pairs.of(metric)))
+	return chart(panelInfo{title, text, unit, 8, 9}, query{expr, pairLegend}).Min(0).LineWidth(2)
+}
+
+// logarithmic lets minutes be read beside days.
+func logarithmic(p *timeseries.PanelBuilder) panel {
+	return p.ScaleDistribution(common.NewScaleDistributionConfigBuilder().Type(common.ScaleDistributionLog).Log(10)).Min(1).AxisSoftMax(100)
 }
 
 const pairLegend = "{{consumergroup}} / {{topic}} {{kafka_cluster}}"
@@ -103,12 +116,13 @@ func lostOverTime() panel {
 }
 
 func topicTable() panel {
-	return tablePanel(panelInfo{"Topics", "Retention is how long the topic keeps a record: retention.ms, or the time that producers take to write retention.bytes to a partition if that is shorter. It is that of the busiest partition. With --metrics.detail=summary it is the longest among the partitions with a loss ahead, or among all if there are none.", units.NoUnit, 24, 9},
-		ascending("Retention"),
-		label("Cluster", "kafka_cluster"), label("Topic", "topic").sized(400),
-		value("Retention", units.Seconds, effectiveRetention(), mapped("unlimited")),
-		value("Written/s", units.Short, topics.written(), property("decimals", 2)),
-	)
+	return tablePanel(panelInfo{"Topics", "Retention is how long the topic keeps a record: retention.ms, or the time that producers take to write retention.bytes to a partition if that is shorter. It is that of the busiest partition. With --metrics.detail=summary it is the longest among the partitions with a loss ahead, or among all if there are none. Size has all replicas.", units.NoUnit, 24, 9},
+		ascending("Retention"), neverEmpty(maxBy(byTopic, topics.of("topic_retention_seconds")),
+			label("Cluster", "kafka_cluster"), label("Topic", "topic").sized(400),
+			value("Retention", units.Seconds, effectiveRetention(), mapped("unlimited")),
+			value("Written/s", units.Short, topics.written(), property("decimals", 2)),
+			value("Size", units.BytesIEC, maxBy(byTopic, topics.of("topic_size_bytes"))),
+		)...)
 }
 
 func findings() panel {
@@ -122,23 +136,24 @@ func findings() panel {
 
 func volumes() panel {
 	const byDir = byCluster + ", broker, dir"
+	free := minBy(byDir, clusters.of("volume_free_bytes"))
 	return tablePanel(panelInfo{"Volumes", "Free space for each log directory, and the time until it fills up, allowing for retention.", units.NoUnit, 24, 6},
-		ascending("Full in"),
-		label("Cluster", "kafka_cluster"), label("Broker", "broker"), label("Directory", "dir").sized(500),
-		value("Free", units.BytesIEC, minBy(byDir, clusters.of("volume_free_bytes"))),
-		timeLeft("Full in", timeUntil(minBy(byDir, clusters.of("volume_full_timestamp_seconds"))), "never"),
-	)
+		ascending("Full in"), neverEmpty(free,
+			label("Cluster", "kafka_cluster"), label("Broker", "broker"), label("Directory", "dir").sized(500),
+			value("Free", units.BytesIEC, free),
+			timeLeft("Full in", timeUntil(minBy(byDir, clusters.of("volume_full_timestamp_seconds"))), "never"),
+		)...)
 }
 
 func extensions() panel {
 	end := minBy(byTopic, topics.of("protect_extension_end_timestamp_seconds"))
 	notRaised := property("noValue", "not raised")
 	return tablePanel(panelInfo{"Extensions", "Topics whose retention the command protect has raised; empty without it. Extra estimates what all replicas hold beyond the original limits, which return at its end at the latest. Click a topic for its groups and problems on the status page.", units.NoUnit, 24, 6},
-		ascending("Ends in"),
-		label("Cluster", "kafka_cluster"), label("Topic", "topic", link("The topic on the status page", statusPage+"?topic=${__data.fields.Topic:percentencode}")).sized(300),
-		value("Extra", units.BytesIEC, maxBy(byTopic, topics.of("protect_extension_extra_bytes")), property("noValue", "unknown")),
-		value("Ends in", units.Seconds, timeUntil(end)),
-		value("Original time", units.Seconds, minBy(byTopic, topics.of("protect_original_retention_seconds")), mapped("off"), notRaised),
-		value("Original bytes", units.BytesIEC, minBy(byTopic, topics.of("protect_original_retention_bytes")), mapped("off"), notRaised),
-	).NoValue(noneReported)
+		ascending("Ends in"), neverEmpty(end,
+			label("Cluster", "kafka_cluster"), label("Topic", "topic", link("The topic on the status page", statusPage+"?topic=${__data.fields.Topic:percentencode}")).sized(300),
+			value("Extra", units.BytesIEC, maxBy(byTopic, topics.of("protect_extension_extra_bytes")), property("noValue", "unknown")),
+			value("Ends in", units.Seconds, timeUntil(end)),
+			value("Original time", units.Seconds, minBy(byTopic, topics.of("protect_original_retention_seconds")), mapped("off"), notRaised),
+			value("Original bytes", units.BytesIEC, minBy(byTopic, topics.of("protect_original_retention_bytes")), mapped("off"), notRaised),
+		)...).NoValue(noneReported)
 }

@@ -35,7 +35,7 @@ type page struct {
 	overviewQuery    string // filters the overview
 	variables        []cog.Builder[dashboard.VariableModel]
 	sections         []section // open at first; each of their queries has data with --metrics.detail=summary
-	collapsed        []section // follow the others; their titles say what they need
+	collapsed        []section // follow the others, and are often empty
 }
 
 // section is a row with the panels below it. The first may have no title.

@@ -8,15 +8,14 @@ import (
 // scope is a list of label matchers.
 type scope string
 
-// Single-value variables are matched with =, because Grafana escapes regex characters only in
-// multi-value ones.
+// A variable with one value names its format, because Grafana's default for it puts a backslash before an apostrophe.
 const (
 	clusters scope = `job=~"$job",kafka_cluster=~"$kafka_cluster"`
 	topics         = clusters + `,topic=~"$topic"`
 	pairs          = topics + `,consumergroup=~"$group"`
 	ownPairs       = pairs + `,owner=~"$owner"` // This is for the metrics that have that label.
 
-	oneGroup    = clusters + `,consumergroup="$group"`
+	oneGroup    = clusters + ",consumergroup=~`${group:regex}`"
 	groupTopics = oneGroup + `,topic=~"$topic"`
 )
 

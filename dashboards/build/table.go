@@ -16,6 +16,7 @@ type column struct {
 	name, label string
 	expr        string // empty for a label column
 	hidden      bool   // only the expression's labels are used
+	sorts       bool   // the rows are sorted by this value, the highest first
 	show        []dashboard.DynamicConfigValue
 }
 
@@ -32,32 +33,61 @@ func ascending(name string) order {
 	return order{common.NewTableSortByFieldStateBuilder().DisplayName(name).Desc(false)}
 }
 
-func descending(names ...string) (by order) {
-	for _, name := range names {
-		by = append(by, common.NewTableSortByFieldStateBuilder().DisplayName(name).Desc(true))
+// sortKey is a hidden column that sorts the rows, the highest value first.
+func sortKey(expr string) column { return column{name: "1", expr: expr, hidden: true, sorts: true} }
+
+// neverEmpty makes each query that finds nothing return NaN for the series of rows. An empty answer has no labels, so
+// Grafana would merge the answers by comparing every row with every other.
+func neverEmpty(rows string, columns ...column) []column {
+	for i := range columns {
+		if c := &columns[i]; c.expr != "" && c.expr != rows {
+			c.expr = fmt.Sprintf("(%s) or on () NaN * (%s)", c.expr, rows)
+		}
 	}
-	return by
+	return columns
 }
 
 // tablePanel joins instant queries by their labels.
 func tablePanel(a panelInfo, sortBy order, columns ...column) *table.PanelBuilder {
-	queries, arranged := arrange(columns)
+	queries, transformations := arrange(columns)
 	t := describe(table.NewPanelBuilder(), a, instantTargets(queries, prometheus.PromQueryFormatTable)).
-		Transformations([]dashboard.DataTransformerConfig{{Id: "merge", Options: map[string]any{}}, arranged}).
+		Transformations(transformations).
 		SortBy(sortBy).
 		Footer(common.NewTableFooterOptionsBuilder().Show(false).Reducer([]string{})). // without a reducer it does not decode strictly
-		Thresholds(steps()).NoValue("unknown")
+		Thresholds(steps()).NoValue(unknown)
 	for _, c := range columns {
 		if len(c.show) > 0 {
-			t.OverrideByName(c.name, c.show)
+			t.OverrideByName(c.name, c.properties())
 		}
 	}
 	return t
 }
 
-// arrange returns the columns' queries and the transformation that names and orders them. Grafana
+const unknown = "unknown"
+
+// properties returns how a column is shown. NaN reads like an absent value.
+func (c column) properties() (all []dashboard.DynamicConfigValue) {
+	if c.expr == "" {
+		return c.show
+	}
+	absent, mappings := unknown, []dashboard.ValueMapping(nil)
+	for _, p := range c.show {
+		if own, isMapping := p.Value.([]dashboard.ValueMapping); isMapping {
+			mappings = own
+			continue
+		}
+		if p.Id == "noValue" {
+			absent = fmt.Sprint(p.Value)
+		}
+		all = append(all, p)
+	}
+	return append(all, property("mappings", append(mappings, valuesAs(map[string]string{"NaN": absent}))))
+}
+
+// arrange returns the columns' queries and the transformations that merge, name and order them. Grafana
 // calls the value of query A "Value #A", or "Value" if there is one query.
-func arrange(columns []column) (queries []query, arranged dashboard.DataTransformerConfig) {
+func arrange(columns []column) (queries []query, steps []dashboard.DataTransformerConfig) {
+	steps = []dashboard.DataTransformerConfig{{Id: "merge", Options: map[string]any{}}}
 	for _, c := range columns {
 		if c.expr != "" {
 			queries = append(queries, query{expr: c.expr})
@@ -78,14 +108,19 @@ func arrange(columns []column) (queries []query, arranged dashboard.DataTransfor
 		if c.hidden {
 			hide[field] = true
 		}
+		if c.sorts {
+			by := []map[string]any{{"field": field, "desc": true}}
+			steps = append(steps, dashboard.DataTransformerConfig{Id: "sortBy", Options: map[string]any{"sort": by}})
+		}
 	}
-	return queries, dashboard.DataTransformerConfig{Id: "organize", Options: map[string]any{
+	return queries, append(steps, dashboard.DataTransformerConfig{Id: "organize", Options: map[string]any{
 		"renameByName": name, "indexByName": order, "excludeByName": hide,
-	}}
+	}})
 }
 
+// label is a column of names. Without its unit, Grafana would show the topic 2024.10 as a number.
 func label(name, label string, show ...dashboard.DynamicConfigValue) column {
-	return column{name: name, label: label, show: append(show, property("noValue", " "))}
+	return column{name: name, label: label, show: append(show, property("noValue", " "), property("unit", units.String))}
 }
 
 func value(name, unit, expr string, show ...dashboard.DynamicConfigValue) column {
@@ -125,7 +160,12 @@ func words(texts map[string]string) dashboard.DynamicConfigValue {
 	return property("mappings", []dashboard.ValueMapping{valuesAs(texts)})
 }
 
-func wrapped() dashboard.DynamicConfigValue { return property("custom.wrapText", true) }
+// wrapped has the option of Grafana 11 and that of Grafana 12.
+func wrapped() []dashboard.DynamicConfigValue {
+	return []dashboard.DynamicConfigValue{
+		property("custom.cellOptions", map[string]any{"type": "auto", "wrapText": true}), property("custom.wrapText", true),
+	}
+}
 
 // colorText colors a cell's text by its threshold.
 func colorText() dashboard.DynamicConfigValue {

@@ -23,6 +23,8 @@ func TestPanelValues(t *testing.T) {
 	s := recordScenes(t)
 	s.checkCases(t, s.queryCells)
 	s.checkAgainstStatusPage(t)
+	s.checkSortKey(t)
+	s.checkNoQueryOfATableIsEmpty(t)
 }
 
 // scenes has the incident and the outage in one Prometheus.
@@ -39,7 +41,7 @@ func recordScenes(t *testing.T) *scenes {
 	requirePrometheus(t)
 	version.Version = sceneVersion
 	s := &scenes{incident: recordIncident(t), outage: recordOutage(t), dashboards: map[string]dashboards.Dashboard{}}
-	s.prometheus = stack.Load(t, slices.Concat(s.outage.samples.Bytes(), s.incident.samples.Bytes()))
+	s.prometheus = stack.Load(t, slices.Concat(recordCrowd(t), s.outage.samples.Bytes(), s.incident.samples.Bytes()))
 	all, err := dashboards.All()
 	noError(t, err)
 	for _, d := range all {
@@ -147,7 +149,7 @@ func seriesCell(panel dashboards.Panel, q dashboards.Query, series stack.Series)
 // tableCells returns the cell of a series' value, and one for each label that says more than which row it is.
 func tableCells(t *testing.T, panel dashboards.Panel, q dashboards.Query, series stack.Series) []cell {
 	var organize struct{ RenameByName map[string]string }
-	noError(t, json.Unmarshal(panel.Transformations[1].Options, &organize))
+	noError(t, json.Unmarshal(panel.Transformations[len(panel.Transformations)-1].Options, &organize))
 	row := map[string]string{}
 	cells := []cell{{Panel: panel.Title, Row: row, Name: organize.RenameByName["Value #"+q.RefID], value: series.Points[0].Value}}
 	for label, text := range series.Labels {

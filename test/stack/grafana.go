@@ -3,6 +3,7 @@ package stack
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -28,7 +29,7 @@ func (v View) interpolate(expr string) string {
 		"$__range", seconds(v.To.Sub(v.From)),
 	}
 	for name, value := range v.Variables {
-		pairs = append(pairs, "$"+name, value)
+		pairs = append(pairs, "$"+name, value, "${"+name+":regex}", regexp.QuoteMeta(value))
 	}
 	return strings.NewReplacer(pairs...).Replace(expr)
 }

@@ -23,6 +23,13 @@ func TestPanels(t *testing.T) {
 	s := recordScenes(t)
 	g := startGrafana(t, s)
 	s.checkCases(t, func(t *testing.T, v visit) []cell { return g.open(t, v).Cells })
+	t.Run("the order of the groups", func(t *testing.T) {
+		var groups []string
+		for _, c := range cellsOf(g.open(t, crowdVisit("var-job=crowd")).Cells, "Groups") {
+			groups = append(groups, c.Row["Group"])
+		}
+		checkCrowdOrder(t, slices.Compact(groups))
+	})
 	t.Run("links in the header", func(t *testing.T) { checkHeaderLinks(t, g) })
 	t.Run("links in a table", func(t *testing.T) { checkTableLinks(t, g) })
 }

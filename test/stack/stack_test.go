@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,7 +123,8 @@ func checkHasData(t *testing.T, p *stack.Prometheus, v stack.View, panel dashboa
 	if err != nil {
 		t.Fatalf("%v\n%s", err, q.Expr)
 	}
-	if len(got) == 0 {
+	// No group in these scenes need have members or catch up. crowdCases checks those queries.
+	if len(got) == 0 && !strings.Contains(q.Expr, "_member_lag_") && !strings.Contains(q.Expr, "_catch_up_") {
 		t.Errorf("no data: %s", q.Expr)
 	}
 	for _, s := range got {

@@ -97,7 +97,7 @@ func (b board) checkOpenPanels(t *testing.T, d dashboards.Dashboard) {
 // checkLabelColumns expects a value for each column that shows a label. Without a partition, Grafana omits that column.
 func (b board) checkLabelColumns(t *testing.T, v stack.View, panel dashboards.Panel) {
 	var organize struct{ RenameByName map[string]string }
-	noError(t, json.Unmarshal(panel.Transformations[1].Options, &organize))
+	noError(t, json.Unmarshal(panel.Transformations[len(panel.Transformations)-1].Options, &organize))
 	missing := organize.RenameByName
 	maps.DeleteFunc(missing, func(field, _ string) bool { return field == "partition" || strings.HasPrefix(field, "Value") })
 	for _, q := range panel.Targets {

@@ -16,7 +16,7 @@ const (
 	orange = "orange"
 	green  = "green"
 
-	nextLoss = "Next loss with an alert"
+	nextLoss = "Least time left"
 )
 
 var (
@@ -25,7 +25,7 @@ var (
 )
 
 func (s *scenes) cases() []panelCase {
-	return slices.Concat(s.incident.overviewCases(), s.incident.groupCases(), s.incident.healthCases(), s.outage.cases())
+	return slices.Concat(s.incident.overviewCases(), s.incident.groupCases(), s.incident.healthCases(), s.outage.cases(), crowdCases())
 }
 
 // These describe the first partition of orders and its group analytics at the last poll of the incident.
@@ -61,7 +61,7 @@ func (in *incident) overviewCases() []panelCase {
 		{"Warning", "", exactly(1).in(orange)}, // analytics
 		{nextLoss, "", lasts(in.exportsLoses.Sub(in.now))},
 		{"Without a forecast", "", exactly(0).in(green)},
-		{"Groups", "exports orders: Severity", mapped(3, "critical").in(red)},
+		{"Groups", "exports orders: Severity", mapped(3.5, "records lost").in(red)},
 		{"Groups", "analytics orders: Cause", labeled("stalled")},
 		{"Groups", "analytics orders: Owner", labeled("data")},
 		{"Groups", "analytics orders: Time left", lasts(in.left())},
@@ -75,11 +75,11 @@ func (in *incident) overviewCases() []panelCase {
 		{"Unread offsets", "analytics / orders", near(plainNumber, analyticsUnread, 4)},
 		{"Retention used", "analytics / orders", near(percentage, analyticsUsed, 0.01)},
 		{"Records lost", "reports / mails", exactly(0).withBars(mailsStart - reportsOffset)},
-		{"Findings", "clicks: Finding", labeled("active_exceeds_cap")},
 		{"Topics", "clicks: Retention", near(duration, 23*3600, 2400)},
 		{"Topics", "metrics: Retention", near(duration, 48*3600, 5000)},
 		{"Topics", "mails: Retention", lasts(168 * time.Hour)},
 		{"Topics", "ledger: Retention", infinite("unlimited")},
+		{"Topics", "ledger: Size", near(byteSize, ordersEnd*batchBytes, 11*batchBytes)},
 		{"Topics", "orders: Written/s", ordersRate},
 		{"Volumes", "0: Full in", infinite("never").in(green)},
 	}
@@ -109,7 +109,7 @@ func (in *incident) overviewCases() []panelCase {
 
 func allClear() []want {
 	zero := exactly(0).in(green)
-	return []want{{"Critical", "", zero}, {"Warning", "", zero}, {nextLoss, "", infinite("none")}, {"Without a forecast", "", zero}}
+	return []want{{"Critical", "", zero}, {"Warning", "", zero}, {nextLoss, "", infinite("no deadline")}, {"Without a forecast", "", zero}}
 }
 
 func allUnknown() []want {
@@ -158,13 +158,13 @@ func (in *incident) healthCases() []panelCase {
 			{"Version", "", labeled(sceneVersion)},
 			{"Poll duration", "median", between(duration, 0, firstBucket)},
 			{"Polls and incomplete stages", "polls full", near(perSecond, 1.0/30, 0.001)},
-			{"Pairs without a forecast, by reason", "stale", exactly(0)},
+			{"Missing forecasts, by reason", "stale", exactly(0)},
 			{"Time since last broker response", "broker 0", between(duration, 0, 30)},
 			{"Requests to brokers", "OffsetFetch", near(perSecond, 1.0/30, 0.001)},
 			{"Forecasts scored", "", between(plainNumber, 1, 2*float64(len(in.deletions)))},
 			{"Interval coverage", "", between(percentage, 0.9, 1)},
-			{"Floor violations", "records_deleted", exactly(1).withName()}, // of reports
-			{"Floor violations", "unexplained", exactly(0).withName()},
+			{"Early deletions", "records_deleted", exactly(1).withName()}, // of reports
+			{"Early deletions", "unexplained", exactly(0).withName()},
 			{"Error", "median", between(duration, 0, 300).withName()},
 			{"Error", "p90", between(duration, 0, 300).withName()},
 			{"CPU", "full", between(percentage, 0, 1)},

@@ -142,4 +142,5 @@ prometheusRule:
 dashboards:
   enabled: false # one ConfigMap for each, with the label grafana_dashboard, which Grafana's sidecar loads
   labels: {}
+  annotations: {} # such as the one in which the sidecar looks for a folder
   exporterUrl: "" # where a browser reaches the exporter; http://localhost:10059 if empty

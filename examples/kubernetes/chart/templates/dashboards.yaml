@@ -14,6 +14,10 @@ metadata:
   name: {{ print (include "kafkaRetention.objectName" (dict "top" $)) "." (base $path | trimSuffix ".json") | quote }}
   {{- $labels := mergeOverwrite (dict "grafana_dashboard" "1") (default (dict) $dashboards.labels) }}
   {{- include "kafkaRetention.metadata" (dict "top" $ "labels" $labels) | nindent 2 }}
+  {{- with $dashboards.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 data:
   kafka-{{ base $path }}: |
     {{- trim $text | nindent 4 }}

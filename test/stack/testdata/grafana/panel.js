@@ -15,7 +15,7 @@ const theme = createTheme();
 const timeZone = 'utc';
 
 standardTransformersRegistry.setInit(() =>
-  [standardTransformers.mergeTransformer, standardTransformers.organizeFieldsTransformer].map((transformer) => ({
+  [standardTransformers.mergeTransformer, standardTransformers.sortByTransformer, standardTransformers.organizeFieldsTransformer].map((transformer) => ({
     id: transformer.id, name: transformer.name, transformation: () => transformer,
   })),
 );
