@@ -50,7 +50,7 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, retentionMs
 			// is not stored for later reports.
 			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
 		}
-		p.index.addTopicFields(e, &f)
+		e.addTopicFields(&f)
 		r.Pairs = append(r.Pairs, f)
 	}
 	r.Partitions[part.key] = fc.outlook()
