@@ -3,6 +3,8 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"sort"
+	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -26,7 +28,7 @@ func (r *Result) UnmatchedOverrides() (sentences []string, known bool) {
 	}
 	expected := r.Settings.Expected()
 	check(expected.Groups, r.hasGroup, "The overrides file requires the group %s, but no group matches that name.")
-	check(expected.Owned, r.hasGroup, "The overrides file gives the group %s an owner, but no group has that name.")
+	check(expected.Owned, r.hasGroupNamed, "The overrides file gives the group %s an owner, but no group has that name.")
 	check(expected.Topics, r.hasTopic, "The overrides file requires a reader of the topic %s, but no watched topic matches that name.")
 	return sentences, true
 }
@@ -39,6 +41,15 @@ func (r *Result) hasGroup(name alertconfig.Name) bool {
 	// A group whose offsets have expired is gone from Kafka, but still has a verdict.
 	hasVerdict := slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return matches(v.Group) })
 	return hasVerdict || slices.ContainsFunc(s.GroupsUnwatched, matches) || slices.ContainsFunc(s.GroupsHidden, matches)
+}
+
+// hasGroupNamed looks a plain name up without a scan, because the overrides may give thousands of groups an owner.
+func (r *Result) hasGroupNamed(name alertconfig.Name) bool {
+	_, isWatched := r.Snapshot.Groups[name.Pattern]
+	_, isUnwatched := slices.BinarySearch(r.Snapshot.GroupsUnwatched, name.Pattern)
+	_, isHidden := slices.BinarySearch(r.Snapshot.GroupsHidden, name.Pattern)
+	_, hasVerdict := sort.Find(len(r.Verdicts), func(i int) int { return strings.Compare(name.Pattern, r.Verdicts[i].Group) })
+	return isWatched || isUnwatched || isHidden || hasVerdict
 }
 
 func (r *Result) hasTopic(name alertconfig.Name) bool {
