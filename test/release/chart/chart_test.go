@@ -184,7 +184,7 @@ func TestRulesAreTheShippedOnes(t *testing.T) {
 	if err := yaml.UnmarshalStrict([]byte(shipped), &want); err != nil {
 		t.Fatal(err)
 	}
-	got := rendered(t, values(t, everything)).rules[0]
+	got := renderedFrom(t, "prometheusRule: {enabled: true}").rules[0]
 	a, err := yaml.Marshal(got.Spec)
 	if err != nil {
 		t.Fatal(err)

@@ -84,6 +84,9 @@ func TestReleasedValuesRenderAsBefore(t *testing.T) {
 	all := releases(t)
 	today, latest := load(t), releasedChart(t, all[len(all)-1])
 	today.Metadata.Version, today.Metadata.AppVersion = latest.Metadata.Version, latest.Metadata.AppVersion // They are in labels.
+	for _, file := range slices.Concat(today.Files, latest.Files) {                                         // TestAMissingClusterPagesOnce covers what replaces this.
+		file.Data = bytes.ReplaceAll(file.Data, []byte(noExporterAtAll), []byte("vector(1)"))
+	}
 	compare := func(name, values string) {
 		got, want := text(t, name, today, inline(t, values)), text(t, name, latest, inline(t, values))
 		if got != want {

@@ -35,7 +35,7 @@ func TestRecommendedValues(t *testing.T) {
 	if text, config := o.config(t, "main"); !slices.Equal(valuesOf(config, "metrics.detail"), []any{"summary"}) {
 		t.Errorf("no summary in\n%s", text)
 	}
-	compact := renderedFrom(t, "prometheusRule: {enabled: true, compact: true}")
+	compact := renderedFrom(t, "{serviceMonitor: {enabled: true}, prometheusRule: {enabled: true, compact: true}}")
 	if !reflect.DeepEqual(o.rules, compact.rules) || len(o.monitors) != 1 {
 		t.Errorf("%d ServiceMonitors, and rules that may not be the compact ones", len(o.monitors))
 	}

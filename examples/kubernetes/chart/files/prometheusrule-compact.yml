@@ -374,7 +374,8 @@ spec:
             description: >-
               Prometheus cannot scrape the {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
               {{- if $labels.job }}
-              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}{{ end }}.
+              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              {{- else if $labels.kafka_cluster }} of cluster {{ $labels.kafka_cluster }}{{ end }}.
               New losses go unreported. Restart the exporter, or fix the scrape.
 
         - alert: KafkaRetentionPollStale

@@ -12,5 +12,9 @@ spec:
     {{- $escaped := trimSuffix "/" . | toJson | trimPrefix `"` | trimSuffix `"` }}
     {{- $shipped = replace "http://localhost:10059" $escaped $shipped }}
     {{- end }}
-    {{- default (fromJsonArray $shipped) .Values.prometheusRule.groups | toYaml | nindent 4 }}
+    {{- $groups := default (fromJsonArray $shipped) .Values.prometheusRule.groups | toJson }}
+    {{- with include "kafkaRetention.missingClusters" . }}
+    {{- $groups = replace "absent(last_over_time(kafka_retention_up[1d]))" (toJson . | trimAll `"`) $groups }}
+    {{- end }}
+    {{- fromJsonArray $groups | toYaml | nindent 4 }}
 {{- end }}
