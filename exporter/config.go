@@ -21,6 +21,8 @@ type Config struct {
 	Metrics Shape
 	// Alerts are the thresholds of the verdicts.
 	Alerts Alerts
+	// ExternalURL is where people reach the exporter, for the links in the log. If it is empty, they have only a path.
+	ExternalURL string
 	// CollectGarbage runs Go's garbage collector after each poll, which saves CPU time and memory. It
 	// affects the whole process: set it for at most one Runtime, in a process that does little else.
 	CollectGarbage bool

@@ -64,6 +64,7 @@ func (r *Runtime) poll(parent context.Context) {
 	next.SetupNotes = r.setup.Update(parent, result, r.clock())
 	r.lags.Record(result)
 	r.publish(next)
+	r.alertLog.Update(result.Verdicts, r.view().Login(), r.now())
 	r.responses.Prerender(r.view())
 	r.kafkaExporterResponses.Prerender(r.view())
 }

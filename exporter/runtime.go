@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/setup"
 	"kafka-retention-exporter/exporter/internal/statefile"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/alertlog"
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -34,6 +35,7 @@ type Runtime struct {
 	// Used only by the poll loop.
 	problemLog *eventlog.Problems
 	lossLog    *eventlog.Losses
+	alertLog   *alertlog.Log
 	stateFile  *statefile.File
 	alerts     *alertconfig.Source
 	setup      setup.Notes
@@ -74,7 +76,7 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 	r := &Runtime{
 		cfg: cfg, source: source, clock: clock, started: time.Now(),
 		problemLog: eventlog.NewProblems(logger), lossLog: eventlog.NewLosses(logger), pollDuration: metrics.NewPollDuration(),
-		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger,
+		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger, alertLog: alertlog.New(logger, cfg.ExternalURL),
 		lags: lag.NewHistory(model.MillisOf(cfg.PollInterval)), scrapes: setup.NewScrapes(cfg.PollInterval),
 	}
 	r.setup = setup.Notes{Logger: logger, HasStateFile: cfg.StateFile != "", Scrapes: r.scrapes}

@@ -24,7 +24,9 @@ type Config struct {
 	StateFile string
 	Metrics   exporter.Shape
 	Alerts    exporter.Alerts
-	tuneGC    bool
+	// ExternalURL is for the links in the log.
+	ExternalURL string
+	tuneGC      bool
 
 	Logger *slog.Logger     // nil means slog.Default()
 	Clock  func() time.Time // nil means time.Now
@@ -108,6 +110,6 @@ func (c Config) predictorConfig() predictor.Config {
 func (c Config) exporterConfig() exporter.Config {
 	return exporter.Config{
 		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics,
-		Alerts: c.Alerts, CollectGarbage: c.tuneGC, TuneGC: c.tuneGC,
+		Alerts: c.Alerts, ExternalURL: c.ExternalURL, CollectGarbage: c.tuneGC, TuneGC: c.tuneGC,
 	}
 }

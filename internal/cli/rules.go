@@ -1,9 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"io"
+	"regexp"
+	"strings"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/app"
 	"kafka-retention-exporter/internal/input"
 )
 
@@ -35,10 +39,22 @@ func (s *settings) printRules(out io.Writer) error {
 		}
 	}
 	if external := s.mount.ExternalURL; external.Host != "" {
-		rules.ExternalURL = external.String()
+		rules.ExternalURL = cmp.Or(s.urlTemplate, external.String())
 		if s.origin["runbooks"] == fromDefault {
 			rules.Runbooks = rules.ExternalURL + "/runbooks"
 		}
 	}
 	return rules.Run(out)
+}
+
+var labelReference = regexp.MustCompile(`\{\{ *\$(labels|externalLabels)\.\w+ *\}\}`)
+
+// setExternalURL takes a URL that may refer to an alert's labels, so that one rule file links to many exporters.
+func (s *settings) setExternalURL(text string) (err error) {
+	s.urlTemplate = ""
+	if labelReference.MatchString(text) {
+		s.urlTemplate = strings.TrimRight(strings.TrimSpace(text), "/")
+	}
+	s.mount.ExternalURL, err = app.ParseExternalURL(labelReference.ReplaceAllString(text, "0"))
+	return err
 }

@@ -143,3 +143,15 @@ func TestFullRulesNameTheMaxLagThatTheyIgnore(t *testing.T) {
 		t.Errorf("exit code %d, stderr %q", exit, log)
 	}
 }
+
+func TestOnlyRulesTakeATemplateAsTheirURL(t *testing.T) {
+	for _, url := range []string{"https://{{ $labels.kafka_cluster }}.example", "https://ops.example/{{$labels.kafka_cluster}}"} {
+		exit, out, log := runCLI(t, rulesCommand, "--compact", "--web.external-url="+url+"/")
+		if exit != 0 || log != "" || !strings.Contains(out, url+"/group?name=") || !strings.Contains(out, url+"/runbooks/") {
+			t.Errorf("%s: exit code %d, %s", url, exit, log)
+		}
+		if exit, _, log := runCLI(t, "--config.check", "--web.external-url="+url); exit != 1 || !strings.Contains(log, "only the command rules") {
+			t.Errorf("the exporter with %s: exit code %d, %s", url, exit, log)
+		}
+	}
+}

@@ -27,6 +27,7 @@ func TestStories(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := newStory()
+			s.checkAlertLog()
 			got, err := s.play(string(text))
 			err = cmp.Or(err, s.checkAnswersAgree())
 			switch {

@@ -170,7 +170,7 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)
-	safe := "Topic orders Rollback safe Restore it: restore orders If Strimzi or Terraform manages the topic " + advice.StrimziNote + " patch orders"
+	safe := "Topic orders Rollback safe Restore it: restore orders If Strimzi or Terraform manages the topic " + advice.StrimziNote + " patch orders Argo CD and Flux undo a patch too. With those, make the change in Git, or suspend the sync first."
 	for url, want := range map[string]string{"/": safe + " Topic clicks Rollback not safe yet It would lose records.", billingPage: safe, billingPair: safe} {
 		if got := words(protectionSection(get(url))); got != "Raised retention "+want {
 			t.Errorf("%s: %s", url, got)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 )
 
@@ -108,4 +109,22 @@ func (n AlertName) order() int {
 		n = LossPredicted
 	}
 	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, MaxLagExceeded, HalfUsed, ForecastMissing}, n)
+}
+
+// HasWaited reports whether an alert has lasted for as long as its compact rule waits.
+func HasWaited(a *Alert, now model.Instant) bool {
+	wait := threshold.WarningWait
+	switch isPage := a.Severity == alertconfig.Critical; {
+	case a.Name == RecordsLost, a.Name == MaxLagExceeded:
+		return true
+	case isPage && a.Deadline.Or(model.Forever) < now.Add(model.MillisOf(threshold.UrgentWithin)):
+		return true
+	case isPage:
+		wait = threshold.PageWait
+	case a.Name == HalfUsed:
+		wait = threshold.HalfUsedWait
+	case a.Name == ForecastMissing:
+		wait = threshold.MissingWait
+	}
+	return now.Sub(a.state.Since).Duration() >= wait
 }
