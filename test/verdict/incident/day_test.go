@@ -2,6 +2,7 @@ package incident
 
 import (
 	"fmt"
+	"html"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,7 +68,9 @@ func ordinaryDay(t *testing.T, p programs) {
 	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
 	d.expect(pager, resumed, 4*time.Minute, losing, "It has either read or skipped", "turns into a warning")
-	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "written each second")
+	d.expect(chat, d.began, 14*time.Minute, slow, "lags, and may lose records of clicks")
+	slowWarning := d.statusPageOf(slow) // The message is about two groups, so it has no steps.
+	slowWarning.wantSaying(t, "written each second")
 	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "has stalled, and may lose records of payments in 2h")
 
 	raise := func(group, topic string, n notification) {
@@ -93,6 +96,13 @@ func ordinaryDay(t *testing.T, p programs) {
 	d.losses.join(losing, latest(), 0)
 	d.expect(chat, time.Now(), 11*time.Minute, "", "resolved: ") // all warnings have ended; the message names only some
 	d.wantQuiet(cured.Add(8 * time.Minute))
+}
+
+// statusPageOf returns the text of a group's status page, as if it had been sent.
+func (d *firstDay) statusPageOf(group string) (n notification) {
+	page, _ := d.monitor.exporter.Get("/group?name=" + group)
+	n.Text = html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(page), ""))
+	return n
 }
 
 // fillCluster creates 40 topics and their groups, on a broker that has just started.
