@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"math"
+	"slices"
 
 	"kafka-retention-exporter/model"
 )
@@ -63,14 +64,22 @@ func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
 	return []Search{e.ForecastSearch(batches), catchUp}
 }
 
+// maxRepeats ends the search on a partition that keeps asking the same lookup, because the predictor does not keep its answer.
+const maxRepeats = 10
+
 // SegmentSearch returns a search for the timestamp lookups that locate all log segments of the topics, whatever their
 // retention. Predictor.Study chooses the lookups.
 func (e *Engine) SegmentSearch(topics ...string) Search {
+	asked := map[model.TimeQuestion]int{}
+	isRepeatedInVain := func(q model.TimeQuestion) bool {
+		asked[q]++
+		return asked[q] > maxRepeats
+	}
 	return Search{MaxBatches: Unlimited, Next: func() (batch []model.TimeQuestion) {
 		for _, topic := range topics {
 			batch = append(batch, e.predictor.Study(topic)...)
 		}
-		return batch
+		return slices.DeleteFunc(batch, isRepeatedInVain)
 	}}
 }
 

@@ -22,7 +22,15 @@ func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
 	changes, err := query.ParseChanges(settings)
 	s.out.fail(err)
 	e := s.exporter
-	logs := &query.LogReader{Engine: e.engine, Lookup: e.collector.LookUp, Timeout: time.Hour, SegmentsTimeout: time.Hour}
+	batches := 0
+	lookup := func(ctx context.Context, now func() model.Instant, batch []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+		if batches++; batches > 100_000 {
+			s.out.fail(errors.New("the lookups of whatif do not end"))
+			return nil, nil
+		}
+		return e.collector.LookUp(ctx, now, batch)
+	}
+	logs := &query.LogReader{Engine: e.engine, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
 	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, topic, changes, query.DefaultFactor)
 	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
 }

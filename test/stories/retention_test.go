@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestRandomRetentions follows the advice of whatif into ordinary weeks, and that of plan --outage=3d into outages:
@@ -187,5 +188,15 @@ func (u *usefulness) add(r *retentionRun) {
 		if r.fit.Fit == advice.CanShorten.String() {
 			u.offeredSaving++
 		}
+	}
+}
+
+// In this story, the search for segments comes back to the same lookups.
+func TestWhatIfEndsASearchThatRepeatsItself(t *testing.T) {
+	tier.Run(t)
+	t.Parallel()
+	run := &retentionRun{retentionScript: newRetentionScript(93), seed: 93}
+	if _, err := run.watch("retention.ms=1h", "retention.ms=90d"); err != nil {
+		t.Error(err)
 	}
 }
