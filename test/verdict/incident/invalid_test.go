@@ -34,6 +34,7 @@ func partitionIsAdded(in *incident) {
 		_, err := in.kafka.Produce(in.t.Context(), l.name, 1, 50, slices.Repeat([]time.Time{time.Now()}, 500)...)
 		return err == nil
 	})
+	harness.Await(in.t, "the exporter finds the partition", func() bool { return len(m.query("kafka_retention_group_lag_records >= 500")) > 0 })
 	time.Sleep(5 * time.Second) // Polls see the records wait.
 	m.wantWarningOfSkip(l, in.prefix, 0)
 }
