@@ -47,7 +47,10 @@ func (p *scrape) add(name string, l map[string]string, v float64) {
 	case "poll_failures_total":
 		p.stages[l["stage"]] = v
 	}
-	notOfPairs := []string{"group_offsets_expire_timestamp_seconds", "group_positions_timestamp_seconds", "group_lag_seconds", "group_info"}
+	notOfPairs := []string{
+		"group_offsets_expire_timestamp_seconds", "group_positions_timestamp_seconds", "group_lag_seconds", "group_info",
+		"group_catch_up_seconds", "group_member_lag_records",
+	}
 	if !strings.HasPrefix(name, "group_") || slices.Contains(notOfPairs, name) {
 		return
 	}
