@@ -13,14 +13,16 @@ import (
 // expire. entries must be ordered by group and topic.
 func (p *Predictor) describeTopics(entries []entry) {
 	p.index.described = true
+	p.index.usedFor = map[*model.Group]model.Maybe[model.Millis]{}
 	var schedule expiry.Schedule
-	var usedFor model.Maybe[model.Millis]
 	for from, to := 0, 0; from < len(entries); from = to {
 		group, topic := entries[from].group, entries[from].part.key.Topic
 		startsGroup := from == 0 || entries[from-1].group != group
 		if startsGroup {
 			schedule = p.expirySchedule(entries[from:])
-			usedFor = p.groups.UsedFor(group.Name, latestCommit(entries[from:]))
+			if usedFor := p.groups.UsedFor(group.Name, latestCommit(entries[from:])); usedFor.IsKnown() {
+				p.index.usedFor[group] = usedFor
+			}
 		}
 		for to < len(entries) && entries[to].group == group && entries[to].part.key.Topic == topic {
 			to++
@@ -32,7 +34,6 @@ func (p *Predictor) describeTopics(entries []entry) {
 		inDoubt := p.deletionWouldLookLikeExpiry(entries[from:to])
 		for i := from; i < to; i++ {
 			entries[i].deletionLooksLikeExpiry = inDoubt
-			entries[i].usedFor = usedFor
 		}
 	}
 }
@@ -109,10 +110,10 @@ func (p *Predictor) setNeverJoined(entries []entry) {
 
 // addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
 // LooksUnused, UsedFor, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
-func (e *entry) addTopicFields(f *Forecast) {
+func (x *index) addTopicFields(e *entry, f *Forecast) {
 	f.SeenReading = e.seenReading
 	f.LooksUnused = e.pair != nil && e.pair.LooksUnused()
-	f.UsedFor = e.usedFor
+	f.UsedFor = x.usedFor[e.group]
 	f.NeverJoined, f.CommitsElsewhere = e.neverJoined, e.commitsElsewhere
 	f.ResetUnproven = e.neverJoined && e.pair != nil && e.pair.ResetUnproven()
 	compacted := f.Inputs.DeleteRetention.IsKnown()

@@ -18,6 +18,8 @@ type index struct {
 	stale  bool         // stale is set if a partition was added or removed since the last update.
 	// described is set once describeTopics has filled in the entries for the last poll. The next poll clears it.
 	described bool
+	// usedFor has Forecast.UsedFor for the groups for which describeTopics knows it.
+	usedFor map[*model.Group]model.Maybe[model.Millis]
 
 	groups  []*model.Group
 	entries []entry // entries is ordered by group, topic and partition.
@@ -85,7 +87,6 @@ type entry struct {
 	neverJoined, commitsElsewhere                  bool
 	offsetExpiresEstimated                         bool // offsetExpires is only an estimate, for Forecast.OffsetMayExpire.
 	offsetExpires                                  model.Instant
-	usedFor                                        model.Maybe[model.Millis]
 }
 
 // update renumbers the partitions if one was added or removed, and discards all that was indexed by the old numbers.

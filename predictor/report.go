@@ -185,7 +185,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 				e.rememberExpiry(now)
 				observeBacklog(&f, e)
 			}
-			e.addTopicFields(&f)
+			p.index.addTopicFields(e, &f)
 			samples.add(i, e, &f, awaitsRewind[f.Key], now)
 			reads.addPair(e, &f, now)
 			out.setPair(i, &f)

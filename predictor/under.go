@@ -50,7 +50,7 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, retentionMs
 			// is not stored for later reports.
 			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
 		}
-		e.addTopicFields(&f)
+		p.index.addTopicFields(e, &f)
 		r.Pairs = append(r.Pairs, f)
 	}
 	r.Partitions[part.key] = fc.outlook()
