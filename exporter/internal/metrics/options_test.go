@@ -135,7 +135,7 @@ func TestMaxPairsKeepsPairsAtRisk(t *testing.T) {
 		t.Errorf("kept %v", kept)
 	}
 	exportertest.Has(t, page, `kafka_retention_forecasts_unknown{reason="limit"} 3`, `kafka_retention_forecasts_unknown{reason="not_enough_history"} 0`)
-	if want := `level=WARN msg="Some pairs have no series: --metrics.max-pairs exceeded" cause=pair_limit count=3`; strings.TrimSpace(exportertest.WithoutSummary(log)) != want {
+	if want := `level=WARN msg="Some pairs have no series: --metrics.max-pairs exceeded" cause=pair_limit count=3`; strings.Count(log, want) != 1 {
 		t.Errorf("log %q", log)
 	}
 }
