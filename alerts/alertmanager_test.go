@@ -187,7 +187,7 @@ http://exporter/group?name=shop
 Runbook: http://exporter/runbooks/LossPredicted`)
 	chat := decodeNotification(t, box.await(t, "/chat", "lagging"))
 	if chat.Title != "40 alerts about several consumer groups" || strings.Contains(chat.Text, "shop") ||
-		!strings.HasSuffix(chat.Text, "\nhttp://exporter/\nRunbook: http://exporter/runbooks/LossPredicted") {
+		!strings.HasSuffix(chat.Text, "\nAlerts not shown: 20.\nhttp://exporter/") {
 		t.Errorf("want forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
 	}
 

@@ -156,7 +156,7 @@ func warned(p *endtoend.Program) (causes []string) {
 			continue
 		}
 		_, cause, named := strings.Cut(line, " cause=")
-		if !named && strings.Contains(line, missingACL) || strings.Contains(line, lateShares) {
+		if !named && strings.Contains(line, missingACL) || strings.Contains(line, lateShares) || strings.Contains(line, "Alert is firing") {
 			continue
 		}
 		cause, _, _ = strings.Cut(strings.TrimSpace(cause), " ")

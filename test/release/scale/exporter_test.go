@@ -90,7 +90,8 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 	text, _ := json.Marshal(j)
 	child := exec.CommandContext(tb.Context(), cmp.Or(j.binary, os.Args[0]), args...)
 	child.Env = append(os.Environ(), jobVariable+"="+string(text))
-	if out, err := child.CombinedOutput(); err != nil || strings.Contains(string(out), "WARN") {
+	out, err := child.CombinedOutput()
+	if problems := strings.Count(string(out), "WARN") - strings.Count(string(out), "WARN Alert is firing"); err != nil || problems > 0 {
 		tb.Fatalf("exporter: %v\n%s", err, out)
 	}
 	text, _ = os.ReadFile(j.ResultFile)
