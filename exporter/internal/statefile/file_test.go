@@ -97,7 +97,7 @@ func TestForeignStateFileIsNotRestored(t *testing.T) {
 				before, _ := os.ReadFile(path)
 				k := runWithStateFile(t, path, 5*time.Minute, &exportertest.Predictor{State: stateWithLost(7)})
 				after, _ := os.ReadFile(path)
-				if string(before) != string(after) || len(k.predictor.Restored) != 0 || strings.Count(k.log.String(), "level=WARN") != 1 {
+				if string(before) != string(after) || len(k.predictor.Restored) != 0 || strings.Count(k.log.String(), `WARN msg="State file`) != 1 {
 					t.Errorf("file %q, before %q; restored %v; log %s", after, before, k.predictor.Restored, k.log)
 				}
 			})
@@ -128,7 +128,7 @@ func TestTruncatedStateFileIsPartlyRestored(t *testing.T) {
 func TestUnwritableStateFileIsLoggedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := runWithStateFile(t, filepath.Join(t.TempDir(), "none", "state"), 10*time.Minute, &exportertest.Predictor{State: stateWithLost(7)})
-		if n := strings.Count(k.log.String(), "level=WARN"); n != 1 || k.predictor.Observed.Load() < 20 {
+		if n := strings.Count(k.log.String(), `WARN msg="State file`); n != 1 || k.predictor.Observed.Load() < 20 {
 			t.Errorf("%d polls, log %s", k.predictor.Observed.Load(), k.log)
 		}
 	})
