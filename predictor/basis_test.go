@@ -94,6 +94,28 @@ func TestArrivalTimesStayExactAfterDaysAndARestart(t *testing.T) {
 	f.wantBetween("loss", f.Loss, 2*day+hour, 2*day+65*minute)
 }
 
+func TestFailedLookupAfterARestartDoesNotAgeTheBacklog(t *testing.T) {
+	s := withoutTimestamps(t)
+	s.maxTimestamp, s.editSnapshot = evenTimestamps(0, second), nil
+	g := s.addGroup("g", 0)
+	advance := func(t model.Millis) {
+		s.end = 1 + model.Offset(t/second)
+		g.committed = model.Offset(max(0, t-30*minute) / second)
+	}
+	s.pollRange(0, 50*minute, advance)
+	s.forecast("g").wantUsed(0.5)
+
+	saved := s.pred.Memory()
+	s.pred = predictor.New(predictor.Config{Poll: s.poll})
+	s.pred.Recall(saved)
+	s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
+	s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.Stamped]{} })
+	s.pollRange(51*minute, 52*minute, advance)
+	if f := s.forecast("g"); f.Used.Or(0) > 0.52 || f.Loss.Or(model.Forever) != model.Forever {
+		t.Errorf("a group that keeps up at half of the retention has used %v, and a loss at %v", f.Used, f.Loss)
+	}
+}
+
 func TestFullModelReturnsWithTimestamps(t *testing.T) {
 	s := withoutTimestamps(t)
 	s.addGroup("g", 300)

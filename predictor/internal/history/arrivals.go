@@ -47,6 +47,11 @@ func (a *Arrivals) Update(l *Log, oldest model.Read[model.Stamped]) *Arrivals {
 			return nil
 		}
 		a = &Arrivals{}
+		if !lookedUp {
+			// The lookup has failed, so the records may have timestamps. The few high watermarks of a state file would
+			// make them seem much older than they are.
+			a.end = l.End()
+		}
 	}
 	a.extend(l)
 	a.ranges = slices.Delete(a.ranges, 0, max(0, a.index(l.Start())))
