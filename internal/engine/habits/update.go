@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -15,8 +16,6 @@ const (
 	calmPolls = 2
 	// gapPolls is the time between two polls, in poll intervals, above which it does not count as watched.
 	gapPolls = 10
-	// maxMarkers is how many offsets at the end of a log may be transaction markers.
-	maxMarkers = 2
 	// keptUnlisted is how long a topic is remembered while the cluster does not list it.
 	keptUnlisted = 24 * hour
 )
@@ -132,7 +131,7 @@ func (u *Update) addLag(lag *groupLag, f *predictor.Forecast, t *topic) {
 	lag.isRewound = lag.isRewound || f.State == model.Known(predictor.Rewound)
 	lag.waited = max(lag.waited, f.Age.Or(model.UnlimitedAge))
 	age, bytes := f.RetentionNeeded(u.now)
-	mayBeOldMarkers := f.Unmoved && f.Lag.Or(0) <= maxMarkers
+	mayBeOldMarkers := f.Unmoved && f.Lag.Or(0) <= threshold.MaxMarkers
 	if age <= calmPolls*u.poll || mayBeOldMarkers {
 		return
 	}

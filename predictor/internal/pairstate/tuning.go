@@ -35,7 +35,7 @@ const sourceGapPolls = 3
 // aborted records; see Remainder.
 const (
 	// Up to maxMarkers trailing offsets are assumed to be transaction markers, and raise no warning.
-	maxMarkers = 2
+	maxMarkers = threshold.MaxMarkers
 	// Up to maxRemainder unread offsets at the log end may be a small aborted transaction. Their deletion raises a
 	// warning, but does not page.
 	maxRemainder = threshold.MaxRemainder

@@ -42,6 +42,9 @@ const (
 // counts as stopped. Its usual commit interval is not known until then.
 const FirstCommitWait = 15 * time.Minute
 
+// MaxMarkers is how many offsets at the end of any log may be transaction markers.
+const MaxMarkers = 2
+
 // MaxRemainder is the most unread offsets at the end of an idle log that are taken for markers and aborted records.
 const MaxRemainder = 16
 
