@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
 // wantWarningOfSkip starts a consumer with latest, and requires a warning with the rewind to an offset, and no page.
@@ -31,7 +32,11 @@ func partitionIsAdded(in *incident) {
 	in.kafka.Must(err)
 	l.partitions = 2
 	harness.Await(in.t, "the test's producer finds the partition", func() bool {
-		_, err := in.kafka.Produce(in.t.Context(), l.name, 1, 50, slices.Repeat([]time.Time{time.Now()}, 500)...)
+		// A client that knows the topic would not read its metadata again for minutes.
+		producer, err := kafkatest.NewOps([]string{in.bootstrap})
+		harness.Must(in.t, err)
+		defer producer.Close()
+		_, err = producer.Produce(in.t.Context(), l.name, 1, 50, slices.Repeat([]time.Time{time.Now()}, 500)...)
 		return err == nil
 	})
 	harness.Await(in.t, "the exporter finds the partition", func() bool { return len(m.query("kafka_retention_group_lag_records >= 500")) > 0 })
