@@ -54,26 +54,37 @@ recorded_step() {
 
 committed() { [ -z "$(git status --porcelain)" ]; }
 
-# in_background COMMAND...: runs steps that only compute at the lowest priority, so that they use the time in which the
-# next steps wait. await_background must follow.
+declare -A background # The process of each name that in_background was given.
+
+# in_background NAME COMMAND...: runs steps beside the next ones, with their output in NAME.log. await_background must follow.
 in_background() {
-	: >"$logs/background.log"
+	local name=$1
+	shift
+	: >"$logs/$name.log"
 	(
 		trap - INT # A background job would ignore Ctrl-C.
-		renice -n 19 -p $BASHPID >/dev/null
-		events=$scratch/background.json table=$scratch/background.table
+		events=$scratch/$name.json table=$scratch/$name.table
 		touch "$events" "$table"
 		"$@"
-	) >"$logs/background.log" 2>&1 &
-	background=$!
+	) >"$logs/$name.log" 2>&1 &
+	background[$name]=$!
 }
 
-# await_background shows the output of those steps until they have ended, and adds their results.
+# at_lowest_priority COMMAND...: lets background steps that only compute use the time in which the others wait.
+at_lowest_priority() {
+	renice -n 19 -p $BASHPID >/dev/null
+	"$@"
+}
+
+# await_background shows the output of the background steps until they have ended, and adds their results.
 await_background() {
-	tail -n +1 -f --pid="$background" "$logs/background.log"
-	wait "$background" || step "the steps in the background have ended early" false
-	cat "$scratch/background.json" >>"$events"
-	cat "$scratch/background.table" >>"$table"
+	local name
+	for name in "${!background[@]}"; do
+		tail -n +1 -f --pid="${background[$name]}" "$logs/$name.log"
+		wait "${background[$name]}" || step "the steps in $name.log have ended early" false
+		cat "$scratch/$name.json" >>"$events"
+		cat "$scratch/$name.table" >>"$table"
+	done
 }
 
 # race_tests FLAG... PACKAGE...: plain_tests with the race detector.

@@ -31,8 +31,9 @@ func TestPlantedFaultsFailTheRun(t *testing.T) {
 		{"no fault", "plain_tests -run Passes .", "2 passed, 0 failed, 0 skipped"},
 		{"fails only once", "plain_tests -run 'Passes|FailsOnce' .", "1 passed, 2 failed, 0 skipped"},
 		{"fails after a cacheable pass", "eval 'plain_tests -run Later . && plain_tests -run Later .'", "1 passed, 2 failed, 0 skipped"},
-		{"failure in the background", "eval 'in_background step other false; await_background'", "1 passed, 1 failed, 0 skipped"},
-		{"killed background", "eval 'in_background exit 137; await_background'", "1 passed, 1 failed, 0 skipped"},
+		{"failure in the background", "eval 'in_background one step other false; await_background'", "1 passed, 1 failed, 0 skipped"},
+		{"two in the background", "eval 'in_background one step a false; in_background two step b false; await_background'", "1 passed, 2 failed, 0 skipped"},
+		{"killed background", "eval 'in_background one exit 137; await_background'", "1 passed, 1 failed, 0 skipped"},
 		{"panic", "plain_tests -run 'Passes|Panics' .", "1 passed, 2 failed, 0 skipped"},
 		{"exit code 0 in a test", "plain_tests -run 'Passes|Exits' .", "2 passed, 2 failed, 0 skipped"}, // go test reports the test as passed, but not the package
 		{"killed test binary", "plain_tests -run 'Passes|KillsItself' .", "1 passed, 2 failed, 0 skipped"},
