@@ -143,13 +143,18 @@ func (c *Coder) Floats(fields ...*model.Maybe[float64]) {
 // Flags writes or reads up to 63 booleans as the bits of one integer.
 func (c *Coder) Flags(fields ...*bool) {
 	var set int64
+	if c.reading {
+		Int(c, &set)
+		for _, field := range fields {
+			*field = set&1 != 0
+			set >>= 1
+		}
+		return
+	}
 	for i, field := range fields {
 		if *field {
 			set |= 1 << i
 		}
 	}
-	Int(c, &set) // A reader replaces set with the stored bits. A writer leaves it unchanged.
-	for i, field := range fields {
-		*field = set&(1<<i) != 0
-	}
+	Int(c, &set)
 }
