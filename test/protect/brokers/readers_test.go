@@ -129,7 +129,7 @@ func wantQuietRecovery(billing *consumer) {
 
 // The timestamps are those of a week in which the group was stopped. Its first unread record is a week old at 30 s,
 // which is 20 polls after the controller starts. The last one is new and in the same segment, so Kafka deletes nothing
-// for another week, and a raise would only spend max_duration.
+// for another week. No deletion has shown that to the controller, so it must raise by the age of the records.
 func segmentStaysOpen(s *stage) {
 	const floor second = 30
 	s.policy.literal, s.policy.maxDuration = true, 3*24*60*60
@@ -147,8 +147,10 @@ func segmentStaysOpen(s *stage) {
 	s.sleepUntil(floor - 20)
 	s.startController(nil)
 	s.awaitAlert(match{name: "HalfUsed", topic: orders.name})
+	s.sleepUntil(floor)
+	orders.wantChanges(1, 0)
 	s.sleepUntil(floor + afterwards)
-	orders.wantChanges(0, 0)
+	orders.wantChanges(1, 0)
 	billing.join()
 	billing.wantNothingMissed()
 }
