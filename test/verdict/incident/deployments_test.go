@@ -320,7 +320,8 @@ func (v *victim) wantOneRowInOverview() {
 	table := overview.Panels[slices.IndexFunc(overview.Panels, func(p dashboards.Panel) bool { return p.Title == "Groups" })]
 	time.Sleep(2 * fleetPoll) // Prometheus must have scraped every exporter since the loss.
 	view := stack.View{To: time.Now(), Variables: map[string]string{"job": ".*", "kafka_cluster": ".*", "owner": ".*", "topic": ".*", "group": v.name}}
-	for metric, want := range map[string]float64{"verdict_severity{": 3, "lag_records{": partitionCount * 301} {
+	const criticalWithLoss = 3.5
+	for metric, want := range map[string]float64{"verdict_severity{": criticalWithLoss, "lag_records{": partitionCount * 301} {
 		query := table.Targets[slices.IndexFunc(table.Targets, func(q dashboards.Query) bool { return strings.Contains(q.Expr, metric) })]
 		if got, err := view.Ask(v.t.Context(), v.fleet.prometheus, table, query); err != nil || len(got) != 1 || got[0].Points[0].Value != want {
 			v.t.Errorf("%s: got %v (%v), want %v", query.Expr, got, err, want)
