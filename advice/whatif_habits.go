@@ -44,8 +44,12 @@ func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[
 		limits = limits.Shortest(activeLimits(l.proposed))
 	}
 	keepsLess := slices.ContainsFunc(logs, changedLog.keepsLess)
+	losing := map[string]bool{}
+	for _, l := range out.Losing {
+		losing[l.Group] = true
+	}
 	for _, remark := range t.Judge(limits, 0) {
-		hasLoss := slices.ContainsFunc(out.Losing, func(l Loss) bool { return l.Group == remark.Group })
+		hasLoss := losing[remark.Group]
 		loses := remark.Reason == readers.Recurs && (keepsLess || remark.Standing.IsExpected())
 		mayLose := remark.Reason == readers.SeenOnce || remark.Reason == readers.InDoubt
 		switch {
@@ -57,7 +61,7 @@ func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[
 			continue
 		case loses && !hasLoss:
 			out.Losing = append(out.Losing, Loss{Group: remark.Group, Key: first.Key, From: first.Marks.End, To: first.Marks.End, Cause: CauseHabit, BytesUnknown: true})
-			unsafe[remark.Group] = true
+			losing[remark.Group], unsafe[remark.Group] = true, true
 		}
 		out.Notes = append(out.Notes, remark.String())
 	}

@@ -59,13 +59,14 @@ func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
 
 // standingOfAbsent returns the standing of a remembered group that this poll does not report on the topic.
 func (u *Update) standingOfAbsent(r *reader, requirement verdict.Requirement) readers.Standing {
-	isHidden := slices.Contains(u.snapshot.GroupsUnwatched, r.Group) || slices.Contains(u.snapshot.GroupsHidden, r.Group)
+	_, isUnwatched := slices.BinarySearch(u.snapshot.GroupsUnwatched, r.Group)
+	_, isHidden := slices.BinarySearch(u.snapshot.GroupsHidden, r.Group)
 	_, isUnreadable := u.unknownGroups[r.Group]
 	wasJustSeen := u.now.Sub(r.SeenAt) <= gapPolls*u.poll
 	switch {
 	case requirement.Exempt():
 		return readers.Exempt
-	case r.Standing.IsLeftOut(), u.mayMissGroups, isHidden, isUnreadable:
+	case r.Standing.IsLeftOut(), u.mayMissGroups, isUnwatched, isHidden, isUnreadable:
 		return r.Standing
 	case r.Standing == readers.Expired && (requirement.Required() || u.now.Sub(r.SeenAt) <= followedFor):
 		return readers.Expired
