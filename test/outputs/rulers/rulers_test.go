@@ -199,7 +199,7 @@ func compactIncident(used string) expected {
 	e := expected{}
 	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
 		e.addCompact(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)
-		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will be deleted by retention.ms \(1d\)`+fix)
+		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will reach retention.ms \(1d\), and may be deleted`+fix)
 	}
 	e.addCompact("lost", "", "HalfUsed", "info", ".*\n.*Its committed offset is below the log start"+reset)
 	e.addCompact("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them"+reset)
