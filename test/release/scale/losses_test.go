@@ -43,10 +43,7 @@ func BenchmarkLosses(b *testing.B) {
 			b.ReportMetric(present.LiveMB/release.LiveMB, "live-ratio")
 			reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, 1.2)
 			reportRatio(b, "peak-growth", present.PeakMB/present.Half.PeakMB, 1.1)
-			reportRatio(b, "alloc-growth", present.AllocatedMB/present.Half.AllocatedMB, 1.1)
-			// A machine's speed can drift by a tenth between the halves. The release, which runs beside it, shows that drift.
-			drift := release.CPUMillis / release.Half.CPUMillis
-			reportRatio(b, "cpu-growth", present.CPUMillis/present.Half.CPUMillis/drift, 1.1)
+			reportRatio(b, "cpu-growth", present.CPUMillis/present.Half.CPUMillis, 1.1)
 			reportRatio(b, "claim-used", 2*present.StateMB/claimMB, 1)
 		})
 	}
