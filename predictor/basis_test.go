@@ -95,8 +95,7 @@ func TestArrivalTimesStayExactAfterDaysAndARestart(t *testing.T) {
 }
 
 func TestFailedLookupAfterARestartDoesNotAgeTheBacklog(t *testing.T) {
-	s := withoutTimestamps(t)
-	s.maxTimestamp, s.editSnapshot = evenTimestamps(0, second), nil
+	s := newFixture(t, settings(hour, -1, 10*minute))
 	g := s.addGroup("g", 0)
 	advance := func(t model.Millis) {
 		s.end = 1 + model.Offset(t/second)
