@@ -44,6 +44,7 @@ func BenchmarkLosses(b *testing.B) {
 			reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, 1.2)
 			reportRatio(b, "peak-growth", present.PeakMB/present.Half.PeakMB, 1.1)
 			reportRatio(b, "cpu-growth", present.CPUMillis/present.Half.CPUMillis, 1.1)
+			reportRatio(b, "alloc-growth", present.AllocatedMB/present.Half.AllocatedMB, 1.1)
 			reportRatio(b, "claim-used", 2*present.StateMB/claimMB, 1)
 		})
 	}
