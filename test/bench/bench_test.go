@@ -166,6 +166,10 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 	must(t, checkReleasedSeries(parsed(t, forecast), parsed(t, forecast, "added 1")))
 	dated := func(group string) string { return nextRecordTimestamp + `{consumergroup="` + group + `"} 1` }
 	must(t, checkReleasedIdleSeries(parsed(t, dated("a")), parsed(t, dated("b"))))
+	atRisk := func(group, risk string) scrape {
+		return parsed(t, verdictInfo+`{consumergroup="`+group+`",risk="`+risk+`"} 1`)
+	}
+	must(t, checkReleasedIdleSeries(atRisk("a", "unknown"), atRisk("b", "unknown")))
 	must(t, checkIncident(alerts, 2))
 	for name, err := range map[string]error{
 		"missing forecast":    checkForecasts(parsed(t, forecast), 2),
@@ -179,6 +183,7 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 		"slow idle polls":     checkIdle(parsed(t, forecast, "kafka_retention_polls_total 3"), idleScenario{groups: 1, polls: 5}),
 		"removed series":      checkReleasedSeries(parsed(t, forecast, "removed 1"), parsed(t, forecast)),
 		"fewer dated groups":  checkReleasedIdleSeries(parsed(t, dated("a"), dated("b")), parsed(t, dated("a"))),
+		"another risk":        checkReleasedIdleSeries(atRisk("a", "unknown"), atRisk("a", "")),
 		"removed idle series": checkReleasedIdleSeries(parsed(t, dated("a"), "removed 1"), parsed(t, dated("a"))),
 		"incomplete incident": checkIncident(alerts, 3),
 	} {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
 )
 
@@ -18,6 +19,9 @@ const (
 
 // nextRecordTimestamp is served for a group once a lookup has dated its committed offset.
 const nextRecordTimestamp = "kafka_retention_group_next_record_timestamp_seconds"
+
+// verdictInfo has a risk that depends on the date of a group's committed offset.
+const verdictInfo = "kafka_retention_verdict_info"
 
 // checkForecasts requires want used ratios and loss times, from polls that all succeeded.
 func checkForecasts(s scrape, want int) error {
@@ -60,16 +64,31 @@ func checkReleasedSeries(release, current scrape) error {
 }
 
 // checkReleasedIdleSeries is checkReleasedSeries for more groups on a partition than the lookups can date. Each exporter
-// dates other offsets there, so only the number of groups with nextRecordTimestamp is compared.
+// dates other offsets there, so the series that depend on a group's date are only counted.
 func checkReleasedIdleSeries(release, current scrape) error {
 	const leastShare = 0.9
-	released, served := len(release.samples[nextRecordTimestamp]), len(current.samples[nextRecordTimestamp])
-	if float64(served) < leastShare*float64(released) {
-		return fmt.Errorf("%s has %d series, and %d in the release", nextRecordTimestamp, served, released)
-	}
 	release.samples = maps.Clone(release.samples)
-	delete(release.samples, nextRecordTimestamp)
+	for _, metric := range []string{nextRecordTimestamp, verdictInfo} {
+		served := countGroups(current.samples[metric])
+		for labels, released := range countGroups(release.samples[metric]) {
+			if float64(served[labels]) < leastShare*float64(released) {
+				return fmt.Errorf("%s{%s} has %d groups, and %d in the release", metric, labels, served[labels], released)
+			}
+		}
+		delete(release.samples, metric)
+	}
 	return checkReleasedSeries(release, current)
+}
+
+var groupLabel = regexp.MustCompile(`consumergroup="[^"]*",?`)
+
+// countGroups returns the number of series by their labels other than the group.
+func countGroups(series map[string]float64) map[string]int {
+	counts := map[string]int{}
+	for labels := range series {
+		counts[groupLabel.ReplaceAllString(labels, "")]++
+	}
+	return counts
 }
 
 // checkRules requires that no evaluation failed and that every alert has its message. own holds
