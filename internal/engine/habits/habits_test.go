@@ -124,3 +124,13 @@ func TestAPeriodCountsOnlyIfRecordsHaveWaitedThatLong(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnknownLagTakesNoRoom(t *testing.T) {
+	w := watch{groups: 100}
+	if listed := len(w.see(-1, -1).Readers); listed != w.groups {
+		t.Errorf("%d readers are listed, want %d", listed, w.groups)
+	}
+	if room := cap(w.History["t"].Readers); room != 0 {
+		t.Errorf("the history has room for %d readers, but none to remember", room)
+	}
+}

@@ -101,6 +101,9 @@ func (p *peaks[T]) largest() reading[T] {
 
 // second returns the peak of the second highest occasion.
 func (p *peaks[T]) second() (r reading[T]) {
+	if len(p.Past) == 0 {
+		return r
+	}
 	if all := p.all(); len(all) > 1 {
 		r = all[1]
 	}

@@ -150,16 +150,28 @@ func (u *Update) addLag(lag *groupLag, f *predictor.Forecast, t *topic) {
 
 // remember adds a group's standing and lag to what is remembered of it.
 func (u *Update) remember(name string, p presence, lag groupLag) {
-	t, last := u.next[name], cmp.Or(u.last[name], &topic{})
+	t := u.next[name]
 	i, found := t.indexOf(p.group)
-	isCalm := lag.waited <= calmPolls*u.poll
-	if !found && isCalm && lag.time.Value == 0 && p.standing != readers.Expired {
+	if found {
+		u.updateReader(&t.Readers[i], name, p, lag)
 		return
 	}
-	if !found {
-		t.Readers = slices.Insert(t.Readers, i, reader{Group: p.group})
+	if u.isCalm(lag) && lag.time.Value == 0 && p.standing != readers.Expired {
+		return
 	}
-	r := &t.Readers[i]
+	r := reader{Group: p.group}
+	u.updateReader(&r, name, p, lag)
+	// A lag that no lookup has dated leaves nothing to remember, and a topic can have thousands of them.
+	if isEmpty := r.forget(t.week()); !isEmpty {
+		t.Readers = slices.Insert(t.Readers, i, r)
+	}
+}
+
+func (u *Update) isCalm(lag groupLag) bool { return lag.waited <= calmPolls*u.poll }
+
+// updateReader adds one poll to a reader of the named topic.
+func (u *Update) updateReader(r *reader, name string, p presence, lag groupLag) {
+	t, last := u.next[name], cmp.Or(u.last[name], &topic{})
 	wasAway := r.Standing == readers.Expired || r.Standing == readers.Gone
 	if wasAway && !p.hasOffsets {
 		return // Its members have yet to commit.
@@ -177,7 +189,7 @@ func (u *Update) remember(name string, p presence, lag groupLag) {
 	switch {
 	case hasJumped && (lag.isRewound || isFirstRead || hasReturned):
 		r.ReplaysSince = u.now
-	case isCalm && !lag.partialTime, hasReadBacklog:
+	case u.isCalm(lag) && !lag.partialTime, hasReadBacklog:
 		r.ReplaysSince = 0
 	}
 	r.add(lag, u.now, t.week())
