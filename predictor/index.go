@@ -118,6 +118,13 @@ func (x *index) add(g *model.Group, all *pairs, parts ...*partition) {
 	}
 }
 
+// trim frees the capacity of entries that is well above the needed number, as after growth or when groups have gone.
+func (x *index) trim(needed int) {
+	if enough := withRoom(needed); cap(x.entries) > withRoom(enough) {
+		x.entries = append(make([]entry, 0, enough), x.entries...)
+	}
+}
+
 // link chains the entries of each partition into a list that begins at firstEntry and follows entry.next. It also
 // clears lastGroup for the next report.
 func (x *index) link() {
@@ -164,9 +171,7 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 		slices.SortFunc(added, func(a, b entry) int { return a.part.rank - b.part.rank })
 		p.markReadBySiblings(g, added)
 	}
-	if mostHaveGone := len(x.entries) < cap(x.entries)/4; mostHaveGone {
-		x.entries = slices.Clone(x.entries)
-	}
+	x.trim(max(len(x.entries), p.pairs.count))
 	x.link()
 	return x.entries
 }

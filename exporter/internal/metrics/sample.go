@@ -10,18 +10,38 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// samples are the series of one family. All have the same number of labels.
+// samples are the series of one family. All have the same number of labels. They are stored in blocks, because one
+// growing slice would leave garbage of several times its size, just when a poll needs the most memory.
 type samples struct {
+	full []block
+	last block
+}
+
+type block struct {
 	labels []labelID
 	values []float64
 }
 
+// maxBlockSeries bounds the room that a family leaves unused.
+const maxBlockSeries = 1024
+
+func (s *samples) add(l labelSet, value float64) {
+	if len(s.last.values) == maxBlockSeries {
+		s.full = append(s.full, s.last)
+		s.last = block{make([]labelID, 0, maxBlockSeries*len(l)), make([]float64, 0, maxBlockSeries)}
+	}
+	s.last.labels = appendDoubling(s.last.labels, l...)
+	s.last.values = appendDoubling(s.last.values, value)
+}
+
 // all yields each series' labels and value, in the order in which they were added.
 func (s *samples) all(yield func(labelSet, float64) bool) {
-	n := len(s.labels) / len(s.values)
-	for i, value := range s.values {
-		if !yield(s.labels[i*n:(i+1)*n], value) {
-			return
+	n := len(s.last.labels) / len(s.last.values)
+	for _, b := range append(slices.Clip(s.full), s.last) {
+		for i, value := range b.values {
+			if !yield(b.labels[i*n:(i+1)*n], value) {
+				return
+			}
 		}
 	}
 }
@@ -48,7 +68,7 @@ func (s sampleSet) add(f *family, v float64, l labelSet) {
 		to = &samples{}
 		s.families[f] = to
 	}
-	to.labels, to.values = appendDoubling(to.labels, l...), appendDoubling(to.values, v)
+	to.add(l, v)
 }
 
 // sorted returns the families that have samples, sorted by name.

@@ -25,7 +25,11 @@ func TestSeriesOfTopicsWithEveryFinding(t *testing.T) {
 		}
 		out := newSampleSet(Options{Detail: c.detail}, appendPlainLabel)
 		addFindings(out, findings)
-		if got := len(out.families[topicFinding].values); got != c.want {
+		got := 0
+		for range out.families[topicFinding].all {
+			got++
+		}
+		if got != c.want {
 			t.Errorf("%+v: %d series", c, got)
 		}
 	}
