@@ -12,10 +12,7 @@ import (
 
 // samples are the series of one family. All have the same number of labels. They are stored in blocks, because one
 // growing slice would leave garbage of several times its size, just when a poll needs the most memory.
-type samples struct {
-	full []block
-	last block
-}
+type samples struct{ blocks []block }
 
 type block struct {
 	labels []labelID
@@ -26,18 +23,29 @@ type block struct {
 const maxBlockSeries = 1024
 
 func (s *samples) add(l labelSet, value float64) {
-	if len(s.last.values) == maxBlockSeries {
-		s.full = append(s.full, s.last)
-		s.last = block{make([]labelID, 0, maxBlockSeries*len(l)), make([]float64, 0, maxBlockSeries)}
+	b := s.blockWithRoom(len(l))
+	b.labels = append(b.labels, l...)
+	b.values = append(b.values, value)
+}
+
+// blockWithRoom returns the last block or, if that is full, a new one of up to twice its size.
+func (s *samples) blockWithRoom(labelsPerSeries int) *block {
+	series := 1
+	if len(s.blocks) > 0 {
+		last := &s.blocks[len(s.blocks)-1]
+		if len(last.values) < cap(last.values) {
+			return last
+		}
+		series = min(2*len(last.values), maxBlockSeries)
 	}
-	s.last.labels = appendDoubling(s.last.labels, l...)
-	s.last.values = appendDoubling(s.last.values, value)
+	s.blocks = append(s.blocks, block{make([]labelID, 0, series*labelsPerSeries), make([]float64, 0, series)})
+	return &s.blocks[len(s.blocks)-1]
 }
 
 // all yields each series' labels and value, in the order in which they were added.
 func (s *samples) all(yield func(labelSet, float64) bool) {
-	n := len(s.last.labels) / len(s.last.values)
-	for _, b := range append(slices.Clip(s.full), s.last) {
+	for _, b := range s.blocks {
+		n := len(b.labels) / len(b.values)
 		for i, value := range b.values {
 			if !yield(b.labels[i*n:(i+1)*n], value) {
 				return

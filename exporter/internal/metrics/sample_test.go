@@ -6,7 +6,7 @@ import (
 )
 
 func TestSamplesKeepTheirOrderAcrossBlocks(t *testing.T) {
-	for _, count := range []labelID{1, maxBlockSeries, maxBlockSeries + 1, 3 * maxBlockSeries} {
+	for _, count := range []labelID{1, maxBlockSeries - 1, maxBlockSeries, 3 * maxBlockSeries} {
 		var s samples
 		for i := range count {
 			s.add(labelSet{i, i + 1}, float64(i))

@@ -115,8 +115,13 @@ func (s *situation) pairWithoutForecast() *predictor.Forecast {
 }
 
 // uncommittedPartitions returns those on which a group that must read the topic has unread records and no offset.
-func (s *situation) uncommittedPartitions() []int32 {
-	return partitionsOf(slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !hasUncommittedBacklog(f) }))
+func (s *situation) uncommittedPartitions() (numbers []int32) {
+	for _, f := range s.pairs {
+		if hasUncommittedBacklog(f) {
+			numbers = append(numbers, f.Key.Partition)
+		}
+	}
+	return numbers
 }
 
 // keepsUp reports whether a pair counts as caught up, or has no lag at all.
