@@ -50,7 +50,7 @@ func (l *Log) observe(v *verdict.Verdict, now model.Instant) {
 	key := subject{v.Group, v.Topic}
 	for i := range v.Alerts {
 		a, in := &v.Alerts[i], l.open[key]
-		isFiring := in != nil && in.isHeld(now) && in.alert.Severity == a.Severity && in.alert.Name == a.Name
+		isFiring := in != nil && in.isHeld(now) && in.alert.severity == a.Severity && in.alert.name == a.Name
 		if a.Severity == alertconfig.Info || !isFiring && !verdict.HasWaited(a, now) {
 			continue
 		}
@@ -89,17 +89,17 @@ func (l *Log) due(now model.Instant) []*incident {
 func (l *Log) write(in *incident, login wording.Login, now model.Instant) {
 	a, event := &in.alert, in.event(now)
 	attributes := []any{
-		"event", event, "severity", a.Severity, "alert", a.Name, "group", in.group, "topic", in.topic, "owner", in.owner,
-		"cause", a.Decision.Cause, "link", l.statusPage + "/group?name=" + url.QueryEscape(in.group),
+		"event", event, "severity", a.severity, "alert", a.name, "group", in.group, "topic", in.topic, "owner", in.owner,
+		"cause", a.decision.Cause, "link", l.statusPage + "/group?name=" + url.QueryEscape(in.group),
 	}
 	if event == ended {
 		l.logger.Info("Alert has ended", attributes...)
 		delete(l.open, in.subject)
 		return
 	}
-	if deadline := a.Deadline.Or(model.Forever); deadline != model.Forever {
-		attributes = append(attributes, "deadline", deadline.String())
+	if a.deadline != model.Forever {
+		attributes = append(attributes, "deadline", a.deadline.String())
 	}
-	l.logger.Warn("Alert is firing", append(attributes, "message", wording.Message(a.Decision, login))...)
-	in.logged, in.loggedAt = kindOf(a), now
+	l.logger.Warn("Alert is firing", append(attributes, "message", wording.Message(a.decision, login))...)
+	in.logged, in.loggedAt = a.asLogged(), now
 }

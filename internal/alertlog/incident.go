@@ -13,10 +13,17 @@ import (
 type incident struct {
 	subject
 	owner    string
-	alert    verdict.Alert // This is the most urgent one, as it was at seenAt.
+	alert    alert // This is the most urgent one, as it was at seenAt.
 	seenAt   model.Instant
 	logged   kind // It is zero before the first line.
 	loggedAt model.Instant
+}
+
+// alert has what a line needs of a verdict.Alert, which is several times as large.
+type alert struct {
+	kind
+	deadline model.Instant // It is model.Forever if there is none.
+	decision *verdict.Decision
 }
 
 // kind has what must change for a further line. A page has new advice when it gets another name or reason.
@@ -26,11 +33,12 @@ type kind struct {
 	reason   string
 }
 
-func kindOf(a *verdict.Alert) kind {
-	if a.Severity != alertconfig.Critical {
-		return kind{severity: a.Severity}
+// asLogged makes all warnings one kind.
+func (k kind) asLogged() kind {
+	if k.severity != alertconfig.Critical {
+		return kind{severity: k.severity}
 	}
-	return kind{a.Severity, a.Name, a.Reason}
+	return k
 }
 
 // event is why a line is logged.
@@ -44,7 +52,7 @@ const (
 	ended    event = "ended"
 )
 
-func (in *incident) isPage() bool { return in.alert.Severity == alertconfig.Critical }
+func (in *incident) isPage() bool { return in.alert.severity == alertconfig.Critical }
 
 // isHeld reports whether a rule would still keep the alert firing.
 func (in *incident) isHeld(now model.Instant) bool {
@@ -52,8 +60,9 @@ func (in *incident) isHeld(now model.Instant) bool {
 }
 
 func (in *incident) update(a *verdict.Alert, owner string, now model.Instant) {
-	if a.Severity.Rank() >= in.alert.Severity.Rank() || !in.isHeld(now) {
-		in.alert, in.owner, in.seenAt = *a, owner, now
+	if a.Severity.Rank() >= in.alert.severity.Rank() || !in.isHeld(now) {
+		in.alert = alert{kind{a.Severity, a.Name, a.Reason}, a.Deadline.Or(model.Forever), a.Decision}
+		in.owner, in.seenAt = owner, now
 	}
 }
 
@@ -62,7 +71,7 @@ func (in *incident) event(now model.Instant) event {
 	switch {
 	case in.logged == kind{}:
 		return began
-	case in.logged != kindOf(&in.alert):
+	case in.logged != in.alert.asLogged():
 		return changed
 	case !in.isHeld(now):
 		return ended
@@ -75,7 +84,7 @@ func (in *incident) event(now model.Instant) event {
 // compare puts first the incident that has been without a line for longest, and then the earliest deadline.
 func compare(a, b *incident) int {
 	return cmp.Or(
-		cmp.Compare(a.loggedAt, b.loggedAt), cmp.Compare(a.alert.Deadline.Or(model.Forever), b.alert.Deadline.Or(model.Forever)),
+		cmp.Compare(a.loggedAt, b.loggedAt), cmp.Compare(a.alert.deadline, b.alert.deadline),
 		cmp.Compare(a.group, b.group), cmp.Compare(a.topic, b.topic),
 	)
 }
