@@ -67,6 +67,8 @@ func (r *Runtime) poll(parent context.Context) {
 	r.alertLog.Update(result.Verdicts, r.view().Login(), r.now())
 	r.responses.Prerender(r.view())
 	r.kafkaExporterResponses.Prerender(r.view())
+	// The write and the rendering each hold every alert's message in memory, so they must not overlap.
+	r.saveIfDue()
 }
 
 // protectStep returns nil unless the command is protect. The step has its own time limit, apart from the poll's.
@@ -80,11 +82,17 @@ func (r *Runtime) protectStep(ctx context.Context) func(rollback.Poll) *protect.
 	}
 }
 
-// publish gives a new state to the handlers, the log of losses and the state file.
+// publish gives a new state to the handlers and the log of losses.
 func (r *Runtime) publish(next *view.State) {
 	r.current.Store(next)
 	if next.Snapshot.Reached {
 		r.lossLog.Update(next.Report.Losses)
-		r.stateFile.SaveIfDue(r.engine, &next.Result)
+	}
+}
+
+// saveIfDue gives the published state to the state file.
+func (r *Runtime) saveIfDue() {
+	if s := r.current.Load(); s.Snapshot.Reached {
+		r.stateFile.SaveIfDue(r.engine, &s.Result)
 	}
 }

@@ -36,5 +36,6 @@ func (r *Runtime) sample(ctx context.Context, sampler OffsetSampler, s *view.Sta
 	defer cancel()
 	if result := r.engine.ObserveSamples(sampler.SampleOffsets(ctx, r.now, s.Report.Sample)); result != nil {
 		r.publish(s.With(result))
+		r.saveIfDue()
 	}
 }
