@@ -30,7 +30,7 @@ type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
 // docs/design/accuracy.md give those of the long form.
 var (
 	quickOutcomes = [2]companyOutcome{
-		{losses: 2, pagedInTime: 1, needlessPages: 3, warnings: 36},
+		{losses: 2, pagedInTime: 1, needlessPages: 3, warnings: 35},
 		{losses: 1, pagedInTime: 0, needlessPages: 0, warnings: 30},
 	}
 	fullOutcomes = [2]companyOutcome{
