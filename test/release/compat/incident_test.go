@@ -60,6 +60,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file lacks %s, which belongs to a job's period, a past lag or the traffic", field)
 		}
 	}
+	for _, field := range []string{`"co":[`, `"ry":true`, `"fo":true`, `"as":true,"ap":true`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which belongs to confirmed segments, a replay, a migrated offset or an added partition", field)
+		}
+	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)
@@ -192,6 +197,13 @@ func (in *incident) play() {
 	replay.offset, replay.rate = in.ends["emails"]-290, 20
 	in.runUntil(110)
 	in.rates["clicks"] = 20
+
+	// One group begins among records that are older than the retention, and one beyond the log end. A partition is added.
+	backfill := in.addReader("backfill", "emails")
+	backfill.offset, backfill.rate = in.ends["emails"]-310, 5
+	must(in.t, in.cluster.Commit(in.t.Context(), "migrated", "emails", 0, fast))
+	_, err := kadm.NewClient(in.client()).CreatePartitions(in.t.Context(), 1, "views")
+	must(in.t, err)
 	in.runUntil(112)
 	stopProtect()
 	stopAudit()
