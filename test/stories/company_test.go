@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,11 +17,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
 )
-
-// The number of stories of a company in test/run and in test/full.
-const quickCompany, fullCompany = 24, 300
 
 type companyOutcome struct{ losses, pagedInTime, needlessPages, warnings int }
 
@@ -49,7 +44,7 @@ var (
 func TestOrdinaryCompany(t *testing.T) {
 	var mu sync.Mutex
 	var ignoring, answering companyCount
-	judgeSeeds(t, quickCompany, fullCompany, func(seed uint64) judgement {
+	judgeSeeds(t, seeds{quick: 24, long: 300, all: 300}, func(seed uint64) judgement {
 		script := newCompanyScript(seed)
 		ignored := &companyRun{companyScript: script}
 		story, err := ignored.play()
@@ -77,10 +72,10 @@ func TestOrdinaryCompany(t *testing.T) {
 	t.Logf("the team that never reads warnings: %v", ignoring)
 	t.Logf("the team that answers warnings: %v", answering)
 	want := quickOutcomes
-	if tier.IsFull() {
+	if playsLongForm() {
 		want = fullOutcomes
 	}
-	if got := [2]companyOutcome{ignoring.outcome(), answering.outcome()}; got != want && os.Getenv("SEED") == "" {
+	if got := [2]companyOutcome{ignoring.outcome(), answering.outcome()}; got != want && playsFixedSeeds() {
 		t.Errorf("the two teams have %+v, want %+v", got, want)
 	}
 }

@@ -16,9 +16,6 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// The number of healthy groups in test/run and in test/full.
-const quickHealthy, fullHealthy = 16, 300
-
 // TestHealthyGroups follows groups that never lose a record for a week, on uneven traffic under retention.bytes:
 //
 //   - No coming deletion starts an alert while the backlog is below half of the limit.
@@ -28,7 +25,7 @@ const quickHealthy, fullHealthy = 16, 300
 func TestHealthyGroups(t *testing.T) {
 	traces := recordedTraffic(t)
 	var pagesAboveHalf, backlogsAboveHalf atomic.Int64
-	judgeSeeds(t, quickHealthy, fullHealthy, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 16), func(seed uint64) judgement {
 		run := &healthyRun{sizeScript: newHealthyScript(seed, traces)}
 		story, err := run.play()
 		switch {

@@ -12,8 +12,7 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// The number of random stories with an operator in test/run and in test/full.
-const quickObeyed, fullObeyed = 12, 300
+const obeyedStories = 300
 
 // TestOperatorWhoObeys holds random stories to one promise: an operator who acts on the last notification, however late, and
 // heeds its conditions, makes the group skip or lose no record that is still in the log. It reads none twice, except by a
@@ -24,7 +23,7 @@ const quickObeyed, fullObeyed = 12, 300
 // but the truth check still requires a complete backfill and no false all-clear. Some stories go on long past an expiry, or have an
 // exporter that is down at the loss. A third have a small cap on the loss records, and half defer lookups as on a large cluster.
 func TestOperatorWhoObeys(t *testing.T) {
-	judgeSeeds(t, quickObeyed, fullObeyed, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(obeyedStories, 12), func(seed uint64) judgement {
 		run, err := newObeyedRun(seed)
 		if err != nil {
 			return judgement{err: err}
@@ -75,7 +74,7 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 	if seed%4 == 0 {
 		surge := newSurgeScript(seed, nil)
 		for next := seed; !surge.lasting; surge = newSurgeScript(next, nil) {
-			next += fullObeyed
+			next += obeyedStories
 		}
 		r = &obeyedRun{script: &surge.script, kind: "surge"}
 		r.operator = operator{curedSpeed: 10 * surge.surge.rate, rewinds: 1, readsRunbook: true}

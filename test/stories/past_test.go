@@ -10,11 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
 )
-
-// The number of random stories with a past in test/run and in test/full. One in six has a plain past.
-const quickPasts, fullPasts = 12, 240
 
 // TestUnseenPast holds random stories to these promises, whatever happened to the segments before the exporter started:
 //
@@ -25,7 +21,7 @@ const quickPasts, fullPasts = 12, 240
 func TestUnseenPast(t *testing.T) {
 	var mu sync.Mutex
 	leads := map[past][]float64{} // Each lead is a multiple of the page threshold.
-	judgeSeeds(t, quickPasts, fullPasts, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(240, 12), func(seed uint64) judgement {
 		script := newPastScript(seed)
 		s := newStory()
 		billing, steady := s.follow("billing", 0), s.follow("steady", 0)
@@ -44,7 +40,7 @@ func TestUnseenPast(t *testing.T) {
 		late, _ := slices.BinarySearch(sorted, 0.5)
 		count, median := len(sorted), sorted[len(sorted)/2]
 		t.Logf("%s: %d of %d in time; the lead is %.2f to %.2f thresholds, with the median %.2f", kind, count-late, count, sorted[0], sorted[count-1], median)
-		if kind == plainPast && tier.IsFull() && median > 1.1 {
+		if kind == plainPast && playsLongForm() && median > 1.1 {
 			t.Errorf("with a plain past, the median page comes %.2f thresholds before the loss", median)
 		}
 	}
@@ -75,7 +71,7 @@ func (s *pastScript) checkPage(billing *history) error {
 // TestUnseenPastUnderProtect plays the same stories with a policy. The group must lose nothing within
 // retention.ms and half of max_duration from its failure.
 func TestUnseenPastUnderProtect(t *testing.T) {
-	judgeSeeds(t, quickPasts/2, fullPasts, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(240, 6), func(seed uint64) judgement {
 		script := newPastScript(seed)
 		maxDuration := script.duration(script.retention/4, min(script.retention, 3*sim.Day))
 		script.describe("policy [{topic: orders, group: billing, max_retention_ms: 21d, max_duration: %s}]", clock(maxDuration))

@@ -18,9 +18,6 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// The number of random stories on quiet topics in test/run and in test/full.
-const quickQuiet, fullQuiet = 12, 400
-
 // TestQuietTopics holds random stories on quiet topics to these promises:
 //
 //   - While the exporter keeps its state, the page of a failed group ends only on a new fact. In these stories, that is
@@ -34,7 +31,7 @@ const quickQuiet, fullQuiet = 12, 400
 func TestQuietTopics(t *testing.T) {
 	var mu sync.Mutex
 	var needless alertCount
-	judgeSeeds(t, quickQuiet, fullQuiet, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(400, 12), func(seed uint64) judgement {
 		run := &quietRun{quietScript: newQuietScript(seed)}
 		story, err := run.play()
 		mu.Lock()

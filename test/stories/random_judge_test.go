@@ -3,10 +3,7 @@ package stories
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
-	"sync"
 	"testing"
 
 	"kafka-retention-exporter/internal/engine"
@@ -15,50 +12,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
 )
-
-// judgement is the outcome of one random story.
-type judgement struct {
-	promise string // This names the kind of story that was judged. It is empty if no promise covers the story.
-	story   string
-	err     error
-}
-
-// judgeSeeds judges as many random stories as the tier asks for, or only that of the variable SEED. Five in six of them
-// must fall under a promise, so that exceptions cannot hide a fault.
-func judgeSeeds(t *testing.T, quick, full uint64, judge func(seed uint64) judgement) {
-	tier.Run(t)
-	first, count := uint64(1), quick
-	if tier.IsFull() {
-		count = full
-	}
-	if seed, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
-		first, count = seed, 1
-	}
-	var mu sync.Mutex
-	judged := map[string]uint64{}
-	t.Run("seed", func(t *testing.T) {
-		for seed := first; seed < first+count; seed++ {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				t.Parallel()
-				j := judge(seed)
-				if j.err != nil {
-					t.Errorf("seed %d: %v\n%s", seed, j.err, j.story)
-				}
-				mu.Lock()
-				defer mu.Unlock()
-				judged[j.promise]++
-			})
-		}
-	})
-	uncovered := judged[""]
-	delete(judged, "")
-	t.Logf("of %d stories, these were judged: %v", count, judged)
-	if count > 1 && 6*uncovered > count {
-		t.Errorf("%d of %d stories fall under no promise", uncovered, count)
-	}
-}
 
 // history is what the exporter said about a group with one consumer, until that consumer first lost records.
 type history struct {

@@ -8,9 +8,6 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// The number of random stories with restarts in test/run and in test/full.
-const quickRestarts, fullRestarts = 16, 300
-
 // longestRelearning is for how long a restart may interrupt the page of a consumer that is stalled, slow or uses assign().
 const longestRelearning = 25 * sim.Minute
 
@@ -23,7 +20,7 @@ const longestRelearning = 25 * sim.Minute
 //
 // The first two do not cover an expiry that the last record that the group has read cannot date.
 func TestRandomRestarts(t *testing.T) {
-	judgeSeeds(t, quickRestarts, fullRestarts, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 16, 1013), func(seed uint64) judgement {
 		run := &restartRun{restartScript: newRestartScript(seed)}
 		story, err := run.play()
 		if err == nil {

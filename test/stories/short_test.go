@@ -13,15 +13,12 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// The number of random stories on short retentions in test/run and in test/full.
-const quickShort, fullShort = 24, 100
-
 // TestShortRetentions holds random stories on topics that keep 20 minutes to 3 hours to these promises:
 //
 //   - A group that stops pages 25 minutes before its loss, or the retention less 12 minutes if that is less.
 //   - No group pages that is deployed for six minutes, or that runs four times within the retention.
 func TestShortRetentions(t *testing.T) {
-	judgeSeeds(t, quickShort, fullShort, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(100, 24), func(seed uint64) judgement {
 		script := newShortScript(seed)
 		s := newStory()
 		// Just after such a consumer stops, its message has the mean rate of less than a poll interval, which the truth check lacks.

@@ -13,9 +13,6 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-// The number of random stories in test/run and in test/full.
-const quickSurges, fullSurges = 80, 900
-
 // recordedTraffic returns the traces in the folder $TRACES, which test/full mixes into the random stories. test/run uses none.
 func recordedTraffic(t *testing.T) []backtest.Trace {
 	folder := os.Getenv("TRACES")
@@ -40,7 +37,7 @@ func recordedTraffic(t *testing.T) []backtest.Trace {
 //   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
 func TestRandomSurges(t *testing.T) {
 	traces := recordedTraffic(t)
-	judgeSeeds(t, quickSurges, fullSurges, func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(900, 80), func(seed uint64) judgement {
 		run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
 		story, err := run.play()
 		logFirstPage(t, seed, "billing", run.history)
