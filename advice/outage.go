@@ -61,8 +61,10 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, n
 			}
 			out.Topics = append(out.Topics, fit)
 			expiring = append(expiring, sizing.groupsThatExpire(report)...)
-			for _, remark := range sizing.judgement.For(readers.InDoubt, readers.LeftOut) {
-				named[remark.Standing] = append(named[remark.Standing], remark.Group)
+			for _, r := range sizing.known.Readers {
+				if r.Standing != readers.Reads {
+					named[r.Standing] = append(named[r.Standing], r.Group)
+				}
 			}
 			watched = max(watched, fit.Watched)
 		}
@@ -75,8 +77,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, n
 	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, q.Topic)
 	out.Notes = []string{watchedNote(watched)}
 	for _, standing := range slices.Sorted(maps.Keys(named)) {
-		all := readers.Reader{Group: someNames(named[standing]), Standing: standing}
-		out.Notes = append(out.Notes, readers.Remark{Reader: all, Reason: readers.InDoubt}.String())
+		out.Notes = append(out.Notes, standing.About(someNames(named[standing])))
 	}
 	out.OffsetsExpire = len(expiring) > 0
 	if out.OffsetsExpire {

@@ -84,7 +84,7 @@ func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	if len(out.Readers) > 0 {
 		out.Survives = model.Known(z.survives())
 	}
-	z.judgement = z.known.Judge(z.present, z.Outage)
+	z.judgement = z.known.Judge(z.present, readers.Outage(z.Outage))
 	var named topicconfig.Limits
 	out.Fit, named, out.Reason = z.choose(keeps)
 	out.Limits = map[string]int64{}
@@ -96,9 +96,10 @@ func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	}
 	if len(out.Needs) > 0 {
 		after, _ := z.topic.need(s, overrides{changes: out.Needs})
-		change := after.OnDisk - disk.Now.Or(0)
+		// A saving compares two steady sizes, because the present one falls with each deleted segment.
+		change := after.OnDisk - disk.OnDisk
 		if out.Fit == TooShort {
-			change = max(0, change)
+			change = max(0, after.OnDisk-disk.Now.Or(0))
 		}
 		out.DiskChange = model.MaybeOf(change, disk.Now.IsKnown() && !after.Incomplete)
 	}
@@ -188,7 +189,7 @@ func (z *sizing) raise() (raised topicconfig.Limits) {
 
 // choose decides between a raise, a saving and neither. A limit that stays is 0.
 func (z *sizing) choose(keeps model.Millis) (_ Fit, named topicconfig.Limits, reason string) {
-	if len(z.judgement.For(readers.Recurs).OfExpected()) > 0 {
+	if len(z.judgement.With(readers.Loses)) > 0 {
 		return TooShort, z.raise(), ""
 	}
 	if why := z.whyUnknown(keeps); why != "" {
@@ -219,7 +220,7 @@ func (z *sizing) hasExpectedReader() bool {
 
 // whyUnknown says why a topic may not survive the outage although no habit rules that out, or returns "".
 func (z *sizing) whyUnknown(keeps model.Millis) string {
-	behind := z.judgement.For(readers.Backlog)
+	behind := z.judgement.With(readers.MayLose)
 	switch {
 	case !z.hasExpectedReader() && keeps < z.Outage:
 		return "it keeps less than the outage, and no group is known to read it"
@@ -236,7 +237,7 @@ func (z *sizing) whyUnknown(keeps model.Millis) string {
 }
 
 func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
-	mayLose := z.known.Judge(lower, 0).For(readers.SeenOnce, readers.InDoubt)
+	mayLose := z.known.Judge(lower, readers.Cut()).With(readers.MayLose)
 	settings, _ := z.topic.settings()
 	_, extended := z.Restores[z.topic.name]
 	switch {

@@ -42,7 +42,7 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
 	verdict.AssumeSurgeLasts(&f)
 	a := f.Assess(now)
-	switch deadline, known := verdict.DeletionDeadline(&f, a.Deadline, now).Get(); {
+	switch deadline, known := verdict.FirstLoss(&f, now).At.Get(); {
 	case verdict.LostRecently(&f, now) && !a.Deleted: // the group has since skipped the lost records
 		return Risk{f, f.LastLost.Or(0), true, true}, true, false
 	case known && deadline <= now.Add(within):

@@ -1,7 +1,6 @@
 package advice
 
 import (
-	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
@@ -13,15 +12,7 @@ const readOrNot = ", read or not: run whatif first"
 // tooShort reports whether a limit loses records if a group falls twice as far behind as a lag.
 func tooShort(s model.Settings, k topicconfig.Key, lag Lag) bool {
 	limit := activeLimits(s).Get(k)
-	if lag == (Lag{}) || limit == topicconfig.Unlimited {
-		return false
-	}
-	// That is an outage as long as the lag, with as much traffic.
-	usual := readers.Reader{Time: readers.Peaks[model.Millis]{Usual: lag.Time}, Bytes: readers.Peaks[model.Bytes]{Usual: lag.Bytes}}
-	outage := max(1, lag.Time)
-	t := readers.Topic{Readers: []readers.Reader{usual}, Traffic: readers.Traffic{Rate: float64(lag.Bytes) / outage.Duration().Seconds()}}
-	onlyLimit := topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}.With(k, limit)
-	return len(t.Judge(onlyLimit, outage).For(readers.Recurs)) > 0
+	return limit != topicconfig.Unlimited && limit/2 < topicconfig.Limits{Age: lag.Time, Size: lag.Bytes}.Get(k)
 }
 
 // suggestedLimits returns the limits that every fix for the topic sets, so that one fix never undoes

@@ -81,7 +81,7 @@ func (u Usage) topic(groups []string, rate float64) readers.Topic {
 func (h Habit) Exceeds(age model.Millis, size model.Bytes) string {
 	limits := topicconfig.Limits{Age: max(age, topicconfig.Unlimited), Size: max(size, topicconfig.Unlimited)}
 	alone := readers.Topic{Readers: []readers.Reader{h.reader()}}
-	if losing := alone.Judge(limits, 0).For(readers.Recurs); len(losing) > 0 {
+	if losing := alone.Judge(limits, readers.Cut()).With(readers.Loses); len(losing) > 0 {
 		return losing[0].Habit()
 	}
 	return ""

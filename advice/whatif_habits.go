@@ -5,24 +5,30 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/readers"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// readersOf returns the topic's readers. The logs have the newest word on who falls behind.
+// readersOf returns the topic's readers. The logs have the newest word on who falls behind. A backlog is left out if its
+// segments are known, because the logs then show what a change deletes of it.
 func (q Question) readersOf(logs []changedLog) readers.Topic {
-	fallsBehind, rate := map[string]bool{}, 0.0
+	fallsBehind, isEstimated, rate := map[string]bool{}, map[string]bool{}, 0.0
 	for _, l := range logs {
 		rate = max(rate, l.ByteRate.Or(0))
 		for _, r := range l.Readers {
 			fallsBehind[r.Group] = fallsBehind[r.Group] || r.FallsBehind
+			isEstimated[r.Group] = isEstimated[r.Group] || !r.SegmentsKnown
 		}
 	}
 	t := q.Usage.topic(slices.Collect(maps.Keys(fallsBehind)), rate)
 	for i, r := range t.Readers {
 		if fallsBehind[r.Group] {
 			t.Readers[i].Standing = readers.FallsBehind
+		}
+		if !isEstimated[r.Group] {
+			t.Readers[i].Backlog = topicconfig.Limits{}
 		}
 	}
 	return t
@@ -32,8 +38,7 @@ func (q Question) leavesOut(r predictor.Reader) bool {
 	return readers.Standing(q.Usage.HabitOf(r.Group).Standing).IsLeftOut()
 }
 
-// addJudgement adds what the judgement of the proposed limits says, and marks the groups that are unsafe. It leaves out
-// their backlogs, which the logs show segment by segment.
+// addJudgement adds what the judgement of the proposed limits says, and marks the groups that are unsafe.
 func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[string]bool) {
 	if len(logs) == 0 {
 		return
@@ -43,23 +48,24 @@ func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[
 	for _, l := range logs {
 		limits = limits.Shortest(activeLimits(l.proposed))
 	}
-	keepsLess := slices.ContainsFunc(logs, changedLog.keepsLess)
+	question := readers.Outage(0)
+	if slices.ContainsFunc(logs, changedLog.keepsLess) {
+		question = readers.Cut()
+	}
 	losing := map[string]bool{}
 	for _, l := range out.Losing {
 		losing[l.Group] = true
 	}
-	for _, remark := range t.Judge(limits, 0) {
+	for _, remark := range t.Judge(limits, question) {
 		hasLoss := losing[remark.Group]
-		loses := remark.Reason == readers.Recurs && (keepsLess || remark.Standing.IsExpected())
-		mayLose := remark.Reason == readers.SeenOnce || remark.Reason == readers.InDoubt
 		switch {
-		case remark.Reason == readers.Backlog, mayLose && hasLoss:
+		case remark.Outcome == readers.MayLose && hasLoss:
 			continue
-		case mayLose && keepsLess:
+		case remark.Outcome == readers.MayLose && question == readers.Cut():
 			out.Unsure = append(out.Unsure, remark.String())
 			unsafe[remark.Group] = true
 			continue
-		case loses && !hasLoss:
+		case remark.Outcome == readers.Loses && !hasLoss:
 			out.Losing = append(out.Losing, Loss{Group: remark.Group, Key: first.Key, From: first.Marks.End, To: first.Marks.End, Cause: CauseHabit, BytesUnknown: true})
 			losing[remark.Group], unsafe[remark.Group] = true, true
 		}

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -100,7 +101,7 @@ func cpuTime(b *testing.B) time.Duration {
 
 // A report should allocate little besides its forecasts.
 func TestReportAllocationsAreBounded(t *testing.T) {
-	const partitions, readers, maximum = 100, 10, 1100
+	const partitions, readers, maximum = 100, 10, uint64(unsafe.Sizeof(Forecast{})) + 124
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // The runtime's own allocations, as for a new thread, would count too.
 	p, now := warmPredictor(partitions, readers, 10)
 	var before, after runtime.MemStats

@@ -45,6 +45,8 @@ type Reader struct {
 	// Lag is the time lag: the age of the largest record timestamp up to and including the next unread record. It is
 	// unknown if nothing is unread.
 	Lag model.Maybe[model.Millis]
+	// SegmentsKnown is as in Forecast.
+	SegmentsKnown bool
 	Progress
 }
 
@@ -214,6 +216,7 @@ func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok boo
 		timestamp = model.Known(polled)
 	}
 	age, dated := model.RecordAge(timestamp.Or(0), fc.now)
+	r.SegmentsKnown = fc.part.KnowsSegmentOf(from)
 	r.Before = bytesBetween(log, min(firstBase, log.Start()), from)
 	r.Lag = model.MaybeOf(max(0, age), from < log.End() && timestamp.IsKnown() && dated)
 	return r, ok

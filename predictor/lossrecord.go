@@ -88,6 +88,9 @@ type LossRecord struct {
 	// delete the first offset of Readable. These and the following fields are set only in a Report.
 	Readable      OffsetRange                `json:"-"`
 	ReadableUntil model.Maybe[model.Instant] `json:"-"`
+	// ReadableByAge is when that offset is as old as retention.ms, or its floor if that is later. It is unknown if the offset's
+	// segment is known.
+	ReadableByAge model.Maybe[model.Instant] `json:"-"`
 	// ReadableFromTime is no earlier than the timestamp at the first offset of Readable, or 0 if unknown.
 	ReadableFromTime model.Instant `json:"-"`
 	// AtGap is true while the group is not known to have read past Deleted, so that the loss can grow.

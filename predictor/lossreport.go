@@ -67,9 +67,13 @@ func (p *Predictor) compareWithLog(r *LossRecord, part *partition, now model.Ins
 		return
 	}
 	r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
-	schedule := p.forecaster.reset(part, now).estimator.Schedule()
+	fc := p.forecaster.reset(part, now)
+	schedule := fc.estimator.Schedule()
 	if due, ok := schedule.Due(r.Readable.From); ok {
 		r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
+	}
+	if first := fc.stoppedAt(r.Readable.From); !first.SegmentsKnown {
+		r.ReadableByAge = notBefore(first.StoppedByAge, first.Floor)
 	}
 }
 

@@ -70,6 +70,7 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	}
 	f.InputsAt = model.Known(min(offsetAt, startAt, endAt))
 	f.Lag = log.Unread(from)
+	f.SegmentsKnown = fc.part.KnowsSegmentOf(from)
 	f.Used = model.Known(0.0)
 	// FailoverExposed counts the unread offsets that the in-sync replica with the highest log start has already deleted.
 	startAfterFailover := min(fc.failoverStart.Or(0), log.End())
@@ -78,7 +79,9 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	if !log.Settings().Nominal {
 		f.Inputs.SegmentBase, f.Inputs.SegmentEnd = fc.part.Bases().Around(from)
 	}
+	retentionMs, timed := log.Settings().TimeLimit()
 	if from >= log.End() {
+		f.StoppedByAge = model.MaybeOf(fc.now.Add(retentionMs-log.TimestampDelay()), timed)
 		return
 	}
 	tolerance := fc.part.Lookups().Tolerance(log, from, fc.now)
@@ -88,13 +91,17 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	read, hasRead := log.Bytes().At(from)
 	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
 	timestamp := f.NextStamp
-	retentionMs, timed := log.Settings().TimeLimit()
 	if timed && !timestamp.IsKnown() {
 		timestamp = model.MaybeOf(fc.roughTimestamp(from))
 	}
 	f.Used = fc.usedRatio(timestamp, f.Inputs.BytesUnread)
-	if at, dated := timestamp.Get(); timed && dated && fc.now.Sub(at) > retentionMs/2 {
-		f.DueByAge = model.Known(at.Add(retentionMs))
+	if at, dated := timestamp.Get(); timed && dated {
+		f.StoppedByAge = model.Known(at.Add(retentionMs))
+		f.DueByAge = model.MaybeOf(at.Add(retentionMs), fc.now.Sub(at) > retentionMs/2)
+	} else if timed {
+		// The timestamp may be too uncertain for a single poll, in which the deadline must not jump to the estimate.
+		at, dated = fc.interpolatedTimestamp(from)
+		f.StoppedByAge = model.MaybeOf(at.Add(retentionMs), dated)
 	}
 }
 
@@ -193,10 +200,14 @@ func (fc *forecaster) roughTimestamp(offset model.Offset) (model.Instant, bool) 
 		return log.HighWatermarks().Before(int64(offset) + 1)
 	case log.Settings().Tiered && !fc.part.AwaitsLookups(offset, fc.now):
 		// No further lookup is awaited for this offset of a tiered log, so interpolate.
-		newest, _ := history.LargestTimestamp(log, fc.now)
-		return log.Times().Estimate(offset, log.End(), newest)
+		return fc.interpolatedTimestamp(offset)
 	}
 	return 0, false
+}
+
+func (fc *forecaster) interpolatedTimestamp(offset model.Offset) (model.Instant, bool) {
+	newest, _ := history.LargestTimestamp(fc.log, fc.now)
+	return fc.log.Times().Estimate(offset, fc.log.End(), newest)
 }
 
 // usedRatio returns the share of retention that the unread records take up: their age over retention.ms, or

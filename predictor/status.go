@@ -134,7 +134,7 @@ func (fc *forecaster) includeRemainder(f *Forecast, committed model.Offset) {
 	exact := fc.stoppedAt(committed)
 	f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
 	if f.Status == StatusRemainder {
-		f.DueByAge = exact.DueByAge
+		f.SegmentsKnown, f.StoppedByAge, f.DueByAge = exact.SegmentsKnown, exact.StoppedByAge, exact.DueByAge
 	}
 	if floor, ok := exact.Floor.Get(); !ok || f.Floor.Or(floor) > floor {
 		f.Floor = exact.Floor

@@ -17,9 +17,11 @@ const (
 	purged        past = "purge"
 	jittered      past = "jitter"
 	reassigned    past = "reassignment"
+	// With confirmedEarly, records grow, and the exporter then sees the deletion of a segment from before that.
+	confirmedEarly past = "confirmation by an older segment"
 )
 
-var pasts = []past{plainPast, recordSize, segmentConfig, purged, jittered, reassigned}
+var pasts = []past{plainPast, recordSize, confirmedEarly, segmentConfig, purged, confirmedEarly, jittered, reassigned, confirmedEarly}
 
 // watchedFrom is when the exporter starts in a story with a past.
 const watchedFrom = 14 * sim.Day
@@ -56,7 +58,11 @@ func (s *pastScript) drawTopic() {
 	s.drawDailyTraffic(s.rate)
 
 	s.segment = min(defaults.Segment, wholeTicks(1000*float64(model.DefaultSettings().SegmentBytes)/(s.rate*sim.RecordBytes)))
-	if s.oneIn(2) {
+	if s.past == confirmedEarly {
+		// Segments roll by time until the records grow, and by size from then on.
+		s.segment = min(s.segment/2, s.duration(s.retention/8, s.retention/4))
+		s.describe("topic orders segment.ms=%s segment.bytes=%.0f", clock(s.segment), 1.5*seconds(s.segment)*s.rate*sim.RecordBytes)
+	} else if s.oneIn(2) {
 		s.segment = min(s.segment, s.duration(s.retention/20, s.retention))
 		s.describe("topic orders %s", s.drawSegmentConfig(s.segment))
 	}
@@ -79,6 +85,8 @@ func (s *pastScript) drawFailure() {
 	age := s.duration(sim.Hour, 10*sim.Day)
 	if s.past == plainPast {
 		age = 10 * sim.Day
+	} else if s.past == confirmedEarly {
+		age = s.moment(3*s.segment/2, s.retention*6/10)
 	}
 	s.failsAt = wholeTicks(float64(watchedFrom + age + pageThreshold(s.retention) - s.retention))
 	offsetsOutlastRecords := s.retention+s.segment < 4*sim.Day
@@ -103,6 +111,8 @@ func (s *pastScript) drawPast() {
 	case plainPast:
 	case recordSize:
 		s.add(at, "topic orders size=%.0f", sim.RecordBytes*s.logBetween(0.2, 3))
+	case confirmedEarly:
+		s.add(s.moment(s.failsAt-s.segment/4, s.failsAt), "topic orders size=%.0f", sim.RecordBytes*s.between(2.5, 4))
 	case segmentConfig:
 		s.add(at, "topic orders %s", s.drawSegmentConfig(s.duration(s.retention/20, defaults.Segment)))
 	case purged:

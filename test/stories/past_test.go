@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestUnseenPast holds random stories to these promises, whatever happened to the segments before the exporter started:
@@ -18,6 +19,7 @@ import (
 //   - The page of a group that stands still does not end.
 //   - A group that keeps up never pages.
 //   - With a plain past and an exporter of ten days, the median page comes at most a tenth before the threshold.
+//   - After the loss, the warning for the skip and whatif can be obeyed without a further loss.
 func TestUnseenPast(t *testing.T) {
 	var mu sync.Mutex
 	leads := map[past][]float64{} // Each lead is a multiple of the page threshold.
@@ -30,6 +32,10 @@ func TestUnseenPast(t *testing.T) {
 			return judgement{story: story, err: err}
 		}
 		logFirstPage(t, seed, "billing", billing)
+		if err == nil {
+			err = errors.Join((&cure{pastScript: script, story: s, billing: s.Consumer("billing", "orders")}).play(), s.out.err)
+			story = strings.Join(s.out.lines, "\n")
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		leads[script.past] = append(leads[script.past], seconds(billing.lead())/seconds(pageThreshold(script.retention)))
@@ -91,4 +97,22 @@ func TestUnseenPastUnderProtect(t *testing.T) {
 		}
 		return judgement{string(script.past), strings.Join(s.out.lines, "\n"), err}
 	})
+}
+
+// Each poll sees a deletion, so no poll can measure the size of the new records. The message's rates are then untrue, as the
+// manual says, but the floor holds and the page comes in time.
+func TestRecordsGrowUnderASizeLimit(t *testing.T) {
+	tier.Run(t)
+	s := newStory()
+	s.exporter.figuresUnchecked = true
+	sink := s.follow("sink", 0)
+	story, err := s.play(`poll 5m
+topic orders rate=10 retention.bytes=432000000 segment.bytes=1000000
+group sink orders
+3h topic orders size=2500
+1d stop sink
+1d5h end`)
+	if err != nil || sink.lostAt == 0 || sink.lead() < 2*sim.Hour {
+		t.Errorf("the page comes %s before the loss at %s, want two hours: %v\n%s", clock(sink.lead()), clock(sink.lostAt), err, story)
+	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
@@ -97,7 +98,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	}
 	lists := jsonstream.Lists{"losses": jsonstream.Items(func(yield func(jsonLoss) bool) {
 		for _, r := range losses {
-			if !yield(lossJSON(r)) {
+			if !yield(lossJSON(r, v.Report.At)) {
 				return
 			}
 		}
@@ -105,7 +106,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, body, lists) })
 }
 
-func lossJSON(r *predictor.LossRecord) jsonLoss {
+func lossJSON(r *predictor.LossRecord, now model.Instant) jsonLoss {
 	out := jsonLoss{
 		ID: r.ID, Group: view.LabelValue(r.Group), Topic: view.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: view.Evidence(r),
@@ -117,7 +118,7 @@ func lossJSON(r *predictor.LossRecord) jsonLoss {
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
 		out.Skipped = &jsonSkipped{
-			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(r.ReadableUntil),
+			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(verdict.LossOfSkipped(r, now).At),
 			Expired: r.Expired, Rewound: r.Rewound, Rewind: view.RewindCommand(r),
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -134,7 +135,7 @@ func lossAttributes(r *predictor.LossRecord) []any {
 	if r.MaybeRead {
 		out = append(out, "skipped_uncertain", true)
 	}
-	if until, ok := r.ReadableUntil.Get(); ok {
+	if until, ok := verdict.LossOfSkipped(r, r.Updated).At.Get(); ok {
 		out = append(out, "readable_until", until.String())
 	}
 	if command := view.RewindCommand(r); command != "" {

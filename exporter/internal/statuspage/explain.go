@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -102,12 +103,17 @@ func explainSafe(f predictor.Forecast, now model.Instant) string {
 
 // ifStoppedText describes the time left if the group stopped now. A non-empty result starts with a space.
 func ifStoppedText(f predictor.Forecast, now model.Instant) string {
-	stopped, ok := f.Stopped.Get()
-	if !ok || stopped == model.Forever {
+	loss := verdict.LossIfStopped(&f, now)
+	stopped := loss.At.Or(model.Forever)
+	switch {
+	case stopped == model.Forever:
 		return ""
-	}
-	if stopped <= now {
+	case stopped <= now && loss.ByAge:
+		return " If it stops, retention may delete unread records at any time."
+	case stopped <= now:
 		return " If it stops, the next retention check deletes unread records."
+	case loss.ByAge:
+		return " If it stopped now, retention could delete unread records in " + human.Duration(stopped.Sub(now)) + "."
 	}
 	return " If it stopped now, retention would delete unread records in " + human.Duration(stopped.Sub(now)) + "."
 }

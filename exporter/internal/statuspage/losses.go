@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -63,7 +64,7 @@ var howToTell = map[predictor.LossDoubt]string{
 	predictor.DoubtRewindUnknown: "An older exporter saw a rewind, but did not record how far it went. The consumer's log shows where it started.",
 }
 
-func newLossRow(r *predictor.LossRecord) lossRow {
+func newLossRow(r *predictor.LossRecord, now model.Instant) lossRow {
 	a := r.Account()
 	evidence := howToTell[a.Doubt]
 	if r.External && a.Doubt == predictor.DoubtReadOrSkipped {
@@ -75,7 +76,7 @@ func newLossRow(r *predictor.LossRecord) lossRow {
 		Backfill: human.Count(a.CertainRecords, "record"), MaybeGone: human.Count(a.GoneRecords-a.CertainRecords, "record"),
 		Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: r.Skipped,
 		From: formatMaybeTime(view.RecordTime(a.FromTime)), CertainTo: formatRangeEnd(a.CertainToTime), To: formatRangeEnd(a.ToTime),
-		ReadableUntil: formatMaybeTime(r.ReadableUntil),
+		ReadableUntil: formatMaybeTime(verdict.LossOfSkipped(r, now).At),
 		MaybeRead:     r.MaybeRead, Expired: r.Expired, TopicDeleted: r.TopicDeleted,
 		GoneInDoubt: predictor.OffsetRange{From: a.InDoubt.From, To: min(a.InDoubt.To, a.Gone.To)}, HowToTell: evidence,
 	}
@@ -92,7 +93,7 @@ func (s scene) lossTable(records []*predictor.LossRecord, limit int, cards []car
 	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete("")}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
-		table.Rows = append(table.Rows, newLossRow(r))
+		table.Rows = append(table.Rows, newLossRow(r, s.Report.At))
 	}
 	var moreGone int64
 	for _, r := range records[len(shown):] {

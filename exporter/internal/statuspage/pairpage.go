@@ -126,7 +126,7 @@ func inputsOf(f predictor.Forecast, v *view.View) []input {
 		{"Produce rate (bytes)", orUnknown(in.ByteRate, func(r float64) string { return human.Bytes(r) + "/s" })},
 		{"Group state at the coordinator", cmp.Or(nameText(in.GroupState), "unknown")},
 		{"Leader", orUnknown(in.Leader, func(b model.BrokerID) string { return "broker " + strconv.Itoa(int(b)) })},
-		{"Deletion by retention if stopped now", formatMaybeTime(f.Stopped).Text},
+		{"Estimated deletion if stopped now", formatMaybeTime(f.Stopped).Text},
 		{"Unread offsets at risk in a failover", orUnknown(f.FailoverExposed, human.Int)},
 		{"Offsets lost so far", human.Int(f.LostOffsets)},
 		{"Committed offset read at", formatMaybeTime(f.PositionAt).Text},

@@ -82,7 +82,8 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 			continue
 		}
 		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()
-		byAge := verdict.GoesByAge(underPresent, t.in.Now) && !t.record.mayExtendAgain(toRaise.group)
+		isUnconfirmed := underPresent.StoppedByAge.IsKnown() && !verdict.GoesByEstimate(underPresent, t.in.Now)
+		byAge := isUnconfirmed && !t.record.mayExtendAgain(toRaise.group)
 		mayWait := !t.extended && !byAge
 		if mayWait {
 			earliestLoss, hasEarliestLoss = rollback.EarliestLoss(presentReport, underPresent).Get()
@@ -95,8 +96,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		case !hasEarliestLoss && t.in.Starting && t.in.Fresh(underOriginal):
 			continue // A new process needs a few polls before it can forecast the earliest loss.
 		case !hasEarliestLoss:
-			// Stopped is the estimated loss time if the group stopped reading now. It is not a lower bound.
-			earliestLoss = underPresent.Stopped.Or(model.Forever)
+			earliestLoss = verdict.LossIfStopped(underPresent, t.in.Now).At.Or(model.Forever) // This is no lower bound.
 			n = &toReport
 		case mayWait && t.awaitsDeletionEstimate(underPresent, earliestLoss):
 			continue
@@ -109,7 +109,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		n.earliestLoss = min(n.earliestLoss, earliestLoss)
 		n.lead = max(n.lead, lead)
 		n.byAge = n.byAge || byAge
-		n.estimatedLoss = min(n.estimatedLoss, lossTime(presentReport, underPresent).Or(earliestLoss))
+		n.estimatedLoss = min(n.estimatedLoss, verdict.NextLoss(presentReport, underPresent).At.Or(earliestLoss))
 	}
 	t.addFirstWithinLead(toRaise, toReport)
 }
@@ -179,28 +179,34 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 		for _, outlook := range report.Partitions {
 			earliestLoss = min(earliestLoss, outlook.NextDeletion.Or(model.Forever))
 		}
+		for _, loss := range t.skipsByGroup()[n.group] {
+			earliestLoss = min(earliestLoss, t.lossOfSkippedUnder(limits, *loss))
+		}
 		return earliestLoss
 	}
 	for _, i := range n.pairIndexes {
 		f := &report.Pairs[i]
-		// Without a lower bound, the estimated loss time if the group stopped now is used, or else n.earliestLoss.
-		fallback := f.Stopped.Or(n.earliestLoss)
+		fallback := verdict.LossIfStopped(f, report.At).At.Or(n.earliestLoss)
 		earliestLoss = min(earliestLoss, earliestLossOf(report, f).Or(fallback))
 	}
 	return earliestLoss
 }
 
-// lossTime estimates when a group next loses records on a partition. That is normally the forecast's deadline. If the
-// group's offset is below the log start already, or has expired, it is the next deletion of unread records instead.
-func lossTime(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
-	assessment := f.Assess(r.At)
-	if assessment.Deleted || f.ExpiredUnread.IsKnown() {
-		return earliestLossOf(r, f)
-	}
-	return verdict.DeletionDeadline(f, assessment.Deadline, r.At)
+// lossOfSkippedUnder returns until when skipped records could be read under the given retention limits.
+func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss predictor.LossRecord) model.Instant {
+	outlook, _ := t.reportUnder(limits).Outlook(loss.Key().PartitionKey)
+	polled, _ := topicconfig.LongestOf(t.in.Snapshot.Topics[t.name]) // The record is of these limits.
+	aged, known := loss.ReadableByAge.Get()
+	loss.ReadableUntil = outlook.NextDeletion
+	loss.ReadableByAge = model.MaybeOf(aged.Add(limits.Age-polled.Age), known && limits.Has(topicconfig.RetentionMs))
+	return verdict.LossOfSkipped(&loss, t.in.Now).At.Or(model.Forever)
 }
 
-// earliestLossOf is rollback.EarliestLoss, but does not count on an estimate that nothing has confirmed.
+// earliestLossOf returns a lower bound on when a group next loses records. Without a valid offset it has none, so the deadline
+// for its unread records stands in.
 func earliestLossOf(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
-	return verdict.DeletionDeadline(f, rollback.EarliestLoss(r, f), r.At)
+	if f.ExpiredUnread.IsKnown() || f.State == model.Known(predictor.Lost) {
+		return verdict.FurtherLoss(r, f).At
+	}
+	return rollback.EarliestLoss(r, f)
 }

@@ -280,9 +280,9 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		if !verdict.Reads(&f) || f.State == model.Known(predictor.Lost) {
 			continue
 		}
-		loss, known := lossTime(forecasts, &f).Get()
+		loss, known := verdict.NextLoss(forecasts, &f).At.Get()
 		if !known && !hasLast { // The group's rate may be unknown so far, so use the loss time if it stopped now.
-			loss, known = f.Stopped.Get()
+			loss, known = verdict.LossIfStopped(&f, forecasts.At).At.Get()
 		}
 		if !known {
 			return model.MaybeOf(min(last, r.record.End), hasLast)

@@ -15,62 +15,95 @@ type Topic struct {
 	Watched model.Millis
 }
 
-// Reason is what a judgement has to say about a group.
-type Reason uint8
+// Question is what some limits are judged for.
+type Question struct {
+	isCut, isRollback bool
+	outage            model.Millis
+}
 
-// These are the values of a Reason.
+// Cut asks about limits that keep less than the present ones.
+func Cut() Question { return Question{isCut: true} }
+
+// Rollback asks about the limits from before a raise.
+func Rollback() Question { return Question{isRollback: true} }
+
+// Outage asks whether limits survive an outage that follows each lag. With 0, it asks whether they suffice at all.
+func Outage(length model.Millis) Question { return Question{outage: length} }
+
+// Outcome says whether a group loses records under some limits.
+type Outcome uint8
+
+// These are the values of an Outcome.
 const (
-	Recurs   Reason = iota // It loses records, because its period or a lag that recurred does not fit.
-	Backlog                // It may lose records, because its present backlog does not fit.
-	SeenOnce               // It may lose records, because a lag that was seen once does not fit.
-	InDoubt                // It may lose records under any lower limit, because of its standing.
-	Replayed               // It is only named: the lag of a replay does not fit.
-	LeftOut                // It is only named, because of its standing.
+	Fits Outcome = iota // The group is only named.
+	MayLose
+	Loses
 )
 
-// Remark is a reason with its group. Key is the limit that does not fit, if there is one.
+// reason is what a remark has to say about a group.
+type reason uint8
+
+const (
+	recurs   reason = iota // Its period, or a lag that recurred, does not fit.
+	backlog                // Its present backlog does not fit.
+	seenOnce               // A lag that was seen once does not fit.
+	replayed               // The lag of an earlier replay does not fit.
+	standing               // It does not simply read on.
+)
+
+// outcomeOf returns what a reason means for the question. docs/reference/commands.md has the same table.
+func (q Question) outcomeOf(why reason, r Reader) Outcome {
+	keepsLess := q.isCut || q.isRollback
+	switch {
+	case why == recurs && (keepsLess || r.Standing.IsExpected()):
+		return Loses
+	case why == standing && keepsLess && !r.Standing.IsLeftOut():
+		return MayLose
+	case why == seenOnce && q.isCut: // Before a rollback, that lag is usually the outage that led to the raise.
+		return MayLose
+	case why == backlog && !q.isRollback: // A rollback waits for the floor and the alerts instead.
+		return MayLose
+	}
+	return Fits
+}
+
+// Remark is what a judgement says about a group. Key is the limit that does not fit, if there is one.
 type Remark struct {
 	Reader
-	Reason Reason
-	Key    topicconfig.Key
+	Outcome Outcome
+	Key     topicconfig.Key
+	reason  reason
 }
 
-// Judgement has all remarks on some limits, by group. The limits fit if each remark only names its group.
+// Judgement has all remarks on some limits, by group.
 type Judgement []Remark
 
-// For returns the remarks that have one of some reasons.
-func (j Judgement) For(reasons ...Reason) Judgement {
-	return slices.DeleteFunc(slices.Clone(j), func(r Remark) bool { return !slices.Contains(reasons, r.Reason) })
+// With returns the remarks that have an outcome.
+func (j Judgement) With(outcome Outcome) Judgement {
+	return slices.DeleteFunc(slices.Clone(j), func(r Remark) bool { return r.Outcome != outcome })
 }
 
-// OfExpected returns the remarks on the groups that are expected to read on.
-func (j Judgement) OfExpected() Judgement {
-	return slices.DeleteFunc(slices.Clone(j), func(r Remark) bool { return !r.Standing.IsExpected() })
-}
-
-// Judge says whom some limits fail, if each lag is followed by an outage. The outage may be 0.
-func (t Topic) Judge(limits topicconfig.Limits, outage model.Millis) (j Judgement) {
+// Judge says which groups lose or may lose records under some limits, and which are worth naming.
+func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
 	for _, r := range t.Readers {
-		if r.Standing.IsLeftOut() {
-			j = append(j, Remark{Reader: r, Reason: LeftOut})
-			continue
-		}
-		remarkIfBelow := func(needed topicconfig.Limits, reason Reason) bool {
+		remarkIfBelow := func(needed topicconfig.Limits, why reason) bool {
 			for _, k := range topicconfig.Keys() {
 				if k.KeepsLess(limits.Get(k), needed.Get(k)) {
-					j = append(j, Remark{r, reason, k})
+					j = append(j, Remark{r, q.outcomeOf(why, r), k, why})
 					return true
 				}
 			}
 			return false
 		}
-		if !remarkIfBelow(t.Needs(r.Usual(), outage), Recurs) {
-			remarkIfBelow(t.Needs(t.AtBusiest(r.Largest()), outage), SeenOnce)
+		if !r.Standing.IsLeftOut() {
+			if !remarkIfBelow(t.Needs(r.Usual(), q.outage), recurs) {
+				remarkIfBelow(t.Needs(t.AtBusiest(r.Largest()), q.outage), seenOnce)
+			}
+			remarkIfBelow(t.Needs(r.Backlog, q.outage), backlog)
+			remarkIfBelow(topicconfig.Limits{Age: r.Replay.Largest}, replayed)
 		}
-		remarkIfBelow(t.Needs(r.Backlog, outage), Backlog)
-		remarkIfBelow(topicconfig.Limits{Age: r.Replay.Largest}, Replayed)
 		if r.Standing != Reads {
-			j = append(j, Remark{Reader: r, Reason: InDoubt})
+			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(standing, r), reason: standing})
 		}
 	}
 	return j

@@ -21,20 +21,24 @@ var standingTexts = map[Standing]string{
 	Left:        "it is left out, because its members read other topics",
 }
 
+// About returns a line that says what the standing means for a group. The standing must not be Reads.
+func (s Standing) About(group string) string { return "group " + group + ": " + standingTexts[s] }
+
 // String returns the remark as a line that begins with its group.
 func (r Remark) String() string {
-	text := standingTexts[r.Standing]
-	switch r.Reason {
-	case Recurs:
+	var text string
+	switch r.reason {
+	case recurs:
 		text = "it " + r.Habit() + ", so it would lose records"
-	case Backlog:
+	case backlog:
 		text = "it is " + r.amount(r.Backlog) + " behind now"
-	case SeenOnce:
+	case seenOnce:
 		text = fmt.Sprintf("it was %s behind on %s, and may lose records if that happens again. Keep more, unless that was an accident",
 			human.Duration(r.Time.Largest), Day(r.Time.At))
-	case Replayed:
+	case replayed:
 		text = fmt.Sprintf("it replayed %s of records on %s, which is more than the topic would keep", human.Duration(r.Replay.Largest), Day(r.Replay.At))
-	default: // The standing says it all.
+	case standing:
+		return r.Standing.About(r.Group)
 	}
 	return "group " + r.Group + ": " + text
 }

@@ -89,9 +89,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.LastAtRisk = now
 		r.AnnouncedAt = 0
 	}
-	// A lag that was seen once holds no rollback, because it is usually the outage that led to the raise.
-	judgement := in.Habits.Readers(r.Topic, in.Snapshot, in.Report).Judge(plan.limits, 0)
-	byHabit, inDoubt := judgement.For(readers.Recurs), judgement.For(readers.InDoubt)
+	judgement := in.Habits.Readers(r.Topic, in.Snapshot, in.Report).Judge(plan.limits, readers.Rollback())
+	byHabit, inDoubt := judgement.With(readers.Loses), judgement.With(readers.MayLose)
 	onlyPart := wording.PartClause(in.Snapshot.PartOf(r.Topic))
 	switch {
 	case len(byHabit) > 0:

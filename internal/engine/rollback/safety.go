@@ -81,8 +81,7 @@ func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Foreca
 	group := f.Key.Group
 	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
 	if !earliestLossKnown {
-		// Fall back on Stopped, the best estimate of the loss time if the group stopped reading now.
-		earliestLoss, earliestLossKnown = f.Stopped.Get()
+		earliestLoss, earliestLossKnown = verdict.LossIfStopped(f, lower.At).At.Get()
 	}
 	switch {
 	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():

@@ -38,7 +38,7 @@ type state struct {
 	// traffic. Both are updated only on a large change, to keep the text stable.
 	Rates Rates `json:"ra,omitzero"`
 	Surge Surge `json:"su,omitzero"`
-	// ByAge is set for a warning or a page that the age of the records keeps open.
+	// ByAge is set once the alert has had a deadline by age; see [riskFinder.keepSeverityByAge].
 	ByAge bool `json:"ba,omitempty"`
 	// Recovering is set while a HalfUsed alert is only info, because the group is catching up and has not warned yet.
 	Recovering bool `json:"rc,omitempty"`

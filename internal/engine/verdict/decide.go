@@ -33,6 +33,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	if needsAttention {
 		finder.addMissingRates()
 		finder.markOpenPage()
+		finder.keepSeverityByAge()
 		finder.warnEarlyOfExpiries()
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
@@ -127,7 +128,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 	next.Risk = lead.risk
 	next.Settings = r.thresholds.operatorSettingsOf(lead.pair)
 	next.PageAt = r.earliestPageTime(lead.id)
-	next.ByAge = r.keepsDeadlineByAge(lead.id, next.Severity)
+	next.ByAge = next.ByAge || lead.byAge
 	diagnosis := diagnosis{r.situation}
 	if lead.pair != nil {
 		next.Partition = lead.pair.Key.Partition

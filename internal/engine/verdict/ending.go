@@ -51,6 +51,31 @@ func (rf *riskFinder) markOpenPage() {
 	}
 }
 
+// keepSeverityByAge lets an alert that has once gone by age keep its severity for as long as the age of the records supports
+// it, whatever a confirmation, a replay or a later floor says. It never raises a severity.
+func (rf *riskFinder) keepSeverityByAge() {
+	open := rf.previous.withID(alertID{name: LossPredicted}).state
+	if !open.ByAge {
+		return
+	}
+	for i := range rf.conditions {
+		c := &rf.conditions[i]
+		isUnreadDeleted := c.risk == Retention || c.risk == Losing || c.risk == OffsetsExpired
+		if c.id.name != LossPredicted || !isUnreadDeleted {
+			continue
+		}
+		mode := toKeep
+		if rf.thresholds.operatorSettingsOf(c.pair) != open.Settings {
+			mode = toRaise
+		}
+		byAge := c.at(deletionTime(c.deadline, agedAt(c.pair), rf.now, rf.now))
+		isSupported := rf.pager.severity(&byAge, mode).Rank() >= open.Severity.Rank()
+		if isSupported && c.minSeverity != alertconfig.Critical {
+			c.minSeverity = open.Severity
+		}
+	}
+}
+
 // conditionOf returns the condition for a risk on the partition of f, or nil.
 func (rf *riskFinder) conditionOf(f *predictor.Forecast, risk Risk) *condition {
 	i := slices.IndexFunc(rf.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
@@ -74,7 +99,7 @@ func (rf *riskFinder) keepOutOfRange(f *predictor.Forecast) *condition {
 	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
-	rf.add(rf.withDeadlineByAge(condition{risk: Losing, deadline: rf.nextDeletion(f), pair: f}))
+	rf.add(condition{risk: Losing, pair: f}.at(FurtherLoss(rf.report, f)))
 	return rf.keepUrgent(f, Losing)
 }
 

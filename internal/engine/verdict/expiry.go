@@ -86,16 +86,15 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
 		return
 	}
-	c := rf.withDeadlineByAge(condition{
-		id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f,
-		minSeverity: alertconfig.Warning, secondary: unread == 0,
-	})
+	c := condition{
+		id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, minSeverity: alertconfig.Warning, secondary: unread == 0,
+	}.at(FurtherLoss(rf.report, f))
 	rf.addWithUnread(c, unread, usualRetention(f))
 	if unread == 0 {
 		return
 	}
 	// Long before that deletion, a consumer that starts would skip the records. That is as urgent as the expiry was.
-	mayCommitSoon := f.NeverJoined && f.Waited.Or(0).Duration() < threshold.FirstCommitWait
+	mayCommitSoon := f.NeverJoined && max(f.Waited.Or(0), f.Age.Or(0)).Duration() < threshold.FirstCommitWait
 	c.minSeverity = alertconfig.Critical
 	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon) | seemsRetired.when(f.DeletionLooksLikeExpiry)
 	rf.addWithUnread(c, unread, usualRetention(f))

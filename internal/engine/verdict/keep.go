@@ -86,7 +86,7 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 	risk := a.state.Risk
 	isAboutExpiry := risk == OffsetsExpire || risk == OffsetsExpired
-	needsAge := risk == RetentionUsed || a.state.ByAge || a.Decision.Threat.ByAge
+	needsAge := risk == RetentionUsed || a.state.ByAge
 	switch {
 	case isAboutExpiry && f.Reason == model.Known(predictor.ExpiredPosition):
 		// The committed offset has expired, so the only input needed is the count of unread offsets after it. A retired
@@ -122,7 +122,6 @@ func lacksUsedRatio(f *predictor.Forecast) bool {
 // alert's severity falls even if the group reads no more. The alert then need not wait for the consumption rate, which
 // a newly started exporter may not know for an hour.
 func (l *lifecycle) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
-	// f.Stopped is the loss time if the group stopped reading now.
 	lacksOnlyRate := lacksHistory(f) && f.Stopped.IsKnown()
 	if !lacksOnlyRate || l.thresholds.operatorSettingsOf(f) == a.state.Settings {
 		return false
@@ -132,7 +131,7 @@ func (l *lifecycle) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
 		byUsedRatio := condition{used: f.Used.Or(1)}
 		return l.thresholds.severity(&byUsedRatio, toKeep).Rank() < a.state.Severity.Rank()
 	}
-	return l.thresholds.severityOfDeadline(f.Stopped, f).Rank() < a.state.Severity.Rank()
+	return l.thresholds.severityOfDeadline(LossIfStopped(f, l.now).At, f).Rank() < a.state.Severity.Rank()
 }
 
 // hidesEarlierDeadline reports whether old, a LossPredicted alert, must keep its deadline rather than take the later

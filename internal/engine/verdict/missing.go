@@ -25,7 +25,7 @@ func (rf *riskFinder) addMissingRates() {
 		if !missing || !assessment.IfStopped {
 			continue
 		}
-		ifStopped := condition{deadline: assessment.Deadline, used: f.Used.Or(0)}
+		ifStopped := condition{deadline: FirstLoss(f, rf.now).At, used: f.Used.Or(0)}
 		ifStopped.warnBy(usualRetention(f))
 		if rf.thresholds.severity(&ifStopped, toRaise) != "" {
 			rf.addMissing(f, reason.String())

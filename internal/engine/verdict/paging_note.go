@@ -55,6 +55,9 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 		if l.thresholds.deletionPageHorizon(f) < f.Inputs.CheckInterval.Or(0) {
 			return false // The time of a retention check may be unknown, so the deletion can come before the page.
 		}
+		if f.Replaying && !f.SegmentsKnown && !l.required {
+			return false // Its page goes by an estimate that nothing has confirmed.
+		}
 		if lacksExpiryTime(f) {
 			return false // Even a required group would page only once its offsets have expired.
 		}

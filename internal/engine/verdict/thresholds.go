@@ -36,8 +36,7 @@ func (t *thresholds) severity(c *condition, mode thresholdMode) Severity {
 	isWithin := func(horizon model.Millis, deadline model.Instant) bool {
 		return horizon > 0 && deadline != model.Forever && float64(deadline.Sub(t.now)) <= timeFactor*float64(horizon)
 	}
-	warnBy := min(deadline.Or(model.Forever), c.warnedFor.Or(model.Forever))
-	pageBy := min(deadline.Or(model.Forever), c.pagedFor.Or(model.Forever))
+	warnBy, pageBy := deadline.Or(model.Forever), deadline.Or(model.Forever)
 	if c.risk == Retention && !t.lossHasShortenedBacklog(c) {
 		pageBy = t.deadlineAtGate(c.pair, pageBy, usedFactor*t.pageGate(c.pair))
 		warnBy = t.deadlineAtGate(c.pair, warnBy, usedFactor*t.warnGate())

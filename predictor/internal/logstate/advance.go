@@ -53,6 +53,15 @@ func isFull(l *history.Log) bool {
 	return sized && known && float64(n) >= fullShare*float64(limit)
 }
 
+// isMeasuredFull reports whether a size that was read after the last deletion is at or near retention.bytes. Such a log was
+// not purged, even if the estimated sizes say otherwise because its records have grown.
+func isMeasuredFull(l *history.Log, r model.Read[model.SizeRead]) bool {
+	limit, sized := l.Settings().SizeLimit()
+	size, read := r.Get()
+	isAfterDeletion := read && size.Still && size.LogStart == l.Start()
+	return sized && isAfterDeletion && float64(size.Bytes) >= fullShare*float64(limit)
+}
+
 // deletion describes a deletion by retention that happened between after and until. Package checktime learns from such
 // deletions when the broker runs its retention checks. MinExpiry and MaxExpiry bound when the deleted records exceeded
 // retention.ms. They are valid (Dated) only if both are known and retention.bytes does not apply.

@@ -17,10 +17,11 @@ func segmentConfig(s *model.Settings) [2]int64 {
 	return [2]int64{int64(s.SegmentMs), int64(s.SegmentBytes)}
 }
 
-// SegmentsKnown reports whether the leader's segment files were read, or a deletion has confirmed their estimate.
-func (p *Partition) SegmentsKnown() bool {
+// KnowsSegmentOf reports whether the leader's segment files were read, or a deletion has confirmed the estimate for an offset.
+// A deletion says nothing about later records that arrived before the first poll, because they may have had another size.
+func (p *Partition) KnowsSegmentOf(o model.Offset) bool {
 	isConfirmed := p.confirmed != nil && slices.Contains(p.confirmed.replicas, p.leader.ID.Or(-1))
-	return p.files != nil || isConfirmed
+	return p.files != nil || isConfirmed && p.log.SawArrive(o)
 }
 
 // confirmSegments compares a rise of the leader's log start with the estimated segments, before it corrects those.

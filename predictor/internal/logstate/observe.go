@@ -106,7 +106,7 @@ func (p *Partition) observeOffsets(s *model.Snapshot, f *model.Partition) (advan
 		p.observeEnd(f.End)
 	}
 	if hasStart {
-		advance = p.observeStart(f.LogStart, s.At)
+		advance = p.observeStart(f, s.At)
 	}
 	if asOf, ok := f.LogStartAsOf(); ok {
 		p.startAsOf = asOf
@@ -218,8 +218,8 @@ func (p *Partition) observeEnd(r model.Read[model.Offset]) {
 }
 
 // observeStart records a read of the log start offset. It returns the rise since the previous read, or nil.
-func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) (advance *Advance) {
-	l := &p.log
+func (p *Partition) observeStart(f *model.Partition, now model.Instant) (advance *Advance) {
+	l, r := &p.log, f.LogStart
 	oldStart, hadStart := l.StartRead().Get()
 	previousReadAt, _ := l.StartRead().At()
 	l.ObserveStart(r)
@@ -229,7 +229,7 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 	// The estimate of the segments' base offsets starts over if there is none yet, or if the log start has fallen.
 	restartEstimate := !hadStart || len(p.Bases().All()) == 0 || l.Start() < oldStart
 	if hadStart && l.Start() > oldStart {
-		due := !restartEstimate && wasDue(l, p.checks.BrokerTime(p.startSince))
+		due := !restartEstimate && (wasDue(l, p.checks.BrokerTime(p.startSince)) || isMeasuredFull(l, f.Size))
 		mayPrecedeSettings := p.settingsSince > previousReadAt // The records may have been due under the previous limits.
 		p.deletedEarly = !restartEstimate && !due && !mayPrecedeSettings && limitsExplainAll(l)
 		// Retention deletes whole segments at a periodic check. So this deletion shows when the broker runs its checks,

@@ -86,7 +86,7 @@ func headlineClauses(d *verdict.Decision) (present, event string) {
 	}
 	switch {
 	case d.Risk == verdict.Skipped:
-		return "may have skipped records of this topic", atDeadline("retention deletes them")
+		return "may have skipped records of this topic", atDeadline(retentionDeletes(&d.Threat) + " them")
 	case d.Alert == verdict.RecordsLost && d.Risk == verdict.OffsetsExpire:
 		return "has lost records of this topic", atDeadline("will lose its offsets")
 	case d.Alert == verdict.RecordsLost, d.Risk == verdict.Losing:
@@ -129,3 +129,10 @@ func willOrMay(t *verdict.Threat) string {
 }
 
 func loses(d *verdict.Decision) string { return willOrMay(&d.Threat) + " lose" }
+
+func retentionDeletes(t *verdict.Threat) string {
+	if t.ByAge {
+		return "retention may delete"
+	}
+	return "retention deletes"
+}

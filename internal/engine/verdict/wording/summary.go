@@ -101,16 +101,13 @@ func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], now model.In
 // Caption returns the words that follow the time left, such as "until retention deletes unread records". The deadline
 // must be a time, not model.Forever.
 func Caption(v *verdict.Verdict, now model.Instant) string {
-	deletes := "retention deletes"
-	if v.Decision.Threat.ByAge {
-		deletes = "retention may delete"
-	}
+	deletes := retentionDeletes(&v.Decision.Threat)
 	event := deletes + " unread records"
 	switch v.Risk {
 	case verdict.Losing:
 		event = deletes + " more unread records"
 	case verdict.Skipped:
-		event = "retention deletes the records that it skipped"
+		event = deletes + " the records that it skipped"
 	case verdict.OffsetsExpire:
 		event = "its committed offsets expire"
 	case verdict.Tombstones:

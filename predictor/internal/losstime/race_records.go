@@ -7,7 +7,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/consumer"
 )
 
-// This file handles brokers whose segment rules are unknown (nominal retention). Each record then has its own deadline.
+// This file has the race in which each record has its own deadline. It serves brokers whose segment rules are unknown, and the
+// deadline by age.
 
 // firstLostRecordDue returns the deadline of the first record that becomes deletable before the consumer has committed
 // it. It tests evenly spaced unread offsets until one is lost, and then does a binary search between that offset and

@@ -1,0 +1,114 @@
+package stories
+
+import (
+	"fmt"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// This file has the part of the truth check that requires a time left to count down with the clock. Under steady traffic and
+// retention.ms, a deadline that has not passed moves between two polls by at most a tenth of the time left plus one retention check.
+
+// pollsToSettle is for how many polls after an action of the story a deadline may move freely.
+const pollsToSettle = 30
+
+// burstFactor is the ratio of two rates of a topic above which a daily pattern cannot explain them.
+const burstFactor = 15
+
+// countdown is a verdict's deadline for a deletion in one poll, with the facts whose change may move it.
+type countdown struct {
+	polledAt, deadline model.Instant
+	partitions         []deadlineFacts
+}
+
+// deadlineFacts are those of one partition.
+type deadlineFacts struct {
+	logStart, segment model.Maybe[model.Offset]
+	floor             model.Instant
+	segmentsKnown     bool
+	// racesCheck is set if the group reads in a segment that is due, so that it leaves or loses it within a retention check.
+	racesCheck bool
+	// hasException is set for a replay, and for records that have just arrived with old timestamps.
+	hasException bool
+}
+
+// checkCountdowns takes in a poll that could read the whole cluster.
+func (t *truthCheck) checkCountdowns(r *engine.Result) {
+	last := t.countdowns
+	t.countdowns = map[*sim.Consumer]countdown{}
+	for _, topic := range t.cluster.Topics {
+		t.highestRates[topic] = max(t.highestRates[topic], topic.Rate)
+	}
+	for i := range r.Verdicts {
+		v := &r.Verdicts[i]
+		c := t.cluster.Consumer(v.Group, v.Topic)
+		if c == nil || t.isSettling(c) || !hasDeadlineForDeletion(v) || !t.hasSteadyTrafficUnderTimeLimit(c.Topic) {
+			continue
+		}
+		next := countdown{polledAt: t.cluster.Now, deadline: v.Deadline.Or(0)}
+		for j := v.From; j < v.To; j++ {
+			next.partitions = append(next.partitions, t.deadlineFactsOf(r.Report.Pair(j), c.Topic))
+		}
+		t.countdowns[c] = next
+		if before := last[c]; before.jumpsTo(next, t.cluster.Poll) {
+			t.untrue(alertKey{consumer: c, name: "the verdict"}, next.polledAt, clock(next.deadline.Sub(next.polledAt))+" left",
+				fmt.Errorf("it said %s in the poll before", clock(before.deadline.Sub(before.polledAt))))
+		}
+	}
+}
+
+// isSettling reports whether the story has lately run a command, or made a consumer crash.
+func (t *truthCheck) isSettling(c *sim.Consumer) bool {
+	since := t.cluster.Now.Add(-pollsToSettle * t.cluster.Poll)
+	departures, _ := t.facts[c].departuresSince(since)
+	return t.changedAt >= since || departures > 0
+}
+
+func hasDeadlineForDeletion(v *verdict.Verdict) bool {
+	deletions := []verdict.Risk{verdict.Retention, verdict.RetentionUsed, verdict.Losing, verdict.Skipped, verdict.OffsetsExpired}
+	return slices.Contains(deletions, v.Risk) && v.Deadline.Or(model.Forever) != model.Forever
+}
+
+// hasSteadyTrafficUnderTimeLimit reports whether each poll finds new records, the topic has had no burst, and only
+// retention.ms deletes them.
+func (t *truthCheck) hasSteadyTrafficUnderTimeLimit(topic *sim.Topic) bool {
+	_, sized := topic.Partitions[0].Log.Settings().SizeLimit()
+	hasHadBurst := t.highestRates[topic] > burstFactor*topic.Rate
+	return !sized && !hasHadBurst && topic.Rate*seconds(t.cluster.Poll) >= 1
+}
+
+func (t *truthCheck) deadlineFactsOf(f predictor.Forecast, topic *sim.Topic) deadlineFacts {
+	hasJustArrived := f.Age.Or(0).Duration() < threshold.TimeToRestart
+	return deadlineFacts{
+		logStart: f.Inputs.LogStart, segment: f.Inputs.SegmentBase, floor: f.Floor.Or(0), segmentsKnown: f.SegmentsKnown,
+		racesCheck:   f.State == model.Known(predictor.Progressing) && f.Stopped.Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
+		hasException: f.Replaying || topic.Delay > 0 && hasJustArrived,
+	}
+}
+
+// jumpsTo reports whether the deadline has moved too far by the next poll, and no new fact explains that.
+func (c countdown) jumpsTo(next countdown, poll model.Millis) bool {
+	isComparable := next.polledAt.Sub(c.polledAt) == poll && len(c.partitions) == len(next.partitions)
+	if !isComparable || c.deadline <= next.polledAt {
+		return false
+	}
+	moved := max(next.deadline.Sub(c.deadline), c.deadline.Sub(next.deadline))
+	if moved <= c.deadline.Sub(c.polledAt)/10+defaults.Check {
+		return false
+	}
+	for i, before := range c.partitions {
+		after := next.partitions[i]
+		followsLaterFloor := max(before.floor, after.floor) >= max(c.deadline, next.deadline)
+		before.floor = after.floor
+		if followsLaterFloor || before.racesCheck || before != after {
+			return false
+		}
+	}
+	return true
+}
