@@ -30,6 +30,7 @@ type countdown struct {
 // deadlineFacts are those of one partition.
 type deadlineFacts struct {
 	logStart, segment model.Maybe[model.Offset]
+	stoppedAt         model.Maybe[model.Offset] // A group that counts as stopped has acted if this changes.
 	floor             model.Instant
 	segmentsKnown     bool
 	// racesCheck is set if the group reads in a segment that is due, so that it leaves or loses it within a retention check.
@@ -87,6 +88,7 @@ func (t *truthCheck) deadlineFactsOf(f predictor.Forecast, topic *sim.Topic) dea
 	hasJustArrived := f.Age.Or(0).Duration() < threshold.TimeToRestart
 	return deadlineFacts{
 		logStart: f.Inputs.LogStart, segment: f.Inputs.SegmentBase, floor: f.Floor.Or(0), segmentsKnown: f.SegmentsKnown,
+		stoppedAt:    model.MaybeOf(f.Position.Or(0), f.Status == predictor.StatusStopped),
 		racesCheck:   f.State == model.Known(predictor.Progressing) && f.Stopped.Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
 		hasException: f.Replaying || topic.Delay > 0 && hasJustArrived,
 	}

@@ -48,14 +48,16 @@ func newReplayScript(seed uint64) (s script, kind string) {
 	s.describe("topic orders partitions=%d retention.ms=%s", 1+s.random.IntN(2), clock(retention))
 	s.drawDailyTraffic(1)
 	s.add(max(0, startsAt-s.duration(10*sim.Minute, sim.Day)), "exporter start")
+	commitEvery := clock(s.duration(defaults.Tick, 30*sim.Minute))
 	if kind = s.oneOf("new groups", "resets"); kind == "resets" {
 		s.describe("group sink orders")
+		s.describe("commit sink %s", commitEvery)
 		s.add(startsAt, "replay sink")
 		startsAt += s.duration(sim.Minute, sim.Hour)
 	} else {
 		s.add(startsAt, "group sink orders")
+		s.add(startsAt, "commit sink %s", commitEvery)
 	}
-	s.add(startsAt, "commit sink %s", clock(s.duration(defaults.Tick, 30*sim.Minute)))
 	s.add(startsAt, "read sink %.0f", s.logBetween(20, 200))
 	return s, kind
 }

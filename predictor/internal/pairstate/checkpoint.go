@@ -135,6 +135,9 @@ func Restore(c Checkpoint) *Pair {
 		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, unfollowed: c.Unfollowed,
 		replaying: c.Replaying, wakes: c.Wakes,
 	}
+	if c.Replaying {
+		rare.replayedFrom = saved.Value
+	}
 	switch {
 	case assumed && c.Added:
 		rare.invalid = Added

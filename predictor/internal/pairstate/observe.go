@@ -120,7 +120,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.dateCommit(poll, commit, readAt)
 	offset := q.interpretCommit(poll, commit, readAt)
 	q.observePass(poll, offset)
-	q.beginReplay(poll, offset)
+	q.followReplay(poll, offset)
 	// A new offset starts as inactive if its group has no members. An external source never has members, but counts as
 	// in use because the operator has configured it.
 	if !q.offsetKnown {

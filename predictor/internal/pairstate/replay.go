@@ -9,25 +9,32 @@ import (
 // the group has not passed such records since.
 func (q *Pair) Replaying() bool { return q.rare().replaying }
 
-// beginReplay notes a rewind or a first offset, before the pair stores it. The age of its record is not known yet.
-func (q *Pair) beginReplay(poll *Poll, offset model.Offset) {
+// followReplay takes in a committed offset before the pair stores it. A rewind or a first offset begins a replay, although
+// the age of its record is not known yet.
+func (q *Pair) followReplay(poll *Poll, offset model.Offset) {
 	hadOffset := q.offsetKnown && !q.Offset().Deleted
 	sawBegin := !hadOffset && poll.previousPoll() != 0
 	hasBacklog := offset < poll.Partition.Log().End()
 	if hasBacklog && (sawBegin || q.isRewind(poll, offset)) {
 		q.editRare().replaying = true
+		q.editRare().replayedFrom = offset
+	} else if q.Replaying() && offset > q.offset {
+		q.editRare().replayedFrom = q.offset
 	}
 }
 
-// endReplay ends a replay once no unread record is older than retention.ms.
+// endReplay ends a replay once the group's last step began at a record that is younger than retention.ms. A group that commits
+// rarely would otherwise page in the pause after the commit that just passes the older records.
 func (q *Pair) endReplay(log *history.Log) {
 	if !q.rare().replaying || !log.HasSettings() {
 		return
 	}
 	retentionMs, timed := log.Settings().TimeLimit()
-	timestamp, _ := log.Times().Newest(q.offset)
+	timestamp, _ := log.Times().Newest(q.rare().replayedFrom)
 	mayBeOlder := timed && q.readAt.Sub(timestamp.Or(0)) > retentionMs
-	q.editRare().replaying = q.offset < log.End() && mayBeOlder
+	if q.offset >= log.End() || !mayBeOlder {
+		q.editRare().replaying, q.editRare().replayedFrom = false, 0
+	}
 	if *q.uncommon == (uncommonState{}) {
 		q.uncommon = nil // Most new groups need it only for one poll.
 	}
