@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/alerts/internal/promql"
 )
 
 // The message changes after 10 minutes, on both replicas. Another cluster's exporter works throughout.
@@ -19,7 +21,7 @@ tests:
       - {series: 'kafka_retention_up{kafka_cluster="other"}', values: 1x30}
       - {series: 'kafka_retention_up{kafka_cluster="main"}', values: 1x20 stale}
       - {series: 'kafka_retention_verdict_alert{%[1]s, instance="a", message="Start it."}', values: 9000x9 stale}
-      - {series: 'kafka_retention_verdict_alert{%[1]s, instance="b", message="Start it."}', values: 9000x11 stale}
+      - {series: 'kafka_retention_verdict_alert{%[1]s, instance="b", node="n2", message="Start it."}', values: 9000x11 stale}
       - {series: 'kafka_retention_verdict_alert{%[1]s, instance="a", message="Reset it."}', values: _x10 9000x10}
     promql_expr_test:
       - {eval_time: 20m, expr: 'count(count_over_time(ALERTS{alertstate="firing"}[20m]))', exp_samples: [{labels: '{}', value: 1}]}
@@ -33,6 +35,9 @@ tests:
       - {eval_time: 30m, alertname: KafkaNotWatched, exp_alerts: [{exp_labels: {kafka_cluster: main}}]}
 `
 	rules := regexp.MustCompile("(?s)```yaml(\n.*?)```").FindSubmatch(read(t, "../docs/reference/other-systems.md"))[1]
+	if !strings.Contains(strings.Join(strings.Fields(string(rules)), " "), promql.Replica) {
+		t.Errorf("want the rule to drop the labels %s", promql.Replica)
+	}
 	dir := t.TempDir()
 	write(t, dir, "rules.yml", []byte("groups:\n- name: manual\n  rules:"+strings.ReplaceAll(string(rules), "\n", "\n  ")))
 	run(t, promtool, "test", "rules", write(t, dir, "test.yml", fmt.Appendf(nil, test,

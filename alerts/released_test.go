@@ -121,3 +121,34 @@ func TestNewAdviceIsSentWithinTheOpenIncident(t *testing.T) {
 		})
 	}
 }
+
+// An exporter whose polls time out keeps serving, with up at 0 and a last poll that does not advance or is absent.
+func TestAnExporterThatTimesOutPages(t *testing.T) {
+	promtool := requireTool(t, "promtool", "prometheus")
+	t.Parallel()
+	const test = `
+rule_files: [rules.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{job="later"}', values: 1x4 0x15}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="later"}', values: 0+60x4 240x15}
+      - {series: 'kafka_retention_up{job="from-the-start"}', values: 0x20}
+    promql_expr_test:
+      - eval_time: 16m
+        expr: count by (job) (ALERTS{alertname="KafkaRetentionPollStale", alertstate="firing", severity="critical"})
+        exp_samples: [{labels: '{job="later"}', value: 1}, {labels: '{job="from-the-start"}', value: 1}]
+`
+	const released = "../test/release/compat/testdata/5834dd39/"
+	for name, rules := range map[string][]byte{
+		"compact": read(t, "compact.rules.yml"), "released compact": unzipped(t, released+"compact.yml.gz"),
+		"full": read(t, "rules.yml"), "released full": unzipped(t, released+"rules.yml.gz"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			write(t, dir, "rules.yml", rules)
+			run(t, promtool, "test", "rules", write(t, dir, "test.yml", []byte(test)))
+		})
+	}
+}

@@ -20,22 +20,25 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// brokerClient sends one poll's requests to one broker. They share a time budget. Once that is spent or the
+// brokerClient sends one poll's requests to one broker. They share a time budget; see waits. Once one has timed out or the
 // connection fails, further requests fail at once. It is not safe for concurrent use.
 type brokerClient struct {
 	id             model.BrokerID
 	client         *kgo.Broker
 	monitor        *kafkaconn.Monitor
 	versions       platform.Versions
-	budget         time.Duration
-	isolated       bool  // send raw requests over the second connection
-	failed         error // why the broker is skipped
-	isolatedFailed bool  // one of its isolated copies failed
+	waits          waits
+	budget         time.Duration // It is negative if the broker has needed the long wait.
+	isolated       bool          // send raw requests over the second connection
+	failed         error         // why the broker is skipped
+	isolatedFailed bool          // one of its isolated copies failed
 
 	lastResponse model.Read[struct{}]
 }
 
 func (b *brokerClient) responded() bool { return b.lastResponse != model.Read[struct{}]{} }
+
+func (b *brokerClient) lastAnswer() time.Time { return b.monitor.AnswersOf(b.id).Last }
 
 // send sends one raw request; see call for at. The caller checks the error codes in the response.
 func send[R kmsg.Response](ctx context.Context, b *brokerClient, now func() model.Instant, request kmsg.Request) (response R, at model.Instant, err error) {
@@ -84,10 +87,10 @@ func (b *brokerClient) call(ctx context.Context, now func() model.Instant, api k
 		return 0, b.failed
 	}
 	started := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, b.budget)
+	ctx, cancel := b.waits.limit(ctx, b.budget, b.lastAnswer)
 	defer cancel()
 	at = now()
-	err = exchange(ctx)
+	err = causeOr(ctx, exchange(ctx))
 	b.budget -= time.Since(started)
 	switch {
 	case err == nil:
@@ -95,6 +98,8 @@ func (b *brokerClient) call(ctx context.Context, now func() model.Instant, api k
 		return at, nil
 	case errors.Is(err, context.DeadlineExceeded) && b.monitor.IsThrottled(b.id):
 		err = fmt.Errorf("%w: %w", kafkaconn.ErrThrottled, err)
+	case errors.Is(err, context.DeadlineExceeded):
+		err = fmt.Errorf("%s was not answered in time: %w", api.Name(), err)
 	case strings.Contains(err.Error(), "broker is too old"):
 		// kgo's unexported error for an API missing from ApiVersions, as on managed services.
 		err = fmt.Errorf("the broker does not support %s: %w", api.Name(), kerr.UnsupportedVersion)
@@ -144,17 +149,19 @@ func fanOut[W, R any](p *poll, work map[model.BrokerID]W, step func(context.Cont
 // fanOutIsolated is fanOut for secondary requests. A broker with a hung disk may block these while it
 // still serves offsets.
 func fanOutIsolated[W, R any](p *poll, work map[model.BrokerID]W, step func(context.Context, *brokerClient, func() model.Instant, W) (R, error)) []brokerResult[W, R] {
-	isolated := p.isolatedBrokers(p.budget)
+	isolated := p.isolatedBrokers()
 	defer p.noteIsolatedFailures(isolated)
 	return fanOutTo(p, isolated, work, step)
 }
 
 // isolatedBrokers returns copies of the broker clients with their own time budget and failure state. Their
 // raw requests use a second connection, since a broker serves each connection in order.
-func (p *poll) isolatedBrokers(budget time.Duration) map[model.BrokerID]*brokerClient {
+func (p *poll) isolatedBrokers() map[model.BrokerID]*brokerClient {
 	isolated := make(map[model.BrokerID]*brokerClient, len(p.brokers))
 	for id, b := range p.brokers {
-		isolated[id] = &brokerClient{id: id, client: b.client, monitor: b.monitor, versions: b.versions, failed: b.failed, budget: budget, isolated: true}
+		isolated[id] = &brokerClient{
+			id: id, client: b.client, monitor: b.monitor, versions: b.versions, failed: b.failed, waits: b.waits, budget: p.budget, isolated: true,
+		}
 	}
 	return isolated
 }
@@ -167,6 +174,11 @@ func (p *poll) noteIsolatedFailures(isolated map[model.BrokerID]*brokerClient) {
 
 // fanOutTo is fanOut with the given broker clients.
 func fanOutTo[W, R any](p *poll, brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID]W, step func(context.Context, *brokerClient, func() model.Instant, W) (R, error)) []brokerResult[W, R] {
+	return startFanOut(p, brokers, work, step)()
+}
+
+// startFanOut is fanOutTo without the wait. Nothing else may use those broker clients until await has returned.
+func startFanOut[W, R any](p *poll, brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID]W, step func(context.Context, *brokerClient, func() model.Instant, W) (R, error)) (await func() []brokerResult[W, R]) {
 	out := make([]brokerResult[W, R], 0, len(work))
 	for _, id := range slices.Sorted(maps.Keys(work)) {
 		if b := brokers[id]; b != nil {
@@ -182,6 +194,8 @@ func fanOutTo[W, R any](p *poll, brokers map[model.BrokerID]*brokerClient, work 
 			}
 		})
 	}
-	wg.Wait()
-	return out
+	return func() []brokerResult[W, R] {
+		wg.Wait()
+		return out
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -15,7 +16,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// brokerInfo knows what each broker supports, who made it, and whether it responded last time.
+// brokerInfo knows what each broker supports, and who made it.
 type brokerInfo struct {
 	config  *Config
 	client  *kgo.Client
@@ -25,16 +26,14 @@ type brokerInfo struct {
 	releases      map[model.BrokerID]model.Read[string]
 	clusterVendor platform.Vendor                    // by Metadata
 	vendors       map[model.BrokerID]platform.Vendor // by DescribeConfigs
-	unresponsive  map[model.BrokerID]bool            // SampleOffsets skips these
 }
 
 func newBrokerInfo(config *Config, client *kgo.Client, monitor *kafkaconn.Monitor) *brokerInfo {
 	return &brokerInfo{
 		config: config, client: client, monitor: monitor,
-		versions:     map[model.BrokerID]platform.Versions{},
-		releases:     map[model.BrokerID]model.Read[string]{},
-		vendors:      map[model.BrokerID]platform.Vendor{},
-		unresponsive: map[model.BrokerID]bool{},
+		versions: map[model.BrokerID]platform.Versions{},
+		releases: map[model.BrokerID]model.Read[string]{},
+		vendors:  map[model.BrokerID]platform.Vendor{},
 	}
 }
 
@@ -42,30 +41,30 @@ func (bi *brokerInfo) prune(s *model.Snapshot) {
 	retainKeys(bi.versions, s.Brokers)
 	retainKeys(bi.releases, s.Brokers)
 	retainKeys(bi.vendors, s.Brokers)
-	retainKeys(bi.unresponsive, s.Brokers)
 }
 
 // clients returns a client per live broker: the one in use, or a new one with a full time budget.
-func (bi *brokerInfo) clients(live []brokerAddress, inUse map[model.BrokerID]*brokerClient) map[model.BrokerID]*brokerClient {
+func (bi *brokerInfo) clients(live []brokerAddress, inUse map[model.BrokerID]*brokerClient, w waits) map[model.BrokerID]*brokerClient {
 	clients := make(map[model.BrokerID]*brokerClient, len(live))
 	for _, b := range live {
 		clients[b.id] = inUse[b.id]
 		if clients[b.id] == nil {
-			clients[b.id] = &brokerClient{id: b.id, client: bi.client.Broker(int(b.id)), monitor: bi.monitor, budget: bi.config.BrokerDeadline, versions: bi.versions[b.id]}
+			clients[b.id] = &brokerClient{
+				id: b.id, client: bi.client.Broker(int(b.id)), monitor: bi.monitor, versions: bi.versions[b.id], waits: w, budget: bi.config.BrokerDeadline,
+			}
 		}
 	}
 	return clients
 }
 
-// noteUnresponsive excludes the brokers that failed from sampling, until a poll reaches them again.
-func (bi *brokerInfo) noteUnresponsive(p *poll) {
-	for id, b := range p.brokers {
-		bi.unresponsive[id] = b.failed != nil
+// slowestRequest returns the value of Broker.SlowestRequest.
+func (bi *brokerInfo) slowestRequest(b *brokerClient) string {
+	answers := bi.monitor.AnswersOf(b.id)
+	hasSpentBudget := b.budget < 0 && b.failed == nil
+	if !hasSpentBudget && answers.Took <= bi.config.BrokerDeadline {
+		return ""
 	}
-}
-
-func (bi *brokerInfo) skipUnresponsive(p *poll) {
-	maps.DeleteFunc(p.brokers, func(id model.BrokerID, _ *brokerClient) bool { return bi.unresponsive[id] })
+	return answers.Slowest.Name() + " took " + answers.Took.Round(100*time.Millisecond).String()
 }
 
 // readVersions reads the API versions of new brokers, and of reconnected ones, which may have been

@@ -24,6 +24,8 @@ type Collector struct {
 	polling  sync.Mutex // guards the fields below and what they point to
 	schedule model.Attention
 	sticky   stickyProblems
+	// lastPoll and previousPoll are when the last two polls began.
+	lastPoll, previousPoll time.Time
 
 	// The owners of the state between polls; see the package comment.
 	brokers     *brokerInfo
@@ -38,6 +40,7 @@ type Collector struct {
 	sizes       *sizeReader
 	configs     *configReader
 	times       *timeReader
+	sampler     *sampler
 }
 
 // New creates a collector without waiting for a connection: polls report an unreachable cluster as
@@ -83,6 +86,8 @@ func (c *Collector) createOwners() {
 	c.sizes = newSizeReader(config, c.client, c.brokers, c.topology)
 	c.configs = newConfigReader(config, c.brokers, c.topology, c.groups, c.local)
 	c.times = newTimeReader(config, c.topology, c.offsets, &remoteClient{connector: c.connector, monitor: c.monitor})
+	c.sampler = &sampler{topology: c.topology, groups: c.groups, skipped: map[model.BrokerID]bool{}, skippedForShares: map[model.BrokerID]bool{}}
+	c.topology.isSlow = func(id model.BrokerID) bool { return c.sampler.skipped[id] }
 
 	c.shard.onChange = c.topology.invalidate
 	c.topology.consumed = c.groups.consumedTopics
@@ -121,7 +126,7 @@ func (c *Collector) RestoreGroups(names []string) {
 	c.groups.restore(names)
 }
 
-// Poll reads the cluster once. It returns within twice BrokerDeadline or when ctx ends. With
+// Poll reads the cluster once. It returns within the time that Config states, or when ctx ends. With
 // sharding it first waits up to BrokerDeadline for the initial assignment.
 //
 // Poll never fails: a value that cannot be read is carried over with its old read time, and the
@@ -130,54 +135,19 @@ func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.S
 	c.polling.Lock()
 	defer c.polling.Unlock()
 	c.shard.await(ctx)
-	p := newPoll(ctx, c, now)
+	c.previousPoll, c.lastPoll = c.lastPoll, time.Now()
+	p := newPoll(ctx, c, now, c.config.waitsOfPoll(c.previousPoll))
 	defer p.cancel()
+	p.problems = c.sampler.takeProblems()
 	if err := c.connector.CheckTLS(p.started); err != nil {
 		p.problems.addCause(model.StageMetadata, causeTLSFiles, "using the last good TLS files: "+kafkaconn.DetailOf(err), scope{})
 	}
 	p.run(c)
-	c.brokers.noteUnresponsive(p)
+	c.sampler.afterPoll(p)
 	next := p.snapshot(c)
 	for _, owner := range []interface{ prune(*model.Snapshot) }{c.brokers, c.topology, c.members, c.offsets, c.sizes, c.configs, c.times, c.sticky} {
 		owner.prune(next)
 	}
 	c.last.Store(next)
 	return next
-}
-
-// SampleOffsets reads the log start, committed offset and high watermark of some pairs between two
-// polls, in that order: two ListOffsets per leader and one OffsetFetch per coordinator (per group before
-// Kafka 3.0), or DescribeShareGroupOffsets for share groups. It uses the leaders and coordinators of the last poll and skips brokers that failed in it.
-// Pairs that could not be read are left out; the next poll reports the cause.
-func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
-	c.polling.Lock()
-	defer c.polling.Unlock()
-	p := newPoll(ctx, c, now)
-	defer p.cancel()
-	c.brokers.skipUnresponsive(p)
-	var keys []model.PartitionKey
-	filter := partitionFilter{}
-	for _, pair := range pairs {
-		if c.topology.parts.Get(pair.PartitionKey) != nil {
-			keys = append(keys, pair.PartitionKey)
-			filter.add(pair)
-		}
-	}
-	parts := c.topology.partitionsOf(keys)
-	starts := p.queryBestEffort(parts, timeEarliest)
-	commits := c.groups.sampleCommits(p, filter)
-	ends := p.queryBestEffort(parts, timeLatest)
-	c.brokers.noteUnresponsive(p)
-
-	samples := make([]model.OffsetSample, 0, len(pairs))
-	for _, pair := range pairs {
-		start, hasStart := starts[pair.PartitionKey].Get()
-		committed, hasCommit := commits[pair].Get()
-		end, hasEnd := ends[pair.PartitionKey].Get()
-		if hasStart && hasCommit && hasEnd && 0 <= start && start <= end {
-			at, _ := commits[pair].At()
-			samples = append(samples, model.OffsetSample{Key: pair, At: at, LogStart: start, Committed: committed, End: end})
-		}
-	}
-	return samples
 }

@@ -24,9 +24,9 @@ func (gr *groupReader) readCommits(p *poll, listed map[string]listedGroup) {
 		}
 	}
 	gr.fetchCommits(p, p.brokers, byCoordinator(listed, committing), partitionFilter(nil).requestCommits)
-	// The group coordinator gets start offsets from the share coordinator, which on Kafka 4.4 occasionally takes
-	// over two seconds. The request is isolated so that other groups are not affected.
-	isolated := p.isolatedBrokers(gr.config.BrokerDeadline * 3 / 2)
+	// The group coordinator must ask the share coordinator, which may be slow. The requests are isolated so that other groups
+	// are not affected.
+	isolated := p.isolatedBrokers()
 	gr.fetchCommits(p, isolated, byCoordinator(listed, shareGroups), requestShareOffsets)
 	p.noteIsolatedFailures(isolated)
 }
@@ -168,34 +168,5 @@ func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, respon
 			commits[key] = g.LastRead(old)
 		}
 	}
-	return commits
-}
-
-// shareSampleDivisor gives the part of BrokerDeadline for which a sample waits for share groups: 1 s by default.
-const shareSampleDivisor = 5
-
-func (gr *groupReader) sampleCommits(p *poll, partitions partitionFilter) map[model.PairKey]model.Read[model.Offset] {
-	work, shareWork := map[model.BrokerID][]string{}, map[model.BrokerID][]string{}
-	for name := range partitions {
-		g := gr.groups[name]
-		switch id, ok := g.lastCoordinator(); {
-		case !ok:
-		case g.Kind == model.KindShare:
-			shareWork[id] = append(shareWork[id], name)
-		default:
-			work[id] = append(work[id], name)
-		}
-	}
-	commits := map[model.PairKey]model.Read[model.Offset]{}
-	add := func(_ *brokerClient, g *groupCommits) {
-		for _, c := range g.commits {
-			if g.code == 0 && c.code == 0 && c.commit.Offset >= 0 {
-				commits[model.PairKey{Group: g.name, PartitionKey: c.key}] = model.ReadAt(c.commit.Offset, g.read)
-			}
-		}
-	}
-	// Share offsets can be slow, which must not exclude their coordinator from sampling.
-	p.forEachGroup(p.isolatedBrokers(gr.config.BrokerDeadline/shareSampleDivisor), shareWork, requestShareOffsets, add)
-	p.forEachGroup(p.brokers, work, partitions.requestCommits, add)
 	return commits
 }

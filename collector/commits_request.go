@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -131,24 +132,27 @@ func commitOf(topic string, partition int32, code int16, offset int64, epoch int
 	}
 }
 
-// requestShareOffsets sends one DescribeShareGroupOffsets. If the broker lacks that API, each group gets
-// UNSUPPORTED_VERSION.
+// requestShareOffsets sends a DescribeShareGroupOffsets for each group, because Kafka 4.4 takes seconds for one that names
+// several. If the broker lacks that API, each group gets UNSUPPORTED_VERSION.
 //
 // Raw request: in kadm one unauthorized group fails the whole call.
 func requestShareOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) (commitResponse, error) {
 	if !b.versions.Supports(platform.ShareGroupOffsets) {
 		return eachGroup(len(groups), 0, func(i int, to *groupCommits) { to.name, to.code = groups[i], kerr.UnsupportedVersion.Code }), nil
 	}
-	request := kmsg.NewPtrDescribeShareGroupOffsetsRequest()
-	for _, name := range groups {
-		request.Groups = append(request.Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: name}) // all topics
+	requests := make([]kmsg.Request, len(groups))
+	for i, name := range groups {
+		allTopics := kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: name}
+		requests[i] = &kmsg.DescribeShareGroupOffsetsRequest{Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{allTopics}}
 	}
-	response, at, err := send[*kmsg.DescribeShareGroupOffsetsResponse](ctx, b, now, request)
+	responses, at, err := sendAll[*kmsg.DescribeShareGroupOffsetsResponse](ctx, b, now, requests)
 	if err != nil {
 		return nil, err
 	}
-	return eachGroup(len(response.Groups), at, func(i int, to *groupCommits) {
-		g := &response.Groups[i]
+	responses = slices.DeleteFunc(responses, func(r *kmsg.DescribeShareGroupOffsetsResponse) bool { return len(r.Groups) == 0 })
+	return eachGroup(len(responses), at, func(i int, to *groupCommits) {
+		response := responses[i]
+		g := &response.Groups[0]
 		to.name, to.code = g.GroupID, g.ErrorCode
 		for _, t := range g.Topics {
 			for _, s := range t.Partitions {

@@ -44,8 +44,11 @@ type Config struct {
 	ShareOffsets bool
 
 	// BrokerDeadline is the total time one broker may take in a poll. It is then skipped for the rest
-	// of that poll. A poll ends within twice this time.
+	// of that poll. Without SlowBrokerDeadline, a poll ends within twice this time.
 	BrokerDeadline time.Duration
+	// SlowBrokerDeadline, if it is longer, is how far into a poll a broker may take that has answered anything in that poll or
+	// the last. A poll then ends within the sum of the two.
+	SlowBrokerDeadline time.Duration
 
 	// MaxAnswer is the response size limit in bytes. A larger response is rejected unread.
 	MaxAnswer int32
@@ -124,6 +127,9 @@ func (c Config) Validate() error {
 	if c.BrokerDeadline < minDeadline || c.BrokerDeadline > maxDeadline {
 		return &ConfigError{Field: "BrokerDeadline", Reason: fmt.Sprintf("want between %v and %v, have %v", minDeadline, maxDeadline, c.BrokerDeadline)}
 	}
+	if c.SlowBrokerDeadline < 0 || c.SlowBrokerDeadline > maxDeadline {
+		return &ConfigError{Field: "SlowBrokerDeadline", Reason: fmt.Sprintf("want between 0s and %v, have %v", maxDeadline, c.SlowBrokerDeadline)}
+	}
 	if c.MaxAnswer <= 0 {
 		return &ConfigError{Field: "MaxAnswer", Reason: fmt.Sprintf("want a positive number of bytes, have %d", c.MaxAnswer)}
 	}
@@ -146,7 +152,7 @@ func (c Config) Validate() error {
 }
 
 // The limits of BrokerDeadline. kgo accepts request timeouts from 100 ms to 15 min, and is given
-// twice the deadline.
+// that of a whole poll.
 const (
 	minDeadline = 100 * time.Millisecond
 	maxDeadline = 5 * time.Minute

@@ -64,11 +64,11 @@ type configResponse struct {
 	resources []kmsg.DescribeConfigsResponseResource
 }
 
-// read reads the topic and broker configs that are due. A topic is described on every broker
+// start begins to read the topic and broker configs that are due, and await stores them. A topic is described on every broker
 // with a replica, because brokers fill in their own defaults (ConfigHelper.describeConfigs) and
 // each replica deletes by its broker's values. Between full reads it covers only new topics,
 // replicas and brokers, and what recheckConfigs marks.
-func (cr *configReader) read(p *poll, schedule *model.Attention) {
+func (cr *configReader) start(p *poll, schedule *model.Attention) (await func()) {
 	all := due(cr.readAt, cr.config.ConfigsEvery)
 	if all {
 		cr.readAt, cr.polls = time.Now(), 0
@@ -76,12 +76,16 @@ func (cr *configReader) read(p *poll, schedule *model.Attention) {
 		cr.recheckConfigs(p, schedule)
 	}
 	work := cr.dueWork(p, all)
-	if len(work) > 0 || cr.topology.refreshed() {
-		cr.describeConfigs(p, work)
-		cr.describeConfigs(p, cr.outdatedConfigs(p))
-		cr.markUnreadable(p)
+	awaitDue := cr.describeConfigs(p, work)
+	return func() {
+		awaitDue()
+		if len(work) > 0 || cr.topology.refreshed() {
+			awaitOutdated := cr.describeConfigs(p, cr.outdatedConfigs(p))
+			awaitOutdated()
+			cr.markUnreadable(p)
+		}
+		cr.reportConfigErrors(p)
 	}
-	cr.reportConfigErrors(p)
 }
 
 // brokersToAsk returns the brokers with a watched replica of a topic. A sidecar that watches none asks its own broker, because
@@ -94,8 +98,17 @@ func (cr *configReader) brokersToAsk(topic string) []model.BrokerID {
 	return replicas
 }
 
-func (cr *configReader) describeConfigs(p *poll, work map[model.BrokerID]configWork) {
-	for _, o := range fanOutIsolated(p, work, requestConfigs) {
+func (cr *configReader) describeConfigs(p *poll, work map[model.BrokerID]configWork) (await func()) {
+	isolated := p.isolatedBrokers()
+	awaitResponses := startFanOut(p, isolated, work, requestConfigs)
+	return func() {
+		cr.applyResponses(p, awaitResponses())
+		p.noteIsolatedFailures(isolated)
+	}
+}
+
+func (cr *configReader) applyResponses(p *poll, responses []brokerResult[configWork, configResponse]) {
+	for _, o := range responses {
 		if o.err != nil {
 			p.problems.add(model.StageConfigs, o.err, scope{broker: o.broker, count: len(o.work.topics)})
 			cr.recordConfigAttempt(o.broker, o.work, false)

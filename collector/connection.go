@@ -30,7 +30,7 @@ const (
 
 func (c Config) connection() kafkaconn.Config {
 	return kafkaconn.Config{
-		Brokers: c.Brokers, ClientID: c.ClientID, BrokerDeadline: c.BrokerDeadline, MaxResponseBytes: c.MaxAnswer,
+		Brokers: c.Brokers, ClientID: c.ClientID, BrokerDeadline: c.BrokerDeadline, ReadTimeout: c.longestPoll(), MaxResponseBytes: c.MaxAnswer,
 		TLS: c.TLS, ReloadTLS: c.ReloadTLS, SASL: c.SASL, Dial: c.Dial,
 	}
 }
@@ -61,6 +61,6 @@ func NewProber(c Config) (*Prober, error) {
 	if c.SASL != nil {
 		p.Mechanism = c.SASL.Name()
 	}
-	p.Client = append(connector.Options(), kgo.RequestTimeoutOverhead(2*c.BrokerDeadline))
+	p.Client = append(connector.Options(), kgo.RequestTimeoutOverhead(c.longestPoll()))
 	return p, nil
 }

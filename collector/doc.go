@@ -15,7 +15,7 @@
 // them only through its methods. topology and groupReader hold the working copies of topics, partitions and
 // groups, in which each reader sets the values that it reads.
 //
-//	brokerInfo       brokers.go      API versions, vendors, unresponsive brokers
+//	brokerInfo       brokers.go      API versions, vendors
 //	sharding         shard.go        this exporter's shard
 //	topology         metadata.go     live brokers, topics, partitions, their deletion
 //	localReader      local.go        log dirs of the local broker
@@ -27,6 +27,7 @@
 //	sizeReader       sizes.go        sizes and volumes
 //	configReader     configs.go      topic and broker configs
 //	timeReader       times.go        timestamp lookups, oldest records
+//	sampler          sample.go       brokers to skip between polls, failed samples
 //
 // # One poll
 //
@@ -34,10 +35,10 @@
 // offsets are read before committed offsets, and those before high watermarks ("ends"). So a committed
 // offset below the log start of the same poll is certain, and lag is never negative.
 //
-// Each broker has BrokerDeadline for these requests together. Once that is spent or its connection fails,
-// it is skipped for the rest of the poll. Requests that may hang, as on a dead mount, have a budget of
-// their own: log dirs, configs, coordinators, group members and share group offsets. A poll ends within
-// twice BrokerDeadline.
+// Each broker has BrokerDeadline for these requests together, and one that answers may take until SlowBrokerDeadline;
+// waits.go has that rule. Once a request times out or the connection fails, the broker is skipped for the rest of
+// the poll. Requests that may hang, as on a dead mount, follow the offsets and fail on their own: log dirs, configs,
+// coordinators, group members and share group offsets. Configs are read while the log dirs are.
 //
 // A request is retried once after a leader change, a coordinator change or an election. After a broken
 // connection a request is retried once, and Metadata and DescribeLogDirs at most twice.
@@ -100,34 +101,34 @@
 // in its "Raw request" comment.
 //
 // The table is in sending order. Each row is one request per broker for any number of partitions, topics
-// or groups, except that OffsetFetch and FindCoordinator take one group each before Kafka 3.0. Requests
-// name only watched topics and groups, and need ACLs only on those. A sign of change is a moved or missing
+// or groups, except that DescribeShareGroupOffsets takes one group, as do OffsetFetch and FindCoordinator before Kafka 3.0.
+// Requests name only watched topics and groups, and need ACLs only on those. A sign of change is a moved or missing
 // leader, an unknown or vanished topic, a decreased high watermark or an unresponsive broker.
 //
-//	request                         to                                                 how often                                            ACL
-//	ApiVersions                     each broker                                        after each new connection                            none
-//	SaslHandshake                   each broker                                        each login                                           none
-//	SaslAuthenticate                each broker                                        each login                                           none
-//	Metadata                        any broker                                         MetadataEvery; at once after a sign of change        DESCRIBE topic
-//	ListOffsets -2                  leaders                                            read schedule; at once after a leader change         DESCRIBE topic
-//	Fetch                           leaders of __consumer_offsets                      every poll with OffsetsTopic                         READ __consumer_offsets
-//	ListGroups                      each broker                                        every poll                                           DESCRIBE cluster, else DESCRIBE group
-//	OffsetFetch                     coordinators, all their groups at once             every poll                                           DESCRIBE group and topic
-//	DescribeShareGroupOffsets       coordinators of share groups, all of them at once  every poll                                           DESCRIBE group and topic
-//	FindCoordinator                 any broker                                         after NOT_COORDINATOR; for groups no longer listed   DESCRIBE group
-//	ListOffsets -1                  leaders                                            every poll                                           DESCRIBE topic
-//	DescribeLogDirs                 leaders; all brokers for volumes                   read schedule with retention.bytes, else SizesEvery  DESCRIBE cluster
-//	ListOffsets -1, for sizes       leaders                                            read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
-//	ListOffsets -2, for sizes       leaders                                            read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
-//	DescribeConfigs                 each broker, for itself and the topics it holds    ConfigsEvery; leaders more often, see Configs        DESCRIBE_CONFIGS topic and cluster
-//	ListOffsets 0                   leaders of topics that are not tiered              when a log start has moved                           DESCRIBE topic
-//	DescribeGroups                  coordinators                                       DescribeEvery; after a rebalance, or in a long one   DESCRIBE group
-//	ConsumerGroupDescribe           coordinators                                       DescribeEvery; after a rebalance, or in a long one   DESCRIBE group and its topics
-//	StreamsGroupDescribe            coordinators                                       DescribeEvery; after a rebalance, or in a long one   DESCRIBE group and its topics
-//	ListOffsets -4                  leaders of tiered topics                           with the log start                                   DESCRIBE topic
-//	ListOffsets -2, as debugger     followers                                          ReplicasEvery                                        DESCRIBE topic
-//	ListOffsets -1, read_committed  leaders                                            read schedule: where a group is stalled              DESCRIBE topic
-//	ListOffsets by time             leaders                                            RecordTimes                                          DESCRIBE topic
+//	request                         to                                               how often                                            ACL
+//	ApiVersions                     each broker                                      after each new connection                            none
+//	SaslHandshake                   each broker                                      each login                                           none
+//	SaslAuthenticate                each broker                                      each login                                           none
+//	Metadata                        any broker                                       MetadataEvery; at once after a sign of change        DESCRIBE topic
+//	ListOffsets -2                  leaders                                          read schedule; at once after a leader change         DESCRIBE topic
+//	Fetch                           leaders of __consumer_offsets                    every poll with OffsetsTopic                         READ __consumer_offsets
+//	ListGroups                      each broker                                      every poll                                           DESCRIBE cluster, else DESCRIBE group
+//	OffsetFetch                     coordinators, all their groups at once           every poll                                           DESCRIBE group and topic
+//	DescribeShareGroupOffsets       coordinators, one for each share group           every poll                                           DESCRIBE group and topic
+//	FindCoordinator                 any broker                                       after NOT_COORDINATOR; for groups no longer listed   DESCRIBE group
+//	ListOffsets -1                  leaders                                          every poll                                           DESCRIBE topic
+//	DescribeLogDirs                 leaders; all brokers for volumes                 read schedule with retention.bytes, else SizesEvery  DESCRIBE cluster
+//	ListOffsets -1, for sizes       leaders                                          read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
+//	ListOffsets -2, for sizes       leaders                                          read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
+//	DescribeConfigs                 each broker, for itself and the topics it holds  ConfigsEvery; leaders more often, see Configs        DESCRIBE_CONFIGS topic and cluster
+//	DescribeGroups                  coordinators                                     DescribeEvery; after a rebalance, or in a long one   DESCRIBE group
+//	ConsumerGroupDescribe           coordinators                                     DescribeEvery; after a rebalance, or in a long one   DESCRIBE group and its topics
+//	StreamsGroupDescribe            coordinators                                     DescribeEvery; after a rebalance, or in a long one   DESCRIBE group and its topics
+//	ListOffsets -4                  leaders of tiered topics                         with the log start                                   DESCRIBE topic
+//	ListOffsets -2, as debugger     followers                                        ReplicasEvery                                        DESCRIBE topic
+//	ListOffsets -1, read_committed  leaders                                          read schedule: where a group is stalled              DESCRIBE topic
+//	ListOffsets 0                   leaders of topics that are not tiered            when a log start has moved                           DESCRIBE topic
+//	ListOffsets by time             leaders                                          RecordTimes                                          DESCRIBE topic
 //
 // ListOffsets is named with its timestamp: -2 log start offset, -1 high watermark, -4 local log start
 // offset (Kafka 3.5), 0 oldest record. "As debugger" means replica ID -2, which followers serve too.

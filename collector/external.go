@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -60,10 +61,9 @@ func (ex *externalSources) open(connector *kafkaconn.Connector, monitor *kafkaco
 	return nil
 }
 
-// start reads the external offset sources in the background, for at most BrokerDeadline. Like
-// committed offsets, they must be read after log start offsets and before high watermarks.
+// start reads the external offset sources in the background, for at most BrokerDeadline. A topic of the watched cluster also
+// gets the long wait. Like committed offsets, they must be read after log start offsets and before high watermarks.
 func (ex *externalSources) start(p *poll) (wait func() []sourceResult) {
-	ctx, cancel := context.WithTimeout(p.ctx, ex.config.BrokerDeadline)
 	sources := ex.owned()
 	results := make([]sourceResult, len(sources))
 	var wg sync.WaitGroup
@@ -72,17 +72,34 @@ func (ex *externalSources) start(p *poll) (wait func() []sourceResult) {
 			results[i] = sourceResult{reader: reader}
 			continue
 		}
+		ctx, cancel := ex.limit(p, reader)
 		wg.Go(func() {
+			defer cancel()
 			readAt := p.now()
 			content, err := reader.Read(ctx, p.now)
-			results[i] = sourceResult{reader, readAt, content, err}
+			results[i] = sourceResult{reader, readAt, content, causeOr(ctx, err)}
 		})
 	}
 	return func() []sourceResult {
-		defer cancel()
 		wg.Wait()
 		return results
 	}
+}
+
+// limit returns the context for reading a source. Its client is not monitored, so the cluster counts as answering if all its
+// brokers do.
+func (ex *externalSources) limit(p *poll, r *positions.Reader) (context.Context, context.CancelFunc) {
+	if r.Connect == nil || r.Connect.Brokers != nil {
+		return context.WithTimeout(p.ctx, ex.config.BrokerDeadline)
+	}
+	live, monitor := ex.topology.live, ex.topology.brokers.monitor
+	return p.waits.limit(p.ctx, ex.config.BrokerDeadline, func() time.Time {
+		oldest := time.Now()
+		for _, b := range live {
+			oldest = earlier(oldest, monitor.AnswersOf(b.id).Last)
+		}
+		return oldest
+	})
 }
 
 // owned returns the sources in this exporter's shard. They are sharded by name, like groups.

@@ -194,15 +194,17 @@ func (gr *groupReader) removeConfirmed(gone []string) (unconfirmed int) {
 	return unconfirmed
 }
 
-// findCoordinators looks up the groups' coordinators on one broker that has not failed in this
-// poll.
+// findCoordinators looks up the groups' coordinators on one broker that has neither failed nor been slow in this
+// poll, or else on a slow one.
 func (p *poll) findCoordinators(groups []string) (found []groupCoordinator) {
 	slices.Sort(groups)
 	work := map[model.BrokerID][]string{}
 	for _, id := range slices.Sorted(maps.Keys(p.brokers)) {
-		if p.brokers[id].failed == nil && len(groups) > 0 {
-			work[id] = groups
-			break
+		if b := p.brokers[id]; b.failed == nil && len(groups) > 0 {
+			work = map[model.BrokerID][]string{id: groups}
+			if b.budget > 0 {
+				break
+			}
 		}
 	}
 	for _, o := range fanOutIsolated(p, work, requestCoordinators) {

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -82,7 +83,7 @@ func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Insta
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.ReplicaID, request.IsolationLevel, request.Topics = w.replica, w.isolation, w.topics
 	// Brokers apply it only to lookups in remote storage (KIP-1075).
-	request.TimeoutMillis = int32(b.budget.Milliseconds())
+	request.TimeoutMillis = int32(max(b.budget, time.Until(b.waits.longUntil)).Milliseconds())
 	response, at, err := send[*kmsg.ListOffsetsResponse](ctx, b, now, request)
 	if err != nil {
 		return offsetResponse{}, err
@@ -147,19 +148,19 @@ func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, parts []*p
 	return failed
 }
 
-// queryBestEffort queries leaders without retrying or reporting errors. The poll's regular reads report the
-// same ones.
-func (p *poll) queryBestEffort(parts []*partition, at int64) map[model.PartitionKey]model.Read[model.Offset] {
-	found := make(map[model.PartitionKey]model.Read[model.Offset], len(parts))
+// queryOnce queries leaders without retrying. A failed request shows in its broker client, and the poll's regular reads
+// report the errors of single partitions.
+func (p *poll) queryOnce(brokers map[model.BrokerID]*brokerClient, parts []*partition, at int64) map[model.PartitionKey]model.Read[model.Offset] {
+	offsets := make(map[model.PartitionKey]model.Read[model.Offset], len(parts))
 	work, _ := p.byLeader(parts, at)
-	for _, o := range fanOut(p, work, requestOffsets) {
+	for _, o := range fanOutTo(p, brokers, work, requestOffsets) {
 		for a := range o.result.all {
 			if a.code == 0 {
-				found[a.key] = model.ReadAt(model.Offset(a.offset), a.read)
+				offsets[a.key] = model.ReadAt(model.Offset(a.offset), a.read)
 			}
 		}
 	}
-	return found
+	return offsets
 }
 
 // byLeader builds one request per leader and counts the partitions without one.

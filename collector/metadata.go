@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"strconv"
@@ -27,6 +28,7 @@ type topology struct {
 	shard    *sharding
 	consumed func() map[string]bool       // returns the topics that watched groups consume
 	onRemove func(topics map[string]bool) // drops the other owners' state of topics
+	isSlow   func(model.BrokerID) bool    // reports whether a broker was slow or failed in the last poll
 
 	readAt  time.Time
 	invalid bool // refresh in the next poll
@@ -139,7 +141,7 @@ func (top *topology) refresh(p *poll) {
 	top.clusterID = cmp.Or(m.clusterID, top.clusterID)
 	top.live = m.brokers
 	top.brokers.noteCluster(top.clusterID, m.brokers[0].host)
-	p.brokers = top.brokers.clients(top.live, p.brokers)
+	p.brokers = top.brokers.clients(top.live, p.brokers, p.waits)
 	top.shard.countPartitions(m.topics)
 	top.applyTopics(p, m.topics)
 	top.countPartitions(m.topics)
@@ -153,7 +155,8 @@ func (top *topology) refresh(p *poll) {
 // attempt to another broker or bootstrap address. After a failure it tries all of them, since only
 // a bootstrap address leads to replaced brokers.
 func (top *topology) request(p *poll) (metadata, error) {
-	ctx, cancel := context.WithTimeout(p.ctx, top.config.BrokerDeadline)
+	began, lastAnswer := time.Now(), top.brokers.monitor.LastAnswer
+	ctx, cancel := p.waits.limit(p.ctx, top.config.BrokerDeadline, lastAnswer)
 	defer cancel()
 	attempts := len(top.config.Brokers) + len(p.brokers) + 1
 	if p.before.Reached && !top.failed {
@@ -161,20 +164,41 @@ func (top *topology) request(p *poll) (metadata, error) {
 	} else if err := top.client.UpdateSeedBrokers(top.config.Brokers...); err != nil { // drops their old connections
 		return metadata{}, fmt.Errorf("reset the bootstrap addresses: %w", err)
 	}
-	known := top.live
+	known, first := top.live, brokerToAsk(top.live, top.isSlow)
 	var routine atomic.Bool // cleared by the first attempt
 	routine.Store(p.before.Reached && !top.invalid && len(known) > 0)
-	return hedge(ctx, attempts, top.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), func(ctx context.Context) (metadata, error) {
+	attempt := func(ctx context.Context) (m metadata, err error) {
 		if routine.Swap(false) {
-			return refreshMetadata(ctx, top.client, known)
+			m, err = refreshMetadata(ctx, top.client, first, known)
+		} else {
+			m, err = discoverMetadata(ctx, top.client)
 		}
-		return discoverMetadata(ctx, top.client)
-	})
+		return m, causeOr(ctx, err)
+	}
+	// Once every broker has the request, another would only queue behind it. Brokers that answer nothing may have been replaced.
+	isWorthHedging := func(started int) bool {
+		hasAskedAll := started >= cmp.Or(len(known), len(top.config.Brokers))
+		isAnswering := p.before.Reached && !top.failed || hasAnsweredSince(began, lastAnswer())
+		return !hasAskedAll || !isAnswering || !top.config.hasLongWait()
+	}
+	return hedge(ctx, attempts, top.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), isWorthHedging, attempt)
 }
 
-// hedge makes up to n attempts, starting the next when one fails or after headStart. It returns
+// brokerToAsk returns a random broker, and one that was not slow if there is any.
+func brokerToAsk(live []brokerAddress, isSlow func(model.BrokerID) bool) model.BrokerID {
+	candidates := slices.DeleteFunc(slices.Clone(live), func(b brokerAddress) bool { return isSlow(b.id) })
+	if len(candidates) == 0 {
+		candidates = live
+	}
+	if len(candidates) == 0 {
+		return 0
+	}
+	return candidates[rand.N(len(candidates))].id
+}
+
+// hedge makes up to n attempts. It starts the next when one fails, or after headStart if isWorthIt agrees. It returns
 // the first success, or all errors joined.
-func hedge[R any](ctx context.Context, n int, headStart time.Duration, attempt func(context.Context) (R, error)) (R, error) {
+func hedge[R any](ctx context.Context, n int, headStart time.Duration, isWorthIt func(started int) bool, attempt func(context.Context) (R, error)) (R, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type result struct {
@@ -199,6 +223,9 @@ func hedge[R any](ctx context.Context, n int, headStart time.Duration, attempt f
 			}
 			failures = append(failures, r.err)
 		case <-wait.C:
+			if !isWorthIt(started) {
+				continue
+			}
 		}
 		if started < n && ctx.Err() == nil {
 			started++

@@ -3,7 +3,6 @@ package collector
 import (
 	"cmp"
 	"context"
-	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -68,9 +67,9 @@ func discoverMetadata(ctx context.Context, client *kgo.Client) (metadata, error)
 	return m, err
 }
 
-// refreshMetadata bypasses kgo's cache by choosing one of the known brokers, and is enough unless those changed.
-func refreshMetadata(ctx context.Context, client *kgo.Client, known []brokerAddress) (metadata, error) {
-	m, err := fetchMetadata(ctx, client.Broker(int(known[rand.N(len(known))].id)))
+// refreshMetadata bypasses kgo's cache by asking one of the known brokers, and is enough unless those changed.
+func refreshMetadata(ctx context.Context, client *kgo.Client, from model.BrokerID, known []brokerAddress) (metadata, error) {
+	m, err := fetchMetadata(ctx, client.Broker(int(from)))
 	if err == nil && !slices.Equal(m.brokers, known) {
 		return discoverMetadata(ctx, client)
 	}

@@ -18,6 +18,7 @@ type poll struct {
 	started model.Instant
 	before  *model.Snapshot
 
+	waits   waits
 	budget  time.Duration // of each broker
 	brokers map[model.BrokerID]*brokerClient
 
@@ -28,14 +29,14 @@ type poll struct {
 
 // newPoll prepares the broker clients. It allocates nothing per topic, partition or group, because
 // SampleOffsets and RecordTimes call it often and for few partitions.
-func newPoll(ctx context.Context, c *Collector, now func() model.Instant) *poll {
-	ctx, cancel := context.WithTimeout(ctx, 2*c.config.BrokerDeadline)
+func newPoll(ctx context.Context, c *Collector, now func() model.Instant, w waits) *poll {
+	ctx, cancel := context.WithTimeout(ctx, c.config.longestPoll())
 	p := &poll{
 		ctx: ctx, cancel: cancel, now: now, started: now(), before: c.last.Load(),
-		budget: c.config.BrokerDeadline,
+		waits: w, budget: c.config.BrokerDeadline,
 		sticky: c.sticky, leaderless: map[model.Stage]int{},
 	}
-	p.brokers = c.brokers.clients(c.topology.live, nil)
+	p.brokers = c.brokers.clients(c.topology.live, nil, w)
 	return p
 }
 
@@ -78,14 +79,23 @@ func (p *poll) run(c *Collector) {
 	c.sources.apply(p, awaitSources())
 	c.offsets.readEnds(p)
 	c.offsets.confirmDeferredLogStarts(p)
+	awaitConfigs := c.configs.start(p, &c.schedule) // They use another connection, so slow sizes leave them their time.
 	c.sizes.read(p, sizes)
-	c.configs.read(p, &c.schedule) // before any timestamp lookup: the settings say which topics are tiered
-	c.times.readOldest(p)
+	awaitConfigs() // The settings say which topics are tiered, so they precede any timestamp lookup.
 	c.members.read(p, c.groups.groups, listed)
 	c.offsets.readLocalStarts(p)
 	c.offsets.readFollowers(p)
 	c.offsets.readLastStable(p, &c.schedule)
+	p.lengthenWaitForLastStep()
+	c.times.readOldest(p)
 	c.topology.planRefresh(p)
+}
+
+// lengthenWaitForLastStep lets a slow broker use the rest of the poll, because no other broker needs that time.
+func (p *poll) lengthenWaitForLastStep() {
+	for _, b := range p.brokers {
+		b.waits.longUntil = b.waits.end
+	}
 }
 
 // discoverShardTopics finds the topics of groups that are new to the shard, so that their log start offsets
@@ -144,6 +154,7 @@ func (p *poll) snapshotBrokers(c *Collector) map[model.BrokerID]model.Broker {
 		if b := p.brokers[id]; b != nil && b.responded() {
 			broker.LastAnswer = b.lastResponse
 			broker.Up = b.failed == nil && !b.isolatedFailed
+			broker.SlowestRequest = c.brokers.slowestRequest(b)
 		}
 		out[id] = broker
 	}

@@ -70,7 +70,9 @@ func TestSampleOffsetsSkipsAFailedBrokerUntilTheNextPoll(t *testing.T) {
 	if sent := f.watch(func() { sample() }); len(sent) != 0 {
 		t.Errorf("%d more requests to the failed broker", len(sent))
 	}
-	pollOK(t, c, now)
+	if found := c.Poll(t.Context(), now).Problems; len(found) != 1 || found[0].Stage != model.StageOffsets || !found[0].HasBroker {
+		t.Errorf("the next poll reports %+v, want the failed sample", found)
+	}
 	if n := sample(); n != 1 {
 		t.Errorf("%d samples after a good poll, want 1", n)
 	}

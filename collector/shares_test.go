@@ -144,7 +144,7 @@ func TestShareGroupOffsetsByVersion(t *testing.T) {
 			if g.Kind != model.KindShare || g.Unsupported == test.hasStart || g.Refused != "" {
 				t.Errorf("group: %+v", g)
 			}
-			requests := map[bool]int64{true: 1}[test.hasStart]
+			requests := map[bool]int64{true: 2}[test.hasStart] // There is one for each group.
 			if n := c.Requests()["DescribeShareGroupOffsets"]; n != requests || c.Requests()["OffsetFetch"] > 0 {
 				t.Errorf("requests: %v", c.Requests())
 			}

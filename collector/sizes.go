@@ -102,13 +102,26 @@ func (sr *sizeReader) read(p *poll, plan sizePlan) {
 	plan = sr.addAdvanced(p, plan)
 	sizes := sr.readLogDirs(p, sr.dirsWork(p, plan.wanted, plan.all))
 	parts := slices.SortedFunc(maps.Keys(sizes), func(a, b *partition) int { return a.Key.Compare(b.Key) })
-	endsAfter := p.queryBestEffort(parts, timeLatest)
-	startsAfter := p.queryBestEffort(parts, timeEarliest)
+	isolated := p.isolatedBrokers()
+	endsAfter := p.queryOnce(isolated, parts, timeLatest)
+	startsAfter := p.queryOnce(isolated, parts, timeEarliest)
+	sr.pauseFailedBrokers(p, isolated)
 	for part, size := range sizes {
 		end, hasEnd := endsAfter[part.Key]
 		start, hasStart := startsAfter[part.Key]
 		if hasEnd && hasStart {
 			sr.applySize(p, part, size, end, start)
+		}
+	}
+}
+
+// pauseFailedBrokers treats a failure of the offsets that bracket the sizes like one of DescribeLogDirs.
+func (sr *sizeReader) pauseFailedBrokers(p *poll, isolated map[model.BrokerID]*brokerClient) {
+	p.noteIsolatedFailures(isolated)
+	for id, b := range isolated {
+		if b.failed != nil && p.brokers[id].failed == nil {
+			p.sticky.reset(model.StageLogDirs, id).add(model.StageLogDirs, b.failed, scope{broker: b})
+			sr.failedAt[id] = time.Now()
 		}
 	}
 }
@@ -265,8 +278,8 @@ func (sr *sizeReader) checkDirsPresent(b *brokerClient, response dirsResponse, a
 
 // describeLogDirs describes the given partitions on one broker, or all if partitions is nil.
 //
-// kadm uses the same connection as ListOffsets. A hung disk still blocks no offsets: the steps of a poll do
-// not overlap, and kgo closes the connection of a request that times out.
+// kadm uses the same connection as ListOffsets. A hung disk still blocks no offsets: they were read
+// before, and kgo closes the connection of a request that times out.
 func (sr *sizeReader) describeLogDirs(ctx context.Context, b *brokerClient, now func() model.Instant, partitions kadm.TopicsSet) (dirsResponse, error) {
 	var dirs kadm.DescribedLogDirs
 	var rejected error

@@ -17,6 +17,9 @@ type timeReader struct {
 	remote *remoteLookups
 	waited time.Duration                                    // the part of remoteWait that is used up
 	oldest map[model.PartitionKey]model.Read[model.Stamped] // from remote lookups, for the next snapshot
+	// series has the broker clients of the last lookups, whose context had seriesDeadline.
+	series         map[model.BrokerID]*brokerClient
+	seriesDeadline time.Time
 }
 
 func newTimeReader(config *Config, top *topology, offsets *offsetReader, client *remoteClient) *timeReader {
@@ -33,8 +36,8 @@ func (tr *timeReader) dropTopics(removed map[string]bool) {
 
 // RecordTimes performs timestamp lookups on the leaders known from the last poll. Each round is one
 // ListOffsets per leader. Several lookups on one partition take as many rounds, since a request
-// cannot name it twice. The call takes at most twice BrokerDeadline, and each broker at most
-// BrokerDeadline. Failed lookups have no result and are reported as problems.
+// cannot name it twice. The call takes at most as long as a poll. With SlowBrokerDeadline, the calls whose contexts
+// have the same deadline share each broker's budget, so that a slow broker leaves time for the others. Failed lookups have no result and are reported as problems.
 //
 // Lookups on tiered topics run in the background within a budget per broker, and may call now after
 // RecordTimes has returned. A slow one yields neither a result nor a problem: the next call for
@@ -42,8 +45,11 @@ func (tr *timeReader) dropTopics(removed map[string]bool) {
 func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, queries []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
 	c.polling.Lock()
 	defer c.polling.Unlock()
-	p := newPoll(ctx, c, now)
+	p := newPoll(ctx, c, now, c.config.waitsOfLookups(ctx, c.previousPoll))
 	defer p.cancel()
+	if deadline, limited := ctx.Deadline(); limited && c.config.hasLongWait() {
+		c.times.continueSeries(p, deadline)
+	}
 	results := slices.Grow([]model.TimeAnswer(nil), len(queries))
 	for _, round := range rounds(queries) {
 		local, remote := c.times.splitRemote(p, round)
@@ -51,6 +57,16 @@ func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, q
 		results = append(results, c.times.lookUpRemote(p, remote)...)
 	}
 	return results, p.listProblems()
+}
+
+// continueSeries gives each broker the budget that the last lookups with the same deadline have left it.
+func (tr *timeReader) continueSeries(p *poll, deadline time.Time) {
+	for id, b := range p.brokers {
+		if last := tr.series[id]; last != nil && deadline.Equal(tr.seriesDeadline) {
+			b.budget = last.budget
+		}
+	}
+	tr.series, tr.seriesDeadline = p.brokers, deadline
 }
 
 // lookUpLocal sends one round and appends to results.

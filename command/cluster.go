@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	minPolls     = 3
-	maxPolls     = 6
-	pollInterval = time.Second
-	pollTimeout  = 20 * time.Second
+	minPolls       = 3
+	maxPolls       = 6
+	pollInterval   = time.Second
+	minPollTimeout = 20 * time.Second
 	// maxScans bounds the search for future timestamps, which never ends while records arrive.
 	maxScans = 3
 )
@@ -33,6 +33,8 @@ type Cluster struct {
 	core   app.Core
 	engine *engine.Engine
 	alerts *AlertSettings
+	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
+	pollTimeout time.Duration
 }
 
 // Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics
@@ -58,7 +60,7 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{core: core, alerts: &AlertSettings{}}
+	c := &Cluster{core: core, alerts: &AlertSettings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
 	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
 	if err := c.warmUp(ctx, topics, polled); err != nil {
 		core.Close()
@@ -91,7 +93,7 @@ func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progr
 
 // poll reads the cluster once and runs every timestamp search to its end.
 func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
 	defer cancel()
 	searches := []engine.Search{c.engine.ForecastSearch(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
 	for _, topic := range topics {
@@ -103,7 +105,7 @@ func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 // awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
 // no report uses offsets that went stale during the wait.
 func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
 	defer cancel()
 	if !c.engine.Last().Snapshot.Reached {
 		return
@@ -135,7 +137,7 @@ func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check,
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each
 // partition.
 func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
-	logs := &query.LogReader{Engine: c.engine, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: pollTimeout}
+	logs := &query.LogReader{Engine: c.engine, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout}
 	var out []advice.Outcome
 	for _, t := range trials {
 		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, t.Topic, t.Changes, factor))

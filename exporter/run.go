@@ -13,6 +13,7 @@ import (
 // Run polls immediately and then at every interval until ctx ends. Polls that fall due while
 // another is running are skipped.
 func (r *Runtime) Run(ctx context.Context) {
+	began := time.Now()
 	ticker := time.NewTicker(r.cfg.PollInterval)
 	defer ticker.Stop()
 	r.tuneGC(leastGCPercent)
@@ -29,7 +30,8 @@ func (r *Runtime) Run(ctx context.Context) {
 		case <-ticker.C:
 		default:
 		}
-		r.waitForPoll(ctx, ticker.C)
+		untilNextPoll := r.cfg.PollInterval - time.Since(began)%r.cfg.PollInterval
+		r.waitForPoll(ctx, ticker.C, time.Now().Add(untilNextPoll))
 	}
 }
 

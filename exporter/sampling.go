@@ -9,23 +9,26 @@ import (
 )
 
 // waitForPoll returns when the next poll is due or ctx ends. Meanwhile it samples the offsets of the
-// pairs that the last report asks for.
-func (r *Runtime) waitForPoll(ctx context.Context, due <-chan time.Time) {
+// pairs that the last report asks for, as long as a sample would not delay the poll at nextPoll.
+func (r *Runtime) waitForPoll(ctx context.Context, due <-chan time.Time, nextPoll time.Time) {
 	sampler, canSample := r.source.(OffsetSampler)
 	interval := model.SampleInterval(model.MillisOf(r.cfg.PollInterval)).Duration()
+	var lastTook time.Duration
 	for {
 		var sampleDue <-chan time.Time
 		s := r.current.Load()
-		if canSample && s.Report != nil && s.Snapshot.Reached && len(s.Report.Sample) > 0 {
-			sampleDue = time.After(interval)
+		hasPairs := s.Report != nil && s.Snapshot.Reached && len(s.Report.Sample) > 0
+		if canSample && hasPairs && time.Until(nextPoll) > max(interval, lastTook) {
+			sampleDue = time.After(interval - lastTook)
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-due:
 			return
-		case <-sampleDue:
+		case began := <-sampleDue:
 			r.sample(ctx, sampler, s)
+			lastTook = time.Since(began)
 		}
 	}
 }

@@ -121,6 +121,8 @@ type Broker struct {
 	Unverified string
 	Dirs       map[string]Volume // log dirs by path, from the last response; nil if never read
 	Address    string            // host:port; empty if the metadata does not list the broker
+	// SlowestRequest is set for a broker that has been slow, as in "OffsetFetch took 8s".
+	SlowestRequest string
 }
 
 // BrokerSettings holds the broker configs that schedule retention checks and offset expiry.
@@ -237,6 +239,9 @@ type Problem struct {
 // IsOfGroupListing reports whether the groups could not be listed, so that some may be missing. A problem with Group set
 // comes from describing that group.
 func (p Problem) IsOfGroupListing() bool { return p.Stage == StageGroups && p.Group == "" }
+
+// IsTimeout reports whether a request got no response in time.
+func (p Problem) IsTimeout() bool { return p.Cause == "deadline" || p.Cause == "throttled" }
 
 // CauseNameTaken is the Problem.Cause for an external offset source that has a consumer group's name.
 const CauseNameTaken = "position_name_taken"

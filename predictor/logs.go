@@ -145,12 +145,13 @@ func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.
 	ends := append(slices.Clone(bases[1:]), log.End())
 	for i, end := range ends {
 		segment := model.Segment{Base: bases[i], Size: bytesBetween(log, bases[i], end)}
-		if part.AwaitsLookups(end-1, now) {
-			// The segment's timestamps are still too uncertain. Use an upper bound on them, so that the segment does not
+		if end > log.Start() && !part.AwaitsLookups(end-1, now) {
+			segment.Largest, segment.Stamped = log.Times().Estimate(end-1, log.End(), newest)
+		}
+		if end > log.Start() && !segment.Stamped {
+			// The segment's timestamps are unknown or too uncertain. Use an upper bound on them, so that the segment does not
 			// count as expired too early. ModTime dates a segment for which Largest is not set.
 			segment.ModTime = history.TimestampAtMost(log, end-1, now)
-		} else if end > log.Start() {
-			segment.Largest, segment.Stamped = log.Times().Estimate(end-1, log.End(), newest)
 		}
 		segments = append(segments, segment)
 	}

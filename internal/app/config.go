@@ -96,10 +96,14 @@ func (c Config) thresholds() alertconfig.Thresholds {
 	return alertconfig.Thresholds{Warn: c.Alerts.Warn, Page: c.Alerts.Page, Used: c.Alerts.Used}
 }
 
-// CollectorConfig returns Cluster with its broker deadline extended to suit the poll interval.
+// longestWait is the most that the collector accepts.
+const longestWait = 5 * time.Minute
+
+// CollectorConfig returns Cluster with its broker deadlines extended to suit the poll interval.
 func (c Config) CollectorConfig() collector.Config {
 	cluster := c.Cluster
 	cluster.BrokerDeadline = collector.Patience(cluster.BrokerDeadline, c.PollInterval)
+	cluster.SlowBrokerDeadline = max(cluster.SlowBrokerDeadline, min(c.PollInterval*2/3, longestWait))
 	return cluster
 }
 

@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,8 +17,11 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// checkPoll reports the problems of the last poll that no ACL explains, once per cause.
-func checkPoll(snap *model.Snapshot, c collector.Config) (results []diagnosis.Result) {
+const waitLonger = "If this persists, raise --poll.interval or watch fewer topics and groups."
+
+// checkPoll reports the slow brokers, and the problems of the last poll that no ACL explains, once per cause. A timeout is only
+// a warning, unless timeouts have left the poll with nothing to watch.
+func checkPoll(snap *model.Snapshot, c collector.Config, watchesNothing bool) (results []diagnosis.Result) {
 	reported := map[string]bool{}
 	for _, p := range snap.Problems {
 		if _, denied := acl.Of(p); denied || reported[p.Cause] || deniedConnectSource(p, c) != nil {
@@ -29,13 +33,30 @@ func checkPoll(snap *model.Snapshot, c collector.Config) (results []diagnosis.Re
 		if p.HasBroker {
 			r.Subject += fmt.Sprintf(" on broker %d", p.Broker)
 		}
-		if p.Cause == "deadline" && snap.Reached {
-			r.Status, r.Fix = diagnosis.Warning, "If this persists, raise --poll.interval or watch fewer topics and groups."
+		if p.Cause == causeDeadline && snap.Reached {
+			r.Fix = waitLonger
+			if !watchesNothing {
+				r.Status = diagnosis.Warning
+			}
 		}
 		results = append(results, r)
 	}
 	if len(results) == 0 {
 		results = append(results, passed(diagnosis.Poll, "read "+human.Count(len(snap.Topics), "topic")+" and "+human.Count(len(snap.Groups), "group")))
+	}
+	return append(results, slowBrokers(snap)...)
+}
+
+const causeDeadline = "deadline"
+
+func slowBrokers(snap *model.Snapshot) (results []diagnosis.Result) {
+	for _, id := range slices.Sorted(maps.Keys(snap.Brokers)) {
+		if slowest := snap.Brokers[id].SlowestRequest; slowest != "" {
+			r := warning(diagnosis.Poll, diagnosis.SlowBroker, "it answers slowly: "+slowest,
+				"Check the broker's load. A poll waits for two thirds of --poll.interval, so raise that if the broker gets slower.")
+			r.Subject = fmt.Sprint("broker ", id)
+			results = append(results, r)
+		}
 	}
 	return results
 }

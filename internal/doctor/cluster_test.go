@@ -18,7 +18,7 @@ func TestPlatformLimitsAndPollProblems(t *testing.T) {
 		},
 	}
 	var text strings.Builder
-	must(t, Config{}.newReport(append(describePlatform(snap), checkPoll(snap, collector.Config{})...), nil).Table(&text))
+	must(t, Config{}.newReport(append(describePlatform(snap), checkPoll(snap, collector.Config{}, false)...), nil).Table(&text))
 	for _, want := range []string{
 		"Event Hubs (host name); offers broker configs, follower offsets", "does not offer log sizes", "--group.name",
 		"stage ends on broker 2", `job\x1b: no such file`, "1 failure, 2 warnings",

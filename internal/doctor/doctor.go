@@ -53,12 +53,12 @@ func Run(ctx context.Context, c Config) (Report, error) {
 	}
 	defer cluster.Close()
 	snap, forecasts := cluster.Result()
-	results = append(results, checkPoll(snap, c.Cluster)...)
 	if !snap.Reached {
-		return c.newReport(results, nil), ctx.Err()
+		return c.newReport(append(results, checkPoll(snap, c.Cluster, true)...), nil), ctx.Err()
 	}
 	acls := aclCheck{prober: prober, config: c, endpoint: working[0], snap: snap}
 	summary := cluster.Coverage()
+	results = append(results, checkPoll(snap, c.Cluster, summary.TimedOut)...)
 	results = append(results, acls.run(ctx)...)
 	results = append(results, describePlatform(snap)...)
 	results = append(results, describeForecasts(snap, summary)...)

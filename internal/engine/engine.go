@@ -86,7 +86,9 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		e.raises.NoteRisks(new(e.pollOf(r)), r.Verdicts)
 		r.addTotals(e.config.Interval)
 		r.addFindings()
-		r.LastSuccess = model.ReadAt(struct{}{}, e.config.Now())
+		now := e.config.Now()
+		r.LastSuccess = model.ReadAt(struct{}{}, now)
+		r.noteTimeouts(now)
 	}
 	return e.publish(last, r)
 }
@@ -157,7 +159,7 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 }
 
 // forecast gives r's snapshot to the predictor, makes the timestamp lookups, and sets r.Report. It adds the failures of
-// lookups to r.Problems.
+// lookups to that snapshot.
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
 		earlierPolls := r.Polls - 1
@@ -168,7 +170,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	e.predictor.LimitWaits(r.Settings)
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
-		r.Problems = append(r.Problems, e.RunSearch(ctx, e.config.Lookup, search)...)
+		r.addProblems(e.RunSearch(ctx, e.config.Lookup, search)...)
 	}
 	r.Report = e.predictor.Report(e.config.Now())
 }

@@ -18,12 +18,12 @@ type Result struct {
 
 	// Polls is the number of polls so far.
 	Polls int64
-	// Snapshot is nil before the first poll.
+	// Snapshot is nil before the first poll. Its problems include those of the poll's timestamp lookups.
 	Snapshot *model.Snapshot
 	// Part is the part of the cluster that this exporter watches. Each output says so unless that is the whole.
 	Part model.Part
-	// Problems lists the failures of the poll and of its timestamp lookups.
-	Problems []model.Problem
+	// TimedOut is set if the poll reached a broker, but timeouts left it without any group's offsets or any log end.
+	TimedOut bool
 	Settings alertconfig.Settings
 	// SaveNow asks for the state file to be written soon, because a critical alert or a person's raise of a retention
 	// has begun or ended. After a crash, neither fact could be recovered from Kafka.
@@ -33,6 +33,10 @@ type Result struct {
 
 	// LastSuccess holds the time at which the engine finished the last poll that reached a broker.
 	LastSuccess model.Read[struct{}]
+	// LastWatched is that time for the last such poll that has not TimedOut.
+	LastWatched model.Maybe[model.Instant]
+	// hasListedGroups is set once no broker has timed out on listing its groups.
+	hasListedGroups bool
 	// Report is nil until a poll has reached a broker.
 	Report *predictor.Report
 	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
@@ -53,9 +57,13 @@ func (r *Result) copyForPoll(in Input) *Result {
 	next.Polls++
 	next.Snapshot = in.Snapshot
 	next.Part = in.Snapshot.Part()
-	next.Problems = problemsOf(in.Snapshot)
+	next.TimedOut = false
 	next.Settings = in.Settings
 	next.SaveNow = false
+	isMetadataFailure := func(p model.Problem) bool { return p.Stage == model.StageMetadata }
+	if !in.Snapshot.Reached && !slices.ContainsFunc(in.Snapshot.Problems, isMetadataFailure) {
+		next.addProblems(model.Problem{Stage: model.StageMetadata, Cause: "unreachable", Count: 1})
+	}
 	return &next
 }
 
@@ -64,14 +72,13 @@ func (r *Result) Readers() verdict.Readers {
 	return verdict.Readers{Settings: r.Settings, Protected: r.Protection.Protects}
 }
 
-// problemsOf returns a snapshot's problems. If no broker was reached, they always include a metadata failure.
-func problemsOf(s *model.Snapshot) []model.Problem {
-	problems := slices.Clip(s.Problems) // An append must not write into the snapshot's array.
-	isMetadataFailure := func(p model.Problem) bool { return p.Stage == model.StageMetadata }
-	if s.Reached || slices.ContainsFunc(problems, isMetadataFailure) {
-		return problems
+// addProblems replaces r's snapshot by a copy that has more problems.
+func (r *Result) addProblems(more ...model.Problem) {
+	if len(more) > 0 {
+		s := *r.Snapshot
+		s.Problems = slices.Concat(s.Problems, more)
+		r.Snapshot = &s
 	}
-	return append(problems, model.Problem{Stage: model.StageMetadata, Cause: "unreachable", Count: 1})
 }
 
 // hasSamePages reports whether both results page for the same groups and topics. A critical verdict is a page.

@@ -64,30 +64,23 @@ func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
 	return []Search{e.ForecastSearch(batches), catchUp}
 }
 
-// maxRepeats ends the search on a partition that keeps asking the same lookup, because the predictor does not keep its answer.
-const maxRepeats = 10
-
 // SegmentSearch returns a search for the timestamp lookups that locate all log segments of the topics, whatever their
 // retention. Predictor.Study chooses the lookups.
 func (e *Engine) SegmentSearch(topics ...string) Search {
-	asked := map[model.TimeQuestion]int{}
-	isRepeatedInVain := func(q model.TimeQuestion) bool {
-		asked[q]++
-		return asked[q] > maxRepeats
-	}
 	return Search{MaxBatches: Unlimited, Next: func() (batch []model.TimeQuestion) {
 		for _, topic := range topics {
 			batch = append(batch, e.predictor.Study(topic)...)
 		}
-		return slices.DeleteFunc(batch, isRepeatedInVain)
+		return batch
 	}}
 }
 
 // RunSearch sends the batches of a search and gives the results to the predictor. It stops when the search is done or
 // has sent MaxBatches, when a batch gets no answer, or when ctx ends. It returns the failures of the lookups.
 func (e *Engine) RunSearch(ctx context.Context, lookup LookupFunc, search Search) (problems []model.Problem) {
+	asked := lookupHistory{}
 	for sent := 0; sent < search.MaxBatches && ctx.Err() == nil; sent++ {
-		batch := search.Next()
+		batch := slices.DeleteFunc(search.Next(), asked.wasInVain)
 		if len(batch) == 0 {
 			break
 		}
@@ -97,6 +90,27 @@ func (e *Engine) RunSearch(ctx context.Context, lookup LookupFunc, search Search
 			break
 		}
 		e.predictor.Learn(results)
+		if search.MaxBatches == Unlimited { // The few batches of a poll are not worth the memory.
+			asked.add(results)
+		}
 	}
 	return problems
 }
+
+// lookupHistory has the last answer to each lookup of a search. The predictor asks again if it cannot keep an answer.
+type lookupHistory map[model.TimeQuestion]pastAnswer
+
+type pastAnswer struct {
+	record     model.Stamped
+	isRepeated bool
+}
+
+func (h lookupHistory) add(results []model.TimeAnswer) {
+	for _, a := range results {
+		last, wasAsked := h[a.TimeQuestion]
+		h[a.TimeQuestion] = pastAnswer{a.Stamped, wasAsked && last.record == a.Stamped}
+	}
+}
+
+// wasInVain reports whether a lookup has told nothing new.
+func (h lookupHistory) wasInVain(q model.TimeQuestion) bool { return h[q].isRepeated }

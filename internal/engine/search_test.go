@@ -61,7 +61,7 @@ func TestStepReportsHoweverTheSearchEnds(t *testing.T) {
 			e := New(Config{Predictor: p, Lookup: lookup, Now: func() model.Instant { return now }})
 
 			result := e.Step(ctx, Input{Snapshot: &model.Snapshot{Reached: true}, Searches: []Search{e.ForecastSearch(c.limit)}})
-			report, problems := result.Report, result.Problems
+			report, problems := result.Report, result.Snapshot.Problems
 			if got := strings.Join(p.calls, " "); got != c.want || len(problems) != c.wantProblems {
 				t.Errorf("got %q and %d problems, want %q and %d", got, len(problems), c.want, c.wantProblems)
 			}

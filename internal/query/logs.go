@@ -1,7 +1,9 @@
 package query
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -25,8 +27,8 @@ type LogReader struct {
 }
 
 // read returns a topic's logs after locating their segments and the first record that survives the
-// changes. Failed lookups are not errors: they make the outcome unsure.
-func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) []predictor.Log {
+// changes. If the lookups for that record fail, unsure says why.
+func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []predictor.Log, unsure []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
@@ -36,8 +38,11 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 
 	e := r.Engine
 	e.RunSearch(segmentsCtx, r.Lookup, e.SegmentSearch(topic))
-	e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
+	failures := e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
 		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
 	}})
-	return e.Logs(topic, at)
+	for _, p := range failures {
+		unsure = append(unsure, "a timestamp lookup failed: "+cmp.Or(p.Detail, p.Cause))
+	}
+	return e.Logs(topic, at), slices.Compact(unsure)
 }

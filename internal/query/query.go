@@ -86,8 +86,9 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	q.Replicas = advice.ReplicasOf(r.Snapshot, topic)
 	q.Release = advice.ReleasesOf(r.Snapshot)
 	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
-	q.Unsure = advice.Blind(r.Snapshot, withOffsetsToRead(r), topic)
-	return advice.WhatIf(q, logs.read(ctx, topic, changes, now), now)
+	topicLogs, failedLookups := logs.read(ctx, topic, changes, now)
+	q.Unsure = append(advice.Blind(r.Snapshot, withOffsetsToRead(r), topic), failedLookups...)
+	return advice.WhatIf(q, topicLogs, now)
 }
 
 // Plan returns the disk space that logs need, and whether a volume fills up within a horizon.

@@ -94,9 +94,9 @@ func pollStale() rule {
 				sidecar+unlessReplica("kafka_retention_sidecar_up == 1")+unwatched)
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute, waitSpansScrapes: true,
-		summary: "The exporter is running but cannot reach the Kafka cluster.",
-		description: "The exporter{{ with $labels.broker }} on broker {{ . }}{{ end }}" + clusterText + " {{ if $labels.broker }}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{ else if gt $value 0.0 }}last polled the cluster " + timeLeftText + " ago{{ else }}has not reached the cluster since it started{{ end }}. " +
-			"Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause.",
+		summary: "The exporter is running, but Kafka is unreachable or too slow.",
+		description: "The exporter{{ with $labels.broker }} on broker {{ . }}{{ end }}" + clusterText + " {{ if $labels.broker }}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{ else if gt $value 0.0 }}last polled the cluster " + timeLeftText + " ago{{ else }}has not polled the cluster since it started{{ end }}. " +
+			"Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause. If Kafka is too slow, raise --poll.interval.",
 	}
 }
 

@@ -127,15 +127,15 @@ func reportJSON(v *view.View, only selection) jsonReport {
 	if v.Snapshot != nil {
 		out.ClusterID = v.Snapshot.ClusterID
 		out.Hidden = jsonHidden{view.Truncate(v.Snapshot.TopicsHidden), view.Truncate(v.Snapshot.GroupsHidden)}
+		for _, p := range v.Snapshot.Problems {
+			out.Problems = append(out.Problems, problemJSON(p))
+		}
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		out.LastPoll = instantJSON(at)
 	}
 	for reason, n := range v.Unknown {
 		out.ForecastsUnknown[reason.String()] = n
-	}
-	for _, p := range v.Problems {
-		out.Problems = append(out.Problems, problemJSON(p))
 	}
 	if v.Report != nil {
 		for _, group := range slices.Sorted(maps.Keys(v.Report.UnknownGroups)) {

@@ -16,7 +16,7 @@ func (l *aclLog) update(logger *slog.Logger, s *view.State) {
 	if !s.Snapshot.Reached {
 		return
 	}
-	missing := acl.Denied(s.Problems)
+	missing := acl.Denied(s.Snapshot.Problems)
 	if l.logged == nil {
 		l.logged = map[acl.ACL]bool{}
 		missing.AddHidden(s.Snapshot) // later, a topic or group may look hidden only because it is new

@@ -24,7 +24,7 @@ func (l *summaryLog) update(logger *slog.Logger, s *view.State) {
 	if l.logged || !s.Snapshot.Reached || s.Report == nil {
 		return
 	}
-	if l.delayed < maxSummaryDelay && slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Cause == "deadline" }) {
+	if l.delayed < maxSummaryDelay && slices.ContainsFunc(s.Snapshot.Problems, model.Problem.IsTimeout) {
 		l.delayed++
 		return
 	}
@@ -33,7 +33,7 @@ func (l *summaryLog) update(logger *slog.Logger, s *view.State) {
 }
 
 func summaryAttributes(s *view.State) []any {
-	c, missing := s.Coverage(), acl.Denied(s.Problems)
+	c, missing := s.Coverage(), acl.Denied(s.Snapshot.Problems)
 	missing.AddHidden(s.Snapshot)
 	args := []any{
 		"platform", c.Platform, "brokers", c.Brokers, "brokers_up", c.BrokersUp, "topics", c.Topics, "groups", c.Groups,

@@ -6,12 +6,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/model"
 )
 
 var (
 	lastPoll = gauge("last_poll_timestamp_seconds",
-		"End time of the last poll that reached a broker.")
+		"End time of the last poll for which kafka_retention_up was 1.")
 	pollsTotal = counter("polls_total",
 		"Completed polls, including failed ones.")
 	pollFailures = counter("poll_failures_total",
@@ -36,9 +35,7 @@ func selfFamilies() []*family {
 
 // addSelf adds the exporter's own metrics.
 func addSelf(out sampleSet, v *view.View) {
-	if at, ok := v.LastSuccess.At(); ok {
-		out.addTime(lastPoll, model.Known(at), nil)
-	}
+	out.addTime(lastPoll, v.LastWatched, nil)
 	out.add(pollsTotal, float64(v.Polls), nil)
 	if failing, ok := v.StateFileFailing.Get(); ok {
 		out.add(stateFileFailing, boolValue(failing), nil)

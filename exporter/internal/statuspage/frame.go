@@ -39,6 +39,8 @@ func headline(v *view.View) string {
 		return "Waiting for the first poll."
 	case !v.Polling():
 		return "No poll has finished recently."
+	case v.TimedOut:
+		return "Kafka answers too slowly, so no group is watched. Raise --poll.interval to wait longer."
 	case !v.Up():
 		return "No broker is reachable."
 	}
@@ -52,5 +54,5 @@ func headline(v *view.View) string {
 }
 
 func missesData(v *view.View) bool {
-	return len(v.Problems) > 0 || len(v.Snapshot.TopicsHidden) > 0 || len(v.Snapshot.GroupsHidden) > 0
+	return len(v.Snapshot.Problems) > 0 || len(v.Snapshot.TopicsHidden) > 0 || len(v.Snapshot.GroupsHidden) > 0
 }

@@ -41,7 +41,7 @@ func (f ProblemSummary) Message() string { return cmp.Or(f.text, "Poll incomplet
 // ProblemsByCause groups the problems of the last poll by cause. Snapshot must not be nil.
 func (s *State) ProblemsByCause() map[string]ProblemSummary {
 	found := map[string]ProblemSummary{}
-	for _, p := range s.Problems {
+	for _, p := range s.Snapshot.Problems {
 		f := found[p.Cause]
 		f.Stages = insertSorted(f.Stages, string(p.Stage))
 		if p.HasBroker {
@@ -69,7 +69,7 @@ func (s *State) ProblemsByCause() map[string]ProblemSummary {
 // NothingToMonitor explains why no group or no topic is monitored although the requests succeeded;
 // cause is empty otherwise. This needs reporting because a missing ACL also yields empty lists.
 func (s *State) NothingToMonitor() (cause, text string) {
-	failed := failedStages(s.Problems)
+	failed := failedStages(s.Snapshot.Problems)
 	switch why, _ := advice.NothingWatched(s.Snapshot); {
 	case !s.Snapshot.Reached:
 		return "", ""

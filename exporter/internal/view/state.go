@@ -47,7 +47,7 @@ func NewState(maxPairs int) *State {
 func (s *State) After(r *engine.Result, requests map[string]int64) *State {
 	next := s.With(r)
 	next.Failures, next.Requests = maps.Clone(s.Failures), maps.Clone(s.Requests)
-	for stage := range failedStages(r.Problems) {
+	for stage := range failedStages(r.Snapshot.Problems) {
 		next.Failures[stage]++
 	}
 	maps.Copy(next.Requests, requests)

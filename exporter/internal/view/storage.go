@@ -67,7 +67,10 @@ func (v *View) oldestTimestamp(p model.Partition) (none model.Maybe[model.Instan
 // poll.
 func (v *View) logDirFailures() map[model.BrokerID]bool {
 	failed := map[model.BrokerID]bool{}
-	for _, p := range v.Problems {
+	if v.Snapshot == nil {
+		return failed
+	}
+	for _, p := range v.Snapshot.Problems {
 		if p.Stage == model.StageLogDirs && p.HasBroker {
 			failed[p.Broker] = true
 		}

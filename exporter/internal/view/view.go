@@ -71,8 +71,8 @@ func (v *View) countDropped() {
 	v.until = h.until
 }
 
-// Up reports whether the last poll reached a broker. It turns false if the poll loop hangs.
-func (v *View) Up() bool { return v.Snapshot != nil && v.Snapshot.Reached && v.Polling() }
+// Up reports whether the last poll reached a broker, and did not time out. It turns false if the poll loop hangs.
+func (v *View) Up() bool { return v.Polling() && v.Snapshot.Reached && !v.TimedOut }
 
 // Polling reports whether a poll ended recently, successful or not.
 func (v *View) Polling() bool { return v.Snapshot != nil && v.fresh.isFresh(v.Snapshot.At) }

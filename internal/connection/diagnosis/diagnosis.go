@@ -68,6 +68,7 @@ const (
 	NotOffered         Cause = "not_offered"
 	NothingWatched     Cause = "nothing_watched"
 	NoForecast         Cause = "no_forecast"
+	SlowBroker         Cause = "slow_broker"
 
 	StateTopic    Cause = "state_topic"
 	InvalidRecord Cause = "invalid_record"

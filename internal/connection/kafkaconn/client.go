@@ -29,6 +29,7 @@ type Config struct {
 	Brokers          []string
 	ClientID         string
 	BrokerDeadline   time.Duration
+	ReadTimeout      time.Duration // ReadTimeout is the longest wait for a response, and at least twice BrokerDeadline.
 	MaxResponseBytes int32
 	TLS              *TLSFiles
 	ReloadTLS        func() (TLSFiles, error)
@@ -72,7 +73,7 @@ func (c *Connector) NewClient(extra ...kgo.Opt) (*kgo.Client, error) {
 		// one costs the broker a TLS handshake and a login.
 		kgo.ConnIdleTimeout(10*time.Minute),
 		// Requests end with their context. These only bound what kgo does on its own.
-		kgo.RequestTimeoutOverhead(2*c.config.BrokerDeadline),
+		kgo.RequestTimeoutOverhead(max(c.config.ReadTimeout, 2*c.config.BrokerDeadline)),
 		kgo.RetryTimeout(c.config.BrokerDeadline),
 		kgo.RequestRetries(2),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 50 * time.Millisecond }),

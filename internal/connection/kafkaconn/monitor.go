@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Monitor tracks requests, new connections and throttling through kgo's hooks. It is safe for
+// Monitor tracks requests, answers, new connections and throttling through kgo's hooks. It is safe for
 // concurrent use.
 type Monitor struct {
 	sent [kmsg.MaxKey + 1]atomic.Int64
@@ -20,17 +20,27 @@ type Monitor struct {
 	mu        sync.Mutex
 	connected map[model.BrokerID]bool      // since the last TakeConnected
 	throttled map[model.BrokerID]time.Time // until when kgo sends nothing
+	answers   map[model.BrokerID]Answers   // A bootstrap address has a negative ID.
+}
+
+// Answers sums up the responses of one broker, including those of its handshakes.
+type Answers struct {
+	Last time.Time
+	// Slowest is the request whose response took longest, and Took is that time.
+	Slowest kmsg.Key
+	Took    time.Duration
 }
 
 var (
 	_ kgo.HookBrokerWrite    = (*Monitor)(nil)
+	_ kgo.HookBrokerRead     = (*Monitor)(nil)
 	_ kgo.HookBrokerConnect  = (*Monitor)(nil)
 	_ kgo.HookBrokerThrottle = (*Monitor)(nil)
 )
 
 // NewMonitor returns a Monitor, to be given to kgo.WithHooks.
 func NewMonitor() *Monitor {
-	return &Monitor{connected: map[model.BrokerID]bool{}, throttled: map[model.BrokerID]time.Time{}}
+	return &Monitor{connected: map[model.BrokerID]bool{}, throttled: map[model.BrokerID]time.Time{}, answers: map[model.BrokerID]Answers{}}
 }
 
 // OnBrokerWrite counts a request once it was written.
@@ -38,6 +48,40 @@ func (w *Monitor) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ tim
 	if err == nil && key >= 0 && int(key) < len(w.sent) {
 		w.sent[key].Add(1)
 	}
+}
+
+// OnBrokerRead records a response.
+func (w *Monitor) OnBrokerRead(meta kgo.BrokerMetadata, key int16, _ int, _, took time.Duration, err error) {
+	if err != nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	a := w.answers[model.BrokerID(meta.NodeID)]
+	a.Last = time.Now()
+	if took > a.Took {
+		a.Slowest, a.Took = kmsg.Key(key), took
+	}
+	w.answers[model.BrokerID(meta.NodeID)] = a
+}
+
+// AnswersOf sums up a broker's responses so far.
+func (w *Monitor) AnswersOf(id model.BrokerID) Answers {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.answers[id]
+}
+
+// LastAnswer returns when any broker or bootstrap address has last responded.
+func (w *Monitor) LastAnswer() (last time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, a := range w.answers {
+		if a.Last.After(last) {
+			last = a.Last
+		}
+	}
+	return last
 }
 
 // CountOnly returns a hook that counts a secondary client's requests, without tracking its connections.

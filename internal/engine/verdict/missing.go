@@ -1,7 +1,10 @@
 package verdict
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -31,4 +34,12 @@ func (rf *riskFinder) addMissingRates() {
 			rf.addMissing(f, reason.String())
 		}
 	}
+}
+
+// sizesTimeOut reports whether the leader of a pair is too slow to give its sizes. Unlike a platform or an ACL that gives
+// none, that is a fault which the operator does not know of.
+func (rf *riskFinder) sizesTimeOut(f *predictor.Forecast) bool {
+	return slices.ContainsFunc(rf.snapshot.Problems, func(p model.Problem) bool {
+		return p.Stage == model.StageLogDirs && p.IsTimeout() && model.Known(p.Broker) == f.Inputs.Leader
+	})
 }

@@ -75,8 +75,8 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 			t.Fatalf("problems: %+v", s.Problems)
 		}
 		result := e.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{e.ForecastSearch(20)}})
-		if len(result.Problems) > 0 {
-			t.Fatalf("problems: %+v", result.Problems)
+		if len(result.Snapshot.Problems) > 0 {
+			t.Fatalf("problems: %+v", result.Snapshot.Problems)
 		}
 		report = result.Report
 		source.Attend(report.Attention)

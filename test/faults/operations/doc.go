@@ -17,13 +17,15 @@
 // reassigned: they have two, so that a broker is left to move them to. The brokers check retention every
 // second, so the exporters defer no read of a log start or a size.
 //
+// In slow_test.go nothing changes the cluster, but each exporter is behind a proxy that delays some answers.
+//
 // # What each exporter must do
 //
 //   - Every reset has a loss record within five polls after the consumers have recovered, and the
 //     group's urgency is then lost. The record starts at or before the gap. Its two ends, and the sum of
 //     the lost and skipped counters, are within the tolerance of the truth: 2,600 records, which a slow
 //     group reads in two polls and a commit interval. Most gaps have 8,000 or 40,000 records.
-//   - A share group that is overtaken again and again has loss records and a counter that rises
+//   - A share group that is overtaken again and again has a loss record for every gap, and a counter that rises
 //     repeatedly, to between half and twice what it missed.
 //   - A healthy group has no loss record, no count, and never the urgency critical or lost. Some keep
 //     up, and some work off a backlog in time.

@@ -80,7 +80,8 @@ func TestShareGroupIsOvertakenRepeatedly(t *testing.T) {
 		firstDeletion = -90 * time.Second
 		lastDeletion  = 30 * time.Second
 	)
-	r := newRun(t)
+	r := newRunWith(t, map[string]string{"offsets.topic.num.partitions": "1"}) // All groups then have one coordinator.
+	r.delays = []delay{severalShareGroups(1200 * time.Millisecond), everyAnswer(80 * time.Millisecond)}
 	for limit, segment := range map[harness.Limit]time.Duration{
 		harness.ByTime: 15 * time.Second,
 		harness.BySize: 42 * time.Second, // the least that segment.bytes allows

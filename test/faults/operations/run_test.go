@@ -41,10 +41,14 @@ type run struct {
 	topics    []topic
 	planned   []harness.Group
 	monitors  []*monitor
+	delays    []delay   // The first exporters get one each.
 	operation time.Time // its planned start
 }
 
-func newRun(t *testing.T) *run {
+func newRun(t *testing.T) *run { return newRunWith(t, nil) }
+
+// newRunWith takes properties for the brokers.
+func newRunWith(t *testing.T, properties map[string]string) *run {
 	tier.Full(t)
 	kafkatest.Require(t)
 	t.Parallel()
@@ -53,7 +57,7 @@ func newRun(t *testing.T) *run {
 		binary = endtoend.Build(t)
 	}
 	dir := harness.KeptDir(t, "../../../.cache/logs/operations")
-	kafka := kafkatest.Start(t, kafkatest.Options{Brokers: brokers})
+	kafka := kafkatest.Start(t, kafkatest.Options{Brokers: brokers, Properties: properties})
 	r := &run{Suite: harness.NewSuite(t, kafka, harness.Options{Binary: binary, Dir: dir, CommitEvery: commitEvery}), timeline: &timeline{}}
 	t.Cleanup(r.saveArtifacts)
 	return r
@@ -149,9 +153,16 @@ func (r *run) warmUp() {
 	}
 	for i := range exporters {
 		harness.SleepUntil(start.Add(time.Duration(i) * defaultPoll / exporters))
-		r.monitors = append(r.monitors, startMonitor(r.StartExporter(fmt.Sprintf("exporter-%d", i+1)), r.timeline))
+		r.monitors = append(r.monitors, startMonitor(r.startExporter(i), r.timeline))
 	}
 	r.sleepUntil(0)
+}
+
+func (r *run) startExporter(i int) *harness.Exporter {
+	if i < len(r.delays) {
+		return r.startDelayed(r.delays[i])
+	}
+	return r.StartExporter(fmt.Sprintf("exporter-%d", i+1))
 }
 
 // sleepUntil takes a time relative to the planned start of the operation.

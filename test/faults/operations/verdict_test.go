@@ -107,8 +107,8 @@ func judgeResets(gaps []harness.Gap, rep report) verdict {
 // judgeEstimate is for a share group that was overtaken several times.
 func judgeEstimate(gaps []harness.Gap, rep report) verdict {
 	v := compare(gaps, rep)
-	if v.recorded == 0 {
-		v.fault("none of its %d gaps has a loss record", v.gaps)
+	if v.recorded < v.gaps {
+		v.fault("only %d of its %d gaps have a loss record", v.recorded, v.gaps)
 	}
 	rises := slices.DeleteFunc(slices.Clone(rep.counters), func(c harness.Counters) bool { return c.Lost+c.Skipped == 0 })
 	if len(rises) < 2 {
@@ -179,6 +179,7 @@ func TestVerdictsFindEachFault(t *testing.T) {
 		"record ends early":     {judgeResets(gap, said([]offsetRange{{10_000, 15_000}}, count, lost)), 1},
 		"estimate close":        {judgeEstimate(twoGaps, said(record, []int64{3_000, 8_000}, lost)), 0},
 		"estimate too low":      {judgeEstimate(twoGaps, said(record, []int64{3_000, 4_000}, lost)), 1},
+		"estimate lacks a gap":  {judgeEstimate(twoGaps, said([]offsetRange{{9_900, 14_000}}, []int64{3_000, 8_000}, lost)), 1},
 		"estimate rises once":   {judgeEstimate(twoGaps, said(record, count, lost)), 1},
 		"healthy and quiet":     {judgeHealthy(said(nil, nil, "safe", "warning")), 0},
 		"healthy and unwatched": {judgeHealthy(report{}), 1},

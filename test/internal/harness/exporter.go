@@ -24,6 +24,7 @@ type Exporter struct {
 	Suite   *Suite
 	Name    string
 	Address string
+	brokers []string
 	flags   []string
 
 	mu         sync.Mutex
@@ -35,8 +36,13 @@ type Exporter struct {
 
 // StartExporter runs an exporter until the test ends. Its first poll begins at once.
 func (s *Suite) StartExporter(name string, flags ...string) *Exporter {
+	return s.StartExporterThrough(s.Kafka.Addresses(), name, flags...)
+}
+
+// StartExporterThrough is StartExporter with other bootstrap addresses, such as those of a proxy.
+func (s *Suite) StartExporterThrough(brokers []string, name string, flags ...string) *Exporter {
 	e := &Exporter{
-		Suite: s, Name: name, Address: fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(s.T)),
+		Suite: s, brokers: brokers, Name: name, Address: fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(s.T)),
 		flags: slices.Concat(flags, s.options.Flags), changes: map[string][]Counters{},
 	}
 	e.Start()
@@ -49,7 +55,7 @@ func (e *Exporter) Start() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := e.Suite
-	e.Program = endtoend.RunAt(s.T, s.options.Binary, e.Address, s.Kafka.Addresses(), nil, e.flags...)
+	e.Program = endtoend.RunAt(s.T, s.options.Binary, e.Address, e.brokers, nil, e.flags...)
 	s.T.Cleanup(e.saveArtifacts) // runs before the program is stopped
 }
 

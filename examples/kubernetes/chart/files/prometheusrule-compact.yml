@@ -385,12 +385,12 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: The exporter cannot reach Kafka.
+            summary: Kafka is unreachable or too slow for the exporter.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
             description: >-
               The {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
-              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot reach Kafka.
-              New losses go unreported. The exporter's log names the cause.
+              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot read Kafka.
+              New losses go unreported. The exporter's log names the cause. If Kafka is too slow, raise --poll.interval.
 
         - alert: KafkaRetentionExporterTooOld
           expr: kafka_retention:alert:min{alertname="KafkaRetentionExporterTooOld"}
