@@ -89,7 +89,8 @@ func TestUnseenPastUnderProtect(t *testing.T) {
 			b.Total = 1 << 40 // No raise is refused for lack of space.
 		}
 		billing := s.follow("billing", 0)
-		promisedUntil := script.failsAt + script.retention + maxDuration/2
+		const floorMargin = 2 * sim.Minute // The extension counts from the floor, which allows for a poll and for clock skew.
+		promisedUntil := script.failsAt + script.retention + maxDuration/2 - floorMargin
 		s.isOver = func() bool { return s.Elapsed() > promisedUntil }
 		_, err := s.play(script.text())
 		if billing.lostAt != 0 && billing.lostAt < promisedUntil {
