@@ -124,35 +124,6 @@ func (q *Pair) canHaveExpired(poll *Poll) bool {
 	return poll.Absence.Retention > 0 && q.lastIdleAt(poll) >= q.readAt
 }
 
-// mayHaveReset reports whether a consumer may have started without a committed offset since the last poll, so that
-// auto.offset.reset chose its position. That requires an offset that may have expired, or a group that must read the
-// topic (Required) and has never committed here (Assumed).
-func (q *Pair) mayHaveReset(poll *Poll) bool {
-	if q.Assumed() {
-		// A group that merely picks up an added partition must not page for where it begins.
-		hasLostThere := q.is(Added) && q.counter.Lost > 0
-		wasRunning := q.is(Added) && q.startBefore(poll, Added, q.offset) == inUnknownOrder
-		return (q.Required() && !wasRunning || hasLostThere) && q.lastIdleAt(poll) != 0
-	}
-	if poll.Retired || q.is(Foreign) || !q.canHaveExpired(poll) {
-		return false
-	}
-	if q.Expired() {
-		// The reset detector judges a commit that follows soon after a member has cleared the offset.
-		return !q.is(Cleared) || q.longRemoved(poll.Partition.Log(), poll.Snapshot.Started)
-	}
-	if !q.HasOffset() {
-		return false
-	}
-	if q.resets.tracker != nil && q.resets.tracker.JumpedSince(q.readAt) {
-		// An extra fetch of the offset between two polls has seen it jump, and the reset detector handles that.
-		return false
-	}
-	// No poll saw the offset missing, but it may have expired between two polls.
-	wasDue := q.Expiry() != 0 && q.Expiry() <= poll.Snapshot.At
-	return wasDue || q.mayHaveStartedBeforeRestore(poll)
-}
-
 // mayHaveStartedBeforeRestore reports whether a consumer with assign() may have started without an offset shortly
 // before the protect feature committed the group's expired offset again. A group member cannot have started then,
 // because Kafka would have rejected that commit.
@@ -167,17 +138,9 @@ func hasOnlyCommitted(g *model.Group) bool { return !g.HasMembers() && g.Protoco
 
 // countReturn counts and returns what a group has missed, if it commits again after its offset may have expired or was
 // never there. The records that were deleted meanwhile are lost. If the commit is at the end of the group's backlog
-// (its unread records still in the log), the group has either read or skipped that backlog. countReturn must be called
-// before the pair stores the commit.
-func (q *Pair) countReturn(poll *Poll) []Loss {
-	if !q.mayHaveReset(poll) {
-		return nil
-	}
-	log := poll.Partition.Log()
-	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
-	if !fresh || !log.HasOffsets() {
-		return nil
-	}
+// (its unread records still in the log), the group has either read or skipped that backlog.
+func (q *Pair) countReturn(c *nextCommit) []Loss {
+	poll, log, commit := c.poll, c.log, c.Commit
 	previous := q.remainder.NextToRead(q.offset)
 	if commit.Offset <= previous || commit.Offset < log.Start() {
 		return nil

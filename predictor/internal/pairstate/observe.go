@@ -58,10 +58,9 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 
 	committed, presumedTo := q.offset, q.remainder.deletedInDoubtBelow()
 
-	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
+	// judgeCommit counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
 	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
-	q.judgeCommit(poll)
-	jumpedOver := q.countReturn(poll)
+	jumpedOver := q.judgeCommit(poll)
 	if jumpedOver == nil {
 		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))
 	}

@@ -3,54 +3,11 @@ package pairstate
 import (
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/reset"
 )
 
-// A consumer that starts without a valid offset applies auto.offset.reset. The detectors of resets and expiries count a
-// skip only if the evidence is strong. This file finds every commit that may be such a skip, from observed offsets alone,
-// so that a wrong guess of theirs cannot leave the skip unreported.
-
-// nextCommit is a commit, with what the polls had shown of the offset before it.
-type nextCommit struct {
-	model.Commit
-	poll    *Poll
-	log     *history.Log
-	why     Invalid
-	stoodAt model.Offset
-}
-
-// judgeCommit has the one rule for a commit after an invalid offset: all that it has passed is in doubt, and is a possible
-// skip if a consumer started with a backlog and is now at its end. It must be called before the pair stores the commit.
-func (q *Pair) judgeCommit(poll *Poll) {
-	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
-	c := nextCommit{Commit: commit, poll: poll, log: poll.Partition.Log()}
-	if !fresh || !c.log.HasOffsets() {
-		return
-	}
-	c.why, c.stoodAt = q.invalidOffset(poll)
-	if c.why == Foreign && q.invalidAfter(poll, c.Offset) == Foreign {
-		return // The offset is still beyond the end.
-	}
-	// A migrated group has never had members here, so any change without one may be an operator's.
-	isSetByTool := isByOperator(poll, commit) || c.why == Foreign && c.LeaderEpoch < 0 && hasOnlyCommitted(poll.Group) && !c.reachesEnd(c.stoodAt)
-	if isSetByTool && c.Offset != q.offset || c.why == Uncommitted { // countReturn judges the latter.
-		c.why = Valid
-	}
-	if c.Offset > c.stoodAt && !q.noteSkip(&c) {
-		q.noteDoubt(&c)
-	}
-	q.noteToolReset(&c)
-}
-
-func (c *nextCommit) endAt(at model.Instant) model.Offset {
-	return model.Offset(c.log.HighWatermarks().At(at))
-}
-
-// reachesEnd reports whether the commit is at the end of the backlog that the previous poll saw from an offset on.
-func (c *nextCommit) reachesEnd(from model.Offset) bool {
-	return reset.ReachesEnd(c.Offset, from, c.endAt(c.poll.previousPoll()))
-}
+// The detectors of resets and expiries count a skip only if the evidence is strong. This file finds every commit that may be
+// a skip, from observed offsets alone, so that a wrong guess of theirs cannot leave the skip unreported.
 
 // noteSkip remembers a possible skip, and reports whether the commit is one.
 func (q *Pair) noteSkip(c *nextCommit) bool {
@@ -102,18 +59,19 @@ const (
 	inUnknownOrder              // It has started, and the records may have come before or after that.
 	afterShortStop
 	afterLongStop
+	byPolls // This is no result. In commitRules, it leaves the answer to what polls saw of the members and the backlog.
 )
 
 // startBefore returns what the polls show of a start while the records from firstUnread on waited.
 func (q *Pair) startBefore(poll *Poll, why Invalid, firstUnread model.Offset) start {
-	if why == Valid {
-		return noStart
+	if known := commitRules[why].start; known != byPolls {
+		return known
 	}
 	log := poll.Partition.Log()
 	backlogSince, sawArrival := log.HighWatermarks().Passed(int64(firstUnread + maxMarkers + 1))
 	if why == Added && !sawArrival { // The records came with the partition, or have yet to come.
 		backlogSince, _, _ = log.HighWatermarks().First()
-	} else if why == Foreign || !sawArrival || q.counter.BelowLogStart() {
+	} else if !sawArrival || q.counter.BelowLogStart() {
 		return afterLongStop
 	}
 	waited := poll.previousPoll().Sub(backlogSince)
