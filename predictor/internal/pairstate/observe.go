@@ -119,7 +119,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.dateCommit(poll, commit, readAt)
 	offset := q.interpretCommit(poll, commit, readAt)
 	q.observePass(poll, offset)
-	q.followReplay(poll, offset)
+	q.followReplay(poll, commit, offset)
 	// A new offset starts as inactive if its group has no members. An external source never has members, but counts as
 	// in use because the operator has configured it.
 	if !q.offsetKnown {

@@ -11,11 +11,12 @@ func (q *Pair) Replaying() bool { return q.rare().replaying }
 
 // followReplay takes in a committed offset before the pair stores it. A rewind or a first offset begins a replay, although
 // the age of its record is not known yet.
-func (q *Pair) followReplay(poll *Poll, offset model.Offset) {
+func (q *Pair) followReplay(poll *Poll, commit model.Commit, offset model.Offset) {
 	hadOffset := q.offsetKnown && !q.Offset().Deleted
 	sawBegin := !hadOffset && poll.previousPoll() != 0
 	hasBacklog := offset < poll.Partition.Log().End()
-	if hasBacklog && (sawBegin || q.isRewind(poll, offset)) {
+	isShiftedReplay := q.Replaying() && offset != q.offset && isByOperator(poll, commit)
+	if hasBacklog && (sawBegin || isShiftedReplay || q.isRewind(poll, offset)) {
 		q.editRare().replaying = true
 		q.editRare().replayedFrom = offset
 	} else if q.Replaying() && offset > q.offset {
