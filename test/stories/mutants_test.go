@@ -46,7 +46,7 @@ var missingRules = []missingRule{
 	{"a page ends without a new fact", "TestQuietTopics",
 		mutant.Replace(verdictPackage+"/decide.go", "finder.markOpenPage()", "")},
 	{"a resume at the log end is silent", "TestQuietTopics",
-		mutant.Replace(pairStatePackage+"/resume.go", " && !q.noteSkip(&c)", "")},
+		mutant.Replace(pairStatePackage+"/judge.go", " && !q.noteSkip(&c)", "")},
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
 		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
 

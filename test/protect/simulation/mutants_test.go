@@ -71,7 +71,7 @@ var readerMutants = []missingCheck{
 	{5, "the end follows the groups that are left", []edit{
 		replace("groups.go", "memory.hadOffsets = map[string]bool{}", "memory.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
-	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"expired.go", "return wasDue || ", "return wasDue && false || ")}},
+	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"judge.go", "return wasDue || ", "return wasDue && false || ")}},
 	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"vanished.go", "deletedGroups[key.Group] = true", "")}},
 	{4, "any earlier value is a late write", []edit{
 		replace("config.go", "if late := slices.Index(limit.InFlight, config.Value)", "limit.InFlight = limit.Written\nif late := slices.Index(limit.InFlight, config.Value)"),
