@@ -240,9 +240,6 @@ type Problem struct {
 // comes from describing that group.
 func (p Problem) IsOfGroupListing() bool { return p.Stage == StageGroups && p.Group == "" }
 
-// IsTimeout reports whether a request got no response in time.
-func (p Problem) IsTimeout() bool { return p.Cause == "deadline" || p.Cause == "throttled" }
-
 // CauseNameTaken is the Problem.Cause for an external offset source that has a consumer group's name.
 const CauseNameTaken = "position_name_taken"
 

@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 
@@ -16,10 +17,10 @@ func (r *Result) noteTimeouts(now model.Instant) {
 	}
 }
 
-func isTimeoutOfListing(p model.Problem) bool { return p.IsTimeout() && p.IsOfGroupListing() }
+func isTimeoutOfListing(p model.Problem) bool { return verdict.IsTimeout(p) && p.IsOfGroupListing() }
 
 func hasTimeoutIn(s *model.Snapshot, stages ...model.Stage) bool {
-	return slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.IsTimeout() && slices.Contains(stages, p.Stage) })
+	return slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return verdict.IsTimeout(p) && slices.Contains(stages, p.Stage) })
 }
 
 func timeoutsHideAllEnds(s *model.Snapshot) bool {
