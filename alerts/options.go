@@ -97,7 +97,7 @@ func (o Options) thresholds() alertconfig.Thresholds {
 }
 
 func (o Options) full() full.Options {
-	setsOnlyMaxLag := func(v alertconfig.Override) bool { return !v.HidesLaterEntries() && v.Required == nil }
-	overrides := slices.DeleteFunc(configsOf(o.Overrides), setsOnlyMaxLag)
+	isOnlyForExporter := func(v alertconfig.Override) bool { return !v.HidesLaterEntries() && v.Required == nil }
+	overrides := slices.DeleteFunc(configsOf(o.Overrides), isOnlyForExporter)
 	return full.Options{Thresholds: o.thresholds(), Scale: promql.Scale(o.Scale), Overrides: overrides, Portable: o.Portable, Runbook: o.runbook}
 }

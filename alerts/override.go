@@ -20,6 +20,8 @@ type Override struct {
 	Required *bool `yaml:"required"`
 	// MaxLag is for the exporter. These rules ignore it.
 	MaxLag *time.Duration `yaml:"max_lag"`
+	// AutoOffsetReset is "earliest", "latest" or empty. It is for the exporter too.
+	AutoOffsetReset string `yaml:"auto_offset_reset"`
 }
 
 // Severity is the value of the severity label: critical pages, warning can wait for working hours,
@@ -42,7 +44,7 @@ func ReadOverrides(text []byte) ([]Override, error) {
 
 func overridesOf(file alertconfig.File) (out []Override) {
 	for _, v := range file.Overrides {
-		out = append(out, Override{v.Group, v.Topic, v.Used, v.Warn, v.Page, Severity(v.Severity), v.Owner, v.Required, v.MaxLag})
+		out = append(out, Override{v.Group, v.Topic, v.Used, v.Warn, v.Page, Severity(v.Severity), v.Owner, v.Required, v.MaxLag, v.AutoOffsetReset})
 	}
 	return out
 }
@@ -50,7 +52,7 @@ func overridesOf(file alertconfig.File) (out []Override) {
 func (v Override) config() alertconfig.Override {
 	return alertconfig.Override{
 		Group: v.Group, Topic: v.Topic, Used: v.Used, Warn: v.Warn, Page: v.Page,
-		Severity: alertconfig.Severity(v.Severity), Owner: v.Owner, Required: v.Required, MaxLag: v.MaxLag,
+		Severity: alertconfig.Severity(v.Severity), Owner: v.Owner, Required: v.Required, MaxLag: v.MaxLag, AutoOffsetReset: v.AutoOffsetReset,
 	}
 }
 

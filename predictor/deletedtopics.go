@@ -159,7 +159,7 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 			if removedOnPurpose {
 				continue
 			}
-			recreatedEarlier := saved.NoOffset && !saved.Assumed && s.At.Sub(saved.LastLost) <= deletedTopicAge
+			recreatedEarlier := saved.NoOffset && !saved.Assumed && saved.Arrived == nil && s.At.Sub(saved.LastLost) <= deletedTopicAge
 			wentWithTopic := recreated || recreatedEarlier && !p.hasSavedOffset(key.Group)
 			revived := p.groups.Revive(key.Group, wentWithTopic, s.At)
 			if !revived {

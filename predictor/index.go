@@ -81,6 +81,8 @@ type entry struct {
 	// readBySibling is set if the group has no offset here, and another instance of the same service reads the partition
 	// under its own group ID.
 	readBySibling bool
+	// mustCommit is set if the group must read the topic and a member has the partition, but the group has no offset at all.
+	mustCommit bool
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	deletionLooksLikeExpiry                        bool
@@ -170,6 +172,7 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 		}
 		slices.SortFunc(added, func(a, b entry) int { return a.part.rank - b.part.rank })
 		p.markReadBySiblings(g, added)
+		p.markMustCommit(g, added)
 	}
 	x.trim(max(len(x.entries), p.pairs.count))
 	x.link()
@@ -204,9 +207,19 @@ func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
 	}
 }
 
+func (p *Predictor) markMustCommit(g *model.Group, entries []entry) {
+	if commitsOffsets(g) || !usesConsumerOffsets(g) {
+		return
+	}
+	for i := range entries {
+		e := &entries[i]
+		e.mustCommit = e.pair == nil && p.required.mustRead(groupTopic{g.Name, e.part.key.Topic})
+	}
+}
+
 // partitionsWithoutOffsets lists, by group, the partitions that are reported although the group has no committed offset
-// there. There are three cases: an offset that was in use has expired; the group must read the topic, and so was given
-// an assumed start offset; or the group lost records when the topic was re-created.
+// there. There are three cases: an offset that was in use has expired; the group is expected to read from
+// an assumed offset; or the group lost records when the topic was re-created.
 func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 	if !p.pairs.anyWithoutOffset() {
 		return nil

@@ -99,6 +99,9 @@ type LossRecord struct {
 	Unfollowed bool `json:"-"`
 	// RecentDoubt is true for a day from DoubtedAt, while some of the offsets in doubt are still in the log.
 	RecentDoubt bool `json:"-"`
+	// ReadByOverride is true if the group has read the Skipped range, given that its auto.offset.reset is earliest as the
+	// operator says. The range is then only listed.
+	ReadByOverride bool `json:"-"`
 }
 
 // Key names the record's group and partition.
@@ -113,5 +116,6 @@ func (r *LossRecord) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) &
 // OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
 // a skip, or that were deleted after the expiry of a group that has not returned.
 func (r *LossRecord) OnlyListed() bool {
-	return r.Lost == r.Uncounted && r.Skipped.Len() == 0 && (r.Uncounted > 0 || r.JumpedTo > 0)
+	hasSkip := r.Skipped.Len() > 0 && !r.ReadByOverride
+	return r.Lost == r.Uncounted && !hasSkip && (r.Uncounted > 0 || r.JumpedTo > 0)
 }

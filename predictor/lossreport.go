@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
 // reportLosses returns copies of the loss records for a Report. A packed report gets the last list again if that is still right.
@@ -33,6 +34,7 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 // reportLoss returns a copy of a record with the fields that only a Report has. It also tightens the stored timestamps, and
 // notes whether the record is closed.
 func (p *Predictor) reportLoss(stored *LossRecord, now model.Instant) LossRecord {
+	stored.ReadByOverride = p.isReadByOverride(stored)
 	r := *stored
 	if part := p.partitionOf(r.Key(), r.TopicID); part != nil {
 		p.compareWithLog(&r, part, now)
@@ -46,6 +48,13 @@ func (p *Predictor) reportLoss(stored *LossRecord, now model.Instant) LossRecord
 	}
 	stored.ToTime, stored.UnreadToTime, stored.ClosedAt = r.ToTime, r.UnreadToTime, r.ClosedAt
 	return r
+}
+
+func (p *Predictor) isReadByOverride(r *LossRecord) bool {
+	deletedInDoubt := r.Uncertain() && r.Deleted.Len() > 0
+	isExplained := !r.External && pairstate.EarliestExplains(r.MaybeRead, r.BeyondEnd, deletedInDoubt)
+	isOnlyInDoubt := r.Skipped.Len() == 0 && r.JumpedTo > 0 && !deletedInDoubt && !r.External
+	return (isExplained || isOnlyInDoubt) && p.startsAtEarliest(groupTopicOf(r.Key()))
 }
 
 // isWatchedElsewhere reports whether a partition that was not polled still exists, as when its leader has left a sidecar.

@@ -21,6 +21,7 @@ type requirements struct {
 	isRequired func(group, topic string) bool
 	isExempt   func(group, topic string) bool
 	isVisitor  func(group, topic string) bool
+	isEarliest func(group, topic string) bool
 	offsets    []PairMemory
 	maxLag     func(group, topic string) model.Millis // See [Predictor.LimitWaits].
 }
@@ -42,6 +43,17 @@ func (p *Predictor) Require(isRequired func(group, topic string) bool, offsets [
 // partitions under separate group IDs: a partition that only an exempt group reads does not count as covered for the
 // other groups. Exempt is not a stable API.
 func (p *Predictor) Exempt(isExempt func(group, topic string) bool) { p.required.isExempt = isExempt }
+
+// TrustEarliest says which groups have auto.offset.reset=earliest on a topic. A range that is in doubt only because of that
+// setting is then just listed. TrustEarliest is not a stable API.
+func (p *Predictor) TrustEarliest(isEarliest func(group, topic string) bool) {
+	p.required.isEarliest = isEarliest
+}
+
+// startsAtEarliest reports whether TrustEarliest applies. A consumer that never joins may take its offsets from elsewhere.
+func (p *Predictor) startsAtEarliest(gt groupTopic) bool {
+	return p.required.isEarliest != nil && p.required.isEarliest(gt.group, gt.topic) && !p.groups.NeverJoined(gt.group)
+}
 
 // IgnoreVisitors says which groups have only looked at a topic. What is deleted after their offsets have expired is not
 // recorded. IgnoreVisitors is not a stable API.

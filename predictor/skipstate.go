@@ -83,7 +83,7 @@ func (s Skip) DoubtsTool() bool { return s.State == SkipResetInDoubt || s.State 
 
 // Skip returns Account().Skip for a record in a Report, without the cost of the ranges.
 func (r *LossRecord) Skip() Skip {
-	s := Skip{WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected, wasOutOfRange: r.AutoReset}
+	s := Skip{WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected && !r.ReadByOverride, wasOutOfRange: r.AutoReset}
 	s.State, s.doubt = r.stateAtJump()
 	// What has happened since the jump replaces that state.
 	switch {
@@ -123,7 +123,7 @@ func (r *LossRecord) stateAtJump() (SkipState, LossDoubt) {
 		doubt = DoubtTopicDeleted
 	}
 	switch {
-	case r.Skipped.Len() == 0:
+	case r.Skipped.Len() == 0, r.ReadByOverride:
 		return SkipListed, doubt
 	case r.Unsuspected:
 		return SkipPossible, doubt

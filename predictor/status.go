@@ -109,9 +109,11 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 	case StatusNeverCommitted:
 		// Nothing is at risk if the group never commits at all, or another instance of its service reads this partition. If
 		// its offsets are stored outside Kafka and are stale (Lapsed), f.Unconsumed stays unknown.
-		if !commitsOffsets(g) || e.readBySibling {
+		switch {
+		case e.mustCommit && fc.firstCommitIsOverdue(g): // What it has read is unknown.
+		case !commitsOffsets(g) || e.readBySibling:
 			f.Unconsumed = nothingUnconsumed()
-		} else if !g.Lapsed(fc.now) {
+		case !g.Lapsed(fc.now):
 			f.setUnconsumed(g, fc.neverRead(g))
 		}
 	case StatusRemainder:

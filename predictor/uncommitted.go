@@ -3,13 +3,14 @@ package predictor
 import (
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// This file finds where a group should begin to read a partition on which it has no committed offset. That case is
-// common, because many clients commit only on partitions from which they have read a record.
+// Many clients commit only on partitions from which they have read a record. This file follows the other partitions, and
+// finds where a required group should begin on them. arrivals.go does that for every group.
 
 // assumeOffsets handles the groups that must read a topic but have committed offsets on only some of its partitions. On
 // each other partition it assumes an offset from which the group should begin to read. It then counts the records that
@@ -24,37 +25,6 @@ func (p *Predictor) assumeOffsets() {
 	if p.pairs.anyWithoutOffset() {
 		p.observeAssumed()
 	}
-}
-
-// assumeAddedPartitions expects the groups that have offsets on a topic to read all of each partition that is new since the
-// previous poll. Some clients never notice such a partition.
-func (p *Predictor) assumeAddedPartitions(previous *model.Snapshot) {
-	if previous == nil {
-		return
-	}
-	for _, gt := range p.partlyCommitted {
-		before, now := previous.Topics[gt.topic], p.snapshot.Topics[gt.topic]
-		hasGrown := before.Partitions > 0 && before.Partitions < now.Partitions && before.ID == now.ID
-		g := p.groups.Get(gt.group)
-		if !hasGrown || !usesConsumerOffsets(g) || !p.readsWholeTopic(gt, before.Partitions) {
-			continue
-		}
-		for _, part := range p.partitions.Topic(gt.topic) {
-			if part.key.Partition >= before.Partitions && !has(g.Offsets, part.key) {
-				p.pairWithoutOffset(gt.pairKey(part), part).AssumeAdded(&part.state)
-			}
-		}
-	}
-}
-
-// readsWholeTopic reports whether a group is expected to read a partition that joins so many others.
-func (p *Predictor) readsWholeTopic(gt groupTopic, partitions int32) bool {
-	for partition := range partitions {
-		if p.groups.NeverJoined(gt.group) && !p.hasOrHadOffset(gt, partition) {
-			return false
-		}
-	}
-	return !p.required.onlyVisits(gt) && !p.required.exempts(gt)
 }
 
 // hasGivenUp reports whether a group that is not required to read a topic seems to be abandoned, or to have left it.
@@ -80,7 +50,7 @@ func (p *Predictor) assumeOffsetsOn(gt groupTopic, g *model.Group) {
 			continue
 		}
 		pair := p.pairWithoutOffset(key, part)
-		if pair.Assumed() || pair.Expired() {
+		if pair.AssumedIfRequired() || pair.Expired() {
 			continue
 		}
 		if pair.Offset().Deleted {
@@ -143,19 +113,40 @@ func (p *Predictor) observeAssumed() {
 			usesTopic[gt] = p.hasOrHadOffsets(gt) && !p.hasGivenUp(gt)
 		}
 		stillApplies := usesTopic[gt] && part.state.ID() == pair.Offset().Topic && !p.siblingReads(key)
-		if stillApplies {
-			losses := pair.ObserveStillUncommitted(part.state.Log(), p.snapshot.At)
-			p.losses.record(key, g, losses)
-			continue
+		if !stillApplies {
+			pair.ForgetAssumed()
+			forgotten[pair] = true
+		} else if readAt, expired := p.expiredWithTopic(gt, pair); expired {
+			pair.ExpireAssumed(readAt)
+		} else {
+			p.losses.record(key, g, pair.ObserveStillUncommitted(&part.state, p.snapshot.At))
 		}
-		pair.ForgetAssumed()
-		forgotten[pair] = true
 	}
 	if len(forgotten) > 0 {
 		p.pairs.deleteFunc(func(_ model.PairKey, pair *pairstate.Pair) bool {
 			return forgotten[pair] && pair.Losses().Last == 0
 		})
 	}
+}
+
+// expiredWithTopic reports whether an assumed offset shares the expiry of its group's offsets on the topic, and when those
+// were last seen. That of a required group stays.
+func (p *Predictor) expiredWithTopic(gt groupTopic, assumed *pairstate.Pair) (readAt model.Instant, expired bool) {
+	g := p.snapshot.Groups[gt.group]
+	if assumed.Required() || !assumed.SawArrival() || g.HasMembers() {
+		return 0, false
+	}
+	for key := range g.Offsets {
+		if key.Topic == gt.topic {
+			return 0, false
+		}
+	}
+	for _, pair := range p.pairsOn(gt) {
+		if pair.Expired() {
+			readAt = max(readAt, pair.Offset().ReadAt)
+		}
+	}
+	return readAt, readAt != 0
 }
 
 // hasOrHadOffsets reports whether a group has a committed or an expired offset on any partition of a topic.
@@ -189,4 +180,34 @@ func (fc *forecaster) measureUncommitted(f *Forecast, pair *pairstate.Pair, posi
 	f.Floor = stopped.Floor
 	f.Stopped = stopped.Stopped
 	f.Rule = stopped.Rule
+}
+
+// countsAssumedOffset reports whether a forecast is made from the assumed offset of a group that is not required. It is not
+// while the first commit is probably on its way. Older records without a commit have their own warning, which stays until
+// the newer ones have used half of the retention.
+func (fc *forecaster) countsAssumedOffset(g *model.Group, pair *pairstate.Pair, position model.Offset) bool {
+	if pair.Required() || pair.Appeared() {
+		return true
+	}
+	stopped := fc.stoppedAt(position)
+	mayCommitSoon := g.HasMembers() && stopped.barelyBehind(fc.now)
+	hasOlderRecords := fc.neverRead(g).Offsets.Or(0) > stopped.Lag.Or(0)
+	return !mayCommitSoon && (!hasOlderRecords || stopped.Used.Or(1) >= threshold.WarnUsed)
+}
+
+// firstCommitIsOverdue reports whether records have waited for so long that a group's members should have committed.
+func (fc *forecaster) firstCommitIsOverdue(g *model.Group) bool {
+	ends := fc.log.HighWatermarks()
+	_, firstSeenEnd, _ := ends.First()
+	began, _ := fc.groups.Lifetime(g.Name)
+	from, known := logEndAt(fc.log, began)
+	if !known {
+		from = model.Offset(firstSeenEnd)
+	}
+	arrivedAt, hasArrived := ends.Passed(int64(from) + 1)
+	if arrivedAt <= fc.firstPoll { // The state file has few samples of the log end.
+		arrivedAt, _ = ends.Before(int64(from) + 1)
+	}
+	longestWait := min(model.MillisOf(threshold.FirstCommitWait), history.TimeScale(fc.log, fc.now)/2)
+	return hasArrived && fc.now.Sub(arrivedAt) >= longestWait
 }

@@ -37,6 +37,9 @@ type (
 		Exempt(isExempt func(group, topic string) bool)
 		RequireNow(isRequired func(group, topic string) bool, offsets []predictor.PairMemory, skips []predictor.LossRecord)
 	}
+	earliestTruster interface {
+		TrustEarliest(isEarliest func(group, topic string) bool)
+	}
 	visitorIgnorer interface {
 		IgnoreVisitors(isVisitor func(group, topic string) bool)
 	}
@@ -158,6 +161,13 @@ func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.P
 		p.Exempt(readers.IsExempt)
 		p.Require(readers.IsRequired, offsets)
 	}
+	l.trustEarliest(readers.Settings)
+}
+
+func (l *lockedPredictor) trustEarliest(settings alertconfig.Settings) {
+	if p, ok := l.p.(earliestTruster); ok {
+		p.TrustEarliest(settings.StartsAtEarliest)
+	}
 }
 
 // IgnoreVisitors passes the groups that have only looked at a topic to the predictor, unless it lacks that method.
@@ -192,6 +202,7 @@ func (l *lockedPredictor) RequireNow(known rollback.Requirements, at model.Insta
 	if !ok {
 		return nil
 	}
+	l.trustEarliest(known.Readers.Settings)
 	p.Exempt(known.Readers.IsExempt)
 	p.RequireNow(known.Readers.IsRequired, known.Offsets, known.Skips)
 	return l.p.Report(at)

@@ -34,6 +34,7 @@ func (t *truthCheck) checkEnds(r *engine.Result) {
 				t.fail(fmt.Errorf("at %s, %s on %v: %w", clock(t.cluster.Elapsed()), c.Group, pair.partition.Key, err))
 			}
 			pair.noteSight(r, v)
+			t.expectBeside(pair)
 		}
 	}
 	for i := range r.Report.Losses {

@@ -41,9 +41,11 @@ type watchedPair struct {
 	number    int
 	partition *sim.Partition
 
-	// appearedBeside is the consumer's partition 0, if a poll saw this one appear.
-	appearedBeside *watchedPair
-	// forgottenBelow is the log start at the first poll.
+	// beside is a partition with the consumer's offset, while it is expected to read this one and has never committed here.
+	beside *watchedPair
+	// hasAppeared is set if a poll saw this partition appear, and wasSeenAsMember if one saw the consumer in its group.
+	hasAppeared, wasSeenAsMember, hadOffset bool
+	// forgottenBelow is the log start at the first poll. Without a commit, it is the log end when the pair got its beside.
 	forgottenBelow model.Offset
 	// sight is from the last poll, and before has it for the last poll before each gap, by the time of that gap.
 	sight  sight
@@ -68,7 +70,7 @@ type sight struct {
 	hasAlert           bool
 	// isStopped is set if it has records to read, and neither reads nor waits for its next run.
 	isStopped bool
-	// isInvalid is set if it has no offset on a partition that a poll saw appear, or one beyond the log end.
+	// isInvalid is set if its offset is beyond the log end, or it has none and is stopped or has yet to notice the partition.
 	isInvalid bool
 	// remainderTo is the log end when its unread offsets were last taken for a remainder.
 	remainderTo model.Offset
@@ -88,10 +90,23 @@ func (t *truthCheck) pairOf(c *sim.Consumer, partition int) *watchedPair {
 			before: map[model.Instant]sight{}, shownAt: map[model.Instant]model.Instant{},
 		}
 		if first := t.pairs[pairID{c, id.topic, 0}]; partition > 0 && first.wasWatched {
-			t.pairs[id].appearedBeside = first
+			t.pairs[id].beside, t.pairs[id].hasAppeared = first, true
 		}
 	}
 	return t.pairs[id]
+}
+
+// expectBeside expects a consumer that joins its group to read all that arrives from now on, where it has no offset.
+func (t *truthCheck) expectBeside(p *watchedPair) {
+	if p.hadOffset || p.beside != nil || !p.wasSeenAsMember {
+		return
+	}
+	for i := range p.consumer.Offsets {
+		if other := t.pairOf(p.consumer, i); other.hadOffset && other.sight.mustRead {
+			p.beside, p.forgottenBelow = other, p.partition.Log.End()
+			return
+		}
+	}
 }
 
 // noteSight takes in a poll. v is the consumer's verdict, or nil.
@@ -120,10 +135,11 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 			}
 		}
 	}
+	p.wasSeenAsMember = p.wasSeenAsMember || c.Running && !c.Assigns && v != nil
 	if c.HasOffset(p.number) {
-		p.appearedBeside = nil
-	} else if first := p.appearedBeside; first != nil && !slices.Contains(slices.Collect(maps.Values(c.Ignored)), true) {
-		s.offsetSeenAt, s.mustRead, s.isInvalid = first.sight.offsetSeenAt, first.sight.mustRead, true
+		p.beside, p.hadOffset = nil, true
+	} else if p.beside != nil && !slices.Contains(slices.Collect(maps.Values(c.Ignored)), true) {
+		s.offsetSeenAt, s.mustRead, s.isInvalid = p.beside.sight.offsetSeenAt, p.beside.sight.mustRead, p.hasAppeared || !c.Running
 	}
 	s.mustRead = requirement.MustRead(s.mustRead)
 }
@@ -142,7 +158,7 @@ func forecastOn(r *engine.Result, v *verdict.Verdict, p *sim.Partition) predicto
 func (s sight) exception(gap sim.Gap) string {
 	switch size := gap.To - gap.From; {
 	case s.offsetSeenAt == 0:
-		return "lost state, or no offset yet"
+		return "lost state, or records that no poll saw arrive before the first commit"
 	case !s.mustRead:
 		return "a group that need not read"
 	case gap.Sought:

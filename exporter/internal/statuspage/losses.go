@@ -53,9 +53,10 @@ type lossRow struct {
 
 // howToTell has, for each doubt, the sentences that follow the range of offsets that are in doubt.
 var howToTell = map[predictor.LossDoubt]string{
-	predictor.DoubtTopicDeleted:  "The group kept up until the topic was deleted, and has probably read them.",
-	predictor.DoubtUnwatched:     "The group may have read them while the exporter could not watch it. If it did not, its consumers have logged an offset reset.",
-	predictor.DoubtReadOrSkipped: "The group has skipped some or all of them, unless its auto.offset.reset is earliest.",
+	predictor.DoubtTopicDeleted: "The group kept up until the topic was deleted, and has probably read them.",
+	predictor.DoubtUnwatched:    "The group may have read them while the exporter could not watch it. If it did not, its consumers have logged an offset reset.",
+	predictor.DoubtReadOrSkipped: "The group has skipped some or all of them, unless its auto.offset.reset is earliest. " +
+		"If it is, say so with auto_offset_reset: earliest in the overrides.",
 	predictor.DoubtResetUnproven: "A tool may have reset the group. A job with its own checkpoint ignores that, and has skipped them " +
 		"unless its auto.offset.reset is earliest. Any other consumer has read them.",
 	predictor.DoubtRewindPending: "The offsets in Kafka were moved back, but the consumer has not committed since. " + wording.CheckpointNote,
@@ -67,8 +68,11 @@ var howToTell = map[predictor.LossDoubt]string{
 func newLossRow(r *predictor.LossRecord, now model.Instant) lossRow {
 	a := r.Account()
 	evidence := howToTell[a.Doubt]
-	if r.External && a.Doubt == predictor.DoubtReadOrSkipped {
+	switch {
+	case r.External && a.Doubt == predictor.DoubtReadOrSkipped:
 		evidence = "The consumer's log shows at which offset it resumed."
+	case r.ReadByOverride && !r.Rewound:
+		evidence = "The override auto_offset_reset: earliest says that the group has read them. If that is wrong, it may have skipped them."
 	}
 	return lossRow{
 		LossAccount: a, At: formatTime(r.At), Evidence: view.Evidence(r),

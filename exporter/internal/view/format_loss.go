@@ -18,7 +18,7 @@ func Evidence(r *predictor.LossRecord) string {
 // RewindCommand returns a dry run that moves the group back to the skipped records of one partition, or "" if none
 // are left or Kafka does not store the group's offsets.
 func RewindCommand(r *predictor.LossRecord) string {
-	if r.Skipped.Len() == 0 || r.Readable.Len() == 0 || r.External {
+	if r.Skipped.Len() == 0 || r.Readable.Len() == 0 || r.External || r.ReadByOverride {
 		return ""
 	}
 	return fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic %s:%d --reset-offsets --to-offset %d --dry-run`,

@@ -80,6 +80,9 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 		return Rebalancing
 	case pairState == predictor.Batch:
 		return Batch
+	case hasUncommittedBacklog(f) && slices.ContainsFunc(d.pairs, OnSchedule):
+		// A job that runs in time has no members between its runs, but that is not why these records wait.
+		return NeverCommitted
 	case d.stoppedWithoutMembers(c):
 		return NoMembers
 	case d.hasLeftTopic():

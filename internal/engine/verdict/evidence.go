@@ -23,6 +23,8 @@ type Evidence struct {
 	SparkFails bool
 	// Spark is set for any Spark query. It has no auto.offset.reset.
 	Spark bool
+	// StartsAtEarliest is set if the operator has said that auto.offset.reset is earliest, and the consumer joins its group.
+	StartsAtEarliest bool
 
 	// NoProgressSince is when the group last advanced, or when the exporter first saw it if SinceFirstSeen is set.
 	NoProgressSince model.Maybe[model.Instant]
@@ -52,6 +54,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
 	e.Spark = d.snapshot.Groups[d.group].Spark
+	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.group, d.topic) && !e.NeverJoined
 	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
 	switch a.Cause {
 	case NoMembers:

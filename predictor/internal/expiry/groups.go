@@ -44,6 +44,8 @@ type group struct {
 	emptiedAt model.Instant
 	// idleAt is the last poll before the current one in which the group was absent or had no members.
 	idleAt model.Instant
+	// emptyAt is like idleAt, but a restart of the exporter counts only if the group had no members before it.
+	emptyAt model.Instant
 	// readAt is the last read of the group's offsets, and previousReadAt the last read before the current poll.
 	readAt, previousReadAt model.Instant
 	// createdAt is the first poll that listed the group. It is 0 unless a complete list shortly before lacked the
@@ -131,6 +133,9 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 	// the last fetch of its offsets, the last complete list of groups, and the restored checkpoint.
 	if !g.listed.HasMembers() {
 		g.idleAt = max(g.readAt, gs.listedAt, gs.restoredAt)
+		if hadMembers := g.lastMembersAt.IsKnown() && g.emptiedAt == 0 && g.isListed(); !hadMembers {
+			g.emptyAt = g.idleAt
+		}
 	}
 	// An expired group has returned. Its absence from the last complete list of groups proves that it had no offsets
 	// then, so that list counts as a read of its offsets.
@@ -274,6 +279,20 @@ func (g *group) neverJoined() bool {
 	return g.listed.Kind == model.KindClassic && g.listed.ProtocolType == "" && !g.listed.HasMembers()
 }
 
+// SeenWithMembers reports whether any poll has found members in a group, which need not be tracked.
+func (gs *Groups) SeenWithMembers(name string) bool {
+	if g := gs.all[name]; g != nil {
+		return g.lastMembersAt.IsKnown()
+	}
+	return gs.saved[name].Busy != 0
+}
+
+// HasRunSinceLastPoll reports whether a group has had members in this poll and in the one before.
+func (gs *Groups) HasRunSinceLastPoll(name string) bool {
+	g := gs.all[name]
+	return g != nil && g.listed.HasMembers() && g.emptyAt < max(g.previousReadAt, gs.restoredAt)
+}
+
 // MarkJoined records that a group has had members. The group must already be tracked.
 func (gs *Groups) MarkJoined(name string) { gs.all[name].joined = true }
 
@@ -376,6 +395,7 @@ func (gs *Groups) Listed(yield func(string, Listing) bool) {
 // whether it has read or skipped its backlog.
 type Absence struct {
 	Idle        model.Instant // The group was last missing or without members at this earlier poll; 0 if never.
+	Empty       model.Instant // Empty is like Idle, which also counts every restart of the exporter.
 	Listed      model.Instant // Listed is the last earlier poll that listed all groups; 0 if none.
 	HadMembers  bool          // A poll has seen the group with members.
 	NeverJoined bool          // See Groups.NeverJoined.
@@ -388,6 +408,7 @@ type Absence struct {
 func (gs *Groups) absence(g *group) Absence {
 	a := Absence{
 		Idle:        g.idleAt,
+		Empty:       g.emptyAt,
 		Listed:      gs.previousListing,
 		HadMembers:  g.lastMembersAt.IsKnown(),
 		NeverJoined: g.neverJoined(),

@@ -28,10 +28,13 @@ type Checkpoint struct {
 	// ShareEpisode is known only for a share group. It counts the offsets lost since the log last held all of the
 	// group's unacknowledged offsets.
 	ShareEpisode model.Maybe[int64]
-	// The group must read the topic but has no committed offset, and Offset.Value is where it should begin.
+	// The group has no committed offset, and Offset.Value is where it should begin if it must read the topic.
 	Assumed bool
-	Added   bool          // See Pair.AssumeAdded.
-	Expires model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
+	// Arrived, RemainderEnd and Appeared are the other facts of a pair that has never committed; see [uncommitted].
+	Arrived      model.Maybe[model.Offset]
+	RemainderEnd model.Offset
+	Appeared     bool
+	Expires      model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
 	// Restored is when the protect feature last committed the group's expired offset again, or 0.
 	Restored      model.Instant
 	LastRead      *expiry.LastRead
@@ -62,8 +65,10 @@ func (q *Pair) Save() Checkpoint {
 		Held:          q.counter.held,
 		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
-		Assumed:       q.Assumed(),
-		Added:         q.is(Added),
+		Assumed:       q.AssumedIfRequired(),
+		Arrived:       q.assumed().arrived,
+		RemainderEnd:  q.assumed().remainderEnd,
+		Appeared:      q.Appeared(),
 		Expires:       q.Expiry(),
 		Restored:      q.rare().restoredAt,
 		LastRead:      cloneOf(q.LastRead()),
@@ -76,6 +81,7 @@ func (q *Pair) Save() Checkpoint {
 		Foreign:       q.is(Foreign),
 		Wakes:         q.rare().wakes,
 	}
+	c.Offset.Value = q.assumed().ifRequired.Or(q.offset)
 	q.adjustForReset(&c)
 	if q.share != nil {
 		c.ShareEpisode = model.Known(int64(q.share.episode))
@@ -121,7 +127,7 @@ func Restore(c Checkpoint) *Pair {
 		counter:   lossCounter{Counters: c.Counters, countedUpTo: c.Counted, hasBaseline: saved.Known, held: c.Held, passStart: c.PassStart},
 		resets:    resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
-	assumed := c.Assumed && !saved.Known
+	assumed := (c.Assumed || c.Arrived.IsKnown()) && !saved.Known
 	if saved.Known || assumed {
 		q.offset, q.readAt = saved.Value, saved.ReadAt
 	}
@@ -139,10 +145,11 @@ func Restore(c Checkpoint) *Pair {
 		rare.replayedFrom = saved.Value
 	}
 	switch {
-	case assumed && c.Added:
-		rare.invalid = Added
 	case assumed:
 		rare.invalid = Uncommitted
+		rare.uncommitted = &uncommitted{
+			arrived: c.Arrived, ifRequired: model.MaybeOf(saved.Value, c.Assumed), remainderEnd: c.RemainderEnd, appeared: c.Appeared,
+		}
 	case c.Foreign:
 		rare.invalid = Foreign
 	case c.Cleared:
@@ -150,6 +157,7 @@ func Restore(c Checkpoint) *Pair {
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare
+		q.chooseAssumedOffset()
 	}
 	if saved.Deleted {
 		q.commit.MarkDeleted()

@@ -60,24 +60,21 @@ func (q *Pair) lastKnownPosition() model.Offset {
 	return position
 }
 
-// mayHaveBecomeInvalid reports whether a group was at risk with a valid offset when it was last seen at a position, and Kafka
-// has since deleted the records there, or may have expired the offset.
+// mayHaveBecomeInvalid reports whether a group was behind with a valid offset when it was last seen at a position, and Kafka
+// may have expired that since. So it does if the group was at risk, and Kafka has deleted the records there.
 func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position, committed model.Offset) bool {
 	wasValid := q.hadConsumerOffset(poll) && q.HasOffset() && !q.counter.BelowLogStart()
-	if !wasValid || !q.wasAtRisk(poll) {
+	if !wasValid || q.consumer.State().KeepsUp || poll.Retired {
 		return false
 	}
 	logStart := poll.Partition.Log().Start()
 	hasPurged := q.purgesLog(poll) || poll.Partition.DeletedEarly() && logStart == committed
-	isDeleted := logStart-position > 1 && !hasPurged
+	isDeleted := logStart-position > 1 && !hasPurged && q.wasAtRisk(poll)
 	return isDeleted || q.canHaveExpired(poll) && q.estimatedExpiry(poll.Absence.Retention) <= poll.Snapshot.At
 }
 
 // wasAtRisk reports whether a loss was forecast when the group was last seen, or its lag had used half of the retention.
 func (q *Pair) wasAtRisk(poll *Poll) bool {
-	if q.consumer.State().KeepsUp || poll.Retired {
-		return false
-	}
 	log := poll.Partition.Log()
 	_, onSchedule := q.consumer.BatchSchedule(q.readAt, log.Poll())
 	lag := q.readAt.Sub(model.Instant(q.resets.nextTimestamp) * 1000)

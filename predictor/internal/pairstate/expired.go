@@ -252,5 +252,17 @@ func (q *Pair) CountUnseenReturn(log *history.Log, from model.Offset, expired bo
 // pagesForSkipped reports whether a loss includes records that a reset jumped over and that should page the operator.
 // If the group may have read them after all, they page only if it must read the topic (Required).
 func (q *Pair) pagesForSkipped(loss Loss) bool {
-	return loss.Skipped > 0 && (!loss.MaybeRead || q.Required())
+	return loss.Skipped > 0 && (!loss.MaybeRead || q.Required() && !q.hasReadByOverride(loss))
+}
+
+// hasReadByOverride reports whether the operator's word on auto.offset.reset settles the doubt of a loss.
+func (q *Pair) hasReadByOverride(loss Loss) bool {
+	deletedInDoubt := loss.Unwatched && loss.From < loss.To
+	return q.rare().startsAtEarliest && EarliestExplains(loss.MaybeRead, loss.Why == Foreign, deletedInDoubt)
+}
+
+// EarliestExplains reports whether a consumer with auto.offset.reset=earliest has surely read a range. That setting does not
+// explain a counted skip, an offset from another cluster, or deleted offsets that it may have missed.
+func EarliestExplains(maybeRead, wasBeyondEnd, deletedInDoubt bool) bool {
+	return maybeRead && !wasBeyondEnd && !deletedInDoubt
 }

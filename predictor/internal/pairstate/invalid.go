@@ -14,8 +14,7 @@ const (
 	MarkerDeleted         // Its offset is below the log start, but only transaction markers were deleted.
 	Expired               // The coordinator has removed its offset.
 	Cleared               // A member has removed its offset, because that was out of range.
-	Uncommitted           // It must read the topic, and has never committed here.
-	Added                 // It has not committed since a poll saw the partition appear.
+	Uncommitted           // It reads the topic, and has never committed here.
 	SeemsForeign          // Its first offset on this log was beyond the end in one poll.
 	Foreign               // That has lasted, as when a migration has left it with the offset of another cluster.
 )
@@ -25,7 +24,7 @@ func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
 	logStart := poll.Partition.Log().Start()
 	switch {
 	case q.Assumed():
-		why = q.rare().invalid
+		return Uncommitted, q.assumed().arrived.Or(q.offset)
 	case !q.hadConsumerOffset(poll):
 		why = Valid
 	case q.is(Foreign):

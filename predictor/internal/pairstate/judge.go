@@ -20,8 +20,7 @@ var commitRules = [...]struct {
 	MarkerDeleted: {ifDue, byPolls},
 	Expired:       {unlessRetired, byPolls},
 	Cleared:       {ifLongRemoved, byPolls},
-	Uncommitted:   {ifRequired, noStart},
-	Added:         {ifRequired, byPolls},
+	Uncommitted:   {ifRequired, byPolls},
 	Foreign:       {never, afterLongStop},
 }
 
@@ -84,7 +83,8 @@ func (q *Pair) judgeCommit(poll *Poll) []Loss {
 // isSetByTool reports whether an operator seems to have chosen the offset, so that no consumer has applied auto.offset.reset.
 func (q *Pair) isSetByTool(c *nextCommit) bool {
 	// A migrated group has never had members here, so any change without one may be an operator's.
-	isResetAfterMigration := c.why == Foreign && c.LeaderEpoch < 0 && hasOnlyCommitted(c.poll.Group) && !c.reachesEnd(c.stoodAt)
+	isChangeWithoutMembers := c.why == Foreign && c.LeaderEpoch < 0 && hasOnlyCommitted(c.poll.Group)
+	isResetAfterMigration := isChangeWithoutMembers && c.Offset < c.endAt(c.poll.previousPoll()) // A skip reaches that end.
 	return c.Offset != q.offset && (isByOperator(c.poll, c.Commit) || isResetAfterMigration)
 }
 
@@ -99,9 +99,9 @@ func (q *Pair) isReturn(c *nextCommit) bool {
 	case ifLongRemoved:
 		return !poll.Retired && q.longRemoved(c.log, poll.Snapshot.Started)
 	case ifRequired:
+		hasLostThere := q.SawArrival() && q.counter.Lost > 0
 		// A group that merely picks up an added partition must not page for where it begins.
-		hasLostThere := c.why == Added && q.counter.Lost > 0
-		wasRunning := q.startBefore(poll, c.why, q.offset) == inUnknownOrder
+		wasRunning := q.Appeared() && q.startBefore(poll, c.why, q.offset) == inUnknownOrder
 		return (q.Required() && !wasRunning || hasLostThere) && q.lastIdleAt(poll) != 0
 	default:
 		return false

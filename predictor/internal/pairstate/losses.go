@@ -273,6 +273,10 @@ func (q *Pair) countLoss(loss Loss) []Loss {
 	if !loss.MaybeRead {
 		q.counter.Skipped += int64(loss.Skipped)
 	}
+	if q.Required() && q.hasReadByOverride(loss) {
+		// No page begins the warning, which must still come if the override is removed.
+		loss.AutoReset, loss.Suspected = true, true
+	}
 	return q.describe(loss)
 }
 

@@ -20,6 +20,8 @@ type Poll struct {
 	PreviousRead model.Instant
 	Absence      expiry.Absence // Absence tells when earlier polls saw the group absent or without members.
 	Retired      bool           // The group seems to have given up the topic, and is not required to read it.
+	// CommitInterval is the time between the group's commits on the topic's other partitions, or 0. Only a pair that is Assumed needs it.
+	CommitInterval model.Millis
 }
 
 // previousPoll returns when a poll last read the group's offsets or showed that the group does not exist, or 0.
@@ -134,7 +136,8 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 
 	if invalid := q.invalidAfter(poll, offset); !q.is(invalid) {
-		q.editRare().invalid = invalid
+		rare := q.editRare()
+		rare.invalid, rare.uncommitted = invalid, nil
 	}
 	q.offset, q.readAt = offset, readAt
 	q.offsetKnown = true

@@ -7,15 +7,15 @@ import (
 )
 
 // Position returns the first offset that the group has yet to read, which may be below the log start. That is the
-// committed offset, or else the expired one. For a group that must read the topic (Required) and has never committed,
-// it is the offset given to Assume. Transaction markers that follow the offset are passed over. The result does not
+// committed offset, or else the expired one. Before the first commit, it is the assumed offset; see
+// [uncommitted]. Transaction markers that follow the offset are passed over. The result does not
 // depend on whether the group still uses the offset. ok is false if the group has no position. q may be nil.
 func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 	if q == nil {
 		return 0, false
 	}
 	if q.Assumed() {
-		return q.offset, q.AwaitsFirstCommit()
+		return q.offset, q.AwaitsFirstCommit() && !q.hasOnlyRemainder(part.Log())
 	}
 	deleted := q.offsetRemoved && q.commit.Deleted()
 	if !q.offsetKnown || deleted {
@@ -62,9 +62,17 @@ func (q *Pair) Required() bool { return q.rare().required }
 func (q *Pair) SetRequired(required bool) {
 	if required != q.Required() {
 		q.editRare().required = required
+		q.chooseAssumedOffset()
 	}
 	if required {
 		q.remainder.keepOnlyMarkers()
+	}
+}
+
+// SetStartsAtEarliest records whether the operator has said that the group's auto.offset.reset is earliest.
+func (q *Pair) SetStartsAtEarliest(earliest bool) {
+	if earliest != q.rare().startsAtEarliest {
+		q.editRare().startsAtEarliest = earliest
 	}
 }
 
@@ -75,45 +83,6 @@ func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
 	if q.Required() && q.offset <= firstRecord && firstRecord <= log.End() {
 		q.remainder = recordsBeginAt(firstRecord)
 	}
-}
-
-// Assumed reports whether the pair has no committed offset, and uses the offset that was given to Assume instead.
-func (q *Pair) Assumed() bool { return q.is(Uncommitted) || q.is(Added) }
-
-// Assume sets where a group that must read the topic should begin, on a partition on which it has no committed offset.
-// Records that are deleted already do not count as lost.
-func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
-	if !q.Assumed() {
-		q.startOver(part.ID())
-		q.counter.countedUpTo = part.Log().Start()
-		q.editRare().invalid = Uncommitted
-	}
-	q.offset = offset
-}
-
-// AssumeAdded is Assume for a partition that was just added to a topic which the group reads, whether or not it is required to.
-func (q *Pair) AssumeAdded(part *logstate.Partition) {
-	q.Assume(part, part.Log().Start())
-	q.editRare().invalid = Added
-}
-
-// AwaitsFirstCommit reports whether the group is expected to read from an assumed offset.
-func (q *Pair) AwaitsFirstCommit() bool { return q.Assumed() && (q.Required() || q.is(Added)) }
-
-// ForgetAssumed drops the starting offset that Assume has set, and leaves the pair without an offset.
-func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
-
-// ObserveStillUncommitted records that a poll found no committed offset for a pair that only has a starting offset from
-// Assume. If AwaitsFirstCommit holds, it counts and returns the records from that offset on that were
-// newly deleted.
-func (q *Pair) ObserveStillUncommitted(log *history.Log, now model.Instant) []Loss {
-	from := max(q.offset, q.counter.countedUpTo)
-	q.readAt = now
-	q.counter.markCountedUpTo(log.Start())
-	if !q.AwaitsFirstCommit() || log.Start() <= from {
-		return nil
-	}
-	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
 }
 
 // RecallExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since

@@ -19,8 +19,8 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 	}
 	hadBacklog := c.why == Foreign || c.endAt(c.poll.previousPoll())-firstUnread > maxMarkers
 	// A commit has a leader epoch only if a record was read, and none before the end is read after a reset to there.
-	hasReadAdded := c.why == Added && c.LeaderEpoch >= 0 && c.Offset <= c.endAt(q.lastIdleAt(c.poll))
-	if !hadBacklog || hasReadAdded {
+	hasReadBacklog := c.why == Uncommitted && c.LeaderEpoch >= 0 && c.Offset <= c.endAt(q.lastIdleAt(c.poll))
+	if !hadBacklog || hasReadBacklog {
 		return false
 	}
 	reachesEnd := c.reachesEnd(firstUnread)
@@ -67,11 +67,12 @@ func (q *Pair) startBefore(poll *Poll, why Invalid, firstUnread model.Offset) st
 	if known := commitRules[why].start; known != byPolls {
 		return known
 	}
+	if why == Uncommitted {
+		return q.startBeforeFirstCommit(poll, firstUnread)
+	}
 	log := poll.Partition.Log()
 	backlogSince, sawArrival := log.HighWatermarks().Passed(int64(firstUnread + maxMarkers + 1))
-	if why == Added && !sawArrival { // The records came with the partition, or have yet to come.
-		backlogSince, _, _ = log.HighWatermarks().First()
-	} else if !sawArrival || q.counter.BelowLogStart() {
+	if !sawArrival || q.counter.BelowLogStart() {
 		return afterLongStop
 	}
 	waited := poll.previousPoll().Sub(backlogSince)
@@ -84,11 +85,38 @@ func (q *Pair) startBefore(poll *Poll, why Invalid, firstUnread model.Offset) st
 		return afterLongStop
 	case wasIdleSince(backlogSince):
 		return afterShortStop
-	case why == Added: // A running consumer takes minutes to notice a partition.
-		return inUnknownOrder
 	case waited >= reset.MaxCommitInterval:
 		return afterShortStop
 	case wasIdleSince(backlogSince.Add(-log.Poll())):
+		return inUnknownOrder
+	}
+	return noStart
+}
+
+// startBeforeFirstCommit is startBefore for a partition on which the group has never committed.
+func (q *Pair) startBeforeFirstCommit(poll *Poll, firstUnread model.Offset) start {
+	log := poll.Partition.Log()
+	backlogAt := max(firstUnread, q.assumed().remainderEnd) + maxMarkers + 1
+	if !q.SawArrival() || log.End() < backlogAt && q.assumed().remainderEnd > firstUnread {
+		return noStart
+	}
+	backlogSince, sawArrival := log.HighWatermarks().Passed(int64(backlogAt))
+	if !sawArrival { // The records came with the partition.
+		backlogSince, _, _ = log.HighWatermarks().First()
+	}
+	pollBefore, _ := log.HighWatermarks().Before(int64(backlogAt))
+	waited := poll.previousPoll().Sub(backlogSince)
+	hasLeftThem := waited >= max(reset.MaxCommitInterval, 2*poll.CommitInterval)
+	// A poll reads the members and the log ends at slightly different times.
+	wasEmptySince := func(at model.Instant) bool {
+		return !hasOnlyCommitted(poll.Group) && poll.Absence.Empty >= at.Add(-log.Poll()/2)
+	}
+	switch {
+	case hasLeftThem && waited.Duration() >= threshold.FirstCommitWait:
+		return afterLongStop
+	case wasEmptySince(backlogSince):
+		return afterShortStop
+	case q.Appeared(), hasLeftThem, wasEmptySince(pollBefore):
 		return inUnknownOrder
 	}
 	return noStart

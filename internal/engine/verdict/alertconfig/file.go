@@ -120,8 +120,10 @@ func (file *File) readEntry(entry *yaml.Node) (v Override, err error) {
 			v.Required, err = readOptional(f.Value, input.Switch)
 		case "max_lag":
 			v.MaxLag, err = readOptional(f.Value, input.PositiveDuration)
+		case "auto_offset_reset":
+			v.AutoOffsetReset, err = readChoice(f.Value, earliest, latest)
 		default:
-			err = errors.New("unknown key; use group, topic, used, warn, page, severity, owner, required or max_lag")
+			err = errors.New("unknown key; use group, topic, used, warn, page, severity, owner, required, max_lag or auto_offset_reset")
 		}
 		if err != nil {
 			return v, f.Wrap(err)
@@ -155,9 +157,15 @@ func readOptional[T any](n *yaml.Node, parse func(string) (T, error)) (value *T,
 }
 
 func readSeverity(n *yaml.Node) (Severity, error) {
-	text, err := input.OptionalScalar(n)
-	if err == nil && text != "" {
-		text, err = input.Choice(text, string(Info), string(Warning), string(Critical))
-	}
+	text, err := readChoice(n, string(Info), string(Warning), string(Critical))
 	return Severity(text), err
+}
+
+// readChoice returns "" if the scalar is blank.
+func readChoice(n *yaml.Node, choices ...string) (string, error) {
+	text, err := input.OptionalScalar(n)
+	if err != nil || text == "" {
+		return "", err
+	}
+	return input.Choice(text, choices...)
 }

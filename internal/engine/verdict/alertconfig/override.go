@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"kafka-retention-exporter/internal/input"
@@ -26,24 +27,51 @@ type Override struct {
 	Required *bool
 	// MaxLag is how long a record may wait for its commit without a warning. The first matching entry that sets it decides.
 	MaxLag *time.Duration
+	// AutoOffsetReset is the consumers' auto.offset.reset, or empty. The first matching entry that sets it decides.
+	AutoOffsetReset string
+}
+
+// These are the values of Override.AutoOffsetReset.
+const (
+	earliest = "earliest"
+	latest   = "latest"
+)
+
+// independentKeys returns the keys that v sets and that are each taken from the first matching entry which sets them.
+func (v Override) independentKeys() (keys []string) {
+	if v.Required != nil {
+		keys = append(keys, "required")
+	}
+	if v.MaxLag != nil {
+		keys = append(keys, "max_lag")
+	}
+	if v.AutoOffsetReset != "" {
+		keys = append(keys, "auto_offset_reset")
+	}
+	return keys
 }
 
 // SetsOnlyRequired reports whether v sets Required and nothing else besides its patterns.
 //
 // Deprecated: Use HidesLaterEntries.
-func (v Override) SetsOnlyRequired() bool { return v.MaxLag == nil && !v.HidesLaterEntries() }
+func (v Override) SetsOnlyRequired() bool {
+	return v.MaxLag == nil && v.AutoOffsetReset == "" && !v.HidesLaterEntries()
+}
 
 // HidesLaterEntries reports whether v keeps later entries from setting the thresholds, the severity and the owner of what it
-// matches. Every entry does, except one that sets just Required, MaxLag or both.
+// matches. Every entry does, except one that sets just Required, MaxLag or AutoOffsetReset.
 func (v Override) HidesLaterEntries() bool {
-	setsEither := v.Required != nil || v.MaxLag != nil
-	setsOthers := v != Override{Group: v.Group, Topic: v.Topic, Required: v.Required, MaxLag: v.MaxLag}
-	return setsOthers || !setsEither
+	onlyIndependent := Override{Group: v.Group, Topic: v.Topic, Required: v.Required, MaxLag: v.MaxLag, AutoOffsetReset: v.AutoOffsetReset}
+	setsNothing := v == Override{Group: v.Group, Topic: v.Topic}
+	return v != onlyIndependent || setsNothing
 }
 
 func (v Override) validate() error {
 	if v.Group == "" && v.Topic == "" {
 		return errors.New("has neither group nor topic")
+	}
+	if v.AutoOffsetReset != "" && v.AutoOffsetReset != earliest && v.AutoOffsetReset != latest {
+		return fmt.Errorf("auto_offset_reset: want %s or %s, have %q", earliest, latest, v.AutoOffsetReset)
 	}
 	return cmp.Or(validatePattern("group", v.Group), validatePattern("topic", v.Topic), v.Severity.validate())
 }
@@ -58,9 +86,8 @@ func validatePattern(key, pattern string) error {
 // Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, an entry that has no effect
 // because an earlier entry always matches first, or a required group that another entry keeps from paging.
 func Warnings(overrides []Override) (warnings []string) {
-	// The first matching entry that sets "required" or "max_lag" decides that key, and the first that sets anything else
-	// decides the other keys. Earlier entries are therefore tracked separately for the three.
-	settingsEntries, requiredEntries, maxLagEntries := firstEntries{}, firstEntries{}, firstEntries{}
+	// Each independent key has its own first entries. Those of the other keys are in settingsEntries.
+	settingsEntries, entriesByKey := firstEntries{}, map[string]firstEntries{}
 	entries := make([]entry, len(overrides))
 	for i, v := range overrides {
 		entries[i] = newEntry(v)
@@ -79,15 +106,12 @@ func Warnings(overrides []Override) (warnings []string) {
 				warn(fmt.Sprintf("%s, because entry %d matches first; merge or reorder them", v.effectIfHidden(), hiddenBy))
 			}
 		}
-		if v.MaxLag != nil {
-			if hiddenBy := maxLagEntries.add(v, number); hiddenBy > 0 {
-				warn(fmt.Sprintf("max_lag never applies, because entry %d sets it first; merge or reorder them", hiddenBy))
+		for _, key := range v.independentKeys() {
+			if entriesByKey[key] == nil {
+				entriesByKey[key] = firstEntries{}
 			}
-		}
-		if v.Required != nil {
-			hiddenBy := requiredEntries.add(v, number)
-			if hiddenBy > 0 {
-				warn(fmt.Sprintf("required never applies, because entry %d sets it first; merge or reorder them", hiddenBy))
+			if hiddenBy := entriesByKey[key].add(v, number); hiddenBy > 0 {
+				warn(fmt.Sprintf("%s never applies, because entry %d sets it first; merge or reorder them", key, hiddenBy))
 			}
 		}
 		if cappedBy := entryThatStopsPages(v, entries); cappedBy > 0 {
@@ -100,15 +124,14 @@ func Warnings(overrides []Override) (warnings []string) {
 
 // effectIfHidden says what is left of v if an earlier entry matches all that it matches.
 func (v Override) effectIfHidden() string {
-	switch {
-	case v.Required != nil && v.MaxLag != nil:
-		return "only required and max_lag apply"
-	case v.Required != nil:
-		return "only required applies"
-	case v.MaxLag != nil:
-		return "only max_lag applies"
+	switch keys := v.independentKeys(); len(keys) {
+	case 0:
+		return "never applies"
+	case 1:
+		return "only " + keys[0] + " applies"
+	default:
+		return "only " + strings.Join(keys, " and ") + " apply"
 	}
-	return "never applies"
 }
 
 // entryThatStopsPages returns the number of an entry whose severity keeps groups from paging that v only marks as required.

@@ -114,8 +114,18 @@ func (s Settings) MaxLag(group, topic string) model.Millis {
 	return 0
 }
 
+// StartsAtEarliest reports whether the first matching entry that sets "auto_offset_reset" says earliest.
+func (s Settings) StartsAtEarliest(group, topic string) bool {
+	for i := range s.entries {
+		if e := &s.entries[i]; e.AutoOffsetReset != "" && e.matches(group, topic) {
+			return e.AutoOffsetReset == earliest
+		}
+	}
+	return false
+}
+
 // For returns the thresholds, the severity limit and the owner of a group on a topic. They come from the first
-// matching entry that sets more than "required" and "max_lag". Without such an entry, only the general thresholds apply.
+// matching entry that hides later ones. Without such an entry, only the general thresholds apply.
 func (s Settings) For(group, topic string) Match {
 	i := firstToApply(s.entries, group, topic)
 	if i < 0 {

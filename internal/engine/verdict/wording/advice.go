@@ -130,6 +130,9 @@ func checkpointAdvice(d *verdict.Decision) string {
 // resetAdvice says why a reset is needed. A consumer that runs moves past a deleted offset by itself.
 func resetAdvice(d *verdict.Decision) string {
 	const reason = ", or it may skip its backlog."
+	if d.Evidence.StartsAtEarliest && d.Risk == verdict.OffsetsExpired {
+		return "Reset it first to avoid that."
+	}
 	if d.Evidence.HasMembers && len(d.Plan.Reset.Offsets) == 0 {
 		return "If it is still stuck, reset it first" + reason
 	}

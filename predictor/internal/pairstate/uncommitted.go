@@ -1,0 +1,128 @@
+package pairstate
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/logstate"
+)
+
+// uncommitted says where a group should begin to read a partition on which it has never committed. At least one of its two
+// offsets is known. Pair.offset is the lowest that applies.
+type uncommitted struct {
+	// arrived is the first offset that arrived after polls had shown that the group reads the topic. It applies to any group.
+	arrived model.Maybe[model.Offset]
+	// ifRequired applies only while the group must read the topic.
+	ifRequired model.Maybe[model.Offset]
+	// remainderEnd ends the few offsets from arrived on that a member has left unread, as it would an aborted transaction.
+	remainderEnd model.Offset
+	// appeared is set if a poll saw the partition appear. A running consumer takes minutes to notice that.
+	appeared bool
+}
+
+// NewRecords is a rise of a log's end that the last poll has found.
+type NewRecords struct {
+	From     model.Offset // From is the log end before.
+	Appeared bool         // The partition is new, and may still be empty.
+}
+
+// Assumed reports whether the pair has no committed offset, and uses an assumed one instead.
+func (q *Pair) Assumed() bool { return q.is(Uncommitted) }
+
+// assumed returns a copy of what is assumed, which is the zero value unless Assumed holds.
+func (q *Pair) assumed() uncommitted {
+	if !q.Assumed() {
+		return uncommitted{}
+	}
+	return *q.uncommon.uncommitted
+}
+
+// editAssumed makes the pair Assumed. Offsets below countFrom then do not count as lost.
+func (q *Pair) editAssumed(topic model.TopicID, countFrom model.Offset) *uncommitted {
+	if !q.Assumed() {
+		q.startOver(topic)
+		q.counter.countedUpTo = countFrom
+		rare := q.editRare()
+		rare.invalid, rare.uncommitted = Uncommitted, &uncommitted{}
+	}
+	return q.uncommon.uncommitted
+}
+
+func (q *Pair) chooseAssumedOffset() {
+	arrived, hasArrived := q.assumed().arrived.Get()
+	ifRequired, hasOwnOffset := q.assumed().ifRequired.Get()
+	switch {
+	case hasArrived && hasOwnOffset && q.Required():
+		q.offset = min(arrived, ifRequired)
+	case hasArrived:
+		q.offset = arrived
+	case hasOwnOffset:
+		q.offset = ifRequired
+	}
+}
+
+// Assume sets where a group should begin while it must read the topic. Records that are deleted already do not count as lost.
+func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
+	q.editAssumed(part.ID(), part.Log().Start()).ifRequired = model.Known(offset)
+	q.chooseAssumedOffset()
+}
+
+// AssumedIfRequired reports whether Assume has set an offset.
+func (q *Pair) AssumedIfRequired() bool { return q.assumed().ifRequired.IsKnown() }
+
+// SawArrival reports whether ObserveArrival has set an offset.
+func (q *Pair) SawArrival() bool { return q.assumed().arrived.IsKnown() }
+
+// Appeared reports whether the pair has had no commit since a poll saw its partition appear.
+func (q *Pair) Appeared() bool { return q.assumed().appeared }
+
+// ObserveArrival expects a group that reads the topic to read the records that have just arrived, unless it is expected to
+// read earlier ones. hasMember says whether a member has had the partition since the previous poll.
+func (q *Pair) ObserveArrival(part *logstate.Partition, a NewRecords, hasMember bool) {
+	log := part.Log()
+	u := q.editAssumed(part.ID(), min(a.From, log.Start()))
+	if !u.arrived.IsKnown() {
+		u.arrived, u.remainderEnd, u.appeared = model.Known(a.From), a.From, a.Appeared
+		q.chooseAssumedOffset()
+	}
+	isFew := log.End()-u.arrived.Or(0) <= maxRemainder
+	if hasMember && isFew && u.remainderEnd == a.From {
+		u.remainderEnd = log.End()
+	}
+}
+
+// hasOnlyRemainder reports whether all that has arrived may be markers and aborted records. A group that must read the topic
+// is expected to read those too.
+func (q *Pair) hasOnlyRemainder(log *history.Log) bool {
+	return !q.Required() && q.offset < log.End() && log.End() <= q.assumed().remainderEnd
+}
+
+// AwaitsFirstCommit reports whether the group is expected to read from an assumed offset.
+func (q *Pair) AwaitsFirstCommit() bool { return q.SawArrival() || q.Assumed() && q.Required() }
+
+// ForgetAssumed leaves the pair without an offset.
+func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
+
+// ExpireAssumed turns the assumed offset into an expired one that was last seen at readAt, so that it is followed like the
+// group's other offsets.
+func (q *Pair) ExpireAssumed(readAt model.Instant) { q.RecallExpired(q.topic, q.offset, readAt, false) }
+
+// ObserveStillUncommitted records that a poll found no committed offset for a pair that is Assumed. If the group is expected to
+// read from the assumed offset, it counts and returns the records from there on that were newly deleted.
+func (q *Pair) ObserveStillUncommitted(part *logstate.Partition, now model.Instant) []Loss {
+	log, u := part.Log(), q.uncommon.uncommitted
+	endOfRecords, exact := recordsEnd(part.Leader().Files, log.End())
+	if arrived, known := u.arrived.Get(); known && exact && arrived >= endOfRecords {
+		u.remainderEnd = log.End()
+	}
+	if q.hasOnlyRemainder(log) {
+		u.arrived = model.Known(max(q.offset, log.Start()))
+		q.chooseAssumedOffset()
+	}
+	from := max(q.offset, q.counter.countedUpTo)
+	q.readAt = now
+	q.counter.markCountedUpTo(log.Start())
+	if !q.AwaitsFirstCommit() || log.Start() <= from {
+		return nil
+	}
+	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
+}

@@ -1,0 +1,177 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// TestQuietPartitions lets records arrive on partitions where no group has committed. The truth check requires all that the
+// groups miss on their accounts. The running group gets no alert or range, and only a required one pages for a range in doubt.
+func TestQuietPartitions(t *testing.T) {
+	judgeSeeds(t, quarterOf(300, 12), func(seed uint64) judgement {
+		s := newStory()
+		s.exporter.figuresUnchecked = true // The check of a count knows no skip that is only listed, or has no commit yet.
+		s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+			if err := errors.Join(checkRunningGroupIsQuiet(r), s.checkNoPageForDoubt(r)); err != nil {
+				s.out.fail(fmt.Errorf("at %s, %w", clock(s.Elapsed()), err))
+			}
+		})
+		story, err := s.play(newUncommittedScript(seed, "").text())
+		if !slices.ContainsFunc(s.Consumers, func(c *sim.Consumer) bool { return c.Missed > 0 }) {
+			return judgement{story: story, err: err}
+		}
+		return judgement{"missed records", story, err}
+	})
+}
+
+func checkRunningGroupIsQuiet(r *engine.Result) error {
+	if v := verdictOf(r, "running"); v.Severity == alertconfig.Warning || v.Severity == alertconfig.Critical {
+		return errors.New("the running group has an alert")
+	}
+	if slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool { return loss.Group == "running" }) {
+		return errors.New("the running group has a range")
+	}
+	return nil
+}
+
+func (s *story) checkNoPageForDoubt(r *engine.Result) error {
+	for _, v := range r.Verdicts {
+		c := s.Consumer(v.Group, v.Topic)
+		if c != nil && v.FreshLoss && !v.Requirement.Required() && c.PassedDeleted == 0 && !c.IsOutOfRange() && !hasCountedSkip(r, v.Group) {
+			return fmt.Errorf("%s pages for a range in doubt", v.Group)
+		}
+	}
+	return nil
+}
+
+func hasCountedSkip(r *engine.Result, group string) bool {
+	return slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool {
+		return loss.Group == group && loss.Skipped.Len() > 0 && !loss.MaybeRead
+	})
+}
+
+// TestOverrideForEarliest plays each story without and with auto_offset_reset: earliest for all groups. A group that truly has it
+// then gets no alert about a range in doubt, and the alerts about an expiry stay as they are. For the other groups the override
+// is wrong, and the truth check still requires what they miss on their accounts.
+func TestOverrideForEarliest(t *testing.T) {
+	judgeSeeds(t, quarterOf(120, 6), func(seed uint64) judgement {
+		plain, stated := playForSkipsAndExpiries(seed, ""), playForSkipsAndExpiries(seed, "{group: '.*', auto_offset_reset: earliest}")
+		err := errors.Join(plain.err, stated.err)
+		if len(stated.doubted) > 0 {
+			err = errors.Join(err, fmt.Errorf("despite the override, %s has an alert about a range in doubt", stated.doubted[0]))
+		}
+		if !slices.Equal(plain.expiries, stated.expiries) {
+			err = errors.Join(err, fmt.Errorf("the alerts about an expiry change from %q to %q", plain.expiries, stated.expiries))
+		}
+		promise := "no alert to remove"
+		if len(plain.doubted) > 0 {
+			promise = "an alert about a range in doubt"
+		}
+		return judgement{promise, stated.story, err}
+	})
+}
+
+// skipsAndExpiries is what a story has alerted of.
+type skipsAndExpiries struct {
+	story string
+	err   error
+	// doubted names each group with earliest that had an alert about a skip, outside the exceptions of the override.
+	doubted []string
+	// expiries has the time, group and severity of each change of an alert about an expiry.
+	expiries []string
+}
+
+func playForSkipsAndExpiries(seed uint64, override string) (out skipsAndExpiries) {
+	s, severities := newStory(), map[string]verdict.Severity{}
+	s.exporter.figuresUnchecked = true
+	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+		for _, c := range s.Consumers {
+			v := verdictOf(r, c.Group)
+			isOfSkip := func(a verdict.Alert) bool { return a.Reason == "skipped" }
+			if !c.Latest && slices.ContainsFunc(v.Alerts, isOfSkip) && !hasUnexplainedSkip(r, c.Group) && !slices.Contains(out.doubted, c.Group) {
+				out.doubted = append(out.doubted, c.Group)
+			}
+			var severity verdict.Severity
+			if v.Risk == verdict.OffsetsExpire || v.Risk == verdict.OffsetsExpired {
+				severity = v.Severity
+			}
+			if severity != severities[c.Group] && !c.Running {
+				out.expiries = append(out.expiries, fmt.Sprint(clock(s.Elapsed()), " ", c.Group, " ", severity))
+			}
+			severities[c.Group] = severity
+		}
+	})
+	out.story, out.err = s.play(newUncommittedScript(seed, override).text())
+	return out
+}
+
+func hasUnexplainedSkip(r *engine.Result, group string) bool {
+	return hasCountedSkip(r, group) || slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool {
+		return loss.Group == group && loss.Unwatched && loss.Deleted.Len() > 0
+	})
+}
+
+// newUncommittedScript draws a topic with one busy partition and some quiet ones, under a running, a stopped, an autoscaled
+// and a periodic group. They all commit only where they have read. override is an entry for the overrides, or empty.
+func newUncommittedScript(seed uint64, override string) *script {
+	s := new(newScript(seed))
+	retention := []model.Millis{defaults.Retention, s.duration(12*sim.Hour, sim.Day)}[s.random.IntN(2)]
+	stopsAt := s.moment(sim.Hour, 2*sim.Hour)
+	returnsAt := stopsAt + s.duration(10*sim.Minute, 3*sim.Day)
+	s.end = returnsAt + 6*sim.Hour
+	quiet := 1 + s.random.IntN(3)
+	s.describe("poll %s", s.oneOf("30s", "30s", "2m"))
+	s.describe("offsets.retention %s", s.oneOf("7d", "7d", "1d"))
+	s.describe("topic orders partitions=%d rate=0 retention.ms=%s segment.ms=%s %s", 1+quiet, clock(retention), s.oneOf("1h", "7d"), s.oneOf("", "", "transactional"))
+	s.describe("hot orders 0 %.2f", s.logBetween(0.2, 3))
+	required := s.oneOf("stopped", "autoscaled", "periodic", "running", "nobody", "nobody", "nobody", "nobody")
+	s.describe("overrides [{group: %s, required: true}, %s]", required, override)
+	addGroup := func(name string) {
+		s.describe("group %s orders lazy %s %s %s", name, s.oneOf("latest", "latest", "earliest"), s.oneOf("", "", "kip848"), s.oneOf("", "", "noepoch"))
+	}
+
+	addGroup("running")
+	s.describe("commit running %s", s.oneOf("10s", "1m", "5m", "20m"))
+	s.describe("read running 1000")
+
+	addGroup("stopped")
+	s.add(stopsAt, "stop stopped")
+	s.add(returnsAt, "read stopped %.0f", s.logBetween(20, 5000))
+
+	addGroup("periodic")
+	for at, period := sim.Minute, s.duration(20*sim.Minute, 2*sim.Hour); at < s.end; at += period {
+		s.add(at, "read periodic 500")
+		s.add(at+3*sim.Minute, "stop periodic")
+	}
+
+	// It wakes soon after each burst, and otherwise every few hours. A record on each partition then lets it commit.
+	addGroup("autoscaled")
+	wake := func(at model.Millis) {
+		s.add(at, "read autoscaled 1000")
+		s.add(at+10*sim.Minute, "stop autoscaled")
+	}
+	for at := sim.Minute; at < s.end; at += 3 * sim.Hour {
+		wake(at)
+	}
+	for partition := 1; partition <= quiet; partition++ {
+		burstAt := s.moment(stopsAt, returnsAt)
+		s.add(burstAt, "produce orders %d %.0f", partition, s.logBetween(3, 5000))
+		wakesAt := burstAt + s.duration(defaults.Tick, 5*sim.Minute)
+		wake(wakesAt)
+		s.add(wakesAt+s.duration(defaults.Tick, 8*sim.Minute), "produce orders %d 1", partition)
+		s.add(returnsAt+s.duration(sim.Minute, 4*sim.Hour), "produce orders %d %.0f", partition, s.logBetween(1, 50))
+	}
+	if s.oneIn(3) {
+		s.add(s.moment(sim.Hour, s.end), "exporter restart")
+	}
+	return s
+}
