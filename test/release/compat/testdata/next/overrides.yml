@@ -4,6 +4,7 @@ overrides:
     page: 8h
     owner: payments
     required: true
+    auto_offset_reset: earliest
   - group: test-group-.*
     required: false
   - group: '.*'
