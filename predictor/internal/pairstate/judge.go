@@ -85,7 +85,9 @@ func (q *Pair) isSetByTool(c *nextCommit) bool {
 	// A migrated group has never had members here, so any change without one may be an operator's.
 	isChangeWithoutMembers := c.why == Foreign && c.LeaderEpoch < 0 && hasOnlyCommitted(c.poll.Group)
 	isResetAfterMigration := isChangeWithoutMembers && c.Offset < c.endAt(c.poll.previousPoll()) // A skip reaches that end.
-	return c.Offset != q.offset && (isByOperator(c.poll, c.Commit) || isResetAfterMigration)
+	// The first commit on a partition may be the one with which a member has just left.
+	mayBeLastOfMember := c.why == Uncommitted && c.poll.Absence.Idle < c.poll.Absence.Listed
+	return c.Offset != q.offset && (isByOperator(c.poll, c.Commit) && !mayBeLastOfMember || isResetAfterMigration)
 }
 
 // isReturn reports whether a consumer may have started without a committed offset since the last poll.

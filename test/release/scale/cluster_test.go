@@ -43,7 +43,7 @@ type cluster struct {
 	uneven   bool  // a lagging group has not committed its last seconds at every second poll
 }
 
-// workload is what the groups do. None has members.
+// workload is what the groups do. None has members, unless it says so.
 type workload string
 
 const (
@@ -54,7 +54,27 @@ const (
 	expiring  workload = "expiring"  // they are idle, until their offsets expire and their records are deleted
 	stopped   workload = "stopped"   // they stay at the first log start
 	overtaken workload = "overtaken" // they read from the log start at half the produce rate
+
+	// These groups read one wide topic, and have members until the onset. Until then, only its partition 0 has records.
+	quiet     workload = "quiet"     // the other partitions stay empty, and have no commit
+	arrived   workload = "arrived"   // the other partitions get records after the onset, and have no commit
+	committed workload = "committed" // the same, with a commit on each
 )
+
+const partitionsPerWideTopic = 100
+
+func (c cluster) isWide() bool {
+	return c.workload == quiet || c.workload == arrived || c.workload == committed
+}
+
+func (c cluster) partitions() int32 {
+	if c.isWide() {
+		return partitionsPerWideTopic
+	}
+	return partitionsPerTopic
+}
+
+func (c cluster) hasMembers(now int64) bool { return c.isWide() && now < epoch+c.onset }
 
 // The expiring groups have stopped idleFor before the epoch, and their offsets are kept for expireAfter.
 const idleFor, expireAfter = 2 * hour, 16 * hour
@@ -66,6 +86,9 @@ func (c cluster) hasExpired(now int64) bool {
 func (c cluster) groups() int {
 	if c.workload == idle || c.workload == expiring {
 		return c.readers
+	}
+	if c.isWide() {
+		return c.topics * c.readers
 	}
 	return c.topics / topicsPerGroup * c.readers
 }
@@ -85,10 +108,16 @@ type log struct {
 
 // logOf staggers the partitions, so that every retention check deletes from some.
 func (c cluster) logOf(topic string, partition int32) log {
+	switch {
+	case c.workload == quiet && partition > 0:
+		return log{c.layout, epoch + day} // No run is that long.
+	case c.isWide() && partition > 0:
+		return log{c.layout, epoch + c.onset + 60}
+	}
 	return log{c.layout, epoch - c.age - int64(number(topic)*partitionsPerTopic+int(partition))*37%hour}
 }
 
-func (l log) end(now int64) int64 { return now - l.created }
+func (l log) end(now int64) int64 { return max(0, now-l.created) }
 
 func (l log) start(now int64) int64 {
 	return max(0, l.end(now-now%checkInterval-l.retention)) / l.segmentSpan * l.segmentSpan
@@ -125,7 +154,7 @@ func (c cluster) lag(group int, now int64) int64 {
 func (c cluster) metadata(port int) kmsg.Response {
 	out := &kmsg.MetadataResponse{ClusterID: new("scale"), Brokers: []kmsg.MetadataResponseBroker{{Host: "127.0.0.1", Port: int32(port)}}}
 	var partitions []kmsg.MetadataResponseTopicPartition
-	for p := range int32(partitionsPerTopic) {
+	for p := range c.partitions() {
 		partitions = append(partitions, kmsg.MetadataResponseTopicPartition{Partition: p, Replicas: []int32{0}, ISR: []int32{0}})
 	}
 	for i := range c.topics {
@@ -142,7 +171,40 @@ func (c cluster) listGroups(now int64) kmsg.Response {
 		return out
 	}
 	for i := range c.groups() {
-		out.Groups = append(out.Groups, kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: "Empty", GroupType: "classic"})
+		g := kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: c.groupState(now), GroupType: "classic"}
+		if c.isWide() {
+			g.ProtocolType = "consumer"
+		}
+		out.Groups = append(out.Groups, g)
+	}
+	return out
+}
+
+func (c cluster) groupState(now int64) string {
+	if c.hasMembers(now) {
+		return "Stable"
+	}
+	return "Empty"
+}
+
+// describeGroups gives a running group one member, which has all partitions of its topic.
+func (c cluster) describeGroups(r *kmsg.DescribeGroupsRequest, now int64) kmsg.Response {
+	out := &kmsg.DescribeGroupsResponse{}
+	var partitions []int32
+	for p := range c.partitions() {
+		partitions = append(partitions, p)
+	}
+	for _, name := range r.Groups {
+		g := kmsg.DescribeGroupsResponseGroup{Group: name, State: c.groupState(now), ProtocolType: "consumer"}
+		if c.hasMembers(now) {
+			topic := topicName(number(name) / c.readers)
+			subscription := kmsg.ConsumerMemberMetadata{Topics: []string{topic}}
+			assignment := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: topic, Partitions: partitions}}}
+			g.Members = []kmsg.DescribeGroupsResponseGroupMember{
+				{MemberID: name, ProtocolMetadata: subscription.AppendTo(nil), MemberAssignment: assignment.AppendTo(nil)},
+			}
+		}
+		out.Groups = append(out.Groups, g)
 	}
 	return out
 }
@@ -159,12 +221,16 @@ func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchRespo
 	if c.hasExpired(now) {
 		return nil
 	}
-	topicCount, partitions := topicsPerGroup, int32(partitionsPerTopic)
-	if c.workload == idle || c.workload == expiring {
+	topicCount, partitions := topicsPerGroup, c.partitions()
+	switch c.workload {
+	case idle, expiring, quiet, arrived:
 		topicCount, partitions = 1, 1
+	case committed:
+		topicCount = 1
+	default:
 	}
 	for i := range topicCount {
-		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(group/c.readers*topicsPerGroup + i)}
+		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(group/c.readers*topicCount + i)}
 		for p := range partitions {
 			offset := c.offset(group, c.logOf(t.Topic, p), now)
 			t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: offset, Metadata: new("")})
@@ -180,6 +246,8 @@ func (c cluster) offset(group int, l log, now int64) int64 {
 		return l.end(epoch - day - int64(group))
 	case expiring:
 		return l.end(epoch - idleFor - int64(group)%hour)
+	case quiet, arrived, committed:
+		return l.end(min(now, epoch+c.onset))
 	case stopped:
 		return l.start(epoch)
 	case overtaken:
@@ -210,7 +278,7 @@ func (c cluster) logDirs(now int64) kmsg.Response {
 	dir := kmsg.DescribeLogDirsResponseDir{Dir: "/data", TotalBytes: 1 << 50, UsableBytes: 1 << 49}
 	for i := range c.topics {
 		t := kmsg.DescribeLogDirsResponseDirTopic{Topic: topicName(i)}
-		for p := range int32(partitionsPerTopic) {
+		for p := range c.partitions() {
 			l := c.logOf(t.Topic, p)
 			t.Partitions = append(t.Partitions, kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: p, Size: (l.end(now) - l.start(now)) * recordBytes})
 		}

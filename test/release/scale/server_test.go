@@ -110,6 +110,8 @@ func (c cluster) respond(request kmsg.Request, now int64, port int) kmsg.Respons
 			out.Coordinators = append(out.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: group, NodeID: broker.NodeID, Host: broker.Host, Port: broker.Port})
 		}
 		return out
+	case *kmsg.DescribeGroupsRequest:
+		return c.describeGroups(r, now)
 	case *kmsg.OffsetFetchRequest:
 		return c.offsetFetch(r, now)
 	case *kmsg.ListOffsetsRequest:

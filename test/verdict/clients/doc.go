@@ -39,6 +39,8 @@
 // gap, without Prometheus. Each scene has its own quiet topic and its own exporter. Some scenes use
 // KafkaJS, or Kafka Streams with group.protocol=streams, which TestRestartOnOlderKafka repeats on Kafka 4.2.
 //
+// TestLibrdkafkaWithoutACommit has such scenes on two partitions, of which the group has never committed on one or on any.
+//
 // TestRestartAfterManyLosses lets one deletion pass 2,100 pairs, and compares the list of losses with what
 // the consumers miss, before and after a restart of the exporter.
 //

@@ -213,9 +213,10 @@ func (sc *scene) requireUnbrokenPage(since time.Time) {
 }
 
 // watch starts the exporter, and records its verdicts until the scene ends.
-func (sc *scene) watch() {
+func (sc *scene) watch(flags ...string) {
 	name := sc.consumer.Topic
-	sc.exporter = sc.StartExporter(name, "--poll.interval="+scenePoll.String(), "--topic.include=^"+name+"$", "--group.include=^"+name+`\.`)
+	ofScene := []string{"--poll.interval=" + scenePoll.String(), "--topic.include=^" + name + "$", "--group.include=^" + name + `\.`}
+	sc.exporter = sc.StartExporter(name, slices.Concat(ofScene, flags)...)
 	var lastPoll answers.When
 	harness.Every(sc.t, scenePoll/8, func(context.Context) error {
 		body, ok := sc.exporter.Program.Get("/api/v1/check")

@@ -84,3 +84,43 @@ func TestAHiddenMaxLagIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestAutoOffsetResetComesFromTheFirstEntryThatSetsItAndHidesNoOther(t *testing.T) {
+	file, err := Decode([]byte(`
+- {group: clicks, auto_offset_reset: latest}
+- {group: billing, owner: payments}
+- {topic: orders, auto_offset_reset: earliest}
+- {group: '.*', severity: warning}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := NewSettings(Default(), file.Overrides)
+	if warnings := Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+		t.Fatal(err, warnings)
+	}
+	for _, c := range []struct {
+		group, topic string
+		isEarliest   bool
+		highest      Severity
+	}{
+		{"clicks", "orders", false, Warning},
+		{"billing", "orders", true, ""},
+		{"search", "orders", true, Warning},
+		{"search", "clicks", false, Warning},
+	} {
+		isEarliest, highest := s.StartsAtEarliest(c.group, c.topic), s.For(c.group, c.topic).Highest
+		if isEarliest != c.isEarliest || highest != c.highest {
+			t.Errorf("%+v: earliest is %t, and the severity %q", c, isEarliest, highest)
+		}
+	}
+}
+
+func TestAWrongAutoOffsetResetIsNamed(t *testing.T) {
+	for _, value := range []string{"none", "smallest", "true", "by_duration:PT1H", "[earliest]"} {
+		_, err := Decode([]byte("- group: billing\n  auto_offset_reset: " + value))
+		if err == nil || !strings.Contains(err.Error(), "line 2: auto_offset_reset: ") {
+			t.Errorf("auto_offset_reset: %s gives the error %v", value, err)
+		}
+		t.Log(err)
+	}
+}

@@ -55,6 +55,7 @@ func TestAChangedFileIsRereadAndABadOneChangesNothing(t *testing.T) {
 		{"[{group: a, owner: first}]", "first", "", false},
 		{"[{group: a, owner: other}]", "other", "reloaded", false},
 		{"[{group: a, ownr: third}]", "other", "unknown key", true},
+		{"[{group: a, auto_offset_reset: none}]", "other", "auto_offset_reset", true},
 		{"", "other", "is empty", true},
 		{missing, "other", "no such file", true},
 		{"[{group: a, owner: other}]", "other", "reloaded", false},

@@ -1,0 +1,35 @@
+package scale
+
+import (
+	"path/filepath"
+	"testing"
+
+	"kafka-retention-exporter/exporter"
+)
+
+// BenchmarkUncommitted measures stopped groups that have committed on one of a hundred partitions. While the others are quiet,
+// it compares them with the latest release. Once records arrive, it compares them with groups that have committed on all.
+func BenchmarkUncommitted(b *testing.B) {
+	newJob := func() job {
+		return job{Polls: 8, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
+	}
+	b.Run(string(quiet), func(b *testing.B) {
+		c := cluster{layout: defaultConfigs, workload: quiet, topics: 10, readers: 1000, onset: 60}
+		release, present := sideBySide(b, buildOnRelease(b), c, newJob)
+		reportCosts(b, release, present, 1.25)
+	})
+	b.Run(string(arrived), func(b *testing.B) {
+		c := cluster{layout: defaultConfigs, workload: committed, topics: 10, readers: 100, onset: 60}
+		withCommits := measureJob(b, c, newJob())
+		c.workload = arrived
+		reportCosts(b, withCommits, measureJob(b, c, newJob()), 1)
+	})
+}
+
+func reportCosts(b *testing.B, base, measured result, limit float64) {
+	b.Logf("\nbase %+v\nmeasured %+v", base, measured)
+	b.ReportMetric(0, "ns/op")
+	reportRatio(b, "cpu-ratio", measured.CPUMillis/base.CPUMillis, limit)
+	reportRatio(b, "peak-ratio", measured.PeakMB/base.PeakMB, limit)
+	reportRatio(b, "state-ratio", measured.StateMB/base.StateMB, limit)
+}
