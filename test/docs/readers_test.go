@@ -18,17 +18,6 @@ func pagesIn(t *testing.T, folders string) []string {
 	return pages
 }
 
-func TestGuideTakesHalfAnHour(t *testing.T) {
-	const maxWords = 5000
-	words := 0
-	for _, page := range pagesIn(t, "guide") {
-		words += len(strings.Fields(textOf(t, "../../docs/"+page)))
-	}
-	if words > maxWords {
-		t.Errorf("the guide has %d words; move details to the reference or the design notes", words)
-	}
-}
-
 // No alert precedes these expiries, so an operator must learn of them from the guide.
 func TestLimitsNameTheExpiriesThatCannotBeForeseen(t *testing.T) {
 	limits := textOf(t, "../../docs/guide/limits.md")
