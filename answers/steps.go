@@ -12,7 +12,7 @@ import (
 // Step is one of the shell commands that an [Explanation] joins.
 type Step struct {
 	Command string `json:"command"`
-	Note    string `json:"note"`              // what the command does, in whole sentences
+	Note    string `json:"note"`              // what to do before the command and after it, in whole sentences
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
 }
 
@@ -59,7 +59,7 @@ func (s *Steps) UnmarshalJSON(text []byte) error {
 func listSteps(steps wording.Steps, patch string) []Step {
 	list := make([]Step, len(steps))
 	for i, step := range steps {
-		list[i] = Step{Command: step.Command, Note: step.Note}
+		list[i] = Step{Command: step.Command, Note: step.WholeNote()}
 	}
 	if len(list) > 0 {
 		list[0].Strimzi = patch
@@ -90,17 +90,23 @@ func splitLines(commands, notes string) wording.Steps {
 	return wording.StepsOf(commands, notes)
 }
 
-// writeSteps writes each command with its note below it, and numbers them if there are several. Their forms for
-// Strimzi follow.
+// writeSteps writes each command below its note, and numbers them if there are several. Their forms for Strimzi follow.
 func writeSteps(p *printer, steps []Step) {
-	for i, step := range steps {
+	var all wording.Steps
+	for _, step := range steps {
+		all = append(all, wording.NewStep(step.Command, step.Note))
+	}
+	all = all.Listed()
+	for i, step := range all {
 		label := "  "
-		if len(steps) > 1 {
+		if len(all) > 1 {
 			label = fmt.Sprintf("%d. ", i+1)
 		}
-		p.linef("  %s%s", label, step.Command)
-		if step.Note != "" {
-			p.linef("  %*s%s", len(label), "", step.Note)
+		for _, line := range []string{step.Note, step.Command} {
+			if line != "" {
+				p.linef("  %s%s", label, line)
+				label = strings.Repeat(" ", len(label))
+			}
 		}
 	}
 	for _, step := range steps {

@@ -9,16 +9,16 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 )
 
-func TestCheckNumbersStepsAndExplainsEachBelowItsCommand(t *testing.T) {
+func TestCheckNumbersStepsAndExplainsEachAboveItsCommand(t *testing.T) {
 	for exporter, explanation := range map[string]string{
-		"present": `{"advice": "To read them: This raises. This previews.", "command": "raise && reset --dry-run",
-			"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews.", "steps": [
-			{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews."}]}`,
+		"present": `{"advice": "To read them: This raises. This previews. Afterwards: Start it.", "command": "raise && reset --dry-run",
+			"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews. Afterwards: Start it.", "steps": [
+			{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews. Afterwards: Start it."}]}`,
 		"0.5.0": `{"advice": "To read them:", "command": "raise\nreset --dry-run",
-			"strimzi": "patch\nreset --dry-run", "command_notes": "This raises.\nThis previews."}`,
+			"strimzi": "patch\nreset --dry-run", "command_notes": "This raises.\nThis previews. Afterwards: Start it."}`,
 	} {
 		t.Run(exporter, func(t *testing.T) {
-			const want = "  To read them:\n  1. raise\n     This raises.\n  2. reset --dry-run\n     This previews.\n"
+			const want = "  To read them:\n  1. This raises.\n     raise\n  2. This previews.\n     reset --dry-run\n  3. Start it.\n"
 			text := tableOf(t, explanation)
 			if !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
 				t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)
@@ -29,7 +29,7 @@ func TestCheckNumbersStepsAndExplainsEachBelowItsCommand(t *testing.T) {
 
 func TestCheckEscapesAStep(t *testing.T) {
 	text := tableOf(t, `{"command": "reset", "steps": [{"command": "reset\n\u001b[2J", "note": "a\rb"}]}`)
-	if want := "    reset\\n\\x1b[2J\n    a\\rb\n"; !strings.Contains(text, want) {
+	if want := "    a\\rb\n    reset\\n\\x1b[2J\n"; !strings.Contains(text, want) {
 		t.Errorf("got:\n%s\nwant:\n%s", text, want)
 	}
 }

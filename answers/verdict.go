@@ -110,7 +110,7 @@ func explanationOf(d *verdict.Decision, given *verdict.Text) Explanation {
 	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.OneLine()}
 	if t.Notes != "" {
 		e.Notes = strings.ReplaceAll(t.Notes, "\n", " ")
-		e.Advice += " " + e.Notes
+		e.Advice = cmp.Or(e.Advice, "Do this:") + " " + e.Notes
 		e.Steps = newSteps(listSteps(steps, t.Strimzi))
 	}
 	if t.Strimzi != "" {

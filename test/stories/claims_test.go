@@ -57,8 +57,8 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`about ([\d.]+) (\w+) more disk`), (*claim).checkDisk},
 	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
 	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
-	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},
-	{regexp.MustCompile(`skipped up to ([\d,]+) record`), (*claim).checkSkippedAtMost},
+	{regexp.MustCompile(`past (about )([\d,]+) record`), (*claim).checkSkipped},
+	{regexp.MustCompile(`(?:past|and) up to ([\d,]+) record`), (*claim).checkSkippedAtMost},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
 	{regexp.MustCompile(`has waited for more than (\d+ \w+)`), (*claim).checkWaited},
 	{regexp.MustCompile(`moved past the gap`), (*claim).checkPastTheGap},
@@ -66,7 +66,7 @@ var claimKinds = []struct {
 
 // claimsIn returns the phrases of a message that state a figure.
 func claimsIn(text wording.Text) (claims []claim) {
-	message := strings.Join([]string{text.Why, text.What, text.Advice, text.Command}, " ")
+	message := strings.Join([]string{text.Why, text.What, text.Advice, text.Notes, text.Command}, " ")
 	for _, kind := range claimKinds {
 		if match := kind.pattern.FindStringSubmatch(message); match != nil {
 			claims = append(claims, claim{text: text, values: match[1:], check: kind.check})
@@ -98,7 +98,7 @@ func minuteText(at model.Instant) string {
 	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04")
 }
 
-var namedPartitions = regexp.MustCompile(`It (?:lags|has stalled) on partitions? ([\d, and]+)`)
+var namedPartitions = regexp.MustCompile(`(?:backlog is|is not known|does not commit) on partitions? ([\d, and]+)`)
 
 // partitions returns those that the message is about.
 func (c *claim) partitions() (numbers []int) {

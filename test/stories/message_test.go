@@ -40,12 +40,15 @@ func messageChange(before, after string) (lines []string) {
 }
 
 func sentencesOf(message string) (sentences []string) {
-	from := 0
-	for _, end := range sentenceEnd.FindAllStringIndex(message, -1) {
-		sentences = append(sentences, strings.TrimSpace(message[from:end[1]]))
-		from = end[1]
+	for line := range strings.SplitSeq(message, nextLine) {
+		from := 0
+		for _, end := range sentenceEnd.FindAllStringIndex(line, -1) {
+			sentences = append(sentences, strings.TrimSpace(line[from:end[1]]))
+			from = end[1]
+		}
+		sentences = append(sentences, line[from:])
 	}
-	return append(sentences, message[from:])
+	return sentences
 }
 
 // without returns the sentences that are not among the others.

@@ -10,7 +10,6 @@ import (
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -44,11 +43,11 @@ type operator struct {
 const mend = "mend the consumer"
 
 var (
-	asksToMend  = regexp.MustCompile(`(?i)start its consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
-	commandLine = regexp.MustCompile(`(?m)(kafka-[\w-]+\.sh --|printf ).*$`)
-	addedConfig = regexp.MustCompile(`(retention\.\w+)=(-?\d+)`)
-	resetTarget = regexp.MustCompile(`--topic orders(?::([\d,]+))? --reset-offsets --(to-earliest|shift-by 0|to-offset (\d+))`)
-	resetRow    = regexp.MustCompile(`orders,(\d+),(\d+)`)
+	asksToMend     = regexp.MustCompile(`(?i)start its consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
+	noteAndCommand = regexp.MustCompile(`(?m)^(.*)\s((?:kafka-[\w-]+\.sh --|printf ).*)$`)
+	addedConfig    = regexp.MustCompile(`(retention\.\w+)=(-?\d+)`)
+	resetTarget    = regexp.MustCompile(`--topic orders(?::([\d,]+))? --reset-offsets --(to-earliest|shift-by 0|to-offset (\d+))`)
+	resetRow       = regexp.MustCompile(`orders,(\d+),(\d+)`)
 )
 
 // watch takes in a poll, and begins to work if there is a new notification. Only a page makes it look at the phone.
@@ -89,8 +88,8 @@ func (o *operator) stepsOf(message string) (steps []wording.Step) {
 	if strings.Contains(message, "If it has read its backlog") && len(o.billing().Skipped) == 0 {
 		return nil
 	}
-	for _, line := range commandLine.FindAllString(message, -1) {
-		command, note := human.CutShellComment(line)
+	for _, match := range noteAndCommand.FindAllStringSubmatch(message, -1) {
+		note, command := match[1], match[2]
 		if strings.Contains(command, "--from-file") {
 			steps[len(steps)-1].Note = note
 		} else {
@@ -113,7 +112,7 @@ func (o *operator) applies(step wording.Step) bool {
 	if isRewind(step) && o.rewinds == 0 || o.isAlreadyHigher(step) {
 		return false
 	}
-	if !strings.Contains(step.Note, "Skip it if the group has read there since") {
+	if !strings.Contains(step.Note, "Skip this if it has read there since") {
 		return true
 	}
 	for partition := range o.offsetsIn(step.Command) {

@@ -63,7 +63,10 @@ func (t *transcript) addf(format string, args ...any) {
 }
 
 // shorten drops from a message the parts of its commands that never change, and indents its numbered steps.
-var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...", "\n", "\n>     ")
+var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...", "\n", nextLine)
+
+// nextLine continues a message in a story file.
+const nextLine = "\n>     "
 
 // addResult adds what has changed since the last result.
 func (t *transcript) addResult(r *engine.Result) {
@@ -87,6 +90,7 @@ func (t *transcript) addResult(r *engine.Result) {
 			if s != t.said[subject] {
 				t.fail(checkFitsWithLongNames(&a))
 				t.fail(checkKeepsItsAdvice(&a))
+				t.fail(checkReadsInOrder(s.message))
 			}
 			say(subject, s, func() string { return timeLeft(a, t.cluster.Now) })
 		}

@@ -72,9 +72,9 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 // textOf returns the text of a decision for the page that is being served.
 func (s scene) textOf(d *verdict.Decision) wording.Text {
 	if s.isList {
-		return wording.Of(wording.Brief(d))
+		d = wording.Brief(d)
 	}
-	return wording.Of(d)
+	return wording.Of(d).OnStatusPage()
 }
 
 func (s scene) newCard(r *row, t wording.Text) card {

@@ -45,7 +45,7 @@ func explainedSteps(t wording.Text) wording.Steps {
 	if t.Notes == "" {
 		return nil
 	}
-	return t.Steps()
+	return t.Steps().Listed()
 }
 
 // verdictChange returns the change that a verdict suggests. place tells the card from the table.

@@ -219,7 +219,7 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 		steps := wording.StepsOf(f.Command, f.Notes)
 		out = append(out, protectProblem{
 			line:   line{Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity)},
-			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.MessageSuffix()), Steps: steps,
+			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.MessageSuffix()), Steps: steps.Listed(),
 		})
 	}
 	return out

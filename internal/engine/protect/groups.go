@@ -73,7 +73,7 @@ func (t *topic) assessGroups() {
 			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has no committed offsets")
 			t.addNeedOfWholeLog(g.Name)
 		case len(g.SkippedTo) > 0:
-			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has either read or skipped records that it can still read")
+			safety.Unknown = append(safety.Unknown, "group "+g.Name+" may have skipped records that it can still read")
 			t.addNeedOfWholeLog(g.Name)
 		}
 	}

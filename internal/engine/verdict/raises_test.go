@@ -62,7 +62,7 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{
 			"/data": {Usable: model.ReadAt(test.free, c.now), Replicas: replicas},
 		}}}
-		if text := wording.Of(c.expect(0, critical).Decision); text.Raise.Size != test.want || !strings.Contains(text.Advice, test.says) {
+		if text := wording.Of(c.expect(0, critical).Decision); text.Raise.Size != test.want || !strings.Contains(text.Notes, test.says) {
 			t.Errorf("%s: %s", name, text.Message())
 		}
 	}

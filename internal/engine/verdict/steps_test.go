@@ -11,8 +11,9 @@ import (
 
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	const (
-		raise   = `kafka-configs\.sh [^#]* --add-config 'retention.ms=1814400000' # Keeps 21 days[^#]*\.`
-		preview = ` --dry-run # Stop the group, use --execute in place of --dry-run, and wait a minute\. Rewind only once\.`
+		raise = `1\. To buy time, keep 21 days.*already higher\.\nkafka-configs\.sh .* --add-config 'retention.ms=1814400000'`
+		stop  = `\. Stop the group, and use --execute in place of --dry-run\. Rewind only once\.\nkafka-consumer-groups\.sh .*`
+		start = `\. Wait a minute, and only then start the group\.`
 	)
 	for name, test := range map[string]struct {
 		arrange func(*cluster)
@@ -20,7 +21,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	}{
 		"a reset": {
 			func(c *cluster) { c.skip(c.pair(), 707, 5*minute) },
-			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --to-offset 2000` + preview},
+			[]string{raise, `2` + stop + ` --to-offset 2000 --dry-run`, `3` + start},
 		},
 		"a reset on two partitions": {
 			func(c *cluster) {
@@ -30,14 +31,20 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 				}
 			},
 			[]string{
-				`1\. ` + raise,
-				`2\. printf '%s\\n' orders,0,2000 orders,1,2000 >reset\.csv # This writes the offsets to a file\.`,
-				`3\. kafka-consumer-groups\.sh [^#]* --from-file reset\.csv` + preview,
+				raise,
+				`2\. Write the offsets to a file\.\nprintf '%s\\n' orders,0,2000 orders,1,2000 >reset\.csv`,
+				`3` + stop + ` --from-file reset\.csv --dry-run`,
+				`4` + start,
 			},
 		},
 		"offsets expire just before the records": {
 			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
-			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --export >billing-offsets-\$\(date \+%s\)\.csv # After an expiry, first restore .*`},
+			[]string{
+				raise,
+				`2\. If the deadline has passed, see its status page first\. Start its consumers\.`,
+				`3\. If it cannot run in time, save its offsets\.\nkafka-consumer-groups\.sh .* --export >billing-offsets-\$\(date \+%s\)\.csv`,
+				`4\. After an expiry, first restore .*`,
+			},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -45,14 +52,12 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			test.arrange(c)
 			v := c.after(0)
 			message := wording.Message(v.Decision, wording.NoLogin)
-			lines := strings.Split(message, "\n")
-			if len(lines) != 1+len(test.steps) || strings.Contains(message, "&&") || strings.Contains(lines[0], "Keeps") {
-				t.Fatalf("want the advice and %d steps:\n%s", len(test.steps), message)
+			want := `^.*\n` + strings.Join(test.steps, `\n`) + `$`
+			if !regexp.MustCompile(want).MatchString(message) || strings.Contains(message, "&&") {
+				t.Errorf("got  %s\nwant %s", message, want)
 			}
-			for i, step := range test.steps {
-				if !regexp.MustCompile(`^` + step + `$`).MatchString(lines[i+1]) {
-					t.Errorf("got  %s\nwant %s", lines[i+1], step)
-				}
+			if page := wording.Of(v.Decision).OnStatusPage(); strings.Contains(page.Advice+page.Notes, "status page") {
+				t.Errorf("the status page refers to itself: %+v", page)
 			}
 			if strings.Contains(wording.Of(v.Decision).Strimzi, "--dry-run") {
 				t.Errorf("the patch is joined to a dry run: %s", wording.Of(v.Decision).Strimzi)

@@ -50,7 +50,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a slow group": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)) }, want: "critical retention slow 1h0m LossPredicted",
-			says: []string{"It lags on partition 0. There it reads 10 of the 50 records written each second."},
+			says: []string{"Its backlog is on partition 0. There it reads 10 of the 50 records written each second."},
 		},
 		"a fast group with a backlog": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)).Inputs.RecentRead = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
@@ -85,7 +85,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"offsets expire just before the records": {
 			arrange: func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"also be deleted soon by retention.ms", "Start its consumers.", "'retention.ms=1814400000' # Keeps ", "\n2. kafka-consumer-groups.sh"},
+			says: []string{"also be deleted soon by retention.ms", "Start its consumers.", "'retention.ms=1814400000'\n2. ", "\n3. If it cannot run in time"},
 		},
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {
@@ -96,7 +96,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"retention reaches expired offsets": {
 			arrange: func(c *cluster) { c.expire(c.stop(0)); c.pair().ExpiredDeadline = c.in(hour) }, want: "critical offsets_expired no_members 1h0m LossPredicted", expiry: true,
-			says: []string{"'retention.ms=1814400000' # Keeps ", "--to-offset 1000 --dry-run"},
+			says: []string{"'retention.ms=1814400000'\n2. ", "--to-offset 1000 --dry-run"},
 		},
 		"an idle offset of a running group expires": {
 			arrange: func(c *cluster) { c.pair().OffsetExpires = c.in(hour) }, want: "warning offsets_expire 1h0m LossPredicted",
@@ -160,11 +160,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a reset to latest": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute) }, want: "critical skipped_records reset 5m RecordsLost LossPredicted",
-			says: []string{"About 710 offsets were deleted", "skipped about 65,000 records", "retention.ms=1814400000' # Keeps ", "--topic orders:0 --reset-offsets --to-offset 2000 --dry-run"},
+			says: []string{"About 710 offsets were deleted", "past about 65,000 records", "retention.ms=1814400000'\n2. ", "--topic orders:0 --reset-offsets --to-offset 2000 --dry-run"},
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
-			says: []string{"had reached their expiry, and it has jumped to the log end. It has either read or skipped about 65,000 records", "Otherwise: kafka-consumer-groups.sh"},
+			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise:\n1. Stop the group"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
@@ -178,7 +178,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Reset it first", "--shift-by 0"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "It needs a reset", "--shift-by 0"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {

@@ -78,7 +78,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
 			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
-			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped about 88 records.*`+rewindSteps)
+			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
 			return e
 		}
 		return findings()
@@ -170,7 +170,7 @@ func (a alert) identity() identity {
 }
 
 // rewindSteps matches the end of a message with numbered steps, of which the last previews a reset.
-const rewindSteps = `(\n\d\. .*)+ --from-file .*`
+const rewindSteps = `(\n.*)+ --from-file .*\n\d\. Wait a minute, and only then start the group\.`
 
 // expected maps all alerts that must fire to a regular expression for the description.
 type expected map[identity]string
@@ -194,8 +194,8 @@ func (e expected) addCompact(group, owner, name, severity, text string) {
 // compactIncident has the groups and highest severities of incident. The lag of a group is info once it has paged for two minutes.
 func compactIncident(used string) expected {
 	const twoHours = ` Time left: (1h 5\dm|2h|2h \dm)\.\nIt has st.* `
-	const fix = `.* To buy time, keep .*: kafka-configs.sh .* orders --add-config 'retention.ms=\d+'`
-	const reset = `.*\n1\. kafka-configs.sh .*\n2\. .*--shift-by 0 --dry-run # .*`
+	const fix = `.*\n1\. To buy time, keep .*\nkafka-configs.sh .* orders --add-config 'retention.ms=\d+'\n2\. .*Start its consumers.*`
+	const reset = `.*\n1\. .*\nkafka-configs.sh .*\n2\. Stop the group.*\n.*--shift-by 0 --dry-run\n3\. Wait a minute.*`
 	e := expected{}
 	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
 		e.addCompact(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)

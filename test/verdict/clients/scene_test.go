@@ -50,23 +50,24 @@ type scene struct {
 // verdict is the group's verdict at one poll. It is empty if the group had no alert.
 type verdict struct {
 	answers.Verdict
-	seen time.Time
+	unsure []answers.Unsure
+	seen   time.Time
 }
 
 func (v verdict) String() string {
-	text := fmt.Sprintf("severity %q, risk %q", v.Severity, v.Risk)
+	text := fmt.Sprintf("severity %q, risk %q, unsure %v", v.Severity, v.Risk, v.unsure)
 	for _, a := range v.Alerts {
 		text += fmt.Sprintf("\n\t%s %s (%s): %s %s %s %s", a.Name, a.Reason, a.Severity, a.Why, a.What, a.Advice, a.Command)
 	}
 	return text
 }
 
-func saysResetFirst(v verdict) bool { return strings.Contains(v.Advice, "Reset it first") }
+func saysResetFirst(v verdict) bool { return strings.Contains(v.Advice, "needs a reset") }
 
 func isSkip(a answers.Alert) bool { return a.Reason == "skipped" }
 
 func saysReadOrSkipped(a answers.Alert) bool {
-	return strings.Contains(a.Why+a.What, "either read or skipped")
+	return strings.Contains(a.Why+a.What, "can still be read")
 }
 
 // play runs the scenes at the same time.
@@ -228,7 +229,7 @@ func (sc *scene) watch(flags ...string) {
 			return err
 		}
 		lastPoll = check.At
-		v := verdict{seen: time.Now()}
+		v := verdict{unsure: check.Unsure, seen: time.Now()}
 		if len(check.Verdicts) > 0 {
 			v.Verdict = check.Verdicts[0]
 		}

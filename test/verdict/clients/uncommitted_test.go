@@ -149,6 +149,12 @@ func (sc *twoPartitions) requireNoSkip() {
 	}
 }
 
+func isUnsureFor(reason string) func(verdict) bool {
+	return func(v verdict) bool {
+		return slices.ContainsFunc(v.unsure, func(u answers.Unsure) bool { return u.Reason == reason })
+	}
+}
+
 func skipsQuietPartition(sc *twoPartitions) {
 	sc.stopWhileWatched()
 	sc.writeTo(quiet, largeBacklog, time.Now())
@@ -201,7 +207,7 @@ func isResetAfterMigration(sc *twoPartitions) {
 		harness.Must(sc.t, sc.Kafka.Commit(sc.t.Context(), sc.consumer.Group, "migrated", partition, 5_000_000))
 	}
 	sc.watch()
-	sc.awaitVerdict("says that the offset is beyond the log end", func(v verdict) bool { return strings.Contains(v.String(), "beyond_end") })
+	sc.awaitVerdict("says that the offset is beyond the log end", isUnsureFor("beyond_end"))
 	sc.paste(kafkatest.DefaultVersion, fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic migrated `+
 		"--reset-offsets --to-datetime %s --execute", sc.consumer.Group, readUpTo.UTC().Format("2006-01-02T15:04:05.000Z")))
 	if offset := sc.committed(busy); offset != largeBacklog {
@@ -220,11 +226,13 @@ func neverCommits(sc *twoPartitions) {
 	sc.consumer.CommitEvery = time.Hour
 	sc.host().Start(sc.consumer)
 	sc.watch("--alerts.overrides=" + sc.Path("required.yml"))
-	warns := func(v verdict) bool { return v.Severity == "warning" && strings.Contains(v.String(), "reason no_commit") }
 	harness.Await(sc.t, "the verdict says that the group has never committed", func() bool {
 		sc.writeTo(busy, 10, time.Now())
 		sc.exporter.AwaitPolls(sc.t, 1)
-		return slices.ContainsFunc(sc.history(), warns)
+		return slices.ContainsFunc(sc.history(), isUnsureFor("no_commit"))
 	})
+	if metrics := string(get(sc.t, sc.exporter.Program, "/metrics")); !strings.Contains(metrics, "Its members have never committed an offset") {
+		sc.t.Errorf("no alert says that the group has never committed:\n%s", metrics)
+	}
 	sc.requireNoSkip()
 }

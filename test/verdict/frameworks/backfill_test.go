@@ -53,7 +53,7 @@ func (s *scene) runConsole(reset harness.ResetPolicy) {
 	consumer.Stop(endtoend.Patience)
 }
 
-const eitherReadOrSkipped = "either read or skipped"
+const eitherReadOrSkipped = "can still be read"
 
 func deletedText(gone span) string {
 	return human.Int(partitions*gone.size()) + " offsets were deleted before it read them."

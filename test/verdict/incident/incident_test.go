@@ -154,13 +154,49 @@ func groupIsReset(in *incident) {
 		return len(m.query(fmt.Sprint("kafka_retention_verdict_deadline_timestamp_seconds < ", readableUntil.Unix()+10))) > 0
 	})
 
-	resumed := in.consume(group, latest(), l).awaitRecords(l)
-	page := wantSkipped(t, m, readable, resumed, readableUntil)
+	c := in.consume(group, latest(), l)
+	page := wantSkipped(t, m, readable, c.awaitRecords(l), readableUntil)
 	page.wantSaying(t, "200 offsets were deleted", "--reset-offsets")
 	if strings.Contains(page.Text, "below the log start") {
 		t.Errorf("the page also describes the group as it was before the reset:\n%s", page.Text)
 	}
+
+	c = in.followSteps(page, c, func() *consumer { return in.consume(group, latest(), l) })
+	if c == nil {
+		t.Fatalf("the group does not run after the steps of:\n%s", page.Text)
+	}
+	if got := c.awaitRecords(l); !maps.Equal(got, readable) {
+		t.Errorf("after the steps the group reads from %v, want %v", got, readable)
+	}
+	l.awaitRead(group)
 	m.wantOneIncident()
+}
+
+const useExecute = "use --execute in place of --dry-run"
+
+// followSteps does what each line of a page says, from top to bottom, and nothing else. It returns the consumer that then
+// runs, or nil.
+func (in *incident) followSteps(page notification, running *consumer, start func() *consumer) *consumer {
+	dryRun := "--dry-run"
+	for line := range strings.SplitSeq(page.Text, "\n") {
+		if strings.Contains(line, "Stop the group") {
+			running.stop()
+			running = nil
+		}
+		if strings.Contains(line, useExecute) {
+			dryRun = "--execute"
+		}
+		if match := commandAtLineEnd.FindStringSubmatch(line); match != nil {
+			in.run(strings.Replace(match[1], "--dry-run", dryRun, 1))
+		}
+		if strings.Contains(line, "Wait a minute") {
+			time.Sleep(time.Minute)
+		}
+		if strings.Contains(line, "start the group") {
+			running = start()
+		}
+	}
+	return running
 }
 
 // wantSkipped checks that a page gives the records between two sets of offsets, and their deadline. The exporter cannot
@@ -174,11 +210,11 @@ func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.
 	// The group may commit one partition before the other, and a page in between counts only that one.
 	var reported int64
 	page := m.await(pager, fmt.Sprintf("a page about %d skipped records", skipped), func(n notification) bool {
-		if !saying("It has either read or skipped")(n) {
+		if !saying("It jumped to the log end")(n) {
 			return false
 		}
 		var err error
-		reported, err = strconv.ParseInt(strings.ReplaceAll(n.find(t, `It has either read or skipped about ([\d,]+) records`), ",", ""), 10, 64)
+		reported, err = strconv.ParseInt(strings.ReplaceAll(n.find(t, `past about ([\d,]+) records`), ",", ""), 10, 64)
 		harness.Must(t, err)
 		return reported >= skipped*97/100 // The page rounds the count to two digits.
 	})
@@ -207,7 +243,7 @@ func transactionIsOpen(in *incident) {
 	harness.Must(t, producer.BeginTransaction())
 	harness.Must(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: l.name, Timestamp: written}).FirstErr())
 	l.writeBacklog(500, written.Add(retention))
-	m.await(pager, "the first page", anything).wantSaying(t, group+" is blocked", "blocked by an open transaction")
+	m.await(pager, "the first page", anything).wantSaying(t, group+" is blocked", "An open transaction holds it")
 
 	harness.Must(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
 	m.await(pager, "the page is resolved", resolved)
@@ -273,15 +309,15 @@ func raiseFollowsLoss(in *incident) {
 	for p, offset := range readable {
 		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
 	}
-	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantSaying(t, "Reset it first", "Then start its consumers")
+	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantSaying(t, "It needs a reset", "only then start its consumers")
 
 	// The raise joins the message once a lookup has dated the new log start, which may be a poll after the page was sent.
 	withRaise := m.awaitLossMessage("the page suggests a raise", `message=~"(?s).*kafka-configs.*"`)
-	withRaise.wantSaying(t, "Reset it first", "Then start its consumers")
+	withRaise.wantSaying(t, "It needs a reset", "only then start its consumers")
 	in.run(withRaise.commands()[0])
 
 	next := m.awaitLossMessage("the page is about the expiry", `message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"`)
-	next.wantSaying(t, "Reset it first", "Then start its consumers")
+	next.wantSaying(t, "It needs a reset", "only then start its consumers")
 	in.run(strings.Replace(onlyCommand(t, next), "--dry-run", "--execute", 1))
 	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, readable) {
 		t.Errorf("after the steps the group reads from %v, want %v", got, readable)

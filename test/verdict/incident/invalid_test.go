@@ -15,7 +15,7 @@ import (
 // wantWarningOfSkip starts a consumer with latest, and requires a warning with the rewind to an offset, and no page.
 func (m *monitor) wantWarningOfSkip(l topic, group string, rewindTo int) {
 	l.in.consume(group, latest(), l).awaitRecords(l)
-	aboutSkip := func(n notification) bool { return strings.Contains(n.whole(), "either read or skipped") }
+	aboutSkip := func(n notification) bool { return strings.Contains(n.whole(), "can still be read") }
 	m.await(chat, "a warning about the skip", aboutSkip).wantSaying(m.t, fmt.Sprintf("--to-offset %d ", rewindTo))
 	for _, n := range m.sent(pager) {
 		if strings.Contains(n.whole(), "skipped") {

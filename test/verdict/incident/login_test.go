@@ -56,7 +56,7 @@ func TestIncidentsWithLogin(t *testing.T) {
 	}.Run(t)
 }
 
-// obey pastes each command of a notification with its note. It repeats a dry run with --execute if the note says so.
+// obey pastes each command of a notification. It repeats a dry run with --execute if the notification says so.
 func (in *incident) obey(n notification) {
 	in.t.Helper()
 	commands := n.commands()
@@ -68,7 +68,7 @@ func (in *incident) obey(n notification) {
 			in.t.Fatalf("this command does not log in: %s", command)
 		}
 		in.run(command)
-		if _, note, _ := strings.Cut(command, " # "); strings.Contains(note, "--execute in place of --dry-run") || strings.HasPrefix(note, "Do likewise") {
+		if before, _, _ := strings.Cut(n.Text, command); strings.Contains(before, useExecute) {
 			in.run(strings.Replace(command, "--dry-run", "--execute", 1))
 		}
 	}
@@ -97,7 +97,7 @@ func oneOffsetIsBelowLogStart(in *incident) {
 
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
 	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
-	page.wantSaying(t, group+" has lost records of "+l.name, "Reset it first")
+	page.wantSaying(t, group+" has lost records of "+l.name, "It needs a reset")
 	m.wantLoginOnlyForPeople(group)
 	in.obey(page)
 	l.wantResumesAt(group, offsets{0: 110, 1: 10})
@@ -129,7 +129,7 @@ func groupResetsItself(in *incident) {
 	harness.Await(t, "the exporter sees the backlog, and so the member", func() bool { return len(m.query("kafka_retention_group_lag_records >= 500")) > 0 })
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
 	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
-	page.wantSaying(t, "If it is still stuck, reset it first")
+	page.wantSaying(t, "If it is still stuck, it needs a reset")
 
 	leave()
 	c := in.consume(group, earliest(), l)
@@ -176,7 +176,7 @@ func offsetsExpireUnderPage(in *incident) {
 	if len(last.Alerts) != 1 || last.Alerts[0].Labels["reason"] != "offsets_expired" {
 		t.Errorf("the last page has the alerts %v, want only that with the reason offsets_expired", last.Alerts)
 	}
-	last.wantSaying(t, group+" has lost its offsets on "+l.name, "Reset it first")
+	last.wantSaying(t, group+" has lost its offsets on "+l.name, "It needs a reset")
 	in.obey(last)
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 	m.wantOneIncident()

@@ -1,82 +1,96 @@
 package wording
 
 import (
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 )
 
-// advise sets the advice and the commands from the plan of a decision.
+// advise sets the advice and the commands from the plan of a decision. They stand in the order of doing them: whether anything
+// is needed, the raise that buys time, and then what removes the cause.
 func (m *draft) advise(d *verdict.Decision) {
-	m.advice, m.further = adviceOnOffsets(d)
-	if len(m.further) == 0 {
-		m.advice = append(m.advice, sentence{essential, raiseAdvice(d)})
-	}
+	var cure string
+	m.advice, cure, m.further = adviceOnOffsets(d)
 	raise := d.Plan.Raise
+	if d.Plan.ProtectRaises {
+		m.advice = slices.Insert(m.advice, 0, sentence{essential, "protect will raise the retention to buy time."})
+	}
 	if raise == nil {
+		m.advice = append(m.advice, sentence{essential, cure})
 		return
 	}
-	m.raise = raise.Change.Command().Shell
-	if len(m.further) > 0 {
-		m.raiseNote = []sentence{{cost, "Keeps " + raiseWords(raise) + "."}, {essential, "Skip if already higher."}}
+	const unlessHigher = ", unless the value is already higher"
+	keep := raisePurpose(d) + ", keep " + raiseWords(raise) + unlessHigher
+	m.raise = Step{Command: raise.Change.Command().Shell, Next: cure}
+	if cure == "" && len(m.further) == 0 {
+		m.advice = append(m.advice, sentence{essential, keep + ":"})
+		return
 	}
+	m.raise.Note, m.shortRaiseNote = keep+".", "Skip this if already higher."
 }
 
 func raiseWords(raise *verdict.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
 
-// adviceOnOffsets returns all advice and steps but those for a raise.
-func adviceOnOffsets(d *verdict.Decision) ([]sentence, Steps) {
+// adviceOnOffsets returns what stands before a raise, and the cure and the steps that follow it.
+func adviceOnOffsets(d *verdict.Decision) (before []sentence, cure string, steps Steps) {
 	plan := &d.Plan
-	retirement := sentence{answer, retirementAdvice(plan.Retirement)}
+	need := sentence{answer, retirementAdvice(plan.Retirement)}
 	switch {
 	case d.Risk == verdict.Unknown:
-		return []sentence{{essential, "The runbook of KafkaRetentionForecastMissing has the fix for each reason."}, retirement}, nil
+		return []sentence{need}, "The runbook of KafkaRetentionForecastMissing has the fix for each reason.", nil
 	case d.Risk == verdict.Failover:
-		return []sentence{{essential, "Do not move leaders or restart the leader until it has read past them."}}, nil
+		return []sentence{{essential, "Do not move leaders or restart the leader until it has read past them."}}, "", nil
 	}
 
-	cure := sentences(remedy(d), surgeRemedy(d.Evidence.Surge))
 	checkpoint := sentence{loss, checkpointAdvice(d)}
-	steps := ResetSteps(plan.Reset)
+	cure = sentences(lateStartAdvice(d), cureOf(d))
+	steps = resetSteps(plan.Reset, afterReset(d))
 	if plan.ForVisitor && plan.Offsets != verdict.Rewind && d.Alert != verdict.NotConsumed {
-		return visitorAdvice(d, steps), steps
+		need = sentence{essential, visitorAdvice(plan.Retirement)}
+		if len(steps) == 0 {
+			return []sentence{need}, sentences(lateStartAdvice(d), startConsumers), nil
+		}
+		return []sentence{need, resetAdvice(d)}, "", steps
 	}
-	switch plan.Offsets {
-	case verdict.ResetOffsets:
-		return []sentence{{essential, resetAdvice(d)}, {cause, then(cure)}, checkpoint, retirement, {essential, "Run:"}}, steps
-	case verdict.Rewind:
-		return []sentence{retirement, checkpoint, {essential, rewindAdvice(plan, steps)}}, steps
-	case verdict.RestoreOffsets:
-		return []sentence{{essential, "Restore its offsets before it starts."}, retirement}, steps
-	case verdict.SaveOffsets:
-		return []sentence{
-			{essential, cure}, {essential, lateStartAdvice(d)}, checkpoint, {answer, weeklyJobAdvice(plan)}, retirement,
-			{essential, "If it cannot run in time, save its offsets:"},
-		}, Steps{saveOffsetsStep(d)}
-	case verdict.ReadUnconsumed:
-		return []sentence{{cause, cure}, retirement, {essential, toReadThem(steps)}}, steps
-	case verdict.DeleteOffsets:
+	switch {
+	case plan.Offsets == verdict.Rewind:
+		return []sentence{need, checkpoint, {essential, rewindAdvice(plan, steps)}}, "", steps
+	case plan.Offsets == verdict.RestoreOffsets:
+		return []sentence{need, {essential, "Restore its offsets before it starts."}}, "", steps
+	case plan.Offsets == verdict.SaveOffsets:
+		return []sentence{need, {answer, weeklyJobAdvice(plan)}, checkpoint}, cure, Steps{saveOffsetsStep(d)}
+	case plan.Offsets == verdict.DeleteOffsets:
 		// The command that deletes them is left out, because Kafka has no dry run for it.
 		note := NoteOn(*plan.Standing)
-		advice := note.Condition + ", delete its offsets with the command on its status page. List them first:"
-		return []sentence{{essential, advice}}, Steps{{Command: note.Preview}}
-	default:
-		return []sentence{{essential, cure}, {essential, lateStartAdvice(d)}, checkpoint, retirement}, steps
+		return nil, "", Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: deleteOnPage}}
+	case len(steps) > 0:
+		return []sentence{need, resetAdvice(d), checkpoint}, "", steps
 	}
+	return []sentence{need, checkpoint}, cure, nil
 }
 
-// visitorAdvice begins with the question whether the group must read. reset has the steps that it needs before it starts.
-func visitorAdvice(d *verdict.Decision, reset Steps) []sentence {
-	retire := "Otherwise set required: false."
-	if d.Plan.Retirement == verdict.RetireByEither {
-		retire = "Otherwise delete it."
+// cureOf returns the advice that removes the cause, and that of a surge.
+func cureOf(d *verdict.Decision) string { return sentences(remedy(d), surgeRemedy(d.Evidence.Surge)) }
+
+// afterReset says how to go on after the last reset, which needs the group to be stopped.
+func afterReset(d *verdict.Decision) string {
+	if d.Plan.Offsets == verdict.Rewind || d.Plan.Offsets == verdict.RestoreOffsets || d.Plan.ForVisitor {
+		return startGroup
 	}
-	caution := lateStartAdvice(d)
-	if len(reset) > 0 {
-		caution = "Reset it before it starts, or it may skip its backlog:"
+	if whom, saysToStart := strings.CutPrefix(cureOf(d), "Start "); saysToStart {
+		return waitToStart + whom
 	}
-	return []sentence{{essential, "If it must read, start its consumers and set required: true."}, {essential, retire}, {essential, caution}}
+	return sentences(startGroup, cureOf(d))
+}
+
+func visitorAdvice(r verdict.Retirement) string {
+	retire := "set required: false."
+	if r == verdict.RetireByEither {
+		retire = "delete it."
+	}
+	return "If it need not read, " + retire + " If it must, set required: true and go on."
 }
 
 // Brief returns a decision as a message or a list shows it. Those leave the raise for a visitor to its own page.
@@ -110,13 +124,13 @@ func mustRunToKeepOffsets(d *verdict.Decision) bool {
 	return isAboutExpiry && (d.Cause != verdict.Stalled || d.Evidence.HasMembers)
 }
 
-// lateStartAdvice goes with the advice to start a group, which will need a reset first once its deadline has passed.
+// lateStartAdvice stands before the advice to start a group, which will need a reset first once its deadline has passed.
 func lateStartAdvice(d *verdict.Decision) string {
 	isDown := d.Cause == verdict.NoMembers || d.Cause == verdict.Left || d.Cause == verdict.Stalled && mayBeDown(&d.Evidence)
 	if !d.HasDeadline || !isDown && !mustRunToKeepOffsets(d) {
 		return ""
 	}
-	return "After the deadline, see its status page first."
+	return ifLate
 }
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
@@ -128,45 +142,22 @@ func checkpointAdvice(d *verdict.Decision) string {
 }
 
 // resetAdvice says why a reset is needed. A consumer that runs moves past a deleted offset by itself.
-func resetAdvice(d *verdict.Decision) string {
+func resetAdvice(d *verdict.Decision) sentence {
 	const reason = ", or it may skip its backlog."
-	if d.Evidence.StartsAtEarliest && d.Risk == verdict.OffsetsExpired {
-		return "Reset it first to avoid that."
-	}
-	if d.Evidence.HasMembers && len(d.Plan.Reset.Offsets) == 0 {
-		return "If it is still stuck, reset it first" + reason
-	}
-	return "Reset it first" + reason
-}
-
-// then returns advice as the step that follows another. It returns "" for "".
-func then(advice string) string {
-	if advice == "" {
-		return ""
-	}
-	return "Then " + strings.ToLower(advice[:1]) + advice[1:]
-}
-
-// toReadThem introduces the steps of a reset, if there are any.
-func toReadThem(steps Steps) string {
-	if len(steps) == 0 {
-		return ""
-	}
-	return "To read its unread records:"
-}
-
-// raiseAdvice introduces a raise as the only command, or leaves it to protect.
-func raiseAdvice(d *verdict.Decision) string {
-	raise := d.Plan.Raise
 	switch {
-	case d.Plan.ProtectRaises:
-		return "protect will raise the retention to buy time."
-	case raise == nil:
-		return ""
+	case d.Evidence.StartsAtEarliest && d.Risk == verdict.OffsetsExpired:
+		return sentence{figure, "It needs a reset to avoid that."}
+	case d.Evidence.HasMembers && len(d.Plan.Reset.Offsets) == 0:
+		return sentence{essential, "If it is still stuck, it needs a reset" + reason}
 	}
-	keep := ", keep " + raiseWords(raise) + ", unless the value is already higher:"
+	return sentence{loss, "It needs a reset" + reason}
+}
+
+// raisePurpose returns the words that begin the sentence on a raise.
+func raisePurpose(d *verdict.Decision) string {
+	raise := d.Plan.Raise
 	if raise.UndoesLowering {
-		return "To undo that change" + keep
+		return "To undo that change"
 	}
 	bought := "time"
 	if raise.BuysInSurge > 0 && d.Evidence.Surge != (verdict.Surge{}) {
@@ -175,7 +166,7 @@ func raiseAdvice(d *verdict.Decision) string {
 	if d.Threat.Extended {
 		bought += " without protect, which will then leave the topic alone"
 	}
-	return "To buy " + bought + keep
+	return "To buy " + bought
 }
 
 // rewindAdvice says how to end the alert of a group that has read the records that it may have skipped, and introduces the

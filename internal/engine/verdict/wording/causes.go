@@ -28,12 +28,10 @@ const (
 	startConsumers  = "Start its consumers."
 	checkConsumers  = "Check that its consumers run and keep up."
 	checkPartitions = "Check that its consumers know all partitions of the topic."
-	backfill        = "Its status page lists the offsets to backfill."
 	leftText        = "The group goes on without this topic: its consumer has died or was removed."
-	remainderText   = "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."
-	abandonedText   = "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, " +
-		"and it has had no member and no new offset since. A consumer that crashes at every start looks the same, " +
-		"so delete the group only if it is retired. If it must read, set required: true for it."
+	remainderText   = "Its unread offsets are a few at the end of an idle log, probably transaction markers or aborted records."
+	abandonedText   = "It was below a log start when first seen, or a new group ID has replaced it, and it has had no member and no " +
+		"new offset since. A consumer that crashes at every start looks the same. If it must read, set required: true for it."
 )
 
 var causes = []causeWords{
@@ -41,7 +39,7 @@ var causes = []causeWords{
 	{verdict.Stalled, "stalled", "has stalled", stalledText, stalledRemedy},
 	{
 		verdict.OpenTransaction, "open transaction", "is blocked",
-		says("It is blocked by an open transaction at the last stable offset."),
+		says("An open transaction holds it at the last stable offset."),
 		advises("Find the transaction with kafka-transactions.sh describe-producers, and end it."),
 	},
 	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
@@ -99,9 +97,9 @@ func resetText(e *verdict.Evidence) string {
 func stalledText(e *verdict.Evidence) string {
 	switch {
 	case mayBeDown(e):
-		return "It has stopped committing" + whereText(e) + "."
+		return "Its consumers" + whereText(e) + " are down or hang."
 	case len(e.Partitions) > 0:
-		return "It has stalled" + whereText(e) + "."
+		return "It does not commit" + whereText(e) + "."
 	}
 	return "Its members do not commit."
 }
@@ -121,7 +119,7 @@ func stalledRemedy(d *verdict.Decision) string {
 
 func slowText(e *verdict.Evidence) string {
 	if where := whereText(e); where != "" {
-		return "It lags" + where + ". There it " + ratesClause(e.Rates)
+		return "Its backlog is" + where + ". There it " + ratesClause(e.Rates)
 	}
 	return "It " + ratesClause(e.Rates)
 }
@@ -132,7 +130,7 @@ func slowRemedy(d *verdict.Decision) string {
 	case catchesUp && d.Threat.NoLossExpected:
 		return "It needs nothing if that lasts."
 	case catchesUp && d.Risk == verdict.Late:
-		return "It may still lose records, so see its status page."
+		return mayStillLose
 	case catchesUp:
 		return ""
 	case d.Evidence.AnotherConsumerHelps:
@@ -145,7 +143,7 @@ func rebalancingText(e *verdict.Evidence) string {
 	if period, keepsLeaving := e.Period.Get(); keepsLeaving {
 		return "Its members have joined and left about once in " + human.Words(period) + " since " + minuteOf(e.Since) + "."
 	}
-	return "It is rebalancing."
+	return "Its members are joining or leaving."
 }
 
 func rebalancingRemedy(d *verdict.Decision) string {
@@ -156,7 +154,7 @@ func rebalancingRemedy(d *verdict.Decision) string {
 }
 
 func batchText(e *verdict.Evidence) string {
-	text := "It reads in batches"
+	text := "It pauses between its runs"
 	if period, known := e.Period.Get(); known {
 		text = "It runs every " + strings.TrimPrefix(human.Words(roundPeriod(period)), "1 ")
 	}
@@ -177,15 +175,15 @@ func batchRemedy(d *verdict.Decision) string {
 }
 
 func staleOffsetsText(e *verdict.Evidence) string {
-	const text = "Its offsets are stale: the consumer has stopped, or their source is broken."
+	const text = "Its consumer has stopped, or the source of its offsets is broken."
 	if e.Since <= 0 {
 		return text
 	}
-	return sentences(text, "They were last current at "+minuteOf(e.Since)+".")
+	return sentences(text, "Those were last current at "+minuteOf(e.Since)+".")
 }
 
 func behindText(e *verdict.Evidence) string {
-	return "It lags" + whereText(e) + ", and its consumption rate is not known."
+	return "Its consumption rate is not known" + whereText(e) + "."
 }
 
 func neverCommittedText(e *verdict.Evidence) string {

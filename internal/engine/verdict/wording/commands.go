@@ -17,12 +17,15 @@ func consumerGroupsCommand(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
-// executeNote asks for a wait, so that a poll sees the reset. Otherwise, a consumer that reads its whole backlog at once
-// would look as if it had skipped it.
-const executeNote = "Stop the group, use --execute in place of --dry-run, and wait a minute."
-
 const (
-	likewiseNote = "Do likewise."
+	// executeNote stands before the first reset, and likewiseNote before each further one.
+	executeNote  = "Stop the group, and use --execute in place of --dry-run."
+	likewiseNote = "Do the same here."
+	// waitToStart follows the last reset, so that a poll sees it. Otherwise, a consumer that reads its whole backlog at once
+	// would look as if it had skipped it.
+	waitToStart  = "Wait a minute, and only then start "
+	startGroup   = waitToStart + "the group."
+	ifShiftFails = "If it fails, see its status page."
 	shiftOptions = " --reset-offsets --shift-by 0 --dry-run"
 )
 
@@ -31,24 +34,30 @@ const CheckpointNote = "A job with its own checkpoint ignores a reset: see the r
 
 // ResetSteps returns the dry runs of a reset, or nil if it is empty. Someone may run them much later, so each is either right at
 // any time or says when it no longer is.
-func ResetSteps(r verdict.Reset) Steps {
+func ResetSteps(r verdict.Reset) Steps { return resetSteps(r, startGroup) }
+
+// resetSteps is ResetSteps with the sentences that follow the last command.
+func resetSteps(r verdict.Reset, next string) Steps {
 	steps := offsetSteps(r)
 	if len(r.Shifted) > 0 {
 		note := executeNote
 		if len(steps) > 0 {
 			note = likewiseNote
 		}
-		steps = append(steps, Step{shiftCommand(r), note + " If it fails, see its status page."})
+		steps = append(steps, Step{Command: shiftCommand(r), Note: sentences(note, ifShiftFails)})
 	}
-	if r.IsPart && len(steps) > 0 {
-		steps[len(steps)-1].Note += " " + partialResetNote
+	if r.IsPart {
+		next = sentences(partialResetNote, next)
+	}
+	if len(steps) > 0 {
+		steps[len(steps)-1].Next = next
 	}
 	return steps
 }
 
 // offsetSteps returns the steps that set r.Offsets. For several partitions, a first step writes them to a file.
 func offsetSteps(r verdict.Reset) Steps {
-	note := executeNote + " Skip it if the group has read there since."
+	note := executeNote + " Skip this if it has read there since."
 	if r.IsRewind {
 		note = executeNote + " Rewind only once."
 	}
@@ -59,15 +68,15 @@ func offsetSteps(r verdict.Reset) Steps {
 	case 1:
 		p := partitions[0]
 		options := fmt.Sprintf(" --topic %s:%d --reset-offsets --to-offset %d --dry-run", human.ShellWord(p.Topic), p.Partition, r.Offsets[p])
-		return Steps{{consumerGroupsCommand(r.Group) + options, note}}
+		return Steps{{Command: consumerGroupsCommand(r.Group) + options, Note: note}}
 	}
 	rows := make([]string, len(partitions))
 	for i, p := range partitions {
 		rows[i] = fmt.Sprintf("%s,%d,%d", human.ShellWord(p.Topic), p.Partition, r.Offsets[p])
 	}
 	return Steps{
-		{`printf '%s\n' ` + strings.Join(rows, " ") + " >reset.csv", "This writes the offsets to a file."},
-		{consumerGroupsCommand(r.Group) + " --reset-offsets --from-file reset.csv --dry-run", note},
+		{Command: `printf '%s\n' ` + strings.Join(rows, " ") + " >reset.csv", Note: "Write the offsets to a file."},
+		{Command: consumerGroupsCommand(r.Group) + " --reset-offsets --from-file reset.csv --dry-run", Note: note},
 	}
 }
 
@@ -98,7 +107,8 @@ func saveOffsetsStep(d *verdict.Decision) Step {
 	}
 	return Step{
 		Command: consumerGroupsCommand(group) + export + " >" + fileName(group) + "-offsets-$(date +%s).csv",
-		Note:    "After an expiry, first restore the last non-empty file with --reset-offsets --from-file FILE --execute.",
+		Note:    "If it cannot run in time, save its offsets.",
+		Next:    "After an expiry, first restore the last non-empty file with --reset-offsets --from-file FILE --execute.",
 	}
 }
 

@@ -28,10 +28,10 @@ type sentence struct {
 // draft has the sentences and the commands for a decision, before any are left out.
 type draft struct {
 	why, what, advice []sentence
-	// raise is the command that raises the retention, or "". raiseNote is its note if further steps follow.
-	raise     string
-	raiseNote []sentence
-	further   Steps
+	// raise is the step that raises the retention, or is empty. If it has a Note, shortRaiseNote is that without the cost.
+	raise          Step
+	shortRaiseNote string
+	further        Steps
 }
 
 // draftOf returns the draft for a decision, without the sentence on whether a page follows.
@@ -49,10 +49,14 @@ func draftOf(d *verdict.Decision) draft {
 
 // steps returns the commands, with the notes that have at least some importance.
 func (m *draft) steps(least importance) Steps {
-	if m.raise == "" {
+	raise := m.raise
+	if raise.Command == "" {
 		return m.further
 	}
-	return slices.Concat(Steps{{m.raise, join(m.raiseNote, least)}}, m.further)
+	if least > cost {
+		raise.Note = m.shortRaiseNote
+	}
+	return slices.Concat(Steps{raise}, m.further)
 }
 
 // join returns the sentences that have at least some importance.

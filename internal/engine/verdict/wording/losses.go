@@ -47,7 +47,7 @@ func pastLossText(d *verdict.Decision) string {
 	return wordsFor(d.Cause).sentence(&d.Evidence)
 }
 
-// jumpCauseText says what came before a jump.
+// jumpCauseText says what came before a jump, or returns "".
 func jumpCauseText(jump *verdict.Jump) string {
 	switch {
 	case jump.FellShort:
@@ -55,52 +55,52 @@ func jumpCauseText(jump *verdict.Jump) string {
 	case jump.AfterRewind:
 		return "It was rewound, but no commit shows that it read there."
 	case jump.AfterReset:
-		return "A tool may have reset it, and its next commit was at the log end."
+		return "A tool may have reset it."
 	case jump.Unwatched:
-		return "It has moved on while the exporter could not watch it."
+		return "The exporter could not watch it for a while."
 	case jump.BeyondEnd:
 		return "Its committed offset was beyond the log end, as after a migration."
 	case jump.AfterExpiry:
-		return "Its offsets had reached their expiry, and it has jumped to the log end."
+		return "Its offsets had reached their expiry."
 	}
-	return "It has jumped to the log end."
+	return ""
 }
 
-// jumpText says that the group has either read or skipped the records that its offset has passed, and how to tell.
+// jumpText says which records the group's offset has passed, and how to tell whether it has read them.
 func jumpText(d *verdict.Decision) string {
 	jump := d.Threat.Jump
-	readable := ", which can still be read. "
+	readable := " that can still be read. "
 	if jump.Readable < jump.Skipped {
-		readable = ", some of which can still be read. "
+		readable = ", of which some can still be read. "
 	}
 	// The log end at the time of the jump is known to within a poll, and not at all without one.
 	rough := roughCount(jump.Skipped)
-	about := "about " + rough + singularIfOne(rough, " record", " records") + readable
+	jumped := "It jumped to the log end, past about " + rough + singularIfOne(rough, " record", " records") + readable
 	upTo := "up to " + human.Count(jump.Skipped, "record") + readable
 	const (
-		either      = "It has either read or skipped "
-		unless      = "has skipped them unless auto.offset.reset is earliest."
+		past        = "Its offset is past "
+		unless      = "missed them unless auto.offset.reset is earliest."
 		loggedReset = "If it missed any, its consumers have logged an offset reset."
 	)
 	switch {
 	case d.Evidence.Spark && !jump.Unwatched:
-		return either + about + "A Spark query has read them, unless it was given a new checkpoint."
+		return jumped + "A Spark query has read them, unless it was given a new checkpoint."
 	case jump.FellShort:
-		return either + upTo + "It " + unless
+		return past + upTo + "It " + unless
 	case jump.AfterRewind && d.Evidence.NeverJoined:
-		return either + upTo + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
+		return past + upTo + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
 	case jump.AfterRewind:
-		return either + upTo + "Its log shows at which offset it started."
+		return past + upTo + "Its log shows at which offset it started."
 	case jump.AfterReset:
-		return either + about + "If it ignored a reset, it " + unless
+		return jumped + "If it ignored a reset, it " + unless
 	case jump.BeyondEnd: // Even earliest skips them if the log has grown past that offset first.
-		return either + about + "It has skipped them unless it has read this log from its start."
+		return jumped + "It missed them unless it has read this log from its start."
 	case jump.Unwatched && jump.Deleted > 0:
-		return "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped " + upTo + loggedReset
+		return past + "up to " + human.Count(jump.Deleted, "deleted offset") + " and " + upTo + loggedReset
 	case jump.Unwatched:
-		return either + upTo + loggedReset
+		return past + upTo + loggedReset
 	}
-	return either + about + "It " + unless
+	return jumped + "It " + unless
 }
 
 func endOfPageText(d *verdict.Decision) string {

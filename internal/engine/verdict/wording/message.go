@@ -20,7 +20,7 @@ func Message(d *verdict.Decision, login Login) string {
 		if len(reset.Offsets) > 0 {
 			return withReferral(prose, sidecarsReferral)
 		}
-		m.further, referral = wholeShiftSteps(reset), sidecarsReferral
+		m.further, referral = wholeShiftSteps(reset, afterReset(d)), sidecarsReferral
 	}
 	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
 	if message, fits := fit(prose, commands); fits {
@@ -56,7 +56,7 @@ func (t Text) Message() string {
 
 // referral stands in for commands that do not fit into a message.
 func (s Steps) referral() string {
-	if len(s) > 1 {
+	if len(s.Listed()) > 1 {
 		return "The steps are on its status page."
 	}
 	return "The command is on its status page."

@@ -11,10 +11,10 @@ import (
 
 const (
 	// partialResetNote goes with a reset that leaves out the partitions of other sidecars.
-	partialResetNote = "This covers only the partitions of one sidecar. Before the group starts, also run the steps on its status page at each other sidecar."
+	partialResetNote = "These steps cover only the partitions of one sidecar, so also run those that each other sidecar shows for the group."
 	// sidecarsReferral stands in for such a reset in a message.
-	sidecarsReferral = "The steps are on its status page at each sidecar. Run those of all sidecars before the group starts. " +
-		"If a leader has moved since, some may be missing, so reset the topic with --to-earliest instead."
+	sidecarsReferral = "The steps are on its status page at each sidecar. If a leader has moved since, some may be missing, so reset the " +
+		"topic with --to-earliest instead. Otherwise run those of all sidecars. " + startGroup
 )
 
 // PartNotice says which part of the cluster an exporter watches, or returns "" for the whole.
@@ -49,13 +49,13 @@ func partText(p model.Part) string {
 
 // wholeShiftSteps returns the shift of r for the partitions of all sidecars. Only the first step fails on a partition without
 // an offset, and only the second covers the topics that this sidecar does not see.
-func wholeShiftSteps(r verdict.Reset) Steps {
+func wholeShiftSteps(r verdict.Reset, next string) Steps {
 	whole := verdict.Reset{Group: r.Group}
 	for _, shifted := range r.Shifted {
 		whole.Shifted = append(whole.Shifted, verdict.TopicPartitions{Topic: shifted.Topic, AreAll: true})
 	}
 	return Steps{
-		{shiftCommand(whole), executeNote + " If it fails, see its status page at each sidecar."},
-		{consumerGroupsCommand(r.Group) + " --all-topics" + shiftOptions, likewiseNote},
+		{Command: shiftCommand(whole), Note: executeNote + " If it fails, see its status page at each sidecar."},
+		{Command: consumerGroupsCommand(r.Group) + " --all-topics" + shiftOptions, Note: likewiseNote, Next: next},
 	}
 }

@@ -35,7 +35,7 @@ func NoteOn(s verdict.Standing) StatusNote {
 	switch s.Status {
 	case predictor.StatusAbandoned:
 		return StatusNote{
-			Text:      abandonedText,
+			Text:      "The group is probably abandoned. " + abandonedText,
 			Condition: "If the group is retired",
 			Command:   command("--delete"),
 			Preview:   command("--describe"),

@@ -5,10 +5,30 @@ import (
 	"strings"
 )
 
-// Step is one shell command, and the sentences that explain it. Neither contains a line break.
+// Step is one shell command, and the sentences around it. None contains a line break.
 type Step struct {
 	Command string
-	Note    string // Note is empty if the alert's advice already explains the command.
+	// Note says what to do or know before the command. It is empty if the alert's advice has said that.
+	Note string
+	// Next says what to do after the command, or is empty.
+	Next string
+}
+
+// nextMark separates Note from Next where a step has room for only one text, as in JSON and in the state file.
+const nextMark = "Afterwards: "
+
+// NewStep returns the step of a command and its [Step.WholeNote].
+func NewStep(command, wholeNote string) Step {
+	note, next, _ := strings.Cut(wholeNote, nextMark)
+	return Step{command, strings.TrimSpace(note), next}
+}
+
+// WholeNote returns Note and Next as one text.
+func (s Step) WholeNote() string {
+	if s.Next == "" {
+		return s.Note
+	}
+	return sentences(s.Note, nextMark+s.Next)
 }
 
 // Steps are commands that a person runs one after the other. A text for people never joins them into one command,
@@ -22,9 +42,9 @@ func StepsOf(commands, notes string) Steps {
 	}
 	var steps Steps
 	for command := range strings.SplitSeq(commands, "\n") {
-		step := Step{Command: command}
-		step.Note, notes, _ = strings.Cut(notes, "\n")
-		steps = append(steps, step)
+		var note string
+		note, notes, _ = strings.Cut(notes, "\n")
+		steps = append(steps, NewStep(command, note))
 	}
 	return steps
 }
@@ -38,7 +58,7 @@ func (s Steps) OneLine() string {
 }
 
 // Notes returns the notes, one on each line.
-func (s Steps) Notes() string { return s.join("\n", func(step Step) string { return step.Note }) }
+func (s Steps) Notes() string { return s.join("\n", Step.WholeNote) }
 
 // join returns one field of each step, with a separator between them.
 func (s Steps) join(separator string, field func(Step) string) string {
@@ -49,18 +69,27 @@ func (s Steps) join(separator string, field func(Step) string) string {
 	return strings.Join(values, separator)
 }
 
-// MessageSuffix returns the steps as the end of a message. A single step continues the line, and several are numbered
-// lines. A note is a shell comment, so that a person can paste the rest of the line.
+// Listed returns the steps as a person gets them, where each Next is a step of its own without a command.
+func (s Steps) Listed() (list Steps) {
+	for _, step := range s {
+		list = append(list, Step{Command: step.Command, Note: step.Note})
+		if step.Next != "" {
+			list = append(list, Step{Note: step.Next})
+		}
+	}
+	return list
+}
+
+// MessageSuffix returns the steps as the end of a message. A command that the advice introduces continues its line. Otherwise
+// the steps are numbered, and each command has a line of its own.
 func (s Steps) MessageSuffix() string {
+	list := s.Listed()
+	if len(list) == 1 {
+		return " " + sentences(list[0].Note, list[0].Command)
+	}
 	var out strings.Builder
-	for i, step := range s {
-		if len(s) > 1 {
-			fmt.Fprintf(&out, "\n%d.", i+1)
-		}
-		out.WriteString(" " + step.Command)
-		if step.Note != "" {
-			out.WriteString(" # " + step.Note)
-		}
+	for i, step := range list {
+		fmt.Fprintf(&out, "\n%d. %s", i+1, strings.TrimSpace(step.Note+"\n"+step.Command))
 	}
 	return out.String()
 }

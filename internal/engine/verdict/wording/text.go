@@ -5,6 +5,7 @@
 //   - threat.go says what will happen to the records, and losses.go what has happened.
 //   - advice.go says what to do, and commands.go has the commands for that.
 //   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
+//   - statuspage.go has the sentences that the status page words differently.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
 package wording
 
@@ -21,10 +22,10 @@ import (
 type Text struct {
 	Why    string // Why gives any loss so far and then the cause, such as "It has no members."
 	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
-	Advice string // Advice says what to do. It ends with a colon if there is a Command.
+	Advice string // Advice says what to do or know before the Command. It ends with a colon if there are no Notes for that.
 	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
 	Command string
-	// Notes has a line that explains each line of Command. It is empty if Advice explains the only command.
+	// Notes has the [Step.WholeNote] of each line of Command. It is empty if Advice explains the only command.
 	Notes string
 	// Strimzi makes the same config change as the first line of Command, on a Strimzi KafkaTopic resource. It is
 	// empty if that line changes no topic config.
