@@ -55,7 +55,7 @@ func TestFindings(t *testing.T) {
 			c.outlook.Rose, c.outlook.Newest = model.Known(noon), model.Known(noon.Add(-2*day))
 		}, "'retention.ms=432000000'"},
 		{advice.OldStamps, "present after a retention check", func(c *cluster) { c.outlook.Newest = model.Known(noon.Add(-2 * day)) }, "'retention.ms="},
-		{advice.ReplicaAhead, "follower", func(c *cluster) { c.part.FollowerLogStart[2] = model.ReadAt(model.Offset(500), noon) }, "'retention.ms=86400000'"},
+		{advice.ReplicaAhead, "follower", func(c *cluster) { c.part.FollowerLogStart[2] = model.ReadAt(model.Offset(500), noon) }, "keep this leader"},
 		{advice.NotApplied, "the default is still in force", func(c *cluster) {
 			c.settings[1].RetentionMs, c.settings[1].RetentionMsSource = hour, model.SourceDefault
 		}, "restart that broker"},
@@ -76,7 +76,7 @@ func TestFindings(t *testing.T) {
 		}, "--log.dirs"},
 		{advice.ReplicaAhead, "by the follower's own files", func(c *cluster) {
 			c.files = model.LocalBroker{ID: 2, Replicas: differing(model.Difference{Of: model.DifferingStart, Files: 500, Told: 100})}
-		}, "'retention.ms=86400000'"},
+		}, "keep this leader"},
 	} {
 		t.Run(c.kind.String()+"/"+c.name, func(t *testing.T) {
 			broken := healthy()

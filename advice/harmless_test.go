@@ -79,6 +79,9 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 			findings := w.findings(nil)
 			firstFix(t, findings, advice.BrokerDefault)
 			for _, f := range findings {
+				if f.Kind == advice.ReplicaAhead && c.want == day {
+					continue // It has no command, because all replicas apply a day already.
+				}
 				if got := model.Millis(configValue(t, f.Cure[0], "retention.ms")); got != c.want {
 					t.Errorf("%v suggests retention.ms=%d, want %d", f.Kind, got, c.want)
 				}

@@ -144,3 +144,43 @@ func TestPlanWithChangesCountsThemOnTheVolumes(t *testing.T) {
 		t.Errorf("a tiered topic needs %d GiB on disk, the whole %d", local/gib, whole/gib)
 	}
 }
+
+// The finding lasts in each case, although the topic already has the config that its usual fix sets.
+func TestNoFixSetsAConfigToTheValueThatItHas(t *testing.T) {
+	followerAhead := func(c *cluster) { c.part.FollowerLogStart[2] = model.ReadAt(model.Offset(500), noon) }
+	for name, c := range map[string]struct {
+		kind   advice.Kind
+		mutate func(*cluster)
+		want   string
+	}{
+		"retention.ms of the topic": {advice.ReplicaAhead, followerAhead, "# retention.ms needs no change"},
+		"retention.ms of all brokers": {advice.ReplicaAhead, func(c *cluster) {
+			followerAhead(c)
+			c.configure(func(s *model.Settings) { s.RetentionMsSource = model.SourceStatic })
+		}, "# retention.ms needs no change"},
+		"retention.ms that a broker has yet to apply": {advice.ReplicaAhead, func(c *cluster) {
+			followerAhead(c)
+			c.settings[1].RetentionMs, c.settings[1].RetentionMsSource = hour, model.SourceDefault
+		}, "# retention.ms needs no change"},
+		"segment.bytes": {advice.ActiveExceedsCap, func(c *cluster) {
+			c.configure(func(s *model.Settings) { s.RetentionBytes, s.SegmentBytes = 100*mib, 25*mib })
+			c.outlook.Active = model.Known(150 * mib)
+		}, "# segment.bytes is small enough already"},
+		"segment.ms and segment.bytes": {advice.FutureStamp, func(c *cluster) {
+			c.configure(func(s *model.Settings) { s.SegmentMs, s.SegmentBytes = second, mib })
+			c.outlook.Blocker = model.Known(model.Stamped{Offset: 300, Stamp: noon.Add(7 * day), Found: true})
+		}, "# segment.ms and segment.bytes are small enough already"},
+		"message.timestamp.type": {advice.OldStamps, func(c *cluster) {
+			c.configure(func(s *model.Settings) { s.TimestampType = model.LogAppendTime })
+			c.part.Oldest = model.ReadAt(model.Stamped{Offset: 100, Stamp: noon / 1000, Found: true}, noon)
+		}, "'retention.ms=-1'"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			broken := healthy()
+			c.mutate(broken)
+			if fix := firstFix(t, broken.findings(nil), c.kind); !strings.Contains(fix, c.want) {
+				t.Errorf("the fix is %q, want %q", fix, c.want)
+			}
+		})
+	}
+}

@@ -159,11 +159,16 @@ func replicaAhead(t *topic, w clusterView) (Finding, bool) {
 	return Finding{}, false
 }
 
-// alignRetentionCommand returns the command that gives all replicas the same retention.ms.
+// alignRetentionCommand returns the command that gives all replicas the same retention.ms, or a comment if they have it.
 func (t *topic) alignRetentionCommand(w clusterView) topicconfig.Command {
 	limits, ok := t.suggestedLimits(w)
 	if !ok {
 		return topicconfig.Command{Shell: "# the topic's config cannot be read: grant DescribeConfigs on it first"}
+	}
+	differs := func(c brokerConfig) bool { return c.RetentionMs != limits.Age }
+	isSetOnTopic := func(c brokerConfig) bool { return !differs(c) && c.RetentionMsSource == model.SourceTopic }
+	if configs := t.replicaConfigs(); !slices.ContainsFunc(configs, differs) || slices.ContainsFunc(configs, isSetOnTopic) {
+		return topicconfig.Command{Shell: "# retention.ms needs no change: keep this leader until the groups have read those offsets, or until it has deleted them too"}
 	}
 	return t.setLimits(limits, topicconfig.RetentionMs).Commented("gives all replicas the same retention; the gap closes as the leader's segments expire")
 }

@@ -20,15 +20,17 @@ func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 		if p.settings.RetentionMsSource == model.SourceTopic {
 			undo = fmt.Sprintf("--add-config retention.ms=%d", p.settings.RetentionMs)
 		}
+		var fixes []topicconfig.Command
+		if p.settings.TimestampType != model.LogAppendTime {
+			fixes = append(fixes, useAppendTime(t.name).Commented("for new records; or correct the producer's timestamps"))
+		}
+		fixes = append(fixes, t.setLimits(topicconfig.Limits{Age: topicconfig.Unlimited}, topicconfig.RetentionMs).
+			Commented("keeps the existing records; once they are consumed, undo it with "+undo))
 		return Finding{
 			Kind:        OldStamps,
 			Evidence:    faultEvidence(p, oldest, fault),
 			Consequence: "The broker dates such records to 1970. A segment that holds no others is deleted at the next retention check, read or not.",
-		}.curedBy(
-			useAppendTime(t.name).Commented("for new records; or correct the producer's timestamps"),
-			t.setLimits(topicconfig.Limits{Age: topicconfig.Unlimited}, topicconfig.RetentionMs).
-				Commented("keeps the existing records; once they are consumed, undo it with "+undo),
-		), true
+		}.curedBy(fixes...), true
 	}
 	return Finding{}, false
 }

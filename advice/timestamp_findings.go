@@ -43,6 +43,9 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 // future timestamp is in its first batch, so the command lowers segment.bytes too.
 func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Command {
 	base, closed := p.Behind.Get()
+	if !closed && p.settings.SegmentMs <= minSegmentAge && p.settings.SegmentBytes <= minSegmentSize {
+		return topicconfig.Command{Shell: "# segment.ms and segment.bytes are small enough already: wait until the active segment has rolled, and run check again"}
+	}
 	if !closed {
 		return topicconfig.Set(topic, topicconfig.Number("segment.ms", minSegmentAge), topicconfig.Number("segment.bytes", minSegmentSize)).Commented(fmt.Sprintf(
 			"the segment is active and must roll first, at the latest at 1 MiB. Meanwhile this deletes the records beyond the topic's limits sooner, read or not."+

@@ -234,11 +234,16 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 		if grows <= limit {
 			continue
 		}
-		cure := topicconfig.Set(t.name, topicconfig.Number("segment.bytes", max(limit/4, minSegmentSize))).
-			Commented("deletes the records beyond the newest " + human.Bytes(limit) + " of each partition sooner" + readOrNot)
-		if limit < minSegmentSize { // no segment size is small enough
+		var cure topicconfig.Command
+		switch segment := max(limit/4, minSegmentSize); {
+		case limit < minSegmentSize: // no segment size is small enough
 			limits, _ := t.suggestedLimits(w)
 			cure = t.setLimits(limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
+		case p.settings.SegmentBytes <= segment:
+			cure.Shell = "# segment.bytes is small enough already: the active segment rolls with the next record"
+		default:
+			cure = topicconfig.Set(t.name, topicconfig.Number("segment.bytes", segment)).
+				Commented("deletes the records beyond the newest " + human.Bytes(limit) + " of each partition sooner" + readOrNot)
 		}
 		return Finding{
 			Kind: ActiveExceedsCap,
