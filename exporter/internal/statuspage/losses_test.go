@@ -67,7 +67,7 @@ func TestRecentLossesOmitAbandonedGroups(t *testing.T) {
 
 func TestASkipThatMayBeReadingIsMarked(t *testing.T) {
 	withLosses(t, []string{"sink"}, func(get func(string) string) {
-		for path, want := range map[string]string{"/": "uncertain: 20 records or none", "/api/v1/losses": `"records":20,"uncertain":true`} {
+		for path, want := range map[string]string{"/": "<strong>up to 20 records</strong>", "/api/v1/losses": `"records":20,"uncertain":true`} {
 			if !strings.Contains(get(path), want) {
 				t.Errorf("%s lacks %q", path, want)
 			}
@@ -78,7 +78,7 @@ func TestASkipThatMayBeReadingIsMarked(t *testing.T) {
 func TestALossThatMayBeCatchingUpIsMarked(t *testing.T) {
 	withLosses(t, []string{"scaled"}, func(get func(string) string) {
 		page, api := get("/"), get("/api/v1/losses")
-		for _, want := range []string{"uncertain: possibly none", "may have read them while the exporter could not watch it", "uncertain: 20 records or none"} {
+		for _, want := range []string{`"Deleted unread"></td>`, "may have read them while the exporter could not watch it", "<strong>up to 25 records</strong>"} {
 			if !strings.Contains(page, want) {
 				t.Errorf("the page lacks %q", want)
 			}
@@ -107,11 +107,11 @@ func TestLossesAreFoundByGroupIDOrLabelValue(t *testing.T) {
 func TestEveryOutputHasTheWholeBackfill(t *testing.T) {
 	withLosses(t, []string{"late", "upgraded"}, func(get func(string) string) {
 		for path, phrases := range map[string][]string{
-			"/group?name=late":              {"Backfill offsets 1,092 to 1,178,", "missed them, backfill offsets 1,179 to 1,483 ", "rewound to offsets 1,484 to 1,999."},
+			"/group?name=late":              {"Offsets 1,092 to 1,178<", "Offsets 1,179 to 1,483<", "rewound to offsets 1,484 to 1,999."},
 			"/api/v1/losses?group=late":     {`"deleted":{"from":1092,"to":1179,"records":87`, `"backfill":{"from":1092,"to":1484,"records":392`, `"growing":false`},
 			"/api/v1/losses":                {`"certain":{"from":1092,"to":1179,"records":87`, `"in_doubt":{"from":1179,"to":1484,"records":305},"doubt":"read_or_skipped"`},
 			"/api/v1/check":                 {`"backfill_records":392,"backfill_records_in_doubt":305`, "By now, up to 392 are gone."},
-			"/group?name=upgraded":          {"Backfill offsets 1,092 to 1,178,", "backfill offsets 1,179 to 1,699 ", "Each deletion can add", "did not record how far it went"},
+			"/group?name=upgraded":          {"Offsets 1,092 to 1,178<", "Offsets 1,179 to 1,699<", "until retention deletes them", "did not record how far it went"},
 			"/api/v1/losses?group=upgraded": {`"doubt":"rewind_unknown"`},
 		} {
 			body := get(path)
@@ -155,7 +155,7 @@ func TestTheAccountOfAnExpiredGroup(t *testing.T) {
 		get := func(path string) string { return r.Get(path).Body.String() }
 		for path, phrases := range map[string][]string{
 			"/group?name=retired": {
-				"Backfill offsets 10 to 49,", "03:48:10 UTC", "03:48:56 UTC", "no longer followed", "timestamps are in order",
+				"Offsets 10 to 49<", "03:48:10 UTC", "03:48:56 UTC", "no longer followed", "timestamps are in order",
 				"leaves out 2,050 older loss records, with 82,000 offsets", "api/v1/losses?group=retired", "This list is incomplete",
 			},
 			"/api/v1/losses": {`"partition":2099`, `"unfollowed":true`, `"incomplete":true`, "03:48:55.668"},

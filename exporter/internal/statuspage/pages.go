@@ -134,7 +134,6 @@ func templateFuncs(login wording.Login) template.FuncMap {
 		"across":      across,
 		"count":       human.Count[int],
 		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
-		"offsets":     rangeText,
 		"withLogin":   login.AddTo,
 		"nameParts":   nameParts,
 		"strimziNote": func() string { return advice.StrimziNote },

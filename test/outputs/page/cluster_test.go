@@ -51,9 +51,9 @@ type consumer struct {
 	only   model.Maybe[int32] // restricts the group to one partition
 	// spread is the additional lag per partition number.
 	spread model.Millis
-	// These count from startup; 0 is never. After stopsAfter it reads no more and is in stoppedState.
-	stopsAfter, jumpsToEndAfter model.Millis
-	stoppedState                string
+	// These count from startup; 0 is never. After stopsAfter it reads no more and is in stoppedState. After joinsAfter it has members.
+	stopsAfter, joinsAfter, jumpsToEndAfter model.Millis
+	stoppedState                            string
 }
 
 // cluster is an exporter.Source whose clock advances by one interval with each poll.
@@ -142,6 +142,9 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 	for _, r := range consumers {
 		g.State = r.state
 		running := c.now.Sub(begin)
+		if r.joinsAfter > 0 && running > r.joinsAfter {
+			g.State = "Stable"
+		}
 		switch {
 		case r.jumpsToEndAfter > 0 && running > r.jumpsToEndAfter:
 			r.behind, r.speed = 0, 1

@@ -64,19 +64,25 @@ func (s *scene) wantBackfillOnPage(lost, skipped span, growing bool) {
 	s.t.Helper()
 	page := string(s.get("/group?name=" + s.group))
 	for _, sentence := range []string{
-		fmt.Sprintf("Backfill offsets %s to %s,", human.Int(lost.From), human.Int(lost.To-1)),
-		fmt.Sprintf("Only if the group has missed them, backfill offsets %s to %s ", human.Int(skipped.From), human.Int(skipped.To-1)),
+		lossCell("Deleted unread", "", lost),
+		lossCell("Deleted, perhaps missed", "up to ", skipped),
 	} {
 		if n := strings.Count(page, sentence); n != partitions {
 			s.t.Errorf("the group's page says %q %d times, want once for each partition", sentence, n)
 		}
 	}
-	if says := strings.Contains(page, "Each deletion can add offsets that are in doubt."); says != growing {
+	if says := strings.Contains(page, "They are in the log until retention deletes them."); says != growing {
 		s.t.Errorf("the group's page says that the range in doubt can grow: %v, want %v", says, growing)
 	}
-	if strings.Contains(page, "This range can still grow.") {
+	if strings.Contains(page, "The next deletion can add to this loss.") {
 		s.t.Error("the group's page says that the certain range can grow")
 	}
+}
+
+// lossCell returns the start of a cell in the list of losses.
+func lossCell(column, prefix string, offsets span) string {
+	return fmt.Sprintf(`data-label="%s"><strong>%s%s</strong><p class="why">Offsets %s to %s</p>`,
+		column, prefix, human.Count(offsets.size(), "record"), human.Int(offsets.From), human.Int(offsets.To-1))
 }
 
 // wantBackfillInLog checks the last line about each partition.
