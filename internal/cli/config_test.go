@@ -170,7 +170,7 @@ func TestBadClusterSettings(t *testing.T) {
 		args []string
 		want string
 	}{
-		"no brokers":          {nil, nil, "kafka.brokers: want at least one host:port"},
+		"no brokers":          {nil, nil, "kafka.brokers: want at least one host:port. Example: kafka-retention-exporter --kafka.brokers=localhost:9092 --state.file=kre.state --metrics.detail=summary"},
 		"non-numeric port":    {nil, []string{"--kafka.brokers=a:b"}, `kafka.brokers: "a:b" has no valid port; want host:port, such as kafka-1:9092 or [::1]:9092`},
 		"port out of range":   {nil, []string{"--kafka.brokers=a:99999"}, `kafka.brokers: "a:99999" has no valid port; want host:port, such as kafka-1:9092 or [::1]:9092`},
 		"broker without port": {nil, []string{"--kafka.brokers=a"}, `kafka.brokers: "a" lacks the host or the port; want host:port, such as kafka-1:9092 or [::1]:9092`},
@@ -194,6 +194,16 @@ func TestBadClusterSettings(t *testing.T) {
 				t.Errorf("exit %d, %q; want 1, %q", code, got, c.want)
 			}
 		})
+	}
+}
+
+func TestWithoutBrokersEachCommandGivesItsOwnExample(t *testing.T) {
+	for command, example := range map[string]string{"": "--kafka.brokers=localhost:9092", "check": "check --kafka.brokers=", "doctor": "doctor --kafka.brokers="} {
+		var stdout, stderr strings.Builder
+		code := Run(t.Context(), strings.Fields(command), emptyEnv, &stdout, &stderr)
+		if want := "want at least one host:port. Example: " + program + " " + example; code == 0 || !strings.Contains(stderr.String(), want) {
+			t.Errorf("%q: exit %d, %q; want an error with %q", command, code, &stderr, want)
+		}
 	}
 }
 

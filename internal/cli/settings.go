@@ -70,7 +70,7 @@ func (s *settings) appConfig(env login.Lookup) (c app.Config, err error) {
 		return c, err
 	}
 	if err := c.Validate(); err != nil {
-		return c, s.explainTLS(withFlagName(err))
+		return c, s.explainTLS(s.withFlagName(err))
 	}
 	if err := exporter.CheckTelemetryPath(s.telemetryPath); err != nil {
 		return c, fmt.Errorf("web.telemetry-path: %w", err)
@@ -93,11 +93,16 @@ func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err erro
 	return c, err
 }
 
-// withFlagName replaces the field in a validation error with the flag that sets it.
-func withFlagName(err error) error {
+// withFlagName replaces the field in a validation error with the flag that sets it. Without brokers, it adds the
+// command's example.
+func (s *settings) withFlagName(err error) error {
 	if invalid, ok := errors.AsType[*collector.ConfigError](err); ok {
 		flag := map[string]string{"Brokers": "kafka.brokers", "TLS": "kafka.tls", "Positions": positionsKey, "LogDirs": "log.dirs"}[invalid.Field]
-		return input.Invalid(cmp.Or(flag, invalid.Field), errors.New(invalid.Reason))
+		reason := invalid.Reason
+		if invalid.Field == "Brokers" && len(s.connection.Brokers) == 0 && s.connection.CommandConfig == "" {
+			reason += ". Example: " + program + " " + examples[s.command][0]
+		}
+		return input.Invalid(cmp.Or(flag, invalid.Field), errors.New(reason))
 	}
 	if invalid, ok := errors.AsType[*app.ConfigError](err); ok {
 		if invalid.Field == app.FieldAlerts { // the error begins with the rest of the flag
