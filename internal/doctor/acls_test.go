@@ -71,13 +71,13 @@ func TestMissingACLs(t *testing.T) {
 	runAll(t, map[string]testCase{
 		"none": {
 			change: sharded, rules: []kfake.ACL{rule(t, acl.ReadShardGroup, "exporters", true)},
-			texts: []string{"none is missing", "Apache Kafka", "1 full, 0 reduced, 0 none", "Ready"},
+			texts: []string{"none is missing", "Apache Kafka", "The exporter can make 1 full forecast,", "Ready"},
 		},
 		"all":             {withheld: requiredACLs, failed: requiredACLs},
 		"topics":          without(acl.DescribeTopics, nil, "Describe --topic '*'", "missing for orders"),
 		"groups":          without(acl.DescribeGroups, nil, "Describe --group '*'"),
-		"cluster":         without(acl.DescribeCluster, nil, "Describe --cluster", "2 reduced (2 time_only)"),
-		"topic configs":   without(acl.TopicConfigs, nil, "DescribeConfigs --topic '*'", "2 none (2 config_unreadable)"),
+		"cluster":         without(acl.DescribeCluster, nil, "Describe --cluster", "It simplifies 2, because the log size is unknown (time_only)."),
+		"topic configs":   without(acl.TopicConfigs, nil, "DescribeConfigs --topic '*'", "It cannot make 2, because the topic config could not be read (config_unreadable)."),
 		"cluster configs": without(acl.ClusterConfigs, nil, "DescribeConfigs --cluster"),
 		"shard group":     without(acl.ReadShardGroup, sharded, "Read --group exporters"),
 		"offsets topic":   without(acl.ReadOffsetsTopic, func(c *Config) { c.Cluster.OffsetsTopic = true }, "Read --topic __consumer_offsets"),

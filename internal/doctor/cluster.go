@@ -98,14 +98,7 @@ func releasesOf(snap *model.Snapshot) (releases []string) {
 }
 
 func describeForecasts(snap *model.Snapshot, s engine.Coverage) []diagnosis.Result {
-	pairs := passed(diagnosis.Forecasts, fmt.Sprintf("%s of group and partition: %d full, %d reduced%s, %d none%s",
-		human.Count(s.Full+s.Reduced+s.None, "pair"), s.Full, s.Reduced, inParentheses(s.ByBasis), s.None, inParentheses(s.ByReason)))
-	if s.WarmingUp > 0 {
-		pairs.Message += fmt.Sprintf("; %d only after more polls", s.WarmingUp)
-	}
-	if len(s.UnknownGroups) > 0 {
-		pairs.Message += "; groups with unknown partitions: " + s.UnknownGroups.String()
-	}
+	pairs := passed(diagnosis.Forecasts, coverageText(s))
 	if why, empty := advice.NothingWatched(snap); empty {
 		pairs.Status, pairs.Cause, pairs.Fix = diagnosis.Warning, diagnosis.NothingWatched, nothingWatchedFixes[why]
 	} else if s.None > 0 || len(s.UnknownGroups) > 0 || s.Full+s.Reduced == 0 {
@@ -132,11 +125,4 @@ var nothingWatchedFixes = map[advice.Nothing]string{
 	advice.NoGroupsVisible: "No consumer group is visible. Forecasts begin when one is, and has committed offsets.",
 	advice.NoGroupsWatched: "No group matches --group.include and --group.exclude.",
 	advice.NoTopicsWatched: "No visible topic matches --topic.include and --topic.exclude.",
-}
-
-func inParentheses(c engine.Counts) string {
-	if len(c) == 0 {
-		return ""
-	}
-	return " (" + c.String() + ")"
 }

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -37,7 +38,7 @@ func explain(f predictor.Forecast, now model.Instant) string {
 		return note
 	}
 	if reason, ok := f.Reason.Get(); ok {
-		return reasonText(reason) + ifStoppedText(f, now)
+		return engine.ReasonText(reason) + ifStoppedText(f, now)
 	}
 	if view.IsLost(f) {
 		return strings.TrimSpace(explainLost(f) + " " + note)
@@ -96,7 +97,7 @@ func explainSafe(f predictor.Forecast, now model.Instant) string {
 		return "It has read everything." + ifStoppedText(f, now)
 	}
 	if f.Assess(now).SizeUnknown {
-		return "It stays ahead of retention.ms. " + reasonText(predictor.SizeUnreadable)
+		return "It stays ahead of retention.ms. " + engine.ReasonText(predictor.SizeUnreadable)
 	}
 	return "It stays ahead of retention." + ifStoppedText(f, now)
 }
@@ -181,38 +182,4 @@ func stateText(s predictor.State) string {
 		return "is lagging but making progress"
 	}
 	return "is in an unknown state"
-}
-
-func reasonText(r predictor.Reason) string {
-	switch r {
-	case predictor.NoCommit:
-		return "The group has not committed an offset for this partition yet."
-	case predictor.ExpiredPosition:
-		return "The group's committed offset expired or was deleted."
-	case predictor.Stale:
-		return "The forecast's inputs could not be refreshed."
-	case predictor.Unreadable:
-		return "The partition's or the group's offsets could not be read."
-	case predictor.ConfigUnreadable:
-		return "The topic config could not be read."
-	case predictor.SizeUnreadable:
-		return "The topic has retention.bytes, but the log size could not be read."
-	case predictor.NoTimestamps:
-		return "The records have no timestamps."
-	case predictor.NotEnoughHistory:
-		return "The consumption rate is unknown until the committed offset has advanced twice."
-	case predictor.BeyondEnd:
-		return "The committed offset is beyond the end of the log."
-	case predictor.Recreated:
-		return "The offset was committed before the topic was recreated."
-	case predictor.SingleOffsetGap:
-		return "One unread offset was deleted, but it may have been a transaction marker."
-	case predictor.UnsupportedGroup:
-		return "The broker does not report this group's offsets, or whether it consumed the deleted records."
-	case predictor.BrokerUnverified:
-		return "The broker has not been observed to follow Kafka's retention rules."
-	case predictor.Limit:
-		return "An exporter limit was reached."
-	}
-	return "The reason is unknown."
 }

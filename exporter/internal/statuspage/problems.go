@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -21,7 +22,9 @@ func problemRows(s *view.State) (out []problemRow) {
 	for _, cause := range slices.Sorted(maps.Keys(found)) {
 		f := found[cause]
 		p := problemRow{Cause: cause, Stages: strings.Join(f.Stages, ", "), Detail: f.Detail, Count: f.Count}
-		if len(f.Stages) == 0 {
+		if cause == view.PairLimit {
+			p.Detail = "There are more forecasts than --metrics.max-pairs allows, so some have no series"
+		} else if len(f.Stages) == 0 {
 			p.Detail = f.Message()
 		}
 		out = append(out, p)
@@ -55,7 +58,7 @@ func unknownRows(v *view.View) (out []unknownRow) {
 	}
 	for _, reason := range predictor.Reasons() {
 		if n := v.Unknown[reason]; n > 0 {
-			out = append(out, unknownRow{reason.String(), reasonText(reason), unknownCount(n-groups[reason], groups[reason])})
+			out = append(out, unknownRow{reason.String(), engine.ReasonText(reason), unknownCount(n-groups[reason], groups[reason])})
 		}
 	}
 	return out

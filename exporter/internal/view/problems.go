@@ -17,8 +17,8 @@ const (
 	noTopicsWatched = "no_topics_watched"
 )
 
-// pairLimit means that some pairs exceed --metrics.max-pairs.
-const pairLimit = "pair_limit"
+// PairLimit means that some pairs exceed --metrics.max-pairs.
+const PairLimit = "pair_limit"
 
 // UnknownPartition means that an external offset source lists a partition that the cluster does not.
 const UnknownPartition = verdict.UnknownPartition
@@ -61,7 +61,7 @@ func (s *State) ProblemsByCause() map[string]ProblemSummary {
 		}
 	}
 	if s.overLimit != nil {
-		found[pairLimit] = ProblemSummary{Count: len(s.overLimit) - s.maxPairs, text: "Some pairs have no series: --metrics.max-pairs exceeded"}
+		found[PairLimit] = ProblemSummary{Count: len(s.overLimit) - s.maxPairs, text: "Some pairs have no series: --metrics.max-pairs exceeded"}
 	}
 	return found
 }

@@ -56,7 +56,7 @@ func TestReadmeCommands(t *testing.T) {
 		case is("curl"), is("plan"):
 			run(command, 0, name)
 		case is("doctor"):
-			run(command, 0, "1 full, 0 reduced, 0 none")
+			run(command, 0, "The exporter can make 1 full forecast,")
 		case is("whatif"):
 			run(command, 1, name)
 		case is("go run ./examples/demo"):
