@@ -96,7 +96,7 @@ func entryOfRisks(risks []Risk, now model.Instant) entry {
 	first := risks[0]
 	e := entry{
 		names: first.names(), severity: cmp.Or(first.Urgency, spaced(first.State)), timeLeft: first.timeLeft(now),
-		partitions: len(risks), cause: spaced(first.Status), risk: first.rule(), inHorizon: true,
+		partitions: len(risks), cause: statusWords(first.Status), risk: first.rule(), inHorizon: true,
 	}
 	for _, r := range risks {
 		e.unread.add(r.Records.Get())

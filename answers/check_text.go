@@ -107,7 +107,7 @@ func writeNote(p *printer, risks []Risk) {
 		return
 	}
 	p.section()
-	p.linef("%s: %s", spaced(r.Status), human.List(distinct(risks, func(r Risk) string { return r.names().String() }), maxNames))
+	p.linef("%s: %s", statusWords(r.Status), human.List(distinct(risks, func(r Risk) string { return r.names().String() }), maxNames))
 	p.linef("  %s", r.Note)
 	writeDeletion(p, r.Preview, r.Command)
 }

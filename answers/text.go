@@ -10,9 +10,11 @@ import (
 	"text/tabwriter"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // maxNames is how many names or messages of one kind a summary shows.
@@ -178,6 +180,14 @@ func (w When) timeLeft(now model.Instant) string {
 func (w When) sortKey() model.Instant { return w.Or(model.Forever - 1) }
 
 func spaced(label string) string { return strings.ReplaceAll(label, "_", " ") }
+
+// statusWords returns the value of the JSON field status in plain words.
+func statusWords(status string) string {
+	if status == predictor.StatusRemainder.String() {
+		return wording.Cause(verdict.Remainder)
+	}
+	return spaced(status)
+}
 
 // sortedBy returns a sorted copy.
 func sortedBy[T any](items []T, compare func(a, b T) int) []T {

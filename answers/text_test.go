@@ -129,6 +129,15 @@ func TestWhatIfSummary(t *testing.T) {
 	wantSummary(t, answers.WhatIf{Exit: answers.ExitUnsure}, "Cannot tell")
 }
 
+func TestARemainderIsNamedInPlainWords(t *testing.T) {
+	status := predictor.StatusRemainder.String()
+	wantSummary(t, answers.WhatIf{Exit: answers.ExitRisk, Topics: []answers.Outcome{
+		{Topic: "idle", Losing: []answers.Loss{{Group: "a", Status: status, At: inMinutes(2), Records: 3}}},
+	}}, "a (last offsets unread)")
+	wantSummary(t, answers.Check{Risks: []answers.Risk{{Group: "a", Topic: "idle", Status: status, Note: "A note."}}},
+		"last offsets unread", "last offsets unread: a", "A note.")
+}
+
 func TestPlanSummary(t *testing.T) {
 	partition := answers.PartitionNeed{Rate: 1024, Rule: "time", Now: known(1 << 20), Replicas: 3}
 	wantSummary(t, answers.Plan{

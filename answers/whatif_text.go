@@ -175,7 +175,7 @@ func (l Loss) who() string {
 	if l.Status == "" {
 		return l.Group
 	}
-	return l.Group + " (" + spaced(l.Status) + ")"
+	return l.Group + " (" + statusWords(l.Status) + ")"
 }
 
 // when returns the formatted time, or a warning for compaction, which has no predictable time.

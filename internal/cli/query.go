@@ -52,7 +52,7 @@ func (c *commandLine) subcommands() {
 	whatIf.Flag("from-file", "YAML file with Strimzi KafkaTopic resources, or that maps topics to proposed configs. Replaces --topic and --set.").StringVar(&q.fromFile)
 	whatIf.Flag("factor", "Safety factor: the smallest safe retention is this multiple of the largest lag.").Default("2").SetValue(parseInto(&q.factor, input.Factor))
 
-	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics. Exits with 0 if every volume has room, 1 if one fills up before --within has passed, and 2 on an error or an unknown result.")
+	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics or, with --outage, the retention that they need if their readers stop. Exits with 0 if all is well, 1 if a volume fills up before --within has passed or a retention is too short for --outage, and 2 on an error or an unknown result.")
 	plan.Flag("within", "Count a volume that fills up within this time as a risk.").Default("90d").SetValue(parseInto(&q.within, input.PositiveDuration))
 	plan.Flag("outage", "Show instead the retention that each topic needs if its readers stop for this long, such as 3d. Exits with 1 if a topic is too short.").SetValue(parseInto(&q.outage, input.PositiveDuration))
 	plan.Flag("topic", "Topic to plan for. Defaults to all watched topics.").StringVar(&q.topic)

@@ -47,7 +47,7 @@ var (
 	TopicConfigs = ACL{"DescribeConfigs on a topic", DescribeConfigs, Topic, "DescribeTopicDynamicConfiguration",
 		"no configs or forecasts for these topics (reason config_unreadable)"}
 	ClusterConfigs = ACL{"DescribeConfigs on the cluster", DescribeConfigs, Cluster, "DescribeClusterDynamicConfiguration",
-		"a retention check interval of 300 s is assumed (floors do not depend on it); offset expiry times are unknown"}
+		"a retention check interval of 300 s is assumed (the earliest possible loss time does not depend on it); offset expiry times are unknown"}
 	ReadShardGroup = ACL{"Read on the group of --cluster.group", Read, Group, "AlterGroup",
 		"this exporter gets no shard and serves only cluster-level metrics"}
 	ReadOffsetsTopic = ACL{"Read on " + model.OffsetsTopic + " for --offsets.topic", Read, Topic, "ReadData",

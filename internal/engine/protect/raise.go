@@ -119,7 +119,7 @@ func (r *raise) selectEligible() (obstacle Problem) {
 		case why != "":
 			obstacle = problem(Unsupported, why)
 		case n.reportOnly:
-			obstacle = problem(UnknownInput, "It is not raised, because the group's offsets are stale or its forecast has no floor.")
+			obstacle = problem(UnknownInput, "It is not raised, because the group's offsets are stale or the earliest time of a loss is unknown.")
 		default:
 			r.eligible = append(r.eligible, n)
 		}
