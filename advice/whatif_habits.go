@@ -97,7 +97,7 @@ func (q Question) assumptions(logs []changedLog, safe []string) (notes []string)
 
 func watchedNote(watched model.Millis) string {
 	if watched < aMinute {
-		return "the readers were watched for less than a minute, so their habits are unknown: use --from with an exporter that has run for longer"
+		return "the readers were watched for less than a minute, so their usual lag is unknown: use --from with an exporter that has run for longer"
 	}
 	return "the readers were watched for " + human.Duration(watched) + ", so rarer runs and peaks are unknown"
 }

@@ -27,9 +27,10 @@ type card struct {
 	commands []string // the lines of Text.Command
 	raises   []string // the words for each topic's raise, with its name
 
-	// The steps of all topics are the raises, and then each distinct sequence of the other steps.
-	raiseSteps wording.Steps
-	otherSteps []wording.Steps
+	// The steps of all topics are one for all raises, and then each distinct sequence of the other steps.
+	raiseCommands []string
+	raiseStep     wording.Steps
+	otherSteps    []wording.Steps
 }
 
 const outputTopicsNote = "If the job writes records with the timestamps of its input, as Kafka Streams does, raise its output " +
@@ -54,7 +55,7 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 			continue
 		}
 		text := s.textOf(r.Decision)
-		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, wording.Text{Why: text.Why, What: text.What, Advice: adviceWith(text, "")}}
+		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, wording.Text{Why: text.Why, What: text.What, Advice: withRaise(text.Advice, text, "")}}
 		if _, seen := index[key]; !seen {
 			index[key] = len(out)
 			out = append(out, s.newCard(r, text))
@@ -89,20 +90,20 @@ func (s scene) newCard(r *row, t wording.Text) card {
 
 func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	c.Topics = append(c.Topics, link{topicName(v.Topic), listURL(filter{Group: v.Group, Topic: v.Topic})})
+	if text.RaiseWords != "" {
+		c.raises = append(c.raises, text.RaiseWords+" on "+topicName(v.Topic))
+	}
 	if command := text.Command; command != "" && !slices.Contains(c.commands, command) {
 		c.commands = append(c.commands, command)
 		c.Text.Command = strings.Join(c.commands, "\n")
 		c.Text.Change.join(s.verdictChange("card", v, text))
 		c.addSteps(text)
 	}
-	if text.RaiseWords != "" {
-		c.raises = append(c.raises, text.RaiseWords+" on "+topicName(v.Topic))
-	}
 	if hasRaise := text.RaiseWords != "" || s.extensions[v.Topic] != nil; hasRaise && !s.isList {
 		c.OtherSentences = appendNew(c.OtherSentences, outputTopicsNote)
 	}
 	if text.Advice != c.Text.Advice {
-		c.Text.Advice = adviceWith(text, human.List(c.raises, topTopics))
+		c.Text.Advice = withRaise(text.Advice, text, human.List(c.raises, topTopics))
 	}
 	if note := s.estimateNote(v); note != "" {
 		c.OtherSentences = appendNew(c.OtherSentences, note)
@@ -144,22 +145,26 @@ func (c *card) addSteps(t wording.Text) {
 		return
 	}
 	if t.RaiseWords != "" {
-		c.raiseSteps = append(c.raiseSteps, steps[0])
+		c.raiseCommands = append(c.raiseCommands, steps[0].Command)
+		c.raiseStep = wording.Steps{{Command: strings.Join(c.raiseCommands, "\n"), Note: steps[0].Note}}
+		if len(c.raises) > 1 {
+			c.raiseStep[0].Note = withRaise(steps[0].Note, t, human.List(c.raises, topTopics))
+		}
 		steps = steps[1:]
 	}
 	listed := slices.ContainsFunc(c.otherSteps, func(other wording.Steps) bool { return slices.Equal(other, steps) })
 	if !listed {
 		c.otherSteps = append(c.otherSteps, steps)
 	}
-	c.Text.Explained = slices.Concat(c.raiseSteps, slices.Concat(c.otherSteps...))
+	c.Text.Explained = slices.Concat(c.raiseStep, slices.Concat(c.otherSteps...))
 }
 
-// adviceWith returns the advice with other words for its raise, if it has one.
-func adviceWith(t wording.Text, raise string) string {
+// withRaise returns some sentences of a text with other words for its raise, if it has one.
+func withRaise(sentences string, t wording.Text, raise string) string {
 	if t.RaiseWords == "" {
-		return t.Advice
+		return sentences
 	}
-	return strings.Replace(t.Advice, t.RaiseWords, raise, 1)
+	return strings.Replace(sentences, t.RaiseWords, raise, 1)
 }
 
 func appendNew[T comparable](list []T, item T) []T {

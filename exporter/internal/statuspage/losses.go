@@ -54,7 +54,7 @@ func (s scene) lossTable(records []*predictor.LossRecord, limit int, cards []car
 		steps := wording.ResetSteps(reset)
 		command := steps.Commands()
 		if !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
-			table.Rewinds = append(table.Rewinds, rewind{nameText(reset.Group), steps})
+			table.Rewinds = append(table.Rewinds, rewind{nameText(reset.Group), steps.Listed()})
 		}
 	}
 	return table

@@ -102,9 +102,16 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	b.open(s.url + "/")
 	screen := eval[string](b, visibleTextJS)
 	words := wording.TimeUntil(verdict.Risk(next.Risk), model.Known(model.Instant(next.TimeLeft.Or(0)*1000)), 0)
-	for _, want := range []string{
-		"Most urgent", next.Severity, next.Group, next.Topic, words, next.Why, next.What, next.Advice, next.Command,
-	} {
+	wanted := []string{"Most urgent", next.Severity, next.Group, next.Topic, words, next.Why, next.What}
+	if len(next.Steps.List()) == 0 {
+		wanted = append(wanted, next.Advice, next.Command)
+	}
+	for _, step := range next.Steps.List() {
+		wanted = append(wanted, step.Command)
+		notes := wording.Text{Command: step.Command, Notes: step.Note}.OnStatusPage().Steps()[0]
+		wanted = append(wanted, notes.Note, notes.Next)
+	}
+	for _, want := range wanted {
 		if !strings.Contains(screen, want) {
 			t.Errorf("the first screen lacks %q; it has:\n%s", want, screen)
 		}

@@ -125,7 +125,7 @@ func checkLossFirst(b *tab, s *testServer) {
 	for _, path := range []string{"/", "/group?name=billing", "/pair?group=billing&topic=orders&partition=0"} {
 		b.open(s.url + path)
 		got := b.texts(".headline")[0]
-		if !strings.HasPrefix(got, "critical records lost ") || !strings.HasSuffix(got, "until retention deletes more unread records") {
+		if !strings.HasPrefix(got, "critical records lost ") || !strings.HasSuffix(got, "retention may delete more unread records") {
 			b.t.Errorf("%s has the headline %q", path, got)
 		}
 	}
