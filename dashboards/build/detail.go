@@ -86,10 +86,10 @@ func readAndWritten() panel {
 func partitions() panel {
 	const byPartition = byTopic + ", partition"
 	pair := groupTopics.where(`partition=~"$partition"`).of
-	return tablePanel(panelInfo{"Partitions", "The forecast by retention for each partition. Safe until is the earliest loss if the group stopped now.", units.NoUnit, 24, 9},
-		ascending("Time left"), neverEmpty(maxBy(byPartition, pair("group_lost_records_total")),
+	return tablePanel(panelInfo{"Partitions", "The forecast for each partition. The estimated loss is when Kafka is expected to delete the segment, which can be later than the group's time left. Safe until is the earliest loss if the group stopped now.", units.NoUnit, 24, 9},
+		ascending("Estimated loss in"), neverEmpty(maxBy(byPartition, pair("group_lost_records_total")),
 			label("Topic", "topic").sized(260), label("Partition", "partition").sized(90),
-			timeLeft("Time left", timeUntil(minBy(byPartition, pair("group_loss_timestamp_seconds"))), noDeadline),
+			timeLeft("Estimated loss in", timeUntil(minBy(byPartition, pair("group_loss_timestamp_seconds"))), noDeadline),
 			timeColumn("Safe until", minBy(byPartition, pair("group_stopped_loss_floor_timestamp_seconds")), "forever"),
 			value("Committed offset", units.LocaleFormat, maxBy(byPartition, pair("group_committed_offset"))),
 			value("Unread", units.LocaleFormat, maxBy(byPartition, pair("group_lag_records"))),

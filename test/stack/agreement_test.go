@@ -45,6 +45,9 @@ func (c cell) agreesWith(shown string) bool {
 	case "Severity":
 		return strings.HasPrefix(shown, []string{"no alert", "info", "warning", "critical"}[int(c.value)])
 	case "Time left", "Behind by":
+		if strings.HasSuffix(shown, "at any time") {
+			return c.value == 0
+		}
 		span, err := input.Millis(strings.ReplaceAll(timeSpan.FindString(shown), " ", ""))
 		if err != nil {
 			return math.IsInf(c.value, 1)

@@ -30,6 +30,7 @@ const (
 	incidentHistory = 6 * time.Hour // Producers have written for this long when the exporters start.
 	incidentLength  = 50 * time.Minute
 	incidentScrape  = 30 * time.Second
+	ordersRetention = 6 * time.Hour
 	// Each partition gets one record a minute, in a batch of this size.
 	valueBytes, batchBytes = 1000, 1070
 )
@@ -39,7 +40,7 @@ var incidentTopics = map[string]struct {
 	partitions int32
 	configs    map[string]string
 }{
-	"orders":  {2, map[string]string{"retention.ms": millis(6 * time.Hour), "segment.ms": millis(5 * time.Minute), "retention.bytes": "1000000000"}},
+	"orders":  {2, map[string]string{"retention.ms": millis(ordersRetention), "segment.ms": millis(5 * time.Minute), "retention.bytes": "1000000000"}},
 	"clicks":  {1, map[string]string{"retention.ms": millis(72 * time.Hour), "retention.bytes": bytesOf(23 * time.Hour)}},
 	"metrics": {1, map[string]string{"retention.ms": "-1", "retention.bytes": bytesOf(48 * time.Hour)}},
 	"mails":   {1, map[string]string{"retention.ms": millis(168 * time.Hour), "retention.bytes": bytesOf(1000 * time.Hour)}},
@@ -80,8 +81,8 @@ var incidentReaders = []incidentReader{
 type incident struct {
 	samples    bytes.Buffer
 	began, now time.Time
-	// These are the times after now at which the broker next deleted unread records of the two groups.
-	analyticsLoses, exportsLoses time.Time
+	// analyticsLoses is the time after now at which the broker first deleted unread records of that group.
+	analyticsLoses time.Time
 	// deletions are those on the first partition of orders, before and after now.
 	deletions []fakebroker.Change
 	// groupPages has the HTML of each group's page at now, by job.
@@ -106,7 +107,7 @@ func recordIncident(t *testing.T) *incident {
 
 		time.Sleep(3 * time.Hour)
 		in.deletions = cluster.Changes(model.PartitionKey{Topic: "orders"})
-		in.analyticsLoses, in.exportsLoses = in.nextLoss(t, cluster, "analytics"), in.nextLoss(t, cluster, "exports")
+		in.analyticsLoses = in.nextLoss(t, cluster, "analytics")
 	})
 	in.samples.WriteString("# EOF\n")
 	return &in

@@ -21,6 +21,7 @@ const (
 
 var (
 	unknown    = absent("unknown")
+	atAnyTime  = mapped(0, "at any time")
 	ordersRate = near(plainNumber, 2.0/60, 0.2/60)
 )
 
@@ -35,7 +36,7 @@ const (
 	analyticsLag    = float64(analyticsAge / time.Minute)
 	analyticsOffset = ordersEnd - analyticsLag + 1
 	analyticsUnread = 2*analyticsLag - 15 // The other partition lags 15 minutes less.
-	analyticsUsed   = float64(analyticsAge) / float64(6*time.Hour)
+	analyticsUsed   = float64(analyticsAge) / float64(ordersRetention)
 	// The offsets that the other two groups had committed when they stopped, and the log start of mails.
 	exportsOffset, reportsOffset, mailsStart = 26, 66, 120
 	// The floor may be a segment and a retention check away from the loss.
@@ -49,7 +50,12 @@ func (in *incident) nextDeletion() fakebroker.Change {
 
 func (in *incident) logStart() float64 { return float64(in.nextDeletion().From) }
 
-func (in *incident) left() time.Duration { return in.analyticsLoses.Sub(in.now) }
+// left is the time until the next record of analytics is as old as retention.ms. The record arrived before the exporters'
+// first poll, so no deletion has confirmed its segment.
+func (in *incident) left() time.Duration {
+	written := in.began.Add(time.Duration(analyticsOffset)*time.Minute - incidentHistory)
+	return written.Add(ordersRetention).Sub(in.now)
+}
 
 func (in *incident) notAfterLoss() truth {
 	return during(in.analyticsLoses.Add(-forecastSpread), in.analyticsLoses)
@@ -59,7 +65,7 @@ func (in *incident) overviewCases() []panelCase {
 	atEitherDetail := []want{
 		{"Critical", "", exactly(2).in(red)},   // exports and reports
 		{"Warning", "", exactly(1).in(orange)}, // analytics
-		{nextLoss, "", lasts(in.exportsLoses.Sub(in.now))},
+		{nextLoss, "", atAnyTime},              // The first record of orders is older than retention.ms, and exports has not read it.
 		{"Without a forecast", "", exactly(0).in(green)},
 		{"Groups", "exports orders: Severity", mapped(3.5, "records lost").in(red)},
 		{"Groups", "analytics orders: Cause", labeled("stalled")},
@@ -95,8 +101,8 @@ func (in *incident) overviewCases() []panelCase {
 			{"Extensions", "orders: Original time", lasts(2 * time.Hour)},
 		}},
 		{name: "a loss is due now", visit: visit{overviewUID, "var-job=summary&var-group=exports", due}, wants: []want{
-			{"Groups", "exports orders: Time left", mapped(0, "at any time")},
-			{nextLoss, "", mapped(0, "at any time")},
+			{"Groups", "exports orders: Time left", atAnyTime},
+			{nextLoss, "", atAnyTime},
 		}},
 		{name: "an owner sees only its groups", visit: visit{overviewUID, "var-job=summary&var-owner=data", in.now}, wants: []want{
 			{"Critical", "", exactly(0).in(green)},
@@ -122,7 +128,7 @@ func (in *incident) groupCases() []panelCase {
 		{"Topics", "analytics orders: Cause", labeled("stalled")},
 		{"Topics", "analytics orders: Time left", lasts(in.left())},
 		{"Topics", "analytics orders: Lost", exactly(0)},
-		{"What to do", "orders: Message", labeled("It has stalled, and will lose records of this topic.")},
+		{"What to do", "orders: Message", labeled("It has stalled, and may lose records of this topic.")},
 		{"Behind by", "orders", lasts(analyticsAge)},
 		{"Unread offsets", "orders", near(plainNumber, analyticsUnread, 4)},
 		{"Read and written per second", "read: orders", exactly(0)},
@@ -133,15 +139,15 @@ func (in *incident) groupCases() []panelCase {
 	return []panelCase{
 		{name: "group on the summary", visit: visit{groupUID, "var-job=summary&var-group=analytics", in.now}, wants: atEitherDetail},
 		{name: "a released link to a pair", visit: visit{groupUID, "var-job=full&var-group=analytics&var-topic=orders&var-partition=0", in.now}, wants: slices.Concat(atEitherDetail, []want{
-			{"Partitions", "orders 0: Time left", lasts(in.left()).in(red)},
+			{"Partitions", "orders 0: Estimated loss in", lasts(in.analyticsLoses.Sub(in.now)).in(red)},
 			{"Partitions", "orders 0: Safe until", in.notAfterLoss()},
 			{"Partitions", "orders 0: Committed offset", exactly(analyticsOffset)},
 			{"Partitions", "orders 0: Unread", near(plainNumber, analyticsLag, 1)},
 		})},
 		{name: "a group below the log start", visit: visit{groupUID, "var-job=summary&var-group=exports", in.now}, wants: []want{
-			{"Topics", "exports orders: Time left", lasts(in.exportsLoses.Sub(in.now))},
+			{"Topics", "exports orders: Time left", atAnyTime},
 			{"Topics", "exports orders: Lost", exactly(in.logStart() - exportsOffset).in(red)},
-			{"What to do", "orders: Message", labeled("It has lost records of this topic, and will lose more.")},
+			{"What to do", "orders: Message", labeled("It has lost records of this topic, and may lose more.")},
 		}},
 	}
 }
