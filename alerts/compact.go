@@ -23,6 +23,8 @@ type relay struct {
 	// Series selects the alerts of the rule. Those that Unless selects replace them; it may be empty.
 	Series, Unless string
 	Severity       string // empty if it is that of the series
+	// Replacing selects the verdicts that end an alert with another reason at once; it may be empty.
+	Replacing string
 	// WaitsUnlessUrgent is set if the expression holds the wait of a page, which it skips when little time is left.
 	WaitsUnlessUrgent bool
 	// lateBy is by how many evaluations the rule's series may outlast that of a page which ends at the same time.
@@ -49,6 +51,12 @@ func (r relay) Warnings() relay {
 // NeverPages returns the rule for an alert that is at most a warning. Its series lasts one evaluation longer than its verdict.
 func (r relay) NeverPages() relay {
 	r.lateBy++
+	return r
+}
+
+// EndsWithItsReason returns the rule for an alert whose reasons contradict each other.
+func (r relay) EndsWithItsReason() relay {
+	r.Replacing = mergedAlerts(r.Name, `, message!=""`)
 	return r
 }
 
@@ -81,9 +89,9 @@ func (o Options) compactGroups() (string, error) {
 	}
 	rules := template.New("compact").Delims("[[", "]]")
 	// include returns the output of a template, so that it can be indented.
-	include := func(name string) (string, error) {
+	include := func(name string, data any) (string, error) {
 		var out strings.Builder
-		err := rules.ExecuteTemplate(&out, name, nil)
+		err := rules.ExecuteTemplate(&out, name, data)
 		return out.String(), err
 	}
 	_, err := rules.Funcs(template.FuncMap{
@@ -118,7 +126,7 @@ func (o Options) compactGroups() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return include(rules.Name())
+	return include(rules.Name(), nil)
 }
 
 // pageWaitOffsets returns how long ago a verdict must have been critical to have lasted the wait of a page.

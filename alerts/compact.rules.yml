@@ -324,9 +324,17 @@ groups:
             {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
             {{ or $labels.message "The exporter no longer reports this." }}
 
+      # The alert ends as soon as its reason changes. With keep_firing_for, an "unsafe" that has ended would inhibit
+      # the "safe" that has the rollback.
       - alert: KafkaRetentionRaised
-        expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="Raised"}) - time(), 0)
-        keep_firing_for: 4m
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="Raised", message!=""}
+            or ignoring (message, reason)
+              last_over_time(kafka_retention:alert:min{alert="Raised"}[4m])
+              and on (job, kafka_cluster, topic, reason)
+              ALERTS{alertname="KafkaRetentionRaised", alertstate="firing"}
+          ) - time(), 0)
         labels:
           message: ""
         annotations:

@@ -47,3 +47,24 @@ tests:
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
               description: |-
                 No instance of protect reports in job kre (cluster east), so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.
+
+  - name: a raise has one reason at a time, and outlasts a gap without its command
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a"}', values: 1+0x30}
+      - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="unsafe", message="No."}', values: 1e99+0x4 stale _x9 1e99+0x1 stale}
+      - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="safe", message="Restore it."}', values: _x5 1e99+0x1 stale _x3 1e99+0x3 stale}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: KafkaRetentionRaised
+        exp_alerts:
+          - exp_labels: {alert: Raised, topic: t, reason: safe, severity: info}
+            exp_annotations:
+              summary: A topic's retention was raised.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
+              description: Topic t. The exporter no longer reports this.
+    promql_expr_test:
+      # It is unsafe in minutes 0 to 4, safe in 5 to 14, and unsafe from 15 until four minutes after its end at 17.
+      - eval_time: 30m
+        expr: sum by (reason) (count_over_time(ALERTS{alertname="KafkaRetentionRaised", alertstate="firing"}[1h]))
+        exp_samples: [{labels: '{reason="unsafe"}', value: 12}, {labels: '{reason="safe"}', value: 10}]
