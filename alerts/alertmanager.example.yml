@@ -50,9 +50,9 @@ route:
 
 # If your clusters differ by another label, add it to each equal list, or one cluster will inhibit another.
 inhibit_rules:
-  # A page replaces the warnings of its group, except those that another owner must see.
+  # A page replaces the warnings and info alerts of its group, except those that another owner must see.
   - source_matchers: [alertname =~ "KafkaRetention.+", severity = "critical", consumergroup != ""]
-    target_matchers: [alertname =~ "KafkaRetention.+", severity = "warning"]
+    target_matchers: [alertname =~ "KafkaRetention.+", severity =~ "warning|info"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, owner]
   # A loss replaces its prediction, and either replaces the warning about the lag.
   - source_matchers: [alertname = "KafkaRetentionRecordsLost"]

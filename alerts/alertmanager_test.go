@@ -274,7 +274,7 @@ func TestNamesStayTextAndAlertmanagerHasNoWarning(t *testing.T) {
 	}
 	add("critical", "search", group)
 	add("warning", "payments", group)
-	add("info", "search", group)
+	add("info", "reports", group)
 	for i := range 40 { // These are more than a message shows.
 		add("warning", "billing", fmt.Sprint(group, i))
 	}

@@ -23,22 +23,58 @@ func end(alerts ...map[string]any) {
 	}
 }
 
-// endingWarning returns a warning that still fires although its verdict has ended.
+// noLongerReported is the message of an alert that still fires although its verdict has ended.
+const noLongerReported = "The exporter no longer reports this."
+
+// endingWarning returns such a warning, as the compact rules send it.
 func endingWarning(name, group string) map[string]any {
-	alert := verdictAlert(name, "warning", group, "orders", "")
-	alert["annotations"].(map[string]string)["title"] = group + ": a warning about orders is ending"
+	alert := verdictAlert(name, "warning", group, "orders", noLongerReported)
+	maps.Copy(alert["annotations"].(map[string]string), map[string]string{"title": group + ": a warning about orders is ending", "text": ""})
 	return alert
 }
 
-func TestChatDescribesTheGroupThatWarnsAndNotThoseThatRecovered(t *testing.T) {
-	t.Parallel()
-	m := chatAbout(t, endingWarning("LossPredicted", "a"), endingWarning("HalfUsed", "b"), verdictAlert("HalfUsed", "warning", "c", "orders", "Why."))
-	wantMessage(t, m, "c has HalfUsed on orders in 2h +2 more", "Why.\n\nAlerts not shown: 2.\nhttp://exporter/\nRunbook: http://exporter/runbooks/HalfUsed")
+func TestChatCountsAndDescribesOnlyOpenAlerts(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	open := func(group string) map[string]any { return verdictAlert("HalfUsed", "warning", group, "orders", "Why.") }
+	for name, c := range map[string]struct {
+		alerts      []map[string]any
+		title, text string
+	}{
+		"one group": {
+			[]map[string]any{endingWarning("LossPredicted", "a"), endingWarning("HalfUsed", "b"), open("c")},
+			"c has HalfUsed on orders in 2h", "Why.\nhttp://exporter/group?name=c\nRunbook: http://exporter/runbooks/HalfUsed",
+		},
+		"several groups": {
+			[]map[string]any{endingWarning("LossPredicted", "a"), open("b"), open("c")},
+			"2 alerts about several consumer groups", "- b has HalfUsed on orders in 2h\n- c has HalfUsed on orders in 2h\nhttp://exporter/",
+		},
+		"released rules without titles": {
+			[]map[string]any{withoutTitle(endingWarning("LossPredicted", "a")), withoutTitle(open("c"))},
+			"c: Summary of HalfUsed.", "Group c on topic orders. Time left: 2h.\nWhy.\nhttp://exporter/group?name=c\nRunbook: http://exporter/runbooks/HalfUsed",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			box := newMailbox(t)
+			am := startAlertmanager(t, box.port())
+			earlier := open("earlier")
+			am.alerts = []map[string]any{earlier}
+			am.postAll()
+			box.await(t, "/chat", "earlier")
+			end(earlier)
+			am.alerts = append(am.alerts, c.alerts...)
+			am.postAll()
+			wantMessage(t, decodeNotification(t, box.await(t, "/chat", `"title":"`+c.title)), c.title, c.text)
+		})
+	}
 }
 
-func TestAWarningThatIsEndingHasNoAdvice(t *testing.T) {
+func TestAMessageWithoutAnOpenAlertIsAnAllClear(t *testing.T) {
 	t.Parallel()
-	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "a: a warning about orders is ending", "http://exporter/group?name=a")
+	const allClear = "The exporter has stopped reporting this. It will resolve within five minutes unless it returns.\n"
+	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "ending: the alert about a", allClear+"http://exporter/group?name=a")
+	wantMessage(t, chatAbout(t, endingWarning("RecordsLost", "a"), endingWarning("HalfUsed", "b")),
+		"ending: the alerts about Kafka retention", allClear+"The deleted records remain lost.\nhttp://exporter/")
 }
 
 func TestAMessageAboutSeveralGroupsHasALineForEachByTimeLeft(t *testing.T) {

@@ -63,7 +63,7 @@ func TestPagerDutyGetsTheTemplateAndNoAdviceThatHasEnded(t *testing.T) {
 
 	end(am.alerts[0])
 	am.postAll()
-	if body := box.await(t, "/pagerduty", "Earlier alerts that have ended: 1."); strings.Contains(body, "Raise a.") || !strings.Contains(body, "Raise b.") {
+	if body := box.await(t, "/pagerduty", `"summary":"shop has LossPredicted on b in 2h (cluster main)"`); strings.Contains(body, "Raise a.") || !strings.Contains(body, "Raise b.") {
 		t.Errorf("want the advice for b alone: %s", body)
 	}
 	am.alerts = append(am.alerts, ownedPage(pagerDutyOwner, "RecordsLost", "shop", "b", "Reset it."))

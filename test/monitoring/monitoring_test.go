@@ -49,7 +49,7 @@ func TestReceiverDecodesWebhookAndSlack(t *testing.T) {
 	if want := "exports: Records go."; page.Path != "/page" || page.Title != want {
 		t.Errorf("%s: %q, want %q", page.Path, page.Title, want)
 	}
-	if want := "Do this.\nEarlier alerts that have ended: 1.\nRunbook: https://wiki.example/it.md"; page.Text != want {
+	if want := "Do this.\nRunbook: https://wiki.example/it.md"; page.Text != want {
 		t.Errorf("%q, want %q", page.Text, want)
 	}
 	if firing := page.Alerts.Firing(); len(firing) != 1 || firing[0].Labels["partition"] != "0" {
