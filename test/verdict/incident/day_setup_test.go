@@ -43,8 +43,11 @@ func firstDayFlags(t *testing.T) (flags []string) {
 }
 
 // followFirstDay starts the exporter, and then a Prometheus with the compact rules. All timings are the defaults.
+// When the scene ends, it checks that the notifications were about open alerts.
 func (in *incident) followFirstDay(flags []string) *monitor {
-	return startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), timing{1, 30 * time.Second}, flags...)
+	m := startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), timing{1, 30 * time.Second}, flags...)
+	in.t.Cleanup(m.wantOnlyOpenAlerts)
+	return m
 }
 
 // An owner is a label, so one that is added after the rules are loaded resolves the group's alerts.

@@ -46,6 +46,7 @@ func TestFirstDay(t *testing.T) {
 		"drill":    func(t *testing.T) { aTeamTestsItsPager(t, p) },
 		"short":    func(t *testing.T) { aShortTopicPagesInTime(t, p) },
 		"compress": func(t *testing.T) { theProducerHasBegunToCompress(t, p) },
+		"cure":     func(t *testing.T) { aQuickCureGetsItsRollback(t, p) },
 		"peek":     func(t *testing.T) { someonePeeks(t, p) },
 	}.Run(t)
 }
@@ -96,6 +97,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	d.losses.join(losing, latest(), 0)
 	d.expect(chat, time.Now(), 11*time.Minute, "", "resolved: ") // all warnings have ended; the message names only some
 	d.wantQuiet(cured.Add(8 * time.Minute))
+	d.wantNoDigestAbout(cured.Add(4*time.Minute), stopped, retired) // A page outlasts its verdict by five minutes.
 }
 
 // statusPageOf returns the text of a group's status page, as if it had been sent.

@@ -1,0 +1,117 @@
+package incident
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/monitoring"
+)
+
+// digest is the example's receiver of info alerts.
+const digest = "/digest"
+
+// aQuickCureGetsItsRollback obeys a page's raise and starts the consumer at once. The rollback is safe after a tenth of
+// the old retention, which is a few minutes before the first digest.
+func aQuickCureGetsItsRollback(t *testing.T, p programs) {
+	const kept, behind, segment = 50 * time.Minute, 30 * time.Minute, 2 * time.Minute
+	time.Sleep(13 * time.Minute) // The other scenes must fill their brokers in time.
+	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
+	orders := d.createSteady("orders", kept, segment, time.Second, time.Now().Add(-kept))
+	orders.join(stopped, latest(), -1)()
+	orders.commitBehind(stopped, behind)
+	d.monitor = d.followFirstDay(firstDayFlags(t))
+
+	page := d.expect(pager, d.began, 8*time.Minute, stopped, "lose records of orders")
+	raised := time.Now()
+	d.run(page.commandFor(t, "--entity-name orders"))
+	orders.join(stopped, latest(), 0)
+
+	// The next digest about a raise would come an hour later.
+	notice := d.expect(digest, raised, 14*time.Minute, "Topic orders", "The old retention is safe again")
+	if rollback := notice.commandFor(t, "--entity-name orders"); !strings.Contains(rollback, "retention.ms="+strconv.FormatInt(kept.Milliseconds(), 10)) {
+		t.Errorf("the command does not restore %v: %s", kept, rollback)
+	}
+}
+
+// wantNoDigestAbout takes groups that paged from the start until an instant.
+func (m *monitor) wantNoDigestAbout(until time.Time, groups ...string) {
+	title := regexp.MustCompile(`(?m)^(- )?(` + strings.Join(groups, "|") + `) `)
+	for _, n := range m.sent(digest) {
+		if n.At.Before(until) && title.MatchString(n.whole()) {
+			m.t.Errorf("the digest repeats a page:\n%s", n.whole())
+		}
+	}
+}
+
+var (
+	allClear    = regexp.MustCompile(`^(resolved|ending): `)
+	endedAlert  = regexp.MustCompile(`no longer reports this|a warning about .* is ending|alerts that have ended`)
+	titleCount  = regexp.MustCompile(`^(\d+) alerts about|\+(\d+) more$`)
+	hiddenCount = regexp.MustCompile(`Alerts not shown: (\d+)`)
+)
+
+// wantOnlyOpenAlerts checks every notification so far, to any receiver.
+func (m *monitor) wantOnlyOpenAlerts() {
+	for _, n := range m.all() {
+		if !n.isAboutOpenAlerts() {
+			m.t.Errorf("%s got a message that counts or names alerts that have ended:\n%s\n%v", n.Path, n.whole(), n.Alerts)
+		}
+	}
+}
+
+// isAboutOpenAlerts reports whether a notification names and counts only open alerts, or is an all-clear and has none.
+// Only a webhook gets the alerts to compare with.
+func (n notification) isAboutOpenAlerts() bool {
+	open := len(slices.DeleteFunc(slices.Clone(n.Alerts.Firing()), func(a monitoring.Alert) bool { return endedAlert.MatchString(a.Annotations["description"]) }))
+	switch {
+	case allClear.MatchString(n.Title):
+		return open == 0
+	case endedAlert.MatchString(n.whole()):
+		return false
+	case len(n.Alerts) == 0:
+		return true
+	}
+	counted, hidden := 1, 0
+	if found := titleCount.FindStringSubmatch(n.Title); found != nil {
+		counted, _ = strconv.Atoi(found[1] + found[2])
+		if found[2] != "" {
+			counted++ // The title names one alert, and counts the others.
+		}
+	}
+	if found := hiddenCount.FindStringSubmatch(n.Text); found != nil {
+		hidden, _ = strconv.Atoi(found[1])
+	}
+	return counted == open && hidden < open
+}
+
+// The first day takes too long to show that its check can fail.
+func TestAMessageAboutEndedAlertsIsNoticed(t *testing.T) {
+	open := monitoring.Alert{Status: "firing", Annotations: map[string]string{"description": "Start it."}}
+	ending := monitoring.Alert{Status: "firing", Annotations: map[string]string{"description": "The exporter no longer reports this."}}
+	for _, c := range []struct {
+		title, text string
+		alerts      monitoring.Alerts
+		want        bool
+	}{
+		{"a has stopped", "Start it.", monitoring.Alerts{open, ending}, true},
+		{"a has stopped +1 more", "Start it.", monitoring.Alerts{open, open}, true},
+		{"a has stopped +1 more", "Start it.", monitoring.Alerts{open, ending}, false},
+		{"a has stopped", "Alerts not shown: 1.", monitoring.Alerts{open, ending}, false},
+		{"2 alerts about several consumer groups", "", monitoring.Alerts{open, open, ending}, true},
+		{"3 alerts about several consumer groups", "", monitoring.Alerts{open, open, ending}, false},
+		{"a has stopped", "Earlier alerts that have ended: 3.", nil, false},
+		{"A topic's retention was raised.", "Topic t. The exporter no longer reports this.", nil, false},
+		{"ending: the alert about a", "", monitoring.Alerts{ending}, true},
+		{"ending: the alert about a", "", monitoring.Alerts{open, ending}, false},
+	} {
+		n := notification{Message: monitoring.Message{Title: c.title, Text: c.text, Alerts: c.alerts}}
+		if n.isAboutOpenAlerts() != c.want {
+			t.Errorf("want %t for %v:\n%s", c.want, c.alerts, n.whole())
+		}
+	}
+}
