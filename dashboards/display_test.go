@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -131,6 +132,36 @@ func TestInfinityIsDroppedOrShownAsText(t *testing.T) {
 			}
 		}
 	})
+}
+
+// On a logarithmic axis, the lag of a stopped group seems to level off.
+func TestAxesAreLinear(t *testing.T) {
+	for _, d := range all(t) {
+		if strings.Contains(textOf(t, d.File), `"scaleDistribution"`) {
+			t.Errorf("%s sets the scale of an axis", d.File)
+		}
+	}
+}
+
+// A name without a hyphen cannot wrap. One of 45 characters needs about 330 pixels.
+func TestTheTableOfGroupsHasRoomForLongNames(t *testing.T) {
+	const tableWidth, nameWidth = 1406, 330 // in a window of 1440 pixels
+	left := tableWidth
+	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
+		if p.Title != "Groups" || p.Type != "table" {
+			return
+		}
+		for _, o := range fieldConfigOf(t, d, p).Overrides {
+			for _, property := range o.Properties {
+				if width, err := strconv.Atoi(string(property.Value)); err == nil && property.ID == "custom.width" {
+					left -= width
+				}
+			}
+		}
+	})
+	if left == tableWidth || left < 2*nameWidth {
+		t.Errorf("the other columns leave %d pixels for the group and the topic", left)
+	}
 }
 
 func TestHistogramsAreReadInBothForms(t *testing.T) {

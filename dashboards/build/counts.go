@@ -16,7 +16,7 @@ func lostInStep() string {
 	before := maxBy(byPair, counter+" offset $__interval")
 	beforeGap := maxBy(byPair, "last_over_time("+counter+"[6h] offset $__interval)")
 	growth := sumBy(byGroupAndTopic, fmt.Sprintf("clamp_min(%s - (%s or %s), 0)", maxBy(byPair, counter+" > 0"), before, beforeGap))
-	return fmt.Sprintf("%s and on (%s) present_over_time(%s[$__range] @ end())", growth, byGroupAndTopic, lossAlerts())
+	return fmt.Sprintf("%s and on (%s) %s", growth, byGroupAndTopic, overRange("present_over_time", lossAlerts()))
 }
 
 // unwatched selects the clusters that had an exporter in the last day, and now have none that reaches Kafka.

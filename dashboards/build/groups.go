@@ -19,7 +19,12 @@ func (s scope) total(metric string) string {
 }
 
 func (s scope) written() string {
-	return sumBy(byTopic, maxBy(byTopic+", partition", s.of("topic_written_records_per_second")))
+	return sumOfPartitions(s.of("topic_written_records_per_second"))
+}
+
+// sumOfPartitions is total for the series of a topic.
+func sumOfPartitions(series string) string {
+	return sumBy(byTopic, maxBy(byTopic+", partition", series))
 }
 
 func (s scope) deadline() string {
@@ -60,7 +65,7 @@ func (s scope) timeLeftColumn() column {
 	expr := fmt.Sprintf("%s or -%s or Inf + %s unless on (%s) %s", s.timeLeft(), s.where(`required="false"`).worst("group_info"),
 		s.rowsOfExportersWith(servesRisks), byGroupAndTopic, s.where(`risk!=""`).of("verdict_info"))
 	names := append(infAs(noDeadline), valuesAs(map[string]string{"-1": "not required", "0": "at any time"}))
-	return value("Time left", units.Seconds, expr, property("mappings", names)).sized(100)
+	return value("Time left", units.Seconds, expr, property("mappings", names)).sized(94)
 }
 
 // causeNames are the status page's words for the causes whose label value differs.
@@ -69,16 +74,15 @@ var causeNames = map[string]string{
 	"stale_offsets": "stale offsets", "left": "left the topic", "never_committed": "never committed", "remainder": "last offsets unread",
 }
 
-// standingColumns are those that follow the names.
-func (s scope) standingColumns() []column {
+// standingColumns are those that follow the names. infoLabels are the labels of verdict_info that the table shows.
+func (s scope) standingColumns(infoLabels string) []column {
 	return []column{
-		label("Cause", "cause", words(causeNames)).sized(136),
+		label("Cause", "cause", append(wrapped(), words(causeNames))...).sized(98),
 		s.timeLeftColumn(),
-		value("Behind by", units.Seconds, "round("+s.worst("group_lag_seconds")+")").sized(102),
-		label("Trend", "trend", words(map[string]string{"falling_behind": "falling behind", "catching_up": "catching up"})).sized(104),
-		value("Unread", units.LocaleFormat, s.total("group_lag_records")).sized(102),
+		value("Behind by", units.Seconds, "round("+s.worst("group_lag_seconds")+")").sized(90),
+		value("Unread", units.LocaleFormat, s.total("group_lag_records")).sized(98),
 		usedColumn(s.worst("group_retention_used_ratio")).sized(114),
-		labelSource(labelsOf("cause, trend", s.of("verdict_info"))),
+		labelSource(labelsOf(infoLabels, s.of("verdict_info"))),
 		sortKey(s.tableOrder()),
 	}
 }

@@ -138,13 +138,16 @@ func audit() []panel {
 	const unscored = "no scores"
 	errors := histogram{clusters, "audit_deadline_error_seconds", func(counter string) string { return increase(counter, window) }}
 	quantile := func(q string) string { return errors.quantile(q, byCluster) + " >= 0" }
+	// With every cause, the names would be too small to read.
+	early := fmt.Sprintf(`round(%s) > 0 or round(%s)`, counted("audit_floor_violations_total", "cause"),
+		sumBy("cause", increase(clusters.where(`cause="unexplained"`).of("audit_floor_violations_total"), window)))
 	return panels(
 		statPanel(panelInfo{"Forecasts scored", "Forecast deletion times that were compared with the actual deletion in the last day, summed over the exporters.", units.Short, 4, 4},
 			query{"round(" + counted("audit_deadlines_total", byCluster) + ")", "scored {{kafka_cluster}}"}).NoValue(unscored),
 		statPanel(panelInfo{"Interval coverage", "Share of scored forecasts whose deletion fell within the 90% prediction interval.", units.PercentUnit, 4, 4},
 			query{counted("audit_band_hits_total", byCluster) + " / (" + counted("audit_deadlines_total", byCluster) + " > 0)", "inside {{kafka_cluster}}"}).NoValue(unscored),
-		statPanel(panelInfo{"Early deletions", "Deletions before the earliest time that was forecast, in the last day, by cause. Every cause except unexplained is a documented exception.", units.Short, 11, 4},
-			query{"round(" + counted("audit_floor_violations_total", "cause") + ")", "{{cause}}"}).NoValue(unscored),
+		statPanel(panelInfo{"Early deletions", "Deletions before the earliest time that was forecast, in the last day, by cause. Every cause except unexplained is a documented exception, and is shown only if it occurred.", units.Short, 11, 4},
+			query{early, "{{cause}}"}).NoValue(unscored),
 		statPanel(panelInfo{"Error", "Median and 90th percentile of the absolute error of scored forecasts.", units.Seconds, 5, 4},
 			query{quantile("0.5"), "median {{kafka_cluster}}"}, query{quantile("0.9"), "p90 {{kafka_cluster}}"}).NoValue(unscored),
 	)

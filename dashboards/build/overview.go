@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -24,9 +23,10 @@ func overview() (classic, error) {
 		sections: []section{
 			{"", panels(
 				groupsWith("Critical", 3, bad), groupsWith("Warning", 2, warning), nextLoss(), withoutForecast(), groupTable(),
-				logarithmic(worstGroups("Behind by", aboutBehind, units.Seconds, "group_lag_seconds", pairs.worst)),
-				logarithmic(worstGroups("Unread offsets", aboutUnread, units.Short, "group_lag_records", pairs.total)),
-				withHalfLine(worstGroups("Retention used", aboutUsed, units.PercentUnit, "group_retention_used_ratio", pairs.worst)))},
+				behindBy(),
+				withHalfLine(firstRowsChart("Retention used", aboutUsed+" It compares topics with short and long retentions.", units.PercentUnit, "group_retention_used_ratio", pairs.worst)),
+				firstRowsChart("Unread offsets", aboutUnread, units.Short, "group_lag_records", pairs.total),
+				busiestTopics())},
 			{"Topics and volumes", panels(topicTable(), volumes())},
 		},
 		collapsed: []section{
@@ -36,18 +36,10 @@ func overview() (classic, error) {
 	}.build()
 }
 
-// ofOwners selects the groups and topics of the selected owners. Those without an owner match only All.
-func ofOwners(modified func(selector string) string) string {
-	var selectors []string
-	for _, metric := range []string{"group_info", "verdict_severity", "group_lost_records_total"} {
-		selectors = append(selectors, modified(ownPairs.of(metric)))
-	}
-	return "(" + strings.Join(selectors, " or ") + ")"
-}
-
-// owned keeps the groups and topics of the selected owners.
+// owned keeps the groups and topics of the selected owners. Those without an owner match only All.
 func owned(expr string) string {
-	return fmt.Sprintf("(%s) and on (%s) %s", expr, byGroupAndTopic, ofOwners(func(selector string) string { return selector }))
+	return fmt.Sprintf("(%s) and on (%s) (%s or %s or %s)", expr, byGroupAndTopic,
+		ownPairs.of("group_info"), ownPairs.of("verdict_severity"), ownPairs.of("group_lost_records_total"))
 }
 
 const aboutUnknown = " Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast."
@@ -60,7 +52,7 @@ func groupsWith(title string, rank int, color string) panel {
 }
 
 func nextLoss() panel {
-	inUse := fmt.Sprintf("%s unless on (%s) %s", owned(pairs.deadline()), byGroupAndTopic, notInUse(""))
+	inUse := fmt.Sprintf("%s unless on (%s) %s", owned(pairs.deadline()), byGroupAndTopic, notInUse())
 	next := timeUntil("min(" + finite(lossAlerts()+" or "+inUse) + ")")
 	return statPanel(panelInfo{"Least time left", "Time until the earliest deadline of a group that must read." + aboutUnknown, units.Seconds, 6, 3},
 		query{next + " or " + unlessAny("Inf + max("+clusters.of("up")+")", unknowns()), "next loss"}).
@@ -80,8 +72,8 @@ func groupTable() panel {
 	detail := link("The group's dashboard", dashboardURL(detailUID)+"&var-group=${__data.fields.Group:percentencode}")
 	status := link("Its partitions on the status page", statusPage+"?group=${__data.fields.Group:percentencode}&topic=${__data.fields.Topic:percentencode}")
 	columns := slices.Concat(
-		[]column{pairs.severityColumn(), label("Group", "consumergroup", detail), label("Topic", "topic", status), label("Owner", "owner", wrapped()...).sized(92)},
-		pairs.standingColumns(),
+		[]column{pairs.severityColumn(), label("Group", "consumergroup", append(wrapped(), detail)...), label("Topic", "topic", append(wrapped(), status)...), label("Owner", "owner", wrapped()...).sized(86)},
+		pairs.standingColumns("cause"),
 		[]column{clusterColumn()})
 	for i, c := range columns {
 		if c.expr != "" {
@@ -89,20 +81,28 @@ func groupTable() panel {
 		}
 	}
 	columns = append(columns, labelSource(labelsOf("owner", ownPairs.of("group_info"))))
-	return tablePanel(panelInfo{"Groups", "Each group on each topic, the most urgent first. Click a group for its dashboard, or a topic for the partitions.", units.NoUnit, 24, 10},
+	return tablePanel(panelInfo{"Groups", "Each group on each topic, the most urgent first. Click a group for its dashboard, or a topic for the partitions.", units.NoUnit, 24, 13},
 		nil, neverEmpty(owned(pairs.rows()), columns...)...)
 }
 
-// worstGroups draws the same groups in every chart. Grafana colors a series by its position, so a group that lacks the metric gets NaN.
-func worstGroups(title, text, unit, metric string, merged func(metric string) string) *timeseries.PanelBuilder {
-	text = fmt.Sprintf("%s It has %d groups: those with the most urgent alerts, and then those with the largest lags.", text, maxSeries)
-	expr := fmt.Sprintf("%s and %s or NaN * %[2]s unless on (%s) %s", merged(metric), charted(), byGroupAndTopic, inRange(pairs.of(metric)))
-	return chart(panelInfo{title, text, unit, 8, 9}, query{expr, pairLegend}).Min(0).LineWidth(2)
+// firstRowsChart draws the same groups in every chart. Grafana colors a series by its position, so a group that lacks the metric gets NaN.
+func firstRowsChart(title, text, unit, metric string, merged func(metric string) string) *timeseries.PanelBuilder {
+	text = fmt.Sprintf("%s It has the first %d rows of the table, except groups that are not expected to read.", text, maxSeries)
+	expr := fmt.Sprintf("%s and %s or NaN * %[2]s unless on (%s) %s", merged(metric), firstRows(), byGroupAndTopic, overRange("present_over_time", pairs.of(metric)))
+	return chart(panelInfo{title, text, unit, 12, 11}, query{expr, pairLegend}).Min(0).LineWidth(2)
 }
 
-// logarithmic lets minutes be read beside days.
-func logarithmic(p *timeseries.PanelBuilder) panel {
-	return p.ScaleDistribution(common.NewScaleDistributionConfigBuilder().Type(common.ScaleDistributionLog).Log(10)).Min(1).AxisSoftMax(100)
+// behindBy is in hours, because Grafana puts ticks at round numbers of the unit, and 10,000 seconds read as "2.8 hours".
+func behindBy() panel {
+	inHours := func(metric string) string { return pairs.worst(metric) + " / 3600" }
+	return firstRowsChart("Behind by", aboutBehind, units.Hours, "group_lag_seconds", inHours).AxisSoftMax(0.1)
+}
+
+func busiestTopics() panel {
+	text := fmt.Sprintf("Records that producers write to the %d topics with the most traffic in the time range, whoever reads them.", maxSeries)
+	mean := sumOfPartitions(overRange("avg_over_time", topics.of("topic_written_records_per_second")))
+	return chart(panelInfo{"Records written per second", text, units.Short, 12, 11},
+		query{fmt.Sprintf("%s and topk(%d, %s)", topics.written(), maxSeries, mean), topicLegend}).Min(0).LineWidth(2)
 }
 
 const pairLegend = "{{consumergroup}} / {{topic}} {{kafka_cluster}}"

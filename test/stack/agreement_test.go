@@ -3,6 +3,7 @@ package stack_test
 import (
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -16,27 +17,35 @@ var (
 	timeSpan   = regexp.MustCompile(`\d+[dhms]\b( \d+[hms]\b)?`)
 )
 
-// checkAgainstStatusPage compares each row of the overview's table with the group's page at the end of the incident.
+// checkAgainstStatusPage compares the tables of both dashboards with each group's page at the end of the incident.
 func (s *scenes) checkAgainstStatusPage(t *testing.T) {
 	for job, pages := range s.incident.groupPages {
-		compared := 0
-		for _, c := range cellsOf(s.queryCells(t, visit{overviewUID, "var-job=" + job, s.incident.now}), "Groups") {
-			class, isOnPage := map[string]string{
-				"Severity": "time", "Time left": "time", "Cause": "risk", "Behind by": "behind", "Trend": "behind", "Unread": "unread", "Retention used": "used",
-			}[c.Name]
-			if !isOnPage {
-				continue
-			}
-			compared++
-			row := rowOfTopic.FindStringSubmatch(pages[c.Row["Group"]])[1]
-			html := regexp.MustCompile(`(?s)<td class="c-` + class + `.*?</td>`).FindString(row)
-			if shown := strings.TrimSpace(markup.ReplaceAllString(html, " ")); !c.agreesWith(shown) {
-				t.Errorf("%s: the table has %v, and the status page %q", job, c, shown)
-			}
+		overview := cellsOf(s.queryCells(t, visit{overviewUID, "var-job=" + job, s.incident.now}), "Groups")
+		for group, page := range pages {
+			checkAgainstPage(t, job, slices.DeleteFunc(slices.Clone(overview), func(c cell) bool { return c.Row["Group"] != group }), page)
+			checkAgainstPage(t, job, cellsOf(s.queryCells(t, visit{groupUID, "var-job=" + job + "&var-group=" + group, s.incident.now}), "Topics"), page)
 		}
-		if compared < 5*len(pages) {
-			t.Errorf("%s: only %d cells for %d groups", job, compared, len(pages))
+	}
+}
+
+// checkAgainstPage takes the cells and the page of a group that reads one topic.
+func checkAgainstPage(t *testing.T, job string, cells []cell, page string) {
+	row, compared := rowOfTopic.FindStringSubmatch(page)[1], 0
+	for _, c := range cells {
+		class, isOnPage := map[string]string{
+			"Severity": "time", "Time left": "time", "Cause": "risk", "Behind by": "behind", "Trend": "behind", "Unread": "unread", "Retention used": "used",
+		}[c.Name]
+		if !isOnPage {
+			continue
 		}
+		compared++
+		html := regexp.MustCompile(`(?s)<td class="c-` + class + `.*?</td>`).FindString(row)
+		if shown := strings.TrimSpace(markup.ReplaceAllString(html, " ")); !c.agreesWith(shown) {
+			t.Errorf("%s: the table has %v, and the status page %q", job, c, shown)
+		}
+	}
+	if compared < 5 {
+		t.Errorf("%s: only %d cells among %v", job, compared, cells)
 	}
 }
 

@@ -24,7 +24,18 @@ func TestPanelValues(t *testing.T) {
 	s.checkCases(t, s.queryCells)
 	s.checkAgainstStatusPage(t)
 	s.checkSortKey(t)
+	s.checkNoOpenPanelIsEmpty(t)
 	s.checkNoQueryOfATableIsEmpty(t)
+}
+
+// checkNoOpenPanelIsEmpty opens the dashboard of a group without an alert.
+func (s *scenes) checkNoOpenPanelIsEmpty(t *testing.T) {
+	cells := s.queryCells(t, visit{groupUID, "var-job=summary&var-group=billing", s.incident.now})
+	for _, panel := range s.dashboards[groupUID].Panels {
+		if panel.Type != "row" && panel.CollapsedIn == "" && len(cellsOf(cells, panel.Title)) == 0 {
+			t.Errorf("%s is empty for a healthy group", panel.Title)
+		}
+	}
 }
 
 // scenes has the incident and the outage in one Prometheus.
@@ -136,6 +147,9 @@ func (s *scenes) queryCells(t *testing.T, v visit) (cells []cell) {
 
 func seriesCell(panel dashboards.Panel, q dashboards.Query, series stack.Series) cell {
 	c := cell{Panel: panel.Title, value: series.Points[len(series.Points)-1].Value}
+	if panel.FieldConfig.Defaults.Unit == "h" {
+		c.value *= time.Hour.Seconds()
+	}
 	c.Name = legendLabel.ReplaceAllStringFunc(q.Legend, func(label string) string { return series.Labels[strings.Trim(label, "{}")] })
 	c.Text = c.Name
 	for _, point := range series.Points {

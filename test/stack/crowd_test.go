@@ -26,8 +26,16 @@ var crowd = []struct {
 	{"backlog", 2, 20 * time.Hour, 100 * time.Hour},
 	{"distant", 0, 400 * time.Hour, time.Hour},
 	{"replay", 0, 0, 50 * time.Hour},
+	{"nightly", 0, 0, 9 * time.Hour},
+	{"hourly", 0, 0, 40 * time.Minute},
+	{"batching", 0, 0, 2 * time.Minute},
+	{"tenth", 0, 0, time.Minute},
+	{"eleventh", 0, 0, 10 * time.Second},
 	{"007", 0, 0, time.Second},
 }
+
+// crowdTopics is the number of other topics. Each is named after the records that it gets in a second.
+const crowdTopics = 12
 
 // crowdTime is long after the other scenes.
 var crowdTime = time.Date(2000, 1, 5, 0, 0, 0, 0, time.UTC)
@@ -40,6 +48,12 @@ func recordCrowd(t *testing.T) []byte {
 	older.WriteString("kafka_retention_up 1\n" + `kafka_retention_verdicts{severity="critical"} 1` + "\n")
 	older.WriteString(`kafka_retention_verdict_threshold_seconds{severity="critical"} 14400` + "\n")
 	older.WriteString(`kafka_retention_topic_finding{topic="2024.10",finding="retention_short"} 1` + "\n")
+	fmt.Fprintln(&older, "kafka_retention_last_poll_timestamp_seconds", crowdTime.Add(-time.Minute).Unix())
+	for rate := 1; rate <= crowdTopics; rate++ {
+		fmt.Fprintf(&newer, "kafka_retention_topic_retention_seconds{topic=\"writes-%02d\"} 3600\n", rate)
+		fmt.Fprintf(&newer, "kafka_retention_topic_retention_bytes{topic=\"writes-%02d\"} +Inf\n", rate)
+		fmt.Fprintf(&newer, "kafka_retention_topic_written_records_per_second{topic=\"writes-%02d\"} %[1]d\n", rate)
+	}
 	for _, g := range crowd {
 		add := func(to *strings.Builder, metric, labels string, value any) {
 			fmt.Fprintf(to, "kafka_retention_%s{consumergroup=%q,topic=\"2024.10\"%s} %v\n", metric, g.group, labels, value)
@@ -70,12 +84,18 @@ func recordCrowd(t *testing.T) []byte {
 }
 
 func crowdCases() []panelCase {
-	charted := []string{"backlog / 2024.10 main", "o'brien / 2024.10 main", "paging / 2024.10 main", "replay / 2024.10 main"}
+	var charted, busiest []string
+	for i, g := range crowd[:10] {
+		charted = append(charted, g.group+" / 2024.10 main")
+		busiest = append(busiest, fmt.Sprintf("writes-%02d main", crowdTopics-i))
+	}
+	slices.Sort(charted)
+	slices.Sort(busiest)
 	return []panelCase{
 		{
-			name: "charts have the alerts and then the largest lag", visit: crowdVisit("var-job=crowd"),
+			name: "charts have the first ten rows and the ten busiest topics", visit: crowdVisit("var-job=crowd"),
 			wants: []want{{"Groups", "007 2024.10: Time left", infinite("no deadline")}, {"Findings", "2024.10: Finding", labeled("retention_short")}},
-			only:  map[string][]string{"Behind by": charted, "Unread offsets": charted, "Retention used": charted},
+			only:  map[string][]string{"Behind by": charted, "Unread offsets": charted, "Retention used": charted, "Records written per second": busiest},
 		},
 		{name: "an older exporter", visit: crowdVisit("var-job=old"), wants: []want{
 			{"Groups", "paging 2024.10: Severity", mapped(3, "critical").in(red)},

@@ -80,6 +80,7 @@ func (in *incident) overviewCases() []panelCase {
 		{"Behind by", "analytics / orders", lasts(analyticsAge)},
 		{"Unread offsets", "analytics / orders", near(plainNumber, analyticsUnread, 4)},
 		{"Retention used", "analytics / orders", near(percentage, analyticsUsed, 0.01)},
+		{"Records written per second", "orders", ordersRate},
 		{"Records lost", "reports / mails", exactly(0).withBars(mailsStart - reportsOffset)},
 		{"Topics", "clicks: Retention", near(duration, 23*3600, 2400)},
 		{"Topics", "metrics: Retention", near(duration, 48*3600, 5000)},
@@ -124,10 +125,10 @@ func allUnknown() []want {
 
 func (in *incident) groupCases() []panelCase {
 	atEitherDetail := []want{
-		{"Topics", "analytics orders: Severity", mapped(2, "warning").in(orange)},
-		{"Topics", "analytics orders: Cause", labeled("stalled")},
-		{"Topics", "analytics orders: Time left", lasts(in.left())},
-		{"Topics", "analytics orders: Lost", exactly(0)},
+		{"Topics", "orders: Severity", mapped(2, "warning").in(orange)},
+		{"Topics", "orders: Cause", labeled("stalled")},
+		{"Topics", "orders: Time left", lasts(in.left())},
+		{"Topics", "orders: Lost", exactly(0)},
 		{"What to do", "orders: Message", labeled("It has stalled, and may lose records of this topic.")},
 		{"Behind by", "orders", lasts(analyticsAge)},
 		{"Unread offsets", "orders", near(plainNumber, analyticsUnread, 4)},
@@ -144,9 +145,13 @@ func (in *incident) groupCases() []panelCase {
 			{"Partitions", "orders 0: Committed offset", exactly(analyticsOffset)},
 			{"Partitions", "orders 0: Unread", near(plainNumber, analyticsLag, 1)},
 		})},
+		{name: "a group without an alert", visit: visit{groupUID, "var-job=summary&var-group=billing", in.now}, wants: []want{
+			{"What to do", "orders: Message", labeled("The group has no alert on this topic.")},
+			{"Behind by", "orders", lasts(0)},
+		}},
 		{name: "a group below the log start", visit: visit{groupUID, "var-job=summary&var-group=exports", in.now}, wants: []want{
-			{"Topics", "exports orders: Time left", atAnyTime},
-			{"Topics", "exports orders: Lost", exactly(in.logStart() - exportsOffset).in(red)},
+			{"Topics", "orders: Time left", atAnyTime},
+			{"Topics", "orders: Lost", exactly(in.logStart() - exportsOffset).in(red)},
 			{"What to do", "orders: Message", labeled("It has lost records of this topic, and may lose more.")},
 		}},
 	}
@@ -176,7 +181,7 @@ func (in *incident) healthCases() []panelCase {
 			{"CPU", "full", between(percentage, 0, 1)},
 			{"Memory", "full", positive(byteSize)},
 			{"Goroutines", "full", positive(plainNumber)},
-		}},
+		}, only: map[string][]string{"Early deletions": {"records_deleted", "unexplained"}}},
 		{name: "health of all has only the exporters", visit: visit{healthUID, "", in.now}, wants: []want{
 			{"Scraped", "up", exactly(5).withName()},
 			{"Scraped", "down", exactly(0).withName()},
@@ -222,7 +227,7 @@ func (out *outage) cases() []panelCase {
 			{"Groups", "worker jobs: Time left", lasts(expiry.Sub(end))},
 		}},
 		{name: "overview while the exporter is down", visit: visit{overviewUID, stateful + "&var-group=worker", down}, wants: append(allUnknown(), want{"Groups", "", unknown})},
-		{name: "group while the exporter is down", visit: visit{groupUID, stateful + "&var-group=worker", down}, wants: []want{{"Topics", "", unknown}}},
+		{name: "group while the exporter is down", visit: visit{groupUID, stateful + "&var-group=worker", down}, wants: []want{{"Topics", "", unknown}, {"What to do", "", unknown}}},
 		{name: "health while the exporter is down", visit: visit{healthUID, stateful, down}, wants: []want{
 			{"Scraped", "up", exactly(0).withName()},
 			{"Scraped", "down", exactly(1).in(red).withName()},
