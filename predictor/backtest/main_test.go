@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/predictor/backtest/score"
 	"kafka-retention-exporter/predictor/backtest/sim"
 )
 
@@ -100,6 +101,23 @@ func TestLateFloorRegressions(t *testing.T) {
 		s.episode, s.Seed, s.traces = c.episode, c.seed, t.TempDir()
 		if err := run(s); err != nil {
 			t.Errorf("%s of seed %d (%s): %v", c.episode, c.seed, c.why, err)
+		}
+	}
+}
+
+func TestThePublishedRunFailsWithAQuarterMoreFalseAlarms(t *testing.T) {
+	published := options{Options: sim.Options{Seed: publishedSeed, Short: true}, episodes: publishedEpisodes, families: "."}
+	other := published
+	other.Seed++
+	for _, c := range []struct {
+		run         options
+		falseAlarms float64
+		fails       bool
+	}{{published, 4.7, false}, {published, 4.8, true}, {other, 4.8, false}} {
+		var result score.Result
+		result.Tuned.All.Pages = []score.Pages{{FalseAlarms: score.Figure{Value: c.falseAlarms}}}
+		if err := checkFalseAlarms(c.run, result); (err != nil) != c.fails {
+			t.Errorf("seed %d with %.1f false alarms gives the error %v", c.run.Seed, c.falseAlarms, err)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"os"
@@ -69,7 +70,27 @@ func playAll(s options, families []sim.Family) error {
 		return err
 	}
 	fmt.Fprintf(s.log, "%d episodes in %v\n", result.Episodes, time.Since(began).Round(time.Second))
-	return checkTimeFloors(result)
+	return errors.Join(checkTimeFloors(result), checkFalseAlarms(s, result))
+}
+
+// The run whose figures are published may have a quarter more false alarms than it had with release 0.10.0.
+const (
+	publishedSeed, publishedEpisodes = 20261225, 50
+	releasedFalseAlarms              = 3.8 // per 1000 healthy partition-days
+	maxFalseAlarms                   = 1.25 * releasedFalseAlarms
+)
+
+// checkFalseAlarms returns an error if the published run has too many. Other episodes cannot be compared with the release's.
+func checkFalseAlarms(s options, result score.Result) error {
+	hasAllFamilies := s.families == "." && !s.floors
+	isPublishedRun := hasAllFamilies && s.Short && s.traces == "" && s.Seed == publishedSeed && s.episodes == publishedEpisodes
+	if !isPublishedRun {
+		return nil
+	}
+	if rate := result.Tuned.All.Pages[0].FalseAlarms.Value; rate > maxFalseAlarms {
+		return fmt.Errorf("%.1f false alarms in 1000 healthy partition-days, where release 0.10.0 had %.1f", rate, releasedFalseAlarms)
+	}
+	return nil
 }
 
 // plans yields s.episodes plans of a family. With -floors, it passes over the plans that have retention.bytes.

@@ -30,8 +30,9 @@ func (p *document) summary(name string, h *score.Half) {
 		p.paragraph("No page was due.")
 	} else {
 		own := pages[ours]
-		p.paragraph("Of %d losses, %s were paged in time, and a loss followed %s of all pages. The lead time was %s at the median and %s at p10.",
-			own.Losses, format(percent).value(own.Recall), format(percent).value(own.Precision), format(hours).value(own.Lead50), format(hours).value(own.Lead10))
+		p.paragraph("Of %d losses, %s were paged in time. Of all pages, %s were right, %s early and %s false. The lead time was %s at the median and %s at p10.",
+			own.Losses, format(percent).value(own.Recall), format(percent).value(own.Precision), format(percent).value(own.Early),
+			format(percent).value(falsePages(own)), format(hours).value(own.Lead50), format(hours).value(own.Lead10))
 		if best, ok := h.All.Best(p.Players, score.Paging, true); ok {
 			p.paragraph("The best baseline, %s, has a recall of %s and a precision of %s.",
 				p.Players[best].Name, format(percent).value(pages[best].Recall), format(percent).value(pages[best].Precision))

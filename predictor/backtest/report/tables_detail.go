@@ -84,15 +84,21 @@ func (p *document) pages(h *score.Half) {
 			g := s.Pages[i]
 			rows = append(rows, []string{
 				ruleName(rule), player.Name, strconv.Itoa(g.Losses), format(percent).limits(g.Recall), format(percent).limits(g.Precision),
+				format(percent).value(g.Early), format(percent).value(falsePages(g)),
 				format(hours).value(g.Lead10), format(hours).value(g.Lead50), format(hours).value(g.Lead90), format(percent).value(g.Premature),
 				format(number).limits(g.Flaps), format(number).limits(g.FalseAlarms), format(number).limits(g.NearMisses), format(number).value(g.OnTime), format(percent).value(g.SlackLeft),
 			})
 		}
 	}
 	p.table([]string{
-		"rule", "estimator", "losses", "recall", "precision", "lead p10", "p50", "p90", "premature", "flaps per episode",
+		"rule", "estimator", "losses", "recall", "precision", "early pages", "false pages", "lead p10", "p50", "p90", "premature", "flaps per episode",
 		"false alarms per 1000 healthy partition-days", "with near misses", "pages of a batch on time", "slack left of a skipped run, p10",
 	}, rows)
+}
+
+// falsePages returns the fraction of pages that no loss followed.
+func falsePages(p score.Pages) score.Figure {
+	return score.Figure{Value: max(0, 1-p.Precision.Value-p.Early.Value), N: p.Precision.N}
 }
 
 // exporterOnly writes the figures that baselines do not have.

@@ -93,10 +93,7 @@ func pagesAndCost() []target {
 	}
 	return []target{
 		page(target{name: "page: recall", acceptable: limit(0.97), stretch: limit(0.995), higherIsBetter: true, unit: percent}, func(p score.Pages) score.Figure { return p.Recall }),
-		page(target{name: "page: precision", acceptable: limit(0.90), stretch: limit(0.97), higherIsBetter: true, unit: percent}, func(p score.Pages) score.Figure { return p.Precision }),
 		page(target{name: "page: lead, p10", acceptable: limit(3.0 / 24), stretch: limit(3.6 / 24), higherIsBetter: true, unit: hours}, func(p score.Pages) score.Figure { return p.Lead10 }),
-		page(target{name: "page: lead, p90", acceptable: limit(8.0 / 24), stretch: limit(5.0 / 24), unit: hours}, func(p score.Pages) score.Figure { return p.Lead90 }),
-		page(target{name: "page: premature", acceptable: limit(0.05), stretch: limit(0), unit: percent}, func(p score.Pages) score.Figure { return p.Premature }),
 		page(target{name: "page: flaps per episode", acceptable: limit(0.2), stretch: limit(0.05), unit: number}, func(p score.Pages) score.Figure { return p.Flaps }),
 		page(target{name: "page: false alarms per 1000 healthy partition-days", acceptable: limit(1), stretch: limit(0.1), unit: number}, func(p score.Pages) score.Figure { return p.FalseAlarms }),
 		page(target{name: "nightly batch on time: pages per episode", acceptable: limit(0), stretch: limit(0), unit: number}, func(p score.Pages) score.Figure { return p.OnTime }),

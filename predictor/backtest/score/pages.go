@@ -18,6 +18,7 @@ type pageTally struct {
 	premature bool    // The first page came more than twice the page threshold before the loss.
 
 	right, wrong int16 // The numbers of right and wrong pages, among those whose outcome is known.
+	early        int16 // The wrong pages whose loss followed later.
 
 	fault bool  // The episode counts for flaps: a page was due, or the group had a fault and lost nothing.
 	flaps int16 // How often the page began again after the first time.
@@ -156,6 +157,8 @@ func (tr *trackScorer) precision(tally *pageTally, o outcome, player int) {
 			tally.right++
 		case scored:
 			tally.wrong++
+			lossFollows := !faultFree && p.Loss.Or(model.Forever) != model.Forever
+			tally.early += int16(count(lossFollows))
 			tally.faultFreeWrong += int16(count(faultFree))
 			tally.falseAlarms += int16(count(healthy))
 		}

@@ -165,6 +165,13 @@ func TestFalseAlarms(t *testing.T) {
 	is(t, "after an event", p.FalseAlarms, 1000/(287.0/288))
 }
 
+func TestAWrongPageIsEarlyOnlyIfItsLossFollows(t *testing.T) {
+	is(t, "nine hours before", pagesOf(pagedTrack(20, 20, from(11))).Early, 1)
+	is(t, "eight hours before", pagesOf(pagedTrack(20, 20, from(12))).Early, 0)
+	is(t, "no loss", pagesOf(pagedTrack(24, 0, between(3, 4))).Early, 0)
+	is(t, "before the fault", pagesOf(onset(13, pagedTrack(20, 20, between(1, 2)))).Early, 0)
+}
+
 // A page for a near miss is wrong, but not a false alarm.
 func TestNearMisses(t *testing.T) {
 	one := pagedTrack(24, 0, between(3, 4, 10, 11))

@@ -6,6 +6,7 @@ type Pages struct {
 	Losses         int    // The number of losses for which a page was due.
 	Recall         Figure // The fraction of those losses that were paged in time.
 	Precision      Figure // The fraction of pages that were right.
+	Early          Figure // The fraction of pages whose loss followed later than that. The remaining pages were false.
 	Lead10, Lead50 Figure // The 10th and 50th percentiles of the time from the first page to the loss.
 	Lead90         Figure // The 90th percentile of the time from the first page to the loss.
 	Premature      Figure // The fraction of losses that were first paged more than twice the page threshold ahead.
@@ -36,6 +37,9 @@ func (s *sample) pages(player int) Pages {
 	p.Recall = s.share(func(e *episode) fraction { return fraction{count(of(e).recalled), count(of(e).loss)} })
 	p.Precision = s.share(func(e *episode) fraction {
 		return fraction{float64(of(e).right), float64(of(e).right + of(e).wrong)}
+	})
+	p.Early = s.share(func(e *episode) fraction {
+		return fraction{float64(of(e).early), float64(of(e).right + of(e).wrong)}
 	})
 	leads := s.quantiles(func(e *episode) []float32 {
 		if !of(e).recalled {
