@@ -229,6 +229,12 @@ tools() {
 	fi
 }
 
+# download_for_source_checks fetches all modules that go mod tidy and the linter need. Those run at the lowest priority, where
+# a download times out on a busy machine. go mod why loads the same packages as go mod tidy, and fails only if it cannot.
+download_for_source_checks() {
+	in_modules ". $(modules)" go mod why -m all >/dev/null && go -C test/tools mod download
+}
+
 # lint DIR...: runs golangci-lint in these modules.
 lint() {
 	tools && in_modules "$*" "$bin/golangci-lint" run --allow-serial-runners ./...
