@@ -13,6 +13,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -152,13 +153,13 @@ func TestScaleAppliesToTheTimeLeftThatSkipsTheWait(t *testing.T) {
 }
 
 func TestScaleAppliesToTheDayForWhichAlertsAreKept(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	for form, o := range compactForms() {
 		t.Run(form, func(t *testing.T) {
 			o.Scale = 1.0 / 24
 			dir := t.TempDir()
 			write(t, dir, "compact.yml", marshal(t, renderedFile(t, o)))
-			run(t, promtool, "test", "rules", write(t, dir, "outage.yml", read(t, "rules_test/scaled/outage.yml")))
+			ruletest.Run(t, write(t, dir, "outage.yml", read(t, "rules_test/scaled/outage.yml")))
 		})
 	}
 }
@@ -198,7 +199,7 @@ func TestPromtoolRunsCompactRuleTests(t *testing.T) {
 				t.Fatalf("rule tests: %v, %v", files, err)
 			}
 			for _, file := range files {
-				run(t, promtool, "test", "rules", write(t, dir, filepath.Base(file), read(t, file)))
+				ruletest.Run(t, write(t, dir, filepath.Base(file), read(t, file)))
 			}
 		})
 	}
@@ -218,7 +219,8 @@ func withoutAnnotations(t *testing.T, o alerts.Options, names ...string) []byte 
 
 // The alerts about the exporter have other expressions in the compact rules, and must pass the same tests.
 func TestCompactRulesWatchTheExporterAsTheOthersDo(t *testing.T) {
-	promtool, dir := requireTool(t, "promtool", "prometheus"), t.TempDir()
+	requireTool(t, "promtool", "prometheus")
+	dir := t.TempDir()
 	t.Parallel()
 	rules := renderedFile(t, compact(alerts.Default()))
 	for i, g := range rules.Groups {
@@ -237,7 +239,7 @@ func TestCompactRulesWatchTheExporterAsTheOthersDo(t *testing.T) {
 			t.Fatalf("%s has other settings", name)
 		}
 		adapted["group_eval_order"] = rules.groupNames()
-		run(t, promtool, "test", "rules", write(t, dir, name, marshal(t, adapted)))
+		ruletest.Run(t, write(t, dir, name, marshal(t, adapted)))
 	}
 }
 

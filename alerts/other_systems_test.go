@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/alerts/internal/promql"
+	"kafka-retention-exporter/internal/ruletest"
 )
 
 // The message changes after 10 minutes, on both replicas. Another cluster's exporter works throughout.
 func TestTheRulesForGrafanaStayOneAlertThroughANewMessage(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const test = `
 rule_files: [rules.yml]
@@ -40,6 +41,6 @@ tests:
 	}
 	dir := t.TempDir()
 	write(t, dir, "rules.yml", []byte("groups:\n- name: manual\n  rules:"+strings.ReplaceAll(string(rules), "\n", "\n  ")))
-	run(t, promtool, "test", "rules", write(t, dir, "test.yml", fmt.Appendf(nil, test,
+	ruletest.Run(t, write(t, dir, "test.yml", fmt.Appendf(nil, test,
 		`kafka_cluster="main", consumergroup="billing", owner="payments", severity="critical"`)))
 }

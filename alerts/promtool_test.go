@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -83,11 +84,11 @@ func TestPromtoolAcceptsRules(t *testing.T) {
 
 func TestPromtoolRunsRuleTests(t *testing.T) {
 	tier.Full(t)
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	for _, file := range ruleTests(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
-			run(t, promtool, "test", "rules", file)
+			ruletest.Run(t, file)
 		})
 	}
 	t.Run("overridden", func(t *testing.T) {
@@ -99,7 +100,7 @@ func TestPromtoolRunsRuleTests(t *testing.T) {
 		}
 		dir := t.TempDir()
 		write(t, dir, "rules.yml", text)
-		run(t, promtool, "test", "rules", write(t, dir, "test.yml", read(t, "rules_test/overridden/test.yml")))
+		ruletest.Run(t, write(t, dir, "test.yml", read(t, "rules_test/overridden/test.yml")))
 	})
 }
 

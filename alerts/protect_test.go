@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/ruletest"
 )
 
 // TestProtectInEveryForm runs rules_test/protect, on the rules that can affect each file.
 func TestProtectInEveryForm(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	full := alerts.Default()
 	owned := overridden(t, "- {group: billing, owner: payments, used: 0.7}\n- {group: '.*', severity: info}")
 	for form, c := range map[string]struct {
@@ -26,16 +27,16 @@ func TestProtectInEveryForm(t *testing.T) {
 		t.Run(form, func(t *testing.T) {
 			t.Parallel()
 			for _, name := range c.files {
-				runProtectTest(t, promtool, renderedFile(t, c.o), name)
+				runProtectTest(t, renderedFile(t, c.o), name)
 			}
 		})
 	}
 }
 
 // runProtectTest evaluates the groups in the order of the rule file.
-func runProtectTest(t *testing.T, promtool string, rules ruleFile, name string) {
+func runProtectTest(t *testing.T, rules ruleFile, name string) {
 	t.Helper()
 	test, dir := read(t, "rules_test/protect/"+name), t.TempDir()
 	write(t, dir, "rules.yml", marshal(t, rules.prunedFor(test)))
-	run(t, promtool, "test", "rules", write(t, dir, name, slices.Concat(test, marshal(t, map[string]any{"group_eval_order": rules.groupNames()}))))
+	ruletest.Run(t, write(t, dir, name, slices.Concat(test, marshal(t, map[string]any{"group_eval_order": rules.groupNames()}))))
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/ruletest"
 )
 
 func unzipped(t *testing.T, path string) []byte {
@@ -27,7 +28,7 @@ func unzipped(t *testing.T, path string) []byte {
 
 // The offsets expire after 10 minutes. The rules are evaluated 29 times from the end of the first wait.
 func TestAPageHasNoGapWhenItGetsAReason(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const test = `
 rule_files: [compact.yml]
@@ -49,7 +50,7 @@ tests:
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			write(t, dir, "compact.yml", rules)
-			run(t, promtool, "test", "rules", write(t, dir, "test.yml", fmt.Appendf(nil, test,
+			ruletest.Run(t, write(t, dir, "test.yml", fmt.Appendf(nil, test,
 				`alert="LossPredicted", consumergroup="g", topic="t", severity="critical"`, `ALERTS{alert="LossPredicted", alertstate="firing"}`)))
 		})
 	}
@@ -124,7 +125,7 @@ func TestNewAdviceIsSentWithinTheOpenIncident(t *testing.T) {
 
 // An exporter whose polls time out keeps serving, with up at 0 and a last poll that does not advance or is absent.
 func TestAnExporterThatTimesOutPages(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const test = `
 rule_files: [rules.yml]
@@ -148,7 +149,7 @@ tests:
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			write(t, dir, "rules.yml", rules)
-			run(t, promtool, "test", "rules", write(t, dir, "test.yml", []byte(test)))
+			ruletest.Run(t, write(t, dir, "test.yml", []byte(test)))
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/ruletest"
 )
 
 type ruleFile struct {
@@ -73,7 +74,7 @@ func TestNoAlertJoinsScrapedWithRecordedSeries(t *testing.T) {
 
 // TestRulerMayAddLabels imitates Thanos Ruler, which labels all it writes, and vmalert's alertgroup.
 func TestRulerMayAddLabels(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	owned := overridden(t, "- {topic: t, owner: 'team-{{ $labels.topic }}', warn: 20h}")
 	for _, c := range []struct {
 		name, test string
@@ -103,17 +104,18 @@ func TestRulerMayAddLabels(t *testing.T) {
 			}
 			dir := t.TempDir()
 			write(t, dir, "rules.yml", text)
-			run(t, promtool, "test", "rules", write(t, dir, c.test, read(t, "rules_test/rulers/"+c.test)))
+			ruletest.Run(t, write(t, dir, c.test, read(t, "rules_test/rulers/"+c.test)))
 		})
 	}
 }
 
 // promtool shows an alert's value only in annotations, so this runs the expression as a query.
 func TestValueOfHalfUsedIsTheRatio(t *testing.T) {
-	promtool, dir, rules := requireTool(t, "promtool", "prometheus"), t.TempDir(), rendered(t, alerts.Default())
+	requireTool(t, "promtool", "prometheus")
+	dir, rules := t.TempDir(), rendered(t, alerts.Default())
 	halfUsed := rules[slices.IndexFunc(rules, func(r rule) bool { return r.Alert == "KafkaRetentionHalfUsed" })]
 	write(t, dir, "rules.yml", read(t, "rules.yml"))
-	run(t, promtool, "test", "rules", write(t, dir, "test.yml", fmt.Appendf(nil, `
+	ruletest.Run(t, write(t, dir, "test.yml", fmt.Appendf(nil, `
 rule_files: [rules.yml]
 tests:
   - interval: 1m

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"net/url"
 	"testing"
+
+	"kafka-retention-exporter/internal/ruletest"
 )
 
 func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const (
 		stopped  = "It has stopped, and will lose records of this topic. "
@@ -60,7 +62,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 			}
 			dir := t.TempDir()
 			write(t, dir, "compact.yml", withoutAnnotations(t, o, "summary", "description", "runbook_url"))
-			run(t, promtool, "test", "rules", write(t, dir, "titles.yml", marshal(t, map[string]any{"rule_files": []string{"compact.yml"}, "tests": tests})))
+			ruletest.Run(t, write(t, dir, "titles.yml", marshal(t, map[string]any{"rule_files": []string{"compact.yml"}, "tests": tests})))
 		})
 	}
 }

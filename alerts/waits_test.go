@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/ruletest"
 )
 
 // guideInterval returns an interval of the guide's Prometheus configuration, or else Prometheus' default.
@@ -41,7 +42,7 @@ func promisedWaits(t *testing.T) map[string]time.Duration {
 
 // Each event has its worst timing: it just misses a poll, a scrape and the evaluation of each rule group.
 func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
-	promtool := requireTool(t, "promtool", "prometheus")
+	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const (
 		poll                     = 30 * time.Second
@@ -117,7 +118,7 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 	}
 	dir := t.TempDir()
 	write(t, dir, "compact.yml", rules)
-	run(t, promtool, "test", "rules", write(t, dir, "waits.yml", marshal(t, map[string]any{
+	ruletest.Run(t, write(t, dir, "waits.yml", marshal(t, map[string]any{
 		"rule_files": []string{"compact.yml"}, "evaluation_interval": fmt.Sprintf("%.0fs", evaluation.Seconds()),
 		"group_eval_order": strings.Fields("kafka-retention kafka-retention-exporter-health"), "tests": tests,
 	})))

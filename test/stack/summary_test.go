@@ -15,6 +15,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/dashboards"
+	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/test/stack"
 	"kafka-retention-exporter/test/tier"
 )
@@ -169,7 +170,5 @@ func (b board) checkExampleRule(t *testing.T, job string) {
 
 func TestExampleRuleForStoppedGroups(t *testing.T) {
 	requirePrometheus(t)
-	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", "testdata/stopped-groups.test.yml").CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	ruletest.Run(t, "testdata/stopped-groups.test.yml")
 }

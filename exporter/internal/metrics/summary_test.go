@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/invariants"
@@ -133,9 +134,7 @@ func TestSeriesByTopicAlertTheSameGroups(t *testing.T) {
 	if err := os.WriteFile(path, []byte(file.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", path).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	ruletest.Run(t, path)
 }
 
 // writeMixedSeries writes a scrape of mixedReport as constant input series for promtool.

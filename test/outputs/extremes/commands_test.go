@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -140,7 +141,7 @@ func (s served) checkAlertCommands(page string) {
 	}
 	path := filepath.Join(s.t.TempDir(), "test.yml")
 	must(s.t, os.WriteFile(path, []byte(file.String()), 0o600))
-	out, _ := exec.CommandContext(s.t.Context(), "promtool", "test", "rules", path).CombinedOutput()
+	out, _ := ruletest.Output(s.t, path)
 	commands := 0
 	for _, found := range regexp.MustCompile(`description=("(?:[^"\\]|\\.)*")`).FindAllSubmatch(out, -1) {
 		description, err := strconv.Unquote(string(found[1]))

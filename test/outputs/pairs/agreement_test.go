@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/internal/releases"
@@ -233,9 +234,7 @@ func (file *ruleTest) expect(m int, expr, samples string) {
 func (file *ruleTest) run(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "test.yml")
 	must(t, os.WriteFile(path, []byte(file.String()), 0o600))
-	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", path).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	ruletest.Run(t, path)
 }
 
 // compareReleasedAlerts checks that a stale source pages without a break with the rule files of earlier releases.
