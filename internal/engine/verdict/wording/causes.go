@@ -29,7 +29,7 @@ const (
 	checkConsumers  = "Check that its consumers run and keep up."
 	checkPartitions = "Check that its consumers know all partitions of the topic."
 	leftText        = "The group goes on without this topic: its consumer has died or was removed."
-	remainderText   = "Its unread offsets are a few at the end of an idle log, probably transaction markers or aborted records."
+	remainderText   = "The log is idle, and what is unread at its end is probably transaction markers or aborted records."
 	abandonedText   = "It was below a log start when first seen, or a new group ID has replaced it, and it has had no member and no " +
 		"new offset since. A consumer that crashes at every start looks the same. If it must read, set required: true for it."
 )

@@ -7,7 +7,7 @@ const (
 	ifLate       = "If the deadline has passed, see its status page first."
 	backfill     = "Its status page lists the offsets to backfill."
 	mayStillLose = "It may still lose records, so see its status page."
-	deleteOnPage = "Delete them with the command on its status page."
+	deleteOnPage = "If you are sure, delete them with the command on its status page."
 )
 
 // onStatusPage has what the status page says in their place. Its steps are current, so it needs no caution about old ones.
@@ -16,7 +16,7 @@ var onStatusPage = strings.NewReplacer(
 	ifShiftFails, "If it fails, reload this page.",
 	backfill, "Backfill the offsets in the list of recent losses.",
 	mayStillLose, "It may still lose records.",
-	deleteOnPage, `Delete them with the group's command under "Unused offsets".`,
+	deleteOnPage, `If you are sure, delete them with the group's command under "Unused offsets".`,
 )
 
 // OnStatusPage returns the text without its references to the status page.
