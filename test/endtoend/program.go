@@ -71,9 +71,6 @@ func (p *Program) Stop() {
 	p.dead = true
 }
 
-// URL returns the address of its status page.
-func (p *Program) URL() string { return p.base }
-
 // PID returns the process ID.
 func (p *Program) PID() int { return p.cmd.Process.Pid }
 

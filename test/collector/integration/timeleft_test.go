@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/test/endtoend"
+	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
 // With Kafka's default segments, the estimate says that the deletion is a week away.
@@ -19,7 +20,10 @@ func TestStoppedGroupHasOneTimeLeft(t *testing.T) {
 	written := time.Now()
 	name := emptyGroupBehind(c, map[string]string{"retention.ms": "3600000"}, written, 10, 3)
 	want := written.Add(time.Hour)
-	exporter := startExporter(t, c)
+	binary, err := buildExporter()
+	c.Must(err)
+	address, own := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), c.Names().String()
+	exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, "--poll.interval=1s", "--topic.include="+own, "--group.include="+own)
 	produce := func() {
 		_, err := c.Produce(c.Context(waitTimeout), name, 0, 100, time.Now())
 		c.Must(err)
@@ -36,7 +40,7 @@ func TestStoppedGroupHasOneTimeLeft(t *testing.T) {
 		if got := time.Unix(int64(exporter.AwaitPolls(t, 2)[metric]), 0); got.Sub(want).Abs() > 20*time.Second {
 			t.Errorf("the verdict's metric has the deadline %v, want %v", got, want)
 		}
-		wantNear(t, checkFrom(t, exporter).Verdicts[0].Deadline, want)
+		wantNear(t, checkFrom(t, binary, address).Verdicts[0].Deadline, want)
 
 		longest := time.Until(want) + 20*time.Second
 		page, _ := exporter.Get("/group?name=" + name)
@@ -48,13 +52,9 @@ func TestStoppedGroupHasOneTimeLeft(t *testing.T) {
 }
 
 // checkFrom runs check --from, which must find one group at risk.
-func checkFrom(t *testing.T, exporter *endtoend.Program) (answer answers.Check) {
+func checkFrom(t *testing.T, binary, address string) (answer answers.Check) {
 	t.Helper()
-	binary, err := buildExporter()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.CommandContext(t.Context(), binary, "check", "--output=json", "--from="+exporter.URL())
+	cmd := exec.CommandContext(t.Context(), binary, "check", "--output=json", "--from=http://"+address)
 	out, _ := cmd.Output()
 	if err := json.Unmarshal(out, &answer); err != nil || cmd.ProcessState.ExitCode() != answers.ExitRisk || len(answer.Verdicts) != 1 {
 		t.Fatalf("check exits with %d: %v\n%s", cmd.ProcessState.ExitCode(), err, out)
