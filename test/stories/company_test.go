@@ -244,6 +244,8 @@ func (g *watchedGroup) warningIsOpen(now model.Millis) bool {
 
 var raisedAge = regexp.MustCompile(`retention\.ms=\d+`)
 
+var asksToDelete = regexp.MustCompile(`delete (it|them)`)
+
 // answer does what the message of a warning says, as it is sent for a cluster with a login. The team knows which groups it needs and when its jobs run, but takes no
 // step that the advice does not name.
 func (r *companyRun) answer(g *watchedGroup, advice string) {
@@ -252,7 +254,7 @@ func (r *companyRun) answer(g *watchedGroup, advice string) {
 	waitsForItsRun := g.period > 0 && s.Elapsed()-g.lastRanAt <= g.period
 	var command string
 	switch {
-	case isUnused && strings.Contains(advice, "delete it"):
+	case isUnused && asksToDelete.MatchString(advice):
 		command = "delete " + g.name
 	case isUnused && strings.Contains(advice, "required: false"):
 		r.exempted = append(r.exempted, g.name)

@@ -352,7 +352,7 @@ func topicIsLeft(in *incident) {
 
 	var alerts []stack.Series
 	harness.Await(t, "an alert has a command for a group with members", func() bool {
-		alerts = m.query(`kafka_retention_verdict_alert{message=~".*save its offsets.*--describe.*"}`)
+		alerts = m.query(`kafka_retention_verdict_alert{message=~"(?s).*save its offsets.*--describe.*"}`)
 		return len(alerts) > 0
 	})
 	in.run(onlyCommand(t, notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}))
