@@ -85,7 +85,8 @@ func (q *Pair) ObserveArrival(part *logstate.Partition, a NewRecords, hasMember 
 		q.chooseAssumedOffset()
 	}
 	isFew := log.End()-u.arrived.Or(0) <= maxRemainder
-	if hasMember && isFew && u.remainderEnd == a.From {
+	mayHaveRead := hasMember && !u.appeared
+	if mayHaveRead && isFew && u.remainderEnd == a.From {
 		u.remainderEnd = log.End()
 	}
 }
