@@ -32,8 +32,8 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 			"more disk) on orders, 3 days (about",
 		}},
 		"expiry":     {expiring, 42, []string{"critical", "until its committed offsets expire", "no members", "--to-current"}},
-		"losing":     {shopWith(overtaken, "orders"), 14, []string{"critical records lost", "until retention may delete more unread records", "--shift-by 0"}},
-		"skipped":    {shopWith(reset, "orders", "payments"), 16, []string{"critical records lost", "until retention may delete the records that it skipped", "--from-file"}},
+		"losing":     {shopWith(overtaken, "orders"), 14, []string{"critical records lost", "at any time retention may delete more unread records", "--shift-by 0"}},
+		"skipped":    {shopWith(reset, "orders", "payments"), 16, []string{"critical records lost", "at any time retention may delete the records that it skipped", "--from-file"}},
 		"tombstones": {compacted, 42, []string{"warning", "until compaction may remove unread tombstones", "stalled", "A higher delete.retention.ms does not keep"}},
 	} {
 		t.Run(name, func(t *testing.T) {

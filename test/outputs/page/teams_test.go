@@ -121,6 +121,7 @@ func checkOwnersInAPI(b *tab, s *testServer) {
 	}
 }
 
+// The first readable records are older than retention.ms, and no deletion has confirmed their segment.
 func checkLossFirst(b *tab, s *testServer) {
 	for _, path := range []string{"/", "/group?name=billing", "/pair?group=billing&topic=orders&partition=0"} {
 		b.open(s.url + path)
@@ -131,7 +132,7 @@ func checkLossFirst(b *tab, s *testServer) {
 	}
 	for path, cell := range map[string]string{"/": cellOf("billing", "time"), "/group?name=billing": "td.c-time", "/?group=billing": ".partition .c-time"} {
 		b.open(s.url + path)
-		if got := strings.TrimPrefix(b.texts(cell)[0], "critical "); !strings.HasPrefix(got, "records lost next loss in ") {
+		if got := strings.TrimPrefix(b.texts(cell)[0], "critical "); !strings.HasPrefix(got, "records lost next loss at any time") {
 			b.t.Errorf("the row on %s begins with %q", path, got)
 		}
 	}
@@ -144,7 +145,7 @@ func checkLossFirst(b *tab, s *testServer) {
 	if err := getJSON[answers.Check](s, "check").Summary(&text, 0); err != nil {
 		b.t.Fatal(err)
 	}
-	if got := text.String(); !strings.HasPrefix(got, "Records lost: billing on orders.\n\nSEVERITY") || strings.Count(got, "records lost, next loss in ") != 1 {
+	if got := text.String(); !strings.HasPrefix(got, "Records lost: billing on orders.\n\nSEVERITY") || strings.Count(got, "records lost, next loss at any time") != 1 {
 		b.t.Errorf("check prints:\n%s", got)
 	}
 }
