@@ -7,7 +7,7 @@
 //
 // This writes only the two pictures of the status page:
 //
-//	go test -C test/outputs/page . -run 'TestThreePairs/pictures|TestOpenAndSortRows' -update
+//	go test -C test/outputs/page . -run 'TestWhoIsBehind|TestOpenAndSortRows' -update
 //
 // The tests use the real exporter and predictor on a simulated cluster in virtual time, so every
 // run renders the same pages.
