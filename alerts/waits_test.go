@@ -71,11 +71,11 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 		exporterWaits time.Duration // The exporter waits this long before it changes the verdict.
 	}{
 		{"A loss comes within the page threshold", "LossPredicted", absent, far, 0},
-		{"The same, with under 10 minutes left", "LossPredicted", absent, near, 0},
+		{"A loss is less than 10 minutes away", "LossPredicted", absent, near, 0},
 		{"A loss comes within the page threshold, for a group that has members and has not committed since the exporter started", "LossPredicted", absent, far, stallWait},
 		{"Records are lost", "RecordsLost", absent, far, 0},
 		{"The retention is raised, the group is deleted, or it reads fast enough", "LossPredicted", far, absent, 0},
-		{"The group has moved past a loss", "RecordsLost", far, absent, threshold.RecentLoss},
+		{"The group has committed past the records that it lost", "RecordsLost", far, absent, threshold.RecentLoss},
 		{"The exporter stops", "ExporterDown", absent, absent, 0},
 	}
 	promised := promisedWaits(t)

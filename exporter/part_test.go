@@ -58,7 +58,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 		"a restore": {
 			cluster: asSidecar, pair: expired,
 			want: texts{
-				"/metrics":            {"Run those of all sidecars before the group starts"},
+				"/metrics":            {"run those of all sidecars. Wait a minute, and only then start the group."},
 				"/group?name=billing": {"--to-offset 60", "only the partitions of one sidecar"},
 				"/api/v1/forecasts":   {sidecar, "--to-offset 60", "only the partitions of one sidecar"},
 			},

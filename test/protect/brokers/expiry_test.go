@@ -109,7 +109,7 @@ func returnsAtLatest(s *stage) {
 	s.startController(nil)
 	s.sleep(2*releaseAfter + 5)
 	status, _ := s.inspect("protect", "status")
-	s.wantText("the status", status, "read or skipped records that it can still read")
+	s.wantText("the status", status, "may have skipped records that it can still read")
 	rereadSkipped(billing, stoppedAt)
 }
 
