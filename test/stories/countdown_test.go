@@ -25,6 +25,8 @@ const burstFactor = 15
 type countdown struct {
 	polledAt, deadline model.Instant
 	partitions         []deadlineFacts
+	// hasLaterFloor is set if a lookup has just moved a floor. The lookup of the next poll then dates the records that follow.
+	hasLaterFloor bool
 }
 
 // deadlineFacts are those of one partition.
@@ -56,6 +58,7 @@ func (t *truthCheck) checkCountdowns(r *engine.Result) {
 		for j := v.From; j < v.To; j++ {
 			next.partitions = append(next.partitions, t.deadlineFactsOf(r.Report.Pair(j), c.Topic))
 		}
+		next.hasLaterFloor = len(last[c].partitions) > 0 && next.partitions[0].floor > last[c].partitions[0].floor.Add(defaults.Check)
 		t.countdowns[c] = next
 		if before := last[c]; before.jumpsTo(next, t.cluster.Poll) {
 			t.untrue(alertKey{consumer: c, name: "the verdict"}, next.polledAt, clock(next.deadline.Sub(next.polledAt))+" left",
@@ -97,7 +100,7 @@ func (t *truthCheck) deadlineFactsOf(f predictor.Forecast, topic *sim.Topic) dea
 // jumpsTo reports whether the deadline has moved too far by the next poll, and no new fact explains that.
 func (c countdown) jumpsTo(next countdown, poll model.Millis) bool {
 	isComparable := next.polledAt.Sub(c.polledAt) == poll && len(c.partitions) == len(next.partitions)
-	if !isComparable || c.deadline <= next.polledAt {
+	if !isComparable || c.hasLaterFloor || c.deadline <= next.polledAt {
 		return false
 	}
 	moved := max(next.deadline.Sub(c.deadline), c.deadline.Sub(next.deadline))
