@@ -3,6 +3,7 @@ package predictor_test
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/model"
@@ -120,7 +121,9 @@ func TestTopicRecreatedWithFewerPartitionsRecordsEveryLoss(t *testing.T) {
 	s.editSnapshot, s.id, s.end, g.noCommit = nil, model.TopicID{2}, 0, true
 	s.pollAfter(pollInterval)
 	s.pollAfter(pollInterval)
-	if l := s.report.Losses; len(l) != 2 || l[0].Lost != 900 || l[1].Lost != 900 {
+	// The first commit on the added partition has a record too, for the offsets that it leaves in doubt.
+	l := slices.DeleteFunc(slices.Clone(s.report.Losses), func(r predictor.LossRecord) bool { return !r.TopicDeleted })
+	if len(l) != 2 || l[0].Lost != 900 || l[1].Lost != 900 {
 		t.Errorf("loss records %+v, want 900 on each partition", l)
 	}
 }

@@ -35,7 +35,7 @@ func NoteOn(s verdict.Standing) StatusNote {
 	switch s.Status {
 	case predictor.StatusAbandoned:
 		return StatusNote{
-			Text:      "The group is probably abandoned. " + abandonedText,
+			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
 			Condition: "If the group is retired",
 			Command:   command("--delete"),
 			Preview:   command("--describe"),
