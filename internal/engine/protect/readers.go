@@ -126,9 +126,11 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 	switch {
 	case f.Position.IsKnown():
 		p.source, p.offset = committed, f.Position.Or(0)
+	case f.ExpiredOffset.IsKnown() && f.ExpiredAssumed:
+		p.source, p.offset = assumed, f.ExpiredOffset.Or(0)
 	case f.ExpiredOffset.IsKnown():
 		p.source, p.offset = expired, f.ExpiredOffset.Or(0)
-	// A group that is required to read the partition but never committed is assumed to begin at FirstUnread.
+	// A group that never committed on the partition is assumed to begin at FirstUnread.
 	case f.FirstUnread.IsKnown() && f.Lag.IsKnown():
 		p.source, p.offset = assumed, f.FirstUnread.Or(0)
 	default:

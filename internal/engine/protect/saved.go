@@ -22,7 +22,7 @@ type SavedOffsets struct {
 // the maps, so callers replace them rather than modify them.
 type SavedGroup struct {
 	Offsets map[int32]SavedOffset `json:"offsets"`
-	// Assumed has the offset at which the group should begin, for each partition that it is required to read and on
+	// Assumed has the offset at which the group should begin, for each partition that it is expected to read and on
 	// which it has never committed.
 	Assumed map[int32]model.Offset `json:"assumed,omitempty"`
 	// HadMembers is set once the group was seen with a protocol type, which Kafka sets when a member joins. A group

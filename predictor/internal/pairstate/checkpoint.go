@@ -66,8 +66,6 @@ func (q *Pair) Save() Checkpoint {
 		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
 		Assumed:       q.AssumedIfRequired(),
-		Arrived:       q.assumed().arrived,
-		RemainderEnd:  q.assumed().remainderEnd,
 		Appeared:      q.Appeared(),
 		Expires:       q.Expiry(),
 		Restored:      q.rare().restoredAt,
@@ -80,6 +78,9 @@ func (q *Pair) Save() Checkpoint {
 		Replaying:     q.Replaying(),
 		Foreign:       q.is(Foreign),
 		Wakes:         q.rare().wakes,
+	}
+	if u := q.rare().uncommitted; u != nil {
+		c.Arrived, c.RemainderEnd = u.arrived, u.remainderEnd
 	}
 	c.Offset.Value = q.assumed().ifRequired.Or(q.offset)
 	q.adjustForReset(&c)
@@ -144,12 +145,14 @@ func Restore(c Checkpoint) *Pair {
 	if c.Replaying {
 		rare.replayedFrom = saved.Value
 	}
-	switch {
-	case assumed:
-		rare.invalid = Uncommitted
+	if assumed || c.Arrived.IsKnown() {
 		rare.uncommitted = &uncommitted{
 			arrived: c.Arrived, ifRequired: model.MaybeOf(saved.Value, c.Assumed), remainderEnd: c.RemainderEnd, appeared: c.Appeared,
 		}
+	}
+	switch {
+	case assumed:
+		rare.invalid = Uncommitted
 	case c.Foreign:
 		rare.invalid = Foreign
 	case c.Cleared:

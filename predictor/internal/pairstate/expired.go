@@ -61,7 +61,7 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	}
 	q.offset = offset
 	q.offsetRemoved = false
-	q.uncommon.invalid = Valid
+	q.uncommon.invalid, q.uncommon.uncommitted = Valid, nil
 	q.counter.BelowSince = 0
 	q.counter.markCountedUpTo(offset)
 	const isNew = true

@@ -135,7 +135,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	}
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 
-	if invalid := q.invalidAfter(poll, offset); !q.is(invalid) {
+	if invalid := q.invalidAfter(poll, offset); !q.is(invalid) || q.NeverCommitted() {
 		rare := q.editRare()
 		rare.invalid, rare.uncommitted = invalid, nil
 	}

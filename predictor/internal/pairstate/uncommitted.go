@@ -105,7 +105,14 @@ func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 
 // ExpireAssumed turns the assumed offset into an expired one that was last seen at readAt, so that it is followed like the
 // group's other offsets.
-func (q *Pair) ExpireAssumed(readAt model.Instant) { q.RecallExpired(q.topic, q.offset, readAt, false) }
+func (q *Pair) ExpireAssumed(readAt model.Instant) {
+	u := q.uncommon.uncommitted
+	q.RecallExpired(q.topic, q.offset, readAt, false)
+	q.editRare().uncommitted = u
+}
+
+// NeverCommitted reports whether the pair's offset is an assumed one, also after ExpireAssumed.
+func (q *Pair) NeverCommitted() bool { return q.rare().uncommitted != nil }
 
 // ObserveStillUncommitted records that a poll found no committed offset for a pair that is Assumed. If the group is expected to
 // read from the assumed offset, it counts and returns the records from there on that were newly deleted.

@@ -60,7 +60,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file lacks %s, which belongs to a job's period, a past lag or the traffic", field)
 		}
 	}
-	for _, field := range []string{`"co":[`, `"ry":true`, `"fo":true`, `"as":true,"ap":true`} {
+	for _, field := range []string{`"co":[`, `"ry":true`, `"fo":true`, `"ap":true,"av":`} {
 		if !bytes.Contains(state, []byte(field)) {
 			t.Errorf("the state file lacks %s, which belongs to confirmed segments, a replay, a migrated offset or an added partition", field)
 		}
