@@ -10,11 +10,11 @@ import (
 //
 //   - Each broker has a budget of BrokerDeadline.
 //   - A broker that answers may also take until longUntil, whatever it has spent.
-//   - After that, a request of a poll gets at most half of the time that is left, so that the other brokers can finish.
+//   - After that, a request gets at most half of the time that is left, so that the other brokers can finish before the next poll.
 type waits struct {
 	// longUntil is the zero time if there is no long wait.
 	longUntil time.Time
-	// end is when a poll with a long wait must be over. Otherwise it is the zero time.
+	// end is when a poll or its lookups must be over, if there is a long wait. Otherwise it is the zero time.
 	end time.Time
 	// answeredSince is the start of the previous poll. A broker answers if it has answered anything since, even a handshake.
 	answeredSince time.Time
@@ -40,8 +40,8 @@ func (c Config) waitsOfPoll(previousPoll time.Time) waits {
 func (c Config) waitsOfLookups(ctx context.Context, previousPoll time.Time) waits {
 	w := c.waitsOfPoll(previousPoll)
 	w.end = time.Time{}
-	if deadline, limited := ctx.Deadline(); limited {
-		w.longUntil = earlier(w.longUntil, deadline.Add(-c.BrokerDeadline))
+	if deadline, limited := ctx.Deadline(); limited && c.hasLongWait() {
+		w.longUntil, w.end = earlier(w.longUntil, deadline.Add(-c.BrokerDeadline)), deadline
 	}
 	return w
 }
