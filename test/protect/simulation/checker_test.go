@@ -58,6 +58,8 @@ type history struct {
 	overwritten bool
 	// meddled is set once anything but a timely write has changed the config.
 	meddled bool
+	// wasForced is set from a forced release until the next timely raise.
+	wasForced bool
 	// start and longest are the beginning and the max_duration of the present extension.
 	start   model.Instant
 	longest model.Millis
@@ -185,11 +187,15 @@ func (c *checker) sent(p *process, t *sim.Topic, settings map[topicconfig.Key]to
 		return wr
 	}
 	c.checkRecord(wr, stored)
-	if wr.reason == protect.AtRisk {
+	if h := c.topics[t]; wr.reason == protect.AtRisk {
 		c.checkRaise(wr)
+		h.wasForced = h.wasForced && wr.read < wr.current
 	} else {
 		c.checkRestore(wr, intent)
-		c.checkLoss(wr, intent)
+		if undoesLateRaise := h.wasForced && wr.reason == protect.Recovered; !undoesLateRaise {
+			c.checkLoss(wr, intent)
+		}
+		h.wasForced = h.wasForced || wr.reason == protect.Released && p.force
 	}
 	c.checkInput(wr, intent)
 	return wr

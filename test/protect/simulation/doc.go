@@ -16,5 +16,6 @@
 //     only by the operator or with a page. A stopped group whose offsets were saved gets a raise, even by a pattern.
 //
 // Kafka cannot make a config change conditional, which leaves two exceptions. They are counted: a write replaces a
-// change made since the last read, and a delayed write sets an old value.
+// change made since the last read, and a delayed write sets an old value. If such a write undoes a forced release,
+// protect may repeat that restore at the cost of records.
 package simulation
