@@ -10,19 +10,20 @@ import (
 // BenchmarkUncommitted measures stopped groups that have committed on one of a hundred partitions. While the others are quiet,
 // it compares them with the latest release. Once records arrive, it compares them with groups that have committed on all.
 func BenchmarkUncommitted(b *testing.B) {
-	newJob := func() job {
-		return job{Polls: 8, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
+	jobOf := func(polls int) job {
+		return job{Polls: polls, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
 	}
 	b.Run(string(quiet), func(b *testing.B) {
 		c := cluster{layout: defaultConfigs, workload: quiet, topics: 10, readers: 1000, onset: 60}
-		release, present := sideBySide(b, buildOnRelease(b), c, newJob)
+		release, present := sideBySide(b, buildOnRelease(b), c, func() job { return jobOf(8) })
 		reportCosts(b, release, present, 1.25)
 	})
 	b.Run(string(arrived), func(b *testing.B) {
 		c := cluster{layout: defaultConfigs, workload: committed, topics: 10, readers: 100, onset: 60}
-		withCommits := measureJob(b, c, newJob())
+		const polls = 14 // The state file is then written after the records have arrived.
+		withCommits := measureJob(b, c, jobOf(polls))
 		c.workload = arrived
-		reportCosts(b, withCommits, measureJob(b, c, newJob()), 1)
+		reportCosts(b, withCommits, measureJob(b, c, jobOf(polls)), 1)
 	})
 }
 
