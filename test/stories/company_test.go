@@ -29,8 +29,8 @@ var (
 		{losses: 1, pagedInTime: 0, needlessPages: 0, warnings: 30},
 	}
 	fullOutcomes = [2]companyOutcome{
-		{losses: 37, pagedInTime: 35, needlessPages: 45, warnings: 494},
-		{losses: 10, pagedInTime: 8, needlessPages: 10, warnings: 376},
+		{losses: 37, pagedInTime: 35, needlessPages: 45, warnings: 497},
+		{losses: 10, pagedInTime: 8, needlessPages: 10, warnings: 379},
 	}
 )
 
