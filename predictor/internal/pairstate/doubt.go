@@ -61,7 +61,7 @@ func (q *Pair) lastKnownPosition() model.Offset {
 }
 
 // mayHaveBecomeInvalid reports whether a group was behind with a valid offset when it was last seen at a position, and Kafka
-// may have expired that since. So it does if the group was at risk, and Kafka has deleted the records there.
+// may have expired that offset since. If the group was at risk, a deletion of the records there counts too.
 func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position, committed model.Offset) bool {
 	wasValid := q.hadConsumerOffset(poll) && q.HasOffset() && !q.counter.BelowLogStart()
 	if !wasValid || q.consumer.State().KeepsUp || poll.Retired {
