@@ -40,7 +40,7 @@ func (b *brokerClient) responded() bool { return b.lastResponse != model.Read[st
 
 func (b *brokerClient) lastAnswer() time.Time { return b.monitor.AnswersOf(b.id).Last }
 
-// send sends one raw request; see call for at. The caller checks the error codes in the response.
+// send sends one raw request; see sendAll for at. The caller checks the error codes in the response.
 func send[R kmsg.Response](ctx context.Context, b *brokerClient, now func() model.Instant, request kmsg.Request) (response R, at model.Instant, err error) {
 	responses, at, err := sendAll[R](ctx, b, now, []kmsg.Request{request})
 	if err != nil {
@@ -53,18 +53,20 @@ func send[R kmsg.Response](ctx context.Context, b *brokerClient, now func() mode
 const maxInFlight = 16
 
 // sendAll pipelines one or more raw requests of one API. It returns the responses in request order, or the
-// first error.
+// first error. It also returns when the first of the answered requests was sent, so each response is at least that new.
 func sendAll[R kmsg.Response](ctx context.Context, b *brokerClient, now func() model.Instant, requests []kmsg.Request) ([]R, model.Instant, error) {
 	responses := make([]R, len(requests))
-	at, err := b.call(ctx, now, kmsg.Key(requests[0].Key()), func(ctx context.Context) error {
+	sentAt := make([]model.Instant, len(requests))
+	err := b.call(ctx, now, kmsg.Key(requests[0].Key()), func(ctx context.Context) error {
 		group, ctx := errgroup.WithContext(ctx)
 		group.SetLimit(maxInFlight)
 		for i, request := range requests {
 			group.Go(func() error {
-				response, err := b.roundTrip(ctx, request)
+				response, at, err := b.roundTrip(ctx, now, request)
 				if err != nil {
 					return err
 				}
+				sentAt[i] = at
 				var ok bool
 				if responses[i], ok = response.(R); !ok {
 					return fmt.Errorf("unexpected response type %T", response)
@@ -75,27 +77,26 @@ func sendAll[R kmsg.Response](ctx context.Context, b *brokerClient, now func() m
 		return group.Wait()
 	})
 	if err != nil {
-		return nil, at, err
+		return nil, 0, err
 	}
-	return responses, at, nil
+	return responses, slices.Min(sentAt), nil
 }
 
 // call runs exchange within the broker's budget and records the outcome. exchange must return an error only
-// if there was no usable response. at is the time just before it ran, so the response is at least that new.
-func (b *brokerClient) call(ctx context.Context, now func() model.Instant, api kmsg.Key, exchange func(context.Context) error) (at model.Instant, err error) {
+// if there was no usable response.
+func (b *brokerClient) call(ctx context.Context, now func() model.Instant, api kmsg.Key, exchange func(context.Context) error) error {
 	if b.failed != nil {
-		return 0, b.failed
+		return b.failed
 	}
 	started := time.Now()
 	ctx, cancel := b.waits.limit(ctx, b.budget, b.lastAnswer)
 	defer cancel()
-	at = now()
-	err = causeOr(ctx, exchange(ctx))
+	err := causeOr(ctx, exchange(ctx))
 	b.budget -= time.Since(started)
 	switch {
 	case err == nil:
 		b.lastResponse = model.ReadAt(struct{}{}, now())
-		return at, nil
+		return nil
 	case errors.Is(err, context.DeadlineExceeded) && b.monitor.IsThrottled(b.id):
 		err = fmt.Errorf("%w: %w", kafkaconn.ErrThrottled, err)
 	case errors.Is(err, context.DeadlineExceeded):
@@ -107,19 +108,21 @@ func (b *brokerClient) call(ctx context.Context, now func() model.Instant, api k
 	if !kafkaconn.IsRequestError(err) {
 		b.failed = err
 	}
-	return at, err
+	return err
 }
 
 // roundTrip retries once on a broken connection, as left by a broker restart or connections.max.idle.ms.
-func (b *brokerClient) roundTrip(ctx context.Context, request kmsg.Request) (kmsg.Response, error) {
+func (b *brokerClient) roundTrip(ctx context.Context, now func() model.Instant, request kmsg.Request) (response kmsg.Response, sentAt model.Instant, err error) {
 	if b.isolated {
 		request = slowRequest{request}
 	}
-	response, err := b.client.Request(ctx, request)
+	sentAt = now()
+	response, err = b.client.Request(ctx, request)
 	if err != nil && ctx.Err() == nil && kgo.IsRetryableBrokerErr(err) {
+		sentAt = now()
 		response, err = b.client.Request(ctx, request)
 	}
-	return response, err
+	return response, sentAt, err
 }
 
 // slowRequest makes kgo use its separate connection for requests with a timeout. The encoding is

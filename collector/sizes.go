@@ -283,7 +283,8 @@ func (sr *sizeReader) checkDirsPresent(b *brokerClient, response dirsResponse, a
 func (sr *sizeReader) describeLogDirs(ctx context.Context, b *brokerClient, now func() model.Instant, partitions kadm.TopicsSet) (dirsResponse, error) {
 	var dirs kadm.DescribedLogDirs
 	var rejected error
-	at, err := b.call(ctx, now, kmsg.DescribeLogDirs, func(ctx context.Context) (err error) {
+	at := now()
+	err := b.call(ctx, now, kmsg.DescribeLogDirs, func(ctx context.Context) (err error) {
 		dirs, err = kadm.NewClient(sr.client).DescribeBrokerLogDirs(ctx, int32(b.id), partitions)
 		if cause, isCode := kafkaconn.KafkaCause(err); isCode && cause != kafkaconn.CauseSASL {
 			rejected = err // the broker responded, so it is still up

@@ -33,6 +33,17 @@ func (p *Poll) hasFreshEnd() bool {
 	return fresh
 }
 
+// commitAnsweredBy returns a time by which the coordinator had returned the committed offset. The offset's own time is
+// that of the request, which may then have waited in the broker's queue. The high watermark is requested after the answer.
+func (p *Poll) commitAnsweredBy() model.Instant {
+	if !p.hasFreshEnd() {
+		return p.Snapshot.At
+	}
+	requestedAt, _ := p.Commit.At()
+	endRequestedAt, _ := p.Partition.Log().EndRead().At()
+	return max(requestedAt, endRequestedAt)
+}
+
 // awaitsTimestamp reports whether a forecast for retention.ms needs the timestamp of the unread record at offset, and
 // the timestamp lookups have yet to find it. A very recent record on a tiered partition gets no lookup.
 func (p *Poll) awaitsTimestamp(offset model.Offset) bool {

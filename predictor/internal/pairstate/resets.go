@@ -85,9 +85,9 @@ func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 		End:       log.End(),
 		OldStart:  !freshStart,
 		OldEnd:    !poll.hasFreshEnd(),
-		// If the poll was held up, as when another broker hangs, a deletion and a reset may both have happened between
-		// the read of the log start and the read of the committed offset.
-		EarlyStart: freshStart && committedAt.Sub(startAt) > minResetTime,
+		// If the poll was held up, as by a slow broker, a deletion and a reset may both have happened between the read
+		// of the log start and the read of the committed offset.
+		EarlyStart: freshStart && poll.commitAnsweredBy().Sub(startAt) > minResetTime,
 	}
 	if reading.OldEnd {
 		reading.End = max(reading.Committed, log.ExpectedEnd(reading.At))

@@ -159,6 +159,20 @@ func TestResetDuringASlowPollIsListed(t *testing.T) {
 	}
 }
 
+func TestResetWhileOffsetFetchIsQueuedIsListed(t *testing.T) {
+	inWorld(t, 1, func(w *world) {
+		w.queuesRequests = true
+		slow := w.addConsumer("slow", byTime, 0)
+		slow.perStep = 2
+		time.Sleep(28 * time.Second) // Each retention check then comes 2 s after a poll has read the log start.
+		w.startExporter()
+		w.runUntil(30 * time.Minute)
+		w.setDelay(only(kmsg.OffsetFetch, 15*time.Second))
+		w.runUntil(100 * time.Minute)
+		w.wantListed(slow)
+	})
+}
+
 func TestSizesThatKeepTimingOutAreAMissingForecast(t *testing.T) {
 	inWorld(t, 1, func(w *world) {
 		o := w.stopTwoGroups(only(kmsg.DescribeLogDirs, time.Minute), 0)

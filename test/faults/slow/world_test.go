@@ -89,6 +89,8 @@ type world struct {
 	consumers []*consumer
 	// onStep, if set, is called after each step.
 	onStep func()
+	// queuesRequests puts the delay before the broker handles a request, so that the answer is newer than the request.
+	queuesRequests bool
 
 	mu       sync.Mutex
 	delay    delay
@@ -176,7 +178,7 @@ func (w *world) setDelay(d delay) {
 	w.delay = d
 }
 
-// dial connects through a relay that holds back each response.
+// dial connects through a relay that holds back each response, or each request.
 func (w *world) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	toBroker, err := w.cluster.Dial(ctx, network, address)
 	if err != nil {
@@ -184,7 +186,7 @@ func (w *world) dial(ctx context.Context, network, address string) (net.Conn, er
 	}
 	broker := slices.Index(w.cluster.Addresses(), address)
 	client, relayed := net.Pipe()
-	go wire.Relay(w.t.Context(), w.t, relayed, toBroker, func(request kmsg.Request, _ kmsg.Response) bool {
+	wait := func(request kmsg.Request) bool {
 		w.mu.Lock()
 		late := w.delay(broker, request)
 		w.answered = append(w.answered, answer{broker, kmsg.Key(request.Key()), isLookup(request), time.Now()})
@@ -195,7 +197,10 @@ func (w *world) dial(ctx context.Context, network, address string) (net.Conn, er
 		case <-w.t.Context().Done():
 			return false
 		}
-	})
+	}
+	holdRequest := func(request kmsg.Request) bool { return !w.queuesRequests || wait(request) }
+	holdResponse := func(request kmsg.Request, _ kmsg.Response) bool { return w.queuesRequests || wait(request) }
+	go wire.RelayAdmitted(w.t.Context(), w.t, relayed, toBroker, holdRequest, holdResponse)
 	return client, nil
 }
 

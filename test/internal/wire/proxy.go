@@ -33,7 +33,7 @@ func Proxy(t *testing.T, brokers []string, admit Admit, edit Edit) (addresses []
 			_ = client.Close()
 			return
 		}
-		relay(ctx, t, client, broker, admit, func(request kmsg.Request, response kmsg.Response) bool {
+		RelayAdmitted(ctx, t, client, broker, admit, func(request kmsg.Request, response kmsg.Response) bool {
 			own.advertise(response)
 			return edit(request, response)
 		})

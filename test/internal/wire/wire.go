@@ -25,10 +25,11 @@ func AdmitAll(kmsg.Request) bool { return true }
 // Relay passes on one request at a time, as a broker handles them. It closes both connections when
 // either side disconnects or ctx ends.
 func Relay(ctx context.Context, t *testing.T, client, broker net.Conn, edit Edit) {
-	relay(ctx, t, client, broker, AdmitAll, edit)
+	RelayAdmitted(ctx, t, client, broker, AdmitAll, edit)
 }
 
-func relay(ctx context.Context, t *testing.T, client, broker net.Conn, admit Admit, edit Edit) {
+// RelayAdmitted is like Relay, but shows each request to admit first.
+func RelayAdmitted(ctx context.Context, t *testing.T, client, broker net.Conn, admit Admit, edit Edit) {
 	var request kmsg.Request // The broker is handling this one.
 	onRequest := func(frame []byte) bool {
 		var err error
