@@ -8,6 +8,8 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
+// The names in this file are released API, for programs that score their own runs on a real broker.
+
 // Distances returns the ranges of time left for runs on a real broker.
 func Distances() score.Ranges {
 	return score.Ranges{score.Near: {0.02, 0.1}, score.Mid: {0.1, 0.3}, score.Far: {0.3, 1}}
