@@ -205,14 +205,15 @@ func (l *Log) withoutPurgedBytes(bytes model.Bytes, from model.Offset, span mode
 }
 
 // LongRunByteRate returns the mean bytes per millisecond at which the records now in the log were written. If polling
-// began before the oldest of them was written, it returns the rate that polls measured within RateWindow instead.
+// began before the oldest of them was written, it returns the rate that polls measured within RateWindow instead. So
+// it does for a log that is younger than a poll interval, where one batch would look like a very high rate.
 func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 	_, sizeReadAt, hasSize := l.volume.Last()
 	oldest, dated := OldestDated(l, sizeReadAt)
 	if hasSize && dated {
 		bytes, known := l.BytesFrom(oldest.Offset)
 		span := sizeReadAt.Sub(oldest.Stamp)
-		if known && bytes > 0 && span > l.volume.Span() {
+		if known && bytes > 0 && span > max(l.volume.Span(), l.Poll()) {
 			return l.rateWithoutDelay(l.withoutPurgedBytes(bytes, oldest.Offset, span), span), true
 		}
 	}
