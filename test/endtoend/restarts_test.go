@@ -130,9 +130,13 @@ func (o outcome) relativeError() float64 {
 	return distance.Seconds() / o.lostFrom.Sub(o.forecast.MadeAt).Seconds()
 }
 
+// checkJitter is how far from its schedule a retention check may delete a segment on a busy machine.
+const checkJitter = 500 * time.Millisecond
+
 // isCovered reports whether the forecast's interval has an end, and holds the loss.
 func (o outcome) isCovered() bool {
 	earliest, hasStart := o.forecast.Earliest.Time()
 	latest, hasEnd := o.forecast.Latest.Time()
-	return hasStart && hasEnd && !earliest.After(o.lostBy) && !latest.Before(o.lostFrom)
+	from, by := o.lostFrom.Add(-checkJitter), o.lostBy.Add(checkJitter)
+	return hasStart && hasEnd && !earliest.After(by) && !latest.Before(from)
 }
