@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	backtest "kafka-retention-exporter/predictor/backtest/sim"
 	"kafka-retention-exporter/test/internal/sim"
@@ -37,7 +38,7 @@ func recordedTraffic(t *testing.T) []backtest.Trace {
 //   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
 func TestRandomSurges(t *testing.T) {
 	traces := recordedTraffic(t)
-	judgeSeeds(t, quarterOf(900, 80), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(900, 80, 5010), func(seed uint64) judgement {
 		run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
 		story, err := run.play()
 		logFirstPage(t, seed, "billing", run.history)
@@ -121,6 +122,13 @@ func (r *surgeRun) isMeasuring(at model.Millis) bool {
 	return slices.ContainsFunc([]model.Millis{r.coldStart, r.surge.from}, func(start model.Millis) bool { return start <= at && at < start+measuringTime })
 }
 
+// awaitsFirstCommit reports whether an exporter without a state file may still wait for a commit of a group that reads
+// nothing. It waits for half of the time that was left at its start, or for FirstCommitWait if that is less.
+func (r *surgeRun) awaitsFirstCommit(at model.Millis) bool {
+	wait := min((r.lostAt-r.coldStart)/2, model.MillisOf(threshold.FirstCommitWait))
+	return r.readRate == 0 && r.coldStart != 0 && r.coldStart <= at && at < r.coldStart+wait
+}
+
 // lastCaughtUp returns when the surge began, or when a scheduled group last ran in it.
 func (r *surgeRun) lastCaughtUp() model.Millis {
 	if r.period == 0 {
@@ -144,7 +152,7 @@ func (r *surgeRun) checkPageInTime() error {
 		switch {
 		case r.isMeasuring(p.at):
 			paged = false
-		case !p.critical && due:
+		case !p.critical && due && !r.awaitsFirstCommit(p.at):
 			return fmt.Errorf("at %s the verdict is not critical, %s before the loss; it must be for the last %s", clock(p.at), clock(truth), clock(lead))
 		case !p.critical && paged && !gained && r.steady:
 			return fmt.Errorf("at %s the page ends, %s before the loss", clock(p.at), clock(truth))
