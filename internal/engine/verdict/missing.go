@@ -36,6 +36,13 @@ func (rf *riskFinder) addMissingRates() {
 	}
 }
 
+// lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
+// forecast drifts later for as long as no new size is read.
+func lagsUnderSizeLimit(f *predictor.Forecast) bool {
+	_, isKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
+	return isKnown && StatusOf(f).Expected() && !keepsUp(f)
+}
+
 // sizesTimeOut reports whether the leader of a pair is too slow to give its sizes. Unlike a platform or an ACL that gives
 // none, that is a fault which the operator does not know of.
 func (rf *riskFinder) sizesTimeOut(f *predictor.Forecast) bool {
