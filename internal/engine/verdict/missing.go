@@ -37,7 +37,7 @@ func (rf *riskFinder) addMissingRates() {
 }
 
 // lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
-// forecast drifts later for as long as no new size is read.
+// forecast misses a rise of the traffic for as long as no new size is read.
 func lagsUnderSizeLimit(f *predictor.Forecast) bool {
 	_, isKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
 	return isKnown && StatusOf(f).Expected() && !keepsUp(f)

@@ -162,10 +162,11 @@ func OffsetRate(l *Log, byteRate float64, window model.Millis) float64 {
 func PriorByteRate(l *Log, now model.Instant) model.Maybe[float64] {
 	size, sized := l.bytes.Size()
 	first, dated := OldestDated(l, now)
-	// If there is no current read of the size, as after a change of leader, estimate it from earlier reads.
-	if !sized {
+	// After a change of leader or a deletion, the last size read does not describe the records in the log.
+	if !sized || size.LogStart < l.Start() {
 		size.Bytes, sized = l.BytesFrom(first.Offset)
 	}
+	size.Bytes += l.bytesSinceSizeRead()
 	return model.MaybeOf(float64(size.Bytes)/float64(now.Sub(first.Stamp)), sized && dated && size.Bytes > 0)
 }
 

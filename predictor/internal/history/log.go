@@ -126,6 +126,13 @@ func (l *Log) BytesFrom(o model.Offset) (n model.Bytes, ok bool) {
 	return total - below, sized && known
 }
 
+// bytesSinceSizeRead estimates the bytes that were appended after the last size read, from the high watermark.
+func (l *Log) bytesSinceSizeRead() model.Bytes {
+	total, _ := l.bytes.Total()
+	atEnd, _ := l.bytes.At(l.End())
+	return max(0, atEnd-total)
+}
+
 // Deletable reports whether the log holds records and retention.ms or retention.bytes applies to it.
 func (l *Log) Deletable() bool { return retention.Deletes(l.Settings()) && l.Start() < l.End() }
 

@@ -84,7 +84,7 @@ func TestOneSlowKindOfRequest(t *testing.T) {
 					t.Parallel()
 					inWorld(t, 1, func(w *world) {
 						w.addEveryKindOfGroup()
-						w.judgeSlowRequest(w.stopTwoGroups(only(key, late), from), key, late)
+						w.judgeSlowRequest(w.stopTwoGroups(only(key, late), from), key, late, from)
 					})
 				})
 			}
@@ -92,7 +92,7 @@ func TestOneSlowKindOfRequest(t *testing.T) {
 	}
 }
 
-func (w *world) judgeSlowRequest(o outcome, key kmsg.Key, late time.Duration) {
+func (w *world) judgeSlowRequest(o outcome, key kmsg.Key, late, from time.Duration) {
 	if len(w.answers(func(a answer) bool { return a.key == key })) == 0 {
 		w.t.Fatal("invalid scenario: no poll has sent that request")
 	}
@@ -103,7 +103,11 @@ func (w *world) judgeSlowRequest(o outcome, key kmsg.Key, late time.Duration) {
 	if !isBeyondAnyWait || !o.lackedForecast[o.stoppedByTime] {
 		w.wantPageInTime(o.stoppedByTime)
 	}
-	mayOnlyWarn := isBeyondAnyWait || key == kmsg.ListOffsets && late > 2*time.Second
+	lacksOnlySizes := key == kmsg.DescribeLogDirs && isBeyondAnyWait || key == kmsg.ListOffsets && late == 8*time.Second
+	mayOnlyWarn := isBeyondAnyWait
+	if lacksOnlySizes {
+		mayOnlyWarn = from == 0 // A size from before the delay is enough for a forecast.
+	}
 	if !mayOnlyWarn || !o.lackedForecast[o.stoppedBySize] {
 		w.wantPageInTime(o.stoppedBySize)
 	}
