@@ -99,8 +99,8 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 	case risk == Late: // A wait needs only the offsets.
 		return f.Incomplete && !unreadOffsets(f).IsKnown()
 	}
-	// Any other missing input counts, unless a changed retention or threshold lowers the alert regardless of it.
-	return f.Incomplete && !l.loweredByNewSettings(a, f)
+	// Any other missing input counts, unless the alert's severity falls regardless of it.
+	return f.Incomplete && !l.fallsEvenIfStopped(a, f)
 }
 
 // lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time. An
@@ -118,12 +118,12 @@ func lacksUsedRatio(f *predictor.Forecast) bool {
 	return hasBacklog && StatusOf(f).Expected() && !f.Used.IsKnown()
 }
 
-// loweredByNewSettings reports whether the operator has changed a retention limit or threshold by so much that the
-// alert's severity falls even if the group reads no more. The alert then need not wait for the consumption rate, which
-// a newly started exporter may not know for an hour.
-func (l *lifecycle) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
+// fallsEvenIfStopped reports whether the alert's severity falls even if the group reads no more, as after a large advance
+// or a raise of the retention. The alert then need not wait for the consumption rate, which a newly started exporter may
+// not know for an hour.
+func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *predictor.Forecast) bool {
 	lacksOnlyRate := lacksHistory(f) && f.Stopped.IsKnown()
-	if !lacksOnlyRate || l.thresholds.operatorSettingsOf(f) == a.state.Settings {
+	if !lacksOnlyRate {
 		return false
 	}
 	// A HalfUsed alert is judged by the lag as a share of the retention, and any other by the time left.
