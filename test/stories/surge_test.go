@@ -123,9 +123,9 @@ func (r *surgeRun) isMeasuring(at model.Millis) bool {
 }
 
 // awaitsFirstCommit reports whether an exporter without a state file may still wait for a commit of a group that reads
-// nothing. It waits for half of the time that was left at its start, or for FirstCommitWait if that is less.
+// nothing. It waits for FirstCommitWait, but at most for half of the time left or a 32nd of the retention.
 func (r *surgeRun) awaitsFirstCommit(at model.Millis) bool {
-	wait := min((r.lostAt-r.coldStart)/2, model.MillisOf(threshold.FirstCommitWait))
+	wait := min(model.MillisOf(threshold.FirstCommitWait), (r.lostAt-r.coldStart)/2, r.lifetime/32)
 	return r.readRate == 0 && r.coldStart != 0 && r.coldStart <= at && at < r.coldStart+wait
 }
 
