@@ -45,12 +45,12 @@ func degradations() []degradation {
 		{
 			name: "Describe on a group", lacks: acl{resource: kmsg.ACLResourceTypeGroup, operation: kmsg.ACLOperationDescribe},
 			gone: hasLabel(`consumergroup="shut`), reason: "unreadable", unknown: kinds, warned: []string{"GROUP_AUTHORIZATION_FAILED"},
-			hidden: map[string]float64{"groups": float64(kinds)}, added: missingForecasts("unreadable", "", ""),
+			hidden: map[string]float64{"groups": float64(kinds)}, added: missingForecasts("unreadable", "", "", ""),
 		},
 		{
 			name: "DescribeConfigs on a topic", lacks: acl{resource: kmsg.ACLResourceTypeTopic, operation: kmsg.ACLOperationDescribeConfigs},
 			gone: needsConfigs, reason: "config_unreadable", unknown: kinds, warned: []string{"TOPIC_AUTHORIZATION_FAILED"},
-			added: missingForecasts("config_unreadable", "closed", "0"),
+			added: missingForecasts("config_unreadable", "closed", "0", "falling_behind"),
 		},
 		{
 			name: "Describe on the cluster", lacks: acl{resource: kmsg.ACLResourceTypeCluster, operation: kmsg.ACLOperationDescribe},
@@ -75,12 +75,13 @@ func degradations() []degradation {
 }
 
 // missingForecasts returns the sorted series that report the groups on the closed topic as without a forecast.
-func missingForecasts(reason, topic, partition string) (series []string) {
+func missingForecasts(reason, topic, partition, trend string) (series []string) {
 	message := "It has no forecast on this topic. Without a forecast (reason " + reason + "), retention could delete unread records with no page beforehand. " +
 		"The runbook of KafkaRetentionForecastMissing has the fix for each reason."
 	for kind := range readers() {
 		series = append(series,
 			fmt.Sprintf(`forecast_missing{consumergroup=%q,partition=%q,reason=%q,topic=%q}`, "shut"+kind, partition, reason, topic),
+			fmt.Sprintf(`verdict_info{cause="",consumergroup=%q,risk="unknown",topic=%q,trend=%q}`, "shut"+kind, topic, trend),
 			fmt.Sprintf(`verdict_alert{alert="ForecastMissing",consumergroup=%q,message=%q,owner="",reason=%q,severity="warning",status="",topic=%q}`, "shut"+kind, message, reason, topic))
 	}
 	slices.Sort(series)
@@ -149,13 +150,19 @@ func needsConfigs(series string) bool {
 			return true
 		}
 	}
-	return hasAnyPrefix(series, "volume_full_timestamp_seconds{") ||
-		strings.Contains(series, `topic="closed"`) && hasAnyPrefix(series, "topic_", "partition_next_deletion_", "group_state{")
+	if !strings.Contains(series, `topic="closed"`) {
+		return hasAnyPrefix(series, "volume_full_timestamp_seconds{")
+	}
+	if hasAnyPrefix(series, "topic_written_records_per_second{") {
+		return false
+	}
+	return hasAnyPrefix(series, "topic_", "partition_next_deletion_", "group_state{", "group_read_records_per_second{",
+		"verdict_info{", "verdict_risk_timestamp_seconds{")
 }
 
 // needsSizes matches the series that need DescribeLogDirs.
 func needsSizes(series string) bool {
-	if hasAnyPrefix(series, "partition_size_bytes{", "partition_next_deletion_bytes{", "volume_") {
+	if hasAnyPrefix(series, "partition_size_bytes{", "topic_size_bytes{", "partition_next_deletion_bytes{", "volume_") {
 		return true
 	}
 	return strings.Contains(series, `topic="sized"`) &&
