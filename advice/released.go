@@ -25,7 +25,7 @@ func KeepsOf(t model.Topic) (k Keeps, ok bool) {
 
 // Rollback returns one command that sets some of retention.ms and retention.bytes, given as name=value, and removes others.
 func (k Keeps) Rollback(topic string, set, deleted []string) string {
-	return topicconfig.Change{Topic: topic, Set: parseEntries(strings.Join(set, ",")), Delete: deleted, ResetLocalRetention: k.localTied}.Command().Shell
+	return topicconfig.Change{Topic: topic, Set: parseEntries(strings.Join(set, ",")), Delete: deleted, ResetLocalRetention: k.localTied}.Shell()
 }
 
 // Room is a config change that raises a topic's retention limits.
@@ -45,7 +45,7 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 		return Room{}, false
 	}
 	change := topicconfig.Change{Topic: topic, Set: raised.Entries(), ResetLocalRetention: keeps.localTied}
-	return Room{change.Command().Shell, model.MaybeOf(raised.Age, raised.Age != 0), model.MaybeOf(raised.Size, raised.Size != 0)}, true
+	return Room{change.Shell(), model.MaybeOf(raised.Age, raised.Age != 0), model.MaybeOf(raised.Size, raised.Size != 0)}, true
 }
 
 // KeepTombstones returns the command that keeps a compacted topic's future tombstones for longer. It does nothing for

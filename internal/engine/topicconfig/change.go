@@ -82,23 +82,28 @@ const AlterTopic = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --e
 
 // Command returns the change as a kafka-configs.sh command and as a kubectl command for Strimzi.
 func (c Change) Command() Command {
-	if c.ResetLocalRetention {
-		// SameAsTotal is Kafka's -2, which makes local.retention.* follow retention.*.
-		c.Set = append(slices.Clip(c.Set),
-			Number("local.retention.ms", int64(model.SameAsTotal)),
-			Number("local.retention.bytes", int64(model.SameAsTotal)))
-	}
 	changesLimit := slices.ContainsFunc(c.Set, func(e Entry) bool { return Key(e.Name).IsLimit() }) ||
 		slices.ContainsFunc(c.Delete, func(name string) bool { return Key(name).IsLimit() })
-	return Command{Shell: c.shell(), Strimzi: c.strimziPatch(), ChangesLimit: changesLimit}
+	return Command{Shell: c.Shell(), Strimzi: c.strimziPatch(), ChangesLimit: changesLimit}
 }
 
-// shell returns the kafka-configs.sh command for the change.
-func (c Change) shell() string {
+// entries returns all that the change sets.
+func (c Change) entries() []Entry {
+	if !c.ResetLocalRetention {
+		return c.Set
+	}
+	// SameAsTotal is Kafka's -2, which makes local.retention.* follow retention.*.
+	return append(slices.Clip(c.Set),
+		Number("local.retention.ms", int64(model.SameAsTotal)),
+		Number("local.retention.bytes", int64(model.SameAsTotal)))
+}
+
+// Shell returns the kafka-configs.sh command for the change.
+func (c Change) Shell() string {
 	command := AlterTopic + human.ShellWord(c.Topic)
-	if len(c.Set) > 0 {
-		settings := make([]string, len(c.Set))
-		for i, e := range c.Set {
+	if entries := c.entries(); len(entries) > 0 {
+		settings := make([]string, len(entries))
+		for i, e := range entries {
 			if strings.Contains(e.Value, ",") {
 				e.Value = "[" + e.Value + "]" // kafka-configs.sh needs brackets around a list.
 			}
@@ -120,7 +125,7 @@ func (c Change) strimziPatch() string {
 	// Values are written as JSON strings, so that no tool rounds a large number or gives it an exponent. In a merge
 	// patch, null removes a key.
 	fields := make([]string, 0, len(c.Set)+len(c.Delete))
-	for _, e := range c.Set {
+	for _, e := range c.entries() {
 		fields = append(fields, `"`+e.Name+`":`+strconv.Quote(e.Value))
 	}
 	for _, name := range c.Delete {

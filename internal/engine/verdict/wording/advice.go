@@ -23,7 +23,7 @@ func (m *draft) advise(d *verdict.Decision) {
 	}
 	const unlessHigher = ", unless the value is already higher"
 	keep := raisePurpose(d) + ", keep " + raiseWords(raise) + unlessHigher
-	m.raise = Step{Command: raise.Change.Command().Shell, Next: cure}
+	m.raise = Step{Command: raise.Change.Shell(), Next: cure}
 	if cure == "" && len(m.further) == 0 {
 		m.advice = append(m.advice, sentence{essential, keep + ":"})
 		return

@@ -42,7 +42,10 @@ func draftOf(d *verdict.Decision) draft {
 			further: StepsOf(saved.Command, saved.Notes),
 		}
 	}
-	m := draft{why: why(d), what: append(what(d), sentence{essential, partText(d.Part)})}
+	m := draft{why: why(d), what: what(d)}
+	if part := partText(d.Part); part != "" {
+		m.what = append(m.what, sentence{essential, part})
+	}
 	m.advise(d)
 	return m
 }

@@ -1,10 +1,6 @@
 package wording
 
-import (
-	"slices"
-
-	"kafka-retention-exporter/internal/engine/verdict"
-)
+import "kafka-retention-exporter/internal/engine/verdict"
 
 // MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
 const MaxMessage = 1000
@@ -13,20 +9,27 @@ const MaxMessage = 1000
 // the commands stay and sentences go, in the order of their importance. The group's page has them all.
 func Message(d *verdict.Decision, login Login) string {
 	m := draftOf(Brief(d))
-	prose := slices.Concat([]sentence{{essential, headline(d)}}, m.why, m.what, []sentence{{answer, pagingText(d.Paging)}}, m.advice)
-	referral := m.steps(essential).referral()
+	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
+	for _, part := range [][]sentence{{{essential, headline(d)}}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
+		prose = append(prose, part...)
+	}
 	// Only one sidecar's message is delivered, so its commands must cover the partitions of all.
-	if reset := d.Plan.Reset; reset.IsPart && !reset.IsEmpty() {
+	reset := d.Plan.Reset
+	resetsPart := reset.IsPart && !reset.IsEmpty()
+	if resetsPart {
 		if len(reset.Offsets) > 0 {
 			return withReferral(prose, sidecarsReferral)
 		}
-		m.further, referral = wholeShiftSteps(reset, afterReset(d)), sidecarsReferral
+		m.further = wholeShiftSteps(reset, afterReset(d))
 	}
 	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
 	if message, fits := fit(prose, commands); fits {
 		return message
 	}
-	return withReferral(prose, referral)
+	if resetsPart {
+		return withReferral(prose, sidecarsReferral)
+	}
+	return withReferral(prose, m.steps(essential).referral())
 }
 
 // withReferral returns a message that says where its commands are.

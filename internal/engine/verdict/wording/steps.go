@@ -1,7 +1,8 @@
 package wording
 
 import (
-	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -71,6 +72,7 @@ func (s Steps) join(separator string, field func(Step) string) string {
 
 // Listed returns the steps as a person gets them, where each Next is a step of its own without a command.
 func (s Steps) Listed() (list Steps) {
+	list = slices.Grow(list, 2*len(s))
 	for _, step := range s {
 		list = append(list, Step{Command: step.Command, Note: step.Note})
 		if step.Next != "" {
@@ -87,9 +89,13 @@ func (s Steps) MessageSuffix() string {
 	if len(list) == 1 {
 		return " " + sentences(list[0].Note, list[0].Command)
 	}
-	var out strings.Builder
+	parts := make([]string, 0, 32) // The constant capacity keeps the slice on the stack.
 	for i, step := range list {
-		fmt.Fprintf(&out, "\n%d. %s", i+1, strings.TrimSpace(step.Note+"\n"+step.Command))
+		parts = append(parts, "\n", strconv.Itoa(i+1), ". ", step.Note)
+		if step.Note != "" && step.Command != "" {
+			parts = append(parts, "\n")
+		}
+		parts = append(parts, step.Command)
 	}
-	return out.String()
+	return strings.Join(parts, "")
 }
