@@ -3,6 +3,7 @@
 package process
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -69,12 +70,25 @@ func (p *Process) Running() bool {
 	}
 }
 
-// Signal signals the process group, or returns os.ErrProcessDone.
+// Signal signals the process group, or returns os.ErrProcessDone. After SIGSTOP it waits until the program has stopped,
+// because its other threads go on working until the main thread has had its turn on a CPU.
 func (p *Process) Signal(sig syscall.Signal) error {
 	if !p.Running() {
 		return os.ErrProcessDone
 	}
-	return syscall.Kill(-p.pid, sig)
+	if err := syscall.Kill(-p.pid, sig); err != nil {
+		return err
+	}
+	for sig == syscall.SIGSTOP && p.hasYetToStop() {
+		time.Sleep(time.Millisecond)
+	}
+	return nil
+}
+
+// hasYetToStop is false for a program that has stopped or exited, and on a system without /proc.
+func (p *Process) hasYetToStop() bool {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid))
+	return err == nil && !bytes.Contains(status, []byte("State:\tT"))
 }
 
 // Stop sends SIGTERM, then SIGKILL after timeout, and waits for the exit.

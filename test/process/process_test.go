@@ -87,6 +87,9 @@ func TestStopResumesPausedProcess(t *testing.T) {
 	if err := p.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
+	if p.hasYetToStop() {
+		t.Error("Signal returned before the process had stopped")
+	}
 	begin := time.Now()
 	p.Stop(time.Minute)
 	if took := time.Since(begin); took > 30*time.Second {
