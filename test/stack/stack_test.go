@@ -60,24 +60,46 @@ func TestEveryPanelShowsData(t *testing.T) {
 	summary, prometheus := monitor("--metrics.detail=summary"), monitor("protect", "--policy="+policy)
 	began := time.Now()
 	stage.Run(runTime, time.Second, func(time.Time) []scenario.Forecast { return nil })
+	now := lastWithUsedRatio(t, began, prometheus, summary)
 
 	all, err := dashboards.All()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, d := range all {
-		v := viewOf(d, began, time.Now())
+		v := viewOf(d, began, now)
 		for _, panel := range d.Panels {
 			for _, q := range panel.Targets {
 				t.Run(fmt.Sprintf("%s/%s/%s", d.UID, panel.Title, q.RefID), func(t *testing.T) { checkHasData(t, prometheus, v, panel, q) })
 			}
 		}
-		t.Run(d.UID+" on the summary", func(t *testing.T) { checkSummary(t, summary, viewOf(d, began, time.Now()), d) })
+		t.Run(d.UID+" on the summary", func(t *testing.T) { checkSummary(t, summary, v, d) })
 		if d.UID == "kafka-retention-overview" {
 			t.Run("the extension's values", func(t *testing.T) { checkExtension(t, prometheus, summary, v, d) })
 		}
 	}
 	t.Run("every metric is declared", func(t *testing.T) { checkNames(t, prometheus) })
+}
+
+// lastWithUsedRatio returns the latest second at which each Prometheus has the slow group's share of the retention. With so
+// short a retention, a single poll may not find the next record's timestamp precisely enough.
+func lastWithUsedRatio(t *testing.T, began time.Time, all ...*stack.Prometheus) time.Time {
+	const used = `kafka_retention_group_retention_used_ratio{consumergroup="orders.analytics"}`
+	end := began.Add(runTime)
+	for at := end; end.Sub(at) < 5*time.Second; at = at.Add(-time.Second) {
+		lacksRatio := func(p *stack.Prometheus) bool {
+			got, err := p.Instant(t.Context(), used, at)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return len(got) == 0
+		}
+		if !slices.ContainsFunc(all, lacksRatio) {
+			return at
+		}
+	}
+	t.Fatalf("the last five seconds have no %s", used)
+	return end
 }
 
 // checkSummary expects data from every query of the panels that show at first.
