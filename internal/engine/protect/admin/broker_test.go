@@ -23,7 +23,7 @@ func TestOnRealBrokers(t *testing.T) {
 	}})
 	k := &cluster{Ops: brokers.Ops, addresses: brokers.Addresses()}
 	runStoreTests(t, k)
-	must(t, k.CreateTopic(within(t, time.Minute), kafkatest.Topic{Name: "orders", Replicas: 3}))
+	k.createTopic(t, kafkatest.Topic{Name: "orders", Replicas: 3})
 	t.Run("defaults", func(t *testing.T) { testDefaults(t, k) })
 	t.Run("paused broker", func(t *testing.T) {
 		c, ctx := k.client(t, "state"), within(t, time.Minute)

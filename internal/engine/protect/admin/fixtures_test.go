@@ -63,7 +63,28 @@ func (k *cluster) client(t *testing.T, stateTopic string) *Client {
 
 func (k *cluster) createState(t *testing.T, name string) {
 	t.Helper()
-	must(t, k.CreateTopic(within(t, time.Minute), kafkatest.Topic{Name: name, Configs: map[string]string{"cleanup.policy": "compact"}}))
+	k.createTopic(t, kafkatest.Topic{Name: name, Configs: map[string]string{"cleanup.policy": "compact"}})
+}
+
+// createTopic returns when every broker knows the topic. Real brokers learn of it one by one, and a new client asks any of them.
+func (k *cluster) createTopic(t *testing.T, topic kafkatest.Topic) {
+	t.Helper()
+	ctx := within(t, time.Minute)
+	must(t, k.CreateTopic(ctx, topic))
+	client, err := kgo.NewClient(kgo.SeedBrokers(k.addresses...), kgo.Dialer(k.dial))
+	must(t, err)
+	defer client.Close()
+	for _, broker := range client.SeedBrokers() {
+		wait.NoError(t, time.Minute, func() error {
+			request := kmsg.NewPtrMetadataRequest()
+			request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic.Name}}
+			response, err := request.RequestWith(ctx, broker)
+			if err != nil {
+				return err
+			}
+			return kerr.ErrorForCode(response.Topics[0].ErrorCode)
+		})
+	}
 }
 
 // acquired returns a client that may commit, and that has read want.

@@ -184,9 +184,9 @@ func testCheckFencesNobody(t *testing.T, k *cluster, state string) {
 
 func testUnsuitedTopics(t *testing.T, k *cluster, _ string) {
 	ctx := within(t, time.Minute)
-	must(t, k.CreateTopic(ctx, kafkatest.Topic{Name: "two", Partitions: 2, Configs: map[string]string{"cleanup.policy": "compact"}}))
-	must(t, k.CreateTopic(ctx, kafkatest.Topic{Name: "plain"}))
-	must(t, k.CreateTopic(ctx, kafkatest.Topic{Name: "both", Configs: map[string]string{"cleanup.policy": "compact,delete"}}))
+	k.createTopic(t, kafkatest.Topic{Name: "two", Partitions: 2, Configs: map[string]string{"cleanup.policy": "compact"}})
+	k.createTopic(t, kafkatest.Topic{Name: "plain"})
+	k.createTopic(t, kafkatest.Topic{Name: "both", Configs: map[string]string{"cleanup.policy": "compact,delete"}})
 	for topic, want := range map[string]string{
 		"absent": `does not exist; create it: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic absent --partitions 1 --replication-factor 3 --config cleanup.policy=compact`,
 		"two":    "topic two has 2 partitions",
