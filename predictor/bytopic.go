@@ -71,7 +71,7 @@ func latestCommit(entries []entry) (latest model.Instant) {
 func (e *entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
 
 // commit returns what is known of the entry's last commit, for working out when it expires. e.pair must not be nil.
-func (e *entry) commit() expiry.Commit { return e.pair.LastCommit().ExpiryFacts(e.part.key.Topic) }
+func (e *entry) commit() expiry.Commit { return e.pair.ExpiryFacts(e.part.key.Topic) }
 
 // setSeenReading marks all entries of one group on one topic as seen reading, if a member subscribes to the topic or the
 // group was seen reading any of its partitions.

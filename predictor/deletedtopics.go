@@ -167,10 +167,6 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 			}
 		}
 		pair := p.saved.takePair(key)
-		if pair.Offset().Known {
-			// The saved offset proves that the group once committed here.
-			pair.LastCommit().MarkSeen()
-		}
 		p.observeNoOffset(key, pair)
 		drop := p.countRecreation(key, pair)
 		if !drop {

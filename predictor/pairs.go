@@ -163,8 +163,8 @@ func (ps *pairs) deletePartitions(del func(*partitionPairs) bool) {
 func (ps *pairs) commits(selected func(group string) bool) map[string][]expiry.Commit {
 	out := map[string][]expiry.Commit{}
 	for key, pair := range ps.all {
-		if c := pair.LastCommit(); selected(key.Group) && c.Seen() {
-			out[key.Group] = append(out[key.Group], c.ExpiryFacts(key.Topic))
+		if selected(key.Group) && pair.LastCommit().Seen() {
+			out[key.Group] = append(out[key.Group], pair.ExpiryFacts(key.Topic))
 		}
 	}
 	return out

@@ -125,10 +125,6 @@ func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairs
 		delete(p.saved.pairs, key) // A checkpoint from an earlier topic of this name must not be restored.
 	}
 	pair := p.pair(key)
-	if pair.Offset().Known {
-		// The restored offset proves that the group once committed here.
-		pair.LastCommit().MarkSeen()
-	}
 	pair.ObserveNoOffset()
 	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
 	return pair

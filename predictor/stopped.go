@@ -83,7 +83,7 @@ func (sg *stoppedGroups) finishGroup(g *model.Group) {
 
 func (p placedPair) hasUnread() bool { return p.Offset().Value < p.part.state.Log().End() }
 
-func (p placedPair) expiryFacts() expiry.Commit { return p.LastCommit().ExpiryFacts(p.part.key.Topic) }
+func (p placedPair) expiryFacts() expiry.Commit { return p.ExpiryFacts(p.part.key.Topic) }
 
 // retireSuperseded marks a stopped group as abandoned on each topic where a group with a newer generated ID has read
 // further. That applies only if the group has shown no member or commit, and is neither required nor a new consumer.

@@ -17,16 +17,18 @@ func (v vanishedOffsets) add(key model.PairKey, proof expiry.Proof) { v[key] = m
 // reported until it commits again.
 func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
-	if p.isClearedByMember(key, pair) {
-		pair.MarkCleared()
-	} else if pair.HasOffset() {
-		proof := p.proofOfDeletion(key, pair)
+	isCleared, proof := p.isClearedByMember(key, pair), expiry.NoProof
+	if pair.HasOffset() && !isCleared {
+		proof = p.proofOfDeletion(key, pair)
 		p.vanished.add(key, proof)
-		if proof != expiry.NoProof {
-			pair.LastCommit().MarkDeleted()
-		}
 	}
 	pair.ObserveNoOffset()
+	switch {
+	case isCleared:
+		pair.BecomeCleared()
+	case proof != expiry.NoProof:
+		pair.BecomeDeleted()
+	}
 	if pair.Required() && pair.Expired() && p.groups.Get(key.Group) != nil {
 		p.groups.KeepExpired(key.Group, p.snapshot.At)
 	}
@@ -49,7 +51,7 @@ func (p *Predictor) proofOfDeletion(key model.PairKey, pair *pairstate.Pair) exp
 	_, movingSince, keptMoving := pair.Consumer().OffsetChangesAgo(2)
 	keptMoving = keptMoving && now.Sub(movingSince) < p.groups.Retention()
 	return p.groups.ProofOfDeletion(key.Group, expiry.Missing{
-		Commit:     pair.LastCommit().ExpiryFacts(key.Topic),
+		Commit:     pair.ExpiryFacts(key.Topic),
 		ByConsumer: pair.LastCommit().HasEpoch() || keptMoving,
 		Left:       pair.Activity().Left,
 		Written:    p.writtenBeforeCommit(key, pair),
@@ -101,7 +103,7 @@ func (p *Predictor) markDeletedTogether() {
 	for gt := range deletedTopics {
 		for _, part := range p.partitions.Topic(gt.topic) {
 			if pair := p.pairs.get(gt.pairKey(part)); pair != nil && pair.Expired() {
-				pair.LastCommit().MarkDeleted()
+				pair.BecomeDeleted()
 			}
 		}
 	}

@@ -10,15 +10,13 @@ import (
 // There is one for each such pair, so the rare fields of a commit are behind a pointer.
 //
 // The zero value knows no commit. RestoreCommit gives a commit from before a restart, which is not Seen yet.
-// Observe, Resume and Infer store a commit that a poll has read, and make it Seen. MarkDeleted marks the commit as
-// deleted until the next one is stored.
+// Observe, Resume and Infer store a commit that a poll has read, and make it Seen.
 //
 // The field named after is a lower bound on the commit time, so an expiry computed from it can be early but not late.
 type LastCommit struct {
 	offset   model.Offset
 	epoch    int32         // The commit's leader epoch is negative if the client sent none.
 	seen     bool          // This process knows that a commit exists or has existed.
-	deleted  bool          // The offset was removed before it could expire.
 	inferred bool          // The commit's time bounds come from a checkpoint or ListGroups, not from OffsetFetch.
 	spread   uint8         // The commit was made at most 2^spread ms later than its earliest possible time.
 	full     *model.Commit // The whole commit is kept only if it has an explicit expiry or a share group's lag.
@@ -74,7 +72,6 @@ func (c *LastCommit) store(commit model.Commit) {
 	}
 	c.offset, c.epoch = commit.Offset, commit.LeaderEpoch
 	c.seen = true
-	c.deleted = false
 	c.full = nil
 	if commit.Unfinished.IsKnown() || commit.Expires.IsKnown() {
 		c.full = new(commit)
@@ -116,13 +113,6 @@ func (c *LastCommit) Seen() bool { return c.seen }
 // MarkSeen records that the group has committed on this partition. It stores neither an offset nor a commit time.
 func (c *LastCommit) MarkSeen() { c.seen = true }
 
-// MarkDeleted records that the committed offset was deleted, as opposed to having expired. Storing the next commit
-// clears the mark.
-func (c *LastCommit) MarkDeleted() { c.deleted = true }
-
-// Deleted reports whether the committed offset was removed before it could expire.
-func (c *LastCommit) Deleted() bool { return c.deleted }
-
 // Offset returns the committed offset.
 func (c *LastCommit) Offset() model.Offset { return c.offset }
 
@@ -142,7 +132,6 @@ func (c *LastCommit) ExpiryFacts(topic string) Commit {
 		spread:   1 << c.spread,
 		hasEpoch: c.HasEpoch(),
 		inferred: c.inferred,
-		deleted:  c.deleted,
 	}
 	if c.full != nil {
 		out.expires = c.full.Expires
@@ -176,7 +165,7 @@ type Commit struct {
 	expires  model.Maybe[model.Instant] // Only clients before Kafka 2.1 can set this explicit expiry time.
 	spread   model.Millis               // The commit was made in [after, after+spread], and perhaps repeated later.
 	hasEpoch bool                       // The commit has a leader epoch, which Kafka's tools do not send.
-	deleted  bool                       // The offset was removed before it could expire.
+	Deleted  bool                       // The offset was removed before it could expire.
 	inferred bool                       // The commit's time bounds come from a checkpoint or from ListGroups.
 }
 

@@ -42,7 +42,7 @@ type topicActivity struct {
 // Add adds the evidence on whether the group still uses q's offset. q must have observed the poll. It ignores a pair
 // that has never had an offset.
 func (s *GroupActivity) Add(q *Pair, poll *Poll) {
-	if !q.offsetKnown {
+	if !q.hasOrHadOffset() {
 		return
 	}
 	if !q.activity.Inactive {

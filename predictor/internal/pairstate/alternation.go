@@ -37,7 +37,7 @@ func (q *Pair) observeAlternation(offset model.Offset, at model.Instant) (byFast
 	if a := q.rare().alternation; a != nil {
 		return a.observe(q.offset, offset, at)
 	}
-	if back := q.offset - offset; q.offsetKnown && back > 0 && q.share == nil {
+	if back := q.offset - offset; q.hasOrHadOffset() && back > 0 && q.share == nil {
 		q.editRare().alternation = &alternation{slowest: offset, lead: back, largestMove: back, returnedAt: at}
 	}
 	return false

@@ -30,7 +30,7 @@ type Checkpoint struct {
 	ShareEpisode model.Maybe[int64]
 	// The group has no committed offset, and Offset.Value is where it should begin if it must read the topic.
 	Assumed bool
-	// Arrived, RemainderEnd and Appeared are the other facts of a pair that has never committed; see [uncommitted].
+	// Arrived, RemainderEnd and Appeared are the other facts of a pair that has never committed; see [assumption].
 	Arrived      model.Maybe[model.Offset]
 	RemainderEnd model.Offset
 	Appeared     bool
@@ -73,13 +73,13 @@ func (q *Pair) Save() Checkpoint {
 		Recoveries:    cloneOf(q.rare().recoveries),
 		Wait:          q.rare().wait.clone(),
 		ResetUnproven: q.ResetUnproven(),
-		Cleared:       q.is(Cleared),
+		Cleared:       q.state == cleared,
 		Unfollowed:    q.Unfollowed(),
 		Replaying:     q.Replaying(),
-		Foreign:       q.is(Foreign),
+		Foreign:       q.rare().origin == foreign,
 		Wakes:         q.rare().wakes,
 	}
-	if u := q.rare().uncommitted; u != nil {
+	if u := q.rare().assumption; u != nil {
 		c.Arrived, c.RemainderEnd = u.arrived, u.remainderEnd
 	}
 	c.Offset.Value = q.assumed().ifRequired.Or(q.offset)
@@ -128,13 +128,7 @@ func Restore(c Checkpoint) *Pair {
 		counter:   lossCounter{Counters: c.Counters, countedUpTo: c.Counted, hasBaseline: saved.Known, held: c.Held, passStart: c.PassStart},
 		resets:    resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
-	assumed := (c.Assumed || c.Arrived.IsKnown()) && !saved.Known
-	if saved.Known || assumed {
-		q.offset, q.readAt = saved.Value, saved.ReadAt
-	}
 	if saved.Known {
-		q.offsetKnown = true
-		q.offsetRemoved = saved.Removed
 		q.commit = expiry.RestoreCommit(c.Commit, saved.Value)
 	}
 	rare := uncommonState{
@@ -145,26 +139,13 @@ func Restore(c Checkpoint) *Pair {
 	if c.Replaying {
 		rare.replayedFrom = saved.Value
 	}
-	if assumed || c.Arrived.IsKnown() {
-		rare.uncommitted = &uncommitted{
-			arrived: c.Arrived, ifRequired: model.MaybeOf(saved.Value, c.Assumed), remainderEnd: c.RemainderEnd, appeared: c.Appeared,
-		}
-	}
-	switch {
-	case assumed:
-		rare.invalid = Uncommitted
-	case c.Foreign:
-		rare.invalid = Foreign
-	case c.Cleared:
-		rare.invalid = Cleared
+	if c.Foreign {
+		rare.origin = foreign
 	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare
-		q.chooseAssumedOffset()
 	}
-	if saved.Deleted {
-		q.commit.MarkDeleted()
-	}
+	q.becomeSaved(&c)
 	if episode, isShareGroup := c.ShareEpisode.Get(); isShareGroup {
 		q.share = &shareState{start: saved.Reported, finished: saved.Value, episode: model.Offset(episode)}
 		if episode > 0 {
@@ -181,6 +162,16 @@ func Restore(c Checkpoint) *Pair {
 		q.consumer.MarkReadsToEnd()
 	}
 	return q
+}
+
+// assumption returns where the group should begin if it has never committed, or else nil.
+func (c *Checkpoint) assumption() *assumption {
+	if !c.Assumed && !c.Arrived.IsKnown() {
+		return nil
+	}
+	return &assumption{
+		arrived: c.Arrived, ifRequired: model.MaybeOf(c.Offset.Value, c.Assumed), remainderEnd: c.RemainderEnd, appeared: c.Appeared,
+	}
 }
 
 // cloneOf returns a pointer to a copy of a value, or nil for nil.

@@ -7,13 +7,6 @@ import (
 	"kafka-retention-exporter/predictor/internal/reset"
 )
 
-// Expired reports whether the coordinator has expired the offset. It is false for an offset that was deleted before it
-// could expire, and for a share group.
-func (q *Pair) Expired() bool {
-	gone := q.offsetKnown && q.offsetRemoved
-	return gone && !q.commit.Deleted() && q.share == nil
-}
-
 // Expiry returns the earliest time at which the committed offset can expire, as noted by SetExpiry, or 0.
 func (q *Pair) Expiry() model.Instant { return q.rare().expires }
 
@@ -59,9 +52,7 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 		q.remainder = nil
 		q.uncommon.resetUnproven = true
 	}
-	q.offset = offset
-	q.offsetRemoved = false
-	q.uncommon.invalid, q.uncommon.uncommitted = Valid, nil
+	q.becomeCommitted(offset, ownLog)
 	q.counter.BelowSince = 0
 	q.counter.markCountedUpTo(offset)
 	const isNew = true
@@ -69,9 +60,6 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	q.SetExpiry(0)
 	return q.countLoss(Loss{At: at, From: from, To: offset, Lost: max(0, offset-from), Expired: true})
 }
-
-// MarkCleared records that a member has removed the offset, because it was out of range. KafkaJS does that by committing -1.
-func (q *Pair) MarkCleared() { q.editRare().invalid = Cleared }
 
 // Unfollow records that the deletions after the expired offset are of no interest, until the group commits again.
 func (q *Pair) Unfollow() { q.editRare().unfollowed = true }
@@ -86,13 +74,13 @@ func (q *Pair) DeletedSinceExpiry(log *history.Log, now model.Instant) []Loss {
 	from := max(next, q.counter.countedUpTo)
 	mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers()
 	// An offset may only be missing from a few responses, while its group reads on.
-	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.is(Cleared)
+	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && q.state != cleared
 	if log.Start() <= from || mayBeMarker || !hasStopped {
 		return nil
 	}
 	loss := Loss{
 		At: now, From: from, To: log.Start(), Lost: log.Start() - from,
-		Inferred: !q.counter.BelowLogStart(), Expired: !q.is(Cleared), Uncounted: !q.Required(),
+		Inferred: !q.counter.BelowLogStart(), Expired: q.state != cleared, Uncounted: !q.Required(),
 	}
 	if from == next && from-q.offset > maxMarkers {
 		loss.Presumed = from - q.offset
@@ -112,7 +100,7 @@ func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
 		// offsets (PreviousRead) was idle too.
 		return max(poll.Absence.Idle, poll.PreviousRead)
 	}
-	if q.is(Cleared) {
+	if q.state == cleared {
 		return max(poll.Absence.Idle, q.readAt) // The group read nothing while it was out of range.
 	}
 	return poll.Absence.Idle
@@ -155,7 +143,7 @@ func (q *Pair) countReturn(c *nextCommit) []Loss {
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
 		// A member that had cleared its offset would have committed long ago, had it read its backlog.
-		loss.MaybeRead = restart.MaybeRead() && !q.is(Cleared)
+		loss.MaybeRead = restart.MaybeRead() && q.state != cleared
 		loss.Unwatched = loss.MaybeRead && loss.Lost == 0 && q.isUnwatched(poll)
 	} else if q.HasOffset() {
 		// No poll saw the offset missing and the commit skipped nothing, so there is no sign of a reset.
@@ -183,7 +171,7 @@ func (q *Pair) countReturn(c *nextCommit) []Loss {
 // the offset from, which the group was to read next, to the log start. It is not added to the counters.
 func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	to := max(from, poll.Partition.Log().Start())
-	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && !q.is(Cleared)}
+	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && q.state != cleared}
 	// A single deleted offset may be a transaction marker, and a group that purges the log has read what it deletes.
 	if to-from > 1 && !q.purgesLog(poll) {
 		loss.Lost = max(0, to-max(from, q.counter.countedUpTo))

@@ -7,7 +7,7 @@ import (
 // Invalid says why a group has no valid offset on a partition. A consumer that starts then applies auto.offset.reset.
 type Invalid uint8
 
-// These are the values of Invalid. The pair stores the last ones, which its offset and the log do not show.
+// These are the values of Invalid.
 const (
 	Valid         Invalid = iota
 	BelowStart            // Records after its offset were deleted.
@@ -15,8 +15,16 @@ const (
 	Expired               // The coordinator has removed its offset.
 	Cleared               // A member has removed its offset, because that was out of range.
 	Uncommitted           // It reads the topic, and has never committed here.
-	SeemsForeign          // Its first offset on this log was beyond the end in one poll.
-	Foreign               // That has lasted, as when a migration has left it with the offset of another cluster.
+	Foreign               // Its offset seems to be that of another cluster.
+)
+
+// origin says which log a committed offset seems to be of. It stays when the offset expires.
+type origin uint8
+
+const (
+	ownLog       origin = iota
+	seemsForeign        // The first offset on this log was beyond the end in one poll.
+	foreign             // That has lasted, as when a migration has left the group with the offset of another cluster.
 )
 
 // invalidOffset returns why the earlier polls showed no valid offset, and where the group last stood.
@@ -27,11 +35,11 @@ func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
 		return Uncommitted, q.assumed().arrived.Or(q.offset)
 	case !q.hadConsumerOffset(poll):
 		why = Valid
-	case q.is(Foreign):
+	case q.rare().origin == foreign:
 		return Foreign, logStart
 	case q.Expired() && q.canHaveExpired(poll):
 		why = Expired
-		if q.is(Cleared) {
+		if q.state == cleared {
 			why = Cleared
 		}
 	case q.HasOffset() && q.counter.BelowLogStart():
@@ -42,30 +50,28 @@ func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
 	return why, q.offset
 }
 
-func (q *Pair) is(why Invalid) bool { return q.rare().invalid == why }
-
-// invalidAfter returns what the pair stores as invalid once it has an offset. It must be called before the pair stores that.
-func (q *Pair) invalidAfter(poll *Poll, offset model.Offset) Invalid {
-	log := poll.Partition.Log()
+// originAfter returns the origin of the pair's next committed offset. It must be called before the pair stores that.
+func (q *Pair) originAfter(poll *Poll, offset model.Offset) origin {
+	log, before := poll.Partition.Log(), q.rare().origin
 	isBeyondEnd := !log.HasOffsets() || offset > log.End()
 	hasMoved := offset != q.offset
 	isRunning := hasMoved && poll.Group.HasMembers() // Its commit may be newer than the log end.
 	switch {
 	case !isBeyondEnd:
-		return Valid
-	case !q.offsetKnown && !q.Assumed():
-		return SeemsForeign
-	case q.is(SeemsForeign) && !hasMoved && q.rare().beyondEnd > 0 && poll.hasFreshEnd():
-		return Foreign
-	case (q.is(SeemsForeign) || q.is(Foreign)) && !isRunning:
-		return q.rare().invalid
+		return ownLog
+	case q.state == noOffset:
+		return seemsForeign
+	case before == seemsForeign && !hasMoved && q.rare().beyondEnd > 0 && poll.hasFreshEnd():
+		return foreign
+	case isRunning:
+		return ownLog
 	}
-	return Valid
+	return before
 }
 
 // hadConsumerOffset reports whether the pair has or had an offset on this log to which auto.offset.reset applies.
 func (q *Pair) hadConsumerOffset(poll *Poll) bool {
-	return q.offsetKnown && !q.fromEarlierTopic && q.share == nil && poll.Group.Kind != model.KindExternal
+	return q.hasOrHadOffset() && !q.fromEarlierTopic && q.share == nil && poll.Group.Kind != model.KindExternal
 }
 
 // isByOperator reports whether a commit looks like that of Kafka's tools: it has no leader epoch, and its group is
@@ -86,7 +92,7 @@ func (q *Pair) noteToolReset(c *nextCommit) {
 		return
 	}
 	looksLikeReset := c.LeaderEpoch < 0 && c.Offset == c.log.Start() && c.Offset > 0
-	isFirstPoll := !q.offsetKnown && c.poll.previousPoll() == 0
+	isFirstPoll := !q.hasOrHadOffset() && c.poll.previousPoll() == 0
 	neededReset := c.why != Valid && !q.Assumed() && c.stoodAt < c.Offset || isFirstPoll && c.log.End()-c.Offset > minBacklogAfterReset
 	if c.poll.Absence.NeverJoined && looksLikeReset && neededReset {
 		q.editRare().resetUnproven = true

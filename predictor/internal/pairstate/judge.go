@@ -63,7 +63,7 @@ func (q *Pair) judgeCommit(poll *Poll) []Loss {
 		return nil
 	}
 	c.why, c.stoodAt = q.invalidOffset(poll)
-	if c.why == Foreign && q.invalidAfter(poll, c.Offset) == Foreign {
+	if c.why == Foreign && q.originAfter(poll, c.Offset) == foreign {
 		return nil // The offset is still beyond the end.
 	}
 	isReturn := q.isReturn(&c)

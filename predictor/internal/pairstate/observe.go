@@ -135,10 +135,10 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.followReplay(poll, commit, offset)
 	// A new offset starts as inactive if its group has no members. An external source never has members, but counts as
 	// in use because the operator has configured it.
-	if !q.offsetKnown {
+	if !q.hasOrHadOffset() {
 		q.activity.Inactive = !poll.Group.HasMembers() && poll.Group.Kind != model.KindExternal
 	}
-	moved := q.offsetKnown && q.offset != offset
+	moved := q.hasOrHadOffset() && q.offset != offset
 	if moved {
 		q.activity = Activity{}
 		q.remainder = nil
@@ -146,16 +146,8 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	}
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 
-	if invalid := q.invalidAfter(poll, offset); !q.is(invalid) || q.NeverCommitted() {
-		rare := q.editRare()
-		rare.invalid, rare.uncommitted = invalid, nil
-	}
-	q.offset, q.readAt = offset, readAt
-	q.offsetKnown = true
-	q.offsetRemoved = false
-	if q.uncommon != nil {
-		q.uncommon.unfollowed = false
-	}
+	q.becomeCommitted(offset, q.originAfter(poll, offset))
+	q.readAt = readAt
 
 	// These steps compare the new offset with the log end.
 	if !poll.hasFreshEnd() {
@@ -184,7 +176,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant) {
 	isNew := !q.HasOffset()
 	switch {
-	case !q.offsetKnown && poll.Absence.Created: // The group did not exist when the groups were last listed.
+	case !q.hasOrHadOffset() && poll.Absence.Created: // The group did not exist when the groups were last listed.
 		q.commit.Infer(commit, poll.Absence.Listed, readAt)
 	case isNew: // The group had no offset here when its offsets were last read.
 		q.commit.Observe(commit, isNew, poll.PreviousRead, readAt)

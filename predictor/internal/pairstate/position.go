@@ -8,7 +8,7 @@ import (
 
 // Position returns the first offset that the group has yet to read, which may be below the log start. That is the
 // committed offset, or else the expired one. Before the first commit, it is the assumed offset; see
-// [uncommitted]. Transaction markers that follow the offset are passed over. The result does not
+// [assumption]. Transaction markers that follow the offset are passed over. The result does not
 // depend on whether the group still uses the offset. ok is false if the group has no position. q may be nil.
 func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 	if q == nil {
@@ -17,8 +17,7 @@ func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 	if q.Assumed() {
 		return q.offset, q.AwaitsFirstCommit() && !q.hasOnlyRemainder(part.Log())
 	}
-	deleted := q.offsetRemoved && q.commit.Deleted()
-	if !q.offsetKnown || deleted {
+	if q.state == noOffset || q.state == deleted {
 		return 0, false
 	}
 	// Trailing transaction markers are recorded in q.remainder only once the log is idle. For a group that must read
@@ -88,13 +87,17 @@ func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
 // RecallExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since
 // expired. The parameter left says whether the group has stopped reading this topic.
 func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt model.Instant, left bool) {
+	q.startOverAt(topic, offset, readAt)
+	q.becomeExpired(0)
+	q.activity.Left = left
+}
+
+// startOverAt is startOver for a pair that goes on from an offset, which a consumer is known to have used until readAt.
+func (q *Pair) startOverAt(topic model.TopicID, offset model.Offset, readAt model.Instant) {
 	counted := max(q.counter.countedUpTo, offset)
 	q.startOver(topic)
 	q.offset, q.readAt = offset, readAt
-	q.offsetKnown = true
-	q.offsetRemoved = true
 	q.counter.setBaseline(counted)
-	q.activity.Left = left
 	q.commit.MarkSeen()
 	q.consumer.MarkReading()
 }

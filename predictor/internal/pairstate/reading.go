@@ -12,7 +12,7 @@ func Subscribed(g *model.Group, topic string) bool { return g.HasMembers() && g.
 // advancedByConsumer reports whether a consumer, and not a tool, has moved the offset forward to a commit. It must be
 // called before the pair stores that commit.
 func (q *Pair) advancedByConsumer(g *model.Group, commit model.Commit) bool {
-	advanced := q.offsetKnown && commit.Offset > q.Offset().Reported
+	advanced := q.hasOrHadOffset() && commit.Offset > q.Offset().Reported
 	if !advanced {
 		return false
 	}
@@ -28,7 +28,7 @@ func (q *Pair) advancedByConsumer(g *model.Group, commit model.Commit) bool {
 	// reset. It still counts as reading if the group has only ever committed like that, and an operator had no reason
 	// for a reset: the offset was neither below the log start nor removed.
 	commitsLikeTool := !ConsumersLeft(g) && !q.commit.HasEpoch()
-	neededRepair := q.counter.BelowLogStart() || q.offsetRemoved
+	neededRepair := q.counter.BelowLogStart() || q.isRemoved()
 	return commitsLikeTool && !neededRepair
 }
 

@@ -12,7 +12,7 @@ func (q *Pair) Replaying() bool { return q.rare().replaying }
 // followReplay takes in a committed offset before the pair stores it. A rewind or a first offset begins a replay, although
 // the age of its record is not known yet.
 func (q *Pair) followReplay(poll *Poll, commit model.Commit, offset model.Offset) {
-	hadOffset := q.offsetKnown && !q.Offset().Deleted
+	hadOffset := q.hasOrHadOffset() && q.state != deleted
 	sawBegin := !hadOffset && poll.previousPoll() != 0
 	hasBacklog := offset < poll.Partition.Log().End()
 	isShiftedReplay := q.Replaying() && offset != q.offset && isByOperator(poll, commit)

@@ -68,7 +68,7 @@ func (q *Pair) hasComparableOffset(poll *Poll) bool {
 
 // longRemoved reports whether the offset has been missing for longer than a coordinator that is loading may omit it.
 func (q *Pair) longRemoved(log *history.Log, now model.Instant) bool {
-	return q.offsetRemoved && now.Sub(q.readAt) > missingPolls*log.Poll()
+	return q.isRemoved() && now.Sub(q.readAt) > missingPolls*log.Poll()
 }
 
 // resetReading returns the offsets of a poll in the form that a reset.Tracker needs to detect an offset reset. OldStart
@@ -138,7 +138,7 @@ func (d *resetDetector) detectPurge(q *Pair, poll *Poll, logStart model.Offset) 
 // poll. Such a commit is taken for a mistake and ignored, because the group is already past those records. It counts as
 // a real rewind once the group stays there for maxObsoleteAge longer than its commit interval.
 func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) bool {
-	if !q.offsetKnown || q.share != nil {
+	if !q.hasOrHadOffset() || q.share != nil {
 		return false
 	}
 	if committed >= min(q.offset, q.counter.countedUpTo, logStart) {

@@ -6,9 +6,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/logstate"
 )
 
-// uncommitted says where a group should begin to read a partition on which it has never committed. At least one of its two
+// assumption says where a group should begin to read a partition on which it has never committed. At least one of its two
 // offsets is known. Pair.offset is the lowest that applies.
-type uncommitted struct {
+type assumption struct {
 	// arrived is the first offset that arrived after polls had shown that the group reads the topic. It applies to any group.
 	arrived model.Maybe[model.Offset]
 	// ifRequired applies only while the group must read the topic.
@@ -25,26 +25,22 @@ type NewRecords struct {
 	Appeared bool         // The partition is new, and may still be empty.
 }
 
-// Assumed reports whether the pair has no committed offset, and uses an assumed one instead.
-func (q *Pair) Assumed() bool { return q.is(Uncommitted) }
-
 // assumed returns a copy of what is assumed, which is the zero value unless Assumed holds.
-func (q *Pair) assumed() uncommitted {
+func (q *Pair) assumed() assumption {
 	if !q.Assumed() {
-		return uncommitted{}
+		return assumption{}
 	}
-	return *q.uncommon.uncommitted
+	return *q.uncommon.assumption
 }
 
 // editAssumed makes the pair Assumed. Offsets below countFrom then do not count as lost.
-func (q *Pair) editAssumed(topic model.TopicID, countFrom model.Offset) *uncommitted {
+func (q *Pair) editAssumed(topic model.TopicID, countFrom model.Offset) *assumption {
 	if !q.Assumed() {
 		q.startOver(topic)
 		q.counter.countedUpTo = countFrom
-		rare := q.editRare()
-		rare.invalid, rare.uncommitted = Uncommitted, &uncommitted{}
+		q.becomeAssumed(&assumption{})
 	}
-	return q.uncommon.uncommitted
+	return q.uncommon.assumption
 }
 
 func (q *Pair) chooseAssumedOffset() {
@@ -106,18 +102,16 @@ func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 // ExpireAssumed turns the assumed offset into an expired one that was last seen at readAt, so that it is followed like the
 // group's other offsets.
 func (q *Pair) ExpireAssumed(readAt model.Instant) {
-	u := q.uncommon.uncommitted
-	q.RecallExpired(q.topic, q.offset, readAt, false)
-	q.editRare().uncommitted = u
+	a := q.uncommon.assumption
+	q.startOverAt(q.topic, q.offset, readAt)
+	q.becomeAssumed(a)
+	q.becomeExpired(0)
 }
-
-// NeverCommitted reports whether the pair's offset is an assumed one, also after ExpireAssumed.
-func (q *Pair) NeverCommitted() bool { return q.rare().uncommitted != nil }
 
 // ObserveStillUncommitted records that a poll found no committed offset for a pair that is Assumed. If the group is expected to
 // read from the assumed offset, it counts and returns the records from there on that were newly deleted.
 func (q *Pair) ObserveStillUncommitted(part *logstate.Partition, now model.Instant) []Loss {
-	log, u := part.Log(), q.uncommon.uncommitted
+	log, u := part.Log(), q.uncommon.assumption
 	endOfRecords, exact := recordsEnd(part.Leader().Files, log.End())
 	if arrived, known := u.arrived.Get(); known && exact && arrived >= endOfRecords {
 		u.remainderEnd = log.End()
