@@ -306,7 +306,20 @@ func (c *claim) checkDeleted() error {
 	if slices.ContainsFunc(c.deleted, func(earlier model.Offset) bool { return c.checkCount(total-earlier) == nil }) {
 		return nil
 	}
+	// A skip that no commit follows looks like a hung member, so its records count as missed once they are deleted.
+	if c.hasSkipWithoutCommit() && c.checkCount(recordsGone(c.consumer)) == nil {
+		return nil
+	}
 	return c.checkCount(total)
+}
+
+func (c *claim) hasSkipWithoutCommit() bool {
+	for _, skip := range c.consumer.Skipped {
+		if skip.FirstCommit == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // skipped counts the records of the consumer's last skips that a commit shows, and those that it has passed up to that commit.

@@ -42,8 +42,9 @@ type exporter struct {
 	// figuresUnchecked is set if the figures in messages are not compared with the truth. The floors always are.
 	figuresUnchecked bool
 
-	// large and lossRecords are passed on to sim.Collector.
+	// large, readsFiles and lossRecords are passed on to sim.Collector.
 	large       bool
+	readsFiles  bool
 	lossRecords int
 
 	startsLater bool
@@ -90,7 +91,7 @@ func (e *exporter) control(action string) error {
 
 func (e *exporter) start() {
 	e.starts++
-	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, LossRecords: e.lossRecords}
+	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, LossRecords: e.lossRecords}
 	e.engine = e.collector.NewEngine()
 	if e.stateFile.Len() > 0 {
 		saved, _, err := memory.Decode(bytes.NewReader(e.stateFile.Bytes()))

@@ -140,6 +140,9 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 		p.beside, p.hadOffset = nil, true
 	} else if p.beside != nil && !slices.Contains(slices.Collect(maps.Values(c.Ignored)), true) {
 		s.offsetSeenAt, s.mustRead, s.isInvalid = p.beside.sight.offsetSeenAt, p.beside.sight.mustRead, p.hasAppeared || !c.Running
+		if isHung := c.Running && c.Speed == 0; isHung && p.partition.Log.End()-max(c.Offsets[p.number], p.forgottenBelow) <= threshold.MaxRemainder {
+			s.remainderTo = p.partition.Log.End()
+		}
 	}
 	s.mustRead = requirement.MustRead(s.mustRead)
 }

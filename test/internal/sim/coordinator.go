@@ -34,6 +34,15 @@ func (c *Consumer) ExpiredPartitions() (partitions []int) {
 	return partitions
 }
 
+// CommitAll commits where it stands on each partition that has no offset. It must have run before.
+func (c *Consumer) CommitAll(now model.Instant) {
+	for i := range c.partitions {
+		if state := &c.partitions[i]; !state.committed {
+			state.committed, state.expired, state.committedAt = true, false, now
+		}
+	}
+}
+
 // isMember reports whether it has joined its group.
 func (c *Consumer) isMember() bool { return c.Running && !c.Assigns }
 
