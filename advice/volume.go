@@ -126,7 +126,8 @@ func (t *topic) rateForSize(size model.Bytes) model.Maybe[float64] {
 	return model.MaybeOf(rates*float64(size)/sizes, rates > 0 && sizes > 0)
 }
 
-// rateOnDisk returns the mean bytes per second of a local replica since its first record.
+// rateOnDisk returns the mean bytes per second of a local replica since its first record. Records that were all written within
+// a minute are taken for one batch, which says nothing about a rate.
 func rateOnDisk(s *model.Snapshot, key model.PartitionKey) model.Maybe[float64] {
 	local, _ := s.Local.Get()
 	replica := local.Replicas[key]
@@ -136,7 +137,12 @@ func rateOnDisk(s *model.Snapshot, key model.PartitionKey) model.Maybe[float64] 
 	if replica.Size() == 0 {
 		return model.Known(0.0)
 	}
-	age := s.At.Sub(replica.First.Or(s.At))
+	first := replica.First.Or(s.At)
+	isLater := func(segment model.Segment) bool { return segment.Stamp().Sub(first) > aMinute }
+	age := s.At.Sub(first)
+	if age > 0 && !slices.ContainsFunc(replica.Segments, isLater) {
+		return model.Known(0.0)
+	}
 	return model.MaybeOf(float64(replica.Size())/age.Duration().Seconds(), age > 0)
 }
 

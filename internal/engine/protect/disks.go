@@ -77,13 +77,13 @@ func (fs *fileSystem) String() string {
 	return fmt.Sprintf("broker %d (%s)", fs.Broker, human.Escape(fs.Path))
 }
 
-// meanRate returns a replica's size divided by the age of its oldest record, in bytes per second. If that age is
-// unknown, it returns the predictor's produce rate, or 0.
-func (d *disks) meanRate(r replica) float64 {
+// meanRate returns a replica's size divided by the age of its oldest record, or by shortest if that is longer, in bytes per
+// second. If that age is unknown, it returns the predictor's produce rate, or 0.
+func (d *disks) meanRate(r replica, shortest model.Millis) float64 {
 	oldest, _ := d.in.Snapshot.Partitions[r.PartitionKey].Oldest.Get()
 	age, hasAge := model.RecordAge(oldest.Stamp, d.in.Now)
 	if oldest.Found && hasAge && age > 0 {
-		return float64(r.size) / age.Duration().Seconds()
+		return float64(r.size) / max(age, shortest).Duration().Seconds()
 	}
 	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
 	return outlook.ByteRate.Or(0)
@@ -117,15 +117,15 @@ func (d *disks) updateRates(t *topic) {
 // rises to the log's mean rate, or to the rate in the present measuring period, if either is higher. A period lasts as
 // long as the default lead time (how long before a possible loss protect acts), which Lead returns for 0.
 func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
-	rate.peak = max(rate.peak, d.meanRate(r))
+	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
+	period := d.in.Lead(forecastWithLifetime(outlook.Lifetime), 0)
+	rate.peak = max(rate.peak, d.meanRate(r, period))
 	partition := d.in.Snapshot.Partitions[r.PartitionKey]
 	logStart, _ := partition.LogStart.Get()
 	logEnd, _ := partition.End.Get()
 	if logEnd <= logStart {
 		return rate
 	}
-	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
-	period := d.in.Lead(forecastWithLifetime(outlook.Lifetime), 0)
 	elapsed := d.in.Now.Sub(rate.periodStart)
 	if rate.periodStart != 0 {
 		// The new offsets are converted to bytes by the log's mean size per offset.
@@ -145,12 +145,22 @@ func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 	return settings.CheckInterval
 }
 
+// expectedRate returns the bytes per second by which a log is assumed to grow. A log that is younger than a measuring period may
+// be written faster than its peak shows, so its mean rate counts too, but only while records keep arriving.
+func (d *disks) expectedRate(t *topic, r replica) float64 {
+	peak := t.out.Memory.rates[r.Partition].peak
+	if isQuiet := d.in.Report.WriteRate(r.PartitionKey) == model.Known(0.0); isQuiet {
+		return peak
+	}
+	return max(peak, d.meanRate(r, 0))
+}
+
 // growth returns how much a topic's logs on a file system can grow if the topic has the given retention limits until
-// end. Each log grows at its highest sustained produce rate until the limits hold its size steady, but at most until
+// end. Each log grows at its expected rate until the limits hold its size steady, but at most until
 // the first retention check after end has removed its files.
 func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
-		rate := t.out.Memory.rates[r.Partition].peak
+		rate := d.expectedRate(t, r)
 		checkInterval := d.checkInterval(r.broker)
 		untilFilesRemoved := max(0, end.Sub(d.in.Now)) + checkInterval + t.settings.FileDeleteDelay
 		growth := model.Saturate[model.Bytes](rate * untilFilesRemoved.Duration().Seconds())
@@ -166,7 +176,7 @@ func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end 
 // exceed their usual size under the original limits.
 func (d *disks) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
-		steady, limited := advice.SteadyState(t.restoredLimits.Apply(t.settings), d.meanRate(r), d.checkInterval(r.broker))
+		steady, limited := advice.SteadyState(t.restoredLimits.Apply(t.settings), d.meanRate(r, 0), d.checkInterval(r.broker))
 		if limited {
 			sum += max(0, r.size-steady.Mean)
 		}
