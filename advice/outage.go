@@ -107,6 +107,16 @@ type topicPairs struct {
 	unknown    string // This says why the lag of one is unknown.
 }
 
+// missingOffset says that a group has unread records on a partition where it has never committed, or returns "". No lag shows
+// how long those have waited.
+func missingOffset(f *predictor.Forecast) string {
+	isAtRisk := f.Lag.Or(0) > 0 || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
+	if f.Position.IsKnown() || !isAtRisk {
+		return ""
+	}
+	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
+}
+
 func pairsByTopic(report *predictor.Report) map[string]topicPairs {
 	all := map[string]topicPairs{}
 	for _, f := range report.All() {
@@ -120,7 +130,7 @@ func pairsByTopic(report *predictor.Report) map[string]topicPairs {
 		if f.ExpiredUnread.IsKnown() {
 			r.hasExpired = true
 		} else if r.unknown == "" {
-			r.unknown = unknownOffset(f)
+			r.unknown = cmp.Or(unknownOffset(f), missingOffset(f))
 		}
 		all[f.Key.Topic] = r
 	}

@@ -128,7 +128,7 @@ func (p *Predictor) observeArrival(key model.PairKey, a arrival, r readerOfTopic
 		pair := &pairstate.Pair{}
 		pair.ObserveArrival(&a.part.state, a.NewRecords, p.hasRunningMember(key))
 		if r.expiredAt != 0 && !p.required.mustRead(groupTopicOf(key)) {
-			pair.ExpireAssumed(r.expiredAt)
+			pair.ExpireAssumed(a.part.state.Log(), r.expiredAt, r.dueAt)
 		}
 		m := savePair(key, pair, p.saved.at)
 		m.Ago = p.saved.at.Sub(max(r.expiredAt, r.readAt))
@@ -156,6 +156,7 @@ type readerOfTopic struct {
 	isSaved         bool // Its pairs are not tracked at present, but are in Predictor.saved.
 	// readAt is when its offsets were last seen. expiredAt is the same if they have all expired, and otherwise 0.
 	readAt, expiredAt model.Instant
+	dueAt             model.Instant // dueAt is the earliest time at which the last of them could expire, or 0.
 }
 
 func (p *Predictor) readerOf(gt groupTopic, previous *model.Snapshot) (r readerOfTopic) {
@@ -176,6 +177,7 @@ func (p *Predictor) readerOf(gt groupTopic, previous *model.Snapshot) (r readerO
 			r.wasSeenInUse = r.wasSeenInUse || !pair.Activity().Inactive
 			r.isSaved = has(p.saved.pairs, key)
 			r.readAt = max(r.readAt, pair.Offset().ReadAt)
+			r.dueAt = max(r.dueAt, pair.Expiry())
 		}
 	}
 	if !hasLiveOffset {

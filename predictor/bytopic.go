@@ -35,6 +35,7 @@ func (p *Predictor) describeTopics(entries []entry) {
 		for i := from; i < to; i++ {
 			entries[i].deletionLooksLikeExpiry = inDoubt
 		}
+		shareLastExpiry(&schedule, entries[from:to])
 	}
 }
 
@@ -69,6 +70,9 @@ func latestCommit(entries []entry) (latest model.Instant) {
 
 // hasOffset reports whether the coordinator has a committed offset for the entry.
 func (e *entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
+
+// canExpire reports whether the entry has a committed offset, or an assumed one that expires with the group's other offsets.
+func (e *entry) canExpire() bool { return e.pair != nil && (e.pair.HasOffset() || e.pair.SawArrival()) }
 
 // commit returns what is known of the entry's last commit, for working out when it expires. e.pair must not be nil.
 func (e *entry) commit() expiry.Commit { return e.pair.ExpiryFacts(e.part.key.Topic) }
@@ -120,7 +124,7 @@ func (x *index) addTopicFields(e *entry, f *Forecast) {
 	if e.seenReading && compacted {
 		f.TombstonesExpire = tombstonesExpire(f, e)
 	}
-	if e.hasOffset() {
+	if e.hasOffset() || e.canExpire() && f.FirstUnread.IsKnown() {
 		f.OffsetExpires = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
 		f.OffsetMayExpire = model.MaybeOf(e.offsetExpires, e.offsetExpiresEstimated)
 		f.OffsetRenewed = e.offsetRenewed
@@ -131,7 +135,7 @@ func (x *index) addTopicFields(e *entry, f *Forecast) {
 // rememberExpiry stores in e.pair when its committed offset expires, if that is within expiryHorizon. A later poll,
 // even after an outage, can then tell that the offset may have expired in between.
 func (e *entry) rememberExpiry(now model.Instant) {
-	if !e.hasOffset() {
+	if !e.canExpire() {
 		return
 	}
 	switch {
@@ -207,6 +211,27 @@ func estimateUnknownExpiries(schedule *expiry.Schedule, entries []entry) {
 		if e.hasOffset() && !e.offsetExpiresKnown {
 			estimate := schedule.Estimate(e.pair.LastRead(), e.pair.Required(), e.pair.Offset().ReadAt)
 			e.offsetExpires, e.offsetExpiresEstimated = estimate.Get()
+		}
+	}
+}
+
+// shareLastExpiry gives the assumed offsets of one group on one topic the expiry of its last committed offset there.
+func shareLastExpiry(schedule *expiry.Schedule, entries []entry) {
+	var last *entry
+	for i := range entries {
+		if e := &entries[i]; e.hasOffset() && (last == nil || e.offsetExpires > last.offsetExpires) {
+			last = e
+		}
+	}
+	for i := range entries {
+		switch e := &entries[i]; {
+		case e.hasOffset() || !e.canExpire():
+		case last != nil:
+			e.offsetExpires, e.offsetRenewed = last.offsetExpires, last.offsetRenewed
+			e.offsetExpiresKnown, e.offsetExpiresEstimated = last.offsetExpiresKnown, last.offsetExpiresEstimated
+		default: // A sidecar may watch none of those partitions. The offsets of a classic group expire together.
+			at, _ := schedule.EarliestExpiry(e.commit(), e.pair.Offset().ReadAt)
+			e.offsetExpires, e.offsetExpiresKnown = at.Get()
 		}
 	}
 }

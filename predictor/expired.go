@@ -24,7 +24,8 @@ func (p *Predictor) followExpired() {
 		}
 		followed[key.Group] = true
 		if part := p.partitionWithNews(key, saved.ID, max(saved.Position, saved.Counted)); part != nil {
-			p.losses.record(key, &model.Group{}, saved.restore(p.saved.at).DeletedSinceExpiry(part.state.Log(), p.snapshot.At))
+			const hasReturned = false
+			p.losses.record(key, &model.Group{}, saved.restore(p.saved.at).DeletedSinceExpiry(part.state.Log(), hasReturned, p.snapshot.At))
 		}
 	}
 	if gone := p.groups.ForgetGone(p.snapshot.At, followed); len(gone) > 0 {
@@ -43,8 +44,17 @@ func (p *Predictor) followPair(key model.PairKey, pair *pairstate.Pair) {
 	}
 	part := p.partitionWithNews(key, pair.Offset().Topic, pair.Offset().Value)
 	if part != nil && usesConsumerOffsets(g) && p.followsPair(key, pair) {
-		p.losses.record(key, g, pair.DeletedSinceExpiry(part.state.Log(), p.snapshot.At))
+		p.losses.record(key, g, pair.DeletedSinceExpiry(part.state.Log(), p.hasReturned(key, pair), p.snapshot.At))
 	}
+}
+
+// hasReturned reports whether a group has had members on a topic since a pair's offset expired, and still uses that topic. A
+// client that skips records need not commit on their partition.
+func (p *Predictor) hasReturned(key model.PairKey, pair *pairstate.Pair) bool {
+	g := p.snapshot.Groups[key.Group]
+	_, lastMembersAt := p.groups.Lifetime(key.Group)
+	usesTopic := pairstate.Subscribed(&g, key.Topic) || p.hasOffsetOn(groupTopicOf(key))
+	return usesTopic && lastMembersAt.Or(0) > pair.Offset().ReadAt && !pair.Cleared()
 }
 
 // partitionWithNews returns the partition of a pair that is known to have no offset, if its log start has passed both a

@@ -89,7 +89,7 @@ type LossRecord struct {
 	Readable      OffsetRange                `json:"-"`
 	ReadableUntil model.Maybe[model.Instant] `json:"-"`
 	// ReadableByAge is when that offset is as old as retention.ms, or its floor if that is later. It is unknown if the offset's
-	// segment is known.
+	// segment is known and closed.
 	ReadableByAge model.Maybe[model.Instant] `json:"-"`
 	// ReadableFromTime is no earlier than the timestamp at the first offset of Readable, or 0 if unknown.
 	ReadableFromTime model.Instant `json:"-"`

@@ -81,8 +81,10 @@ func (p *Predictor) compareWithLog(r *LossRecord, part *partition, now model.Ins
 	if due, ok := schedule.Due(r.Readable.From); ok {
 		r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
 	}
-	if first := fc.stoppedAt(r.Readable.From); !first.SegmentsKnown {
-		r.ReadableByAge = notBefore(first.StoppedByAge, first.Floor)
+	first := fc.stoppedAt(r.Readable.From)
+	// The end of the active segment depends on the producer, and no new notification would say that it has stopped.
+	if isClosed := first.Inputs.SegmentEnd.IsKnown(); !first.SegmentsKnown || !isClosed {
+		r.ReadableByAge = notBefore(first.StoppedByAge, cmp.Or(first.ActiveSegmentExpires, first.Floor))
 	}
 }
 

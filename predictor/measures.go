@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/lookup"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // perSecond converts a rate per millisecond to a rate per second. The result is unknown if ok is false.
@@ -83,6 +84,9 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	if from >= log.End() {
 		f.StoppedByAge = model.MaybeOf(fc.now.Add(retentionMs-log.TimestampDelay()), timed)
 		return
+	}
+	if newest, isActive := fc.part.NewestIfActive(from); isActive && timed {
+		f.ActiveSegmentExpires = model.Known(retention.Expiry(newest, retentionMs))
 	}
 	tolerance := fc.part.Lookups().Tolerance(log, from, fc.now)
 	f.NextStamp = model.MaybeOf(fc.timestamp(from, tolerance))

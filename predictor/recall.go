@@ -103,7 +103,7 @@ func (p *Predictor) recallMissing(lastKnown PairMemory, part *partition) {
 	isNews := !own.Known || ownIsOutdated
 	if isNews {
 		g := s.Groups[lastKnown.Group]
-		pair.RecallExpired(lastKnown.ID, lastKnown.Position, savedAt, pairstate.Unsubscribed(&g, lastKnown.Topic))
+		pair.RecallExpired(lastKnown.ID, lastKnown.Position, savedAt, lastKnown.Expires, pairstate.Unsubscribed(&g, lastKnown.Topic))
 	}
 	if savedAt >= s.Started {
 		return // The offset may have been committed after the poll read the offsets.

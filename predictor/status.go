@@ -137,6 +137,7 @@ func (fc *forecaster) includeRemainder(f *Forecast, committed model.Offset) {
 	f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
 	if f.Status == StatusRemainder {
 		f.SegmentsKnown, f.StoppedByAge, f.DueByAge = exact.SegmentsKnown, exact.StoppedByAge, exact.DueByAge
+		f.ActiveSegmentExpires = exact.ActiveSegmentExpires
 	}
 	if floor, ok := exact.Floor.Get(); !ok || f.Floor.Or(floor) > floor {
 		f.Floor = exact.Floor

@@ -98,10 +98,10 @@ func logEndAt(log *history.Log, t model.Maybe[model.Instant]) (_ model.Offset, k
 // another instance of the same service (a sibling) reads the partition. The group's state on the partition is then
 // dropped too, unless it has had a loss.
 func (p *Predictor) observeAssumed() {
-	usesTopic := map[groupTopic]bool{}
+	usesTopic, hasGivenUp := map[groupTopic]bool{}, map[groupTopic]bool{}
 	forgotten := map[*pairstate.Pair]bool{}
 	for key, pair := range p.pairs.all {
-		if !pair.Assumed() {
+		if !pair.NeverCommitted() {
 			continue
 		}
 		part, g := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group)
@@ -109,17 +109,26 @@ func (p *Predictor) observeAssumed() {
 			continue
 		}
 		gt := groupTopicOf(key)
-		if !has(usesTopic, gt) {
-			usesTopic[gt] = p.hasOrHadOffsets(gt) && !p.hasGivenUp(gt)
+		if !pair.Assumed() {
+			// protect commits expired offsets again, but no assumed ones. It would never end the expiry of this one.
+			if p.wasRestoredSince(gt, pair.Offset().ReadAt) {
+				pair.AssumeAgain()
+			}
+			continue
 		}
-		stillApplies := usesTopic[gt] && part.state.ID() == pair.Offset().Topic && !p.siblingReads(key)
-		if !stillApplies {
+		if !has(usesTopic, gt) {
+			usesTopic[gt] = p.hasOrHadOffsets(gt)
+			hasGivenUp[gt] = p.hasGivenUp(gt)
+		}
+		isOwnPartition := !hasGivenUp[gt] && part.state.ID() == pair.Offset().Topic && !p.siblingReads(key)
+		switch readAt, dueAt, expired := p.expiredWithTopic(gt, pair); {
+		case isOwnPartition && expired:
+			pair.ExpireAssumed(part.state.Log(), readAt, dueAt)
+		case isOwnPartition && usesTopic[gt]:
+			p.losses.record(key, g, pair.ObserveStillUncommitted(&part.state, p.snapshot.At))
+		default:
 			pair.ForgetAssumed()
 			forgotten[pair] = true
-		} else if readAt, expired := p.expiredWithTopic(gt, pair); expired {
-			pair.ExpireAssumed(readAt)
-		} else {
-			p.losses.record(key, g, pair.ObserveStillUncommitted(&part.state, p.snapshot.At))
 		}
 	}
 	if len(forgotten) > 0 {
@@ -129,24 +138,42 @@ func (p *Predictor) observeAssumed() {
 	}
 }
 
-// expiredWithTopic reports whether an assumed offset shares the expiry of its group's offsets on the topic, and when those
-// were last seen. That of a required group stays.
-func (p *Predictor) expiredWithTopic(gt groupTopic, assumed *pairstate.Pair) (readAt model.Instant, expired bool) {
-	g := p.snapshot.Groups[gt.group]
-	if assumed.Required() || !assumed.SawArrival() || g.HasMembers() {
-		return 0, false
-	}
-	for key := range g.Offsets {
-		if key.Topic == gt.topic {
-			return 0, false
-		}
+// expiredWithTopic reports whether an assumed offset shares the expiry of its group's offsets on the topic. It also returns when
+// those were last seen, and the earliest time at which the last of them could expire, or 0.
+func (p *Predictor) expiredWithTopic(gt groupTopic, assumed *pairstate.Pair) (readAt, dueAt model.Instant, expired bool) {
+	if !assumed.SawArrival() || p.snapshot.Groups[gt.group].HasMembers() || p.groups.Deleted(gt.group) || p.hasOffsetOn(gt) {
+		return 0, 0, false
 	}
 	for _, pair := range p.pairsOn(gt) {
 		if pair.Expired() {
-			readAt = max(readAt, pair.Offset().ReadAt)
+			readAt, dueAt = max(readAt, pair.Offset().ReadAt), max(dueAt, pair.Expiry())
 		}
 	}
-	return readAt, readAt != 0
+	// A sidecar may watch none of the partitions that had those offsets.
+	if wasDue := assumed.Expiry() != 0 && assumed.Expiry() <= p.snapshot.At; readAt == 0 && wasDue {
+		return assumed.Offset().ReadAt, assumed.Expiry(), true
+	}
+	return readAt, dueAt, readAt != 0
+}
+
+// wasRestoredSince reports whether protect has committed expired offsets of a group on a topic again after a time.
+func (p *Predictor) wasRestoredSince(gt groupTopic, at model.Instant) bool {
+	for _, pair := range p.pairsOn(gt) {
+		if pair.HasOffset() && pair.RestoredAt() > at {
+			return true
+		}
+	}
+	return false
+}
+
+// hasOffsetOn reports whether a group has a committed offset on any partition of a topic.
+func (p *Predictor) hasOffsetOn(gt groupTopic) bool {
+	for key := range p.snapshot.Groups[gt.group].Offsets {
+		if key.Topic == gt.topic {
+			return true
+		}
+	}
+	return false
 }
 
 // hasOrHadOffsets reports whether a group has a committed or an expired offset on any partition of a topic.
@@ -182,17 +209,14 @@ func (fc *forecaster) measureUncommitted(f *Forecast, pair *pairstate.Pair, posi
 	f.Rule = stopped.Rule
 }
 
-// countsAssumedOffset reports whether a forecast is made from the assumed offset of a group that is not required. It is not
-// while the first commit is probably on its way. Older records without a commit have their own warning, which stays until
-// the newer ones have used half of the retention.
+// countsAssumedOffset reports whether a forecast is made from an assumed offset. For a group that is not required, it is not
+// while the first commit is probably on its way.
 func (fc *forecaster) countsAssumedOffset(g *model.Group, pair *pairstate.Pair, position model.Offset) bool {
-	if pair.Required() || pair.Appeared() {
+	if pair.Required() || pair.Appeared() || !g.HasMembers() {
 		return true
 	}
 	stopped := fc.stoppedAt(position)
-	mayCommitSoon := g.HasMembers() && stopped.barelyBehind(fc.now)
-	hasOlderRecords := fc.neverRead(g).Offsets.Or(0) > stopped.Lag.Or(0)
-	return !mayCommitSoon && (!hasOlderRecords || stopped.Used.Or(1) >= threshold.WarnUsed)
+	return !stopped.barelyBehind(fc.now)
 }
 
 // firstCommitIsOverdue reports whether records have waited for so long that a group's members should have committed.

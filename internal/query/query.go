@@ -61,7 +61,7 @@ func asRequired(r *engine.Result) *predictor.Report {
 	readers, out := r.Readers(), new(*r.Report)
 	if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement != verdict.ByEvidence }) {
 		out = r.Report.Derive(func(f *predictor.Forecast) bool {
-			readers.Apply(r.Snapshot, f)
+			readers.ApplyForFirstLoss(r.Snapshot, f)
 			return true
 		})
 	}

@@ -139,6 +139,9 @@ func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy
 	if firstDeletion <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
 		return false
 	}
+	if f.ActiveSegmentExpires.Or(model.Forever) <= t.in.Now.Add(lead) { // The producer may have ended.
+		return false
+	}
 	bySizeOnly := t.reportUnder(t.presentLimits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
 	// Floor is a lower bound on the loss time if the group stopped reading now.
 	return bySizeOnly.Pairs[pairIndex].Floor.Or(0) > t.in.Now.Add(lead)

@@ -71,6 +71,10 @@ func atItsPace(f *predictor.Forecast, estimate model.Maybe[model.Instant], now m
 }
 
 func atAge(f *predictor.Forecast, estimate, aged model.Maybe[model.Instant], now model.Instant) DeletionTime {
+	// The files tell only where closed segments end. The active one ends when the producer does, which may be now.
+	if expires, isActive := f.ActiveSegmentExpires.Get(); isActive && !keepsUp(f) && !ignoresAge(f, now) {
+		return deletionTime(estimate, aged, expires, now)
+	}
 	if GoesByEstimate(f, now) {
 		return DeletionTime{At: estimate}
 	}
@@ -88,10 +92,14 @@ func agedAt(f *predictor.Forecast) model.Maybe[model.Instant] {
 	return f.StoppedByAge
 }
 
-// GoesByEstimate reports whether the estimate by segments also says when a pair loses records. It does for a retired group,
-// whose records nobody awaits.
+// GoesByEstimate reports whether the estimate by segments also says when a pair loses records, while the producer goes on.
 func GoesByEstimate(f *predictor.Forecast, now model.Instant) bool {
-	return f.SegmentsKnown || StatusOf(f).Retired() || isExcusedReplay(f, now) || hasJustArrivedOld(f, now)
+	return f.SegmentsKnown || ignoresAge(f, now)
+}
+
+// ignoresAge reports whether the age of a pair's records would alert for nothing. Nobody awaits those of a retired group.
+func ignoresAge(f *predictor.Forecast, now model.Instant) bool {
+	return StatusOf(f).Retired() || isExcusedReplay(f, now) || hasJustArrivedOld(f, now)
 }
 
 // isExcusedReplay reports whether a group reads records that were older than retention.ms when it began. Their age would page

@@ -35,6 +35,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		finder.markOpenPage()
 		finder.keepSeverityByAge()
 		finder.warnEarlyOfExpiries()
+		finder.dropOlderBesideNewer()
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
 		v.Owner = s.thresholds.Owner

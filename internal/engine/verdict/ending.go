@@ -69,11 +69,27 @@ func (rf *riskFinder) keepSeverityByAge() {
 			mode = toRaise
 		}
 		byAge := c.at(deletionTime(c.deadline, agedAt(c.pair), rf.now, rf.now))
-		isSupported := rf.pager.severity(&byAge, mode).Rank() >= open.Severity.Rank()
-		if isSupported && c.minSeverity != alertconfig.Critical {
+		// A replay has a later deadline and an unknown consumption rate, but a page goes on as it was until the group reads.
+		continuesPage := open.Severity == alertconfig.Critical && awaitsReplay(c.pair)
+		byAge.hasOpenPage = byAge.hasOpenPage || continuesPage
+		if rf.pager.severity(&byAge, mode).Rank() < open.Severity.Rank() {
+			continue
+		}
+		if continuesPage && byAge.byAge {
+			*c = byAge
+			if lag := rf.conditionOf(c.pair, RetentionUsed); lag != nil {
+				lag.deadline, lag.byAge = c.deadline, true
+			}
+		}
+		if c.minSeverity != alertconfig.Critical {
 			c.minSeverity = open.Severity
 		}
 	}
+}
+
+// awaitsReplay reports whether a group has been moved back to old records, and is not seen to read them.
+func awaitsReplay(f *predictor.Forecast) bool {
+	return f.Replaying && f.State != model.Known(predictor.Progressing) && !keepsUp(f)
 }
 
 // conditionOf returns the condition for a risk on the partition of f, or nil.

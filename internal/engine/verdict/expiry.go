@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"cmp"
+	"slices"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
@@ -75,20 +76,23 @@ func (s *situation) stoppedBeforeExpiry(f *predictor.Forecast) bool {
 // records that the group had not read.
 func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	unread := f.ExpiredUnread.Or(0)
-	expiredAt := f.OffsetExpires.Or(rf.now)
 	group := rf.snapshot.Groups[rf.group]
-	tooOldToWarn := !rf.required && rf.now.Sub(expiredAt).Duration() >= threshold.UnresolvedLoss
 	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
 	// its missing offset therefore needs no alert.
 	isSubscribed := group.HasMembers() && group.Subscribed[rf.topic]
 	consumerIsBack := unread == 0 && isSubscribed
-	// Retired means that the group is abandoned or has left the topic.
-	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
+	if StatusOf(f).Retired() || consumerIsBack {
 		return
 	}
-	c := condition{
-		id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, minSeverity: alertconfig.Warning, secondary: unread == 0,
-	}.at(FurtherLoss(rf.report, f))
+	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(FurtherLoss(rf.report, f))
+	if !rf.required && !rf.expiredLately(f) {
+		// Most such groups are retired. One that is in use again may have skipped the records, without a commit that shows it.
+		if unread > 0 && !f.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
+			rf.addWithUnread(c, unread, usualRetention(f))
+		}
+		return
+	}
+	c.minSeverity = alertconfig.Warning
 	rf.addWithUnread(c, unread, usualRetention(f))
 	if unread == 0 {
 		return
@@ -98,6 +102,15 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	c.minSeverity = alertconfig.Critical
 	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon) | seemsRetired.when(f.DeletionLooksLikeExpiry)
 	rf.addWithUnread(c, unread, usualRetention(f))
+}
+
+// expiredLately reports whether an offset has expired within threshold.UnresolvedLoss.
+func (s *situation) expiredLately(f *predictor.Forecast) bool {
+	return f.ExpiredUnread.IsKnown() && s.now.Sub(f.OffsetExpires.Or(s.now)).Duration() < threshold.UnresolvedLoss
+}
+
+func (s *situation) hasOrLatelyHadOffset(f *predictor.Forecast) bool {
+	return f.Position.IsKnown() || s.expiredLately(f)
 }
 
 // warnEarlyOfExpiries makes each expiry that will page warn by the share of offsets.retention.minutes that has passed, as

@@ -70,6 +70,14 @@ func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
 }
 
+// ApplyForFirstLoss is Apply for an answer that has one deadline for each pair. That stays the deadline of the older records
+// on a partition without a commit, which Kafka deletes first.
+func (r Readers) ApplyForFirstLoss(s *model.Snapshot, f *predictor.Forecast) {
+	if requirement := r.Of(s, f.Key.Group, f.Key.Topic); requirement.Exempt() || !hasOlderRecords(f) {
+		requirement.Apply(f)
+	}
+}
+
 // toolGroup matches the default groups of Kafka's console and performance consumers, and the group of its end-to-end
 // latency tool. The latter ends in a Unix time in milliseconds, unlike a name such as test-group-1 that a person chose.
 var toolGroup = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13})$`)
@@ -153,7 +161,11 @@ func setStatusStopped(f *predictor.Forecast) {
 // countAsStopped gives a group that never committed on a partition the forecast of a consumer that has stopped at its
 // first unread record. f.Stopped is the loss time if the group reads nothing.
 func countAsStopped(f *predictor.Forecast) {
+	unconsumed, hasOlder := f.Unconsumed, hasOlderRecords(f)
 	setStatusStopped(f)
+	if hasOlder {
+		f.Unconsumed = unconsumed
+	}
 	f.State = model.Known(predictor.Stalled)
 	f.Loss = f.Stopped
 	f.Incomplete = !f.Stopped.IsKnown()

@@ -180,7 +180,7 @@ func (g *groupResets) addTopic(v *Verdict) {
 // missingOffset returns where a group must resume on a partition whose offset has expired, or was never committed.
 func (g *groupResets) missingOffset(f *predictor.Forecast) (offset model.Offset, needed bool) {
 	if expired, known := f.ExpiredOffset.Get(); known {
-		restoredByProtect := g.cover != nil && g.cover(f.Key.Group, f.Key.Topic).RestoresOffsets
+		restoredByProtect := !f.ExpiredAssumed && g.cover != nil && g.cover(f.Key.Group, f.Key.Topic).RestoresOffsets
 		return expired, !restoredByProtect
 	}
 	return f.FirstUnread.Or(0), !f.Position.IsKnown() && canReset(f)

@@ -24,6 +24,17 @@ func (p *Partition) KnowsSegmentOf(o model.Offset) bool {
 	return p.files != nil || isConfirmed && p.log.SawArrive(o)
 }
 
+// NewestIfActive returns the largest timestamp of the log, if the leader's segment files show that an offset is in the active segment.
+func (p *Partition) NewestIfActive(o model.Offset) (newest model.Instant, isActive bool) {
+	if p.files == nil || o < p.files.Segments[len(p.files.Segments)-1].Base {
+		return 0, false
+	}
+	for i := range p.files.Segments { // A retention check stops at the first segment that it must keep.
+		newest = max(newest, p.files.Segments[i].Stamp())
+	}
+	return newest, true
+}
+
 // confirmSegments compares a rise of the leader's log start with the estimated segments, before it corrects those.
 func (p *Partition) confirmSegments(a *Advance) {
 	if !a.ByRetention {

@@ -46,6 +46,7 @@ type Checkpoint struct {
 	Replaying     bool
 	Foreign       bool
 	Wakes         uint8
+	Assigned      int32
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -65,24 +66,23 @@ func (q *Pair) Save() Checkpoint {
 		Held:          q.counter.held,
 		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
-		Assumed:       q.AssumedIfRequired(),
-		Appeared:      q.Appeared(),
 		Expires:       q.Expiry(),
-		Restored:      q.rare().restoredAt,
+		Restored:      q.RestoredAt(),
 		LastRead:      cloneOf(q.LastRead()),
 		Recoveries:    cloneOf(q.rare().recoveries),
 		Wait:          q.rare().wait.clone(),
 		ResetUnproven: q.ResetUnproven(),
-		Cleared:       q.state == cleared,
+		Cleared:       q.Cleared(),
 		Unfollowed:    q.Unfollowed(),
 		Replaying:     q.Replaying(),
 		Foreign:       q.rare().origin == foreign,
 		Wakes:         q.rare().wakes,
+		Assigned:      q.AssignedWhileCommitting(),
 	}
-	if u := q.rare().assumption; u != nil {
-		c.Arrived, c.RemainderEnd = u.arrived, u.remainderEnd
+	if a := q.rare().assumption; a != nil {
+		c.Arrived, c.RemainderEnd, c.Appeared = a.arrived, a.remainderEnd, a.appeared
+		c.Assumed, c.Offset.Value = a.ifRequired.IsKnown(), a.ifRequired.Or(q.offset)
 	}
-	c.Offset.Value = q.assumed().ifRequired.Or(q.offset)
 	q.adjustForReset(&c)
 	if q.share != nil {
 		c.ShareEpisode = model.Known(int64(q.share.episode))
@@ -134,7 +134,7 @@ func Restore(c Checkpoint) *Pair {
 	rare := uncommonState{
 		expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
 		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, unfollowed: c.Unfollowed,
-		replaying: c.Replaying, wakes: c.Wakes,
+		replaying: c.Replaying, wakes: c.Wakes, assigned: c.Assigned,
 	}
 	if c.Replaying {
 		rare.replayedFrom = saved.Value

@@ -61,6 +61,9 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	return q.countLoss(Loss{At: at, From: from, To: offset, Lost: max(0, offset-from), Expired: true})
 }
 
+// RestoredAt returns the time of the last restore that ObserveRestore has recorded, or 0.
+func (q *Pair) RestoredAt() model.Instant { return q.rare().restoredAt }
+
 // Unfollow records that the deletions after the expired offset are of no interest, until the group commits again.
 func (q *Pair) Unfollow() { q.editRare().unfollowed = true }
 
@@ -68,19 +71,19 @@ func (q *Pair) Unfollow() { q.editRare().unfollowed = true }
 func (q *Pair) Unfollowed() bool { return q.rare().unfollowed }
 
 // DeletedSinceExpiry returns the offsets after an expired one that are deleted and not counted yet. It counts them only for a
-// group that must read the topic, because most others are retired.
-func (q *Pair) DeletedSinceExpiry(log *history.Log, now model.Instant) []Loss {
+// group that must read the topic or has returned, because most others are retired.
+func (q *Pair) DeletedSinceExpiry(log *history.Log, hasReturned bool, now model.Instant) []Loss {
 	next := q.remainder.NextToRead(q.offset)
 	from := max(next, q.counter.countedUpTo)
 	mayBeMarker := log.Start()-next == 1 && !q.hasSkippedMarkers()
 	// An offset may only be missing from a few responses, while its group reads on.
-	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && q.state != cleared
+	hasStopped := q.longRemoved(log, now) || q.counter.BelowLogStart() && !q.Cleared()
 	if log.Start() <= from || mayBeMarker || !hasStopped {
 		return nil
 	}
 	loss := Loss{
 		At: now, From: from, To: log.Start(), Lost: log.Start() - from,
-		Inferred: !q.counter.BelowLogStart(), Expired: q.state != cleared, Uncounted: !q.Required(),
+		Inferred: !q.counter.BelowLogStart(), Expired: !q.Cleared(), Uncounted: !q.Required() && !hasReturned,
 	}
 	if from == next && from-q.offset > maxMarkers {
 		loss.Presumed = from - q.offset
@@ -100,7 +103,7 @@ func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
 		// offsets (PreviousRead) was idle too.
 		return max(poll.Absence.Idle, poll.PreviousRead)
 	}
-	if q.state == cleared {
+	if q.Cleared() {
 		return max(poll.Absence.Idle, q.readAt) // The group read nothing while it was out of range.
 	}
 	return poll.Absence.Idle
@@ -136,14 +139,12 @@ func (q *Pair) countReturn(c *nextCommit) []Loss {
 
 	loss := q.deletedWhileAway(poll, previous)
 	restart := q.describeRestart(poll, loss.To, commit)
-	// Assumed means that the group had no offset here yet. A commit has a leader epoch only if a record was read.
-	// After a reset to the log end, that record would lie beyond restart.End, the log end before the group started. So
-	// a commit with an epoch at or below restart.End shows that the group has read its backlog.
-	hasRead := q.Assumed() && restart.HasEpoch && restart.Committed <= restart.End
+	// After a reset to the log end, the first record read would lie beyond restart.End, the log end before the group started.
+	hasRead := q.Assumed() && c.followsRecord() && restart.Committed <= restart.End
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
 		// A member that had cleared its offset would have committed long ago, had it read its backlog.
-		loss.MaybeRead = restart.MaybeRead() && q.state != cleared
+		loss.MaybeRead = restart.MaybeRead() && !q.Cleared()
 		loss.Unwatched = loss.MaybeRead && loss.Lost == 0 && q.isUnwatched(poll)
 	} else if q.HasOffset() {
 		// No poll saw the offset missing and the commit skipped nothing, so there is no sign of a reset.
@@ -171,7 +172,7 @@ func (q *Pair) countReturn(c *nextCommit) []Loss {
 // the offset from, which the group was to read next, to the log start. It is not added to the counters.
 func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	to := max(from, poll.Partition.Log().Start())
-	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && q.state != cleared}
+	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed() && !q.Cleared()}
 	// A single deleted offset may be a transaction marker, and a group that purges the log has read what it deletes.
 	if to-from > 1 && !q.purgesLog(poll) {
 		loss.Lost = max(0, to-max(from, q.counter.countedUpTo))

@@ -39,7 +39,7 @@ func (q *Pair) invalidOffset(poll *Poll) (why Invalid, stoodAt model.Offset) {
 		return Foreign, logStart
 	case q.Expired() && q.canHaveExpired(poll):
 		why = Expired
-		if q.state == cleared {
+		if q.Cleared() {
 			why = Cleared
 		}
 	case q.HasOffset() && q.counter.BelowLogStart():

@@ -22,6 +22,8 @@ type Poll struct {
 	Retired      bool           // The group seems to have given up the topic, and is not required to read it.
 	// CommitInterval is the time between the group's commits on the topic's other partitions, or 0. Only a pair that is Assumed needs it.
 	CommitInterval model.Millis
+	// CommitsOnlyAfterReading is set if members have had this partition while they committed only on others. Only a pair that is Assumed needs it.
+	CommitsOnlyAfterReading bool
 }
 
 // previousPoll returns when a poll last read the group's offsets or showed that the group does not exist, or 0.

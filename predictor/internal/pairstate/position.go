@@ -85,10 +85,10 @@ func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
 }
 
 // RecallExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since
-// expired. The parameter left says whether the group has stopped reading this topic.
-func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt model.Instant, left bool) {
+// expired. dueAt is the earliest time of that expiry, or 0. The parameter left says whether the group has stopped reading this topic.
+func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt, dueAt model.Instant, left bool) {
 	q.startOverAt(topic, offset, readAt)
-	q.becomeExpired(0)
+	q.becomeExpired(dueAt)
 	q.activity.Left = left
 }
 

@@ -18,8 +18,8 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 		return false
 	}
 	hadBacklog := c.why == Foreign || c.endAt(c.poll.previousPoll())-firstUnread > maxMarkers
-	// A commit has a leader epoch only if a record was read, and none before the end is read after a reset to there.
-	hasReadBacklog := c.why == Uncommitted && c.LeaderEpoch >= 0 && c.Offset <= c.endAt(q.lastIdleAt(c.poll))
+	// After a reset to the log end, a consumer reads no record before that end.
+	hasReadBacklog := c.why == Uncommitted && c.followsRecord() && c.Offset <= c.endAt(q.lastIdleAt(c.poll))
 	if !hadBacklog || hasReadBacklog {
 		return false
 	}
@@ -95,9 +95,21 @@ func (q *Pair) startBefore(poll *Poll, why Invalid, firstUnread model.Offset) st
 
 // startBeforeFirstCommit is startBefore for a partition on which the group has never committed.
 func (q *Pair) startBeforeFirstCommit(poll *Poll, firstUnread model.Offset) start {
+	if !q.SawArrival() {
+		return noStart
+	}
 	log := poll.Partition.Log()
-	backlogAt := max(firstUnread, q.assumed().remainderEnd) + maxMarkers + 1
-	if !q.SawArrival() || log.End() < backlogAt && q.assumed().remainderEnd > firstUnread {
+	// A poll reads the members and the log ends at slightly different times.
+	wasEmptySince := func(at model.Instant) bool {
+		return !hasOnlyCommitted(poll.Group) && poll.Absence.Empty >= at.Add(-log.Poll()/2)
+	}
+	// The few offsets that a member has left unread are no backlog while it runs. After a stop they may have been records.
+	backlogFrom := max(firstUnread, q.assumed().remainderEnd)
+	if since, arrived := log.HighWatermarks().Passed(int64(firstUnread + maxMarkers + 1)); arrived && wasEmptySince(since) {
+		backlogFrom = firstUnread
+	}
+	backlogAt := backlogFrom + maxMarkers + 1
+	if log.End() < backlogAt && backlogFrom > firstUnread {
 		return noStart
 	}
 	backlogSince, sawArrival := log.HighWatermarks().Passed(int64(backlogAt))
@@ -107,10 +119,6 @@ func (q *Pair) startBeforeFirstCommit(poll *Poll, firstUnread model.Offset) star
 	pollBefore, _ := log.HighWatermarks().Before(int64(backlogAt))
 	waited := poll.previousPoll().Sub(backlogSince)
 	hasLeftThem := waited >= max(reset.MaxCommitInterval, 2*poll.CommitInterval)
-	// A poll reads the members and the log ends at slightly different times.
-	wasEmptySince := func(at model.Instant) bool {
-		return !hasOnlyCommitted(poll.Group) && poll.Absence.Empty >= at.Add(-log.Poll()/2)
-	}
 	switch {
 	case hasLeftThem && waited.Duration() >= threshold.FirstCommitWait:
 		return afterLongStop

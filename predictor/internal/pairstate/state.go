@@ -39,6 +39,9 @@ func (q *Pair) NeverCommitted() bool { return q.state == assumed || q.state == a
 // Expired reports whether the offset is gone but is still the group's position. A share group has no such position.
 func (q *Pair) Expired() bool { return q.isRemoved() && q.state != deleted && q.share == nil }
 
+// Cleared reports whether a member has removed the offset.
+func (q *Pair) Cleared() bool { return q.state == cleared }
+
 // isRemoved reports whether the pair remembers an offset that the coordinator no longer has.
 func (q *Pair) isRemoved() bool {
 	return q.state == expired || q.state == assumedExpired || q.state == cleared || q.state == deleted
@@ -113,7 +116,8 @@ func (q *Pair) becomeSaved(c *Checkpoint) {
 	case c.Cleared:
 		q.state = cleared
 	case a != nil:
-		q.state, q.editRare().assumption = assumedExpired, a
+		q.becomeAssumed(a)
+		q.becomeExpired(c.Expires)
 	default:
 		q.state = expired
 	}

@@ -44,8 +44,11 @@ func (q *Pair) editAssumed(topic model.TopicID, countFrom model.Offset) *assumpt
 }
 
 func (q *Pair) chooseAssumedOffset() {
-	arrived, hasArrived := q.assumed().arrived.Get()
-	ifRequired, hasOwnOffset := q.assumed().ifRequired.Get()
+	if !q.NeverCommitted() {
+		return
+	}
+	arrived, hasArrived := q.uncommon.assumption.arrived.Get()
+	ifRequired, hasOwnOffset := q.uncommon.assumption.ifRequired.Get()
 	switch {
 	case hasArrived && hasOwnOffset && q.Required():
 		q.offset = min(arrived, ifRequired)
@@ -99,13 +102,22 @@ func (q *Pair) AwaitsFirstCommit() bool { return q.SawArrival() || q.Assumed() &
 // ForgetAssumed leaves the pair without an offset.
 func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 
-// ExpireAssumed turns the assumed offset into an expired one that was last seen at readAt, so that it is followed like the
-// group's other offsets.
-func (q *Pair) ExpireAssumed(readAt model.Instant) {
-	a := q.uncommon.assumption
+// ExpireAssumed turns the assumed offset into an expired one, so that it is followed like the group's other offsets. Those were
+// last seen at readAt, and were due at dueAt.
+func (q *Pair) ExpireAssumed(log *history.Log, readAt, dueAt model.Instant) {
+	a, isRemainder := q.uncommon.assumption, q.hasOnlyRemainder(log)
 	q.startOverAt(q.topic, q.offset, readAt)
 	q.becomeAssumed(a)
-	q.becomeExpired(0)
+	q.becomeExpired(dueAt)
+	if isRemainder {
+		q.remainder = &Remainder{End: a.remainderEnd, NoRecordsBelow: q.offset}
+	}
+}
+
+// AssumeAgain undoes ExpireAssumed.
+func (q *Pair) AssumeAgain() {
+	q.remainder = nil
+	q.becomeAssumed(q.uncommon.assumption)
 }
 
 // ObserveStillUncommitted records that a poll found no committed offset for a pair that is Assumed. If the group is expected to
@@ -114,7 +126,8 @@ func (q *Pair) ObserveStillUncommitted(part *logstate.Partition, now model.Insta
 	log, u := part.Log(), q.uncommon.assumption
 	endOfRecords, exact := recordsEnd(part.Leader().Files, log.End())
 	if arrived, known := u.arrived.Get(); known && exact && arrived >= endOfRecords {
-		u.remainderEnd = log.End()
+		u.arrived, u.remainderEnd = model.Known(log.End()), log.End()
+		q.chooseAssumedOffset()
 	}
 	if q.hasOnlyRemainder(log) {
 		u.arrived = model.Known(max(q.offset, log.Start()))
@@ -128,3 +141,10 @@ func (q *Pair) ObserveStillUncommitted(part *logstate.Partition, now model.Insta
 	}
 	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
 }
+
+// AssignedWhileCommitting returns how many of the topic's partitions, from 0 on, were assigned to members while the group committed
+// on this one. It is 0 unless the group lacked an offset on some partition of the topic then.
+func (q *Pair) AssignedWhileCommitting() int32 { return q.rare().assigned }
+
+// SetAssignedWhileCommitting stores the value that AssignedWhileCommitting returns.
+func (q *Pair) SetAssignedWhileCommitting(partitions int32) { q.editRare().assigned = partitions }

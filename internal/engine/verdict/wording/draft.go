@@ -2,6 +2,7 @@ package wording
 
 import (
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 )
@@ -52,14 +53,18 @@ func draftOf(d *verdict.Decision) draft {
 
 // steps returns the commands, with the notes that have at least some importance.
 func (m *draft) steps(least importance) Steps {
-	raise := m.raise
+	raise, further := m.raise, m.further
+	if last := len(further) - 1; least > cause && last >= 0 && strings.HasPrefix(further[last].Next, startGroup) {
+		further = slices.Clone(further)
+		further[last].Next = startGroup // The rest says how to remove the cause.
+	}
 	if raise.Command == "" {
-		return m.further
+		return further
 	}
 	if least > cost {
 		raise.Note = m.shortRaiseNote
 	}
-	return slices.Concat(Steps{raise}, m.further)
+	return slices.Concat(Steps{raise}, further)
 }
 
 // join returns the sentences that have at least some importance.
