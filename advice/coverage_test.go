@@ -62,3 +62,19 @@ func TestSidecarCountsEveryReplicaOnItsVolume(t *testing.T) {
 		}
 	}
 }
+
+func TestOneBatchOnAFollowerFillsNoVolume(t *testing.T) {
+	c := healthy()
+	c.configure(func(s *model.Settings) { s.RetentionMs = -1 })
+	key, writtenAt := model.PartitionKey{Topic: "t"}, noon.Add(-5*second)
+	c.volume.Replicas[key] = 100 * mib
+	c.files.Replicas = map[model.PartitionKey]*model.LocalReplica{
+		key: {Segments: []model.Segment{{Size: 100 * mib, Largest: writtenAt, Stamped: true}}, First: model.Known(writtenAt)},
+	}
+	s := c.snapshot()
+	s.Beside = model.Known[model.BrokerID](1)
+	clear(s.Partitions)
+	if full := advice.Volumes(s, c.report(), noon)[0].Full; full != model.Known(model.Forever) {
+		t.Errorf("the volume is full at %v, want never", full)
+	}
+}

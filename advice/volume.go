@@ -137,12 +137,14 @@ func rateOnDisk(s *model.Snapshot, key model.PartitionKey) model.Maybe[float64] 
 	if replica.Size() == 0 {
 		return model.Known(0.0)
 	}
-	first := replica.First.Or(s.At)
-	isLater := func(segment model.Segment) bool { return segment.Stamp().Sub(first) > aMinute }
-	age := s.At.Sub(first)
-	if age > 0 && !slices.ContainsFunc(replica.Segments, isLater) {
+	first, newest := replica.First.Or(s.At), model.Instant(0)
+	for i := range replica.Segments {
+		newest = max(newest, replica.Segments[i].Stamp())
+	}
+	if isOneBatch := first <= newest && newest.Sub(first) <= aMinute; isOneBatch {
 		return model.Known(0.0)
 	}
+	age := s.At.Sub(first)
 	return model.MaybeOf(float64(replica.Size())/age.Duration().Seconds(), age > 0)
 }
 

@@ -46,6 +46,32 @@ func TestOneLargeBatchIsNoRate(t *testing.T) {
 	s.expectProblems()
 }
 
+// An empty partition gets its first records during an extension, shortly before the next raise. Its log is too young for a sustained rate.
+func TestYoungLogCountsOnlyWhileItGrows(t *testing.T) {
+	for name, keepsGrowing := range map[string]bool{"one batch": false, "a lasting rate": true} {
+		t.Run(name, func(t *testing.T) {
+			s := newIncident(t, sim.Scale{Retention: day, Poll: 30 * second, Tick: 30 * second, Check: 5 * minute, Segment: hour, Configs: minute, Rate: 0.1}, nil)
+			s.Brokers[0].Total, s.Brokers[1].Total = 30e9, 30e9
+			s.Topics, s.Consumers = nil, nil
+			s.orders = s.AddTopic("orders", 2, nil)
+			s.billing = s.AddConsumer("billing", s.orders)
+			empty := s.orders.Partitions[1]
+			empty.Quiet = true
+			s.begin()
+			s.Until(29*hour + 30*minute)
+			raises := len(s.writes(s.orders))
+			empty.Quiet = false
+			empty.ExtraRate = 20_000 / 30 // That is 10 MB in each batch, or 29 GB a day.
+			s.Until(s.Elapsed() + s.Tick)
+			if !keepsGrowing {
+				empty.Quiet, empty.ExtraRate = true, 0
+			}
+			s.Until(31 * hour)
+			s.expect(raises == 1 && (len(s.writes(s.orders)) == 1) == keepsGrowing, "%d raises before those records, and %d after", raises, len(s.writes(s.orders)))
+		})
+	}
+}
+
 func TestSmallExtensionOutlastsAFullDisk(t *testing.T) {
 	s := newIncident(t, seconds, byTime)
 	s.begin()

@@ -65,6 +65,9 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file lacks %s, which belongs to confirmed segments, a replay, a migrated offset or an added partition", field)
 		}
 	}
+	if !bytes.Contains(state, []byte(`"an":2`)) {
+		t.Error("the state file lacks the partitions that a member had while it committed on only one")
+	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)
