@@ -1,6 +1,7 @@
 package alerts_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"strings"
@@ -25,6 +26,9 @@ func end(alerts ...map[string]any) {
 
 // noLongerReported is the message of an alert that still fires although its verdict has ended.
 const noLongerReported = "The exporter no longer reports this."
+
+// remainLost is what a message with a link says about a loss that has ended.
+const remainLost = "The deleted records remain lost. Its status page lists any offsets to backfill."
 
 // endingWarning returns such a warning, as the compact rules send it.
 func endingWarning(name, group string) map[string]any {
@@ -74,7 +78,7 @@ func TestAMessageWithoutAnOpenAlertIsAnAllClear(t *testing.T) {
 	const allClear = "The exporter has stopped reporting this. It will resolve within five minutes unless it returns.\n"
 	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "ending: the alert about a", allClear+"http://exporter/group?name=a")
 	wantMessage(t, chatAbout(t, endingWarning("RecordsLost", "a"), endingWarning("HalfUsed", "b")),
-		"ending: the alerts about Kafka retention", allClear+"The deleted records remain lost.\nhttp://exporter/")
+		"ending: the alerts about Kafka retention", allClear+remainLost+"\nhttp://exporter/")
 }
 
 func TestAMessageAboutSeveralGroupsHasALineForEachByTimeLeft(t *testing.T) {
@@ -162,7 +166,40 @@ func TestAResolvedPageSaysOnceThatItHasEnded(t *testing.T) {
 	end(am.alerts...)
 	am.postAll()
 	wantMessage(t, decodeNotification(t, box.await(t, "/page", `"status":"resolved"`)),
-		"resolved: the page about north (cluster main)", "The deleted records remain lost.\nhttp://exporter/group?name=north")
+		"resolved: the page about north (cluster main)", remainLost+"\nhttp://exporter/group?name=north")
+}
+
+// resolvedMessage returns what a person reads when some alerts have resolved.
+func resolvedMessage(t *testing.T, alerts ...map[string]any) monitoring.Message {
+	t.Helper()
+	common := func(field string) map[string]string {
+		shared := maps.Clone(alerts[0][field].(map[string]string))
+		for _, alert := range alerts {
+			maps.DeleteFunc(shared, func(name, value string) bool { return alert[field].(map[string]string)[name] != value })
+		}
+		return shared
+	}
+	for _, alert := range alerts {
+		alert["status"] = "resolved"
+	}
+	body, err := json.Marshal(map[string]any{
+		"groupKey": "key", "status": "resolved", "alerts": alerts, "commonLabels": common("labels"), "commonAnnotations": common("annotations"),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return decodeNotification(t, string(body))
+}
+
+func TestAResolvedLossPointsToTheBackfillOnlyWithALink(t *testing.T) {
+	t.Parallel()
+	page := func(name string) map[string]any { return verdictAlert(name, "critical", "north", "orders", "Reset it.") }
+	const title, link = "resolved: the page about north", "http://exporter/group?name=north"
+	wantMessage(t, resolvedMessage(t, page("RecordsLost")), title, remainLost+"\n"+link)
+	wantMessage(t, resolvedMessage(t, page("LossPredicted")), title, link)
+	withoutLink := page("RecordsLost")
+	withoutLink["annotations"] = map[string]string{"description": "Reset it."}
+	wantMessage(t, resolvedMessage(t, withoutLink), title, "The deleted records remain lost.")
 }
 
 // After a job is renamed, a group has new alerts, and its old ones end at different evaluations. With its default intervals,
