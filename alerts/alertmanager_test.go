@@ -186,8 +186,8 @@ Raise b.
 http://exporter/group?name=shop
 Runbook: http://exporter/runbooks/LossPredicted`)
 	chat := decodeNotification(t, box.await(t, "/chat", "lagging"))
-	if chat.Title != "40 alerts about several consumer groups" || strings.Contains(chat.Text, "shop") ||
-		!strings.HasSuffix(chat.Text, "\nAlerts not shown: 20.\nhttp://exporter/") {
+	if chat.Title != "40 consumer groups have alerts" || strings.Contains(chat.Text, "shop") ||
+		!strings.HasSuffix(chat.Text, "\nGroups not shown: 20.\nhttp://exporter/") {
 		t.Errorf("want forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
 	}
 
@@ -289,7 +289,7 @@ func TestNamesStayTextAndAlertmanagerHasNoWarning(t *testing.T) {
 			t.Errorf("%s gets markup: %v", path, fields)
 		}
 	}
-	check("/chat", "Alerts not shown: ")
+	check("/chat", "Groups not shown: ")
 	check("/payments-chat", "channel")
 	check("/digest", "channel")
 	for _, path := range []string{"/page", "/payments-chat", "/digest"} {
@@ -316,7 +316,7 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 		status, want string
 		labels       func(i int) (group, topic string)
 	}{
-		"groups":   {"firing", "Alerts not shown: 980.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
+		"groups":   {"firing", "Groups not shown: 980.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
 		"topics":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
 		"resolved": {"resolved", "resolved: the alerts about Kafka retention", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
 	} {

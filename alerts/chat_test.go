@@ -50,7 +50,7 @@ func TestChatCountsAndDescribesOnlyOpenAlerts(t *testing.T) {
 		},
 		"several groups": {
 			[]map[string]any{endingWarning("LossPredicted", "a"), open("b"), open("c")},
-			"2 alerts about several consumer groups", "- b has HalfUsed on orders in 2h\n- c has HalfUsed on orders in 2h\nhttp://exporter/",
+			"2 consumer groups have alerts", "- b has HalfUsed on orders in 2h\n- c has HalfUsed on orders in 2h\nhttp://exporter/",
 		},
 		"released rules without titles": {
 			[]map[string]any{withoutTitle(endingWarning("LossPredicted", "a")), withoutTitle(open("c"))},
@@ -94,7 +94,7 @@ func TestAMessageAboutSeveralGroupsHasALineForEachByTimeLeft(t *testing.T) {
 		warning("LossPredicted", "c", "orders", " in 9h 5m"),
 		warning("LossPredicted", "d", "orders", " in 8m"), warning("LossPredicted", "d", "mails", " in 12m"),
 		warning("NotConsumed", "e", "orders", " at any time"))
-	wantMessage(t, m, "8 alerts about several consumer groups", `- e has stopped, and will lose records of orders at any time
+	wantMessage(t, m, "5 consumer groups have alerts", `- e has stopped, and will lose records of orders at any time
 - d has stopped, and will lose records of orders in 8m
 - c has stopped, and will lose records of orders in 9h 5m
 - b has stopped, and will lose records of orders in 9h 10m
@@ -102,6 +102,19 @@ func TestAMessageAboutSeveralGroupsHasALineForEachByTimeLeft(t *testing.T) {
 http://exporter/`)
 	if words := len(strings.Fields(m.Title + " " + m.Text)); words > 120 {
 		t.Errorf("the message has %d words", words)
+	}
+}
+
+func TestTheListedGroupsAndTheOthersAddUpToTheTitle(t *testing.T) {
+	t.Parallel()
+	var warnings []map[string]any
+	for i := range 23 {
+		group := "(a" + strings.Repeat(".", i) // Each name begins with the one before, and none is a valid regular expression.
+		warnings = append(warnings, verdictAlert("HalfUsed", "warning", group, "orders", "Why."), verdictAlert("HalfUsed", "warning", group, "mails", "Why."))
+	}
+	m := chatAbout(t, append(warnings, endingWarning("HalfUsed", "cured"))...)
+	if m.Title != "23 consumer groups have alerts" || strings.Count(m.Text, "- (a") != 20 || !strings.Contains(m.Text, "\nGroups not shown: 3.\n") {
+		t.Errorf("want 23 groups, of which 20 are listed:\n%s\n%s", m.Title, m.Text)
 	}
 }
 
@@ -133,11 +146,11 @@ func TestAVisitorHidesNoOtherGroupInChat(t *testing.T) {
 				warnings = append(warnings, verdictAlert("MaxLagExceeded", "warning", fmt.Sprint("service-", i), "orders", text))
 			}
 			m := chatAbout(t, warnings...)
-			if want := fmt.Sprint(groups, " alerts about several consumer groups"); m.Title != want {
+			if want := fmt.Sprint(groups, " consumer groups have alerts"); m.Title != want {
 				t.Errorf("the title is %q, want %q", m.Title, want)
 			}
 			listsAll := strings.Count("\n"+m.Text, "\n- ") == min(groups, 20)
-			countsTheRest := strings.Contains(m.Text, fmt.Sprintf("Alerts not shown: %d.", groups-20)) == (groups > 20)
+			countsTheRest := strings.Contains(m.Text, fmt.Sprintf("Groups not shown: %d.", groups-20)) == (groups > 20)
 			if !listsAll || !countsTheRest || len(m.Title+m.Text) > slackLimit {
 				t.Errorf("want up to 20 titles and the number of the others within the limit:\n%s", m.Text)
 			}
