@@ -318,7 +318,7 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 	}{
 		"groups":   {"firing", "Groups not shown: 980.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
 		"topics":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
-		"resolved": {"resolved", "resolved: the alerts about Kafka retention", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
+		"resolved": {"resolved", "resolved: alerts about g0, g1, g2 and 997 more", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
 	} {
 		var all []map[string]any
 		common := map[string]string{"topic": "orders"}

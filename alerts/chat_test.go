@@ -76,9 +76,9 @@ func TestChatCountsAndDescribesOnlyOpenAlerts(t *testing.T) {
 func TestAMessageWithoutAnOpenAlertIsAnAllClear(t *testing.T) {
 	t.Parallel()
 	const allClear = "The exporter has stopped reporting this. It will resolve within five minutes unless it returns.\n"
-	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "ending: the alert about a", allClear+"http://exporter/group?name=a")
+	wantMessage(t, chatAbout(t, endingWarning("LossPredicted", "a")), "ending: the warning about a", allClear+"http://exporter/group?name=a")
 	wantMessage(t, chatAbout(t, endingWarning("RecordsLost", "a"), endingWarning("HalfUsed", "b")),
-		"ending: the alerts about Kafka retention", allClear+remainLost+"\nhttp://exporter/")
+		"ending: warnings about b, a", allClear+remainLost+"\nhttp://exporter/")
 }
 
 func TestAMessageAboutSeveralGroupsHasALineForEachByTimeLeft(t *testing.T) {
@@ -204,9 +204,40 @@ func resolvedMessage(t *testing.T, alerts ...map[string]any) monitoring.Message 
 	return decodeNotification(t, string(body))
 }
 
+func TestAResolvedTitleNamesItsGroupsAndItsSeverity(t *testing.T) {
+	t.Parallel()
+	about := func(severity string, groups ...string) (alerts []map[string]any) {
+		for i, group := range groups {
+			alerts = append(alerts, verdictAlert("HalfUsed", severity, group, fmt.Sprint("topic-", i), "Why."))
+		}
+		return alerts
+	}
+	withoutGroup := func(name string) map[string]any {
+		return map[string]any{"labels": map[string]string{"alertname": name, "severity": "critical"}, "annotations": map[string]string{}}
+	}
+	for want, alerts := range map[string][]map[string]any{
+		"the page about a":                  about("critical", "a", "a"),
+		"the warning about a":               about("warning", "a"),
+		"warnings about a, b":               about("warning", "a", "b", "a"),
+		"warnings about a, b, c":            about("warning", "a", "b", "c"),
+		"warnings about a, b, c and 2 more": about("warning", "a", "a", "b", "c", "d", "e", "d"),
+		"info alerts about a, b":            about("info", "a", "b"),
+		"alerts about a, b":                 append(about("warning", "a"), about("critical", "b")...),
+
+		"KafkaRetentionPollStale":                             {withoutGroup("KafkaRetentionPollStale"), withoutGroup("KafkaRetentionPollStale")},
+		"KafkaRetentionExporterDown, KafkaRetentionPollStale": {withoutGroup("KafkaRetentionExporterDown"), withoutGroup("KafkaRetentionPollStale")},
+	} {
+		if got := resolvedMessage(t, alerts...).Title; got != "resolved: "+want {
+			t.Errorf("the title is %q, want %q", got, "resolved: "+want)
+		}
+	}
+}
+
 func TestAResolvedLossPointsToTheBackfillOnlyWithALink(t *testing.T) {
 	t.Parallel()
-	page := func(name string) map[string]any { return verdictAlert(name, "critical", "north", "orders", "Reset it.") }
+	page := func(name string) map[string]any {
+		return verdictAlert(name, "critical", "north", "orders", "Reset it.")
+	}
 	const title, link = "resolved: the page about north", "http://exporter/group?name=north"
 	wantMessage(t, resolvedMessage(t, page("RecordsLost")), title, remainLost+"\n"+link)
 	wantMessage(t, resolvedMessage(t, page("LossPredicted")), title, link)
