@@ -32,12 +32,12 @@ type lossRange struct {
 	Note             string
 }
 
-func newLossRow(r *predictor.LossRecord, now model.Instant) lossRow {
+func newLossRow(r *predictor.LossRecord, now model.Instant, neverJoined bool) lossRow {
 	a := r.Account()
 	row := lossRow{
 		At: formatTime(r.At), Evidence: view.Evidence(r),
 		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
-		Readable: readableRange(r, a, now), Doubt: doubtOf(r, a.Doubt), Notes: lossNotes(r, a),
+		Readable: readableRange(r, a, now), Doubt: doubtOf(r, a.Doubt, neverJoined), Notes: lossNotes(r, a),
 		TooSlow: a.Doubt == predictor.DoubtReadOrSkipped && r.Skipped.Len() > 0 && !r.MaybeRead,
 	}
 	row.Deleted, row.PerhapsMissed = deletedRanges(a)

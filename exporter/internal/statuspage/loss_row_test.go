@@ -15,11 +15,15 @@ import (
 )
 
 // pageWithLosses returns the page of a group that has a loss on each of its partitions.
-func pageWithLosses(t *testing.T, records ...predictor.LossRecord) (page string) {
+func pageWithLosses(t *testing.T, records ...predictor.LossRecord) string {
+	return pageWithPairsAndLosses(t, nil, records...)
+}
+
+func pageWithPairsAndLosses(t *testing.T, pairs []predictor.Forecast, records ...predictor.LossRecord) (page string) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			report := &predictor.Report{At: now}
+			report := &predictor.Report{At: now, Pairs: pairs}
 			for i, record := range records {
 				record.Group, record.Topic, record.Partition, record.At, record.Updated = "shop", "orders", int32(i), now, now
 				report.Losses = append(report.Losses, record)
@@ -74,7 +78,7 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 		"read or skipped": {func(*predictor.LossRecord) {}, []string{deleted, perhaps, rewind, "Read or skipped"}},
 		"counted": {
 			func(r *predictor.LossRecord) { r.MaybeRead = false },
-			[]string{deleted, perhaps, rewind, "Read or skipped The group was probably too slow to have read them."},
+			[]string{deleted, perhaps, rewind, "Possibly skipped The group was probably too slow to have read them."},
 		},
 		"unwatched": {
 			func(r *predictor.LossRecord) { r.Unwatched, r.Lost = true, 0 },
@@ -103,6 +107,33 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 			}
 			if has, want := strings.Contains(page, "--to-offset"), c.want[2] == rewind; has != want {
 				t.Errorf("the page has a command to rewind: %v, want %v", has, want)
+			}
+		})
+	}
+}
+
+func TestTheOverrideIsSuggestedOnlyWhereItWouldSettleTheDoubt(t *testing.T) {
+	for name, c := range map[string]struct {
+		change            func(*predictor.LossRecord)
+		neverJoined, want bool
+	}{
+		"may have read":            {change: func(*predictor.LossRecord) {}, want: true},
+		"in doubt without a skip":  {change: func(r *predictor.LossRecord) { r.Skipped, r.MaybeRead = predictor.OffsetRange{}, false }, want: true},
+		"counted skip":             {change: func(r *predictor.LossRecord) { r.MaybeRead = false }},
+		"from another cluster":     {change: func(r *predictor.LossRecord) { r.BeyondEnd = true }},
+		"deleted offsets in doubt": {change: func(r *predictor.LossRecord) { r.Unwatched, r.Lost = true, 0 }},
+		"external offsets":         {change: func(r *predictor.LossRecord) { r.External = true }},
+		"rewound":                  {change: func(r *predictor.LossRecord) { r.Rewound = true }},
+		"never joins":              {change: func(*predictor.LossRecord) {}, neverJoined: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pair := predictor.Forecast{Key: model.PairKey{Group: "shop", PartitionKey: model.PartitionKey{Topic: "orders"}}, NeverJoined: c.neverJoined}
+			page := pageWithPairsAndLosses(t, []predictor.Forecast{pair}, jumped(c.change))
+			if cells := lossCells(page); len(cells) == 0 || cells[len(cells)-1] == "" {
+				t.Fatalf("the loss has no doubt: %q", cells)
+			}
+			if got := strings.Contains(page, "auto_offset_reset"); got != c.want {
+				t.Errorf("the page suggests the override: %t, want %t", got, c.want)
 			}
 		})
 	}

@@ -42,7 +42,7 @@ func (s scene) lossTable(records []*predictor.LossRecord, limit int, cards []car
 	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete("")}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
-		table.Rows = append(table.Rows, newLossRow(r, s.Report.At))
+		table.Rows = append(table.Rows, newLossRow(r, s.Report.At, s.neverJoined(r.Group)))
 	}
 	table.Terms = termsOf(table.Rows)
 	var moreGone int64
@@ -58,6 +58,11 @@ func (s scene) lossTable(records []*predictor.LossRecord, limit int, cards []car
 		}
 	}
 	return table
+}
+
+// neverJoined reports whether a group only stores commits, as with assign().
+func (s scene) neverJoined(group string) bool {
+	return slices.ContainsFunc(ofGroup(s.topics, group), func(t *row) bool { return t.From < t.To && s.Pair(t.From).NeverJoined })
 }
 
 // lossHelp explains what was lost and what a restart of the consumer would do.
