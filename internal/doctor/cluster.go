@@ -61,6 +61,16 @@ func slowBrokers(snap *model.Snapshot) (results []diagnosis.Result) {
 	return results
 }
 
+// describeLogDirs says which broker's files a sidecar has read. checkPoll reports those that it could not read.
+func describeLogDirs(snap *model.Snapshot) []diagnosis.Result {
+	local, ok := snap.Local.Get()
+	if !ok {
+		return nil
+	}
+	files := fmt.Sprintf("read the segment files of %s in the log dirs of broker %d", human.Count(len(local.Replicas), "replica"), local.ID)
+	return []diagnosis.Result{passed(diagnosis.Poll, files)}
+}
+
 func describePlatform(snap *model.Snapshot) []diagnosis.Result {
 	platform := snap.Platform
 	name := platform.String()

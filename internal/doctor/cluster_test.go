@@ -1,8 +1,13 @@
 package doctor
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
@@ -27,4 +32,33 @@ func TestPlatformLimitsAndPollProblems(t *testing.T) {
 			t.Errorf("want %q in:\n%s", want, &text)
 		}
 	}
+}
+
+func TestASidecarSaysWhoseFilesItHasRead(t *testing.T) {
+	t.Parallel()
+	logDirOf := func(cluster string) []string {
+		dir := t.TempDir()
+		must(t, os.WriteFile(filepath.Join(dir, "meta.properties"), []byte("version=1\nnode.id=1\ncluster.id="+cluster+"\n"), 0o600))
+		must(t, os.Mkdir(filepath.Join(dir, "orders-0"), 0o700))
+		for _, extension := range []string{".log", ".index", ".timeindex"} {
+			must(t, os.WriteFile(filepath.Join(dir, "orders-0", "00000000000000000000"+extension), nil, 0o600))
+		}
+		return []string{dir}
+	}
+	type sidecar struct {
+		logDirs []string
+		want    string
+	}
+	runAll(t, map[string]sidecar{
+		"its log dir":                {logDirOf("one"), "ok       poll       read the segment files of 1 replica in the log dirs of broker 1"},
+		"log dir of another cluster": {logDirOf("two"), ""},
+		"no log dir":                 {},
+	}, func(t *testing.T, s sidecar) {
+		_, c := newCluster(t, kfake.ClusterID("one"), kfake.SeedTopics(1, "orders"))
+		c.Cluster.LogDirs = s.logDirs
+		_, text := examine(t, c)
+		if got := regexp.MustCompile(`.*read the segment files.*`).FindString(text); got != s.want {
+			t.Errorf("got %q, want %q in:\n%s", got, s.want, text)
+		}
+	})
 }

@@ -1,5 +1,5 @@
-// Package eventlog logs the first connection, failed requests, missing ACLs and lost records once,
-// rather than at every poll. Its types are not safe for concurrent use.
+// Package eventlog logs the first connection, a sidecar's first read, failed requests, missing ACLs and lost records
+// once, rather than at every poll. Its types are not safe for concurrent use.
 package eventlog
 
 import (
@@ -30,6 +30,7 @@ type Problems struct {
 	open    map[string]openProblem
 	acls    aclLog
 	summary summaryLog
+	logDirs logDirsLog
 }
 
 // NewProblems returns a log with no open problems.
@@ -40,6 +41,7 @@ func NewProblems(logger *slog.Logger) *Problems {
 // Update logs what changed with the latest poll.
 func (l *Problems) Update(s *view.State) {
 	l.summary.update(l.logger, s)
+	l.logDirs.update(l.logger, s)
 	l.acls.update(l.logger, s)
 	found := s.ProblemsByCause()
 	for _, cause := range slices.Sorted(maps.Keys(found)) {
