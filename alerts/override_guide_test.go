@@ -1,0 +1,38 @@
+package alerts_test
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+)
+
+// Step 4 of docs/guide/first-day.md says how entries combine.
+func TestOverridesCombineAsTheGuideSays(t *testing.T) {
+	t.Parallel()
+	const general = ", {group: '.*', required: true, severity: warning, owner: platform}"
+	type outcome struct {
+		required bool
+		severity alertconfig.Severity
+		owner    string
+	}
+	for specific, want := range map[string]outcome{
+		"{group: billing, required: false}":    {false, "warning", "platform"},
+		"{group: billing, severity: critical}": {true, "critical", ""},
+		"{group: billing, owner: payments}":    {true, "", "payments"},
+		"{group: billing, page: 2h}":           {true, "", ""},
+	} {
+		file, err := alertconfig.Decode([]byte("[" + specific + general + "]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		settings, err := alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
+		if err != nil {
+			t.Fatal(err)
+		}
+		required, _ := settings.Required("billing", "orders", false)
+		match := settings.For("billing", "orders")
+		if got := (outcome{required, match.Highest, match.Owner}); got != want {
+			t.Errorf("%s gives %+v, want %+v", specific, got, want)
+		}
+	}
+}
