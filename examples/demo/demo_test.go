@@ -39,15 +39,22 @@ type demo struct {
 func startDemo(t *testing.T, args ...string) *demo {
 	binary := build.Program(t, build.Exporter+"/examples/demo")
 	d := &demo{t: t, started: time.Now(), command: exec.Command(binary, append(args, "--web.listen-address=127.0.0.1:0")...), ended: make(chan error, 1)}
-	d.command.Stderr = os.Stderr
 	out, err := d.command.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
+	d.command.Stderr = d.command.Stdout
 	if err := d.command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = d.command.Process.Kill() })
+	t.Cleanup(func() {
+		_ = d.command.Process.Kill()
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		if t.Failed() {
+			t.Log(strings.Join(d.lines, "\n"))
+		}
+	})
 	go d.read(out)
 	d.url = d.await(10*time.Second, regexp.MustCompile(`(http://\S+) \(status page\)`))[1]
 	return d
@@ -187,7 +194,7 @@ func TestProtectedGroupLosesNothing(t *testing.T) {
 	d.stop()
 }
 
-// stop sends SIGINT and expects a clean exit.
+// stop sends SIGINT and expects a clean exit, and no log line between the tables.
 func (d *demo) stop() {
 	d.t.Helper()
 	if err := d.command.Process.Signal(os.Interrupt); err != nil {
@@ -199,6 +206,11 @@ func (d *demo) stop() {
 			d.t.Errorf("exit error: %v", err)
 		}
 	case <-time.After(10 * time.Second):
-		d.t.Error("still running 10 s after the signal")
+		d.t.Fatal("still running 10 s after the signal")
+	}
+	for _, line := range d.lines {
+		if strings.Contains(line, " level=") {
+			d.t.Errorf("the output has the line %q", line)
+		}
 	}
 }

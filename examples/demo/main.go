@@ -54,7 +54,8 @@ func run(ctx context.Context, args []string, stdout *os.File, stderr io.Writer) 
 	if *protect {
 		begin = world.BeginProtected
 	}
-	w, err := begin(ctx, listener, slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
+	// Each alert and each loss is a long warning, which would break up the table. The status page has them all.
+	w, err := begin(ctx, listener, slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelError})))
 	if err != nil {
 		return err
 	}
