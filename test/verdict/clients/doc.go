@@ -7,7 +7,7 @@
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestRestart ./test/verdict/clients       # about 5 minutes
 //
-// It needs Prometheus and whatever package test/internal/harness needs. TestRestartAfterDeletion also needs npm.
+// It needs Prometheus and whatever package test/internal/harness needs. The tests with KafkaJS also need npm.
 //
 // # What is compared
 //
@@ -39,7 +39,8 @@
 // gap, without Prometheus. Each scene has its own quiet topic and its own exporter. Some scenes use
 // KafkaJS, or Kafka Streams with group.protocol=streams, which TestRestartOnOlderKafka repeats on Kafka 4.2.
 //
-// TestLibrdkafkaWithoutACommit has such scenes on two partitions, of which the group has never committed on one or on any.
+// TestPartitionsWithoutACommit has such scenes on two partitions, of which the group has never committed on one or on any.
+// They use librdkafka or KafkaJS. Those in which offsets expire are in TestRestartAfterExpiry, for its broker.
 //
 // TestRestartAfterManyLosses lets one deletion pass 2,100 pairs, and compares the list of losses with what
 // the consumers miss, before and after a restart of the exporter.

@@ -2,6 +2,7 @@ package clients
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 	"time"
 
@@ -68,7 +69,7 @@ func TestRestartAfterExpiry(t *testing.T) {
 		sc.expireWhileWatched()
 		sc.resetAndRead()
 	}
-	s.play(t, []script{
+	scenes := s.scenes(t, []script{
 		{"just-started-auto", autoCommit, justStarted},
 		{"just-started-manual", manualCommit, justStarted},
 		{"reset-first", autoCommit, resetFirst},
@@ -76,6 +77,11 @@ func TestRestartAfterExpiry(t *testing.T) {
 		{"subscribed-then-assigned", autoCommit, subscribedThenAssigned},
 		{"deleted-after-expiry", autoCommit, deletedAfterExpiry},
 	})
+	maps.Copy(scenes, s.twoPartitionScenes(t, map[string]func(*twoPartitions){
+		"uncommitted":          func(sc *twoPartitions) { expiresWithQuietBacklog(sc) },
+		"uncommitted-required": func(sc *twoPartitions) { expiresWithQuietBacklog(sc, sc.override("required: true")) },
+	}))
+	scenes.Run(t)
 }
 
 // futureTimestamp lets an exporter find a stopped group whose last read record suggests that it has only just stopped.

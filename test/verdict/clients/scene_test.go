@@ -71,7 +71,10 @@ func saysReadOrSkipped(a answers.Alert) bool {
 }
 
 // play runs the scenes at the same time.
-func (s *suite) play(t *testing.T, scripts []script) {
+func (s *suite) play(t *testing.T, scripts []script) { s.scenes(t, scripts).Run(t) }
+
+// scenes creates the topic of each script.
+func (s *suite) scenes(t *testing.T, scripts []script) harness.Scenarios {
 	scenes := harness.Scenarios{}
 	for _, script := range scripts {
 		sc := &scene{suite: s, consumer: s.Reader(script.name, harness.JavaClassic, "latest")}
@@ -87,7 +90,7 @@ func (s *suite) play(t *testing.T, scripts []script) {
 			script.run(sc)
 		}
 	}
-	scenes.Run(t)
+	return scenes
 }
 
 func (sc *scene) host() harness.Host { return sc.Host(sc.consumer.Client()) }

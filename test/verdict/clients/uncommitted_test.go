@@ -19,16 +19,24 @@ import (
 // from its commits.
 const busy, quiet int32 = 0, 1
 
-// TestLibrdkafkaWithoutACommit uses librdkafka, which commits only on partitions from which it has read.
-func TestLibrdkafkaWithoutACommit(t *testing.T) {
+// TestPartitionsWithoutACommit uses librdkafka and KafkaJS, which commit only on partitions from which they have read.
+func TestPartitionsWithoutACommit(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	s := newSuite(t, kafkatest.Start(t, kafkatest.Options{}), autoCommit)
-	scenes := harness.Scenarios{}
-	for name, run := range map[string]func(*twoPartitions){
+	s.StartKafkaJS()
+	s.twoPartitionScenes(t, map[string]func(*twoPartitions){
 		"skipped": skipsQuietPartition, "deleted": losesOnBothPartitions, "read": readsQuietPartition,
 		"migrated": isResetAfterMigration, "never-commits": neverCommits,
-	} {
+		"older-stopped": stopsBesideOlderRecords, "older-running": runsBesideOlderRecords,
+		"worker-reads": workerReadsAtWake, "worker-skips": workerSkipsAtWake,
+	}).Run(t)
+}
+
+// twoPartitionScenes creates the topic of each scene.
+func (s *suite) twoPartitionScenes(t *testing.T, runs map[string]func(*twoPartitions)) harness.Scenarios {
+	scenes := harness.Scenarios{}
+	for name, run := range runs {
 		sc := newTwoPartitions(t, s, name)
 		scenes[name] = func(t *testing.T) {
 			sc.t = t
@@ -36,7 +44,7 @@ func TestLibrdkafkaWithoutACommit(t *testing.T) {
 			run(sc)
 		}
 	}
-	scenes.Run(t)
+	return scenes
 }
 
 // twoPartitions is a scene whose topic has a busy and a quiet partition.
@@ -49,7 +57,9 @@ func newTwoPartitions(t *testing.T, s *suite, name string) *twoPartitions {
 	harness.Must(t, s.Kafka.CreateTopic(s.Kafka.Context(harness.WaitTimeout), kafkatest.Topic{
 		Name: name, Partitions: 2, Configs: map[string]string{"segment.ms": fmt.Sprint((45 * time.Minute).Milliseconds())},
 	}))
-	producer := s.Kafka.Client(kgo.DefaultProduceTopic(name), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	// KafkaJS cannot read Snappy, which is the default.
+	producer := s.Kafka.Client(kgo.DefaultProduceTopic(name), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerBatchCompression(kgo.GzipCompression()))
 	return &twoPartitions{scene: &scene{suite: s, consumer: s.Reader(name, harness.Librdkafka, "latest"), producer: producer}}
 }
 
@@ -84,12 +94,12 @@ func (sc *twoPartitions) writeUntilRead(partition int32) {
 }
 
 // runWhileWatched lets the exporter see the consumer read the busy partition.
-func (sc *twoPartitions) runWhileWatched() {
+func (sc *twoPartitions) runWhileWatched(flags ...string) {
 	sc.writeTo(busy, 10, time.Now().Add(-time.Hour))
 	sc.CommitFirst(sc.t, sc.consumer)
 	sc.host().Start(sc.consumer)
 	harness.Await(sc.t, "the consumer commits the log end", func() bool { return sc.committed(busy) == sc.ends[busy] })
-	sc.watch()
+	sc.watch(flags...)
 	if offset := sc.committed(quiet); offset >= 0 {
 		sc.t.Fatalf("invalid scenario: the consumer has committed %d on the quiet partition", offset)
 	}
@@ -99,6 +109,22 @@ func (sc *twoPartitions) stopWhileWatched() {
 	sc.runWhileWatched()
 	sc.Stop(sc.t, sc.consumer)
 	sc.exporter.AwaitPolls(sc.t, 2)
+}
+
+// commitAndStop lets the exporter see the consumer commit on the busy partition, and then stop.
+func (sc *twoPartitions) commitAndStop(flags ...string) {
+	sc.runWhileWatched(flags...)
+	sc.writeUntilRead(busy)
+	sc.exporter.AwaitPolls(sc.t, 2)
+	sc.Stop(sc.t, sc.consumer)
+	sc.exporter.AwaitPolls(sc.t, 2)
+}
+
+// override writes the group's settings to the scene's overrides file, and returns the flag for that file.
+func (sc *twoPartitions) override(settings string) (flag string) {
+	name := sc.consumer.Topic + ".yml"
+	sc.Save(name, fmt.Appendf(nil, "overrides: [{group: %q, %s}]", sc.consumer.Group, settings))
+	return "--alerts.overrides=" + sc.Path(name)
 }
 
 // restartAndSkip starts the consumer, and requires that it leaves the backlog of the quiet partition unread.
@@ -222,10 +248,9 @@ func isResetAfterMigration(sc *twoPartitions) {
 func neverCommits(sc *twoPartitions) {
 	const retention = time.Minute
 	harness.Must(sc.t, sc.Kafka.AlterTopic(sc.t.Context(), "never-commits", map[string]string{"retention.ms": fmt.Sprint(retention.Milliseconds())}))
-	sc.Save("required.yml", fmt.Appendf(nil, "overrides: [{group: %q, required: true}]", sc.consumer.Group))
 	sc.consumer.CommitEvery = time.Hour
 	sc.host().Start(sc.consumer)
-	sc.watch("--alerts.overrides=" + sc.Path("required.yml"))
+	sc.watch(sc.override("required: true"))
 	harness.Await(sc.t, "the verdict says that the group has never committed", func() bool {
 		sc.writeTo(busy, 10, time.Now())
 		sc.exporter.AwaitPolls(sc.t, 1)
