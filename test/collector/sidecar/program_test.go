@@ -26,6 +26,7 @@ func TestBinaryWithLogDirs(t *testing.T) {
 	binary := endtoend.Build(t)
 	t.Run("exports segment metrics", func(t *testing.T) { checkSegmentMetrics(t, c.For(t), binary) })
 	t.Run("never modifies files, even when killed", func(t *testing.T) { checkReadOnly(t, c.For(t), binary) })
+	t.Run("counts down from the last record", func(t *testing.T) { checkActiveSegment(t, c.For(t), binary) })
 }
 
 // checkSegmentMetrics writes one record per segment: two deleted, one due in ten minutes, an
