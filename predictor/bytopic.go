@@ -1,6 +1,8 @@
 package predictor
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/expiry"
@@ -28,6 +30,7 @@ func (p *Predictor) describeTopics(entries []entry) {
 			to++
 		}
 		setSeenReading(entries[from:to])
+		setRetiredBeside(entries[from:to])
 		p.setNeverJoined(entries[from:to])
 		setOffsetsExpire(&schedule, entries[from:to])
 		estimateUnknownExpiries(&schedule, entries[from:to])
@@ -89,6 +92,19 @@ func setSeenReading(entries []entry) {
 	}
 	for i := range entries {
 		entries[i].seenReading = seen
+	}
+}
+
+// setRetiredBeside marks the entries without an offset of one group on one topic, if the group has given up that topic.
+func setRetiredBeside(entries []entry) {
+	i := slices.IndexFunc(entries, func(e entry) bool { return e.pair != nil && retired(e.pair) })
+	if i < 0 {
+		return
+	}
+	for n := range entries {
+		if !entries[n].hasOffset() {
+			entries[n].retiredBeside = entries[i].pair
+		}
 	}
 }
 

@@ -114,6 +114,16 @@ func (c *claim) partitions() (numbers []int) {
 	return numbers
 }
 
+// begunPartitions is partitions without those on which the group has never committed, unless that leaves none. Nothing shows the
+// exporter that a group is going to read their older records.
+func (c *claim) begunPartitions() []int {
+	begun := slices.DeleteFunc(c.partitions(), func(i int) bool { return !c.consumer.HasOffset(i) && !c.consumer.HasExpired(i) })
+	if len(begun) == 0 {
+		return c.partitions()
+	}
+	return begun
+}
+
 // seenBy returns the time of the first poll that could show an event.
 func (c *claim) seenBy(event model.Instant) model.Instant {
 	i, _ := slices.BinarySearch(c.polls, event)
@@ -124,7 +134,7 @@ func (c *claim) seenBy(event model.Instant) model.Instant {
 func (c *claim) checkNoProgress() error {
 	stated := instant(c.values[0])
 	movedAt, waitingSince := model.Forever, model.Forever
-	for _, i := range c.partitions() {
+	for _, i := range c.begunPartitions() {
 		p := &c.facts.partitions[i]
 		movedAt, waitingSince = min(movedAt, p.movedAt), min(waitingSince, p.waitingSince)
 	}
@@ -188,21 +198,25 @@ func (c *claim) checkRates() error {
 }
 
 func (c *claim) checkCatchingUp() error {
-	backlog := c.backlog(c.partitions())
-	catchesUp := func(r trueRates) bool {
-		takes := backlog / (r.read - r.written)
-		switch {
-		case r.read <= r.written || !withinFactor(rateSlack, r.read, number(c.values[0])):
-			return false
-		case c.values[1] == "":
-			return takes <= seconds(10*sim.Minute)
-		}
-		return withinFactor(2, takes, seconds(lengthOf(c.values[1])))
+	holdsOn := func(partitions []int) bool {
+		backlog := c.backlog(partitions)
+		return c.anyPeriod(partitions, c.cluster.Poll, longestPeriod, func(r trueRates) bool { return c.catchesUp(backlog, r) })
 	}
-	if !c.inSomePeriod(catchesUp) {
+	if !holdsOn(c.partitions()) && !holdsOn(c.begunPartitions()) {
 		return errors.New("it does not at the rates of any period")
 	}
 	return nil
+}
+
+func (c *claim) catchesUp(backlog float64, r trueRates) bool {
+	takes := backlog / (r.read - r.written)
+	switch {
+	case r.read <= r.written || !withinFactor(rateSlack, r.read, number(c.values[0])):
+		return false
+	case c.values[1] == "":
+		return takes <= seconds(10*sim.Minute)
+	}
+	return withinFactor(2, takes, seconds(lengthOf(c.values[1])))
 }
 
 // checkTooSlow refuses the advice to speed up if the message's own rates say that the group is catching up, and it does so

@@ -27,6 +27,8 @@ type partitionFacts struct {
 	movedAt, waitingSince model.Instant
 	offset                model.Offset
 	hadOffset             bool
+	// firstEnd is the log end when the consumer appeared.
+	firstEnd model.Offset
 	// polled is its offset at the last poll, and largestStep the most by which two polls have seen that advance.
 	polled      model.Maybe[model.Offset]
 	largestStep model.Offset
@@ -57,6 +59,9 @@ func (f *facts) note(now model.Instant) {
 	}
 	for i := range f.partitions {
 		p, end := &f.partitions[i], c.Topic.Partitions[i].Log.End()
+		if len(p.totals) == 0 {
+			p.firstEnd = end
+		}
 		p.totals = append(p.totals, totals{c.RecordsRead(i), c.Topic.Partitions[i].Written})
 		if c.Offsets == nil {
 			continue

@@ -17,15 +17,20 @@ const longName, usualName = 40, 30
 // checkFitsWithLongNames requires that a page keeps its commands on a cluster with a login, whose group and topics have
 // long names. That cannot hold for a reset that repeats the topic for many offsets, or has both a file and a shift.
 func checkFitsWithLongNames(a *verdict.Alert) error {
-	offsets := len(a.Decision.Plan.Reset.Offsets)
-	cannotFit := offsets > 4 || offsets > 1 && len(a.Decision.Plan.Reset.Shifted) > 0
+	d := withNamesOf(longName, *a.Decision)
+	message, reset := wording.Message(d, wording.NeedsLogin), &d.Plan.Reset
+	if reset.OnlyRenews {
+		reset.Shifted = nil // This step may be left out.
+	}
+	offsets := len(reset.Offsets)
+	cannotFit := offsets > 4 || offsets > 1 && len(reset.Shifted) > 0
 	if a.Severity != alertconfig.Critical || cannotFit {
 		return nil
 	}
-	d := withNamesOf(longName, *a.Decision)
-	message := wording.Message(d, wording.NeedsLogin)
 	for _, step := range wording.Of(d).Steps() {
-		if !strings.Contains(message, wording.NeedsLogin.AddTo(step.Command)) {
+		// A long message writes the file of offsets with a shorter command.
+		command, _, _ := strings.Cut(wording.NeedsLogin.AddTo(step.Command), `'%s\n'`)
+		if !strings.Contains(message, command) {
 			return fmt.Errorf("with long names and a login, this page has no commands: %s", message)
 		}
 	}
@@ -50,10 +55,13 @@ func withNamesOf(length int, d verdict.Decision) *verdict.Decision {
 	long := func(name string) string { return name + strings.Repeat("-", max(0, length-len(name))) }
 	plan, reset := &d.Plan, d.Plan.Reset
 	plan.Group = long(plan.Group)
-	plan.Reset = verdict.Reset{Group: long(reset.Group), IsRewind: reset.IsRewind, Offsets: map[model.PartitionKey]model.Offset{}}
+	plan.Reset = verdict.Reset{
+		Group: long(reset.Group), IsRewind: reset.IsRewind, OnlyRenews: reset.OnlyRenews,
+		Offsets: map[model.PartitionKey]model.Offset{}, PassesOlder: map[model.PartitionKey]bool{},
+	}
 	for partition, offset := range reset.Offsets {
-		partition.Topic = long(partition.Topic)
-		plan.Reset.Offsets[partition] = offset
+		renamed := model.PartitionKey{Topic: long(partition.Topic), Partition: partition.Partition}
+		plan.Reset.Offsets[renamed], plan.Reset.PassesOlder[renamed] = offset, reset.PassesOlder[partition]
 	}
 	for _, shifted := range reset.Shifted {
 		shifted.Topic = long(shifted.Topic)

@@ -47,7 +47,10 @@ var (
 	noteAndCommand = regexp.MustCompile(`(?m)^(.*)\s((?:kafka-[\w-]+\.sh --|printf ).*)$`)
 	addedConfig    = regexp.MustCompile(`(retention\.\w+)=(-?\d+)`)
 	resetTarget    = regexp.MustCompile(`--topic orders(?::([\d,]+))? --reset-offsets --(to-earliest|shift-by 0|to-offset (\d+))`)
-	resetRow       = regexp.MustCompile(`orders,(\d+),(\d+)`)
+	resetRow       = regexp.MustCompile(`(?:orders,| )(\d+),(\d+)`)
+	unlessRead     = regexp.MustCompile(`Unless it has read (any of these partitions|there) since`)
+	unlessEarliest = regexp.MustCompile(`(is|uses) earliest`)
+	ifShiftFails   = regexp.MustCompile(`If (that|it) fails, (use the steps on|see) its status page|If that fails, reload`)
 )
 
 // watch takes in a poll, and begins to work if there is a new notification. Only a page makes it look at the phone.
@@ -90,9 +93,14 @@ func (o *operator) stepsOf(message string) (steps []wording.Step) {
 	}
 	for _, match := range noteAndCommand.FindAllStringSubmatch(message, -1) {
 		note, command := match[1], match[2]
-		if strings.Contains(command, "--from-file") {
+		switch {
+		case strings.HasSuffix(command, ">>reset.csv"):
+			if !o.isRuledOutByPolicy(note) {
+				steps[len(steps)-1].Command += " && " + command
+			}
+		case strings.Contains(command, "--from-file"):
 			steps[len(steps)-1].Note = note
-		} else {
+		default:
 			steps = append(steps, wording.Step{Command: command, Note: note})
 		}
 	}
@@ -109,10 +117,10 @@ func (o *operator) applies(step wording.Step) bool {
 	if slices.Contains(o.done, step.Command) && !strings.Contains(step.Command, "--shift-by") {
 		return false
 	}
-	if isRewind(step) && o.rewinds == 0 || o.isAlreadyHigher(step) {
+	if isRewind(step) && o.rewinds == 0 || o.isAlreadyHigher(step) || o.isRuledOutByPolicy(step.Note) {
 		return false
 	}
-	if !strings.Contains(step.Note, "Skip this if it has read there since") {
+	if !unlessRead.MatchString(step.Note) {
 		return true
 	}
 	for partition := range o.offsetsIn(step.Command) {
@@ -123,14 +131,21 @@ func (o *operator) applies(step wording.Step) bool {
 	return true
 }
 
-func isRewind(step wording.Step) bool { return strings.Contains(step.Note, "Rewind only once") }
+func isRewind(step wording.Step) bool { return strings.Contains(step.Note, "rewind it") }
+
+// isRuledOutByPolicy reports whether a note says to skip its step with the auto.offset.reset that billing has.
+func (o *operator) isRuledOutByPolicy(note string) bool {
+	c := o.billing()
+	return unlessEarliest.MatchString(note) && !c.Latest && !c.Fails && c.ByDuration == 0
+}
 
 // isAlreadyHigher reports whether a step would lower a limit, and its message warns of that.
 func (o *operator) isAlreadyHigher(step wording.Step) bool {
 	lowers := func(entry []string) bool {
 		return float64(o.billing().Topic.Config().Overrides[topicconfig.Key(entry[1])]) > number(entry[2])
 	}
-	return strings.Contains(o.obeyed.text, "already higher") && slices.ContainsFunc(addedConfig.FindAllStringSubmatch(step.Command, -1), lowers)
+	warns := strings.Contains(step.Note, "already higher") || strings.Contains(step.Note, "if it is lower")
+	return warns && slices.ContainsFunc(addedConfig.FindAllStringSubmatch(step.Command, -1), lowers)
 }
 
 // take carries out one step, as Kafka's tools would.
@@ -161,7 +176,7 @@ func (o *operator) reset(step wording.Step, offsets map[int]model.Offset) {
 	for partition := range offsets {
 		if strings.Contains(step.Command, "--shift-by") && !c.HasOffset(partition) {
 			s.out.addf("the step fails")
-			if strings.Contains(step.Note, "If it fails, see its status page") {
+			if ifShiftFails.MatchString(step.Note) {
 				o.phone.last = o.phone.present
 			}
 			return

@@ -9,12 +9,15 @@ import (
 
 // inOrder has the parts of a message in the order in which they are needed. None may follow a later one.
 var inOrder = []*regexp.Regexp{
-	regexp.MustCompile(`If it is retired|If it has read its backlog|If it need not read`),
+	regexp.MustCompile(`If it has read its backlog|If it need not read`),
+	regexp.MustCompile(`status page\. Otherwise:`),
 	regexp.MustCompile(`--add-config`),
-	regexp.MustCompile(`Stop the group`),
+	regexp.MustCompile(`[Ss]top the group`),
 	regexp.MustCompile(`--dry-run\n`),
-	regexp.MustCompile(`Wait a minute|If the deadline has passed`),
+	regexp.MustCompile(`Wait a minute|status page\. Otherwise,`),
 	regexp.MustCompile(`(?i)start (its consumer|the group)`),
+	regexp.MustCompile(`Backfill `),
+	regexp.MustCompile(`If it is retired`),
 }
 
 // checkReadsInOrder requires that a message can be obeyed from top to bottom, and has no sentence twice.

@@ -35,17 +35,22 @@ type notification struct {
 	recordsRead []model.Offset
 }
 
+func newNotification(s *story, text string) notification {
+	n := notification{at: s.Elapsed(), text: text}
+	billing := s.Consumer("billing", "orders")
+	for partition := range billing.Topic.Partitions {
+		n.recordsRead = append(n.recordsRead, billing.RecordsRead(partition))
+	}
+	return n
+}
+
 func (p *phone) watch(s *story, result *engine.Result) {
 	i := slices.IndexFunc(result.Verdicts, func(v verdict.Verdict) bool { return v.Group == "billing" })
 	if i < 0 || len(result.Verdicts[i].Alerts) == 0 {
 		return
 	}
 	a := result.Verdicts[i].Alerts[0]
-	p.present = &notification{at: s.Elapsed(), text: wording.Message(a.Decision, wording.NoLogin)}
-	billing := s.Consumer("billing", "orders")
-	for partition := range billing.Topic.Partitions {
-		p.present.recordsRead = append(p.present.recordsRead, billing.RecordsRead(partition))
-	}
+	p.present = new(newNotification(s, wording.Message(a.Decision, wording.NoLogin)))
 	if a.Severity == alertconfig.Info || a.Name == verdict.ForecastMissing {
 		return
 	}

@@ -12,7 +12,7 @@ type sparseScript struct {
 
 	retention, offsetsRetention model.Millis
 	partitions                  int
-	failsAt                     model.Millis
+	failsAt, lastArrival        model.Millis
 	// hasOlderRecords is set if the other partitions have records from before the exporter's start.
 	hasOlderRecords bool
 	// isBackfill is set if billing is a new group that fails before it has read the history of the topic.
@@ -20,6 +20,16 @@ type sparseScript struct {
 }
 
 func newSparseScript(seed uint64) *sparseScript {
+	s := newFailureScript(seed)
+	if s.oneIn(2) {
+		s.drawReturn()
+	}
+	s.drawRestart()
+	return s
+}
+
+// newFailureScript returns a story in which billing does not return.
+func newFailureScript(seed uint64) *sparseScript {
 	s := &sparseScript{script: newScript(seed)}
 	s.hasOlderRecords, s.isBackfill = s.oneIn(3), s.oneIn(5)
 	s.drawTopic()
@@ -29,15 +39,15 @@ func newSparseScript(seed uint64) *sparseScript {
 		s.drawReader()
 	}
 	s.add(s.failsAt, "%s", s.oneOf("stop billing", "stop billing", "read billing 0"))
-	lastArrival := s.drawArrivals()
-	s.end = lastArrival + s.retention + s.retention/10
-	if s.oneIn(2) {
-		s.drawReturn(lastArrival)
-	}
+	s.lastArrival = s.drawArrivals()
+	s.end = s.lastArrival + s.retention + s.retention/10
+	return s
+}
+
+func (s *sparseScript) drawRestart() {
 	if s.oneIn(3) {
 		s.add(s.moment(s.failsAt, s.end), "exporter restart")
 	}
-	return s
 }
 
 // drawTopic draws Kafka's defaults, or shorter retentions. The exporter starts after the older records have been written.
@@ -105,8 +115,8 @@ func (s *sparseScript) drawArrivals() (last model.Millis) {
 }
 
 // drawReturn starts billing again. Some partitions then get a record, after which it commits there.
-func (s *sparseScript) drawReturn(lastArrival model.Millis) {
-	earliest := lastArrival + min(s.retention, s.offsetsRetention)*8/10 // Most pages come before that.
+func (s *sparseScript) drawReturn() {
+	earliest := s.lastArrival + min(s.retention, s.offsetsRetention)*8/10 // Most pages come before that.
 	if s.oneIn(4) {
 		earliest = s.failsAt + sim.Hour
 	}

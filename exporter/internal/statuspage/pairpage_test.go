@@ -65,7 +65,7 @@ func TestUnknownPairShowsNoForecast(t *testing.T) {
 		for _, group := range []string{"fresh", "billing"} { // no committed offset; stale inputs
 			topic := map[string]string{"fresh": "orders", "billing": "secret"}[group]
 			page := r.Get("/pair?partition=0&group=" + group + "&topic=" + topic).Body.String()
-			if !strings.Contains(page, `<p class="left">unknown</p>`) || strings.Contains(page, "Projected offsets") || strings.Contains(page, "s-unread") || strings.Contains(page, "s-read") || strings.Contains(page, "To buy time") {
+			if !strings.Contains(page, `<p class="left">unknown</p>`) || strings.Contains(page, "Projected offsets") || strings.Contains(page, "s-unread") || strings.Contains(page, "s-read") || strings.Contains(page, "Raise the retention") {
 				t.Errorf("%s on %s: got %s", group, topic, page)
 			}
 		}

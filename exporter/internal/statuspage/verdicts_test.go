@@ -202,7 +202,7 @@ func TestAVisitorComesLastAndIsAskedWhetherItMustRead(t *testing.T) {
 		}
 		for path, wantRaise := range map[string]bool{"/?group=peek": false, "/group?name=peek": true} {
 			page := r.Get(path).Body.String()
-			if !strings.Contains(page, "<p>If it need not read,") || strings.Contains(page, "To buy time") != wantRaise {
+			if !strings.Contains(page, "<p>If it need not read,") || strings.Contains(page, "Raise the retention") != wantRaise {
 				t.Errorf("%s: want the question first, and a raise is %t:\n%s", path, wantRaise, page)
 			}
 		}

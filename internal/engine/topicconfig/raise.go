@@ -51,7 +51,7 @@ func (l Limits) Entries() (entries []Entry) {
 
 // Words describes for a message how much a topic keeps under the suggested limits l, in which 0 means "unchanged" and
 // is left out. The text is a duration, a size per partition, or both, followed by extraDisk if that is positive. If
-// neither limit is positive, it says that all records are kept.
+// neither limit is positive, it says that the retention is unlimited.
 func (l Limits) Words(extraDisk model.Bytes) string {
 	var limits []string
 	if l.Age > 0 {
@@ -61,7 +61,7 @@ func (l Limits) Words(extraDisk model.Bytes) string {
 		limits = append(limits, human.Bytes(l.Size)+" per partition")
 	}
 	if len(limits) == 0 {
-		return "all records (with no limit on the disk space)"
+		return "unlimited (which can fill the disk)"
 	}
 	text := strings.Join(limits, " or ")
 	if extraDisk > 0 {

@@ -159,7 +159,9 @@ func TestAnExpiryIsNoRecovery(t *testing.T) {
 			c.t.Errorf("the risk is %q", v.Risk)
 		}
 		c.expect(23*hour, critical)
-		c.expect(hour, none)
+		c.expect(hour, critical) // The offset on its other partition says that the group may be in use.
+		c.report.Pairs = c.report.Pairs[:1]
+		c.expect(minute, none)
 	})
 }
 

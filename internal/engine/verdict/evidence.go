@@ -135,7 +135,7 @@ func (d *diagnosis) noteMissingCommit(e *Evidence, lead *predictor.Forecast) {
 		return
 	}
 	waited := d.now.Sub(lead.ProgressAt.Or(d.now))
-	appearedAfterStart := lead.ProgressAt.Or(0) > d.started
+	appearedAfterStart := lead.ProgressAt.Or(0) > d.started && waited > 0
 	if waited.Duration() >= threshold.FirstCommitWait || appearedAfterStart {
 		d.noteLastProgress(e, []*predictor.Forecast{lead})
 		return

@@ -50,7 +50,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 					t.Errorf("%q lacks %q", message, want)
 				}
 			}
-			if (wording.Of(v.Decision).Command != "") != test.command || strings.Contains(message, "without protect") != test.command {
+			if (wording.Of(v.Decision).Command != "") != test.command || strings.Contains(message, "protect will leave the topic alone") != test.command {
 				t.Errorf("the command is %q", wording.Of(v.Decision).Command)
 			}
 		})

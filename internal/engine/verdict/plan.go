@@ -17,7 +17,7 @@ type Plan struct {
 	ProtectRaises bool
 
 	Offsets OffsetsStep
-	// Reset says where to move the offsets for ResetOffsets, Rewind and ReadUnconsumed. It is empty if no command can.
+	// Reset says where to move the offsets for ResetOffsets and Rewind. It is empty if no command can.
 	Reset Reset
 	// Group is the group whose offsets are to be saved. It is set only for SaveOffsets.
 	Group string
@@ -46,7 +46,6 @@ const (
 	Rewind                     // The group may have skipped records that are still in the log.
 	RestoreOffsets             // The offsets have expired, and the exporter does not know what they were.
 	SaveOffsets                // The offsets will expire unless the group runs.
-	ReadUnconsumed             // The group is not expected to read some partitions, on which it has never committed.
 	DeleteOffsets              // The group seems to be retired, or to have left the topic.
 )
 
@@ -83,7 +82,20 @@ func planFor(r *risks, lead *condition, a state) Plan {
 		p.planOffsets(&plan)
 		plan.MayBeStopped = lead.risk == Lost && lead.pair.Inputs.GroupState == emptyState && !keepsUp(lead.pair)
 	}
+	if plan.Offsets == ResetOffsets && p.offsetsMayExpireUnannounced() {
+		plan.Reset = p.resets.withRenewal(plan.Reset)
+	}
 	return plan
+}
+
+// offsetsMayExpireUnannounced reports whether offsets may expire before the group starts, although the message's deadline has
+// not passed. Under the consumer protocol of KIP-848, old commits expire as soon as the members have been stopped.
+func (p *planner) offsetsMayExpireUnannounced() bool {
+	group := p.snapshot.Groups[p.group]
+	if group.HasMembers() {
+		return group.Kind == model.KindConsumer
+	}
+	return p.lead.id.name == NotConsumed
 }
 
 // planRaise adds a higher retention to the plan, if that helps. It adds none while protect covers the group, because protect
@@ -154,7 +166,7 @@ func (p *planner) planForUnconsumed(plan *Plan) {
 	case StatusOf(f).Retired():
 		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
 	case f.Status == predictor.StatusNeverCommitted:
-		plan.Offsets, plan.Reset = ReadUnconsumed, toFirstUnconsumed(p.pairs, p.alert.Partitions)
+		plan.Offsets, plan.Reset = ResetOffsets, p.resets.withUnconsumed(p.pairs, p.alert.Partitions)
 	}
 }
 

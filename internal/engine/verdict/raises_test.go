@@ -50,8 +50,8 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 	}{
 		// The backlog grows by 4 MiB a second, which is 169 GiB in 12 hours.
 		"there is room":       {1000 * gib, 220 * gib, "To buy at least 12 hours"},
-		"there is some room":  {100 * gib, 50 * gib, "To buy time"},
-		"the disks are tight": {10 * gib, 30 * gib, "To buy time"},
+		"there is some room":  {100 * gib, 50 * gib, "Raise the retention"},
+		"the disks are tight": {10 * gib, 30 * gib, "Raise the retention"},
 	} {
 		c := newCluster(t)
 		f := c.lagUnderBothLimits(0.01, 0.6)

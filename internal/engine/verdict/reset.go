@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"iter"
 	"maps"
 	"slices"
 	"sort"
@@ -16,11 +17,17 @@ type Reset struct {
 	// Offsets are where the group must resume on partitions without an offset, and where it has skipped records. They are
 	// right only until the group reads there. Kafka's tool takes an offset below the log start for the log start.
 	Offsets map[model.PartitionKey]model.Offset
+	// PassesOlder marks those of Offsets that have no commit, and lie after records that the group has not read either. A consumer with
+	// auto.offset.reset=earliest would read those, and so is better off without the reset.
+	PassesOlder map[model.PartitionKey]bool
 	// IsRewind is set if some of Offsets lead back to skipped records.
 	IsRewind bool
 	// Shifted lists, by topic, the partitions whose offsets must be moved to the log start if they are below it. That is right
 	// at any time. It covers all that have an offset, because more may fall below the log start before someone acts.
 	Shifted []TopicPartitions
+	// OnlyRenews is set if no offset is below the log start or has expired. The shift then only commits them again, or fails if
+	// one has expired by then.
+	OnlyRenews bool
 	// IsPart is set if the group may need a reset on further partitions, which other sidecars watch.
 	IsPart bool
 
@@ -83,6 +90,9 @@ func (r Reset) withRewind(losses lossList) Reset {
 		}
 	}
 	r.Offsets = offsets
+	if r.IsRewind {
+		r.PassesOlder = nil // A consumer that has skipped records does not start at the earliest.
+	}
 	return r.withoutNeedlessShifts()
 }
 
@@ -135,12 +145,23 @@ func (g *groupResets) of(group string) Reset {
 	if g.last != nil && g.last.Group == group {
 		return *g.last
 	}
-	g.last = &Reset{Group: group, Offsets: map[model.PartitionKey]model.Offset{}, outOfRange: map[model.PartitionKey]model.Offset{}}
-	first := sort.Search(len(g.verdicts), func(i int) bool { return g.verdicts[i].Group >= group })
-	for v := first; v < len(g.verdicts) && g.verdicts[v].Group == group; v++ {
-		g.addTopic(&g.verdicts[v])
+	g.last = &Reset{
+		Group: group, Offsets: map[model.PartitionKey]model.Offset{}, PassesOlder: map[model.PartitionKey]bool{},
+		outOfRange: map[model.PartitionKey]model.Offset{},
+	}
+	for v := range g.verdictsOf(group) {
+		g.addTopic(v)
 	}
 	return *g.last
+}
+
+func (g *groupResets) verdictsOf(group string) iter.Seq[*Verdict] {
+	return func(yield func(*Verdict) bool) {
+		i := sort.Search(len(g.verdicts), func(i int) bool { return g.verdicts[i].Group >= group })
+		for i < len(g.verdicts) && g.verdicts[i].Group == group && yield(&g.verdicts[i]) {
+			i++
+		}
+	}
 }
 
 // addTopic adds the partitions of a verdict to g.last, if a consumer would apply auto.offset.reset on any of them.
@@ -156,34 +177,73 @@ func (g *groupResets) addTopic(v *Verdict) {
 		if StatusOf(&f).Retired() {
 			continue
 		}
-		if offset, needed := g.missingOffset(&f); needed {
-			g.last.Offsets[f.Key.PartitionKey] = offset
-			// After one offset, the others may expire without a notification. The shift then fails, where a start would skip records.
-			needsShift = needsShift || f.ExpiredOffset.IsKnown()
-		} else if isBelow {
+		switch {
+		case f.ExpiredAssumed, hasUncommittedBacklog(&f):
+			g.addUncommitted(g.last, &f)
+		case f.ExpiredOffset.IsKnown():
+			if restoredByProtect := g.cover != nil && g.cover(v.Group, v.Topic).RestoresOffsets; !restoredByProtect {
+				g.last.Offsets[f.Key.PartitionKey] = f.ExpiredOffset.Or(0)
+				// After one offset, the others may expire without a notification. The shift then fails, where a start would skip records.
+				needsShift = true
+			}
+		case isBelow:
 			needsShift = true
 			if canReset(&f) {
 				g.last.outOfRange[f.Key.PartitionKey] = f.Position.Or(0)
 			}
 		}
 	}
-	if !needsShift {
-		return
+	if needsShift {
+		*g.last = g.withShiftOf(*g.last, v)
 	}
+}
+
+// withShiftOf returns a copy of r that also shifts the offsets of a verdict.
+func (g *groupResets) withShiftOf(r Reset, v *Verdict) Reset {
 	var pairs []*predictor.Forecast
 	for i := v.From; i < v.To; i++ {
 		pairs = append(pairs, new(g.report.Pair(i)))
 	}
-	*g.last = g.last.withShift(pairs, g.snapshot.Topics[v.Topic].Partitions)
+	return r.withShift(pairs, g.snapshot.Topics[v.Topic].Partitions)
 }
 
-// missingOffset returns where a group must resume on a partition whose offset has expired, or was never committed.
-func (g *groupResets) missingOffset(f *predictor.Forecast) (offset model.Offset, needed bool) {
-	if expired, known := f.ExpiredOffset.Get(); known {
-		restoredByProtect := !f.ExpiredAssumed && g.cover != nil && g.cover(f.Key.Group, f.Key.Topic).RestoresOffsets
-		return expired, !restoredByProtect
+// withRenewal returns a copy of r that shifts all offsets of the group, if it sets some and shifts none.
+func (g *groupResets) withRenewal(r Reset) Reset {
+	if len(r.Offsets) == 0 || len(r.Shifted) > 0 {
+		return r
 	}
-	return f.FirstUnread.Or(0), !f.Position.IsKnown() && canReset(f)
+	for v := range g.verdictsOf(r.Group) {
+		r = g.withShiftOf(r, v)
+	}
+	r.OnlyRenews = true
+	return r
+}
+
+// withUnconsumed returns the group's reset with some partitions that it is not expected to read. Only their own alert has them,
+// because an offset there would page later.
+func (g *groupResets) withUnconsumed(pairs []*predictor.Forecast, partitions []int32) Reset {
+	r := g.of(pairs[0].Key.Group)
+	r.Offsets, r.PassesOlder = maps.Clone(r.Offsets), maps.Clone(r.PassesOlder)
+	for _, f := range pairs {
+		if f.Unconsumed.Offsets.IsKnown() && slices.Contains(partitions, f.Key.Partition) {
+			g.addUncommitted(&r, f)
+		}
+	}
+	return r
+}
+
+// addUncommitted makes r move the group to its first unread record on a partition where it has never committed.
+func (g *groupResets) addUncommitted(r *Reset, f *predictor.Forecast) {
+	if !canReset(f) {
+		return
+	}
+	end := f.Inputs.End.Or(0)
+	first := min(end-f.Unconsumed.Offsets.Or(0), f.FirstUnread.Or(end), f.ExpiredOffset.Or(end))
+	startsAtEarliest := g.settings.StartsAtEarliest(f.Key.Group, f.Key.Topic) && !f.NeverJoined
+	if first <= f.Inputs.LogStart.Or(0) || startsAtEarliest {
+		first = 0 // This means the log start, and keeps the message the same after each deletion.
+	}
+	r.Offsets[f.Key.PartitionKey], r.PassesOlder[f.Key.PartitionKey] = first, first > 0
 }
 
 // canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
@@ -191,22 +251,4 @@ func (g *groupResets) missingOffset(f *predictor.Forecast) (offset model.Offset,
 func canReset(f *predictor.Forecast) bool {
 	kind := f.Inputs.GroupKind
 	return kind != model.KindExternal && kind != model.KindShare
-}
-
-// toFirstUnconsumed returns the reset that moves a group to its first unread record on each of the given partitions,
-// which it is not expected to read.
-func toFirstUnconsumed(pairs []*predictor.Forecast, partitions []int32) Reset {
-	r := Reset{Group: pairs[0].Key.Group, Offsets: map[model.PartitionKey]model.Offset{}}
-	for _, f := range pairs {
-		unread, known := f.Unconsumed.Offsets.Get()
-		if !known || !canReset(f) || !slices.Contains(partitions, f.Key.Partition) {
-			continue
-		}
-		first := f.Inputs.End.Or(0) - unread
-		if first <= f.Inputs.LogStart.Or(0) {
-			first = 0 // This means the log start too, and keeps the message the same after each deletion.
-		}
-		r.Offsets[f.Key.PartitionKey] = first
-	}
-	return r
 }

@@ -11,9 +11,10 @@ import (
 
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	const (
-		raise = `1\. To buy time, keep 21 days.*already higher\.\nkafka-configs\.sh .* --add-config 'retention.ms=1814400000'`
-		stop  = `\. Stop the group, and use --execute in place of --dry-run\. Rewind only once\.\nkafka-consumer-groups\.sh .*`
-		start = `\. Wait a minute, and only then start the group\.`
+		raise    = `1\. Raise the retention to 21 days, unless it is already higher\.\nkafka-configs\.sh .* --add-config 'retention.ms=1814400000'`
+		stop     = `\. Unless you have run this command before, stop the group and rewind it, .* --execute in place of --dry-run\.\nkafka-consumer-groups\.sh .*`
+		start    = `\. Wait a minute, and only then start the group\.`
+		backfill = `\. Backfill the deleted offsets, which its status page lists\.`
 	)
 	for name, test := range map[string]struct {
 		arrange func(*cluster)
@@ -21,13 +22,13 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	}{
 		"a reset": {
 			func(c *cluster) { c.skip(c.pair(), 707, 5*minute) },
-			[]string{raise, `2` + stop + ` --to-offset 2000 --dry-run`, `3` + start},
+			[]string{raise, `2` + stop + ` --to-offset 2000 --dry-run`, `3` + start, `4` + backfill},
 		},
 		"a reset on two partitions": {
 			func(c *cluster) {
 				c.report.Pairs = append(c.report.Pairs, caughtUp("orders", 1))
 				for i := range c.report.Pairs {
-					c.skip(&c.report.Pairs[i], 707, 5*minute)
+					c.skip(&c.report.Pairs[i], 0, 5*minute)
 				}
 			},
 			[]string{
@@ -41,7 +42,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
 			[]string{
 				raise,
-				`2\. If the deadline has passed, see its status page first\. Start its consumers\.`,
+				`2\. If the deadline has passed, use the steps on its status page\. Otherwise, start its consumers\.`,
 				`3\. If it cannot run in time, save its offsets\.\nkafka-consumer-groups\.sh .* --export >billing-offsets-\$\(date \+%s\)\.csv`,
 				`4\. After an expiry, first restore .*`,
 			},
@@ -63,7 +64,11 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 				t.Errorf("the patch is joined to a dry run: %s", wording.Of(v.Decision).Strimzi)
 			}
 			restored := new(verdict.Judge).Restore(verdict.Save(c.last, wording.ToSave))
-			if got, want := wording.Message(restored[0].Alerts[0].Decision, wording.NoLogin), wording.Message(v.Alerts[0].Decision, wording.NoLogin); got != want {
+			got, want := wording.Message(restored[0].Alerts[0].Decision, wording.NoLogin), wording.Message(v.Alerts[0].Decision, wording.NoLogin)
+			if isShortened := !strings.Contains(want, wording.Of(v.Alerts[0].Decision).What); isShortened {
+				got, want = got[strings.Index(got, "\n")+1:], want[strings.Index(want, "\n")+1:] // Only the steps must be the same.
+			}
+			if got != want {
 				t.Errorf("the state file turns the message\n%s\ninto\n%s", want, got)
 			}
 		})

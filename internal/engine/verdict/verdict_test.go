@@ -30,10 +30,11 @@ func summary(v verdict.Verdict, now model.Instant) string {
 
 func TestVerdicts(t *testing.T) {
 	for name, test := range map[string]struct {
-		arrange func(*cluster)
-		want    string
-		says    []string
-		expiry  bool
+		arrange  func(*cluster)
+		want     string
+		says     []string
+		pageSays string // The message has no room for this.
+		expiry   bool
 	}{
 		"healthy":        {arrange: func(*cluster) {}, want: "never"},
 		"a distant loss": {arrange: func(c *cluster) { c.stop(2 * day) }, want: "retention no_members 48h0m"},
@@ -81,11 +82,12 @@ func TestVerdicts(t *testing.T) {
 		},
 		"offsets expire before the records": {
 			arrange: func(c *cluster) { c.stop(2 * day).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"whatever the topic's retention", "Start its consumers.", "save its offsets", "--to-current --dry-run --export"},
+			says: []string{"whatever the topic's retention", "start its consumers.", "save its offsets", "--to-current --dry-run --export"},
 		},
 		"offsets expire just before the records": {
 			arrange: func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"also be deleted soon by retention.ms", "Start its consumers.", "'retention.ms=1814400000'\n2. ", "\n3. If it cannot run in time"},
+			pageSays: "also be deleted soon by retention.ms",
+			says:     []string{"start its consumers.", "'retention.ms=1814400000'\n2. ", "\n3. If it cannot run in time"},
 		},
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {
@@ -164,7 +166,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
-			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise:\n1. Stop the group"},
+			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise:\n1. Unless you have run"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
@@ -178,7 +180,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "It needs a reset", "--shift-by 0"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "so that it skips nothing more", "--shift-by 0"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {
@@ -237,6 +239,9 @@ func TestVerdicts(t *testing.T) {
 			}
 			if (v.Decision == nil) != (v.Risk == verdict.NoRisk) {
 				t.Errorf("risk %q has the text %v", v.Risk, wording.Of(v.Decision))
+			}
+			if what := wording.Of(v.Decision).What; !strings.Contains(what, test.pageSays) {
+				t.Errorf("the status page lacks %q: %s", test.pageSays, what)
 			}
 			for _, part := range test.says {
 				if !strings.Contains(wording.Message(v.Decision, wording.NoLogin), part) {

@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -9,81 +8,100 @@ import (
 )
 
 // advise sets the advice and the commands from the plan of a decision. They stand in the order of doing them: whether anything
-// is needed, the raise that buys time, and then what removes the cause.
+// is needed, the raise that buys time, the offsets, what removes the cause, and the backfill. What may be done instead comes last.
 func (m *draft) advise(d *verdict.Decision) {
-	var cure string
-	m.advice, cure, m.further = adviceOnOffsets(d)
-	raise := d.Plan.Raise
-	if d.Plan.ProtectRaises {
-		m.advice = slices.Insert(m.advice, 0, sentence{essential, "protect will raise the retention to buy time."})
+	plan := &d.Plan
+	if plan.ProtectRaises {
+		m.advice = append(m.advice, sentence{essential, "protect will raise the retention to buy time."})
 	}
-	if raise == nil {
+	m.instead = sentence{answer, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
+	if hasDeletedRecords(d) {
+		m.backfill = sentence{laterStep, backfill}
+	}
+	cure := m.adviseOnOffsets(d)
+
+	hasCommands := !m.reset.IsEmpty() || len(m.further) > 0
+	if plan.Raise == nil {
 		m.advice = append(m.advice, sentence{essential, cure})
+		if !hasCommands {
+			m.advice = append(m.advice, m.backfill, m.instead)
+		}
 		return
 	}
-	const unlessHigher = ", unless the value is already higher"
-	keep := raisePurpose(d) + ", keep " + raiseWords(raise) + unlessHigher
-	m.raise = Step{Command: raise.Change.Shell(), Next: cure}
-	if cure == "" && len(m.further) == 0 {
-		m.advice = append(m.advice, sentence{essential, keep + ":"})
-		return
+	note := raiseNote(d)
+	m.raise = Step{Command: plan.Raise.Change.Shell(), Note: note + ".", Next: cure}
+	if isOnlyStep := cure == "" && !hasCommands && m.backfill.text == "" && m.instead.text == ""; isOnlyStep {
+		m.advice, m.raise.Note = append(m.advice, sentence{essential, note + ":"}), ""
 	}
-	m.raise.Note, m.shortRaiseNote = keep+".", "Skip this if already higher."
+}
+
+// hasDeletedRecords reports whether a message is about deleted records that the group was expected to read.
+func hasDeletedRecords(d *verdict.Decision) bool {
+	return d.Alert != verdict.NotConsumed && (d.Threat.Lost != nil || d.Risk == verdict.Losing || d.Risk == verdict.Lost)
 }
 
 func raiseWords(raise *verdict.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
 
-// adviceOnOffsets returns what stands before a raise, and the cure and the steps that follow it.
-func adviceOnOffsets(d *verdict.Decision) (before []sentence, cure string, steps Steps) {
+// adviseOnOffsets adds what stands before a raise, and the steps for the offsets. It returns the cure, unless that follows a reset.
+func (m *draft) adviseOnOffsets(d *verdict.Decision) (cure string) {
 	plan := &d.Plan
-	need := sentence{answer, retirementAdvice(plan.Retirement)}
 	switch {
 	case d.Risk == verdict.Unknown:
-		return []sentence{need}, "The runbook of KafkaRetentionForecastMissing has the fix for each reason.", nil
+		return "The runbook of KafkaRetentionForecastMissing has the fix for each reason."
 	case d.Risk == verdict.Failover:
-		return []sentence{{essential, "Do not move leaders or restart the leader until it has read past them."}}, "", nil
-	}
-
-	checkpoint := sentence{loss, checkpointAdvice(d)}
-	cure = sentences(lateStartAdvice(d), cureOf(d))
-	steps = resetSteps(plan.Reset, afterReset(d))
-	if plan.ForVisitor && plan.Offsets != verdict.Rewind && d.Alert != verdict.NotConsumed {
-		need = sentence{essential, visitorAdvice(plan.Retirement)}
-		if len(steps) == 0 {
-			return []sentence{need}, sentences(lateStartAdvice(d), startConsumers), nil
-		}
-		return []sentence{need, resetAdvice(d)}, "", steps
-	}
-	switch {
-	case plan.Offsets == verdict.Rewind:
-		return []sentence{need, checkpoint, {essential, rewindAdvice(plan, steps)}}, "", steps
-	case plan.Offsets == verdict.RestoreOffsets:
-		return []sentence{need, {essential, "Restore its offsets before it starts."}}, "", steps
-	case plan.Offsets == verdict.SaveOffsets:
-		return []sentence{need, {answer, weeklyJobAdvice(plan)}, checkpoint}, cure, Steps{saveOffsetsStep(d)}
+		m.instead = sentence{}
+		return "Do not move leaders or restart the leader until it has read past them."
 	case plan.Offsets == verdict.DeleteOffsets:
 		// The command that deletes them is left out, because Kafka has no dry run for it.
 		note := NoteOn(*plan.Standing)
-		return nil, "", Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: deleteOnPage}}
-	case len(steps) > 0:
-		return []sentence{need, resetAdvice(d), checkpoint}, "", steps
+		m.further = Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: deleteOnPage}}
+		m.instead = sentence{}
+		return ""
+	case plan.Offsets == verdict.Rewind:
+		m.advice = append(m.advice, sentence{loss, checkpointAdvice(d)})
+		m.advice = append(m.advice, rewindAdvice(d)...)
+		return m.addReset(d, "")
+	case plan.ForVisitor && d.Alert != verdict.NotConsumed:
+		m.advice = append(m.advice, sentence{essential, visitorAdvice(plan.Retirement)})
+		m.instead = sentence{}
+		return m.addReset(d, startConsumers)
+	case plan.Offsets == verdict.RestoreOffsets:
+		return "Restore its offsets before it starts."
+	case plan.Offsets == verdict.SaveOffsets:
+		m.further = Steps{saveOffsetsStep(d)}
 	}
-	return []sentence{need, checkpoint}, cure, nil
+	m.advice = append(m.advice, sentence{loss, checkpointAdvice(d)})
+	return m.addReset(d, cureOf(d))
+}
+
+// addReset adds the plan's reset, and the cure after it. If there is no reset, it returns the cure instead.
+func (m *draft) addReset(d *verdict.Decision, cure string) string {
+	whom, saysToStart := strings.CutPrefix(cure, "Start ")
+	m.reset = d.Plan.Reset
+	switch {
+	case m.reset.IsEmpty() && saysToStart && mayNeedResetLater(d):
+		return startUnlessLate + whom
+	case m.reset.IsEmpty():
+		return cure
+	case saysToStart:
+		m.start = waitToStart + whom
+	default:
+		m.start, m.cure = startGroup, sentence{cause, cure}
+	}
+	// The offsets that the reset leaves alone may expire, or fall below the log start. A shift would notice that.
+	leavesOffsets := len(m.reset.Shifted) == 0 && !m.reset.IsRewind && d.Risk != verdict.OffsetsExpired
+	if leavesOffsets && d.HasDeadline && d.Alert != verdict.NotConsumed {
+		m.advice = append(m.advice, sentence{laterStep, stepsUnlessLate})
+	}
+	// A consumer that runs moves past a deleted offset by itself.
+	if d.Evidence.HasMembers && len(m.reset.Offsets) == 0 {
+		m.ifStuck = "If it is still stuck"
+	}
+	return ""
 }
 
 // cureOf returns the advice that removes the cause, and that of a surge.
 func cureOf(d *verdict.Decision) string { return sentences(remedy(d), surgeRemedy(d.Evidence.Surge)) }
-
-// afterReset says how to go on after the last reset, which needs the group to be stopped.
-func afterReset(d *verdict.Decision) string {
-	if d.Plan.Offsets == verdict.Rewind || d.Plan.Offsets == verdict.RestoreOffsets || d.Plan.ForVisitor {
-		return startGroup
-	}
-	if whom, saysToStart := strings.CutPrefix(cureOf(d), "Start "); saysToStart {
-		return waitToStart + whom
-	}
-	return sentences(startGroup, cureOf(d))
-}
 
 func visitorAdvice(r verdict.Retirement) string {
 	retire := "set required: false."
@@ -124,13 +142,10 @@ func mustRunToKeepOffsets(d *verdict.Decision) bool {
 	return isAboutExpiry && (d.Cause != verdict.Stalled || d.Evidence.HasMembers)
 }
 
-// lateStartAdvice stands before the advice to start a group, which will need a reset first once its deadline has passed.
-func lateStartAdvice(d *verdict.Decision) string {
+// mayNeedResetLater reports whether a group that is down will need a reset before its start, once its deadline has passed.
+func mayNeedResetLater(d *verdict.Decision) bool {
 	isDown := d.Cause == verdict.NoMembers || d.Cause == verdict.Left || d.Cause == verdict.Stalled && mayBeDown(&d.Evidence)
-	if !d.HasDeadline || !isDown && !mustRunToKeepOffsets(d) {
-		return ""
-	}
-	return ifLate
+	return d.HasDeadline && (isDown || mustRunToKeepOffsets(d))
 }
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
@@ -141,46 +156,39 @@ func checkpointAdvice(d *verdict.Decision) string {
 	return ""
 }
 
-// resetAdvice says why a reset is needed. A consumer that runs moves past a deleted offset by itself.
-func resetAdvice(d *verdict.Decision) sentence {
-	const reason = ", or it may skip its backlog."
-	switch {
-	case d.Evidence.StartsAtEarliest && d.Risk == verdict.OffsetsExpired:
-		return sentence{figure, "It needs a reset to avoid that."}
-	case d.Evidence.HasMembers && len(d.Plan.Reset.Offsets) == 0:
-		return sentence{essential, "If it is still stuck, it needs a reset" + reason}
-	}
-	return sentence{loss, "It needs a reset" + reason}
-}
-
-// raisePurpose returns the words that begin the sentence on a raise.
-func raisePurpose(d *verdict.Decision) string {
+// raiseNote returns the sentence on a raise, without its final stop.
+func raiseNote(d *verdict.Decision) string {
 	raise := d.Plan.Raise
-	if raise.UndoesLowering {
-		return "To undo that change"
+	verb := "Raise"
+	switch {
+	case raise.UndoesLowering:
+		verb = "To undo that change, raise"
+	case raise.BuysInSurge > 0 && d.Evidence.Surge != (verdict.Surge{}):
+		verb = "To buy at least " + human.Words(raise.BuysInSurge) + " at the present rates, raise"
 	}
-	bought := "time"
-	if raise.BuysInSurge > 0 && d.Evidence.Surge != (verdict.Surge{}) {
-		bought = "at least " + human.Words(raise.BuysInSurge) + " at the present rates"
-	}
+	note := verb + " the retention to " + raiseWords(raise) + ", unless it is already higher"
 	if d.Threat.Extended {
-		bought += " without protect, which will then leave the topic alone"
+		return "After this step, protect will leave the topic alone. " + note
 	}
-	return "To buy " + bought
+	return note
 }
 
 // rewindAdvice says how to end the alert of a group that has read the records that it may have skipped, and introduces the
 // steps for one that has not.
-func rewindAdvice(plan *verdict.Plan, steps Steps) string {
+func rewindAdvice(d *verdict.Decision) []sentence {
 	end := "silence this alert."
-	if plan.HeldTopic != "" {
-		end = "run protect release --force --topic=" + human.ShellWord(plan.HeldTopic) + " and " + end
+	if topic := d.Plan.HeldTopic; topic != "" {
+		end = "run protect release --force --topic=" + human.ShellWord(topic) + " and " + end
+	}
+	onlyBackfill := ""
+	if hasDeletedRecords(d) {
+		onlyBackfill = "only backfill, and"
 	}
 	otherwise := "Otherwise:"
-	if len(steps) == 0 {
+	if d.Plan.Reset.IsEmpty() {
 		otherwise = "Otherwise see the runbook."
 	}
-	return sentences("If it has read its backlog,", end, otherwise)
+	return []sentence{{essential, "If it has read its backlog,"}, {laterStep, onlyBackfill}, {essential, end}, {essential, otherwise}}
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {
@@ -193,9 +201,9 @@ func weeklyJobAdvice(plan *verdict.Plan) string {
 func retirementAdvice(r verdict.Retirement) string {
 	switch r {
 	case verdict.RetireByOverride:
-		return "If it is retired, set required: false."
+		return "If it is retired, set required: false instead."
 	case verdict.RetireByEither:
-		return "If it is retired, delete it or set required: false."
+		return "If it is retired, delete it or set required: false instead."
 	default:
 		return ""
 	}

@@ -45,7 +45,7 @@ var causes = []causeWords{
 	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
 	{verdict.Rebalancing, "rebalancing", "is rebalancing", rebalancingText, rebalancingRemedy},
 	{verdict.Batch, "batch", "reads in batches", batchText, batchRemedy},
-	{verdict.OffsetReset, "offset reset", "was reset", resetText, advises(backfill)},
+	{verdict.OffsetReset, "offset reset", "was reset", resetText, advises("")}, // The last step of its message is the backfill.
 	{
 		verdict.StaleOffsets, "stale offsets", "has stale offsets",
 		staleOffsetsText, advises("Check the consumer and the source of its offsets."),
@@ -192,7 +192,7 @@ func neverCommittedText(e *verdict.Evidence) string {
 
 func remainderRemedy(d *verdict.Decision) string {
 	if d.Alert == verdict.NotConsumed {
-		return "If the topic has no transactions, the consumer is stuck."
+		return "If the topic has no transactions, find out why its consumer is stuck."
 	}
 	return checkConsumers
 }

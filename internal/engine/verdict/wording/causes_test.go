@@ -32,7 +32,8 @@ func TestEachCauseHasItsWords(t *testing.T) {
 		}
 		d := &verdict.Decision{Cause: w.cause, Evidence: verdict.Evidence{Partitions: []int32{0}}}
 		for _, text := range []string{w.sentence(&d.Evidence), w.remedy(d)} {
-			if !strings.HasSuffix(text, ".") {
+			isLeftToBackfill := text == "" && w.cause == verdict.OffsetReset && w.sentence(&d.Evidence) != ""
+			if !strings.HasSuffix(text, ".") && !isLeftToBackfill {
 				t.Errorf("%s has %q in place of a sentence", w.cause, text)
 			}
 		}

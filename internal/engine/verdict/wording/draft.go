@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -17,6 +16,7 @@ const (
 	answer                       // It says whether a page follows, or how to end an alert that is not needed.
 	cause                        // It gives the cause, or how to remove it.
 	loss                         // It says what is lost, or may be lost despite the commands.
+	laterStep                    // It is the backfill, or a caution for a reader who comes late.
 	essential                    // It makes the commands safe, and stays for as long as they do.
 )
 
@@ -29,10 +29,17 @@ type sentence struct {
 // draft has the sentences and the commands for a decision, before any are left out.
 type draft struct {
 	why, what, advice []sentence
-	// raise is the step that raises the retention, or is empty. If it has a Note, shortRaiseNote is that without the cost.
-	raise          Step
-	shortRaiseNote string
-	further        Steps
+	// raise is the step that raises the retention, or is empty.
+	raise Step
+	// reset is the group's reset, which is empty if the message has none. ifStuck is the condition of its shift, or "".
+	reset   verdict.Reset
+	ifStuck string
+	// coversAllSidecars is set if the shift is to be that of all sidecars.
+	coversAllSidecars bool
+	further           Steps
+	// start and cure are the step after a reset, and backfill is the last. instead stands after them all.
+	start                   string
+	cure, backfill, instead sentence
 }
 
 // draftOf returns the draft for a decision, without the sentence on whether a page follows.
@@ -53,27 +60,53 @@ func draftOf(d *verdict.Decision) draft {
 
 // steps returns the commands, with the notes that have at least some importance.
 func (m *draft) steps(least importance) Steps {
-	raise, further := m.raise, m.further
-	if last := len(further) - 1; least > cause && last >= 0 && strings.HasPrefix(further[last].Next, startGroup) {
-		further = slices.Clone(further)
-		further[last].Next = startGroup // The rest says how to remove the cause.
+	isShort := least > cost
+	var steps Steps
+	if raise := m.raise; raise.Command != "" {
+		if isShort && raise.Note != "" {
+			raise.Note = "Raise retention if it is lower."
+		}
+		steps = Steps{raise}
 	}
-	if raise.Command == "" {
-		return further
+	reset, start := m.reset, m.start
+	if least == essential && reset.OnlyRenews {
+		reset.Shifted = nil
 	}
-	if least > cost {
-		raise.Note = m.shortRaiseNote
+	if m.coversAllSidecars {
+		steps = append(steps, wholeShiftSteps(reset, m.ifStuck)...)
+	} else {
+		steps = append(steps, resetSteps(reset, m.ifStuck, isShort)...)
+		start = sentences(partialResetText(reset), start)
 	}
-	return slices.Concat(Steps{raise}, further)
+	steps = append(steps, m.further...).followedBy(sentences(start, m.cure.from(least)), m.backfill.from(least))
+	for i := range steps {
+		step := &steps[i]
+		if isLast := i == len(steps)-1; isLast {
+			step.Next = sentences(step.Next, m.instead.from(least))
+		}
+		if least == essential && strings.HasPrefix(step.Next, waitToStart) {
+			step.Next = waitToStart + "it."
+		}
+		if isShort {
+			step.Note, step.Next = inShort.Replace(step.Note), inShort.Replace(step.Next)
+		}
+	}
+	return steps
+}
+
+// from returns the text of a sentence that has at least some importance, and otherwise "".
+func (s sentence) from(least importance) string {
+	if s.importance < least {
+		return ""
+	}
+	return s.text
 }
 
 // join returns the sentences that have at least some importance.
 func join(all []sentence, least importance) string {
 	texts := make([]string, 0, 16) // The constant capacity keeps the slice on the stack.
 	for _, s := range all {
-		if s.importance >= least {
-			texts = append(texts, s.text)
-		}
+		texts = append(texts, s.from(least))
 	}
 	return sentences(texts...)
 }

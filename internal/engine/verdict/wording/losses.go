@@ -14,18 +14,23 @@ func lostText(lost *verdict.LostRecords) string {
 	case lost == nil:
 		return ""
 	case lost.Offsets == 0 && lost.Backfill > 0:
-		return "Of the offsets that it may have missed, " + human.Int(lost.Backfill) + " are gone."
+		return "Of the offsets that it may have missed, " + human.Int(lost.Backfill) + " are gone so far."
 	case lost.Offsets == 0:
-		text = "Records were deleted before it read them."
+		text = "Records were deleted before it read them"
 	case lost.Offsets == 1:
-		text = "1 offset was deleted before it read it."
+		text = "1 offset was deleted before it read it"
 	case lost.IsEstimate:
-		text = "About " + roughCount(lost.Offsets) + " offsets were deleted before it read them."
+		text = "About " + roughCount(lost.Offsets) + " offsets were deleted before it read them"
 	default:
-		text = human.Int(lost.Offsets) + " offsets were deleted before it read them."
+		text = human.Int(lost.Offsets) + " offsets were deleted before it read them"
 	}
-	if lost.Backfill > 0 {
-		text += " By now, up to " + human.Int(lost.Backfill) + " are gone."
+	switch {
+	case lost.Backfill > 0:
+		text += ". Up to " + human.Int(lost.Backfill) + " are gone so far."
+	case lost.CanGrow && lost.Offsets > 0:
+		text += " (so far)."
+	default:
+		text += "."
 	}
 	switch {
 	case lost.Recreated:

@@ -20,7 +20,7 @@ func Message(d *verdict.Decision, login Login) string {
 		if len(reset.Offsets) > 0 {
 			return withReferral(prose, sidecarsReferral)
 		}
-		m.further = wholeShiftSteps(reset, afterReset(d))
+		m.coversAllSidecars = true
 	}
 	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
 	if message, fits := fit(prose, commands); fits {
@@ -40,11 +40,18 @@ func withReferral(prose []sentence, referral string) string {
 
 // fit leaves out the least important sentences until they and an ending fit into a message.
 func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
-	for least := background; least <= essential && !fits; least++ {
-		message = join(prose, least) + ending(least)
-		fits = len(message) <= MaxMessage
+	from := func(least importance) string { return join(prose, least) + ending(least) }
+	if message = from(background); len(message) <= MaxMessage {
+		return message, true
 	}
-	return message, fits
+	// A reset of many partitions never fits, and is costly to write again for each importance.
+	shortest := from(essential)
+	for least := figure; least < essential && len(shortest) <= MaxMessage; least++ {
+		if message = from(least); len(message) <= MaxMessage {
+			return message, true
+		}
+	}
+	return shortest, len(shortest) <= MaxMessage
 }
 
 // Message returns a text as one string, with the commands last. If that is longer than MaxMessage, it refers to the

@@ -47,15 +47,23 @@ func partText(p model.Part) string {
 	return "All figures are for the " + p.Share() + " that one sidecar watches."
 }
 
+// partialResetText returns partialResetNote if it applies to a reset, and otherwise "".
+func partialResetText(r verdict.Reset) string {
+	if !r.IsPart {
+		return ""
+	}
+	return partialResetNote
+}
+
 // wholeShiftSteps returns the shift of r for the partitions of all sidecars. Only the first step fails on a partition without
 // an offset, and only the second covers the topics that this sidecar does not see.
-func wholeShiftSteps(r verdict.Reset, next string) Steps {
+func wholeShiftSteps(r verdict.Reset, ifStuck string) Steps {
 	whole := verdict.Reset{Group: r.Group}
 	for _, shifted := range r.Shifted {
 		whole.Shifted = append(whole.Shifted, verdict.TopicPartitions{Topic: shifted.Topic, AreAll: true})
 	}
 	return Steps{
-		{Command: shiftCommand(whole), Note: executeNote + " If it fails, see its status page at each sidecar."},
-		{Command: consumerGroupsCommand(r.Group) + " --all-topics" + shiftOptions, Note: likewiseNote, Next: next},
+		{Command: shiftCommand(whole), Note: sentences(stopAnd(ifStuck, shiftOffsets), "If that fails, use its status page at each sidecar.")},
+		{Command: consumerGroupsCommand(r.Group) + " --all-topics" + shiftOptions, Note: "Shift its other topics" + executeAgain},
 	}
 }

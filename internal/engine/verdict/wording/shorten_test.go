@@ -44,7 +44,7 @@ func wantInMessage(t *testing.T, d *verdict.Decision, phrases ...string) {
 
 func TestShortenedLossKeepsItsCauseAndItsAnswer(t *testing.T) {
 	wantInMessage(t, lossAfterLowering(), "1,234,567 offsets", "It has no members.", "retention.bytes was lowered from 500 MiB",
-		"If it is retired", "It needs a reset", "start its consumers", "already higher.", "--shift-by 0", executeNote)
+		"If it is retired", "start its consumers", "if it is lower.", "--shift-by 0", execute, "Backfill")
 }
 
 func TestShortenedLossOfAJobKeepsTheWarningAboutItsCheckpoint(t *testing.T) {
@@ -58,7 +58,7 @@ func TestShortenedSkipStillSaysWhatItIsAbout(t *testing.T) {
 	d.Risk, d.Threat.Jump, d.Plan.Offsets = verdict.Skipped, &verdict.Jump{Skipped: 5000, Readable: 5000}, verdict.Rewind
 	for length := 1; length < MaxMessage; length += 10 {
 		d.Plan.Reset = verdict.Reset{Group: strings.Repeat("g", length), IsRewind: true, Offsets: map[model.PartitionKey]model.Offset{{Topic: longTopic}: 1}}
-		wantInMessage(t, d, "If it has read its backlog, silence this alert.")
+		wantInMessage(t, d, "If it has read its backlog,", "silence this alert.")
 		text := strings.TrimPrefix(Message(d, NeedsLogin), headline(d))
 		if strings.Contains(text, "missed them") && !strings.Contains(text, "5,000 records") {
 			t.Errorf("nothing says what it has skipped: %s", text)
@@ -70,7 +70,7 @@ func TestAdviceSaysWhenItIsNoLongerRight(t *testing.T) {
 	d := lossAfterLowering()
 	d.Alert, d.Risk, d.Threat.Lost = verdict.LossPredicted, verdict.Retention, nil
 	d.Plan.Offsets, d.Plan.Reset = verdict.KeepOffsets, verdict.Reset{}
-	wantInMessage(t, d, "If the deadline has passed, see its status page first. Start its consumers.", "unless the value is already higher.")
+	wantInMessage(t, d, "If the deadline has passed, use the steps on its status page. Otherwise, start its consumers.", "unless it is already higher.")
 }
 
 func TestShortenedWarningAboutAnExpiryKeepsItsAnswers(t *testing.T) {

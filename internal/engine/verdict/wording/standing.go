@@ -11,7 +11,7 @@ import (
 type StatusNote struct {
 	Text string
 	// Command is a shell command that deletes the group's obsolete offsets. Condition is a phrase that says when to run
-	// it, such as "If the group is retired". Both may be empty.
+	// it, such as "If it is retired". Both may be empty.
 	Condition, Command string
 	// Preview is a read-only command that lists the offsets that Command would delete, as Kafka has no dry run for
 	// that.
@@ -36,7 +36,7 @@ func NoteOn(s verdict.Standing) StatusNote {
 	case predictor.StatusAbandoned:
 		return StatusNote{
 			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
-			Condition: "If the group is retired",
+			Condition: "If it is retired",
 			Command:   command("--delete"),
 			Preview:   command("--describe"),
 		}

@@ -4,19 +4,27 @@ import "strings"
 
 // These sentences send the reader of a message to the group's status page.
 const (
-	ifLate       = "If the deadline has passed, see its status page first."
-	backfill     = "Its status page lists the offsets to backfill."
-	mayStillLose = "It may still lose records, so see its status page."
-	deleteOnPage = "If you are sure, delete them with the command on its status page."
+	ifLate = "If the deadline has passed, use the steps on its status page."
+	// stepsUnlessLate stands before numbered steps, and startUnlessLate is followed by whom to start.
+	stepsUnlessLate = ifLate + " Otherwise:"
+	startUnlessLate = ifLate + " Otherwise, start "
+	ifShiftFails    = "If that fails, use the steps on its status page."
+	backfill        = "Backfill the deleted offsets, which its status page lists."
+	mayStillLose    = "It may still lose records, so see its status page."
+	deleteOnPage    = "If you are sure, delete them with the command on its status page."
+	sinceMessage    = "since this message"
 )
 
 // onStatusPage has what the status page says in their place. Its steps are current, so it needs no caution about old ones.
 var onStatusPage = strings.NewReplacer(
-	ifLate+" ", "",
-	ifShiftFails, "If it fails, reload this page.",
-	backfill, "Backfill the offsets in the list of recent losses.",
+	" "+stepsUnlessLate, "",
+	stepsUnlessLate, "",
+	startUnlessLate, "Start ",
+	ifShiftFails, "If that fails, reload this page.",
+	backfill, "Backfill the deleted offsets in the list of recent losses.",
 	mayStillLose, "It may still lose records.",
 	deleteOnPage, `If you are sure, delete them with the group's command under "Unused offsets".`,
+	sinceMessage, "since you loaded this page",
 )
 
 // OnStatusPage returns the text without its references to the status page.

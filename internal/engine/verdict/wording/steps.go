@@ -11,7 +11,7 @@ type Step struct {
 	Command string
 	// Note says what to do or know before the command. It is empty if the alert's advice has said that.
 	Note string
-	// Next says what to do after the command, or is empty.
+	// Next says what to do after the command, or is empty. nextMark separates several steps in it.
 	Next string
 }
 
@@ -50,6 +50,18 @@ func StepsOf(commands, notes string) Steps {
 	return steps
 }
 
+// followedBy returns a copy of s whose last command has further steps after it. Those may be empty.
+func (s Steps) followedBy(next ...string) Steps {
+	if len(s) == 0 {
+		return nil
+	}
+	s = slices.Clone(s)
+	last := &s[len(s)-1]
+	all := slices.DeleteFunc(append([]string{last.Next}, next...), func(text string) bool { return text == "" })
+	last.Next = strings.Join(all, " "+nextMark)
+	return s
+}
+
 // Commands returns the commands, one on each line.
 func (s Steps) Commands() string { return s.join("\n", func(step Step) string { return step.Command }) }
 
@@ -70,13 +82,15 @@ func (s Steps) join(separator string, field func(Step) string) string {
 	return strings.Join(values, separator)
 }
 
-// Listed returns the steps as a person gets them, where each Next is a step of its own without a command.
+// Listed returns the steps as a person gets them, where those in Next stand on their own, without a command.
 func (s Steps) Listed() (list Steps) {
 	list = slices.Grow(list, 2*len(s))
 	for _, step := range s {
 		list = append(list, Step{Command: step.Command, Note: step.Note})
-		if step.Next != "" {
-			list = append(list, Step{Note: step.Next})
+		for next := range strings.SplitSeq(step.Next, " "+nextMark) {
+			if next != "" {
+				list = append(list, Step{Note: next})
+			}
 		}
 	}
 	return list

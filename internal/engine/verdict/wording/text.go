@@ -3,7 +3,7 @@
 //
 //   - causes.go has the name, the sentence and the remedy of each cause.
 //   - threat.go says what will happen to the records, and losses.go what has happened.
-//   - advice.go says what to do, and commands.go has the commands for that.
+//   - advice.go says what to do. reset.go has the steps of a reset, and commands.go the other commands.
 //   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
 //   - statuspage.go has the sentences that the status page words differently.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
