@@ -99,7 +99,7 @@ func (gr *groupReader) mayAddUnlisted(p *poll, c groupCoordinator, omitted bool)
 	if c.code == kerr.GroupAuthorizationFailed.Code {
 		delete(gr.restored, c.group)
 	}
-	return omitted && gr.restored[c.group]
+	return gr.restored[c.group] && gr.checkCoordinator(p, c) && omitted
 }
 
 // unlistedCoordinators is findCoordinators without a lookup for groups that had offsets in the last poll.

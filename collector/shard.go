@@ -16,9 +16,10 @@ type sharding struct {
 	member   *division.Member // nil without sharding
 	onChange func()
 
-	partitions int32 // of __consumer_offsets, 0 until known
-	portion    model.Portion
-	changed    bool // and the topics that the shard needs are not known yet
+	wasAssigned bool  // The member has had an assignment, which may have been empty.
+	partitions  int32 // of __consumer_offsets, 0 until known
+	portion     model.Portion
+	changed     bool // and the topics that the shard needs are not known yet
 }
 
 // join joins Config.DivisionGroup, if set.
@@ -45,6 +46,7 @@ func (sh *sharding) await(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, sh.config.BrokerDeadline)
 	defer cancel()
 	sh.member.Await(ctx)
+	sh.wasAssigned = sh.wasAssigned || ctx.Err() == nil
 }
 
 // update adopts the member's current assignment.
@@ -87,7 +89,10 @@ func (sh *sharding) reportProblems(p *poll) {
 	if err := sh.member.Err(); err != nil {
 		p.problems.add(model.StageGroups, err, group)
 	}
-	if sh.partitions == 0 {
+	switch {
+	case sh.partitions == 0:
 		p.problems.addCause(model.StageGroups, causeShardsUnknown, "metadata does not list "+division.Topic+", which sharding needs: nothing is watched", group)
+	case !sh.wasAssigned && sh.member.Err() == nil:
+		p.problems.addCause(model.StageGroups, kafkaconn.CauseDeadline, "the group of the shards has not assigned any yet: nothing is watched", group)
 	}
 }

@@ -33,8 +33,8 @@ type Coverage struct {
 	UnknownGroups Counts `json:"unknown_groups"`
 	// NamedNotFound lists the groups that were named with the flag --group.name, but have no committed offsets.
 	NamedNotFound []string `json:"named_groups_not_found,omitempty"`
-	// TimedOut is that of the Result.
-	TimedOut bool `json:"-"`
+	// WatchesNothing is set if the Result has an Obstacle.
+	WatchesNothing bool `json:"-"`
 }
 
 // Counts holds a count for each label, such as the number of pairs for each reason.
@@ -55,7 +55,7 @@ func (r *Result) Coverage() Coverage {
 	coverage := Coverage{
 		Platform: snap.Platform.String(), Lacks: snap.Platform.Lacks.Names(),
 		Brokers: len(snap.Brokers), Topics: len(snap.Topics), Groups: len(snap.Groups),
-		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{}, TimedOut: r.TimedOut,
+		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{}, WatchesNothing: r.Obstacle.IsKnown(),
 	}
 	for _, b := range snap.Brokers {
 		if b.Up {

@@ -88,7 +88,7 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		r.addFindings()
 		now := e.config.Now()
 		r.LastSuccess = model.ReadAt(struct{}{}, now)
-		r.noteTimeouts(now)
+		r.noteWatched(now)
 	}
 	return e.publish(last, r)
 }

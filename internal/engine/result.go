@@ -22,8 +22,8 @@ type Result struct {
 	Snapshot *model.Snapshot
 	// Part is the part of the cluster that this exporter watches. Each output says so unless that is the whole.
 	Part model.Part
-	// TimedOut is set if the poll reached a broker, but timeouts left it without any group's offsets or any log end.
-	TimedOut bool
+	// Obstacle is the problem that has left the poll without any group's offsets or any log end, although it reached a broker.
+	Obstacle model.Maybe[model.Problem]
 	Settings alertconfig.Settings
 	// SaveNow asks for the state file to be written soon, because a critical alert or a person's raise of a retention
 	// has begun or ended. After a crash, neither fact could be recovered from Kafka.
@@ -33,9 +33,9 @@ type Result struct {
 
 	// LastSuccess holds the time at which the engine finished the last poll that reached a broker.
 	LastSuccess model.Read[struct{}]
-	// LastWatched is that time for the last such poll that has not TimedOut.
+	// LastWatched is that time for the last such poll without an Obstacle.
 	LastWatched model.Maybe[model.Instant]
-	// hasListedGroups is set once no broker has timed out on listing its groups.
+	// hasListedGroups is set once every broker has listed its groups in the same poll.
 	hasListedGroups bool
 	// Report is nil until a poll has reached a broker.
 	Report *predictor.Report
@@ -57,7 +57,7 @@ func (r *Result) copyForPoll(in Input) *Result {
 	next.Polls++
 	next.Snapshot = in.Snapshot
 	next.Part = in.Snapshot.Part()
-	next.TimedOut = false
+	next.Obstacle = model.Maybe[model.Problem]{}
 	next.Settings = in.Settings
 	next.SaveNow = false
 	isMetadataFailure := func(p model.Problem) bool { return p.Stage == model.StageMetadata }

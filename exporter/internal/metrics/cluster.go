@@ -9,7 +9,7 @@ import (
 
 var (
 	up = gauge("up",
-		"1 if the last poll reached at least one broker, else 0. Also 0 if timeouts left it with no group's offsets or no log end.")
+		"1 if the last poll reached at least one broker, else 0. Also 0 if failures other than a missing ACL left it with no group's offsets or no log end.")
 	sidecarUp = gauge("sidecar_up",
 		"kafka_retention_up of a sidecar (--log.dirs) that alone monitors the partitions this broker leads.", "broker")
 	clusterInfo = gauge("cluster_info",

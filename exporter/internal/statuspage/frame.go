@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/wording"
 )
 
@@ -34,13 +35,16 @@ func (p *Pages) frame(v *view.View, title string) frame {
 }
 
 func headline(v *view.View) string {
+	obstacle, watchesNothing := v.Obstacle.Get()
 	switch {
 	case v.Polls == 0:
 		return "Waiting for the first poll."
 	case !v.Polling():
 		return "No poll has finished recently."
-	case v.TimedOut:
+	case watchesNothing && verdict.IsTimeout(obstacle):
 		return "Kafka answers too slowly, so no group is watched. Raise --poll.interval to wait longer."
+	case watchesNothing:
+		return "The offsets cannot be read (" + obstacle.Cause + "), so no group is watched."
 	case !v.Up():
 		return "No broker is reachable."
 	}

@@ -72,7 +72,7 @@ func (v *View) countDropped() {
 }
 
 // Up reports whether the last poll reached a broker, and did not time out. It turns false if the poll loop hangs.
-func (v *View) Up() bool { return v.Polling() && v.Snapshot.Reached && !v.TimedOut }
+func (v *View) Up() bool { return v.Polling() && v.Snapshot.Reached && !v.Obstacle.IsKnown() }
 
 // Polling reports whether a poll ended recently, successful or not.
 func (v *View) Polling() bool { return v.Snapshot != nil && v.fresh.isFresh(v.Snapshot.At) }

@@ -126,6 +126,8 @@ func tlsCause(err error) (string, bool) {
 		return CauseTLS, true
 	case errors.As(err, &first) && strings.Contains(first.Error(), "is SASL missing"):
 		return CauseSASL, true
+	case errors.As(err, &first) && strings.Contains(first.Error(), "is restarting"):
+		return CauseDisconnected, true
 	case errors.As(err, &first), strings.Contains(text, "tls alert"), fromCryptoTLS(err):
 		return CauseTLS, true
 	case strings.Contains(text, "unable to dial") && errors.As(err, &op) && (op.Op == "read" || op.Op == "write"):
