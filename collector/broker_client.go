@@ -158,7 +158,8 @@ func fanOutIsolated[W, R any](p *poll, work map[model.BrokerID]W, step func(cont
 }
 
 // isolatedBrokers returns copies of the broker clients with their own time budget and failure state. Their
-// raw requests use a second connection, since a broker serves each connection in order.
+// raw requests use a second connection, since a broker serves each connection in order. ListOffsets is the exception: kgo always
+// sends it on the normal connection, which it keeps open when that request is cancelled.
 func (p *poll) isolatedBrokers() map[model.BrokerID]*brokerClient {
 	isolated := make(map[model.BrokerID]*brokerClient, len(p.brokers))
 	for id, b := range p.brokers {

@@ -82,8 +82,13 @@ func (r offsetResponse) all(yield func(offsetResult) bool) {
 func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, w *offsetWork) (offsetResponse, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.ReplicaID, request.IsolationLevel, request.Topics = w.replica, w.isolation, w.topics
-	// Brokers apply it only to lookups in remote storage (KIP-1075).
-	request.TimeoutMillis = int32(max(b.budget, time.Until(b.waits.longUntil)).Milliseconds())
+	// Brokers apply the timeout only to lookups by time in remote storage (KIP-1075). kgo adds it to the time for which it keeps a
+	// connection that hangs.
+	timeout := max(0, b.budget)
+	if isLookupByTime := w.partitions[0].Timestamp >= 0; isLookupByTime {
+		timeout = max(timeout, time.Until(b.waits.longUntil))
+	}
+	request.TimeoutMillis = int32(timeout.Milliseconds())
 	response, at, err := send[*kmsg.ListOffsetsResponse](ctx, b, now, request)
 	if err != nil {
 		return offsetResponse{}, err

@@ -70,9 +70,10 @@ func (p *poll) run(c *Collector) {
 	commitTimes := c.commitTimes.start(p)
 	sizes := c.sizes.plan(p, &c.schedule)
 	c.offsets.readLogStarts(p, &c.schedule)
-	awaitSources := c.sources.start(p)
 	c.commitTimes.await(p, commitTimes)
 	listed, complete := c.groups.list(p)
+	c.offsets.renewLogStarts(p)
+	awaitSources := c.sources.start(p)
 	c.sources.noteNameConflicts(listed, len(complete) == len(p.brokers))
 	c.groups.read(p, listed, complete)
 	c.shard.reportProblems(p)
@@ -94,7 +95,7 @@ func (p *poll) run(c *Collector) {
 // lengthenWaitForLastStep lets a slow broker use the rest of the poll, because no other broker needs that time.
 func (p *poll) lengthenWaitForLastStep() {
 	for _, b := range p.brokers {
-		b.waits.longUntil = b.waits.end
+		b.waits.longUntil = b.waits.pollEnd
 	}
 }
 

@@ -278,8 +278,8 @@ func (sr *sizeReader) checkDirsPresent(b *brokerClient, response dirsResponse, a
 
 // describeLogDirs describes the given partitions on one broker, or all if partitions is nil.
 //
-// kadm uses the same connection as ListOffsets. A hung disk still blocks no offsets: they were read
-// before, and kgo closes the connection of a request that times out.
+// kadm uses the same connection as ListOffsets. A hung disk still blocks no offsets: they were read before, and kgo closes a
+// connection that hangs after its read timeout, which ends before the next poll's budget does.
 func (sr *sizeReader) describeLogDirs(ctx context.Context, b *brokerClient, now func() model.Instant, partitions kadm.TopicsSet) (dirsResponse, error) {
 	var dirs kadm.DescribedLogDirs
 	var rejected error

@@ -10,12 +10,13 @@ import (
 //
 //   - Each broker has a budget of BrokerDeadline.
 //   - A broker that answers may also take until longUntil, whatever it has spent.
-//   - After that, a request gets at most half of the time that is left, so that the other brokers can finish before the next poll.
+//   - A poll ends BrokerDeadline later, so a broker that has not spent its budget keeps it.
+//   - A lookup then gets at most half of the time that is left, so that the lookups end before the next poll is due.
 type waits struct {
 	// longUntil is the zero time if there is no long wait.
 	longUntil time.Time
-	// end is when a poll or its lookups must be over, if there is a long wait. Otherwise it is the zero time.
-	end time.Time
+	// pollEnd or lookupsEnd is when those must be over, if there is a long wait. Otherwise they are the zero time.
+	pollEnd, lookupsEnd time.Time
 	// answeredSince is the start of the previous poll. A broker answers if it has answered anything since, even a handshake.
 	answeredSince time.Time
 }
@@ -33,15 +34,14 @@ func (c Config) waitsOfPoll(previousPoll time.Time) waits {
 		return waits{}
 	}
 	now := time.Now()
-	return waits{longUntil: now.Add(c.SlowBrokerDeadline), end: now.Add(c.longestPoll()), answeredSince: previousPoll}
+	return waits{longUntil: now.Add(c.SlowBrokerDeadline), pollEnd: now.Add(c.longestPoll()), answeredSince: previousPoll}
 }
 
 // waitsOfLookups returns the waits of some lookups. They leave the other brokers BrokerDeadline before ctx ends.
 func (c Config) waitsOfLookups(ctx context.Context, previousPoll time.Time) waits {
 	w := c.waitsOfPoll(previousPoll)
-	w.end = time.Time{}
 	if deadline, limited := ctx.Deadline(); limited && c.hasLongWait() {
-		w.longUntil, w.end = earlier(w.longUntil, deadline.Add(-c.BrokerDeadline)), deadline
+		w.longUntil, w.lookupsEnd = earlier(w.longUntil, deadline.Add(-c.BrokerDeadline)), deadline
 	}
 	return w
 }
@@ -49,8 +49,8 @@ func (c Config) waitsOfLookups(ctx context.Context, previousPoll time.Time) wait
 // limit returns the context of one request. lastAnswer says when the broker has last answered. If the request takes too long,
 // the context's cause is context.DeadlineExceeded.
 func (w waits) limit(ctx context.Context, budget time.Duration, lastAnswer func() time.Time) (context.Context, context.CancelFunc) {
-	if !w.end.IsZero() {
-		budget = min(budget, max(time.Until(w.longUntil), time.Until(w.end)/2))
+	if !w.lookupsEnd.IsZero() {
+		budget = min(budget, max(time.Until(w.longUntil), time.Until(w.lookupsEnd)/2))
 	}
 	answers := func() bool { return hasAnsweredSince(w.answeredSince, lastAnswer()) }
 	if time.Until(w.longUntil) <= budget || budget <= 0 && !answers() {

@@ -306,11 +306,17 @@ func (t *Tracker) confirm(r Reading, nextJump *advance) (gap Gap, ok bool) {
 		return a.unwatchedGap(), true
 	}
 	t.unconfirmed = nil
-	resetAgain := nextJump != nil && (nextJump.seenBelowStart || nextJump.resetTarget() == earliest)
+	resetAgain := nextJump != nil && (nextJump.seenBelowStart || nextJump.resetTarget() == earliest || t.stayedSlowAfter(a))
 	if !resetAgain && a.explainedBySpeedUp(progress, r) {
 		return Gap{}, false
 	}
 	return a.gap(), true
+}
+
+// stayedSlowAfter reports whether the readings since a jump have shown the group reading no faster than before it.
+func (t *Tracker) stayedSlowAfter(a *advance) bool {
+	progress := Step{t.last.Committed - a.after.Committed, t.last.At.Sub(a.after.At)}
+	return progress.Offsets > 0 && !a.spedUp(progress)
 }
 
 // tooEarlyToJudge reports whether a group's progress since a jump does not show its new rate yet: under half a poll

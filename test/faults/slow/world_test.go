@@ -83,7 +83,11 @@ type world struct {
 	began   time.Time
 	log     locked.Buffer
 	handler http.Handler
+	// scrapedAt is when notePages last ran.
+	scrapedAt time.Time
 
+	// step is the time between two batches of each producer.
+	step      time.Duration
 	topics    []string
 	ends      map[string]model.Offset
 	consumers []*consumer
@@ -93,6 +97,7 @@ type world struct {
 	queuesRequests bool
 
 	mu       sync.Mutex
+	fault    activeFault
 	delay    delay
 	answered []answer
 }
@@ -110,7 +115,11 @@ type consumer struct {
 	group, topic string
 	offset       model.Offset
 	perStep      model.Offset // It has stopped if this is 0.
-	missed       model.Offset
+	// stepsPerCommit is 0 if it commits in each step.
+	stepsPerCommit, steps int
+	missed                model.Offset
+	// gaps has the first offset of each range that it has missed.
+	gaps []model.Offset
 	// lostAt is when its next record was first deleted, and pagedAt when its present page began. They are 0 before.
 	lostAt, pagedAt time.Duration
 	hasPaged        bool
@@ -120,9 +129,14 @@ const keepsUp = 1000
 
 // inWorld runs a test on a cluster with both topics, which the first broker leads.
 func inWorld(t *testing.T, brokers int, test func(*world)) {
+	inWorldWith(t, fakebroker.Options{Brokers: brokers}, test)
+}
+
+func inWorldWith(t *testing.T, options fakebroker.Options, test func(*world)) {
 	synctest.Test(t, func(t *testing.T) {
-		c, err := fakebroker.Start(t.Context(), fakebroker.Options{Brokers: brokers, Network: &kfake.VirtualNetwork{}})
-		w := &world{t: t, cluster: c, began: time.Now(), ends: map[string]model.Offset{}, delay: everything(0)}
+		options.Network = &kfake.VirtualNetwork{}
+		c, err := fakebroker.Start(t.Context(), options)
+		w := &world{t: t, cluster: c, began: time.Now(), step: step, ends: map[string]model.Offset{}, delay: everything(0)}
 		w.must(err)
 		t.Cleanup(func() { w.must(c.Close()) })
 		w.config = app.Default()
@@ -178,17 +192,26 @@ func (w *world) setDelay(d delay) {
 	w.delay = d
 }
 
-// dial connects through a relay that holds back each response, or each request.
+// bootstrap is an address that leads to the first broker, and has no fault or delay. No broker advertises it.
+const bootstrap = "bootstrap:9092"
+
+// dial connects through a relay that holds back each response, or each request, and has the present fault.
 func (w *world) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	if address == bootstrap {
+		return w.cluster.Dial(ctx, network, w.cluster.Addresses()[0])
+	}
+	broker, openedAt := slices.Index(w.cluster.Addresses(), address), time.Now()
+	if err := w.faultOf(broker).dialError; err != nil {
+		return nil, err
+	}
 	toBroker, err := w.cluster.Dial(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
-	broker := slices.Index(w.cluster.Addresses(), address)
 	client, relayed := net.Pipe()
 	wait := func(request kmsg.Request) bool {
 		w.mu.Lock()
-		late := w.delay(broker, request)
+		late := w.delay(broker, request) + w.fault.of(broker).delayOf(request, openedAt)
 		w.answered = append(w.answered, answer{broker, kmsg.Key(request.Key()), isLookup(request), time.Now()})
 		w.mu.Unlock()
 		select {
@@ -198,8 +221,15 @@ func (w *world) dial(ctx context.Context, network, address string) (net.Conn, er
 			return false
 		}
 	}
-	holdRequest := func(request kmsg.Request) bool { return !w.queuesRequests || wait(request) }
-	holdResponse := func(request kmsg.Request, _ kmsg.Response) bool { return w.queuesRequests || wait(request) }
+	holdRequest := func(request kmsg.Request) bool {
+		return !w.faultOf(broker).closes(request) && (!w.queuesRequests || wait(request))
+	}
+	holdResponse := func(request kmsg.Request, response kmsg.Response) bool {
+		if edit := w.faultOf(broker).edit; edit != nil {
+			edit(response)
+		}
+		return w.queuesRequests || wait(request)
+	}
 	go wire.RelayAdmitted(w.t.Context(), w.t, relayed, toBroker, holdRequest, holdResponse)
 	return client, nil
 }
@@ -229,14 +259,14 @@ func (w *world) start(a *app.App) *app.App {
 // runUntil produces and consumes until that time since the start of the cluster.
 func (w *world) runUntil(until time.Duration) {
 	for time.Since(w.began) < until {
-		time.Sleep(step + time.Millisecond) // The millisecond keeps the steps apart from the polls.
+		time.Sleep(w.step + time.Millisecond) // The millisecond keeps the steps apart from the polls.
 		for _, topic := range w.topics {
 			w.produce(topic)
 		}
 		for _, c := range w.consumers {
 			w.consume(c)
 		}
-		if w.handler != nil {
+		if w.handler != nil && time.Since(w.scrapedAt) >= step {
 			w.notePages()
 		}
 		if w.onStep != nil {
@@ -265,15 +295,19 @@ func (w *world) consume(c *consumer) {
 	}
 	if isDeleted {
 		c.missed += w.ends[c.topic] - c.offset
+		c.gaps = append(c.gaps, c.offset)
 		c.offset = w.ends[c.topic]
 	}
 	c.offset = min(c.offset+c.perStep, w.ends[c.topic])
-	w.must(w.cluster.Commit(w.t.Context(), c.group, c.topic, 0, c.offset))
+	if c.steps++; c.steps%max(1, c.stepsPerCommit) == 0 {
+		w.must(w.cluster.Commit(w.t.Context(), c.group, c.topic, 0, c.offset))
+	}
 }
 
 // notePages follows each consumer's page until its first loss.
 func (w *world) notePages() {
 	page := w.scrape()
+	w.scrapedAt = time.Now()
 	for _, c := range w.consumers {
 		pages := page.has("verdict_alert", `severity="critical"`, c.label())
 		c.hasPaged = c.hasPaged || pages
