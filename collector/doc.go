@@ -33,7 +33,8 @@
 //
 // A poll is a sequence of steps (poll.run), each of which queries all brokers concurrently. Log start
 // offsets are read before committed offsets, and those before high watermarks ("ends"). So a committed
-// offset below the log start of the same poll is certain, and lag is never negative.
+// offset below the log start of the same poll is certain, and lag is never negative. If a slow broker has held up
+// the poll for longer than BrokerDeadline, the log starts of the others are read again just before the committed offsets.
 //
 // Each broker has BrokerDeadline for these requests together, and one that answers may take until SlowBrokerDeadline;
 // waits.go has that rule. Once a request times out or the connection fails, the broker is skipped for the rest of

@@ -33,18 +33,16 @@ func (off *offsetReader) readLogStarts(p *poll, schedule *model.Attention) {
 	off.queryLogStarts(p, parts)
 }
 
-// renewLogStarts reads the log start offsets of fast brokers again if a slow broker has made them wait. A deletion and a reset could
+// renewLogStarts reads the log start offsets of fast brokers again after a long wait for a slow one. A deletion and a reset could
 // otherwise both lie between the reads of a log start and of a committed offset.
 func (off *offsetReader) renewLogStarts(p *poll) {
 	var parts []*partition
 	now := p.now()
 	for _, part := range off.topology.parts.All() {
-		at, _ := part.LogStart.At()
-		if leader := p.brokers[part.Leader]; at >= p.started && leader != nil && leader.failed == nil {
-			spent := p.budget - leader.budget
-			if waited := now.Sub(at).Duration() - spent; waited > max(spent, p.budget/5) {
-				parts = append(parts, part)
-			}
+		readAt, _ := part.LogStart.At()
+		hasWaitedLong := readAt >= p.started && now.Sub(readAt).Duration() > p.budget
+		if leader := p.brokers[part.Leader]; hasWaitedLong && leader != nil && leader.failed == nil && leader.budget > 0 {
+			parts = append(parts, part)
 		}
 	}
 	off.queryLogStarts(p, parts)
