@@ -48,7 +48,7 @@ var (
 	addedConfig    = regexp.MustCompile(`(retention\.\w+)=(-?\d+)`)
 	resetTarget    = regexp.MustCompile(`--topic orders(?::([\d,]+))? --reset-offsets --(to-earliest|shift-by 0|to-offset (\d+))`)
 	resetRow       = regexp.MustCompile(`(?:orders,| )(\d+),(\d+)`)
-	unlessRead     = regexp.MustCompile(`Unless it has read (any of these partitions|there) since`)
+	unlessRead     = regexp.MustCompile(`Unless it has read ((any of )?these partitions|there) since`)
 	unlessEarliest = regexp.MustCompile(`(is|uses) earliest`)
 	ifShiftFails   = regexp.MustCompile(`If (that|it) fails, (use the steps on|see) its status page|If that fails, reload`)
 )

@@ -10,8 +10,8 @@ import (
 // inOrder has the parts of a message in the order in which they are needed. None may follow a later one.
 var inOrder = []*regexp.Regexp{
 	regexp.MustCompile(`If it has read its backlog|If it need not read`),
-	regexp.MustCompile(`status page\. Otherwise:`),
 	regexp.MustCompile(`--add-config`),
+	regexp.MustCompile(`If the deadline has passed, [^.]*\. (Skip|Unless|Write)`),
 	regexp.MustCompile(`[Ss]top the group`),
 	regexp.MustCompile(`--dry-run\n`),
 	regexp.MustCompile(`Wait a minute|status page\. Otherwise,`),

@@ -91,7 +91,7 @@ func (m *draft) addReset(d *verdict.Decision, cure string) string {
 	// The offsets that the reset leaves alone may expire, or fall below the log start. A shift would notice that.
 	leavesOffsets := len(m.reset.Shifted) == 0 && !m.reset.IsRewind && d.Risk != verdict.OffsetsExpired
 	if leavesOffsets && d.HasDeadline && d.Alert != verdict.NotConsumed {
-		m.advice = append(m.advice, sentence{laterStep, stepsUnlessLate})
+		m.ifLate = sentence{laterStep, ifLate}
 	}
 	// A consumer that runs moves past a deleted offset by itself.
 	if d.Evidence.HasMembers && len(m.reset.Offsets) == 0 {

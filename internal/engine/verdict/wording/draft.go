@@ -34,6 +34,8 @@ type draft struct {
 	// reset is the group's reset, which is empty if the message has none. ifStuck is the condition of its shift, or "".
 	reset   verdict.Reset
 	ifStuck string
+	// ifLate stands before the reset.
+	ifLate sentence
 	// coversAllSidecars is set if the shift is to be that of all sidecars.
 	coversAllSidecars bool
 	further           Steps
@@ -74,8 +76,9 @@ func (m *draft) steps(least importance) Steps {
 	}
 	if m.coversAllSidecars {
 		steps = append(steps, wholeShiftSteps(reset, m.ifStuck)...)
-	} else {
-		steps = append(steps, resetSteps(reset, m.ifStuck, isShort)...)
+	} else if resets := resetSteps(reset, m.ifStuck, isShort); len(resets) > 0 {
+		resets[0].Note = sentences(m.ifLate.from(least), resets[0].Note)
+		steps = append(steps, resets...)
 		start = sentences(partialResetText(reset), start)
 	}
 	steps = append(steps, m.further...).followedBy(sentences(start, m.cure.from(least)), m.backfill.from(least))
@@ -89,6 +92,9 @@ func (m *draft) steps(least importance) Steps {
 		}
 		if isShort {
 			step.Note, step.Next = inShort.Replace(step.Note), inShort.Replace(step.Next)
+		}
+		if least == essential {
+			step.Note = inShortest.Replace(step.Note)
 		}
 	}
 	return steps

@@ -43,19 +43,32 @@ const (
 // inShort has the phrases for a message whose commands leave no room for the full ones. No condition is left out.
 var inShort = strings.NewReplacer(
 	appendToFile, "Unless auto.offset.reset is earliest, add these.",
-	ifNotEarliest+" "+ifNotRead, "Unless it has read there since or uses earliest",
-	ifNotRead, "Unless it has read there since",
+	ifNotEarliest+" "+ifNotRead, ifNotReadInShort+" or uses earliest",
+	ifNotRead, ifNotReadInShort,
 	ifNotRewound, "Only once",
-	shiftOffsets, "shift its offsets",
+	shiftOffsets, shiftInShort,
 	renewOffsets, "renew its offsets",
-	setOffsets, "reset it",
+	setOffsets, "set its offsets",
 	rewindGroup, "rewind it",
 	writeFile, "Write the offsets.",
-	executeAgain, " too.",
+	executeAgain, " with --execute.",
 	ifShiftFails, "If it fails, see its status page.",
 	ifLate, "If the deadline has passed, see its status page.",
 	waitToStart, "Wait a minute, then start ",
-	backfill, "Backfill what its status page lists.",
+	backfill, "Backfill what its page lists.",
+	"required: false instead.", "required: false.",
+)
+
+const (
+	shiftInShort     = "move offsets up to the log start"
+	ifNotReadInShort = "Unless it has read these partitions since"
+)
+
+// inShortest shortens the phrases of inShort further, as the last resort before a message loses its commands.
+var inShortest = strings.NewReplacer(
+	shiftInShort, "shift it",
+	ifNotReadInShort, "Unless it has read there since",
+	"set its offsets", "reset it",
 )
 
 // ResetSteps returns the dry runs of a reset, or nil if it is empty. Someone may run them much later, so each is either right at

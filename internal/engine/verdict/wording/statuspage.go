@@ -5,8 +5,7 @@ import "strings"
 // These sentences send the reader of a message to the group's status page.
 const (
 	ifLate = "If the deadline has passed, use the steps on its status page."
-	// stepsUnlessLate stands before numbered steps, and startUnlessLate is followed by whom to start.
-	stepsUnlessLate = ifLate + " Otherwise:"
+	// startUnlessLate is followed by whom to start.
 	startUnlessLate = ifLate + " Otherwise, start "
 	ifShiftFails    = "If that fails, use the steps on its status page."
 	backfill        = "Backfill the deleted offsets, which its status page lists."
@@ -17,9 +16,8 @@ const (
 
 // onStatusPage has what the status page says in their place. Its steps are current, so it needs no caution about old ones.
 var onStatusPage = strings.NewReplacer(
-	" "+stepsUnlessLate, "",
-	stepsUnlessLate, "",
 	startUnlessLate, "Start ",
+	ifLate+" ", "",
 	ifShiftFails, "If that fails, reload this page.",
 	backfill, "Backfill the deleted offsets in the list of recent losses.",
 	mayStillLose, "It may still lose records.",
