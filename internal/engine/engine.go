@@ -45,12 +45,13 @@ func MaxAge(interval model.Millis) model.Millis { return max(3*interval, 10_000)
 //
 // A published result is never modified: Step and ObserveSamples publish a changed copy in its place.
 //
-// Step, ObserveSamples and LastPoll must be called from one goroutine. The other methods are safe for concurrent use.
+// Step, Follow, ObserveSamples and LastPoll must be called from one goroutine. The other methods are safe for concurrent use.
 type Engine struct {
 	config    Config
 	predictor *lockedPredictor
 	judge     verdict.Judge
 	raises    rollback.Tracker
+	cluster   string // cluster is the ID that Follow was last given.
 	last      atomic.Pointer[Result]
 }
 
@@ -227,6 +228,19 @@ func (e *Engine) Memory() predictor.Memory {
 	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts, wording.ToSave), e.raises.Save()
 	m.Habits = e.Last().Habits.Save()
 	return m
+}
+
+// Follow names the cluster of the next Step. If that is another cluster than before, the engine forgets its forecasts,
+// alerts, habits and raises, so that Recall can load those of the new one. The predictor notices the change itself.
+func (e *Engine) Follow(cluster string) {
+	if cluster == "" || cluster == e.cluster {
+		return
+	}
+	e.cluster, e.judge = cluster, verdict.Judge{}
+	e.raises.Forget()
+	r := *e.Last()
+	r.Report, r.Protection, r.Verdicts, r.Raises, r.Findings, r.Volumes, r.Totals = nil, nil, nil, nil, nil, nil, Totals{}
+	e.last.Store(&r)
 }
 
 // Recall loads the content of a state file into the engine. The saved alerts, habits and retention raises are loaded only
