@@ -2,12 +2,14 @@ package exporter
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/model"
 )
 
 // Run polls immediately and then at every interval until ctx ends. Polls that fall due while
@@ -18,13 +20,10 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer ticker.Stop()
 	r.tuneGC(leastGCPercent)
 	r.stateFile.Load()
-	r.lossLog.MarkLogged(r.stateFile.LoadedLosses())
-	if source, ok := r.source.(restoringSource); ok {
-		source.RestoreGroups(r.stateFile.LoadedGroups())
-	}
+	r.announceLoaded()
 	defer r.stateFile.Close(r.engine)
 	for ctx.Err() == nil {
-		r.poll(ctx)
+		r.poll(ctx, true)
 		r.collectGarbage()
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
@@ -35,8 +34,17 @@ func (r *Runtime) Run(ctx context.Context) {
 	}
 }
 
-// poll reads the cluster once, runs the engine and publishes its result.
-func (r *Runtime) poll(parent context.Context) {
+// announceLoaded tells the log of losses and the source what the state file holds.
+func (r *Runtime) announceLoaded() {
+	r.lossLog.MarkLogged(r.stateFile.LoadedLosses())
+	if source, ok := r.source.(restoringSource); ok {
+		source.RestoreGroups(r.stateFile.LoadedGroups())
+	}
+}
+
+// poll reads the cluster, runs the engine and publishes its result. It starts again at most once, so that an
+// address which alternates between clusters does not stop all results.
+func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	start := r.clock()
 	r.markProgress()
 	defer r.markProgress()
@@ -47,8 +55,16 @@ func (r *Runtime) poll(parent context.Context) {
 	if parent.Err() != nil {
 		return // shutting down: cancelled requests say nothing about the cluster
 	}
+	if snapshot.Reached && r.stateFile.Follow(r.engine, snapshot.ClusterID) {
+		r.announceLoaded()
+		if mayRepeat && r.isIncomplete(snapshot) {
+			r.poll(parent, false)
+			return
+		}
+	}
 	if snapshot.Reached {
-		r.stateFile.Restore(r.engine, snapshot.ClusterID)
+		r.engine.Follow(snapshot.ClusterID)
+		r.stateFile.Restore(r.engine)
 	}
 	r.alerts.Refresh(r.logger)
 	result := r.engine.Step(ctx, engine.Input{Snapshot: snapshot, Settings: r.alerts.Settings(), Protect: r.protectStep(parent)})
@@ -71,6 +87,14 @@ func (r *Runtime) poll(parent context.Context) {
 	r.kafkaExporterResponses.Prerender(r.view())
 	// The write and the rendering each hold every alert's message in memory, so they must not overlap.
 	r.saveIfDue()
+}
+
+// isIncomplete reports whether the first snapshot of a cluster was read with the wrong expectations: the source had
+// the topics and groups of the previous cluster, or did not look for a saved group, which would then count as gone.
+func (r *Runtime) isIncomplete(first *model.Snapshot) bool {
+	followsAnotherCluster := r.current.Load().Report != nil
+	isMissing := func(group string) bool { return first.Groups[group].Name == "" }
+	return followsAnotherCluster || slices.ContainsFunc(r.stateFile.LoadedGroups(), isMissing)
 }
 
 // protectStep returns nil unless the command is protect. The step has its own time limit, apart from the poll's.

@@ -1,5 +1,5 @@
 // Package statefile decides when the state file is restored, locked, written, set aside or left alone.
-// Package memory defines its format.
+// Each cluster has a file of its own. Package memory defines the format.
 package statefile
 
 import (
@@ -27,8 +27,9 @@ const saveIntervalNearLoss = model.Millis(45_000)
 // File saves the predictor's state and restores it after a restart. File errors are logged once
 // and never stop the exporter. It is not safe for concurrent use.
 type File struct {
-	store  *store // its empty path disables checkpoints
-	writer *writer
+	store   *store
+	writer  *writer
+	cluster model.Maybe[string] // unknown until a poll has reached a broker
 
 	loaded   *contents // until it is restored
 	restored bool      // the file has been restored or rejected
@@ -39,7 +40,7 @@ type File struct {
 
 // New returns the File at path without reading it. With an empty path, it saves nothing.
 func New(path string, logger *slog.Logger) *File {
-	s := &store{path: path, logger: logger, lock: lock{logger: logger}}
+	s := &store{configured: path, logger: logger, lock: lock{logger: logger}}
 	return &File{store: s, writer: &writer{store: s}}
 }
 
@@ -52,12 +53,36 @@ type lossTotals struct {
 // Load reads the file. Call it before the first poll: a large file takes seconds, which must not
 // count against a poll's deadline.
 func (f *File) Load() {
-	if f.store.path != "" {
+	if f.store.configured != "" {
+		f.store.use(f.store.configured)
 		f.loaded = f.store.read()
 	}
 }
 
-// LoadedLosses returns the loss records that Load read. It returns nil after Restore.
+// Follow chooses the file for the cluster that a poll has reached, and reports whether that replaced what was loaded.
+// If the cluster has changed, it first saves p as the state of the previous one, and waits for the write.
+func (f *File) Follow(p Predictor, cluster string) (hasSwitched bool) {
+	previous, hadCluster := f.cluster.Get()
+	if hadCluster && (cluster == previous || cluster == "") {
+		return false
+	}
+	f.cluster = model.Known(cluster)
+	if hadCluster {
+		f.Close(p)
+		f.restored, f.savedAt = false, 0
+		f.Load()
+	}
+	hasMoved := f.store.configured != "" && f.store.moveBeside(f.loaded, cluster)
+	if hasMoved {
+		f.loaded = f.store.read()
+	}
+	if hadCluster {
+		f.store.logger.Warn("Cluster ID has changed", "cluster_id", cluster, "previous_cluster_id", previous, "file", f.store.path)
+	}
+	return hadCluster || hasMoved
+}
+
+// LoadedLosses returns the loss records that Load or Follow read. It returns nil after Restore.
 func (f *File) LoadedLosses() []predictor.LossRecord {
 	if f.loaded == nil {
 		return nil
@@ -65,7 +90,7 @@ func (f *File) LoadedLosses() []predictor.LossRecord {
 	return f.loaded.Losses
 }
 
-// LoadedGroups returns the groups of the pairs that Load read. It returns nil after Restore.
+// LoadedGroups returns the groups of the pairs that Load or Follow read. It returns nil after Restore.
 func (f *File) LoadedGroups() (names []string) {
 	if f.loaded == nil {
 		return nil
@@ -78,10 +103,10 @@ func (f *File) LoadedGroups() (names []string) {
 	return names
 }
 
-// Restore passes the loaded state to p if it belongs to the cluster. Call it before p observes its
-// first snapshot. Later calls do nothing.
-func (f *File) Restore(p Predictor, cluster string) {
-	if f.store.accept(f.loaded, cluster) {
+// Restore passes the loaded state to p. Call it after Follow, and before p observes the first snapshot of that
+// cluster. Later calls do nothing.
+func (f *File) Restore(p Predictor) {
+	if f.store.accept(f.loaded, f.cluster.Or("")) {
 		p.Recall(f.loaded.Memory)
 	}
 	f.restored, f.loaded = true, nil
@@ -116,11 +141,11 @@ func (f *File) Close(p Predictor) {
 	f.store.lock.release()
 }
 
-func (f *File) active() bool { return f.store.path != "" && f.restored }
+func (f *File) active() bool { return f.store.configured != "" && f.restored }
 
 // Failing reports whether writes fail; unknown without a state file.
 func (f *File) Failing() model.Maybe[bool] {
-	if f.store.path == "" {
+	if f.store.configured == "" {
 		return model.Maybe[bool]{}
 	}
 	return model.Known(f.writer.failing())

@@ -81,10 +81,7 @@ func TestStateIsSavedAndRestored(t *testing.T) {
 }
 
 func TestForeignStateFileIsNotRestored(t *testing.T) {
-	other := stateWithLost(5)
-	other.Cluster = "xyz"
 	for name, write := range map[string]func(path string) error{
-		"another cluster":  func(path string) error { return memory.Save(path, other) },
 		"not a state file": func(path string) error { return os.WriteFile(path, []byte("my diary\nday 1\n"), 0o600) },
 		"unreadable":       func(path string) error { return os.Symlink(path, path) }, // a symlink loop is unreadable even for root
 	} {

@@ -16,8 +16,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
-
 	"kafka-retention-exporter/exporter/internal/statefile"
 	"kafka-retention-exporter/internal/app"
 	"kafka-retention-exporter/memory"
@@ -34,19 +32,13 @@ type sharedFile struct {
 	t       *testing.T
 	cluster *fakebroker.Cluster
 	path    string
+	address *address // Exporters connect through it.
 }
 
 func withSharedFile(t *testing.T, test func(*testing.T, *sharedFile)) {
 	synctest.Test(t, func(t *testing.T) {
-		c, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckInterval: 30 * time.Second, Network: &kfake.VirtualNetwork{}})
-		must(t, err)
-		t.Cleanup(func() { c.Close() })
-		for _, name := range []string{"a", "b"} {
-			must(t, c.CreateTopic(t.Context(), name, 1, nil))
-			_, err := c.Produce(t.Context(), name, 0, slices.Repeat([]fakebroker.Record{{Stamp: model.InstantOf(time.Now())}}, 100)...)
-			must(t, errors.Join(err, c.Commit(t.Context(), name, name, 0, 10)))
-		}
-		test(t, &sharedFile{t, c, filepath.Join(t.TempDir(), "state")})
+		c := startCluster(t, "home", "a", "b")
+		test(t, &sharedFile{t, c, filepath.Join(t.TempDir(), "state"), &address{cluster: c}})
 	})
 }
 
@@ -87,7 +79,7 @@ type running struct {
 // start runs an exporter for the groups that match a pattern.
 func (s *sharedFile) start(groups, path string) *running {
 	r, config := &running{t: s.t}, app.Default()
-	config.Cluster.Brokers, config.Cluster.Dial, config.Cluster.GroupInclude = s.cluster.Addresses(), s.cluster.Dial, regexp.MustCompile(groups)
+	config.Cluster.Brokers, config.Cluster.Dial, config.Cluster.GroupInclude = s.cluster.Addresses(), s.address.dial, regexp.MustCompile(groups)
 	config.StateFile, config.Logger = path, slog.New(slog.NewTextHandler(&r.log, nil))
 	a, err := app.New(config)
 	must(s.t, err)
@@ -238,7 +230,7 @@ func TestExporterOfAnotherClusterDoesNotHoldTheLock(t *testing.T) {
 		expect := startWithStateFile(t, s.path)
 		s.lose("a", 40)
 		owner.stop()
-		expect("1")
+		expect("0")
 		s.start("a", s.path).wantFailing("0")
 		s.wantSaved(map[string]int64{"a": 30})
 	})

@@ -25,9 +25,10 @@ var errProtected = errors.New("the existing file must not be replaced")
 
 // store does the file I/O, for one goroutine at a time. It never replaces a file that it has not read or written.
 type store struct {
-	path   string
-	logger *slog.Logger
-	lock   lock
+	configured string // never changes; if it is empty, nothing is saved
+	path       string // the file in use: the configured one, or one beside it
+	logger     *slog.Logger
+	lock       lock
 
 	known    fs.FileInfo // the file as last read or written; nil if there was none
 	existing existingFile
@@ -63,13 +64,13 @@ func (s *store) accept(c *contents, cluster string) bool {
 		s.existing = fileDamaged
 		s.logger.Warn("State file has no usable header: starting a new one", "file", s.path)
 		return false
-	case c.Cluster != cluster:
+	case c.isOfAnother(cluster): // a file beside the configured one was renamed or copied
 		s.protect("State file belongs to another cluster; leaving it untouched", "cluster_id", c.Cluster, "want", cluster)
 		return false
 	case c.damage.Any():
 		s.logger.Warn("State file is damaged; restoring the intact part", "file", s.path, "lines", c.damage.Lines, "torn", c.damage.Torn)
 	}
-	s.existing = fileReplaceable
+	c.Cluster, s.existing = cluster, fileReplaceable
 	return true
 }
 
@@ -91,6 +92,9 @@ func (s *store) write(p Predictor, m predictor.Memory) error {
 	}
 	if s.changed() {
 		found := s.read()
+		if s.moveBeside(found, m.Cluster) {
+			return s.write(p, m)
+		}
 		if s.accept(found, m.Cluster) {
 			p.Recall(found.Memory)
 			m = p.Memory()

@@ -75,7 +75,6 @@ func TestForeignStateFileIsKeptAndReportedUntilRemoved(t *testing.T) {
 		"newer version":               stateHeader + `2,"cluster":"abc","at":1}` + "\n",
 		"newer version, cut":          stateHeader + `2,"clu`,
 		"newer version, other fields": `{"at":"noon","version":2,"format":"kafka-retention-exporter memory"}`,
-		"another cluster":             stateHeader + `1,"cluster":"xyz","at":1}` + "\n",
 		"indented JSON":               "{\n  \"a\": 1\n}\n",
 		"one line of 2 MiB":           strings.Repeat("x", 2<<20),
 		"data after NUL bytes":        strings.Repeat("\x00", 2<<20) + "data",

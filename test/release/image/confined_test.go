@@ -69,7 +69,7 @@ func TestNamedVolumeKeepsTheState(t *testing.T) {
 		defer p.stop(t)
 		return p.awaitMetrics(t, `(?m)^kafka_retention_polls_total ([3-9]|\d\d)`)
 	}
-	const written, notWritten = "kafka_retention_state_file_write_failing 0\n", "kafka_retention_state_file_write_failing 1\n"
+	const written = "kafka_retention_state_file_write_failing 0\n"
 	if !strings.Contains(run("first"), written) {
 		t.Error("the first container cannot write its state file")
 	}
@@ -77,7 +77,8 @@ func TestNamedVolumeKeepsTheState(t *testing.T) {
 		t.Error("the second container cannot write its state file")
 	}
 	// Only an exporter that has read the file can know that it belongs to another cluster.
-	if !strings.Contains(run("other"), notWritten) {
+	run("other")
+	if beside, _ := filepath.Glob(filepath.Join(volume, "*.cluster-other")); len(beside) != 1 {
 		t.Error("a container for another cluster did not find the state file")
 	}
 }
