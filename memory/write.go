@@ -9,8 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
-	"time"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -133,24 +131,7 @@ func Save(path string, m predictor.Memory) (err error) {
 	if err = os.Rename(file.Name(), path); err != nil {
 		return err
 	}
-	removeStaleTempFiles(path, time.Now())
 	return syncDir(filepath.Dir(path))
-}
-
-// removeStaleTempFiles removes the temporary files of killed writers. It keeps recent ones, which
-// another process may still be writing.
-func removeStaleTempFiles(path string, now time.Time) {
-	dir := filepath.Dir(path)
-	files, _ := os.ReadDir(dir) // best effort
-	for _, file := range files {
-		number, ours := strings.CutPrefix(file.Name(), "."+filepath.Base(path)+".")
-		if !ours || strings.Trim(number, "0123456789") != "" {
-			continue
-		}
-		if info, err := file.Info(); err == nil && now.Sub(info.ModTime()) > time.Hour {
-			_ = os.Remove(filepath.Join(dir, file.Name()))
-		}
-	}
 }
 
 // syncDir makes a rename in the directory durable.

@@ -15,8 +15,9 @@ var lockFile = flock
 // lock is the right to write a state file. It is held on FILE.lock, because each write replaces the state file
 // itself. The operating system releases it when the process ends, and the empty file stays.
 type lock struct {
-	logger *slog.Logger
-	file   *os.File // nil unless held
+	logger    *slog.Logger
+	file      *os.File // nil unless held
+	exclusive bool     // false on a file system without locks
 }
 
 // acquire takes the lock of the state file at path, or confirms that it is still held. It never waits.
@@ -39,7 +40,7 @@ func (l *lock) acquire(path string) error {
 	if err != nil {
 		l.logger.Warn("State file cannot be locked; writing it without a lock", "file", path, "err", err)
 	}
-	l.file = file
+	l.file, l.exclusive = file, err == nil
 	return nil
 }
 

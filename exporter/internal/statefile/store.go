@@ -109,6 +109,7 @@ func (s *store) write(p Predictor, m predictor.Memory) error {
 			return err
 		}
 	}
+	s.removeTempFiles(target)
 	if err := memory.Save(target, m); err != nil {
 		return err
 	}
