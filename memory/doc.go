@@ -16,5 +16,4 @@
 // file; [SetAside] keeps it under another name. Any other file is [ErrForeign] and must not be replaced.
 //
 // [Save] writes a temporary file, syncs it and renames it, so a crash leaves the old or the new file.
-// A crash may also leave the temporary file, .NAME.NUMBER. Only the caller can know that nobody is writing it, and remove it.
 package memory

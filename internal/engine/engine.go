@@ -240,6 +240,7 @@ func (e *Engine) Follow(cluster string) {
 	e.raises.Forget()
 	r := *e.Last()
 	r.Report, r.Protection, r.Verdicts, r.Raises, r.Findings, r.Volumes, r.Totals = nil, nil, nil, nil, nil, nil, Totals{}
+	r.hasListedGroups = false
 	e.last.Store(&r)
 }
 

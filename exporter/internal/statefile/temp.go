@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 )
 
 // removeTempFiles removes what killed writers have left of the state files of all clusters, because it may have filled
@@ -40,10 +39,10 @@ func stateFileOfTemp(temp string) string {
 	return ""
 }
 
-// removeTemp removes a temporary file of the locked state file. On a file system without locks it keeps a recent one,
-// which another exporter may still be writing.
+// removeTemp removes a temporary file of the locked state file. Without locks, another exporter may still be writing
+// it, so it is left to [memory.Save], which waits for an hour.
 func (l *lock) removeTemp(path string) {
-	if info := stat(path); info != nil && (l.exclusive || time.Since(info.ModTime()) > time.Hour) {
+	if l.exclusive {
 		_ = os.Remove(path)
 	}
 }
