@@ -123,33 +123,77 @@ func TestNewAdviceIsSentWithinTheOpenIncident(t *testing.T) {
 	}
 }
 
-// An exporter whose polls time out keeps serving, with up at 0 and a last poll that does not advance or is absent.
-func TestAnExporterThatTimesOutPages(t *testing.T) {
+// An exporter that can watch nothing keeps serving, with up at 0 and a last poll that does not advance or is absent.
+// The times are those of the runbook. Where there is a last good poll, it is at 4m.
+func TestAnExporterThatWatchesNothingPages(t *testing.T) {
 	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
 	const test = `
 rule_files: [rules.yml]
 evaluation_interval: 1m
 tests:
-  - interval: 1m
+  - name: from the start
+    interval: 1m
     input_series:
-      - {series: 'kafka_retention_up{job="later"}', values: 1x4 0x15}
-      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="later"}', values: 0+60x4 240x15}
-      - {series: 'kafka_retention_up{job="from-the-start"}', values: 0x20}
+      - {series: kafka_retention_up, values: 0x30}
     promql_expr_test:
-      - eval_time: 16m
-        expr: count by (job) (ALERTS{alertname="KafkaRetentionPollStale", alertstate="firing", severity="critical"})
-        exp_samples: [{labels: '{job="later"}', value: 1}, {labels: '{job="from-the-start"}', value: 1}]
+      - {eval_time: 4m, expr: &pages 'count by (job, broker) (%[1]s)', exp_samples: []}
+      - {eval_time: 5m, expr: *pages, exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 30m, expr: *pages, exp_samples: [{labels: '{}', value: 1}]}
+  - name: later
+    interval: 1m
+    input_series:
+      - {series: kafka_retention_up, values: &upUntil4m 1x4 0x25}
+      - {series: kafka_retention_last_poll_timestamp_seconds, values: &pollsUntil4m 0+60x4 240x25}
+    promql_expr_test:
+      - {eval_time: 14m, expr: *pages, exp_samples: []}
+      - {eval_time: 15m, expr: *pages, exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 30m, expr: *pages, exp_samples: [{labels: '{}', value: 1}]}
+  - name: a rolling restart hides everything three times, for four minutes each
+    interval: 1m
+    input_series:
+      - {series: kafka_retention_up, values: 1x4 0x3 1 0x3 1 0x3 1x11}
+      - {series: kafka_retention_last_poll_timestamp_seconds, values: 0+60x4 240x3 540x4 840x4 1140+60x11}
+    promql_expr_test:
+      - {eval_time: 30m, expr: 'count_over_time(%[1]s[30m])', exp_samples: []}
+  - name: a shard pages only in a job of its own
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{job="shared", instance="a"}', values: 1x30}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="shared", instance="a"}', values: 0+60x30}
+      - {series: 'kafka_retention_up{job="shared", instance="b"}', values: *upUntil4m}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="shared", instance="b"}', values: *pollsUntil4m}
+      - {series: 'kafka_retention_up{job="own", instance="c"}', values: *upUntil4m}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="own", instance="c"}', values: *pollsUntil4m}
+    promql_expr_test:
+      - {eval_time: 30m, expr: *pages, exp_samples: [{labels: '{job="own"}', value: 1}]}
+  - name: a sidecar pages for its broker, unless that broker answers nobody
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{job="j", instance="a"}', values: 1x30}
+      - {series: 'kafka_retention_sidecar_up{job="j", instance="a", broker="1"}', values: 1x30}
+      - {series: 'kafka_retention_broker_up{job="j", instance="a", broker="2"}', values: 1x30}
+      - {series: 'kafka_retention_broker_up{job="j", instance="a", broker="3"}', values: *upUntil4m}
+      - {series: 'kafka_retention_up{job="j", instance="b"}', values: *upUntil4m}
+      - {series: 'kafka_retention_sidecar_up{job="j", instance="b", broker="2"}', values: *upUntil4m}
+      - {series: 'kafka_retention_up{job="j", instance="c"}', values: *upUntil4m}
+      - {series: 'kafka_retention_sidecar_up{job="j", instance="c", broker="3"}', values: *upUntil4m}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *pages, exp_samples: []}
+      - {eval_time: 10m, expr: *pages, exp_samples: [{labels: '{job="j", broker="2"}', value: 1}]}
+      - {eval_time: 30m, expr: *pages, exp_samples: [{labels: '{job="j", broker="2"}', value: 1}]}
 `
-	const released = "../test/release/compat/testdata/5834dd39/"
-	for name, rules := range map[string][]byte{
-		"compact": read(t, "compact.rules.yml"), "released compact": unzipped(t, released+"compact.yml.gz"),
-		"full": read(t, "rules.yml"), "released full": unzipped(t, released+"rules.yml.gz"),
-	} {
+	const page = `ALERTS{alertname="KafkaRetentionPollStale", alertstate="firing", severity="critical"}`
+	ruleSets := map[string][]byte{"compact": read(t, "compact.rules.yml"), "full": read(t, "rules.yml")}
+	for _, release := range []string{"5834dd39", "30a7e8e0"} {
+		dir := "../test/release/compat/testdata/" + release
+		ruleSets["compact of "+release], ruleSets["full of "+release] = unzipped(t, dir+"/compact.yml.gz"), unzipped(t, dir+"/rules.yml.gz")
+	}
+	for name, rules := range ruleSets {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			write(t, dir, "rules.yml", rules)
-			ruletest.Run(t, write(t, dir, "test.yml", []byte(test)))
+			ruletest.Run(t, write(t, dir, "test.yml", fmt.Appendf(nil, test, page)))
 		})
 	}
 }
