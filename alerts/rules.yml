@@ -59,9 +59,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          description: The exporter{{with $labels.broker}} on broker {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} {{if $labels.broker}}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{else if gt $value 0.0}}last polled the cluster {{$value | printf "%.0f" | humanizeDuration}} ago{{else}}has not polled the cluster since it started{{end}}. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause. If Kafka is too slow, raise --poll.interval.
+          description: The exporter{{with $labels.broker}} on broker {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} {{if $labels.broker}}cannot read offsets, and no other exporter covers the partitions that this broker leads{{else if gt $value 0.0}}last read offsets {{$value | printf "%.0f" | humanizeDuration}} ago{{else}}has not been able to read offsets since it started{{end}}. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause, and that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
-          summary: The exporter is running, but Kafka is unreachable or too slow.
+          summary: The exporter is running, but cannot read offsets from Kafka.
       - alert: KafkaRetentionProtectDown
         expr: |-
           last_over_time(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_protect_extensions[1m]))[24h:1m]) > 0

@@ -91,8 +91,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: never}
             exp_annotations: &never
-              summary: The exporter is running, but Kafka is unreachable or too slow.
-              description: The exporter has not polled the cluster since it started. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause. If Kafka is too slow, raise --poll.interval.
+              summary: The exporter is running, but cannot read offsets from Kafka.
+              description: The exporter has not been able to read offsets since it started. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause, and that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
       - eval_time: 21m
         alertname: KafkaRetentionPollStale
@@ -100,8 +100,8 @@ tests:
           - {exp_labels: {severity: critical, job: never}, exp_annotations: *never}
           - exp_labels: {severity: critical, job: old}
             exp_annotations:
-              summary: The exporter is running, but Kafka is unreachable or too slow.
-              description: The exporter last polled the cluster 11m 0s ago. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause. If Kafka is too slow, raise --poll.interval.
+              summary: The exporter is running, but cannot read offsets from Kafka.
+              description: The exporter last read offsets 11m 0s ago. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause, and that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
       - eval_time: 40m
         alertname: KafkaRetentionPollStale

@@ -38,8 +38,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: cut-off, broker: "1"}
             exp_annotations:
-              summary: The exporter is running, but Kafka is unreachable or too slow.
-              description: The exporter on broker 1 cannot reach the cluster, and no other exporter covers the partitions that this broker leads. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause. If Kafka is too slow, raise --poll.interval.
+              summary: The exporter is running, but cannot read offsets from Kafka.
+              description: The exporter on broker 1 cannot read offsets, and no other exporter covers the partitions that this broker leads. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause, and that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
 
   - name: losing all sidecars is one alert; silent if a pod is replaced in time or a cluster-wide exporter takes over

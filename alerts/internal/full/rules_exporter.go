@@ -94,9 +94,9 @@ func pollStale() rule {
 				sidecar+unlessReplica("kafka_retention_sidecar_up == 1")+unwatched)
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute, waitSpansScrapes: true,
-		summary: "The exporter is running, but Kafka is unreachable or too slow.",
-		description: "The exporter{{ with $labels.broker }} on broker {{ . }}{{ end }}" + clusterText + " {{ if $labels.broker }}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{ else if gt $value 0.0 }}last polled the cluster " + timeLeftText + " ago{{ else }}has not polled the cluster since it started{{ end }}. " +
-			"Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause. If Kafka is too slow, raise --poll.interval.",
+		summary: "The exporter is running, but cannot read offsets from Kafka.",
+		description: "The exporter{{ with $labels.broker }} on broker {{ . }}{{ end }}" + clusterText + " {{ if $labels.broker }}cannot read offsets, and no other exporter covers the partitions that this broker leads{{ else if gt $value 0.0 }}last read offsets " + timeLeftText + " ago{{ else }}has not been able to read offsets since it started{{ end }}. " +
+			"Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause, and that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.",
 	}
 }
 

@@ -23,10 +23,10 @@ tests:
         exp_alerts:
           - exp_labels: {job: plain, severity: critical}
             exp_annotations:
-              summary: Kafka is unreachable or too slow for the exporter.
+              summary: The exporter cannot read offsets from Kafka.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
               description: |-
-                The exporter in job plain cannot read Kafka. New losses go unreported. The exporter's log names the cause. If Kafka is too slow, raise --poll.interval.
+                The exporter in job plain cannot read offsets from Kafka. New losses go unreported. The exporter's log names the cause. Check that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
 
   - name: no exporter was ever scraped
     interval: 1m
@@ -66,10 +66,10 @@ tests:
         exp_alerts:
           - exp_labels: {job: kre, kafka_cluster: east, severity: critical, broker: "2"}
             exp_annotations:
-              summary: Kafka is unreachable or too slow for the exporter.
+              summary: The exporter cannot read offsets from Kafka.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
               description: |-
-                The sidecar of broker 2 in job kre (cluster east) cannot read Kafka. New losses go unreported. The exporter's log names the cause. If Kafka is too slow, raise --poll.interval.
+                The sidecar of broker 2 in job kre (cluster east) cannot read offsets from Kafka. New losses go unreported. The exporter's log names the cause. Check that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
 
   - name: the warnings and a full volume name the cluster
     interval: 1m
