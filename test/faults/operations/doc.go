@@ -18,6 +18,8 @@
 // second, so the exporters defer no read of a log start or a size.
 //
 // In slow_test.go nothing changes the cluster, but each exporter is behind a proxy that delays some answers.
+// In bad_broker_test.go the proxies spoil one broker, or every way to the groups' offsets. That test has
+// requirements of its own, which it states.
 //
 // # What each exporter must do
 //

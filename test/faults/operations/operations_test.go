@@ -81,7 +81,7 @@ func TestShareGroupIsOvertakenRepeatedly(t *testing.T) {
 		lastDeletion  = 30 * time.Second
 	)
 	r := newRunWith(t, map[string]string{"offsets.topic.num.partitions": "1"}) // All groups then have one coordinator.
-	r.delays = []delay{severalShareGroups(1200 * time.Millisecond), everyAnswer(80 * time.Millisecond)}
+	r.faults = []fault{severalShareGroups(1200 * time.Millisecond), everyAnswer(80 * time.Millisecond)}
 	for limit, segment := range map[harness.Limit]time.Duration{
 		harness.ByTime: 15 * time.Second,
 		harness.BySize: 42 * time.Second, // the least that segment.bytes allows

@@ -37,11 +37,12 @@ type topic struct {
 // run is one scenario on its own cluster. A test adds topics and groups, calls warmUp, operates and verifies.
 type run struct {
 	*harness.Suite
+	binary    string
 	timeline  *timeline
 	topics    []topic
 	planned   []harness.Group
 	monitors  []*monitor
-	delays    []delay   // The first exporters get one each.
+	faults    []fault   // The first exporters get one each.
 	operation time.Time // its planned start
 }
 
@@ -58,7 +59,8 @@ func newRunWith(t *testing.T, properties map[string]string) *run {
 	}
 	dir := harness.KeptDir(t, "../../../.cache/logs/operations")
 	kafka := kafkatest.Start(t, kafkatest.Options{Brokers: brokers, Properties: properties})
-	r := &run{Suite: harness.NewSuite(t, kafka, harness.Options{Binary: binary, Dir: dir, CommitEvery: commitEvery}), timeline: &timeline{}}
+	suite := harness.NewSuite(t, kafka, harness.Options{Binary: binary, Dir: dir, CommitEvery: commitEvery})
+	r := &run{Suite: suite, binary: binary, timeline: &timeline{}}
 	t.Cleanup(r.saveArtifacts)
 	return r
 }
@@ -136,8 +138,14 @@ func (r *run) groups(role harness.Role) []harness.Group {
 	return slices.DeleteFunc(slices.Clone(r.Groups), func(g harness.Group) bool { return g.Role != role })
 }
 
-// warmUp starts the groups, sets each retention, starts the exporters and returns when the operation is due.
+// warmUp starts the scenario and returns when the operation is due.
 func (r *run) warmUp() {
+	r.start()
+	r.sleepUntil(0)
+}
+
+// start starts the groups, sets each retention and starts the exporters.
+func (r *run) start() {
 	for _, g := range r.planned {
 		r.Add(g.Role, g.Consumer)
 	}
@@ -155,12 +163,11 @@ func (r *run) warmUp() {
 		harness.SleepUntil(start.Add(time.Duration(i) * defaultPoll / exporters))
 		r.monitors = append(r.monitors, startMonitor(r.startExporter(i), r.timeline))
 	}
-	r.sleepUntil(0)
 }
 
 func (r *run) startExporter(i int) *harness.Exporter {
-	if i < len(r.delays) {
-		return r.startDelayed(r.delays[i])
+	if i < len(r.faults) {
+		return r.startWith(r.faults[i])
 	}
 	return r.StartExporter(fmt.Sprintf("exporter-%d", i+1))
 }

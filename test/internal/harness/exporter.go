@@ -100,12 +100,15 @@ func (e *Exporter) History(group string) []Counters {
 	return slices.Clone(e.changes[group])
 }
 
-// Polls returns polls_total of the last scrape.
-func (e *Exporter) Polls() float64 {
+// Page returns the last scrape.
+func (e *Exporter) Page() endtoend.Page {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.page["polls_total"]
+	return e.page
 }
+
+// Polls returns polls_total of the last scrape.
+func (e *Exporter) Polls() float64 { return e.Page()["polls_total"] }
 
 // AwaitPolls waits until n more polls have ended.
 func (e *Exporter) AwaitPolls(t *testing.T, n float64) {

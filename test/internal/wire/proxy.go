@@ -14,6 +14,21 @@ import (
 // per broker, and advertises those instead of the brokers. edit gets the request that admit got.
 func Proxy(t *testing.T, brokers []string, admit Admit, edit Edit) (addresses []string) {
 	t.Helper()
+	return proxy(t, brokers, admit, func(int) Edit { return edit }, closeInOrder)
+}
+
+// ProxyEach is like Proxy, but each broker has an Edit of its own, and a connection ends with a TCP reset.
+// editOf gets an index of brokers.
+func ProxyEach(t *testing.T, brokers []string, editOf func(int) Edit) (addresses []string) {
+	t.Helper()
+	return proxy(t, brokers, AdmitAll, editOf, closeWithReset)
+}
+
+// These are values for SetLinger.
+const closeInOrder, closeWithReset = -1, 0
+
+func proxy(t *testing.T, brokers []string, admit Admit, editOf func(int) Edit, linger int) (addresses []string) {
+	t.Helper()
 	var running sync.WaitGroup
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(func() { cancel(); running.Wait() })
@@ -27,7 +42,10 @@ func Proxy(t *testing.T, brokers []string, admit Admit, edit Edit) (addresses []
 		listeners[broker], addresses = l, append(addresses, l.Addr().String())
 		own[portOf(broker)] = portOf(l.Addr().String())
 	}
-	serve := func(client net.Conn, address string) {
+	serve := func(client net.Conn, address string, edit Edit) {
+		if tcp, ok := client.(*net.TCPConn); ok {
+			_ = tcp.SetLinger(linger) // It fails only if the client has already gone.
+		}
 		broker, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 		if err != nil {
 			_ = client.Close()
@@ -38,10 +56,11 @@ func Proxy(t *testing.T, brokers []string, admit Admit, edit Edit) (addresses []
 			return edit(request, response)
 		})
 	}
-	for broker, l := range listeners {
+	for i, broker := range brokers {
+		l, edit := listeners[broker], editOf(i)
 		running.Go(func() {
 			for client, err := l.Accept(); err == nil; client, err = l.Accept() {
-				running.Go(func() { serve(client, broker) })
+				running.Go(func() { serve(client, broker, edit) })
 			}
 		})
 	}
