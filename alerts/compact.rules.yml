@@ -390,8 +390,9 @@ groups:
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
           description: >-
             The {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
-            in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot read offsets from Kafka.
-            New losses go unreported. The exporter's log names the cause. Check that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
+            in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+            cannot read offsets from Kafka. New losses go unreported. The exporter's log names the cause.
+            Check that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
 
       - alert: KafkaRetentionExporterTooOld
         expr: kafka_retention:alert:min{alertname="KafkaRetentionExporterTooOld"}
