@@ -199,7 +199,27 @@ func startFanOut[W, R any](p *poll, brokers map[model.BrokerID]*brokerClient, wo
 		})
 	}
 	return func() []brokerResult[W, R] {
-		wg.Wait()
+		p.await(&wg)
 		return out
+	}
+}
+
+// await waits for the requests of a step, and meanwhile takes the samples that are due. The last one ends within the long wait.
+func (p *poll) await(requests *sync.WaitGroup) {
+	if p.takeSample == nil {
+		requests.Wait()
+		return
+	}
+	done := make(chan struct{})
+	go func() { requests.Wait(); close(done) }()
+	for {
+		select {
+		case <-done:
+			return
+		case <-time.After(p.budget / 2):
+			if time.Until(p.waits.longUntil) >= p.budget {
+				p.takeSample()
+			}
+		}
 	}
 }

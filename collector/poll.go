@@ -22,6 +22,9 @@ type poll struct {
 	budget  time.Duration // of each broker
 	brokers map[model.BrokerID]*brokerClient
 
+	// takeSample is set while the poll may take samples, which is until it reads the committed offsets itself.
+	takeSample func()
+
 	problems   problems
 	sticky     stickyProblems
 	leaderless map[model.Stage]int // partitions that could not be queried
@@ -67,11 +70,13 @@ func (p *poll) run(c *Collector) {
 	if c.shard.changed {
 		p.discoverShardTopics(c)
 	}
+	c.sampleDuring(p)
 	commitTimes := c.commitTimes.start(p)
 	sizes := c.sizes.plan(p, &c.schedule)
 	c.offsets.readLogStarts(p, &c.schedule)
 	c.commitTimes.await(p, commitTimes)
 	listed, complete := c.groups.list(p)
+	p.takeSample = nil
 	c.offsets.renewLogStarts(p)
 	awaitSources := c.sources.start(p)
 	c.sources.noteNameConflicts(listed, len(complete) == len(p.brokers))

@@ -19,6 +19,9 @@ type sampler struct {
 	skipped, skippedForShares map[model.BrokerID]bool
 	// shareTurn counts the samples of share groups, which take turns if there are many.
 	shareTurn int
+	// pairs are those of the last sample since the last poll, and during has the samples that this poll took of them.
+	pairs  []model.PairKey
+	during []model.OffsetSample
 	// problems are the failed requests since the last poll, which the next one reports.
 	problems problems
 }
@@ -29,12 +32,34 @@ type sampler struct {
 //
 // It uses the leaders and coordinators of the last poll, and skips brokers that failed in it or needed more than
 // BrokerDeadline. Pairs that could not be read are left out. The next poll reports the failed requests.
+//
+// A poll that waits for a slow broker goes on sampling the same pairs on the others. A call without pairs returns those samples,
+// which are older than that poll's committed offsets.
 func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
 	c.polling.Lock()
 	defer c.polling.Unlock()
+	during := c.sampler.during
+	c.sampler.pairs, c.sampler.during = pairs, nil
+	if len(pairs) == 0 {
+		return during
+	}
+	return c.sample(ctx, now, pairs)
+}
+
+func (c *Collector) sample(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
 	p := newPoll(ctx, c, now, waits{})
 	defer p.cancel()
 	return c.sampler.sample(p, pairs)
+}
+
+// sampleDuring lets a poll go on with the samples, if some broker was slow in the last one.
+func (c *Collector) sampleDuring(p *poll) {
+	s := c.sampler
+	pairs := s.pairs
+	s.pairs, s.during = nil, nil
+	if len(pairs) > 0 && len(s.skipped) > 0 {
+		p.takeSample = func() { s.during = append(s.during, c.sample(p.ctx, p.now, pairs)...) }
+	}
 }
 
 // afterPoll notes which brokers the next samples can use.

@@ -66,6 +66,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 		r.engine.Follow(snapshot.ClusterID)
 		r.stateFile.Restore(r.engine)
 	}
+	r.observeSamplesOfPoll(ctx, snapshot)
 	r.alerts.Refresh(r.logger)
 	result := r.engine.Step(ctx, engine.Input{Snapshot: snapshot, Settings: r.alerts.Settings(), Protect: r.protectStep(parent)})
 	if parent.Err() != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 )
 
@@ -27,18 +26,27 @@ func (r *Runtime) waitForPoll(ctx context.Context, due <-chan time.Time, nextPol
 		case <-due:
 			return
 		case began := <-sampleDue:
-			r.sample(ctx, sampler, s)
+			r.sample(ctx, sampler, s.Report.Sample)
 			lastTook = time.Since(began)
 		}
 	}
 }
 
+// observeSamplesOfPoll gives the engine the samples that the source took while a long poll waited. They precede its snapshot.
+func (r *Runtime) observeSamplesOfPoll(ctx context.Context, poll *model.Snapshot) {
+	sampler, canSample := r.source.(OffsetSampler)
+	wasLong := poll.At.Sub(poll.Started) > model.SampleInterval(model.MillisOf(r.cfg.PollInterval))
+	if last := r.engine.Last().Report; canSample && wasLong && last != nil && len(last.Sample) > 0 {
+		r.sample(ctx, sampler, nil)
+	}
+}
+
 // sample reads offsets once, and publishes a loss without waiting for the next poll.
-func (r *Runtime) sample(ctx context.Context, sampler OffsetSampler, s *view.State) {
+func (r *Runtime) sample(ctx context.Context, sampler OffsetSampler, pairs []model.PairKey) {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.pollTimeout()/2)
 	defer cancel()
-	if result := r.engine.ObserveSamples(sampler.SampleOffsets(ctx, r.now, s.Report.Sample)); result != nil {
-		r.publish(s.With(result))
+	if result := r.engine.ObserveSamples(sampler.SampleOffsets(ctx, r.now, pairs)); result != nil {
+		r.publish(r.current.Load().With(result))
 		r.saveIfDue()
 	}
 }

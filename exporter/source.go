@@ -35,7 +35,8 @@ type Predictor interface {
 }
 
 // OffsetSampler is a Source that can read offsets between polls. Without it, a loss that a consumer
-// hides by resetting itself can only be inferred.
+// hides by resetting itself can only be inferred. After a long poll it is called without pairs, and
+// may then return samples that it took before that poll read the committed offsets.
 type OffsetSampler interface {
 	SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample
 }

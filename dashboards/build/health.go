@@ -52,7 +52,7 @@ func scraped() panel {
 }
 
 func reached() panel {
-	return upAndDown(panelInfo{"Connected to Kafka", "Exporters whose last poll could read Kafka, and those for which it was unreachable or too slow.", units.NoUnit, 4, 4},
+	return upAndDown(panelInfo{"Connected to Kafka", "Exporters whose last poll could read Kafka, and those that could not reach it or read any offsets.", units.NoUnit, 4, 4},
 		instances.of("up"), "connected", "not connected")
 }
 
