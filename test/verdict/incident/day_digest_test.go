@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -49,10 +50,13 @@ func (m *monitor) wantNoDigestAbout(until time.Time, groups ...string) {
 }
 
 var (
-	allClear    = regexp.MustCompile(`^(resolved|ending): `)
-	endedAlert  = regexp.MustCompile(`no longer reports this|a warning about .* is ending|alerts that have ended`)
-	titleCount  = regexp.MustCompile(`^(\d+) alerts about|\+(\d+) more$`)
-	hiddenCount = regexp.MustCompile(`Alerts not shown: (\d+)`)
+	allClear     = regexp.MustCompile(`^(resolved|ending): `)
+	endedAlert   = regexp.MustCompile(`no longer reports this|a warning about .* is ending|alerts that have ended`)
+	titleGroups  = regexp.MustCompile(`^(\d+) consumer groups have alerts`)
+	otherAlerts  = regexp.MustCompile(`\+(\d+) more$`)
+	hiddenAlerts = regexp.MustCompile(`Alerts not shown: (\d+)`)
+	hiddenGroups = regexp.MustCompile(`Groups not shown: (\d+)`)
+	listLine     = regexp.MustCompile(`(?m)^- `)
 )
 
 // wantOnlyOpenAlerts checks every notification so far, to any receiver.
@@ -67,32 +71,49 @@ func (m *monitor) wantOnlyOpenAlerts() {
 // isAboutOpenAlerts reports whether a notification names and counts only open alerts, or is an all-clear and has none.
 // Only a webhook gets the alerts to compare with.
 func (n notification) isAboutOpenAlerts() bool {
-	open := len(slices.DeleteFunc(slices.Clone(n.Alerts.Firing()), func(a monitoring.Alert) bool { return endedAlert.MatchString(a.Annotations["description"]) }))
+	open := slices.DeleteFunc(slices.Clone(n.Alerts.Firing()), func(a monitoring.Alert) bool { return endedAlert.MatchString(a.Annotations["description"]) })
 	switch {
 	case allClear.MatchString(n.Title):
-		return open == 0
+		return len(open) == 0
 	case endedAlert.MatchString(n.whole()):
 		return false
 	case len(n.Alerts) == 0:
 		return true
+	case countIn(n.Text, hiddenAlerts) >= len(open):
+		return false
 	}
-	counted, hidden := 1, 0
-	if found := titleCount.FindStringSubmatch(n.Title); found != nil {
-		counted, _ = strconv.Atoi(found[1] + found[2])
-		if found[2] != "" {
-			counted++ // The title names one alert, and counts the others.
+	groups, lines := map[string]bool{}, map[string]bool{}
+	for _, a := range open {
+		group := a.Labels["consumergroup"]
+		if group != "" {
+			groups[group] = true
 		}
+		lines[cmp.Or(group, a.Labels["alertname"])] = true
 	}
-	if found := hiddenCount.FindStringSubmatch(n.Text); found != nil {
-		hidden, _ = strconv.Atoi(found[1])
+	if counted := countIn(n.Title, titleGroups); counted > 0 || len(groups) > 1 {
+		listed := len(listLine.FindAllString(n.Text, -1))
+		return counted == len(groups) && listed+countIn(n.Text, hiddenGroups) == len(lines)
 	}
-	return counted == open && hidden < open
+	return 1+countIn(n.Title, otherAlerts) == len(open) // The title names one alert, and counts the others.
+}
+
+// countIn returns the number that a pattern captures in a text, or 0 if it does not match.
+func countIn(text string, pattern *regexp.Regexp) (count int) {
+	if found := pattern.FindStringSubmatch(text); found != nil {
+		count, _ = strconv.Atoi(found[1])
+	}
+	return count
 }
 
 // The first day takes too long to show that its check can fail.
 func TestAMessageAboutEndedAlertsIsNoticed(t *testing.T) {
 	open := monitoring.Alert{Status: "firing", Annotations: map[string]string{"description": "Start it."}}
 	ending := monitoring.Alert{Status: "firing", Annotations: map[string]string{"description": "The exporter no longer reports this."}}
+	of := func(group string, a monitoring.Alert) monitoring.Alert {
+		a.Labels = map[string]string{"consumergroup": group}
+		return a
+	}
+	twoOpenGroups := monitoring.Alerts{of("a", open), of("a", open), of("b", open), of("c", ending)}
 	for _, c := range []struct {
 		title, text string
 		alerts      monitoring.Alerts
@@ -102,8 +123,12 @@ func TestAMessageAboutEndedAlertsIsNoticed(t *testing.T) {
 		{"a has stopped +1 more", "Start it.", monitoring.Alerts{open, open}, true},
 		{"a has stopped +1 more", "Start it.", monitoring.Alerts{open, ending}, false},
 		{"a has stopped", "Alerts not shown: 1.", monitoring.Alerts{open, ending}, false},
-		{"2 alerts about several consumer groups", "", monitoring.Alerts{open, open, ending}, true},
-		{"3 alerts about several consumer groups", "", monitoring.Alerts{open, open, ending}, false},
+		{"2 consumer groups have alerts", "- a\n- b", twoOpenGroups, true},
+		{"2 consumer groups have alerts", "- a\nGroups not shown: 1.", twoOpenGroups, true},
+		{"2 consumer groups have alerts", "- a\n- b\nGroups not shown: 1.", twoOpenGroups, false},
+		{"2 consumer groups have alerts", "- a\n- b\n- c", twoOpenGroups, false},
+		{"3 consumer groups have alerts", "- a\n- b", twoOpenGroups, false},
+		{"a has stopped +2 more", "Start it.", twoOpenGroups, false},
 		{"a has stopped", "Earlier alerts that have ended: 3.", nil, false},
 		{"A topic's retention was raised.", "Topic t. The exporter no longer reports this.", nil, false},
 		{"ending: the alert about a", "", monitoring.Alerts{ending}, true},

@@ -68,7 +68,8 @@ func ordinaryDay(t *testing.T, p programs) {
 	// The group moves past its loss now. What it skips is a problem until it is rewound.
 	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
-	d.expect(pager, resumed, 4*time.Minute, losing, "can still be read", "turns into a warning")
+	d.expect(pager, resumed, 4*time.Minute, losing, "can still be read", "rewind it", "Backfill")
+	d.statusPageOf(losing).wantSaying(t, "turns into a warning") // The steps leave no room for this in the message.
 	d.expect(chat, d.began, 14*time.Minute, slow, "lags, and may lose records of clicks")
 	slowWarning := d.statusPageOf(slow) // The message is about two groups, so it has no steps.
 	slowWarning.wantSaying(t, "written each second")
