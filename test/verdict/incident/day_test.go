@@ -90,6 +90,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	}
 
 	lossResolved := d.expect(pager, resumed, 24*time.Minute, losing, "resolved: ")
+	lossResolved.wantSaying(t, "The deleted records remain lost. Its status page lists any offsets to backfill.")
 	skipped := d.expect(chat, lossResolved.At, 11*time.Minute, losing, "can still be read")
 	leave()
 	d.run(skipped.commandFor(t, "--entity-name shipments"))
