@@ -130,7 +130,7 @@ func fortyGroupsLag(in *incident) {
 	if len(warned) != groups {
 		in.t.Errorf("the message warns of %d groups, want %d", len(warned), groups)
 	}
-	message.wantSaying(in.t, "forty-00 has stopped", fmt.Sprintf("%d alerts about", len(alerts)), fmt.Sprintf("Alerts not shown: %d.", len(alerts)-20))
+	message.wantSaying(in.t, "forty-00 has stopped", fmt.Sprintf("%d consumer groups have alerts", groups), fmt.Sprintf("Groups not shown: %d.", groups-20))
 	harness.SleepUntil(message.At.Add(settled))
 	if messages, pages := len(m.sent(chat)), len(m.sent(pager)); messages != 1 || pages != 0 {
 		in.t.Errorf("%d chat messages and %d pages, want one message", messages, pages)
@@ -172,14 +172,21 @@ func groupIsReset(in *incident) {
 	m.wantOneIncident()
 }
 
-const useExecute = "use --execute in place of --dry-run"
+const useExecute = "Use --execute in place of --dry-run."
+
+// These patterns match the steps that must come before a start, in their full words and in those of a long message.
+const (
+	shiftThenStart = `Stop the group and (move any offset below the log start|shift its offsets).*\n.* --shift-by 0 .*` + thenStart
+	setThenStart   = `stop the group and (set its offsets|reset it).*\n.* --reset-offsets .*` + thenStart
+	thenStart      = `\n\d\. Wait a minute, (and only )?then start its consumers`
+)
 
 // followSteps does what each line of a page says, from top to bottom, and nothing else. It returns the consumer that then
 // runs, or nil.
 func (in *incident) followSteps(page notification, running *consumer, start func() *consumer) *consumer {
 	dryRun := "--dry-run"
 	for line := range strings.SplitSeq(page.Text, "\n") {
-		if strings.Contains(line, "Stop the group") {
+		if strings.Contains(strings.ToLower(line), "stop the group") {
 			running.stop()
 			running = nil
 		}
@@ -309,15 +316,15 @@ func raiseFollowsLoss(in *incident) {
 	for p, offset := range readable {
 		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
 	}
-	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantSaying(t, "It needs a reset", "only then start its consumers")
+	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantMatching(t, shiftThenStart)
 
 	// The raise joins the message once a lookup has dated the new log start, which may be a poll after the page was sent.
 	withRaise := m.awaitLossMessage("the page suggests a raise", `message=~"(?s).*kafka-configs.*"`)
-	withRaise.wantSaying(t, "It needs a reset", "only then start its consumers")
+	withRaise.wantMatching(t, shiftThenStart)
 	in.run(withRaise.commands()[0])
 
 	next := m.awaitLossMessage("the page is about the expiry", `message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"`)
-	next.wantSaying(t, "It needs a reset", "only then start its consumers")
+	next.wantMatching(t, shiftThenStart)
 	in.run(strings.Replace(onlyCommand(t, next), "--dry-run", "--execute", 1))
 	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, readable) {
 		t.Errorf("after the steps the group reads from %v, want %v", got, readable)

@@ -97,7 +97,8 @@ func oneOffsetIsBelowLogStart(in *incident) {
 
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
 	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
-	page.wantSaying(t, group+" has lost records of "+l.name, "It needs a reset")
+	page.wantSaying(t, group+" has lost records of "+l.name)
+	page.wantMatching(t, shiftThenStart)
 	m.wantLoginOnlyForPeople(group)
 	in.obey(page)
 	l.wantResumesAt(group, offsets{0: 110, 1: 10})
@@ -129,7 +130,7 @@ func groupResetsItself(in *incident) {
 	harness.Await(t, "the exporter sees the backlog, and so the member", func() bool { return len(m.query("kafka_retention_group_lag_records >= 500")) > 0 })
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
 	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
-	page.wantSaying(t, "If it is still stuck, it needs a reset")
+	page.wantSaying(t, "If it is still stuck, stop the group and move any offset below the log start")
 
 	leave()
 	c := in.consume(group, earliest(), l)
@@ -153,7 +154,7 @@ func (in *incident) stopUntilExpiryPages(group string) (topic, *monitor, notific
 	m := in.readAndStop(group, l)
 	l.write(300, time.Now())
 	page := m.await(pager, "a page before the expiry", anything)
-	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Start its consumers", "save its offsets")
+	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Otherwise, start its consumers", "save its offsets")
 	return l, m, page
 }
 
@@ -176,7 +177,8 @@ func offsetsExpireUnderPage(in *incident) {
 	if len(last.Alerts) != 1 || last.Alerts[0].Labels["reason"] != "offsets_expired" {
 		t.Errorf("the last page has the alerts %v, want only that with the reason offsets_expired", last.Alerts)
 	}
-	last.wantSaying(t, group+" has lost its offsets on "+l.name, "It needs a reset")
+	last.wantSaying(t, group+" has lost its offsets on "+l.name)
+	last.wantMatching(t, setThenStart)
 	in.obey(last)
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 	m.wantOneIncident()
@@ -201,7 +203,7 @@ func savedOffsetsAreRestored(in *incident) {
 
 	// The note has only the options of the restore. They replace those of the save.
 	tool, _, _ := strings.Cut(save, " --all-topics")
-	options := page.find(t, `first restore the last non-empty file with (.+)\.`)
+	options := page.find(t, `first restore the last non-empty file with (.+?)\.`)
 	in.run(tool + " " + strings.Replace(options, "FILE", filepath.Base(file), 1))
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 }
