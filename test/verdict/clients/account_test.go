@@ -2,7 +2,9 @@ package clients
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
@@ -69,6 +71,15 @@ func (sc *scene) requireBackfill(want span) loss {
 		sc.t.Errorf("the backfill is %+v, want %v for certain", got, want)
 	}
 	return losses[0]
+}
+
+// requireOnPage requires that the group's page lists a range.
+func (sc *scene) requireOnPage(gone span) {
+	sc.t.Helper()
+	page := string(get(sc.t, sc.exporter.Program, "/group?name="+sc.consumer.Group))
+	if phrase := fmt.Sprintf("Offsets %d to %d", gone.From, gone.To-1); !strings.Contains(page, phrase) {
+		sc.t.Errorf("the group's page does not say %q", phrase)
+	}
 }
 
 // requireOnAccount requires that each missed offset is listed, either to backfill or as still readable.

@@ -38,9 +38,12 @@
 // after its group has lost its valid offset. They compare the exporter's own verdicts with the consumer's
 // gap, without Prometheus. Each scene has its own quiet topic and its own exporter. Some scenes use
 // KafkaJS, or Kafka Streams with group.protocol=streams, which TestRestartOnOlderKafka repeats on Kafka 4.2.
+// One obeys the message about a loss with librdkafka, and compares the offsets to backfill with those that it missed.
 //
 // TestPartitionsWithoutACommit has such scenes on two partitions, of which the group has never committed on one or on any.
 // They use librdkafka or KafkaJS. Those in which offsets expire are in TestRestartAfterExpiry, for its broker.
+// Two paste the commands of a message into Kafka's own tool. The consumer must then read the older records of a partition as
+// well as the newer ones, and those of a third partition that the alert is not about.
 //
 // TestRestartAfterManyLosses lets one deletion pass 2,100 pairs, and compares the list of losses with what
 // the consumers miss, before and after a restart of the exporter.

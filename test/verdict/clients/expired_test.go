@@ -46,10 +46,7 @@ func (sc *scene) requireExpiredLoss(gone span) {
 	if !sc.requireBackfill(gone).Backfill.Growing {
 		sc.t.Errorf("the API says that %v cannot grow", gone)
 	}
-	page := string(get(sc.t, sc.exporter.Program, "/group?name="+sc.consumer.Group))
-	if phrase := fmt.Sprintf("Offsets %d to %d", gone.From, gone.To-1); !strings.Contains(page, phrase) {
-		sc.t.Errorf("the group's page does not say %q", phrase)
-	}
+	sc.requireOnPage(gone)
 
 	type expiredLoss struct {
 		pair

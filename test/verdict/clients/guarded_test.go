@@ -43,11 +43,14 @@ func hasAlert(name string) func(verdict) bool {
 	}
 }
 
-// stopsBesideOlderRecords has newer records that wait because the group has stopped.
+// stopsBesideOlderRecords has newer records that wait because the group has stopped. The steps of their alert must lead
+// to the older records too.
 func stopsBesideOlderRecords(sc *twoPartitions) {
 	sc.writeOlderRecords()
 	sc.commitAndStop(sc.override("required: true"))
 	sc.requireOlderRecordsWarn()
+	sc.obey(sc.awaitMessage("HalfUsed", "--reset-offsets"))
+	sc.requireReadsAllOf(quiet)
 }
 
 // runsBesideOlderRecords has a member that does not commit the newer records.

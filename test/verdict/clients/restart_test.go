@@ -49,6 +49,7 @@ func TestRestartAfterDeletion(t *testing.T) {
 		{"just-started-auto", autoCommit, justStarted},
 		{"just-started-manual", manualCommit, justStarted},
 		{"reset-first", autoCommit, resetFirst},
+		{"backfill", autoCommit, backfillIsWhatItMissed},
 		{"kafkajs-latest", manualCommit, kafkaJSSkips},
 		{"kafkajs-earliest", manualCommit, kafkaJSReadsFromBeginning},
 		{"streams", autoCommit, streamsGroupIsReset(kafkatest.DefaultVersion)},

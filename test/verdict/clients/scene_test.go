@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -62,7 +63,9 @@ func (v verdict) String() string {
 	return text
 }
 
-func saysResetFirst(v verdict) bool { return strings.Contains(v.Advice, "needs a reset") }
+var resetThenStart = regexp.MustCompile(`(move any offset below the log start|set its offsets).* only then start `)
+
+func saysResetFirst(v verdict) bool { return resetThenStart.MatchString(v.Advice) }
 
 func isSkip(a answers.Alert) bool { return a.Reason == "skipped" }
 

@@ -17,7 +17,7 @@ import (
 
 // The records of both partitions are numbered together, so the consumer's gaps say nothing here. What it has missed follows
 // from its commits.
-const busy, quiet int32 = 0, 1
+const busy, quiet, added int32 = 0, 1, 2
 
 // TestPartitionsWithoutACommit uses librdkafka and KafkaJS, which commit only on partitions from which they have read.
 func TestPartitionsWithoutACommit(t *testing.T) {
@@ -28,7 +28,7 @@ func TestPartitionsWithoutACommit(t *testing.T) {
 	s.twoPartitionScenes(t, map[string]func(*twoPartitions){
 		"skipped": skipsQuietPartition, "deleted": losesOnBothPartitions, "read": readsQuietPartition,
 		"migrated": isResetAfterMigration, "never-commits": neverCommits,
-		"older-stopped": stopsBesideOlderRecords, "older-running": runsBesideOlderRecords,
+		"older-stopped": stopsBesideOlderRecords, "older-running": runsBesideOlderRecords, "older-and-new": resetCoversBothPartitions,
 		"worker-reads": workerReadsAtWake, "worker-skips": workerSkipsAtWake,
 	}).Run(t)
 }
@@ -47,10 +47,10 @@ func (s *suite) twoPartitionScenes(t *testing.T, runs map[string]func(*twoPartit
 	return scenes
 }
 
-// twoPartitions is a scene whose topic has a busy and a quiet partition.
+// twoPartitions is a scene whose topic has a busy and a quiet partition. The scene may add a third one.
 type twoPartitions struct {
 	*scene
-	ends [2]int64
+	ends [3]int64
 }
 
 func newTwoPartitions(t *testing.T, s *suite, name string) *twoPartitions {
@@ -162,14 +162,26 @@ func (sc *twoPartitions) awaitRewind(texts ...string) {
 	})
 }
 
-func (sc *twoPartitions) requireNoSkip() {
+// requireNothingMissed lets the exporter settle, and requires that it lists no loss and has never reported a skip.
+func (sc *twoPartitions) requireNothingMissed() {
 	sc.t.Helper()
 	sc.exporter.AwaitPolls(sc.t, 2*settlePolls)
 	if losses := listLosses(sc.t, sc.exporter.Program); len(losses) > 0 {
 		sc.t.Errorf("the consumer missed nothing, but the losses are %+v", losses)
 	}
 	for _, v := range sc.history() {
-		if slices.ContainsFunc(v.Alerts, isSkip) || v.Severity == "critical" {
+		if slices.ContainsFunc(v.Alerts, isSkip) {
+			sc.t.Fatalf("the consumer missed nothing, but the verdict was %v", v)
+		}
+	}
+}
+
+// requireNoSkip also requires that the group has never paged.
+func (sc *twoPartitions) requireNoSkip() {
+	sc.t.Helper()
+	sc.requireNothingMissed()
+	for _, v := range sc.history() {
+		if v.Severity == "critical" {
 			sc.t.Fatalf("the consumer missed nothing, but the verdict was %v", v)
 		}
 	}
