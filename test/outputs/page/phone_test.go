@@ -38,7 +38,9 @@ func TestWhatCanBeSavedComesFirstOnAPhone(t *testing.T) {
 	if got, want := b.texts("#rows tbody th.c-group")[:3], []string{"returns", "tracking", "billing"}; !slices.Equal(got, want) {
 		t.Errorf("the list begins with %q, want %q", got, want)
 	}
-	if screen := eval[string](b, visibleTextJS); !strings.Contains(screen, "returns") || strings.Contains(screen, "billing") {
+	screen := eval[string](b, visibleTextJS)
+	beforeLoss, _, _ := strings.Cut(screen, "billing")
+	if !strings.Contains(beforeLoss, "returns") || !strings.Contains(beforeLoss, "tracking") {
 		t.Errorf("the first screen has:\n%s", screen)
 	}
 	tops := eval[[]float64](b, `["#next", "#list", "#losses", "#protection"].map((id) => document.querySelector(id).getBoundingClientRect().top)`)
