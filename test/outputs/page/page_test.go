@@ -108,8 +108,10 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	}
 	for _, step := range next.Steps.List() {
 		wanted = append(wanted, step.Command)
-		notes := wording.Text{Command: step.Command, Notes: step.Note}.OnStatusPage().Steps()[0]
-		wanted = append(wanted, notes.Note, notes.Next)
+		text := wording.Text{Command: step.Command, Notes: step.Note}.OnStatusPage()
+		for _, listed := range text.Steps().Listed() {
+			wanted = append(wanted, listed.Note)
+		}
 	}
 	for _, want := range wanted {
 		if !strings.Contains(screen, want) {

@@ -32,7 +32,7 @@ func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 
 	// The phrases show that the incident has each form of advice.
 	for command, phrases := range map[string][]string{
-		"check":          {"1. To buy time", "already higher", "2. Write the offsets", "3. Stop the group", "--execute", "4. Wait a minute"},
+		"check":          {"1. Raise the retention", "already higher", "2. Write the offsets", "3. Unless you have run", "--execute", "4. Wait a minute", "5. Backfill"},
 		"check --detail": {"--shift-by 0 --dry-run", "kubectl patch", " # deletes the records"},
 		"whatif --topic=orders --set=retention.ms=60000": {"billing"},
 		"plan --topic=orders":                            {"orders"},

@@ -77,7 +77,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	await(t, subjects, func(f form) expected {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
+			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps+backfillStep)
 			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
 			return e
 		}
@@ -172,6 +172,9 @@ func (a alert) identity() identity {
 // rewindSteps matches the end of a message with numbered steps, of which the last previews a reset.
 const rewindSteps = `(\n.*)+ --from-file .*\n\d\. Wait a minute, and only then start the group\.`
 
+// backfillStep matches the last step of a message about deleted records.
+const backfillStep = `\n\d\. Backfill the deleted offsets, which its status page lists\..*`
+
 // expected maps all alerts that must fire to a regular expression for the description.
 type expected map[identity]string
 
@@ -194,7 +197,7 @@ func (e expected) addCompact(group, owner, name, severity, text string) {
 // compactIncident has the groups and highest severities of incident. The lag of a group is info once it has paged for two minutes.
 func compactIncident(used string) expected {
 	const twoHours = ` Time left: (1h 5\dm|2h|2h \dm)\.\nIt has st.* `
-	const fix = `.*\n1\. To buy time, keep .*\nkafka-configs.sh .* orders --add-config 'retention.ms=\d+'\n2\. .*Start its consumers.*`
+	const fix = `.*\n1\. Raise the retention to .*\nkafka-configs.sh .* orders --add-config 'retention.ms=\d+'\n2\. .*Otherwise, start its consumers.*`
 	const reset = `.*\n1\. .*\nkafka-configs.sh .*\n2\. Stop the group.*\n.*--shift-by 0 --dry-run\n3\. Wait a minute.*`
 	e := expected{}
 	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
@@ -202,7 +205,7 @@ func compactIncident(used string) expected {
 		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will reach retention.ms \(1d\), and may be deleted`+fix)
 	}
 	e.addCompact("lost", "", "HalfUsed", "info", ".*\n.*Its committed offset is below the log start"+reset)
-	e.addCompact("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them"+reset)
+	e.addCompact("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them \\(so far\\)"+reset+backfillStep)
 	return e
 }
 

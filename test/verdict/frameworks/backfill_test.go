@@ -55,8 +55,9 @@ func (s *scene) runConsole(reset harness.ResetPolicy) {
 
 const eitherReadOrSkipped = "can still be read"
 
+// deletedText is about a group that is still below the log start, so the count can grow.
 func deletedText(gone span) string {
-	return human.Int(partitions*gone.size()) + " offsets were deleted before it read them."
+	return human.Int(partitions*gone.size()) + " offsets were deleted before it read them (so far)."
 }
 
 // wantBackfillOnPage checks that the page shows the lost offsets apart from those that were skipped before their deletion.
@@ -104,7 +105,7 @@ func (s *scene) wantBackfillInCheck(gone span) {
 	if check.ProcessState.ExitCode() != answers.ExitRisk {
 		s.t.Errorf("check ended with %v, want the exit code %d", err, answers.ExitRisk)
 	}
-	s.wantSaying("check", strings.Join(strings.Fields(string(out)), " "), human.Int(partitions*gone.size())+" are gone.")
+	s.wantSaying("check", strings.Join(strings.Fields(string(out)), " "), human.Int(partitions*gone.size())+" are gone so far.")
 	var total int64
 	for _, risk := range s.check().Risks {
 		total += risk.Backfill
