@@ -20,7 +20,7 @@ import (
 const waitLonger = "If this persists, raise --poll.interval or watch fewer topics and groups."
 
 // checkPoll reports the slow brokers, and the problems of the last poll that no ACL explains, once per cause. A timeout is only
-// a warning, unless the poll could watch nothing.
+// a warning, unless timeouts have left the poll with nothing to watch.
 func checkPoll(snap *model.Snapshot, c collector.Config, watchesNothing bool) (results []diagnosis.Result) {
 	reported := map[string]bool{}
 	for _, p := range snap.Problems {

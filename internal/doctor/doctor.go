@@ -58,7 +58,7 @@ func Run(ctx context.Context, c Config) (Report, error) {
 	}
 	acls := aclCheck{prober: prober, config: c, endpoint: working[0], snap: snap}
 	summary := cluster.Coverage()
-	results = append(results, checkPoll(snap, c.Cluster, summary.WatchesNothing)...)
+	results = append(results, checkPoll(snap, c.Cluster, summary.TimedOut)...)
 	results = append(results, describeLogDirs(snap)...)
 	results = append(results, acls.run(ctx)...)
 	results = append(results, describePlatform(snap)...)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -33,8 +35,8 @@ type Coverage struct {
 	UnknownGroups Counts `json:"unknown_groups"`
 	// NamedNotFound lists the groups that were named with the flag --group.name, but have no committed offsets.
 	NamedNotFound []string `json:"named_groups_not_found,omitempty"`
-	// WatchesNothing is set if the Result has an Obstacle.
-	WatchesNothing bool `json:"-"`
+	// TimedOut is set if timeouts have left the poll without any group's offsets or any log end.
+	TimedOut bool `json:"-"`
 }
 
 // Counts holds a count for each label, such as the number of pairs for each reason.
@@ -55,7 +57,7 @@ func (r *Result) Coverage() Coverage {
 	coverage := Coverage{
 		Platform: snap.Platform.String(), Lacks: snap.Platform.Lacks.Names(),
 		Brokers: len(snap.Brokers), Topics: len(snap.Topics), Groups: len(snap.Groups),
-		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{}, WatchesNothing: r.Obstacle.IsKnown(),
+		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{}, TimedOut: verdict.IsTimeout(r.Obstacle.Or(model.Problem{})),
 	}
 	for _, b := range snap.Brokers {
 		if b.Up {

@@ -176,7 +176,7 @@ const useExecute = "Use --execute in place of --dry-run."
 
 // These patterns match the steps that must come before a start, in their full words and in those of a long message.
 const (
-	shiftThenStart = `Stop the group and (move any offset below the log start|shift its offsets).*\n.* --shift-by 0 .*` + thenStart
+	shiftThenStart = `Stop the group and move (any offset below|offsets up to) the log start.*\n.* --shift-by 0 .*` + thenStart
 	setThenStart   = `stop the group and (set its offsets|reset it).*\n.* --reset-offsets .*` + thenStart
 	thenStart      = `\n\d\. Wait a minute, (and only )?then start its consumers`
 )
