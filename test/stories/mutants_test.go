@@ -58,7 +58,7 @@ var missingRules = []missingRule{
 	{"the nearest risk alone gives the steps", "TestStories/raised-after-loss",
 		mutant.Replace(verdictPackage+"/plan.go", "case !reset.IsEmpty():", "case !reset.IsEmpty() && c.risk != OffsetsExpire:")},
 	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=137",
-		mutant.Replace(verdictPackage+"/wording/commands.go", "--reset-offsets --shift-by 0", "--reset-offsets --to-earliest")},
+		mutant.Replace(verdictPackage+"/wording/reset.go", "--reset-offsets --shift-by 0", "--reset-offsets --to-earliest")},
 	{"an expiry under an open page is not sent", "TestOperatorWhoObeys SEED=31",
 		mutant.Replace(verdictPackage+"/decide.go", "l.markNeededReset()", "")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
