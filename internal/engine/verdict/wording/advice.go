@@ -16,7 +16,7 @@ func (m *draft) advise(d *verdict.Decision) {
 	}
 	m.instead = sentence{answer, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
 	if hasDeletedRecords(d) {
-		m.backfill = sentence{laterStep, backfill}
+		m.backfill = sentence{caution, backfill}
 	}
 	cure := m.adviseOnOffsets(d)
 
@@ -58,7 +58,7 @@ func (m *draft) adviseOnOffsets(d *verdict.Decision) (cure string) {
 		m.instead = sentence{}
 		return ""
 	case plan.Offsets == verdict.Rewind:
-		m.advice = append(m.advice, sentence{loss, checkpointAdvice(d)})
+		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
 		m.advice = append(m.advice, rewindAdvice(d)...)
 		return m.addReset(d, "")
 	case plan.ForVisitor && d.Alert != verdict.NotConsumed:
@@ -70,7 +70,7 @@ func (m *draft) adviseOnOffsets(d *verdict.Decision) (cure string) {
 	case plan.Offsets == verdict.SaveOffsets:
 		m.further = Steps{saveOffsetsStep(d)}
 	}
-	m.advice = append(m.advice, sentence{loss, checkpointAdvice(d)})
+	m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
 	return m.addReset(d, cureOf(d))
 }
 
@@ -91,7 +91,7 @@ func (m *draft) addReset(d *verdict.Decision, cure string) string {
 	// The offsets that the reset leaves alone may expire, or fall below the log start. A shift would notice that.
 	leavesOffsets := len(m.reset.Shifted) == 0 && !m.reset.IsRewind && d.Risk != verdict.OffsetsExpired
 	if leavesOffsets && d.HasDeadline && d.Alert != verdict.NotConsumed {
-		m.ifLate = sentence{laterStep, ifLate}
+		m.ifLate = sentence{caution, ifLate}
 	}
 	// A consumer that runs moves past a deleted offset by itself.
 	if d.Evidence.HasMembers && len(m.reset.Offsets) == 0 {
@@ -188,7 +188,7 @@ func rewindAdvice(d *verdict.Decision) []sentence {
 	if d.Plan.Reset.IsEmpty() {
 		otherwise = "Otherwise see the runbook."
 	}
-	return []sentence{{essential, "If it has read its backlog,"}, {laterStep, onlyBackfill}, {essential, end}, {essential, otherwise}}
+	return []sentence{{essential, "If it has read its backlog,"}, {caution, onlyBackfill}, {essential, end}, {essential, otherwise}}
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {

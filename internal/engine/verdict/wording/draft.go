@@ -16,7 +16,7 @@ const (
 	answer                       // It says whether a page follows, or how to end an alert that is not needed.
 	cause                        // It gives the cause, or how to remove it.
 	loss                         // It says what is lost, or may be lost despite the commands.
-	laterStep                    // It is the backfill, or a caution for a reader who comes late.
+	caution                      // It is the backfill, or a caution that the commands may be outdated or ignored.
 	essential                    // It makes the commands safe, and stays for as long as they do.
 )
 
