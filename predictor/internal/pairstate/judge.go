@@ -49,7 +49,9 @@ func (c *nextCommit) endAt(at model.Instant) model.Offset {
 }
 
 // followsRecord reports whether the consumer must have read a record before the commit. Only such a commit has a leader epoch.
-func (c *nextCommit) followsRecord() bool { return c.LeaderEpoch >= 0 || c.poll.CommitsOnlyAfterReading }
+func (c *nextCommit) followsRecord() bool {
+	return c.LeaderEpoch >= 0 || c.poll.CommitsOnlyAfterReading
+}
 
 // reachesEnd reports whether the commit is at the end of the backlog that the previous poll saw from an offset on.
 func (c *nextCommit) reachesEnd(from model.Offset) bool {
