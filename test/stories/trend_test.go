@@ -93,7 +93,8 @@ func TestLagInTime(t *testing.T) {
 func TestLagIsPartialIfNoPollSawThePartitionAppear(t *testing.T) {
 	const text = "topic orders; group app orders; 0s topic orders partitions=2; 1h exporter start; 2h end"
 	followApp(t, text, 0, func(s *story, _ *engine.Result, v *verdict.Verdict) {
-		if lag := verdict.LagOf(v); !lag.Partial || lag.BehindBy().IsKnown() {
+		watchedFor := s.Elapsed() - sim.Hour // The records that have arrived since then give a lower bound.
+		if lag := verdict.LagOf(v); !lag.Partial || lag.BehindBy().Or(0) > watchedFor {
 			t.Errorf("at %s the lag is %+v", clock(s.Elapsed()), lag)
 		}
 	})

@@ -16,7 +16,7 @@ type Lag struct {
 	Trend  Trend        // Trend is set only for a whole topic.
 	// CatchUp is the time until the group has read its backlog. It is 0 unless the trend is CatchingUp.
 	CatchUp model.Millis
-	// Partial is set if the age on some partition is unknown, so that Age is only a lower bound.
+	// Partial is set if the age on some partition is unknown or leaves out older records, so that Age is only a lower bound.
 	Partial bool
 	// Carried is set if a committed offset comes from an earlier poll.
 	Carried bool
@@ -44,7 +44,7 @@ func PairLag(f *predictor.Forecast, requirement Requirement) Lag {
 		return Lag{}
 	}
 	return Lag{
-		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown(),
+		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown() || hasOlderRecords(f),
 		inUse:   requirement.MustRead(!f.Status.Retired()),
 		keepsUp: f.State == model.Known(predictor.CaughtUp),
 	}
