@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"gopkg.in/yaml.v3"
+
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/internal/ruletest"
 )
@@ -131,6 +133,7 @@ func TestAnExporterThatWatchesNothingPages(t *testing.T) {
 	const test = `
 rule_files: [rules.yml]
 evaluation_interval: 1m
+group_eval_order: [%[2]s]
 tests:
   - name: from the start
     interval: 1m
@@ -191,9 +194,14 @@ tests:
 	}
 	for name, rules := range ruleSets {
 		t.Run(name, func(t *testing.T) {
+			var file ruleFile
+			if err := yaml.Unmarshal(rules, &file); err != nil {
+				t.Fatal(err)
+			}
+			order := strings.Join(file.groupNames(), ", ") // Otherwise promtool picks one, and a page may come a minute later.
 			dir := t.TempDir()
 			write(t, dir, "rules.yml", rules)
-			ruletest.Run(t, write(t, dir, "test.yml", fmt.Appendf(nil, test, page)))
+			ruletest.Run(t, write(t, dir, "test.yml", fmt.Appendf(nil, test, page, order)))
 		})
 	}
 }
