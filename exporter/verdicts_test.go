@@ -66,7 +66,7 @@ func TestThresholdsChangeOnlyTheVerdictSeries(t *testing.T) {
 			page = scrapeAfter(r, time.Minute)
 		})
 		exportertest.Has(t, page, want)
-		return regexp.MustCompile(`(?m)^.*kafka_retention_verdict.*\n`).ReplaceAllString(page, "")
+		return regexp.MustCompile(`(?m)^.*kafka_retention_(verdict|group_priority).*\n`).ReplaceAllString(page, "")
 	}
 	if others(exporter.Alerts{}, severityOf("", "3")) != others(exporter.Alerts{Warn: 2 * time.Hour, Page: time.Minute, Used: 0.1}, severityOf("", "2")) {
 		t.Error("the other series differ")

@@ -20,7 +20,8 @@ func checkValues(families map[string]*dto.MetricFamily) error {
 		}
 		for _, m := range f.GetMetric() {
 			// Timestamps may be negative, since record timestamps can put a floor before 1970.
-			negative := value(m) < 0 && !strings.HasSuffix(name, "_timestamp_seconds")
+			mayBeNegative := strings.HasSuffix(name, "_timestamp_seconds") || name == prefix+"group_priority"
+			negative := value(m) < 0 && !mayBeNegative
 			if v := value(m); math.IsNaN(v) || math.IsInf(v, -1) || v == -1 || negative {
 				violations = append(violations, fmt.Errorf("%s is %f", series(name, m), v))
 			}

@@ -84,6 +84,7 @@ func retentionCatalog(opts Options) catalog { return catalog{allFamilies(), addR
 
 func addRetention(out sampleSet, v *view.View) {
 	addVerdicts(out, v)
+	addPriorities(out, v)
 	addRaises(out, v)
 	addProtection(out, v)
 	addPartitions(out, v)

@@ -39,7 +39,7 @@ var (
 )
 
 func lagFamilies() []*family {
-	return []*family{groupLagSeconds, groupCatchUp, memberLag, groupReadRate, topicWriteRate, groupInfo, verdictInfo, verdictRiskAt}
+	return []*family{groupLagSeconds, groupCatchUp, memberLag, groupReadRate, topicWriteRate, groupInfo, verdictInfo, verdictRiskAt, groupPriority}
 }
 
 // addStanding adds the lag, the owner and the risk of one verdict.

@@ -140,6 +140,29 @@ func TestMaxPairsKeepsPairsAtRisk(t *testing.T) {
 	}
 }
 
+func TestMaxPairsLeavesOnlyThePrioritiesOfPages(t *testing.T) {
+	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r := exportertest.SimpleReport(s, now)
+		one := r.Pairs[0]
+		r.Pairs = nil
+		for i, loss := range []model.Instant{now + 80_000, now + 90_000, now + 10*hour, model.Forever} {
+			one.Key.Group = string(rune('a' + i))
+			one.Loss, one.Earliest, one.Latest = model.Known(loss), model.Known(loss), model.Known(loss)
+			r.Pairs = append(r.Pairs, one)
+		}
+		return r
+	}
+	const series = "\nkafka_retention_group_priority{"
+	for _, detail := range []exporter.Detail{exporter.Full, exporter.Standard, exporter.Summary} {
+		for limit, want := range map[int]int{0: 4, 1: 2} {
+			page, _ := scrapeShape(t, exporter.Shape{Detail: detail, MaxPairs: limit}, exportertest.HealthyCluster, report)
+			if strings.Count(page, series) != want || !strings.Contains(page, series+`consumergroup="b"`) {
+				t.Errorf("detail %v, limit %d: want %d series, and that of the second page, in %s", detail, limit, want, page)
+			}
+		}
+	}
+}
+
 // The first of the two partitions is stale.
 func TestUnsubscribedAppliesToWholeTopic(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {

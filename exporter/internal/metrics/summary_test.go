@@ -44,8 +44,8 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 		t.Error("want at most six verdict series for each group and topic")
 	}
 	const mostFindings = 11*100 + 1000 // see TestSeriesOfTopicsWithEveryFinding
-	if series+mostFindings > 19_000 || strings.Contains(page, "partition=") {
-		t.Error("want at most 19,000 series, and none per partition")
+	if series+mostFindings > 20_000 || strings.Contains(page, "partition=") {
+		t.Error("want at most 20,000 series, and none per partition")
 	}
 	exportertest.Has(t, page, `kafka_retention_topic_finding{finding="retention_short",topic=""} 1`,
 		`kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)

@@ -42,7 +42,7 @@ func addVerdicts(out sampleSet, v *view.View) {
 	for i := range v.Verdicts {
 		one := &v.Verdicts[i]
 		count[one.Severity]++
-		if one.Severity != alertconfig.Critical && v.OverLimit(one) {
+		if isLeftOut(v, one) {
 			continue
 		}
 		addStanding(out, v, one)
@@ -59,6 +59,11 @@ func addVerdicts(out sampleSet, v *view.View) {
 			out.add(verdictCount, float64(count[severity]), severityLabel(out, severity))
 		}
 	}
+}
+
+// isLeftOut reports whether --metrics.max-pairs takes the series of a verdict. It never takes those of a page.
+func isLeftOut(v *view.View, one *verdict.Verdict) bool {
+	return one.Severity != alertconfig.Critical && v.OverLimit(one)
 }
 
 // servesVerdicts is false before the first successful poll and long after the last.

@@ -99,7 +99,7 @@ func requirementText(topic *row) string {
 	switch {
 	case topic.Requirement != verdict.ByEvidence:
 		return wording.Requirement(topic.Requirement)
-	case topic.anyExpected || topic.partitions == 0:
+	case verdict.UseOf(topic.Verdict).AnyExpected || topic.partitions == 0:
 		return "The group seems to use this topic."
 	}
 	return "The group does not seem to use this topic."

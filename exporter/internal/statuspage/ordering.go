@@ -103,14 +103,9 @@ func (o ordering) compare(a, b *row) int {
 	)
 }
 
-// byUrgency orders rows by severity, and then by deadline. Unlike [verdict.Compare], it does not put a fresh loss first,
-// because the reader can only save the records that are still there. An unknown deadline comes after every time.
+// byUrgency orders rows by their priority, apart from the backlog.
 func byUrgency(a, b *row) int {
-	return cmp.Or(
-		cmp.Compare(b.rank(), a.rank()),
-		cmp.Compare(a.Deadline.Or(model.Forever-1), b.Deadline.Or(model.Forever-1)),
-		verdict.Compare(a.Verdict, b.Verdict),
-	)
+	return cmp.Or(cmp.Compare(b.Priority(0), a.Priority(0)), verdict.Compare(a.Verdict, b.Verdict))
 }
 
 // furtherBehindFirst orders rows that are equally urgent. Those with an alert stay in the order that check gives them.
@@ -121,26 +116,10 @@ func furtherBehindFirst(a, b *row) int {
 	return cmp.Compare(b.lag.Backlog(), a.lag.Backlog())
 }
 
-// rank is higher for the more severe row. A visitor comes after the other groups with an alert.
-func (r *row) rank() int {
-	if r.Severity != "" && verdict.IsOfVisitor(r.Verdict) {
-		return 1
-	}
-	return 2 * r.severityRank()
-}
-
-// severityRank counts a deadline that is due soon as a warning.
-func (r *row) severityRank() int {
-	if r.dueSoon {
-		return alertconfig.Warning.Rank()
-	}
-	return r.Severity.Rank()
-}
-
 // actionFirst puts the topic rows that warn or page before the others. A finished loss and a visitor count among the others.
 func actionFirst(a, b *row) int {
 	needsAction := func(r *row) bool {
-		return r.severityRank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() && !verdict.IsOfVisitor(r.Verdict)
+		return r.SeverityRank() >= alertconfig.Warning.Rank() && !r.lossIsFinished() && !verdict.IsOfVisitor(r.Verdict)
 	}
 	switch {
 	case needsAction(a) == needsAction(b):

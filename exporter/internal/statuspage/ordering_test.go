@@ -1,8 +1,12 @@
 package statuspage_test
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
+	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -84,4 +88,52 @@ func TestOnlyAPageOpensTheCardAndOnlyARiskIsRed(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The groups are random, with several topics each. Their deadlines and lags come from short lists, so that many are equal.
+func TestThePriorityMetricHasTheOrderOfTheList(t *testing.T) {
+	for seed := range uint64(20) {
+		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+			return &predictor.Report{At: now, Pairs: randomPairs(rand.New(rand.NewPCG(seed, 0)), now)}
+		}, func(r *exportertest.Rig) {
+			highest := map[string]float64{}
+			for _, series := range captures(r.Get("/metrics").Body.String(), `group_priority\{consumergroup="(.*)`) {
+				group, _, _ := strings.Cut(series, `"`)
+				value, err := strconv.ParseFloat(series[strings.LastIndex(series, " ")+1:], 64)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if other, seen := highest[group]; !seen || value > other {
+					highest[group] = value
+				}
+			}
+			listed := groupsOf(r.Get("/").Body.String())
+			isSorted := slices.IsSortedFunc(listed, func(a, b string) int { return cmp.Compare(highest[b], highest[a]) })
+			if len(listed) != randomGroups || len(highest) != randomGroups || !isSorted {
+				t.Errorf("seed %d: the list has %q, and the priorities are %v", seed, listed, highest)
+			}
+		})
+	}
+}
+
+const randomGroups = 20
+
+func randomPairs(random *rand.Rand, now model.Instant) (pairs []predictor.Forecast) {
+	times := []time.Duration{never, never, never, never, time.Hour, 10 * time.Hour, 100 * time.Hour}
+	for group := range randomGroups {
+		for topic := range 1 + random.IntN(3) {
+			f := forecast(fmt.Sprintf("g%02d", group), fmt.Sprint("t", topic), 0, now, times[random.IntN(len(times))])
+			f.Age = model.Known(model.Millis(random.IntN(5)) * 60_000)
+			switch random.IntN(6) {
+			case 0:
+				f.Status = predictor.StatusAbandoned
+			case 1:
+				f.Loss, f.Reason = model.Maybe[model.Instant]{}, model.Known(predictor.NotEnoughHistory)
+			case 2:
+				f.State = model.Known(predictor.CaughtUp)
+			}
+			pairs = append(pairs, f)
+		}
+	}
+	return pairs
 }

@@ -97,10 +97,10 @@ func (p *Pages) rowsOf(v *view.View) rows {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.lastView.Value() != v {
-		topics := topicRows(v)
+		topics, abandoned := topicRows(v)
 		groups := groupRows(topics)
 		status, extensions := extensionsOf(v)
-		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandonedGroups(groups), ownersOf(groups), status, extensions}
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandoned, ownersOf(groups), status, extensions}
 		runtime.AddCleanup(v, p.forget, p.lastView)
 	}
 	return p.last

@@ -14,7 +14,7 @@ func pagingTags(topics ...*row) (tags []string) {
 	if slices.ContainsFunc(topics, func(t *row) bool { return t.Requirement.Required() }) {
 		tags = append(tags, "required")
 	}
-	if !slices.ContainsFunc(topics, func(t *row) bool { return t.mayPage }) {
+	if !slices.ContainsFunc(topics, func(t *row) bool { return verdict.MayPage(t.Verdict) }) {
 		tags = append(tags, "cannot page")
 	}
 	return tags
@@ -29,7 +29,7 @@ func (s scene) shortPageText(topic *row) string {
 		judged := verdict.Judged(s.View.Pair(i), extensions)
 		shortest = min(shortest, verdict.PageHorizon(settings, &judged))
 	}
-	if ageText(shortest) == ageText(configured) || !topic.mayPage {
+	if ageText(shortest) == ageText(configured) || !verdict.MayPage(topic.Verdict) {
 		return ""
 	}
 	return fmt.Sprintf("It pages %s before a loss and not %s, because the retention is short.",

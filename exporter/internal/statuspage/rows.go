@@ -11,7 +11,6 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -58,8 +57,8 @@ func (a *amounts) add(b amounts) {
 // row is a group, one of its topics or a partition. Only the rows that a page shows are formatted. Requests share
 // the rows of groups and topics, and must not modify them.
 type row struct {
-	// Verdict is the most urgent of a group. That of a partition has a risk and a deadline, but no severity.
-	*verdict.Verdict
+	// TopicRow is the most urgent of a group. That of a partition has a risk and a deadline, but no severity.
+	view.TopicRow
 	amounts
 	// loss is that of the verdict. A group also has the loss of any other topic with the same severity.
 	loss verdict.Loss
@@ -68,15 +67,10 @@ type row struct {
 	searchText string // of a topic: both names as displayed, in lower case
 	topics     []*row // of a group
 	pair       int    // of a partition: its index in the report
-	// Of a topic: whether one of its partitions has such a status.
-	anyExpected, anyAbandoned bool
-	mayPage                   bool // of a topic
-	// dueSoon is set if a group or topic has no alert yet, although its deadline is within the page threshold.
-	dueSoon bool
 }
 
 // isAtRisk reports whether a row has an alert, or will soon have one.
-func (r *row) isAtRisk() bool { return r.Severity != "" || r.dueSoon }
+func (r *row) isAtRisk() bool { return r.Severity != "" || r.DueSoon }
 
 // lossIsFinished reports whether a topic row has lost records, and has none at stake.
 func (r *row) lossIsFinished() bool {
@@ -84,49 +78,44 @@ func (r *row) lossIsFinished() bool {
 	return r.loss != verdict.NoLoss && !atStake
 }
 
-// topicRows returns a row for each verdict, sorted by group.
-func topicRows(v *view.View) []*row {
-	verdicts := v.LastVerdicts()
-	rows := make([]*row, len(verdicts))
-	for i := range verdicts {
-		r := &row{Verdict: &verdicts[i]}
-		if v.Verdicts != nil {
-			r.Verdict = &v.Verdicts[i]
-		} else {
-			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Requirement: r.Requirement, Risk: verdict.Unknown}
+// topicRows returns a row for each verdict, sorted by group, and the names of the groups that are set apart.
+func topicRows(v *view.View) (rows []*row, abandoned map[string]bool) {
+	abandoned = map[string]bool{}
+	for group := range v.RowsByGroup {
+		if view.IsSetApart(group) {
+			abandoned[group[0].Group] = true
 		}
-		r.loss = verdict.LossOf(r.Verdict, v.Pair)
-		if owner := v.Owner(r.Group, r.Topic); owner != "" {
-			r.owners = []string{owner}
+		for _, listed := range group {
+			rows = append(rows, topicRow(v, listed))
 		}
-		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
-		for j := r.From; j < r.To; j++ {
-			f := v.Pair(j)
-			r.add(amountsOf(f, r.Requirement))
-			r.anyExpected = r.anyExpected || f.Status.Expected()
-			r.anyAbandoned = r.anyAbandoned || f.Status == predictor.StatusAbandoned
-		}
-		r.lag, r.mayPage = verdict.LagOf(r.Verdict), verdict.MayPage(&verdicts[i])
-		if deadline := r.Deadline.Or(model.Forever); deadline != model.Forever && r.Severity == "" && r.mayPage {
-			r.dueSoon = deadline.Sub(v.Report.At) < model.MillisOf(v.Settings.For(r.Group, r.Topic).Page)
-		}
-		rows[i] = r
 	}
-	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.Group, b.Group) }) // a predictor may use any order
-	return rows
+	return rows, abandoned
+}
+
+func topicRow(v *view.View, listed view.TopicRow) *row {
+	r := &row{TopicRow: listed, loss: verdict.LossOf(listed.Verdict, v.Pair)}
+	if owner := v.Owner(r.Group, r.Topic); owner != "" {
+		r.owners = []string{owner}
+	}
+	r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
+	for i := r.From; i < r.To; i++ {
+		r.add(amountsOf(v.Pair(i), r.Requirement))
+	}
+	r.lag = verdict.LagOf(r.Verdict)
+	return r
 }
 
 // groupRows folds topic rows, which must be sorted by group.
 func groupRows(topics []*row) (groups []*row) {
 	for i, t := range topics {
 		if i == 0 || t.Group != topics[i-1].Group {
-			groups = append(groups, &row{Verdict: t.Verdict, dueSoon: t.dueSoon})
+			groups = append(groups, &row{TopicRow: t.TopicRow})
 		}
 		g := groups[len(groups)-1]
 		g.topics = topics[i-len(g.topics) : i+1]
 		g.add(t.amounts)
 		if byUrgency(t, g) < 0 || g.Requirement.Exempt() && !t.Requirement.Exempt() {
-			g.Verdict, g.dueSoon = t.Verdict, t.dueSoon
+			g.TopicRow = t.TopicRow
 		}
 	}
 	for _, g := range groups {
@@ -139,7 +128,7 @@ func groupRows(topics []*row) (groups []*row) {
 // lossFirst orders the topics of one group by severity, then those with a loss before the others, then by urgency.
 func lossFirst(a, b *row) int {
 	return cmp.Or(
-		cmp.Compare(b.severityRank(), a.severityRank()), cmp.Compare(b.loss.Rank(), a.loss.Rank()),
+		cmp.Compare(b.SeverityRank(), a.SeverityRank()), cmp.Compare(b.loss.Rank(), a.loss.Rank()),
 		ordering{column: byTime}.compare(a, b),
 	)
 }
@@ -161,7 +150,7 @@ func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
 			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
 			own.From, own.To, own.Requirement = i, i+1, topic.Requirement
-			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f, topic.Requirement), loss: verdict.LossOf(own, v.Pair), pair: i})
+			rows = append(rows, &row{TopicRow: view.TopicRow{Verdict: own}, amounts: amountsOf(f, topic.Requirement), loss: verdict.LossOf(own, v.Pair), pair: i})
 		}
 	}
 	return rows
@@ -175,19 +164,6 @@ func ofGroup(topics []*row, group string) []*row {
 		to++
 	}
 	return topics[from:to]
-}
-
-// abandonedGroups returns the groups that are abandoned or exempt, and not critical. It tolerates partitions without a commit.
-func abandonedGroups(groups []*row) map[string]bool {
-	found := map[string]bool{}
-	for _, g := range groups {
-		expected := slices.ContainsFunc(g.topics, func(t *row) bool { return t.Requirement.MustRead(t.anyExpected) })
-		abandoned := slices.ContainsFunc(g.topics, func(t *row) bool { return t.anyAbandoned || t.Requirement.Exempt() })
-		if abandoned && !expected && g.Severity != alertconfig.Critical {
-			found[g.Group] = true
-		}
-	}
-	return found
 }
 
 // resolveGroup returns the group ID that name stands for. Links carry the ID itself, alerts and dashboards its

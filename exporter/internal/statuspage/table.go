@@ -185,7 +185,7 @@ func (s scene) line(r *row) line {
 		Risk: wording.Risk(r.Risk), Cause: wording.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
 		Unread: r.unread.text(human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
 	}
-	if r.dueSoon {
+	if r.DueSoon {
 		l.Level = "level-soon"
 	}
 	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdict.NoLoss

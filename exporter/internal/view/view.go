@@ -1,5 +1,5 @@
-// Package view drops from the engine's result what has become too old to serve, and formats the values that the
-// metrics, the JSON API, the status page and the log must all show in the same way. It judges nothing.
+// Package view drops from the engine's result what has become too old to serve, and orders and formats the values that
+// the metrics, the JSON API, the status page and the log must all show in the same way. It judges nothing.
 package view
 
 import (

@@ -158,6 +158,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
 		forecasts = e.appendPairs(forecasts[:0], v)
 		v.lag = e.lagOn(forecasts, v.Requirement)
+		v.use = useOf(forecasts)
 		if v.Requirement.Exempt() {
 			v.Deadline = never()
 			continue

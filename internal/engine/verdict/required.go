@@ -111,6 +111,23 @@ func (q Requirement) MustRead(byEvidence bool) bool {
 	return byEvidence
 }
 
+// Use is what the predictor infers about a group on a topic, whatever its Requirement is.
+type Use struct {
+	AnyExpected  bool // The group seems to read some partition.
+	AnyAbandoned bool // The group has abandoned some partition.
+}
+
+// UseOf returns what the predictor infers about a verdict's group on its topic.
+func UseOf(v *Verdict) Use { return v.use }
+
+func useOf(pairs []predictor.Forecast) (use Use) {
+	for i := range pairs {
+		use.AnyExpected = use.AnyExpected || pairs[i].Status.Expected()
+		use.AnyAbandoned = use.AnyAbandoned || pairs[i].Status == predictor.StatusAbandoned
+	}
+	return use
+}
+
 // Source returns the name of the source that decided the requirement, as the JSON API gives it.
 func (q Requirement) Source() string {
 	return [...]string{

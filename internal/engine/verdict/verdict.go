@@ -59,6 +59,7 @@ type Verdict struct {
 
 	lag         Lag
 	course      backlogCourse
+	use         Use
 	mayPage     bool        // mayPage is set unless the pager holds back every page of the group on the topic.
 	visitor     bool        // visitor is set if the group is a visitor without members.
 	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.
@@ -79,9 +80,16 @@ func (v *Verdict) Outdated() Verdict {
 		kept.lag = Lag{}
 		return kept
 	}
+	unknown := Withdrawn(v)
+	unknown.Partition, unknown.Decision = v.Partition, outdated
+	return unknown
+}
+
+// Withdrawn returns what remains of a verdict that is too old to serve. It has no alert, and the risk Unknown.
+func Withdrawn(v *Verdict) Verdict {
 	return Verdict{
-		Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Requirement: v.Requirement,
-		Risk: Unknown, Decision: outdated, mayPage: v.mayPage,
+		Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Requirement: v.Requirement,
+		Risk: Unknown, use: v.use, mayPage: v.mayPage,
 	}
 }
 
