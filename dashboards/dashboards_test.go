@@ -74,6 +74,24 @@ func TestPanelsAreComplete(t *testing.T) {
 	})
 }
 
+// People edit these queries. VictoriaMetrics also refuses one above 16 KiB, after each $group is filled in.
+func TestQueriesAreShort(t *testing.T) {
+	for _, d := range all(t) {
+		total := 0
+		for _, p := range d.Panels {
+			for _, q := range p.Targets {
+				total += len(q.Expr)
+				if len(q.Expr) > 1200 {
+					t.Errorf("%s, %s: query %s has %d characters", d.File, p.Title, q.RefID, len(q.Expr))
+				}
+			}
+		}
+		if total > 18_000 {
+			t.Errorf("the queries of %s have %d characters", d.File, total)
+		}
+	}
+}
+
 // standardMetrics come from Prometheus and its Go client.
 var standardMetrics = []string{"up", "process_cpu_seconds_total", "process_resident_memory_bytes", "go_goroutines"}
 

@@ -29,8 +29,10 @@ func notJudged() string { return pairs.of("forecast_missing") }
 
 func notRequired() string { return clusters.where(`required="false"`).of("group_info") }
 
-// unknowns selects whatever could hide a loss of the selected groups.
-func unknowns() string { return unwatched(clusters) + " or " + notJudged() }
+// tooOld selects the exporters that have groups, but not the metric that lists them.
+func tooOld() string {
+	return fmt.Sprintf("%s unless on (%s) %s", clusters.of("group_lost_records_total"), byExporter, clusters.of(priority))
+}
 
 // unlessAny drops good news while the query gaps has a result.
 func unlessAny(news, gaps string) string { return fmt.Sprintf("((%s) unless on () (%s))", news, gaps) }

@@ -41,16 +41,16 @@ func topicsOfGroup() panel {
 	trend := label("Trend", "trend", words(map[string]string{"falling_behind": "falling behind", "catching_up": "catching up"}))
 	lost := value("Lost", units.LocaleFormat, groupTopics.total("group_lost_records_total"), colorText(), property("thresholds", steps(from(1, bad)).T))
 	return tablePanel(panelInfo{"Topics", "The group on each topic, as on the status page. Lost counts the offsets that were deleted unread since the exporter's state began.", units.NoUnit, 24, 5},
-		nil, neverEmpty(groupTopics.rows(), slices.Concat(
+		nil, groupTopics.onlyRows(slices.Concat(
 			[]column{groupTopics.severityColumn(), {label: "consumergroup", hidden: true}, label("Topic", "topic", wrapped()...)},
 			groupTopics.standingColumns("cause, trend"),
-			[]column{trend.sized(104), lost.sized(92), clusterColumn()})...)...)
+			[]column{trend.sized(104), lost.sized(92), clusterColumn(), sortKey(groupTopics.rows())})...)...)
 }
 
 func messages() panel {
 	alerts := func(matcher string) string { return groupTopics.where(matcher).of("verdict_alert") }
 	mostUrgent := fmt.Sprintf("%s or on (%s) %s or on (%[2]s) %[4]s", alerts(`severity="critical"`), byTopic, alerts(`severity="warning"`), alerts(`alert!=""`))
-	calm := fmt.Sprintf(`label_replace(%s, "message", "The group has no alert on this topic.", "", "")`, groupTopics.rowsOfExportersWith(clusters.of("verdicts")))
+	calm := fmt.Sprintf(`label_replace(%s, "message", "The group has no alert on this topic.", "", "")`, groupTopics.judged())
 	return tablePanel(panelInfo{"What to do", "The message of the most urgent alert on each topic. The status page has all alerts, and commands to copy.", units.NoUnit, 24, 8},
 		ascending("Topic"),
 		label("Topic", "topic", wrapped()...).sized(260), label("Message", "message", wrapped()...), clusterColumn(),
@@ -66,7 +66,7 @@ func byTopicChart(a panelInfo, expr string) *timeseries.PanelBuilder {
 
 func timeLeftAndToCatchUp() panel {
 	return chart(panelInfo{"Time left", "Time until the group loses records or offsets, while a loss is forecast, and until it has caught up, while it gains on its backlog.", units.Seconds, 12, 8},
-		query{finite(groupTopics.timeLeft()), topicLegend},
+		query{finite(timeUntil(groupTopics.deadline())), topicLegend},
 		query{groupTopics.worst("group_catch_up_seconds"), "to catch up: " + topicLegend},
 	).Min(0).LineWidth(2).NoValue(noneReported)
 }

@@ -31,16 +31,15 @@ func (s scope) deadline() string {
 	return minBy(byGroupAndTopic, s.of("verdict_risk_timestamp_seconds"))
 }
 
-func (s scope) timeLeft() string { return timeUntil(s.deadline()) }
+// priority is the metric that has a series for each row of the status page, and gives their order.
+const priority = "group_priority"
 
-// rows has a series for each group and topic.
-func (s scope) rows() string {
-	return maxBy(byGroupAndTopic, s.of("group_lost_records_total")+" or "+s.of("verdict_severity"))
-}
+// rows has a series for each group and topic. Its value is higher the sooner the row needs a person.
+func (s scope) rows() string { return s.worst(priority) }
 
-// rowsOfExportersWith has the rows of the exporters that serve some series. With others, the absence of a risk proves nothing.
-func (s scope) rowsOfExportersWith(series string) string {
-	return maxBy(byGroupAndTopic, fmt.Sprintf("%s and on (job, kafka_cluster, instance) (%s)", s.of("group_lost_records_total"), series))
+// judged selects the rows of the exporters that serve verdicts. With others, the absence of a risk proves nothing.
+func (s scope) judged() string {
+	return fmt.Sprintf("%s and on (%s) %s", s.of(priority), byExporter, clusters.of("verdicts"))
 }
 
 // labelsOf takes some labels from one exporter, because replicas that disagree would give two rows.
@@ -52,18 +51,19 @@ func labelsOf(labels, series string) string {
 func (s scope) severityColumn() column {
 	const lost = "records lost"
 	names := words(map[string]string{"0": "no alert", "1": "info", "2": "warning", "3": "critical", "1.5": lost, "2.5": lost, "3.5": lost})
-	expr := fmt.Sprintf("%s + 0.5 and %s and %s > 0 or %[1]s or 0 * %[4]s", s.worst("verdict_severity"),
-		s.where(`alert="RecordsLost"`).worst("verdict_alert"), s.worst("group_lost_records_total"), s.rowsOfExportersWith(clusters.of("verdicts")))
+	severity := clusters.of("verdict_severity")
+	withLoss := fmt.Sprintf("%s + 0.5 and on (%s) %s and on (%[2]s) %[4]s > 0",
+		severity, byGroupAndTopic, clusters.where(`alert="RecordsLost"`).of("verdict_alert"), s.of("group_lost_records_total"))
+	expr := maxBy(byGroupAndTopic, fmt.Sprintf("%s or %s or 0 * %s", withLoss, severity, s.judged()))
 	return value("Severity", units.NoUnit, expr,
 		names, colorText(), property("thresholds", steps(from(2, warning), from(3, bad)).T), property("custom.align", "left")).sized(94)
 }
 
 // timeLeftColumn has -1 for a group that need not read, and +Inf for one without a risk.
 func (s scope) timeLeftColumn() column {
-	// These metrics came with the same release as verdict_info, which a calm cluster lacks.
-	servesRisks := clusters.of("topic_written_records_per_second") + " or " + clusters.of("group_lag_seconds")
-	expr := fmt.Sprintf("%s or -%s or Inf + %s unless on (%s) %s", s.timeLeft(), s.where(`required="false"`).worst("group_info"),
-		s.rowsOfExportersWith(servesRisks), byGroupAndTopic, s.where(`risk!=""`).of("verdict_info"))
+	withoutRisk := fmt.Sprintf("%s unless on (%s) %s", s.judged(), byGroupAndTopic, clusters.where(`risk!=""`).of("verdict_info"))
+	expr := minBy(byGroupAndTopic, fmt.Sprintf("%s or on (%s) -%s or Inf + %s",
+		timeUntil(s.of("verdict_risk_timestamp_seconds")), byGroupAndTopic, notRequired(), withoutRisk))
 	names := append(infAs(noDeadline), valuesAs(map[string]string{"-1": "not required", "0": "at any time"}))
 	return value("Time left", units.Seconds, expr, property("mappings", names)).sized(94)
 }
@@ -83,8 +83,17 @@ func (s scope) standingColumns(infoLabels string) []column {
 		value("Unread", units.LocaleFormat, s.total("group_lag_records")).sized(98),
 		usedColumn(s.worst("group_retention_used_ratio")).sized(114),
 		labelSource(labelsOf(infoLabels, s.of("verdict_info"))),
-		sortKey(s.tableOrder()),
 	}
+}
+
+// onlyRows limits each column to the rows of the scope, and gives none an empty answer.
+func (s scope) onlyRows(columns ...column) []column {
+	for i := range columns {
+		if c := &columns[i]; c.expr != "" && !c.sorts {
+			c.expr = fmt.Sprintf("%s and on (%s) %s", c.expr, byGroupAndTopic, s.of(priority))
+		}
+	}
+	return neverEmpty(s.rows(), columns...)
 }
 
 func clusterColumn() column { return label("Cluster", "kafka_cluster", wrapped()...).sized(72) }

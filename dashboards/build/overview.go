@@ -24,8 +24,8 @@ func overview() (classic, error) {
 			{"", panels(
 				groupsWith("Critical", 3, bad), groupsWith("Warning", 2, warning), nextLoss(), withoutForecast(), groupTable(),
 				behindBy(),
-				withHalfLine(firstRowsChart("Retention used", aboutUsed+" It compares topics with short and long retentions.", units.PercentUnit, "group_retention_used_ratio", pairs.worst)),
-				firstRowsChart("Unread offsets", aboutUnread, units.Short, "group_lag_records", pairs.total),
+				withHalfLine(firstRowsChart("Retention used", aboutUsed+" It compares topics with short and long retentions.", units.PercentUnit, pairs.worst("group_retention_used_ratio"))),
+				firstRowsChart("Unread offsets", aboutUnread, units.Short, pairs.total("group_lag_records")),
 				busiestTopics())},
 			{"Topics and volumes", panels(topicTable(), volumes())},
 		},
@@ -36,33 +36,31 @@ func overview() (classic, error) {
 	}.build()
 }
 
-// owned keeps the groups and topics of the selected owners. Those without an owner match only All.
-func owned(expr string) string {
-	return fmt.Sprintf("(%s) and on (%s) (%s or %s or %s)", expr, byGroupAndTopic,
-		ownPairs.of("group_info"), ownPairs.of("verdict_severity"), ownPairs.of("group_lost_records_total"))
-}
-
-const aboutUnknown = " Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast."
+const (
+	aboutUnknown = " Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast." + aboutUpgrade
+	aboutUpgrade = " It is also unknown while an exporter is older than release 0.12.0. Upgrade that exporter."
+)
 
 // groupsWith counts as the status page does: each group once, by its highest severity.
 func groupsWith(title string, rank int, color string) panel {
 	count := fmt.Sprintf("count(%s == %d)", maxBy(byGroup, ownPairs.where(`cause!="abandoned"`).of("verdict_severity")), rank)
 	return statPanel(panelInfo{title, "Groups whose most urgent alert has this severity, except abandoned ones." + aboutUnknown, units.NoUnit, 6, 3},
-		query{orZero(count, clusters, unknowns()), title}).Thresholds(zeroIsGood(color))
+		query{orZero(count, clusters, anyOf(unwatched(clusters), tooOld(), notJudged())), title}).Thresholds(zeroIsGood(color))
 }
 
 func nextLoss() panel {
-	inUse := fmt.Sprintf("%s unless on (%s) %s", owned(pairs.deadline()), byGroupAndTopic, notInUse())
-	next := timeUntil("min(" + finite(lossAlerts()+" or "+inUse) + ")")
+	expected := fmt.Sprintf("%s and on (%s) %s", clusters.of("verdict_risk_timestamp_seconds"), byGroupAndTopic, expectedRows())
+	none := unlessAny("Inf + "+clusters.of("up"), anyOf(unwatched(clusters), notJudged()))
+	withoutAlert := unlessAny(anyOf(finite(expected), none), tooOld())
 	return statPanel(panelInfo{"Least time left", "Time until the earliest deadline of a group that must read." + aboutUnknown, units.Seconds, 6, 3},
-		query{next + " or " + unlessAny("Inf + max("+clusters.of("up")+")", unknowns()), "next loss"}).
+		query{timeUntil("min(" + anyOf(finite(lossAlerts()), withoutAlert) + ")"), "next loss"}).
 		Mappings(append(infAs(noDeadline), valuesAs(map[string]string{"0": "at any time"})))
 }
 
 func withoutForecast() panel {
 	count := "count(" + maxBy(byGroup, notJudged()+" unless on ("+byGroupAndTopic+") "+notRequired()) + ")"
-	return statPanel(panelInfo{"Without a forecast", "Groups of any owner that may have unread records and lack a forecast. Exporter health shows the reasons.", units.NoUnit, 6, 3},
-		query{orZero(count, clusters, unwatched(clusters)), "groups"}).Thresholds(zeroIsGood(warning))
+	return statPanel(panelInfo{"Without a forecast", "Groups of any owner that may have unread records and lack a forecast. Exporter health shows the reasons. Unknown means that an exporter is down or cannot reach Kafka." + aboutUpgrade, units.NoUnit, 6, 3},
+		query{orZero(count, clusters, anyOf(unwatched(clusters), tooOld())), "groups"}).Thresholds(zeroIsGood(warning))
 }
 
 // noneReported fills an empty list. It is also true while the exporter is down.
@@ -74,28 +72,29 @@ func groupTable() panel {
 	columns := slices.Concat(
 		[]column{pairs.severityColumn(), label("Group", "consumergroup", append(wrapped(), detail)...), label("Topic", "topic", append(wrapped(), status)...), label("Owner", "owner", wrapped()...).sized(86)},
 		pairs.standingColumns("cause"),
-		[]column{clusterColumn()})
-	for i, c := range columns {
-		if c.expr != "" {
-			columns[i].expr = owned(c.expr)
-		}
-	}
-	columns = append(columns, labelSource(labelsOf("owner", ownPairs.of("group_info"))))
+		[]column{clusterColumn(), sortKey(labelsOf("owner", ownPairs.of(priority)))})
 	return tablePanel(panelInfo{"Groups", "Each group on each topic, the most urgent first. Click a group for its dashboard, or a topic for the partitions.", units.NoUnit, 24, 13},
-		nil, neverEmpty(owned(pairs.rows()), columns...)...)
+		nil, ownPairs.onlyRows(columns...)...)
 }
 
-// firstRowsChart draws the same groups in every chart. Grafana colors a series by its position, so a group that lacks the metric gets NaN.
-func firstRowsChart(title, text, unit, metric string, merged func(metric string) string) *timeseries.PanelBuilder {
-	text = fmt.Sprintf("%s It has the first %d rows of the table, except groups that are not expected to read.", text, maxSeries)
-	expr := fmt.Sprintf("%s and %s or NaN * %[2]s unless on (%s) %s", merged(metric), firstRows(), byGroupAndTopic, overRange("present_over_time", pairs.of(metric)))
+// maxSeries limits the lines that a chart draws for one reason.
+const maxSeries = 10
+
+// expectedRows leaves out the groups that are not expected to read, whose lag would flatten the other lines of a chart.
+func expectedRows() string { return ownPairs.where(`expected="true"`).of(priority) }
+
+// firstRowsChart draws the first rows of the table, and those that were critical earlier.
+func firstRowsChart(title, text, unit, expr string) *timeseries.PanelBuilder {
+	text = fmt.Sprintf("%s It has the first %d rows of the table that are expected to read, and up to %[2]d more that were critical in the time range.", text, maxSeries)
+	first := fmt.Sprintf("topk(%d, %s)", maxSeries, maxBy(byGroupAndTopic, expectedRows()+" @ end()"))
+	critical := maxBy(byGroupAndTopic, overRange("max_over_time", ownPairs.of(priority))) + " >= 3"
+	expr = fmt.Sprintf("%s\nand (\n  %s\n  or topk(%d, %s\n    unless %[2]s)\n)", expr, first, maxSeries, critical)
 	return chart(panelInfo{title, text, unit, 12, 11}, query{expr, pairLegend}).Min(0).LineWidth(2)
 }
 
-// behindBy is in hours, because Grafana puts ticks at round numbers of the unit, and 10,000 seconds read as "2.8 hours".
+// behindBy is in minutes, because Grafana puts ticks at round numbers of the unit, and only scales that unit up.
 func behindBy() panel {
-	inHours := func(metric string) string { return pairs.worst(metric) + " / 3600" }
-	return firstRowsChart("Behind by", aboutBehind, units.Hours, "group_lag_seconds", inHours).AxisSoftMax(0.1)
+	return firstRowsChart("Behind by", aboutBehind, units.Minutes, pairs.worst("group_lag_seconds")+" / 60").AxisSoftMax(5)
 }
 
 func busiestTopics() panel {

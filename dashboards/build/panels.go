@@ -39,7 +39,7 @@ type builder[P any] interface {
 const timeDecimals = 1
 
 func describe[P builder[P]](p P, a panelInfo, targets []cog.Builder[variants.Dataquery]) P {
-	if a.unit == units.Seconds {
+	if a.unit == units.Seconds || a.unit == units.Minutes {
 		p.Decimals(timeDecimals)
 	}
 	return p.Title(a.title).Description(a.text).Unit(a.unit).Span(a.width).Height(a.height).

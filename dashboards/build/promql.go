@@ -34,6 +34,8 @@ const (
 
 	byGroupAndTopic = byGroup + ", topic"
 	byPair          = byGroupAndTopic + ", partition"
+
+	byExporter = "job, kafka_cluster, instance"
 )
 
 func minBy(labels, expr string) string { return fmt.Sprintf("min by (%s) (%s)", labels, expr) }
@@ -41,6 +43,8 @@ func minBy(labels, expr string) string { return fmt.Sprintf("min by (%s) (%s)", 
 func maxBy(labels, expr string) string { return fmt.Sprintf("max by (%s) (%s)", labels, expr) }
 
 func sumBy(labels, expr string) string { return fmt.Sprintf("sum by (%s) (%s)", labels, expr) }
+
+func anyOf(exprs ...string) string { return strings.Join(exprs, " or ") }
 
 // timeUntil is the seconds until a timestamp, or 0 once it has passed.
 func timeUntil(timestamp string) string { return fmt.Sprintf("clamp_min((%s) - time(), 0)", timestamp) }
@@ -50,6 +54,11 @@ func finite(expr string) string { return fmt.Sprintf("(%s) < Inf", expr) }
 
 // milliseconds converts Unix seconds to Grafana's timestamp unit.
 func milliseconds(timestamp string) string { return fmt.Sprintf("(%s) * 1000", timestamp) }
+
+// overRange applies a function such as avg_over_time to the dashboard's whole range.
+func overRange(function, selector string) string {
+	return fmt.Sprintf("%s(%s[$__range] @ end())", function, selector)
+}
 
 func increase(counter, window string) string { return fmt.Sprintf("increase(%s[%s])", counter, window) }
 

@@ -36,12 +36,12 @@ func ascending(name string) order {
 // sortKey is a hidden column that sorts the rows, the highest value first.
 func sortKey(expr string) column { return column{name: "1", expr: expr, hidden: true, sorts: true} }
 
-// neverEmpty makes each query that finds nothing return NaN for the series of rows. An empty answer has no labels, so
-// Grafana would merge the answers by comparing every row with every other.
+// neverEmpty makes each query that finds nothing return NaN for the series of rows, which must be an aggregation. An empty
+// answer has no labels, so Grafana would merge the answers by comparing every row with every other.
 func neverEmpty(rows string, columns ...column) []column {
 	for i := range columns {
-		if c := &columns[i]; c.expr != "" && c.expr != rows {
-			c.expr = fmt.Sprintf("(%s) or on () NaN * (%s)", c.expr, rows)
+		if c := &columns[i]; c.expr != "" && c.expr != rows && !c.sorts {
+			c.expr = fmt.Sprintf("%s or on () NaN * %s", c.expr, rows)
 		}
 	}
 	return columns

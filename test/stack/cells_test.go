@@ -23,7 +23,7 @@ func TestPanelValues(t *testing.T) {
 	s := recordScenes(t)
 	s.checkCases(t, s.queryCells)
 	s.checkAgainstStatusPage(t)
-	s.checkSortKey(t)
+	s.checkOrder(t, s.groupsBySortKey)
 	s.checkNoOpenPanelIsEmpty(t)
 	s.checkNoQueryOfATableIsEmpty(t)
 }
@@ -38,10 +38,11 @@ func (s *scenes) checkNoOpenPanelIsEmpty(t *testing.T) {
 	}
 }
 
-// scenes has the incident and the outage in one Prometheus.
+// scenes has the incident, the outage and the recovery in one Prometheus.
 type scenes struct {
 	incident   *incident
 	outage     *outage
+	recovery   *recovery
 	prometheus *stack.Prometheus
 	dashboards map[string]dashboards.Dashboard // by uid
 }
@@ -51,8 +52,8 @@ const sceneVersion = "1.2.3"
 func recordScenes(t *testing.T) *scenes {
 	requirePrometheus(t)
 	version.Version = sceneVersion
-	s := &scenes{incident: recordIncident(t), outage: recordOutage(t), dashboards: map[string]dashboards.Dashboard{}}
-	s.prometheus = stack.Load(t, slices.Concat(recordCrowd(t), s.outage.samples.Bytes(), s.incident.samples.Bytes()))
+	s := &scenes{incident: recordIncident(t), outage: recordOutage(t), recovery: recordRecovery(t), dashboards: map[string]dashboards.Dashboard{}}
+	s.prometheus = stack.Load(t, slices.Concat(recordCrowd(t), s.recovery.samples.Bytes(), s.outage.samples.Bytes(), s.incident.samples.Bytes()))
 	all, err := dashboards.All()
 	noError(t, err)
 	for _, d := range all {
@@ -147,8 +148,8 @@ func (s *scenes) queryCells(t *testing.T, v visit) (cells []cell) {
 
 func seriesCell(panel dashboards.Panel, q dashboards.Query, series stack.Series) cell {
 	c := cell{Panel: panel.Title, value: series.Points[len(series.Points)-1].Value}
-	if panel.FieldConfig.Defaults.Unit == "h" {
-		c.value *= time.Hour.Seconds()
+	if panel.FieldConfig.Defaults.Unit == "m" {
+		c.value *= time.Minute.Seconds()
 	}
 	c.Name = legendLabel.ReplaceAllStringFunc(q.Legend, func(label string) string { return series.Labels[strings.Trim(label, "{}")] })
 	c.Text = c.Name

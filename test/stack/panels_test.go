@@ -24,11 +24,12 @@ func TestPanels(t *testing.T) {
 	g := startGrafana(t, s)
 	s.checkCases(t, func(t *testing.T, v visit) []cell { return g.open(t, v).Cells })
 	t.Run("the order of the groups", func(t *testing.T) {
-		var groups []string
-		for _, c := range cellsOf(g.open(t, crowdVisit("var-job=crowd")).Cells, "Groups") {
-			groups = append(groups, c.Row["Group"])
-		}
-		checkCrowdOrder(t, slices.Compact(groups))
+		s.checkOrder(t, func(t *testing.T, v visit) (groups []string) {
+			for _, c := range cellsOf(g.open(t, v).Cells, "Groups") {
+				groups = append(groups, c.Row["Group"])
+			}
+			return groups
+		})
 	})
 	t.Run("links in the header", func(t *testing.T) { checkHeaderLinks(t, g) })
 	t.Run("links in a table", func(t *testing.T) { checkTableLinks(t, g) })

@@ -57,6 +57,7 @@ func TestIncident(t *testing.T) {
 		t.Run(d.UID+" opens with data on the summary", func(t *testing.T) { b.checkOpenPanels(t, d) })
 		t.Run(d.UID+" has data in the rows that need more", func(t *testing.T) { b.checkFullRows(t, d) })
 	}
+	t.Run("the manual's change to a chart has data", b.checkExampleOfManual)
 	for _, job := range []string{"summary", "full"} {
 		t.Run(job+"/the example rule finds the stopped groups", func(t *testing.T) { b.checkExampleRule(t, job) })
 	}
@@ -139,6 +140,19 @@ func (b board) checkFullRows(t *testing.T, d dashboards.Dashboard) {
 			}
 		}
 	}
+}
+
+// checkExampleOfManual changes a chart as docs/reference/dashboards.md says.
+func (b board) checkExampleOfManual(t *testing.T) {
+	manual, err := os.ReadFile("../../docs/reference/dashboards.md")
+	noError(t, err)
+	firstLine := regexp.MustCompile("```promql\n(.*)").FindSubmatch(manual)[1]
+	panels := b.dashboards[overviewUID].Panels
+	chart := panels[slices.IndexFunc(panels, func(p dashboards.Panel) bool { return p.Title == "Unread offsets" })]
+	q := chart.Targets[0]
+	_, rest, _ := strings.Cut(q.Expr, "\n")
+	q.Expr = string(firstLine) + "\n" + rest
+	checkHasData(t, b.prometheus, b.view(overviewUID, "summary"), chart, q)
 }
 
 // forecastError allows for a poll and a step of a chart.

@@ -26,7 +26,7 @@ var (
 )
 
 func (s *scenes) cases() []panelCase {
-	return slices.Concat(s.incident.overviewCases(), s.incident.groupCases(), s.incident.healthCases(), s.outage.cases(), crowdCases())
+	return slices.Concat(s.incident.overviewCases(), s.incident.groupCases(), s.incident.healthCases(), s.outage.cases(), s.recovery.cases(), crowdCases())
 }
 
 // These describe the first partition of orders and its group analytics at the last poll of the incident.
