@@ -23,6 +23,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/app"
 )
@@ -53,7 +55,7 @@ type result struct {
 	PeakMB                 float64 // resident; 0 without /proc
 	LiveMB                 float64 // heap after the last poll
 	Series, Marked         int     // all series, and those with the job's Mark
-	Requests               int64   // to the broker, since the start
+	Requests, Lookups      int64   // to the broker, since the start; a lookup asks for a timestamp on one partition
 	// KafkaExporterSeconds is the time of the first scrape of those metrics, which no poll has prepared.
 	KafkaExporterSeconds float64
 	ListSeconds          float64 // the mean time of the status page after a poll
@@ -61,6 +63,8 @@ type result struct {
 	PairsWithLoss, LossRecords int
 	StateMB                    float64
 	Half                       *result
+	// Calm is the cost of the last hour before the onset, with the peak memory until then. It needs so late an onset.
+	Calm *result
 }
 
 var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, slowing: `state="progressing"`, idle: `status="never_committed"`}
@@ -72,15 +76,16 @@ func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) result
 
 // measureJob is measure for a job of which the caller has set the polls and what is scraped.
 func measureJob(tb testing.TB, c cluster, j job) (r result) {
-	var requests atomic.Int64
-	j.Broker = serve(tb, func() cluster {
+	var requests, lookups atomic.Int64
+	j.Broker = serve(tb, func(request kmsg.Request) cluster {
 		requests.Add(1)
+		lookups.Add(lookupsIn(request))
 		return c
 	})
 	j.ResultFile = filepath.Join(tb.TempDir(), "result.json")
 	j.Onset, j.Mark = time.Duration(c.onset)*time.Second, marks[c.workload]
 	args := []string{"-test.run=^TestWorkloads$"}
-	if *profiles != "" {
+	if *profiles != "" && j.binary == "" {
 		if err := os.MkdirAll(*profiles, 0o750); err != nil {
 			tb.Fatal(err)
 		}
@@ -98,7 +103,7 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 	if err := json.Unmarshal(text, &r); err != nil {
 		tb.Fatal(err)
 	}
-	r.Requests = requests.Load()
+	r.Requests, r.Lookups = requests.Load(), lookups.Load()
 	want := c.topics * c.readers
 	if j.Detail != exporter.Summary {
 		want *= partitionsPerTopic
@@ -107,6 +112,21 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 		tb.Fatalf("%+v: %d series have %s, want %d", c, r.Marked, j.Mark, want)
 	}
 	return r
+}
+
+func lookupsIn(request kmsg.Request) (n int64) {
+	list, isList := request.(*kmsg.ListOffsetsRequest)
+	if !isList {
+		return 0
+	}
+	for _, topic := range list.Topics {
+		for _, p := range topic.Partitions {
+			if p.Timestamp >= 0 {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 // TestWorkloads runs the benchmark's workloads at a small size. It is also the entry point of the child
@@ -142,11 +162,14 @@ func (j job) run(t *testing.T) {
 	}
 	a.Start(t.Context())
 	var before totals
-	var half *result
+	var half, calm *result
 	var firstScrape time.Duration
-	uncounted := int(j.Onset / config.PollInterval)
+	uncounted, inAnHour := int(j.Onset/config.PollInterval), int(time.Hour/config.PollInterval)
 	for wait, i := config.PollInterval/2, -uncounted; i < j.Polls; wait, i = config.PollInterval, i+1 {
-		if i == 0 && uncounted > 0 {
+		if i == 0 && j.Onset > time.Hour {
+			calm = new(usage(before, inAnHour))
+		}
+		if uncounted > 0 && (i == -inAnHour || i == 0) {
 			before = readTotals()
 		}
 		if i == j.Polls/2 && j.StateFile != "" {
@@ -162,7 +185,7 @@ func (j job) run(t *testing.T) {
 	if j.HeapProfile != "" {
 		writeHeapProfile(t, j.HeapProfile)
 	}
-	r.KafkaExporterSeconds = firstScrape.Seconds()
+	r.Calm, r.KafkaExporterSeconds = calm, firstScrape.Seconds()
 	for range j.Lists {
 		time.Sleep(config.PollInterval)
 		r.ListSeconds += timeRequest(t, handler, "/").Seconds() / float64(j.Lists)

@@ -2,10 +2,11 @@ package scale
 
 import (
 	"fmt"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
@@ -87,21 +88,13 @@ func reportRatio(b *testing.B, name string, ratio, limit float64) {
 	}
 }
 
-// BenchmarkUptime gives the memory of 10,000 pairs with a state file, whose groups all alert once the histories are full.
-func BenchmarkUptime(b *testing.B) {
-	c := cluster{layout: hourlySegments, workload: incident, topics: 1000, readers: 1, onset: 12 * hour}
-	r := measureJob(b, c, job{Polls: 20, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")})
-	r.report(b)
-	b.ReportMetric(r.StateMB, "state-MB")
-}
-
 // BenchmarkDropTopics times the poll that finds a quarter of the topics deleted, responses included.
 func BenchmarkDropTopics(b *testing.B) {
 	now := func() model.Instant { return model.InstantOf(time.Now()) }
 	for _, topics := range []int{500, 1000, 2000} {
 		b.Run(fmt.Sprintf("topics=%d", topics), func(b *testing.B) {
 			var existing atomic.Int64
-			address := serve(b, func() cluster {
+			address := serve(b, func(kmsg.Request) cluster {
 				return cluster{layout: defaultConfigs, workload: calm, topics: int(existing.Load()), readers: 1}
 			})
 			config := collector.Default()

@@ -11,8 +11,8 @@ import (
 	"kafka-retention-exporter/test/internal/releases"
 )
 
-// BenchmarkBesideRelease compares the memory, the allocations and the status page with those of the latest release. The
-// groups commit unevenly, and 40 polls then fill the history of their lag.
+// BenchmarkBesideRelease compares the CPU time, the memory, the allocations and the status page with those of the latest
+// release. The groups commit unevenly, and 40 polls then fill the history of their lag.
 func BenchmarkBesideRelease(b *testing.B) {
 	released := buildOnRelease(b)
 	for _, w := range []struct {
@@ -25,13 +25,11 @@ func BenchmarkBesideRelease(b *testing.B) {
 		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 14, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
-			j := job{Polls: w.polls, Detail: exporter.Summary, Lists: 5}
-			present := measureJob(b, w.cluster, j)
-			j.binary = released
-			release := measureJob(b, w.cluster, j)
+			release, present := sideBySide(b, released, w.cluster, func() job { return job{Polls: w.polls, Detail: exporter.Summary, Lists: 5} })
 			b.Logf("\nrelease %+v\npresent %+v", release, present)
 			b.ReportMetric(0, "ns/op")
-			b.ReportMetric(present.CPUMillis/release.CPUMillis, "cpu-ratio")
+			reportLoad(b, release, present)
+			reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, 1.1)
 			reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, w.peakLimit)
 			reportRatio(b, "alloc-ratio", present.AllocatedMB/release.AllocatedMB, 1.05)
 			reportRatio(b, "list-ratio", present.ListSeconds/release.ListSeconds, 1.5)
@@ -49,6 +47,7 @@ func BenchmarkCalmPoll(b *testing.B) {
 	for range runs {
 		release, present := sideBySide(b, released, c, func() job { return job{Polls: 40, Detail: exporter.Summary} })
 		b.Logf("\nrelease %+v\npresent %+v", release, present)
+		reportLoad(b, release, present)
 		cpu, peak = append(cpu, present.CPUMillis/release.CPUMillis), append(peak, present.PeakMB/release.PeakMB)
 	}
 	slices.Sort(cpu)
@@ -56,6 +55,31 @@ func BenchmarkCalmPoll(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	reportRatio(b, "cpu-ratio", cpu[runs/2], 1.1)
 	reportRatio(b, "peak-ratio", peak[runs/2], 1.1)
+}
+
+// BenchmarkUptime compares 10,000 pairs with a state file with the latest release's. The groups are calm for 12 hours,
+// which fills the histories, and then all alert.
+func BenchmarkUptime(b *testing.B) {
+	c := cluster{layout: hourlySegments, workload: incident, topics: 1000, readers: 1, onset: 12 * hour}
+	release, present := sideBySide(b, buildOnRelease(b), c, func() job {
+		return job{Polls: 20, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
+	})
+	b.Logf("\nrelease %+v\nits last calm hour %+v\npresent %+v\nits last calm hour %+v", release, *release.Calm, present, *present.Calm)
+	present.report(b)
+	b.ReportMetric(present.StateMB, "state-MB")
+	b.ReportMetric(present.Calm.PeakMB, "calm-peak-MB")
+	reportLoad(b, release, present)
+	reportRatio(b, "calm-cpu-ratio", present.Calm.CPUMillis/release.Calm.CPUMillis, 1.1)
+	reportRatio(b, "calm-peak-ratio", present.Calm.PeakMB/release.Calm.PeakMB, 1.1)
+	reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, 1.1)
+	reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, 1.1)
+}
+
+// reportLoad fails the benchmark if the broker has more to do than for the release.
+func reportLoad(b *testing.B, release, present result) {
+	b.Helper()
+	reportRatio(b, "requests-ratio", float64(present.Requests)/float64(release.Requests), 1)
+	reportRatio(b, "lookups-ratio", float64(present.Lookups)/float64(release.Lookups), 1)
 }
 
 // sideBySide runs the released binary and the present one at the same time, so that a change of the machine's speed affects both.
