@@ -54,7 +54,9 @@ func (r TopicRow) SeverityRank() int {
 
 func (r TopicRow) isCritical() bool { return r.Severity == alertconfig.Critical }
 
-func (r TopicRow) mustRead() bool { return r.Requirement.MustRead(verdict.UseOf(r.Verdict).AnyExpected) }
+func (r TopicRow) mustRead() bool {
+	return r.Requirement.MustRead(verdict.UseOf(r.Verdict).AnyExpected)
+}
 
 // IsExpected reports whether the group is expected to read the topic. It is if it pages, or if its partitions are unknown.
 func (r TopicRow) IsExpected() bool {
