@@ -59,10 +59,10 @@ func checksum(kind string, value []byte) uint32 {
 
 // Encode writes a checkpoint in the state file format.
 func Encode(to io.Writer, m predictor.Memory) error {
-	e := encoder{lines: json.NewEncoder(to)}
-	e.lines.SetEscapeHTML(false)
+	first := json.NewEncoder(to)
+	first.SetEscapeHTML(false)
+	e := encoder{to: to, err: first.Encode(header{format, version, m.Cluster, m.At})}
 	e.values = json.NewEncoder(&e.value)
-	e.err = e.lines.Encode(header{format, version, m.Cluster, m.At})
 	writeEntries(&e, kindLoss, m.Losses) // these three first, to survive truncation: all else can be learned again
 	writeEntries(&e, kindDropped, m.DroppedLosses)
 	writeEntries(&e, kindRaise, m.Raises)
@@ -79,7 +79,7 @@ func Encode(to io.Writer, m predictor.Memory) error {
 
 // encoder reuses its buffers, so that a large checkpoint leaves little garbage.
 type encoder struct {
-	lines  *json.Encoder
+	to     io.Writer
 	values *json.Encoder // writes to value
 	value  bytes.Buffer
 	n      int
@@ -87,16 +87,15 @@ type encoder struct {
 }
 
 func writeEntries[T any](e *encoder, kind string, values []T) {
-	l := &line{Kind: kind}
 	for i := 0; i < len(values) && e.err == nil; i++ {
 		e.value.Reset()
 		e.err = e.values.Encode(&values[i])
 		if e.err != nil {
 			return
 		}
-		l.Value = bytes.TrimSpace(e.value.Bytes())
-		l.Sum = checksum(kind, l.Value)
-		e.err = e.lines.Encode(l)
+		// This is the JSON of a line. The package json would parse the value again.
+		value := bytes.TrimSpace(e.value.Bytes())
+		_, e.err = fmt.Fprintf(e.to, `{"k":%q,"c":%d,"v":%s}`+"\n", kind, checksum(kind, value), value)
 		e.n++
 	}
 }
