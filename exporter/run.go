@@ -24,7 +24,6 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer r.stateFile.Close(r.engine)
 	for ctx.Err() == nil {
 		r.poll(ctx, true)
-		r.collectGarbage()
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
 		default:
@@ -86,7 +85,9 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	r.alertLog.Update(result.Verdicts, r.view().Login(), r.now())
 	r.responses.Prerender(r.view())
 	r.kafkaExporterResponses.Prerender(r.view())
-	// The write and the rendering each hold every alert's message in memory, so they must not overlap.
+	// The write and the rendering each hold every alert's message in memory, so they must not overlap. The collection comes
+	// before the write, whose copy of the state would raise the heap goal.
+	r.collectGarbage()
 	r.saveIfDue()
 }
 

@@ -34,17 +34,19 @@ func (c *ByteCurve) Sketch() *ByteSketch {
 		End: last.EndAfter, Size: last.Bytes, Start: last.LogStart, Based: c.startsAtBase, Back: last.EndAfter - c.points[0].at,
 		Watched: last.EndAfter - c.observedFrom, Even: c.variation.reads, Uneven: int64(c.variation.deviation * 1e6),
 	}
-	points := slices.Clone(c.points)
+	var scratch [maxBytePoints]bytePoint
+	points := append(scratch[:0], c.points...)
 	for len(points) > maxSketchPoints {
 		i := narrowest(len(points), func(i int) int64 { return int64(points[i+1].total - points[i-1].total) }, nonePinned)
 		points = slices.Delete(points, i, i+1)
 	}
+	s.Points = make([][4]int64, len(points))
 	for i, p := range points {
 		next := p
 		if i+1 < len(points) {
 			next = points[i+1]
 		}
-		s.Points = append(s.Points, [4]int64{int64(next.at - p.at), int64(next.total - p.total), int64(next.slack - p.slack), int64(p.margin)})
+		s.Points[i] = [4]int64{int64(next.at - p.at), int64(next.total - p.total), int64(next.slack - p.slack), int64(p.margin)}
 	}
 	return s
 }
