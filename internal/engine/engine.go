@@ -85,7 +85,6 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		e.followRaises(r)
 		e.makeVerdicts(r)
 		e.raises.NoteRisks(new(e.pollOf(r)), r.Verdicts)
-		r.addTotals(e.config.Interval)
 		r.addFindings()
 		now := e.config.Now()
 		r.LastSuccess = model.ReadAt(struct{}{}, now)
@@ -105,7 +104,6 @@ func (e *Engine) ObserveSamples(samples []model.OffsetSample) *Result {
 	r.Report = e.predictor.Report(last.Report.At)
 	r.SaveNow = false
 	e.makeVerdicts(&r)
-	r.addTotals(e.config.Interval)
 	return e.publish(last, &r)
 }
 
@@ -153,7 +151,6 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
 		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
 		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
-		r.addTotals(e.config.Interval)
 		r.addFindings()
 	}
 	return r
@@ -184,14 +181,18 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 	}
 }
 
-// makeVerdicts sets r.Verdicts, the severity and message for each group and topic, from the forecasts in r.Report.
+// makeVerdicts sets r.Verdicts, the severity and message for each group and topic, from the forecasts in r.Report. It
+// also sets r.Totals.
 func (e *Engine) makeVerdicts(r *Result) {
+	totals := r.updateTotals(e.config.Interval)
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: e.raises.Lowered(),
 		Poll: e.config.Interval, MaxAge: e.config.MaxAge,
 		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
+		Judged: totals.add,
 	})
+	r.Totals = totals.finish()
 }
 
 // followRaises sets r.Raises to the topics whose retention a person has raised while a group was at risk. If such a

@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. All totals
-// are computed in a single pass, because a report may store its forecasts encoded, and each pass then decodes them all.
+// Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. They are
+// computed in the pass that makes the verdicts, because a report may be packed, and each pass then unpacks all forecasts.
 type Totals struct {
 	// Habits holds the lags and the traffic of the last weeks, and Lags the largest lag on each topic that asks for a raise.
 	Habits habits.History
@@ -27,31 +27,35 @@ type Totals struct {
 	counters lossCounters
 }
 
-// addTotals computes r.Totals from r.Report. On entry, r.Totals belongs to the previous report; its habits and
-// its loss counters carry over. poll is the poll interval.
-func (r *Result) addTotals(poll model.Millis) {
-	last := r.Totals
-	at := r.Report.At
-	readers := r.Readers()
-	t := Totals{
-		Reasons:     map[predictor.Reason]int{},
-		OldestInput: at,
-		counters:    lossCounters{},
+// totalsUpdate computes the Totals of a result while its verdicts are made.
+type totalsUpdate struct {
+	result *Result // Its Totals still belong to the previous report, whose habits and loss counters carry over.
+	next   Totals
+	habits *habits.Update
+}
+
+// updateTotals begins the totals of r.Report. poll is the poll interval.
+func (r *Result) updateTotals(poll model.Millis) *totalsUpdate {
+	return &totalsUpdate{
+		result: r,
+		next:   Totals{Reasons: map[predictor.Reason]int{}, OldestInput: r.Report.At, counters: lossCounters{}},
+		habits: r.Habits.Update(r.Snapshot, r.Report, poll),
 	}
-	update := last.Habits.Update(r.Snapshot, r.Report, poll)
-	var pairs []predictor.Forecast
-	for i := range r.Verdicts { // Each forecast belongs to one verdict.
-		v := &r.Verdicts[i]
-		pairs = pairs[:0]
-		for n := v.From; n < v.To; n++ {
-			pairs = append(pairs, r.Report.Pair(n))
-			t.add(&pairs[n-v.From], &last, at)
-		}
-		update.Add(v, pairs)
+}
+
+// add takes a verdict with its forecasts. Each forecast belongs to one verdict.
+func (u *totalsUpdate) add(v *verdict.Verdict, pairs []predictor.Forecast) {
+	for i := range pairs {
+		u.next.add(&pairs[i], &u.result.Totals, u.result.Report.At)
 	}
-	t.Habits = update.Finish(func(group, topic string) verdict.Requirement { return readers.Of(r.Snapshot, group, topic) })
-	t.Lags = t.Habits.CountedLags()
-	r.Totals = t
+	u.habits.Add(v, pairs)
+}
+
+func (u *totalsUpdate) finish() Totals {
+	readers := u.result.Readers()
+	u.next.Habits = u.habits.Finish(func(group, topic string) verdict.Requirement { return readers.Of(u.result.Snapshot, group, topic) })
+	u.next.Lags = u.next.Habits.CountedLags()
+	return u.next
 }
 
 func (t *Totals) add(f *predictor.Forecast, last *Totals, at model.Instant) {

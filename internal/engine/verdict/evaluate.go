@@ -37,6 +37,9 @@ type Input struct {
 	Extensions map[string]Extension
 	// Lowered has, by topic, the retention limits that were lowered lately.
 	Lowered map[string][]Lowering
+	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
+	// them again. It must keep neither. The function may be nil.
+	Judged func(*Verdict, []predictor.Forecast)
 }
 
 // key identifies a verdict by its group and topic.
@@ -161,26 +164,14 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		v.use = useOf(forecasts)
 		if v.Requirement.Exempt() {
 			v.Deadline = never()
-			continue
+		} else {
+			j.loadSituation(&s, e, &in, v, forecasts)
+			d.decide(&s, v)
+			j.rememberAbsent(&s, v.Alerts)
 		}
-		extension := in.Extensions[v.Topic]
-		s = situation{
-			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
-			extended: extension.Original != nil, protection: extension.Groups[v.Group], pairs: s.pairs[:0], inferred: s.inferred[:0],
-			maxLag: in.Settings.MaxLag(v.Group, v.Topic),
+		if in.Judged != nil {
+			in.Judged(v, forecasts)
 		}
-		if in.Cover != nil {
-			s.cover = in.Cover(v.Group, v.Topic)
-		}
-		last := find(j.last, s.key)
-		if last != nil {
-			s.previous, v.course = last.Alerts, last.course
-		}
-		s.trackDepartures(v, last)
-		s.loadPairs(v, extension, forecasts)
-		j.resumeAbsent(&s)
-		d.decide(&s, v)
-		j.rememberAbsent(&s, v.Alerts)
 	}
 
 	j.suggested = e.raises.suggested
@@ -188,6 +179,26 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
 	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)
 	return j.last
+}
+
+// loadSituation overwrites s with all that the verdict v depends on. It reuses the lists of s.
+func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []predictor.Forecast) {
+	extension := in.Extensions[v.Topic]
+	*s = situation{
+		evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
+		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
+		adjusted: s.adjusted[:0], pairs: s.pairs[:0], inferred: s.inferred[:0],
+	}
+	if in.Cover != nil {
+		s.cover = in.Cover(v.Group, v.Topic)
+	}
+	last := find(j.last, s.key)
+	if last != nil {
+		s.previous, v.course = last.Alerts, last.course
+	}
+	s.trackDepartures(v, last)
+	s.loadPairs(v, extension, forecasts)
+	j.resumeAbsent(s)
 }
 
 // beginEvaluation returns the shared state for judging one report. The first call also sets j.started.
@@ -225,12 +236,13 @@ func (e *evaluation) isStale(f *predictor.Forecast) bool {
 	return e.maxAge != 0 && e.now.Sub(InputsAt(f, e.now)) > e.maxAge
 }
 
-// loadPairs adjusts the forecasts for the partitions of v, and sets s.pairs to them. If protect has raised the
+// loadPairs adjusts copies of the forecasts for the partitions of v, and sets s.pairs to them. If protect has raised the
 // retention, they become the forecasts under the original one. Their status follows v.Requirement, which says whether the
 // group must read the topic, and values older than s.maxAge are unknown.
 func (s *situation) loadPairs(v *Verdict, extension Extension, forecasts []predictor.Forecast) {
-	for n := range forecasts {
-		f := &forecasts[n]
+	s.adjusted = append(s.adjusted, forecasts...)
+	for n := range s.adjusted {
+		f := &s.adjusted[n]
 		extension.useOriginal(f)
 		s.pairs = append(s.pairs, f)
 		s.inferred = append(s.inferred, inferredDoubts(f))

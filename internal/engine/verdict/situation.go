@@ -13,6 +13,7 @@ import (
 type situation struct {
 	*evaluation
 	key
+	adjusted []predictor.Forecast  // adjusted has the copies of the report's forecasts that pairs points to.
 	pairs    []*predictor.Forecast // pairs has a forecast for each partition, in ascending order.
 	inferred []doubts              // inferred has the doubts of each of those pairs, from before its status followed the requirement.
 	losses   lossList              // losses are the group's recent or recoverable losses on the topic.
