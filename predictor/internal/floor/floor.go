@@ -96,6 +96,9 @@ func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
 		}
 	}
 	atOrBefore, ok := l.Times().Protector(o) // This is the last known record at or before o.
+	if newest, _ := l.Times().Head(); newest.Offset <= o {
+		return atOrBefore, ok // No later record is known, as for a group that keeps up.
+	}
 	// A later record keeps o from expiring too, if the bounds on the segment bases prove that it is in o's segment.
 	if end, certain := c.bounds.SegmentEnd(o); ok && certain {
 		// end is a lower bound on the next segment's base, so this is the last known record in o's segment or before

@@ -17,6 +17,13 @@ type roller struct {
 	length      model.Offset               // If positive, a segment is full after this many offsets.
 	interpolate bool                       // If set, bases are interpolated instead of waiting for timestamp lookups.
 	pending     model.Maybe[model.Instant] // pending is the timestamp that must be looked up to find the next base.
+	neverFull   sizeTest                   // A segment has failed this test, and so will all that begin later.
+}
+
+// sizeTest asks whether a segment has limit bytes by offset end.
+type sizeTest struct {
+	limit model.Bytes
+	end   model.Offset
 }
 
 // configChange is the last change of the settings that roll segments.
@@ -123,13 +130,20 @@ func (r *roller) fullAt(limit model.Bytes, base, end model.Offset) (o model.Offs
 	if r.length > 0 {
 		return base + r.length, base+r.length < end
 	}
+	if r.neverFull == (sizeTest{limit, end}) {
+		return 0, false
+	}
 	bytes := r.log.Bytes()
 	total, _ := bytes.Settled() // This is the latest total of appended bytes that is final.
 	if extrapolated, ok := bytes.At(end); ok && extrapolated-total > limit/staleSizeDivisor {
 		total = extrapolated // The total is far out of date, so an estimate from the high watermark replaces it.
 	}
 	begin, ok := bytes.At(base)
-	if !ok || limit <= 0 || begin+limit > total {
+	if !ok || limit <= 0 {
+		return 0, false
+	}
+	if begin+limit > total {
+		r.neverFull = sizeTest{limit, end}
 		return 0, false
 	}
 	return bytes.Offset(begin + limit)
