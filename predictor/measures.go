@@ -136,7 +136,7 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 			writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
 		}
 	case f.State == model.Known(Progressing):
-		trend, known := tracker.FitTrend(fc.now, fc.log.Poll())
+		trend, known := fc.fitTrend(tracker)
 		if !known {
 			return
 		}

@@ -24,12 +24,12 @@ type Trend struct {
 }
 
 // OffsetOnLine returns the offset on the straight line at the given time, ignoring the steps between commits.
-func (t Trend) OffsetOnLine(at model.Instant) float64 {
+func (t *Trend) OffsetOnLine(at model.Instant) float64 {
 	return t.offset + t.PerMs*float64(at.Sub(t.at))
 }
 
 // At returns the committed offset that is expected at the given time.
-func (t Trend) At(at model.Instant) float64 {
+func (t *Trend) At(at model.Instant) float64 {
 	switch {
 	case t.interval <= 0:
 		return t.OffsetOnLine(at)
@@ -42,15 +42,16 @@ func (t Trend) At(at model.Instant) float64 {
 
 // WithAddedRate returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below
 // 0.
-func (t Trend) WithAddedRate(perMs float64) Trend {
-	t.PerMs = max(0, t.PerMs+perMs)
-	return t
+func (t *Trend) WithAddedRate(perMs float64) Trend {
+	changed := *t
+	changed.PerMs = max(0, t.PerMs+perMs)
+	return changed
 }
 
 // Reaches returns when the consumer will have committed offset, or now if the trend line has passed it. It adds
 // t.interval, the longest wait for a commit of a consumer that commits rarely. ok is false if the consumer never gets
 // there.
-func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant, ok bool) {
+func (t *Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant, ok bool) {
 	const never = 1e15 // This many milliseconds are over 30,000 years. The limit keeps an Instant from overflowing.
 	remaining := float64(offset) - t.OffsetOnLine(now)
 	if remaining <= 0 {

@@ -15,7 +15,7 @@ import (
 // the previous one tested. If none is lost, it goes on to the records that have yet to arrive.
 func (r *race) firstLostRecordDue(trend consumer.Trend) model.Instant {
 	isLost := func(o model.Offset) bool {
-		left, ok := r.spare(trend, o)
+		left, ok := r.spare(&trend, o)
 		return ok && left < 0
 	}
 	gapStart := r.from
@@ -34,7 +34,7 @@ func (r *race) firstLostRecordDue(trend consumer.Trend) model.Instant {
 // is false if no sampled record has a deadline.
 func (r *race) leastSparePerRecord(trend consumer.Trend) (least model.Millis, found bool) {
 	for o := range r.sampledOffsets {
-		if left, ok := r.spare(trend, o); ok && (!found || left < least) {
+		if left, ok := r.spare(&trend, o); ok && (!found || left < least) {
 			least, found = max(0, left), true
 		}
 	}
@@ -43,7 +43,7 @@ func (r *race) leastSparePerRecord(trend consumer.Trend) (least model.Millis, fo
 
 // spare returns the time from the expected commit of record o to its deadline, which is negative if the record is
 // lost. ok is false if the record has no known deadline.
-func (r *race) spare(trend consumer.Trend, o model.Offset) (left model.Millis, ok bool) {
+func (r *race) spare(trend *consumer.Trend, o model.Offset) (left model.Millis, ok bool) {
 	due, ok := r.schedule.Due(o)
 	committedAt := model.MaybeOf(trend.Reaches(o+1, r.now)).Or(model.Forever)
 	return r.stretchedDue(due).Sub(committedAt), ok && due.At != model.Forever
