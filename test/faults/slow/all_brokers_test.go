@@ -137,3 +137,19 @@ func TestShardIsUpOnlyWithAnAssignment(t *testing.T) {
 		})
 	}
 }
+
+func TestSidecarThatLeadsNothingIsUp(t *testing.T) {
+	inWorld(t, 3, func(w *world) {
+		w.addConsumer("billing", byTime, 1)
+		dir := t.TempDir()
+		w.must(os.WriteFile(filepath.Join(dir, "meta.properties"), []byte("version=1\nnode.id=2\ncluster.id=kfake\n"), 0o600))
+		w.config.Cluster.LogDirs = []string{dir}
+		w.startExporter()
+		w.runUntil(pollStaleAfter)
+		page := w.scrape()
+		sidecarUp, _ := page.value("sidecar_up", `broker="2"`)
+		if !page.isUp() || sidecarUp != 1 || page.has("group_lag_records") {
+			t.Errorf("want the sidecar to be up, and to watch no partition:\n%s", w.log.String())
+		}
+	})
+}
