@@ -74,7 +74,13 @@ func compareSizes(b *testing.B, phase workload, readers int) {
 		}
 		b.ReportMetric(0, "ns/op")
 		const maxGrowth = 12 // Linear growth is 10.
-		reportRatio(b, "cpu-growth", large.CPUMillis/small.CPUMillis, maxGrowth)
+		maxCPUGrowth := float64(maxGrowth)
+		if phase == calm && readers == 1 {
+			// Only this small cluster has a heap that may grow by more than a poll allocates. It therefore needs fewer
+			// garbage collections for each poll than the large one, which gives up CPU time to save memory.
+			maxCPUGrowth = 13
+		}
+		reportRatio(b, "cpu-growth", large.CPUMillis/small.CPUMillis, maxCPUGrowth)
 		reportRatio(b, "peak-growth", large.PeakMB/small.PeakMB, maxGrowth)
 	})
 }
