@@ -83,6 +83,9 @@ func missingForecasts(reason, topic, partition, trend string) (series []string) 
 			fmt.Sprintf(`forecast_missing{consumergroup=%q,partition=%q,reason=%q,topic=%q}`, "shut"+kind, partition, reason, topic),
 			fmt.Sprintf(`verdict_info{cause="",consumergroup=%q,risk="unknown",topic=%q,trend=%q}`, "shut"+kind, topic, trend),
 			fmt.Sprintf(`verdict_alert{alert="ForecastMissing",consumergroup=%q,message=%q,owner="",reason=%q,severity="warning",status="",topic=%q}`, "shut"+kind, message, reason, topic))
+		if topic == "" { // The status page lists an unreadable group in a row without a topic.
+			series = append(series, fmt.Sprintf(`group_priority{consumergroup=%q,expected="true",owner="",topic=""}`, "shut"+kind))
+		}
 	}
 	slices.Sort(series)
 	return series
