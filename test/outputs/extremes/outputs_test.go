@@ -96,6 +96,8 @@ func (s served) sane(name string, v float64) bool {
 		return v >= 0 && v < maxSeconds
 	case strings.HasSuffix(name, "_ms"):
 		return v >= 0 && v < 1000*maxSeconds
+	case name == "kafka_retention_group_priority":
+		return v >= -4 && v < 4
 	}
 	return v >= 0
 }
