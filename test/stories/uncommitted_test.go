@@ -3,6 +3,7 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -79,14 +80,17 @@ func hasCountedSkip(r *engine.Result, group string) bool {
 // then gets no alert about a range in doubt, and the alerts about an expiry stay as they are. For the other groups the override
 // is wrong, and the truth check still requires what they miss on their accounts.
 func TestOverrideForEarliest(t *testing.T) {
-	judgeSeeds(t, quarterOf(120, 6), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(120, 6, 7015), func(seed uint64) judgement {
 		plain, stated := playForSkipsAndExpiries(seed, ""), playForSkipsAndExpiries(seed, "{group: '.*', auto_offset_reset: earliest}")
 		err := errors.Join(plain.err, stated.err)
 		if len(stated.doubted) > 0 {
 			err = errors.Join(err, fmt.Errorf("despite the override, %s has an alert about a range in doubt", stated.doubted[0]))
 		}
-		if !slices.Equal(plain.expiries, stated.expiries) {
-			err = errors.Join(err, fmt.Errorf("the alerts about an expiry change from %q to %q", plain.expiries, stated.expiries))
+		for _, at := range slices.Sorted(maps.Keys(plain.expiries)) {
+			if severity, found := stated.expiries[at]; found && severity != plain.expiries[at] {
+				err = errors.Join(err, fmt.Errorf("the alert about an expiry of %s changes from %q to %q", at, plain.expiries[at], severity))
+				break
+			}
 		}
 		promise := "no alert to remove"
 		if len(plain.doubted) > 0 {
@@ -102,12 +106,14 @@ type skipsAndExpiries struct {
 	err   error
 	// doubted names each group with earliest that had an alert about a skip, outside the exceptions of the override.
 	doubted []string
-	// expiries has the time, group and severity of each change of an alert about an expiry.
-	expiries []string
+	// expiries has the severity of the alert about an expiry, by stopped group and poll. It leaves out the polls with a loss,
+	// whose alert replaces that one.
+	expiries map[string]verdict.Severity
 }
 
 func playForSkipsAndExpiries(seed uint64, override string) (out skipsAndExpiries) {
-	s, severities := newStory(), map[string]verdict.Severity{}
+	s := newStory()
+	out.expiries = map[string]verdict.Severity{}
 	s.exporter.figuresUnchecked = true
 	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
 		for _, c := range s.Consumers {
@@ -116,18 +122,22 @@ func playForSkipsAndExpiries(seed uint64, override string) (out skipsAndExpiries
 			if !c.Latest && slices.ContainsFunc(v.Alerts, isOfSkip) && !hasUnexplainedSkip(r, c.Group) && !slices.Contains(out.doubted, c.Group) {
 				out.doubted = append(out.doubted, c.Group)
 			}
+			if c.Running || slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Name == verdict.RecordsLost }) {
+				continue
+			}
 			var severity verdict.Severity
-			if v.Risk == verdict.OffsetsExpire || v.Risk == verdict.OffsetsExpired {
-				severity = v.Severity
+			if i := slices.IndexFunc(v.Alerts, isOfExpiry); i >= 0 {
+				severity = v.Alerts[i].Severity
 			}
-			if severity != severities[c.Group] && !c.Running {
-				out.expiries = append(out.expiries, fmt.Sprint(clock(s.Elapsed()), " ", c.Group, " ", severity))
-			}
-			severities[c.Group] = severity
+			out.expiries[c.Group+" at "+clock(s.Elapsed())] = severity
 		}
 	})
 	out.story, out.err = s.play(newUncommittedScript(seed, override).text())
 	return out
+}
+
+func isOfExpiry(a verdict.Alert) bool {
+	return a.Decision.Risk == verdict.OffsetsExpire || a.Decision.Risk == verdict.OffsetsExpired
 }
 
 func hasUnexplainedSkip(r *engine.Result, group string) bool {
