@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/names"
 	"kafka-retention-exporter/test/scenario"
@@ -86,6 +87,9 @@ func TestEveryPanelShowsData(t *testing.T) {
 func lastWithUsedRatio(t *testing.T, began time.Time, all ...*stack.Prometheus) time.Time {
 	const used = `kafka_retention_group_retention_used_ratio{consumergroup="orders.analytics"}`
 	end := began.Add(runTime)
+	for _, p := range all {
+		awaitScrapeAfter(t, p, end)
+	}
 	for at := end; end.Sub(at) < 5*time.Second; at = at.Add(-time.Second) {
 		lacksRatio := func(p *stack.Prometheus) bool {
 			got, err := p.Instant(t.Context(), used, at)
@@ -100,6 +104,15 @@ func lastWithUsedRatio(t *testing.T, began time.Time, all ...*stack.Prometheus) 
 	}
 	t.Fatalf("the last five seconds have no %s", used)
 	return end
+}
+
+// awaitScrapeAfter returns once the samples up to a time are final. A scrape has the time of its start, and is stored at its end.
+func awaitScrapeAfter(t *testing.T, p *stack.Prometheus, at time.Time) {
+	harness.Await(t, "a later scrape", func() bool {
+		got, err := p.Instant(t.Context(), fmt.Sprint("timestamp(up) > ", at.Unix()+1), time.Now())
+		noError(t, err)
+		return len(got) > 0
+	})
 }
 
 // checkSummary expects data from every query of the panels that show at first.
