@@ -47,6 +47,8 @@ type job struct {
 	// With a StateFile, the result also counts the losses.
 	StateFile string
 	binary    string // It is this test binary if empty.
+	// beforeResponse, if set, gets the exporter's time in Unix seconds.
+	beforeResponse func(now int64)
 }
 
 // result is what a job cost, from its onset on, and how it ended.
@@ -77,7 +79,10 @@ func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) result
 // measureJob is measure for a job of which the caller has set the polls and what is scraped.
 func measureJob(tb testing.TB, c cluster, j job) (r result) {
 	var requests, lookups atomic.Int64
-	j.Broker = serve(tb, func(request kmsg.Request) cluster {
+	j.Broker = serve(tb, func(request kmsg.Request, now int64) cluster {
+		if j.beforeResponse != nil {
+			j.beforeResponse(now)
+		}
 		requests.Add(1)
 		lookups.Add(lookupsIn(request))
 		return c

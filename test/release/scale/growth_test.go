@@ -100,7 +100,7 @@ func BenchmarkDropTopics(b *testing.B) {
 	for _, topics := range []int{500, 1000, 2000} {
 		b.Run(fmt.Sprintf("topics=%d", topics), func(b *testing.B) {
 			var existing atomic.Int64
-			address := serve(b, func(kmsg.Request) cluster {
+			address := serve(b, func(kmsg.Request, int64) cluster {
 				return cluster{layout: defaultConfigs, workload: calm, topics: int(existing.Load()), readers: 1}
 			})
 			config := collector.Default()

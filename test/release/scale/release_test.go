@@ -84,11 +84,16 @@ func reportLoad(b *testing.B, release, present result) {
 
 // sideBySide runs the released binary and the present one at the same time, so that a change of the machine's speed affects both.
 func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (release, present result) {
-	ofRelease, ofPresent := newJob(), newJob()
-	ofRelease.binary = released
+	together := newPace()
+	run := func(side int, binary string) result {
+		defer together.leave(side)
+		j := newJob()
+		j.binary, j.beforeResponse = binary, func(now int64) { together.await(side, now) }
+		return measureJob(b, c, j)
+	}
 	var both sync.WaitGroup
-	both.Go(func() { release = measureJob(b, c, ofRelease) })
-	both.Go(func() { present = measureJob(b, c, ofPresent) })
+	both.Go(func() { release = run(0, released) })
+	both.Go(func() { present = run(1, "") })
 	both.Wait()
 	if b.Failed() {
 		b.FailNow()

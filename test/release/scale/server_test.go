@@ -30,7 +30,7 @@ func (c clockConn) Write(request []byte) (int, error) {
 }
 
 // serve returns the address of a broker for dialWithClock. It calls current for each request.
-func serve(tb testing.TB, current func(kmsg.Request) cluster) string {
+func serve(tb testing.TB, current func(request kmsg.Request, now int64) cluster) string {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
@@ -53,7 +53,7 @@ func serve(tb testing.TB, current func(kmsg.Request) cluster) string {
 	return listener.Addr().String()
 }
 
-func exchange(conn net.Conn, current func(kmsg.Request) cluster) error {
+func exchange(conn net.Conn, current func(request kmsg.Request, now int64) cluster) error {
 	var prefix struct {
 		Now  int64
 		Size int32
@@ -78,7 +78,7 @@ func exchange(conn net.Conn, current func(kmsg.Request) cluster) error {
 	if err := request.ReadFrom(in.Src); err != nil {
 		return err
 	}
-	response := current(request).respond(request, prefix.Now, conn.LocalAddr().(*net.TCPAddr).Port)
+	response := current(request, prefix.Now).respond(request, prefix.Now, conn.LocalAddr().(*net.TCPAddr).Port)
 	if response == nil {
 		return fmt.Errorf("unsupported request %T", request)
 	}
