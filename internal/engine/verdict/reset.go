@@ -145,10 +145,7 @@ func (g *groupResets) of(group string) Reset {
 	if g.last != nil && g.last.Group == group {
 		return *g.last
 	}
-	g.last = &Reset{
-		Group: group, Offsets: map[model.PartitionKey]model.Offset{}, PassesOlder: map[model.PartitionKey]bool{},
-		outOfRange: map[model.PartitionKey]model.Offset{},
-	}
+	g.last = &Reset{Group: group}
 	for v := range g.verdictsOf(group) {
 		g.addTopic(v)
 	}
@@ -182,14 +179,14 @@ func (g *groupResets) addTopic(v *Verdict) {
 			g.addUncommitted(g.last, &f)
 		case f.ExpiredOffset.IsKnown():
 			if restoredByProtect := g.cover != nil && g.cover(v.Group, v.Topic).RestoresOffsets; !restoredByProtect {
-				g.last.Offsets[f.Key.PartitionKey] = f.ExpiredOffset.Or(0)
+				put(&g.last.Offsets, f.Key.PartitionKey, f.ExpiredOffset.Or(0))
 				// After one offset, the others may expire without a notification. The shift then fails, where a start would skip records.
 				needsShift = true
 			}
 		case isBelow:
 			needsShift = true
 			if canReset(&f) {
-				g.last.outOfRange[f.Key.PartitionKey] = f.Position.Or(0)
+				put(&g.last.outOfRange, f.Key.PartitionKey, f.Position.Or(0))
 			}
 		}
 	}
@@ -243,7 +240,20 @@ func (g *groupResets) addUncommitted(r *Reset, f *predictor.Forecast) {
 	if first <= f.Inputs.LogStart.Or(0) || startsAtEarliest {
 		first = 0 // This means the log start, and keeps the message the same after each deletion.
 	}
-	r.Offsets[f.Key.PartitionKey], r.PassesOlder[f.Key.PartitionKey] = first, first > 0
+	put(&r.Offsets, f.Key.PartitionKey, first)
+	if first > 0 {
+		put(&r.PassesOlder, f.Key.PartitionKey, true)
+	} else {
+		delete(r.PassesOlder, f.Key.PartitionKey)
+	}
+}
+
+// put sets the value for a partition. It makes the map if need be, because most resets leave most of theirs empty.
+func put[V any](m *map[model.PartitionKey]V, partition model.PartitionKey, value V) {
+	if *m == nil {
+		*m = map[model.PartitionKey]V{}
+	}
+	(*m)[partition] = value
 }
 
 // canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
