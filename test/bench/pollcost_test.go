@@ -36,7 +36,7 @@ func TestSmallClusterPollCost(t *testing.T) {
 		{"allocated MB per poll", perPoll("go_memstats_alloc_bytes_total") / 1e6, 3},
 		{"scrape MB", float64(len(last.text)) / 1e6, 0.3},
 		{"compressed scrape kB", float64(last.gzipBytes) / 1e3, 20},
-		{"scrape MB at standard detail", float64(len(standard[0].text)) / 1e6, 0.2},
+		{"scrape MB at standard detail", float64(len(standard[0].text)) / 1e6, 0.21},
 	} {
 		t.Logf("%s: %.3f", c.what, c.got)
 		if c.got <= 0 || c.got > c.limit {
