@@ -89,8 +89,8 @@ func (s scope) standingColumns(infoLabels string) []column {
 // onlyRows limits each column to the rows of the scope, and gives none an empty answer.
 func (s scope) onlyRows(columns ...column) []column {
 	for i := range columns {
-		if c := &columns[i]; c.expr != "" && !c.sorts {
-			c.expr = fmt.Sprintf("%s and on (%s) %s", c.expr, byGroupAndTopic, s.of(priority))
+		if c := &columns[i]; c.isJoined() {
+			c.expr = fmt.Sprintf("(%s) and on (%s) %s", c.expr, byGroupAndTopic, s.of(priority))
 		}
 	}
 	return neverEmpty(s.rows(), columns...)

@@ -20,6 +20,9 @@ type column struct {
 	show        []dashboard.DynamicConfigValue
 }
 
+// isJoined reports whether the column has a query whose answer is joined to the rows. That of the sort key gives the rows.
+func (c column) isJoined() bool { return c.expr != "" && !c.sorts }
+
 // sized gives a column a fixed width. The other columns share the rest.
 func (c column) sized(pixels int) column {
 	c.show = append(c.show, property("custom.width", pixels))
@@ -40,7 +43,7 @@ func sortKey(expr string) column { return column{name: "1", expr: expr, hidden: 
 // answer has no labels, so Grafana would merge the answers by comparing every row with every other.
 func neverEmpty(rows string, columns ...column) []column {
 	for i := range columns {
-		if c := &columns[i]; c.expr != "" && c.expr != rows && !c.sorts {
+		if c := &columns[i]; c.isJoined() && c.expr != rows {
 			c.expr = fmt.Sprintf("%s or on () NaN * %s", c.expr, rows)
 		}
 	}
