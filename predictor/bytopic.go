@@ -101,9 +101,10 @@ func setRetiredBeside(entries []entry) {
 	if i < 0 {
 		return
 	}
+	status, replaced := statusOf(entries[i].group, entries[i].pair), entries[i].pair.Activity().Replaced
 	for n := range entries {
-		if !entries[n].hasOffset() {
-			entries[n].retiredBeside = entries[i].pair
+		if e := &entries[n]; !e.hasOffset() {
+			e.retiredAs, e.replaced = status, replaced
 		}
 	}
 }

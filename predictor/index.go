@@ -83,8 +83,10 @@ type entry struct {
 	readBySibling bool
 	// mustCommit is set if the group must read the topic and a member has the partition, but the group has no offset at all.
 	mustCommit bool
-	// retiredBeside is a pair of the group on the topic that is retired, or nil. describeTopics sets it where there is no offset.
-	retiredBeside *pairstate.Pair
+	// retiredAs is the status of the group on a topic that it has given up, and otherwise StatusActive. replaced is
+	// Unconsumed.Replaced there. describeTopics sets both where there is no offset.
+	retiredAs Status
+	replaced  bool
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	deletionLooksLikeExpiry                        bool

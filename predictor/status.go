@@ -116,8 +116,8 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 		case !g.Lapsed(fc.now):
 			f.setUnconsumed(g, fc.neverRead(g))
 		}
-		if beside := e.retiredBeside; beside != nil { // A group that has given up the topic needs no offset here either.
-			f.Status, f.Unconsumed.Replaced = statusOf(g, beside), beside.Activity().Replaced
+		if e.retiredAs != StatusActive { // A group that has given up the topic needs no offset here either.
+			f.Status, f.Unconsumed.Replaced = e.retiredAs, e.replaced
 		}
 	case StatusRemainder:
 		f.setUnconsumed(g, fc.unreadFrom(pair.Remainder().NoRecordsBelow))
