@@ -140,7 +140,7 @@ func (p *planner) planOffsets(plan *Plan) {
 	c := p.lead
 	reset := p.resets.of(p.group)
 	if c.risk == Losing { // A page may have stayed for an offset that looks harmless by itself.
-		reset = reset.withShift(p.pairs, p.snapshot.Topics[p.topic].Partitions)
+		reset = reset.withShift(p.topic, slices.Values(p.pairs), p.snapshot.Topics[p.topic].Partitions)
 	}
 	switch {
 	case c.risk == Skipped:

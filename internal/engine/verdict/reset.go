@@ -112,16 +112,16 @@ func (r Reset) withoutNeedlessShifts() Reset {
 	return r
 }
 
-// withShift returns a copy of r that also shifts the offsets of some pairs, which must be all of the group's on one topic.
+// withShift returns a copy of r that also shifts the offsets of some pairs, which must be all of the group's on the topic.
 // partitions is how many the topic has.
-func (r Reset) withShift(pairs []*predictor.Forecast, partitions int32) Reset {
-	shifted := TopicPartitions{Topic: pairs[0].Key.Topic}
-	for _, f := range pairs {
+func (r Reset) withShift(topic string, pairs iter.Seq[*predictor.Forecast], partitions int32) Reset {
+	shifted := TopicPartitions{Topic: topic}
+	for f := range pairs {
 		if f.Position.IsKnown() && canReset(f) {
 			shifted.Partitions = append(shifted.Partitions, f.Key.Partition)
 		}
 	}
-	isListed := slices.ContainsFunc(r.Shifted, func(other TopicPartitions) bool { return other.Topic == shifted.Topic })
+	isListed := slices.ContainsFunc(r.Shifted, func(other TopicPartitions) bool { return other.Topic == topic })
 	if isListed || len(shifted.Partitions) == 0 {
 		return r
 	}
@@ -197,11 +197,16 @@ func (g *groupResets) addTopic(v *Verdict) {
 
 // withShiftOf returns a copy of r that also shifts the offsets of a verdict.
 func (g *groupResets) withShiftOf(r Reset, v *Verdict) Reset {
-	var pairs []*predictor.Forecast
-	for i := v.From; i < v.To; i++ {
-		pairs = append(pairs, new(g.report.Pair(i)))
+	pairs := func(yield func(*predictor.Forecast) bool) {
+		var f predictor.Forecast // A forecast is large, so all pairs share this one.
+		for i := v.From; i < v.To; i++ {
+			f = g.report.Pair(i)
+			if !yield(&f) {
+				return
+			}
+		}
 	}
-	return r.withShift(pairs, g.snapshot.Topics[v.Topic].Partitions)
+	return r.withShift(v.Topic, pairs, g.snapshot.Topics[v.Topic].Partitions)
 }
 
 // withRenewal returns a copy of r that shifts all offsets of the group, if it sets some and shifts none.
