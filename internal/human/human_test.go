@@ -18,6 +18,8 @@ func TestFormats(t *testing.T) {
 		{ShellWord("orders.eu-1"), "orders.eu-1"},
 		{ShellWord("orders\n"), `$'orders\012'`},
 		{ShellWord(""), "''"},
+		{ShellWord("a b"), "'a b'"},
+		{ShellWord("é"), "'é'"},
 		{ShellQuote("billing\x00x"), `$'billing\\000x'`},
 		{List([]string{"a", "b"}, 2), "a, b"},
 		{List([]string{"a", "b", "c"}, 2), "a, b and 1 more"},

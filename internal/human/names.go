@@ -5,7 +5,6 @@ package human
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -50,11 +49,12 @@ func ShellQuote(text string) string {
 	return "$'" + out.String() + "'"
 }
 
-var plainWord = regexp.MustCompile(`^[\w.:/@+,-]+$`)
+// plainCharacters have no special meaning in a shell.
+const plainCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.:/@+,-"
 
 // ShellWord is like [ShellQuote], but returns text unchanged if it needs no quotes.
 func ShellWord(text string) string {
-	if plainWord.MatchString(text) {
+	if isPlain := text != "" && strings.TrimLeft(text, plainCharacters) == ""; isPlain {
 		return text
 	}
 	return ShellQuote(text)

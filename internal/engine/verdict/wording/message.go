@@ -38,20 +38,27 @@ func withReferral(prose []sentence, referral string) string {
 	return message
 }
 
-// fit leaves out the least important sentences until they and an ending fit into a message.
+// fit leaves out the least important sentences until they and an ending fit into a message. An ending is costly to write,
+// and must be whole for each importance up to cost.
 func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
-	from := func(least importance) string { return join(prose, least) + ending(least) }
-	if message = from(background); len(message) <= MaxMessage {
-		return message, true
+	whole := ending(cost)
+	for least := background; least <= cost; least++ {
+		if text := join(prose, least); len(text)+len(whole) <= MaxMessage {
+			return text + whole, true
+		}
 	}
-	// A reset of many partitions never fits, and is costly to write again for each importance.
-	shortest := from(essential)
-	for least := figure; least < essential && len(shortest) <= MaxMessage; least++ {
-		if message = from(least); len(message) <= MaxMessage {
+	shortest := ending(essential)
+	for least := answer; least < essential; least++ {
+		text := join(prose, least)
+		if cannotFit := len(text)+len(shortest) > MaxMessage; cannotFit {
+			continue
+		}
+		if message = text + ending(least); len(message) <= MaxMessage {
 			return message, true
 		}
 	}
-	return shortest, len(shortest) <= MaxMessage
+	message = join(prose, essential) + shortest
+	return message, len(message) <= MaxMessage
 }
 
 // Message returns a text as one string, with the commands last. If that is longer than MaxMessage, it refers to the
