@@ -77,7 +77,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	await(t, subjects, func(f form) expected {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps+backfillStep)
+			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindAndBackfill)
 			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
 			return e
 		}
@@ -171,6 +171,9 @@ func (a alert) identity() identity {
 
 // rewindSteps matches the end of a message with numbered steps, of which the last previews a reset.
 const rewindSteps = `(\n.*)+ --from-file .*\n\d\. Wait a minute, and only then start the group\.`
+
+// rewindAndBackfill matches such a message about deleted records. It is too long for the full phrases, so it has the short ones.
+const rewindAndBackfill = `(\n.*)+ --from-file .*\n\d\. Wait a minute, then start the group\.\n\d\. Backfill what its page lists\.`
 
 // backfillStep matches the last step of a message about deleted records.
 const backfillStep = `\n\d\. Backfill the deleted offsets, which its status page lists\..*`
