@@ -38,8 +38,8 @@ func withReferral(prose []sentence, referral string) string {
 	return message
 }
 
-// fit leaves out the least important sentences until they and an ending fit into a message. An ending is costly to write,
-// and must be whole for each importance up to cost.
+// fit leaves out the least important sentences until they and an ending fit into a message. The ending is slow to write,
+// so it is written only where it can fit. It must be the same for the importances from background to cost.
 func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
 	whole := ending(cost)
 	for least := background; least <= cost; least++ {
