@@ -3,7 +3,8 @@
 
 export PATH="$PATH:/usr/local/go/bin"
 # Without what only a debugger reads, a package compiles faster, and a test links in two thirds of the time.
-export GOFLAGS="${GOFLAGS:+$GOFLAGS }-gcflags=all=-dwarf=false -ldflags=-s"
+# With -trimpath, all checkouts on a machine share Go's build cache.
+export GOFLAGS="${GOFLAGS:+$GOFLAGS }-trimpath -gcflags=all=-dwarf=false -ldflags=-s"
 bin=$PWD/.cache/bin
 logs=$PWD/.cache/logs
 scratch=$(mktemp -d) || exit

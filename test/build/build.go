@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"runtime"
+	"strings"
 	"testing"
 
 	"kafka-retention-exporter/test/tier"
@@ -30,12 +30,28 @@ func Program(t testing.TB, importPath string) string {
 func Into(dir, importPath string, env ...string) (string, error) {
 	tier.Uncached()
 	binary := filepath.Join(dir, path.Base(importPath))
-	_, thisFile, _, _ := runtime.Caller(0)
+	root, err := moduleRoot()
+	if err != nil {
+		return "", err
+	}
 	cmd := exec.Command("go", "build", "-o", binary, importPath)
-	cmd.Dir = filepath.Dir(thisFile) // The test may be in a nested module.
+	cmd.Dir = root // The test may be in a nested module.
 	cmd.Env = append(os.Environ(), env...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", importPath, err, out)
 	}
 	return binary, nil
+}
+
+// packageDir is the directory of the test's package, from which the test may move away.
+var packageDir, _ = os.Getwd()
+
+func moduleRoot() (string, error) {
+	cmd := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", Exporter)
+	cmd.Dir = packageDir
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("find the module %s: %w", Exporter, err)
+	}
+	return strings.TrimSpace(string(out)), nil
 }
