@@ -10,7 +10,6 @@ import (
 
 	"kafka-retention-exporter/internal/connection/clientconfig"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -21,7 +20,7 @@ var expectation = regexp.MustCompile(`(?m)^# (Warning|Password): (.*)$`)
 func TestClientFiles(t *testing.T) {
 	tier.Run(t)
 	binary := endtoend.Build(t)
-	t.Chdir(releases.Numbered("0.2.0").File("clients"))
+	t.Chdir("testdata/clients")
 	t.Setenv("CLIENT_PASSWORD", "secret")
 	files, err := filepath.Glob("*.properties")
 	if err != nil || len(files) == 0 {

@@ -1,9 +1,7 @@
-// Package compat checks that what each release offered still works: the Go API, commands, flags,
-// configuration keys, environment variables, routes, JSON fields, metrics, rule names and the state file.
-// Package protect tests the state topics in testdata, test/outputs/pairs the rule files, and exporter/internal/manual
-// the addresses of the manual.
+// Package compat checks the two promises of CONTRIBUTING.md. What the latest release documents still works, unless
+// testdata/breaks.txt lists it and the changelog explains it. The state file of every release loads whole.
+// Package protect tests the state topics in testdata.
 //
-// Each release has a directory in testdata, recorded at its commit, so the tests need no Git history.
-// Additions pass, and a package below test that exported nothing may move or go.
+// The fixtures were recorded at each release's commit, so the tests need no Git history.
 // docs/development/testing.md says how to add a release.
 package compat

@@ -19,11 +19,10 @@ import (
 	"kafka-retention-exporter/internal/doctor"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
-// TestNames lists every name that this tree offers, and looks for those of each release in the list.
+// TestNames lists every name that this tree offers, and looks for those of the latest release in the list.
 func TestNames(t *testing.T) {
 	tier.Run(t)
 	current := names{}
@@ -33,13 +32,41 @@ func TestNames(t *testing.T) {
 	current.addJSON(t)
 	current.addServed(t)
 	record(t, "names.txt", []byte(strings.Join(slices.Sorted(maps.Keys(current)), "\n")+"\n"))
-	eachRelease(t, func(t *testing.T, r releases.Release) {
-		for line := range strings.Lines(string(read(t, r.File("names.txt")))) {
-			if name := strings.TrimSpace(line); !current[name] {
-				t.Errorf("released, but missing: %s", name)
-			}
+	if *recording != "" {
+		return
+	}
+
+	var missing []string
+	for line := range strings.Lines(string(read(t, latest+"/names.txt"))) {
+		if name := strings.TrimSpace(line); !current[name] {
+			missing = append(missing, name)
 		}
-	})
+	}
+	for _, pattern := range explainedBreaks(t) {
+		if !slices.ContainsFunc(missing, pattern.MatchString) {
+			t.Errorf("breaks.txt has %s, but no such name is missing", pattern)
+		}
+		missing = slices.DeleteFunc(missing, pattern.MatchString)
+	}
+	for _, name := range missing {
+		t.Errorf("released, but missing: %s", name)
+	}
+}
+
+// explainedBreaks returns the patterns of breaks.txt, and checks that the changelog's top section has the text of each.
+func explainedBreaks(t *testing.T) (patterns []*regexp.Regexp) {
+	unreleased := strings.Split(string(read(t, root+"/CHANGELOG.md")), "\n## ")[1]
+	for line := range strings.Lines(string(read(t, "testdata/breaks.txt"))) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		pattern, text, hasText := strings.Cut(strings.TrimSpace(line), "\t")
+		if !hasText || !strings.Contains(unreleased, text) {
+			t.Errorf("the changelog does not explain the break %s with the text %q", pattern, text)
+		}
+		patterns = append(patterns, regexp.MustCompile("^(?:"+pattern+")$"))
+	}
+	return patterns
 }
 
 // addCommandLine adds the commands, their flags and variables, and the keys of the configuration file.

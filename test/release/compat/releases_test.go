@@ -18,6 +18,8 @@ const (
 	root   = "../../.."
 	// next has the files that a user of this tree would write. Each release records a copy.
 	next = "testdata/next"
+	// latest has that copy of the latest release, with its names and its example of package embedded.
+	latest = "testdata/latest"
 )
 
 var recording = flag.String("record", "", "write the fixtures of this tree to the given directory")
@@ -27,12 +29,6 @@ func eachRelease(t *testing.T, test func(*testing.T, releases.Release)) {
 	for _, r := range releases.All() {
 		t.Run(r.Number, func(t *testing.T) { test(t, r) })
 	}
-}
-
-// eachUser runs a subtest on the folder of each release, and on the files for the next one.
-func eachUser(t *testing.T, test func(t *testing.T, folder string)) {
-	eachRelease(t, func(t *testing.T, r releases.Release) { test(t, r.File(".")) })
-	t.Run("next", func(t *testing.T) { test(t, next) })
 }
 
 // record writes a fixture of this tree if the flag -record is given.
@@ -49,7 +45,7 @@ func TestEachReleaseHasItsFixtures(t *testing.T) {
 	for _, r := range releases.All() {
 		listed = append(listed, r.Commit)
 	}
-	files, err := filepath.Glob("testdata/*/names.txt")
+	files, err := filepath.Glob("testdata/*/state")
 	must(t, err)
 	for _, file := range files {
 		recorded = append(recorded, filepath.Base(filepath.Dir(file)))

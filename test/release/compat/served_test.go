@@ -22,7 +22,6 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/internal/releases"
 )
 
 // routes are requested to see whether they exist.
@@ -86,7 +85,7 @@ func start(t *testing.T, a *app.App) http.Handler {
 
 // startProtect runs protect without its state topic, so that it reports a problem and changes nothing.
 func startProtect(t *testing.T, c *fakebroker.Cluster) http.Handler {
-	rules, err := policy.ReadFile(releases.Numbered("0.3.0").File("protect.yml"))
+	rules, err := policy.ReadFile(filepath.Join(next, "protect.yml"))
 	must(t, err)
 	a, err := app.NewProtecting(configFor(t, c), rules)
 	must(t, err)
