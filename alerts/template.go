@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 )
 
-//go:embed compact.tmpl
+//go:embed rules.tmpl
 var compactSource string
 
 // relay is a rule for an alert that the exporter raises.
