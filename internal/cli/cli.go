@@ -41,7 +41,7 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 	case s.command == releaseCommand:
 		code, err = runRelease(ctx, s, env, stdout, stderr)
 	case s.command == rulesCommand:
-		s.rules.Warnings, s.rules.Notes = stderr, stderr
+		s.rules.Warnings = stderr
 		err = s.printRules(stdout)
 	case s.command == superviseCommand && !s.configCheck:
 		err = fmt.Errorf("%s must be the first argument", superviseCommand)

@@ -14,7 +14,7 @@ var examples = map[string][]string{
 	checkCommand:     {"check --kafka.brokers=localhost:9092", "check --from=http://localhost:10059 --within=3d --detail"},
 	whatIfCommand:    {"whatif --kafka.brokers=localhost:9092 --topic=orders --set=retention.ms=1d"},
 	planCommand:      {"plan --from=http://localhost:10059 --topic=orders --set=retention.ms=14d"},
-	rulesCommand:     {"rules --compact", "rules --compact --format=kubernetes"},
+	rulesCommand:     {"rules", "rules --format=kubernetes"},
 	protectCommand:   {"protect --kafka.brokers=localhost:9092 --policy=protect.yml"},
 	statusCommand:    {"protect status --kafka.brokers=localhost:9092 --policy=protect.yml"},
 	releaseCommand:   {"protect release --kafka.brokers=localhost:9092 --policy=protect.yml --topic=orders"},

@@ -89,7 +89,7 @@ func TestEquivalentSpellings(t *testing.T) {
 		{func(s *settings) any { return s.positions[0].MaxAge }, "24h0m0s", nil, []string{"positions: [{name: a, file: b, max-age: 1d}]"}},
 		{func(s *settings) any { return s.metrics.MaxPairs }, "1000000", nil, []string{"metrics.max-pairs: 1e+06"}},
 		{func(s *settings) any { return s.log.Format }, "json", []string{"--log.format=JSON"}, nil},
-		{func(s *settings) any { return s.rules.Used }, "0.6", []string{"rules --used=60%"}, nil},
+		{func(s *settings) any { return s.alerts.Used }, "0.6", []string{"--alerts.used=60%"}, nil},
 		{func(s *settings) any { return s.query.rate }, "1e+07", []string{"plan --rate=10MB"}, nil},
 		{func(s *settings) any { return s.query.within }, "48h0m0s", []string{"check --within=2d", "--within P2D plan"}, nil},
 	} {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -13,29 +14,31 @@ import (
 
 const rulesCommand = "rules"
 
+// exporterThresholds are the exporter's --alerts.* flags. The rules command refuses them from every source, because
+// rules that ignored a threshold would page at another time than the user expects.
+var exporterThresholds = []string{"warn", "page", "used", "overrides"}
+
 // rulesFlags defines the command that prints alert rules. It needs no cluster.
 func (c *commandLine) rulesFlags() {
 	r, defaults := &c.rules, alerts.Default()
 	r.Options = defaults
-	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules. Use --compact, which is recommended. Without it, this prints the older full set, "+
-		"which is kept for compatibility and alone takes --warn, --page, --used and --overrides.")
-	rules.Flag("compact", "Print the rules that relay the exporter's verdicts. Thresholds and overrides are then the exporter's --alerts.* flags.").BoolVar(&r.Compact)
-	rules.Flag("warn", "Warn about a loss forecast within this time, or within half the retention if that is shorter.").Default("24h").SetValue(parseInto(&r.Warn, input.PositiveDuration))
-	rules.Flag("page", "Page (severity critical) for a loss forecast within this time, or within a sixth of the retention if that is shorter.").Default("4h").SetValue(parseInto(&r.Page, input.PositiveDuration))
-	rules.Flag("used", "Warn when lag uses more than this fraction of the retention.").Default("0.5").SetValue(parseInto(&r.Used, input.Share))
-	rules.Flag("scale", "Multiply every duration in the rules by this factor. Use it for retentions of minutes.").Default("1").SetValue(parseInto(&r.Scale, input.Factor))
+	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules. Their thresholds and overrides are the exporter's --alerts.* flags.")
+	rules.Flag("compact", "Leave out the info alert KafkaRetentionTopicFinding.").BoolVar(&r.Compact)
+	rules.Flag("scale", "Multiply the waits of the rules by this factor. Use it for retentions of minutes.").Default("1").SetValue(parseInto(&r.Scale, input.Factor))
 	rules.Flag("runbooks", "Base URL of the runbooks.").Default(defaults.Runbooks).StringVar(&r.Runbooks)
-	rules.Flag("overrides", "YAML file that sets thresholds, severity and owner per group or topic.").StringVar(&r.OverridesFile)
 	rules.Flag("portable", "Omit template queries and keep_firing_for, which some managed rulers lack.").BoolVar(&r.Portable)
 	rules.Flag("format", "Output format: prometheus (a rule file) or kubernetes (a PrometheusRule).").Default(alerts.FormatPrometheus).SetValue(oneOf(textInto(&r.Format), alerts.FormatPrometheus, alerts.FormatKubernetes))
+	for _, flag := range exporterThresholds {
+		rules.Flag(flag, "Use --alerts."+flag+" of the exporter.").Hidden().String()
+	}
 }
 
 // printRules runs the rules command. Without --runbooks, the alerts link to --web.external-url if it names a host.
 func (s *settings) printRules(out io.Writer) error {
 	rules := s.rules
-	for _, flag := range []string{"warn", "page", "used", "overrides"} {
-		if rules.Compact && s.origin[flag] != fromDefault {
-			return alerts.NotCompactError(flag)
+	for _, flag := range exporterThresholds {
+		if s.origin[flag] != fromDefault {
+			return fmt.Errorf("%s: the rules have no thresholds or overrides; start the exporter with --alerts.%[1]s, and then print the rules without --%[1]s", flag)
 		}
 	}
 	if external := s.mount.ExternalURL; external.Host != "" {

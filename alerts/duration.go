@@ -1,4 +1,4 @@
-package promql
+package alerts
 
 import (
 	"strconv"
@@ -10,22 +10,22 @@ import (
 // every second or two.
 const minWindow = 10 * time.Second
 
-// Scale multiplies every duration of the rules.
-type Scale float64
+// timeScale multiplies every duration of the rules.
+type timeScale float64
 
-// Scaled returns a duration at this scale.
-func (s Scale) Scaled(d time.Duration) time.Duration {
+// scaled returns a duration at this scale.
+func (s timeScale) scaled(d time.Duration) time.Duration {
 	return time.Duration(float64(d) * float64(s)).Round(time.Millisecond)
 }
 
-// Window scales a duration that must span several scrapes.
-func (s Scale) Window(d time.Duration) time.Duration {
-	return max(minWindow, s.Scaled(d))
+// window scales a duration that must span several scrapes.
+func (s timeScale) window(d time.Duration) time.Duration {
+	return max(minWindow, s.scaled(d))
 }
 
-// Duration formats d in Prometheus' syntax. Unlike its model.Duration, it writes a day as 24h,
+// promDuration formats d in Prometheus' syntax. Unlike its model.Duration, it writes a day as 24h,
 // as the flags do. It rounds to the largest unit of which d has ten.
-func Duration(d time.Duration) string {
+func promDuration(d time.Duration) string {
 	for _, unit := range []time.Duration{time.Hour, time.Minute, time.Second} {
 		if d >= 10*unit {
 			d = d.Round(unit)
@@ -48,11 +48,8 @@ func Duration(d time.Duration) string {
 	return out.String()
 }
 
-// Seconds formats d as a PromQL number.
-func Seconds(d time.Duration) string { return Number(d.Seconds()) }
+// promSeconds formats d as a PromQL number, without an exponent.
+func promSeconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) }
 
-// Number formats v without an exponent.
-func Number(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
-
-// Range formats d as the range of a selector.
-func Range(d time.Duration) string { return "[" + Duration(d) + "]" }
+// promRange formats d as the range of a selector.
+func promRange(d time.Duration) string { return "[" + promDuration(d) + "]" }
