@@ -18,6 +18,9 @@ import (
 //	page[`up`], page[`topic_retention_seconds{topic="orders"}`]
 type Page map[string]float64
 
+// FullDetail is the flag with which the exporter serves series by partition, such as those of Of and OfPartition.
+const FullDetail = "--metrics.detail=full"
+
 // Patience is the usual timeout for Await. Only a hung exporter should reach it.
 const Patience = time.Minute
 

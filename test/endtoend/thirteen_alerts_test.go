@@ -4,17 +4,16 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/test/docs"
 	"kafka-retention-exporter/test/scenario"
 	"kafka-retention-exporter/test/score"
@@ -33,7 +32,9 @@ func scaleOf(retention time.Duration) float64 { return retention.Hours() / 24 }
 // comparison rules, scaled to the retention.
 func watchAlerts(t *testing.T, p *Program, retention time.Duration) *stack.Prometheus {
 	t.Helper()
-	shipped, err := score.BothRuleSets(scaleOf(retention))
+	options := alerts.Default()
+	options.Scale = scaleOf(retention)
+	shipped, err := alerts.Render(options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,12 +47,12 @@ func watchAlerts(t *testing.T, p *Program, retention time.Duration) *stack.Prome
 	return stack.Start(t, strings.TrimPrefix(p.base, "http://"), rules, alertmanager.Listener.Addr().String())
 }
 
-// thresholdFlags gives the exporter the thresholds of the scaled rules.
+// thresholdFlags gives the exporter its default thresholds, scaled to the retention.
 func thresholdFlags(retention time.Duration) []string {
 	scaled := func(d time.Duration) string {
 		return time.Duration(float64(d) * scaleOf(retention)).Round(time.Millisecond).String()
 	}
-	return []string{"--alerts.warn=" + scaled(alerts.Default().Warn), "--alerts.page=" + scaled(alerts.Default().Page)}
+	return []string{"--alerts.warn=" + scaled(threshold.WarnHorizon), "--alerts.page=" + scaled(threshold.PageHorizon)}
 }
 
 // scoreAlerts adds the alerts of a run to the board.
@@ -66,11 +67,24 @@ func scoreAlerts(t *testing.T, board *score.Board, p *stack.Prometheus, records 
 	}
 	board.Add(run, func(set score.Set) score.Alarms { return alarms(fired, set) })
 	logPageLeads(t, run, fired)
-	paged := func(alert string) []string {
-		return slices.Sorted(maps.Keys(alarms(fired, score.Set{Alerts: []string{alert}})))
-	}
-	if have, want := paged(score.CompactPrefix+"RecordsLost"), paged("KafkaRetentionRecordsLost"); !slices.Equal(have, want) {
-		t.Errorf("the compact rules report losses of %q, the others of %q", have, want)
+	checkRecordsLost(t, run, alarms(fired, score.Set{Alerts: []string{"KafkaRetentionRecordsLost"}}))
+}
+
+// reportDelay allows for a poll, a scrape and an evaluation between a loss and its alert, on a busy machine.
+const reportDelay = 5 * time.Second
+
+// checkRecordsLost requires that alert for each pair that has lost records, and for no other.
+func checkRecordsLost(t *testing.T, run score.Run, reported score.Alarms) {
+	t.Helper()
+	for _, fate := range run.Fates {
+		isReported := len(reported[fate.Pair]) > 0
+		isDue := len(fate.Losses) > 0 && fate.Losses[0].Add(reportDelay).Before(run.To)
+		if isDue && !isReported {
+			t.Errorf("%s lost records at %v, and has no KafkaRetentionRecordsLost", fate.Pair, fate.Losses[0])
+		}
+		if isReported && len(fate.Losses) == 0 && len(fate.Surprises) == 0 {
+			t.Errorf("%s lost nothing, and has KafkaRetentionRecordsLost", fate.Pair)
+		}
 	}
 }
 

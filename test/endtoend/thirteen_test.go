@@ -37,7 +37,8 @@ func runThirteen(t *testing.T, retention time.Duration, board *score.Board) {
 	binary := Build(t) // before the scenarios start: a cold build can take half the retention
 	cluster := kafkatest.Start(t, kafkatest.Options{})
 	stage := scenario.Set(t, cluster.Addresses(), scenario.Thirteen(retention))
-	program := Run(t, binary, cluster.Addresses(), nil, thresholdFlags(retention)...)
+	// The alerts on lag and most invariants need the series by partition.
+	program := Run(t, binary, cluster.Addresses(), nil, append(thresholdFlags(retention), FullDetail)...)
 	prometheus := watchAlerts(t, program, retention)
 	records := stage.Run(scenario.Length(retention), time.Second, func(time.Time) []scenario.Forecast {
 		program.Scrape() // for the invariants

@@ -5,25 +5,18 @@ import (
 	"time"
 )
 
-// The targets for the shipped paging alerts.
+// The targets for the shipped alerts. The precision applies only to pages, because a warning may be early.
 const (
 	minRecall    = 0.95
 	minPrecision = 0.80
 )
-
-// evaluationInterval is that of the Prometheus in the runs. Each rule group has its own offset in it, so two rules with
-// the same condition fire up to that far apart.
-const evaluationInterval = time.Second
 
 // Board is the score of all rule sets over several runs.
 type Board struct {
 	retentions []time.Duration
 	pairs      int
 	shipped    []entry
-	compact    []entry
-	// delayed is compact with every alert one evaluation later. Only what is early even then counts against it.
-	delayed   []entry
-	baselines [][]entry // by family, then by candidate
+	baselines  [][]entry // by family, then by candidate
 }
 
 type entry struct {
@@ -39,20 +32,17 @@ func Families(scale float64) []Family {
 // Add scores a run. fired returns the firings of a rule set.
 func (b *Board) Add(r Run, fired func(Set) Alarms) {
 	if len(b.retentions) == 0 {
-		b.shipped, b.compact, b.delayed = entries(shipped()), entries(compact()), entries(compact())
+		b.shipped = entries(shipped())
 		for _, f := range Families(r.Scale) {
 			b.baselines = append(b.baselines, entries(f.sets()))
 		}
 	}
 	b.retentions = append(b.retentions, time.Duration(r.Scale*24*float64(time.Hour)).Round(time.Second))
 	b.pairs = len(r.Fates)
-	for _, group := range append(b.baselines, b.shipped, b.compact) {
+	for _, group := range append(b.baselines, b.shipped) {
 		for i := range group {
 			group[i].sum = Pool(group[i].sum, Of(r, fired(group[i].set), group[i].set.Terms))
 		}
-	}
-	for i, e := range b.delayed {
-		b.delayed[i].sum = Pool(e.sum, Of(r, fired(e.set).after(evaluationInterval), e.set.Terms))
 	}
 }
 
@@ -64,7 +54,7 @@ func entries(sets []Set) []entry {
 	return all
 }
 
-// Broken lists the targets that the shipped paging alerts miss, and where the compact rules do worse than the others.
+// Broken lists the targets that the shipped alerts miss.
 func (b *Board) Broken() []string {
 	if len(b.retentions) == 0 {
 		return []string{"nothing was scored"}
@@ -82,12 +72,12 @@ func (b *Board) Broken() []string {
 		other := best(family)
 		broken(pages.Precision() <= other.sum.Precision(), "precision: %.2f, no better than %.2f of %s", pages.Precision(), other.sum.Precision(), other.set.Name)
 	}
-	for i, e := range b.compact {
-		have, want := e.sum, b.shipped[i].sum
-		broken(have.Recalled < want.Recalled, "%s recalls %d episodes, not %d", e.set.Name, have.Recalled, want.Recalled)
-		wrong := b.delayed[i].sum.Early + have.False
-		broken(wrong > want.Early+want.False, "%s is early or false %d times, not %d", e.set.Name, wrong, want.Early+want.False)
-		broken(have.Flaps > want.Flaps, "%s flaps %d times, not %d", e.set.Name, have.Flaps, want.Flaps)
+	for _, e := range b.shipped[1:] {
+		broken(e.sum.Recall() < minRecall, "%s recalls %d of %d episodes", e.set.Name, e.sum.Recalled, e.sum.Episodes)
+		broken(e.sum.False > 0, "%s is false %d times", e.set.Name, e.sum.False)
+	}
+	for _, e := range b.shipped {
+		broken(e.sum.Flaps > 0, "%s flaps %d times", e.set.Name, e.sum.Flaps)
 	}
 	return all
 }

@@ -32,6 +32,10 @@ func alarms(recalled, falsely int) score.Alarms {
 	return all
 }
 
+func isShipped(s score.Set) bool { return strings.HasPrefix(s.Alerts[0], "KafkaRetention") }
+
+func isPages(s score.Set) bool { return s.Labels["severity"] == "critical" }
+
 func TestBoard(t *testing.T) {
 	for name, c := range map[string]struct {
 		shipped, baselines score.Alarms
@@ -46,9 +50,11 @@ func TestBoard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var b score.Board
 			b.Add(losing(), func(s score.Set) score.Alarms {
-				if s.Has(map[string]string{"alertname": "KafkaRetentionLossPredicted", "severity": "critical"}) ||
-					s.Labels["severity"] == "critical" && s.Alerts[0] == score.CompactPrefix+"LossPredicted" {
+				switch {
+				case isPages(s):
 					return c.shipped
+				case isShipped(s):
+					return alarms(10, 0)
 				}
 				return c.baselines
 			})
@@ -68,37 +74,24 @@ func TestBoard(t *testing.T) {
 	}
 }
 
-func TestBoardFailsIfTheCompactRulesDoWorse(t *testing.T) {
-	for want, compact := range map[string]score.Alarms{"recalls 9 episodes, not 10": alarms(9, 1), "is early or false 2 times, not 1": alarms(10, 2)} {
+func TestBoardFailsIfAWarningMissesItsTargets(t *testing.T) {
+	flapping := alarms(10, 0)
+	flapping["a"] = spans(60, 70, 92, 101)
+	for want, halfUsed := range map[string]score.Alarms{
+		"recalls 9 of 10 episodes": alarms(9, 0), "is false 2 times": alarms(10, 2), "flaps 1 times": flapping,
+	} {
 		var b score.Board
 		b.Add(losing(), func(s score.Set) score.Alarms {
-			if strings.HasPrefix(s.Alerts[0], score.CompactPrefix) {
-				return compact
+			switch {
+			case s.Alerts[0] == "KafkaRetentionHalfUsed":
+				return halfUsed
+			case isShipped(s):
+				return alarms(10, 0)
 			}
-			return alarms(10, 1)
+			return nil
 		})
-		if broken := strings.Join(b.Broken(), "\n"); !strings.Contains(broken, want) {
-			t.Errorf("no %q in %s", want, broken)
-		}
-	}
-}
-
-// A warning is early if it starts more than 60 s before the loss at 100 s.
-func TestCompactRulesMayFireOneEvaluationSooner(t *testing.T) {
-	for start, wantEarly := range map[float64]bool{39.5: false, 38.5: true} {
-		var b score.Board
-		b.Add(losing(), func(s score.Set) score.Alarms {
-			all := alarms(10, 0)
-			switch s.Alerts[0] {
-			case "KafkaRetentionHalfUsed":
-				all["a"] = spans(40.25, 101)
-			case score.CompactPrefix + "HalfUsed":
-				all["a"] = spans(start, 101)
-			}
-			return all
-		})
-		if broken := strings.Join(b.Broken(), "\n"); strings.Contains(broken, "is early") != wantEarly {
-			t.Errorf("from %g s: broken targets are %q", start, broken)
+		if broken := b.Broken(); len(broken) != 1 || !strings.HasSuffix(broken[0], "`KafkaRetentionHalfUsed` "+want) {
+			t.Errorf("broken: %q, want only %q", broken, want)
 		}
 	}
 }
@@ -120,7 +113,7 @@ func TestBoardChoosesTheBestSetting(t *testing.T) {
 				return alarms(9, 3)
 			case s.Name == "lag > 40":
 				return alarms(10, 9)
-			case s.Has(map[string]string{"alertname": "KafkaRetentionLossPredicted", "severity": "critical"}):
+			case isPages(s):
 				return alarms(10, 0)
 			}
 			return alarms(1, 0)
@@ -129,7 +122,7 @@ func TestBoardChoosesTheBestSetting(t *testing.T) {
 	text := b.Text()
 	for _, want := range []string{
 		"40 pairs, of which 20 lost records in 2 runs at a retention of 1m0s, 1m0s; together that is 120 pair-days",
-		"| **full set, pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain` | 100 % (20 of 20) | 100 % (20 of 20) | 20 / 0 / 0 | 3.2 / 3.2 / 3.2 h | 0.00 | 0 |",
+		"| **pages**: `KafkaRetentionLossPredicted` (critical) | 100 % (20 of 20) | 100 % (20 of 20) | 20 / 0 / 0 | 3.2 / 3.2 / 3.2 h | 0.00 | 0 |",
 		"| lag > 30 (the best setting) | 90 % (18 of 20) | 75 % (18 of 24) | 18 / 0 / 6 |",
 		"| lag > 40 (the most precise that recalls 95 %) | 100 % (20 of 20) | 53 % (20 of 38) | 20 / 0 / 18 |",
 	} {
@@ -161,9 +154,7 @@ func TestTheManualPublishesAScore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, row := range []string{"| **compact pages**", "| **full set, pages**"} {
-		if !strings.Contains(string(page), row) {
-			t.Errorf("docs/design/accuracy.md has no row %s; run TestThirteenScenarios with -update", row)
-		}
+	if row := "| **pages**"; !strings.Contains(string(page), row) {
+		t.Errorf("docs/design/accuracy.md has no row %s; run TestThirteenScenarios with -update", row)
 	}
 }

@@ -25,17 +25,6 @@ type Run struct {
 // Alarms holds the firings of a rule set by pair.
 type Alarms map[string][]Span
 
-// after returns the same firings, moved later.
-func (a Alarms) after(delay time.Duration) Alarms {
-	moved := Alarms{}
-	for pair, spans := range a {
-		for _, s := range spans {
-			moved[pair] = append(moved[pair], Span{s.From.Add(delay), s.To.Add(delay)})
-		}
-	}
-	return moved
-}
-
 // Terms are the scoring parameters of a rule set, at scale 1.
 type Terms struct {
 	Horizon time.Duration // how far ahead the rules look

@@ -26,35 +26,19 @@ func (s Set) Has(labels map[string]string) bool {
 
 const notice = 30 * time.Minute
 
-// paging returns the terms for critical alerts: a loss within four hours, the default of --page.
+// paging returns the terms for critical alerts: a loss within four hours, the default of --alerts.page.
 func paging() Terms { return Terms{Horizon: 4 * time.Hour, Notice: notice} }
 
 // warning returns the terms for warnings: a loss within half the retention of one day.
 func warning() Terms { return Terms{Horizon: 12 * time.Hour, Notice: notice} }
 
-// shipped returns the sets of the rules in alerts/. The targets apply to the first, the alerts that
-// page before a loss.
+// shipped returns the sets of the rules in alerts/. The first has the alerts that page before a loss, and the others warn.
 func shipped() []Set {
-	critical, warn := map[string]string{"severity": "critical"}, map[string]string{"severity": "warning"}
+	predicted := []string{"KafkaRetentionLossPredicted"}
 	return []Set{
-		{"**full set, pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain`", paging(), []string{"KafkaRetentionLossPredicted", "KafkaRetentionLossCertain"}, critical},
-		{"full set, warning `KafkaRetentionLossPredicted`", warning(), []string{"KafkaRetentionLossPredicted"}, warn},
-		{"full set, warning `KafkaRetentionHalfUsed`", warning(), []string{"KafkaRetentionHalfUsed"}, warn},
-		{"full set, page `KafkaRetentionLossCertain` alone", paging(), []string{"KafkaRetentionLossCertain"}, critical},
-		{"full set, warning `KafkaRetentionGroupStopped` (groups that stand still)", warning(), []string{"KafkaRetentionGroupStopped"}, warn},
-	}
-}
-
-// CompactPrefix replaces KafkaRetention in the names of the compact rules, so that one Prometheus can evaluate both sets.
-const CompactPrefix = "Compact"
-
-// compact returns the sets of rules --compact. Each must equal or beat the set of shipped at the same index.
-func compact() []Set {
-	predicted := []string{CompactPrefix + "LossPredicted"}
-	return []Set{
-		{"**compact pages**: `KafkaRetentionLossPredicted` (critical)", paging(), predicted, map[string]string{"severity": "critical"}},
-		{"compact `KafkaRetentionLossPredicted`, from its warning on", warning(), predicted, nil},
-		{"compact warning `KafkaRetentionHalfUsed`", warning(), []string{CompactPrefix + "HalfUsed"}, map[string]string{"reason": ""}},
+		{"**pages**: `KafkaRetentionLossPredicted` (critical)", paging(), predicted, map[string]string{"severity": "critical"}},
+		{"`KafkaRetentionLossPredicted`, from its warning on", warning(), predicted, nil},
+		{"warning `KafkaRetentionHalfUsed`", warning(), []string{"KafkaRetentionHalfUsed"}, map[string]string{"reason": ""}},
 	}
 }
 

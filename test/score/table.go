@@ -2,7 +2,6 @@ package score
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"kafka-retention-exporter/test/docs"
@@ -30,7 +29,7 @@ func (b *Board) table() string {
 			leads(f), fmt.Sprintf("%.2f", f.FlapsEach()), fmt.Sprint(f.After),
 		})
 	}
-	for _, e := range slices.Concat(b.compact, b.shipped) {
+	for _, e := range b.shipped {
 		row(e.set.Name, e.sum)
 	}
 	for _, family := range b.baselines {
