@@ -55,7 +55,7 @@ func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 		p := phaseCost{Polls: 2, CPUMs: n, BrokerMs: n, PeakMB: n, Prometheus: prometheusCost{ScrapedSeries: int(50 * n), RuleMs: n, PeakMB: n}}
 		return costs{p, p, p}
 	}
-	all := results{Cluster: comparison{Day: today(), Size: fullScenario().size, Release: costing(987), Default: costing(1100), Summary: costing(401)}}
+	all := results{Cluster: comparison{Day: today(), Size: fullScenario().size, Release: costing(987), Full: costing(1100), Summary: costing(401)}}
 	old, want := map[string]string{}, map[string]string{}
 	for _, s := range all.sections() {
 		old[s.file] += "before\n" + docs.Place(s.name, "old\n") + "after\n"
@@ -75,7 +75,7 @@ func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 			t.Errorf("got %v:\n%s\nwant:\n%s", err, got, page)
 		}
 	}
-	if row := "| Broker CPU per poll, calm | 550 ms | 200 ms |\n"; !strings.Contains(want[reportFile], row) {
+	if row := "| Broker CPU per poll, calm | 200 ms | 550 ms |\n"; !strings.Contains(want[reportFile], row) {
 		t.Errorf("no %q in:\n%s", row, want[reportFile])
 	}
 }

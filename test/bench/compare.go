@@ -25,13 +25,17 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 		return err
 	}
 	*r = comparison{Day: today(), Machine: machine(), Size: s.size, Prometheus: regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(banner)}
-	summarized := func(name string, v version, c *costs, sets ...ruleSet) *contender {
-		return &contender{name: name, version: v, flags: []string{summaryFlag}, forecasts: s.groupTopics(), ruleSets: sets, verdicts: firstVerdicts{}, costs: c}
+	summarized := func(name string, v version, c *costs) *contender {
+		return &contender{name: name, version: v, forecasts: s.groupTopics(), alerts: s.groupTopics(), verdicts: firstVerdicts{}, costs: c}
 	}
-	release := summarized("release", v.release, &r.Release, fullRules, compactRules)
-	summary := summarized("summary", v.current, &r.Summary, fullRules, compactRules)
-	defaults := &contender{name: "default", version: v.current, forecasts: s.pairs(), ruleSets: []ruleSet{fullRules}, costs: &r.Default}
-	contenders := []*contender{release, summary, defaults}
+	release, summary := summarized("release", v.release, &r.Release), summarized("summary", v.current, &r.Summary)
+	release.flags, release.rules = releaseFlags(w.temp, "kafka"), releaseRules
+	summary.rules = currentRules
+	full := &contender{
+		name: "full", version: v.current, flags: []string{"--metrics.detail=full"}, rules: currentRules,
+		forecasts: s.pairs(), alerts: s.groupTopics(), costs: &r.Full,
+	}
+	contenders := []*contender{release, summary, full}
 
 	problems := []error{onBroker(ctx, s, w, contenders, runPhases)}
 	if summary.calmScrape.samples != nil {
@@ -68,8 +72,6 @@ func onBroker(ctx context.Context, s scenario, w workspace, contenders []*conten
 	}
 	return run(ctx, s, &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out})
 }
-
-const summaryFlag = "--metrics.detail=summary"
 
 func pollFlags(broker string, interval time.Duration) []string {
 	return []string{"--kafka.brokers=" + broker, "--poll.interval=" + interval.String()}

@@ -10,17 +10,18 @@ import (
 	"time"
 )
 
-// contender is one exporter configuration with its own Prometheus for each rule set.
+// contender is one exporter configuration with its own Prometheus.
 type contender struct {
 	name      string
 	version   version
 	flags     []string
-	forecasts int // series per forecast metric, and alerts in the incident
-	ruleSets  []ruleSet
+	forecasts int    // series per forecast metric
+	alerts    int    // in the incident
+	rules     string // the name of its rule file, or empty if it has no Prometheus
 	files     string // path prefix of its logs and saved scrapes
 
 	exporter   *server
-	monitors   []*monitor
+	monitor    *monitor      // nil without rules
 	cpu        time.Duration // of the exporter, at the end of its last poll
 	verdicts   firstVerdicts // nil if they are not compared
 	calmScrape scrape
@@ -33,20 +34,21 @@ func (c *contender) prepare(ctx context.Context, dir string, interval time.Durat
 	if c.exporter, err = newServer(c.files + "-exporter.log"); err != nil {
 		return err
 	}
-	for _, set := range c.ruleSets {
-		p, err := startPrometheus(ctx, dir, filepath.Join(c.version.alerts, string(set)), c.exporter.address, interval)
-		if err != nil {
-			c.stop()
-			return err
-		}
-		c.monitors = append(c.monitors, &monitor{prometheus: p, set: set})
+	if c.rules == "" {
+		return nil
 	}
+	p, err := startPrometheus(ctx, dir, filepath.Join(c.version.alerts, c.rules), c.exporter.address, interval)
+	if err != nil {
+		c.stop()
+		return err
+	}
+	c.monitor = &monitor{prometheus: p}
 	return nil
 }
 
 func (c *contender) stop() {
-	for _, m := range c.monitors {
-		m.stop()
+	if c.monitor != nil {
+		c.monitor.stop()
 	}
 	c.exporter.stop()
 }
@@ -83,7 +85,7 @@ func (c *contender) watchVerdicts(ctx context.Context, poll int) error {
 	return err
 }
 
-// endPhase records what the Prometheus servers pay, and checks the phase. It counts the rule
+// endPhase records what Prometheus pays, and checks the phase. It counts the rule
 // evaluations after start, and in the incident only those with all alerts active.
 func (c *contender) endPhase(ctx context.Context, p phase, start time.Time, out io.Writer) error {
 	s, err := scrapeOf(ctx, c.exporter)
@@ -94,22 +96,17 @@ func (c *contender) endPhase(ctx context.Context, p phase, start time.Time, out 
 	if p == calm {
 		c.calmScrape = s
 	}
-	for _, m := range c.monitors {
-		cost, since := &c.costs.of(p).Prometheus, start
-		if m.set == compactRules {
-			cost = &c.costs.of(p).Compact
-		}
-		if m.alertingAt.After(since) {
-			since = m.alertingAt
-		}
-		cost.ScrapeMB = float64(len(s.text)) / 1e6
-		rules, err := m.measure(ctx, since, cost)
-		if err != nil {
-			return err
-		}
-		c.check(p, m.check(p, rules, cost, c.forecasts))
-		fmt.Fprintf(out, "%s %s, %s: %+v\n", p, c.name, m.set, *cost)
-		printCostliest(out, rules)
+	m, cost, since := c.monitor, &c.costs.of(p).Prometheus, start
+	if m.alertingAt.After(since) {
+		since = m.alertingAt
 	}
+	cost.ScrapeMB = float64(len(s.text)) / 1e6
+	rules, err := m.measure(ctx, since, cost)
+	if err != nil {
+		return err
+	}
+	c.check(p, m.check(p, rules, cost, c.alerts))
+	fmt.Fprintf(out, "%s %s: %+v\n", p, c.name, *cost)
+	printCostliest(out, rules)
 	return os.WriteFile(fmt.Sprintf("%s-%s.txt", c.files, p), []byte(s.text), 0o644)
 }

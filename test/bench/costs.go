@@ -17,8 +17,8 @@ const (
 type comparison struct {
 	Day, Machine, Prometheus string
 	Size                     size
-	Release                  costs `json:",omitzero"` // with summary
-	Default, Summary         costs
+	Release                  costs        `json:",omitzero"` // with releaseFlags
+	Summary, Full            costs        // the working tree, with its default flags and at full detail
 	Verdicts                 verdictDelay `json:",omitzero"`
 }
 
@@ -35,8 +35,7 @@ type phaseCost struct {
 	CPUMs, BrokerMs float64
 	PeakMB          float64 // resident, since the exporter started
 	Traffic         traffic
-	Prometheus      prometheusCost `json:",omitzero"` // with the full rule set
-	Compact         prometheusCost `json:",omitzero"` // with the compact rules
+	Prometheus      prometheusCost `json:",omitzero"`
 }
 
 func (p *phaseCost) add(poll pollCost) {

@@ -2,10 +2,11 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"strings"
 )
 
-// figure is a published number of one contender.
+// figure is a published number of one contender. It is NaN if it was not measured.
 type figure struct {
 	name, unit string
 	of         func(*costs) float64
@@ -13,12 +14,12 @@ type figure struct {
 
 // Figures that appear outside the table of all measurements.
 var (
-	incidentCompact = figure{"Evaluation of the compact rules, incident", "ms", func(c *costs) float64 { return c.Incident.Compact.RuleMs }}
-	calmCPU         = figure{"Exporter CPU per poll and scrape, calm", "ms", func(c *costs) float64 { return c.Calm.cpuPerPoll() }}
-	calmPeak        = figure{"Exporter peak memory, calm", "MB", func(c *costs) float64 { return c.Calm.PeakMB }}
-	incidentPeak    = figure{"Exporter peak memory, incident", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}
-	incidentBroker  = figure{"Broker CPU per poll, incident", "ms", func(c *costs) float64 { return c.Incident.brokerPerPoll() }}
-	calmBroker      = figure{"Broker CPU per poll, calm", "ms", func(c *costs) float64 { return c.Calm.brokerPerPoll() }}
+	incidentRules  = figure{"Rule evaluation, incident", "ms", func(c *costs) float64 { return c.Incident.Prometheus.RuleMs }}
+	calmCPU        = figure{"Exporter CPU per poll and scrape, calm", "ms", func(c *costs) float64 { return c.Calm.cpuPerPoll() }}
+	calmPeak       = figure{"Exporter peak memory, calm", "MB", func(c *costs) float64 { return c.Calm.PeakMB }}
+	incidentPeak   = figure{"Exporter peak memory, incident", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}
+	incidentBroker = figure{"Broker CPU per poll, incident", "ms", func(c *costs) float64 { return c.Incident.brokerPerPoll() }}
+	calmBroker     = figure{"Broker CPU per poll, calm", "ms", func(c *costs) float64 { return c.Calm.brokerPerPoll() }}
 )
 
 // phaseFigures lists every measure in each phase that has it.
@@ -36,14 +37,27 @@ func phaseFigures() (figures []figure) {
 	add(settled, "Exporter peak memory", "MB", func(p *phaseCost) float64 { return p.PeakMB })
 	add(settled, "Scrape before compression", "MB", func(p *phaseCost) float64 { return p.Prometheus.ScrapeMB })
 	add(settled, "Scraped series", "", func(p *phaseCost) float64 { return float64(p.Prometheus.ScrapedSeries) })
-	add(settled, "Recorded and alert series", "", func(p *phaseCost) float64 { return float64(p.Prometheus.RuleSeries) })
-	add(settled, "Alerts pending or firing", "", func(p *phaseCost) float64 { return float64(total(p.Prometheus.Alerts)) })
-	add(settled, "Rule evaluation", "ms", func(p *phaseCost) float64 { return p.Prometheus.RuleMs })
-	add(settled, "Prometheus peak memory", "MB", func(p *phaseCost) float64 { return p.Prometheus.PeakMB })
+	addOfRules := func(name, unit string, of func(prometheusCost) float64) {
+		add(settled, name, unit, func(p *phaseCost) float64 {
+			if p.Prometheus.Evaluations == 0 {
+				return math.NaN()
+			}
+			return of(p.Prometheus)
+		})
+	}
+	addOfRules("Recorded and alert series", "", func(p prometheusCost) float64 { return float64(p.RuleSeries) })
+	addOfRules("Alerts pending or firing", "", func(p prometheusCost) float64 { return float64(total(p.Alerts)) })
+	addOfRules("Rule evaluation", "ms", func(p prometheusCost) float64 { return p.RuleMs })
+	addOfRules("Prometheus peak memory", "MB", func(p prometheusCost) float64 { return p.PeakMB })
 	return figures
 }
 
-func (f figure) format(value float64) string { return strings.TrimSpace(number(value) + " " + f.unit) }
+func (f figure) format(value float64) string {
+	if math.IsNaN(value) {
+		return "not measured"
+	}
+	return strings.TrimSpace(number(value) + " " + f.unit)
+}
 
 // number formats a value with thousands separators, or with one decimal if it is below ten.
 func number(value float64) string {

@@ -26,7 +26,7 @@ func fullIdleScenario() idleScenario { return idleScenario{65_000, 14, defaultIn
 
 func quickIdleScenario() idleScenario { return idleScenario{300, 5, 2 * time.Second} }
 
-// idleComparison is the result of an idleScenario, with summary.
+// idleComparison is the result of an idleScenario.
 type idleComparison struct {
 	Day, Machine     string
 	Groups           int
@@ -45,6 +45,7 @@ type idleCost struct {
 type idleContender struct {
 	*server
 	name, binary string
+	flags        []string
 	last         scrape
 	cost         *idleCost
 	// These have the CPU time that each poll and its scrape took of the exporter and of the broker.
@@ -69,7 +70,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 	if err := s.fill(ctx, l, w.out); err != nil {
 		return err
 	}
-	release := &idleContender{name: "release", binary: v.release.binary, cost: &r.Release}
+	release := &idleContender{name: "release", binary: v.release.binary, flags: releaseFlags(w.temp, "idle"), cost: &r.Release}
 	current := &idleContender{name: "summary", binary: v.current.binary, cost: &r.Summary}
 	both := []*idleContender{release, current}
 	for _, c := range both {
@@ -79,7 +80,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 		defer c.stop()
 	}
 	r.Day, r.Machine, r.Groups = today(), machine(), s.groups
-	if err := s.alternate(ctx, b, l, both, append(pollFlags(b.Address(), s.interval), summaryFlag), w.out); err != nil {
+	if err := s.alternate(ctx, b, l, both, pollFlags(b.Address(), s.interval), w.out); err != nil {
 		return err
 	}
 	release.stop()
@@ -130,7 +131,7 @@ func (s idleScenario) alternate(ctx context.Context, b *broker, l *load, both []
 			return err
 		}
 		if c.Process == nil {
-			if err := c.start(c.binary, flags...); err != nil {
+			if err := c.start(c.binary, append(c.flags, flags...)...); err != nil {
 				return err
 			}
 		}

@@ -10,18 +10,9 @@ import (
 	"time"
 )
 
-// ruleSet is the name of a rule file.
-type ruleSet string
-
-const (
-	fullRules    ruleSet = "rules.yml"
-	compactRules ruleSet = "compact.rules.yml"
-)
-
-// monitor is a Prometheus server that evaluates one rule set on one contender.
+// monitor is a Prometheus server that evaluates the rules on one contender.
 type monitor struct {
 	*prometheus
-	set        ruleSet
 	alertingAt time.Time // when all the incident's alerts were first seen
 }
 
@@ -78,10 +69,7 @@ func (m *monitor) check(p phase, rules []rule, cost *prometheusCost, want int) e
 	} else {
 		errs = append(errs, checkCalm(cost.Alerts))
 	}
-	if err := errors.Join(errs...); err != nil {
-		return fmt.Errorf("%s: %w", m.set, err)
-	}
-	return nil
+	return errors.Join(errs...)
 }
 
 func countAlerts(rules []rule) map[string]int {

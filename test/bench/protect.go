@@ -76,7 +76,7 @@ func compareProtect(ctx context.Context, s protectScenario, w workspace, r *prot
 	both := []*contender{{name: "plain"}, {name: "protect", flags: []string{"protect", "--policy=" + policy}}}
 	for _, c := range both {
 		c.version, c.files = v, filepath.Join(w.kept, c.name)
-		c.flags = append(append(c.flags, summaryFlag), pollFlags(b.proxy.address(), 2*s.slot)...)
+		c.flags = append(c.flags, pollFlags(b.proxy.address(), 2*s.slot)...)
 		if err := c.prepare(ctx, w.temp, 2*s.slot); err != nil {
 			return err
 		}

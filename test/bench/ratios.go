@@ -26,7 +26,7 @@ func (r *results) ratios() string {
 	if rows == nil {
 		return ""
 	}
-	return "\n" + docs.Table([]string{"With `summary`", "Release " + releases.Latest().Number, "Working tree", "Ratio", "At most", "Result"}, rows)
+	return "\n" + docs.Table([]string{"Figure", "Release " + releases.Latest().Number, "Working tree", "Ratio", "At most", "Result"}, rows)
 }
 
 // checkLimits returns an error that names each measured figure that has missed its limit.
@@ -45,7 +45,7 @@ func (r *results) checkLimits() error {
 	return errors.Join(errs...)
 }
 
-// ratioRows compares the working tree with the release, both with summary, as far as both were measured.
+// ratioRows compares the working tree with the release, as far as both were measured.
 func (r *results) ratioRows() (rows [][]string) {
 	add := func(f figure, release, current, limit float64) {
 		if release > 0 && current > 0 { // NaN without polls
@@ -57,7 +57,7 @@ func (r *results) ratioRows() (rows [][]string) {
 	for _, l := range []struct {
 		figure
 		limit float64
-	}{{calmPeak, smallHeap}, {incidentPeak, smallHeap}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentCompact, 1.25}} {
+	}{{calmPeak, smallHeap}, {incidentPeak, smallHeap}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentRules, 1.25}} {
 		add(l.figure, l.of(&c.Release), l.of(&c.Summary), l.limit)
 	}
 	if v := c.Verdicts; v.Compared > 0 {

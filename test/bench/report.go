@@ -16,11 +16,8 @@ type section struct{ file, name, text string }
 
 // sections renders the trials that were measured to their end.
 func (r *results) sections() (all []section) {
-	if c := &r.Cluster; c.Default.Incident.Prometheus.PeakMB > 0 && c.Summary.Incident.Prometheus.PeakMB > 0 {
+	if c := &r.Cluster; c.Full.Incident.Prometheus.ScrapedSeries > 0 && c.Summary.Incident.Prometheus.PeakMB > 0 {
 		all = append(all, section{readmeFile, "cost", c.headline()}, section{reportFile, "bench", c.measurements()})
-	}
-	if c := &r.Cluster; c.Summary.Incident.Compact.PeakMB > 0 {
-		all = append(all, section{reportFile, "rules", c.ruleSets()})
 	}
 	if text := r.keepUpText(); text != "" {
 		all = append(all, section{reportFile, "keep-up", text})
@@ -37,7 +34,7 @@ func (r *results) sections() (all []section) {
 	return all
 }
 
-// headline gives the cost of the recommended setup, summary and the compact rules, in the incident.
+// headline gives the cost of the default flags in the incident.
 func (r *comparison) headline() string {
 	p := &r.Summary.Incident
 	return fmt.Sprintf("On a [cluster](docs/design/performance.md) with %s pairs of a group and a partition, all of them alerting, the setup above serves %s series.\n",
@@ -47,20 +44,8 @@ func (r *comparison) headline() string {
 func (r *comparison) measurements() string {
 	var rows [][]string
 	for _, f := range phaseFigures() {
-		rows = append(rows, []string{f.name, f.format(f.of(&r.Default)), f.format(f.of(&r.Summary))})
+		rows = append(rows, []string{f.name, f.format(f.of(&r.Summary)), f.format(f.of(&r.Full))})
 	}
 	return fmt.Sprintf("Measured on %s with %s, Prometheus %s.\n\n", r.Day, r.Machine, r.Prometheus) +
-		docs.Table([]string{"Figure", "Default flags", "`summary`"}, rows)
-}
-
-// ruleSets compares the two Prometheus servers of the exporter with summary.
-func (r *comparison) ruleSets() string {
-	row := func(name string, calm, incident prometheusCost) []string {
-		return []string{name, number(calm.RuleMs) + " ms", number(incident.RuleMs) + " ms", number(incident.PeakMB) + " MB"}
-	}
-	c := &r.Summary
-	return docs.Table([]string{"Rule set", "Rule evaluation, calm", "Rule evaluation, incident", "Prometheus peak memory"}, [][]string{
-		row("`rules`", c.Calm.Prometheus, c.Incident.Prometheus),
-		row("`rules --compact`", c.Calm.Compact, c.Incident.Compact),
-	})
+		docs.Table([]string{"Figure", "`summary`, the default", "`full`"}, rows)
 }

@@ -26,7 +26,9 @@ type schedule struct {
 
 func (s *schedule) monitors() (all []*monitor) {
 	for _, c := range s.contenders {
-		all = append(all, c.monitors...)
+		if c.monitor != nil {
+			all = append(all, c.monitor)
+		}
 	}
 	return all
 }
@@ -118,14 +120,15 @@ func (s *schedule) poll(ctx context.Context, c *contender) (cost pollCost, err e
 
 func (s *schedule) refresh(ctx context.Context, p phase) error {
 	for _, c := range s.contenders {
-		for _, m := range c.monitors {
-			err := m.refresh(ctx)
-			if err == nil && p == incident {
-				err = m.watchAlerts(ctx, c.forecasts)
-			}
-			if err != nil {
-				return err
-			}
+		if c.monitor == nil {
+			continue
+		}
+		err := c.monitor.refresh(ctx)
+		if err == nil && p == incident {
+			err = c.monitor.watchAlerts(ctx, c.alerts)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
