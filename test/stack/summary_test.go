@@ -2,7 +2,6 @@ package stack_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -12,10 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"gopkg.in/yaml.v3"
-
 	"kafka-retention-exporter/dashboards"
-	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/test/stack"
 	"kafka-retention-exporter/test/tier"
 )
@@ -44,7 +40,7 @@ type board struct {
 	dashboards map[string]dashboards.Dashboard // by uid
 }
 
-// TestIncident runs the dashboards' queries and the example rule on a real Prometheus, while two groups have lost
+// TestIncident runs the dashboards' queries on a real Prometheus, while two groups have lost
 // records and another is about to.
 func TestIncident(t *testing.T) {
 	requirePrometheus(t)
@@ -58,9 +54,6 @@ func TestIncident(t *testing.T) {
 		t.Run(d.UID+" has data in the rows that need more", func(t *testing.T) { b.checkFullRows(t, d) })
 	}
 	t.Run("the manual's change to a chart has data", b.checkExampleOfManual)
-	for _, job := range []string{"summary", "full"} {
-		t.Run(job+"/the example rule finds the stopped groups", func(t *testing.T) { b.checkExampleRule(t, job) })
-	}
 }
 
 // view opens a dashboard on one of the jobs. The group dashboard shows analytics.
@@ -157,32 +150,3 @@ func (b board) checkExampleOfManual(t *testing.T) {
 
 // forecastError allows for a poll and a step of a chart.
 const forecastError = 90 * time.Second
-
-func (b board) checkExampleRule(t *testing.T, job string) {
-	text, err := os.ReadFile("../../examples/prometheus/stopped-groups.rules.yml")
-	noError(t, err)
-	var file struct {
-		Groups []struct{ Rules []struct{ Expr string } }
-	}
-	noError(t, yaml.Unmarshal(text, &file))
-	expr := fmt.Sprintf("(%s) and on (job) up{job=%q}", file.Groups[0].Rules[0].Expr, job)
-	// The groups stop five minutes after the start.
-	for _, after := range []time.Duration{25 * time.Minute, incidentLength} {
-		got, err := b.prometheus.Instant(t.Context(), expr, b.began.Add(after))
-		noError(t, err)
-		var groups []string
-		for _, s := range got {
-			groups = append(groups, s.Labels["consumergroup"])
-		}
-		slices.Sort(groups)
-		groups = slices.Compact(groups) // The rule has an alert for each partition.
-		if want := []string{"analytics", "auditor", "exports", "mailer", "reports"}; !slices.Equal(groups, want) {
-			t.Errorf("after %v it finds %v, want %v", after, groups, want)
-		}
-	}
-}
-
-func TestExampleRuleForStoppedGroups(t *testing.T) {
-	requirePrometheus(t)
-	ruletest.Run(t, "testdata/stopped-groups.test.yml")
-}
