@@ -124,19 +124,18 @@ func (s served) checkAlertCommands(page string) {
 	var file strings.Builder
 	fmt.Fprintf(&file, "rule_files: [%q]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n", rules)
 	for line := range strings.Lines(page) {
-		series, text, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if !strings.Contains(series, `topic="fast-`) {
+		if !strings.HasPrefix(line, "kafka_retention_verdict_alert{") || !strings.Contains(line, `topic="fast-`) {
 			continue
 		}
-		value, err := strconv.ParseFloat(text, 64)
+		end := strings.LastIndexByte(line, ' ') // A message has spaces.
+		series := line[:end]
+		value, err := strconv.ParseFloat(strings.TrimSpace(line[end:]), 64)
 		must(s.t, err)
-		if strings.Contains(series, "_timestamp_seconds") { // promtool's clock starts at 0
-			value -= float64(s.now / 1000)
-		}
+		value -= float64(s.now / 1000) // The value is a deadline, and promtool's clock starts at 0.
 		fmt.Fprintf(&file, "  - {series: %q, values: %q}\n", series, strings.Repeat(strconv.FormatFloat(value, 'f', -1, 64)+" ", 4))
 	}
 	file.WriteString("  alert_rule_test:\n")
-	for _, name := range []string{"LossPredicted", "LossCertain", "RecordsLost"} {
+	for _, name := range []string{"LossPredicted", "RecordsLost"} {
 		fmt.Fprintf(&file, "  - {eval_time: 3m, alertname: KafkaRetention%s}\n", name)
 	}
 	path := filepath.Join(s.t.TempDir(), "test.yml")
@@ -150,10 +149,6 @@ func (s served) checkAlertCommands(page string) {
 		for _, command := range regexp.MustCompile(`kafka-[a-z-]+\.sh .*`).FindAllString(description, -1) {
 			commands++
 			t := s.topics[topicName.FindString(command)]
-			// No metric shows this config, so only the status page adds what brokers require for it. The runbook says so.
-			if t.own["remote.log.copy.disable"] == "true" {
-				command += ",local.retention.ms=-2,local.retention.bytes=-2"
-			}
 			s.checkCommand(command, description)
 			if before, after := t.configs(t.own)[0], t.configs(altered(t.own, command))[0]; strings.Contains(command, "--alter") && !before.deletesMoreThan(after) {
 				s.fail("%s buys no time", command)

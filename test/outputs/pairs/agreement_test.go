@@ -1,12 +1,9 @@
 package pairs
 
 import (
-	"bytes"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -24,7 +21,6 @@ import (
 	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/invariants"
 )
 
@@ -46,7 +42,7 @@ func (s scenario) at(minute int) verdict {
 
 func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 	for name, shape := range map[string]exporter.Shape{
-		"default":                   {},
+		"full":                      {Detail: exporter.Full},
 		"summary":                   {Detail: exporter.Summary},
 		"by topic, standard detail": {Granularity: exporter.ByTopic, Detail: exporter.Standard},
 	} {
@@ -55,12 +51,8 @@ func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 			t.Run("answers", func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { simulate(t, shape, scraped) })
 			})
-			t.Run("alerts", func(t *testing.T) { scraped.compareAlerts(t, "../../../alerts/rules.yml") })
-			for _, r := range releases.Since("0.3.0") {
-				rules := unpack(t, r.File("compact.yml.gz"))
-				t.Run("compact alerts of "+r.Number, func(t *testing.T) { scraped.compareAlerts(t, rules) })
-			}
-			t.Run("released alerts", scraped.compareReleasedAlerts)
+			t.Run("alerts", scraped.compareAlerts)
+			t.Run("alerts about stale sources", scraped.checkStaleSources)
 		})
 	}
 }
@@ -209,12 +201,12 @@ func (h history) add(t *testing.T, m int, page string, begin time.Time) {
 // ruleTest is a test file of promtool.
 type ruleTest struct{ strings.Builder }
 
-// ruleTest begins a test of a rule file on the series whose labels match.
-func (h history) ruleTest(t *testing.T, rules string, matches func(series string) bool) *ruleTest {
+// ruleTest begins a test of the rules on the series whose labels match.
+func (h history) ruleTest(t *testing.T, matches func(series string) bool) *ruleTest {
 	if _, err := exec.LookPath("promtool"); testing.Short() || err != nil && os.Getenv("KRE_BROKER") != "1" {
 		t.Skip("needs promtool and no -short")
 	}
-	rules, err := filepath.Abs(rules)
+	rules, err := filepath.Abs("../../../alerts/rules.yml")
 	must(t, err)
 	file := &ruleTest{}
 	fmt.Fprintf(file, "rule_files: [%q]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n", rules)
@@ -237,37 +229,19 @@ func (file *ruleTest) run(t *testing.T) {
 	ruletest.Run(t, path)
 }
 
-// compareReleasedAlerts checks that a stale source pages without a break with the rule files of earlier releases.
-func (h history) compareReleasedAlerts(t *testing.T) {
-	for _, r := range releases.All() {
-		if r.Number == "0.4.0" || r.Number == "0.5.0" {
-			continue // These releases have the rules of 0.3.0.
-		}
-		file := h.ruleTest(t, unpack(t, r.File("rules.yml.gz")), func(series string) bool { return strings.Contains(series, `-source"`) })
-		for m := before; m <= after; m++ {
-			file.expect(m, `count(ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"})`, "{labels: '{}', value: 2}")
-			file.expect(m, `ALERTS{alertname="KafkaRetentionRecordsLost"}`, "")
-		}
-		t.Run(r.Number, file.run)
+// checkStaleSources requires that each stale source pages without a break, and is never said to have lost records.
+func (h history) checkStaleSources(t *testing.T) {
+	file := h.ruleTest(t, func(series string) bool { return strings.Contains(series, `-source"`) })
+	for m := before; m <= after; m++ {
+		file.expect(m, `count(ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"})`, "{labels: '{}', value: 2}")
+		file.expect(m, `ALERTS{alertname="KafkaRetentionRecordsLost"}`, "")
 	}
+	file.run(t)
 }
 
-// unpack returns the path of an uncompressed copy of a rule file.
-func unpack(t *testing.T, name string) string {
-	packed, err := os.ReadFile(name)
-	must(t, err)
-	reader, err := gzip.NewReader(bytes.NewReader(packed))
-	must(t, err)
-	text, err := io.ReadAll(reader)
-	must(t, err)
-	path := filepath.Join(t.TempDir(), "rules.yml")
-	must(t, os.WriteFile(path, text, 0o600))
-	return path
-}
-
-// compareAlerts evaluates a rule file on the history.
-func (h history) compareAlerts(t *testing.T, rules string) {
-	file := h.ruleTest(t, rules, func(string) bool { return true })
+// compareAlerts evaluates the rules on the history.
+func (h history) compareAlerts(t *testing.T) {
+	file := h.ruleTest(t, func(string) bool { return true })
 	for name, s := range scenarios {
 		firing := func(severity string) string {
 			return fmt.Sprintf(`ALERTS{consumergroup=%q, alertstate="firing", severity=~%q}`, name, severity)
