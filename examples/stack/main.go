@@ -1,6 +1,6 @@
 // Command stack shows alerts from end to end: go run ./examples/stack
 //
-// It runs the simulated cluster of examples/world with the exporter, Prometheus with the compact
+// It runs the simulated cluster of examples/world with the exporter, Prometheus with the
 // rules scaled to one minute of retention, Alertmanager with the shipped example, and a receiver
 // that prints the notifications. It needs the Debian packages prometheus and
 // prometheus-alertmanager. Everything listens on loopback and stops on Ctrl-C.

@@ -72,10 +72,10 @@ func (s servers) runIn(ctx context.Context, dir string) error {
 	}
 }
 
-// writeRules writes the output of "kafka-retention-exporter rules --compact --scale=..." to dir.
+// writeRules writes the output of "kafka-retention-exporter rules --scale=..." to dir.
 func (s servers) writeRules(dir string) (path string, err error) {
 	o := alerts.Default()
-	o.Compact, o.Scale, o.ExternalURL = true, scale, "http://"+s.exporter
+	o.Scale, o.ExternalURL = scale, "http://"+s.exporter
 	o.Runbooks = o.ExternalURL + "/runbooks"
 	text, err := alerts.Render(o)
 	if err != nil {

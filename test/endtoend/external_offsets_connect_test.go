@@ -40,7 +40,7 @@ func TestExternalOffsetsFromMirrorMaker(t *testing.T) {
 	config := filepath.Join(t.TempDir(), "config.yml")
 	entry := fmt.Sprintf("connect-topic: %s, connector: %s, brokers: %q", mirrorTopic, mirrorConnector, strings.Join(target.Addresses(), ","))
 	writeFile(t, config, fmt.Sprintf("positions:\n- {name: mirror, max-age: 2s, %s}\n- {name: taken, %[1]s}\n- {name: patient, %[1]s}\n", entry))
-	program := Run(t, binary, source.Addresses(), nil, "--config.file="+config)
+	program := Run(t, binary, source.Addresses(), nil, FullDetail, "--config.file="+config)
 
 	lag := func(group string) string { return Of("group_lag_records", group, "orders", 0) }
 	floor := Of(FloorMetric, "mirror", "orders", 0)

@@ -34,7 +34,7 @@ func TestExternalOffsetsFromFileAndURL(t *testing.T) {
 	config := filepath.Join(dir, "config.yml")
 	writeFile(t, file, offsetsJSON(3))
 	writeFile(t, config, fmt.Sprintf("positions:\n- {name: job, file: %s, max-age: 8s}\n- {name: taken, file: %[1]s}\n- {name: mirror, url: %q}\n", file, endpoint.URL))
-	program := Run(t, binary, c.Addresses(), nil, "--config.file="+config)
+	program := Run(t, binary, c.Addresses(), nil, FullDetail, "--config.file="+config)
 
 	lag := func(group string) string { return Of("group_lag_records", group, "orders", 0) }
 	floor := Of(FloorMetric, "job", "orders", 0)

@@ -38,8 +38,8 @@ func orders() scenario.Scenario {
 
 const runTime = 45 * time.Second
 
-// TestEveryPanelShowsData runs every dashboard query against a Prometheus that has scraped protect, and against one
-// that has scraped the summary of the plain exporter.
+// TestEveryPanelShowsData runs every dashboard query against a Prometheus that has scraped protect at full detail,
+// and against one that has scraped the plain exporter with its default, the summary.
 func TestEveryPanelShowsData(t *testing.T) {
 	kafkatest.Require(t)
 	t.Parallel()                // mostly idle
@@ -58,7 +58,7 @@ func TestEveryPanelShowsData(t *testing.T) {
 		endtoend.Run(t, binary, cluster.Addresses(), nil, append(flags, "--web.listen-address="+address, "--topic.exclude=^_protect$")...)
 		return stack.Start(t, address, rules, stack.DiscardAlerts(t))
 	}
-	summary, prometheus := monitor("--metrics.detail=summary"), monitor("protect", "--policy="+policy)
+	summary, prometheus := monitor(), monitor("protect", "--policy="+policy, endtoend.FullDetail)
 	began := time.Now()
 	stage.Run(runTime, time.Second, func(time.Time) []scenario.Forecast { return nil })
 	now := lastWithUsedRatio(t, began, prometheus, summary)

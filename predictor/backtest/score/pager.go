@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/predictor/backtest/internal/scaled"
 )
 
-// These are the durations of KafkaRetentionLossPredicted in the compact rules, for a retention of one day.
+// These are the durations of KafkaRetentionLossPredicted in the rules, for a retention of one day.
 const (
 	pageWait     = model.Millis(threshold.PageWait / time.Millisecond)
 	warnWait     = model.Millis(threshold.WarningWait / time.Millisecond)

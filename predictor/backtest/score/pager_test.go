@@ -83,10 +83,8 @@ func TestPagesFollowTheRecordedVerdict(t *testing.T) {
 	}
 }
 
-func TestPagerHasTheWaitsOfTheCompactRule(t *testing.T) {
-	options := alerts.Default()
-	options.Compact = true
-	text, err := alerts.Render(options)
+func TestPagerHasTheWaitsOfTheRule(t *testing.T) {
+	text, err := alerts.Render(alerts.Default())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ func TestZeroedTimeIndexIsCountedAsAFloorViolation(t *testing.T) {
 	c.Must(c.Commit(ctx, "billing", "orders", 0, 0))
 	binary, err := buildExporter()
 	c.Must(err)
-	exporter := endtoend.Run(t, binary, c.Addresses(), nil)
+	exporter := endtoend.Run(t, binary, c.Addresses(), nil, endtoend.FullDetail)
 	exporter.Await(t, "a floor", waitTimeout, func(p endtoend.Page) bool { return p.Has(endtoend.Of(endtoend.FloorMetric, "billing", "orders", 0)) })
 
 	broker := c.Broker(1)

@@ -15,7 +15,7 @@ func TestRecordsWithoutTimestampsAreForecastFromTheirArrival(t *testing.T) {
 	ctx, name := c.Context(waitTimeout), c.Name("undated")
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: name, Configs: map[string]string{"retention.ms": "3600000"}}))
 	c.Must(c.Commit(ctx, name, name, 0, 0))
-	truth, exporter := sampled(ctx, c, name), startExporter(t, c)
+	truth, exporter := sampled(ctx, c, name), startExporter(t, c, endtoend.FullDetail)
 	series := func(metric string) string { return endtoend.Of(metric, name, name, 0) }
 	exporter.Await(t, "the first poll", waitTimeout, func(p endtoend.Page) bool { return p.Has(series("group_lag_records")) })
 

@@ -68,7 +68,7 @@ func TestIdleTopicIsAtRiskFromFirstForecast(t *testing.T) {
 			c := shared(t)
 			ctx, expires := c.Context(waitTimeout), time.Now().Add(2*time.Hour)
 			name := emptyGroupBehind(c, map[string]string{"retention.ms": "604800000", "cleanup.policy": policy}, expires.Add(-168*time.Hour), 100, 50)
-			exporter, loss := startExporter(t, c), endtoend.Of("group_loss_timestamp_seconds", name, name, 0)
+			exporter, loss := startExporter(t, c, endtoend.FullDetail), endtoend.Of("group_loss_timestamp_seconds", name, name, 0)
 			first := exporter.Await(t, "a forecast", waitTimeout, func(p endtoend.Page) bool { return p.Has(loss) })
 			wantNear(t, runCommand[answers.Check](t, c, answers.ExitRisk, "check").Risks[0].Deadline, expires)
 			for _, page := range []endtoend.Page{first, exporter.AwaitPolls(t, 5)} {

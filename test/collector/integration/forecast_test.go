@@ -15,7 +15,7 @@ func TestStoppedGroupLosesRecordsAsForecast(t *testing.T) {
 	ctx, name := c.Context(waitTimeout), c.Name("orders")
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: name, Configs: map[string]string{"retention.ms": "3600000", "segment.ms": "600000"}}))
 	c.Must(c.Commit(ctx, name, name, 0, 0))
-	truth, exporter := sampled(ctx, c, name), startExporter(t, c)
+	truth, exporter := sampled(ctx, c, name), startExporter(t, c, endtoend.FullDetail)
 	series := func(metric string) string { return endtoend.Of(metric, name, name, 0) }
 	lag, lost := series("group_lag_records"), series("group_lost_records_total")
 	floor, stopped := series(endtoend.FloorMetric), series(endtoend.StoppedMetric)

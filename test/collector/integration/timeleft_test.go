@@ -23,7 +23,7 @@ func TestStoppedGroupHasOneTimeLeft(t *testing.T) {
 	binary, err := buildExporter()
 	c.Must(err)
 	address, own := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), c.Names().String()
-	exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, "--poll.interval=1s", "--topic.include="+own, "--group.include="+own)
+	exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, endtoend.FullDetail, "--poll.interval=1s", "--topic.include="+own, "--group.include="+own)
 	produce := func() {
 		_, err := c.Produce(c.Context(waitTimeout), name, 0, 100, time.Now())
 		c.Must(err)

@@ -36,7 +36,7 @@ const pollTime = 10 * time.Second
 
 const partitions = 3
 
-// These select the alerts of the old rules, and those of the compact rules that the scene bears on.
+// These select the alerts of the lag exporter's rules, and those of our rules that the scene bears on.
 const (
 	oldAlerts = `alertname!~"KafkaRetention.+"`
 	newAlerts = `alertname=~"KafkaRetention(MaxLagExceeded|ExporterDown|ExporterTooOld)"`
@@ -142,10 +142,8 @@ func (s *scene) start() {
 		return path
 	}
 	overrides := write("overrides.yml", "[{group: archive, max_lag: 1m}]")
-	s.exporter = endtoend.RunAt(s.t, endtoend.Build(s.t), listen, s.Addresses(), nil, "--metrics.detail=summary", "--alerts.overrides="+overrides)
-	options := alerts.Default()
-	options.Compact = true
-	compact, err := alerts.Render(options)
+	s.exporter = endtoend.RunAt(s.t, endtoend.Build(s.t), listen, s.Addresses(), nil, "--alerts.overrides="+overrides)
+	rules, err := alerts.Render(alerts.Default())
 	s.Must(err)
 	old, err := filepath.Abs("testdata/lag.rules.yml")
 	s.Must(err)
@@ -155,7 +153,7 @@ rule_files: [%q, %q]
 scrape_configs:
   - {job_name: kafka-retention, static_configs: [{targets: [%[3]q]}]}
   - {job_name: kafka-exporter, metrics_path: %[4]s, static_configs: [{targets: [%[3]q]}]}
-`, write("compact.yml", string(compact)), old, listen, exporter.KafkaExporterPath))
+`, write("rules.yml", string(rules)), old, listen, exporter.KafkaExporterPath))
 }
 
 // awaitAlerts waits until exactly these of the selected alerts fire. The names must be sorted.

@@ -32,7 +32,7 @@ func TestTheGaugeOfMembersNamesTheConsumerThatHangs(t *testing.T) {
 	overrides := filepath.Join(t.TempDir(), "overrides.yml")
 	c.Must(os.WriteFile(overrides, []byte("overrides: [{group: app, max_lag: 2m}]"), 0o600))
 	program := endtoend.RunAt(t, endtoend.Build(t), fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), c.Addresses(), nil,
-		"--metrics.detail=summary", "--alerts.overrides="+overrides)
+		"--alerts.overrides="+overrides)
 	pods, hangsAt := []string{"pod-a", "pod-b", "pod-c"}, time.Now().Add(time.Minute)
 	for _, pod := range pods {
 		client := c.Client(kgo.ClientID(pod), kgo.ConsumerGroup("app"), kgo.ConsumeTopics("orders"))

@@ -17,7 +17,7 @@ func TestLagSecondsAndRates(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	c := kafkatest.Start(t, kafkatest.Options{})
-	program := endtoend.RunAt(t, endtoend.Build(t), fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), c.Addresses(), nil, "--metrics.detail=summary")
+	program := endtoend.RunAt(t, endtoend.Build(t), fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), c.Addresses(), nil)
 	type reader struct {
 		group, topic string
 		age          func() time.Duration

@@ -48,7 +48,7 @@ func checkSegmentMetrics(t *testing.T, c *kafkatest.Cluster, binary string) {
 	deleted := awaitFiles(ctx, t, folder, ".log.deleted", 2)
 	kept := sizes(t, folder, ".log")
 
-	p := endtoend.Run(t, binary, c.Addresses(), nil, "--log.dirs="+c.Broker(1).LogDir())
+	p := endtoend.Run(t, binary, c.Addresses(), nil, endtoend.FullDetail, "--log.dirs="+c.Broker(1).LogDir())
 	due := seconds(timestamps[2]) + 3600
 	for name, want := range map[string]func(float64) bool{
 		"segments":              exactly(4),

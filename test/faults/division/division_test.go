@@ -62,7 +62,8 @@ func TestShardingSurvivesKillAndJoin(t *testing.T) {
 		scraped = append(scraped, fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)))
 	}
 	start := func(address string) {
-		exporters.members = append(exporters.members, endtoend.Run(t, binary, cluster.Addresses(), nil, "--cluster.group="+group, "--web.listen-address="+address))
+		exporters.members = append(exporters.members, endtoend.Run(t, binary, cluster.Addresses(), nil,
+			endtoend.FullDetail, "--cluster.group="+group, "--web.listen-address="+address))
 	}
 	for _, address := range scraped[:3] {
 		start(address)

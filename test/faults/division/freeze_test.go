@@ -2,7 +2,6 @@ package division
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"syscall"
 	"testing"
@@ -32,8 +31,7 @@ func TestShardsAndCountersSurviveAFreeze(t *testing.T) {
 		exporters.wanted = append(exporters.wanted, endtoend.Of("group_lost_records_total", name, "orders", 0))
 	}
 	for range 2 {
-		exporters.members = append(exporters.members, endtoend.Run(t, binary, c.Addresses(), nil,
-			"--cluster.group="+group, "--state.file="+filepath.Join(t.TempDir(), "state")))
+		exporters.members = append(exporters.members, endtoend.Run(t, binary, c.Addresses(), nil, endtoend.FullDetail, "--cluster.group="+group))
 	}
 	// owners waits until each counter is served once with the given value, and returns who serves it.
 	owners := func(lost float64) (out []int) {

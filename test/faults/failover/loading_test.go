@@ -34,7 +34,7 @@ func TestCoordinatorLoadInProgress(t *testing.T) {
 	c.Must(c.MoveLeader(ctx, model.OffsetsTopic, 0, 1))
 	c.Must(c.Commit(ctx, "reader", "orders", 0, 1))
 	c.Must(manyCommits(ctx, c, 3_000_000))
-	program := endtoend.Start(t, c.Addresses())
+	program := endtoend.Start(t, c.Addresses(), endtoend.FullDetail)
 	before := program.Await(t, "all forecasts", endtoend.Patience, func(p endtoend.Page) bool { return p.Has(floorOf("orders", 0)) })
 	if n := loadingFailures(before); n != 0 {
 		t.Fatalf("%g failures before anything happened", n)

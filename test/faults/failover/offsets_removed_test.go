@@ -27,7 +27,7 @@ func TestUnreadRecordsAreReportedAfterTheBrokerRemovesOffsets(t *testing.T) {
 		c.Must(err)
 		c.Must(c.Commit(ctx, name, name, 0, 100))
 	}
-	program := endtoend.Run(t, binary, c.Addresses(), nil, stateFile)
+	program := endtoend.Run(t, binary, c.Addresses(), nil, endtoend.FullDetail, stateFile)
 	await := func(metric, name string, want float64) {
 		t.Helper()
 		series := endtoend.Of(metric, name, name, 0)
@@ -51,7 +51,7 @@ func TestUnreadRecordsAreReportedAfterTheBrokerRemovesOffsets(t *testing.T) {
 		c.Must(err)
 		_, listed = groups["expired"]
 	}
-	program = endtoend.Run(t, binary, c.Addresses(), nil, stateFile)
+	program = endtoend.Run(t, binary, c.Addresses(), nil, endtoend.FullDetail, stateFile)
 	await("group_expired_unread_records", "expired", 900)
 	await("group_lost_records_total", "recreated", 900)
 }

@@ -25,7 +25,7 @@ func TestSingleBrokerOutage(t *testing.T) {
 	}
 	c.Broker(1).Stop()
 
-	program := endtoend.Start(t, c.Addresses())
+	program := endtoend.Start(t, c.Addresses(), endtoend.FullDetail)
 	waitsForTheCluster(t, program)
 	c.Must(c.Broker(1).Start(ctx))
 	polls := program.Await(t, "kafka_retention_up 1", endtoend.Patience, func(p endtoend.Page) bool { return p["up"] == 1 })["polls_total"]

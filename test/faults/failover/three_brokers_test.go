@@ -24,7 +24,7 @@ func TestLeaderMoveTopicDeletionAndFreeze(t *testing.T) {
 			c.Must(c.Commit(ctx, "reader", topic.Name, partition, 1))
 		}
 	}
-	program := endtoend.Start(t, c.Addresses())
+	program := endtoend.Start(t, c.Addresses(), endtoend.FullDetail)
 	program.Await(t, "all forecasts", endtoend.Patience, func(p endtoend.Page) bool {
 		return p.Has(floorOf("spread", 0), floorOf("spread", 1), floorOf("spread", 2), floorOf("moving", 0), floorOf("doomed", 0))
 	})

@@ -62,7 +62,7 @@ func (s *secured) sameFileAsJavaClient(t *testing.T, acls []acl) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := s.write(t, strings.Join(c.lines, "\n"))
-			exporter := endtoend.Run(t, s.binary, []string{c.address}, env, "--command-config", file)
+			exporter := endtoend.Run(t, s.binary, []string{c.address}, env, endtoend.FullDetail, "--command-config", file)
 			if out := run(t, topics, "--bootstrap-server", c.address, "--command-config", file, "--list"); !strings.Contains(out, "sized") {
 				t.Errorf("kafka-topics.sh lists:\n%s", out)
 			}

@@ -60,7 +60,7 @@ func TestOAuthAndKerberosLogins(t *testing.T) {
 		programs[name] = p.run(t, binary)
 		if p.succeeds {
 			programs[name].Await(t, name+": the group's lag", endtoend.Patience, func(page endtoend.Page) bool {
-				return page[`group_lag_records{consumergroup="g",partition="0",topic="t"}`] == 1
+				return page[`group_lag_records{consumergroup="g",topic="t"}`] == 1
 			})
 			continue
 		}

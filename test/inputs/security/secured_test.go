@@ -108,10 +108,10 @@ func (s *secured) scramFlags(user string) []string {
 	return []string{"--kafka.tls.enabled", "--kafka.tls.ca-file=" + s.ca.file, "--kafka.sasl.mechanism=SCRAM-SHA-512", "--kafka.sasl.username=" + user}
 }
 
-// run starts an exporter with the password in its environment.
+// run starts an exporter at full detail, with the password in its environment.
 func (s *secured) run(t testing.TB, address, password string, flags ...string) *endtoend.Program {
 	t.Helper()
-	return endtoend.Run(t, s.binary, []string{address}, []string{"KAFKA_SASL_PASSWORD=" + password}, flags...)
+	return endtoend.Run(t, s.binary, []string{address}, []string{"KAFKA_SASL_PASSWORD=" + password}, append([]string{endtoend.FullDetail}, flags...)...)
 }
 
 const monitor = "User:retention-exporter" // the principal in the documented commands

@@ -20,30 +20,19 @@ const (
 
 // alert is one that fired for a group, with the first and last evaluation at which it did.
 type alert struct {
-	Rules                 ruleSet
 	Name, Severity, Topic string
 	First, Last           time.Time
 }
 
 func (a alert) String() string {
-	return fmt.Sprintf("%s (%s, %s rules) on %s from %s to %s", a.Name, a.Severity, a.Rules, a.Topic, a.First.Format(time.TimeOnly), a.Last.Format(time.TimeOnly))
+	return fmt.Sprintf("%s (%s) on %s from %s to %s", a.Name, a.Severity, a.Topic, a.First.Format(time.TimeOnly), a.Last.Format(time.TimeOnly))
 }
 
 func isPage(a alert) bool     { return a.Severity == "critical" }
 func isWarning(a alert) bool  { return a.Severity == "warning" }
 func isLossPage(a alert) bool { return isPage(a) && a.Name == "KafkaRetentionRecordsLost" }
 
-// ruleSet is a form of the rules. Every check applies to both, so the compact rules fail wherever they are worse.
-type ruleSet string
-
-const (
-	plainRules   ruleSet = "plain"
-	compactRules ruleSet = "compact"
-)
-
-func ruleSets() []ruleSet { return []ruleSet{plainRules, compactRules} }
-
-// firedAlerts are the alerts of both rule sets, by group.
+// firedAlerts are the alerts by group.
 type firedAlerts map[string][]alert
 
 func (f firedAlerts) forbid(t *testing.T, group string, matches func(alert) bool) {
@@ -57,17 +46,15 @@ func (f firedAlerts) forbid(t *testing.T, group string, matches func(alert) bool
 
 func (f firedAlerts) require(t *testing.T, group, what string, matches func(alert) bool) {
 	t.Helper()
-	for _, set := range ruleSets() {
-		if !slices.ContainsFunc(f[group], func(a alert) bool { return a.Rules == set && matches(a) }) {
-			t.Errorf("%s: no %s of the %s rules among %v", group, what, set, f[group])
-		}
+	if !slices.ContainsFunc(f[group], matches) {
+		t.Errorf("%s: no %s among %v", group, what, f[group])
 	}
 }
 
-// prometheus scrapes one exporter. Each rule set has its own server, because their alerts have the same names.
+// prometheus scrapes one exporter.
 type prometheus struct {
 	suite    *harness.Suite
-	servers  map[ruleSet]*stack.Prometheus
+	server   *stack.Prometheus
 	artifact string
 }
 
@@ -76,24 +63,24 @@ const evaluated = "test:evaluated"
 
 func startPrometheus(e *harness.Exporter, scale float64, interval time.Duration) *prometheus {
 	t := e.Suite.T
-	p := &prometheus{suite: e.Suite, servers: map[ruleSet]*stack.Prometheus{}, artifact: fmt.Sprintf("%s-alerts-%g.json", e.Name, scale)}
-	for _, set := range ruleSets() {
-		options := alerts.Default()
-		options.Scale, options.Compact = scale, set == compactRules
-		rules, err := alerts.Render(options)
-		harness.Must(t, err)
-		lossAlert := regexp.MustCompile(`(?m)^( *)- alert: "?KafkaRetentionRecordsLost"?$`)
-		if n := len(lossAlert.FindAll(rules, -1)); n != 1 {
-			t.Fatalf("the %s rules have %d alerts for lost records", set, n)
-		}
-		rules = lossAlert.ReplaceAll(rules, []byte("$1- {record: '"+evaluated+"', expr: vector(1)}\n$0"))
-		p.servers[set] = stack.StartEvery(t, interval, e.Address, rules, stack.DiscardAlerts(t))
+	options := alerts.Default()
+	options.Scale = scale
+	rules, err := alerts.Render(options)
+	harness.Must(t, err)
+	lossAlert := regexp.MustCompile(`(?m)^( *)- alert: KafkaRetentionRecordsLost$`)
+	if n := len(lossAlert.FindAll(rules, -1)); n != 1 {
+		t.Fatalf("the rules have %d alerts for lost records", n)
 	}
-	return p
+	rules = lossAlert.ReplaceAll(rules, []byte("$1- {record: '"+evaluated+"', expr: vector(1)}\n$0"))
+	return &prometheus{
+		suite:    e.Suite,
+		server:   stack.StartEvery(t, interval, e.Address, rules, stack.DiscardAlerts(t)),
+		artifact: fmt.Sprintf("%s-alerts-%g.json", e.Name, scale),
+	}
 }
 
-func (p *prometheus) query(t *testing.T, set ruleSet, expr string) []stack.Series {
-	series, err := p.servers[set].Instant(t.Context(), expr, time.Now())
+func (p *prometheus) query(t *testing.T, expr string) []stack.Series {
+	series, err := p.server.Instant(t.Context(), expr, time.Now())
 	harness.Must(t, err)
 	return series
 }
@@ -103,19 +90,15 @@ func (p *prometheus) fired(t *testing.T) firedAlerts {
 	// A scrape, the start of an evaluation, and the start of the next, which shows that the first has ended.
 	for _, metric := range []string{"kafka_retention_up", evaluated, evaluated} {
 		newer := fmt.Sprintf("max(timestamp(%s)) * 1000 > %d", metric, time.Now().UnixMilli())
-		for _, set := range ruleSets() {
-			harness.Await(t, "Prometheus has a new sample of "+metric, func() bool { return len(p.query(t, set, newer)) > 0 })
-		}
+		harness.Await(t, "Prometheus has a new sample of "+metric, func() bool { return len(p.query(t, newer)) > 0 })
 	}
 	all := firedAlerts{}
-	for _, set := range ruleSets() {
-		for _, s := range p.query(t, set, `ALERTS{alertstate="firing"}[1h]`) {
-			group := s.Labels["consumergroup"]
-			all[group] = append(all[group], alert{
-				Rules: set, Name: s.Labels["alertname"], Severity: s.Labels["severity"], Topic: s.Labels["topic"],
-				First: s.Points[0].At, Last: s.Points[len(s.Points)-1].At,
-			})
-		}
+	for _, s := range p.query(t, `ALERTS{alertstate="firing"}[1h]`) {
+		group := s.Labels["consumergroup"]
+		all[group] = append(all[group], alert{
+			Name: s.Labels["alertname"], Severity: s.Labels["severity"], Topic: s.Labels["topic"],
+			First: s.Points[0].At, Last: s.Points[len(s.Points)-1].At,
+		})
 	}
 	p.suite.SaveJSON(p.artifact, all)
 	return all

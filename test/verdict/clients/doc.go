@@ -1,7 +1,7 @@
 // Package clients tests the exporter end to end: a real broker, the exporter binary, a real Prometheus
 // with the shipped rules, and real consumers. These are the Java consumer (classic and KIP-848), Kafka
 // Streams with exactly-once processing, librdkafka (through confluent-kafka) and franz-go. Every check
-// runs on the plain and on the compact rules, and also on a second exporter with --metrics.detail=summary.
+// of the alerts also runs on a second exporter with --metrics.detail=full.
 //
 //	KRE_BROKER=1 go test -v ./test/verdict/clients                                                # about 90 s
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes

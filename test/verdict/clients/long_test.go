@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"
@@ -26,7 +27,7 @@ type longRun struct {
 	oneCheck  time.Time // of the broker's retention checks
 	end       time.Time // of deletions
 
-	exporter, summary monitor
+	exporter, full monitor
 }
 
 // monitor is an exporter with a Prometheus for each scale of the rules.
@@ -40,11 +41,11 @@ func (r *longRun) startMonitor(name string, flags ...string) monitor {
 	return monitor{e, startPrometheus(e, shippedRules, evaluateEvery), startPrometheus(e, shortenedRules, evaluateEvery)}
 }
 
-// onBoth runs the same check with default flags and with the summary.
+// onBoth runs the same check with default flags and at full detail.
 func (r *longRun) onBoth(t *testing.T, check func(*testing.T, monitor)) {
 	harness.Scenarios{
 		"default": func(t *testing.T) { check(t, r.exporter) },
-		"summary": func(t *testing.T) { check(t, r.summary) },
+		"full":    func(t *testing.T) { check(t, r.full) },
 	}.Run(t)
 }
 
@@ -64,7 +65,7 @@ func TestDefaultFlags(t *testing.T) {
 	r.addDeleteRecords()
 	r.addRestart()
 
-	r.exporter, r.summary = r.startMonitor("exporter"), r.startMonitor("summary", summaryFlag)
+	r.exporter, r.full = r.startMonitor("exporter"), r.startMonitor("full", endtoend.FullDetail)
 	r.scenarios.Run(t)
 	r.AwaitReading(t, r.controls()...)
 	r.AwaitRecovery(t, r.Groups)

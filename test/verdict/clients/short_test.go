@@ -4,11 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
-
-const summaryFlag = "--metrics.detail=summary"
 
 func TestEveryClient(t *testing.T) {
 	const poll = 3 * time.Second
@@ -34,9 +33,9 @@ func TestEveryClient(t *testing.T) {
 
 	e := s.StartExporter("exporter", "--poll.interval="+poll.String())
 	rules := startPrometheus(e, shortenedRules, 2*time.Second)
-	summary := s.StartExporter("summary", "--poll.interval="+poll.String(), summaryFlag)
-	summaryRules := startPrometheus(summary, shortenedRules, 2*time.Second)
-	summary.AwaitPolls(t, 4) // it started last
+	full := s.StartExporter("full", "--poll.interval="+poll.String(), endtoend.FullDetail)
+	fullRules := startPrometheus(full, shortenedRules, 2*time.Second)
+	full.AwaitPolls(t, 4) // it started last
 	rescues.Run(t)
 	e.AwaitPolls(t, 2)
 
@@ -56,5 +55,5 @@ func TestEveryClient(t *testing.T) {
 			s.verify(t, e, rules.fired(t), s.Groups, harness.WaitTimeout)
 		}
 	}
-	harness.Scenarios{"default": verify(e, rules), "summary": verify(summary, summaryRules)}.Run(t)
+	harness.Scenarios{"default": verify(e, rules), "full": verify(full, fullRules)}.Run(t)
 }

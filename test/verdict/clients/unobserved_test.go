@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 )
 
@@ -32,7 +33,7 @@ func (r *longRun) addRestart() {
 	l := r.startTopic("restart", harness.ByTime, retention, 0)
 	groups := r.addLosingAndHealthy(l)
 	rules := map[*harness.Exporter]*prometheus{}
-	for name, flags := range map[string][]string{"restarted": nil, "restarted-summary": {summaryFlag}} {
+	for name, flags := range map[string][]string{"restarted": nil, "restarted-full": {endtoend.FullDetail}} {
 		e := r.StartExporter(name, append(flags, "--topic.include=^restart$", "--state.file="+r.Path(name+".state"))...)
 		rules[e] = startPrometheus(e, shippedRules, evaluateEvery)
 	}

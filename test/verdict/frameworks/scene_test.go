@@ -63,7 +63,7 @@ func newScene(t *testing.T, kafka *kafkatest.Cluster, p programs, group string) 
 	s.kafka.Must(s.kafka.CreateTopic(t.Context(), kafkatest.Topic{Name: s.topic, Partitions: partitions, Configs: map[string]string{
 		"retention.ms": fmt.Sprint(retention.Milliseconds()), "segment.ms": fmt.Sprint(segmentGap.Milliseconds() / 2),
 	}}))
-	s.exporter = endtoend.RunAt(t, p.exporter, s.address, kafka.Addresses(), nil,
+	s.exporter = endtoend.RunAt(t, p.exporter, s.address, kafka.Addresses(), nil, endtoend.FullDetail,
 		"--poll.interval=1s", "--alerts.overrides=testdata/overrides.yaml", "--group.include=^"+group, "--topic.include=^"+group)
 	t.Cleanup(func() {
 		if t.Failed() {

@@ -21,7 +21,7 @@ import (
 // retention stands for a day. The rules are scaled to it, and the exporters poll every second.
 const retention = 2 * time.Minute
 
-// All platforms share one broker, one topic with a healthy and a stopped group, and a Prometheus for each rule set.
+// All platforms share one broker, one topic with a healthy and a stopped group, and a Prometheus.
 func TestStoppedGroupAlertsOnEveryPlatform(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
@@ -40,7 +40,7 @@ func TestStoppedGroupAlertsOnEveryPlatform(t *testing.T) {
 	stop := consume(t, c.Addresses(), "stopped")
 	key := kafkatest.Key{Topic: "orders"}
 	truth := c.Truth(200*time.Millisecond, key)
-	exporters, plain, compact := monitor(t, binary, c.Addresses())
+	exporters, prometheus := monitor(t, binary, c.Addresses())
 
 	began := time.Now()
 	stop()
@@ -52,65 +52,46 @@ func TestStoppedGroupAlertsOnEveryPlatform(t *testing.T) {
 	for name, exporter := range exporters {
 		t.Run(name, func(t *testing.T) {
 			firing := fmt.Sprintf(`ALERTS{alertstate="firing", kafka_cluster=~"%s|"`, name)
-			check := func(rules string, prometheus *stack.Prometheus) leads {
-				exporter.Await(t, "KafkaRetentionRecordsLost of the "+rules+" rules", endtoend.Patience, func(endtoend.Page) bool {
-					found, _ := prometheus.Instant(ctx, firing+`, alertname="KafkaRetentionRecordsLost"}`, time.Now().Add(-time.Second))
-					return len(found) > 0
-				})
-				fired, err := prometheus.Range(ctx, firing+"}", began, time.Now(), 500*time.Millisecond)
-				must(t, err)
-				return checkAlerts(t, rules, fired, loss.After)
-			}
-			a, b := check("plain", plain), check("compact", compact)
-			if b.half < a.half-phases || b.page < a.page-phases || b.lost < a.lost-phases {
-				t.Errorf("the compact rules alert later: %v before the loss, and the plain rules %v", b, a)
-			}
+			exporter.Await(t, "KafkaRetentionRecordsLost", endtoend.Patience, func(endtoend.Page) bool {
+				found, _ := prometheus.Instant(ctx, firing+`, alertname="KafkaRetentionRecordsLost"}`, time.Now().Add(-time.Second))
+				return len(found) > 0
+			})
+			fired, err := prometheus.Range(ctx, firing+"}", began, time.Now(), 500*time.Millisecond)
+			must(t, err)
+			checkAlerts(t, fired, loss.After)
 			checkExporter(t, exporter, imitations[name])
 		})
 	}
 }
 
-// monitor starts an exporter per platform and, once they forecast both groups, a Prometheus for each rule set.
-func monitor(t *testing.T, binary string, brokers []string) (exporters map[string]*endtoend.Program, plain, compact *stack.Prometheus) {
+// monitor starts an exporter per platform and, once they forecast both groups, a Prometheus.
+func monitor(t *testing.T, binary string, brokers []string) (map[string]*endtoend.Program, *stack.Prometheus) {
 	t.Helper()
 	awaitStableGroups(t, brokers, 2)
 	exporters, targets := map[string]*endtoend.Program{}, map[string]string{}
 	for name, platform := range imitations {
 		targets[name] = fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
-		exporters[name] = endtoend.RunAt(t, binary, targets[name], imitate(t, platform, brokers), nil, "--poll.interval=1s")
+		exporters[name] = endtoend.RunAt(t, binary, targets[name], imitate(t, platform, brokers), nil, endtoend.FullDetail, "--poll.interval=1s")
 	}
 	for name, exporter := range exporters {
 		exporter.Await(t, "forecasts on "+name, endtoend.Patience, func(page endtoend.Page) bool {
 			return page.Has(endtoend.Of(endtoend.LossMetric, "healthy", "orders", 0), endtoend.Of(endtoend.LossMetric, "stopped", "orders", 0))
 		})
 	}
-	start := func(compact bool) *stack.Prometheus {
-		options := alerts.Default()
-		options.Scale, options.Compact = retention.Hours()/24, compact
-		rules, err := alerts.Render(options)
-		must(t, err)
-		return stack.StartClusters(t, targets, rules)
-	}
-	return exporters, start(false), start(true)
+	options := alerts.Default()
+	options.Scale = retention.Hours() / 24
+	rules, err := alerts.Render(options)
+	must(t, err)
+	return exporters, stack.StartClusters(t, targets, rules)
 }
 
-// phases is by how much two servers may differ on the same alert: a scrape, an evaluation and a query step.
-const phases = 2500 * time.Millisecond
-
-// leads are the times from the first HalfUsed, page and RecordsLost to the loss.
-type leads struct{ half, page, lost time.Duration }
-
-func (l leads) String() string {
-	return fmt.Sprintf("HalfUsed %v, the page %v, RecordsLost %v", l.half, l.page, l.lost)
-}
-
-func checkAlerts(t *testing.T, rules string, fired []stack.Series, loss time.Time) leads {
+func checkAlerts(t *testing.T, fired []stack.Series, loss time.Time) {
 	t.Helper()
 	lead := map[string]time.Duration{}
 	for _, s := range fired {
 		// The stopped group's lag rightly makes the topic's retention look short.
 		if s.Labels["consumergroup"] != "stopped" && s.Labels["finding"] != "retention_short" {
-			t.Errorf("false alert of the %s rules: %v", rules, s.Labels)
+			t.Errorf("false alert: %v", s.Labels)
 		}
 		name := strings.TrimPrefix(s.Labels["alertname"], "KafkaRetention") + " " + s.Labels["severity"]
 		before := loss.Sub(s.Points[0].At).Round(time.Millisecond)
@@ -118,12 +99,11 @@ func checkAlerts(t *testing.T, rules string, fired []stack.Series, loss time.Tim
 			lead[name] = before
 		}
 	}
-	l := leads{lead["HalfUsed warning"], lead["LossPredicted critical"], lead["RecordsLost critical"]}
-	t.Logf("%s rules, before the loss: %v", rules, l)
-	if l.half <= l.page || l.page <= 0 || l.lost >= 0 {
-		t.Errorf("%s rules: want HalfUsed, a page, the loss and RecordsLost in this order; times before the loss: %v", rules, lead)
+	half, page, lost := lead["HalfUsed warning"], lead["LossPredicted critical"], lead["RecordsLost critical"]
+	t.Logf("before the loss: HalfUsed %v, the page %v, RecordsLost %v", half, page, lost)
+	if half <= page || page <= 0 || lost >= 0 {
+		t.Errorf("want HalfUsed, a page, the loss and RecordsLost in this order; times before the loss: %v", lead)
 	}
-	return l
 }
 
 func checkExporter(t *testing.T, exporter *endtoend.Program, platform imitation) {

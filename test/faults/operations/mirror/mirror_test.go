@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"gopkg.in/yaml.v3"
 
+	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/stack"
@@ -50,8 +51,8 @@ func TestKilledMirrorPagesBeforeItsLossAndHealthyOneNever(t *testing.T) {
 	truth := eu.Truth(250*time.Millisecond, kafkatest.Key{Topic: "orders"})
 
 	address := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
-	exporter := endtoend.RunAt(t, binary, address, eu.Addresses(), nil, "--poll.interval=5s", "--config.file="+configOfManual(t, us))
-	rules, err := os.ReadFile("../../../../alerts/rules.yml")
+	exporter := endtoend.RunAt(t, binary, address, eu.Addresses(), nil, endtoend.FullDetail, "--poll.interval=5s", "--config.file="+configOfManual(t, us))
+	rules, err := alerts.Render(alerts.Default())
 	must(t, err)
 	prometheus := stack.StartEvery(t, 2*time.Second, address, rules, stack.DiscardAlerts(t))
 	of := func(metric, topic string) string { return endtoend.Of(metric, manualName, topic, 0) }
