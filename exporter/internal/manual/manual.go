@@ -23,18 +23,11 @@ type section struct {
 	dir   string // in the repository
 	files fs.FS
 	index string // the page that the route itself shows; if empty, it shows a list of the pages
-
-	// The links in these maps are relative to the section.
-	movedPages    map[string]string            // by former page name
-	movedHeadings map[string]map[string]string // by present page name and former heading ID
 }
 
 var sections = []section{
 	{title: "Runbooks", route: "runbooks", dir: "alerts/runbooks", files: runbooks.Files},
-	{
-		title: "Manual", route: "docs", dir: "docs", files: docs.Files, index: "README",
-		movedPages: movedDocs, movedHeadings: movedDocHeadings,
-	},
+	{title: "Manual", route: "docs", dir: "docs", files: docs.Files, index: "README"},
 }
 
 //go:embed page.html
@@ -52,24 +45,16 @@ func Routes() map[string]http.HandlerFunc {
 	return routes
 }
 
-func (s section) redirectToIndex(w http.ResponseWriter, _ *http.Request) {
-	redirect(w, s.route+"/")
-}
-
-// redirect sends a relative location. ServeMux and [http.Redirect] send an absolute path, which would lose a
+// redirectToIndex sends a relative location. ServeMux and [http.Redirect] send an absolute path, which would lose a
 // proxy's prefix.
-func redirect(w http.ResponseWriter, location string) {
-	w.Header().Set("Location", location)
+func (s section) redirectToIndex(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Location", s.route+"/")
 	w.WriteHeader(http.StatusFound)
 }
 
 // servePage serves the index, or the page that the path names with or without ".md".
 func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 	name := strings.TrimSuffix(strings.TrimPrefix(req.URL.Path, "/"+s.route+"/"), ".md")
-	if location, moved := s.movedPages[name]; moved {
-		redirect(w, location)
-		return
-	}
 	if name == "" {
 		name = s.index
 	}
@@ -83,7 +68,7 @@ func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 		if err != nil {
 			return err
 		}
-		p.Root, p.Route, p.MovedHeadings = rootOf(name), s.route, s.movedHeadings[name]
+		p.Root = rootOf(name)
 		return pageTemplate.Execute(to, p)
 	})
 }

@@ -17,11 +17,6 @@ type page struct {
 	Title string
 	Body  template.HTML
 	Root  string // the relative URL of the status page
-	Route string // the first element of the page's URL path
-
-	// MovedHeadings maps the ID of a former heading to a link relative to Route. The style sheet shows only the one that
-	// the address names.
-	MovedHeadings map[string]string
 }
 
 // resolver maps a link in a Markdown file to its URL, if the target is served.
