@@ -33,7 +33,7 @@ func TestReadmeCommands(t *testing.T) {
 	dir, listen := t.TempDir(), fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
 	filters := fmt.Sprintf("--topic.include=%s --group.include=%s", name, name)
 	local := strings.NewReplacer("localhost:9092", c.Addresses()[0]+" "+filters, "localhost:10059", listen,
-		"=orders", "="+name, "=kre.state", "="+dir+"/kre.state", ">", ">"+dir+"/")
+		"=orders", "="+name, ">", ">"+dir+"/")
 	run := func(command string, wantExit int, wantOutput string) {
 		t.Helper()
 		runInShell(t, c, dir, command, wantExit, wantOutput)
