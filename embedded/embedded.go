@@ -34,7 +34,7 @@ type Config struct {
 	// ClockTolerance is the largest clock skew between brokers. Floors (lower bounds on the loss time)
 	// are earlier by this much.
 	ClockTolerance time.Duration
-	// StateFile keeps loss counters and learned history across restarts. Empty disables it.
+	// StateFile keeps losses, open pages and history across restarts. Its directory must exist. Empty disables it.
 	StateFile string
 	// Metrics limits the series. The zero value exports all of them.
 	Metrics exporter.Shape
@@ -42,7 +42,8 @@ type Config struct {
 	Alerts exporter.Alerts
 }
 
-// Default returns the binary's defaults. The caller must set Cluster.Brokers.
+// Default returns a Config that needs only Cluster.Brokers. Unlike the binary's defaults, it has no state file, exports
+// all series, and with Cluster.LogDirs watches only the partitions that the broker leads.
 func Default() Config {
 	c := app.Default()
 	return Config{Cluster: c.Cluster, PollInterval: c.PollInterval, ClockTolerance: c.ClockTolerance}

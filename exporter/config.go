@@ -17,6 +17,10 @@ type Config struct {
 	SizesEvery time.Duration
 	// StateFile is the path where the predictor's state is saved across restarts. Empty disables it.
 	StateFile string
+	// CreateStateDirectory creates the directory of StateFile whenever a write finds it absent.
+	CreateStateDirectory bool
+	// StateFileMissing says that StateFile is empty only because no place was found for it. Writes then count as failing.
+	StateFileMissing bool
 	// Metrics limits the cardinality of /metrics.
 	Metrics Shape
 	// Alerts are the thresholds of the verdicts.

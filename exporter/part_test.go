@@ -51,7 +51,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 			cluster: asSidecar, pair: belowLogStart,
 			want: texts{
 				"/metrics": {"All figures are for the 1 of 3 partitions", "--topic orders --reset-offsets --shift-by 0", "--all-topics --reset-offsets --shift-by 0"},
-				"/":        {sidecar, "With --log.dirs.all-leaders"}, "/group?name=billing": {sidecar}, "/api/v1/losses": {sidecar},
+				"/":        {sidecar}, "/group?name=billing": {sidecar}, "/api/v1/losses": {sidecar},
 			},
 			unwanted: texts{"/metrics": {"orders:0"}},
 		},

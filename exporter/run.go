@@ -77,7 +77,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	r.pollDuration.Observe(r.clock().Sub(start).Seconds())
 
 	next := r.current.Load().After(result, r.source.Requests())
-	next.StateFileFailing, next.OverridesFailing = r.stateFile.Failing(), r.overridesFailing()
+	next.StateFileFailing, next.OverridesFailing = r.stateFileFailing(), r.overridesFailing()
 	r.problemLog.Update(next)
 	next.SetupNotes = r.setup.Update(parent, result, r.clock())
 	r.lags.Record(result)

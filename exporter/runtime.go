@@ -79,7 +79,10 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger, alertLog: alertlog.New(logger, cfg.ExternalURL),
 		lags: lag.NewHistory(model.MillisOf(cfg.PollInterval)), scrapes: setup.NewScrapes(cfg.PollInterval),
 	}
-	r.setup = setup.Notes{Logger: logger, HasStateFile: cfg.StateFile != "", Scrapes: r.scrapes}
+	if cfg.CreateStateDirectory {
+		r.stateFile.CreateDirectoryOnWrite()
+	}
+	r.setup = setup.Notes{Logger: logger, Scrapes: r.scrapes}
 	r.engine = engine.New(engine.Config{
 		Predictor: p, Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
 	})
@@ -95,6 +98,13 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 func (r *Runtime) Protect(c *protect.Controller) { r.controller = c }
 
 func (r *Runtime) now() model.Instant { return model.InstantOf(r.clock()) }
+
+func (r *Runtime) stateFileFailing() model.Maybe[bool] {
+	if r.cfg.StateFileMissing {
+		return model.Known(true)
+	}
+	return r.stateFile.Failing()
+}
 
 func (r *Runtime) overridesFailing() model.Maybe[bool] {
 	return model.MaybeOf(r.alerts.Failing(), r.cfg.Alerts.OverridesFile != "")

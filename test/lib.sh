@@ -9,6 +9,9 @@ bin=$PWD/.cache/bin
 logs=$PWD/.cache/logs
 scratch=$(mktemp -d) || exit
 trap 'rm -rf "$scratch"' EXIT
+# An exporter that a test starts without a state directory of its own must not write to the home directory.
+export XDG_STATE_HOME=$scratch/state
+unset STATE_DIRECTORY
 counts=$scratch/counts table=$scratch/table
 mkdir -p "$bin" "$logs"
 : >"$counts"

@@ -5,11 +5,11 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/embedded"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 )
@@ -26,8 +26,10 @@ func TestHostRegistryServesForecasts(t *testing.T) {
 
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	config := embedded.Default()
-	config.Cluster.Brokers, config.PollInterval = c.Addresses(), 200*time.Millisecond
+	t.Setenv("HOME", t.TempDir())
+	config, err := newConfig(c.Addresses())
+	must(t, err)
+	config.PollInterval = 200 * time.Millisecond
 	running, stop := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() { ended <- run(running, config, listener) }()
@@ -47,6 +49,8 @@ func TestHostRegistryServesForecasts(t *testing.T) {
 	stop()
 	select {
 	case err := <-ended:
+		must(t, err)
+		_, err = os.Stat(config.StateFile)
 		must(t, err)
 	case <-time.After(30 * time.Second):
 		t.Fatal("the program did not exit")

@@ -22,8 +22,11 @@ type Config struct {
 	ClockTolerance time.Duration
 	// StateFile is the path of the checkpoint. Empty disables it.
 	StateFile string
-	Metrics   exporter.Shape
-	Alerts    exporter.Alerts
+	// CreateStateDirectory and StateFileMissing are those of [exporter.Config].
+	CreateStateDirectory, StateFileMissing bool
+
+	Metrics exporter.Shape
+	Alerts  exporter.Alerts
 	// ExternalURL is for the links in the log.
 	ExternalURL string
 	tuneGC      bool
@@ -36,7 +39,7 @@ type Config struct {
 	WrapPredictor func(*predictor.Predictor) exporter.Predictor
 }
 
-// Default returns the production defaults. The caller must set Cluster.Brokers.
+// Default returns the defaults that the library and the command line share. The caller must set Cluster.Brokers.
 func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
@@ -113,7 +116,8 @@ func (c Config) predictorConfig() predictor.Config {
 
 func (c Config) exporterConfig() exporter.Config {
 	return exporter.Config{
-		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics,
+		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, Metrics: c.Metrics,
+		StateFile: c.StateFile, CreateStateDirectory: c.CreateStateDirectory, StateFileMissing: c.StateFileMissing,
 		Alerts: c.Alerts, ExternalURL: c.ExternalURL, CollectGarbage: c.tuneGC, TuneGC: c.tuneGC,
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // checkPaths is the part of --config.check that looks at paths whose faults a running exporter only
 // logs. A missing path is a warning, because the check often runs on another machine.
-func (s *settings) checkPaths() error {
+func (s *settings) checkPaths(state stateLocation) error {
 	for _, dir := range s.logDirs {
 		if err := s.checkDirectory("log.dirs", dir); err != nil {
 			return err
@@ -27,9 +27,20 @@ func (s *settings) checkPaths() error {
 			s.warn("%s: %s: %s: %v", positionsKey, source.Name, source.File, errors.Unwrap(err))
 		}
 	}
-	if s.stateFile == "" {
+	switch {
+	case state.path == "":
+		return nil
+	case state.isDefault: // It is no part of the configuration, so it cannot make that invalid.
+		if err := state.checkUsable(); err != nil {
+			s.warn("state.file: %v", err)
+		}
 		return nil
 	}
+	return s.checkStateFile()
+}
+
+// checkStateFile checks the path that --state.file gives.
+func (s *settings) checkStateFile() error {
 	if info, err := os.Stat(s.stateFile); err == nil && info.IsDir() || strings.HasSuffix(s.stateFile, "/") {
 		return fmt.Errorf("state.file: %s is a directory; want a file, such as %s", s.stateFile, filepath.Join(s.stateFile, "state"))
 	}

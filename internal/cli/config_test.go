@@ -170,7 +170,7 @@ func TestBadClusterSettings(t *testing.T) {
 		args []string
 		want string
 	}{
-		"no brokers":          {nil, nil, "kafka.brokers: want at least one host:port. Example: kafka-retention-exporter --kafka.brokers=localhost:9092 --state.file=kre.state --metrics.detail=summary"},
+		"no brokers":          {nil, nil, "kafka.brokers: want at least one host:port. Example: kafka-retention-exporter --kafka.brokers=localhost:9092"},
 		"non-numeric port":    {nil, []string{"--kafka.brokers=a:b"}, `kafka.brokers: "a:b" has no valid port; want host:port, such as kafka-1:9092 or [::1]:9092`},
 		"port out of range":   {nil, []string{"--kafka.brokers=a:99999"}, `kafka.brokers: "a:99999" has no valid port; want host:port, such as kafka-1:9092 or [::1]:9092`},
 		"broker without port": {nil, []string{"--kafka.brokers=a"}, `kafka.brokers: "a" lacks the host or the port; want host:port, such as kafka-1:9092 or [::1]:9092`},
@@ -224,7 +224,7 @@ func TestBrokerDeadlineFollowsThePollInterval(t *testing.T) {
 }
 
 func TestConfigCheckReportsSuccess(t *testing.T) {
-	if code, stdout, stderr := checkConfig(t, nil, "--kafka.brokers=a:9092"); code != 0 || stdout != "configuration is valid\n" || stderr != "" {
+	if code, stdout, stderr := checkConfig(t, nil, "--kafka.brokers=a:9092", "--state.file=none"); code != 0 || stdout != "configuration is valid\nstate file: off\n" || stderr != "" {
 		t.Errorf("exit %d, %q, %q", code, stdout, stderr)
 	}
 }

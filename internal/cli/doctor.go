@@ -13,7 +13,7 @@ import (
 const doctorCommand = "doctor"
 
 func (c *commandLine) doctorFlags() {
-	cmd := c.app.Command(doctorCommand, "Check the connection, TLS, the login, the ACLs and what can be forecast, and say how to fix each fault. Changes nothing. Exits with 0 if no step fails, 1 if one does, and 2 on invalid settings.")
+	cmd := c.app.Command(doctorCommand, "Check the connection, TLS, the login, the ACLs, what can be forecast and the state file, and say how to fix each fault. Changes nothing. Exits with 0 if no step fails, 1 if one does, and 2 on invalid settings.")
 	cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
 	cmd.Flag("policy", "Also check what protect needs for this policy file: its state topic, its ACLs and the brokers' consent to the caps.").
 		IsSetByUser(&c.protect.checked).StringVar(&c.protect.policyFile)
@@ -26,6 +26,7 @@ func runDoctor(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 		return answers.ExitUnsure, err
 	}
 	examined := doctor.Config{Cluster: config.CollectorConfig(), ClockTolerance: config.ClockTolerance, User: s.user}
+	examined.State = new(s.locateState(env).diagnose())
 	if examined.Alerts, err = s.readAlerts(config); err != nil {
 		s.warn("the required groups are not checked: %v", err)
 	}

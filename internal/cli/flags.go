@@ -16,7 +16,10 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-const program = "kafka-retention-exporter"
+const (
+	program     = "kafka-retention-exporter"
+	defaultPort = "10059"
+)
 
 // commandLine binds the commands and flags to the settings they fill.
 type commandLine struct {
@@ -33,7 +36,7 @@ func newCommandLine(out io.Writer) *commandLine {
 	configureHelp(c.app)
 
 	c.app.Flag("config.file", "YAML configuration file. Its keys are the names of the global flags; flags and environment variables override it. Every flag has a variable, such as "+variableName("kafka.brokers")+".").StringVar(&c.configFile)
-	c.app.Flag("config.check", "Validate the flags and the configuration file, then exit.").BoolVar(&c.configCheck)
+	c.app.Flag("config.check", "Validate the flags and the configuration file, say where the state file is, then exit.").BoolVar(&c.configCheck)
 	defaults := app.Default()
 	c.kafkaFlags()
 	c.filterFlags()
@@ -50,8 +53,8 @@ func newCommandLine(out io.Writer) *commandLine {
 	c.flag("metrics.granularity", "Level of aggregation: partition or topic. With topic, each series holds the earliest time, largest ratio or sum over the partitions.", "partition", oneOf(parseInto(&c.metrics.Granularity, exporter.ParseGranularity), "partition", "topic"))
 	c.flag("metrics.detail", "Metrics to export: full, standard or summary. With summary, which is recommended, there are no series per partition, and alerts fire once per group and topic. With standard, series per partition remain, but some that no alert rule needs are omitted, such as end offsets, log sizes and the earliest possible loss time.", "full", oneOf(parseInto(&c.metrics.Detail, exporter.ParseDetail), "full", "standard", "summary"))
 	c.flag("metrics.max-pairs", "Maximum number of forecasts to export, those at risk first. There is one for each group and partition. The rest are counted in kafka_retention_forecasts_unknown. 0 means no limit.", "0", parseInto(&c.metrics.MaxPairs, input.Count))
-	c.app.Flag("state.file", "File that keeps loss counters, consumer and broker history, and forecast errors across restarts. Disabled if empty.").StringVar(&c.stateFile)
-	c.web = kingpinflag.AddFlags(c.app, ":10059")
+	c.app.Flag("state.file", "File that keeps losses, open pages and history across restarts; "+stateOff+" turns it off. Defaults to a file in $STATE_DIRECTORY, or else in "+program+" under $XDG_STATE_HOME or ~/.local/state. That file is named state, or state-PORT if the first listen address has another port than "+defaultPort+".").StringVar(&c.stateFile)
+	c.web = kingpinflag.AddFlags(c.app, ":"+defaultPort)
 	c.app.GetFlag("web.listen-address").SetValue(appendTo(c.web.WebListenAddresses, parseListenAddresses))
 	logflag.AddFlags(c.app, &c.log)
 	c.app.GetFlag(logflag.LevelFlagName).SetValue(oneOf(c.log.Level.Set, promslog.LevelFlagOptions...))

@@ -9,7 +9,7 @@ import (
 
 // examples holds the arguments of each command's examples.
 var examples = map[string][]string{
-	serveCommand:     {"--kafka.brokers=localhost:9092 --state.file=kre.state --metrics.detail=summary"},
+	serveCommand:     {"--kafka.brokers=localhost:9092"},
 	superviseCommand: {"supervise --kafka.brokers=localhost:9092 --log.dirs=/var/lib/kafka/data"},
 	checkCommand:     {"check --kafka.brokers=localhost:9092", "check --from=http://localhost:10059 --within=3d --detail"},
 	whatIfCommand:    {"whatif --kafka.brokers=localhost:9092 --topic=orders --set=retention.ms=1d"},
@@ -66,7 +66,7 @@ var flagHeadings = []struct {
 	patterns []string
 }{
 	{"Usual flags", []string{
-		"kafka.brokers", "command-config", "state.file", "metrics.detail", "web.listen-address", "config.*",
+		"kafka.brokers", "command-config", "web.listen-address", "state.file", "config.*",
 	}},
 	{"Alerts", []string{"alerts.*"}},
 	{"What to watch", []string{"topic.*", "group.*", "cluster.group", "log.dirs*"}},

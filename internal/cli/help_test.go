@@ -53,7 +53,7 @@ func TestHelpBeginsWithTheUsualFlags(t *testing.T) {
 	headings := headingsByFlag(help)
 	for name, want := range map[string]string{
 		"state.file":        "Usual flags",
-		"metrics.detail":    "Usual flags",
+		"metrics.detail":    "Metrics and web server",
 		"metrics.max-pairs": "Metrics and web server",
 		"log.dirs":          "What to watch",
 		"log.level":         "Other flags",

@@ -31,8 +31,9 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 	if err != nil {
 		return err
 	}
+	state := s.locateState(env)
 	if s.configCheck {
-		if err := s.checkPaths(); err != nil {
+		if err := s.checkPaths(state); err != nil {
 			return err
 		}
 		if _, err := s.readAlerts(config); err != nil {
@@ -40,6 +41,7 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		}
 		s.printWarnings(stderr)
 		fmt.Fprintln(stdout, configIsValid)
+		fmt.Fprintln(stdout, "state file:", state)
 		return nil
 	}
 	if _, set := env("GOGC"); !set {
@@ -49,6 +51,8 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 	config.Logger = s.logger(stderr)
 	config.Logger.Info("Starting "+program, "version", version.Info())
 	config.Logger.Info("Build context", "build_context", version.BuildContext())
+	state.log(config.Logger)
+	config.StateFile, config.CreateStateDirectory, config.StateFileMissing = state.path, state.isDefault, state.missing != nil
 
 	var a *app.App
 	if rules == nil {

@@ -49,7 +49,7 @@ type settings struct {
 	telemetryPath string
 	mount         app.Mount
 	urlTemplate   string // This is --web.external-url if it refers to a label.
-	stateFile     string
+	stateFile     string // See locateState.
 	metrics       exporter.Shape
 	alerts        exporter.Alerts
 	web           *web.FlagConfig
@@ -61,7 +61,7 @@ type filter struct{ include, exclude *regexp.Regexp }
 
 // appConfig validates the settings and converts them. Errors name the flag.
 func (s *settings) appConfig(env login.Lookup) (c app.Config, err error) {
-	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, StateFile: s.stateFile, Metrics: s.metrics, Alerts: s.alerts}
+	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, Metrics: s.metrics, Alerts: s.alerts}
 	if s.urlTemplate != "" {
 		return c, errors.New("web.external-url: only the command rules takes a template; give this exporter its own URL")
 	}

@@ -92,7 +92,7 @@ func describePlatform(snap *model.Snapshot) []diagnosis.Result {
 	}
 	limits := warning(diagnosis.Platform, diagnosis.NotOffered, "does not offer "+strings.Join(platform.Lacks.Names(), ", "), "")
 	if platform.Lacks.Has(model.EmptyGroups) {
-		limits.Fix = "Name the groups with --group.name and set --state.file, or a group that has stopped may be missed."
+		limits.Fix = "Name the groups with --group.name, or a group that has stopped may be missed."
 	}
 	return append(results, limits)
 }

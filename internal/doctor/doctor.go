@@ -24,6 +24,7 @@ type Config struct {
 	User           string               // the SASL user name, for the commands that grant ACLs
 	Policy         *policy.Policy       // adds the checks for protect, unless it is nil
 	Alerts         alertconfig.Settings // its required groups are looked for
+	State          *diagnosis.Result    // the check of the state file, which needs no cluster; may be nil
 	// LookupHost replaces the system's resolver in tests, together with Cluster.Dial.
 	LookupHost func(ctx context.Context, host string) ([]string, error)
 }

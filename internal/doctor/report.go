@@ -21,6 +21,10 @@ type Report struct {
 func (c Config) newReport(results []diagnosis.Result, summary *engine.Coverage) Report {
 	r := Report{Summary: summary}
 	steps := diagnosis.Steps()
+	if c.State != nil {
+		steps = append(steps, diagnosis.State)
+		results = append(results, *c.State)
+	}
 	if c.Policy != nil {
 		steps = append(steps, diagnosis.Protect)
 	}

@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/test/invariants"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/locked"
+	"kafka-retention-exporter/test/process"
 )
 
 // Program is a running exporter.
@@ -48,6 +49,7 @@ func RunAt(t testing.TB, binary, listen string, brokers, environment []string, f
 	args := append([]string{"--kafka.brokers=" + strings.Join(brokers, ","), "--web.listen-address=" + listen}, flags...)
 	cmd := exec.Command(binary, args...)
 	cmd.Env = append(cmd.Environ(), environment...)
+	process.IsolateState(cmd, t.TempDir())
 	cmd.Stdout, cmd.Stderr = p.log, p.log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {

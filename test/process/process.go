@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"syscall"
 	"time"
@@ -21,7 +22,13 @@ type Process struct {
 
 // Start runs a command with its output appended to a file. The goroutine that starts it keeps its
 // thread until the program ends: the parent-death signal is bound to the thread, not to the process.
+// An exporter keeps its state beside that file; see [IsolateState].
 func Start(cmd *exec.Cmd, logFile string) (*Process, error) {
+	logDir, err := filepath.Abs(filepath.Dir(logFile))
+	if err != nil {
+		return nil, fmt.Errorf("find the directory of the console log: %w", err)
+	}
+	IsolateState(cmd, logDir)
 	out, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("open console log: %w", err)

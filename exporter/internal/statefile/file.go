@@ -44,6 +44,9 @@ func New(path string, logger *slog.Logger) *File {
 	return &File{store: s, writer: &writer{store: s}}
 }
 
+// CreateDirectoryOnWrite makes each write create the file's directory if it is absent. Call it before Load.
+func (f *File) CreateDirectoryOnWrite() { f.store.createsDirectory = true }
+
 // lossTotals summarizes a report's losses. Any change triggers a write.
 type lossTotals struct {
 	offsets int64

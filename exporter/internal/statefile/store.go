@@ -2,6 +2,7 @@ package statefile
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -29,6 +30,8 @@ type store struct {
 	path       string // the file in use: the configured one, or one beside it
 	logger     *slog.Logger
 	lock       lock
+
+	createsDirectory bool
 
 	known    fs.FileInfo // the file as last read or written; nil if there was none
 	existing existingFile
@@ -85,6 +88,11 @@ func (s *store) protect(message string, attributes ...any) {
 func (s *store) write(p Predictor, m predictor.Memory) error {
 	if s.existing == fileProtected && !s.changed() {
 		return errProtected
+	}
+	if s.createsDirectory {
+		if err := os.MkdirAll(filepath.Dir(s.path), 0o700); err != nil {
+			return fmt.Errorf("create state directory: %w", err)
+		}
 	}
 	target := followLinks(s.path)
 	if err := s.lock.acquire(target); err != nil {

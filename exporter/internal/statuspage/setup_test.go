@@ -43,16 +43,16 @@ func TestSetupNotesAreLoggedOnceAndGoWhenMended(t *testing.T) {
 				t.Errorf("billing is marked %q, want %q", got, tag)
 			}
 		}
-		expect(15*time.Second, "cannot page", map[string]bool{"biling": true, "--poll.interval=15s": true, "no --state.file": true})
+		expect(15*time.Second, "cannot page", map[string]bool{"biling": true, "--poll.interval=15s": true})
 		allow("billing")
 		expect(30*time.Second, "required", map[string]bool{"biling": false, "--poll.interval=15s": false})
 	})
 }
 
-func TestNoNoteWithAStateFile(t *testing.T) {
+func TestNoNoteWithoutAMistake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, time.Minute, time.Now, exportertest.HealthyCluster)
-		r.Build(exporter.Config{PollInterval: time.Minute, StateFile: filepath.Join(t.TempDir(), "state")}, time.Now)
+		r.Build(exporter.Config{PollInterval: time.Minute}, time.Now)
 		r.Start()
 		synctest.Wait()
 		if text := r.Get("/").Body.String() + r.Log.String(); strings.Contains(text, "set-up") {

@@ -15,10 +15,11 @@ const (
 	Poll      Step = "poll"
 	Platform  Step = "platform"
 	Forecasts Step = "forecasts"
+	State     Step = "state"
 	Protect   Step = "protect" // only with a policy
 )
 
-// Steps returns the steps of every run, in order.
+// Steps returns the steps that examine the cluster in every run, in order.
 func Steps() []Step {
 	return []Step{Resolve, Connect, TLS, Login, Brokers, ACLs, Poll, Platform, Forecasts}
 }
@@ -70,15 +71,16 @@ const (
 	NoForecast         Cause = "no_forecast"
 	SlowBroker         Cause = "slow_broker"
 
-	StateTopic    Cause = "state_topic"
-	InvalidRecord Cause = "invalid_record"
-	NoController  Cause = "no_controller"
-	ChangeRefused Cause = "change_refused"
-	NotRaised     Cause = "not_raised"
-	OffsetsExpire Cause = "offsets_expire"
-	NoMatch       Cause = "no_match"
-	Filtered      Cause = "filtered"
-	Sharded       Cause = "sharded"
+	StateTopic      Cause = "state_topic"
+	InvalidRecord   Cause = "invalid_record"
+	NoController    Cause = "no_controller"
+	ChangeRefused   Cause = "change_refused"
+	NotRaised       Cause = "not_raised"
+	OffsetsExpire   Cause = "offsets_expire"
+	StateNotWritten Cause = "state_not_written"
+	NoMatch         Cause = "no_match"
+	Filtered        Cause = "filtered"
+	Sharded         Cause = "sharded"
 )
 
 // Result is one statement about a step. It never contains a secret.
