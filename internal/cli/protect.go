@@ -65,8 +65,8 @@ func (s *settings) exporterPolicy() (*policy.Policy, error) {
 		return nil, nil
 	case s.shardGroup != "":
 		return nil, errors.New("cluster.group: " + why + ", and a shard sees only some; run it without sharding")
-	case len(s.logDirs) > 0 && !s.allLeaders:
-		return nil, errors.New("log.dirs: " + why + ", and a sidecar sees only those of its broker; add --log.dirs.all-leaders or remove --log.dirs")
+	case s.watchesOnlyLeaders():
+		return nil, errors.New("log.dirs: " + why + ", and this sidecar sees only those of its broker; remove --no-log.dirs.all-leaders")
 	}
 	return s.protect.readPolicy()
 }

@@ -23,6 +23,7 @@ func serves(command string) bool { return command == serveCommand || command == 
 // serve runs the exporter until ctx ends or a listener fails. No failure of the cluster ends it.
 func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) error {
 	config, err := s.appConfig(env)
+	s.warnOfConflicts(config)
 	s.printWarnings(stderr)
 	if err != nil {
 		return err

@@ -61,7 +61,7 @@ type filter struct{ include, exclude *regexp.Regexp }
 
 // appConfig validates the settings and converts them. Errors name the flag.
 func (s *settings) appConfig(env login.Lookup) (c app.Config, err error) {
-	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, Metrics: s.metrics, Alerts: s.alerts}
+	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, Metrics: s.metricsShape(), Alerts: s.alerts}
 	if s.urlTemplate != "" {
 		return c, errors.New("web.external-url: only the command rules takes a template; give this exporter its own URL")
 	}
@@ -76,6 +76,20 @@ func (s *settings) appConfig(env login.Lookup) (c app.Config, err error) {
 		return c, fmt.Errorf("web.telemetry-path: %w", err)
 	}
 	return c, validateListeners(s.web)
+}
+
+// watchesOnlyLeaders reports whether the exporter is a sidecar that leaves out the partitions that other brokers lead.
+func (s *settings) watchesOnlyLeaders() bool { return len(s.logDirs) > 0 && !s.allLeaders }
+
+// metricsShape applies the default detail. A sidecar that sees only a part of each topic needs series by partition,
+// because its series by topic would look like those of the whole topic.
+func (s *settings) metricsShape() exporter.Shape {
+	shape := s.metrics
+	needsPartitions := shape.Granularity == exporter.ByPartition || s.watchesOnlyLeaders()
+	if needsPartitions && s.origin["metrics.detail"] == fromDefault {
+		shape.Detail = exporter.Full
+	}
+	return shape
 }
 
 func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err error) {

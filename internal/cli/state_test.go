@@ -84,7 +84,7 @@ func startWithStateFile(t *testing.T, binary, file string, brokers []string) (ki
 	listen := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
 	log := filepath.Join(t.TempDir(), "log")
 	p, err := process.Start(exec.Command(binary, "--kafka.brokers="+strings.Join(brokers, ","), "--poll.interval=200ms",
-		"--web.listen-address="+listen, "--state.file="+file), log)
+		"--web.listen-address="+listen, "--state.file="+file, "--metrics.detail=full"), log)
 	if err != nil {
 		t.Fatal(err)
 	}

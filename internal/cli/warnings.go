@@ -6,11 +6,24 @@ import (
 	"log/slog"
 
 	"github.com/prometheus/common/promslog"
+
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/app"
 )
 
 // warn records a setting that is valid but probably not what was meant.
 func (s *settings) warn(format string, args ...any) {
 	s.warnings = append(s.warnings, fmt.Sprintf(format, args...))
+}
+
+// warnOfConflicts records the exporter's settings that work against each other.
+func (s *settings) warnOfConflicts(config app.Config) {
+	if config.Metrics.Granularity == exporter.ByPartition && config.Metrics.Detail == exporter.Summary {
+		s.warn("metrics.granularity: partition has no effect, because the detail summary has no series per partition; remove one of the two settings")
+	}
+	if s.watchesOnlyLeaders() && s.shardGroup != "" {
+		s.warn("cluster.group: this sidecar watches its shard only on the partitions that its broker leads, and no other member of the group watches the rest; remove --no-log.dirs.all-leaders")
+	}
 }
 
 // printWarnings writes each warning once: as a log entry if the exporter is about to run, else as a

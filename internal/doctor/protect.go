@@ -53,7 +53,7 @@ func checkProtect(ctx context.Context, c Config, to grantee, snap *model.Snapsho
 	}
 	if c.Cluster.DivisionGroup != "" || len(c.Cluster.LogDirs) > 0 && !c.Cluster.AllLeaders {
 		p.add(failure(diagnosis.Protect, diagnosis.Sharded, "a shard or sidecar does not see all groups and partitions, so it raises nothing",
-			"Run protect as an instance of its own, without --cluster.group, and with --log.dirs only if --log.dirs.all-leaders is set."))
+			"Run protect as an instance of its own, without --cluster.group and --no-log.dirs.all-leaders."))
 	}
 	p.checkStore(ctx, report)
 	p.checkRules(ctx)
