@@ -24,7 +24,7 @@ func TestQueriesNameWhatTheyCannotUse(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		Run(ctx, []string{brokers, config, "--web.listen-address=" + address, "--poll.interval=200ms"}, emptyEnv, io.Discard, &log)
+		Run(ctx, []string{brokers, config, "--web.listen-address=" + address, "--poll.interval=200ms", "--metrics.detail=full"}, emptyEnv, io.Discard, &log)
 	}()
 	defer func() { stop(); <-done }()
 	awaitBody(t, "http://"+address+"/metrics", func(page string) bool {

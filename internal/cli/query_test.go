@@ -221,7 +221,7 @@ func TestQueriesAgainstARunningExporter(t *testing.T) {
 // A query run with the configuration of a sharded exporter must cover the whole cluster. It must
 // not join the sharding group, which would briefly take work from the exporters.
 func TestQueriesCoverTheWholeCluster(t *testing.T) {
-	shared := []string{"--kafka.brokers=a:1", "--cluster.group=exporters", "--offsets.topic"}
+	shared := []string{"--kafka.brokers=a:1", "--cluster.group=exporters", "--offsets.topic", "--no-log.dirs.all-leaders"}
 	for _, command := range []string{serveCommand, checkCommand, whatIfCommand, planCommand} {
 		s, _, err := load(append([]string{command}, shared...), emptyEnv, io.Discard)
 		if err != nil {
