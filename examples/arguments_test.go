@@ -64,9 +64,7 @@ func TestProgramAcceptsTheArguments(t *testing.T) {
 	for _, path := range []string{"kubernetes/deployment.yml", "kubernetes/sharded.yml", "kubernetes/strimzi/deployment.yml"} {
 		t.Run(path, func(t *testing.T) { accept(t, deploymentArgs(t, decodeYAML[object](t, path, false))) })
 	}
-	for _, path := range []string{"kubernetes/sidecar.yml", "kubernetes/sidecar-recommended.yml"} {
-		t.Run(path, func(t *testing.T) { accept(t, sidecarArgs(t, decodeYAML[object](t, path, false))) })
-	}
+	t.Run("sidecar", func(t *testing.T) { accept(t, sidecarArgs(t, decodeYAML[object](t, "kubernetes/sidecar.yml", false))) })
 	t.Run("systemd", func(t *testing.T) { accept(t, execStart(t)[1:]) })
 	t.Run("compose", func(t *testing.T) {
 		accept(t, documents[composeFile](t, "compose/compose.yml")[0].Services["kafka-retention-exporter"].Command)

@@ -1,7 +1,7 @@
-# Prefer sidecar-recommended.yml. This file is for brokers that already run from it.
-#
-# Three brokers, each with a sidecar that watches only the partitions that its broker leads. Its counts and
-# commands cover only those, and its state ends with the pod.
+# Three brokers, each with the exporter as a sidecar. Each sidecar watches the whole cluster, and reads exact
+# segment data for the partitions that its broker leads. Copy the exporter container, its claim and the
+# PodMonitor to your own brokers. Kubernetes refuses a new claim on a StatefulSet that exists, so follow
+# "Adding the claim to running brokers" in docs/reference/deployment.md.
 #
 # A pod is unready while any of its containers is down, even one without probes. So "supervise" restarts
 # the exporter inside its container, and nothing here lets Kubernetes stop that container: add no
@@ -127,6 +127,8 @@ spec:
             - supervise
             - --kafka.brokers=localhost:9092
             - --log.dirs=/run/kafka/log-dir # with your own brokers, give each of their log.dirs
+            - --log.dirs.all-leaders
+            - --metrics.detail=summary
             - --state.file=/var/lib/kafka-retention-exporter/state
           env:
             - name: GOMEMLIMIT # supervise restarts an exporter that uses twice as much
@@ -157,8 +159,6 @@ spec:
             - name: exporter-state
               mountPath: /var/lib/kafka-retention-exporter
       volumes:
-        - name: exporter-state
-          emptyDir: {}
         - name: log-dir-link
           emptyDir: {}
   volumeClaimTemplates:
@@ -169,15 +169,13 @@ spec:
         resources:
           requests:
             storage: 100Gi
-    # For new brokers, uncomment this claim. It replaces the emptyDir, so that the state outlasts the pod.
-    # Kubernetes refuses to add it to a StatefulSet that exists.
-    # - metadata:
-    #     name: exporter-state
-    #   spec:
-    #     accessModes: [ReadWriteOnce]
-    #     resources:
-    #       requests:
-    #         storage: 256Mi
+    - metadata:
+        name: exporter-state
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            storage: 4Gi # Some storage classes refuse less, and a pending claim would keep the broker down.
 ---
 # Each sidecar is a separate target. The rules merge them.
 apiVersion: monitoring.coreos.com/v1

@@ -4,7 +4,6 @@ import (
 	"crypto/tls"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -24,12 +23,12 @@ var manifests = map[string][]string{
 	"sidecar":    {"sidecar.yml"},
 }
 
-// mountedClaims are the claims that the pods of each set have at the state directory. "" stands for a pod without one.
+// mountedClaims are the claims that the pods of each set have at the state directory.
 var mountedClaims = map[string][]string{
 	"deployment": {"kafka-retention-exporter"},
 	"sharded":    {"state-kafka-retention-exporter-0", "state-kafka-retention-exporter-1", "state-kafka-retention-exporter-2"},
 	"strimzi":    {"kafka-retention-exporter"},
-	"sidecar":    {"", "", ""},
+	"sidecar":    {"exporter-state-kafka-0", "exporter-state-kafka-1", "exporter-state-kafka-2"},
 }
 
 // addStrimziSecrets creates what the operator would, with the given CA certificates.
@@ -55,10 +54,18 @@ func manifestsUpgrade(t *testing.T, s *server) {
 	for _, release := range upgradedReleases() {
 		released := examplesOf(t, release.Commit)
 		for name, files := range manifests {
+			releasedFiles := files
+			if name == "sidecar" && release.Before("0.13.0") {
+				// The sidecar.yml of these releases has no claim. runningBrokersGetAClaim upgrades it.
+				releasedFiles = []string{"sidecar-recommended.yml"}
+				if release.Before("0.9.0") {
+					continue
+				}
+			}
 			t.Run(release.Number+"/"+name, func(t *testing.T) {
 				n := s.namespace(t)
 				n.addStrimziSecrets(map[string]string{"ca.crt": selfSigned(t).certificate})
-				n.applyExamples(released, files...)
+				n.applyExamples(released, releasedFiles...)
 				upgrade := func() { n.applyExamples(examples, files...) }
 				if name == "sharded" && release.Before("0.6.0") {
 					// The StatefulSet starts beside the Deployment, which the file says to delete.
@@ -71,14 +78,6 @@ func manifestsUpgrade(t *testing.T, s *server) {
 			})
 		}
 	}
-}
-
-// sidecarsCanHaveAClaim uncomments the claim of sidecar.yml.
-func sidecarsCanHaveAClaim(t *testing.T, s *server) {
-	n := s.namespace(t)
-	commented := regexp.MustCompile(`(?m)^    # (- metadata:|  )`)
-	n.applyExample(commented.ReplaceAllString(readFile(t, examples+"/sidecar.yml"), "    $1"))
-	n.awaitClaims("exporter-state-kafka-0", "exporter-state-kafka-1", "exporter-state-kafka-2")
 }
 
 // strimziCAKeyIsReplaced lets the exporter connect while the Secret has the new CA and the previous one.

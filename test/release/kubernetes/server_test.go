@@ -47,7 +47,6 @@ func TestOnAPIServer(t *testing.T) {
 		"DefaultsUpgradeToRecommended": defaultsUpgradeToRecommended,
 		"EachReplicaKeepsItsClaim":     eachReplicaKeepsItsClaim,
 		"PendingClaimIsReplaced":       pendingClaimIsReplaced,
-		"SidecarsCanHaveAClaim":        sidecarsCanHaveAClaim,
 		"RunningBrokersGetAClaim":      runningBrokersGetAClaim,
 		"ManifestsInstall":             manifestsInstall,
 		"ManifestsUpgrade":             manifestsUpgrade,

@@ -11,16 +11,16 @@ import (
 	"kafka-retention-exporter/test/internal/releases"
 )
 
-// runningBrokersGetAClaim runs the manual's commands on the released sidecar.yml. It backs out after the first pod, and then
-// goes all the way.
+// runningBrokersGetAClaim runs the manual's commands on a released sidecar.yml without a claim. It backs out after the
+// first pod, and then goes all the way.
 func runningBrokersGetAClaim(t *testing.T, s *server) {
 	_, section, _ := strings.Cut(readFile(t, "../../../docs/reference/deployment.md"), "### Adding the claim to running brokers")
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)\\s*```").FindAllStringSubmatch(section, 3)
 	replaceSet, replacePod, backOut := blocks[0][1], blocks[1][1], blocks[2][1]
 	strategy := regexp.MustCompile("`(updateStrategy: .*?)`").FindStringSubmatch(section)[1]
 	files := map[string]string{
-		"old.yml": readFile(t, examplesOf(t, releases.Numbered("0.8.0").Commit)+"/sidecar.yml"),
-		"new.yml": readFile(t, examples+"/sidecar-recommended.yml"),
+		"old.yml": readFile(t, examplesOf(t, releases.Numbered("0.12.0").Commit)+"/sidecar.yml"),
+		"new.yml": readFile(t, examples+"/sidecar.yml"),
 	}
 	n := s.namespace(t)
 	n.applyExample(files["old.yml"])

@@ -135,7 +135,7 @@ func TestEveryManifestDecodesStrictly(t *testing.T) {
 	}
 	m := read(t, append(paths, alerts)...)
 	have := []int{len(m.deployments), len(m.statefulSets), len(m.claims), len(m.services), len(m.configs), len(m.accounts), len(m.serviceMonitors), len(m.podMonitors), len(m.rules), len(m.users)}
-	if want := []int{2, 3, 2, 3, 3, 3, 1, 3, 1, 1}; !slices.Equal(have, want) {
+	if want := []int{2, 2, 2, 2, 3, 3, 1, 2, 1, 1}; !slices.Equal(have, want) {
 		t.Errorf("object counts by kind are %v, want %v", have, want)
 	}
 }

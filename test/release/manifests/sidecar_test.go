@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -148,21 +147,5 @@ func TestShardsAreMembersOfOneGroup(t *testing.T) {
 	}
 	if *m.statefulSets[0].Spec.Replicas < 2 || config.Cluster.Group == "" {
 		t.Errorf("%d replicas in group %q", *m.statefulSets[0].Spec.Replicas, config.Cluster.Group)
-	}
-}
-
-// The tests of sidecar.yml hold for the recommended file too, because it adds only two flags and a claim.
-func TestRecommendedSidecarDiffersOnlyInFlagsAndClaim(t *testing.T) {
-	want, got := read(t, filepath.Join(folder, "sidecar.yml")), read(t, filepath.Join(folder, "sidecar-recommended.yml"))
-	set := &want.statefulSets[0].Spec
-	pod := &set.Template.Spec
-	pod.Containers[1].Args = slices.Insert(pod.Containers[1].Args, 3, "--log.dirs.all-leaders", "--metrics.detail=summary")
-	claim := set.VolumeClaimTemplates[0].DeepCopy()
-	claim.Name = pod.Volumes[0].Name
-	claim.Spec.Resources.Requests[core.ResourceStorage] = resource.MustParse("4Gi")
-	set.VolumeClaimTemplates = append(set.VolumeClaimTemplates, *claim)
-	pod.Volumes = pod.Volumes[1:]
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v\nwant %+v", got, want)
 	}
 }
