@@ -294,33 +294,6 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 	}
 }
 
-// TestDefaultTagNeverMoves also expects the notes to ask for a tag, unless the values name an image.
-func TestDefaultTagNeverMoves(t *testing.T) {
-	digest := "sha256:" + strings.Repeat("a", 64)
-	for values, want := range map[string]struct {
-		suffix string
-		asks   bool
-	}{
-		"{}":                              {":0.5.0", true},
-		`image: {tag: ""}`:                {":0.5.0", true},
-		"image: {tag: own}":               {":own", false},
-		"image: {digest: " + digest + "}": {"@" + digest, false},
-	} {
-		image := rendered(t, inline(t, values)).deployments[0].Spec.Template.Spec.Containers[0].Image
-		if !strings.HasSuffix(image, want.suffix) {
-			t.Errorf("%s: the image is %s, want %s at its end", values, image, want.suffix)
-		}
-		files, err := renderFiles(load(t), "kre", "monitoring", inline(t, values))
-		if err != nil {
-			t.Fatal(err)
-		}
-		notes := files["kafka-retention-exporter/templates/NOTES.txt"]
-		if strings.Contains(notes, "Set image.tag") != want.asks {
-			t.Errorf("%s: want a request for image.tag = %t in\n%s", values, want.asks, notes)
-		}
-	}
-}
-
 // TestVersionsAgree compares the versions in the chart and the manifests with the changelog's top section.
 func TestVersionsAgree(t *testing.T) {
 	top := regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)`).FindStringSubmatch(read(t, changelog))

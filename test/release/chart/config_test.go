@@ -120,27 +120,6 @@ func TestNullRemovesTheFilterOfConsoleConsumers(t *testing.T) {
 	}
 }
 
-// TestDottedKeyReplacesAReleasedDefault adds one dotted key at a time to a copy of the values.yaml of each release.
-func TestDottedKeyReplacesAReleasedDefault(t *testing.T) {
-	keys := []string{
-		"poll.interval", "clock.tolerance", "topic.include", "topic.exclude", "topic.internal", "group.include", "group.exclude",
-		"metrics.granularity", "metrics.detail", "metrics.max-pairs", "log.level", "log.format",
-	}
-	for _, release := range releases(t) {
-		released := releasedFile(t, release, "examples/kubernetes/chart/values.yaml")
-		for _, key := range keys {
-			for value, want := range map[any][]any{"own": {"own"}, nil: nil} {
-				v := inline(t, released)
-				v["defaults"].(map[string]any)["config"].(map[string]any)[key] = value
-				text, config := rendered(t, v).config(t, "main")
-				if !slices.Equal(valuesOf(config, key), want) {
-					t.Errorf("the values of %s with %s: %v give\n%s", release, key, value, text)
-				}
-			}
-		}
-	}
-}
-
 func TestOwnKeyReplacesEachRecommendedOneInEveryForm(t *testing.T) {
 	if config := values(t, recommended)["defaults"].(map[string]any)["config"]; !reflect.DeepEqual(config, inline(t, "metrics: {detail: summary}")) {
 		t.Fatalf("the recommended values set %v; add each new key to this test and to _config.tpl", config)

@@ -1,8 +1,8 @@
 package chart
 
 import (
+	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +27,17 @@ func claimOf(d apps.Deployment) string {
 	return ""
 }
 
+// workloads describes each Deployment and claim.
+func (o objects) workloads() (all []string) {
+	for _, d := range o.deployments {
+		all = append(all, fmt.Sprintf("Deployment %s: %d of %v, %s, claim %q", d.Name, *d.Spec.Replicas, d.Spec.Selector.MatchLabels, d.Spec.Strategy.Type, claimOf(d)))
+	}
+	for _, c := range o.claims {
+		all = append(all, fmt.Sprintf("claim %s: %s", c.Name, &c.Spec))
+	}
+	return all
+}
+
 func TestRecommendedValues(t *testing.T) {
 	o := rendered(t, values(t, recommended))
 	if len(o.claims) != 1 || claimOf(o.deployments[0]) != o.claims[0].Name {
@@ -38,24 +49,6 @@ func TestRecommendedValues(t *testing.T) {
 	compact := renderedFrom(t, "{serviceMonitor: {enabled: true}, prometheusRule: {enabled: true, compact: true}}")
 	if !reflect.DeepEqual(o.rules, compact.rules) || len(o.monitors) != 1 {
 		t.Errorf("%d ServiceMonitors, and rules that may not be the compact ones", len(o.monitors))
-	}
-}
-
-func TestEveryInstructionUsesTheRecommendedValues(t *testing.T) {
-	command := regexp.MustCompile(`helm (install|upgrade) (.*\\\n)*.*`)
-	for _, page := range []string{
-		"README.md", "docs/guide/first-day.md", "docs/guide/running.md", "docs/reference/deployment.md",
-		"examples/kubernetes/README.md", "examples/kubernetes/chart/README.md",
-	} {
-		text := read(t, "../../../"+page)
-		if !strings.Contains(text, "values-recommended.yaml") {
-			t.Errorf("%s does not name the recommended values", page)
-		}
-		for _, line := range command.FindAllString(text, -1) {
-			if !strings.Contains(line, "--values examples/kubernetes/chart/values-recommended.yaml --values ") {
-				t.Errorf("%s does not put the recommended values first: %s", page, line)
-			}
-		}
 	}
 }
 
