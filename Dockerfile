@@ -27,8 +27,11 @@ LABEL org.opencontainers.image.title="kafka-retention-exporter" \
 COPY LICENSE /LICENSE
 COPY --from=build /out/THIRD_PARTY_LICENSES /THIRD_PARTY_LICENSES
 COPY --from=build /out/kafka-retention-exporter /bin/kafka-retention-exporter
-# The directory for --state.file. A new named volume that is mounted here gets its owner.
+# The directory of the state file. A new volume that is mounted here gets its owner.
 COPY --from=build --chown=65532:65532 /out/state /var/lib/kafka-retention-exporter
+# Unlike the variable of --state.file, this one does not override a configuration file.
+ENV STATE_DIRECTORY=/var/lib/kafka-retention-exporter
+VOLUME /var/lib/kafka-retention-exporter
 # Kubernetes can verify runAsNonRoot only for a numeric user.
 USER 65532:65532
 EXPOSE 10059

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,8 @@ import (
 	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/tier"
 )
+
+var centralManifests = []string{"kubernetes/deployment.yml", "kubernetes/sharded.yml", "kubernetes/strimzi/deployment.yml"}
 
 // object is the part of a Kubernetes object that these tests need. test/release/manifests decodes all of
 // it.
@@ -50,25 +53,48 @@ type container struct {
 	} `yaml:"volumeMounts"`
 }
 
-// TestProgramAcceptsTheArguments runs --config.check on each example's arguments, with temporary
-// directories in place of volumes.
-func TestProgramAcceptsTheArguments(t *testing.T) {
+// TestExamplesKeepTheirStateFile runs --config.check on each example's arguments, with temporary directories in place of
+// volumes. Each must use the file "state" in STATE_DIRECTORY, where running deployments have theirs.
+func TestExamplesKeepTheirStateFile(t *testing.T) {
 	tier.Run(t)
 	program := build.Program(t, build.Exporter)
-	accept := func(t *testing.T, args []string) {
-		out, err := exec.CommandContext(t.Context(), program, append(args, "--config.check")...).CombinedOutput()
+	stateDir := t.TempDir()
+	stateFile := regexp.MustCompile(regexp.QuoteMeta(stateDir) + `/[\w-]+`)
+	examples := map[string][]string{
+		"sidecar":                 sidecarArgs(t, decodeYAML[object](t, "kubernetes/sidecar.yml", false)),
+		"compose":                 documents[composeFile](t, "compose/compose.yml")[0].Services["kafka-retention-exporter"].Command,
+		"systemd":                 execStart(t, stateDir)[1:],
+		"systemd on another port": append(execStart(t, stateDir)[1:], "--web.listen-address=:9308"),
+	}
+	for _, path := range centralManifests {
+		examples[path] = deploymentArgs(t, decodeYAML[object](t, path, false))
+	}
+	for name, args := range examples {
+		t.Run(name, func(t *testing.T) {
+			check := exec.CommandContext(t.Context(), program, append(args, "--config.check")...)
+			check.Env = []string{"STATE_DIRECTORY=" + stateDir}
+			out, err := check.CombinedOutput()
+			if err != nil {
+				t.Fatalf("%v: %v\n%s", args, err, out)
+			}
+			if want := filepath.Join(stateDir, "state"); string(stateFile.Find(out)) != want {
+				t.Errorf("%v does not use %s:\n%s", args, want, out)
+			}
+		})
+	}
+}
+
+func TestExamplesLeaveTheDefaultsAlone(t *testing.T) {
+	setting := regexp.MustCompile(`detail|granularity|all-leaders|state\.file|state:\s+file`)
+	for _, path := range append([]string{"kubernetes/sidecar.yml", "compose/compose.yml", "systemd/config.yml"}, centralManifests...) {
+		text, err := os.ReadFile(path)
 		if err != nil {
-			t.Errorf("%v: %v\n%s", args, err, out)
+			t.Fatal(err)
+		}
+		if found := setting.Find(text); found != nil {
+			t.Errorf("%s sets %s", path, found)
 		}
 	}
-	for _, path := range []string{"kubernetes/deployment.yml", "kubernetes/sharded.yml", "kubernetes/strimzi/deployment.yml"} {
-		t.Run(path, func(t *testing.T) { accept(t, deploymentArgs(t, decodeYAML[object](t, path, false))) })
-	}
-	t.Run("sidecar", func(t *testing.T) { accept(t, sidecarArgs(t, decodeYAML[object](t, "kubernetes/sidecar.yml", false))) })
-	t.Run("systemd", func(t *testing.T) { accept(t, execStart(t)[1:]) })
-	t.Run("compose", func(t *testing.T) {
-		accept(t, documents[composeFile](t, "compose/compose.yml")[0].Services["kafka-retention-exporter"].Command)
-	})
 }
 
 // deploymentArgs writes the volumes of the Deployment or StatefulSet to temporary directories and

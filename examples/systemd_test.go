@@ -49,13 +49,13 @@ func TestServiceIsConfined(t *testing.T) {
 }
 
 // execStart returns the unit's command line with local paths.
-func execStart(t *testing.T) []string {
+func execStart(t *testing.T, stateDir string) []string {
 	t.Helper()
 	start := unitOptions(t)["Service.ExecStart"]
 	if len(start) != 1 {
 		t.Fatalf("ExecStart = %q, want one command", start)
 	}
-	return strings.Fields(strings.NewReplacer("${STATE_DIRECTORY}", t.TempDir(), "/etc/kafka-retention-exporter/", "systemd/").Replace(start[0]))
+	return strings.Fields(strings.NewReplacer("${STATE_DIRECTORY}", stateDir, "/etc/kafka-retention-exporter/", "systemd/").Replace(start[0]))
 }
 
 // TestSystemdAcceptsTheService runs systemd-analyze, which reports unknown options and rates the
@@ -70,7 +70,7 @@ func TestSystemdAcceptsTheService(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(t.TempDir(), filepath.Base(unitFile))
-	if err := os.WriteFile(path, []byte(strings.Replace(string(text), execStart(t)[0], "/bin/true", 1)), 0o644); err != nil {
+	if err := os.WriteFile(path, []byte(strings.Replace(string(text), execStart(t, t.TempDir())[0], "/bin/true", 1)), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	out, err := exec.CommandContext(t.Context(), analyze, "verify", "--man=no", path).CombinedOutput()

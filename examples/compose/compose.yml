@@ -31,8 +31,6 @@ services:
     command:
       - --kafka.brokers=kafka:9092
       - --poll.interval=15s
-      - --metrics.detail=summary
-      - --state.file=/var/lib/kafka-retention-exporter/state
     volumes: ["exporter-state:/var/lib/kafka-retention-exporter"]
     depends_on: [kafka]
     ports: ["127.0.0.1:10059:10059"]

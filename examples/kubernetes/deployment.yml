@@ -15,12 +15,6 @@ data:
   config.yml: |
     kafka:
       brokers: [kafka-0.kafka.kafka.svc:9092, kafka-1.kafka.kafka.svc:9092]
-    metrics:
-      detail: summary # full adds series and alerts per partition
-    poll:
-      interval: 30s
-    state:
-      file: /var/lib/kafka-retention-exporter/state
 ---
 # The state file outlasts the pod on this claim, so that a rollout or a node drain interrupts no page.
 apiVersion: v1
@@ -102,7 +96,7 @@ spec:
               mountPath: /etc/kafka-retention-exporter
               readOnly: true
             - name: state
-              mountPath: /var/lib/kafka-retention-exporter
+              mountPath: /var/lib/kafka-retention-exporter # the image's STATE_DIRECTORY
       volumes:
         - name: config
           configMap:

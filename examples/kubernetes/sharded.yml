@@ -23,12 +23,6 @@ data:
     # reassigned after the 6 s session timeout.
     cluster:
       group: kafka-retention-exporter
-    metrics:
-      detail: summary # full adds series and alerts per partition
-    poll:
-      interval: 30s
-    state:
-      file: /var/lib/kafka-retention-exporter/state
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -105,7 +99,7 @@ spec:
               mountPath: /etc/kafka-retention-exporter
               readOnly: true
             - name: state
-              mountPath: /var/lib/kafka-retention-exporter
+              mountPath: /var/lib/kafka-retention-exporter # the image's STATE_DIRECTORY
       volumes:
         - name: config
           configMap:

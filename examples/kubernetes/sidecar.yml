@@ -127,9 +127,6 @@ spec:
             - supervise
             - --kafka.brokers=localhost:9092
             - --log.dirs=/run/kafka/log-dir # with your own brokers, give each of their log.dirs
-            - --log.dirs.all-leaders
-            - --metrics.detail=summary
-            - --state.file=/var/lib/kafka-retention-exporter/state
           env:
             - name: GOMEMLIMIT # supervise restarts an exporter that uses twice as much
               value: 200MiB
@@ -157,7 +154,7 @@ spec:
               mountPath: /run/kafka
               readOnly: true
             - name: exporter-state
-              mountPath: /var/lib/kafka-retention-exporter
+              mountPath: /var/lib/kafka-retention-exporter # the image's STATE_DIRECTORY
       volumes:
         - name: log-dir-link
           emptyDir: {}

@@ -24,12 +24,6 @@ data:
         mechanism: SCRAM-SHA-512
         username: kafka-retention-exporter
         password-file: /etc/kafka-user/password # read at each login: a new password needs no restart
-    metrics:
-      detail: summary # full adds series and alerts per partition
-    poll:
-      interval: 30s
-    state:
-      file: /var/lib/kafka-retention-exporter/state
 ---
 # The state file outlasts the pod on this claim, so that a rollout or a node drain interrupts no page.
 apiVersion: v1
@@ -117,7 +111,7 @@ spec:
               mountPath: /etc/kafka-user
               readOnly: true
             - name: state
-              mountPath: /var/lib/kafka-retention-exporter
+              mountPath: /var/lib/kafka-retention-exporter # the image's STATE_DIRECTORY
       volumes:
         - name: config
           configMap:

@@ -71,10 +71,10 @@ func compile(t *testing.T, arch string) (binary string) {
 	copySources(t, sources)
 	stage, _ := stages(t)
 	arguments := map[string]string{"VERSION": "1.2.3", "REVISION": "abc", "TARGETOS": "linux", "TARGETARCH": arch}
-	environment := os.Environ()
+	variables := os.Environ()
 	for _, command := range commandsOf[*instructions.ArgCommand](stage) {
 		for _, a := range command.Args {
-			environment = append(environment, a.Key+"="+arguments[a.Key])
+			variables = append(variables, a.Key+"="+arguments[a.Key])
 			delete(arguments, a.Key)
 		}
 	}
@@ -84,7 +84,7 @@ func compile(t *testing.T, arch string) (binary string) {
 	for _, run := range commandsOf[*instructions.RunCommand](stage) {
 		line := strings.ReplaceAll(strings.Join(run.CmdLine, " "), filepath.Dir(built)+"/", out+"/")
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
-		cmd.Dir, cmd.Env = sources, environment
+		cmd.Dir, cmd.Env = sources, variables
 		if text, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, text)
 		}

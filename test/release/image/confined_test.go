@@ -55,7 +55,7 @@ func TestRunsUnprivilegedWithReadOnlyRoot(t *testing.T) {
 	p.stop(t)
 }
 
-// TestNamedVolumeKeepsTheState starts three containers in turn on one volume.
+// TestNamedVolumeKeepsTheState starts three containers in turn on one volume, without --state.file.
 func TestNamedVolumeKeepsTheState(t *testing.T) {
 	image := makeRoot(t)
 	volume := newVolume(t, image)
@@ -134,10 +134,10 @@ type confined struct {
 
 func start(t *testing.T, image, volume string, args ...string) *confined {
 	t.Helper()
-	args = append(args, "--poll.interval=1s", "--web.listen-address=127.0.0.1:0", "--state.file="+stateDir+"/state")
+	args = append(args, "--poll.interval=1s", "--web.listen-address=127.0.0.1:0")
 	p := &confined{done: make(chan struct{})}
 	p.cmd = exec.Command("unshare", append([]string{"--mount", "sh", "-c", confine, "sh", image, volume, program}, args...)...)
-	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
+	p.cmd.Env = append(environment(t), "PATH="+os.Getenv("PATH"))
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	log, err := p.cmd.StderrPipe()
 	if err != nil {

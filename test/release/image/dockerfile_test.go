@@ -93,6 +93,29 @@ func TestFinalStageHoldsTheProgramAndRunsItConfined(t *testing.T) {
 	}
 }
 
+// environment returns the variables that the final stage sets.
+func environment(t *testing.T) (variables []string) {
+	t.Helper()
+	_, final := stages(t)
+	for _, command := range commandsOf[*instructions.EnvCommand](final) {
+		for _, pair := range command.Env {
+			variables = append(variables, pair.Key+"="+pair.Value)
+		}
+	}
+	return variables
+}
+
+// TestStateDirectoryIsAVolume allows no other variable, because that of a flag would override the user's configuration file.
+func TestStateDirectoryIsAVolume(t *testing.T) {
+	if got, want := environment(t), []string{"STATE_DIRECTORY=" + stateDir}; !slices.Equal(got, want) {
+		t.Errorf("variables %q, want %q", got, want)
+	}
+	_, final := stages(t)
+	if volumes := commandsOf[*instructions.VolumeCommand](final); len(volumes) != 1 || !slices.Equal(volumes[0].Volumes, []string{stateDir}) {
+		t.Errorf("volumes %+v, want %s", volumes, stateDir)
+	}
+}
+
 func TestOCILabels(t *testing.T) {
 	_, final := stages(t)
 	labels := map[string]string{}

@@ -151,7 +151,7 @@ func (c stoppedGroup) awaitForecast(t *testing.T, p *endtoend.Program, prefix st
 		at, err := strconv.ParseFloat(string(sample[1]), 64)
 		return err == nil && math.Abs(at-float64(c.expires.Unix())) < 60
 	})
-	if status := p.Status(prefix + "/runbooks/KafkaRetentionGroupStopped.md"); status != http.StatusOK {
+	if status := p.Status(prefix + "/runbooks/KafkaRetentionLossPredicted.md"); status != http.StatusOK {
 		t.Errorf("runbook: status %d", status)
 	}
 }

@@ -138,7 +138,7 @@ func claimTemplates(t *testing.T, workload object) (names []string) {
 }
 
 // checkUpgrade runs upgrade, which must replace no object, change no selector, and leave every claim
-// and state file where it is. A pod that had neither may gain them.
+// and state file where it is. A pod may gain a claim.
 func (n namespace) checkUpgrade(workloads int, upgrade func()) {
 	n.t.Helper()
 	before := n.objects()
@@ -155,7 +155,7 @@ func (n namespace) checkUpgrade(workloads int, upgrade func()) {
 			n.t.Errorf("%s: the claims %s became %s", name, old.Spec.VolumeClaimTemplates, now.Spec.VolumeClaimTemplates)
 		case old.Spec.Template != nil:
 			was, is := localPod(n.t, old, before).storage(), localPod(n.t, now, after).storage()
-			if len(was) > 0 && !slices.Equal(was, is) {
+			if slices.ContainsFunc(was, func(fact string) bool { return !slices.Contains(is, fact) }) {
 				n.t.Errorf("%s: %q became %q", name, was, is)
 			}
 		}

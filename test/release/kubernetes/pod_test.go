@@ -30,9 +30,11 @@ type pod struct {
 type container struct {
 	Name          string
 	Command, Args []string
-	Env           []struct{ Name, Value string }
+	Env           []variable
 	VolumeMounts  []struct{ Name, MountPath string }
 }
+
+type variable struct{ Name, Value string }
 
 type volume struct {
 	Name      string
@@ -95,6 +97,7 @@ func secretFiles(t *testing.T, v volume, secret object) map[string]string {
 // container writes a container's volumes, and returns it with their local paths in place of its own.
 func (p *pod) container(name string) container {
 	c := p.Containers[slices.IndexFunc(p.Containers, func(c container) bool { return c.Name == name })]
+	c.Env = slices.Insert(slices.Clone(c.Env), 0, variable{"STATE_DIRECTORY", stateDir}) // The image sets it.
 	mounts := slices.Clone(c.VolumeMounts)
 	slices.SortFunc(mounts, func(a, b struct{ Name, MountPath string }) int {
 		return cmp.Compare(len(b.MountPath), len(a.MountPath))
@@ -122,8 +125,8 @@ func (p *pod) container(name string) container {
 func (c container) run(program string, args ...string) *exec.Cmd {
 	cmd := exec.Command(program, args...)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
-	for _, variable := range c.Env {
-		cmd.Env = append(cmd.Env, variable.Name+"="+variable.Value)
+	for _, v := range c.Env {
+		cmd.Env = append(cmd.Env, v.Name+"="+v.Value)
 	}
 	return cmd
 }
@@ -148,6 +151,8 @@ func (p *pod) storage() (facts []string) {
 		}
 		if match := stateFile.FindStringSubmatch(strings.Join(texts, "\n")); match != nil {
 			facts = append(facts, "the state file is "+match[1])
+		} else if c.Name == "exporter" {
+			facts = append(facts, "the state file is "+stateDir+"/state") // The tests of examples check this default.
 		}
 	}
 	return facts

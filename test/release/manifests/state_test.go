@@ -8,25 +8,20 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
-	strict "sigs.k8s.io/yaml"
 )
 
-// stateDir is the directory that the image's user owns. test/release/image checks that.
+// stateDir is the image's STATE_DIRECTORY, which its user owns. test/release/image checks that.
 const stateDir = "/var/lib/kafka-retention-exporter"
 
-// TestStateFileIsOnAClaim follows the state file from the configuration to a claim that the exporter may write.
+// TestStateFileIsOnAClaim follows the state directory to a claim that the exporter may write.
 func TestStateFileIsOnAClaim(t *testing.T) {
-	for _, path := range []string{"deployment.yml", "sharded.yml", "strimzi/deployment.yml"} {
+	for _, path := range []string{"deployment.yml", "sharded.yml", "sidecar.yml", "strimzi/deployment.yml"} {
 		t.Run(path, func(t *testing.T) {
 			m := read(t, filepath.Join(folder, path))
-			var config struct{ State struct{ File string } }
-			if err := strict.Unmarshal([]byte(m.configs[0].Data["config.yml"]), &config); err != nil {
-				t.Fatal(err)
-			}
 			w := m.workload()
-			claim := writableClaim(w, filepath.Dir(config.State.File))
+			claim := writableClaim(w)
 			if claim == "" {
-				t.Fatalf("the state file %q is not on a writable claim", config.State.File)
+				t.Fatalf("%s is not a writable claim", stateDir)
 			}
 			if w.template.Spec.SecurityContext.FSGroup == nil {
 				t.Error("without fsGroup, only root can write to a new volume")
@@ -43,10 +38,11 @@ func TestStateFileIsOnAClaim(t *testing.T) {
 	}
 }
 
-// writableClaim returns the claim that the first container can write at dir, or "" if there is none.
-func writableClaim(w workload, dir string) string {
-	mounts := w.template.Spec.Containers[0].VolumeMounts
-	i := slices.IndexFunc(mounts, func(m core.VolumeMount) bool { return m.MountPath == dir && !m.ReadOnly })
+// writableClaim returns the claim that the exporter can write at stateDir, or "" if there is none.
+func writableClaim(w workload) string {
+	containers := w.template.Spec.Containers
+	mounts := containers[slices.IndexFunc(containers, func(c core.Container) bool { return c.Name == "exporter" })].VolumeMounts
+	i := slices.IndexFunc(mounts, func(m core.VolumeMount) bool { return m.MountPath == stateDir && !m.ReadOnly })
 	if i < 0 {
 		return ""
 	}
@@ -60,9 +56,6 @@ func writableClaim(w workload, dir string) string {
 
 func TestComposeKeepsTheStateOnANamedVolume(t *testing.T) {
 	exporter := loadCompose(t).Services["kafka-retention-exporter"]
-	if !slices.Contains(exporter.Command, "--state.file="+stateDir+"/state") {
-		t.Errorf("the command %q has no state file in %s", exporter.Command, stateDir)
-	}
 	keepsState := func(v types.ServiceVolumeConfig) bool {
 		return v.Type == types.VolumeTypeVolume && v.Source != "" && v.Target == stateDir && !v.ReadOnly
 	}
