@@ -1,11 +1,10 @@
 # All supported values. values.schema.json rejects unknown keys.
-# Install with values-recommended.yaml: these defaults lose the state whenever a pod is replaced.
 
 enabled: true # false installs nothing; for the condition of a parent chart
 
 image:
   repository: registry.example.com/kafka-retention-exporter # placeholder: build it from the Dockerfile
-  tag: "" # set it to the tag that you pushed; if empty, it is 0.5.0 in every version of the chart
+  tag: "" # the chart's appVersion if empty
   digest: "" # sha256:...; takes precedence over the tag
   pullPolicy: IfNotPresent
 imagePullSecrets: [] # - name: registry
@@ -43,27 +42,10 @@ securityContext: # of the container
 defaults:
   # Exporter configuration; see docs/reference/configuration.md. Keys may be nested or dotted.
   # Use port instead of web.listen-address.
-  config:
-    poll:
-      interval: 30s
-    clock:
-      tolerance: 1s
-    topic: # regular expressions, matched anywhere in the name
-      include: ""
-      exclude: ""
-      internal: false
-    group:
-      include: ""
-      # exclude: "" # console consumers by default, unless prometheusRule.compact is set; "" or null excludes no group
-    metrics:
-      granularity: partition # or topic
-      detail: full # or standard, or summary (recommended: no series per partition)
-      max-pairs: 0
-    log:
-      level: info
-      format: logfmt
+  #   alerts: {warn: 12h, page: 2h}
+  #   topic.exclude: ^tmp-
+  config: {}
   # Entries of the exporter's overrides file; see docs/reference/verdict.md. A changed entry applies without a restart.
-  # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
   #   - {group: billing-.*, page: 8h, owner: payments}
   #   - {group: tmp-.*, required: false}
   #   - {group: .*, max_lag: 15m}
@@ -84,10 +66,10 @@ defaults:
   volumeMounts: []
   # The state file keeps pages, loss records and history across restarts.
   state:
-    enabled: true
-    sizeLimit: 256Mi # for the emptyDir, which survives container restarts but not pod deletion
-    claim: # recommended: a PersistentVolumeClaim for each replica instead
-      enabled: false
+    enabled: true # false mounts no volume, and turns the state file off unless config names one
+    sizeLimit: 256Mi # of the emptyDir, if there is no claim
+    claim: # a PersistentVolumeClaim for each replica
+      enabled: true # false uses an emptyDir, which loses the state whenever the pod is replaced
       existing: "" # name of an existing claim for the first replica; one is created if empty
       size: 256Mi # some storage classes need 4Gi; see docs/reference/deployment.md
       storageClass: "" # the cluster's default if empty
@@ -134,9 +116,9 @@ serviceMonitor:
 prometheusRule:
   enabled: false # needs the Prometheus operator
   labels: {}
-  compact: false # recommended: the rules that relay the exporter's verdicts
+  compact: false # true leaves out the info alert KafkaRetentionTopicFinding
   exporterUrl: "" # for the links in alerts; may contain {{ $labels.kafka_cluster }}. http://localhost:10059 if empty
-  # Replaces the default alerts. Paste the groups that `kafka-retention-exporter rules` prints.
+  # Replaces the shipped rules, and does not follow upgrades. Thresholds belong in config.alerts and overrides.
   groups: []
 
 dashboards:

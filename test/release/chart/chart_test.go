@@ -2,6 +2,7 @@ package chart
 
 import (
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,7 +33,7 @@ func TestHelmLint(t *testing.T) {
 func TestDefaultsNeedNoOperator(t *testing.T) {
 	o := rendered(t, nil)
 	have := []int{len(o.accounts), len(o.configs), len(o.claims), len(o.deployments), len(o.services), len(o.monitors), len(o.rules)}
-	if want := []int{1, 1, 0, 1, 1, 0, 0}; !slices.Equal(have, want) {
+	if want := []int{1, 1, 1, 1, 1, 0, 0}; !slices.Equal(have, want) {
 		t.Errorf("object counts by kind are %v, want %v", have, want)
 	}
 }
@@ -83,7 +84,7 @@ func selects(selector, labels map[string]string) bool {
 func TestClusterWinsOverDefaults(t *testing.T) {
 	o := rendered(t, values(t, everything))
 	text, _ := o.config(t, "second")
-	for _, line := range []string{"granularity: topic", "max-pairs: 1000000", "internal: true", `exclude: ""`, "include: ^orders", "interval: 30s"} {
+	for _, line := range []string{"granularity: topic", "max-pairs: 1000000", "internal: true", `exclude: ""`, "include: ^orders"} {
 		if !strings.Contains(text, line) {
 			t.Errorf("no %s in\n%s", line, text)
 		}
@@ -206,18 +207,27 @@ func inline(t *testing.T, text string) (v map[string]any) {
 	return v
 }
 
-func TestCompactRulesLinkToTheExporter(t *testing.T) {
-	groups := rendered(t, inline(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
-	file := read(t, folder+"/files/prometheusrule-compact.yml")
-	rules := 0
-	for _, group := range groups {
-		rules += len(group.Rules)
-	}
-	if rules != strings.Count(file, "- alert:")+strings.Count(file, "- record:") {
-		t.Fatalf("not the compact rules: %+v", groups)
-	}
+func TestRulesLinkToTheExporter(t *testing.T) {
+	groups := renderedFrom(t, "prometheusRule: {enabled: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}").rules[0].Spec.Groups
 	if text := lossDescription(t, groups); !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
 		t.Errorf("description %q", text)
+	}
+}
+
+func TestCompactLeavesOutOnlyTheFindings(t *testing.T) {
+	rulesOf := func(values string) (all []monitoring.Rule) {
+		for _, group := range renderedFrom(t, values).rules[0].Spec.Groups {
+			all = append(all, group.Rules...)
+		}
+		return all
+	}
+	plain, compact := rulesOf("prometheusRule: {enabled: true}"), rulesOf("prometheusRule: {enabled: true, compact: true}")
+	if len(plain) != len(compact)+1 {
+		t.Fatalf("%d rules, and %d with compact, want one fewer", len(plain), len(compact))
+	}
+	others := slices.DeleteFunc(plain, func(r monitoring.Rule) bool { return r.Alert == "KafkaRetentionTopicFinding" })
+	if !reflect.DeepEqual(others, compact) {
+		t.Error("compact changes more than KafkaRetentionTopicFinding")
 	}
 }
 
@@ -282,6 +292,7 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 		{"dotted listen address", "defaults: {config: {web.listen-address: ':1'}}", "set port instead"},
 		{"dotted second source of overrides", "defaults: {config: {alerts.overrides: /own.yml}, overrides: [{group: a, page: 1h}]}", "both overrides"},
 		{"two forms of a default", "defaults: {config: {metrics.detail: summary, metrics: {detail: standard}}}", "defaults.config sets metrics.detail twice"},
+		{"dotted key beside the exporter's default", "defaults: {config: {poll.interval: 1m, poll: {interval: 30s}}}", "defaults.config sets poll.interval twice"},
 		{"two forms in a cluster", "clusters: [{name: a, config: {kafka.brokers: b, metrics.detail: summary, metrics: {detail: full}}}]", "cluster a sets metrics.detail twice"},
 	} {
 		var v map[string]any
@@ -290,6 +301,19 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 		}
 		if _, err := render(load(t), v); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q in it", c.name, err, c.want)
+		}
+	}
+}
+
+func TestImageIsTheAppVersionUnlessTheValuesNameOne(t *testing.T) {
+	digest := "sha256:" + strings.Repeat("a", 64)
+	for values, want := range map[string]string{
+		"{}":                              ":" + load(t).Metadata.AppVersion,
+		"image: {tag: own}":               ":own",
+		"image: {digest: " + digest + "}": "@" + digest,
+	} {
+		if image := renderedFrom(t, values).deployments[0].Spec.Template.Spec.Containers[0].Image; !strings.HasSuffix(image, want) {
+			t.Errorf("%s: the image is %s, want %s at its end", values, image, want)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package chart
 
 import (
-	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -89,48 +88,20 @@ func TestFormOfAKeyChangesNoObject(t *testing.T) {
 
 func TestNullRemovesASetting(t *testing.T) {
 	for _, config := range []string{"{clock.tolerance: null}", "{clock: {tolerance: null}}", "{clock: null}"} {
-		text, _ := rendered(t, withConfig(map[string]any{}, inline(t, config))).config(t, "a")
-		if strings.Contains(text, "tolerance") || strings.Contains(text, "null") || !strings.Contains(text, "interval: 30s") {
+		defaults := inline(t, "{clock: {tolerance: 2s}, poll: {interval: 1m}}")
+		text, _ := rendered(t, withConfig(defaults, inline(t, config))).config(t, "a")
+		if strings.Contains(text, "tolerance") || strings.Contains(text, "null") || !strings.Contains(text, "interval: 1m") {
 			t.Errorf("%s gives\n%s", config, text)
 		}
 	}
 }
 
-func TestConsoleConsumersAreExcludedUnlessTheRulesAreCompact(t *testing.T) {
-	for rules, excluded := range map[string]bool{"{enabled: false}": true, "{enabled: true, compact: true}": false, "{enabled: true}": true} {
-		v := withConfig(map[string]any{}, map[string]any{})
-		v["prometheusRule"] = inline(t, rules)
-		if text, _ := rendered(t, v).config(t, "a"); strings.Contains(text, "console-consumer") != excluded {
-			t.Errorf("%s gives\n%s", rules, text)
-		}
-	}
-}
-
-func TestNullRemovesTheFilterOfConsoleConsumers(t *testing.T) {
-	for _, null := range []string{"{group.exclude: null}", "{group: {exclude: null}}", "{group: null}"} {
-		for where, v := range map[string]map[string]any{
-			"the defaults": withConfig(inline(t, null), map[string]any{}),
-			"the cluster":  withConfig(map[string]any{}, inline(t, null)),
-		} {
-			text, config := rendered(t, v).config(t, "a")
-			if len(valuesOf(config, "group.exclude")) > 0 || !strings.Contains(text, "interval: 30s") {
-				t.Errorf("%s in %s gives\n%s", null, where, text)
-			}
-		}
-	}
-}
-
-func TestOwnKeyReplacesEachRecommendedOneInEveryForm(t *testing.T) {
-	if config := values(t, recommended)["defaults"].(map[string]any)["config"]; !reflect.DeepEqual(config, inline(t, "metrics: {detail: summary}")) {
-		t.Fatalf("the recommended values set %v; add each new key to this test and to _config.tpl", config)
-	}
-	for _, detail := range []string{"full", "standard", "summary"} {
-		for _, form := range []string{"{metrics.detail: %s}", "{metrics: {detail: %s}}"} {
-			own := "defaults: {config: " + fmt.Sprintf(form, detail) + "}"
-			text, config := rendered(t, recommendedWith(t, own)).config(t, "main")
-			if !slices.Equal(valuesOf(config, "metrics.detail"), []any{detail}) {
-				t.Errorf("%s gives\n%s", own, text)
-			}
+// TestChartLeavesTheExportersDefaultsAlone matters most for metrics.granularity, which would imply the full detail.
+func TestChartLeavesTheExportersDefaultsAlone(t *testing.T) {
+	want := inline(t, `{kafka: {brokers: ["kafka-bootstrap.kafka.svc:9092"]}, web: {listen-address: ":10059"}, state: {file: `+stateFile+`}}`)
+	for _, v := range []map[string]any{nil, values(t, recommended), inline(t, "prometheusRule: {enabled: true, compact: true}")} {
+		if text, config := rendered(t, v).config(t, "main"); !reflect.DeepEqual(config, want) {
+			t.Errorf("%v gives\n%s", v, text)
 		}
 	}
 }

@@ -16,10 +16,10 @@ import (
 
 const noExporterAtAll = "absent(last_over_time(kafka_retention_up[1d]))"
 
-func rulesOfThreeClusters(t *testing.T, compact bool, monitor string) []byte {
+func rulesOfThreeClusters(t *testing.T, monitor string) []byte {
 	t.Helper()
-	text, err := yaml.Marshal(renderedFrom(t, fmt.Sprintf(`{prometheusRule: {enabled: true, compact: %t}, serviceMonitor: {%s},
-		defaults: {config: {kafka.brokers: [kafka]}}, clusters: [{name: a}, {name: b}, {name: c}, {name: paused, replicas: 0}]}`, compact, monitor)).rules[0].Spec)
+	text, err := yaml.Marshal(renderedFrom(t, fmt.Sprintf(`{prometheusRule: {enabled: true}, serviceMonitor: {%s},
+		defaults: {config: {kafka.brokers: [kafka]}}, clusters: [{name: a}, {name: b}, {name: c}, {name: paused, replicas: 0}]}`, monitor)).rules[0].Spec)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,14 +48,12 @@ func TestAMissingClusterPagesOnce(t *testing.T) {
 		}
 		tests += fmt.Sprintf(missingClusterTest, c[0], c[1], c[2], `ALERTS{alertname="KafkaRetentionExporterDown", alertstate="firing"}`, strings.Join(want, ", "))
 	}
-	for _, compact := range []bool{true, false} {
-		dir := t.TempDir()
-		if err := os.CopyFS(dir, fstest.MapFS{"rules.yml": {Data: rulesOfThreeClusters(t, compact, "enabled: true")}, "test.yml": {Data: []byte(tests)}}); err != nil {
-			t.Fatal(err)
-		}
-		if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", filepath.Join(dir, "test.yml")).CombinedOutput(); err != nil {
-			t.Errorf("compact %t: %v\n%s", compact, err, out)
-		}
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{"rules.yml": {Data: rulesOfThreeClusters(t, "enabled: true")}, "test.yml": {Data: []byte(tests)}}); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", filepath.Join(dir, "test.yml")).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 
@@ -67,7 +65,7 @@ func TestClustersAreExpectedOnlyIfTheirLabelIsKnown(t *testing.T) {
 		"enabled: true, endpoint: {relabelings: [{action: labelkeep, regex: job}]}":                                false,
 		"enabled: true, endpoint: {metricRelabelings: [{action: LabelDrop, regex: kafka_.*}]}":                     false,
 	} {
-		if bytes.Contains(rulesOfThreeClusters(t, true, monitor), []byte(noExporterAtAll)) == isKnown {
+		if bytes.Contains(rulesOfThreeClusters(t, monitor), []byte(noExporterAtAll)) == isKnown {
 			t.Errorf("%s: want the clusters to be expected: %t", monitor, isKnown)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-const allKinds = "serviceMonitor: {enabled: true}, prometheusRule: {enabled: true, compact: true}, defaults: {state: {claim: {enabled: true}}}"
+const allKinds = "serviceMonitor: {enabled: true}, prometheusRule: {enabled: true}"
 
 // names returns KIND/NAME for every object, and checks names and labels as the API server does.
 func (o objects) names(t *testing.T) (names []string) {
@@ -98,10 +98,10 @@ func TestAnyReleaseGetsValidNames(t *testing.T) {
 
 func TestStringsThatLookLikeOtherTypesStayStrings(t *testing.T) {
 	for _, text := range []string{"01", "123", "1e3", "0x1f", "true", "no", "y", "null", "2026-01-01"} {
-		v := inline(t, strings.ReplaceAll(`{nameOverride: X, serviceAccount: {name: X}, serviceMonitor: {enabled: true}, prometheusRule: {enabled: true, compact: true},
+		v := inline(t, strings.ReplaceAll(`{nameOverride: X, serviceAccount: {name: X}, serviceMonitor: {enabled: true}, prometheusRule: {enabled: true},
 			clusters: [{name: X, config: {kafka.brokers: b, cluster.group: X}, priorityClassName: X, secrets: [{name: X, mountPath: "/a: #b"}],
-			state: {claim: {enabled: true, storageClass: X, size: "1000000000"}}},
-			{name: b, config: {kafka.brokers: b}, state: {claim: {enabled: true, existing: X}}}]}`, "X", `"`+text+`"`))
+			state: {claim: {storageClass: X, size: "1000000000"}}},
+			{name: b, config: {kafka.brokers: b}, state: {claim: {existing: X}}}]}`, "X", `"`+text+`"`))
 		o := renderedRelease(t, load(t), text, text, v)
 		d := o.deployments[0]
 		pod, selector := d.Spec.Template.Spec, d.Spec.Selector.MatchLabels
@@ -120,7 +120,7 @@ func TestStringsThatLookLikeOtherTypesStayStrings(t *testing.T) {
 
 func TestExporterURLMayHoldAnyCharacter(t *testing.T) {
 	const url = `https://ops.example/{{ index $labels "kafka_cluster" }}/it's: #a\b`
-	o := rendered(t, map[string]any{"prometheusRule": map[string]any{"enabled": true, "compact": true, "exporterUrl": url}})
+	o := rendered(t, map[string]any{"prometheusRule": map[string]any{"enabled": true, "exporterUrl": url}})
 	if text := lossDescription(t, o.rules[0].Spec.Groups); !strings.Contains(text, url+"/group") {
 		t.Errorf("description %q", text)
 	}
@@ -155,7 +155,7 @@ func TestEverySecretGetsItsOwnVolume(t *testing.T) {
 func TestOwnKeysMayRepeatTheCharts(t *testing.T) {
 	o := renderedFrom(t, `{labels: {app.kubernetes.io/name: parent, app.kubernetes.io/version: "2", kafka_cluster: other, team: a},
 		defaults: {podLabels: {app.kubernetes.io/instance: other}, podAnnotations: {checksum/config: own}},
-		prometheusRule: {enabled: true, compact: true, labels: {team: b}},
+		prometheusRule: {enabled: true, labels: {team: b}},
 		serviceMonitor: {enabled: true, labels: {team: b}, endpoint: {path: /own, interval: 1m, relabelings: [{targetLabel: a}]}}}`)
 	d, monitor := o.deployments[0], o.monitors[0]
 	if !selects(d.Spec.Selector.MatchLabels, d.Spec.Template.Labels) || !selects(monitor.Spec.Selector.MatchLabels, o.services[0].Labels) {

@@ -7,15 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"helm.sh/helm/v3/pkg/chartutil"
 	apps "k8s.io/api/apps/v1"
 )
 
-// recommendedWith returns the recommended values, followed by a user's own.
-func recommendedWith(t *testing.T, own string) map[string]any {
-	t.Helper()
-	return chartutil.MergeTables(inline(t, own), values(t, recommended))
-}
+const stateFile = "/var/lib/kafka-retention-exporter/state"
 
 // claimOf returns the claim that a Deployment mounts, or "" if there is none.
 func claimOf(d apps.Deployment) string {
@@ -38,43 +33,39 @@ func (o objects) workloads() (all []string) {
 	return all
 }
 
-func TestRecommendedValues(t *testing.T) {
-	o := rendered(t, values(t, recommended))
+func TestStateIsOnAClaimByDefault(t *testing.T) {
+	o := rendered(t, nil)
 	if len(o.claims) != 1 || claimOf(o.deployments[0]) != o.claims[0].Name {
 		t.Errorf("the pod has no claim: %q", o.workloads())
 	}
-	if text, config := o.config(t, "main"); !slices.Equal(valuesOf(config, "metrics.detail"), []any{"summary"}) {
-		t.Errorf("no summary in\n%s", text)
-	}
-	compact := renderedFrom(t, "{serviceMonitor: {enabled: true}, prometheusRule: {enabled: true, compact: true}}")
-	if !reflect.DeepEqual(o.rules, compact.rules) || len(o.monitors) != 1 {
-		t.Errorf("%d ServiceMonitors, and rules that may not be the compact ones", len(o.monitors))
+}
+
+func TestStateFile(t *testing.T) {
+	for values, want := range map[string]string{
+		"{}":                                 stateFile,
+		"{port: 9308}":                       stateFile,
+		"{state: {claim: {enabled: false}}}": stateFile,
+		"{state: {enabled: false}}":          "none",
+		"{state: {enabled: false}, config: {state.file: /own/state}}": "/own/state",
+	} {
+		text, config := renderedFrom(t, "defaults: "+values).config(t, "main")
+		if !slices.Equal(valuesOf(config, "state.file"), []any{want}) {
+			t.Errorf("%s: want the state file %s in\n%s", values, want, text)
+		}
 	}
 }
 
-func TestNotesSayWhatAMoveForgets(t *testing.T) {
-	const mixed = "clusters: [{name: a, config: {kafka.brokers: b}}, {name: b, config: {kafka.brokers: b}, state: {claim: {enabled: false}}}]"
-	for name, c := range map[string]struct {
-		values   map[string]any
-		clusters string // that the warning names
-	}{
-		"defaults":      {nil, "main"},
-		"recommended":   {recommendedWith(t, "{}"), ""},
-		"two replicas":  {recommendedWith(t, "defaults: {replicas: 2}"), ""},
-		"no state file": {recommendedWith(t, "defaults: {state: {enabled: false}}"), "main"},
-		"one of two":    {recommendedWith(t, mixed), "b"},
-		"disabled":      {inline(t, "enabled: false"), ""},
-	} {
-		files, err := renderFiles(load(t), "kre", "monitoring", c.values)
-		if err != nil {
-			t.Fatal(err)
-		}
-		notes := files["kafka-retention-exporter/templates/NOTES.txt"]
-		for _, part := range []string{"no state claim: " + c.clusters + ".", "25 minutes", "abandoned", "loss records", "values-recommended.yaml"} {
-			if want := c.clusters != ""; strings.Contains(notes, part) != want {
-				t.Errorf("%s: want %q = %t in\n%s", name, part, want, notes)
-			}
-		}
+func TestDisabledStateNeedsNoVolume(t *testing.T) {
+	o := renderedFrom(t, "defaults: {replicas: 2, state: {enabled: false}}")
+	if len(o.claims) > 0 || len(o.deployments) != 1 || len(o.deployments[0].Spec.Template.Spec.Volumes) != 1 {
+		t.Errorf("want one Deployment with only its configuration: %q", o.workloads())
+	}
+}
+
+func TestRecommendedValuesOnlyAddTheOperatorsObjects(t *testing.T) {
+	want := inline(t, "{serviceMonitor: {enabled: true}, prometheusRule: {enabled: true}}")
+	if got := values(t, recommended).AsMap(); !reflect.DeepEqual(got, want) {
+		t.Errorf("the values are %v, want %v", got, want)
 	}
 }
 
@@ -90,7 +81,7 @@ func TestEachReplicaHasItsOwnClaim(t *testing.T) {
 		"long names":        {"{uniqueNames: true, fullnameOverride: " + strings.Repeat("a", 70) + ", defaults: {replicas: 3}}", 3, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := rendered(t, recommendedWith(t, c.values))
+			o := renderedFrom(t, c.values)
 			if len(o.deployments) != c.replicas || len(o.claims) != c.replicas-c.existing || len(o.services) != 1 {
 				t.Fatalf("%d Services for %q", len(o.services), o.workloads())
 			}
@@ -128,23 +119,23 @@ func wantDistinctNames(t *testing.T, o objects) {
 
 func TestReplicaDoesNotTakeTheNameOfACluster(t *testing.T) {
 	const clusters = "clusters: [{name: a, replicas: 2, config: {kafka.brokers: b}}, {name: a-1, config: {kafka.brokers: b}}]"
-	wantDistinctNames(t, rendered(t, recommendedWith(t, clusters)))
+	wantDistinctNames(t, renderedFrom(t, clusters))
 }
 
 func TestSecondReplicaLeavesTheFirstAlone(t *testing.T) {
-	one, two := rendered(t, recommendedWith(t, "{}")), rendered(t, recommendedWith(t, "defaults: {replicas: 2}"))
+	one, two := renderedFrom(t, "{}"), renderedFrom(t, "defaults: {replicas: 2}")
 	if !reflect.DeepEqual(one.deployments[0], two.deployments[0]) || !reflect.DeepEqual(one.claims[0], two.claims[0]) {
 		t.Error("the first Deployment or its claim changes")
 	}
 }
 
 func TestReplicasPreferDifferentNodes(t *testing.T) {
-	all := rendered(t, recommendedWith(t, "defaults: {replicas: 2}")).deployments
+	all := renderedFrom(t, "defaults: {replicas: 2}").deployments
 	term := all[1].Spec.Template.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].PodAffinityTerm
 	if term.TopologyKey != "kubernetes.io/hostname" || !selects(term.LabelSelector.MatchLabels, all[0].Spec.Template.Labels) {
 		t.Errorf("the second replica avoids %+v", term)
 	}
-	all = rendered(t, recommendedWith(t, "defaults: {replicas: 2, affinity: {nodeAffinity: {}}}")).deployments
+	all = renderedFrom(t, "defaults: {replicas: 2, affinity: {nodeAffinity: {}}}").deployments
 	if own := all[1].Spec.Template.Spec.Affinity; own.NodeAffinity == nil || own.PodAntiAffinity != nil {
 		t.Errorf("the user's affinity became %+v", own)
 	}

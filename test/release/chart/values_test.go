@@ -53,24 +53,19 @@ func TestEveryValueReachesTheManifests(t *testing.T) {
 	}
 }
 
-// unhide removes the first test cluster's claim if it masks the default at path, and turns on the default claim and the dashboards for their other values.
+// unhide removes the first test cluster's own claim settings if they mask the default at path, and turns on the dashboards for their other values.
 func unhide(all map[string]any, path string) (undo func(), ok bool) {
 	if dashboards := all["dashboards"].(map[string]any); strings.HasPrefix(path, ".dashboards.") && path != ".dashboards.enabled" {
 		dashboards["enabled"] = true
 		return func() { dashboards["enabled"] = false }, true
 	}
-	ofClaim := strings.HasPrefix(path, ".defaults.state.claim.")
-	if !ofClaim && path != ".defaults.state.sizeLimit" {
+	if !strings.HasPrefix(path, ".defaults.state.claim.") {
 		return nil, false
 	}
 	first := all["clusters"].([]any)[0].(map[string]any)
-	claim := all["defaults"].(map[string]any)["state"].(map[string]any)["claim"].(map[string]any)
-	own, enabled := first["state"], claim["enabled"]
+	own := first["state"]
 	delete(first, "state")
-	if ofClaim && !strings.HasSuffix(path, ".enabled") {
-		claim["enabled"] = true
-	}
-	return func() { first["state"], claim["enabled"] = own, enabled }, true
+	return func() { first["state"] = own }, true
 }
 
 // walk visits every leaf of v, including empty lists and maps.
@@ -143,7 +138,7 @@ func TestProgramAcceptsTheConfiguration(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the program: %v\n%s", err, out)
 	}
-	for _, v := range []map[string]any{nil, values(t, everything)} {
+	for _, v := range []map[string]any{nil, inline(t, "defaults: {state: {enabled: false}}"), values(t, everything)} {
 		o := rendered(t, v)
 		for i, c := range o.configs {
 			folder := t.TempDir()

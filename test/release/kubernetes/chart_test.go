@@ -12,11 +12,11 @@ import (
 
 const (
 	chart = examples + "/chart"
-	// recommended is the flag with which the manual installs the chart.
+	// recommended is the flag that adds the Prometheus Operator's objects.
 	recommended = "--values=" + chart + "/values-recommended.yaml"
 )
 
-// withClaim renders every kind of object.
+// withClaim renders every kind of object, also with a released chart.
 const withClaim = "defaults: {state: {claim: {enabled: true}}}, serviceMonitor: {enabled: true}, prometheusRule: {enabled: true}"
 
 func chartInstalls(t *testing.T, s *server) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/internal/releases"
 )
 
 const stateDir = "/var/lib/kafka-retention-exporter"
@@ -79,36 +80,54 @@ func (n namespace) claims() map[string]string {
 	return uids
 }
 
-// defaultsUpgradeToRecommended changes the strategy of a Deployment that exists, in both ways in which Helm can apply it.
-func defaultsUpgradeToRecommended(t *testing.T, s *server) {
-	const warning = "no state claim"
+// emptyDirUpgradesToAClaim changes the strategy of a Deployment that exists, in both ways in which Helm can apply it.
+func emptyDirUpgradesToAClaim(t *testing.T, s *server) {
 	for _, release := range upgradedReleases() {
 		released := examplesOf(t, release.Commit) + "/chart"
 		for _, mode := range []string{"--server-side=true", "--server-side=false"} {
 			t.Run(release.Number+"/"+mode, func(t *testing.T) {
 				n := s.namespace(t)
-				n.helm("install", "kre", released, "{}", mode)
-				if notes := n.helm("upgrade", "kre", chart, "{}", mode); !strings.Contains(notes, warning) {
-					t.Errorf("the defaults give no warning:\n%s", notes)
-				}
-				if notes := n.helm("upgrade", "kre", chart, "{}", mode, recommended); strings.Contains(notes, warning) {
-					t.Errorf("the recommended values give a warning:\n%s", notes)
-				}
+				n.helm("install", "kre", released, "defaults: {state: {claim: {enabled: false}}}", mode)
+				n.checkUpgrade(1, func() { n.helm("upgrade", "kre", chart, "{}", mode) })
 				n.awaitClaims("kre-main")
-				n.checkPods(1)
 			})
 		}
 	}
+}
+
+// shardsUpgradeToAClaimEach starts from one Deployment with two pods, which could not share a claim.
+func shardsUpgradeToAClaimEach(t *testing.T, s *server) {
+	const values = "defaults: {replicas: 2, config: {cluster: {group: kre}}}"
+	n := s.namespace(t)
+	n.helm("install", "kre", examplesOf(t, releases.Numbered("0.12.0").Commit)+"/chart", values)
+	n.awaitClaims("", "")
+	n.checkUpgrade(2, func() { n.helm("upgrade", "kre", chart, values) })
+	n.awaitClaims("kre-main", "kre-main-1-da5b2a44")
+}
+
+// reusedValuesKeepTheEmptyDir expects a warning, because --reuse-values also reuses the defaults of the installed chart.
+func reusedValuesKeepTheEmptyDir(t *testing.T, s *server) {
+	const warning = "no state claim"
+	n := s.namespace(t)
+	n.helm("install", "kre", examplesOf(t, releases.Numbered("0.12.0").Commit)+"/chart", "{}")
+	if notes := n.helm("upgrade", "kre", chart, "{}", "--reuse-values"); !strings.Contains(notes, warning) {
+		t.Errorf("no warning in\n%s", notes)
+	}
+	n.checkPods(1)
+	if notes := n.helm("upgrade", "kre", chart, "{}", "--reset-then-reuse-values"); strings.Contains(notes, warning) {
+		t.Errorf("a warning in\n%s", notes)
+	}
+	n.awaitClaims("kre-main")
 }
 
 // eachReplicaKeepsItsClaim goes from one replica to two, through a rollout and a renaming, and back to one.
 func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
 	const first, second = "kre-main", "kre-main-1-da5b2a44"
 	n := s.namespace(t)
-	n.helm("install", "kre", chart, "{}", recommended)
+	n.helm("install", "kre", chart, "{}")
 	single := n.awaitClaims(first)[first]
 
-	n.checkUpgrade(2, func() { n.helm("upgrade", "kre", chart, "defaults: {replicas: 2}", recommended) })
+	n.checkUpgrade(2, func() { n.helm("upgrade", "kre", chart, "defaults: {replicas: 2}") })
 	pair := n.awaitClaims(first, second)
 	if pair[first].Metadata.UID != single.Metadata.UID {
 		t.Error("the second replica has replaced the pod of the first")
@@ -117,7 +136,7 @@ func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
 
 	const protect = "protect: {enabled: true, policy: {rules: [{topic: a, group: b, max_retention_ms: 14d, max_duration: 3d}]}}"
 	for _, values := range []string{"defaults: {replicas: 2, " + protect + "}", "{uniqueNames: true, defaults: {replicas: 2}}"} {
-		n.helm("upgrade", "kre", chart, values, recommended)
+		n.helm("upgrade", "kre", chart, values)
 		before := pair
 		harness.Await(t, "both pods are replaced", func() bool {
 			pair = n.awaitClaims(first, second)
@@ -129,7 +148,7 @@ func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
 		}
 	}
 
-	n.helm("upgrade", "kre", chart, "uniqueNames: true", recommended)
+	n.helm("upgrade", "kre", chart, "uniqueNames: true")
 	if n.awaitClaims(first)[first].Metadata.UID != pair[first].Metadata.UID {
 		t.Error("removing the second replica has replaced the pod of the first")
 	}
@@ -142,15 +161,15 @@ func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
 func pendingClaimIsReplaced(t *testing.T, s *server) {
 	const claim, larger = "kre-main", "defaults.state.claim.size=4Gi"
 	n := s.namespace(t)
-	n.helm("install", "kre", chart, "{}", recommended)
+	n.helm("install", "kre", chart, "{}")
 	n.awaitClaims(claim)
-	resize := n.command("helm", "upgrade", "kre", chart, "--namespace="+n.name, recommended, "--set="+larger)
+	resize := n.command("helm", "upgrade", "kre", chart, "--namespace="+n.name, "--set="+larger)
 	if out, err := resize.CombinedOutput(); err == nil || !strings.Contains(string(out), "immutable") {
 		t.Fatalf("the resize of a pending claim is not refused as the manual says: %v\n%s", err, out)
 	}
 
 	output(t, n.kubectl(nil, "delete", "pvc", claim))
-	n.helm("upgrade", "kre", chart, "{}", recommended, "--set="+larger)
+	n.helm("upgrade", "kre", chart, "{}", "--set="+larger)
 	n.awaitClaims(claim)
 	if size := output(t, n.kubectl(nil, "get", "pvc", claim, "--output=jsonpath={.spec.resources.requests.storage}")); string(size) != "4Gi" {
 		t.Errorf("the new claim has the size %s", size)

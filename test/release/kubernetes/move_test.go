@@ -37,7 +37,7 @@ clusters:
 // resolvesWithin is how long the pager can take to hear that an alert has ended.
 const resolvesWithin = 9 * time.Minute
 
-// TestReplacedPodInterruptsNoPage installs the recommended values, and replaces every pod twice during two pages.
+// TestReplacedPodInterruptsNoPage installs the chart with its rules, and replaces every pod twice during two pages.
 func TestReplacedPodInterruptsNoPage(t *testing.T) {
 	tier.Full(t)
 	if os.Getuid() != 0 {

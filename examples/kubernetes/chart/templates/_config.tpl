@@ -3,40 +3,15 @@ The exporter's configuration. Its keys may be nested, dotted or both, so the cha
 "settings": a dict by flag name.
 */}}
 
-{{- /*
-The presets are defaults.config of values.yaml. Helm merges them into the user's values, where a dotted key must replace them.
-group.exclude is not in values.yaml, but users have it in their copies of an earlier one.
-*/}}
-{{- define "kafkaRetention.presets" -}}
-poll.interval: 30s
-clock.tolerance: 1s
-topic.include: ""
-topic.exclude: ""
-topic.internal: false
-group.include: ""
-group.exclude: ^console-consumer-
-metrics.granularity: partition
-metrics.detail: full
-metrics.max-pairs: 0
-log.level: info
-log.format: logfmt
-{{- end }}
-
-{{- /*
-Adds section to settings, with prefix before each key. Of two values for a key, one must be its preset, or the nested one
-must be what values-recommended.yaml sets. A nested key comes before its dotted form.
-*/}}
+{{- /* Adds section to settings, with prefix before each key. Two forms of one key must have the same value. */}}
 {{- define "kafkaRetention.flatten" -}}
 {{- range $name, $value := .section -}}
   {{- $key := print $.prefix $name -}}
-  {{- $known := toJson (get $.settings $key) -}}
-  {{- $preset := ternary (toJson (get $.presets $key)) "" (hasKey $.presets $key) -}}
-  {{- $isRecommended := and (hasKey $.presets $key) (eq $key "metrics.detail") (eq $known (toJson "summary")) -}}
   {{- if kindIs "map" $value -}}
-    {{- include "kafkaRetention.flatten" (dict "section" $value "prefix" (print $key ".") "settings" $.settings "presets" $.presets "where" $.where) -}}
-  {{- else if or (not (hasKey $.settings $key)) (eq $known $preset) $isRecommended -}}
+    {{- include "kafkaRetention.flatten" (dict "section" $value "prefix" (print $key ".") "settings" $.settings "where" $.where) -}}
+  {{- else if not (hasKey $.settings $key) -}}
     {{- $_ := set $.settings $key $value -}}
-  {{- else if not (has (toJson $value) (list $known $preset)) -}}
+  {{- else if ne (toJson $value) (toJson (get $.settings $key)) -}}
     {{- fail (printf "%s sets %s twice with different values; keep either the nested or the dotted key" $.where $key) -}}
   {{- end -}}
 {{- end -}}
@@ -45,7 +20,7 @@ must be what values-recommended.yaml sets. A nested key comes before its dotted 
 {{- /* Applies config to settings. null removes a key or a section. */}}
 {{- define "kafkaRetention.apply" -}}
 {{- $own := dict -}}
-{{- include "kafkaRetention.flatten" (dict "section" .config "prefix" "" "settings" $own "presets" .presets "where" .where) -}}
+{{- include "kafkaRetention.flatten" (dict "section" .config "prefix" "" "settings" $own "where" .where) -}}
 {{- range $key, $value := $own -}}
   {{- if kindIs "invalid" $value -}}
     {{- range keys $.settings -}}

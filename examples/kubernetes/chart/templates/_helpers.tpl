@@ -10,7 +10,6 @@
 {{- $all := list -}}
 {{- $names := list -}}
 {{- $shared := pick .Values "env" "envFrom" "podSecurityContext" "securityContext" -}}
-{{- $presets := include "kafkaRetention.presets" . | fromYaml -}}
 {{- range ternary .Values.clusters (list) (empty (include "kafkaRetention.disabled" .)) -}}
   {{- if has .name $names }}{{ fail (printf "two clusters are named %s" .name) }}{{ end -}}
   {{- $names = append $names .name -}}
@@ -18,21 +17,14 @@
   {{- $_ := set $c "hasClaim" (and $c.state.enabled $c.state.claim.enabled) -}}
 
   {{- $settings := dict -}}
-  {{- /*
-  Unlike the verdicts, the full rule set alerts on console consumers, and it may be loaded by other means.
-  The filter is set first, so that null removes it. Helm itself drops a group section of the defaults that is null.
-  */}}
-  {{- $hasGroupSection := hasKey ($.Values.defaults.config | default dict) "group" -}}
-  {{- if and $hasGroupSection (not $.Values.prometheusRule.compact) -}}
-    {{- $_ := set $settings "group.exclude" (get $presets "group.exclude") -}}
-  {{- end -}}
-  {{- include "kafkaRetention.apply" (dict "settings" $settings "config" $.Values.defaults.config "presets" $presets "where" "defaults.config") -}}
-  {{- include "kafkaRetention.apply" (dict "settings" $settings "config" .config "presets" (dict) "where" (print "cluster " .name)) -}}
+  {{- include "kafkaRetention.apply" (dict "settings" $settings "config" $.Values.defaults.config "where" "defaults.config") -}}
+  {{- include "kafkaRetention.apply" (dict "settings" $settings "config" .config "where" (print "cluster " .name)) -}}
   {{- if not (or (get $settings "kafka.brokers") (get $settings "command-config") $c.env $c.envFrom) }}{{ fail (printf "cluster %s has no config.kafka.brokers" .name) }}{{ end -}}
   {{- if hasKey $settings "web.listen-address" }}{{ fail (printf "cluster %s: set port instead of config.web.listen-address" .name) }}{{ end -}}
   {{- $_ := set $settings "web.listen-address" (printf ":%d" (int $c.port)) -}}
-  {{- if and $c.state.enabled (not (hasKey $settings "state.file")) -}}
-    {{- $_ = set $settings "state.file" "/var/lib/kafka-retention-exporter/state" -}}
+  {{- /* The exporter's default name depends on the port, but a claim must keep its state when the port changes. */}}
+  {{- if not (hasKey $settings "state.file") -}}
+    {{- $_ = set $settings "state.file" ($c.state.enabled | empty | ternary "none" "/var/lib/kafka-retention-exporter/state") -}}
   {{- end -}}
   {{- if $c.overrides -}}
     {{- if get $settings "alerts.overrides" }}{{ fail (printf "cluster %s has both overrides and config.alerts.overrides" .name) }}{{ end -}}
@@ -72,9 +64,4 @@ replica, so it keeps its claim when the number changes. A StatefulSet could not 
   {{- end -}}
 {{- end -}}
 {{ toYaml (dict "deployments" $all) }}
-{{- end }}
-
-{{- /* The default tag never changes, because a values file without a tag would then name an image that nobody has pushed. */}}
-{{- define "kafkaRetention.defaultTag" -}}
-0.5.0
 {{- end }}

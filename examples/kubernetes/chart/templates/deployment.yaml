@@ -82,7 +82,7 @@ spec:
           {{- if .digest }}
           image: {{ printf "%s@%s" .repository .digest | quote }}
           {{- else }}
-          image: {{ printf "%s:%s" .repository (default (include "kafkaRetention.defaultTag" $) .tag) | quote }}
+          image: {{ printf "%s:%s" .repository (default $.Chart.AppVersion .tag) | quote }}
           {{- end }}
           imagePullPolicy: {{ .pullPolicy }}
           {{- end }}

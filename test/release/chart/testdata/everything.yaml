@@ -41,7 +41,7 @@ clusters:
         brokers: [kafka-0:9093, kafka-1:9093]
         sasl: {mechanism: SCRAM-SHA-512, username: exporter, password-file: /etc/kafka-user/secret}
     state:
-      claim: {enabled: true, storageClass: fast}
+      claim: {storageClass: fast}
   - name: second
     config:
       kafka: {brokers: [other:9092]}
@@ -55,6 +55,7 @@ clusters:
         - {name: job, file: /etc/positions/job.json, max-age: 15m}
         - {name: mirror, connect-topic: mm2-offsets.eu.internal, connector: MirrorSourceConnector, brokers: "target:9092"}
     replicas: 3
+    state: {claim: {enabled: false}}
     protect: {enabled: false}
     resources: {limits: {memory: 1Gi}}
 serviceMonitor:

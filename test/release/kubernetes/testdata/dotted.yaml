@@ -1,4 +1,4 @@
-# Dotted and mixed keys over the chart's defaults, the keys that it sets, and each other.
+# Dotted and mixed keys over the keys that the chart sets, and over each other.
 defaults:
   config:
     metrics.detail: summary

@@ -8,8 +8,9 @@ defaults:
   state: {sizeLimit: "1000000"}
 clusters:
   - name: "01"
-    state: {claim: {enabled: true, storageClass: "10", size: "1000000000"}}
+    state: {claim: {storageClass: "10", size: "1000000000"}}
   - name: "true"
+    state: {claim: {enabled: false}}
     config: {kafka.tls: {enabled: true, ca-file: /etc/second/ca.crt}}
     secrets:
       - {name: kafka.example.com-tls, mountPath: /etc/first}
@@ -21,4 +22,4 @@ clusters:
     volumes: [{name: config, emptyDir: {}}]
     volumeMounts: [{name: config, mountPath: /own}]
 serviceMonitor: {enabled: true}
-prometheusRule: {enabled: true, compact: true}
+prometheusRule: {enabled: true}
