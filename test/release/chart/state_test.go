@@ -36,7 +36,10 @@ func (o objects) workloads() (all []string) {
 func TestStateIsOnAClaimByDefault(t *testing.T) {
 	o := rendered(t, nil)
 	if len(o.claims) != 1 || claimOf(o.deployments[0]) != o.claims[0].Name {
-		t.Errorf("the pod has no claim: %q", o.workloads())
+		t.Fatalf("the pod has no claim: %q", o.workloads())
+	}
+	if annotations := o.claims[0].Annotations; annotations["helm.sh/resource-policy"] != "keep" {
+		t.Errorf("Helm may delete the claim: %v", annotations)
 	}
 }
 

@@ -152,8 +152,21 @@ func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
 	if n.awaitClaims(first)[first].Metadata.UID != pair[first].Metadata.UID {
 		t.Error("removing the second replica has replaced the pod of the first")
 	}
-	if now := n.claims(); len(now) != 1 || now[first] != claims[first] {
+	if now := n.claims(); !maps.Equal(now, claims) {
 		t.Errorf("with one replica, the claims %v became %v", claims, now)
+	}
+}
+
+func reinstallationFindsItsClaim(t *testing.T, s *server) {
+	n := s.namespace(t)
+	n.helm("install", "kre", chart, "{}")
+	claims := n.claims()
+	output(t, n.command("helm", "uninstall", "kre", "--namespace="+n.name))
+	n.awaitClaims()
+	n.helm("install", "kre", chart, "{}")
+	n.awaitClaims("kre-main")
+	if now := n.claims(); !maps.Equal(now, claims) {
+		t.Errorf("the claims %v became %v", claims, now)
 	}
 }
 

@@ -48,6 +48,7 @@ func TestOnAPIServer(t *testing.T) {
 		"ShardsUpgradeToAClaimEach":   shardsUpgradeToAClaimEach,
 		"ReusedValuesKeepTheEmptyDir": reusedValuesKeepTheEmptyDir,
 		"EachReplicaKeepsItsClaim":    eachReplicaKeepsItsClaim,
+		"ReinstallationFindsItsClaim": reinstallationFindsItsClaim,
 		"PendingClaimIsReplaced":      pendingClaimIsReplaced,
 		"RunningBrokersGetAClaim":     runningBrokersGetAClaim,
 		"ManifestsInstall":            manifestsInstall,

@@ -1,6 +1,6 @@
 {{- /*
-Names and labels. A name that Kubernetes accepts must stay as it is: an upgrade deletes a renamed
-claim, and cannot change a selector. Templates for one cluster take a dict with top and cluster.
+Names and labels. A name that Kubernetes accepts must stay as it is: a renamed claim starts
+empty, and an upgrade cannot change a selector. Templates for one cluster take a dict with top and cluster.
 */}}
 
 {{- /* A DNS label that starts with a letter: the readable part of text, and a hash of identity. */}}

@@ -7,6 +7,8 @@ kind: PersistentVolumeClaim
 metadata:
   name: {{ include "kafkaRetention.claimName" $of | quote }}
   {{- include "kafkaRetention.metadata" $of | nindent 2 }}
+  annotations:
+    helm.sh/resource-policy: keep # the loss records exist nowhere else
 spec:
   accessModes:
     {{- toYaml .state.claim.accessModes | nindent 4 }}
