@@ -170,12 +170,18 @@ func reinstallationFindsItsClaim(t *testing.T, s *server) {
 	}
 }
 
-// pendingClaimIsReplaced follows the manual's steps for a claim that is too small for its storage class.
+// pendingClaimIsReplaced follows the manual's steps for a claim that has no storage class, and then is too small for its class.
 func pendingClaimIsReplaced(t *testing.T, s *server) {
-	const claim, larger = "kre-main", "defaults.state.claim.size=4Gi"
+	const claim, class = "kre-main", "defaults.state.claim.storageClass=fast"
+	const larger = class + ",defaults.state.claim.size=4Gi"
 	n := s.namespace(t)
 	n.helm("install", "kre", chart, "{}")
 	n.awaitClaims(claim)
+	n.helm("upgrade", "kre", chart, "{}", "--set="+class)
+	if got := output(t, n.kubectl(nil, "get", "pvc", claim, "--output=jsonpath={.spec.storageClassName}")); string(got) != "fast" {
+		t.Errorf("the claim has the class %q", got)
+	}
+
 	resize := n.command("helm", "upgrade", "kre", chart, "--namespace="+n.name, "--set="+larger)
 	if out, err := resize.CombinedOutput(); err == nil || !strings.Contains(string(out), "immutable") {
 		t.Fatalf("the resize of a pending claim is not refused as the manual says: %v\n%s", err, out)
