@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -58,11 +59,21 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 			status = pairs[i].Status
 		}
 	}
-	found := survey(pairs, status, now)
+	var lacksFloor, lacksForecast, hasRecordsAtRisk bool
 	for i := range pairs {
-		found.withhold(&pairs[i], status, now)
+		f := &pairs[i]
+		if setAside(f, status) {
+			*f = predictor.Forecast{Key: f.Key, Lag: f.Lag, ExpiredUnread: f.ExpiredUnread, Unsubscribed: f.Unsubscribed}
+			continue
+		}
+		lacksFloor = lacksFloor || !f.Floor.IsKnown() && f.Status != predictor.StatusNeverCommitted
+		if f.Status.Expected() {
+			_, missing := f.Missing(now)
+			lacksForecast = lacksForecast || missing
+			hasRecordsAtRisk = hasRecordsAtRisk || lossAhead(f) && !verdict.MayBeMarker(f.Lag)
+		}
 	}
-	// The urgency is left out, because the rules have their own thresholds. The state is that of the first loss.
+	// The state is that of the first loss.
 	folded := view.FoldPartitions(pairs, func(f *predictor.Forecast) view.Measures {
 		return view.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
 	})
@@ -76,16 +87,16 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 		all.FailoverExposed, all.ExpiredUnread = view.Sum(all.FailoverExposed, f.FailoverExposed), view.Sum(all.ExpiredUnread, f.ExpiredUnread)
 		all.Unsubscribed = all.Unsubscribed || f.Unsubscribed // subscriptions cover whole topics
 	}
-	if found.noFloor { // the minimum of the others is no lower bound
+	if lacksFloor { // the minimum of the others is no lower bound
 		all.Floor = unknown.Floor
 	}
-	if found.noForecast {
+	if lacksForecast { // the others cannot rule out a loss
 		all.Closest, all.Stopped = unknown.Closest, finite(all.Stopped)
 		if !finite(all.Loss).IsKnown() {
 			all.Loss, all.Earliest, all.Latest = unknown.Loss, unknown.Earliest, unknown.Latest
 		}
 	}
-	return all, !found.canPage && lossAhead(&all) && status.Expected()
+	return all, !hasRecordsAtRisk && lossAhead(&all) && status.Expected()
 }
 
 // setAside reports whether a pair is retired while its row is in use. It then adds only its counts.

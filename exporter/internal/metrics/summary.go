@@ -5,9 +5,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// addEffectiveRetention adds the only partition metric of the summary. The rules scale their
-// thresholds by it, so it is the longest among the partitions with a loss ahead, if there are any:
-// an idle partition would make a busy one page early.
+// addEffectiveRetention adds the only partition metric of the summary. It is the longest among the partitions with a loss
+// ahead, if there are any, because that of an idle partition says nothing about a busy one.
 func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topicConfig) {
 	sized := map[string]bool{}
 	for topic, config := range configs {

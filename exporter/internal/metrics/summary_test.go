@@ -2,11 +2,9 @@ package metrics_test
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
+	"maps"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,7 +12,6 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/internal/exportertest"
-	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/invariants"
@@ -51,7 +48,7 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 		`kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)
 }
 
-// kindsOfPair returns forecasts that the rules treat differently, for a retention of one day.
+// kindsOfPair returns forecasts in each state and status, for a retention of one day.
 func kindsOfPair(now model.Instant) map[string]predictor.Forecast {
 	pair := func(state predictor.State, lag model.Offset, used float64, loss model.Instant) predictor.Forecast {
 		at, stopped := model.Known(loss), model.Known(min(loss, now+model.Instant((1-used)*24*hour)))
@@ -98,62 +95,49 @@ func mixedReport(_ *model.Snapshot, now model.Instant) *predictor.Report {
 	return report
 }
 
-func TestSeriesByTopicAlertTheSameGroups(t *testing.T) {
-	if _, err := exec.LookPath("promtool"); testing.Short() || err != nil && os.Getenv("KRE_BROKER") != "1" {
-		t.Skip("needs promtool and no -short")
-	}
-	rules, err := filepath.Abs("../../../alerts/rules.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var file strings.Builder
-	fmt.Fprintf(&file, "rule_files: [%q]\nevaluation_interval: 5m\ntests:\n- interval: 5m\n  input_series:\n", rules)
-	writeMixedSeries(t, &file, "full", exporter.Shape{})
-	for job, shape := range shapesByTopic {
-		writeMixedSeries(t, &file, job, shape)
-	}
-	file.WriteString("  promql_expr_test:\n")
-	for _, matcher := range []string{
-		`severity="critical"`, `severity="warning"`, `alertname=~".*RecordsLost"`, `alertname=~".*HalfUsed"`,
-		`alertname=~".*NotConsumed"`, `alertname=~".*ForecastMissing"`,
-	} {
-		groups := func(job string) string {
-			return fmt.Sprintf(`group by (consumergroup) (ALERTS{alertstate="firing", topic="orders", job=%q, %s})`, job, matcher)
-		}
-		for job := range shapesByTopic {
-			want, got := groups("full"), groups(job)
-			for _, empty := range []string{want + " unless " + got, got + " unless " + want, "absent(" + got + ")"} {
-				fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", empty)
-			}
-		}
-	}
-	// A row may leave a stopped partition to another's alert, but must not invent one.
-	const stopped = `ALERTS{alertname="KafkaRetentionGroupStopped", job`
-	fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", stopped+`!="full"} unless on (consumergroup) `+stopped+`="full"}`)
-	path := filepath.Join(t.TempDir(), "test.yml")
-	if err := os.WriteFile(path, []byte(file.String()), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	ruletest.Run(t, path)
+// seriesOfGroup returns how a page's line of a metric begins for a group of mixedReport.
+func seriesOfGroup(metric, group string) string {
+	return fmt.Sprintf(`kafka_retention_group_%s{consumergroup=%q,topic="orders"} `, metric, group)
 }
 
-// writeMixedSeries writes a scrape of mixedReport as constant input series for promtool.
-func writeMixedSeries(t *testing.T, file *strings.Builder, job string, shape exporter.Shape) {
-	page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
-	for line := range strings.Lines(page) {
-		series, text, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if !strings.Contains(series, "topic=") {
-			continue
+func TestATopicHasTheWorstValuesOfItsPartitions(t *testing.T) {
+	const now = 946684800_000
+	kinds := kindsOfPair(now)
+	maps.DeleteFunc(kinds, func(_ string, f predictor.Forecast) bool { return !f.Status.Expected() || !f.Loss.IsKnown() })
+	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
+		for first, a := range kinds {
+			for second, b := range kinds {
+				group, loss := first+"+"+second, math.Inf(1)
+				if at := min(a.Loss.Or(0), b.Loss.Or(0)); at != model.Forever {
+					loss = float64(at) / 1000
+				}
+				exportertest.Has(t, page,
+					seriesOfGroup("loss_timestamp_seconds", group)+fmt.Sprint(loss),
+					seriesOfGroup("retention_used_ratio", group)+fmt.Sprint(max(a.Used.Or(0), b.Used.Or(0))),
+					seriesOfGroup("lag_records", group)+fmt.Sprint(a.Lag.Or(0)+b.Lag.Or(0)))
+			}
 		}
-		value, err := strconv.ParseFloat(text, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.Contains(series, "_timestamp_seconds") {
-			value -= 946684800 // synctest's clock starts in 2000, promtool's in 1970
-		}
-		fmt.Fprintf(file, "  - {series: %q, values: %q}\n", strings.Replace(series, "{", `{job="`+job+`",`, 1), strings.Repeat(fmt.Sprintf(" %f", value), 5))
-	}
+		exportertest.Has(t, page, `kafka_retention_group_state{consumergroup="critical+long-lost",state="lost",topic="orders"} 1`)
+	})
+}
+
+func TestAPartitionThatAGroupHasLeftAddsOnlyItsLag(t *testing.T) {
+	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
+		exportertest.Has(t, page, seriesOfGroup("loss_timestamp_seconds", "healthy+left")+"+Inf",
+			seriesOfGroup("retention_used_ratio", "healthy+left")+"0.01", seriesOfGroup("lag_records", "healthy+left")+"55",
+			seriesOfGroup("loss_timestamp_seconds", "left+left")+"9.466848e+08")
+	})
+}
+
+func TestSingleOffsetsAreAtRiskOnlyIfNoOtherLossIsAhead(t *testing.T) {
+	const metric = "single_offsets_at_risk"
+	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
+		exportertest.Has(t, page, seriesOfGroup(metric, "marker+healthy")+"1", seriesOfGroup(metric, "marker+marker")+"1")
+		exportertest.HasNot(t, page, seriesOfGroup(metric, "marker+slow"), seriesOfGroup(metric, "healthy+healthy"))
+	})
 }
 
 const (

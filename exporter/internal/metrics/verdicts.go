@@ -19,7 +19,7 @@ var (
 		"When the group next loses records, by the risk of its verdict. Present with kafka_retention_verdict_severity if known; +Inf if no loss is forecast.",
 		"consumergroup", "topic")
 	verdictAlert = gauge("verdict_alert",
-		"One series for each alert that the compact rules raise for a group or topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none. A series with an empty alert gives the owner of a group whose loss is too far off to alert.",
+		"One series for each alert that the rules raise for a group or topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none. A series with an empty alert gives the owner of a group whose loss is too far off to alert.",
 		"alert", "consumergroup", "topic", "severity", "owner", "status", "reason", "message")
 	verdictCount = gauge("verdicts", "Number of verdicts with this severity. Absent if no poll has succeeded for 15 minutes.", "severity")
 	verdictLimit = gauge("verdict_threshold_seconds", "--alerts.warn and --alerts.page, by the severity that they set.", "severity")
