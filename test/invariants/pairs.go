@@ -20,9 +20,7 @@ const (
 func checkPairs(p *scrape) (violations []error) {
 	withoutLoss := 0.0
 	for key, v := range p.pairs {
-		// --metrics.detail=summary has no partition label and omits these two families.
-		summary := key.partition == "" && p.families[prefix+"group_"+left] == nil && p.families[prefix+"group_"+earliest] == nil
-		for _, problem := range pairProblems(v, p.states[key], key.partition == "", summary) {
+		for _, problem := range pairProblems(v, p.states[key], key.partition == "") {
 			violations = append(violations, fmt.Errorf("%s: %s", key, problem))
 		}
 		if _, ok := v[loss]; !ok {
@@ -39,7 +37,7 @@ func checkPairs(p *scrape) (violations []error) {
 	return violations
 }
 
-func pairProblems(v map[string]float64, states []string, byTopic, summary bool) (violations []string) {
+func pairProblems(v map[string]float64, states []string, byTopic bool) (violations []string) {
 	require := func(ok bool, format string, args ...any) {
 		if !ok {
 			violations = append(violations, fmt.Sprintf(format, args...))
@@ -52,8 +50,8 @@ func pairProblems(v map[string]float64, states []string, byTopic, summary bool) 
 	}
 	_, hasLoss := v[loss]
 	_, hasLeft := v[left]
-	require(summary || hasLeft == hasLoss, "%s and %s must be present together", left, loss)
-	require(summary || !hasLoss || math.IsInf(v[loss], 1) == math.IsInf(v[left], 1), "%s %f contradicts %s %f", loss, v[loss], left, v[left])
+	require(hasLeft == hasLoss, "%s and %s must be present together", left, loss)
+	require(!hasLoss || math.IsInf(v[loss], 1) == math.IsInf(v[left], 1), "%s %f contradicts %s %f", loss, v[loss], left, v[left])
 	_, counted := v["lost_records_total"]
 	require(counted, "lost_records_total is missing")
 	require(len(states) <= 1, "more than one state: %v", states)

@@ -29,7 +29,7 @@ var (
 	groupFloor = pairGauge("group_stopped_loss_floor_timestamp_seconds",
 		"The floor: a lower bound on the loss time if the group stopped now, less the clock tolerance. With retention.bytes it assumes at most 1.5 times the peak produce rate observed and, over periods up to 15 minutes, at most 1.2 times the most bytes observed in such a period.").omitAt(Standard)
 	groupTimeToLoss = pairGauge("group_time_to_loss_seconds",
-		"Loss time minus the poll time; 0 once lost. For display: kafka_retention_group_loss_timestamp_seconds is authoritative.").omitAt(Summary)
+		"Loss time minus the poll time; 0 once lost. For display: kafka_retention_group_loss_timestamp_seconds is authoritative.")
 	groupClosest = pairGauge("group_closest_approach_seconds",
 		"Smallest expected safety margin of a lagging group that will not lose records: the time from finishing a segment to its deletion. For a group that keeps up or runs in batches, the time its next unread record has left, now or at the next run.").onlyFull()
 	groupState = pairGauge("group_state",

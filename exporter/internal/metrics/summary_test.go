@@ -41,8 +41,8 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 		t.Error("want at most six verdict series for each group and topic")
 	}
 	const mostFindings = 11*100 + 1000 // see TestSeriesOfTopicsWithEveryFinding
-	if series+mostFindings > 20_000 || strings.Contains(page, "partition=") {
-		t.Error("want at most 20,000 series, and none per partition")
+	if series+mostFindings > 21_000 || strings.Contains(page, "partition=") {
+		t.Error("want at most 21,000 series, and none per partition")
 	}
 	exportertest.Has(t, page, `kafka_retention_topic_finding{finding="retention_short",topic=""} 1`,
 		`kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)
@@ -119,6 +119,16 @@ func TestATopicHasTheWorstValuesOfItsPartitions(t *testing.T) {
 			}
 		}
 		exportertest.Has(t, page, `kafka_retention_group_state{consumergroup="critical+long-lost",state="lost",topic="orders"} 1`)
+	})
+}
+
+func TestTimeToLossIsServedByTopic(t *testing.T) {
+	const metric = "time_to_loss_seconds"
+	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
+		exportertest.Has(t, page, seriesOfGroup(metric, "slow+critical")+"3600", seriesOfGroup(metric, "unknown+critical")+"3600",
+			seriesOfGroup(metric, "healthy+lost")+"0", seriesOfGroup(metric, "idle+healthy")+"+Inf")
+		exportertest.HasNot(t, page, seriesOfGroup(metric, "healthy+unknown"))
 	})
 }
 
