@@ -112,6 +112,7 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 	g.emptied = 0
 	delete(gr.restored, g.Name)
 	g.Offsets, g.OffsetsUnchanged = commits, unchanged
+	g.internalOffsets = gr.topology.internal.commitsIn(response)
 	g.OffsetsRead = model.ReadAt(struct{}{}, response.read)
 	if g.Kind == model.KindShare {
 		gr.members.setShareAssignment(g, response)

@@ -23,12 +23,13 @@ type Config struct {
 	Brokers []string
 
 	// A topic or group is watched if its name matches Include (nil: every name) and not Exclude (nil:
-	// no name). No request names an unwatched topic or group.
+	// no name). No request names a topic or group that these filters exclude.
 	TopicInclude, TopicExclude *regexp.Regexp
 	GroupInclude, GroupExclude *regexp.Regexp
 	// Groups are watched whatever the group filters say, even if no broker lists them.
 	Groups []string
-	// InternalTopics also watches internal topics, including __remote_log_metadata.
+	// InternalTopics also watches internal topics, including __remote_log_metadata. Without it, only their replicas and offsets
+	// are read, into Snapshot.Internal.
 	InternalTopics bool
 
 	// DivisionGroup is the consumer group through which exporters shard the cluster (package

@@ -15,19 +15,20 @@
 // them only through its methods. topology and groupReader hold the working copies of topics, partitions and
 // groups, in which each reader sets the values that it reads.
 //
-//	brokerInfo       brokers.go      API versions, vendors
-//	sharding         shard.go        this exporter's shard
-//	topology         metadata.go     live brokers, topics, partitions, their deletion
-//	localReader      local.go        log dirs of the local broker
-//	commitTimes      committimes.go  __consumer_offsets
-//	memberReader     describe.go     members and subscriptions
-//	groupReader      groups.go       groups, committed offsets, their deletion
-//	externalSources  external.go     external offsets
-//	offsetReader     offsets.go      log start offsets and high watermarks
-//	sizeReader       sizes.go        sizes and volumes
-//	configReader     configs.go      topic and broker configs
-//	timeReader       times.go        timestamp lookups, oldest records
-//	sampler          sample.go       brokers to skip between polls, failed samples
+//	brokerInfo       brokers.go          API versions, vendors
+//	sharding         shard.go            this exporter's shard
+//	topology         metadata.go         live brokers, topics, partitions, their deletion
+//	internalTopics   internal_topics.go  internal topics that are not watched
+//	localReader      local.go            log dirs of the local broker
+//	commitTimes      committimes.go      __consumer_offsets
+//	memberReader     describe.go         members and subscriptions
+//	groupReader      groups.go           groups, committed offsets, their deletion
+//	externalSources  external.go         external offsets
+//	offsetReader     offsets.go          log start offsets and high watermarks
+//	sizeReader       sizes.go            sizes and volumes
+//	configReader     configs.go          topic and broker configs
+//	timeReader       times.go            timestamp lookups, oldest records
+//	sampler          sample.go           brokers to skip between polls, failed samples
 //
 // # One poll
 //
@@ -103,7 +104,8 @@
 //
 // The table is in sending order. Each row is one request per broker for any number of partitions, topics
 // or groups, except that DescribeShareGroupOffsets takes one group, as do OffsetFetch and FindCoordinator before Kafka 3.0.
-// Requests name only watched topics and groups, and need ACLs only on those. A sign of change is a moved or missing
+// Requests name only watched topics and groups, and need ACLs only on those. ListOffsets -2 and -1 also name the internal
+// topics that Metadata lists and the filters match. A sign of change is a moved or missing
 // leader, an unknown or vanished topic, a decreased high watermark or an unresponsive broker.
 //
 //	request                         to                                               how often                                            ACL

@@ -36,10 +36,11 @@ type groupReader struct {
 // modify them.
 type group struct {
 	model.Group
-	coordinator model.Maybe[model.BrokerID] // as of its last OffsetFetch
-	unlisted    unlistedStatus
-	emptied     uint8 // consecutive responses without any offset
-	filter      groupFilterMatch
+	internalOffsets map[model.PartitionKey]model.Read[model.Commit] // on the topics of internalTopics
+	coordinator     model.Maybe[model.BrokerID]                     // as of its last OffsetFetch
+	unlisted        unlistedStatus
+	emptied         uint8 // consecutive responses without any offset
+	filter          groupFilterMatch
 }
 
 // lastCoordinator accepts a nil group.
@@ -82,6 +83,9 @@ func (gr *groupReader) copyTo(s *model.Snapshot) {
 		g.Elsewhere = g.filter.onlyExcluded()
 		s.Groups[name] = g.Group
 		g.Earlier = nil
+		if g.internalOffsets != nil {
+			s.Internal.Offsets = with(s.Internal.Offsets, name, g.internalOffsets)
+		}
 		if g.Refused != "" {
 			s.GroupsHidden = append(s.GroupsHidden, name)
 		}

@@ -46,6 +46,7 @@ type offsetWork struct {
 	isolation  int8
 	topics     []kmsg.ListOffsetsRequestTopic
 	partitions []kmsg.ListOffsetsRequestTopicPartition // of all topics, which hold slices of it
+	internal   int                                     // how many of them, at the end, are of internalTopics
 }
 
 // add requests the first offset at or after a timestamp, which may be a special one. Call it in the order of the keys.
@@ -57,6 +58,18 @@ func (w *offsetWork) add(key model.PartitionKey, at int64) {
 	t := &w.topics[len(w.topics)-1]
 	t.Partitions = w.partitions[len(w.partitions)-len(t.Partitions)-1:]
 }
+
+// addInternal is add for a partition of internalTopics. Call it after the watched ones are added.
+func (w *offsetWork) addInternal(key model.PartitionKey, at int64) {
+	w.add(key, at)
+	w.internal++
+}
+
+// watched returns the number of watched partitions.
+func (w *offsetWork) watched() int { return len(w.partitions) - w.internal }
+
+// extension adds partitions of internalTopics to the requests of one round.
+type extension func(*poll, map[model.BrokerID]*offsetWork)
 
 // offsetResponse is one broker's ListOffsets response. The zero value has no results.
 type offsetResponse struct {
@@ -98,11 +111,11 @@ func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Insta
 
 // queryLeaders sends one ListOffsets per leader and calls apply for each successful result. It
 // retries once after a leader change or topic deletion, with new metadata, and during an election
-// (KIP-207). Remaining errors become problems of the stage.
-func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, parts []*partition, at int64, apply func(*partition, offsetResult)) {
+// (KIP-207). Remaining errors become problems of the stage. extend may be nil.
+func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, parts []*partition, at int64, extend extension, apply func(*partition, offsetResult)) {
 	var retries []model.PartitionKey
 	refresh := false
-	for _, a := range off.queryLeadersOnce(p, stage, parts, at, apply) {
+	for _, a := range off.queryLeadersOnce(p, stage, parts, at, extend, apply) {
 		if leaderMayHaveMoved(a.code) || a.code == kerr.OffsetNotAvailable.Code || a.code == kerr.ReplicaNotAvailable.Code {
 			retries = append(retries, a.key)
 			refresh = refresh || leaderMayHaveMoved(a.code)
@@ -113,7 +126,7 @@ func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, parts []*parti
 	if refresh {
 		off.topology.refresh(p)
 	}
-	for _, a := range off.queryLeadersOnce(p, stage, off.topology.partitionsOf(retries), at, apply) {
+	for _, a := range off.queryLeadersOnce(p, stage, off.topology.partitionsOf(retries), at, nil, apply) {
 		if leaderMayHaveMoved(a.code) {
 			off.topology.invalidate()
 		}
@@ -122,20 +135,26 @@ func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, parts []*parti
 }
 
 // queryLeadersOnce sends one round and returns the results with an error code.
-func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, parts []*partition, at int64, apply func(*partition, offsetResult)) (failed []offsetResult) {
+func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, parts []*partition, at int64, extend extension, apply func(*partition, offsetResult)) (failed []offsetResult) {
 	work, leaderless := p.byLeader(parts, at)
 	if leaderless > 0 {
 		p.leaderless[stage] += leaderless
 	}
+	if extend != nil {
+		extend(p, work)
+	}
 	for _, o := range fanOut(p, work, requestOffsets) {
-		if o.err != nil {
-			p.problems.add(stage, o.err, scope{broker: o.broker, topic: o.work.topics[0].Topic, count: len(o.work.partitions)})
+		if o.err != nil && o.work.watched() > 0 {
+			p.problems.add(stage, o.err, scope{broker: o.broker, topic: o.work.topics[0].Topic, count: o.work.watched()})
 			continue
 		}
 		responded := 0
 		for a := range o.result.all {
 			part := off.topology.parts.Get(a.key)
 			if part == nil {
+				if hasMoved := off.topology.internal.applyOffset(a, at); hasMoved {
+					off.topology.invalidate()
+				}
 				continue
 			}
 			responded++
@@ -146,7 +165,7 @@ func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, parts []*p
 			}
 			apply(part, a)
 		}
-		if missing := len(o.work.partitions) - responded; missing > 0 {
+		if missing := o.work.watched() - responded; missing > 0 {
 			p.problems.addCause(stage, causeMissing, detailMissingPartitions, scope{broker: o.broker, count: missing})
 		}
 	}

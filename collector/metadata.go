@@ -38,6 +38,7 @@ type topology struct {
 	live            []brokerAddress
 	topics          map[string]*model.Topic // snapshots share their Settings: replace, never modify
 	parts           partmap.Map[partition]
+	internal        internalTopics
 	otherShard      map[string]model.TopicID // topics that the shard does not need
 	partitionCounts map[string]int           // of all topics; nil without external sources
 
@@ -76,6 +77,7 @@ func (top *topology) copyTo(s *model.Snapshot) {
 	for _, part := range top.parts.All() {
 		s.Partitions[part.Key] = part.Partition
 	}
+	top.internal.copyTo(s)
 }
 
 func (top *topology) prune(s *model.Snapshot) {
@@ -144,6 +146,7 @@ func (top *topology) refresh(p *poll) {
 	p.brokers = top.brokers.clients(top.live, p.brokers, p.waits)
 	top.shard.countPartitions(m.topics)
 	top.applyTopics(p, m.topics)
+	top.internal.applyMetadata(p, top.config, m.topics)
 	top.countPartitions(m.topics)
 	if due(top.unknownAt, top.config.MetadataEvery) {
 		clear(top.unknown)

@@ -30,7 +30,7 @@ func (off *offsetReader) readLogStarts(p *poll, schedule *model.Attention) {
 			parts = append(parts, part)
 		}
 	}
-	off.queryLogStarts(p, parts)
+	off.queryLogStarts(p, parts, off.topology.internal.addLogStarts)
 }
 
 // renewLogStarts reads the log start offsets of fast brokers again after a long wait for a slow one. A deletion and a reset could
@@ -45,11 +45,11 @@ func (off *offsetReader) renewLogStarts(p *poll) {
 			parts = append(parts, part)
 		}
 	}
-	off.queryLogStarts(p, parts)
+	off.queryLogStarts(p, parts, nil)
 }
 
-func (off *offsetReader) queryLogStarts(p *poll, parts []*partition) {
-	off.queryLeaders(p, model.StageLogStarts, parts, timeEarliest, func(part *partition, a offsetResult) {
+func (off *offsetReader) queryLogStarts(p *poll, parts []*partition, extend extension) {
+	off.queryLeaders(p, model.StageLogStarts, parts, timeEarliest, extend, func(part *partition, a offsetResult) {
 		if !p.checkOffset(model.StageLogStarts, a) {
 			return
 		}
@@ -79,7 +79,7 @@ func (off *offsetReader) confirmDeferredLogStarts(p *poll) {
 // an unclean election, so metadata is refreshed at once.
 func (off *offsetReader) readEnds(p *poll) {
 	decreased := false
-	off.queryLeaders(p, model.StageEnds, off.topology.parts.All(), timeLatest, func(part *partition, a offsetResult) {
+	off.queryLeaders(p, model.StageEnds, off.topology.parts.All(), timeLatest, off.topology.internal.addEnds, func(part *partition, a offsetResult) {
 		if !p.checkOffset(model.StageEnds, a) {
 			return
 		}
@@ -160,7 +160,7 @@ func (off *offsetReader) readLocalStarts(p *poll) {
 			parts = append(parts, part)
 		}
 	}
-	off.queryLeaders(p, model.StageLogStarts, parts, timeLocalStart, func(part *partition, a offsetResult) {
+	off.queryLeaders(p, model.StageLogStarts, parts, timeLocalStart, nil, func(part *partition, a offsetResult) {
 		part.LocalLogStart = model.ReadAt(model.Offset(a.offset), a.read)
 	})
 	for _, part := range parts {

@@ -255,7 +255,7 @@ func (tr *timeReader) readOldest(p *poll) {
 			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
 		}
 	}
-	tr.offsets.queryLeaders(p, model.StageTimes, local, timeOldest, func(part *partition, a offsetResult) {
+	tr.offsets.queryLeaders(p, model.StageTimes, local, timeOldest, nil, func(part *partition, a offsetResult) {
 		tr.setOldest(part, model.ReadAt(recordOf(a), a.read))
 	})
 	tr.lookUpRemote(p, remote)

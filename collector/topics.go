@@ -143,10 +143,15 @@ func (top *topology) applyPartition(p *poll, topic *model.Topic, m kmsg.Metadata
 		part = &partition{Partition: model.Partition{Key: key}}
 		top.parts.Put(key, part)
 	}
-	if part.Leader != model.BrokerID(m.Leader) || part.LeaderEpoch != m.LeaderEpoch || part.TopicID != topic.ID {
+	part.applyMetadata(p, topic.ID, m)
+}
+
+// applyMetadata sets the leader and the replicas.
+func (part *partition) applyMetadata(p *poll, topicID model.TopicID, m kmsg.MetadataResponseTopicPartition) {
+	if part.Leader != model.BrokerID(m.Leader) || part.LeaderEpoch != m.LeaderEpoch || part.TopicID != topicID {
 		part.invalidateLogStart() // each replica has its own log start offset
 	}
-	part.TopicID = topic.ID
+	part.TopicID = topicID
 	part.Replicas, part.ISR = brokerIDs(m.Replicas, part.Replicas), brokerIDs(m.ISR, part.ISR)
 	part.Leader, part.LeaderEpoch = model.BrokerID(m.Leader), m.LeaderEpoch
 	_, part.LeaderKnown = p.brokers[part.Leader]
@@ -196,6 +201,7 @@ func (top *topology) dropUnneededTopics() {
 // keepLedBy drops the partitions that a broker does not lead. The other brokers' sidecars watch those.
 func (top *topology) keepLedBy(id model.BrokerID) {
 	top.parts.DeleteFunc(func(part *partition) bool { return part.Leader != id })
+	top.internal.parts.DeleteFunc(func(part *internalPartition) bool { return part.Leader != id })
 }
 
 // noteTopicStatus records whether the leader confirmed the topic, denied access or did not know it.

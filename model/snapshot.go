@@ -107,6 +107,15 @@ type Snapshot struct {
 	// MetadataAsOf is the time up to which the brokers, leaders and replicas count as current. That is the last poll that
 	// reached a broker while no refresh of the metadata was failing.
 	MetadataAsOf Maybe[Instant]
+	// Internal has the internal topics that match the topic filters and are not watched.
+	Internal InternalTopics
+}
+
+// InternalTopics are kept apart from the watched topics, because only the metrics of kafka_exporter show them.
+type InternalTopics struct {
+	Topics     map[string]Topic                         // without settings
+	Partitions map[PartitionKey]Partition               // with their leader, replicas, log start offset and high watermark
+	Offsets    map[string]map[PartitionKey]Read[Commit] // by watched group
 }
 
 // Broker is the state of one broker.

@@ -74,8 +74,9 @@ func addKafkaExporter(out sampleSet, v *view.View) {
 		addKafkaMetadata(out, v.Snapshot)
 	}
 	byTopic := map[string][]labeledPartition{}
-	for _, key := range slices.SortedFunc(maps.Keys(v.Snapshot.Partitions), model.PartitionKey.Compare) {
-		p := v.Snapshot.Partitions[key]
+	partitions := union(v.Snapshot.Partitions, v.Snapshot.Internal.Partitions)
+	for _, key := range slices.SortedFunc(maps.Keys(partitions), model.PartitionKey.Compare) {
+		p := partitions[key]
 		labels := out.labels("topic", view.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
 		start, end := v.Offsets(&p)
 		byTopic[key.Topic] = append(byTopic[key.Topic], labeledPartition{key, labels, end})
@@ -88,9 +89,21 @@ func addKafkaExporter(out sampleSet, v *view.View) {
 			addKafkaReplication(out, &p, labels)
 		}
 	}
-	for _, g := range sortedByKey(v.Snapshot.Groups) {
+	for name, g := range sortedByKey(v.Snapshot.Groups) {
+		g.Offsets = union(g.Offsets, v.Snapshot.Internal.Offsets[name])
 		addKafkaGroup(out, v, &g, byTopic)
 	}
+}
+
+// union returns the entries of both maps, and modifies neither.
+func union[K comparable, V any](watched, internal map[K]V) map[K]V {
+	if len(internal) == 0 {
+		return watched
+	}
+	all := make(map[K]V, len(watched)+len(internal))
+	maps.Copy(all, watched)
+	maps.Copy(all, internal)
+	return all
 }
 
 func addKafkaMetadata(out sampleSet, s *model.Snapshot) {
@@ -102,7 +115,7 @@ func addKafkaMetadata(out sampleSet, s *model.Snapshot) {
 		}
 	}
 	out.add(kafkaBrokers, float64(listed), nil)
-	for name, t := range sortedByKey(s.Topics) {
+	for name, t := range sortedByKey(union(s.Topics, s.Internal.Topics)) {
 		if s.Portion.Owns(name) {
 			out.add(kafkaPartitions, float64(t.Partitions), out.labels("topic", view.LabelValue(name)))
 		}

@@ -125,6 +125,33 @@ kafka_topic_partitions{topic="orders"} 3`
 	})
 }
 
+func TestOnlyKafkaExporterShowsInternalTopics(t *testing.T) {
+	key := model.PartitionKey{Topic: model.OffsetsTopic}
+	withKafkaExporter(t, func(s *model.Snapshot) {
+		p := s.Partitions[orders(1)]
+		p.Key = key
+		s.Internal = model.InternalTopics{
+			Topics:     map[string]model.Topic{key.Topic: {Name: key.Topic, Internal: true, Partitions: 1}},
+			Partitions: map[model.PartitionKey]model.Partition{key: p},
+			Offsets:    map[string]map[model.PartitionKey]model.Read[model.Commit]{"billing": {key: model.ReadAt(model.Commit{Offset: 70}, s.At)}},
+		}
+	}, func(r *exportertest.Rig) {
+		const labels = `{partition="0",topic="__consumer_offsets"} `
+		exportertest.Has(t, r.Get(exporter.KafkaExporterPath).Body.String(),
+			`kafka_topic_partitions{topic="__consumer_offsets"} 1`, `kafka_topic_partitions{topic="orders"} 3`,
+			"kafka_topic_partition_current_offset"+labels+"100", "kafka_topic_partition_oldest_offset"+labels+"10",
+			"kafka_topic_partition_leader"+labels+"2", "kafka_topic_partition_under_replicated_partition"+labels+"1",
+			`kafka_consumergroup_lag_sum{consumergroup="billing",topic="__consumer_offsets"} 30`,
+			`kafka_consumergroup_lag_sum{consumergroup="billing",topic="orders"} 136`)
+		for _, path := range []string{"/metrics", "/", "/group?name=billing", "/api/v1/forecasts"} {
+			page := r.Get(path).Body.String()
+			if !strings.Contains(page, "billing") || strings.Contains(page, key.Topic) {
+				t.Errorf("%s must show billing, and no internal topic:\n%s", path, page)
+			}
+		}
+	})
+}
+
 func collectedText(t *testing.T, c prometheus.Collector) string {
 	t.Helper()
 	registry := prometheus.NewPedanticRegistry()

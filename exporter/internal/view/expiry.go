@@ -26,6 +26,13 @@ func addRead[T any](h *expiryScan, r model.Read[T]) {
 	}
 }
 
+func (h *expiryScan) addOffsets(p *model.Partition) {
+	if at, ok := p.LogStartAsOf(); ok {
+		h.add(at)
+	}
+	addRead(h, p.End)
+}
+
 // addSize adds both times at which a size can expire: by age and, while its broker responds, when the
 // next read is overdue.
 func (h *expiryScan) addSize(r model.Read[model.SizeRead], lastResponse model.Read[struct{}]) {
@@ -56,11 +63,11 @@ func (h *expiryScan) addSnapshot(s *model.Snapshot) {
 	h.addMaybe(s.MetadataAsOf)
 	addRead(h, s.Local)
 	for _, p := range s.Partitions {
-		if at, ok := p.LogStartAsOf(); ok {
-			h.add(at)
-		}
-		addRead(h, p.End)
+		h.addOffsets(&p)
 		h.addSize(p.Size, s.Brokers[p.Leader].LastAnswer)
+	}
+	for _, p := range s.Internal.Partitions {
+		h.addOffsets(&p)
 	}
 	for _, b := range s.Brokers {
 		addRead(h, b.LastAnswer)
