@@ -74,7 +74,7 @@ func timeLeftAndToCatchUp() panel {
 func members() panel {
 	const byMember = byCluster + ", member_host, client_id"
 	unread := sumBy(byMember, maxBy(byMember+", topic", groupTopics.of("group_member_lag_records")))
-	return chart(panelInfo{"Unread offsets by member", "The line of a member that is stuck keeps rising. With --metrics.detail=summary, only topics with an alert count.", units.Short, 12, 8},
+	return chart(panelInfo{"Unread offsets by member", "The line of a member that is stuck keeps rising. By default, only topics with an alert count. With --metrics.detail=full, all do.", units.Short, 12, 8},
 		query{unread, "{{client_id}} on {{member_host}} {{kafka_cluster}}"}).Min(0).LineWidth(2).NoValue(noneReported)
 }
 

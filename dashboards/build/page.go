@@ -34,7 +34,7 @@ type page struct {
 	statusQuery      string // filters the status page
 	overviewQuery    string // filters the overview
 	variables        []cog.Builder[dashboard.VariableModel]
-	sections         []section // open at first; each of their queries has data with --metrics.detail=summary
+	sections         []section // open at first; each of their queries has data with the default flags
 	collapsed        []section // follow the others, and are often empty
 }
 
