@@ -68,6 +68,11 @@ type Consumer struct {
 	Buffer      int // bytes fetched ahead
 }
 
+// NewConsumer describes a consumer with the usual settings.
+func NewConsumer(group, topic string, c Client, commitEvery time.Duration) Consumer {
+	return Consumer{Group: group, Topic: topic, client: c, reset: Latest, Rate: Unlimited, CommitEvery: commitEvery, Buffer: SmallBuffer}
+}
+
 // Expecting returns the consumer of a later run, whose predecessor has received every record before a sequence number.
 func (c Consumer) Expecting(sequence int64) Consumer {
 	c.first = sequence

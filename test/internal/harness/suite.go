@@ -102,10 +102,7 @@ func (s *Suite) Host(c Client) Host {
 
 // Reader describes a consumer with the usual settings that starts at offset 0.
 func (s *Suite) Reader(topic string, c Client, label string) Consumer {
-	return Consumer{
-		Group: fmt.Sprintf("%s.%s.%s", topic, c, label), Topic: topic, client: c,
-		reset: Latest, Rate: Unlimited, CommitEvery: s.options.CommitEvery, Buffer: SmallBuffer,
-	}
+	return NewConsumer(fmt.Sprintf("%s.%s.%s", topic, c, label), topic, c, s.options.CommitEvery)
 }
 
 // SlowReader describes a consumer that starts at offset 0 and falls further behind.

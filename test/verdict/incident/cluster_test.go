@@ -42,9 +42,9 @@ func newIncident(t *testing.T, kafka *kafkatest.Cluster, p programs, prefix stri
 	return &incident{t: t, kafka: kafka.For(t), programs: p, prefix: prefix, workDir: t.TempDir(), bootstrap: kafka.Addresses()[0]}
 }
 
-// monitor watches the groups and topics of the incident, with shortened waits.
-func (in *incident) monitor() *monitor {
-	flags := append([]string{"--poll.interval=1s", "--group.include=^" + in.prefix, "--topic.include=^" + in.prefix}, in.loginFlags...)
+// monitor watches the groups and topics of the incident, with shortened waits. It takes more flags for the exporter.
+func (in *incident) monitor(more ...string) *monitor {
+	flags := slices.Concat([]string{"--poll.interval=1s", "--group.include=^" + in.prefix, "--topic.include=^" + in.prefix}, in.loginFlags, more)
 	m := startMonitor(in.t, in.programs.exporter, []string{in.bootstrap}, timing{scale, time.Second}, flags...)
 	harness.Await(in.t, "Prometheus has scraped a poll", func() bool { return len(m.query("kafka_retention_polls_total > 3")) > 0 })
 	return m

@@ -30,7 +30,7 @@ func aTeamTestsItsPager(t *testing.T, p programs) {
 
 	time.Sleep(7 * time.Minute) // The other scenes must fill their brokers in time.
 	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
-	d.monitor = d.followFirstDay([]string{"--metrics.detail=summary", overridesFlag + overrides})
+	d.monitor = d.followFirstDay([]string{overridesFlag + overrides})
 	pasted := time.Now()
 	d.run(commands)
 	d.expect(paymentsPager, pasted, 10*time.Minute, "page-test", "40 offsets were deleted")

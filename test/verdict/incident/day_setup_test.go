@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
@@ -19,7 +18,7 @@ const (
 )
 
 // firstDayFlags writes the overrides file of the manual's first day, and returns the flags with which that page starts
-// the exporter. Each call has its own directory for the overrides and the state file.
+// the exporter. Each call has its own directory for the overrides and the state file, which a restart with these flags finds again.
 func firstDayFlags(t *testing.T) (flags []string) {
 	t.Helper()
 	page, dir := endtoend.ManualPage(t, firstDayPage), t.TempDir()
@@ -29,9 +28,6 @@ func firstDayFlags(t *testing.T) (flags []string) {
 		t.Fatalf("%s does not start the exporter", firstDayPage)
 	}
 	for flag := range strings.FieldsSeq(strings.TrimPrefix(commands[i], serveCommand)) {
-		if file, found := strings.CutPrefix(flag, "--state.file="); found {
-			flag = "--state.file=" + filepath.Join(dir, file)
-		}
 		if file, found := strings.CutPrefix(flag, overridesFlag); found {
 			path := filepath.Join(dir, file)
 			harness.Must(t, os.WriteFile(path, []byte(endtoend.YAMLExample(t, page, "overrides")), 0o600))
@@ -39,13 +35,13 @@ func firstDayFlags(t *testing.T) (flags []string) {
 		}
 		flags = append(flags, flag)
 	}
-	return flags
+	return append(flags, "--state.file="+filepath.Join(dir, "state"))
 }
 
-// followFirstDay starts the exporter, and then a Prometheus with the compact rules. All timings are the defaults.
+// followFirstDay starts the exporter, and then a Prometheus with the rules. All timings are the defaults.
 // When the scene ends, it checks that the notifications were about open alerts.
 func (in *incident) followFirstDay(flags []string) *monitor {
-	m := startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), timing{1, 30 * time.Second}, flags...)
+	m := startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), defaultTiming, flags...)
 	in.t.Cleanup(m.wantOnlyOpenAlerts)
 	return m
 }
@@ -54,7 +50,7 @@ func (in *incident) followFirstDay(flags []string) *monitor {
 func TestOwnersAreSetBeforeTheRulesAreLoaded(t *testing.T) {
 	page := endtoend.ManualPage(t, firstDayPage)
 	rest := page
-	for _, step := range []string{"\n    owner: ", "\n$ " + serveCommand, "\n$ kafka-retention-exporter rules --compact "} {
+	for _, step := range []string{"\n    owner: ", "\n$ " + serveCommand, "\n$ kafka-retention-exporter rules >"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, step); !found || strings.Count(page, step) != 1 {
 			t.Fatalf("%s must have %q once, after the step before it", firstDayPage, step)

@@ -3,7 +3,6 @@ package incident
 import (
 	"fmt"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -46,8 +45,8 @@ type fleet struct {
 }
 
 const (
-	fleetPoll           = 2 * time.Second
-	recommendedSidecars = "sidecars"
+	fleetPoll       = 2 * time.Second
+	defaultSidecars = "sidecars"
 )
 
 func everyDeployment(t *testing.T, kafka *kafkatest.Cluster) []*deployment {
@@ -60,8 +59,8 @@ func everyDeployment(t *testing.T, kafka *kafkatest.Cluster) []*deployment {
 	return []*deployment{
 		{name: "central", pods: central(1)},
 		{name: "replicas", pods: central(2)},
-		{name: recommendedSidecars, pods: sidecarsOf(t, kafka, "sidecar-recommended.yml")},
-		{name: "leaders", pods: sidecarsOf(t, kafka, "sidecar.yml"), seesPart: true},
+		{name: defaultSidecars, pods: exampleSidecars(t, kafka)},
+		{name: "leaders", pods: leadersOnly(exampleSidecars(t, kafka)), seesPart: true},
 		{name: "shards", pods: central(3, "--cluster.group=exporters"), seesPart: true},
 	}
 }
@@ -87,9 +86,20 @@ type volumeMount struct {
 	Path string `yaml:"mountPath"`
 }
 
-// sidecarsOf returns a pod for each broker, with the flags and the kind of state volume that an example gives it.
-func sidecarsOf(t *testing.T, kafka *kafkatest.Cluster, example string) (pods []*pod) {
-	file, err := os.Open("../../../examples/kubernetes/" + example)
+// imageStateDir is the STATE_DIRECTORY of the image.
+const imageStateDir = "/var/lib/kafka-retention-exporter"
+
+// leadersOnly makes sidecars watch only the partitions that their broker leads, and lose their state with their pod.
+func leadersOnly(sidecars []*pod) []*pod {
+	for _, p := range sidecars {
+		p.flags, p.hasClaim = append(p.flags, "--no-log.dirs.all-leaders"), false
+	}
+	return sidecars
+}
+
+// exampleSidecars returns a pod for each broker, with the flags and the kind of state volume that the example gives it.
+func exampleSidecars(t *testing.T, kafka *kafkatest.Cluster) (pods []*pod) {
+	file, err := os.Open("../../../examples/kubernetes/sidecar.yml")
 	harness.Must(t, err)
 	defer file.Close()
 	var set statefulSet
@@ -99,15 +109,14 @@ func sidecarsOf(t *testing.T, kafka *kafkatest.Cluster, example string) (pods []
 	sidecar := set.Spec.Template.Spec.Containers[1]
 	for id := int32(1); id <= 3; id++ {
 		p := &pod{broker: id}
+		for _, claim := range set.Spec.Claims {
+			p.hasClaim = p.hasClaim || slices.Contains(sidecar.Mounts, volumeMount{claim.Metadata.Name, imageStateDir})
+		}
 		for _, arg := range sidecar.Args {
-			switch name, value, _ := strings.Cut(arg, "="); name {
+			switch name, _, _ := strings.Cut(arg, "="); name {
 			case "supervise", "--kafka.brokers": // The test starts the process itself, with its own broker's address.
 			case "--log.dirs":
 				p.flags = append(p.flags, name+"="+kafka.Broker(id).LogDir())
-			case "--state.file":
-				for _, claim := range set.Spec.Claims {
-					p.hasClaim = p.hasClaim || slices.Contains(sidecar.Mounts, volumeMount{claim.Metadata.Name, path.Dir(value)})
-				}
 			default:
 				p.flags = append(p.flags, arg)
 			}
@@ -132,7 +141,7 @@ func (f *fleet) start(t *testing.T) {
 		}
 	}
 	rules := filepath.Join(t.TempDir(), "rules.yml")
-	harness.Must(t, os.WriteFile(rules, compactRules(t, speed), 0o600))
+	harness.Must(t, os.WriteFile(rules, scaledRules(t, speed), 0o600))
 	f.prometheus = stack.StartWith(t, fmt.Sprintf(`global: {scrape_interval: %[1]v, evaluation_interval: %[1]v}
 rule_files: [%q]
 alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
@@ -150,8 +159,7 @@ func (f *fleet) startPod(p *pod) {
 	if p.broker != 0 {
 		brokers = []string{f.kafka.Broker(p.broker).Address()}
 	}
-	flags := append([]string{"--state.file=" + filepath.Join(p.stateDir, "state")}, p.flags...)
-	p.Program = endtoend.RunAt(f.t, f.programs.exporter, p.address, brokers, nil, flags...)
+	p.Program = endtoend.RunAt(f.t, f.programs.exporter, p.address, brokers, []string{"STATE_DIRECTORY=" + p.stateDir}, p.flags...)
 }
 
 // replaceBroker stops a broker with its sidecars, and starts them again after a while.

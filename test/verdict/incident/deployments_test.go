@@ -194,7 +194,7 @@ func restoreAfterRoll(v *victim) {
 // hideSegmentEnd raises segment.ms behind a closed segment before the exporters start, so that only the leader's disk shows when
 // that segment is due. It returns the test of the page.
 func (f *fleet) hideSegmentEnd(t *testing.T) func(*testing.T) {
-	d := f.deployments[slices.IndexFunc(f.deployments, func(d *deployment) bool { return d.name == recommendedSidecars })]
+	d := f.deployments[slices.IndexFunc(f.deployments, func(d *deployment) bool { return d.name == defaultSidecars })]
 	v := &victim{topic: newIncident(t, f.kafka, f.programs, d.name).createTopic("hidden", 1), fleet: f, deployment: d}
 	ctx, deadline := t.Context(), time.Now().Add(11*time.Minute)
 	timestamps := append(slices.Repeat([]time.Time{time.Now().Add(-retention)}, deletedUnread), deadline.Add(-retention))

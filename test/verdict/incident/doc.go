@@ -1,8 +1,8 @@
 // Package incident follows incidents from real brokers and consumers to the notifications that a person gets, and runs
-// their commands with Kafka's tools. Each has its own exporter, a Prometheus with the compact rules, and an Alertmanager
+// their commands with Kafka's tools. Each has its own exporter, a Prometheus with the rules, and an Alertmanager
 // with the example configuration. Records are backdated. The tests log every notification.
 //
-//	test/full incident  # TestIncidents and TestIncidentsWithLogin, with shortened waits: about 10 minutes
+//	test/full incident  # TestIncidents*, of which only the one with the defaults has no shortened waits: about 10 minutes
 //	test/full sidecar   # TestEveryDeployment, in which five deployments share three brokers: about 13 minutes
 //	test/full day       # TestFirstDay, with every timing at its default: about 45 minutes
 //

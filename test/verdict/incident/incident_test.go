@@ -24,6 +24,7 @@ const offsetsRetention = 3 * time.Minute
 func TestIncidents(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
+	t.Parallel()
 	p := programs{exporter: endtoend.Build(t), tools: kafkatest.Tools(t)}
 	expiring := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
 		"offsets.retention.minutes": fmt.Sprint(offsetsRetention.Minutes()), "offsets.retention.check.interval.ms": "1000",
@@ -346,7 +347,7 @@ func (m *monitor) awaitLossMessage(what, matchers string) notification {
 func topicIsLeft(in *incident) {
 	t, group := in.t, "left behind"
 	kept, left := in.createTopic("kept", 1), in.createTopic("orders", 2)
-	m := in.monitor()
+	m := in.monitor("--metrics.detail=full") // It has the committed offsets.
 	both := in.consume(group, earliest(), kept, left)
 	for _, l := range []topic{kept, left} {
 		l.write(10, time.Now())

@@ -63,9 +63,9 @@ func wakesAfterItsMarker(in *incident) {
 	reader := in.consume(in.prefix, earliest(), l)
 	harness.Await(t, "the consumer commits the offset of the marker", func() bool { return l.committed(in.prefix)[0] == 1 })
 	reader.stop()
-	m := startMonitor(t, in.programs.exporter, []string{in.bootstrap}, timing{scale, time.Second}, "--group.include=^"+in.prefix, "--topic.include=^"+in.prefix)
-	awaitPoll := func(query string) { harness.Await(t, query, func() bool { return len(m.query(query)) > 0 }) }
-	awaitPoll("kafka_retention_polls_total > 0")
+	m := startMonitor(t, in.programs.exporter, []string{in.bootstrap}, timing{scale, time.Second},
+		"--group.include=^"+in.prefix, "--topic.include=^"+in.prefix, "--metrics.detail=full")
+	m.awaitSeries("kafka_retention_polls_total > 0")
 
 	setRetention := func(d time.Duration) {
 		in.kafka.Must(in.kafka.AlterTopic(t.Context(), l.name, map[string]string{"retention.ms": fmt.Sprint(d.Milliseconds())}))
@@ -73,8 +73,8 @@ func wakesAfterItsMarker(in *incident) {
 	setRetention(time.Second)
 	harness.Await(t, "retention deletes the marker", func() bool { return l.logStart() == 2 })
 	setRetention(retention)
-	awaitPoll("kafka_retention_partition_log_start_offset == 2")
+	m.awaitSeries("kafka_retention_partition_log_start_offset == 2")
 	l.write(30, time.Now())
-	awaitPoll("kafka_retention_partition_end_offset == 32")
+	m.awaitSeries("kafka_retention_partition_end_offset == 32")
 	m.wantWarningOfSkip(l, in.prefix, 2)
 }

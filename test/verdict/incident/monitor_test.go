@@ -52,13 +52,15 @@ type timing struct {
 	interval time.Duration // of scrapes and rule evaluations
 }
 
+var defaultTiming = timing{1, 30 * time.Second}
+
 // startMonitor takes the exporter's flags.
 func startMonitor(t *testing.T, binary string, brokers []string, speed timing, flags ...string) *monitor {
 	m, alertmanager := startAlertmanager(t, speed)
 	m.address = freeAddress(t)
 	m.exporter = endtoend.RunAt(t, binary, m.address, brokers, nil, flags...)
 	t.Logf("the exporter listens on http://%s", m.address)
-	m.prometheus = stack.StartEvery(t, speed.interval, m.address, compactRules(t, speed), alertmanager)
+	m.prometheus = stack.StartEvery(t, speed.interval, m.address, scaledRules(t, speed), alertmanager)
 	return m
 }
 
@@ -71,9 +73,9 @@ func startAlertmanager(t *testing.T, speed timing) (m *monitor, alertmanager str
 	return m, alertmanager
 }
 
-func compactRules(t *testing.T, speed timing) []byte {
+func scaledRules(t *testing.T, speed timing) []byte {
 	options := alerts.Default()
-	options.Compact, options.Scale = true, speed.scale
+	options.Scale = speed.scale
 	rules, err := alerts.Render(options)
 	harness.Must(t, err)
 	return rules
@@ -139,6 +141,12 @@ func (m *monitor) query(expr string) []stack.Series {
 	series, err := m.prometheus.Instant(m.t.Context(), expr, time.Now())
 	harness.Must(m.t, err)
 	return series
+}
+
+// awaitSeries waits until a query has a result.
+func (m *monitor) awaitSeries(expr string) {
+	m.t.Helper()
+	harness.Await(m.t, expr, func() bool { return len(m.query(expr)) > 0 })
 }
 
 // wantOneIncident checks that all pages belong to one Alertmanager group.
