@@ -31,6 +31,19 @@ func (c clockConn) Write(request []byte) (int, error) {
 
 // serve returns the address of a broker for dialWithClock. It calls current for each request.
 func serve(tb testing.TB, current func(request kmsg.Request, now int64) cluster) string {
+	return serveWithClock(tb, clientClock, current)
+}
+
+// clock returns the time of the next request on a connection, in Unix seconds.
+type clock func(conn io.Reader) (int64, error)
+
+// clientClock reads the time that clockConn sends.
+func clientClock(conn io.Reader) (now int64, err error) {
+	err = binary.Read(conn, binary.BigEndian, &now)
+	return now, err
+}
+
+func serveWithClock(tb testing.TB, timeOf clock, current func(request kmsg.Request, now int64) cluster) string {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
@@ -45,7 +58,7 @@ func serve(tb testing.TB, current func(request kmsg.Request, now int64) cluster)
 			go func() {
 				defer conn.Close() // an error shows as a failed poll
 				for err == nil {
-					err = exchange(conn, current)
+					err = exchange(conn, timeOf, current)
 				}
 			}()
 		}
@@ -53,15 +66,16 @@ func serve(tb testing.TB, current func(request kmsg.Request, now int64) cluster)
 	return listener.Addr().String()
 }
 
-func exchange(conn net.Conn, current func(request kmsg.Request, now int64) cluster) error {
-	var prefix struct {
-		Now  int64
-		Size int32
-	}
-	if err := binary.Read(conn, binary.BigEndian, &prefix); err != nil {
+func exchange(conn net.Conn, timeOf clock, current func(request kmsg.Request, now int64) cluster) error {
+	now, err := timeOf(conn)
+	if err != nil {
 		return err
 	}
-	in := kbin.Reader{Src: make([]byte, prefix.Size)}
+	var size int32
+	if err := binary.Read(conn, binary.BigEndian, &size); err != nil {
+		return err
+	}
+	in := kbin.Reader{Src: make([]byte, size)}
 	if _, err := io.ReadFull(conn, in.Src); err != nil {
 		return err
 	}
@@ -78,14 +92,14 @@ func exchange(conn net.Conn, current func(request kmsg.Request, now int64) clust
 	if err := request.ReadFrom(in.Src); err != nil {
 		return err
 	}
-	response := current(request, prefix.Now).respond(request, prefix.Now, conn.LocalAddr().(*net.TCPAddr).Port)
+	response := current(request, now).respond(request, now, conn.LocalAddr().(*net.TCPAddr).Port)
 	if response == nil {
 		return fmt.Errorf("unsupported request %T", request)
 	}
 	response.SetVersion(request.GetVersion())
 	out = response.AppendTo(out)
 	binary.BigEndian.PutUint32(out, uint32(len(out)-4))
-	_, err := conn.Write(out)
+	_, err = conn.Write(out)
 	return err
 }
 
