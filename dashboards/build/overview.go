@@ -115,7 +115,7 @@ func lostOverTime() panel {
 }
 
 func topicTable() panel {
-	return tablePanel(panelInfo{"Topics", "Retention is how long the topic keeps a record: retention.ms, or the time that producers take to write retention.bytes to a partition if that is shorter. It is that of the busiest partition. By default it is the longest among the partitions with a loss ahead, or among all if there are none. Size has all replicas.", units.NoUnit, 24, 9},
+	return tablePanel(panelInfo{"Topics", "Retention is how long the topic keeps a record: retention.ms, or the time that producers take to write retention.bytes to a partition if that is shorter. By default it is the longest among the partitions with a loss ahead, or among all if there are none. With series by partition, it is that of the busiest one. Size has all replicas.", units.NoUnit, 24, 9},
 		ascending("Retention"), neverEmpty(maxBy(byTopic, topics.of("topic_retention_seconds")),
 			label("Cluster", "kafka_cluster"), label("Topic", "topic").sized(400),
 			value("Retention", units.Seconds, effectiveRetention(), mapped("unlimited")),
