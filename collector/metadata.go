@@ -69,6 +69,11 @@ func (top *topology) beginPoll() {
 
 func (top *topology) copyTo(s *model.Snapshot) {
 	s.ClusterID = top.clusterID
+	for name := range top.otherShard {
+		if top.topics[name] == nil { // A topic that the shard no longer needs can stay in both for a poll.
+			s.TopicsOfOtherShards++
+		}
+	}
 	s.Topics = make(map[string]model.Topic, len(top.topics))
 	for name, t := range top.topics {
 		s.Topics[name] = *t

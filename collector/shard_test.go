@@ -81,6 +81,9 @@ func TestCollectorsShardACluster(t *testing.T) {
 			t.Errorf("%d and %d groups, want 3 and 3", len(a.Groups), len(b.Groups))
 		}
 		for _, s := range []*model.Snapshot{a, b} {
+			if len(s.Topics)+s.TopicsOfOtherShards != 6 {
+				t.Errorf("%d topics, and %d of other shards, want 6 in all", len(s.Topics), s.TopicsOfOtherShards)
+			}
 			if len(s.TopicsHidden) != 0 {
 				t.Errorf("topics of other shards are reported as hidden: %v", s.TopicsHidden)
 			}

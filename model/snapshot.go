@@ -86,6 +86,8 @@ type Snapshot struct {
 	Partitions map[PartitionKey]Partition
 	Groups     map[string]Group // watched groups that exist
 	GroupsSeen int              // groups listed, watched or not
+	// TopicsOfOtherShards counts the topics that match the filters, and that this shard leaves out of Topics.
+	TopicsOfOtherShards int
 	// GroupsUnwatched are the groups that the filters exclude, sorted. They are listed, or known from an earlier run.
 	GroupsUnwatched []string
 	// TopicsHidden lists topics that match the filters and appear in log dirs but not in metadata.

@@ -20,12 +20,16 @@ var (
 		"Time of the broker's last response.", "broker")
 	groupCount = gauge("groups",
 		"Groups that the cluster lists (seen), and those that match the filters (watched).", "kind")
+	topicCount = gauge("topics",
+		"Topics that match the filters, including those that only other shards watch.")
+	shard = gauge("shard",
+		"Constant 1 if this exporter is a shard that watches only a part of the groups.")
 	hiddenCount = gauge("hidden",
 		"Topics and groups that match the filters but lack the Describe ACL: topics in the log dirs that Metadata omits, and listed groups whose offsets are denied.", "kind")
 )
 
 func clusterFamilies() []*family {
-	return []*family{up, sidecarUp, clusterInfo, brokerUp, brokerLastResponse, groupCount, hiddenCount}
+	return []*family{up, sidecarUp, clusterInfo, brokerUp, brokerLastResponse, groupCount, topicCount, shard, hiddenCount}
 }
 
 func addCluster(out sampleSet, v *view.View) {
@@ -46,6 +50,10 @@ func addCluster(out sampleSet, v *view.View) {
 	}
 	out.add(groupCount, float64(v.Snapshot.GroupsSeen), out.labels("kind", "seen"))
 	out.add(groupCount, float64(watchedGroups(v.Snapshot)), out.labels("kind", "watched"))
+	out.add(topicCount, float64(len(v.Snapshot.Topics)+v.Snapshot.TopicsOfOtherShards), nil)
+	if !v.Snapshot.Portion.Whole() {
+		out.add(shard, 1, nil)
+	}
 	out.add(hiddenCount, float64(len(v.Snapshot.GroupsHidden)), out.labels("kind", "groups"))
 	out.add(hiddenCount, float64(len(v.Snapshot.TopicsHidden)), out.labels("kind", "topics"))
 }

@@ -60,11 +60,23 @@ func TestPedanticRegistryAndLint(t *testing.T) {
 		}
 		// The varied cluster produces every family except build_info, which the binary registers,
 		// group_single_offsets_at_risk, which only the summary has, group_info, which needs overrides, the nine of protect,
-		// and the two that need members or a group that catches up.
-		if want := len(exporter.Families()) - 3 - 9 - 2; len(families) != want {
+		// and the three that need members, a group that catches up or a shard.
+		if want := len(exporter.Families()) - 3 - 9 - 3; len(families) != want {
 			t.Errorf("%d families served, %d declared", len(families), want)
 		}
 	})
+}
+
+func TestAShardCountsTheTopicsOfAllShards(t *testing.T) {
+	page, _ := scrapeShape(t, summary, exportertest.HealthyCluster, exportertest.SimpleReport)
+	exportertest.Has(t, page, "kafka_retention_topics 1")
+	exportertest.HasNot(t, page, "kafka_retention_shard")
+	page, _ = scrapeShape(t, summary, func(now model.Instant) *model.Snapshot {
+		s := exportertest.HealthyCluster(now)
+		s.Portion, s.TopicsOfOtherShards = model.PortionOf(50, []int32{0}), 4
+		return s
+	}, exportertest.SimpleReport)
+	exportertest.Has(t, page, "kafka_retention_topics 5", "kafka_retention_shard 1")
 }
 
 func TestTopicRetentionIsMinimumOverLeaders(t *testing.T) {
