@@ -186,7 +186,7 @@ func untilClosed(text string) string {
 
 // Google's and Azure's managed Prometheus refuse such a matcher.
 func TestNoRegularExpressionOnAMetricName(t *testing.T) {
-	files := []string{"../alerts/compact.tmpl", "../alerts/compact.rules.yml"}
+	files := []string{"../alerts/rules.tmpl", "../alerts/rules.yml"}
 	for _, d := range all(t) {
 		files = append(files, d.File)
 	}
