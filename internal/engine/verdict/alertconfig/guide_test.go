@@ -1,10 +1,6 @@
-package alerts_test
+package alertconfig
 
-import (
-	"testing"
-
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-)
+import "testing"
 
 // Step 4 of docs/guide/first-day.md says how entries combine.
 func TestOverridesCombineAsTheGuideSays(t *testing.T) {
@@ -12,7 +8,7 @@ func TestOverridesCombineAsTheGuideSays(t *testing.T) {
 	const general = ", {group: '.*', required: true, severity: warning, owner: platform}"
 	type outcome struct {
 		required bool
-		severity alertconfig.Severity
+		severity Severity
 		owner    string
 	}
 	for specific, want := range map[string]outcome{
@@ -21,11 +17,11 @@ func TestOverridesCombineAsTheGuideSays(t *testing.T) {
 		"{group: billing, owner: payments}":    {true, "", "payments"},
 		"{group: billing, page: 2h}":           {true, "", ""},
 	} {
-		file, err := alertconfig.Decode([]byte("[" + specific + general + "]"))
+		file, err := Decode([]byte("[" + specific + general + "]"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		settings, err := alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
+		settings, err := NewSettings(Default(), file.Overrides)
 		if err != nil {
 			t.Fatal(err)
 		}
