@@ -1,4 +1,4 @@
-# Example routing for the alerts of "rules --compact". docs/guide/first-day.md says how to merge it into your own file,
+# Example routing for the exporter's alerts. docs/guide/first-day.md says how to merge it into your own file,
 # and docs/reference/notifications.md has receivers for PagerDuty and Opsgenie.
 templates:
   - alertmanager.example.tmpl
@@ -34,8 +34,8 @@ route:
           group_by: [kafka_cluster, namespace, env, region]
         - matchers: [consumergroup = ""]
           group_by: [kafka_cluster, namespace, env, region, alertname]
-    # Groups that warn together share one chat message. ConsumerGroupStopped is the optional rule in examples/prometheus.
-    - matchers: [alertname =~ "KafkaRetention.+|ConsumerGroupStopped"]
+    # Groups that warn together share one chat message.
+    - matchers: [alertname =~ "KafkaRetention.+"]
       receiver: chat
       group_by: [kafka_cluster, namespace, env, region]
       group_wait: 6m # KafkaRetentionLossPredicted waits five minutes longer than KafkaRetentionHalfUsed.

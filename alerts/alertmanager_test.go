@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/monitoring"
 	"kafka-retention-exporter/test/recorder"
@@ -44,7 +43,6 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=critical", "consumergroup=audit", "owner=payments"}, "payments-pager"},
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=warning", "reason=state_topic"}, "chat"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=info"}, "digest"},
-		{[]string{"alertname=ConsumerGroupStopped", "severity=warning", "consumergroup=audit", "owner=payments"}, "payments-chat"},
 		{[]string{"alertname=SomethingElse", "severity=critical"}, "chat"},
 	} {
 		args := append([]string{"config", "routes", "test", "--config.file=" + exampleConfig, "--verify.receivers=" + c.want}, c.labels...)
@@ -52,15 +50,10 @@ func TestExampleRoutes(t *testing.T) {
 	}
 }
 
-// The configuration is the example with the inhibit rules that the manual adds for the full rule set.
 func TestExampleInhibitionAndMessages(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	box := newMailbox(t)
-	var file, fullSet alertmanagerFile
-	unmarshal(t, []byte(shortenedExample(t, box.port())), &file)
-	unmarshal(t, []byte(endtoend.YAMLExample(t, string(read(t, "../docs/reference/full-rule-set.md")), "inhibit_rules")), &fullSet)
-	file.InhibitRules = append(file.InhibitRules, fullSet.InhibitRules...)
-	am := startAlertmanagerWith(t, string(marshal(t, file)))
+	am := startAlertmanager(t, box.port())
 	pair := func(alert, severity, group, partition, cluster string) map[string]string {
 		return map[string]string{"alertname": alert, "severity": severity, "job": "kre", "consumergroup": group, "topic": "orders", "partition": partition, "kafka_cluster": cluster}
 	}
@@ -85,11 +78,8 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{with("owner", "payments", pair("KafkaRetentionHalfUsed", "warning", "billing", "5", "east")), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "billing", "3", "west"), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "audit", "3", "east"), false},
-		{pair("KafkaRetentionLossCertain", "critical", "certain", "0", "east"), false},
-		{pair("KafkaRetentionLossPredicted", "critical", "certain", "0", "east"), true},
-		{pair("KafkaRetentionGroupStopped", "warning", "stopped", "0", "east"), false},
-		{pair("KafkaRetentionLossPredicted", "warning", "stopped", "0", "east"), true},
-		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "0", "east"), true},
+		{pair("KafkaRetentionLossPredicted", "warning", "stopped", "0", "east"), false},
+		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "0", "east"), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "1", "east"), false},
 		{with("reason", "offsets_expired", pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east")), false},
 		{pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east"), true},
@@ -103,16 +93,12 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{pair("KafkaRetentionRecordsLost", "critical", "again", "0", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "critical", "again", "0", "east"), true},
 		{pair("KafkaRetentionLossPredicted", "warning", "again", "0", "east"), true},
-		{pair("KafkaRetentionLossCertain", "critical", "again", "0", "east"), true},
-		{pair("KafkaRetentionLossCertain", "critical", "again", "1", "east"), false},
+		{pair("KafkaRetentionLossPredicted", "critical", "again", "1", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "critical", "again", "0", "west"), false},
 		{with("env", "prod", pair("KafkaRetentionRecordsLost", "critical", "staged", "0", "")), false},
-		{with("env", "prod", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), true},
-		{with("env", "test", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), false},
-		{pair("KafkaRetentionOffsetsExpired", "warning", "weekly", "", "east"), false},
-		{pair("KafkaRetentionForecastUnknown", "info", "weekly", "", "east"), true},
+		{with("env", "prod", pair("KafkaRetentionLossPredicted", "critical", "staged", "0", "")), true},
+		{with("env", "test", pair("KafkaRetentionLossPredicted", "critical", "staged", "0", "")), false},
 		{with("reason", "no_controller", pair("KafkaRetentionProtectFailing", "critical", "", "", "east")), false},
-		{with("reason", "no_controller", pair("KafkaRetentionProtectFailing", "warning", "", "", "east")), true},
 		{with("reason", "state_topic", pair("KafkaRetentionProtectFailing", "warning", "", "", "east")), false},
 		{with("reason", "unsafe", pair("KafkaRetentionRaised", "info", "", "", "east")), false},
 		{with("reason", "safe", pair("KafkaRetentionRaised", "info", "", "", "east")), true},
@@ -122,8 +108,6 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{volume("warning", "1"), true},
 		{volume("warning", "2"), false},
 		{map[string]string{"alertname": "KafkaRetentionExporterDown", "severity": "critical", "job": "kre", "kafka_cluster": "west"}, false},
-		{map[string]string{"alertname": "KafkaRetentionForecastUnknown", "severity": "info", "job": "kre", "kafka_cluster": "west", "consumergroup": "a", "topic": "b"}, true},
-		{map[string]string{"alertname": "KafkaRetentionForecastUnknown", "severity": "info", "job": "kre", "kafka_cluster": "east", "consumergroup": "a", "topic": "b"}, false},
 	} {
 		maps.DeleteFunc(c.labels, func(_, v string) bool { return v == "" })
 		am.expect(c.labels, c.muted)
@@ -131,11 +115,11 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 	am.postAll()
 	am.awaitInhibition()
 
-	page := box.await(t, "/page", "KafkaRetentionLossCertain")
-	if !strings.Contains(page, "what to do about KafkaRetentionLossCertain critical") {
+	page := box.await(t, "/page", "by-topic")
+	if !strings.Contains(page, "what to do about KafkaRetentionRecordsLost critical") {
 		t.Errorf("webhook payload lacks the description: %s", page)
 	}
-	chat := box.await(t, "/chat", "GroupStopped")
+	chat := box.await(t, "/chat", "stopped")
 	for _, want := range []string{"headline of KafkaRetention", "(cluster east)", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
 		if !strings.Contains(chat, want) {
 			t.Errorf("the message has no %q: %s", want, chat)
@@ -143,7 +127,7 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 	}
 }
 
-// verdictAlert returns an alert as the compact rules send it.
+// verdictAlert returns an alert as the rules send it.
 func verdictAlert(name, severity, group, topic, message string) map[string]any {
 	link := "http://exporter/group?name=" + url.QueryEscape(group)
 	return map[string]any{
@@ -156,7 +140,7 @@ func verdictAlert(name, severity, group, topic, message string) map[string]any {
 	}
 }
 
-// withoutTitle leaves an alert the annotations that released rules and the alerts without a group have.
+// withoutTitle leaves an alert the annotations that the alerts without a group have.
 func withoutTitle(alert map[string]any) map[string]any {
 	for _, name := range []string{"title", "text", "link", "status_page"} {
 		delete(alert["annotations"].(map[string]string), name)

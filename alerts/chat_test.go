@@ -30,7 +30,7 @@ const noLongerReported = "The exporter no longer reports this."
 // remainLost is what a message with a link says about a loss that has ended.
 const remainLost = "The deleted records remain lost. Its status page lists any offsets to backfill."
 
-// endingWarning returns such a warning, as the compact rules send it.
+// endingWarning returns such a warning, as the rules send it.
 func endingWarning(name, group string) map[string]any {
 	alert := verdictAlert(name, "warning", group, "orders", noLongerReported)
 	maps.Copy(alert["annotations"].(map[string]string), map[string]string{"title": group + ": a warning about orders is ending", "text": ""})
@@ -52,7 +52,7 @@ func TestChatCountsAndDescribesOnlyOpenAlerts(t *testing.T) {
 			[]map[string]any{endingWarning("LossPredicted", "a"), open("b"), open("c")},
 			"2 consumer groups have alerts", "- b has HalfUsed on orders in 2h\n- c has HalfUsed on orders in 2h\nhttp://exporter/",
 		},
-		"released rules without titles": {
+		"alerts without titles": {
 			[]map[string]any{withoutTitle(endingWarning("LossPredicted", "a")), withoutTitle(open("c"))},
 			"c: Summary of HalfUsed.", "Group c on topic orders. Time left: 2h.\nWhy.\nhttp://exporter/group?name=c\nRunbook: http://exporter/runbooks/HalfUsed",
 		},
@@ -272,25 +272,6 @@ func TestThePagerHearsOfTheEndsAfterARenamedJobOnlyAFewTimes(t *testing.T) {
 	if n := len(box.To("/page")); n < 2 || n > 4 {
 		t.Errorf("the pager got %d notifications in 10 minutes, want 2 to 4", n)
 	}
-}
-
-// test/stack.TestExampleRuleForStoppedGroups shows that the example rule sends such alerts.
-func TestAStoppedGroupReachesItsTeamOnceForAllPartitions(t *testing.T) {
-	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
-	t.Parallel()
-	const summary, description = "A consumer group has stopped reading.", "Group billing on topic orders.\nStart its consumers."
-	box := newMailbox(t)
-	am := startAlertmanager(t, box.port())
-	for _, partition := range []string{"0", "1", "2"} {
-		am.alerts = append(am.alerts, map[string]any{
-			"labels": map[string]string{
-				"alertname": "ConsumerGroupStopped", "severity": "warning", "consumergroup": "billing", "topic": "orders", "partition": partition, "owner": "payments",
-			},
-			"annotations": map[string]string{"summary": summary, "description": description},
-		})
-	}
-	am.postAll()
-	wantMessage(t, decodeNotification(t, box.await(t, "/payments-chat", "billing")), "billing: "+summary+" +2 more", description)
 }
 
 func TestAnAlertWithoutADescriptionShowsItsSummary(t *testing.T) {

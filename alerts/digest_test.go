@@ -26,7 +26,7 @@ func TestAQuickCureLeadsToADigestWithItsRollback(t *testing.T) {
 		unsafe   = "A rollback would lose records."
 		rollback = "The old retention is safe again: kafka-configs.sh --alter"
 	)
-	for form, o := range compactForms() {
+	for form, o := range forms() {
 		t.Run(form, func(t *testing.T) {
 			t.Parallel()
 			var metrics atomic.Value

@@ -8,14 +8,14 @@ import (
 	"kafka-retention-exporter/alerts"
 )
 
-// Alerts about the billing groups get an owner label for routing.
+// The alerts link to the exporter's status page.
 func ExampleRender() {
 	options := alerts.Default()
-	options.Overrides = []alerts.Override{{Group: "billing-.*", Owner: "payments"}}
+	options.ExternalURL = "https://retention.example"
 	rules, err := alerts.Render(options)
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(strings.Contains(string(rules), `"owner", "payments"`))
+	fmt.Println(strings.Contains(string(rules), "https://retention.example/group?name="))
 	// Output: true
 }

@@ -17,12 +17,10 @@ import (
 
 const manual = "../docs/reference/alerts.md"
 
-// TestManualTables compares the manual's table of alerts with the compact rules.
+// TestManualTables compares the manual's table of alerts with the rules.
 func TestManualTables(t *testing.T) {
 	have := string(read(t, manual))
-	compact := alerts.Default()
-	compact.Compact = true
-	want, err := docs.Replace(have, "alerts", alertTable(alertRules(t, compact)))
+	want, err := docs.Replace(have, "alerts", alertTable(alertRules(t, alerts.Default())))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +56,7 @@ func alertTable(rules []rule) string {
 // TestManualCommands runs the manual's commands.
 func TestManualCommands(t *testing.T) {
 	tier.Full(t)
-	text := string(read(t, manual)) + string(read(t, "../docs/reference/full-rule-set.md"))
+	text := string(read(t, manual))
 	requireTool(t, "promtool", "prometheus")
 	shell := shell{dir: t.TempDir(), env: append(os.Environ(), "PATH="+filepath.Dir(endtoend.Build(t))+":"+os.Getenv("PATH"))}
 	overrides := endtoend.YAMLExample(t, string(read(t, "../docs/reference/verdict.md")), "overrides")
@@ -71,7 +69,7 @@ func TestManualCommands(t *testing.T) {
 		// test/release/manifests validates the resource in place of kubectl.
 		shell.run(t, strings.TrimSuffix(command, " | kubectl apply -f -"))
 	}
-	if len(commands) < 5 {
-		t.Errorf("found %d commands in the manual, want at least 5", len(commands))
+	if len(commands) < 4 {
+		t.Errorf("found %d commands in the manual, want at least 4", len(commands))
 	}
 }

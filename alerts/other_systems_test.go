@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/alerts/internal/promql"
 	"kafka-retention-exporter/internal/ruletest"
 )
 
@@ -36,8 +35,10 @@ tests:
       - {eval_time: 30m, alertname: KafkaNotWatched, exp_alerts: [{exp_labels: {kafka_cluster: main}}]}
 `
 	rules := regexp.MustCompile("(?s)```yaml(\n.*?)```").FindSubmatch(read(t, "../docs/reference/other-systems.md"))[1]
-	if !strings.Contains(strings.Join(strings.Fields(string(rules)), " "), promql.Replica) {
-		t.Errorf("want the rule to drop the labels %s", promql.Replica)
+	oneLine := func(text []byte) string { return strings.Join(strings.Fields(string(text)), " ") }
+	replicaLabels := oneLine(regexp.MustCompile(`instance, pod, [^)]+`).Find(read(t, "rules.yml")))
+	if replicaLabels == "" || !strings.Contains(oneLine(rules), replicaLabels) {
+		t.Errorf("want the rule to drop the labels %q", replicaLabels)
 	}
 	dir := t.TempDir()
 	write(t, dir, "rules.yml", []byte("groups:\n- name: manual\n  rules:"+strings.ReplaceAll(string(rules), "\n", "\n  ")))

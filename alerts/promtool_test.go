@@ -1,10 +1,13 @@
 package alerts_test
 
 import (
+	"bytes"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,57 +63,118 @@ func read(t testing.TB, path string) []byte {
 
 func TestPromtoolAcceptsRules(t *testing.T) {
 	promtool := requireTool(t, "promtool", "prometheus")
-	tiny := alerts.Default()
-	tiny.Scale = 1.0 / 1440
-	for _, c := range []struct {
-		name string
-		o    alerts.Options
-	}{
-		{"default", alerts.Default()},
-		{"scaled", tiny},
-		{"with overrides", overridden(t, overrides)},
-		{"100 overrides", teams(t, 100)},
-		{"portable", portable(teams(t, 3))},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			text, err := alerts.Render(c.o)
+	for form, o := range forms() {
+		for _, o.Scale = range []float64{1, 1.0 / 1440} {
+			text, err := alerts.Render(o)
 			if err != nil {
 				t.Fatal(err)
 			}
-			run(t, promtool, "check", "rules", "--lint=all", "--lint-fatal", write(t, t.TempDir(), "rules.yml", text))
-		})
-	}
-}
-
-func TestPromtoolRunsRuleTests(t *testing.T) {
-	tier.Full(t)
-	requireTool(t, "promtool", "prometheus")
-	for _, file := range ruleTests(t) {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			t.Parallel()
-			ruletest.Run(t, file)
-		})
-	}
-	t.Run("overridden", func(t *testing.T) {
-		t.Parallel()
-		o := overridden(t, string(read(t, "rules_test/overridden/overrides.yml")))
-		text, err := alerts.Render(o)
-		if err != nil {
-			t.Fatal(err)
+			run(t, promtool, "check", "rules", "--lint=all", "--lint-fatal", write(t, t.TempDir(), form+".yml", text))
 		}
-		dir := t.TempDir()
-		write(t, dir, "rules.yml", text)
-		ruletest.Run(t, write(t, dir, "test.yml", read(t, "rules_test/overridden/test.yml")))
-	})
+	}
 }
 
-func ruleTests(t *testing.T) []string {
-	t.Helper()
-	files, err := filepath.Glob("rules_test/*.yml")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("rule tests: %v, %v", files, err)
+// The files in rules_test hold for both forms. Those in its directory keep_firing need keep_firing_for.
+func TestPromtoolRunsRuleTests(t *testing.T) {
+	requireTool(t, "promtool", "prometheus")
+	for form, o := range forms() {
+		t.Run(form, func(t *testing.T) {
+			if o.Portable {
+				tier.Full(t)
+			}
+			t.Parallel()
+			for _, file := range ruleTests(t, o) {
+				t.Run(filepath.Base(file), func(t *testing.T) {
+					t.Parallel()
+					// title_test.go checks these annotations.
+					runRuleTest(t, withoutAnnotations(t, o, "title", "text", "link", "status_page"), read(t, file))
+				})
+			}
+		})
 	}
-	return files
+}
+
+func TestScaleAppliesToTheDayForWhichAlertsAreKept(t *testing.T) {
+	requireTool(t, "promtool", "prometheus")
+	for form, o := range forms() {
+		t.Run(form, func(t *testing.T) {
+			o.Scale = 1.0 / 24
+			runRuleTest(t, renderedFile(t, o), read(t, "rules_test/scaled/outage.yml"))
+		})
+	}
+}
+
+// TestRulerMayAddLabels imitates Thanos Ruler, which labels all it writes, and vmalert's alertgroup.
+func TestRulerMayAddLabels(t *testing.T) {
+	requireTool(t, "promtool", "prometheus")
+	for form, o := range forms() {
+		t.Run(form, func(t *testing.T) {
+			t.Parallel()
+			file := renderedFile(t, o)
+			for _, g := range file.Groups {
+				for _, r := range g.Rules {
+					if r.Labels == nil {
+						r.Labels = map[string]string{}
+					}
+					r.Labels["ruler"] = "a"
+					if r.Alert != "" {
+						r.Labels["alertgroup"] = g.Name
+					}
+				}
+			}
+			runRuleTest(t, file, read(t, "rules_test/rulers/firing.yml"))
+		})
+	}
+}
+
+// runRuleTest runs a promtool test that has no rule_files, and evaluates the groups in the order of the rule file.
+// A test gets the annotations only if it expects some. It gets KafkaRetentionExporterTooOld only if it names that alert,
+// so that its exporters need not serve thresholds.
+func runRuleTest(t *testing.T, rules ruleFile, test []byte) {
+	t.Helper()
+	const tooOld = "KafkaRetentionExporterTooOld"
+	for i, g := range rules.Groups {
+		if !bytes.Contains(test, []byte(tooOld)) {
+			rules.Groups[i].Rules = slices.DeleteFunc(g.Rules, func(r *rule) bool { return r.Alert == tooOld })
+		}
+		if !bytes.Contains(test, []byte("exp_annotations")) {
+			for _, r := range rules.Groups[i].Rules {
+				r.Annotations = nil
+			}
+		}
+	}
+	dir := t.TempDir()
+	settings := map[string][]string{"rule_files": {write(t, dir, "rules.yml", marshal(t, rules))}, "group_eval_order": rules.groupNames()}
+	ruletest.Run(t, write(t, dir, "test.yml", slices.Concat(test, marshal(t, settings))))
+}
+
+// withoutAnnotations returns the rules without some annotations, because promtool compares all that an alert has.
+func withoutAnnotations(t *testing.T, o alerts.Options, names ...string) ruleFile {
+	t.Helper()
+	file := renderedFile(t, o)
+	for _, g := range file.Groups {
+		for _, r := range g.Rules {
+			maps.DeleteFunc(r.Annotations, func(name, _ string) bool { return slices.Contains(names, name) })
+		}
+	}
+	return file
+}
+
+// ruleTests returns the files that hold for a form of the rules.
+func ruleTests(t *testing.T, o alerts.Options) (all []string) {
+	t.Helper()
+	patterns := []string{"rules_test/*.yml"}
+	if !o.Portable {
+		patterns = append(patterns, "rules_test/keep_firing/*.yml")
+	}
+	for _, pattern := range patterns {
+		files, err := filepath.Glob(pattern)
+		if err != nil || len(files) == 0 {
+			t.Fatalf("%s: %v, %v", pattern, files, err)
+		}
+		all = append(all, files...)
+	}
+	return all
 }
 
 // TestEveryAlertHasFiringAndSilentTests requires, for each alert, one rule test that expects its
@@ -118,7 +182,7 @@ func ruleTests(t *testing.T) []string {
 func TestEveryAlertHasFiringAndSilentTests(t *testing.T) {
 	fires, silent := map[string]bool{}, map[string]bool{}
 	named := regexp.MustCompile(`alertname="(\w+)"`)
-	for _, path := range ruleTests(t) {
+	for _, path := range ruleTests(t, alerts.Default()) {
 		var file struct {
 			Tests []struct {
 				Exprs []struct {

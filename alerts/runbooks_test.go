@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
@@ -40,11 +39,7 @@ func TestEveryAlertHasARunbookWithAllSections(t *testing.T) {
 	for _, p := range runbooks(t) {
 		have[p.name] = p.text
 	}
-	names := alertNames()
-	for _, name := range onlyCompact {
-		names[name] = nil
-	}
-	for name := range names {
+	for name := range alertNames() {
 		for _, section := range []string{"# " + name, "## Meaning", "## Check", "## Fix"} {
 			if !strings.Contains(have[name], section+"\n") {
 				t.Errorf("runbooks/%s.md has no %q", name, section)
@@ -104,7 +99,7 @@ func TestRunbooksChangeOffsetsOnlyAfterAPreview(t *testing.T) {
 
 // TestRunbookCommandsWorkOnARealBroker runs every distinct shell block once, in page order, with
 // the variables from runbooks/README.md. Each runbook has its own topic and group. Blocks that query the
-// exporter run again on one with --metrics.detail=summary.
+// exporter run again on one with --metrics.detail=full.
 func TestRunbookCommandsWorkOnARealBroker(t *testing.T) {
 	kafkatest.Require(t)
 	requireTool(t, "curl", "curl")
@@ -117,8 +112,8 @@ func TestRunbookCommandsWorkOnARealBroker(t *testing.T) {
 		prepare(t, c, p.name)
 	}
 	program := endtoend.Start(t, []string{c.Broker(1).Address()}, "--web.listen-address="+exporter)
-	summary := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
-	awaitPair(t, endtoend.Start(t, []string{c.Broker(1).Address()}, "--web.listen-address="+summary, "--metrics.detail=summary"))
+	detailed := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
+	awaitPair(t, endtoend.Start(t, []string{c.Broker(1).Address()}, "--web.listen-address="+detailed, "--metrics.detail=full"))
 	awaitPair(t, program)
 
 	done := map[string]bool{}
@@ -135,7 +130,7 @@ func TestRunbookCommandsWorkOnARealBroker(t *testing.T) {
 			for _, block := range blocks {
 				shell.run(t, block)
 				if strings.Contains(block, "$EXPORTER") {
-					shell.run(t, "EXPORTER=http://"+summary+"\n"+block)
+					shell.run(t, "EXPORTER=http://"+detailed+"\n"+block)
 				}
 				if executed := strings.ReplaceAll(block, " --dry-run\n", " --execute\n"); executed != block {
 					shell.run(t, executed)
@@ -220,21 +215,5 @@ func TestRunbookHasACureForEveryProblemOfProtect(t *testing.T) {
 	}
 	if have, want := names(rows[1:]), names(reasons); !slices.Equal(have, want) { // the first row is the header
 		t.Errorf("the runbook has %q, want %q", have, want)
-	}
-}
-
-// TestAlertCommandsAreInRunbook checks that a runbook uses every tool that its alert names.
-func TestAlertCommandsAreInRunbook(t *testing.T) {
-	program := regexp.MustCompile(`kafka-[a-z-]+\.sh`)
-	texts := map[string]string{}
-	for _, p := range runbooks(t) {
-		texts[p.name] = p.text
-	}
-	for _, r := range rendered(t, alerts.Default()) {
-		for _, command := range program.FindAllString(r.Annotations["description"], -1) {
-			if !strings.Contains(texts[r.Alert], command) {
-				t.Errorf("%s suggests %s, which its runbook lacks", r.Alert, command)
-			}
-		}
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net/url"
 	"testing"
-
-	"kafka-retention-exporter/internal/ruletest"
 )
 
 func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
@@ -33,7 +31,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		{"billing", "orders", "It has stopped. " + steps, "Inf", "", "", "It has stopped. " + steps}, // An older exporter has no headline.
 		{"billing", "orders", "", "1", "billing: a warning about orders is ending", "", ""},
 	}
-	for form, o := range compactForms() {
+	for form, o := range forms() {
 		t.Run(form, func(t *testing.T) {
 			var tests []map[string]any
 			for _, c := range cases {
@@ -60,9 +58,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 					}},
 				})
 			}
-			dir := t.TempDir()
-			write(t, dir, "compact.yml", withoutAnnotations(t, o, "summary", "description", "runbook_url"))
-			ruletest.Run(t, write(t, dir, "titles.yml", marshal(t, map[string]any{"rule_files": []string{"compact.yml"}, "tests": tests})))
+			runRuleTest(t, withoutAnnotations(t, o, "summary", "description", "runbook_url"), marshal(t, map[string]any{"tests": tests}))
 		})
 	}
 }

@@ -112,14 +112,14 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 			"promql_expr_test": []map[string]any{firesAt(limit, begins), firesAt(limit-time.Minute, !begins)},
 		})
 	}
-	rules, err := alerts.Render(compact(alerts.Default()))
+	rules, err := alerts.Render(alerts.Default())
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	write(t, dir, "compact.yml", rules)
+	write(t, dir, "rules.yml", rules)
 	ruletest.Run(t, write(t, dir, "waits.yml", marshal(t, map[string]any{
-		"rule_files": []string{"compact.yml"}, "evaluation_interval": fmt.Sprintf("%.0fs", evaluation.Seconds()),
+		"rule_files": []string{"rules.yml"}, "evaluation_interval": fmt.Sprintf("%.0fs", evaluation.Seconds()),
 		"group_eval_order": strings.Fields("kafka-retention kafka-retention-exporter-health"), "tests": tests,
 	})))
 }

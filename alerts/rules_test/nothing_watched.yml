@@ -1,5 +1,4 @@
 # KafkaRetentionNothingWatched: the exporter is healthy but sees no group.
-rule_files: [../rules.yml]
 evaluation_interval: 1m
 tests:
   - name: fires when the Describe ACL on groups is revoked; silent if a replica sees groups or there are external offsets
@@ -21,7 +20,3 @@ tests:
         alertname: KafkaRetentionNothingWatched
         exp_alerts:
           - exp_labels: {severity: warning, job: kre, kafka_cluster: east}
-            exp_annotations:
-              summary: The exporter reaches the Kafka cluster but monitors no consumer groups.
-              description: "The exporter (cluster east) monitors no consumer groups, so no loss alert can fire. If the cluster has groups, check the exporter's Describe ACLs and group filters."
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md

@@ -1,7 +1,5 @@
-# The texts. The directory protect has the behavior.
-rule_files: [../rules.yml]
+# The texts. ../protect has the behavior.
 evaluation_interval: 1m
-group_eval_order: [kafka-retention-exporter, kafka-retention-protect, kafka-retention-status, kafka-retention-loss, kafka-retention-cluster, kafka-retention-descriptions]
 tests:
   - name: each alert about protect has its labels and text
     interval: 1m
@@ -9,34 +7,28 @@ tests:
       - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", topic="t", consumergroup="g", severity="critical", reason="cap", message="It is at its cap."}', values: Inf Inf Inf}
       - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", severity="warning", reason="state_topic", message="No state topic."}', values: Inf Inf Inf}
       - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="safe", message="The old retention is safe again: restore"}', values: Inf}
-      - {series: 'kafka_retention_protect_extensions{instance="b", kafka_cluster="east"}', values: 1 stale}
+      - {series: 'kafka_retention_protect_extensions{job="kre", instance="b", kafka_cluster="east"}', values: 1 stale}
     alert_rule_test:
       - {eval_time: 1m, alertname: KafkaRetentionProtectFailing, exp_alerts: []}
       - eval_time: 2m
         alertname: KafkaRetentionProtectFailing
         exp_alerts:
-          - exp_labels: {topic: t, consumergroup: g, reason: cap, severity: critical}
+          - exp_labels: {alert: ProtectFailing, topic: t, consumergroup: g, reason: cap, severity: critical}
             exp_annotations:
               summary: Loss protection is failing.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
               description: |-
                 Topic t, group "g". It is at its cap.
-          - exp_labels: {reason: state_topic, severity: warning}
+          - exp_labels: {alert: ProtectFailing, reason: state_topic, severity: warning}
             exp_annotations:
               summary: Loss protection is failing.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
               description: |-
                 No state topic.
-          - exp_labels: {topic: t, consumergroup: g, reason: cap, severity: warning}
-            exp_annotations:
-              summary: Loss protection is failing.
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
-              description: |-
-                Topic t, group "g". It is at its cap.
       - eval_time: 0m
         alertname: KafkaRetentionRaised
         exp_alerts:
-          - exp_labels: {topic: t, reason: safe, severity: info}
+          - exp_labels: {alert: Raised, topic: t, reason: safe, severity: info}
             exp_annotations:
               summary: A topic's retention was raised.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
@@ -47,39 +39,30 @@ tests:
       - eval_time: 5m
         alertname: KafkaRetentionProtectDown
         exp_alerts:
-          - exp_labels: {kafka_cluster: east, severity: critical}
+          - exp_labels: {job: kre, kafka_cluster: east, severity: critical}
             exp_annotations:
               summary: A topic is extended and protect is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
               description: |-
-                No instance of protect reports (cluster east), and the last one had raised a topic's retention. Nothing raises it further or restores it. Start protect, or run protect release.
+                No instance of protect reports in job kre (cluster east), so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.
 
-  - name: an extended topic has the verdict's message
+  - name: a raise has one reason at a time, and outlasts a gap without its command
     interval: 1m
     input_series:
-      - {series: 'kafka_retention_protect_topics{instance="a"}', values: 1+0x60}
-      - {series: 'kafka_retention_protect_extension_start_timestamp_seconds{instance="a", topic="t"}', values: _x3 180+0x2}
-      - {series: 'kafka_retention_group_retention_used_ratio{instance="a", consumergroup="g", topic="t", partition="0"}', values: 0.6+0x2 0.3+0x2}
-      - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", instance="a", consumergroup="g", topic="t", severity="warning", message="It is protected until 1970-01-02 00:05:00 UTC by a raised retention."}', values: _x3 Inf Inf Inf}
-      - {series: 'kafka_retention_verdict_alert{alert="LossPredicted", instance="a", consumergroup="g", topic="t", severity="critical", message="It is protected until 1970-01-02 00:05:00 UTC by a raised retention."}', values: _x3 86700+0x2}
+      - {series: 'kafka_retention_up{instance="a"}', values: 1+0x30}
+      - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="unsafe", message="No."}', values: 1e99+0x4 stale _x9 1e99+0x1 stale}
+      - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="safe", message="Restore it."}', values: _x5 1e99+0x1 stale _x3 1e99+0x3 stale}
     alert_rule_test:
-      - eval_time: 5m
-        alertname: KafkaRetentionHalfUsed
+      - eval_time: 10m
+        alertname: KafkaRetentionRaised
         exp_alerts:
-          - exp_labels: {consumergroup: g, topic: t, partition: "0", severity: warning}
+          - exp_labels: {alert: Raised, topic: t, reason: safe, severity: info}
             exp_annotations:
-              summary: Consumer group lag has used much of the topic's retention.
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
-              description: |-
-                Group g on topic t, partition 0.
-                It is protected until 1970-01-02 00:05:00 UTC by a raised retention.
-      - eval_time: 5m
-        alertname: KafkaRetentionLossPredicted
-        exp_alerts:
-          - exp_labels: {consumergroup: g, topic: t, severity: critical}
-            exp_annotations:
-              summary: Consumer group is predicted to lose records to retention.
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
-              description: |-
-                Group g on topic t. Time left: 1d 0h 0m 0s.
-                It is protected until 1970-01-02 00:05:00 UTC by a raised retention.
+              summary: A topic's retention was raised.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
+              description: Topic t. The exporter no longer reports this.
+    promql_expr_test:
+      # It is unsafe in minutes 0 to 4, safe in 5 to 14, and unsafe from 15 until four minutes after its end at 17.
+      - eval_time: 30m
+        expr: sum by (reason) (count_over_time(ALERTS{alertname="KafkaRetentionRaised", alertstate="firing"}[1h]))
+        exp_samples: [{labels: '{reason="unsafe"}', value: 12}, {labels: '{reason="safe"}', value: 10}]

@@ -1,5 +1,4 @@
 # Sidecars (--log.dirs): each is the only exporter for the partitions that its broker leads.
-rule_files: [../rules.yml]
 evaluation_interval: 1m
 tests:
   - name: fires for a missing sidecar and for one that cannot reach Kafka; silent if the broker is down
@@ -29,18 +28,10 @@ tests:
         alertname: KafkaRetentionExporterDown
         exp_alerts:
           - exp_labels: {severity: critical, job: gone, broker: "1"}
-            exp_annotations:
-              summary: The Kafka retention exporter is down.
-              description: Job gone cannot scrape any kafka-retention-exporter on broker 1. Restart it or fix the scrape. Until then, new losses go unreported on partitions that this broker leads, and firing alerts use the last known values.
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
       - eval_time: 240m
         alertname: KafkaRetentionPollStale
         exp_alerts:
           - exp_labels: {severity: critical, job: cut-off, broker: "1"}
-            exp_annotations:
-              summary: The exporter is running, but cannot read offsets from Kafka.
-              description: The exporter on broker 1 cannot read offsets, and no other exporter covers the partitions that this broker leads. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause, and that it can reach the brokers' advertised addresses. If Kafka is too slow, raise --poll.interval.
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
 
   - name: losing all sidecars is one alert; silent if a pod is replaced in time or a cluster-wide exporter takes over
     interval: 1m

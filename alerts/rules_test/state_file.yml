@@ -1,5 +1,4 @@
 # KafkaRetentionStateFileNotWritten
-rule_files: [../rules.yml]
 evaluation_interval: 1m
 tests:
   - name: the writes of one exporter fail for half an hour, those of another for five minutes
@@ -15,7 +14,3 @@ tests:
         alertname: KafkaRetentionStateFileNotWritten
         exp_alerts:
           - exp_labels: {severity: warning, job: kre, kafka_cluster: east}
-            exp_annotations:
-              summary: The exporter cannot write its state file.
-              description: "An exporter (cluster east) cannot write its state file; its log names the cause. Fix that before a restart, which would lose the loss counts and history collected since the last write."
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md

@@ -55,7 +55,7 @@ func readable(path string) bool {
 
 // namesIn returns the metric and recording rule names in text.
 func namesIn(text string) []string {
-	return regexp.MustCompile(`(?:\w+:)?\bkafka_retention_\w*(?::\w+)?`).FindAllString(text, -1)
+	return regexp.MustCompile(`(?:\w+:)?\bkafka_retention(?:_\w*|:\w+)(?::\w+)?`).FindAllString(text, -1)
 }
 
 // exists reports whether name is known. A name that ends in an underscore is a prefix.
@@ -65,12 +65,10 @@ func exists(name string, known []string) bool {
 	})
 }
 
-// recorded returns the names of the recording rules, including those for overrides.
+// recorded returns the names of the recording rules.
 func recorded(t *testing.T) (all []string) {
 	t.Helper()
-	o := alerts.Default()
-	o.Overrides = []alerts.Override{{Group: "g", Warn: new(2 * o.Warn), Page: new(2 * o.Page), Used: new(1.0), Severity: alerts.Info, Owner: "team"}}
-	text, err := alerts.Render(o)
+	text, err := alerts.Render(alerts.Default())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,12 +92,13 @@ func TestEveryServedNameIsDocumented(t *testing.T) {
 }
 
 func TestNamesAreFoundInTexts(t *testing.T) {
-	known := []string{"kafka_retention_up", "pair:kafka_retention_group_lost:max"}
+	known := []string{"kafka_retention_up", "kafka_retention:alert:min"}
 	for text, want := range map[string]bool{
 		`kafka_retention_up{job="a"} == 0`:           true,
 		"`kafka_retention_*` and kafka_retention_up": true,
-		"pair:kafka_retention_group_lost:max > 0":    true,
+		"kafka_retention:alert:min > 0":              true,
 		"kafka_retention_group_lost > 0":             false,
+		"kafka_retention:alert:max":                  false,
 		"kafka_retention_upp":                        false,
 		"pair:kafka_retention_group_lost:min":        false,
 	} {

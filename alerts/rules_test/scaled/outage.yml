@@ -1,7 +1,5 @@
-# The compact rules with --scale=1/24, which turns a day into an hour. It holds with and without --portable.
-rule_files: [compact.yml]
+# The rules with --scale=1/24, which turns a day into an hour.
 evaluation_interval: 30s
-group_eval_order: [kafka-retention-exporter-health, kafka-retention]
 tests:
   - name: the page of an exporter that is down stays for an hour, and the exporter is still reported afterwards
     interval: 30s

@@ -15,8 +15,8 @@ func TestAGroupCatchesUpAfterItsPageWithoutAWarningToChat(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	harness.Scenarios{
-		"prometheus 2":     func(t *testing.T) { catchUpAfterAPage(t, prometheus("prometheus"), form{compact: true}) },
-		"vmalert portable": func(t *testing.T) { catchUpAfterAPage(t, vmalert, form{compact: true, portable: true}) },
+		"prometheus 2":     func(t *testing.T) { catchUpAfterAPage(t, prometheus("prometheus"), form{}) },
+		"vmalert portable": func(t *testing.T) { catchUpAfterAPage(t, vmalert, form{portable: true}) },
 	}.Run(t)
 }
 

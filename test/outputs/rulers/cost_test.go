@@ -19,14 +19,14 @@ import (
 	"kafka-retention-exporter/test/monitoring"
 )
 
-var baseline = flag.String("baseline", "HEAD", "the commit with which BenchmarkCompactRules compares the rules")
+var baseline = flag.String("baseline", "HEAD", "the commit with which BenchmarkRules compares the rules")
 
 const costInterval = 3 * time.Second
 
-// BenchmarkCompactRules evaluates the compact rules of the working tree and of a commit on two Prometheus servers, which
+// BenchmarkRules evaluates the rules of the working tree and of a commit on two Prometheus servers, which
 // scrape the same exporter at the same time. Run it with -benchtime 1x.
-func BenchmarkCompactRules(b *testing.B) {
-	const file = "alerts/compact.rules.yml"
+func BenchmarkRules(b *testing.B) {
+	const file = "alerts/compact.rules.yml" // The stub exporter has no findings.
 	before, err := exec.CommandContext(b.Context(), "git", "show", *baseline+":"+file).Output()
 	if err != nil {
 		b.Fatalf("read the rules of %s, which needs a clone with its history: %v", *baseline, err)

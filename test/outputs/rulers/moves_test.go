@@ -28,14 +28,14 @@ func TestTheRulesFollowAnExporterThatMoves(t *testing.T) {
 	tier.Full(t)
 	prometheus3 := buildPrometheus3(t)
 	t.Parallel()
-	compact, portable := form{compact: true}, form{compact: true, portable: true}
+	plain, portable := form{}, form{portable: true}
 	harness.Scenarios{
-		"new pods on prometheus 2":          func(t *testing.T) { replaceThePodTwice(t, prometheus("prometheus"), compact) },
+		"new pods on prometheus 2":          func(t *testing.T) { replaceThePodTwice(t, prometheus("prometheus"), plain) },
 		"new pods on prometheus 3 portable": func(t *testing.T) { replaceThePodTwice(t, prometheus(prometheus3), portable) },
-		"unknown label on prometheus 3":     func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, prometheus(prometheus3), compact) },
+		"unknown label on prometheus 3":     func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, prometheus(prometheus3), plain) },
 		"unknown label on vmalert portable": func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, vmalert, portable) },
-		"new job on prometheus 2":           func(t *testing.T) { rename(t, "prometheus", "job", compact) },
-		"new kafka_cluster on prometheus 3": func(t *testing.T) { rename(t, prometheus3, "kafka_cluster", compact) },
+		"new job on prometheus 2":           func(t *testing.T) { rename(t, "prometheus", "job", plain) },
+		"new kafka_cluster on prometheus 3": func(t *testing.T) { rename(t, prometheus3, "kafka_cluster", plain) },
 	}.Run(t)
 }
 
@@ -43,8 +43,8 @@ func TestTheAlertsOfADeadExporterAreKept(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	harness.Scenarios{
-		"prometheus 2":     func(t *testing.T) { dieBesideAnotherTeam(t, prometheus("prometheus"), form{compact: true}) },
-		"vmalert portable": func(t *testing.T) { dieBesideAnotherTeam(t, vmalert, form{compact: true, portable: true}) },
+		"prometheus 2":     func(t *testing.T) { dieBesideAnotherTeam(t, prometheus("prometheus"), form{}) },
+		"vmalert portable": func(t *testing.T) { dieBesideAnotherTeam(t, vmalert, form{portable: true}) },
 	}.Run(t)
 }
 

@@ -32,7 +32,7 @@ func stopPrometheusDuringAPage(t *testing.T, flags ...string) *pager {
 	const outage, notification = 4*time.Minute + 15*time.Second, 10 * time.Second
 	exporter, pager := startStubExporter(t), startPager(t)
 	dir, address := t.TempDir(), loopback(t)
-	config := prometheusConfig(t, exporter.scrapes(), renderAt(t, form{compact: true}, 1), pager.alertmanager)
+	config := prometheusConfig(t, exporter.scrapes(), renderAt(t, form{}, 1), pager.alertmanager)
 	verdicts := []verdict{{"RecordsLost", "page", "critical", "Why.", 3 * time.Hour}}
 	exporter.set(verdicts...)
 	server := runPrometheus(t, "prometheus", dir, address, config, flags...)

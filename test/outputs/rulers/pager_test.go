@@ -161,7 +161,7 @@ const patience = 3 * time.Minute
 func renderAt(t *testing.T, f form, scale float64) string {
 	t.Helper()
 	o := alerts.Default()
-	o.Scale, o.Compact, o.Portable = scale, f.compact, f.portable
+	o.Scale, o.Portable = scale, f.portable
 	text, err := alerts.Render(o)
 	must(t, err)
 	return string(text)

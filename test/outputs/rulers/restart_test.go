@@ -18,8 +18,8 @@ func TestARestartWithNewMessagesInterruptsNoAlert(t *testing.T) {
 	tier.Full(t)
 	scenarios := harness.Scenarios{}
 	for name, binary := range map[string]string{"prometheus 2": "prometheus", "prometheus 3": buildPrometheus3(t)} {
-		scenarios[name] = func(t *testing.T) { restartWithNewMessages(t, binary, form{compact: true}) }
-		scenarios[name+" portable"] = func(t *testing.T) { restartWithNewMessages(t, binary, form{compact: true, portable: true}) }
+		scenarios[name] = func(t *testing.T) { restartWithNewMessages(t, binary, form{}) }
+		scenarios[name+" portable"] = func(t *testing.T) { restartWithNewMessages(t, binary, form{portable: true}) }
 	}
 	scenarios.Run(t)
 }

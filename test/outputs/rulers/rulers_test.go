@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/fakebroker"
@@ -34,7 +33,7 @@ type subject struct {
 }
 
 // form is the flags of the rules command.
-type form struct{ compact, portable bool }
+type form struct{ portable bool }
 
 func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	tier.Full(t)
@@ -45,28 +44,22 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	scrapes := startExporters(t, binary, cluster, overrides)
 	var subjects []subject
 	for name, start := range programs {
-		for _, f := range []form{{}, {portable: true}, {compact: true}, {compact: true, portable: true}} {
-			subjects = append(subjects, subject{start(t, scrapes, render(t, f), stack.DiscardAlerts(t)), fmt.Sprintf("%s, %+v", name, f), f})
+		for _, f := range []form{{}, {portable: true}} {
+			subjects = append(subjects, subject{start(t, scrapes, renderAt(t, f, 1.0/speedup), stack.DiscardAlerts(t)), fmt.Sprintf("%s, %+v", name, f), f})
 		}
 	}
 
 	for p := range int32(partitions) {
 		must(t, cluster.DeleteRecords(t.Context(), "orders", p, 2))
 	}
-	await(t, subjects, func(f form) expected {
-		if f.compact {
-			return compactIncident("50%")
-		}
-		return incident(f.portable)
-	})
+	await(t, subjects, func() expected { return incident("50%") })
 
 	// Another threshold changes the messages of HalfUsed, which must stay the same alerts.
-	compact := slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return !s.compact })
 	// This vmalert has no keep_firing_for, so only the portable rules have a hold there.
-	held := slices.DeleteFunc(slices.Clone(compact), func(s subject) bool { return strings.HasPrefix(s.name, "vmalert") && !s.portable })
+	held := slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return strings.HasPrefix(s.name, "vmalert") && !s.portable })
 	before := activeSince(t, held)
 	must(t, os.WriteFile(overrides, []byte(exporterOverrides("0.6")), 0o644))
-	await(t, compact, func(form) expected { return compactIncident("60%") })
+	await(t, subjects, func() expected { return incident("60%") })
 	if after := activeSince(t, held); !maps.Equal(before, after) {
 		t.Errorf("a new message restarted alerts:\n%v\n%v", before, after)
 	}
@@ -74,14 +67,11 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	for _, group := range []string{"stopped", "muted", "lost"} {
 		commit(t, cluster, group, "orders", records)
 	}
-	await(t, subjects, func(f form) expected {
-		if f.compact { // to the exporter, the commit of lost is a reset that skips records
-			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindAndBackfill)
-			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
-			return e
-		}
-		return findings()
+	await(t, subjects, func() expected { // To the exporter, the commit of lost is a reset that skips records.
+		e := findings()
+		e.add("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindAndBackfill)
+		e.add("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
+		return e
 	})
 }
 
@@ -116,15 +106,12 @@ func commit(t *testing.T, c *fakebroker.Cluster, group, topic string, offset mod
 	}
 }
 
-// startExporters returns scrape_configs that show the cluster twice, as "default" and, with two replicas, as "summary".
+// startExporters returns scrape_configs that show the cluster twice, as "full" and, with two replicas, as "summary".
 func startExporters(t *testing.T, binary string, c *fakebroker.Cluster, overrides string) string {
 	t.Helper()
 	var targets []string
-	for _, name := range []string{"default", "summary", "summary"} {
-		flags := []string{"--poll.interval=1s", "--alerts.overrides=" + overrides}
-		if name == "summary" {
-			flags = append(flags, "--metrics.detail=summary")
-		}
+	for _, name := range []string{"full", "summary", "summary"} {
+		flags := []string{"--poll.interval=1s", "--alerts.overrides=" + overrides, "--metrics.detail=" + name}
 		address := loopback(t)
 		exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, flags...)
 		exporter.Await(t, "forecasts", endtoend.Patience, func(page endtoend.Page) bool {
@@ -135,30 +122,13 @@ func startExporters(t *testing.T, binary string, c *fakebroker.Cluster, override
 	return "scrape_configs: [{job_name: kafka-retention, scrape_interval: 2s, static_configs: [" + strings.Join(targets, ", ") + "]}]\n"
 }
 
-// exporterOverrides equal those of render, with a used threshold for the groups that alert.
+// exporterOverrides returns an overrides file with a used threshold for the groups that alert.
 func exporterOverrides(used string) string {
 	return fmt.Sprintf(`overrides:
   - {group: muted, severity: warning, owner: "team-{{ $labels.topic }}", used: %s}
   - {group: tolerated, used: 0.99, warn: 1h, page: 1h}
   - {group: ".*", used: %[1]s}
 `, used)
-}
-
-// render speeds up the rules, but keeps their horizons.
-func render(t *testing.T, f form) string {
-	t.Helper()
-	o := alerts.Default()
-	o.Scale, o.Compact, o.Portable = 1.0/speedup, f.compact, f.portable
-	if !f.compact {
-		o.Warn, o.Page = o.Warn*speedup, o.Page*speedup
-		o.Overrides = []alerts.Override{
-			{Group: "muted", Severity: alerts.Warning, Owner: "team-{{ $labels.topic }}"},
-			{Group: "tolerated", Used: new(0.99), Warn: new(time.Hour * speedup), Page: new(time.Hour * speedup)},
-		}
-	}
-	text, err := alerts.Render(o)
-	must(t, err)
-	return string(text)
 }
 
 // identity holds the labels that distinguish alerts.
@@ -181,34 +151,26 @@ const backfillStep = `\n\d\. Backfill the deleted offsets, which its status page
 // expected maps all alerts that must fire to a regular expression for the description.
 type expected map[identity]string
 
-// add expects an alert for each partition of orders, and a single one from the summary.
+// add expects one alert from each cluster, with text between the names and the link.
 func (e expected) add(group, owner, name, severity, text string) {
-	e[identity{name, severity, owner, "summary", group, "orders", ""}] = "^Group " + group + ` on topic orders \(cluster summary\) ` + text
-	for p := range partitions {
-		e[identity{name, severity, owner, "default", group, "orders", fmt.Sprint(p)}] = fmt.Sprintf(`^Group %s on topic orders, partition %d \(cluster default\) %s`, group, p, text)
-	}
-}
-
-// addCompact expects one alert from each cluster, with text between the names and the link.
-func (e expected) addCompact(group, owner, name, severity, text string) {
-	for _, cluster := range []string{"default", "summary"} {
+	for _, cluster := range []string{"full", "summary"} {
 		e[identity{name, severity, owner, cluster, group, "orders", ""}] =
 			fmt.Sprintf(`^Group %s on topic orders \(cluster %s\)\.%s\nhttp://localhost:10059/group\?name=%[1]s$`, group, cluster, text)
 	}
 }
 
-// compactIncident has the groups and highest severities of incident. The lag of a group is info once it has paged for two minutes.
-func compactIncident(used string) expected {
+// incident has two groups that are about to lose records, and one that has. The lag of a group is info once it has paged for two minutes.
+func incident(used string) expected {
 	const twoHours = ` Time left: (1h 5\dm|2h|2h \dm)\.\nIt has st.* `
 	const fix = `.*\n1\. Raise the retention to .*\nkafka-configs.sh .* orders --add-config 'retention.ms=\d+'\n2\. .*Otherwise, start its consumers.*`
 	const reset = `.*\n1\. .*\nkafka-configs.sh .*\n2\. Stop the group.*\n.*--shift-by 0 --dry-run\n3\. Wait a minute.*`
-	e := expected{}
+	e := findings()
 	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
-		e.addCompact(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)
-		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will reach retention.ms \(1d\), and may be deleted`+fix)
+		e.add(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)
+		e.add(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will reach retention.ms \(1d\), and may be deleted`+fix)
 	}
-	e.addCompact("lost", "", "HalfUsed", "info", ".*\n.*Its committed offset is below the log start"+reset)
-	e.addCompact("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them \\(so far\\)"+reset+backfillStep)
+	e.add("lost", "", "HalfUsed", "info", ".*\n.*Its committed offset is below the log start"+reset)
+	e.add("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them \\(so far\\)"+reset+backfillStep)
 	return e
 }
 
@@ -233,41 +195,19 @@ func activeSince(t *testing.T, subjects []subject) map[string]string {
 // findings outlast the lag that caused them.
 func findings() expected {
 	e := expected{}
-	for _, cluster := range []string{"default", "summary"} {
+	for _, cluster := range []string{"full", "summary"} {
 		e[identity{name: "TopicFinding", severity: "info", cluster: cluster, topic: "orders"}] = "has the finding retention_short"
 	}
 	return e
 }
 
-func incident(portable bool) expected {
-	const twoHours = `(1h 5\d|2h \d)m \d+s`
-	limit, unread, fix := `retention.ms \(1d 0h 0m 0s\)`, "(44|88) unread", `\nTo buy time: kafka-configs.sh .* orders --add-config retention.ms=172800000\b`
-	left := "in " + twoHours
-	if portable {
-		left = "shows the time left"
-		limit, unread, fix = "retention", "unread", `\nTo buy time, raise `
-	}
-	deletion := twoHours + ", " + limit + " starts to delete its " + unread + " records." + fix
-	e := findings()
-	for _, g := range []struct{ name, owner, highest string }{{"stopped", "", "critical"}, {"muted", "team-orders", "warning"}} {
-		e.add(g.name, g.owner, "HalfUsed", "warning", `has used 9[12][.\d]*% of the retention.* `+left)
-		e.add(g.name, g.owner, "GroupStopped", "warning", "has stopped consuming. In "+deletion)
-		e.add(g.name, g.owner, "LossPredicted", "warning", "is predicted to lose records. In "+deletion)
-		e.add(g.name, g.owner, "LossPredicted", g.highest, "is predicted to lose records. In "+deletion)
-		e.add(g.name, g.owner, "LossCertain", g.highest, "is predicted to lose records. Within "+deletion)
-	}
-	e.add("lost", "", "HalfUsed", "warning", "has used 100% of the retention")
-	e.add("lost", "", "RecordsLost", "critical", "has lost records: (a total of )?[24] offsets were deleted before it read them, by "+limit+".*"+fix)
-	return e
-}
-
 // await waits until all rulers fire exactly the expected alerts at the same time.
-func await(t *testing.T, subjects []subject, want func(form) expected) {
+func await(t *testing.T, subjects []subject, want func() expected) {
 	t.Helper()
 	wait.NoError(t, 4*time.Minute, func() error {
 		var all []error
 		for _, s := range subjects {
-			for _, d := range s.differences(t, want(s.form)) {
+			for _, d := range s.differences(t, want()) {
 				all = append(all, fmt.Errorf("%s: %s", s.name, d))
 			}
 		}

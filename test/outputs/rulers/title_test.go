@@ -13,11 +13,11 @@ import (
 func TestEachRulerMakesTheTitleAndTheClockTime(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	compact := form{compact: true}
+	plain := form{}
 	harness.Scenarios{
-		"prometheus 2":     func(t *testing.T) { readTheTitle(t, prometheus("prometheus"), compact) },
-		"vmalert":          func(t *testing.T) { readTheTitle(t, vmalert, compact) },
-		"vmalert portable": func(t *testing.T) { readTheTitle(t, vmalert, form{compact: true, portable: true}) },
+		"prometheus 2":     func(t *testing.T) { readTheTitle(t, prometheus("prometheus"), plain) },
+		"vmalert":          func(t *testing.T) { readTheTitle(t, vmalert, plain) },
+		"vmalert portable": func(t *testing.T) { readTheTitle(t, vmalert, form{portable: true}) },
 	}.Run(t)
 }
 

@@ -14,10 +14,10 @@ func TestAnUrgentPageSkipsItsWaitAndStaysOneAlert(t *testing.T) {
 	tier.Full(t)
 	prometheus3 := prometheus(buildPrometheus3(t))
 	t.Parallel()
-	compact, portable := form{compact: true}, form{compact: true, portable: true}
+	plain, portable := form{}, form{portable: true}
 	harness.Scenarios{
-		"prometheus 2":          func(t *testing.T) { crossTheUrgentTime(t, prometheus("prometheus"), compact) },
-		"prometheus 3":          func(t *testing.T) { crossTheUrgentTime(t, prometheus3, compact) },
+		"prometheus 2":          func(t *testing.T) { crossTheUrgentTime(t, prometheus("prometheus"), plain) },
+		"prometheus 3":          func(t *testing.T) { crossTheUrgentTime(t, prometheus3, plain) },
 		"prometheus 3 portable": func(t *testing.T) { crossTheUrgentTime(t, prometheus3, portable) },
 		"vmalert portable":      func(t *testing.T) { crossTheUrgentTime(t, vmalert, portable) },
 	}.Run(t)
