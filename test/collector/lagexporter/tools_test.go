@@ -54,7 +54,7 @@ var partitionLine = regexp.MustCompile(`Topic: (\S+)\s+Partition: (\d+)\s+Leader
 // metadata returns the series that kafka-topics.sh shows.
 func (k tools) metadata() samples {
 	out := samples{}
-	for _, line := range k.run("kafka-topics.sh", "--describe", "--exclude-internal") {
+	for _, line := range k.run("kafka-topics.sh", "--describe") {
 		fields := partitionLine.FindStringSubmatch(line)
 		if fields == nil {
 			continue
@@ -74,7 +74,7 @@ func (k tools) metadata() samples {
 // offsets returns the series of that name, which kafka-get-offsets.sh shows for the time "earliest" or "latest".
 func (k tools) offsets(name, time string) samples {
 	out := samples{}
-	for _, line := range k.run("kafka-get-offsets.sh", "--exclude-internal-topics", "--time", time) {
+	for _, line := range k.run("kafka-get-offsets.sh", "--time", time) {
 		fields := strings.Split(line, ":")
 		out[partitionSeries(name, fields[0], fields[1])] = k.number(fields[2])
 	}
