@@ -45,7 +45,7 @@ func fullScenario() scenario {
 	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5, keepUpPolls: 40}
 }
 
-// quickScenario ends its calm phase over two minutes after the first polls. For that long, the compact
+// quickScenario ends its calm phase over two minutes after the first polls. For that long, the
 // rules keep an alert pending for the forecasts that those polls lack.
 func quickScenario() scenario {
 	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 13, incidentPolls: 2, keepUpPolls: 4}
