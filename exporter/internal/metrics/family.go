@@ -26,7 +26,7 @@ func newFamily(kind prometheus.ValueType, name, help string, labels []string) *f
 	}
 }
 
-// onlyFull marks a family that no alert rule uses.
+// onlyFull marks a family that only Full serves.
 func (f *family) onlyFull() *family { return f.omitAt(Standard, Summary) }
 
 func (f *family) omitAt(details ...Detail) *family {

@@ -107,8 +107,7 @@ func TestSizeIsFreshUntilNextReadIsDue(t *testing.T) {
 	}
 }
 
-// A loss stays visible during an outage, and only group_unsubscribed keeps the shipped rules from
-// paging for it.
+// A loss stays visible during an outage, and so does the fact that the group has left the topic.
 func TestUnsubscribedSurvivesOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begin := time.Now()
