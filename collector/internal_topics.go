@@ -15,7 +15,7 @@ import (
 const internalLogStartEvery = 10 * time.Minute
 
 // internalTopics holds the internal topics that match the topic filters and are not watched. Their partitions are added to the
-// ListOffsets requests of the watched ones. What cannot be read of them is no problem, since no forecast needs it.
+// ListOffsets requests of the watched ones. An error code for one of them is no problem, since no forecast needs them.
 type internalTopics struct {
 	topics map[string]model.Topic // snapshots share it: replace, never modify
 	parts  partmap.Map[internalPartition]
@@ -24,6 +24,11 @@ type internalTopics struct {
 type internalPartition struct {
 	partition
 	startRequestedAt time.Time // zero if its present leader was never asked
+}
+
+// canBeRead reports whether the partition has a leader that has not failed in this poll.
+func (part *internalPartition) canBeRead(p *poll) bool {
+	return p.online(&part.partition) && p.brokers[part.Leader].failed == nil
 }
 
 // applyMetadata replaces the topics, and keeps the offsets of the partitions that still exist.
@@ -57,7 +62,7 @@ func (in *internalTopics) applyMetadata(p *poll, config *Config, topics topicLis
 func (in *internalTopics) addLogStarts(p *poll, work map[model.BrokerID]*offsetWork) {
 	for _, part := range in.parts.All() {
 		isWanted := work[part.Leader] != nil || due(part.startRequestedAt, internalLogStartEvery)
-		if isWanted && p.online(&part.partition) {
+		if isWanted && part.canBeRead(p) {
 			p.workFor(work, part.Leader, 0).addInternal(part.Key, timeEarliest)
 			part.startRequestedAt = time.Now()
 			part.invalidateLogStart()
@@ -65,10 +70,10 @@ func (in *internalTopics) addLogStarts(p *poll, work map[model.BrokerID]*offsetW
 	}
 }
 
-// addEnds asks for the high watermark of every partition that has a leader.
+// addEnds asks for the high watermark of every partition that can be read.
 func (in *internalTopics) addEnds(p *poll, work map[model.BrokerID]*offsetWork) {
 	for _, part := range in.parts.All() {
-		if p.online(&part.partition) {
+		if part.canBeRead(p) {
 			p.workFor(work, part.Leader, 0).addInternal(part.Key, timeLatest)
 		}
 	}

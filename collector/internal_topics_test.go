@@ -118,3 +118,20 @@ func TestAnUnreadableInternalTopicIsNoProblem(t *testing.T) {
 		t.Errorf("want a leader and no high watermark: %+v", part)
 	}
 }
+
+func TestAHangingLeaderOfOnlyInternalTopicsIsReportedWithoutThem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t)
+		f.topic("orders", nil, 0)
+		f.topic(internalTopic, nil, 1)
+		f.ControlKey(int16(kmsg.ListOffsets), func(kmsg.Request) (kmsg.Response, error, bool) {
+			f.KeepControl()
+			return nil, nil, f.CurrentNode() == 1
+		})
+		s := poll(t, newCollector(t, f.config()), clock())
+		if p := problem(t, s, model.StageLogStarts, "deadline"); p.Broker != 1 || p.Topic != "" {
+			t.Errorf("want broker 1 and no topic: %+v", p)
+		}
+		fresh(t, "high watermark of orders", s, s.Partitions[key("orders", 0)].End)
+	})
+}

@@ -68,6 +68,14 @@ func (w *offsetWork) addInternal(key model.PartitionKey, at int64) {
 // watched returns the number of watched partitions.
 func (w *offsetWork) watched() int { return len(w.partitions) - w.internal }
 
+// scopeOn returns what a failure of the whole request affects. It names no internal topic.
+func (w *offsetWork) scopeOn(b *brokerClient) scope {
+	if w.watched() == 0 {
+		return scope{broker: b}
+	}
+	return scope{broker: b, topic: w.topics[0].Topic, count: w.watched()}
+}
+
 // extension adds partitions of internalTopics to the requests of one round.
 type extension func(*poll, map[model.BrokerID]*offsetWork)
 
@@ -144,8 +152,8 @@ func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, parts []*p
 		extend(p, work)
 	}
 	for _, o := range fanOut(p, work, requestOffsets) {
-		if o.err != nil && o.work.watched() > 0 {
-			p.problems.add(stage, o.err, scope{broker: o.broker, topic: o.work.topics[0].Topic, count: o.work.watched()})
+		if o.err != nil {
+			p.problems.add(stage, o.err, o.work.scopeOn(o.broker))
 			continue
 		}
 		responded := 0
