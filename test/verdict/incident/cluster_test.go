@@ -148,6 +148,15 @@ func (l topic) awaitRead(group string) {
 	harness.Await(l.in.t, group+" has read "+l.name, func() bool { return maps.Equal(l.committed(group), l.ends()) })
 }
 
+// awaitEmpty waits until the last member has left a group.
+func (in *incident) awaitEmpty(group string) {
+	harness.Await(in.t, group+" has no members", func() bool {
+		described, err := in.kafka.Admin().DescribeGroups(in.t.Context(), group)
+		in.kafka.Must(err)
+		return described[group].State == "Empty"
+	})
+}
+
 // consumer is the only member of a group. It reads committed records.
 type consumer struct {
 	stop func() // returns when it has left the group

@@ -36,6 +36,7 @@ func TestIncidentsWithDefaultsSurviveAKill(t *testing.T) {
 	m := in.monitorWithDefaults(home)
 	m.awaitSeries(`kafka_retention_group_time_to_loss_seconds{partition=""} == Inf`)
 	librdkafka.Stop(billing)
+	in.awaitEmpty(billing)
 	deletion := time.Now().Add(3*time.Minute + 30*time.Second)
 	l.write(firstSegment, deletion.Add(-retention))
 	l.writeBacklog(secondSegment, deletion.Add(2*time.Minute))
