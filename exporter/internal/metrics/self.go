@@ -18,7 +18,7 @@ var (
 	requestsTotal = counter("kafka_requests_total",
 		"Requests sent to brokers, by API.", "api")
 	stateFileFailing = gauge("state_file_write_failing",
-		"1 while the state file cannot be written, else 0. Absent without --state.file.")
+		"1 while the state file cannot be written, else 0. Absent if the state file is off.")
 	forecastsUnknown = gauge("forecasts_unknown",
 		"Pairs without a loss time, by reason. A group whose partitions are unknown counts once.", "reason")
 )
