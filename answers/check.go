@@ -73,7 +73,7 @@ const (
 	stateAtRiskIfStopped = "at_risk_if_stopped"
 )
 
-// Unsure is a pair or group whose forecast is unknown.
+// Unsure is a pair or group whose forecast is unknown, or for which a loss cannot be ruled out.
 type Unsure struct {
 	Group     string `json:"consumergroup"`
 	Topic     string `json:"topic,omitempty"`

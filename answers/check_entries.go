@@ -28,6 +28,8 @@ type entry struct {
 	inHorizon, countsAsCritical bool
 }
 
+func (e entry) isAtRisk() bool { return e.inHorizon || e.countsAsCritical }
+
 // explanation adds the commands that delete unused offsets.
 type explanation struct {
 	Explanation

@@ -60,9 +60,10 @@ func (c CheckStream) CountingCritical() CheckStream {
 }
 
 // WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets within
-// the horizon sets the exit code to ExitRisk.
+// the horizon sets the exit code to ExitRisk, and a loss that cannot be ruled out there sets it to at least ExitUnsure.
 func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) CheckStream {
 	var listed []*verdict.Verdict
+	var unsure []Unsure
 	horizon := now.Add(c.rest.within())
 	for i := range verdicts {
 		v := &verdicts[i]
@@ -73,7 +74,9 @@ func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) pre
 		if expires || v.Severity != "" || isWithin(v.Deadline, horizon) || c.atRisk[names{v.Group, v.Topic}] {
 			listed = append(listed, v)
 		}
+		unsure = appendUnsureLosses(unsure, v, horizon)
 	}
+	c = c.withUnsure(unsure)
 	slices.SortStableFunc(listed, verdict.Compare)
 	c.rest.Verdicts = []Verdict{}
 	c.verdicts = func(yield func(Verdict) bool) {
@@ -82,6 +85,38 @@ func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) pre
 				return
 			}
 		}
+	}
+	return c
+}
+
+// appendUnsureLosses appends the losses of a verdict that may come by the horizon.
+func appendUnsureLosses(unsure []Unsure, v *verdict.Verdict, horizon model.Instant) []Unsure {
+	for _, loss := range v.Unsure {
+		if isWithin(model.Known(loss.From), horizon) {
+			unsure = append(unsure, Unsure{v.Group, v.Topic, Number{model.Known(int64(loss.Partition))}, loss.Reason})
+		}
+	}
+	return unsure
+}
+
+// withUnsure adds pairs after those whose forecast is unknown.
+func (c CheckStream) withUnsure(more []Unsure) CheckStream {
+	if len(more) == 0 {
+		return c
+	}
+	if c.rest.Exit == ExitSafe {
+		c.rest.Exit = ExitUnsure
+	}
+	earlier := c.unsure
+	c.unsure = func(yield func(Unsure) bool) {
+		if earlier != nil {
+			for u := range earlier {
+				if !yield(u) {
+					return
+				}
+			}
+		}
+		slices.Values(more)(yield)
 	}
 	return c
 }

@@ -132,8 +132,8 @@ func (f Finding) writeAdvice(p *printer) {
 // conclusion returns the last line. It counts each group once, at its highest severity.
 func (c Check) conclusion(entries []entry) string {
 	group := func(e entry) string { return e.group }
-	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.inHorizon && !e.countsAsCritical }), group)
-	others := len(distinct(entries, group)) - len(atRisk)
+	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.isAtRisk() }), group)
+	others := c.countOthers(entries)
 	text := "No group is at risk."
 	switch {
 	case len(atRisk) > 0:
@@ -172,6 +172,23 @@ func (c Check) conclusion(entries []entry) string {
 		text += " " + human.Count(n, "finding") + "."
 	}
 	return text
+}
+
+// countOthers returns how many of the listed groups are neither at risk nor unsure.
+func (c Check) countOthers(entries []entry) int {
+	others := map[string]bool{}
+	for _, e := range entries {
+		others[e.group] = true
+	}
+	for _, e := range entries {
+		if e.isAtRisk() {
+			delete(others, e.group)
+		}
+	}
+	for _, u := range c.Unsure {
+		delete(others, u.Group)
+	}
+	return len(others)
 }
 
 // severityCounts returns, for example, "1 critical, 2 warning". The first entry of a group is its most urgent.

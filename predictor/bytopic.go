@@ -144,7 +144,7 @@ func (x *index) addTopicFields(e *entry, f *Forecast) {
 	if e.hasOffset() || e.canExpire() && f.FirstUnread.IsKnown() {
 		f.OffsetExpires = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
 		f.OffsetMayExpire = model.MaybeOf(e.offsetExpires, e.offsetExpiresEstimated)
-		f.OffsetRenewed = e.offsetRenewed
+		f.OffsetRenewed, f.ExpiryUndated = e.offsetRenewed, e.expiryUndated
 		f.DeletionLooksLikeExpiry = e.deletionLooksLikeExpiry
 	}
 }
@@ -226,8 +226,10 @@ func estimateUnknownExpiries(schedule *expiry.Schedule, entries []entry) {
 	for i := range entries {
 		e := &entries[i]
 		if e.hasOffset() && !e.offsetExpiresKnown {
-			estimate := schedule.Estimate(e.pair.LastRead(), e.pair.Required(), e.pair.Offset().ReadAt)
+			lastRead := e.pair.LastRead()
+			estimate := schedule.Estimate(lastRead, e.pair.Required(), e.pair.Offset().ReadAt)
 			e.offsetExpires, e.offsetExpiresEstimated = estimate.Get()
+			e.expiryUndated = lastRead != nil && lastRead.Settled && !estimate.IsKnown()
 		}
 	}
 }
@@ -246,6 +248,7 @@ func shareLastExpiry(schedule *expiry.Schedule, entries []entry) {
 		case last != nil:
 			e.offsetExpires, e.offsetRenewed = last.offsetExpires, last.offsetRenewed
 			e.offsetExpiresKnown, e.offsetExpiresEstimated = last.offsetExpiresKnown, last.offsetExpiresEstimated
+			e.expiryUndated = last.expiryUndated
 		default: // A sidecar may watch none of those partitions. The offsets of a classic group expire together.
 			at, _ := schedule.EarliestExpiry(e.commit(), e.pair.Offset().ReadAt)
 			e.offsetExpires, e.offsetExpiresKnown = at.Get()

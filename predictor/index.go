@@ -89,7 +89,7 @@ type entry struct {
 	replaced  bool
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
-	deletionLooksLikeExpiry                        bool
+	deletionLooksLikeExpiry, expiryUndated         bool
 	neverJoined, commitsElsewhere                  bool
 	offsetExpiresEstimated                         bool // offsetExpires is only an estimate, for Forecast.OffsetMayExpire.
 	offsetExpires                                  model.Instant

@@ -78,6 +78,9 @@ func (s scene) safeUntil(f predictor.Forecast, deadlines []verdict.Deadline) dis
 		until = min(until, max(e.End, s.original(f).Floor.Or(e.End)))
 	}
 	for _, d := range deadlines {
+		if d.Risk == verdict.OffsetsExpire && !d.At.IsKnown() {
+			until = s.now // The offsets may expire at any time.
+		}
 		if d.Risk != verdict.Retention && d.Risk != verdict.RetentionUsed {
 			until = min(until, d.At.Or(model.Forever))
 		}

@@ -29,12 +29,14 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	s.pager = newPager(s)
 	_, neverPages := s.pager.whyGroupNeverPages()
 	v.mayPage, v.visitor = !neverPages, s.pager.holdsForVisitor()
-	needsAttention := len(finder.conditions) > 0 || len(s.previous) > 0 || finder.lacksForecast
+	hasRisk := len(finder.conditions) > 0 || slices.ContainsFunc(s.pairs, s.mayExpireAtAnyTime)
+	needsAttention := hasRisk || len(s.previous) > 0 || finder.lacksForecast
 	if needsAttention {
 		finder.addMissingRates()
 		finder.markOpenPage()
 		finder.keepSeverityByAge()
 		finder.warnEarlyOfExpiries()
+		finder.addUndatedExpiries()
 		finder.dropOlderBesideNewer()
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
@@ -43,6 +45,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		v.summarize(&finder.risks)
 		v.Expiry = finder.firstExpiry()
 	}
+	v.Unsure = finder.unsureLosses()
 	v.established = s.isEstablished(v)
 	(&diagnosis{s}).setTrend(v)
 }

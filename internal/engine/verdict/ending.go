@@ -93,12 +93,12 @@ func awaitsReplay(f *predictor.Forecast) bool {
 }
 
 // conditionOf returns the condition for a risk on the partition of f, or nil.
-func (rf *riskFinder) conditionOf(f *predictor.Forecast, risk Risk) *condition {
-	i := slices.IndexFunc(rf.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
+func (r *risks) conditionOf(f *predictor.Forecast, risk Risk) *condition {
+	i := slices.IndexFunc(r.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
 	if i < 0 {
 		return nil
 	}
-	return &rf.conditions[i]
+	return &r.conditions[i]
 }
 
 // keepUrgent makes a risk on the partition of f urgent whatever its deadline. It returns nil if there is no such risk.

@@ -40,6 +40,42 @@ func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 	rf.addWithUnread(c, unread, period)
 }
 
+// mayExpireAtAnyTime reports whether a group has stopped with unread records, and nothing dates the expiry of its offset.
+func (s *situation) mayExpireAtAnyTime(f *predictor.Forecast) bool {
+	return f.ExpiryUndated && s.stoppedBeforeExpiry(f) && s.hasRecordsAtStake(f) && !s.pager.holdsForVisitor()
+}
+
+// hasRecordsAtStake reports whether an undated expiry would skip records. The last record that such a group has read is older
+// than offsets.retention.minutes, so a single offset that is as old is taken for its transaction marker. That guess does not
+// end a warning.
+func (s *situation) hasRecordsAtStake(f *predictor.Forecast) bool {
+	unread := unreadAtExpiry(f)
+	if !MayBeMarker(model.Known(unread)) {
+		return unread > 0
+	}
+	isRecent := s.now.Sub(f.NextStamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
+	return isRecent || s.required || s.previous.hasID(alertID{name: LossPredicted})
+}
+
+// addUndatedExpiries adds a warning for each offset that may expire at any time. It has no deadline, so it neither pages
+// nor hides the deadline of a deletion. A group that is losing records already has its alert.
+func (rf *riskFinder) addUndatedExpiries() {
+	if rf.hasLoss() {
+		return
+	}
+	for _, f := range rf.pairs {
+		if rf.mayExpireAtAnyTime(f) {
+			rf.add(undatedExpiry(f))
+		}
+	}
+}
+
+func undatedExpiry(f *predictor.Forecast) condition {
+	return condition{id: alertID{name: LossPredicted}, risk: OffsetsExpire, pair: f, minSeverity: alertconfig.Warning}
+}
+
+func (c *condition) isUndatedExpiry() bool { return c.risk == OffsetsExpire && !c.deadline.IsKnown() }
+
 // addWithUnread adds the condition for an expiry that puts some offsets at stake. period sets its thresholds.
 func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period model.Maybe[model.Millis]) {
 	c.warnBy(period)

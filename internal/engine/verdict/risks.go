@@ -15,6 +15,11 @@ type risks struct {
 	lacksForecast bool // lacksForecast is set if some partition has no forecast.
 }
 
+// hasLoss reports whether some condition raises RecordsLost.
+func (r *risks) hasLoss() bool {
+	return slices.ContainsFunc(r.conditions, func(c condition) bool { return c.id.name == RecordsLost })
+}
+
 // earliestCondition returns the condition with the earliest deadline among the conditions that accept is true for, or
 // nil if there is none. In a tie, the one whose lag has used more of the retention wins.
 func (r *risks) earliestCondition(accept func(*condition) bool) (first *condition) {
@@ -81,6 +86,9 @@ func (r *risks) leadingCondition(id alertID) *condition {
 	firstSupportingPrimary := r.earliestCondition(func(c *condition) bool { return supports(c) && isPrimary(c) })
 	if firstSupportingPrimary == nil {
 		return cmp.Or(r.earliestCondition(supports), r.earliestCondition(isPrimary))
+	}
+	if firstSupportingPrimary.isUndatedExpiry() {
+		return firstSupportingPrimary // It may come before any deadline that is too far off to warn.
 	}
 	return r.earliestCondition(func(c *condition) bool {
 		if c.risk == Skipped && !supports(c) {

@@ -79,6 +79,8 @@ func (m *draft) addReset(d *verdict.Decision, cure string) string {
 	whom, saysToStart := strings.CutPrefix(cure, "Start ")
 	m.reset = d.Plan.Reset
 	switch {
+	case m.reset.IsEmpty() && saysToStart && d.Threat.Expiry.IsUndated:
+		return startUnlessExpired + whom
 	case m.reset.IsEmpty() && saysToStart && mayNeedResetLater(d):
 		return startUnlessLate + whom
 	case m.reset.IsEmpty():

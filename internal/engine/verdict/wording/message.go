@@ -119,6 +119,8 @@ func headlineClauses(d *verdict.Decision) (present, event string) {
 // eventOf returns what will happen to a group that has lost nothing yet.
 func eventOf(d *verdict.Decision) string {
 	switch {
+	case d.Threat.Expiry.IsUndated:
+		return "may lose its offsets on this topic"
 	case d.Risk == verdict.OffsetsExpire:
 		return "will lose its offsets on this topic"
 	case d.Risk == verdict.Late:
