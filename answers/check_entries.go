@@ -47,7 +47,8 @@ func (c Check) entries(now model.Instant) (out []entry) {
 	risks := c.risksByName()
 	for _, v := range c.Verdicts {
 		e := entryOfVerdict(v, risks[names{v.Group, v.Topic}], now)
-		e.inHorizon = e.inHorizon || isWithin(v.Expiry.Maybe, now.Add(c.within()))
+		horizon := now.Add(c.within())
+		e.inHorizon = e.inHorizon || isWithin(v.Expiry.Maybe, horizon) || isWithin(v.SkippedDeadline.Maybe, horizon)
 		e.countsAsCritical = c.CriticalCounts && v.Severity == string(alertconfig.Critical)
 		out = append(out, e)
 	}

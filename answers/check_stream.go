@@ -59,19 +59,20 @@ func (c CheckStream) CountingCritical() CheckStream {
 	return c
 }
 
-// WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets within
-// the horizon sets the exit code to ExitRisk, and a loss that cannot be ruled out there sets it to at least ExitUnsure.
+// WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets or a
+// deletion of skipped records within the horizon sets the exit code to ExitRisk. A loss that cannot be ruled out there turns
+// ExitSafe into ExitUnsure.
 func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) CheckStream {
 	var listed []*verdict.Verdict
 	var unsure []Unsure
 	horizon := now.Add(c.rest.within())
 	for i := range verdicts {
 		v := &verdicts[i]
-		expires := isWithin(v.Expiry, horizon)
-		if expires || c.rest.CriticalCounts && v.Severity == alertconfig.Critical {
+		isAtRisk := isWithin(v.Expiry, horizon) || isWithin(v.SkippedDeadline, horizon)
+		if isAtRisk || c.rest.CriticalCounts && v.Severity == alertconfig.Critical {
 			c.rest.Exit = ExitRisk
 		}
-		if expires || v.Severity != "" || isWithin(v.Deadline, horizon) || c.atRisk[names{v.Group, v.Topic}] {
+		if isAtRisk || v.Severity != "" || isWithin(v.Deadline, horizon) || c.atRisk[names{v.Group, v.Topic}] {
 			listed = append(listed, v)
 		}
 		unsure = appendUnsureLosses(unsure, v, horizon)

@@ -31,11 +31,13 @@ type Verdict struct {
 	// TimeLeft is from the poll to Deadline, and never negative.
 	TimeLeft Seconds `json:"time_left_seconds"`
 	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
-	Expiry     When   `json:"offsets_expiry"`
-	Partition  Number `json:"partition"` // the one that decides Risk and Deadline
-	Partitions int    `json:"partitions"`
-	Unread     Number `json:"unread_records"` // on the partitions for which it is known
-	Owner      string `json:"owner"`
+	Expiry When `json:"offsets_expiry"`
+	// SkippedDeadline is when retention first deletes records that the group has certainly skipped, while an alert reports them.
+	SkippedDeadline When   `json:"skipped_deadline,omitzero"`
+	Partition       Number `json:"partition"` // the one that decides Risk and Deadline
+	Partitions      int    `json:"partitions"`
+	Unread          Number `json:"unread_records"` // on the partitions for which it is known
+	Owner           string `json:"owner"`
 	// Required is whether the group must read the topic, and RequiredBy who says so: overrides, policy, name or evidence.
 	Required   bool   `json:"required"`
 	RequiredBy string `json:"required_by"`
@@ -79,7 +81,7 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
 		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
 		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision, v.Text), Alerts: []Alert{},
-		RecordsLost: string(verdict.LossOf(v, pair)),
+		RecordsLost: string(verdict.LossOf(v, pair)), SkippedDeadline: When{v.SkippedDeadline},
 	}
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
 		out.Partition = Number{model.Known(int64(v.Partition))}

@@ -54,11 +54,17 @@ type Skip struct {
 	// WasSuspected is set if more than a commit at the log end pointed to a skip. It stays set when the skip closes.
 	WasSuspected  bool
 	wasOutOfRange bool
+	wasCounted    bool
 	doubt         LossDoubt // Every jump has one, because Kafka does not show what a consumer has fetched.
 }
 
 // IsRisk reports whether an alert can be about the skip.
 func (s Skip) IsRisk() bool { return skipRules[s.State].warns != forNone }
+
+// IsCertain reports whether the group was too slow to have read the offsets, and cannot have gone back to them since.
+func (s Skip) IsCertain() bool {
+	return s.State == SkipCounted || s.State == SkipRewoundShort && s.wasCounted
+}
 
 // WarnsWithoutPage reports whether the skip warns even if it has not paged.
 func (s Skip) WarnsWithoutPage() bool {
@@ -85,6 +91,7 @@ func (s Skip) DoubtsTool() bool { return s.State == SkipResetInDoubt || s.State 
 func (r *LossRecord) Skip() Skip {
 	s := Skip{WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected && !r.ReadByOverride, wasOutOfRange: r.AutoReset}
 	s.State, s.doubt = r.stateAtJump()
+	s.wasCounted = s.State == SkipCounted
 	// What has happened since the jump replaces that state.
 	switch {
 	case r.Rewound && r.JumpedTo == 0:

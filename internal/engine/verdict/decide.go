@@ -44,8 +44,9 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return LostRecently(f, s.now) })
 		v.summarize(&finder.risks)
 		v.Expiry = finder.firstExpiry()
+		v.SkippedDeadline = finder.firstDeletionOfSkipped(v.Alerts)
 	}
-	v.Unsure = finder.unsureLosses()
+	v.Unsure = finder.unsureLosses(v.Alerts)
 	v.established = s.isEstablished(v)
 	(&diagnosis{s}).setTrend(v)
 }

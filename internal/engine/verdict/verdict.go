@@ -49,6 +49,8 @@ type Verdict struct {
 	// Expiry is the time from which the committed offsets may expire, or when they have expired. It is known only if the
 	// group was in use lately and has stopped with unread records. Only such an expiry can page, or count in check.
 	Expiry model.Maybe[model.Instant]
+	// SkippedDeadline is when retention first deletes records that the group has certainly skipped, while an alert reports them.
+	SkippedDeadline model.Maybe[model.Instant]
 	// Unsure has the losses that can be neither forecast nor ruled out. check exits with 2 for them.
 	Unsure []UnsureLoss
 
