@@ -34,6 +34,10 @@ type Habit struct {
 	Backlog Lag
 	// Standing is empty for a group that reads. Its other values, such as "expired", are not a stable API.
 	Standing string
+	// Pauses is set if the group is stopped, runs on a schedule, or is catching up after a stop that no poll saw.
+	Pauses bool
+	// Watched is how long polls have seen it on the topic.
+	Watched model.Millis
 }
 
 // Peaks sums up the occasions on which a lag has risen.
@@ -58,7 +62,7 @@ func (u Usage) HabitOf(group string) Habit {
 
 func (h Habit) reader() readers.Reader {
 	return readers.Reader{
-		Group: h.Group, Standing: readers.Standing(h.Standing), Period: h.Period,
+		Group: h.Group, Standing: readers.Standing(h.Standing), Period: h.Period, Pauses: h.Pauses, Watched: h.Watched,
 		Time: readers.Peaks[model.Millis](h.Time), Bytes: readers.Peaks[model.Bytes](h.Bytes), Replay: readers.Peaks[model.Millis](h.Replay),
 		Backlog: topicconfig.Limits{Age: h.Backlog.Time, Size: h.Backlog.Bytes},
 	}

@@ -46,7 +46,20 @@ func (q Question) smallest(t readers.Topic, logs []changedLog) Smallest {
 		bytes := max(out.Lag.Bytes, t.MostWritten(out.Lag.Time))
 		out.RetentionBytes = model.Known(topicconfig.Longest(least.Size, times(q.Factor, bytes)))
 	}
+	if len(logs) > 0 {
+		out.keepUnprovenLimits(t, topicconfig.LimitsOf(logs[0].Settings))
+	}
 	return out
+}
+
+// keepUnprovenLimits raises each limit to the present one if a stopped group was not watched for as long as it lasts.
+func (s *Smallest) keepUnprovenLimits(t readers.Topic, present topicconfig.Limits) {
+	if age, known := s.RetentionMs.Get(); known && t.MayOutwait(topicconfig.Limits{Age: age, Size: topicconfig.Unlimited}) {
+		s.RetentionMs = model.Known(topicconfig.Longest(age, present.Age))
+	}
+	if size, known := s.RetentionBytes.Get(); known && t.MayOutwait(topicconfig.Limits{Age: topicconfig.Unlimited, Size: size}) {
+		s.RetentionBytes = model.Known(topicconfig.Longest(size, present.Size))
+	}
 }
 
 func times[T ~int64](factor float64, n T) T { return model.Saturate[T](math.Ceil(factor * float64(n))) }

@@ -18,6 +18,7 @@ func usageOf(r *engine.Result, topic string) advice.Usage {
 		usage.Habits = append(usage.Habits, advice.Habit{
 			Group: g.Group, Standing: string(g.Standing), Period: g.Period, Backlog: advice.Lag{Time: g.Backlog.Age, Bytes: g.Backlog.Size},
 			Time: advice.Peaks[model.Millis](g.Time), Bytes: advice.Peaks[model.Bytes](g.Bytes), Replay: advice.Peaks[model.Millis](g.Replay),
+			Pauses: g.Pauses, Watched: g.Watched,
 		})
 	}
 	return usage

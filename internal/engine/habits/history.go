@@ -70,8 +70,11 @@ func (h History) Readers(name string, s *model.Snapshot, report *predictor.Repor
 	}
 	slices.SortFunc(all, func(a, b reader) int { return cmp.Compare(a.Group, b.Group) })
 	for i := range all {
-		out.Readers = append(out.Readers, all[i].summary().WithDelay(out.Delay))
-		out.Readers[i].Backlog = t.presenceOf(all[i].Group).backlog
+		r, p := all[i].summary().WithDelay(out.Delay), t.presenceOf(all[i].Group)
+		r.Backlog, r.Watched = p.backlog, max(0, t.Watched-p.watchedFrom)
+		endsUnwatchedStop := p.catchesUp && all[i].ReplaysSince == 0 && r.Largest().Age > r.Watched
+		r.Pauses = p.isStopped || r.Period > 0 || endsUnwatchedStop
+		out.Readers = append(out.Readers, r)
 	}
 	return out
 }

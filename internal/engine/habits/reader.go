@@ -22,6 +22,8 @@ type reader struct {
 	Standing     readers.Standing      `json:"s,omitempty"`
 	// SeenAt is the last poll that reported the group. Older state files lack it.
 	SeenAt model.Instant `json:"a,omitempty"`
+	// WatchedFrom is how long the topic had been watched when the group appeared on it. It is 0 if no poll saw that.
+	WatchedFrom model.Millis `json:"wf,omitempty"`
 }
 
 func (r *reader) summary() readers.Reader {

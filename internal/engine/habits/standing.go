@@ -7,17 +7,20 @@ import (
 	"kafka-retention-exporter/internal/engine/readers"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
 // presence is what one poll shows of a group on a topic.
 type presence struct {
-	group               string
-	standing            readers.Standing
-	backlog             topicconfig.Limits
-	oldestOn, largestOn int32 // These are the partitions of the backlog's age and size.
-	hasOffsets          bool  // It has or had a committed offset, or may have one that cannot be read.
+	group                string
+	standing             readers.Standing
+	backlog              topicconfig.Limits
+	oldestOn, largestOn  int32 // These are the partitions of the backlog's age and size.
+	hasOffsets           bool  // It has or had a committed offset, or may have one that cannot be read.
+	isStopped, catchesUp bool
+	watchedFrom          model.Millis // This is as in reader.
 }
 
 // raise makes lag that of this group where its backlog is larger.
@@ -55,6 +58,27 @@ func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
 		return readers.FallsBehind
 	}
 	return readers.Reads
+}
+
+// isStopped reports whether nothing shows that a group reads the topic now. A group that never joins shows that only by its
+// commits, so it counts as stopped before the first one, and between the runs of a job.
+func isStopped(g *model.Group, pairs []predictor.Forecast) bool {
+	hasStalled := slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.Status == predictor.StatusStopped })
+	if hasStalled || g.HasMembers() {
+		return hasStalled
+	}
+	hasLostMembers := g.ProtocolType != ""
+	commits := func(f predictor.Forecast) bool {
+		return f.Position.IsKnown() && f.SeenReading && !f.Unmoved && f.State != model.Known(predictor.Batch)
+	}
+	return hasLostMembers || !slices.ContainsFunc(pairs, commits)
+}
+
+// catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
+func catchesUp(f predictor.Forecast) bool {
+	const clearlyFaster = 1.5
+	hasOldBacklog := f.Age.Or(0).Duration() >= threshold.FirstCommitWait
+	return hasOldBacklog && f.Inputs.Pace.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
 }
 
 // standingOfAbsent returns the standing of a remembered group that this poll does not report on the topic.

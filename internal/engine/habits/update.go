@@ -77,7 +77,11 @@ func (u *Update) Add(v *verdict.Verdict, pairs []predictor.Forecast) {
 	if t == nil || len(pairs) == 0 {
 		return
 	}
-	p := presence{group: v.Group, standing: standingOn(&pairs[0], v)}
+	group := u.snapshot.Groups[v.Group]
+	p := presence{
+		group: v.Group, standing: standingOn(&pairs[0], v), watchedFrom: u.watchedFrom(v.Topic, v.Group),
+		isStopped: isStopped(&group, pairs), catchesUp: slices.ContainsFunc(pairs, catchesUp),
+	}
 	var lag groupLag
 	for i := range pairs {
 		f := &pairs[i]
@@ -96,6 +100,23 @@ func (u *Update) Add(v *verdict.Verdict, pairs []predictor.Forecast) {
 	}
 	t.present = append(t.present, p)
 	u.remember(v.Topic, p, lag)
+}
+
+// watchedFrom returns how long a topic had been watched when a group appeared on it, or 0 if no poll saw that.
+func (u *Update) watchedFrom(name, group string) model.Millis {
+	t := u.next[name]
+	if i, isRemembered := t.indexOf(group); isRemembered {
+		return t.Readers[i].WatchedFrom
+	}
+	last := u.last[name]
+	if last == nil || last.ID != t.ID {
+		return 0
+	}
+	before := last.presenceOf(group)
+	if isNew := last.listsAll && before.group == ""; isNew {
+		return t.Watched
+	}
+	return before.watchedFrom
 }
 
 // addBacklog adds what a pair has yet to read of the log.
@@ -159,7 +180,7 @@ func (u *Update) remember(name string, p presence, lag groupLag) {
 	if u.isCalm(lag) && lag.time.Value == 0 && p.standing != readers.Expired {
 		return
 	}
-	r := reader{Group: p.group}
+	r := reader{Group: p.group, WatchedFrom: p.watchedFrom}
 	u.updateReader(&r, name, p, lag)
 	// A lag that no lookup has dated leaves nothing to remember, and a topic can have thousands of them.
 	if isEmpty := r.forget(t.week()); !isEmpty {

@@ -44,11 +44,12 @@ const (
 type reason uint8
 
 const (
-	recurs   reason = iota // Its period, or a lag that recurred, does not fit.
-	backlog                // Its present backlog does not fit.
-	seenOnce               // A lag that was seen once does not fit.
-	replayed               // The lag of an earlier replay does not fit.
-	standing               // It does not simply read on.
+	recurs    reason = iota // Its period, or a lag that recurred, does not fit.
+	backlog                 // Its present backlog does not fit.
+	seenOnce                // A lag that was seen once does not fit.
+	replayed                // The lag of an earlier replay does not fit.
+	standing                // It does not simply read on.
+	unwatched               // It pauses, and was watched for less time than the limits keep a record.
 )
 
 // outcomeOf returns what a reason means for the question. docs/reference/commands.md has the same table.
@@ -60,6 +61,8 @@ func (q Question) outcomeOf(why reason, r Reader) Outcome {
 	case why == standing && keepsLess && !r.Standing.IsLeftOut():
 		return MayLose
 	case why == seenOnce && q.isCut: // Before a rollback, that lag is usually the outage that led to the raise.
+		return MayLose
+	case why == unwatched:
 		return MayLose
 	case why == backlog && !q.isRollback: // A rollback waits for the floor and the alerts instead.
 		return MayLose
@@ -73,6 +76,8 @@ type Remark struct {
 	Outcome Outcome
 	Key     topicconfig.Key
 	reason  reason
+	// toWatch is set for the reason unwatched, to how long the group must be watched.
+	toWatch model.Millis
 }
 
 // Judgement has all remarks on some limits, by group.
@@ -85,11 +90,12 @@ func (j Judgement) With(outcome Outcome) Judgement {
 
 // Judge says which groups lose or may lose records under some limits, and which are worth naming.
 func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
+	toWatch := t.timeToWatch(limits)
 	for _, r := range t.Readers {
 		remarkIfBelow := func(needed topicconfig.Limits, why reason) bool {
 			for _, k := range topicconfig.Keys() {
 				if k.KeepsLess(limits.Get(k), needed.Get(k)) {
-					j = append(j, Remark{r, q.outcomeOf(why, r), k, why})
+					j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(why, r), Key: k, reason: why})
 					return true
 				}
 			}
@@ -105,8 +111,26 @@ func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
 		if r.Standing != Reads {
 			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(standing, r), reason: standing})
 		}
+		if q.isCut && r.mayPauseFor(toWatch) {
+			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(unwatched, r), reason: unwatched, toWatch: toWatch})
+		}
 	}
 	return j
+}
+
+// MayOutwait reports whether some reader pauses, and was watched too briefly to show that it returns within some limits.
+func (t Topic) MayOutwait(limits topicconfig.Limits) bool {
+	toWatch := t.timeToWatch(limits)
+	return slices.ContainsFunc(t.Readers, func(r Reader) bool { return r.mayPauseFor(toWatch) })
+}
+
+// timeToWatch returns how long some limits keep a record. If no time follows from them, as under compaction or under
+// retention.bytes on an idle topic, it returns the time in which habits show.
+func (t Topic) timeToWatch(limits topicconfig.Limits) model.Millis {
+	if kept, _ := t.Survives(limits, topicconfig.Limits{}); kept != model.UnlimitedAge {
+		return kept
+	}
+	return WatchForHabits
 }
 
 // Needs returns the limits that keep a lag which an outage follows. They are at least a twentieth above that lag, because it

@@ -20,6 +20,10 @@ type Reader struct {
 	Replay Peaks[model.Millis]
 	// Backlog is what it has yet to read of the log.
 	Backlog topicconfig.Limits
+	// Pauses is set if the group is stopped, runs on a schedule, or is catching up after a stop that no poll saw.
+	Pauses bool
+	// Watched is how long polls have seen it on the topic.
+	Watched model.Millis
 }
 
 // Peaks sums up the occasions on which a lag has risen.
@@ -51,6 +55,11 @@ func (s Standing) IsExpected() bool { return s == Reads || s == FallsBehind || s
 
 // IsLeftOut reports whether the group is no reader, and is only named.
 func (s Standing) IsLeftOut() bool { return !s.IsExpected() && s != Gone && s != Abandoned }
+
+// mayPauseFor reports whether a group that reads the topic with pauses may stay away for longer than it was watched.
+func (r Reader) mayPauseFor(pause model.Millis) bool {
+	return r.Standing == Reads && r.Pauses && r.Watched < pause
+}
 
 // WithDelay returns the reader with a usual lag of at least its period and the age of the records on arrival.
 func (r Reader) WithDelay(delay model.Millis) Reader {
