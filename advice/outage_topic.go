@@ -238,6 +238,9 @@ func (z *sizing) whyUnknown(keeps model.Millis) string {
 
 func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 	mayLose := z.known.Judge(lower, readers.Cut()).With(readers.MayLose)
+	if z.usage.Watched < readers.WatchForHabits { // The topic's own time to be watched is then the better reason.
+		mayLose = slices.DeleteFunc(mayLose, readers.Remark.IsUnwatched)
+	}
 	settings, _ := z.topic.settings()
 	_, extended := z.Restores[z.topic.name]
 	switch {

@@ -80,6 +80,9 @@ type Remark struct {
 	toWatch model.Millis
 }
 
+// IsUnwatched reports whether the remark only says that its group was watched too briefly.
+func (r Remark) IsUnwatched() bool { return r.reason == unwatched }
+
 // Judgement has all remarks on some limits, by group.
 type Judgement []Remark
 
