@@ -15,6 +15,8 @@ func (s *story) unreadable(args []string) error {
 		s.exporter.gaps = sim.Gaps{}
 	case args[0] == "cluster":
 		s.exporter.gaps = sim.Gaps{Cluster: true}
+	case args[0] == "sizes":
+		s.exporter.gaps = sim.Gaps{Sizes: true}
 	case args[0] == "group":
 		s.exporter.gaps = sim.Gaps{Group: name}
 	case args[0] == "topic" && s.Topic(name) != nil:

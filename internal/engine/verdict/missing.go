@@ -36,6 +36,13 @@ func (rf *riskFinder) addMissingRates() {
 	}
 }
 
+// mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
+// only seems to be barely behind.
+func (rf *riskFinder) mayStillNeedSize(f *predictor.Forecast) bool {
+	lagIsUndated := f.Basis.Has(predictor.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextStamp.IsKnown()
+	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: predictor.SizeUnreadable.String()})
+}
+
 // lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
 // forecast misses a rise of the traffic for as long as no new size is read.
 func lagsUnderSizeLimit(f *predictor.Forecast) bool {
@@ -43,8 +50,7 @@ func lagsUnderSizeLimit(f *predictor.Forecast) bool {
 	return isKnown && StatusOf(f).Expected() && !keepsUp(f)
 }
 
-// sizesTimeOut reports whether the leader of a pair is too slow to give its sizes. Unlike a platform or an ACL that gives
-// none, that is a fault which the operator does not know of.
+// sizesTimeOut reports whether the leader of a pair is too slow to give its sizes.
 func (rf *riskFinder) sizesTimeOut(f *predictor.Forecast) bool {
 	return slices.ContainsFunc(rf.snapshot.Problems, func(p model.Problem) bool {
 		return p.Stage == model.StageLogDirs && IsTimeout(p) && model.Known(p.Broker) == f.Inputs.Leader

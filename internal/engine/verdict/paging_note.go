@@ -58,6 +58,9 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 		if f.Replaying && !f.SegmentsKnown && !l.required {
 			return false // Its page goes by an estimate that nothing has confirmed.
 		}
+		if f.Basis.Has(predictor.TimeOnly) {
+			return false // retention.bytes may delete the records before the page.
+		}
 		if lacksExpiryTime(f) {
 			return false // Even a required group would page only once its offsets have expired.
 		}
