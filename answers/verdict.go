@@ -64,7 +64,7 @@ func (e Explanation) adviceWithoutNotes() string {
 	return strings.TrimSuffix(e.Advice, " "+e.Notes)
 }
 
-// Alert is a condition that raises an alert of the compact rules.
+// Alert is a condition that raises an alert of the rules.
 type Alert struct {
 	Name     string `json:"alert"` // without the prefix KafkaRetention
 	Severity string `json:"severity"`

@@ -16,7 +16,7 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// logCheck compares the log of alerts with a model of the compact rules, which sees only the series of each poll.
+// logCheck compares the log of alerts with a model of the rules, which sees only the series of each poll.
 type logCheck struct {
 	log   *alertlog.Log
 	lines bytes.Buffer

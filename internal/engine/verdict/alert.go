@@ -111,7 +111,7 @@ func (n AlertName) order() int {
 	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, MaxLagExceeded, HalfUsed, ForecastMissing}, n)
 }
 
-// HasWaited reports whether an alert has lasted for as long as its compact rule waits.
+// HasWaited reports whether an alert has lasted for as long as its rule waits.
 func HasWaited(a *Alert, now model.Instant) bool {
 	wait := threshold.WarningWait
 	switch isPage := a.Severity == alertconfig.Critical; {

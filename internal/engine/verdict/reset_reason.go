@@ -48,7 +48,7 @@ func (l *lifecycle) markNeededReset() {
 //
 //   - While the rule of a warning waits for the new reason, because the warning would seem to end in between. The rule of a page
 //     waits for less time than it keeps firing.
-//   - On a topic that protect has extended, because the full rule set finds only the series without a reason there.
+//   - On a topic that protect has extended, because installed rule files may relay only the series without a reason there.
 func (a *Alert) Reasons() []string {
 	if a.state.Confirmed < a.state.OverlapUntil {
 		return []string{"", a.Reason}

@@ -44,7 +44,7 @@ func TestAnExpiryUnderAnOpenAlertChangesItsLabelsWithoutAGap(t *testing.T) {
 	}
 }
 
-// The full rule sets of all releases would otherwise lose the page at the expiry.
+// Installed rule files that relay only the series without a reason would otherwise lose the page at the expiry.
 func TestAPageOnAnExtendedTopicIsAlsoReportedWithoutItsReason(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)

@@ -31,7 +31,7 @@ const (
 // That is longer than the ten polls for which the predictor remembers a missing offset.
 const absentFactor = 4
 
-// extensionLookback is for how long after the end of an extension the full rule set still relays the verdicts on its topic.
+// extensionLookback is for how long after the end of an extension installed rule files may still relay the verdicts on its topic.
 const extensionLookback = 15 * minute
 
 // fullWaitsFrom is compared with the time left at which a group warns. From this value up, an alert's Prometheus

@@ -99,8 +99,7 @@ func Withdrawn(v *Verdict) Verdict {
 
 var outdated = noForecast(predictor.Stale)
 
-// Alert is one alert about a group and topic. It makes the Prometheus rule of the same name fire, in the rules that
-// "rules --compact" generates.
+// Alert is one alert about a group and topic. It makes the Prometheus rule of the same name fire.
 type Alert struct {
 	Name     AlertName
 	Severity Severity

@@ -34,7 +34,6 @@ const (
 	// seen. The part of the poll interval that exceeds rarePoll is added to the time for which it may have consumed.
 	rarePoll = model.Millis(30_000)
 	// maxWait bounds how long a running group may commit below the log start before its loss is counted anyway. The
-	// full set of Prometheus rules keeps the page for the predicted loss firing through this wait (keep_firing_for is
-	// 15 minutes). The compact set keeps it for only 5 minutes after the exporter has stopped reporting the risk.
+	// rules keep the page for the predicted loss firing for only 5 minutes after the exporter has stopped reporting the risk.
 	maxWait = model.Millis(600_000)
 )

@@ -55,7 +55,7 @@ const (
 	MinSuggestedBytes = 1 << 20
 )
 
-// These durations delay the start and the end of an alert in the Prometheus rules that "rules --compact" generates. The
+// These durations delay the start and the end of an alert in the Prometheus rules. The
 // exporter's own metrics show an alert without a delay.
 const (
 	// PageWait is how long a critical verdict must last before its page fires.
