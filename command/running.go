@@ -38,8 +38,8 @@ func (e *statusError) Error() string {
 	return fmt.Sprintf("%d %s: %s", e.code, http.StatusText(e.code), e.explanation)
 }
 
-// Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme,
-// http is assumed. It does not connect.
+// Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme, http is assumed;
+// but with a password, only a loopback address may omit it. Ask does not connect.
 func Ask(text string) (Running, error) {
 	base, err := input.URL(text)
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -69,7 +68,7 @@ func endpointURL(text string) (string, error) {
 		return text, nil
 	}
 	at, err = url.Parse("http://" + text)
-	if err == nil && (strings.EqualFold(at.Hostname(), "localhost") || net.ParseIP(at.Hostname()).IsLoopback()) {
+	if err == nil && input.IsLoopback(at.Hostname()) {
 		return at.String(), nil
 	}
 	return "", fmt.Errorf("want an address like https://host/path, have %q", address.Wrong(text))

@@ -70,12 +70,13 @@ func ListenAddress(text string) (string, error) {
 	return text, nil
 }
 
-// URL reads an http or https URL, and assumes http if there is no scheme. Errors omit the text,
-// because user info, path and query may hold secrets.
+// URL reads an http or https URL. Without a scheme it assumes http, unless that would send a password to another
+// machine unencrypted. Errors omit the text, because user info, path and query may hold secrets.
 func URL(text string) (*url.URL, error) {
 	const want = "; want a URL such as http://localhost:10059"
 	text = strings.TrimSpace(text)
-	if !listenerPrefix.MatchString(text) {
+	hasScheme := listenerPrefix.MatchString(text)
+	if !hasScheme {
 		text = "http://" + text
 	}
 	u, err := url.Parse(text)
@@ -89,7 +90,15 @@ func URL(text string) (*url.URL, error) {
 	case strings.HasSuffix(u.Host, ":") || u.Port() != "" && !isPort(u.Port()):
 		return nil, errors.New("the URL has no valid port" + want)
 	}
+	if _, hasPassword := u.User.Password(); hasPassword && !hasScheme && !IsLoopback(u.Hostname()) {
+		return nil, errors.New("the URL has a password but no scheme; want https:// before it, or http:// to send the password unencrypted")
+	}
 	return u, nil
+}
+
+// IsLoopback reports whether host is localhost or a loopback address.
+func IsLoopback(host string) bool {
+	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
 func isPort(text string) bool {
