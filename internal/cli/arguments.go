@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +13,8 @@ import (
 // maxArgumentFiles stops argument files that include each other.
 const maxArgumentFiles = 16
 
+var errUnknownFlag = errors.New("unknown flag")
+
 // arguments is a command line, split into words and flags.
 type arguments struct {
 	words       []string // the command, which may follow "help"
@@ -19,12 +22,13 @@ type arguments struct {
 }
 
 // readArguments accepts more than kingpin does: a value for a switch, a value that starts with a
-// dash, a single dash before a name, and a command's flags before the command.
+// dash, a single dash before a name, and a command's flags before the command. It reports all unknown flags at once.
 func readArguments(flags catalog, args []string) (a arguments, err error) {
 	if args, err = expandArgumentFiles(args); err != nil {
 		return a, err
 	}
 	all := flags.of(flags.commands()...)
+	var unknown errorList
 	for len(args) > 0 {
 		used := 1
 		switch arg := args[0]; {
@@ -34,12 +38,33 @@ func readArguments(flags catalog, args []string) (a arguments, err error) {
 		default:
 			err = a.addWord(flags.commands(), arg)
 		}
-		if err != nil {
+		switch {
+		case errors.Is(err, errUnknownFlag):
+			unknown = unknown.with(err)
+			used = spanOfUnknownFlag(args, flags.commands())
+		case err != nil && len(unknown) == 0:
 			return a, err
+		case err != nil: // The error is left out, because it could quote a part of an unknown flag's secret.
+			used = 1
 		}
 		args = args[used:]
 	}
+	if len(unknown) > 0 {
+		return a, unknown
+	}
 	return a, a.bindToCommand(flags)
+}
+
+// spanOfUnknownFlag returns 2 if the argument after an unknown flag may be its value, which must not be printed.
+func spanOfUnknownFlag(args, commands []string) int {
+	if len(args) == 1 || strings.Contains(args[0], "=") {
+		return 1
+	}
+	startsAnother := strings.HasPrefix(args[1], "--") || slices.Contains(commands, args[1])
+	if startsAnother && !namesSecret(args[0]) {
+		return 1
+	}
+	return 2
 }
 
 func (a *arguments) addWord(commands []string, word string) error {
@@ -74,7 +99,7 @@ func (a *arguments) addFlag(flags flagList, args []string) (used int, err error)
 		if first, _, spaced := strings.Cut(name, " "); spaced { // the rest may be a secret
 			return 0, fmt.Errorf("--%s and its value are one argument; join them with = and no space", input.Name(first))
 		}
-		return 0, fmt.Errorf("unknown flag --%s%s", input.Name(name), flags.suggest(name, "--"))
+		return 0, fmt.Errorf("%w --%s%s", errUnknownFlag, input.Name(name), flags.suggest(name, "--"))
 	}
 	used = 1
 	if !hasValue && len(args) > 1 && !strings.HasPrefix(args[1], "--") {
@@ -97,12 +122,16 @@ func (a *arguments) addFlag(flags flagList, args []string) (used int, err error)
 // bindToCommand picks the command's own flag where several commands use one name.
 func (a *arguments) bindToCommand(flags catalog) error {
 	own := flags.of(a.command())
+	var misplaced errorList
 	for i := range a.assignments {
 		name := a.assignments[i].flag.Name
 		if a.assignments[i].flag = own.find(name); a.assignments[i].flag == nil {
 			owners := slices.DeleteFunc(flags.commands(), func(c string) bool { return flags.of(c).find(name) == nil })
-			return fmt.Errorf("--%s is a flag of %s, not of %s%s", name, strings.Join(owners, " and "), a.command(), own.suggest(name, "--"))
+			misplaced = misplaced.with(fmt.Errorf("--%s is a flag of %s, not of %s%s", name, strings.Join(owners, " and "), a.command(), own.suggest(name, "--")))
 		}
+	}
+	if len(misplaced) > 0 {
+		return misplaced
 	}
 	return nil
 }

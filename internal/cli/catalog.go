@@ -44,14 +44,11 @@ func (l flagList) find(name string) *kingpin.FlagModel {
 // suggest returns the end of an error about an unknown name. prefix precedes a suggested flag.
 func (l flagList) suggest(name, prefix string) string {
 	name = strings.ToLower(name)
-	if strings.HasSuffix(name, "password") || strings.HasSuffix(name, "secret") {
+	if namesSecret(name) {
 		return "; secrets are read from files, such as " + prefix + "kafka.sasl.password-file, or from the variable " + login.PasswordVariable
 	}
-	if name == "kafka.labels" {
-		return "; give the scrape target labels in Prometheus instead, such as kafka_cluster"
-	}
-	if ours, ok := foreignFlags[name]; ok {
-		return "; use " + prefix + ours
+	if advice, ok := l.adviceOnForeignFlag(name); ok {
+		return "; " + strings.ReplaceAll(advice, "--", prefix)
 	}
 	var names, longer []string
 	for _, f := range l {
@@ -69,26 +66,9 @@ func (l flagList) suggest(name, prefix string) string {
 	return "; see --help"
 }
 
-// foreignFlags maps flags of kafka_exporter and Kafka's tools to ours. Those that only lack the
-// "kafka." prefix need no entry.
-var foreignFlags = map[string]string{
-	"kafka.server":                 "kafka.brokers",
-	"bootstrap-server":             "kafka.brokers",
-	"bootstrap-servers":            "kafka.brokers",
-	"bootstrap.servers":            "kafka.brokers",
-	"broker-list":                  "kafka.brokers",
-	"consumer.config":              "command-config",
-	"topic.filter":                 "topic.include",
-	"group.filter":                 "group.include",
-	"sasl.enabled":                 "kafka.sasl.mechanism",
-	"kafka.sasl.enabled":           "kafka.sasl.mechanism",
-	"sasl.service-name":            "kafka.sasl.service",
-	"sasl.kerberos-config-path":    "kafka.sasl.krb5-file",
-	"sasl.keytab-path":             "kafka.sasl.keytab-file",
-	"tls.insecure-skip-tls-verify": "kafka.tls.insecure-skip-verify",
-	"server.tls.enabled":           "web.config.file",
-	"refresh.metadata":             "poll.interval",
-	"verbosity":                    "log.level",
+func namesSecret(name string) bool {
+	name = strings.ToLower(name)
+	return strings.HasSuffix(name, "password") || strings.HasSuffix(name, "secret")
 }
 
 func isRepeatable(flag *kingpin.FlagModel) bool {

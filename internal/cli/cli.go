@@ -9,11 +9,10 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/human"
 )
 
-// Run runs the program and returns its exit code. An error is printed as one line and exits with 1,
-// except in the commands for which 1 is a verdict on the cluster: there it exits with 2.
+// Run runs the program and returns its exit code. Each error is printed as one line. The code is then 1,
+// except in the commands for which 1 is a verdict on the cluster: there it is 2.
 func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io.Writer) (code int) {
 	args, supervised := splitSupervise(args, env)
 	if supervised {
@@ -49,7 +48,7 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		err = serve(ctx, s, env, stdout, stderr)
 	}
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: %s\n", program, human.Escape(err.Error()))
+		printError(stderr, err)
 		return max(code, 1)
 	}
 	return code
