@@ -197,6 +197,17 @@ func TestExporterRunsOnWithoutAPlaceForItsState(t *testing.T) {
 	}
 }
 
+func TestRemovedStateDirectoryIsCreatedAgain(t *testing.T) {
+	cluster, brokers := startBacklog(t)
+	dir := filepath.Join(t.TempDir(), "unit")
+	file := filepath.Join(dir, "state-0")
+	startServing(t, variables{"STATE_DIRECTORY": dir}, "127.0.0.1:0", brokers)
+	awaitFileContains(t, file, "billing")
+	must(t, os.Rename(dir, dir+".old"))
+	must(t, cluster.DeleteRecords(t.Context(), "orders", 0, 30))
+	awaitFileContains(t, file, `"l":20,`)
+}
+
 func TestSecondExporterWithTheSameStateFileSaysSo(t *testing.T) {
 	_, brokers := startBacklog(t)
 	env := variables{"STATE_DIRECTORY": t.TempDir()}
