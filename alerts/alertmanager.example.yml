@@ -71,6 +71,10 @@ inhibit_rules:
   - source_matchers: [alertname = "KafkaRetentionRaised", reason = "unsafe"]
     target_matchers: [alertname = "KafkaRetentionRaised", reason = "safe"]
     equal: *topic
+  # An exporter that may describe no topic has both warnings.
+  - source_matchers: [alertname = "KafkaRetentionNothingWatched"]
+    target_matchers: [alertname = "KafkaRetentionSetupBroken", reason = "topics_hidden"]
+    equal: [job, namespace, kafka_cluster, env, region]
   # The page about a volume replaces its warning.
   - source_matchers: [alertname = "KafkaRetentionDiskFilling", severity = "critical"]
     target_matchers: [alertname = "KafkaRetentionDiskFilling", severity = "warning"]

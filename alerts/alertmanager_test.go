@@ -38,6 +38,7 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionRecordsLost", "severity=critical", "owner=payments"}, "payments-pager"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=warning", "owner=payments"}, "payments-chat"},
 		{[]string{"alertname=KafkaRetentionTopicFinding", "severity=info", "topic=orders"}, "digest"},
+		{[]string{"alertname=KafkaRetentionSetupBroken", "severity=warning", "reason=topics_hidden"}, "chat"},
 		{[]string{"alertname=KafkaRetentionExporterTooOld", "severity=critical"}, "pager"},
 		{[]string{"alertname=KafkaRetentionDiskFilling", "severity=warning", "broker=1"}, "chat"},
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=critical", "consumergroup=audit", "owner=payments"}, "payments-pager"},
@@ -60,6 +61,9 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 	with := func(name, value string, labels map[string]string) map[string]string {
 		labels[name] = value
 		return labels
+	}
+	setup := func(reason, cluster string) map[string]string {
+		return map[string]string{"alertname": "KafkaRetentionSetupBroken", "severity": "warning", "job": "kre", "reason": reason, "kafka_cluster": cluster}
 	}
 	volume := func(severity, broker string) map[string]string {
 		return map[string]string{"alertname": "KafkaRetentionDiskFilling", "severity": severity, "job": "kre", "broker": broker, "dir": "/data"}
@@ -105,6 +109,9 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{with("reason", "safe", pair("KafkaRetentionRaised", "info", "", "", "west")), false},
 		{volume("critical", "1"), false},
 		{map[string]string{"alertname": "KafkaRetentionNothingWatched", "severity": "warning", "job": "kre"}, false},
+		{setup("topics_hidden", ""), true},
+		{setup("topics_hidden", "east"), false},
+		{setup("overrides_invalid", ""), false},
 		{volume("warning", "1"), true},
 		{volume("warning", "2"), false},
 		{map[string]string{"alertname": "KafkaRetentionExporterDown", "severity": "critical", "job": "kre", "kafka_cluster": "west"}, false},

@@ -284,3 +284,15 @@ func TestAnAlertWithoutADescriptionShowsItsSummary(t *testing.T) {
 		t.Errorf("the text is %q", m.Text)
 	}
 }
+
+func TestTheReasonsOfABrokenSetupShareOneMessage(t *testing.T) {
+	t.Parallel()
+	warning := func(reason, description string) map[string]any {
+		return map[string]any{
+			"labels":      map[string]string{"alertname": "KafkaRetentionSetupBroken", "severity": "warning", "kafka_cluster": "east", "reason": reason},
+			"annotations": map[string]string{"summary": "It is broken.", "description": description, "runbook_url": "http://exporter/runbooks/SetupBroken"},
+		}
+	}
+	wantMessage(t, chatAbout(t, warning("overrides_invalid", "Fix the file."), warning("topics_hidden", "Grant Describe.")),
+		"It is broken. (cluster east) +1 more", "Fix the file.\n\nGrant Describe.\nRunbook: http://exporter/runbooks/SetupBroken")
+}

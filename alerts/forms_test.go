@@ -70,6 +70,7 @@ func TestGroupsFitMimir(t *testing.T) {
 func TestAlertsStayInTheGroupOfTheirSeries(t *testing.T) {
 	otherGroups := map[string]string{
 		"KafkaRetentionMaxLagExceeded": "kafka-retention-lag",
+		"KafkaRetentionSetupBroken":    "kafka-retention-setup",
 		"KafkaRetentionTopicFinding":   "kafka-retention-topics",
 	}
 	for form, o := range forms() {

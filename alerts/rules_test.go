@@ -29,6 +29,7 @@ func alertNames() map[string]string {
 		"KafkaRetentionPollStale":           "critical 5m",
 		"KafkaRetentionExporterTooOld":      "critical 10m",
 		"KafkaRetentionNothingWatched":      "warning 15m",
+		"KafkaRetentionSetupBroken":         "warning 15m",
 		"KafkaRetentionStateFileNotWritten": "warning 15m",
 		"KafkaRetentionClustersMixed":       "warning 10m",
 		"KafkaRetentionAuditViolated":       "warning 0s",

@@ -86,7 +86,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: kre, kafka_cluster: east, severity: warning}
             exp_annotations:
-              summary: The exporter monitors no groups.
+              summary: The exporter monitors no groups or no topics.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
               description: |-
                 The exporter in job kre (cluster east) monitors no consumer groups. Check the exporter's ACLs and group filters.

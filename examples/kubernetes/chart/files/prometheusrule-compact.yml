@@ -33,13 +33,48 @@ spec:
             kafka_retention_broker_up == 1
             unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
 
-        # An exporter is down if it reported in the last day and does not now.
+        # The next two rules remember an exporter or a sidecar for a day after its last report, and then for as long as
+        # its target is down. A new pod is the same target if it has the same job and kafka_cluster.
+        - record: kafka_retention:exporter_known
+          expr: |
+            (
+              present_over_time(kafka_retention_up[1d])
+              or on (job, kafka_cluster, instance) present_over_time(kafka_retention:exporter_known[12h])
+                and on (job, instance) up == 0
+              or on (job, kafka_cluster, instance) present_over_time(kafka_retention:exporter_known[12h])
+                and on (job, kafka_cluster) up{kafka_cluster!=""} == 0
+            ) unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
+
+        - record: kafka_retention:sidecar_known
+          expr: |
+            present_over_time(kafka_retention_sidecar_up[1d])
+            or on (job, kafka_cluster, instance) present_over_time(kafka_retention:sidecar_known[12h])
+              and on (job, instance) up == 0
+            or on (job, kafka_cluster, instance) present_over_time(kafka_retention:sidecar_known[12h])
+              and on (job, kafka_cluster) up{kafka_cluster!=""} == 0
+
+        # Several Kafka clusters have had these labels in the last day, or had them when an exporter went down that
+        # is still down.
+        - record: kafka_retention:clusters_mixed
+          expr: |
+            group by (job, kafka_cluster) (
+              present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d])
+              or present_over_time(kafka_retention:clusters_mixed[12h])
+                and on (job, kafka_cluster) ALERTS{alertname="KafkaRetentionExporterDown"}
+            )
+
+        # An exporter is down if it is remembered and does not report.
         - record: kafka_retention:exporter_alert
           expr: |
-            0 * kafka_retention_up or present_over_time(kafka_retention_up[1d])
-              unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
-            or (0 * kafka_retention_sidecar_up or present_over_time(kafka_retention_sidecar_up[1d]))
-              and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
+            0 * kafka_retention_up
+            or (
+              present_over_time(kafka_retention_up[1d])
+              or on (job, kafka_cluster, instance) kafka_retention:exporter_known
+            ) unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
+            or (
+              0 * kafka_retention_sidecar_up or present_over_time(kafka_retention_sidecar_up[1d])
+              or on (job, kafka_cluster, instance) kafka_retention:sidecar_known
+            ) and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
           labels: {alertname: KafkaRetentionExporterDown}
 
         - record: kafka_retention:exporter_alert
@@ -52,10 +87,13 @@ spec:
           expr: kafka_retention_up unless ignoring (severity) kafka_retention_verdict_threshold_seconds
           labels: {alertname: KafkaRetentionExporterTooOld}
 
+        # The value is 2 without topics, and 1 without groups. A shard needs no group if its cluster has one.
         # A group with a loss counter is monitored, even if Kafka no longer lists it.
         - record: kafka_retention:exporter_alert
           expr: |
-            min without (kind, consumergroup, topic, partition) (
+            2 + (kafka_retention_topics == 0)
+            or 0 * kafka_retention_shard and on (kafka_cluster) kafka_retention_groups{kind="watched"} > 0
+            or min without (kind, consumergroup, topic, partition) (
               kafka_retention_groups{kind="watched"} == bool 0 or 0 * kafka_retention_group_lost_records_total
             )
           labels: {alertname: KafkaRetentionNothingWatched}
@@ -63,6 +101,13 @@ spec:
         - record: kafka_retention:exporter_alert
           expr: kafka_retention_state_file_write_failing == 1
           labels: {alertname: KafkaRetentionStateFileNotWritten}
+
+        # This never records 0, so a replica whose setup works does not cover for one whose setup does not.
+        - record: kafka_retention:exporter_alert
+          expr: |
+            max without (kind) (label_replace(kafka_retention_hidden > 0, "reason", "${1}_hidden", "kind", "(.+)"))
+            or label_replace(kafka_retention_overrides_reload_failing == 1, "reason", "overrides_invalid", "", "")
+          labels: {alertname: KafkaRetentionSetupBroken}
 
         - record: kafka_retention:exporter_alert
           expr: increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h]) > 0
@@ -129,7 +174,7 @@ spec:
         - record: kafka_retention:last_alert
           expr: |
             kafka_retention_verdict_alert{severity!="info"}
-            or kafka_retention:exporter_alert{alertname=~".+(ExporterTooOld|NothingWatched|StateFileNotWritten)"}
+            or kafka_retention:exporter_alert{alertname=~".+(TooOld|NothingWatched|StateFileNotWritten|SetupBroken)"}
             or on (job, kafka_cluster, instance, alertname, alert, consumergroup, topic)
               (kafka_retention:last_alert and on (job, kafka_cluster, instance) kafka_retention:exporter_missed)
 
@@ -168,7 +213,7 @@ spec:
                 kafka_retention:exporter_alert == 0
                 or kafka_retention:exporter_alert unless on (job, kafka_cluster, broker, alertname) (
                   kafka_retention:exporter_alert == 0
-                  unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d])
+                  unless on (job, kafka_cluster) kafka_retention:clusters_mixed
                 )
                 or kafka_retention_verdict_alert
                 or last_over_time(kafka_retention_verdict_alert[2m]) unless on (job, instance) kafka_retention_up
@@ -368,10 +413,12 @@ spec:
               in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }},
               so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.
 
+        # Without any exporter, the alert has no job. That one gives way to an alert that names the job.
         - alert: KafkaRetentionExporterDown
           expr: |
             kafka_retention:alert:min{alertname="KafkaRetentionExporterDown"} == 1
             or absent(last_over_time(kafka_retention_up[1d]))
+              unless group(kafka_retention:alert:min{alertname="KafkaRetentionExporterDown"} == 1)
           for: 5m
           keep_firing_for: 5m
           labels:
@@ -415,17 +462,18 @@ spec:
               is too old for these rules, so its losses go unreported. Upgrade the exporter.
 
         - alert: KafkaRetentionNothingWatched
-          expr: kafka_retention:alert:min{alertname="KafkaRetentionNothingWatched"} == 1
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionNothingWatched"} > 0
           for: 15m
           keep_firing_for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The exporter monitors no groups.
+            summary: The exporter monitors no groups or no topics.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
             description: >-
               The exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
-              monitors no consumer groups. Check the exporter's ACLs and group filters.
+              {{ if eq $value 2.0 }}monitors no topics. Check the exporter's ACLs and topic filters.
+              {{- else }}monitors no consumer groups. Check the exporter's ACLs and group filters.{{ end }}
 
         - alert: KafkaRetentionStateFileNotWritten
           expr: kafka_retention:alert:min{alertname="KafkaRetentionStateFileNotWritten"}
@@ -498,7 +546,7 @@ spec:
               {{- if lt $value 1e9 }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
                 {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}.{{ end }}
 
-    # This group reads the series of the previous one, which has no room for another rule.
+    # The next two groups read the series of the previous one, which has no room for another rule.
     - name: kafka-retention-lag
       rules:
         # The exporter has already waited for the max_lag of its overrides file.
@@ -511,3 +559,26 @@ spec:
             summary: A record has waited for longer than max_lag.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionMaxLagExceeded.md
             <<: *group_annotations
+
+    - name: kafka-retention-setup
+      rules:
+        # The wait outlasts a new topic, which looks hidden until the exporter has its metadata.
+        - alert: KafkaRetentionSetupBroken
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionSetupBroken"}
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The exporter lacks an ACL, or its overrides file is invalid.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionSetupBroken.md
+            description: >-
+              An exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              {{ if eq $labels.reason "overrides_invalid" }}cannot load its overrides file.
+              It uses the last valid overrides, and its next start will fail. Its log names the mistake.
+              {{- else if eq $labels.reason "topics_hidden" }}may not describe some topics,
+              so their losses go unreported. Its status page lists them.
+              Grant Describe on them, or exclude them with --topic.exclude.
+              {{- else }}may not describe some consumer groups,
+              so their losses go unreported. Its status page lists them.
+              Grant Describe on them, or exclude them with --group.exclude.{{ end }}
