@@ -35,8 +35,8 @@ type Check struct {
 	// ExpiredLosses and LossesIncomplete come only from a running exporter, and do not change the exit code.
 	ExpiredLosses    []ExpiredLoss `json:"expired_losses,omitempty"`
 	LossesIncomplete bool          `json:"losses_incomplete,omitempty"`
-
-	login wording.Login // of the commands in the text; a result that was read from JSON has none
+	// NeedsLogin is set if Kafka's tools need a login option. The text adds it to each command, and the JSON does not.
+	NeedsLogin wording.Login `json:"needs_login,omitempty"`
 }
 
 // Risk is a pair that has lost records or is predicted to.

@@ -31,7 +31,7 @@ func NewCheckStream(s *model.Snapshot, report *predictor.Report, findings []advi
 		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000,
 		Risks: []Risk{}, Findings: Findings(findings), Unsure: []Unsure{}, Problems: problems(s),
 	}}
-	out.rest.login = wording.Login(s != nil && s.Secured)
+	out.rest.NeedsLogin = wording.Login(s != nil && s.Secured)
 	if report == nil {
 		return out
 	}

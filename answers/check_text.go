@@ -20,7 +20,7 @@ const maxExplanations = 10
 // findings that concern them by kind. The time left counts from c.At, or from now if that is unknown.
 func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(now))
-	p.brief, p.login = true, c.login
+	p.brief, p.login = true, c.NeedsLogin
 	writeLosses(p, entries)
 	writeEntries(p, entries)
 	omitted := writeExplanations(p, entries, maxExplanations)
@@ -67,7 +67,7 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 // Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
 func (c Check) Table(w io.Writer) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
-	p.login = c.login
+	p.login = c.NeedsLogin
 	writeLosses(p, entries)
 	writePartitions(p, entries, c.risksByName())
 	writeExplanations(p, entries, len(entries))

@@ -196,6 +196,13 @@ func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
 		if err != nil || strings.Contains(string(encoded), "--command-config") {
 			t.Errorf("secured %t: %v: %s", secured, err, encoded)
 		}
+
+		var fromExporter answers.Check
+		var remote strings.Builder
+		err = errors.Join(json.Unmarshal(encoded, &fromExporter), fromExporter.Summary(&remote, noon), fromExporter.Table(&remote))
+		if err != nil || remote.String() != out.String() {
+			t.Errorf("secured %t: %v; with --from, the text is:\n%s", secured, err, &remote)
+		}
 	}
 }
 
