@@ -14,25 +14,13 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/score"
 )
 
 // scale turns each minute of the rules into a second.
 const scale = 1.0 / 60
-
-// ruleSet is the prefix of its alerts' names.
-type ruleSet string
-
-var ruleSets = []ruleSet{score.CompactPrefix, "KafkaRetention"}
-
-func (r ruleSet) String() string {
-	if r == score.CompactPrefix {
-		return "compact"
-	}
-	return "full"
-}
 
 // alert is one period in which an alert fired.
 type alert struct {
@@ -63,7 +51,9 @@ func startPrometheus(t *testing.T, targets map[string][]string) *alertLog {
 		static = append(static, fmt.Sprintf(`{targets: ["%s"], labels: {kafka_cluster: %s}}`, strings.Join(addresses, `", "`), id))
 	}
 	dir := t.TempDir()
-	rules, err := score.BothRuleSets(scale)
+	options := alerts.Default()
+	options.Scale = scale
+	rules, err := alerts.Render(options)
 	harness.Must(t, err)
 	harness.Must(t, os.WriteFile(filepath.Join(dir, "rules.yml"), rules, 0o600))
 	server, err := monitoring.StartPrometheus(t.Context(), dir, freeAddress(t), fmt.Sprintf(`global: {scrape_interval: 1s, evaluation_interval: 1s}
@@ -126,64 +116,53 @@ func (l *topic) failingPage(reason, saying string) match {
 	return match{name: "ProtectFailing", severity: "critical", topic: l.name, reason: reason, saying: saying}
 }
 
-func (s *stage) fired(set ruleSet, m match) []alert {
+func (s *stage) fired(m match) []alert {
 	is := func(got, want string) bool { return want == "" || got == want }
 	return slices.DeleteFunc(s.alerts.of(s.id), func(a alert) bool {
-		name, ofSet := strings.CutPrefix(a.Labels["alertname"], string(set))
-		return !ofSet || !is(name, m.name) || !is(a.Labels["severity"], m.severity) || !is(a.Labels["topic"], m.topic) ||
+		name := strings.TrimPrefix(a.Labels["alertname"], "KafkaRetention")
+		return !is(name, m.name) || !is(a.Labels["severity"], m.severity) || !is(a.Labels["topic"], m.topic) ||
 			!is(a.Labels["reason"], m.reason) || !strings.Contains(a.text, m.saying)
 	})
 }
 
-// awaitAlert waits until both rule sets have fired it.
 func (s *stage) awaitAlert(m match) {
 	s.t.Helper()
-	for _, set := range ruleSets {
-		s.await(fmt.Sprintf("the %s rules fire %+v", set, m), func() bool { return len(s.fired(set, m)) > 0 })
-	}
+	s.await(fmt.Sprintf("the rules fire %+v", m), func() bool { return len(s.fired(m)) > 0 })
 }
 
-// wantAlertBy checks that both rule sets fired it by a time that has passed.
+// wantAlertBy checks that an alert fired by a time that has passed.
 func (s *stage) wantAlertBy(deadline second, m match) {
 	s.t.Helper()
-	for _, set := range ruleSets {
-		if fired := s.fired(set, m); len(fired) == 0 || s.secondOf(fired[0].StartsAt) > deadline {
-			s.t.Errorf("the %s rules did not fire %+v by %.0f s", set, m, deadline)
-		}
+	if fired := s.fired(m); len(fired) == 0 || s.secondOf(fired[0].StartsAt) > deadline {
+		s.t.Errorf("the rules did not fire %+v by %.0f s", m, deadline)
 	}
 }
 
-// wantFiring checks that both rule sets fired it without a gap between two times. One alert may take over from another.
+// wantFiring checks that an alert fired without a gap between two times. One alert may take over from another.
 func (s *stage) wantFiring(from, to second, m match) {
 	s.t.Helper()
-	for _, set := range ruleSets {
-		covered := from
-		for _, a := range s.fired(set, m) {
-			if s.secondOf(a.StartsAt) <= covered {
-				covered = max(covered, s.secondOf(a.EndsAt))
-			}
+	covered := from
+	for _, a := range s.fired(m) {
+		if s.secondOf(a.StartsAt) <= covered {
+			covered = max(covered, s.secondOf(a.EndsAt))
 		}
-		if covered < to {
-			s.t.Errorf("the %s rules did not fire %+v at %.0f s, want it from %.0f to %.0f s", set, m, covered, from, to)
-		}
+	}
+	if covered < to {
+		s.t.Errorf("the rules did not fire %+v at %.0f s, want it from %.0f to %.0f s", m, covered, from, to)
 	}
 }
 
 func (s *stage) wantNoAlert(m match) {
 	s.t.Helper()
-	for _, set := range ruleSets {
-		if fired := s.fired(set, m); len(fired) > 0 {
-			s.t.Errorf("the %s rules fired %v", set, fired)
-		}
+	if fired := s.fired(m); len(fired) > 0 {
+		s.t.Errorf("the rules fired %v", fired)
 	}
 }
 
 // awaitNoPage waits until every page is resolved.
 func (s *stage) awaitNoPage() {
 	s.t.Helper()
-	for _, set := range ruleSets {
-		s.await(fmt.Sprintf("the pages of the %s rules are resolved", set), func() bool {
-			return !slices.ContainsFunc(s.fired(set, anyPage), func(a alert) bool { return !a.resolved })
-		})
-	}
+	s.await("the pages are resolved", func() bool {
+		return !slices.ContainsFunc(s.fired(anyPage), func(a alert) bool { return !a.resolved })
+	})
 }

@@ -1,4 +1,4 @@
-// Package brokers runs the protect command against real brokers, consumers and a Prometheus with both rule sets.
+// Package brokers runs the protect command against real brokers, consumers and a Prometheus with the rules.
 //
 // The scenarios run in parallel, each with its own topics, groups and state topic. Unless one says otherwise, a topic gets
 // 20 records a second and keeps 90 s or 950,000 bytes, the cap is four times that, and the group stops at 10 s.

@@ -64,7 +64,7 @@ func resetAsPaged(billing *consumer) {
 	if len(orders.restores()) > 0 || orders.setting() == orders.original() {
 		s.t.Fatal("the extension has ended")
 	}
-	command := resetCommand.FindString(s.fired(ruleSets[0], page)[0].text)
+	command := resetCommand.FindString(s.fired(page)[0].text)
 	shell := exec.CommandContext(s.t.Context(), "bash", "-euc", strings.Replace(command, "--dry-run", "--execute", 1))
 	shell.Dir, shell.Env = s.dir, append(os.Environ(), "PATH="+s.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+s.kafka.Addresses()[0])
 	if out, err := shell.CombinedOutput(); err != nil || command == "" {

@@ -38,7 +38,11 @@ func (s *stage) startController(f fault) *instance {
 
 // serve runs the exporter until the scenario ends.
 func (s *stage) serve(address string, f fault, args ...string) *instance {
-	in := s.start(f, append(args, "--web.listen-address="+address))
+	args = append(args, "--web.listen-address="+address)
+	if s.binary == s.suite.binary { // An earlier release has no state file by default, and would take "none" for a path.
+		args = append(args, "--state.file=none")
+	}
+	in := s.start(f, args)
 	in.address = address
 	s.t.Cleanup(func() {
 		if in.process.Stop(15 * time.Second); in.process.Err() != nil && !in.killed.Load() {

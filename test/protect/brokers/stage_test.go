@@ -52,8 +52,10 @@ type policy struct {
 	noStateTopic   bool // it is not created
 	literal        bool // it names billing literally, and no other group
 	restoreOffsets bool
-	capFactor      int64
-	maxDuration    second
+	// commitsByDefault is set if protect is expected to commit offsets although the rule has no restore_offsets.
+	commitsByDefault bool
+	capFactor        int64
+	maxDuration      second
 }
 
 func newStage(t *testing.T, all *suite, kind clusterKind, id string, addresses []string) *stage {
@@ -173,10 +175,8 @@ func (s *stage) report() {
 			result = append(result, c.result)
 		}
 	}
-	for _, set := range ruleSets {
-		if pages := s.fired(set, anyPage); len(pages) > 0 {
-			result = append(result, fmt.Sprintf("first %s page at %.0f", set, s.secondOf(pages[0].StartsAt)))
-		}
+	if pages := s.fired(anyPage); len(pages) > 0 {
+		result = append(result, fmt.Sprintf("first page at %.0f", s.secondOf(pages[0].StartsAt)))
 	}
 	s.t.Log(s.id + ": " + strings.Join(result, "; "))
 
