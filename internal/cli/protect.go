@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
@@ -38,7 +39,7 @@ type protectSettings struct {
 
 func (c *commandLine) protectFlags() {
 	p := &c.protect
-	run := c.app.Command(protectCommand, "Like serve, and raise a topic's retention before a group that the policy names loses records, then restore it. A dry run unless the policy says otherwise.")
+	run := c.app.Command(protectCommand, "Like serve, and raise a topic's retention before a group that the policy names loses records, then restore it. Also commit the expired offsets of a named group again. A dry run unless the policy says otherwise.")
 	status := c.app.Command(statusCommand, "Show what the policy covers, the topics that protect has extended, and its problems. Changes nothing. Exits with 1 if there is an extension, a problem or a name that is not covered, and 2 on an error or an unknown result.")
 	release := c.app.Command(releaseCommand, "Restore the original retention of extended topics. Exits with 0 if all are restored, 1 if one is not, and 2 on an error.")
 	for _, cmd := range []*kingpin.CmdClause{run, status, release} {
@@ -69,6 +70,17 @@ func (s *settings) exporterPolicy() (*policy.Policy, error) {
 		return nil, errors.New("log.dirs: " + why + ", and this sidecar sees only those of its broker; remove --no-log.dirs.all-leaders")
 	}
 	return s.protect.readPolicy()
+}
+
+// printDefaultRestores names the groups for which protect commits offsets although no key says so. rules may be nil.
+func printDefaultRestores(stdout io.Writer, rules *policy.Policy) {
+	if rules == nil {
+		return
+	}
+	const maxNames = 10
+	if groups := rules.RestoredByDefault(); len(groups) > 0 {
+		fmt.Fprintln(stdout, "restore_offsets: on by default for", human.List(groups, maxNames))
+	}
 }
 
 // withController polls the cluster as check does, and calls use with a controller that runs no steps. With

@@ -279,6 +279,7 @@ func TestProtectRejectsBadSettingsBeforeItConnects(t *testing.T) {
 		{"protect " + bad, 1, "line 1: dry_run: is blank"},
 		{"protect --config.check " + bad, 1, "line 1: dry_run: is blank"},
 		{"protect --config.check " + good, 0, configIsValid},
+		{"protect --config.check " + good, 0, "restore_offsets: on by default for billing\n"},
 		{"supervise protect --config.check " + bad, 1, "line 1: dry_run: is blank"},
 		{"protect --cluster.group=shards " + good, 1, "cluster.group: protect must see all groups"},
 		{"protect --log.dirs=. --no-log.dirs.all-leaders " + good, 1, "remove --no-log.dirs.all-leaders"},

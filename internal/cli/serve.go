@@ -43,6 +43,7 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		s.printWarnings(stderr)
 		fmt.Fprintln(stdout, configIsValid)
 		fmt.Fprintln(stdout, "state file:", state)
+		printDefaultRestores(stdout, rules)
 		return nil
 	}
 	if _, set := env("GOGC"); !set {

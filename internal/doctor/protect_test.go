@@ -67,6 +67,14 @@ func (s *protectSetup) refuseAlter(code *kerr.Error) {
 	})
 }
 
+// denyReadOnNamedGroup makes the rule name billing literally, and the broker allow only Describe on that group.
+func (s *protectSetup) denyReadOnNamedGroup() {
+	s.Policy.Rules[0].Groups = []string{"billing"}
+	respond(s.Kfake(), kmsg.DescribeGroups, func(r *kmsg.DescribeGroupsResponse) {
+		r.Groups = []kmsg.DescribeGroupsResponseGroup{{Group: "billing", State: "Empty", AuthorizedOperations: 1 << kmsg.ACLOperationDescribe}}
+	})
+}
+
 func (s *protectSetup) refuseWrite(code *kerr.Error) {
 	respond(s.Kfake(), kmsg.AddPartitionsToTxn, func(r *kmsg.AddPartitionsToTxnResponse) {
 		r.Topics = []kmsg.AddPartitionsToTxnResponseTopic{{Topic: "state", Partitions: []kmsg.AddPartitionsToTxnResponseTopicPartition{{ErrorCode: code.Code}}}}
@@ -134,9 +142,34 @@ func TestPolicy(t *testing.T) {
 		"restore_offsets": {
 			func(s *protectSetup) {
 				s.create("orders2", "segment.ms", "3600000")
-				s.Policy.Rules[0].RestoreOffsets = true
+				s.Policy.Rules[0].RestoreOffsets = model.Known(true)
 			},
 			"", "orders2: not fully tested: the restore",
+		},
+		"named group": {
+			func(s *protectSetup) {
+				s.create("orders2", "segment.ms", "3600000")
+				s.Policy.Rules[0].Groups = []string{"billing"}
+			},
+			"", "no ACL for restore_offsets is missing",
+		},
+		"named group beside a pattern": {
+			func(s *protectSetup) {
+				s.create("orders2", "segment.ms", "3600000")
+				s.Policy.Rules[0].Groups = []string{"billing2"}
+			},
+			"warning offsets_expire", "skips them, unless the rule names its group literally",
+		},
+		"named group without Read": {
+			func(s *protectSetup) { s.denyReadOnNamedGroup() },
+			"warning missing_acl", "--operation Read --group billing\n",
+		},
+		"restore_offsets without Read": {
+			func(s *protectSetup) {
+				s.denyReadOnNamedGroup()
+				s.Policy.Rules[0].RestoreOffsets = model.Known(true)
+			},
+			"failed missing_acl", "--operation Read --group billing\n",
 		},
 		"full disk":     {func(s *protectSetup) { s.Policy.MinFree = 1 - 1e-12 }, "warning not_raised", "has 99% of free space, and min_free is 100%"},
 		"unlimited":     {func(s *protectSetup) { s.create("orders2", "retention.ms", "-1") }, "", "orders2: no retention limit"},

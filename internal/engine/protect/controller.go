@@ -119,7 +119,7 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	}
 	s.checkACLs(ctx)
 	status := s.finish()
-	c.log.update(c.Logger, status, s.decisions)
+	c.log.update(c.Logger, status, s.decisions, s.restorableReaders(needsCommit))
 	return status
 }
 
@@ -156,6 +156,9 @@ func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *Releas
 		Starting:         c.steps < startingPolls,
 		Unattended:       access == readOnly && !c.otherIsActive(),
 		offsetsRetention: OffsetsRetention(p.Snapshot),
+	}
+	if c.Policy.DryRun {
+		s.in.savedInDryRun = c.predictorOffsets
 	}
 	c.steps++
 	s.readAndDecide(ctx)

@@ -48,6 +48,8 @@ type judgedReader struct {
 	rule         *policy.Rule // This is the first rule that matches the group and topic.
 	whyNot       string       // This sentence says why the group is not covered. It is empty if the group is covered.
 	cover        verdict.Cover
+	// whyNotRestored is set if the default of restore_offsets applies to the group, and will not help.
+	whyNotRestored string
 }
 
 // newCoverage judges whether protect would prevent a loss, for each group and topic that a rule matches. It includes a
@@ -67,7 +69,12 @@ func newCoverage(s *step) coverage {
 			})
 		case r.expectedToRead:
 			judged := c.judge(r.group, r.topic, r.rule)
-			judged.whyNot = cmp.Or(judged.whyNot, s.whyNotRestored(r))
+			judged.whyNot = cmp.Or(judged.whyNot, s.whyNotKept(r))
+			if r.restoresByDefault() {
+				judged.cover.ByDefault = true
+				judged.cover.Restored = slices.Collect(maps.Keys(s.savedWhere(r, isUnusedRestore)))
+				judged.whyNotRestored = s.whyNotRestored(r)
+			}
 			judged.cover.RestoresOffsets = s.willRestore(r)
 			c.matched = append(c.matched, judged)
 		}
@@ -82,6 +89,11 @@ func newCoverage(s *step) coverage {
 		}
 	}
 	return c
+}
+
+// isUnusedRestore reports whether protect has committed an offset, and no member has come back for it.
+func isUnusedRestore(r *reader, _ position, saved SavedOffset) bool {
+	return saved.Restored != 0 && !r.subscribed
 }
 
 // judge returns whether a topic's retention would be raised when a group needs it and, if not, the reason. Quiet is set
@@ -223,6 +235,9 @@ func (c *coverage) groupLine(group string, readers []judgedReader) Coverage {
 		if line.Covered && isSet && !required {
 			line.Detail += " required: false in the overrides file has no effect, because that entry does not name the group literally."
 		}
+		if line.Covered {
+			line.Detail += c.describeDefaultRestore(readers)
+		}
 	case offsetsUnreadable(&c.in.Poll, group):
 		line.Detail = "Its committed offsets cannot be read."
 	case !watched:
@@ -230,6 +245,22 @@ func (c *coverage) groupLine(group string, readers []judgedReader) Coverage {
 	}
 	line.Group = group
 	return line
+}
+
+// describeDefaultRestore says what the default of restore_offsets does for one group, in sentences that begin with a
+// space. It returns "" if that default applies on none of the group's topics.
+func (c *coverage) describeDefaultRestore(readers []judgedReader) string {
+	readers = filterReaders(readers, func(r judgedReader) bool { return r.cover.ByDefault })
+	hindered := filterReaders(readers, func(r judgedReader) bool { return r.whyNotRestored != "" })
+	switch {
+	case len(hindered) > 0:
+		return " On topic " + hindered[0].topic + ": " + hindered[0].whyNotRestored
+	case len(readers) == 0:
+		return ""
+	case c.Policy.DryRun:
+		return " If it sees the offsets expire, protect would commit them again."
+	}
+	return " If it sees the offsets expire, protect commits them again."
 }
 
 // topicLine returns the coverage report's line for a topic that a rule lists by name. readers are the rule's groups on

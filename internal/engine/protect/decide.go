@@ -37,6 +37,7 @@ type Input struct {
 
 	readers          []reader     // Each reader sums up the forecasts of one group on one topic that a rule matches.
 	saved            savedOffsets // The state topic should hold these consumer offsets after this step.
+	savedInDryRun    savedOffsets // The previous step of a dry run would have saved these. It is nil in a real run.
 	offsetsRetention model.Millis // This is the brokers' shortest offsets.retention.minutes, or 0 if unknown.
 }
 

@@ -14,8 +14,9 @@ type eventLog struct {
 	last   *Status          // The previous step returned this status.
 }
 
-// update logs the events of a step that the previous step did not have.
-func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) {
+// update logs the events of a step that the previous step did not have. toCommit has the groups whose expired offsets
+// are due to be committed again.
+func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision, toCommit []*reader) {
 	current := map[Problem]bool{}
 	// isNew notes an event of this step, and reports whether that event has yet to be logged.
 	isNew := func(event Problem) bool {
@@ -41,6 +42,11 @@ func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) 
 		wouldChange := s.DryRun && d.Intent != nil
 		if wouldChange && isNew(Problem{Topic: d.Status.Topic, Message: string(d.Intent.Reason)}) {
 			logger.Info("Dry run: protect would change a topic", changeAttributes(d)...)
+		}
+	}
+	for _, r := range toCommit {
+		if s.DryRun && isNew(Problem{Topic: r.topic, Group: r.group, Reason: OffsetsExpired}) {
+			logger.Info("Dry run: protect would commit the expired offsets again", "topic", r.topic, "group", r.group)
 		}
 	}
 	l.logged = current

@@ -14,7 +14,7 @@ import (
 // This file decides which committed offsets are saved in the state topic. [SavedOffset] describes their life cycle.
 
 const (
-	// maxSavedBytes bounds the JSON size of one topic's saved offsets, which allows about 10,000 offsets. They are one
+	// maxSavedBytes bounds the JSON size of one topic's saved offsets, which allows 5,000 to 10,000 offsets. They are one
 	// message in the state topic, which must stay below the default max.message.bytes even after protect has committed
 	// the offsets again and added fields to each.
 	maxSavedBytes = 700_000
@@ -57,7 +57,10 @@ func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
 	}
 	for i := range in.readers {
 		r := &in.readers[i]
-		g, _ := stored.of(r.group, r.topic)
+		g, isStored := stored.of(r.group, r.topic)
+		if !isStored {
+			g, _ = in.savedInDryRun.of(r.group, r.topic)
+		}
 		if r.fresh && in.pollIsRecent() {
 			g = r.toSave(in, g)
 		}
@@ -156,7 +159,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		// A saved offset stays saved until it moves, or a subscribed member keeps it from expiring.
 		staysSaved := unchanged && !r.subscribed
 		if staysSaved || r.isIdle(in, p) {
-			next.Offsets[p.partition] = p.refresh(saved)
+			next.Offsets[p.partition] = r.watched(in, p, p.refresh(saved))
 		}
 	}
 	if !maps.Equal(next.Offsets, old.Offsets) || !maps.Equal(next.Assumed, old.Assumed) {

@@ -19,16 +19,24 @@ const (
 	maxBytesWithMetadata = 400_000
 )
 
+// alwaysRestores reports whether the group's rule sets restore_offsets: true.
+func (r *reader) alwaysRestores() bool { return r.rule.RestoreOffsets.Or(false) }
+
+// restoresByDefault reports whether the group gets back only the offsets that protect saw expire.
+func (r *reader) restoresByDefault() bool { return r.rule.RestoresByDefault(r.group) }
+
+func (r *reader) mayRestore() bool { return r.alwaysRestores() || r.restoresByDefault() }
+
 // offsetFilter selects among the offsets saved in the state topic. It receives the summary of the group on the topic,
 // the group's present position on a partition, and the offset that is saved for that partition.
 type offsetFilter func(*reader, position, SavedOffset) bool
 
-// restorableReaders returns the readers, each one group on one topic, whose rule sets restore_offsets, whose offsets
-// were read in this poll, and that have at least one saved offset which the filter selects.
+// restorableReaders returns the readers, each one group on one topic, whose offsets protect may commit again, whose
+// offsets were read in this poll, and that have at least one saved offset which the filter selects.
 func (s *step) restorableReaders(filter offsetFilter) (out []*reader) {
 	for i := range s.in.readers {
 		r := &s.in.readers[i]
-		if r.rule.RestoreOffsets && r.fresh && len(s.savedWhere(r, filter)) > 0 {
+		if r.mayRestore() && r.fresh && len(s.savedWhere(r, filter)) > 0 {
 			out = append(out, r)
 		}
 	}
@@ -56,9 +64,10 @@ func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
 // needsCommit reports whether an offset has expired and should be committed again. Kafka refuses such a commit while the
 // group has members. A group that is not required to read the topic may be retired, so it gets its offset back only if
 // it has unread records.
-func needsCommit(r *reader, p position, _ SavedOffset) bool {
+func needsCommit(r *reader, p position, saved SavedOffset) bool {
 	isWanted := r.requirement.Required() || p.hasUnread
-	return p.source == expired && !r.hasMembers && isWanted
+	isAllowed := r.alwaysRestores() || saved.Watch == Expired
+	return p.source == expired && !r.hasMembers && isWanted && isAllowed
 }
 
 // fetchMetadata fetches the metadata string that was committed with each saved offset, because a poll does not keep it.
@@ -87,8 +96,8 @@ func (s *step) fetchMetadata(ctx context.Context) {
 }
 
 // restoreOffsets commits the groups' expired offsets again, unless their topic was deleted or recreated, and reports
-// each failure as a problem. It first writes a heartbeat to the state topic, which proves that no other instance has
-// taken over. It does nothing during the command "protect release".
+// each failure as a problem, which is critical only under restore_offsets: true. It first writes a heartbeat to the state
+// topic, which proves that no other instance has taken over. It does nothing during the command "protect release".
 func (s *step) restoreOffsets(ctx context.Context) {
 	due := s.restorableReaders(needsCommit)
 	if len(due) == 0 || !s.in.pollIsRecent() || s.in.Release != nil {
@@ -112,7 +121,7 @@ func (s *step) restoreOffsets(ctx context.Context) {
 		}
 		if err != nil && !errors.Is(err, ErrNoTopic) {
 			s.recommitFailures = append(s.recommitFailures, Problem{
-				Topic: r.topic, Group: r.group, Reason: Refused, Critical: true,
+				Topic: r.topic, Group: r.group, Reason: Refused, Critical: r.alwaysRestores(),
 				Message: "Its expired offsets could not be committed again: " + human.Escape(err.Error()) + ". Run doctor --policy.",
 			})
 		}
@@ -170,6 +179,10 @@ func (s *step) asRestored(r *reader, partition int32, saved SavedOffset, now mod
 	hasHadMembers := g.ProtocolType != ""
 	if g.Kind == model.KindClassic && hasHadMembers {
 		saved.Expires = min(saved.Expires, s.in.Report.Groups[r.group].OffsetsExpire.Or(0))
+	}
+	if saved.Watch == Expired {
+		saved.Due = saved.Expires
+		saved.Watch = Waiting
 	}
 	return saved
 }

@@ -36,14 +36,14 @@ type SavedGroup struct {
 // SavedOffset is a group's last known offset on one partition. Each offset passes through these states on its own:
 //
 //   - Saved: the offset is idle, because the group has stopped before unread records, or has had no subscribed member
-//     and no commit for a while. With restore_offsets, the offset's metadata is fetched next.
+//     and no commit for a while. If protect may commit the offset again, its metadata is fetched next.
 //   - Dropped: the group has committed another offset, or has a subscribed member and is not stopped. A saved offset is
 //     therefore never older than what the predictor has seen.
 //   - Deleted or expired: Kafka has lost the offset. The predictor, which is given the saved offsets at every poll,
 //     decides which of the two applies. An offset that vanishes before Expires was deleted, and is dropped. Otherwise
 //     it has expired, and remains the group's position.
-//   - Restored: with restore_offsets, protect commits an expired offset again while the group has no members. That sets
-//     Restored and a new Expires, and the offset stays saved.
+//   - Restored: protect commits an expired offset again while the group has no members, if restore_offsets is true or
+//     Watch is Expired. That sets Restored and a new Expires, and the offset stays saved.
 //
 // Invariant: while an instance is active, a required group loses its position only if someone deletes its offsets.
 type SavedOffset struct {
@@ -57,6 +57,10 @@ type SavedOffset struct {
 	Fetched bool `json:"fetched,omitempty"`
 	// Restored is when protect last committed the offset, or 0 if it never has.
 	Restored model.Instant `json:"restored,omitempty"`
+	// Due is when the offset is expected to expire, and Watch is what polls have seen of that. Both are set only while
+	// the default of restore_offsets applies to the group.
+	Due   model.Instant `json:"due,omitempty"`
+	Watch Watch         `json:"watch,omitempty"`
 }
 
 // UnmarshalJSON reads a group in the present format or in that of an earlier version of this program. That version

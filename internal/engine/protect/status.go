@@ -180,7 +180,7 @@ const (
 	// Unsupported means that a topic's retention cannot be raised, for example because the topic is compacted or
 	// tiered, its brokers may not follow Kafka's retention rules, or its rule lacks a cap for a limit.
 	Unsupported ProblemReason = "unsupported"
-	// Refused means that a config change or a commit of expired offsets has failed.
+	// Refused means that a config change or a commit of expired offsets has failed, or that such a commit lacks an ACL.
 	Refused ProblemReason = "refused"
 	// UnknownInput means that a config, a replica's size or a forecast is missing or stale.
 	UnknownInput ProblemReason = "unknown"

@@ -42,7 +42,9 @@ func (s *step) finish() *Status {
 	}
 	out.addUnraisableTopics(&s.in)
 	slices.SortFunc(out.Topics, func(a, b TopicStatus) int { return strings.Compare(a.Topic, b.Topic) })
-	out.Problems = append(out.Problems, s.recommitFailures...)
+	for _, p := range slices.Concat(s.missingACLWarnings(), s.recommitFailures) {
+		out.addProblem(p)
+	}
 	coverage := newCoverage(s)
 	out.Coverage = coverage.lines()
 	if out.DryRun {
@@ -91,6 +93,20 @@ func (s *step) addStateTopicProblem(out *Status) {
 			Message: "The state topic has records of another cluster, which are not used. If MirrorMaker 2 copies it, add it to topics.exclude. " +
 				"This ends a day after the last such record.",
 		})
+	}
+}
+
+// addProblem adds a problem. Of two with the same topic, group and reason it keeps the first, unless only the second is
+// critical.
+func (s *Status) addProblem(p Problem) {
+	i := slices.IndexFunc(s.Problems, func(other Problem) bool {
+		return other.Topic == p.Topic && other.Group == p.Group && other.Reason == p.Reason
+	})
+	switch {
+	case i < 0:
+		s.Problems = append(s.Problems, p)
+	case p.Critical && !s.Problems[i].Critical:
+		s.Problems[i] = p
 	}
 }
 

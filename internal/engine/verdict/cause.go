@@ -112,7 +112,8 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 	if d.hasLostAllMembers(f) {
 		return true
 	}
-	if c.risk == OffsetsExpired && !d.snapshot.Groups[d.group].HasMembers() {
+	hasExpired := c.risk == OffsetsExpired || d.wasRestored(f) && !f.NeverJoined
+	if hasExpired && !d.snapshot.Groups[d.group].HasMembers() {
 		return true
 	}
 	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only

@@ -16,6 +16,7 @@ func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 		rf.addExpired(f)
 		return
 	}
+	rf.pageAsIfExpired(f)
 	expiresAt, known := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Get()
 	if !known || expiresAt == model.Forever {
 		return
@@ -134,10 +135,36 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 		return
 	}
 	// Long before that deletion, a consumer that starts would skip the records. That is as urgent as the expiry was.
-	mayCommitSoon := f.NeverJoined && max(f.Waited.Or(0), f.Age.Or(0)).Duration() < threshold.FirstCommitWait
 	c.minSeverity = alertconfig.Critical
-	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon) | seemsRetired.when(f.DeletionLooksLikeExpiry)
+	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon(f)) | seemsRetired.when(f.DeletionLooksLikeExpiry)
 	rf.addWithUnread(c, unread, usualRetention(f))
+}
+
+// mayCommitSoon reports whether a consumer with assign() may be running, and has yet to commit for new records.
+func mayCommitSoon(f *predictor.Forecast) bool {
+	return f.NeverJoined && max(f.Waited.Or(0), f.Age.Or(0)).Duration() < threshold.FirstCommitWait
+}
+
+func (s *situation) wasRestored(f *predictor.Forecast) bool {
+	return slices.Contains(s.cover.Restored, f.Key.Partition)
+}
+
+// pageAsIfExpired makes unread records urgent if the group has its offset only because protect has committed it by default.
+// Someone must still start its consumers, so that commit neither ends a page nor postpones one.
+func (rf *riskFinder) pageAsIfExpired(f *predictor.Forecast) {
+	if !rf.wasRestored(f) || rf.cover.Quiet || unreadAtExpiry(f) == 0 || mayCommitSoon(f) {
+		return
+	}
+	// For a while after its first unread record, the group seems to keep up, and so has no deletion ahead.
+	ifStopped := LossIfStopped(f, rf.now)
+	if rf.conditionOf(f, Retention) == nil && !IsBelowLogStart(f) && ifStopped.At != never() {
+		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f.Lag))}.at(ifStopped)
+		c.alertForDeletion(f)
+		rf.add(c)
+	}
+	if c := rf.keepUrgent(f, Retention); c != nil {
+		c.doubts &^= mayStillRun
+	}
 }
 
 // expiredLately reports whether an offset has expired within threshold.UnresolvedLoss.

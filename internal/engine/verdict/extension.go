@@ -33,6 +33,10 @@ type Cover struct {
 	Raises          bool // Raises is set if protect will raise the retention in time.
 	RestoresOffsets bool // RestoresOffsets is set if protect will commit the offsets again when they have expired.
 	Quiet           bool // Quiet is set if the group's rule in protect's policy says "page: false".
+	// ByDefault is set if only the default of restore_offsets applies, under which protect commits nothing in doubt.
+	ByDefault bool
+	// Restored has the partitions on which protect has committed the offset by default, and the group has not read since.
+	Restored []int32
 }
 
 // useOriginal replaces f by the forecast for the same group and partition under the retention before protect raised it.

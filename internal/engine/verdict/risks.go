@@ -41,9 +41,9 @@ func (r *risks) compare(a, b *condition) int {
 }
 
 // realDeadline returns the deadline by which c is compared with other risks. A raise by protect postpones a deletion beyond an
-// expiry, which matters unless protect will undo that expiry too.
+// expiry, which matters unless protect is sure to undo that expiry too.
 func (r *risks) realDeadline(c *condition) model.Maybe[model.Instant] {
-	if r.cover.RestoresOffsets {
+	if r.cover.RestoresOffsets && !r.cover.ByDefault {
 		return c.deadline
 	}
 	return r.protectedDeadline(c)

@@ -87,7 +87,7 @@ func (s stateTopic) Commit(_ context.Context, values map[string][]byte) error {
 	return nil
 }
 
-// FetchOffsets and CommitOffsets are not reached, because no rule has restore_offsets.
+// FetchOffsets and CommitOffsets are not needed, because no offset expires.
 func (*cluster) FetchOffsets(context.Context, string, string) (map[int32]protect.Commit, error) {
 	return nil, errors.ErrUnsupported
 }

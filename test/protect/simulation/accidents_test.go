@@ -177,7 +177,7 @@ func TestDeletedOffsetsStayAway(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newIncident(t, seconds, byTime)
-			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(true)
 			p := s.begin()
 			for _, at := range c.deleteAt {
 				s.After(at-s.Elapsed(), func() { s.Delete(s.billing) })
@@ -198,7 +198,7 @@ func TestDeletedOffsetsStayAway(t *testing.T) {
 
 func TestNothingIsCommittedBesideAMember(t *testing.T) {
 	s := newIncident(t, seconds, byTime)
-	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(true)
 	other := s.AddConsumer("billing", s.AddTopic("refunds", 1, byTime))
 	s.begin()
 	s.Until(150 * second)
@@ -212,7 +212,7 @@ func TestNothingIsCommittedBesideAMember(t *testing.T) {
 
 func TestACommitSinceThePollStays(t *testing.T) {
 	s := newIncident(t, seconds, byTime)
-	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(true)
 	var resetTo model.Offset
 	s.faults.boundary = func(_ *process, c call, after bool) {
 		if c == fetchOffsets && !after && s.billing.HasExpired(0) {
@@ -230,7 +230,7 @@ func TestACommitSinceThePollStays(t *testing.T) {
 // operator then deletes them.
 func TestAReplacedInstanceCommitsNothing(t *testing.T) {
 	s := newIncident(t, seconds, byTime)
-	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(true)
 	first := s.begin()
 	paused := false
 	s.faults.boundary = func(p *process, c call, after bool) {
@@ -248,7 +248,7 @@ func TestAReplacedInstanceCommitsNothing(t *testing.T) {
 // The topic is created again between the poll that finds the offset expired and the commit.
 func TestNothingIsCommittedOnANewTopic(t *testing.T) {
 	s := newIncident(t, seconds, byTime)
-	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(true)
 	recreated := false
 	s.faults.boundary = func(p *process, c call, after bool) {
 		if c == commit && after && s.billing.HasExpired(0) && !recreated {
@@ -268,7 +268,7 @@ func TestDoubtAfterOurCommit(t *testing.T) {
 	for name, assigns := range map[string]bool{"none for a member": false, "for a consumer without members": true} {
 		t.Run(name, func(t *testing.T) {
 			s := newIncident(t, seconds, byTime)
-			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(true)
 			s.billing.Assigns = assigns
 			s.faults.boundary = func(_ *process, c call, after bool) {
 				if c == commitOffsets && after {

@@ -156,6 +156,9 @@ func (p *process) FetchOffsets(_ context.Context, group, topic string) (offsets 
 
 // CommitOffsets has no effect if the group has committed since the fetch. In Kafka that is a race, which the manual names.
 func (p *process) CommitOffsets(_ context.Context, group, topic string, offsets map[int32]protect.Commit) (err error) {
+	if slices.Contains(p.w.deniedGroups, group) {
+		return errInjected
+	}
 	g := p.w.Consumer(group, topic)
 	p.w.checker.commits(p, g, offsets)
 	p.do(commitOffsets, func(f failure, _ model.Millis) {
@@ -171,8 +174,8 @@ func (p *process) CommitOffsets(_ context.Context, group, topic string, offsets 
 	return err
 }
 
-func (*process) DeniedCommits(context.Context, []string, []string) (groups, topics []string, _ error) {
-	return nil, nil, nil
+func (p *process) DeniedCommits(context.Context, []string, []string) (groups, topics []string, _ error) {
+	return p.w.deniedGroups, nil, nil
 }
 
 // store is the state topic.

@@ -30,6 +30,8 @@ const (
 	comparedPages    = "pages compared with the plain exporter"
 	recommits        = "expired offsets committed again"
 	partialRecommits = "commits of only some partitions"
+	defaultRecommits = "expired offsets committed again by default"
+	earlyDeletions   = "offsets deleted long before they were due"
 	revivals         = "exception: a deleted group is committed again"
 	pagedLosses      = "losses of a protected group after a page"
 	earlierValues    = "values of protect that a person sets again"
@@ -50,6 +52,8 @@ type checker struct {
 	watches  map[*sim.Consumer]*watch
 	// deletedInUse has the groups that are deleted soon after their last commit, with the time of that commit.
 	deletedInUse map[string]model.Instant
+	// deletedEarly says whether the last deletion of a consumer's offsets came long before they could be due.
+	deletedEarly map[*sim.Consumer]bool
 }
 
 // history is what a checker remembers of a topic.
@@ -112,6 +116,7 @@ func newChecker(w *world) checker {
 	return checker{
 		w: w, counts: map[string]int{}, topics: map[*sim.Topic]*history{}, unpaged: map[*sim.Consumer]model.Instant{},
 		reported: map[string]bool{}, watches: map[*sim.Consumer]*watch{}, deletedInUse: map[string]model.Instant{},
+		deletedEarly: map[*sim.Consumer]bool{},
 	}
 }
 

@@ -13,8 +13,14 @@ func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect
 	c.writes(p, commitOffsets)
 	c.counts[recommits]++
 	polled, existed := p.step.truth[g]
-	if rule := ruleOf(p.policy, g); rule == nil || !rule.RestoreOffsets || polled.hasMembers {
-		c.fail(1, "%s commits for %s on %s, which has members or no restore_offsets", p.name, g.Group, g.Topic.Name)
+	rule := ruleOf(p.policy, g)
+	if rule == nil || !rule.RestoreOffsets.Or(slices.Contains(rule.Groups, g.Group)) || polled.hasMembers {
+		c.fail(1, "%s commits for %s on %s, which has members or no rule that allows it", p.name, g.Group, g.Topic.Name)
+	} else if !rule.RestoreOffsets.IsKnown() {
+		c.counts[defaultRecommits]++
+		if !existed && c.deletedEarly[g] {
+			c.fail(1, "%s revives %s on %s without restore_offsets", p.name, g.Group, g.Topic.Name)
+		}
 	}
 	if committedAt, deleted := c.deletedInUse[g.Group]; deleted && committedAt.Sub(p.started) > 4*c.w.Poll {
 		c.fail(1, "%s commits for %s, whose commits it has seen until just before its deletion", p.name, g.Group)
@@ -43,8 +49,25 @@ func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect
 	}
 }
 
-// checkRestored runs after an undisturbed step of the active instance. With restore_offsets, an offset of a named group
-// is back within two such steps.
+// deleting runs just before an operator deletes a consumer's offsets. Polls cannot see that a consumer repeats its commit
+// on a quiet partition, so such an offset may look due at any time, unless it lasts as long as its group has members.
+func (c *checker) deleting(g *sim.Consumer) {
+	if g.Offsets == nil {
+		return
+	}
+	isEarly := true
+	for i, part := range g.Topic.Partitions {
+		isClose := c.w.ExpiryOf(g, i).Sub(c.w.Now) <= c.w.OffsetsRetention/4+2*c.w.Poll+2*maxSkew
+		mayLookDue := part.Quiet && (g.ByCommit || g.Assigns)
+		isEarly = isEarly && !(hasPosition(g, i) && (isClose || mayLookDue))
+	}
+	if c.deletedEarly[g] = isEarly; isEarly {
+		c.counts[earlyDeletions]++
+	}
+}
+
+// checkRestored runs after an undisturbed step of the active instance. An offset of a named group is back within two such
+// steps: with restore_offsets always, and by default if that instance has watched a classic group since before its stop.
 func (c *checker) checkRestored(p *process, g *sim.Consumer, polled truth) {
 	w, rule := c.watchOf(g), ruleOf(p.policy, g)
 	if !g.Running {
@@ -54,7 +77,11 @@ func (c *checker) checkRestored(p *process, g *sim.Consumer, polled truth) {
 		seen, wasSeen := w.seen[int32(i)]
 		return wasSeen && g.HasExpired(i) && seen.Offset == g.Offsets[i]
 	})
-	if !missing || !w.named || !rule.RestoreOffsets || polled.hasMembers {
+	if polled.hasMembers {
+		w.memberSeenAt = c.w.Now
+	}
+	sawStop := w.memberSeenAt > w.since && !g.ByCommit && !c.readsOtherTopics(g) && !slices.Contains(c.w.deniedGroups, g.Group)
+	if !missing || !w.named || !rule.RestoreOffsets.Or(sawStop && slices.Contains(rule.Groups, g.Group)) || polled.hasMembers {
 		w.unrestored = 0
 		return
 	}

@@ -2,8 +2,9 @@
 // real; brokers, clients and the state topic are simulated. A checker that knows the simulation's truth holds every run
 // to these invariants, and names them by number:
 //
-//  1. Writes go only to the two retention limits, on topics that the policy or the state topic has, and with
-//     restore_offsets to offsets that have expired.
+//  1. Writes go only to the two retention limits, on topics that the policy or the state topic has, and to
+//     offsets that have expired. Without restore_offsets, only a named group gets those back, and a group that was deleted
+//     long before its offsets were due never does.
 //  2. A raise lies between the original and the cap, and adds or removes no limit.
 //  3. The original is committed before a config changes.
 //  4. A restore brings back the original source, on the same topic, over a value of protect.

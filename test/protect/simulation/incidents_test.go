@@ -249,7 +249,7 @@ func TestOffsetsExpire(t *testing.T) {
 	for name, restartAt := range map[string]model.Millis{"no restart": 0, "restart before": 100 * second, "restart after": 150 * second} {
 		t.Run(name, func(t *testing.T) {
 			s := newIncident(t, seconds, byTime)
-			s.OffsetsRetention = 2 * minute
+			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, model.Known(false)
 			if p := s.begin(); restartAt > 0 {
 				s.Until(restartAt)
 				s.restart(p)

@@ -27,7 +27,7 @@ var mutants = []missingCheck{
 		replace("readers.go", "if rules.MatchesTopic(topic) {\n\t\tr.rule = rules.RuleFor(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"),
 		replace("need.go", "if t.in.Policy.MatchesTopic(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"),
 	}},
-	{1, "offsets are committed without restore_offsets", []edit{replace("recommit.go", "r.rule.RestoreOffsets && ", "")}},
+	{1, "restore_offsets: false is ignored", []edit{replace("recommit.go", "r.rule.RestoreOffsets.Or(false)", "r.rule.RestoreOffsets.IsKnown()")}},
 	{2, "no cap", []edit{replace("raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1")}},
 	{2, "a cap below the original lowers it", []edit{replace("raise.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1")}},
 	{2, "a limit is added", []edit{replace("raise.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)")}},
@@ -80,12 +80,15 @@ var readerMutants = []missingCheck{
 		replace("offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"),
 		replace("offsets.go", "unchanged && !r.subscribed", "unchanged"),
 	}},
+	{1, "a pattern restores by default", []edit{replace("policy/policy.go", "IsKnown() && slices.Contains(r.Groups, group)", "IsKnown()")}},
+	{10, "nothing is restored by default", []edit{replace("recommit.go", "r.alwaysRestores() || saved.Watch == Expired", "r.alwaysRestores()")}},
 	{10, "only the first partition is restored", []edit{replace("recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && ")}},
 }
 
 // incidentMutants are for the tests of single incidents. Each is named after the test that must fail.
 var incidentMutants = []missingCheck{
 	{name: "TestAReplacedInstanceCommitsNothing", edits: []edit{replace("recommit.go", "if !s.commit(ctx, withoutIntents) {", "if false {")}},
+	{name: "TestOffsetsStayAwayByDefault", edits: []edit{replace("watch.go", "wasSeenDue && vanishedOnTime", "wasSeenDue || vanishedOnTime")}},
 	{name: "TestNothingIsCommittedOnANewTopic", edits: []edit{replace("recommit.go", " && description.ID == s.in.saved[r.topic].TopicID", "")}},
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
+	"strings"
 	"time"
 
 	"kafka-retention-exporter/internal/engine/protect"
@@ -16,6 +17,7 @@ import (
 
 // process is protect or one of its subcommands. It is a coroutine, so only one runs at a time.
 type process struct {
+	log        strings.Builder
 	w          *world
 	name       string
 	policy     *policy.Policy
@@ -61,7 +63,7 @@ func (w *world) spawn(run func(*process)) *process {
 	p := &process{w: w, name: fmt.Sprint("p", len(w.processes)), started: w.Now, policy: w.policy, readOnly: w.policy.DryRun}
 	p.exporter, p.plain = newExporter(p, false), newExporter(p, true)
 	p.controller = &protect.Controller{
-		Policy: p.policy, Cluster: p, Store: p, Instance: p.name, Logger: slog.New(slog.DiscardHandler),
+		Policy: p.policy, Cluster: p, Store: p, Instance: p.name, Logger: slog.New(slog.NewTextHandler(&p.log, nil)),
 		Clock: func() time.Time { return time.UnixMilli(int64(p.clock())) },
 		Sleep: func(d time.Duration) { p.sleep(model.MillisOf(d)) },
 	}

@@ -53,7 +53,7 @@ func TestRaisesGoOnWithoutOffsets(t *testing.T) {
 			sc := defaults
 			sc.Segment = 6 * hour
 			s := newIncident(t, sc, nil)
-			s.OffsetsRetention = 7 * day
+			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 7*day, model.Known(false)
 			s.policy.Rules[0].Caps.Age, s.policy.Rules[0].MaxDuration = 16*day, 12*day
 			if p := s.begin(); restartAt > 0 {
 				s.Until(restartAt)

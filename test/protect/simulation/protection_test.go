@@ -37,6 +37,8 @@ type watch struct {
 	// seen has the last offsets that an active instance has read, and unrestored counts its steps since one expired.
 	seen       map[int32]protect.Commit
 	unrestored int
+	// memberSeenAt is when an active instance last saw a member in its group.
+	memberSeenAt model.Instant
 }
 
 // warmUp is how long an instance must have seen a group to page before its loss.

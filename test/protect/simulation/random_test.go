@@ -163,6 +163,12 @@ func (c *chance) populate() {
 	c.drawPolicy()
 }
 
+// drawRestoreOffsets returns true, false or no value.
+func (c *chance) drawRestoreOffsets() model.Maybe[bool] {
+	var unset model.Maybe[bool]
+	return pick(c, model.Known(true), model.Known(true), model.Known(false), unset, unset)
+}
+
 func (c *chance) drawPolicy() {
 	rules := []policy.Rule{c.rule(pick(c, "orders|payments", "orders|payments", "orders"), pick(c, "billing", "bill.*")), c.rule("orders|payments", "audit-.*")}
 	for i := range rules {
@@ -172,7 +178,7 @@ func (c *chance) drawPolicy() {
 			r.Caps.Size = retentionBytes / 2
 		}
 		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.Poll, 10*second)
-		r.RestoreOffsets = c.IntN(2) == 0
+		r.RestoreOffsets = c.drawRestoreOffsets()
 	}
 	c.setRules(rules...)
 }

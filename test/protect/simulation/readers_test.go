@@ -15,7 +15,7 @@ import (
 func TestRandomReaders(t *testing.T) {
 	playSeeds(t, playReaders, []string{
 		string(protect.AtRisk), string(protect.Recovered), string(protect.MaxDuration), recommits, partialRecommits, seenSkips, pagedLosses,
-		earlierValues,
+		earlierValues, defaultRecommits, earlyDeletions,
 	})
 }
 
@@ -50,7 +50,7 @@ func (c *chance) addReader(group string, t *sim.Topic) policy.Rule {
 	g.Assigns = !g.ByCommit && c.happens(0.25)
 	c.Logf("%s is lazy: %t, latest: %t, KIP-848: %t, assigns: %t", group, g.Lazy, g.Latest, g.ByCommit, g.Assigns)
 	rule := c.rule(t.Name, pick(c, group, group, group+".*"))
-	rule.MaxDuration, rule.Page, rule.RestoreOffsets = pick(c, minute, 3*minute, 8*minute), c.happens(0.5), c.happens(0.6)
+	rule.MaxDuration, rule.Page, rule.RestoreOffsets = pick(c, minute, 3*minute, 8*minute), c.happens(0.5), c.drawRestoreOffsets()
 	return rule
 }
 
@@ -66,7 +66,7 @@ func (c *chance) addRebuiltService() {
 		g.ByCommit, g.Assigns, g.NoEpoch = byCommit, assigns && !byCommit, noEpoch
 	}
 	rule := c.rule("events|rates", pick(c, "rebuilt", "rebuilt.*"))
-	rule.RestoreOffsets, rule.Caps.Age = true, 2*day
+	rule.RestoreOffsets, rule.Caps.Age = model.MaybeOf(true, c.happens(0.7)), 2*day
 	c.setRules(append(c.policy.Rules, rule)...)
 	c.After(10*second-c.Elapsed(), func() { c.rebuild(consumers) })
 }

@@ -32,7 +32,9 @@ type world struct {
 	settings  alertconfig.Settings
 	processes []*process
 	faults    faults
-	checker   checker
+	// deniedGroups lack the ACL for a commit by protect.
+	deniedGroups []string
+	checker      checker
 }
 
 func newWorld(t *testing.T, s sim.Scale) *world {
@@ -58,6 +60,13 @@ func (w *world) rule(topic, group string) policy.Rule {
 		Topics: input.Literals(topic), Groups: input.Literals(group),
 		Caps: topicconfig.Limits{Age: 4 * w.Retention, Size: 4 * retentionBytes}, MaxDuration: 10 * w.Retention, Page: true, ReleaseAfter: 10 * w.Poll,
 	}
+}
+
+// Delete deletes a consumer's offsets, as an operator does.
+func (w *world) Delete(g *sim.Consumer) {
+	w.Stop(g)
+	w.checker.deleting(g)
+	w.Cluster.Delete(g)
 }
 
 // setRules sets the policy of the processes that start from now on.

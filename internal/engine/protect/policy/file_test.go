@@ -50,9 +50,23 @@ func TestExample(t *testing.T) {
 		t.Fatalf("rule %v, dry run %v", got, p.DryRun)
 	}
 	want := policy.Rule{Topic: got.Topic, Group: got.Group, Caps: topicconfig.Limits{Age: 72 * hour, Size: 50e9}, MaxDuration: 36 * hour, Lead: 2 * hour, ReleaseAfter: hour / 2}
-	want.Topics, want.Groups, want.RestoreOffsets = got.Topics, got.Groups, true
+	want.Topics, want.Groups, want.RestoreOffsets = got.Topics, got.Groups, model.Known(true)
 	if !reflect.DeepEqual(*got, want) {
 		t.Errorf("got %+v, want %+v", *got, want)
+	}
+}
+
+func TestOffsetsAreRestoredByDefaultOnlyForLiteralNames(t *testing.T) {
+	for keys, want := range map[string][]string{
+		"group: [billing, 'audit.*', ledger]":    {"billing", "ledger"},
+		"group: 'bill.*'":                        nil,
+		"group: billing, restore_offsets: false": nil,
+		"group: billing, restore_offsets: true":  nil,
+	} {
+		p := decode(t, "rules: [{topic: orders, max_retention_ms: 3d, max_duration: 1d, "+keys+"}]")
+		if got := p.RestoredByDefault(); !reflect.DeepEqual(got, want) || p.Rules[0].RestoresByDefault("billing") != (want != nil) {
+			t.Errorf("%s: got %v, want %v", keys, got, want)
+		}
 	}
 }
 

@@ -37,8 +37,16 @@ type Rule struct {
 	// ReleaseAfter is how long the groups' lag must stay below a quarter of the original retention before protect
 	// restores that retention.
 	ReleaseAfter model.Millis
-	// RestoreOffsets lets protect commit the offsets of the rule's groups again after they have expired.
-	RestoreOffsets bool
+	// RestoreOffsets says whether protect commits the offsets of the rule's groups again after they have expired. It is
+	// unknown if the rule does not say.
+	RestoreOffsets model.Maybe[bool]
+}
+
+// RestoresByDefault reports whether protect commits a group's offsets again without being told to, provided that it saw
+// them expire. That is so if the rule names the group literally and does not set restore_offsets. A pattern is not
+// enough, because it also matches groups that are retired.
+func (r *Rule) RestoresByDefault(group string) bool {
+	return !r.RestoreOffsets.IsKnown() && slices.Contains(r.Groups, group)
 }
 
 // Matches reports whether the rule's patterns match the group and the topic. An earlier rule may still take precedence.
@@ -58,6 +66,17 @@ func (p *Policy) RuleFor(group, topic string) *Rule {
 		}
 	}
 	return nil
+}
+
+// RestoredByDefault returns the sorted names of the groups for which a rule's RestoresByDefault holds.
+func (p *Policy) RestoredByDefault() (groups []string) {
+	for i := range p.Rules {
+		if r := &p.Rules[i]; !r.RestoreOffsets.IsKnown() {
+			groups = append(groups, r.Groups...)
+		}
+	}
+	slices.Sort(groups)
+	return slices.Compact(groups)
 }
 
 // MatchesTopic reports whether any rule matches the topic. It is always false for protect's own state topic.

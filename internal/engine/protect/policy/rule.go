@@ -58,7 +58,9 @@ func readRule(entry *yaml.Node) (Rule, error) {
 		case "release_after":
 			r.ReleaseAfter, err = readScalar(f.Value, parseDuration)
 		case "restore_offsets":
-			r.RestoreOffsets, err = readScalar(f.Value, input.Switch)
+			var restore bool
+			restore, err = readScalar(f.Value, input.Switch)
+			r.RestoreOffsets = model.Known(restore)
 		default:
 			err = errors.New("unknown key; a rule has topic, group, max_retention_ms, max_retention_bytes, max_duration, page, lead, release_after and restore_offsets")
 		}
