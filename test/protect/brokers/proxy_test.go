@@ -84,7 +84,7 @@ func (in *instance) admit(request kmsg.Request) bool {
 	case *kmsg.InitProducerIDRequest:
 		in.writes.open = 0
 	case *kmsg.OffsetCommitRequest:
-		if in.writes.groups = append(in.writes.groups, r.Group); !s.policy.restoreOffsets {
+		if in.writes.groups = append(in.writes.groups, r.Group); !s.policy.restoreOffsets && !s.policy.commitsByDefault {
 			s.t.Errorf("%s committed offsets for %s", in.name, r.Group)
 		}
 	case *kmsg.EndTxnRequest:

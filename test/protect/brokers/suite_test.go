@@ -91,6 +91,8 @@ var shortReaderScenarios = []scenario{
 	{"39 group is reset after the controller starts", shortOffsets, resetGroupExpires(false)},
 	{"47 only segment stays open", shared, segmentStaysOpen},
 	{"48 pattern outlasts a new controller", shortOffsets, patternOutlastsAMove},
+	{"22 offsets come back by default", shortOffsets, offsetsComeBackByDefault},
+	{"22 default commit lacks its ACL", shortOffsetsWithACLs, defaultCommitLacksACL},
 	{"49 deleted KIP-848 group stays away", shared, deletedGroupStaysAway},
 }
 
@@ -188,7 +190,8 @@ const (
 	threeBrokers
 	shortDefault // its topics inherit the retention
 	shortOffsets // offsets expire after a minute
-	restricted   // has an authorizer, testdata/FixedRetention.java and tiered storage
+	shortOffsetsWithACLs
+	restricted // has an authorizer, testdata/FixedRetention.java and tiered storage
 )
 
 func (k clusterKind) options(t *testing.T) (o kafkatest.Options) {
@@ -197,8 +200,11 @@ func (k clusterKind) options(t *testing.T) (o kafkatest.Options) {
 		o.Brokers = 3
 	case shortDefault:
 		o.Properties = map[string]string{"log.retention.ms": fmt.Sprint(byTime.original)}
-	case shortOffsets:
+	case shortOffsets, shortOffsetsWithACLs:
 		o.Properties = map[string]string{"offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "1000"}
+		if k == shortOffsetsWithACLs {
+			addAuthorizer(o.Properties)
+		}
 	case restricted:
 		o.Classes = []string{t.TempDir()}
 		javac := exec.CommandContext(t.Context(), "javac", "-proc:none", "-cp", kafkatest.ClassPath(t), "-d", o.Classes[0], "testdata/FixedRetention.java")
@@ -207,8 +213,6 @@ func (k clusterKind) options(t *testing.T) (o kafkatest.Options) {
 		o.Version = "4.3.1" // the test jar of 4.4.0 lacks LocalTieredStorage
 		o.Jars = []string{"org.apache.kafka:kafka-storage:" + o.Version + ":jar:test"}
 		o.Properties = map[string]string{
-			"authorizer.class.name":          "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-			"allow.everyone.if.no.acl.found": "true",
 			"alter.config.policy.class.name": "FixedRetention",
 
 			"remote.log.storage.system.enable":                         "true",
@@ -219,6 +223,13 @@ func (k clusterKind) options(t *testing.T) (o kafkatest.Options) {
 			"rlmm.config.remote.log.metadata.topic.num.partitions":     "1",
 			"rsm.config.dir": filepath.Join(t.TempDir(), "remote"),
 		}
+		addAuthorizer(o.Properties)
 	}
 	return o
+}
+
+// addAuthorizer makes the brokers enforce ACLs on the resources that have any.
+func addAuthorizer(properties map[string]string) {
+	properties["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+	properties["allow.everyone.if.no.acl.found"] = "true"
 }
