@@ -3,6 +3,7 @@ state_topic: _retention_protect
 dry_run: true # log what would change, and write nothing
 min_free: 20%
 rules:
+  # The required keys are enough. If protect sees the offsets of billing expire, it commits them again.
   - topic: orders
     group: billing
     max_retention_ms: 14d
@@ -16,4 +17,4 @@ rules:
     page: false
     lead: 2h
     release_after: 30m
-    restore_offsets: true
+    restore_offsets: true # also if a group had stopped before protect started

@@ -41,7 +41,7 @@ func TestProtectACLs(t *testing.T) {
 	for _, command := range endtoend.Commands(section) {
 		s.administer(t, command)
 	}
-	const granted = 9
+	const granted = 11
 	for len(s.acls(t, "User:"+protectUser)) < granted { // until the broker has them, or s.ctx ends
 		time.Sleep(20 * time.Millisecond)
 	}
@@ -86,7 +86,10 @@ func (s *secured) checkProtectGrants(t *testing.T, policy string) {
 			s.addUsers(user)
 			flags := append(s.scramFlags(user), policy, "--topic.include=orders")
 			granted := slices.Clone(all)
-			at := slices.IndexFunc(granted, func(r acl) bool { return r.resource == c.resource && r.operation == c.operation })
+			at := slices.IndexFunc(granted, func(r acl) bool {
+				isForCommits := r.name == "orders" && r.operation == kmsg.ACLOperationRead // Its absence only warns.
+				return r.resource == c.resource && r.operation == c.operation && !isForCommits
+			})
 			if c.want == documented.StateConfigs {
 				granted[at].name = "orders" // instead of all topics
 			} else {
