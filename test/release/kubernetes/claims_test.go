@@ -88,7 +88,7 @@ func emptyDirUpgradesToAClaim(t *testing.T, s *server) {
 			t.Run(release.Number+"/"+mode, func(t *testing.T) {
 				n := s.namespace(t)
 				n.helm("install", "kre", released, "defaults: {state: {claim: {enabled: false}}}", mode)
-				n.checkUpgrade(1, func() { n.helm("upgrade", "kre", chart, "{}", mode) })
+				n.checkUpgrade(1, func() { n.helm("upgrade", "kre", chart, "{}", mode, "--reset-values") })
 				n.awaitClaims("kre-main")
 			})
 		}
