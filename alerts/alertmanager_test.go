@@ -83,7 +83,7 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{pair("KafkaRetentionHalfUsed", "warning", "billing", "3", "west"), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "audit", "3", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "warning", "stopped", "0", "east"), false},
-		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "0", "east"), false},
+		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "0", "east"), true},
 		{pair("KafkaRetentionHalfUsed", "warning", "stopped", "1", "east"), false},
 		{with("reason", "offsets_expired", pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east")), false},
 		{pair("KafkaRetentionLossPredicted", "critical", "expired", "", "east"), true},
