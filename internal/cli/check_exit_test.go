@@ -13,11 +13,11 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-// The topic keeps 14 days, and the group's next record is 36 hours from its deletion.
+// The topic keeps 14 days, and the group's next record is 36 hours from its deletion. Its offsets last for 30 days.
 func TestCheckExitsWithOneForACriticalVerdict(t *testing.T) {
 	tier.Run(t)
 	t.Parallel()
-	brokers := startClusterWithStoppedGroup(t)
+	brokers := startClusterWithStoppedGroup(t, "43200")
 	for name, c := range map[string]struct {
 		flags []string
 		exit  int
@@ -37,10 +37,30 @@ func TestCheckExitsWithOneForACriticalVerdict(t *testing.T) {
 	}
 }
 
+// The group's last record is older than its offsets last, and the commands watch it for only a few seconds.
+func TestCommandsAreUnsureOfAGroupThatWasFoundStopped(t *testing.T) {
+	tier.Run(t)
+	t.Parallel()
+	brokers := startClusterWithStoppedGroup(t, "10080")
+	for command, says := range map[string]string{
+		"check":               "cannot tell: billing on orders: expiry unknown",
+		"check --output=json": `"reason": "expiry_unknown"`,
+		"whatif --topic=orders --set=retention.ms=335h": "group billing: it seems to read with pauses",
+	} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			exit, stdout, stderr := runCLI(t, append(strings.Fields(command), brokers)...)
+			if exit != answers.ExitUnsure || !strings.Contains(stdout, says) {
+				t.Errorf("exit code %d, want %d and %q:\n%s%s", exit, answers.ExitUnsure, says, stdout, stderr)
+			}
+		})
+	}
+}
+
 // startClusterWithStoppedGroup returns the flag for the brokers. The group has had a member, so it is known to have stopped.
-func startClusterWithStoppedGroup(t *testing.T) string {
+func startClusterWithStoppedGroup(t *testing.T, offsetsRetentionMinutes string) string {
 	ctx := t.Context()
-	c, err := fakebroker.Start(ctx, fakebroker.Options{})
+	c, err := fakebroker.Start(ctx, fakebroker.Options{Configs: map[string]string{"offsets.retention.minutes": offsetsRetentionMinutes}})
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	must(t, c.CreateTopic(ctx, "orders", 1, map[string]string{"retention.ms": "1209600000", "segment.ms": "3600000"}))

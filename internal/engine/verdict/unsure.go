@@ -74,7 +74,7 @@ func (r *risks) unsureExpiry(f *predictor.Forecast) (from model.Maybe[model.Inst
 	if c == nil || c.secondary {
 		return from
 	}
-	if why := r.pager.forRiskAlone().decide(*c, toRaise).why; why == NoPageIfUnused || why == NoPageIfRenewed {
+	if isOverdue := r.pager.forRiskAlone().decide(*c, toRaise).why == NoPageIfRenewed; isOverdue {
 		return c.deadline
 	}
 	return from
