@@ -60,25 +60,31 @@ func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
 	return readers.Reads
 }
 
-// isStopped reports whether nothing shows that a group reads the topic now. A group that never joins shows that only by its
-// commits, so it counts as stopped before the first one, and between the runs of a job.
-func isStopped(g *model.Group, pairs []predictor.Forecast) bool {
-	hasStalled := slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.Status == predictor.StatusStopped })
-	if hasStalled || g.HasMembers() {
-		return hasStalled
+// isStopped reports whether a group has lost its members, has stalled, or waits for its next run. A group that never joins
+// also counts if it was not seen to commit and leaves old records unread, which a single poll can show.
+func (u *Update) isStopped(g *model.Group, pairs []predictor.Forecast) bool {
+	if hasLostMembers := !g.HasMembers() && g.ProtocolType != ""; hasLostMembers {
+		return true
 	}
-	hasLostMembers := g.ProtocolType != ""
-	commits := func(f predictor.Forecast) bool {
-		return f.Position.IsKnown() && f.SeenReading && !f.Unmoved && f.State != model.Known(predictor.Batch)
-	}
-	return hasLostMembers || !slices.ContainsFunc(pairs, commits)
+	return slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
+		standsStill := f.Unmoved && u.hasOldBacklog(&f)
+		hangs := standsStill && u.now.Sub(f.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
+		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(predictor.Batch))
+		return f.Status == predictor.StatusStopped || hangs || isIdle
+	})
 }
 
 // catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
-func catchesUp(f predictor.Forecast) bool {
+func (u *Update) catchesUp(f predictor.Forecast) bool {
 	const clearlyFaster = 1.5
-	hasOldBacklog := f.Age.Or(0).Duration() >= threshold.FirstCommitWait
-	return hasOldBacklog && f.Inputs.Pace.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
+	return u.hasOldBacklog(&f) && f.Inputs.Pace.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
+}
+
+// hasOldBacklog reports whether the next unread record is older than a running consumer lets one get.
+func (u *Update) hasOldBacklog(f *predictor.Forecast) bool {
+	hasUnread := f.Lag.Or(0) > 0 && f.Status != predictor.StatusRemainder
+	age := max(f.Age.Or(0), u.now.Sub(f.NextStamp.Or(u.now)))
+	return hasUnread && age.Duration() >= threshold.FirstCommitWait
 }
 
 // standingOfAbsent returns the standing of a remembered group that this poll does not report on the topic.
