@@ -70,10 +70,22 @@ groups:
           ) and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
         labels: {alertname: KafkaRetentionExporterDown}
 
+      # A shard that cannot read offsets keeps its groups while a broker answers it, or while its poll hangs.
+      # The other shards of its job then do not cover for it.
       - record: kafka_retention:exporter_alert
         expr: |
-          0 * (time() - kafka_retention_last_poll_timestamp_seconds <= 300) or kafka_retention_up == bool 0
-          or kafka_retention_sidecar_up == bool 0 and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
+          1 + (
+            kafka_retention_up == 0 and on (job, kafka_cluster) kafka_retention_shard
+            and on (job, instance) (
+              kafka_retention_broker_last_answer_timestamp_seconds > time() - 300
+              or kafka_retention_broker_last_answer_timestamp_seconds unless kafka_retention_broker_up
+            )
+            unless kafka_retention_last_poll_timestamp_seconds >= time() - 300
+          )
+          or on (job, kafka_cluster) (
+            0 * (time() - kafka_retention_last_poll_timestamp_seconds <= 300) or kafka_retention_up == bool 0
+            or kafka_retention_sidecar_up == bool 0 and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
+          )
         labels: {alertname: KafkaRetentionPollStale}
 
       - record: kafka_retention:exporter_alert
@@ -161,6 +173,14 @@ groups:
           or max_over_time(kafka_retention_sidecar_up[24h]) == 1
             and on (job, kafka_cluster, broker) last_over_time(kafka_retention:sidecar_needed[5m])
             unless on (job, kafka_cluster, broker) kafka_retention_sidecar_up == 1
+          or max_over_time(kafka_retention_up[24h]) == 1 and (
+            kafka_retention_up == 0 and on (job, kafka_cluster) kafka_retention_shard
+            and on (job, instance) (
+              kafka_retention_broker_last_answer_timestamp_seconds > time() - 300
+              or kafka_retention_broker_last_answer_timestamp_seconds unless kafka_retention_broker_up
+            )
+            unless kafka_retention_last_poll_timestamp_seconds >= time() - 300
+          )
 
       # These are the pages and warnings in each exporter's last report. The rule repeats its own result while the
       # exporter is missed, so an alert that had ended does not come back.

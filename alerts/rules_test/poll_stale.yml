@@ -26,7 +26,7 @@ tests:
       - {series: kafka_retention_last_poll_timestamp_seconds, values: 0+60x4 240x3 540x4 840x4 1140+60x11}
     promql_expr_test:
       - {eval_time: 30m, expr: 'count_over_time(ALERTS{alertname="KafkaRetentionPollStale", alertstate="firing", severity="critical"}[30m])', exp_samples: []}
-  - name: a shard pages only in a job of its own
+  - name: a replica pages only in a job of its own
     interval: 1m
     input_series:
       - {series: 'kafka_retention_up{job="shared", instance="a"}', values: 1x30}
@@ -52,3 +52,43 @@ tests:
       - {eval_time: 9m, expr: *pages, exp_samples: []}
       - {eval_time: 10m, expr: *pages, exp_samples: [{labels: '{job="j", broker="2"}', value: 1}]}
       - {eval_time: 30m, expr: *pages, exp_samples: [{labels: '{job="j", broker="2"}', value: 1}]}
+  - name: a shard that keeps its groups pages although another is up, and its pages stay; one that is cut off is taken over
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{job="answered", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="answered", instance="a"}', values: 0+60x40}
+      - {series: 'kafka_retention_shard{job="answered", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_up{job="answered", instance="b"}', values: 1x4 0x35}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="answered", instance="b"}', values: 0+60x4 240x35}
+      - {series: 'kafka_retention_broker_last_answer_timestamp_seconds{job="answered", instance="b", broker="1"}', values: 0+60x40}
+      - {series: 'kafka_retention_broker_up{job="answered", instance="b", broker="1"}', values: 1x40}
+      - {series: 'kafka_retention_verdict_alert{job="answered", instance="b", alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000x18 stale}
+      - {series: 'kafka_retention_up{job="hung", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="hung", instance="a"}', values: 0+60x40}
+      - {series: 'kafka_retention_shard{job="hung", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_up{job="hung", instance="b"}', values: 1x4 0x35}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="hung", instance="b"}', values: 0+60x4 240x35}
+      - {series: 'kafka_retention_broker_last_answer_timestamp_seconds{job="hung", instance="b", broker="1"}', values: 0+60x4 240x35}
+      - {series: 'kafka_retention_broker_up{job="hung", instance="b", broker="1"}', values: 1x5 stale}
+      - {series: 'kafka_retention_verdict_alert{job="hung", instance="b", alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000x18 stale}
+      - {series: 'kafka_retention_up{job="cut-off", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="cut-off", instance="a"}', values: 0+60x40}
+      - {series: 'kafka_retention_shard{job="cut-off", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_up{job="cut-off", instance="b"}', values: 1x4 0x35}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="cut-off", instance="b"}', values: 0+60x4 240x35}
+      - {series: 'kafka_retention_broker_last_answer_timestamp_seconds{job="cut-off", instance="b", broker="1"}', values: 0+60x4 240x35}
+      - {series: 'kafka_retention_broker_up{job="cut-off", instance="b", broker="1"}', values: 1x4 0x35}
+      - {series: 'kafka_retention_verdict_alert{job="cut-off", instance="b", alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000x18 stale}
+      - {series: 'kafka_retention_up{job="taken-over", instance="a"}', values: 1x40}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="taken-over", instance="a"}', values: 0+60x40}
+      - {series: 'kafka_retention_shard{job="taken-over", instance="a"}', values: 1x5 stale}
+      - {series: 'kafka_retention_up{job="taken-over", instance="b"}', values: 1x4 0x35}
+      - {series: 'kafka_retention_last_poll_timestamp_seconds{job="taken-over", instance="b"}', values: 0+60x4 240x35}
+      - {series: 'kafka_retention_broker_last_answer_timestamp_seconds{job="taken-over", instance="b", broker="1"}', values: 0+60x40}
+      - {series: 'kafka_retention_broker_up{job="taken-over", instance="b", broker="1"}', values: 1x40}
+      - {series: 'kafka_retention_verdict_alert{job="taken-over", instance="b", alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000x18 stale}
+    promql_expr_test:
+      - {eval_time: 14m, expr: *pages, exp_samples: []}
+      - {eval_time: 15m, expr: *pages, exp_samples: &stuck [{labels: '{job="answered"}', value: 1}, {labels: '{job="hung"}', value: 1}]}
+      - {eval_time: 40m, expr: *pages, exp_samples: *stuck}
+      - {eval_time: 40m, expr: 'count by (job) (ALERTS{consumergroup="g"})', exp_samples: *stuck}
