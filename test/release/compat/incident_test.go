@@ -68,7 +68,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	if !bytes.Contains(state, []byte(`"an":2`)) {
 		t.Error("the state file lacks the partitions that a member had while it committed on only one")
 	}
-	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
+	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`, `"due"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)
 		}

@@ -123,7 +123,7 @@ func runCommand(t *testing.T, args ...string) (stdout, stderr string) {
 func (n names) addRules(t *testing.T) {
 	const ruleName = `- ((?:alert|record): \S+)`
 	rules, _ := runCommand(t, "rules")
-	n.addMatches("rule", ruleName, rules+string(read(t, root+"/alerts/kafka_exporter_names.yml")))
+	n.addMatches("rule", ruleName, rules)
 	portable, _ := runCommand(t, "rules", "--portable")
 	n.addMatches("rule portable", ruleName, portable)
 	compact, _ := runCommand(t, "rules", "--compact")

@@ -14,3 +14,4 @@ rules:
     max_retention_bytes: 50GB
     max_duration: 3d
     release_after: 10m
+    restore_offsets: false
