@@ -2,7 +2,7 @@ package alertconfig
 
 import "testing"
 
-// Step 4 of docs/guide/first-day.md says how entries combine.
+// docs/reference/verdict.md#overrides says how entries combine.
 func TestOverridesCombineAsTheGuideSays(t *testing.T) {
 	t.Parallel()
 	const general = ", {group: '.*', required: true, severity: warning, owner: platform}"
