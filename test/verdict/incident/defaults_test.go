@@ -57,17 +57,16 @@ func TestIncidentsWithDefaultsSurviveAKill(t *testing.T) {
 	m.exporter.Kill()
 	m.exporter = in.startWithDefaults(m.address, home)
 
-	// Only the new process can report the second segment.
-	m.await(pager, "a page about both segments", saying(fmt.Sprintf("%d offsets were deleted", firstSegment+secondSegment)))
+	// Only the new process can report the second segment. So this shows that it, and not the rules' hold, keeps the page open.
+	m.awaitSeries(fmt.Sprintf(`kafka_retention:alert:min{alert="RecordsLost", severity="critical", message=~"(?s).* %d offsets were deleted.*"}`,
+		firstSegment+secondSegment))
+	m.await(pager, "a page about the loss", saying("offsets were deleted"))
 	want := before
 	want.Deleted.To += secondSegment
 	if after := m.onlyLoss(); after != want {
 		t.Errorf("the loss after the kill is %+v, want %+v", after, want)
 	}
-	for _, query := range []string{
-		lossPages, `kafka_retention_verdict_alert{alert="RecordsLost", severity="critical"}`,
-		fmt.Sprint("kafka_retention_group_lost_records_total == ", firstSegment+secondSegment),
-	} {
+	for _, query := range []string{lossPages, fmt.Sprint("kafka_retention_group_lost_records_total == ", firstSegment+secondSegment)} {
 		if len(m.query(query)) != 1 {
 			t.Errorf("want one series of %s", query)
 		}
