@@ -68,7 +68,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	if !bytes.Contains(state, []byte(`"an":2`)) {
 		t.Error("the state file lacks the partitions that a member had while it committed on only one")
 	}
-	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`, `"due"`} {
+	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`, `"due"`, `"watch"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)
 		}
@@ -107,6 +107,7 @@ func (in *incident) play() {
 	stopArchive := in.join("archive", "payments")
 	stopBilling := in.join("billing", "orders")
 	stopAudit := in.join("audit", "invoices")
+	stopDunning := in.join("dunning", "invoices")
 	ledger := in.addReader("ledger", "payments")
 	support := in.addReader("support-eu", "refunds")
 	mailer := in.addReader("mailer", "emails")
@@ -140,6 +141,7 @@ func (in *incident) play() {
 	in.runUntil(22)
 	stopBilling()
 	stopAudit()
+	stopDunning()
 	search.rate = 40
 
 	// The group indexer recovers from two bursts without reading faster.
@@ -176,7 +178,7 @@ func (in *incident) play() {
 	in.runUntil(87)
 	shipping.rate, tracking.rate = 20, fast
 
-	// The offsets of billing and audit expire. Those of billing are restored, and audit returns at the log end.
+	// The offsets of billing, dunning and audit expire. The first two get theirs back, and audit returns at the log end.
 	in.runUntil(90)
 	stopAudit = in.join("audit", "invoices")
 
