@@ -54,6 +54,8 @@ type checker struct {
 	deletedInUse map[string]model.Instant
 	// deletedEarly says whether the last deletion of a consumer's offsets came long before they could be due.
 	deletedEarly map[*sim.Consumer]bool
+	// revived has the consumers for which protect has undone a deletion.
+	revived map[*sim.Consumer]bool
 }
 
 // history is what a checker remembers of a topic.
@@ -116,7 +118,7 @@ func newChecker(w *world) checker {
 	return checker{
 		w: w, counts: map[string]int{}, topics: map[*sim.Topic]*history{}, unpaged: map[*sim.Consumer]model.Instant{},
 		reported: map[string]bool{}, watches: map[*sim.Consumer]*watch{}, deletedInUse: map[string]model.Instant{},
-		deletedEarly: map[*sim.Consumer]bool{},
+		deletedEarly: map[*sim.Consumer]bool{}, revived: map[*sim.Consumer]bool{},
 	}
 }
 

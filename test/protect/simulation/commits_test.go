@@ -27,6 +27,7 @@ func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect
 	}
 	if !existed { // a deletion that may have been an expiry is undone once
 		c.counts[revivals]++
+		c.revived[g] = true
 		return
 	}
 	if len(offsets) < len(g.Topic.Partitions) {
@@ -34,6 +35,11 @@ func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect
 	}
 	for partition, sent := range offsets {
 		i, start := int(partition), g.Topic.Partitions[partition].Log.Start()
+		// With restore_offsets, the other offsets of a revived group follow once the group is required.
+		if c.revived[g] && !hasPosition(g, i) && rule != nil && rule.RestoreOffsets.Or(false) {
+			c.counts[revivals]++
+			continue
+		}
 		if _, exists := p.step.fetched[partition]; exists || !slices.Contains(polled.expired, i) {
 			c.fail(1, "%s commits for %s on %s/%d, where no offset has expired", p.name, g.Group, g.Topic.Name, i)
 		}
