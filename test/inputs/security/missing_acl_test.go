@@ -54,7 +54,7 @@ func degradations() []degradation {
 		},
 		{
 			name: "Describe on the cluster", lacks: acl{resource: kmsg.ACLResourceTypeCluster, operation: kmsg.ACLOperationDescribe},
-			gone: needsSizes, added: []string{`topic_forecast_basis{basis="time_only",topic="sized"}`}, warned: []string{"CLUSTER_AUTHORIZATION_FAILED"},
+			gone: needsSizes, added: []string{`topic_forecast_basis{basis="time_only",topic="sized"}`, unknownSizeAlert}, warned: []string{"CLUSTER_AUTHORIZATION_FAILED"},
 		},
 		{
 			name: "DescribeConfigs on the cluster", lacks: acl{resource: kmsg.ACLResourceTypeCluster, operation: kmsg.ACLOperationDescribeConfigs},
@@ -69,10 +69,16 @@ func degradations() []degradation {
 		{
 			name: "Read on the group of --cluster.group", flags: []string{"--cluster.group=" + shardGroup},
 			needs: acl{kmsg.ACLResourceTypeGroup, shardGroup, kadm.ACLPatternLiteral, kmsg.ACLOperationRead},
-			gone:  needsShard, warned: []string{"GROUP_AUTHORIZATION_FAILED"},
+			gone:  needsShard, added: []string{"shard"}, warned: []string{"GROUP_AUTHORIZATION_FAILED"},
 		},
 	}
 }
+
+// unknownSizeAlert is the warning about the group that is behind on the topic with retention.bytes.
+const unknownSizeAlert = `verdict_alert{alert="ForecastMissing",consumergroup="readers",message="It has no forecast on this topic. ` +
+	`It is behind, and the size of the log is unknown (reason size_unreadable), so retention.bytes could delete unread records with no page beforehand. ` +
+	`The runbook of KafkaRetentionForecastMissing has the fix for each reason. If it is retired, delete it or set required: false instead.",` +
+	`owner="",reason="size_unreadable",severity="warning",status="",topic="sized"}`
 
 // missingForecasts returns the sorted series that report the groups on the closed topic as without a forecast.
 func missingForecasts(reason, topic, partition, trend string) (series []string) {
