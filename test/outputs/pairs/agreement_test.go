@@ -166,6 +166,9 @@ func (e running) compareAnswers(m int) {
 			if want.status == "left" { // The group is no reader, so the cut has none.
 				wantExit = 2
 			}
+			if name == "two-markers-paused" { // The group has stopped, and was watched for less than the new retention.
+				wantExit = 2
+			}
 			if whatif.Exit != wantExit {
 				wrong("whatif", body)
 			}
