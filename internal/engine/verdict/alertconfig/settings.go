@@ -146,8 +146,7 @@ func firstToApply(entries []entry, group, topic string) int {
 }
 
 // parseOwner compiles the template for an alert's owner label, and tries it on a sample group and topic. It returns nil
-// for plain text. The template can use $labels and some text functions of Prometheus, so that the same overrides file
-// works in generated Prometheus rules and in the exporter.
+// for plain text. The template can use $labels and some text functions of Prometheus.
 func parseOwner(text string) (owner *template.Template, err error) {
 	if !strings.Contains(text, "{{") {
 		return owner, nil

@@ -1,5 +1,5 @@
 // Package alertconfig holds the alert thresholds, and reads the overrides file that changes them for some groups and
-// topics. Both the exporter and the generator of Prometheus rules use it.
+// topics.
 package alertconfig
 
 import (
