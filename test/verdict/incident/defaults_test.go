@@ -104,14 +104,16 @@ func (in *incident) startWithDefaults(address, home string) *endtoend.Program {
 type lossRecord struct {
 	ID       int64
 	Group    string `json:"consumergroup"`
-	At       any
+	At       instant
 	Deleted  offsetRange
 	Backfill struct {
-		FromTime any `json:"from_time"`
+		FromTime instant `json:"from_time"`
 	}
 }
 
 type offsetRange struct{ From, To int64 }
+
+type instant struct{ Time string }
 
 func (m *monitor) onlyLoss() lossRecord {
 	m.t.Helper()
