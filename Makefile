@@ -26,10 +26,10 @@ vulnerabilities: ## known vulnerabilities in what the binary calls; needs the in
 	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 .
 
 docs: ## regenerate the tables in docs
-	go test -run '^TestManualTables$$' ./internal/cli ./internal/connection/clientoptions ./alerts -update
+	go test -run '^TestManualTables$$' ./cli ./connection/clientoptions ./alerts -update
 
 vectors: ## regenerate the test vectors with Kafka's own log class
-	test/oracle/run.sh --out model/testdata/vectors --seed 2026 --logs 60
+	test/model/oracle/run.sh --out model/testdata/vectors --seed 2026 --logs 60
 
 image: ## the container image
 	docker build --build-arg VERSION=$(VERSION) --build-arg REVISION=$(REVISION) -t $(IMAGE) .

@@ -9,7 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"kafka-retention-exporter/internal/cli"
+	"kafka-retention-exporter/cli"
 )
 
 // changelog is the source of the version number.

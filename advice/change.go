@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Change is a proposed topic config change. Create it with ParseChange.

@@ -1,8 +1,8 @@
 package advice
 
 import (
-	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // LeftToOthers returns a warning if other exporters cover part of a topic, or of the cluster if

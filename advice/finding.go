@@ -3,7 +3,7 @@ package advice
 import (
 	"strconv"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Kind is the type of a Finding. The package documentation describes each one.

@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Findings returns the findings of all topics, ordered by topic and kind. A topic has at most one

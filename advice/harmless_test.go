@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query/answers"
 )
 
 // The volumes have 100 GiB.

@@ -1,9 +1,9 @@
 package advice
 
 import (
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
 )
 
 // Lag is the largest lag seen on a topic: in time (by Group on Partition) and in bytes (by

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/readers"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query/answers"
 )
 
 // outageScene is a topic of 30 days, whose one reader has kept up for nine.

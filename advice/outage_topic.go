@@ -3,11 +3,11 @@ package advice
 import (
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/readers"
-	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Fit says how a topic's retention compares with what its readers need.

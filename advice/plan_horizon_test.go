@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
 )
 
 // A compacted topic has no limit, and its volumes have 50 GiB free.

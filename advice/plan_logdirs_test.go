@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
 )
 
 func TestUnreadLogDirsMakeThePlanUnsure(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // The names in this file are kept for programs that use them. The exporter uses package topicconfig directly.

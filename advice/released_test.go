@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const alterTopic = topicconfig.AlterTopic

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
 )
 
 // Risk is a pair that has lost unread records or will lose some.

@@ -5,9 +5,9 @@ import (
 	"regexp"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // brokerConfig is a topic's config as one broker resolves it.

@@ -1,10 +1,10 @@
 package advice
 
 import (
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // StatusNote explains why a group is not expected to read a partition.

@@ -1,8 +1,8 @@
 package advice
 
 import (
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // readOrNot ends the comment of a command that deletes records which the present config keeps. That

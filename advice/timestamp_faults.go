@@ -3,8 +3,8 @@ package advice
 import (
 	"fmt"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // nearEpoch finds timestamps that are 0 or in seconds, which the broker takes for January 1970. No

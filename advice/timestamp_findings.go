@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // futureTimestamp finds a future timestamp, which blocks time retention for its segment and all

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // inertRetention finds retention.* on a topic whose cleanup policy ignores it

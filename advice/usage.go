@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/readers"
-	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Usage is how a topic was written and read in the last weeks. The zero value knows nothing.

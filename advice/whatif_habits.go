@@ -4,11 +4,11 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/readers"
-	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // readersOf returns the topic's readers. The logs have the newest word on who falls behind. A backlog is left out if its

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query/answers"
 )
 
 var (

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // nextCheck applies model.Decide to a log with the proposed config, at the expected and at the

@@ -3,10 +3,10 @@ package advice
 import (
 	"math"
 
-	"kafka-retention-exporter/internal/engine/readers"
-	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // smallest returns the retention that covers Factor times the largest lag, current or past. In

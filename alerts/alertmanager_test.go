@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/recorder"
-	"kafka-retention-exporter/test/wait"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/recorder"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 const exampleConfig = "alertmanager.example.yml"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 // withLabels sets some labels of an alert, and returns it.

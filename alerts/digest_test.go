@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/wait"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // A real Prometheus evaluates the rules, and the rollback becomes safe shortly before the first digest. The alerts

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/docs"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const manual = "../docs/reference/alerts.md"

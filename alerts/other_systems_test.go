@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/ruletest"
+	"kafka-retention-exporter/test/helpers/ruletest"
 )
 
 // The message changes after 10 minutes, on both replicas. Another cluster's exporter works throughout.

@@ -14,8 +14,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/internal/ruletest"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/ruletest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // requireTool returns the path of program. If it is missing, the test is skipped, or fails with

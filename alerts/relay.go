@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model/threshold"
 )
 
 // relay is a rule for an alert that the exporter raises.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // block returns the first shell block of a runbook that contains text.

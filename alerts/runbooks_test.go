@@ -13,7 +13,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 type runbook struct{ name, text string }
@@ -205,7 +205,7 @@ func TestRunbookShowsTheStrimziPatchThatIsSuggested(t *testing.T) {
 }
 
 func TestRunbookHasACureForEveryProblemOfProtect(t *testing.T) {
-	reasons := regexp.MustCompile(`ProblemReason = "(\w+)"`).FindAllSubmatch(read(t, "../internal/engine/protect/status.go"), -1)
+	reasons := regexp.MustCompile(`ProblemReason = "(\w+)"`).FindAllSubmatch(read(t, "../protect/status.go"), -1)
 	rows := regexp.MustCompile("(?m)^\\| `(\\w+)` \\|").FindAllSubmatch(read(t, "runbooks/KafkaRetentionProtectFailing.md"), -1)
 	names := func(matches [][][]byte) (names []string) {
 		for _, m := range matches {

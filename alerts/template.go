@@ -9,7 +9,7 @@ import (
 	"text/template"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model/threshold"
 )
 
 //go:embed rules.tmpl

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
-	"kafka-retention-exporter/internal/ruletest"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/test/helpers/ruletest"
 )
 
 // guideInterval returns an interval of the guide's Prometheus configuration, or else Prometheus' default.

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kafka-retention-exporter/collector/internal/platform"
-	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 

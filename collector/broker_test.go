@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // wall is the clock of brokers on the same machine.

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
-	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 func TestRefreshIntervals(t *testing.T) {

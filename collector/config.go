@@ -14,7 +14,7 @@ import (
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/collector/positions"
-	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/connection/kafkaconn"
 )
 
 // Config selects a cluster, what to watch and how often. Start from Default and set Brokers.

@@ -16,7 +16,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // patience is the broker deadline in real time, where it only guards against a hang. A test in which a deadline

@@ -15,7 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // member joins a group and waits until it is assigned something.

@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/collector/positions"
-	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kafka-retention-exporter/collector/internal/platform"
-	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/partmap"
 )
 
 // internalLogStartEvery is how long the log start offset of an internal partition waits for a request to its leader, before it

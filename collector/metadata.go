@@ -15,8 +15,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/partmap"
 )
 
 // topology holds what Metadata shows: the live brokers, and the watched topics and partitions. It decides

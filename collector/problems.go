@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 const tieredPartitions = 100

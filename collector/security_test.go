@@ -26,7 +26,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // identity is a self-signed certificate for 127.0.0.1, in memory and in files.

@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // The follower misses some records and is then elected as the only live replica.

@@ -10,8 +10,8 @@ import (
 
 	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
-	"kafka-retention-exporter/test/names"
+	"kafka-retention-exporter/test/helpers/names"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 func all(t *testing.T) []dashboards.Dashboard {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/embedded"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 func TestStartWithoutALogger(t *testing.T) {

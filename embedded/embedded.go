@@ -22,7 +22,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 )
 
 // Config configures a [Runtime]. Start from [Default].

@@ -13,8 +13,8 @@ import (
 
 	"kafka-retention-exporter/embedded"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 func TestValidate(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/build"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/build"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var centralManifests = []string{"kubernetes/deployment.yml", "kubernetes/sharded.yml", "kubernetes/strimzi/deployment.yml"}

@@ -1,6 +1,6 @@
 // Package examples holds example programs and deployment files. Its tests check the files with the
 // exporter's own flag parser, promtool and systemd-analyze. test/release/manifests and
-// test/release/chart decode the Kubernetes, Compose and Helm files into their real types, and test/stack runs the Prometheus
+// test/release/chart decode the Kubernetes, Compose and Helm files into their real types, and test/outputs/stack runs the Prometheus
 // configuration.
 //
 //   - demo: the exporter on a simulated cluster (go run ./examples/demo)

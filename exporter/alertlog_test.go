@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 func TestAPageIsLoggedAfterItsWaitAndThroughAnOutage(t *testing.T) {

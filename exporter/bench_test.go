@@ -13,9 +13,9 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // BenchmarkPage measures scrapes of 500 groups on 200 partitions each: the first after a poll,

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 )
 

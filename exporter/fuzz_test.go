@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // FuzzRequest sends arbitrary queries to every route. None may crash the handler or appear

@@ -9,11 +9,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // withDeadlines runs a test on an exporter that has polled the groups of DeadlinesReport with these names.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 func TestRunbooksAreServedAsHTML(t *testing.T) {

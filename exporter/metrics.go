@@ -3,7 +3,7 @@ package exporter
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"kafka-retention-exporter/exporter/internal/metrics"
+	"kafka-retention-exporter/metrics"
 )
 
 // Collectors returns the exporter's collectors, for registration in another program. They are safe

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // Blocked queries must not use up the capacity for scrapes and probes.

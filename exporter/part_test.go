@@ -7,9 +7,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // asSidecar leaves two further partitions of orders to a second broker.

@@ -10,13 +10,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
 
-	"kafka-retention-exporter/exporter/internal/api"
-	"kafka-retention-exporter/exporter/internal/httpcache"
-	"kafka-retention-exporter/exporter/internal/manual"
-	"kafka-retention-exporter/exporter/internal/metrics"
-	"kafka-retention-exporter/exporter/internal/statuspage"
-	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/metrics"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/web/api"
+	"kafka-retention-exporter/web/httpcache"
+	"kafka-retention-exporter/web/manual"
+	"kafka-retention-exporter/web/statuspage"
 )
 
 // Defaults of the API's parameters. A loss within DefaultHorizon counts as a risk in check. whatif

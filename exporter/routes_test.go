@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 func TestMetricsAreNegotiated(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
 )
 
 // Run polls immediately and then at every interval until ctx ends. Polls that fall due while

@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 const lossSeries = `kafka_retention_group_loss_timestamp_seconds{consumergroup="billing"`

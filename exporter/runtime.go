@@ -9,19 +9,19 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"kafka-retention-exporter/exporter/internal/eventlog"
-	"kafka-retention-exporter/exporter/internal/httpcache"
-	"kafka-retention-exporter/exporter/internal/lag"
-	"kafka-retention-exporter/exporter/internal/metrics"
-	"kafka-retention-exporter/exporter/internal/setup"
-	"kafka-retention-exporter/exporter/internal/statefile"
-	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/alertlog"
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/exporter/alertlog"
+	"kafka-retention-exporter/exporter/eventlog"
+	"kafka-retention-exporter/exporter/setup"
+	"kafka-retention-exporter/exporter/statefile"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/web/httpcache"
+	"kafka-retention-exporter/web/lag"
 )
 
 // Runtime polls one cluster and serves the results.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 func TestNilClockAndLoggerAreDefaults(t *testing.T) {

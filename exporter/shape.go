@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/metrics"
+	"kafka-retention-exporter/metrics"
 )
 
 // Shape limits the cardinality of /metrics. It does not affect the JSON API or the status page.

@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
-	"kafka-retention-exporter/memory"
+	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // withTopics runs an exporter that has watched so many topics for nine days. Each has a group, and they keep 1, 4 or 30 days in turn.

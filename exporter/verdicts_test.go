@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // severityOf returns the series of billing's verdict, which loses records in an hour.

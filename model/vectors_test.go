@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kafka-retention-exporter/test/vectors/replay"
+	"kafka-retention-exporter/test/model/vectors/replay"
 )
 
 // TestVectors replays logs recorded from Kafka's UnifiedLog: those in testdata, and those in the

@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const longSegmentRuns = 90

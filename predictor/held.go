@@ -3,8 +3,8 @@ package predictor
 import (
 	"cmp"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 

@@ -3,7 +3,7 @@ package predictor_test
 import (
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

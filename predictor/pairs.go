@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/partmap"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 )
 
 // Urgency rates how soon retention deletes a group's unread records on a partition, by the default thresholds. A

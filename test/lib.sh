@@ -131,7 +131,7 @@ counted() {
 
 # modules lists the nested modules. They keep large test dependencies out of the exporter's go.mod.
 modules() {
-	find . -name '.?*' -prune -o -name testdata -prune -o -path './*/go.mod' -printf '%h\n' | grep -v '^./test/tools' | sort
+	find . -name '.?*' -prune -o -name testdata -prune -o -path './*/go.mod' -printf '%h\n' | grep -v '^./test/helpers/tools' | sort
 }
 
 # changed_modules lists the nested modules that differ from the latest release, or all in a clone without that commit.
@@ -176,7 +176,7 @@ starts_goroutine='^\s*go |\.Go\('
 
 # concurrent_packages lists the product's packages whose code or tests start a goroutine.
 concurrent_packages() {
-	packages_with "$starts_goroutine" $(find ./collector ./command ./embedded ./exporter ./internal -type d | sort)
+	packages_with "$starts_goroutine" $(find ./cli ./collector ./connection ./embedded ./engine ./exporter ./internal ./metrics ./protect ./query ./verdict ./web -type d | sort)
 }
 
 # missing_packages NEED...: prints the Debian packages that are still to be installed.
@@ -227,16 +227,16 @@ need_go() {
 # tools builds the pinned tools when their pins or the compiler have changed.
 tools() {
 	local stamp
-	stamp=$(go version && cat test/tools/go.mod test/tools/go.sum)
+	stamp=$(go version && cat test/helpers/tools/go.mod test/helpers/tools/go.sum)
 	if [ "$(cat "$bin/stamp" 2>/dev/null)" != "$stamp" ]; then
-		(cd test/tools && GOGC=800 GOBIN=$bin go install tool) && printf '%s\n' "$stamp" >"$bin/stamp" || return 1
+		(cd test/helpers/tools && GOGC=800 GOBIN=$bin go install tool) && printf '%s\n' "$stamp" >"$bin/stamp" || return 1
 	fi
 }
 
 # download_for_source_checks fetches all modules that go mod tidy and the linter need. Those run at the lowest priority, where
 # a download times out on a busy machine. go mod why loads the same packages as go mod tidy, and fails only if it cannot.
 download_for_source_checks() {
-	in_modules ". $(modules)" go mod why -m all >/dev/null && go -C test/tools mod download
+	in_modules ". $(modules)" go mod why -m all >/dev/null && go -C test/helpers/tools mod download
 }
 
 # lint DIR...: runs golangci-lint in these modules.
@@ -266,7 +266,7 @@ with_kubernetes() {
 
 # grafana_packages installs Grafana's pinned npm packages into .cache when their pins have changed.
 grafana_packages() {
-	local pins=test/stack/testdata/grafana dir=.cache/grafana
+	local pins=test/outputs/stack/testdata/grafana dir=.cache/grafana
 	cmp -s "$pins/package-lock.json" "$dir/stamp" && return
 	mkdir -p "$dir" && cp "$pins"/{package.json,package-lock.json,.npmrc} "$dir" &&
 		(cd "$dir" && npm ci --loglevel=error && cp package-lock.json stamp)
@@ -278,7 +278,7 @@ prepare_tests() {
 	prepare "Go" need_go
 	prepare "programs: $*" install_missing "$@"
 	prepare "Go modules" go mod download
-	prepare "test/summary" go build -o "$bin/summary" ./test/summary
+	prepare "test/helpers/summary" go build -o "$bin/summary" ./test/helpers/summary
 }
 
 formatted() {

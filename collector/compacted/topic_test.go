@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/compacted"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // fixture is a fake cluster with the three-partition topic "kept", and the records read from it.

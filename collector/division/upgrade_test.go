@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/test/kfaketest"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // Version 0.1.0 offers only the cooperative-sticky protocol.

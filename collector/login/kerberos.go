@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/kerberos"
 
-	"kafka-retention-exporter/internal/connection/krb5conf"
+	"kafka-retention-exporter/connection/krb5conf"
 	"kafka-retention-exporter/internal/input"
 )
 

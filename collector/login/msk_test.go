@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // The fake broker verifies the signature with AWS' own signer, as Amazon MSK does. The credentials

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector/address"
-	"kafka-retention-exporter/internal/connection/certstore"
+	"kafka-retention-exporter/connection/certstore"
 	"kafka-retention-exporter/internal/input"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // connect is a fake cluster with a Connect offsets topic and its reader.

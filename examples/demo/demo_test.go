@@ -17,9 +17,9 @@ import (
 
 	"kafka-retention-exporter/examples/world"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/build"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/build"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // The demo runs in real time, so this test needs an idle machine.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/helpers/fakebroker"
 )
 
 func TestHostRegistryServesForecasts(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 	"syscall"
 
 	"kafka-retention-exporter/examples/world"
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 func main() {

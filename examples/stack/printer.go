@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/examples/world"
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 // printer writes to the terminal. It is safe for concurrent use.

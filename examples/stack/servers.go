@@ -12,7 +12,7 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/examples/world"
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 // scale fits the rules, written for a retention of a day or more, to the simulated cluster.

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/build"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/locked"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/build"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/locked"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // The stack runs in real time, so these tests need an idle machine.

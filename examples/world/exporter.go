@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/protect/policy"
 )
 
 // PollInterval is the exporter's poll interval, shortened to match the retention.

@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/protect/policy"
 )
 
 const policyFile = `

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/helpers/fakebroker"
 )
 
 // orders is the topic's only partition.

@@ -1,4 +1,4 @@
-// Package world is the simulated cluster behind the examples: in-process brokers (test/fakebroker)
+// Package world is the simulated cluster behind the examples: in-process brokers (test/helpers/fakebroker)
 // that apply Kafka's retention rules on a short time scale, one topic, five consumer groups and an
 // exporter.
 //
@@ -14,9 +14,9 @@ import (
 	"sync"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/fakebroker"
 )
 
 // World is a cluster with its groups and an exporter.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"strconv"
 
-	"kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/helpers/kafka"
 )
 
 // broker is a real broker with a second listener, which the exporters reach through a proxy.

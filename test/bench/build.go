@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/releases"
 )
 
 // version is a built exporter and the directory of the rule files that ship with it.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/kfaketest"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestSmallClusterPollCost checks the costs that do not depend on the machine: requests,

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 const prometheusConfig = `global: {scrape_interval: %[1]v, scrape_timeout: %[1]v, evaluation_interval: %[1]v}

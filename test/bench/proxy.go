@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/test/internal/wire"
+	"kafka-retention-exporter/test/helpers/wire"
 )
 
 // traffic counts requests and what they cover.

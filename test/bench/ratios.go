@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/test/docs"
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/releases"
 )
 
 // Up to these ratios, a figure is no higher than the release's, allowing for the noise of one run.

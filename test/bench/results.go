@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/docs"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 const resultsFile = "test/bench/results.json"

@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"time"
 
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // server is an exporter or Prometheus process. Its address is known before it starts.

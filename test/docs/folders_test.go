@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestAFolderSaysWhichPartToRun checks that each suite below test/PART runs in that part of test/full.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // A file and an HTTP endpoint appear as groups; a source named like a real group is rejected. When

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"kafka-retention-exporter/test/scenario"
+	"kafka-retention-exporter/test/endtoend/scenario"
 )
 
 // Report is the subset of /api/v1/forecasts that tests use.

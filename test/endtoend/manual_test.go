@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const root = "../.."

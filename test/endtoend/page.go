@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // Page is one scrape. Keys are series without the kafka_retention_ prefix and with sorted labels:

@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/build"
-	"kafka-retention-exporter/test/invariants"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/locked"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/build"
+	"kafka-retention-exporter/test/helpers/invariants"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/locked"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // Program is a running exporter.

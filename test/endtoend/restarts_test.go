@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/scenario"
+	"kafka-retention-exporter/test/endtoend/scenario"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // TestForecastsAcrossRestarts plays uneven traffic and many kinds of consumers on a real broker. The broker restarts once, and

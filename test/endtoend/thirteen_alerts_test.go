@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/docs"
-	"kafka-retention-exporter/test/scenario"
-	"kafka-retention-exporter/test/score"
-	"kafka-retention-exporter/test/stack"
+	"kafka-retention-exporter/test/endtoend/scenario"
+	"kafka-retention-exporter/test/endtoend/score"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 var update = flag.Bool("update", false, "write the score of the alert rules into docs/design/accuracy.md")

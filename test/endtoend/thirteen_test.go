@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/scenario"
-	"kafka-retention-exporter/test/score"
+	"kafka-retention-exporter/test/endtoend/scenario"
+	"kafka-retention-exporter/test/endtoend/score"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // TestThirteenScenarios runs thirteen scenarios concurrently on a real broker and compares the

@@ -6,10 +6,10 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // admin is the protect.Cluster and the protect.Store of a story. Only a denied commit fails; test/protect/simulation has

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"log/slog"
 
-	"kafka-retention-exporter/internal/alertlog"
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter/alertlog"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // logCheck compares the log of alerts with a model of the rules, which sees only the series of each poll.

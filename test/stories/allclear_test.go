@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
 )
 
 // This file has the part of the truth check that judges the account of what the consumers have missed:

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // A message keeps a rate until the measured one differs by a fifth, and shows two digits of it. rateSlack is the factor

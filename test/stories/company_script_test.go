@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
-	"kafka-retention-exporter/test/internal/sim"
+	backtest "kafka-retention-exporter/test/backtest/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 const (

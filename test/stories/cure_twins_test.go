@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // TestCureTwins requires that following any message, or the status page, is never worse than only starting the group. Both

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"math"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // diskSlack is the factor by which a disk figure may differ from the true need. A message keeps its figure until the

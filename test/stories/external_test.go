@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // source is where a consumer stores its offsets outside Kafka.

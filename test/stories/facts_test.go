@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // facts is what has truly happened to one consumer, as of each time at which an exporter polls or would poll.

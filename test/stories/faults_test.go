@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // unreadable sets what the polls fail to read from now on.

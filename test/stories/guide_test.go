@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // firstDay returns the section of the guide's first page whose heading begins with these words.

@@ -8,12 +8,12 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
-	"kafka-retention-exporter/test/internal/sim"
+	backtest "kafka-retention-exporter/test/backtest/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // TestHealthyGroups follows groups that never lose a record for a week, on uneven traffic under retention.bytes:

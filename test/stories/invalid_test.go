@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // TestInvalidOffsets adds partitions under stopped, periodic and running groups, beside one that begins beyond the log end. The

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // lagScript is a random story in which all groups have a max_lag. The group billing fails and recovers a few times, beside

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // longName is the length of the names with which a page must still have its commands, and usualName that with which

@@ -4,12 +4,12 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
 )
 
 // This file lists what a consumer has truly missed, less the exceptions of docs/design/losses.md.

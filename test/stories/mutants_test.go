@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/mutant"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/mutant"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // missingRule is the product without one rule or constant. The test caughtBy must fail on it, in its quick form. A seed may
@@ -25,7 +25,7 @@ func withConstant(pkg, declaration, value string) mutant.Edit {
 const (
 	trafficPackage   = "predictor/internal/traffic"
 	pairStatePackage = "predictor/internal/pairstate"
-	verdictPackage   = "internal/engine/verdict"
+	verdictPackage   = "verdict"
 )
 
 var missingRules = []missingRule{

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 const obeyedStories = 300

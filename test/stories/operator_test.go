@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // operator does what the last notification about the group billing says, and nothing else. It heeds only the conditions

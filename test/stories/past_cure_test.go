@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
 )
 
 // cure continues a story with an unseen past after the first loss of billing. The group resumes at the log end, an operator

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // past is what has happened to a topic's segments.

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestUnseenPast holds random stories to these promises, whatever happened to the segments before the exporter started:

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // whatIf does what whatif --from does.

@@ -2,7 +2,7 @@ package stories
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // latestQuietLoss is the time until which a story on a quiet topic has traffic.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
-	"kafka-retention-exporter/test/internal/sim"
+	backtest "kafka-retention-exporter/test/backtest/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // script collects the commands of a story that is drawn from a seed.

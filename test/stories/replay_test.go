@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // TestHealthyReplays requires that a group which reads a topic from its start, and misses nothing, gets no page by the age of

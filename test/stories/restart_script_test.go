@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // failure is how a consumer fails for good.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // longestRelearning is for how long a restart may interrupt the page of a consumer that is stalled, slow or uses assign().

@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const (

@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // TestRandomRetentions follows the advice of whatif into ordinary weeks, and that of plan --outage=3d into outages:

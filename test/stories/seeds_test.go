@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // seeds says which random stories a test plays. Each count begins at seed 1.

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // TestShortRetentions holds random stories on topics that keep 20 minutes to 3 hours to these promises:

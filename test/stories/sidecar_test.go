@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // TestSidecarPages stops a group beside a sidecar, on retentions of an hour or more. In half of the stories, the producer ends too.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
-	"kafka-retention-exporter/test/internal/sim"
+	backtest "kafka-retention-exporter/test/backtest/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // usualRate is the mean number of records a second that the busiest partition of a random story gets, apart from bursts.

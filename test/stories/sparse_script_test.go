@@ -2,7 +2,7 @@ package stories
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // sparseScript is a random story in which billing commits only where it has read. It fails while it has an offset on partition 0

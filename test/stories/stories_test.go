@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected lines of the stories")

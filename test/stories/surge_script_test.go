@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
-	"kafka-retention-exporter/test/internal/sim"
+	backtest "kafka-retention-exporter/test/backtest/sim"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // surgeScript is a random story in which the traffic of a topic with retention.bytes rises, either until its group

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
-	backtest "kafka-retention-exporter/predictor/backtest/sim"
-	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/model/threshold"
+	backtest "kafka-retention-exporter/test/backtest/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // recordedTraffic returns the traces in the folder $TRACES, which test/full mixes into the random stories. test/run uses none.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // transcript is the text of a story. It gets a line for each change in what the exporter says and in what is true.

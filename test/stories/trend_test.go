@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // followApp plays a story of the group app on the topic orders, and calls check at each poll from a time on.

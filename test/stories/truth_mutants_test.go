@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/mutant"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/mutant"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // untrueFigure is a product that states a wrong figure. The truth check must refuse it in a story, with some words. Those
@@ -26,7 +26,7 @@ var longerTimeLeft = mutant.Replace(verdictPackage+"/decide.go", "Deadline: dead
 
 // withDiskFigure returns the edit that makes a message state an expression of extraDisk as the disk space.
 func withDiskFigure(expression string) mutant.Edit {
-	return mutant.Replace("internal/engine/topicconfig/raise.go", "human.RoughBytes(extraDisk)", "human.RoughBytes("+expression+")")
+	return mutant.Replace("verdict/topicconfig/raise.go", "human.RoughBytes(extraDisk)", "human.RoughBytes("+expression+")")
 }
 
 var untrueFigures = []untrueFigure{

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/connection/acl"
 )
 
 // Denies reports whether the broker at address denies an ACL for the named topic or group. That

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"time"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
+	"kafka-retention-exporter/connection/diagnosis"
 )
 
 // serverCertificateFault returns nil unless err rejects the broker's certificate.

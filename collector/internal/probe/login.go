@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
+	"kafka-retention-exporter/connection/diagnosis"
 )
 
 // login reads the list of brokers, which needs a login but no ACL.

@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
+	"kafka-retention-exporter/connection/diagnosis"
 )
 
 // Prober holds the connection settings. It is safe for concurrent use.

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
+	"kafka-retention-exporter/connection/diagnosis"
 )
 
 // negotiate checks that the port belongs to a broker and agrees with the client on TLS.

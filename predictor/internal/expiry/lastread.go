@@ -1,8 +1,8 @@
 package expiry
 
 import (
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 )
 
 // LastRead holds bounds on the timestamp of the last record that a stopped group has read on one partition. The group

@@ -3,8 +3,8 @@ package lookup
 import (
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/retention"
 	"kafka-retention-exporter/predictor/internal/segments"

@@ -1,8 +1,8 @@
 package pairstate
 
 import (
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/reset"
 )
 

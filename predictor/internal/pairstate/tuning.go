@@ -1,8 +1,8 @@
 package pairstate
 
 import (
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 )
 
 // beyondEndPolls is how many polls in a row must see an offset above the log end before that is reported. A single such

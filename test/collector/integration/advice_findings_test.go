@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/query/answers"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // findingCase is a topic that triggers one finding.

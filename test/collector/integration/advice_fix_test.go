@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/answers"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/query/answers"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 var (

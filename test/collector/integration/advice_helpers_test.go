@@ -6,10 +6,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/command"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/query/answers"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // inspect reads the cluster as the one-shot commands do.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // produceEvery produces one record per interval until the test ends.

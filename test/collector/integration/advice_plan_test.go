@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // settling is a set of topics with steady traffic that reach their retention limits within seconds.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/query/answers"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // idleTopic holds single-record batches in hourly bursts, the last one an hour ago.

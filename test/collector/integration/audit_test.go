@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // A zeroed time index dates its segment to 1970, so the broker deletes it 23 h early.

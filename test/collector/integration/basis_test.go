@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // TestRecordsWithoutTimestampsAreForecastFromTheirArrival compares the forecast with a real deletion by

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/model"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/watch"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // expiry is the test broker's offsets.retention.minutes.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // TestListOffsetsByTimestamp checks the broker behavior that timestamp lookups rely on, with one

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestRestart(t *testing.T) {

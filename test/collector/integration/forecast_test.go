@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // TestStoppedGroupLosesRecordsAsForecast compares the exporter's metrics with a real deletion. The

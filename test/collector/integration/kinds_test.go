@@ -9,9 +9,9 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/kinds"
-	"kafka-retention-exporter/test/watch"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/kinds"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // Each group commits kindCommitted of kindRecords, and then loses what is below kindLogStart.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/test/build"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/watch"
+	"kafka-retention-exporter/test/helpers/build"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // waitTimeout bounds a whole test. Only a test that hangs reaches it.

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/predictor"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/watch"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // Each group misses one offset in a log of single-record transactions. Kafka's API cannot show

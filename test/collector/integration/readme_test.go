@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // runInShell runs a command in the root of the repository, with bin as GOBIN and first in PATH.

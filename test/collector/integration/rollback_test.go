@@ -10,9 +10,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 func TestThePrintedCommandRollsBackARaiseByHand(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/predictor"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/watch"
+	"kafka-retention-exporter/query/answers"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // joinAndCommit joins a group, reads partition 0 of a topic up to an offset and commits that offset + 1.

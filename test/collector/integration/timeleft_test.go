@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // With Kafka's default segments, the estimate says that the deletion is a week away.

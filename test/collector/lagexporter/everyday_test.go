@@ -13,10 +13,10 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // TestEverydayUse runs one exporter with the default flags, and one as step 9 of the first day says, on a broker with the

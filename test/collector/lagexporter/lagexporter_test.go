@@ -16,10 +16,10 @@ import (
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/wait"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/wait"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // These are the delays that the reference states.

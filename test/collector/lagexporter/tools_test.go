@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // samples has the value of each series, by its name and labels as the text format writes them.

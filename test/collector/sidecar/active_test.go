@@ -9,10 +9,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // checkActiveSegment stops a group whose unread records stay in the active segment, which would roll only after a week.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/watch"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // noneDiffers requires that every replica's files agree with the broker's API.

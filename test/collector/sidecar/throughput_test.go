@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 const (

@@ -16,11 +16,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/command"
-	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 const fakePartitions = 20

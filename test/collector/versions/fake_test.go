@@ -13,11 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // With each release's API versions, every pair must get complete forecasts and no poll may report a

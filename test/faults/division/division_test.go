@@ -11,9 +11,9 @@ import (
 	"kafka-retention-exporter/collector/division"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/scenario"
-	"kafka-retention-exporter/test/stack"
+	"kafka-retention-exporter/test/endtoend/scenario"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/scenario"
+	"kafka-retention-exporter/test/endtoend/scenario"
 )
 
 // fleet is a set of exporters that shard one cluster.

@@ -9,8 +9,8 @@ import (
 
 	"kafka-retention-exporter/collector/division"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestShardsAndCountersSurviveAFreeze stops first the broker and then both exporters for longer than the

@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/collector/division"
 	"kafka-retention-exporter/model"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // checkGroupHash compares model.OffsetsPartition with the partition that grows on a commit.

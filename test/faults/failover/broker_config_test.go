@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/watch"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 // Broker 2 has a one-minute retention and the others a week. It deletes earlier, both as leader and

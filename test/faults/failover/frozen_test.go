@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // brokerFreezes pauses a broker until it is fenced, then resumes it. The broker leads one

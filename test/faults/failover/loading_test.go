@@ -18,7 +18,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // The new coordinator must load three million commits and rejects group requests for seconds.

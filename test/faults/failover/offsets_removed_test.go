@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestUnreadRecordsAreReportedAfterTheBrokerRemovesOffsets has two groups with 900 unread records. The topic of one

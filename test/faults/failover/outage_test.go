@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // The exporter starts before the only broker, which later stops and restarts.

@@ -13,8 +13,8 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/watch"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/watch"
 )
 
 func TestOversizedResponseAndClockJump(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // One exporter runs through all three faults in turn.

@@ -1,7 +1,7 @@
 // Package operations tests the exporter binary while an operator, or a crash, changes a cluster of three
 // real brokers. Five exporters with default flags watch the same cluster, and their polls are spread
 // evenly over the 30 s interval. Each is compared with the gaps that real consumers saw; see
-// test/internal/harness.
+// test/helpers/harness.
 //
 //	test/full operations
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -run TestLeaderStops ./test/faults/operations  # about 5 minutes

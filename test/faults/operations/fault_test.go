@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/internal/wire"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/wire"
 )
 
 // exchange is a request and a broker's response to it.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // Polls after the consumers have recovered. A reset is reported within two, and a disturbance may add three.

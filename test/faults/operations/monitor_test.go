@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // urgency is the field of /api/v1/forecasts.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // ledBy1 are the replicas of a partition whose leader is broker 1.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // cluster is the subject of operations.

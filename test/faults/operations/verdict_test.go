@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // tolerance is in records. An exporter may last have seen a slow group two polls and a commit before its reset.

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/command"
-	"kafka-retention-exporter/internal/doctor"
+	"kafka-retention-exporter/cli/command"
+	"kafka-retention-exporter/cli/doctor"
+	"kafka-retention-exporter/query/answers"
 )
 
 func TestDoctorNamesTheSlowRequest(t *testing.T) {

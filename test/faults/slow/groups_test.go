@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestProtectedGroupPagesIfSlownessPreventsItsRaise(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // besideFault is what the exporter said of the groups that do not depend on the bad broker.

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // outcome is what an exporter said before two stopped groups lost records.

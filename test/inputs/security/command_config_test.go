@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 const storePassword = "store-secret-4716"

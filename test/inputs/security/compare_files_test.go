@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // writeStores fills <dir> with certificates and keys, converted by openssl and keytool. The broker trusts

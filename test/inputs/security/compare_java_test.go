@@ -3,7 +3,7 @@ package security
 import (
 	"strings"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
+	"kafka-retention-exporter/connection/diagnosis"
 )
 
 // strimziJars are Strimzi's OAuth client and what it needs besides Kafka's jars.

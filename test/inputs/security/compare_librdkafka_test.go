@@ -1,6 +1,6 @@
 package security
 
-import "kafka-retention-exporter/internal/connection/diagnosis"
+import "kafka-retention-exporter/connection/diagnosis"
 
 // The beginnings of files.
 const (

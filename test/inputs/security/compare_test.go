@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
-	"kafka-retention-exporter/internal/doctor"
+	"kafka-retention-exporter/cli/doctor"
+	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // shape is a client configuration file and what must come of it.

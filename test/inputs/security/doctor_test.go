@@ -13,9 +13,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"kafka-retention-exporter/internal/connection/diagnosis"
-	"kafka-retention-exporter/internal/doctor"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/cli/doctor"
+	"kafka-retention-exporter/connection/diagnosis"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // Wrong host names need an injected resolver, and are tested in package doctor.

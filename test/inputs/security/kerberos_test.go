@@ -20,9 +20,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 
 	sasllogin "kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/connection/krb5test"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/krb5test"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // kdc is a private Kerberos realm: krb5kdc on a free port with a temporary database.

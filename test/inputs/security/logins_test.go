@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // One exporter runs per credential source. None may expose a secret.

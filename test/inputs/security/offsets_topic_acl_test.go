@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // Without the Read ACL, --offsets.topic loses no series and logs the missing ACL once. With the

@@ -10,11 +10,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	documented "kafka-retention-exporter/internal/connection/acl"
-	"kafka-retention-exporter/internal/connection/diagnosis"
+	documented "kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // The names in the documented commands.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // TestSecuredBroker runs one exporter per missing ACL or failing login. They run concurrently,

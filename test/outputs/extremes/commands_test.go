@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/ruletest"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/ruletest"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 var (

@@ -18,11 +18,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/invariants"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/invariants"
 )
 
 const (

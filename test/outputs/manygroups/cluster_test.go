@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 const (

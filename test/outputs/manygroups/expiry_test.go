@@ -7,11 +7,11 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 const week = 7 * 24 * hour

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/cli"
+	"kafka-retention-exporter/cli"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // Limits on one request for the status page.

@@ -16,7 +16,7 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // tab is a browser tab that records console output, exceptions and requests.

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // controllerOf returns the real controller of protect, which changes the simulated cluster.

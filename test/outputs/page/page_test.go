@@ -10,10 +10,10 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // pair is an entry of /api/v1/forecasts.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // afterALoss serves a group that has lost records and moved on, two groups that are about to lose some, and a topic whose

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // stopped is a consumer that leaves its group after five minutes.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/build"
+	"kafka-retention-exporter/test/helpers/build"
 )
 
 // This only takes the screenshot of Prometheus for the docs. examples/stack has its own tests.

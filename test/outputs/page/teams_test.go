@@ -8,7 +8,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/query/answers"
 )
 
 const phoneWidth, phoneHeight = 390, 844

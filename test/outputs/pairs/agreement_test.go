@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/ruletest"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/invariants"
+	"kafka-retention-exporter/test/helpers/invariants"
+	"kafka-retention-exporter/test/helpers/ruletest"
 )
 
 // byUrgency is what each urgency means elsewhere. The unknown pairs here have been so for long enough to warn.

@@ -14,11 +14,11 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/internal/releases"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/releases"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {

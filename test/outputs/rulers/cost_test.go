@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 var baseline = flag.String("baseline", "HEAD", "the commit with which BenchmarkRules compares the rules")

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/recorder"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/recorder"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // verdict is one series of kafka_retention_verdict_alert.

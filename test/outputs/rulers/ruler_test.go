@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/process"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // ruler is the address of a server with Prometheus' rules API.
@@ -59,7 +59,7 @@ func buildPrometheus3(t *testing.T) string {
 	t.Helper()
 	binary, err := filepath.Abs("../../../.cache/bin/prometheus3")
 	must(t, err)
-	build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../tools/prometheus", "-tags=remove_all_sd", "-ldflags=-s",
+	build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../helpers/tools/prometheus", "-tags=remove_all_sd", "-ldflags=-s",
 		"-o", binary, "github.com/prometheus/prometheus/cmd/prometheus")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build Prometheus 3: %v\n%s", err, out)

@@ -13,10 +13,10 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/wait"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 func TestAMisspeltFilterAndAnInvalidOverridesFileWarn(t *testing.T) {

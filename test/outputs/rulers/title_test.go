@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestEachRulerMakesTheTitleAndTheClockTime(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestAnUrgentPageSkipsItsWaitAndStaysOneAlert(t *testing.T) {

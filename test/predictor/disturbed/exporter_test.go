@@ -18,9 +18,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/wire"
+	"kafka-retention-exporter/test/helpers/wire"
 )
 
 // verdict is a pair in /api/v1/forecasts.

@@ -12,8 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const disturbedExporters = 6

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/mutant"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/mutant"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {

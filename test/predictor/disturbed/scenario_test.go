@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/helpers/fakebroker"
 )
 
 const (

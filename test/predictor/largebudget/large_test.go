@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/test/budget"
-	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/collector/budget"
+	"kafka-retention-exporter/test/helpers/kfaketest"
 )
 
 // With 10,000 partitions and 200 stopped groups, most polls after the timestamp lookups send only

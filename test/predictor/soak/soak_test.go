@@ -20,10 +20,10 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // An exporter's heap after seven days may exceed another's after two only by slack.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 func TestFiltersApplyToTheGroupsOfTheStateFile(t *testing.T) {

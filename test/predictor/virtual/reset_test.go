@@ -20,10 +20,10 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/locked"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/locked"
 )
 
 // resetFixture is a topic with 20 records a second, one consumer with auto.offset.reset=latest, and an

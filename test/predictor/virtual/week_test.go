@@ -15,13 +15,13 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/invariants"
-	"kafka-retention-exporter/test/locked"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/invariants"
+	"kafka-retention-exporter/test/helpers/locked"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (

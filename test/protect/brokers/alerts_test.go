@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 // scale turns each minute of the rules into a second.

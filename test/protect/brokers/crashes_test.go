@@ -4,7 +4,7 @@ import (
 	"sync"
 	"syscall"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // Scenarios in which an instance is killed or paused.

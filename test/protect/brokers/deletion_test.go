@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // The controller that has seen the group read is replaced, and the offsets expire before the first raise is due.

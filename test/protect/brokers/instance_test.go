@@ -15,9 +15,9 @@ import (
 	"syscall"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/internal/wire"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/process"
+	"kafka-retention-exporter/test/helpers/wire"
 )
 
 // instance is a run of the binary, behind a proxy of its own. It has no state file.

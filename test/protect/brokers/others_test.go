@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // Scenarios in which someone else changes the topic.

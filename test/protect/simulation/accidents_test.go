@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 func (s *incident) lastShown() shown { return s.shown[len(s.shown)-1] }

@@ -8,14 +8,14 @@ import (
 	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // maxSkew is the most by which a process's clock is off.

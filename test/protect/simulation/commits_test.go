@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // commits checks a commit of offsets as it leaves a process.

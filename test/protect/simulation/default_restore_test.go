@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // In these tests no rule sets restore_offsets unless it says so. billing stops at 10 s, and its offsets are due at 130 s.

@@ -3,12 +3,12 @@ package simulation
 import (
 	"context"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/rollback"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // exporter is the engine of a process, and the collector that feeds it.

@@ -7,15 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/mutant"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/mutant"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // missingCheck is the product without one check.
 type missingCheck struct {
 	invariant int
 	name      string
-	edits     []edit // Their paths are relative to internal/engine/protect.
+	edits     []edit // Their paths are relative to protect.
 }
 
 type edit = mutant.Edit
@@ -94,7 +94,7 @@ var incidentMutants = []missingCheck{
 
 // sources returns the changed files by absolute path.
 func (m missingCheck) sources(t *testing.T) map[string]string {
-	return mutant.Apply(t, "../../../internal/engine/protect", m.edits)
+	return mutant.Apply(t, "../../../protect", m.edits)
 }
 
 func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/sim"
 )
 
 // process is protect or one of its subcommands. It is a coroutine, so only one runs at a time.

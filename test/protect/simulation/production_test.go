@@ -6,10 +6,10 @@ import (
 	"math"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
 )
 
 // defaults are Kafka's, on a partition that takes longer than segment.ms to fill a segment. The polls are few, to save time.

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // watch is what a checker remembers of one consumer, for invariant 10. It counts the records that the consumer truly

@@ -11,12 +11,12 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/internal/sim"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const (

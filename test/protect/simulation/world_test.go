@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/protect/policy"
-	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/connection/clientconfig"
+	"kafka-retention-exporter/cli/clientconfig"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // expectation is a comment in a client file that gives a text of its warning, or the password that it must yield.

@@ -17,11 +17,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestIncidentFillsTheStateFileAndTopic produces the state file and the state topic that a release records. A field

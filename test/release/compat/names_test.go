@@ -13,13 +13,13 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/cli"
+	"kafka-retention-exporter/cli/doctor"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/cli"
-	"kafka-retention-exporter/internal/doctor"
-	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestNames lists every name that this tree offers, and looks for those of the latest release in the list.
@@ -152,7 +152,7 @@ func (n names) addJSON(t *testing.T) {
 	n.addFields("json protect status", reflect.TypeFor[query.ProtectStatus]())
 	// The types of this response are private. The exporter's tests keep the golden file current.
 	var forecasts any
-	must(t, json.Unmarshal(read(t, root+"/exporter/internal/api/testdata/forecasts.golden.json"), &forecasts))
+	must(t, json.Unmarshal(read(t, root+"/web/api/testdata/forecasts.golden.json"), &forecasts))
 	n.addKeys("json forecasts", forecasts)
 	// One state file cannot have every optional field.
 	for f := range reflect.TypeFor[predictor.Memory]().Fields() {

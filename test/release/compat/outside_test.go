@@ -14,11 +14,11 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/fakebroker"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
-	"kafka-retention-exporter/test/tier"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/test/helpers/fakebroker"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/process"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // TestOutsideProgram builds and runs the latest release's examples/embed as another module, which imports this one

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // TestProgram gives the binary the files and variables that users of the latest release have.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/releases"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/releases"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (

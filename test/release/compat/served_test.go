@@ -18,10 +18,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/fakebroker"
 )
 
 // routes are requested to see whether they exist.

@@ -14,14 +14,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/wording"
-	"kafka-retention-exporter/memory"
+	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/releases"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // TestStateFileLoadsWhole restores the predictor, the verdicts and the raises from a released state file, and saves

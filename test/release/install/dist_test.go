@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (

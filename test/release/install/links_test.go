@@ -14,7 +14,7 @@ import (
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/text"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestShippedPagesHaveNoDeadLink(t *testing.T) {

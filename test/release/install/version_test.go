@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/releases"
 )
 
 // releasedPackages are the versions of the Debian packages that were built while the changelog named only 0.1.0.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 const (

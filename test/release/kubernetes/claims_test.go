@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/releases"
 )
 
 const stateDir = "/var/lib/kafka-retention-exporter"

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector/disk"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // manifests are the sets of files that examples/kubernetes offers.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // namespace belongs to one test and enforces the Pod Security level "restricted".

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // node does a kubelet's work for the pods of a namespace, and lists them in a file for Prometheus.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/recorder"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/recorder"
 )
 
 // page is an alert in a notification to the pager.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // pod is a workload's pod template, with a directory below root in place of each volume.

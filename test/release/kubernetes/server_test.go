@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/build"
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/internal/releases"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/build"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/process"
+	"kafka-retention-exporter/test/helpers/releases"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // upgradedReleases returns the releases from which upgrades start.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/releases"
 )
 
 // runningBrokersGetAClaim runs the manual's commands on a released sidecar.yml without a claim. It backs out after the

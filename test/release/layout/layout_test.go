@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const module = "kafka-retention-exporter"
@@ -88,14 +88,14 @@ func (a architecture) allows(pkg, imported string) bool {
 		return ours == "model" || slices.Contains(a.mayImport.reachable(pkg), ours)
 	}
 	switch thirdParty := strings.Contains(imported, "."); {
-	case within(pkg, "model", "predictor", "advice") && !within(pkg, "predictor/backtest"):
+	case within(pkg, "model", "predictor", "advice") && !within(pkg, "test/backtest"):
 		return !thirdParty && !within(imported, "os", "net", "log", "syscall")
-	case within(pkg, "answers", "memory", "collector/disk", "predictor/backtest"):
+	case within(pkg, "answers", "memory", "collector/disk", "test/backtest"):
 		return !thirdParty
 	case within(imported, "github.com/twmb"):
-		return within(pkg, "collector", "internal/connection/kafkaconn", writer)
+		return within(pkg, "collector", "connection/kafkaconn", writer)
 	case within(imported, "github.com/prometheus/client_golang"):
-		return within(pkg, "exporter", "embedded", "internal/app")
+		return within(pkg, "exporter", "embedded", "exporter/app")
 	}
 	return true
 }
@@ -150,7 +150,7 @@ func TestImportsFollowTheTables(t *testing.T) {
 
 func TestNoPackageImportsALaterStageOfThePicture(t *testing.T) {
 	a := readArchitecture(t)
-	if !slices.Contains(a.flow.reachable("collector"), "exporter/internal/metrics") {
+	if !slices.Contains(a.flow.reachable("collector"), "metrics") {
 		t.Fatalf("the picture does not lead from the collector to the metrics: %v", a.flow)
 	}
 	for pkg := range a.flow {
@@ -171,7 +171,7 @@ func TestForbiddenImportsAreRejected(t *testing.T) {
 		"answers":   {"github.com/alecthomas/kingpin/v2"},
 		"collector": {module + "/predictor", "github.com/prometheus/client_golang/prometheus"},
 		"exporter":  {module + "/collector", "github.com/twmb/franz-go/pkg/kmsg"},
-		"main":      {module + "/test/kafka"},
+		"main":      {module + "/test/helpers/kafka"},
 	}) {
 		for _, path := range paths {
 			if a.allows(pkg, path) {

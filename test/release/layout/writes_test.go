@@ -16,7 +16,7 @@ import (
 )
 
 // writer is the package that may write to Kafka.
-const writer = "internal/engine/protect/admin"
+const writer = "protect/admin"
 
 // readOnly matches the requests and kadm methods that change no record, offset, config or ACL. Heartbeat keeps a
 // shard in its group.
@@ -70,7 +70,7 @@ func writesOf(t *testing.T, pkg string) (found []string) {
 func TestOnlyOnePackageWritesToKafka(t *testing.T) {
 	for pkg, paths := range productImports(t) {
 		hasClient := slices.ContainsFunc(paths, func(path string) bool {
-			return within(path, "github.com/twmb", module+"/internal/connection/kafkaconn")
+			return within(path, "github.com/twmb", module+"/connection/kafkaconn")
 		})
 		if hasClient && pkg != writer {
 			if found := writesOf(t, pkg); len(found) > 0 {

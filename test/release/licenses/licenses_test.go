@@ -16,8 +16,8 @@ import (
 
 	"github.com/google/licensecheck"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 const (
@@ -164,7 +164,7 @@ func programWithLibrary(t *testing.T, files map[string]string) string {
 }
 
 func TestPanelTestInstallsNoGPLPackage(t *testing.T) {
-	text, err := os.ReadFile(root + "/test/stack/testdata/grafana/package-lock.json")
+	text, err := os.ReadFile(root + "/test/outputs/stack/testdata/grafana/package-lock.json")
 	harness.Must(t, err)
 	var lock struct {
 		Packages map[string]struct{ License string }

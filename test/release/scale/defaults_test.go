@@ -11,8 +11,8 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/wait"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // The program shows what its default flags serve after one poll. Some series need more polls, which run in virtual time.

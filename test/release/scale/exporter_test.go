@@ -26,7 +26,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 )
 
 // jobVariable passes a job to the child process.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/memory"
+	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/test/internal/releases"
+	"kafka-retention-exporter/test/helpers/releases"
 )
 
 // BenchmarkBesideRelease compares the CPU time, the memory, the allocations and the status page with those of the latest

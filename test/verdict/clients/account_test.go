@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // span includes the offset From and excludes To.

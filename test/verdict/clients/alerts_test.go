@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/stack"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // Factors for the durations in the rules.

@@ -7,11 +7,11 @@
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestRestart ./test/verdict/clients       # about 5 minutes
 //
-// It needs Prometheus and whatever package test/internal/harness needs. The tests with KafkaJS also need npm.
+// It needs Prometheus and whatever package test/helpers/harness needs. The tests with KafkaJS also need npm.
 //
 // # What is compared
 //
-// The truth is the gaps that the clients saw, as test/internal/harness describes.
+// The truth is the gaps that the clients saw, as test/helpers/harness describes.
 //
 // A reset counts as reported if the group's lost_records_total rose between the deletion of the first
 // missed record and two poll intervals after the client saw the gap. One rise accounts for one reset.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // deletedAfterExpiry has the order of Kafka's defaults: the offsets of a stopped group expire, and retention deletes its

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // expiresWithQuietBacklog lets the offsets of a stopped group expire. Its only unread records are on the partition where it

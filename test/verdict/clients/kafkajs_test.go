@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // quietPolls is five minutes at the default poll interval.

@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // reset is a gap and the time at which its first record was deleted.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // addLosingAndHealthy starts slow groups and a healthy one for each consumer library.

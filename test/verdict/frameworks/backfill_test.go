@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"strings"
 
-	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // A group loses records and skips the rest. Retention deletes some of those before the operator pastes the rewind.

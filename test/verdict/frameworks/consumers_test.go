@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // consumerLogFile has the output of all runs of a scene's consumer.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/verdict/wording"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // These phrases are from the notice of a raise.

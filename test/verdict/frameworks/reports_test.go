@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 // span includes the offset From and excludes To.

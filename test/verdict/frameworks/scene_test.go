@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 func TestAllClear(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 const day = 24 * time.Hour

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/monitoring"
 )
 
 // digest is the example's receiver of info alerts.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // problem is what an alert is about. Several alerts may be about one problem.

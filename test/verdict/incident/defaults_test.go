@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // The exporter has only its brokers and a listen address, the rules are those of plain "rules", and no wait is shortened.

@@ -12,9 +12,9 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/stack"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // deployment is one way to run exporters. It watches the topics and groups that begin with its name, which is also its job and

@@ -11,11 +11,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/monitoring"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // offsetsRetention is that of the second broker. An expiry pages within 30 s.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // wantWarningOfSkip starts a consumer with latest, and requires a warning with the rewind to an offset, and no page.

@@ -10,10 +10,10 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/endtoend"
-	"kafka-retention-exporter/test/internal/harness"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/recorder"
-	"kafka-retention-exporter/test/stack"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/recorder"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // The waits of the rules and of Alertmanager are shortened, so that 10 minutes take 40 s.

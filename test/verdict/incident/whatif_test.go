@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/test/internal/harness"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/harness"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // ask runs a command of the exporter with --from, and returns its exit code and its output.

@@ -13,9 +13,9 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/endtoend"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/stack"
-	"kafka-retention-exporter/test/tier"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/test/outputs/stack"
 )
 
 // retention stands for a day. The rules are scaled to it, and the exporters poll every second.

@@ -13,12 +13,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/kfaketest"
-	"kafka-retention-exporter/test/wait"
+	"kafka-retention-exporter/query/answers"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // fakeCluster has a replicated topic with a day of retention and a record per hour. Without members, the

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/test/internal/wire"
+	"kafka-retention-exporter/test/helpers/wire"
 )
 
 // imitate serves the brokers as the platform until the test ends, and returns the bootstrap addresses.

@@ -10,13 +10,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/command"
-	"kafka-retention-exporter/internal/connection/acl"
-	"kafka-retention-exporter/internal/connection/diagnosis"
-	"kafka-retention-exporter/internal/doctor"
+	"kafka-retention-exporter/cli/command"
+	"kafka-retention-exporter/cli/doctor"
+	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/test/tier"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // value returns the value of a series once it is served.

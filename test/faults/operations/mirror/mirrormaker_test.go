@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/process"
 )
 
 // flushEvery is offset.flush.interval.ms. Its default of a minute would only make the test longer.

@@ -1,0 +1,107 @@
+package habits
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/readers"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// presence is what one poll shows of a group on a topic.
+type presence struct {
+	group                string
+	standing             readers.Standing
+	backlog              topicconfig.Limits
+	oldestOn, largestOn  int32 // These are the partitions of the backlog's age and size.
+	hasOffsets           bool  // It has or had a committed offset, or may have one that cannot be read.
+	isStopped, catchesUp bool
+	watchedFrom          model.Millis // This is as in reader.
+}
+
+// raise makes lag that of this group where its backlog is larger.
+func (p presence) raise(lag *advice.Lag) {
+	if p.backlog.Age > lag.Time {
+		lag.Time, lag.Group, lag.Partition = p.backlog.Age, p.group, p.oldestOn
+	}
+	if p.backlog.Size > lag.Bytes {
+		lag.Bytes, lag.BytesGroup, lag.BytesSeenOn = p.backlog.Size, p.group, p.largestOn
+	}
+}
+
+// byWeight orders the standings of a group's partitions. The last one that it has is that of the group.
+var byWeight = []readers.Standing{readers.Replaced, readers.Left, readers.Abandoned, readers.Reads, readers.FallsBehind, readers.Expired}
+
+// standingOn returns the standing of a verdict's group on one partition.
+func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
+	status := verdict.StatusOf(f)
+	isReading := f.State == model.Known(predictor.Progressing) || f.State == model.Known(predictor.CaughtUp)
+	isRetired := status.Retired() && !v.Requirement.Required()
+	switch {
+	case v.Requirement.Exempt():
+		return readers.Exempt
+	case verdict.OnlyVisits(v):
+		return readers.Visitor
+	case isRetired && f.Unconsumed.Replaced:
+		return readers.Replaced
+	case isRetired && status == predictor.StatusLeft:
+		return readers.Left
+	case isRetired:
+		return readers.Abandoned
+	case f.ExpiredUnread.IsKnown():
+		return readers.Expired
+	case isReading && verdict.LagOf(v).Trend == verdict.FallingBehind:
+		return readers.FallsBehind
+	}
+	return readers.Reads
+}
+
+// isStopped reports whether a group has lost its members, has stalled, or waits for its next run. A group that never joins
+// also counts if it was not seen to commit and leaves old records unread, which a single poll can show.
+func (u *Update) isStopped(g *model.Group, pairs []predictor.Forecast) bool {
+	if hasLostMembers := !g.HasMembers() && g.ProtocolType != ""; hasLostMembers {
+		return true
+	}
+	return slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
+		standsStill := f.Unmoved && u.hasOldBacklog(&f)
+		hangs := standsStill && u.now.Sub(f.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
+		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(predictor.Batch))
+		return f.Status == predictor.StatusStopped || hangs || isIdle
+	})
+}
+
+// catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
+func (u *Update) catchesUp(f predictor.Forecast) bool {
+	const clearlyFaster = 1.5
+	return u.hasOldBacklog(&f) && f.Inputs.Pace.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
+}
+
+// hasOldBacklog reports whether the next unread record is older than a running consumer lets one get.
+func (u *Update) hasOldBacklog(f *predictor.Forecast) bool {
+	hasUnread := f.Lag.Or(0) > 0 && f.Status != predictor.StatusRemainder
+	age := max(f.Age.Or(0), u.now.Sub(f.NextStamp.Or(u.now)))
+	return hasUnread && age.Duration() >= threshold.FirstCommitWait
+}
+
+// standingOfAbsent returns the standing of a remembered group that this poll does not report on the topic.
+func (u *Update) standingOfAbsent(r *reader, requirement verdict.Requirement) readers.Standing {
+	_, isUnwatched := slices.BinarySearch(u.snapshot.GroupsUnwatched, r.Group)
+	_, isHidden := slices.BinarySearch(u.snapshot.GroupsHidden, r.Group)
+	_, isUnreadable := u.unknownGroups[r.Group]
+	wasJustSeen := u.now.Sub(r.SeenAt) <= gapPolls*u.poll
+	switch {
+	case requirement.Exempt():
+		return readers.Exempt
+	case r.Standing.IsLeftOut(), u.mayMissGroups, isUnwatched, isHidden, isUnreadable:
+		return r.Standing
+	case r.Standing == readers.Expired && (requirement.Required() || u.now.Sub(r.SeenAt) <= followedFor):
+		return readers.Expired
+	case wasJustSeen: // An offset that expires is reported as such before it vanishes.
+		return readers.Deleted
+	}
+	return readers.Gone
+}

@@ -1,0 +1,170 @@
+package readers
+
+import (
+	"slices"
+	"sort"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// Topic has the groups that read a topic or did so lately, sorted by name.
+type Topic struct {
+	Readers []Reader
+	Traffic
+	Watched model.Millis
+}
+
+// Question is what some limits are judged for.
+type Question struct {
+	isCut, isRollback bool
+	outage            model.Millis
+}
+
+// Cut asks about limits that keep less than the present ones.
+func Cut() Question { return Question{isCut: true} }
+
+// Rollback asks about the limits from before a raise.
+func Rollback() Question { return Question{isRollback: true} }
+
+// Outage asks whether limits survive an outage that follows each lag. With 0, it asks whether they suffice at all.
+func Outage(length model.Millis) Question { return Question{outage: length} }
+
+// Outcome says whether a group loses records under some limits.
+type Outcome uint8
+
+// These are the values of an Outcome.
+const (
+	Fits Outcome = iota // The group is only named.
+	MayLose
+	Loses
+)
+
+// reason is what a remark has to say about a group.
+type reason uint8
+
+const (
+	recurs    reason = iota // Its period, or a lag that recurred, does not fit.
+	backlog                 // Its present backlog does not fit.
+	seenOnce                // A lag that was seen once does not fit.
+	replayed                // The lag of an earlier replay does not fit.
+	standing                // It does not simply read on.
+	unwatched               // It pauses, and was watched for less time than the limits keep a record.
+)
+
+// outcomeOf returns what a reason means for the question. docs/reference/commands.md has the same table.
+func (q Question) outcomeOf(why reason, r Reader) Outcome {
+	keepsLess := q.isCut || q.isRollback
+	switch {
+	case why == recurs && (keepsLess || r.Standing.IsExpected()):
+		return Loses
+	case why == standing && keepsLess && !r.Standing.IsLeftOut():
+		return MayLose
+	case why == seenOnce && q.isCut: // Before a rollback, that lag is usually the outage that led to the raise.
+		return MayLose
+	case why == unwatched:
+		return MayLose
+	case why == backlog && !q.isRollback: // A rollback waits for the floor and the alerts instead.
+		return MayLose
+	}
+	return Fits
+}
+
+// Remark is what a judgement says about a group. Key is the limit that does not fit, if there is one.
+type Remark struct {
+	Reader
+	Outcome Outcome
+	Key     topicconfig.Key
+	reason  reason
+	// toWatch is set for the reason unwatched, to how long the group must be watched.
+	toWatch model.Millis
+}
+
+// IsUnwatched reports whether the remark only says that its group was watched too briefly.
+func (r Remark) IsUnwatched() bool { return r.reason == unwatched }
+
+// Judgement has all remarks on some limits, by group.
+type Judgement []Remark
+
+// With returns the remarks that have an outcome.
+func (j Judgement) With(outcome Outcome) Judgement {
+	return slices.DeleteFunc(slices.Clone(j), func(r Remark) bool { return r.Outcome != outcome })
+}
+
+// Judge says which groups lose or may lose records under some limits, and which are worth naming.
+func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
+	toWatch := t.timeToWatch(limits)
+	for _, r := range t.Readers {
+		remarkIfBelow := func(needed topicconfig.Limits, why reason) bool {
+			for _, k := range topicconfig.Keys() {
+				if k.KeepsLess(limits.Get(k), needed.Get(k)) {
+					j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(why, r), Key: k, reason: why})
+					return true
+				}
+			}
+			return false
+		}
+		if !r.Standing.IsLeftOut() {
+			if !remarkIfBelow(t.Needs(r.Usual(), q.outage), recurs) {
+				remarkIfBelow(t.Needs(t.AtBusiest(r.Largest()), q.outage), seenOnce)
+			}
+			remarkIfBelow(t.Needs(r.Backlog, q.outage), backlog)
+			remarkIfBelow(topicconfig.Limits{Age: r.Replay.Largest}, replayed)
+		}
+		if r.Standing != Reads {
+			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(standing, r), reason: standing})
+		}
+		if q.isCut && r.mayPauseFor(toWatch) {
+			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(unwatched, r), reason: unwatched, toWatch: toWatch})
+		}
+	}
+	return j
+}
+
+// MayOutwait reports whether some reader pauses, and was watched too briefly to show that it returns within some limits.
+func (t Topic) MayOutwait(limits topicconfig.Limits) bool {
+	toWatch := t.timeToWatch(limits)
+	return slices.ContainsFunc(t.Readers, func(r Reader) bool { return r.mayPauseFor(toWatch) })
+}
+
+// timeToWatch returns how long some limits keep a record. If no time follows from them, as under compaction or under
+// retention.bytes on an idle topic, it returns the time in which habits show.
+func (t Topic) timeToWatch(limits topicconfig.Limits) model.Millis {
+	if kept, _ := t.Survives(limits, topicconfig.Limits{}); kept != model.UnlimitedAge {
+		return kept
+	}
+	return WatchForHabits
+}
+
+// Needs returns the limits that keep a lag which an outage follows. They are at least a twentieth above that lag, because it
+// goes on growing after the last poll that sees it.
+func (t Topic) Needs(lag topicconfig.Limits, outage model.Millis) topicconfig.Limits {
+	if sizeIsUnknown := lag.Size == 0; sizeIsUnknown {
+		lag = t.AtBusiest(lag)
+	}
+	return topicconfig.Limits{
+		Age:  model.Sum(lag.Age, max(outage, lag.Age/20)),
+		Size: model.Sum(lag.Size, max(t.MostWritten(outage), lag.Size/20)),
+	}
+}
+
+// AtBusiest returns a lag with the size that it would have at the busiest time.
+func (t Topic) AtBusiest(lag topicconfig.Limits) topicconfig.Limits {
+	lag.Size = max(lag.Size, t.MostWritten(lag.Age-t.Delay))
+	return lag
+}
+
+// Survives returns the longest outage that may follow a lag under some limits, or model.UnlimitedAge, and the rule that ends it.
+func (t Topic) Survives(limits, lag topicconfig.Limits) (outage model.Millis, rule model.Rule) {
+	outage = model.UnlimitedAge
+	if limits.Age >= 0 {
+		outage, rule = max(0, limits.Age-lag.Age), model.RuleTime
+	}
+	overflows := func(outage model.Millis) bool { return t.Needs(lag, outage).Size > limits.Size }
+	if limits.Size < 0 || !overflows(outage) {
+		return outage, rule
+	}
+	const step = 10_000 // The steps up to model.UnlimitedAge fit into 32 bits.
+	steps := sort.Search(int(outage/step), func(n int) bool { return overflows(model.Millis(n+1) * step) })
+	return model.Millis(steps) * step, model.RuleSize
+}

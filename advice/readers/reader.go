@@ -1,0 +1,86 @@
+// Package readers judges a topic's retention limits against the groups that read it. whatif, plan --outage, the notice of a
+// raise and the finding retention_short all ask [Topic.Judge]. No page depends on it.
+package readers
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// Reader is what was seen of a group on the worst partition of a topic.
+type Reader struct {
+	Group    string
+	Standing Standing
+	Period   model.Millis // Period is the time between the runs of a job, or 0.
+	Time     Peaks[model.Millis]
+	Bytes    Peaks[model.Bytes]
+	// RecurredAt is when its second largest lag was seen, or 0.
+	RecurredAt model.Instant
+	// Replay has the largest lag that began with a rewind or with the group's first read.
+	Replay Peaks[model.Millis]
+	// Backlog is what it has yet to read of the log.
+	Backlog topicconfig.Limits
+	// Pauses is set if the group is stopped, runs on a schedule, or is catching up after a stop that no poll saw.
+	Pauses bool
+	// Watched is how long polls have seen it on the topic.
+	Watched model.Millis
+}
+
+// Peaks sums up the occasions on which a lag has risen.
+type Peaks[T ~int64] struct {
+	Usual   T // Usual was reached on at least two occasions.
+	Largest T // Largest was seen at At.
+	At      model.Instant
+}
+
+// Standing says whether a group still reads a topic. The state file has these values.
+type Standing string
+
+// These are the values of a Standing.
+const (
+	Reads       Standing = ""
+	FallsBehind Standing = "falls_behind"
+	Expired     Standing = "expired" // Its offsets have expired, and it is still followed or required.
+	Gone        Standing = "gone"    // Only its lags are remembered.
+	Abandoned   Standing = "abandoned"
+	Exempt      Standing = "exempt"
+	Visitor     Standing = "visitor"
+	Replaced    Standing = "replaced"
+	Deleted     Standing = "deleted"
+	Left        Standing = "left"
+)
+
+// IsExpected reports whether the group is expected to read on, so that its habits can ask for a raise.
+func (s Standing) IsExpected() bool { return s == Reads || s == FallsBehind || s == Expired }
+
+// IsLeftOut reports whether the group is no reader, and is only named.
+func (s Standing) IsLeftOut() bool { return !s.IsExpected() && s != Gone && s != Abandoned }
+
+// mayPauseFor reports whether a group that reads the topic with pauses may stay away for longer than it was watched.
+func (r Reader) mayPauseFor(pause model.Millis) bool {
+	return r.Standing == Reads && r.Pauses && r.Watched < pause
+}
+
+// WithDelay returns the reader with a usual lag of at least its period and the age of the records on arrival.
+func (r Reader) WithDelay(delay model.Millis) Reader {
+	r.Time.Usual = max(r.Time.Usual, r.Period+delay)
+	// Runs count as regular if their gaps differ by up to a quarter, so such a lag is no exception.
+	if r.Time.Largest <= r.Time.Usual+r.Time.Usual/4 {
+		r.Time.Usual = max(r.Time.Usual, r.Time.Largest)
+	}
+	if r.Period > 0 && r.Time.Largest > 0 { // A job's backlog recurs, even if only one whole period was seen.
+		share := min(1, float64(r.Time.Usual)/float64(r.Time.Largest))
+		r.Bytes.Usual = max(r.Bytes.Usual, model.Bytes(share*float64(r.Bytes.Largest)))
+	}
+	return r
+}
+
+// Usual returns the lag that recurs.
+func (r Reader) Usual() topicconfig.Limits {
+	return topicconfig.Limits{Age: r.Time.Usual, Size: r.Bytes.Usual}
+}
+
+// Largest returns the largest lag apart from replays.
+func (r Reader) Largest() topicconfig.Limits {
+	return r.Usual().Longest(topicconfig.Limits{Age: r.Time.Largest, Size: r.Bytes.Largest})
+}

@@ -1,0 +1,66 @@
+package readers
+
+import (
+	"fmt"
+	"time"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+var standingTexts = map[Standing]string{
+	FallsBehind: "it falls behind, so it may lose records. Ask again when it has caught up",
+	Expired:     "its offsets have expired, so it may lose records. If it is retired, set required: false",
+	Gone:        "its offsets are gone, but it may return. If it is retired, set required: false",
+	Abandoned:   "it seems abandoned, but it may return. If it is retired, delete it or set required: false",
+	Exempt:      "it is left out, because it need not read",
+	Visitor:     "it is left out, because it has only read briefly. If it must read, set required: true",
+	Replaced:    "it is left out, because another group has replaced it",
+	Deleted:     "it is left out, because its offsets were deleted",
+	Left:        "it is left out, because its members read other topics",
+}
+
+// About returns a line that says what the standing means for a group. The standing must not be Reads.
+func (s Standing) About(group string) string { return "group " + group + ": " + standingTexts[s] }
+
+// String returns the remark as a line that begins with its group.
+func (r Remark) String() string {
+	var text string
+	switch r.reason {
+	case recurs:
+		text = "it " + r.Habit() + ", so it would lose records"
+	case backlog:
+		text = "it is " + r.amount(r.Backlog) + " behind now"
+	case seenOnce:
+		text = fmt.Sprintf("it was %s behind on %s, and may lose records if that happens again. Keep more, unless that was an accident",
+			human.Duration(r.Time.Largest), Day(r.Time.At))
+	case replayed:
+		text = fmt.Sprintf("it replayed %s of records on %s, which is more than the topic would keep", human.Duration(r.Replay.Largest), Day(r.Replay.At))
+	case unwatched:
+		text = fmt.Sprintf("it seems to read with pauses, and was watched for only %s, so a pause may outlast the new retention. "+
+			"Ask with --from once an exporter has watched it for %s. If it is retired, set required: false",
+			human.Duration(r.Watched), human.Duration(r.toWatch))
+	case standing:
+		return r.Standing.About(r.Group)
+	}
+	return "group " + r.Group + ": " + text
+}
+
+// Habit describes the lag that recurs, as in "runs every 10m and is then 9m behind".
+func (r Remark) Habit() string {
+	if r.Period > 0 {
+		return "runs every " + human.Duration(r.Period) + " and is then " + r.amount(r.Usual()) + " behind"
+	}
+	return "has repeatedly been " + r.amount(r.Usual()) + " behind"
+}
+
+func (r Remark) amount(lag topicconfig.Limits) string {
+	if r.Key == topicconfig.RetentionBytes && lag.Size > 0 {
+		return human.Bytes(lag.Size)
+	}
+	return human.Duration(lag.Age)
+}
+
+// Day returns the date of an instant in UTC.
+func Day(at model.Instant) string { return time.UnixMilli(int64(at)).UTC().Format(time.DateOnly) }

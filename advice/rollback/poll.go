@@ -1,0 +1,125 @@
+// Package rollback remembers the topics whose retention a person has raised, and decides whether a raised retention can
+// be lowered again without a loss. It has no clock and does no I/O.
+package rollback
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// Predictor forecasts a topic as if it had other retention limits, as [predictor.Predictor.ReportUnder] does.
+// ReportUnder returns nil if the implementation cannot make such a forecast.
+type Predictor interface {
+	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
+}
+
+// Poll holds the snapshot and the forecasts of a poll that reached a broker.
+type Poll struct {
+	Snapshot *model.Snapshot
+	Report   *predictor.Report
+	// Predictor must not have observed a later poll than Snapshot.
+	Predictor Predictor
+	// Interval is the time between two polls.
+	Interval model.Millis
+	// Readers says which group must read which topic. It is never nil.
+	Readers *verdict.Readers
+	// Reviser can repeat the poll's forecasts. It is nil if Report must not be replaced, as in a dry run of protect.
+	Reviser Reviser
+}
+
+// Reviser repeats the forecasts of a poll with facts that were learned only after that poll, such as the committed
+// offsets that protect has saved in its state topic. Revise returns the new report.
+type Reviser interface {
+	Revise(Requirements) *predictor.Report
+}
+
+// Requirements are facts that the predictor cannot read from a snapshot. They are passed on to
+// [predictor.Predictor.RequireNow].
+type Requirements struct {
+	// Readers says which group must read which topic.
+	Readers verdict.Readers
+	// Offsets are the last known committed offsets, which may since have expired in Kafka.
+	Offsets []predictor.PairMemory
+	// Skips are the offset ranges that groups may have jumped over, unread, after their committed offsets expired.
+	Skips []predictor.LossRecord
+}
+
+// Under forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
+// cannot forecast under other limits.
+func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
+	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
+	if r == nil {
+		return &predictor.Report{At: p.Report.At}
+	}
+	for i := range r.Pairs {
+		// Whether the group is configured to read the topic overrides what the predictor has inferred about that.
+		p.Readers.Apply(p.Snapshot, &r.Pairs[i])
+	}
+	return r
+}
+
+// Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an
+// earlier one.
+func (p *Poll) Fresh(f *predictor.Forecast) bool {
+	if f.ExpiredUnread.IsKnown() {
+		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the group
+		// still has no committed offset: either it fetched the group's offsets, or the group is gone.
+		_, endRead := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
+		group, listed := p.Snapshot.Groups[f.Key.Group]
+		_, offsetsFetched := group.OffsetsRead.FreshSince(p.Snapshot.Started)
+		return endRead && (offsetsFetched || !listed)
+	}
+	at, known := f.InputsAt.Get()
+	sourceIsStale := f.StaleAge.IsKnown() // StaleAge is known only for an outdated offset stored outside Kafka.
+	return known && at >= p.Snapshot.Started && !sourceIsStale
+}
+
+// A group counts as close to a loss once its earliest possible loss is less than the lead time away. The default lead
+// time is longer than the default threshold for paging, which leaves time to react if a raise of the retention fails.
+const (
+	longestLead  = model.Millis(6 * 3_600_000) // The default lead time is at most 6 hours.
+	leadDivisor  = 4                           // The default lead time is at most a quarter of the retention.
+	minLeadPolls = 5                           // Every lead time is at least this many poll intervals.
+)
+
+// Lead returns the lead time for a forecast: how long before its earliest possible loss the group counts as close
+// to that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
+func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis {
+	lead := configured
+	if lead == 0 {
+		retention := f.Inputs.Lifetime.Or(model.UnlimitedAge)
+		lead = min(longestLead, retention/leadDivisor)
+	}
+	return max(lead, p.ShortestLead())
+}
+
+// ShortestLead returns the least time that is needed to raise a retention before a loss: a few poll intervals.
+func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
+
+// EarliestLoss returns the earliest time at which retention can next delete records that the group of forecast f has
+// not read. f must belong to the report r. If the group is below the log start offset or its committed offset has
+// expired, the result is only an estimate, not a lower bound.
+func EarliestLoss(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+	switch {
+	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
+		// The committed offset has expired, and this is when the first record after it is deleted.
+		return f.ExpiredDeadline
+	case f.Lag == model.Known[model.Offset](0):
+		return model.Known(model.Forever)
+	case f.State == model.Known(predictor.Lost), f.ExpiredUnread.IsKnown():
+		outlook, _ := r.Outlook(f.Key.PartitionKey)
+		return outlook.NextDeletion
+	}
+	return f.Floor // Floor is the earliest possible loss time if the group stops reading now.
+}
+
+// UsedHalfOfRetention reports whether the group's lag has reached half of the retention, by time or by size. The result
+// is unknown if that share, f.Used, is unknown. Callers treat a group with less lag as far from a loss.
+func UsedHalfOfRetention(f *predictor.Forecast) model.Maybe[bool] {
+	used, known := f.Used.Get()
+	// WarnUsed is the constant 0.5. The operator's alert thresholds do not change it.
+	return model.MaybeOf(used >= threshold.WarnUsed, known)
+}

@@ -1,0 +1,102 @@
+package rollback
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+// Safety describes what lower retention limits would do to the groups of a topic. All its lists are sorted.
+type Safety struct {
+	// Losing lists the groups that could lose records at once, or within the safety margin that [Poll.Lead]
+	// returns.
+	Losing []string
+	// Unknown lists the reasons why a loss cannot be ruled out, such as "the lag of group billing is unknown".
+	Unknown []string
+	// Joining lists the groups that have members and may read the topic, but have not committed an offset there. They
+	// do not block a lower retention, because some groups never commit and would block it forever.
+	Joining []string
+}
+
+// Safe reports whether it is known that no group would lose records.
+func (s Safety) Safe() bool { return len(s.Losing) == 0 && len(s.Unknown) == 0 }
+
+// namesShown is the most groups or reasons that one message lists.
+const namesShown = 3
+
+// WhyUnsafe returns the reason why the lower limits are not safe, as a clause that can follow "The old retention is not
+// safe: ". It returns "" if they are safe.
+func (s Safety) WhyUnsafe() string {
+	switch {
+	case len(s.Losing) == 1:
+		return "group " + human.Escape(s.Losing[0]) + " would lose records"
+	case len(s.Losing) > 1:
+		return "groups " + human.Escape(human.List(s.Losing, namesShown)) + " would lose records"
+	}
+	return human.Escape(human.List(s.Unknown, namesShown))
+}
+
+// Judge decides whether a topic's retention can be lowered without a loss. lower holds the topic's forecasts
+// under the lower limits. Judge ignores the groups that need not read the topic, as the alerts do. It goes by
+// the earliest possible deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback
+// safe.
+func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
+	// A loss cannot be ruled out if groups may be missing from the snapshot, because another exporter watches them or
+	// because the brokers did not list them.
+	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
+	if len(lower.Partitions) == 0 {
+		s.Unknown = append(s.Unknown, "the topic is not watched")
+	}
+	mayHideSkip := func(d predictor.DroppedLosses) bool { return d.Topic == topic && d.UnreadTo > 0 }
+	if slices.ContainsFunc(p.Report.DroppedLosses, mayHideSkip) {
+		s.Unknown = append(s.Unknown, "the list of skipped records is incomplete")
+	}
+	// UnknownGroups are the groups for which it is unknown which partitions they read, so each might read this topic.
+	for group, reason := range p.Report.UnknownGroups {
+		if p.Readers.Of(p.Snapshot, group, topic).Exempt() {
+			continue
+		}
+		if reason == predictor.NoCommit {
+			s.Joining = append(s.Joining, group)
+		} else {
+			s.Unknown = append(s.Unknown, "the offsets of group "+group+" cannot be read")
+		}
+	}
+	for _, f := range lower.All() {
+		p.judgePair(&s, lower, f)
+	}
+	for _, list := range []*[]string{&s.Losing, &s.Unknown, &s.Joining} {
+		slices.Sort(*list)
+		*list = slices.Compact(*list)
+	}
+	return s
+}
+
+// judgePair adds the group of forecast f to s.Joining or s.Losing, or a reason to s.Unknown. It adds nothing if the
+// group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
+func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Forecast) {
+	group := f.Key.Group
+	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
+	if !earliestLossKnown {
+		earliestLoss, earliestLossKnown = verdict.LossIfStopped(f, lower.At).At.Get()
+	}
+	switch {
+	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
+		s.Joining = append(s.Joining, group)
+	// A group that is not expected to read this partition has nothing to lose.
+	case !verdict.Reads(f):
+	case f.ExpiredUnread.Or(0) > 0:
+		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
+	case !p.Fresh(f):
+		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
+	// A group is safe if its lag is known to be less than half of the lower retention.
+	case !UsedHalfOfRetention(f).Or(true):
+	case !earliestLossKnown:
+		s.Unknown = append(s.Unknown, "group "+group+" has no forecast")
+	case earliestLoss <= lower.At.Add(p.Lead(f, 0)):
+		s.Losing = append(s.Losing, group)
+	}
+}

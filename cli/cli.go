@@ -1,0 +1,60 @@
+// Package cli implements the command line: flags, the configuration file and the subcommands.
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/query/answers"
+)
+
+// Run runs the program and returns its exit code. Each error is printed as one line. The code is then 1,
+// except in the commands for which 1 is a verdict on the cluster: there it is 2.
+func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io.Writer) (code int) {
+	args, supervised := splitSupervise(args, env)
+	if supervised {
+		supervise(ctx, args, stdout, stderr)
+		return 0
+	}
+	s, done, err := load(args, env, stdout)
+	if err == nil && !done {
+		s.printWarnings(stderr)
+		defer s.printWarnings(stderr) // those that the command adds
+	}
+	switch {
+	case done:
+		return 0
+	case err != nil:
+		if slices.ContainsFunc(args, givesVerdict) { // the parser may not have reached the command
+			code = answers.ExitUnsure
+		}
+	case isQuery(s.command):
+		code, err = runQuery(ctx, s, env, stdout, stderr)
+	case s.command == doctorCommand:
+		code, err = runDoctor(ctx, s, env, stdout, stderr)
+	case s.command == statusCommand:
+		code, err = runStatus(ctx, s, env, stdout, stderr)
+	case s.command == releaseCommand:
+		code, err = runRelease(ctx, s, env, stdout, stderr)
+	case s.command == rulesCommand:
+		s.rules.Warnings = stderr
+		err = s.printRules(stdout)
+	case s.command == superviseCommand && !s.configCheck:
+		err = fmt.Errorf("%s must be the first argument", superviseCommand)
+	default:
+		err = serve(ctx, s, env, stdout, stderr)
+	}
+	if err != nil {
+		printError(stderr, err)
+		return max(code, 1)
+	}
+	return code
+}
+
+// givesVerdict reports whether word ends the name of a command whose exit code is a verdict.
+func givesVerdict(word string) bool {
+	return isQuery(word) || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
+}

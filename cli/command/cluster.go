@@ -1,0 +1,181 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/alertconfig"
+)
+
+const (
+	minPolls       = 3
+	maxPolls       = 6
+	pollInterval   = time.Second
+	minPollTimeout = 20 * time.Second
+	// maxScans bounds the search for future timestamps, which never ends while records arrive.
+	maxScans = 3
+)
+
+// Cluster evaluates queries on the result of [Look].
+type Cluster struct {
+	core   app.Core
+	engine *engine.Engine
+	alerts *AlertSettings
+	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
+	pollTimeout time.Duration
+}
+
+// Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics
+// names those that WhatIf will be called for; all their segments are located, whatever their
+// retention.
+//
+// An unreachable cluster is reported by the queries, not by Look. The caller must close the result.
+func Look(ctx context.Context, config collector.Config, tolerance time.Duration, topics []string) (*Cluster, error) {
+	return LookWithProgress(ctx, config, tolerance, topics, func(Progress) {})
+}
+
+// Progress describes the latest poll of [LookWithProgress].
+type Progress struct {
+	Polls, MaxPolls    int
+	Reached            bool // a broker responded
+	Groups, Partitions int
+}
+
+// LookWithProgress is like [Look], and calls polled after each poll.
+func LookWithProgress(ctx context.Context, config collector.Config, tolerance time.Duration, topics []string, polled func(Progress)) (*Cluster, error) {
+	config.SizesEvery = time.Millisecond // at every poll, to measure byte rates
+	core, err := app.NewCore(app.Config{Cluster: config, PollInterval: pollInterval, ClockTolerance: max(0, tolerance)})
+	if err != nil {
+		return nil, err
+	}
+	c := &Cluster{core: core, alerts: &AlertSettings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
+	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
+	if err := c.warmUp(ctx, topics, polled); err != nil {
+		core.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// Close closes the broker connections.
+func (c *Cluster) Close() { c.core.Close() }
+
+func now() model.Instant { return model.InstantOf(time.Now()) }
+
+func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progress)) error {
+	for polls := 1; ; polls++ {
+		start := time.Now()
+		snapshot := c.poll(ctx, topics).Snapshot
+		polled(Progress{Polls: polls, MaxPolls: maxPolls, Reached: snapshot.Reached, Groups: len(snapshot.Groups), Partitions: len(snapshot.Partitions)})
+		if polls >= maxPolls || polls >= minPolls && !c.needsHistory() {
+			return ctx.Err()
+		}
+		c.awaitRemote(ctx, topics)
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("poll cluster: %w", ctx.Err())
+		case <-time.After(pollInterval - time.Since(start)):
+		}
+	}
+}
+
+// poll reads the cluster once and runs every timestamp search to its end.
+func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
+	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
+	defer cancel()
+	searches := []engine.Search{c.engine.ForecastSearch(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
+	for _, topic := range topics {
+		searches = append(searches, c.engine.SegmentSearch(topic))
+	}
+	return c.engine.Step(ctx, engine.Input{Snapshot: c.core.Collector.Poll(ctx, now), Searches: searches})
+}
+
+// awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
+// no report uses offsets that went stale during the wait.
+func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
+	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
+	defer cancel()
+	if !c.engine.Last().Snapshot.Reached {
+		return
+	}
+	search := c.engine.SegmentSearch(topics...)
+	if len(topics) == 0 {
+		search = c.engine.ForecastSearch(engine.Unlimited)
+	}
+	c.engine.RunSearch(ctx, c.core.Collector.AwaitRecordTimes, search)
+}
+
+// needsHistory reports whether some pair needs more polls for a forecast.
+func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[predictor.NotEnoughHistory] > 0 }
+
+// AlertSettings are the thresholds and overrides of the verdicts. The zero value is the defaults.
+type AlertSettings = alertconfig.Settings
+
+// SetAlerts sets what later calls of Check and PlanOutage use.
+func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
+
+// NoHorizon makes a check look 24 hours ahead. A critical verdict then counts as a risk even beyond them.
+const NoHorizon = query.NoHorizon
+
+// Check returns what is at risk within a horizon.
+func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
+	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, Filter{}).Collect(), nil
+}
+
+// WhatIf returns what the trials would delete. It looks up the first surviving record of each
+// partition.
+func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
+	logs := &query.LogReader{Engine: c.engine, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout}
+	var out []advice.Outcome
+	for _, t := range trials {
+		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, t.Topic, t.Changes, factor))
+	}
+	return answers.NewWhatIf(out, factor), c.connectionError()
+}
+
+// Plan is PlanWithin with the default horizon.
+func (c *Cluster) Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
+	return c.PlanWithin(ctx, topic, rate, settings, advice.PlanHorizon.Duration())
+}
+
+// PlanWithin returns the disk space that logs need, and whether a volume fills up within a horizon.
+// An empty topic means all topics. rate is in bytes per second; 0 means the measured rate.
+func (c *Cluster) PlanWithin(_ context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
+	changes, err := query.ParseChanges(settings)
+	if err != nil {
+		return answers.Plan{}, err
+	}
+	return query.Plan(c.engine.Last(), now(), topic, rate, changes, within), c.connectionError()
+}
+
+// PlanOutage returns the retention that each topic needs, so that its readers survive an outage. An empty topic means all
+// topics. within is the horizon for the volumes.
+func (c *Cluster) PlanOutage(_ context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error) {
+	return query.PlanOutage(c.engine.ResultUnder(*c.alerts), now(), topic, outage, within), c.connectionError()
+}
+
+// connectionError returns the causes if no poll reached a broker, and otherwise nil.
+func (c *Cluster) connectionError() error {
+	last := c.engine.Last()
+	if last.Report != nil {
+		return nil
+	}
+	var causes []string
+	for _, p := range last.Snapshot.Problems {
+		causes = append(causes, p.Cause)
+	}
+	slices.Sort(causes)
+	return errors.New("no broker responded: " + strings.Join(slices.Compact(causes), ", "))
+}

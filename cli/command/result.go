@@ -1,0 +1,24 @@
+package command
+
+import (
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Result returns the last snapshot and the last report. The report is nil if no broker responded.
+func (c *Cluster) Result() (*model.Snapshot, *predictor.Report) {
+	last := c.engine.Last()
+	return last.Snapshot, last.Report
+}
+
+// Coverage says how much of the cluster gets forecasts. The report of Result must not be nil. It is not a stable API.
+func (c *Cluster) Coverage() engine.Coverage { return c.engine.Last().Coverage() }
+
+// LastPoll returns what protect status and protect release decide on. It is not a stable API.
+func (c *Cluster) LastPoll() (rollback.Poll, error) {
+	poll := c.engine.LastPoll()
+	poll.Readers.Settings = *c.alerts
+	return poll, c.connectionError()
+}

@@ -1,0 +1,172 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/collector/address"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/query/answers"
+)
+
+// maxMessage is how many bytes of an error response are read.
+const maxMessage = 1000
+
+// Running is a client of a running exporter's HTTP API.
+type Running struct {
+	base   *url.URL
+	filter *Filter // of Check; may be nil
+}
+
+// statusError is a response other than 200.
+type statusError struct {
+	code        int
+	explanation string
+}
+
+func (e *statusError) Error() string {
+	return fmt.Sprintf("%d %s: %s", e.code, http.StatusText(e.code), e.explanation)
+}
+
+// Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme, http is assumed;
+// but with a password, only a loopback address may omit it. Ask does not connect.
+func Ask(text string) (Running, error) {
+	base, err := input.URL(text)
+	if err != nil {
+		return Running{}, fmt.Errorf("from: %w", err)
+	}
+	// A "/", "?" or "#" in a password makes its start parse as the host, which errors would show.
+	if strings.Contains(base.EscapedPath()+base.RawQuery+base.Fragment, "@") {
+		return Running{}, errors.New(`from: the URL has "@" after its host; percent-encode special characters, as in http://user:a%2Fb@localhost:10059`)
+	}
+	return Running{base: base}, nil
+}
+
+// WhatIf returns what the trials would delete.
+func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
+	var all answers.WhatIf
+	for _, t := range trials {
+		query := url.Values{"topic": {t.Topic}, "factor": {strconv.FormatFloat(factor, 'g', -1, 64)}}
+		for _, c := range t.Changes {
+			query.Add("set", c.String())
+		}
+		var one answers.WhatIf
+		if err := r.get(ctx, "whatif", query, &one.Exit, target{result: &one}); err != nil {
+			return all, err
+		}
+		all = all.With(one)
+	}
+	return all, nil
+}
+
+// Plan is PlanWithin with the default horizon.
+func (r Running) Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
+	return r.PlanWithin(ctx, topic, rate, settings, advice.PlanHorizon.Duration())
+}
+
+// PlanWithin is like [Cluster.PlanWithin].
+func (r Running) PlanWithin(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
+	query := url.Values{"set": settings, "within": {within.String()}}
+	if topic != "" {
+		query.Set("topic", topic)
+	}
+	if rate != 0 {
+		query.Set("rate", strconv.FormatFloat(rate, 'g', -1, 64))
+	}
+	err = r.get(ctx, "plan", query, &out.Exit, target{result: &out})
+	return out, err
+}
+
+// PlanOutage is like [Cluster.PlanOutage].
+func (r Running) PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (out answers.OutagePlan, err error) {
+	query := url.Values{"outage": {outage.String()}, "within": {within.String()}}
+	if topic != "" {
+		query.Set("topic", topic)
+	}
+	err = r.get(ctx, "plan", query, &out.Exit, target{result: &out})
+	if err == nil && out.OutageMs == 0 {
+		return answers.OutagePlan{Exit: answers.ExitUnsure}, errors.New("outage: the exporter is older than 0.9.0 and ignores it; upgrade the exporter, or leave out --from")
+	}
+	return out, err
+}
+
+// get decodes the response of check, whatif or plan. exit points into the target's result.
+func (r Running) get(ctx context.Context, route string, query url.Values, exit *int, to target) error {
+	*exit = -1 // stays if the response has no such field
+	err := r.request(ctx, route, query, func(res *http.Response) error {
+		err := to.decode(res)
+		valid := *exit >= answers.ExitSafe && *exit <= answers.ExitUnsure
+		if !valid && (err == nil || errors.Is(err, errUnexpectedType)) {
+			return errNotAnExporter
+		}
+		return err
+	})
+	if err != nil {
+		*exit = answers.ExitUnsure
+	}
+	return err
+}
+
+// request passes a route's response to read. Errors show only the scheme and host of the URL.
+func (r Running) request(ctx context.Context, route string, query url.Values, read func(*http.Response) error) error {
+	ctx, deadline := withDeadline(ctx)
+	defer deadline.stop()
+	endpoint := r.base.JoinPath("api/v1", route)
+	endpoint.RawQuery = query.Encode()
+	err := fetch(ctx, endpoint, func(res *http.Response) error {
+		res.Body = deadline.extendedBy(res.Body)
+		return read(res)
+	})
+	if err != nil {
+		return fmt.Errorf("query exporter at %w", address.Failed(r.base.String(), err))
+	}
+	return nil
+}
+
+func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) error) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint.String(), nil)
+	if err != nil {
+		return err
+	}
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = res.Body.Close() }()
+	if res.StatusCode != http.StatusOK {
+		return &statusError{res.StatusCode, explainStatus(res, endpoint)}
+	}
+	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
+		return errors.New("the response is HTML, perhaps a login page: the server is not a kafka-retention-exporter")
+	}
+	return read(res)
+}
+
+// explainStatus returns one line on a failed response. It quotes only what looks like the exporter's
+// own message, because the error page of a proxy may repeat the request's credentials.
+func explainStatus(res *http.Response, endpoint *url.URL) string {
+	switch res.StatusCode {
+	case http.StatusUnauthorized, http.StatusForbidden:
+		return "check the credentials, given as --from=https://USER:PASSWORD@HOST:PORT"
+	case http.StatusBadRequest, http.StatusServiceUnavailable:
+		body, _ := io.ReadAll(io.LimitReader(res.Body, maxMessage)) // best effort: the status is the error
+		line := strings.TrimSpace(string(body))
+		password, _ := endpoint.User.Password()
+		token := strings.TrimPrefix(res.Request.Header.Get("Authorization"), "Basic ")
+		echoes := slices.ContainsFunc([]string{password, token, "api/v1"}, func(s string) bool { return s != "" && strings.Contains(line, s) })
+		if line != "" && line[0] != '<' && !echoes && !strings.ContainsFunc(line, unicode.IsControl) {
+			return line
+		}
+	}
+	return "check that the exporter is running and that --from is its base URL, without /metrics or /api/v1"
+}

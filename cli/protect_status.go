@@ -1,0 +1,28 @@
+package cli
+
+import (
+	"context"
+	"io"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// runStatus prints the extensions and problems, and returns the exit code.
+func runStatus(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) (exit int, err error) {
+	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll rollback.Poll) error {
+		out := query.NewProtectStatus(c.Inspect(ctx, poll))
+		if exit = out.Exit; s.query.output == "json" {
+			return printJSON(stdout, out)
+		}
+		return out.WithLogin(wording.Login(poll.Snapshot.Secured)).Table(stdout)
+	})
+	if err != nil {
+		return answers.ExitUnsure, err
+	}
+	return exit, nil
+}

@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/cli/command"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/query"
+)
+
+// prepareQuery validates a query's flags before any connection is made, and notes on stderr what it
+// ignores. For whatif it returns the changes to try.
+func (s *settings) prepareQuery(stderr io.Writer) ([]command.Trial, error) {
+	trials, skipped, err := s.trials()
+	for _, note := range slices.Concat(s.ignoredWithFrom(), skipped) {
+		fmt.Fprintf(stderr, "%s: note: %s\n", program, note)
+	}
+	return trials, err
+}
+
+// ignoredWithFrom names the settings that would change the result but cannot apply to a running exporter. They are
+// no error, since a configuration file or an environment is often shared with that exporter.
+func (s *settings) ignoredWithFrom() (notes []string) {
+	if s.query.from == "" {
+		return nil
+	}
+	if u, err := input.URL(s.query.from); err == nil && u.RawQuery != "" {
+		notes = append(notes, "the query string of --from is not sent; give parameters as flags")
+	}
+	exporters := []string{"kafka.brokers", "command-config", "log.dirs", "clock.tolerance", "assume.apache-retention", "topic.internal"}
+	if s.command != checkCommand {
+		exporters = append(exporters, "topic.include", "topic.exclude", "group.include", "group.exclude", "group.name")
+	}
+	var ignored []string
+	for _, name := range slices.Sorted(maps.Keys(s.origin)) {
+		if slices.Contains(exporters, name) || s.command == checkCommand && strings.HasPrefix(name, "alerts.") {
+			ignored = append(ignored, name)
+		}
+	}
+	if len(s.positions) > 0 {
+		ignored = append(ignored, positionsKey)
+	}
+	if len(ignored) > 0 {
+		notes = append(notes, "with --from, the exporter's own settings apply instead of "+strings.Join(ignored, ", "))
+	}
+	return notes
+}
+
+// checkFilter returns the filter of check --from. As in a poll, the group filters do not apply to external offsets.
+func (s *settings) checkFilter() command.Filter {
+	f := command.Filter{
+		Topics:     query.Patterns{Include: s.topics.include, Exclude: s.topics.exclude},
+		Groups:     query.Patterns{Include: s.groups.include, Exclude: s.groups.exclude},
+		GroupNames: slices.Clone(s.groupNames),
+	}
+	for _, source := range s.positions {
+		if !f.Selects(source.Name, "") {
+			f.GroupNames = append(f.GroupNames, source.Name)
+		}
+	}
+	return f
+}
+
+func (s *settings) trials() (trials []command.Trial, notes []string, err error) {
+	q := s.query
+	switch {
+	case q.outage > 0 && (len(q.set) > 0 || q.rate != 0):
+		return nil, nil, query.ErrOutageWithAssumptions
+	case s.command == planCommand && q.from == "": // do not poll first; an exporter rejects at once
+		_, err = query.ParseChanges(q.set)
+		return nil, nil, err
+	case s.command != whatIfCommand:
+		return nil, nil, nil
+	case q.fromFile != "" && (q.topic != "" || len(q.set) > 0):
+		return nil, nil, errors.New("from-file: cannot be combined with --topic or --set")
+	case q.fromFile != "":
+		return command.ReadTrialFile(q.fromFile)
+	}
+	t, err := command.NewTrial(q.topic, q.set)
+	return []command.Trial{t}, nil, err
+}

@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/internal/input"
+)
+
+const rulesCommand = "rules"
+
+// exporterThresholds are the exporter's --alerts.* flags. The rules command refuses them from every source, because
+// rules that ignored a threshold would page at another time than the user expects.
+var exporterThresholds = []string{"warn", "page", "used", "overrides"}
+
+// rulesFlags defines the command that prints alert rules. It needs no cluster.
+func (c *commandLine) rulesFlags() {
+	r, defaults := &c.rules, alerts.Default()
+	r.Options = defaults
+	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules. Their thresholds and overrides are the exporter's --alerts.* flags.")
+	rules.Flag("compact", "Leave out the info alert KafkaRetentionTopicFinding.").BoolVar(&r.Compact)
+	rules.Flag("scale", "Multiply the waits of the rules by this factor. Use it for retentions of minutes.").Default("1").SetValue(parseInto(&r.Scale, input.Factor))
+	rules.Flag("runbooks", "Base URL of the runbooks.").Default(defaults.Runbooks).StringVar(&r.Runbooks)
+	rules.Flag("portable", "Omit template queries and keep_firing_for, which some managed rulers lack.").BoolVar(&r.Portable)
+	rules.Flag("format", "Output format: prometheus (a rule file) or kubernetes (a PrometheusRule).").Default(alerts.FormatPrometheus).SetValue(oneOf(textInto(&r.Format), alerts.FormatPrometheus, alerts.FormatKubernetes))
+	for _, flag := range exporterThresholds {
+		rules.Flag(flag, "Use --alerts."+flag+" of the exporter.").Hidden().String()
+	}
+}
+
+// printRules runs the rules command. Without --runbooks, the alerts link to --web.external-url if it names a host.
+func (s *settings) printRules(out io.Writer) error {
+	rules := s.rules
+	for _, flag := range exporterThresholds {
+		if s.origin[flag] != fromDefault {
+			return fmt.Errorf("%s: the rules have no thresholds or overrides; start the exporter with --alerts.%[1]s, and then print the rules without --%[1]s", flag)
+		}
+	}
+	if external := s.mount.ExternalURL; external.Host != "" {
+		rules.ExternalURL = cmp.Or(s.urlTemplate, external.String())
+		if s.origin["runbooks"] == fromDefault {
+			rules.Runbooks = rules.ExternalURL + "/runbooks"
+		}
+	}
+	return rules.Run(out)
+}
+
+var labelReference = regexp.MustCompile(`\{\{ *\$(labels|externalLabels)\.\w+ *\}\}`)
+
+// setExternalURL takes a URL that may refer to an alert's labels, so that one rule file links to many exporters.
+func (s *settings) setExternalURL(text string) (err error) {
+	s.urlTemplate = ""
+	if labelReference.MatchString(text) {
+		s.urlTemplate = strings.TrimRight(strings.TrimSpace(text), "/")
+	}
+	s.mount.ExternalURL, err = app.ParseExternalURL(labelReference.ReplaceAllString(text, "0"))
+	return err
+}

@@ -1,0 +1,270 @@
+// Package engine turns each snapshot of a cluster into one immutable [Result]. [Engine.Step] lists the steps in order.
+// The exporter, the commands, the backtest and the simulations all run it.
+//
+// The engine owns what is remembered between polls. It has no timer and does no I/O itself: its caller supplies the
+// clock, the timestamp lookups and the controller of protect.
+package engine
+
+import (
+	"context"
+	"sync/atomic"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/habits"
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// Config connects an Engine to a predictor, a cluster and a clock.
+type Config struct {
+	Predictor Predictor
+	Lookup    LookupFunc
+	Now       func() model.Instant
+	// Interval is the time between two polls.
+	Interval model.Millis
+	// MaxAge is the age at which the inputs of a forecast become stale; see [MaxAge]. 0 means that they never do.
+	MaxAge model.Millis
+}
+
+// MaxAge returns how long data read from Kafka stays usable before it counts as stale: three poll intervals, and at
+// least 10 s.
+func MaxAge(interval model.Millis) model.Millis { return max(3*interval, 10_000) }
+
+// Engine turns the polls of one cluster into results, and holds the state that lasts between polls: the predictor's
+// history, the active alerts and the retentions that people have raised.
+//
+// The latest result is in one of three states:
+//   - Before the first Step, it is empty.
+//   - While no poll has reached a broker, it has a snapshot and problems, but no report.
+//   - From the first poll that reaches a broker on, it has a report and verdicts. A later poll that fails keeps them.
+//
+// A published result is never modified: Step and ObserveSamples publish a changed copy in its place.
+//
+// Step, Follow, ObserveSamples and LastPoll must be called from one goroutine. The other methods are safe for concurrent use.
+type Engine struct {
+	config    Config
+	predictor *lockedPredictor
+	judge     verdict.Judge
+	raises    rollback.Tracker
+	cluster   string // cluster is the ID that Follow was last given.
+	last      atomic.Pointer[Result]
+}
+
+// New returns an Engine that has seen no poll.
+func New(config Config) *Engine {
+	e := &Engine{config: config, predictor: &lockedPredictor{p: config.Predictor}}
+	e.predictor.IgnoreVisitors(e.judge.IsVisitor) // Only Observe calls it, in the goroutine of Step.
+	e.last.Store(&Result{})
+	return e
+}
+
+// Input is one poll of the cluster.
+type Input struct {
+	Snapshot *model.Snapshot
+	Settings alertconfig.Settings
+	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.SearchesForPoll].
+	Searches []Search
+	// Protect, if set, lets a [protect.Controller] raise or restore retentions for this poll, and returns its status.
+	Protect func(rollback.Poll) *protect.Status
+}
+
+// Step processes one poll, and publishes and returns the new result. If ctx ends during the timestamp lookups, Step
+// forecasts from the lookups made so far. A poll that reached no broker keeps the previous forecasts and verdicts,
+// because such a poll does not show that any group or risk is gone.
+func (e *Engine) Step(ctx context.Context, in Input) *Result {
+	last := e.Last()
+	r := last.copyForPoll(in)
+	if in.Snapshot.Reached {
+		e.forecast(ctx, r, in.Searches)
+		e.protect(r, in.Protect)
+		e.followRaises(r)
+		e.makeVerdicts(r)
+		e.raises.NoteRisks(new(e.pollOf(r)), r.Verdicts)
+		r.addFindings()
+		now := e.config.Now()
+		r.LastSuccess = model.ReadAt(struct{}{}, now)
+		r.noteWatched(now)
+	}
+	return e.publish(last, r)
+}
+
+// ObserveSamples gives the predictor offsets that were read between two polls. If they show a loss, it publishes and
+// returns a copy of the last result with new forecasts and verdicts. Otherwise it returns nil.
+func (e *Engine) ObserveSamples(samples []model.OffsetSample) *Result {
+	if !e.predictor.ObserveSamples(samples) {
+		return nil
+	}
+	last := e.Last()
+	r := *last
+	r.Report = e.predictor.Report(last.Report.At)
+	r.SaveNow = false
+	e.makeVerdicts(&r)
+	return e.publish(last, &r)
+}
+
+// Last returns the latest result, which is never nil.
+func (e *Engine) Last() *Result { return e.last.Load() }
+
+// LastPoll returns the snapshot and forecasts of the latest result, as input for "protect status" and "protect release".
+// The poll's Report is nil if no poll has reached a broker.
+func (e *Engine) LastPoll() rollback.Poll {
+	unpublished := *e.Last()
+	return e.pollOf(&unpublished)
+}
+
+// pollOf returns r in the form that the packages protect and rollback use. The poll's Reviser can repeat the forecasts
+// and then overwrites r.Report, so r must not yet be shared with other goroutines.
+func (e *Engine) pollOf(r *Result) rollback.Poll {
+	return rollback.Poll{
+		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval,
+		Readers: new(r.Readers()), Reviser: reviser{e.predictor, r},
+	}
+}
+
+// reviser implements [rollback.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
+// yet shared with other goroutines.
+type reviser struct {
+	predictor *lockedPredictor
+	result    *Result
+}
+
+// Revise forecasts the same poll again, given which groups must read which topics. It stores the new report in the
+// result and returns it. If the predictor does not support such requirements, Revise returns the old report.
+func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
+	if report := v.predictor.RequireNow(known, v.result.Report.At); report != nil {
+		v.result.Report = report
+	}
+	return v.result.Report
+}
+
+// ResultUnder returns a copy of the last result with the alerts and the config advice that other alert settings would
+// give, ignoring earlier alerts. It serves commands that learn their settings only after they have polled.
+func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
+	r := new(*e.Last())
+	r.Settings = settings
+	if r.Report != nil {
+		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
+		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
+		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
+		r.addFindings()
+	}
+	return r
+}
+
+// forecast gives r's snapshot to the predictor, makes the timestamp lookups, and sets r.Report. It adds the failures of
+// lookups to that snapshot.
+func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
+	if len(searches) == 0 {
+		earlierPolls := r.Polls - 1
+		searches = e.SearchesForPoll(earlierPolls, len(r.Snapshot.Partitions))
+	}
+	// Tell the predictor which groups must read which topics, and the committed offsets that protect has saved.
+	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
+	e.predictor.LimitWaits(r.Settings)
+	e.predictor.Observe(r.Snapshot)
+	for _, search := range searches {
+		r.addProblems(e.RunSearch(ctx, e.config.Lookup, search)...)
+	}
+	r.Report = e.predictor.Report(e.config.Now())
+}
+
+// protect runs one step of the protect controller, if there is one, and stores its status in r. It must run before
+// makeVerdicts, which needs that status to judge an extended topic by its original retention.
+func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
+	if step != nil {
+		r.Protection = step(e.pollOf(r))
+	}
+}
+
+// makeVerdicts sets r.Verdicts, the severity and message for each group and topic, from the forecasts in r.Report. It
+// also sets r.Totals.
+func (e *Engine) makeVerdicts(r *Result) {
+	totals := r.updateTotals(e.config.Interval)
+	r.Verdicts = e.judge.Evaluate(verdict.Input{
+		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: e.raises.Lowered(),
+		Poll: e.config.Interval, MaxAge: e.config.MaxAge,
+		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
+		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
+		Judged: totals.add,
+	})
+	r.Totals = totals.finish()
+}
+
+// followRaises sets r.Raises to the topics whose retention a person has raised while a group was at risk. If such a
+// raise has begun, changed or ended, it sets r.SaveNow, which asks for the state file to be written. It must run before
+// makeVerdicts, so that the first page after a retention was lowered says so.
+func (e *Engine) followRaises(r *Result) {
+	in := rollback.Input{Poll: e.pollOf(r), Habits: r.Habits}
+	if r.Protection != nil {
+		// Pass on the topics that protect itself has raised, so that they are not mistaken for a person's raises.
+		in.Extended = r.Protection.Originals()
+		in.ExtendedUnknown = !r.Protection.StateKnown
+	}
+	r.Raises, r.SaveNow = e.raises.Update(&in)
+}
+
+// addFindings sets r.Findings, the advice on topic configs, and r.Volumes, the forecasts of broker disk usage. r's
+// verdicts and totals must already be set.
+func (r *Result) addFindings() {
+	r.Findings, r.Volumes = advice.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
+}
+
+// publish makes next the latest result in place of last, and returns it. If the two differ in which verdicts are
+// critical, it sets next.SaveNow, which asks for the state file to be written.
+func (e *Engine) publish(last, next *Result) *Result {
+	next.SaveNow = next.SaveNow || !next.hasSamePages(last)
+	e.last.Store(next)
+	return next
+}
+
+// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts, the readers' habits
+// and the retentions that people have raised.
+func (e *Engine) Memory() predictor.Memory {
+	m := e.predictor.Memory()
+	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts, wording.ToSave), e.raises.Save()
+	m.Habits = e.Last().Habits.Save()
+	return m
+}
+
+// Follow names the cluster of the next Step. If that is another cluster than before, the engine forgets its forecasts,
+// alerts, habits and raises, so that Recall can load those of the new one. The predictor notices the change itself.
+func (e *Engine) Follow(cluster string) {
+	if cluster == "" || cluster == e.cluster {
+		return
+	}
+	e.cluster, e.judge = cluster, verdict.Judge{}
+	e.raises.Forget()
+	r := *e.Last()
+	r.Report, r.Protection, r.Verdicts, r.Raises, r.Findings, r.Volumes, r.Totals = nil, nil, nil, nil, nil, nil, Totals{}
+	r.hasListedGroups = false
+	e.last.Store(&r)
+}
+
+// Recall loads the content of a state file into the engine. The saved alerts, habits and retention raises are loaded only
+// before the first forecast, so that they do not replace newer ones. The predictor's part is always loaded.
+func (e *Engine) Recall(m predictor.Memory) {
+	e.predictor.Recall(m)
+	if last := e.Last(); last.Report == nil {
+		restored := *last
+		restored.Habits = habits.Restore(m.Habits)
+		e.last.CompareAndSwap(last, &restored)
+		e.judge.Restore(m.Verdicts)
+		e.raises.Restore(m.Raises)
+	}
+}
+
+// Logs describes each partition of a topic as the predictor models it: its offsets, its estimated segments and the
+// groups that read it. The whatif command and the status page use it.
+func (e *Engine) Logs(topic string, now model.Instant) []predictor.Log {
+	return e.predictor.Logs(topic, now)
+}
+
+// LogsWithoutReaders is like Logs, but may leave out the groups that read each log, which are costly to compute.
+func (e *Engine) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+	return e.predictor.LogsWithoutReaders(topic, now)
+}

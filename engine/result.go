@@ -1,0 +1,97 @@
+package engine
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+)
+
+// Result is what is known after a poll. It is never modified, so any number of readers may share it.
+type Result struct {
+	// The next fields, up to SaveNow, describe the last poll, even if that poll failed.
+
+	// Polls is the number of polls so far.
+	Polls int64
+	// Snapshot is nil before the first poll. Its problems include those of the poll's timestamp lookups.
+	Snapshot *model.Snapshot
+	// Part is the part of the cluster that this exporter watches. Each output says so unless that is the whole.
+	Part model.Part
+	// Obstacle is the problem that has left the poll without any group's offsets or any log end, although it reached a broker.
+	Obstacle model.Maybe[model.Problem]
+	Settings alertconfig.Settings
+	// SaveNow asks for the state file to be written soon, because a critical alert or a person's raise of a retention
+	// has begun or ended. After a crash, neither fact could be recovered from Kafka.
+	SaveNow bool
+
+	// The remaining fields of the struct describe the last poll that reached a broker.
+
+	// LastSuccess holds the time at which the engine finished the last poll that reached a broker.
+	LastSuccess model.Read[struct{}]
+	// LastWatched is that time for the last such poll without an Obstacle.
+	LastWatched model.Maybe[model.Instant]
+	// hasListedGroups is set once every broker has listed its groups in the same poll.
+	hasListedGroups bool
+	// Report is nil until a poll has reached a broker.
+	Report *predictor.Report
+	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
+	Protection *protect.Status
+	// Verdicts are sorted by group and topic.
+	Verdicts []verdict.Verdict
+	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
+	Raises   []rollback.Raise
+	Findings []advice.Finding
+	Volumes  []advice.Volume
+	Totals
+}
+
+// copyForPoll returns the starting point for the next result: a copy of r with the snapshot, problems and settings of
+// the new poll. The copy still has r's forecasts and verdicts.
+func (r *Result) copyForPoll(in Input) *Result {
+	next := *r
+	next.Polls++
+	next.Snapshot = in.Snapshot
+	next.Part = in.Snapshot.Part()
+	next.Obstacle = model.Maybe[model.Problem]{}
+	next.Settings = in.Settings
+	next.SaveNow = false
+	isMetadataFailure := func(p model.Problem) bool { return p.Stage == model.StageMetadata }
+	if !in.Snapshot.Reached && !slices.ContainsFunc(in.Snapshot.Problems, isMetadataFailure) {
+		next.addProblems(model.Problem{Stage: model.StageMetadata, Cause: "unreachable", Count: 1})
+	}
+	return &next
+}
+
+// Readers returns the rules for which group must read which topic, from the alert settings and protect's status.
+func (r *Result) Readers() verdict.Readers {
+	return verdict.Readers{Settings: r.Settings, Protected: r.Protection.Protects}
+}
+
+// addProblems replaces r's snapshot by a copy that has more problems.
+func (r *Result) addProblems(more ...model.Problem) {
+	if len(more) > 0 {
+		s := *r.Snapshot
+		s.Problems = slices.Concat(s.Problems, more)
+		r.Snapshot = &s
+	}
+}
+
+// hasSamePages reports whether both results page for the same groups and topics. A critical verdict is a page.
+func (r *Result) hasSamePages(other *Result) bool {
+	return slices.Equal(r.criticalGroupTopics(), other.criticalGroupTopics())
+}
+
+// criticalGroupTopics returns the group and topic of each critical verdict, in the order of the verdicts.
+func (r *Result) criticalGroupTopics() (names []groupTopic) {
+	for i := range r.Verdicts {
+		if v := &r.Verdicts[i]; v.Severity == alertconfig.Critical {
+			names = append(names, groupTopic{v.Group, v.Topic})
+		}
+	}
+	return names
+}

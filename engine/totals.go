@@ -1,0 +1,71 @@
+package engine
+
+import (
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/habits"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+// Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. They are
+// computed in the pass that makes the verdicts, because a report may be packed, and each pass then unpacks all forecasts.
+type Totals struct {
+	// Habits holds the lags and the traffic of the last weeks, and Lags the largest lag on each topic that asks for a raise.
+	Habits habits.History
+	Lags   advice.Lags
+	// Reasons counts, by reason, the forecasts whose loss time is unknown.
+	Reasons map[predictor.Reason]int
+	// OldestInput is the time of the oldest offset reading that any forecast depends on.
+	OldestInput model.Instant
+	// LostOrSkipped counts, over all forecasts in the report, the offsets that were deleted unread and those that a
+	// group jumped over after such a loss.
+	LostOrSkipped int64
+	// PairsBelowLogStart counts the pairs of a group and a partition where the committed offset is below the log start.
+	PairsBelowLogStart int
+
+	counters lossCounters
+}
+
+// totalsUpdate computes the Totals of a result while its verdicts are made.
+type totalsUpdate struct {
+	result *Result // Its Totals still belong to the previous report, whose habits and loss counters carry over.
+	next   Totals
+	habits *habits.Update
+}
+
+// updateTotals begins the totals of r.Report. poll is the poll interval.
+func (r *Result) updateTotals(poll model.Millis) *totalsUpdate {
+	return &totalsUpdate{
+		result: r,
+		next:   Totals{Reasons: map[predictor.Reason]int{}, OldestInput: r.Report.At, counters: lossCounters{}},
+		habits: r.Habits.Update(r.Snapshot, r.Report, poll),
+	}
+}
+
+// add takes a verdict with its forecasts. Each forecast belongs to one verdict.
+func (u *totalsUpdate) add(v *verdict.Verdict, pairs []predictor.Forecast) {
+	for i := range pairs {
+		u.next.add(&pairs[i], &u.result.Totals, u.result.Report.At)
+	}
+	u.habits.Add(v, pairs)
+}
+
+func (u *totalsUpdate) finish() Totals {
+	readers := u.result.Readers()
+	u.next.Habits = u.habits.Finish(func(group, topic string) verdict.Requirement { return readers.Of(u.result.Snapshot, group, topic) })
+	u.next.Lags = u.next.Habits.CountedLags()
+	return u.next
+}
+
+func (t *Totals) add(f *predictor.Forecast, last *Totals, at model.Instant) {
+	t.counters.add(f, last.counters)
+	t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
+	t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
+	if reason, unknown := f.Reason.Get(); unknown {
+		t.Reasons[reason]++
+	}
+	if f.State == model.Known(predictor.Lost) {
+		t.PairsBelowLogStart++
+	}
+}

@@ -1,0 +1,131 @@
+package view
+
+import (
+	"math"
+	"slices"
+
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+// Pair returns Report.Pair(i) with stale fields cleared.
+func (v *View) Pair(i int) predictor.Forecast {
+	f := v.Report.Pair(i)
+	v.clearStale(&f)
+	return f
+}
+
+func (v *View) clearStale(f *predictor.Forecast) { verdict.ClearStale(f, v.Report.At, v.fresh.since()) }
+
+// InputsFresh reports whether f.Inputs, which Pair never clears, are fresh.
+func (v *View) InputsFresh(f predictor.Forecast) bool {
+	return v.fresh.isFresh(verdict.InputsAt(&f, v.Report.At))
+}
+
+// Fresh returns the result without any stale value. Its Report is nil if no poll succeeded recently.
+func (v *View) Fresh() *engine.Result {
+	r := v.Result
+	r.Report = v.freshReport()
+	return &r
+}
+
+// Judged is Fresh with the forecasts that the verdicts rest on; see [verdict.Judged].
+func (v *View) Judged() *engine.Result {
+	r := v.Result
+	r.Report = v.judgedReport()
+	return &r
+}
+
+func (v *View) freshReport() *predictor.Report {
+	if v.Report == nil || !v.Current() {
+		return nil
+	}
+	if !v.anyStale {
+		return v.Report
+	}
+	return v.Report.Derive(func(f *predictor.Forecast) bool {
+		v.clearStale(f)
+		return true
+	})
+}
+
+func (v *View) judgedReport() *predictor.Report {
+	extensions := v.Protection.Extensions()
+	if len(extensions) == 0 || !v.Current() {
+		return v.freshReport()
+	}
+	return v.Report.Derive(func(f *predictor.Forecast) bool {
+		*f = verdict.Judged(*f, extensions)
+		v.clearStale(f)
+		return true
+	})
+}
+
+// Losses returns the loss records of a group on a topic, newest first. An empty name matches all, and so does an
+// empty list of owners.
+func (v *View) Losses(group, topic string, owners ...string) (out []*predictor.LossRecord) {
+	if v.Report == nil {
+		return nil
+	}
+	for i := range v.Report.Losses {
+		r := &v.Report.Losses[i]
+		named := (group == "" || r.Group == group || LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic)
+		if named && v.IsOwnedBy(owners, r.Group, r.Topic) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// LossesIncomplete reports whether loss records of a topic were dropped, because there were too many. An empty name matches all.
+func (v *View) LossesIncomplete(topic string) bool {
+	isOfTopic := func(d predictor.DroppedLosses) bool { return topic == "" || d.Topic == topic }
+	return v.Report != nil && slices.ContainsFunc(v.Report.DroppedLosses, isOfTopic)
+}
+
+// Rewinds returns the rewind of each group that has one of these losses and can still read what it skipped, in their order.
+func (v *View) Rewinds(losses []*predictor.LossRecord) (out []verdict.Reset) {
+	if len(losses) == 0 {
+		return nil
+	}
+	unlisted := verdict.Rewinds(v.Verdicts, v.Report.Losses)
+	for _, r := range losses {
+		if rewind, found := unlisted[r.Group]; found {
+			rewind.IsPart = v.Part.LeadersOf.IsKnown()
+			out = append(out, rewind)
+			delete(unlisted, r.Group)
+		}
+	}
+	return out
+}
+
+// Audit returns the scores of past forecasts, or zeros before the first report.
+func (v *View) Audit() predictor.Audit {
+	if v.Report == nil {
+		return predictor.Audit{}
+	}
+	return v.Report.Audit
+}
+
+// IsLost reports whether the pair is in state lost.
+func IsLost(fc predictor.Forecast) bool {
+	state, ok := fc.State.Get()
+	return ok && state == predictor.Lost
+}
+
+// TimeToLoss returns the seconds from the poll to the loss, never negative. ok is false if the loss
+// time is unknown.
+func TimeToLoss(f predictor.Forecast, polled model.Instant) (left float64, ok bool) {
+	loss, ok := f.Loss.Get()
+	switch {
+	case !ok:
+		return 0, false
+	case IsLost(f):
+		return 0, true
+	case loss == model.Forever:
+		return math.Inf(1), true
+	}
+	return float64(max(0, loss.Sub(polled))) / 1000, true
+}

@@ -1,0 +1,60 @@
+package view_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
+)
+
+func TestTimeToLossIsNeverNegative(t *testing.T) {
+	for name, c := range map[string]struct {
+		state predictor.State
+		loss  func(now model.Instant) model.Instant
+		want  string
+	}{
+		"ahead":         {predictor.Progressing, func(now model.Instant) model.Instant { return now + 1500 }, "1.5"},
+		"overdue":       {predictor.Stalled, func(now model.Instant) model.Instant { return now - 1500 }, "0"},
+		"lost":          {predictor.Lost, func(now model.Instant) model.Instant { return now - 90_000 }, "0"},
+		"never":         {predictor.CaughtUp, func(model.Instant) model.Instant { return model.Forever }, "+Inf"},
+		"in 1000 years": {predictor.Stalled, func(now model.Instant) model.Instant { return now + 365*86_400_000_000 }, "3.1536e+10"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+				r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+					at := model.Known(c.loss(now))
+					f := predictor.Forecast{Key: model.PairKey{Group: "g"}, State: model.Known(c.state), InputsAt: model.Known(now)}
+					f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = at, at, at, at, at
+					return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+				}
+				r.Start()
+				synctest.Wait()
+				exportertest.Has(t, r.Scrape(), `kafka_retention_group_time_to_loss_seconds{consumergroup="g",partition="0",topic=""} `+c.want)
+			})
+		})
+	}
+}
+
+func TestUnknownForecastsAreCountedByReason(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+			pair := func(group string, why predictor.Reason) predictor.Forecast {
+				return predictor.Forecast{Key: model.PairKey{Group: group}, Reason: model.Known(why), InputsAt: model.Known(now)}
+			}
+			return &predictor.Report{
+				At:            now,
+				Pairs:         []predictor.Forecast{pair("a", predictor.NoCommit), pair("b", predictor.BeyondEnd), pair("c", predictor.NoCommit)},
+				UnknownGroups: map[string]predictor.Reason{"s": predictor.UnsupportedGroup},
+			}
+		}
+		r.Start()
+		synctest.Wait()
+		exportertest.Has(t, r.Scrape(), `kafka_retention_forecasts_unknown{reason="no_commit"} 2`, `kafka_retention_forecasts_unknown{reason="beyond_end"} 1`,
+			`kafka_retention_forecasts_unknown{reason="unsupported_group"} 1`, `kafka_retention_forecasts_unknown{reason="stale"} 0`)
+	})
+}

@@ -1,0 +1,95 @@
+// Package app is the composition root: the one place that validates the configuration, applies
+// defaults and connects collector, predictor and exporter.
+package app
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+
+	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/predictor"
+)
+
+// Core is a collector and a predictor without a poll loop, for callers that schedule their own polls.
+type Core struct {
+	Collector *collector.Collector
+	Predictor *predictor.Predictor
+}
+
+// NewCore builds a Core, which the caller must close. An unreachable cluster is not an error.
+func NewCore(c Config) (Core, error) { return newCore(c, c.predictorConfig()) }
+
+func newCore(c Config, forecasts predictor.Config) (Core, error) {
+	if err := c.Validate(); err != nil {
+		return Core{}, fmt.Errorf("check configuration: %w", err)
+	}
+	source, err := collector.New(c.CollectorConfig())
+	if err != nil {
+		return Core{}, err
+	}
+	return Core{Collector: source, Predictor: predictor.New(forecasts)}, nil
+}
+
+// Close closes the broker connections.
+func (c Core) Close() { c.Collector.Close() }
+
+// App is a complete exporter for one cluster. The embedded runtime provides Handler, Collectors,
+// Ready and Healthy. Poll with one of [App.Run], [App.Start] and [App.Serve].
+type App struct {
+	*exporter.Runtime
+	core   Core
+	logger *slog.Logger
+	stop   func() // ends the loop of Start and waits for it
+	// controller is nil unless the App is from NewProtecting.
+	controller *Controller
+}
+
+// New builds an App that has not polled yet. The caller must close it.
+func New(c Config) (*App, error) {
+	forecasts := c.predictorConfig()
+	forecasts.BackgroundLookups = engine.BackgroundLookups // only a poll loop can leave lookups for later
+	forecasts.PackReports = true
+	c.Cluster.ShareOffsets = true
+	core, err := newCore(c, forecasts)
+	if err != nil {
+		return nil, err
+	}
+	var source exporter.Source = core.Collector
+	if c.WrapSource != nil {
+		source = c.WrapSource(core.Collector)
+	}
+	var forecaster exporter.Predictor = core.Predictor
+	if c.WrapPredictor != nil {
+		forecaster = c.WrapPredictor(core.Predictor)
+	}
+	logger := cmp.Or(c.Logger, slog.Default())
+	runtime, err := exporter.New(c.exporterConfig(), source, forecaster, c.Clock, logger)
+	if err != nil {
+		core.Close()
+		return nil, err
+	}
+	return &App{Runtime: runtime, core: core, logger: logger, stop: func() {}}, nil
+}
+
+// Start polls in the background until ctx ends or Close is called.
+func (a *App) Start(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	var loop sync.WaitGroup
+	loop.Go(func() { a.Run(ctx) })
+	a.stop = func() { cancel(); loop.Wait() }
+}
+
+// Close closes the broker connections. After Start, it first ends the poll loop and waits for its
+// last checkpoint. Handlers and collectors remain usable.
+func (a *App) Close() {
+	a.stop()
+	a.core.Close()
+	if a.controller != nil {
+		a.controller.Close()
+	}
+}

@@ -1,0 +1,27 @@
+package memory_test
+
+import (
+	"bytes"
+	"fmt"
+	"log"
+
+	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/predictor"
+)
+
+// A truncated state file still yields its complete lines.
+func ExampleDecode() {
+	var file bytes.Buffer
+	state := predictor.Memory{Cluster: "east", At: 1_700_000_000_000, Pairs: []predictor.PairMemory{{Group: "billing", Topic: "orders", Lost: 20}}}
+	if err := memory.Encode(&file, state); err != nil {
+		log.Fatal(err)
+	}
+	file.Truncate(file.Len() - 10)
+
+	restored, damage, err := memory.Decode(&file)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("truncated:", damage.Torn, "lost records:", restored.Pairs[0].Lost)
+	// Output: truncated: true lost records: 20
+}

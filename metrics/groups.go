@@ -1,0 +1,181 @@
+package metrics
+
+import (
+	"iter"
+	"strconv"
+
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+var (
+	groupCommitted = pairGauge("group_committed_offset",
+		"Committed offset: the next offset the group would read. For a share group, its start offset, which is a lower bound.").omitAt(Summary)
+	groupLag = pairGauge("group_lag_records",
+		"High watermark minus the committed offset, or minus the log start offset if that is higher and the offset is not a stale external one.")
+	groupNextTimestamp = pairGauge("group_next_record_timestamp_seconds",
+		"Largest record timestamp from the log start through the next unread record. It can be a thousandth of retention.ms too early, which is 10 minutes for a week, or the time of the last poll before that record arrived. For the lag, use kafka_retention_group_lag_seconds. Absent if there is no lag or the timestamp is unknown.")
+	groupUsed = pairGauge("group_retention_used_ratio",
+		"Fraction of retention that the next unread record has used: the larger of age over retention.ms and bytes over retention.bytes. 0 without lag; above 1 when deletion is overdue.")
+	groupLoss = pairGauge("group_loss_timestamp_seconds",
+		"Estimated time at which the log start passes the committed offset if the group continues as now. +Inf if no loss is expected; in the past if records are already lost.")
+	groupEarliest = pairGauge("group_loss_earliest_timestamp_seconds",
+		"Lower end of the 90% prediction interval of the loss time.").onlyFull()
+	groupLatest = pairGauge("group_loss_latest_timestamp_seconds",
+		"Upper end of the 90% prediction interval of the loss time.")
+	groupStopped = pairGauge("group_stopped_loss_timestamp_seconds",
+		"Estimated loss time if the group stopped consuming now.")
+	groupFloor = pairGauge("group_stopped_loss_floor_timestamp_seconds",
+		"The floor: a lower bound on the loss time if the group stopped now, less the clock tolerance. With retention.bytes it assumes at most 1.5 times the peak produce rate observed and, over periods up to 15 minutes, at most 1.2 times the most bytes observed in such a period.").omitAt(Standard)
+	groupTimeToLoss = pairGauge("group_time_to_loss_seconds",
+		"Loss time minus the poll time; 0 once lost. For display: kafka_retention_group_loss_timestamp_seconds is authoritative.")
+	groupClosest = pairGauge("group_closest_approach_seconds",
+		"Smallest expected safety margin of a lagging group that will not lose records: the time from finishing a segment to its deletion. For a group that keeps up or runs in batches, the time its next unread record has left, now or at the next run.").onlyFull()
+	groupState = pairGauge("group_state",
+		"Constant 1, labeled with the state of the group on the partition.", "state")
+	groupExposed = pairGauge("group_failover_exposed_records",
+		"Unread offsets that would be lost if the in-sync replica with the highest log start became leader. Absent if followers cannot be queried.")
+	groupExpired = pairGauge("group_expired_unread_records",
+		"Offsets still in the log from the group's expired or deleted committed offset on, which auto.offset.reset=latest would skip. Absent once the group commits again, or a day after the group is gone.")
+	groupUnsubscribed = pairGauge("group_unsubscribed",
+		"Constant 1 if the group has members and none subscribes to the topic. Such pairs warn and do not page.")
+	groupLost = counter("group_lost_records_total",
+		"Offsets deleted before the group read them. Exact for a stopped group, estimated from the consumption rate for a running one.", pairLabels()...)
+	groupSkipped = counter("group_skipped_records_total",
+		"Offsets that were still in the log when the group reset past them after a loss. They can be read again until retention deletes them; see /api/v1/losses. Absent while 0.", pairLabels()...)
+	groupLastLost = pairGauge("group_last_lost_timestamp_seconds",
+		"When the group last lost records or skipped them in an automatic reset. Kept in the state file; absent if it never did.")
+	groupSingleOffsets = gauge("group_single_offsets_at_risk",
+		"Constant 1 if every partition with a predicted loss has a lag of 1, which may be a transaction marker. Such a loss warns and does not page. Served only by topic.", "consumergroup", "topic")
+	groupExpiry = gauge("group_offsets_expire_timestamp_seconds",
+		"Earliest time at which the coordinator may expire the group's committed offsets; +Inf while it cannot. Absent if the event that starts the expiry (the group becoming empty, or its last commit) was not observed.", "consumergroup")
+	groupExternalTimestamp = gauge("group_positions_timestamp_seconds",
+		"Time at which external offsets (positions in the config file) were current, according to their source. Served at any age.", "consumergroup").onlyFull()
+	groupStaleOffset = pairGauge("group_stale_offset_timestamp_seconds",
+		"Time at which a stale external offset was last current; absent while it is current. The loss time then assumes that the consumer stopped there.")
+)
+
+func groupFamilies() []*family {
+	return []*family{
+		groupCommitted, groupLag, groupNextTimestamp, groupUsed, groupLoss, groupEarliest, groupLatest,
+		groupStopped, groupFloor, groupTimeToLoss, groupClosest, groupState, groupExposed, groupExpired, groupUnsubscribed, groupLost, groupSkipped, groupLastLost, groupExpiry, groupExternalTimestamp,
+		groupStaleOffset, groupStatus, groupUnconsumed, groupSingleOffsets, forecastMissing,
+	}
+}
+
+// pairLabels returns the label names of a pair. They match those of common lag exporters.
+func pairLabels() []string { return []string{"consumergroup", "topic", "partition"} }
+
+func pairGauge(name, help string, more ...string) *family {
+	return gauge(name, help, append(pairLabels(), more...)...)
+}
+
+// noPartition is the partition in the key of a group whose partitions are unknown.
+const noPartition = -1
+
+// pairLabelSet returns the labels of a pair's series.
+func pairLabelSet(out sampleSet, key model.PairKey) labelSet {
+	group, topic, partition := view.LabelValue(key.Group), view.LabelValue(key.Topic), ""
+	if out.opts.ByTopic {
+		return out.labels("consumergroup", group, "topic", topic)
+	}
+	if key.Partition != noPartition {
+		partition = strconv.Itoa(int(key.Partition))
+	}
+	return out.labels("consumergroup", group, "partition", partition, "topic", topic)
+}
+
+func addGroups(out sampleSet, v *view.View) {
+	rows, uncovered := topicRows{out: out, view: v}, exceptions{out: out, view: v, reached: v.Current()}
+	for f, withinLimit := range v.Forecasts() {
+		if withinLimit {
+			uncovered.addPair(f)
+		}
+		if out.opts.ByTopic {
+			rows.add(f, withinLimit)
+		} else if withinLimit {
+			labels := pairLabelSet(out, f.Key)
+			addPair(out, v, f, labels)
+			addReadRate(out, v, labels, *f)
+		}
+	}
+	rows.flush()
+	uncovered.addUnknownPairs()
+	uncovered.flush()
+	addOffsetsExpiry(out, v)
+	addExternalTimestamps(out, v)
+}
+
+func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels labelSet) {
+	addInt(out, groupCommitted, f.Position, labels)
+	addInt(out, groupLag, f.Lag, labels)
+	out.addTime(groupNextTimestamp, f.NextStamp, labels)
+	if used, ok := f.Used.Get(); ok {
+		out.add(groupUsed, used, labels)
+	}
+	out.addTime(groupLoss, f.Loss, labels)
+	out.addTime(groupEarliest, f.Earliest, labels)
+	out.addTime(groupLatest, f.Latest, labels)
+	out.addTime(groupStopped, f.Stopped, labels)
+	out.addTime(groupFloor, f.Floor, labels)
+	if left, ok := view.TimeToLoss(*f, v.Report.At); ok {
+		out.add(groupTimeToLoss, left, labels)
+	}
+	if left, ok := f.Closest.Get(); ok {
+		out.add(groupClosest, float64(left)/1000, labels)
+	}
+	if state, ok := f.State.Get(); ok {
+		out.add(groupState, 1, out.with(labels, "state", state.String()))
+	}
+	addInt(out, groupExposed, f.FailoverExposed, labels)
+	addInt(out, groupExpired, f.ExpiredUnread, labels)
+	if !f.Status.Expected() {
+		out.add(groupStatus, 1, out.with(labels, "status", f.Status.String()))
+	}
+	if f.Unsubscribed {
+		out.add(groupUnsubscribed, 1, labels)
+	}
+	if age, stale := f.StaleAge.Get(); stale {
+		out.add(groupStaleOffset, view.UnixSeconds(v.Report.At.Add(-age)), labels)
+	}
+	out.add(groupLost, float64(f.LostOffsets), labels)
+	if f.SkippedOffsets > 0 {
+		out.add(groupSkipped, float64(f.SkippedOffsets), labels)
+	}
+	out.addTime(groupLastLost, f.LastLost, labels)
+}
+
+// addOffsetsExpiry adds the offset expiry time of each group whose offsets are fresh.
+func addOffsetsExpiry(out sampleSet, v *view.View) {
+	if v.Report == nil || v.Snapshot == nil {
+		return
+	}
+	for name, outlook := range sortedByKey(v.Report.Groups) {
+		at, ok := v.Snapshot.Groups[name].OffsetsRead.At()
+		if ok && v.IsFresh(at) {
+			out.addTime(groupExpiry, outlook.OffsetsExpire, out.labels("consumergroup", view.LabelValue(name)))
+		}
+	}
+}
+
+// addExternalTimestamps adds the timestamp that each external source reports for its offsets.
+func addExternalTimestamps(out sampleSet, v *view.View) {
+	if v.Snapshot == nil || !v.Current() {
+		return
+	}
+	for name, g := range groupsWhere(v.Snapshot, func(g model.Group) bool { return g.Kind == model.KindExternal }) {
+		out.addTime(groupExternalTimestamp, g.Told, out.labels("consumergroup", view.LabelValue(name)))
+	}
+}
+
+// groupsWhere yields the accepted groups by name.
+func groupsWhere(s *model.Snapshot, accept func(model.Group) bool) iter.Seq2[string, model.Group] {
+	accepted := map[string]model.Group{}
+	for name, g := range s.Groups {
+		if accept(g) {
+			accepted[name] = g
+		}
+	}
+	return sortedByKey(accepted)
+}

@@ -1,0 +1,46 @@
+package metrics
+
+import (
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/model"
+)
+
+// addEffectiveRetention adds the only partition metric of the summary. It is the longest among the partitions with a loss
+// ahead, if there are any, because that of an idle partition says nothing about a busy one.
+func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topicConfig) {
+	sized := map[string]bool{}
+	for topic, config := range configs {
+		if config.sizeLimited() {
+			sized[topic] = true
+		}
+	}
+	if v.Report == nil || len(sized) == 0 {
+		return
+	}
+	atRisk := map[model.PartitionKey]bool{}
+	for i := range v.Report.Len() {
+		key := v.Report.Key(i).PartitionKey
+		if !sized[key.Topic] || atRisk[key] {
+			continue
+		}
+		if f := v.Report.Pair(i); lossAhead(&f) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever {
+			atRisk[key] = true
+		}
+	}
+	byTopic := map[string][]model.PartitionKey{}
+	for key := range atRisk {
+		byTopic[key.Topic] = append(byTopic[key.Topic], key)
+	}
+	var all []model.PartitionKey
+	for topic := range sortedByKey(sized) {
+		keys := byTopic[topic]
+		if keys == nil {
+			all = all[:0]
+			for n := range v.Snapshot.Topics[topic].Partitions {
+				all = append(all, model.PartitionKey{Topic: topic, Partition: n})
+			}
+			keys = all
+		}
+		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, out.labels("topic", view.LabelValue(topic)))
+	}
+}

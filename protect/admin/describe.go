@@ -1,0 +1,197 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// brokerDefault is a broker config from which a topic can inherit a retention limit.
+type brokerDefault struct {
+	name string
+	// unit is the factor that converts the config's value to milliseconds or bytes.
+	unit int64
+}
+
+// brokerDefaults lists, for each retention limit, the broker configs that can supply its default. The first config that
+// is set takes precedence.
+var brokerDefaults = map[topicconfig.Key][]brokerDefault{
+	topicconfig.RetentionMs: {
+		{"log.retention.ms", 1},
+		{"log.retention.minutes", time.Minute.Milliseconds()},
+		{"log.retention.hours", time.Hour.Milliseconds()},
+	},
+	topicconfig.RetentionBytes: {{"log.retention.bytes", 1}},
+}
+
+// builtInDefaults are Kafka's own retention limits. They apply if a broker has none of the configs in brokerDefaults.
+var builtInDefaults = map[topicconfig.Key]int64{
+	topicconfig.RetentionMs:    (7 * 24 * time.Hour).Milliseconds(),
+	topicconfig.RetentionBytes: topicconfig.Unlimited,
+}
+
+// Describe returns each topic's ID, and its retention limits as reported by each broker that has a replica. Brokers that
+// fail are left out, and their first error is returned only if no broker is left. Describe implements [protect.Cluster].
+func (c *Client) Describe(ctx context.Context, topics []string) map[string]protect.Description {
+	m, metadataErr := c.metadata(ctx, topics)
+	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, c, m, configsRequest)
+	replicas := m.replicas()
+	out := map[string]protect.Description{}
+	for _, topic := range topics {
+		if err := cmp.Or(metadataErr, m.checkTopicID(topic)); err != nil {
+			out[topic] = protect.Description{Err: err}
+			continue
+		}
+		description := protect.Description{
+			ID:       m.topics[topic].TopicID,
+			Replicas: map[model.BrokerID]map[topicconfig.Key]protect.Config{},
+		}
+		var firstErr error
+		for _, broker := range slices.Sorted(maps.Keys(replies)) {
+			if replicas[broker][topic] == nil {
+				continue
+			}
+			limits, err := limitsOf(replies[broker], topic)
+			if err != nil {
+				firstErr = cmp.Or(firstErr, err)
+				continue
+			}
+			description.Replicas[model.BrokerID(broker)] = limits
+		}
+		if len(description.Replicas) == 0 {
+			description.Err = cmp.Or(firstErr, errIncomplete)
+		}
+		out[topic] = description
+	}
+	return out
+}
+
+// checkTopicID returns nil if the metadata has the ID of the named topic, and otherwise the reason why it does not.
+func (m metadata) checkTopicID(name string) error {
+	switch topic, listed := m.topics[name]; {
+	case !listed:
+		return errIncomplete
+	case topic.ErrorCode == kerr.UnknownTopicOrPartition.Code:
+		return protect.ErrNoTopic
+	case topic.ErrorCode != 0:
+		return explain(kerr.ErrorForCode(topic.ErrorCode), acl.DescribeTopics, name)
+	case topic.TopicID == model.TopicID{}:
+		return errors.New("the brokers report no topic IDs, which need Kafka 2.8 and an inter.broker.protocol.version of at least 2.8")
+	}
+	return nil
+}
+
+// configsRequest returns a DescribeConfigs request for the retention limits of the topics in partitions, and for the
+// broker's log.retention.* configs. Those are needed to learn the default, because the config synonyms of a topic's
+// retention.ms omit log.retention.minutes and log.retention.hours. It is a raw request, because kadm cannot ask a given
+// broker for a topic's configs.
+func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
+	brokerResource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
+	var keys []string
+	for _, key := range topicconfig.Keys() {
+		keys = append(keys, string(key))
+		for _, d := range brokerDefaults[key] {
+			brokerResource.ConfigNames = append(brokerResource.ConfigNames, d.name)
+		}
+	}
+	request := &kmsg.DescribeConfigsRequest{IncludeSynonyms: true, Resources: []kmsg.DescribeConfigsRequestResource{brokerResource}}
+	for topic := range partitions {
+		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{
+			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: keys,
+		})
+	}
+	return request
+}
+
+// configs holds the configs of one topic or broker by name. A config without a value is left out.
+type configs map[string]kmsg.DescribeConfigsResponseResourceConfig
+
+// configsOf extracts the configs of the named topic from a response, or the broker's own configs if topic is empty.
+// neededACL is the ACL that the error names if the broker denied access.
+func configsOf(response *kmsg.DescribeConfigsResponse, topic string, neededACL acl.ACL) (configs, error) {
+	isWanted := func(resource kmsg.DescribeConfigsResponseResource) bool {
+		isBroker := resource.ResourceType == kmsg.ConfigResourceTypeBroker
+		if topic == "" {
+			return isBroker
+		}
+		return !isBroker && resource.ResourceName == topic
+	}
+	for _, r := range response.Resources {
+		if !isWanted(r) {
+			continue
+		}
+		out := configs{}
+		for _, config := range r.Configs {
+			if config.Value != nil {
+				out[config.Name] = config
+			}
+		}
+		return out, explain(kerr.ErrorForCode(r.ErrorCode), neededACL, topic)
+	}
+	return nil, errIncomplete
+}
+
+// limitsOf extracts a topic's retention limits from one broker's reply, each with the default that would apply without
+// an override. It fails if the broker's own configs are unreadable, even if the topic inherits its limits. Otherwise
+// protect could raise a limit, and then be unable to tell which value a restore would bring back.
+func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[topicconfig.Key]protect.Config, error) {
+	if r.err != nil {
+		return nil, r.err
+	}
+	topicConfigs, topicErr := configsOf(r.response, topic, acl.TopicConfigs)
+	brokerConfigs, brokerErr := configsOf(r.response, "", acl.ClusterConfigs)
+	if err := cmp.Or(topicErr, brokerErr); err != nil {
+		return nil, err
+	}
+	out := map[topicconfig.Key]protect.Config{}
+	for _, key := range topicconfig.Keys() {
+		config, present := topicConfigs[string(key)]
+		if !present || config.Source == kmsg.ConfigSourceUnknown {
+			return nil, fmt.Errorf("the broker does not report %s with its source", key)
+		}
+		value, err := strconv.ParseInt(*config.Value, 10, 64)
+		setting := topicconfig.Setting{Value: value, Source: model.ConfigSource(config.Source)}
+		defaultValue := value // Unless the topic overrides the limit, its value is the broker default.
+		if err == nil && !setting.Inherited() {
+			defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("the broker reports a %s that is not a number", key)
+		}
+		out[key] = protect.Config{Setting: setting, Default: defaultValue}
+	}
+	return out, nil
+}
+
+// inheritedValue returns the value, in milliseconds or bytes, that a topic's retention limit would have without the
+// topic's override. It looks for each broker config first among the limit's synonyms, then among the broker's own
+// configs. Any negative value is returned as -1, which is unlimited.
+func inheritedValue(key topicconfig.Key, synonyms []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym, broker configs) (int64, error) {
+	for _, d := range brokerDefaults[key] {
+		text := broker[d.name].Value
+		for _, synonym := range synonyms { // Kafka lists the synonyms in order of precedence.
+			if synonym.Name == d.name && synonym.Value != nil {
+				text = synonym.Value
+				break
+			}
+		}
+		if text != nil {
+			n, err := strconv.ParseInt(*text, 10, 64)
+			return max(-1, n*d.unit), err
+		}
+	}
+	return builtInDefaults[key], nil
+}

@@ -1,0 +1,215 @@
+package protect
+
+import (
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// need describes a group that matches a rule and could lose records so soon that the topic's retention should be
+// raised.
+type need struct {
+	group string
+	rule  *policy.Rule
+	// pairIndexes has the index in predictor.Report.Pairs of each partition on which the group could lose records. It
+	// is empty if it is unknown what the group has read, in which case every record of the topic counts as unread.
+	pairIndexes []int
+	// lead is how long before earliestLoss the topic's retention should be raised.
+	lead model.Millis
+	// earliestLoss is the earliest time at which the group could lose records under the present limits.
+	earliestLoss model.Instant
+	// reportOnly is set if earliestLoss rests on stale offsets, or is an estimate rather than a lower bound. Such a
+	// need is reported as a problem, but does not cause the retention to be raised.
+	reportOnly bool
+	// estimatedLoss is the likely time of the group's next loss. It equals earliestLoss if there is no estimate.
+	estimatedLoss model.Instant
+	// byAge is set if the segments are not known, so that the deletion may come long after earliestLoss.
+	byAge bool
+}
+
+// newNeed returns a blank need for a higher retention: both its loss times are Forever until the caller lowers them.
+// Its rule is nil unless the policy matches the group and topic.
+func (t *topic) newNeed(group string) need {
+	n := need{group: group, earliestLoss: model.Forever, estimatedLoss: model.Forever}
+	if t.in.Policy.MatchesTopic(t.name) {
+		n.rule = t.in.Policy.RuleFor(group, t.name)
+	}
+	return n
+}
+
+// addFirstWithinLead adds to t.needs the first candidate, if any, whose earliest possible loss is at most n.lead away,
+// so that it is time to raise the retention.
+func (t *topic) addFirstWithinLead(candidates ...need) {
+	for _, n := range candidates {
+		if n.earliestLoss <= t.in.Now.Add(n.lead) {
+			t.needs = append(t.needs, n)
+			return
+		}
+	}
+}
+
+// leadTime returns how long before a forecast's earliest possible loss the retention should be raised. A raise lasts
+// for max_duration, so the rule's lead is cut to half of that. The other half is left for the time after that loss.
+func (t *topic) leadTime(f *predictor.Forecast, rule *policy.Rule) model.Millis {
+	wanted := t.in.Lead(f, rule.Lead)
+	shortened := min(wanted, rule.MaxDuration/2)
+	return t.in.Lead(f, shortened) // Lead lengthens shortened again if it is less than a few poll intervals.
+}
+
+// addNeed notes in t.needs that a group needs a higher retention, if it matches a rule and could lose records within
+// the lead time. pairs are the group's forecasts under the original retention, one for each partition. firstIndex is
+// the index of pairs[0] in the Pairs of any report from t.reportUnder.
+//
+// A partition with stale offsets, or without a lower bound on its loss time, cannot justify a raise. Such partitions
+// form a need that is only reported, and only if none of the group's other partitions calls for a raise.
+func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
+	toRaise := t.newNeed(pairs[0].Key.Group)
+	rule := toRaise.rule
+	if rule == nil {
+		return
+	}
+	toReport := toRaise
+	toReport.reportOnly = true
+	presentReport := t.reportUnder(t.presentLimits)
+	for i := range pairs {
+		index := firstIndex + i
+		underOriginal := &pairs[i]
+		underPresent := &presentReport.Pairs[index]
+		if !mayNeedRaise(underOriginal) {
+			continue
+		}
+		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()
+		isUnconfirmed := underPresent.StoppedByAge.IsKnown() && !verdict.GoesByEstimate(underPresent, t.in.Now)
+		byAge := isUnconfirmed && !t.record.mayExtendAgain(toRaise.group)
+		mayWait := !t.extended && !byAge
+		if mayWait {
+			earliestLoss, hasEarliestLoss = rollback.EarliestLoss(presentReport, underPresent).Get()
+		}
+		lead := t.leadTime(underPresent, rule)
+		n := &toRaise
+		switch {
+		case !hasEarliestLoss && underPresent.State == model.Known(predictor.Lost):
+			continue // The group's offset is below the log start, and the next deletion has no estimate yet.
+		case !hasEarliestLoss && t.in.Starting && t.in.Fresh(underOriginal):
+			continue // A new process needs a few polls before it can forecast the earliest loss.
+		case !hasEarliestLoss:
+			earliestLoss = verdict.LossIfStopped(underPresent, t.in.Now).At.Or(model.Forever) // This is no lower bound.
+			n = &toReport
+		case mayWait && t.awaitsDeletionEstimate(underPresent, earliestLoss):
+			continue
+		case mayWait && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
+			continue
+		case !t.in.Fresh(underOriginal):
+			n = &toReport
+		}
+		n.pairIndexes = append(n.pairIndexes, index)
+		n.earliestLoss = min(n.earliestLoss, earliestLoss)
+		n.lead = max(n.lead, lead)
+		n.byAge = n.byAge || byAge
+		n.estimatedLoss = min(n.estimatedLoss, verdict.NextLoss(presentReport, underPresent).At.Or(earliestLoss))
+	}
+	t.addFirstWithinLead(toRaise, toReport)
+}
+
+// awaitsDeletionEstimate reports whether the first raise of a topic's retention should wait until the partition's next
+// segment deletion is estimated, which takes a new process a few polls. The raise waits only while the earliest
+// possible loss is further away than ShortestLead, the few polls that a raise takes.
+func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, earliestLoss model.Instant) bool {
+	outlook, _ := t.reportUnder(t.presentLimits).Outlook(f.Key.PartitionKey)
+	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
+	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
+}
+
+// firstRaiseCanWait reports whether it is too early to begin raising the retention for a group's partition. A raise
+// lasts only for max_duration, so it waits while no deletion is due within the lead time or within a quarter of
+// max_duration. A deletion can be that far off because the earliest possible loss by retention.ms is a record's own
+// expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits if retention.bytes could
+// cause a loss within the lead time, because a traffic surge can bring that deletion forward. pairIndex is the index of
+// the group's forecast for the partition in Report.Pairs.
+func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy.Rule) bool {
+	present := t.reportUnder(t.presentLimits)
+	f := &present.Pairs[pairIndex]
+	outlook, _ := present.Outlook(f.Key.PartitionKey)
+	// f.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
+	// If NextDeletion or Stopped is unknown, the 0 puts firstDeletion in the past, so the raise does not wait.
+	firstDeletion := min(outlook.NextDeletion.Or(0), f.Earliest.Or(model.Forever), f.Stopped.Or(0))
+	if firstDeletion <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
+		return false
+	}
+	if f.ActiveSegmentExpires.Or(model.Forever) <= t.in.Now.Add(lead) { // The producer may have ended.
+		return false
+	}
+	bySizeOnly := t.reportUnder(t.presentLimits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
+	// Floor is a lower bound on the loss time if the group stopped reading now.
+	return bySizeOnly.Pairs[pairIndex].Floor.Or(0) > t.in.Now.Add(lead)
+}
+
+// addNeedOfWholeLog notes that a group needs a higher retention if any partition of the topic deletes a segment within
+// the lead time. It is for a group whose unread records have no forecast, because its offsets are unknown or it may
+// have skipped records. If the group's offsets or a log end offset could not be read, the need is only reported.
+func (t *topic) addNeedOfWholeLog(group string) {
+	n := t.newNeed(group)
+	if n.rule == nil {
+		return
+	}
+	n.earliestLoss = t.earliestLossUnder(t.presentLimits, &n)
+	n.estimatedLoss = n.earliestLoss
+	n.reportOnly = offsetsUnreadable(&t.in.Poll, group)
+	for key, outlook := range t.reportUnder(t.presentLimits).Partitions {
+		if _, fresh := t.in.Snapshot.Partitions[key].End.FreshSince(t.in.Snapshot.Started); !fresh {
+			n.reportOnly = true
+		}
+		n.lead = max(n.lead, t.leadTime(forecastWithLifetime(outlook.Lifetime), n.rule))
+	}
+	t.addFirstWithinLead(n)
+}
+
+// forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Inputs.Lifetime: how long
+// the partition keeps a record.
+func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *predictor.Forecast {
+	return &predictor.Forecast{Inputs: predictor.Inputs{Lifetime: lifetime}}
+}
+
+// earliestLossUnder returns the earliest time at which n's group could lose records under the given retention limits.
+// If n lists no partitions, every record counts as unread, so the result is the next deletion on any partition.
+func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Instant {
+	report := t.reportUnder(limits)
+	earliestLoss := model.Forever
+	if len(n.pairIndexes) == 0 {
+		for _, outlook := range report.Partitions {
+			earliestLoss = min(earliestLoss, outlook.NextDeletion.Or(model.Forever))
+		}
+		for _, loss := range t.skipsByGroup()[n.group] {
+			earliestLoss = min(earliestLoss, t.lossOfSkippedUnder(limits, *loss))
+		}
+		return earliestLoss
+	}
+	for _, i := range n.pairIndexes {
+		f := &report.Pairs[i]
+		fallback := verdict.LossIfStopped(f, report.At).At.Or(n.earliestLoss)
+		earliestLoss = min(earliestLoss, earliestLossOf(report, f).Or(fallback))
+	}
+	return earliestLoss
+}
+
+// lossOfSkippedUnder returns until when skipped records could be read under the given retention limits.
+func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss predictor.LossRecord) model.Instant {
+	outlook, _ := t.reportUnder(limits).Outlook(loss.Key().PartitionKey)
+	polled, _ := topicconfig.LongestOf(t.in.Snapshot.Topics[t.name]) // The record is of these limits.
+	aged, known := loss.ReadableByAge.Get()
+	loss.ReadableUntil = outlook.NextDeletion
+	loss.ReadableByAge = model.MaybeOf(aged.Add(limits.Age-polled.Age), known && limits.Has(topicconfig.RetentionMs))
+	return verdict.LossOfSkipped(&loss, t.in.Now).At.Or(model.Forever)
+}
+
+// earliestLossOf returns a lower bound on when a group next loses records. Without a valid offset it has none, so the deadline
+// for its unread records stands in.
+func earliestLossOf(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+	if f.ExpiredUnread.IsKnown() || f.State == model.Known(predictor.Lost) {
+		return verdict.FurtherLoss(r, f).At
+	}
+	return rollback.EarliestLoss(r, f)
+}

@@ -1,0 +1,51 @@
+package protect
+
+import (
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect/policy"
+)
+
+func snapshotOfOrders() *model.Snapshot {
+	return &model.Snapshot{Reached: true, Topics: map[string]model.Topic{"orders": {ID: model.TopicID{1}}}}
+}
+
+func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
+	pair := func(partition int32, reason predictor.Reason) predictor.Forecast {
+		key := model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders", Partition: partition}}
+		return predictor.Forecast{Key: key, Reason: model.MaybeOf(reason, reason != 0)}
+	}
+	for second, want := range map[predictor.Reason]bool{0: false, predictor.ExpiredPosition: false, predictor.NoCommit: true} {
+		report := &predictor.Report{Pairs: []predictor.Forecast{pair(0, predictor.NoCommit), pair(1, second)}}
+		in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: report}}
+		if got := in.hasNoOffsets("billing", "orders"); got != want {
+			t.Errorf("with the reason %d on partition 1: %t", second, got)
+		}
+	}
+}
+
+func TestBrokersWithoutLocalLogsAreAnObstacle(t *testing.T) {
+	s := snapshotOfOrders()
+	s.Platform.Lacks = model.LocalStorage
+	if why := Obstacle(s, &policy.Policy{}, "orders"); !strings.Contains(why, "local disks") {
+		t.Errorf("got %q", why)
+	}
+}
+
+func TestOffsetsOfAGroupThatIsNotReportedCountTowardsTheSizeLimit(t *testing.T) {
+	large := SavedGroup{Offsets: map[int32]SavedOffset{0: {Commit: Commit{Metadata: strings.Repeat("x", maxSavedBytes*2/3)}}}}
+	snapshot := snapshotOfOrders()
+	stored := savedOffsets{}
+	for _, group := range []string{"absent", "billing"} {
+		stored.set(group, "orders", snapshot.Topics["orders"].ID, large)
+	}
+	in := Input{Poll: rollback.Poll{Snapshot: snapshot}, readers: []reader{{group: "billing", topic: "orders"}}}
+	size := len(encode(in.offsetsToSave(stored)["orders"]))
+	if size > maxSavedBytes || !in.readers[0].unsaved {
+		t.Errorf("the value has %d bytes, and billing is reported as unsaved: %t", size, in.readers[0].unsaved)
+	}
+}

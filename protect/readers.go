@@ -1,0 +1,166 @@
+package protect
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/verdict"
+)
+
+// reader sums up one poll's forecasts for one group on one topic, where a rule of the policy matches both.
+type reader struct {
+	group, topic string
+	rule         *policy.Rule
+	requirement  verdict.Requirement
+	positions    []position
+
+	expectedToRead bool // On at least one partition, the group has not abandoned or left the topic.
+	inUse          bool // On at least one partition, the group's offset was in use lately.
+	atRisk         bool // The group lags so far that it may need a higher retention.
+	hasMembers     bool // The group has members, on this topic or another.
+	subscribed     bool // A member subscribes to this topic, or the members' subscriptions are unknown.
+	fresh          bool // All offsets that the positions rest on were read in this poll, not an earlier one.
+	unsaved        bool // The state topic has no room for the group's offsets.
+}
+
+// position is where a group stands on one partition, according to the predictor.
+type position struct {
+	partition int32
+	source    source
+	offset    model.Offset
+	logStart  model.Offset
+	// firstUnread is the first offset that the group has yet to read, after any transaction markers at its position. It
+	// is known only if the policy or the overrides file requires the group to read the topic.
+	firstUnread model.Maybe[model.Offset]
+	// expires is the earliest time at which a committed offset may expire. For an offset that has expired, it is when
+	// the offset was last seen.
+	expires         model.Maybe[model.Instant]
+	keepsCommitting bool // The group keeps committing unchanged offsets, so expires is an estimate.
+	hasUnread       bool // The log has records after the position.
+	stopped         bool // The group does not advance on this partition.
+}
+
+// source says where the offset of a position comes from.
+type source uint8
+
+const (
+	committed source = iota // The offset is the group's committed offset.
+	expired                 // The committed offset has expired, and the offset is its last known value.
+	assumed                 // The group never committed on the partition, and the offset is where it should begin.
+)
+
+// readersOf sums up the poll's forecasts into one reader for each group and topic that a rule matches, sorted by group
+// and topic. It leaves out a group without any position on the topic, unless the group is exempt from reading it.
+func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
+	var current reader
+	finishCurrent := func() {
+		if len(current.positions) > 0 || current.requirement.Exempt() {
+			readers = append(readers, current)
+		}
+	}
+	for i := range p.Report.Len() { // The report is sorted by group and topic.
+		if key := p.Report.Key(i); key.Group != current.group || key.Topic != current.topic {
+			finishCurrent()
+			current = newReader(p, rules, key.Group, key.Topic)
+		}
+		if current.rule != nil {
+			f := p.Report.Pair(i)
+			// If the group is configured as required or exempt, that overrides the status that the predictor inferred.
+			current.requirement.Apply(&f)
+			current.addForecast(p, &f)
+		}
+	}
+	finishCurrent()
+	return readers
+}
+
+// newReader begins the summary of one group on one topic, to which addForecast then adds each partition. Its rule is
+// nil unless the policy matches the group and the topic.
+func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) reader {
+	r := reader{group: group, topic: topic, fresh: true}
+	if rules.MatchesTopic(topic) {
+		r.rule = rules.RuleFor(group, topic)
+	}
+	if r.rule == nil {
+		return r
+	}
+	g := p.Snapshot.Groups[group]
+	r.requirement = p.Readers.Of(p.Snapshot, group, topic)
+	r.hasMembers = g.HasMembers()
+	subscriptionsUnknown := g.Subscribed == nil
+	r.subscribed = r.hasMembers && (subscriptionsUnknown || g.Subscribed[topic])
+	return r
+}
+
+// addForecast adds the group's position on one partition, and updates the flags that sum up all its partitions.
+func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
+	position, hasPosition := positionOf(f)
+	if !hasPosition {
+		if f.Reason == model.Known(predictor.ExpiredPosition) {
+			r.fresh = false // The offset has expired, and this poll cannot tell where it was.
+		}
+		return
+	}
+	r.positions = append(r.positions, position)
+	// Retired means that the group has probably abandoned or left the partition.
+	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
+	r.atRisk = r.atRisk || mayNeedRaise(f)
+	r.inUse = r.inUse || !f.LooksUnused
+	r.fresh = r.fresh && p.Fresh(f)
+}
+
+// positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
+func positionOf(f *predictor.Forecast) (p position, ok bool) {
+	p = position{
+		partition:       f.Key.Partition,
+		logStart:        f.Inputs.LogStart.Or(0),
+		firstUnread:     f.FirstUnread,
+		expires:         f.OffsetExpires,
+		keepsCommitting: f.OffsetRenewed,
+		hasUnread:       f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
+		stopped:         f.Status == predictor.StatusStopped,
+	}
+	switch {
+	case f.Position.IsKnown():
+		p.source, p.offset = committed, f.Position.Or(0)
+	case f.ExpiredOffset.IsKnown() && f.ExpiredAssumed:
+		p.source, p.offset = assumed, f.ExpiredOffset.Or(0)
+	case f.ExpiredOffset.IsKnown():
+		p.source, p.offset = expired, f.ExpiredOffset.Or(0)
+	// A group that never committed on the partition is assumed to begin at FirstUnread.
+	case f.FirstUnread.IsKnown() && f.Lag.IsKnown():
+		p.source, p.offset = assumed, f.FirstUnread.Or(0)
+	default:
+		return p, false
+	}
+	return p, true
+}
+
+// mayNeedRaise reports whether a group is expected to read a partition and lags by at least half of the retention. f is
+// the forecast under the original retention. If the committed offset has expired, that share is unknown, so any unread
+// record is enough, provided that the offset was in use lately.
+func mayNeedRaise(f *predictor.Forecast) bool {
+	if !verdict.Reads(f) {
+		return false
+	}
+	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && verdict.ExpiryCounts(f)
+	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
+}
+
+// offsetsUnreadable reports whether a group may have committed offsets that a poll could not read.
+func offsetsUnreadable(p *rollback.Poll, group string) bool {
+	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != predictor.NoCommit {
+		return true
+	}
+	// UnknownGroups lists only groups whose partitions are unknown. A group whose offsets this poll did not read can
+	// still have known partitions, from earlier polls or from its members' assignments, so the read is checked too.
+	g, listed := p.Snapshot.Groups[group]
+	if _, read := g.OffsetsRead.FreshSince(p.Snapshot.Started); listed && !read {
+		return true
+	}
+	// An error while reading groups that names no group, such as a failed ListGroups request, may affect any group.
+	return slices.ContainsFunc(p.Snapshot.Problems, model.Problem.IsOfGroupListing)
+}

@@ -1,0 +1,208 @@
+package answers
+
+import (
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// maxExplanations is how many verdicts a summary explains.
+const maxExplanations = 10
+
+// Summary names the losses, writes one row per group and topic, most urgent first, explains the first, and folds the
+// findings that concern them by kind. The time left counts from c.At, or from now if that is unknown.
+func (c Check) Summary(w io.Writer, now model.Instant) error {
+	p, entries := newPrinter(w), c.entries(c.At.Or(now))
+	p.brief, p.login = true, c.NeedsLogin
+	writeLosses(p, entries)
+	writeEntries(p, entries)
+	omitted := writeExplanations(p, entries, maxExplanations)
+	if c.Verdicts == nil {
+		for _, risks := range groupBy(sortedBy(c.Risks, byUrgency), func(r Risk) string { return r.Note }) {
+			writeNote(p, risks)
+		}
+	}
+	writeExpiredLosses(p, c.ExpiredLosses, maxExplanations)
+	omitted = omitted || len(c.ExpiredLosses) > maxExplanations
+	writeRaises(p, c.Raises)
+	for _, kind := range groupBy(findingsThatConcern(entries, c.Findings), func(f Finding) string { return f.Finding }) {
+		topics := distinct(kind, func(f Finding) string { return f.Topic })
+		p.section()
+		p.linef("%s on %s: %s", kind[0].Finding, human.Count(len(topics), "topic"), human.List(topics, maxNames))
+		p.linef("  %s: %s", kind[0].Topic, kind[0].Evidence)
+		kind[0].writeAdvice(p)
+	}
+	p.section()
+	p.lines("not read: ", foldMessages(c.Problems))
+	for _, kind := range groupBy(c.Unsure, func(u Unsure) string { return u.Reason }) {
+		who := distinct(kind, func(u Unsure) string { return names{u.Group, u.Topic}.String() })
+		p.linef("cannot tell: %s: %s", human.List(who, maxNames), spaced(kind[0].Reason))
+	}
+	if omitted || len(c.Risks) > len(entries) || len(c.Findings) > 0 || len(c.Unsure) > 1 {
+		return p.finish(c.conclusion(entries) + " Use --detail to list everything.")
+	}
+	return p.finish(c.conclusion(entries))
+}
+
+// findingsThatConcern returns the findings on the topics of some entries. It leaves out those that healthy topics have,
+// and outlives_retention, which Kafka's default segment.ms causes and which loses no record.
+func findingsThatConcern(entries []entry, all []Finding) []Finding {
+	topics, harmless := map[string]bool{}, map[string]bool{}
+	for _, e := range entries {
+		topics[e.topic] = true
+	}
+	for _, kind := range advice.Kinds() {
+		harmless[kind.String()] = kind.Harmless() || kind == advice.OutlivesRetention
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f Finding) bool { return !topics[f.Topic] || harmless[f.Finding] })
+}
+
+// Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
+func (c Check) Table(w io.Writer) error {
+	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
+	p.login = c.NeedsLogin
+	writeLosses(p, entries)
+	writePartitions(p, entries, c.risksByName())
+	writeExplanations(p, entries, len(entries))
+	explained := map[string]bool{}
+	for _, e := range entries {
+		explained[e.deletion] = e.deletion != ""
+	}
+	for _, risks := range groupBy(c.Risks, func(r Risk) string { return r.names().String() + r.Note }) {
+		if !explained[risks[0].Command] {
+			writeNote(p, risks)
+		}
+	}
+	writeExpiredLosses(p, c.ExpiredLosses, len(c.ExpiredLosses))
+	writeRaises(p, c.Raises)
+	for _, f := range c.Findings {
+		p.section()
+		p.linef("%s: %s", f.Topic, f.Finding)
+		p.linef("  %s", f.Evidence)
+		f.writeAdvice(p)
+	}
+	p.section()
+	p.lines("not read: ", c.Problems)
+	for _, u := range c.Unsure {
+		where := "(all topics)"
+		if u.Topic != "" {
+			where = u.Topic + "/" + u.Partition.String()
+		}
+		p.linef("cannot tell: %s %s: %s", u.Group, where, spaced(u.Reason))
+	}
+	return p.finish(c.conclusion(entries))
+}
+
+// writeNote writes the note that the risks share, with the commands for the first.
+func writeNote(p *printer, risks []Risk) {
+	r := risks[0]
+	if r.Note == "" {
+		return
+	}
+	p.section()
+	p.linef("%s: %s", statusWords(r.Status), human.List(distinct(risks, func(r Risk) string { return r.names().String() }), maxNames))
+	p.linef("  %s", r.Note)
+	writeDeletion(p, r.Preview, r.Command)
+}
+
+func writeDeletion(p *printer, review, deletion string) {
+	if deletion != "" {
+		p.linef("  review: %s", review)
+		p.linef("  delete: %s", deletion)
+	}
+}
+
+func (f Finding) writeAdvice(p *printer) {
+	p.linef("  %s", f.consequenceWithoutNotes())
+	label := "fix:"
+	for _, fix := range f.withNotes(f.Cure) {
+		p.linef("  %-4s %s", label, fix)
+		label = "or:"
+	}
+	p.strimzi(f.withNotes(f.Strimzi)...)
+}
+
+// conclusion returns the last line. It counts each group once, at its highest severity.
+func (c Check) conclusion(entries []entry) string {
+	group := func(e entry) string { return e.group }
+	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.isAtRisk() }), group)
+	others := c.countOthers(entries)
+	text := "No group is at risk."
+	switch {
+	case len(atRisk) > 0:
+		text = human.Count(len(atRisk), "group")
+		if c.Groups >= len(atRisk) {
+			text = human.Int(len(atRisk)) + " of " + human.Count(c.Groups, "group")
+		}
+		text += " at risk within " + human.Duration(c.within())
+		if slices.ContainsFunc(entries, func(e entry) bool { return e.countsAsCritical && !e.inHorizon }) {
+			text += " or critical"
+		}
+		text += ": " + severityCounts(atRisk) + "."
+	case c.Exit == ExitUnsure:
+		text = "Cannot tell whether a group is at risk."
+	case others > 0:
+		text = "No group is at risk within " + human.Duration(c.within()) + "."
+	case c.Groups > 0:
+		text += " " + human.Count(c.Groups, "group") + " checked."
+	}
+	if others > 0 {
+		text += " The table also lists " + human.Count(others, "group") + " with a later or different risk."
+	}
+	if n := len(distinct(c.Unsure, func(u Unsure) string { return u.Group })); n > 0 {
+		text += " " + human.Count(n, "group") + " with an unknown forecast."
+	}
+	if n := len(distinct(c.ExpiredLosses, func(l ExpiredLoss) string { return l.Group })); n > 0 {
+		text += " " + human.Count(n, "expired group") + " with records deleted unread."
+	}
+	if c.LossesIncomplete {
+		text += " The list of losses is incomplete."
+	}
+	if n := len(c.Raises); n > 0 {
+		text += " " + human.Count(n, "topic") + " with a raised retention."
+	}
+	if n := len(c.Findings); n > 0 {
+		text += " " + human.Count(n, "finding") + "."
+	}
+	return text
+}
+
+// countOthers returns how many of the listed groups are neither at risk nor unsure.
+func (c Check) countOthers(entries []entry) int {
+	others := map[string]bool{}
+	for _, e := range entries {
+		others[e.group] = true
+	}
+	for _, e := range entries {
+		if e.isAtRisk() {
+			delete(others, e.group)
+		}
+	}
+	for _, u := range c.Unsure {
+		delete(others, u.Group)
+	}
+	return len(others)
+}
+
+// severityCounts returns, for example, "1 critical, 2 warning". The first entry of a group is its most urgent.
+func severityCounts(groups [][]entry) string {
+	var counts []string
+	for _, same := range groupBy(groups, func(g []entry) string { return g[0].severity }) {
+		label := same[0][0].severity
+		if label == predictor.UrgencyUnknown.String() { // a risk has a deadline, so only the consumption rate is unknown
+			label = "if stopped"
+		}
+		if label == wording.Severity("") {
+			label = "with " + label
+		}
+		counts = append(counts, human.Int(len(same))+" "+label)
+	}
+	return strings.Join(counts, ", ")
+}

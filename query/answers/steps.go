@@ -1,0 +1,115 @@
+package answers
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// Step is one of the shell commands that an [Explanation] joins.
+type Step struct {
+	Command string `json:"command"`
+	Note    string `json:"note"`              // what to do before the command and after it, in whole sentences
+	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
+}
+
+// Steps is a list of [Step], and an array in JSON. It is not a slice, because an [Explanation] must be comparable.
+type Steps struct{ encoded string }
+
+func newSteps(list []Step) Steps {
+	if len(list) == 0 {
+		return Steps{}
+	}
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false) // A person may copy a command from the JSON.
+	_ = encoder.Encode(list)     // Encoding strings into a Builder cannot fail.
+	return Steps{text.String()}
+}
+
+// List returns the steps in the order in which they are run.
+func (s Steps) List() (list []Step) {
+	_ = json.Unmarshal([]byte(s.encoded), &list) // It fails only for the zero value, which has no steps.
+	return list
+}
+
+// MarshalJSON implements json.Marshaler.
+func (s Steps) MarshalJSON() ([]byte, error) {
+	if s.encoded == "" {
+		return []byte("[]"), nil
+	}
+	return []byte(s.encoded), nil
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *Steps) UnmarshalJSON(text []byte) error {
+	var list []Step
+	err := json.Unmarshal(text, &list)
+	if err != nil {
+		return fmt.Errorf("parse steps: %w", err)
+	}
+	*s = newSteps(list)
+	return nil
+}
+
+// listSteps converts the steps of a verdict. patch is the first step for Strimzi, or "".
+func listSteps(steps wording.Steps, patch string) []Step {
+	list := make([]Step, len(steps))
+	for i, step := range steps {
+		list[i] = Step{Command: step.Command, Note: step.WholeNote()}
+	}
+	if len(list) > 0 {
+		list[0].Strimzi = patch
+	}
+	return list
+}
+
+// stepsToPrint returns the commands of e as steps, also if e has no Steps. That is so for a single command without a
+// note, and for the answer of an older exporter, which may have a step on each line of Command.
+func (e Explanation) stepsToPrint() []Step {
+	if list := e.Steps.List(); len(list) > 0 {
+		return list
+	}
+	patch := ""
+	if withPatch := splitLines(e.Strimzi, ""); len(withPatch) > 0 {
+		patch = withPatch[0].Command // The other steps are the same with Strimzi.
+	}
+	return listSteps(splitLines(e.Command, e.Notes), patch)
+}
+
+// splitLines makes a step of each line of commands. An exporter quotes every control character in a command, so a
+// text with any but the line breaks is not a list of steps. It stays in one piece, which the printer escapes.
+func splitLines(commands, notes string) wording.Steps {
+	joined := strings.ReplaceAll(commands, "\n", "")
+	if human.Escape(joined) != joined {
+		return wording.Steps{{Command: commands, Note: notes}}
+	}
+	return wording.StepsOf(commands, notes)
+}
+
+// writeSteps writes each command below its note, and numbers them if there are several. Their forms for Strimzi follow.
+func writeSteps(p *printer, steps []Step) {
+	var all wording.Steps
+	for _, step := range steps {
+		all = append(all, wording.NewStep(step.Command, step.Note))
+	}
+	all = all.Listed()
+	for i, step := range all {
+		label := "  "
+		if len(all) > 1 {
+			label = fmt.Sprintf("%d. ", i+1)
+		}
+		for _, line := range []string{step.Note, step.Command} {
+			if line != "" {
+				p.linef("  %s%s", label, line)
+				label = strings.Repeat(" ", len(label))
+			}
+		}
+	}
+	for _, step := range steps {
+		p.strimzi(step.Strimzi)
+	}
+}

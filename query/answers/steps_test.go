@@ -1,0 +1,60 @@
+package answers_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict"
+)
+
+func TestCheckNumbersStepsAndExplainsEachAboveItsCommand(t *testing.T) {
+	for exporter, explanation := range map[string]string{
+		"present": `{"advice": "To read them: This raises. This previews. Afterwards: Start it.", "command": "raise && reset --dry-run",
+			"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews. Afterwards: Start it.", "steps": [
+			{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews. Afterwards: Start it."}]}`,
+		"0.5.0": `{"advice": "To read them:", "command": "raise\nreset --dry-run",
+			"strimzi": "patch\nreset --dry-run", "command_notes": "This raises.\nThis previews. Afterwards: Start it."}`,
+	} {
+		t.Run(exporter, func(t *testing.T) {
+			const want = "  To read them:\n  1. This raises.\n     raise\n  2. This previews.\n     reset --dry-run\n  3. Start it.\n"
+			text := tableOf(t, explanation)
+			if !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
+				t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)
+			}
+		})
+	}
+}
+
+func TestCheckEscapesAStep(t *testing.T) {
+	text := tableOf(t, `{"command": "reset", "steps": [{"command": "reset\n\u001b[2J", "note": "a\rb"}]}`)
+	if want := "    a\\rb\n    reset\\n\\x1b[2J\n"; !strings.Contains(text, want) {
+		t.Errorf("got:\n%s\nwant:\n%s", text, want)
+	}
+}
+
+// tableOf returns the detailed text of check for one verdict, whose explanation is given in JSON.
+func tableOf(t *testing.T, explanation string) string {
+	t.Helper()
+	v := answers.Verdict{Group: "billing", Topic: "orders", Severity: "critical"}
+	if err := json.Unmarshal([]byte(explanation), &v.Explanation); err != nil {
+		t.Fatal(err)
+	}
+	check := answers.Check{Verdicts: []answers.Verdict{v}}
+	roundTrip(t, check)
+	var out strings.Builder
+	if err := check.Table(&out); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func TestAMessageThatTheCallerGivesIsShown(t *testing.T) {
+	given := &verdict.Text{Why: "It has no members."}
+	v := verdict.Verdict{Text: given, Alerts: []verdict.Alert{{Text: given}}}
+	got := answers.NewVerdict(&v, nil, 0)
+	if got.Why != given.Why || got.Alerts[0].Why != given.Why {
+		t.Errorf("the verdict says %q and its alert %q, want %q", got.Why, got.Alerts[0].Why, given.Why)
+	}
+}

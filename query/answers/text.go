@@ -1,0 +1,195 @@
+package answers
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// maxNames is how many names or messages of one kind a summary shows.
+const maxNames = 3
+
+// printer writes lines and tables. It escapes all text, because names occur in messages too.
+type printer struct {
+	out          *bufio.Writer // keeps the first error until Flush
+	started, gap bool
+	brief        bool            // it leaves out the Strimzi patches
+	login        wording.Login   // for the commands in a line
+	patches      map[string]bool // the Strimzi patches written so far
+}
+
+func newPrinter(w io.Writer) *printer {
+	return &printer{out: bufio.NewWriter(w), patches: map[string]bool{}}
+}
+
+// section puts a blank line between the previous and the next output, if both exist.
+func (p *printer) section() { p.gap = p.started }
+
+func (p *printer) begin() {
+	if p.gap {
+		fmt.Fprintln(p.out)
+	}
+	p.started, p.gap = true, false
+}
+
+func (p *printer) linef(format string, args ...any) {
+	p.begin()
+	fmt.Fprintln(p.out, human.Escape(p.login.AddTo(fmt.Sprintf(format, args...))))
+}
+
+func (p *printer) lines(prefix string, lines []string) {
+	for _, line := range lines {
+		p.linef("%s%s", prefix, line)
+	}
+}
+
+// strimzi writes the Strimzi form of alternative commands, each only once. Only the first gives the reason.
+func (p *printer) strimzi(patches ...string) {
+	if p.brief {
+		return
+	}
+	intro := "With Strimzi:"
+	if len(p.patches) == 0 {
+		intro = advice.StrimziNote
+	}
+	for _, patch := range patches {
+		command, _ := human.CutShellComment(patch)
+		if patch != "" && !p.patches[command] {
+			p.linef("  %s", intro)
+			p.linef("    %s", patch)
+			p.patches[command], intro = true, "or:"
+		}
+	}
+}
+
+// table writes rows in aligned columns, or nothing if there are none.
+func (p *printer) table(head []string, rows [][]string) {
+	if len(rows) == 0 {
+		return
+	}
+	p.begin()
+	t := tabwriter.NewWriter(p.out, 0, 0, 2, ' ', 0)
+	for _, row := range append([][]string{head}, rows...) {
+		cells := make([]string, len(row))
+		for i, cell := range row {
+			cells[i] = human.Escape(cell)
+		}
+		fmt.Fprintln(t, strings.Join(cells, "\t"))
+	}
+	_ = t.Flush() // finish reports the error
+}
+
+// finish writes the summary line and returns the first write error.
+func (p *printer) finish(summary string) error {
+	p.section()
+	p.linef("%s", summary)
+	return p.out.Flush()
+}
+
+// groupBy splits items by key. Groups and their items keep the order of the input.
+func groupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
+	index := map[K]int{}
+	for _, item := range items {
+		k := key(item)
+		if _, seen := index[k]; !seen {
+			index[k], groups = len(groups), append(groups, nil)
+		}
+		groups[index[k]] = append(groups[index[k]], item)
+	}
+	return groups
+}
+
+// distinct returns each name once, in the order of the input.
+func distinct[T any](items []T, name func(T) string) (names []string) {
+	for _, group := range groupBy(items, name) {
+		names = append(names, name(group[0]))
+	}
+	return names
+}
+
+// subject matches what varies among messages of one kind: a leading group, partitions and numbers.
+var subject = regexp.MustCompile(`(?s)^group .*?: |\S+/\d+|\d+`)
+
+// partitionNumber matches the "/3" of "orders/3".
+var partitionNumber = regexp.MustCompile(`/\d+`)
+
+// foldMessages keeps a few messages of each kind, at most one per group and topic, and counts the rest.
+func foldMessages(messages []string) (out []string) {
+	without := func(pattern *regexp.Regexp) func(string) string {
+		return func(message string) string { return pattern.ReplaceAllString(message, "") }
+	}
+	for _, kind := range groupBy(messages, without(subject)) {
+		examples := groupBy(kind, without(partitionNumber))
+		examples = examples[:min(len(examples), maxNames)]
+		for _, e := range examples {
+			out = append(out, e[0])
+		}
+		if rest := len(kind) - len(examples); rest > 0 {
+			out[len(out)-1] += " (and " + human.Int(rest) + " more like it)"
+		}
+	}
+	return out
+}
+
+// total is a sum of which parts may be unknown.
+type total struct {
+	sum        int64
+	incomplete bool
+}
+
+func (t *total) add(n int64, known bool) {
+	t.sum, t.incomplete = t.sum+n, t.incomplete || !known
+}
+
+func (t total) format(unit func(int64) string) string {
+	switch {
+	case !t.incomplete:
+		return unit(t.sum)
+	case t.sum == 0:
+		return "unknown"
+	}
+	return "at least " + unit(t.sum)
+}
+
+func (t total) exact() string { return t.format(func(n int64) string { return fmt.Sprint(n) }) }
+
+func (t total) bytes() string { return t.format(human.Bytes) }
+
+func (n Number) bytes() string { return total{n.Or(0), !n.IsKnown()}.bytes() }
+
+// timeLeft returns the time from now until w, "never" or "unknown".
+func (w When) timeLeft(now model.Instant) string {
+	if t, ok := w.Get(); ok && t != model.Forever {
+		return human.Duration(t.Sub(now))
+	}
+	return w.String()
+}
+
+// sortKey orders an unknown time after every date and before never.
+func (w When) sortKey() model.Instant { return w.Or(model.Forever - 1) }
+
+func spaced(label string) string { return strings.ReplaceAll(label, "_", " ") }
+
+// statusWords returns the value of the JSON field status in plain words.
+func statusWords(status string) string {
+	if status == predictor.StatusRemainder.String() {
+		return wording.Cause(verdict.Remainder)
+	}
+	return spaced(status)
+}
+
+// sortedBy returns a sorted copy.
+func sortedBy[T any](items []T, compare func(a, b T) int) []T {
+	return slices.SortedStableFunc(slices.Values(items), compare)
+}

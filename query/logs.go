@@ -1,0 +1,48 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// LogReader sends the timestamp lookups that whatif needs. It serves one query at a time, which
+// bounds the load that clients of the API can put on brokers.
+type LogReader struct {
+	Engine *engine.Engine
+	Lookup engine.LookupFunc
+	// Timeout bounds all lookups of one query.
+	Timeout time.Duration
+	// SegmentsTimeout is the part of Timeout that may be spent on locating segments. Zero skips that.
+	SegmentsTimeout time.Duration
+
+	mu sync.Mutex
+}
+
+// read returns a topic's logs after locating their segments and the first record that survives the
+// changes. If the lookups for that record fail, unsure says why.
+func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []predictor.Log, unsure []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+	segmentsCtx, cancelSegments := context.WithTimeout(ctx, r.SegmentsTimeout)
+	defer cancelSegments()
+
+	e := r.Engine
+	e.RunSearch(segmentsCtx, r.Lookup, e.SegmentSearch(topic))
+	failures := e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
+		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
+	}})
+	for _, p := range failures {
+		unsure = append(unsure, "a timestamp lookup failed: "+cmp.Or(p.Detail, p.Cause))
+	}
+	return e.Logs(topic, at), slices.Compact(unsure)
+}

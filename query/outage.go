@@ -1,0 +1,59 @@
+package query
+
+import (
+	"errors"
+	"time"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
+)
+
+// ErrOutageWithAssumptions rejects the parameters of plan that PlanOutage does not take.
+var ErrOutageWithAssumptions = errors.New("outage: cannot be combined with set or rate; try a config with whatif")
+
+// PlanOutage returns the retention that each topic needs for an outage of its readers. An empty topic means all topics.
+// within is the horizon for the volumes.
+func PlanOutage(r *engine.Result, now model.Instant, topic string, outage, within time.Duration) answers.OutagePlan {
+	q := advice.OutageQuestion{
+		Outage: max(1, model.MillisOf(outage)), Factor: DefaultFactor, Topic: topic,
+		Usage: func(topic string) advice.Usage { return usageOf(r, topic) }, Unsettled: unsettledTopics(r), Restores: restores(r),
+	}
+	plan := advice.PlanOutage(q, r.Snapshot, withOffsetsToRead(r), now)
+	return answers.NewOutagePlan(plan, q.Outage, now.Add(model.MillisOf(within)))
+}
+
+// unsettledTopics says, by topic, which trouble of a group rules out a saving.
+func unsettledTopics(r *engine.Result) map[string]string {
+	why := map[string]string{}
+	if r.Report == nil {
+		return why
+	}
+	for i := range r.Verdicts {
+		if v := &r.Verdicts[i]; len(v.Alerts) > 0 {
+			why[v.Topic] = "a group has an alert"
+		}
+	}
+	for i := range r.Report.Losses {
+		if loss := &r.Report.Losses[i]; loss.ClosedAt == 0 {
+			why[loss.Topic] = "a group's loss can still grow or be read"
+		}
+	}
+	return why
+}
+
+// restores returns the original limits of the topics that protect has extended.
+func restores(r *engine.Result) map[string][]advice.Change {
+	if r.Protection == nil {
+		return nil
+	}
+	all := map[string][]advice.Change{}
+	for topic, originals := range r.Protection.Originals() {
+		all[topic] = nil
+		for key, setting := range originals {
+			all[topic] = append(all[topic], advice.LimitChange(string(key), setting.Value))
+		}
+	}
+	return all
+}

@@ -1,0 +1,119 @@
+package query_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+func extended() *protect.Status {
+	return &protect.Status{
+		StateKnown: true, Named: 2,
+		Topics: []protect.TopicStatus{{Topic: "keys", Note: "It is compacted."}, {
+			Topic: "orders", Extended: true, Groups: []string{"bill\ning"}, Start: 0, End: 86_400_000, Note: "The restore waits.",
+			Limits: []protect.LimitStatus{{Key: topicconfig.RetentionMs, Value: 7_199_999, Original: topicconfig.Setting{Value: 3_600_000, Source: model.SourceDefault}}},
+		}},
+		Problems: []protect.Problem{{Topic: "orders", Group: "bill\ning", Reason: protect.Cap, Critical: true, Message: "It is at the cap."}},
+	}
+}
+
+func TestTableAndExitCode(t *testing.T) {
+	for _, c := range []struct {
+		status *protect.Status
+		exit   int
+		want   string
+	}{
+		{&protect.Status{StateKnown: true, DryRun: true, Named: 1}, 0, "The policy names 1 topic and is a dry run. 0 extensions, 0 problems.\n"},
+		{
+			&protect.Status{StateErr: "it does not exist", Problems: []protect.Problem{{Reason: protect.StateTopic, Message: "it does not exist"}}}, 2,
+			"The policy names 0 topics. Extensions are unknown, because the state topic cannot be read: it does not exist\n",
+		},
+		{extended(), 1, `TOPIC   LIMITS           ORIGINAL        EXTRA    ENDS                     GROUPS
+orders  retention.ms 2h  1h (inherited)  unknown  1970-01-02 00:00:00 UTC  bill\ning
+
+critical: orders, group bill\ning: It is at the cap.
+orders: The restore waits.
+keys: It is compacted.
+
+The policy names 2 topics. 1 extension, 1 problem.
+`},
+	} {
+		var out strings.Builder
+		o := query.NewProtectStatus(c.status)
+		if err := o.Table(&out); err != nil || o.Exit != c.exit || out.String() != c.want {
+			t.Errorf("exit %d, %v:\n%s\nwant %d:\n%s", o.Exit, err, &out, c.exit, c.want)
+		}
+	}
+}
+
+func TestTableSaysEachSentenceOnce(t *testing.T) {
+	const one, needed, atCap = "It covers 1 group on 1 topic.", "Group billing on topic orders: It needs a raise now.", "It is at the cap."
+	status := &protect.Status{
+		StateKnown: true, Named: 5,
+		Coverage: []protect.Coverage{
+			{Rule: 1, Covered: true, Detail: one},
+			{Rule: 1, Group: "audit", Covered: true, Detail: one},
+			{Rule: 1, Topic: "logins", Covered: true, Detail: one},
+			{Rule: 2, Detail: needed},
+			{Rule: 2, Group: "billing", Detail: needed},
+			{Rule: 2, Group: "biling", Detail: "No watched group has this name."},
+			{Rule: 2, Topic: "orders", Detail: needed},
+			{Rule: 3, Covered: true, Detail: "It covers 2 groups on 1 topic. It leaves out 1, such as this. Group c on topic clicks: " + atCap},
+			{Rule: 3, Group: "a", Covered: true, Detail: one},
+			{Rule: 3, Group: "b", Covered: true, Detail: one + " The override has no effect."},
+			{Rule: 3, Group: "c", Detail: "Group c on topic clicks: " + atCap},
+		},
+		Topics: []protect.TopicStatus{{Topic: "keys", Note: "It is compacted."}, {Topic: "users", Note: "It is compacted."}},
+		Problems: []protect.Problem{
+			{Topic: "clicks", Group: "c", Reason: protect.Cap, Message: atCap}, {Topic: "clicks", Group: "d", Reason: protect.Cap, Message: atCap},
+		},
+	}
+	const want = `rule 1: covered. It covers 1 group on 1 topic.
+rule 1, group audit, topic logins: covered.
+rule 2: NOT COVERED. Group billing on topic orders: It needs a raise now.
+rule 2, group billing, topic orders: NOT COVERED. See above.
+rule 2, group biling: NOT COVERED. No watched group has this name.
+rule 3: covered. It covers 2 groups on 1 topic. It leaves out 1, such as this. Group c on topic clicks: See below.
+rule 3, group a: covered.
+rule 3, group b: covered. The override has no effect.
+rule 3, group c: NOT COVERED. See above.
+
+warning: clicks, group c, group d: It is at the cap.
+keys, users: It is compacted.
+
+The policy names 5 topics. 0 extensions, 2 problems. Not all that it names is covered.
+`
+	var out strings.Builder
+	if err := query.NewProtectStatus(status).Table(&out); err != nil || out.String() != want {
+		t.Errorf("%v:\n%s\nwant:\n%s", err, &out, want)
+	}
+}
+
+func TestOnlyTheTableLogsIn(t *testing.T) {
+	o := query.NewProtectStatus(&protect.Status{StateErr: `create it: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create`})
+	o = o.WithLogin(wording.NeedsLogin)
+	var out strings.Builder
+	if err := o.Table(&out); err != nil || !strings.Contains(out.String(), `"$BOOTSTRAP" --command-config admin.properties --create`) {
+		t.Errorf("%v: %s", err, &out)
+	}
+	if got, err := json.Marshal(o); err != nil || strings.Contains(string(got), "--command-config") {
+		t.Errorf("%v: %s", err, got)
+	}
+}
+
+func TestJSON(t *testing.T) {
+	const want = `{"exit":1,"dry_run":false,"named_topics":2,"extensions":[{"topic":"orders","consumergroups":["bill\ning"],` +
+		`"limits":[{"key":"retention.ms","value":7199999,"original":3600000,"original_inherited":true}],"extra_bytes":null,` +
+		`"start":{"time":"1970-01-01T00:00:00.000Z","unix":0},"end":{"time":"1970-01-02T00:00:00.000Z","unix":86400},"note":"The restore waits. It is at the cap."}],` +
+		`"notes":[{"topic":"keys","note":"It is compacted."}],` +
+		`"problems":[{"topic":"orders","consumergroup":"bill\ning","reason":"cap","severity":"critical","message":"It is at the cap."}],"coverage":[]}`
+	if got, err := json.Marshal(query.NewProtectStatus(extended())); err != nil || string(got) != want {
+		t.Errorf("got %s, %v", got, err)
+	}
+}

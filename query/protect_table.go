@@ -1,0 +1,185 @@
+package query
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+const groupsShown = 3
+
+// Table writes the overview for people. It gives each reason once.
+func (o ProtectStatus) Table(w io.Writer) error {
+	sections := slices.DeleteFunc([]string{o.coverage(), o.extensions(), o.remarks(), o.summary()}, func(s string) bool { return s == "" })
+	_, err := io.WriteString(w, o.login.AddTo(strings.Join(sections, "\n")))
+	return err
+}
+
+// foldedLine is a line of the form "heading, name, name: text".
+type foldedLine struct{ heading, text string }
+
+// foldedLines collects lines, and joins those that differ only in their names.
+type foldedLines struct {
+	lines []foldedLine
+	names map[foldedLine][]string
+}
+
+// add adds a line. Either its heading or its name may be empty.
+func (f *foldedLines) add(heading, name, text string) {
+	if f.names == nil {
+		f.names = map[foldedLine][]string{}
+	}
+	line := foldedLine{heading, text}
+	if _, seen := f.names[line]; !seen {
+		f.lines = append(f.lines, line)
+	}
+	f.names[line] = append(f.names[line], human.Escape(name))
+}
+
+func (f *foldedLines) String() string {
+	var out strings.Builder
+	for _, line := range f.lines {
+		subjects := slices.DeleteFunc(append([]string{human.Escape(line.heading)}, f.names[line]...), func(s string) bool { return s == "" })
+		fmt.Fprintf(&out, "%s: %s\n", strings.Join(subjects, ", "), line.text)
+	}
+	return out.String()
+}
+
+// coverage has a line for each rule. The lines of its groups and topics add only what that line does not say.
+func (o ProtectStatus) coverage() string {
+	var lines foldedLines
+	var rule Coverage
+	for _, c := range o.Coverage {
+		name, detail := c.name(), o.referringToRemarks(c.Detail)
+		switch {
+		case name == "":
+			rule = c
+		case c.Covered:
+			_, detail, _ = strings.Cut(detail, ". ") // The first sentence only counts groups and topics.
+		case strings.HasSuffix(rule.Detail, c.Detail):
+			detail = "See above."
+		}
+		answer := "covered. "
+		if !c.Covered {
+			answer = "NOT COVERED. "
+		}
+		lines.add(fmt.Sprint("rule ", c.Rule), name, strings.TrimSpace(answer+detail))
+	}
+	return lines.String()
+}
+
+// name returns the group or topic that the line is about, or "" if it is about the whole rule.
+func (c Coverage) name() string {
+	switch {
+	case c.Group != "":
+		return "group " + c.Group
+	case c.Topic != "":
+		return "topic " + c.Topic
+	}
+	return ""
+}
+
+// referringToRemarks replaces the end of a detail with a reference, if that end is the message of a problem or a note.
+func (o ProtectStatus) referringToRemarks(detail string) string {
+	var remarks []string
+	for _, p := range o.Problems {
+		remarks = append(remarks, p.Message)
+	}
+	for _, n := range o.Notes {
+		remarks = append(remarks, n.ownNote)
+	}
+	for _, remark := range remarks {
+		if start, found := strings.CutSuffix(detail, remark); found && remark != "" {
+			return start + "See below."
+		}
+	}
+	return detail
+}
+
+func (o ProtectStatus) extensions() string {
+	if len(o.Extensions) == 0 {
+		return ""
+	}
+	var out strings.Builder
+	table := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "TOPIC\tLIMITS\tORIGINAL\tEXTRA\tENDS\tGROUPS")
+	for _, e := range o.Extensions {
+		var limits, originals []string
+		for _, l := range e.Limits {
+			original := l.Key.Format(l.Original)
+			if l.Inherited {
+				original += " (inherited)"
+			}
+			limits, originals = append(limits, string(l.Key)+" "+l.Key.Format(l.Value)), append(originals, original)
+		}
+		extra := "unknown"
+		if n, known := e.ExtraBytes.Get(); known {
+			extra = human.Bytes(n)
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", human.Escape(e.Topic), strings.Join(limits, ", "), strings.Join(originals, ", "),
+			extra, wording.Timestamp(e.End.Or(0)), human.Escape(human.List(e.Groups, groupsShown)))
+	}
+	_ = table.Flush() // a Builder does not fail
+	return out.String()
+}
+
+// remarks lists the problems, and then what the notes add to them.
+func (o ProtectStatus) remarks() string {
+	var lines foldedLines
+	for _, p := range o.Problems {
+		if p.Topic == "" && o.StateError != "" { // the summary has it
+			continue
+		}
+		group := ""
+		if p.Topic != "" && p.Group != "" {
+			group = "group " + p.Group
+		}
+		lines.add(p.Severity+": "+cmp.Or(p.Topic, "state topic"), group, p.indentedMessage())
+	}
+	note := func(topic, text string) {
+		if text != "" {
+			lines.add("", topic, human.Escape(text))
+		}
+	}
+	for _, e := range o.Extensions {
+		note(e.Topic, e.ownNote)
+	}
+	for _, n := range o.Notes {
+		note(n.Topic, n.ownNote)
+	}
+	return lines.String()
+}
+
+// indentedMessage returns the escaped message. Only that of expired offsets may end with steps, on lines of their own.
+func (p Problem) indentedMessage() string {
+	if p.Reason != protect.OffsetsExpired {
+		return human.Escape(p.Message)
+	}
+	var lines []string
+	for line := range strings.SplitSeq(p.Message, "\n") {
+		lines = append(lines, human.Escape(line))
+	}
+	return strings.Join(lines, "\n  ")
+}
+
+func (o ProtectStatus) summary() string {
+	text := "The policy names " + human.Count(o.NamedTopics, "topic")
+	if o.DryRun {
+		text += " and is a dry run"
+	}
+	if o.StateError != "" {
+		return text + ". Extensions are unknown, because the state topic cannot be read: " + o.StateError + "\n"
+	}
+	text += ". " + human.Count(len(o.Extensions), "extension") + ", " + human.Count(len(o.Problems), "problem") + "."
+	if o.uncovered() > 0 {
+		text += " Not all that it names is covered."
+	}
+	return text + "\n"
+}

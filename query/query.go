@@ -1,0 +1,104 @@
+// Package query evaluates check, whatif and plan on the engine's result, and formats protect status. The HTTP API
+// and the one-shot commands share it, so they agree. A result without a Report has no current forecast.
+package query
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict"
+)
+
+// Defaults for a query that does not set them.
+const (
+	// DefaultHorizon is how soon a loss must be for check to count it as a risk.
+	DefaultHorizon = 24 * time.Hour
+	// NoHorizon is a horizon that was not given. Check then uses DefaultHorizon, and also counts every critical verdict.
+	NoHorizon time.Duration = -1
+	// DefaultFactor is the multiple of the largest lag that whatif considers safe.
+	DefaultFactor = 2.0
+)
+
+// Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
+// On an extended topic, the report must have the forecasts of [verdict.Judged].
+func Check(r *engine.Result, now model.Instant, within time.Duration, filter Filter) answers.CheckStream {
+	extensions := r.Protection.Extensions()
+	findings := keep(filter.Findings(r.Findings), func(f *advice.Finding) bool {
+		_, extended := extensions[f.Topic]
+		return !extended || f.Kind != advice.RetentionShort // its fix would end the extension
+	})
+	horizon := within
+	if within == NoHorizon {
+		horizon = DefaultHorizon
+	}
+	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), filter.report(asRequired(r)), findings, model.MillisOf(horizon))
+	if within == NoHorizon {
+		c = c.CountingCritical()
+	}
+	c = c.WithRaises(filter.Raises(r.Raises)).WithExtensions(extensions)
+	verdicts := r.Verdicts
+	if !filter.IsZero() {
+		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
+	}
+	if r.Report == nil {
+		return c.WithVerdicts(verdicts, func(int) predictor.Forecast { return predictor.Forecast{} }, now)
+	}
+	return c.WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
+}
+
+// asRequired returns the report with the answers of [verdict.Readers] applied.
+func asRequired(r *engine.Result) *predictor.Report {
+	if r.Report == nil {
+		return nil
+	}
+	readers, out := r.Readers(), new(*r.Report)
+	if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement != verdict.ByEvidence }) {
+		out = r.Report.Derive(func(f *predictor.Forecast) bool {
+			readers.ApplyForFirstLoss(r.Snapshot, f)
+			return true
+		})
+	}
+	out.UnknownGroups = maps.Clone(out.UnknownGroups)
+	maps.DeleteFunc(out.UnknownGroups, func(group string, _ predictor.Reason) bool { return readers.Of(r.Snapshot, group, "").Exempt() })
+	return out
+}
+
+// WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.
+func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, topic string, changes []advice.Change, factor float64) advice.Outcome {
+	q := advice.Question{Topic: topic, Changes: changes, Factor: factor}
+	if r.Report == nil {
+		return advice.WhatIf(q, nil, now)
+	}
+	q.Seen, q.Usage = r.Habits.LargestLag(topic), usageOf(r, topic)
+	q.WithoutMembers = map[string]bool{}
+	for i := range r.Verdicts {
+		if v := &r.Verdicts[i]; v.Topic == topic {
+			q.WithoutMembers[v.Group] = !r.Snapshot.Groups[v.Group].HasMembers()
+		}
+	}
+	q.Replicas = advice.ReplicasOf(r.Snapshot, topic)
+	q.Release = advice.ReleasesOf(r.Snapshot)
+	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
+	topicLogs, failedLookups := logs.read(ctx, topic, changes, now)
+	q.Unsure = append(advice.Blind(r.Snapshot, withOffsetsToRead(r), topic), failedLookups...)
+	return advice.WhatIf(q, topicLogs, now)
+}
+
+// Plan returns the disk space that logs need, and whether a volume fills up within a horizon.
+// An empty topic means all topics. rate is in bytes per second; 0 means the measured rate.
+func Plan(r *engine.Result, now model.Instant, topic string, rate float64, changes []advice.Change, within time.Duration) answers.Plan {
+	var override model.Maybe[float64]
+	if rate != 0 {
+		override = model.Known(rate)
+	}
+	need := advice.Plan(r.Snapshot, r.Report, topic, override, changes, now)
+	need.Within = model.MillisOf(within)
+	return answers.NewPlan(need, topic != "")
+}

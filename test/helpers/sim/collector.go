@@ -1,0 +1,252 @@
+package sim
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// ClusterID is that of every simulated cluster.
+const ClusterID = "simulated"
+
+// Gaps are what a poll fails to read.
+type Gaps struct {
+	// Cluster is set if no broker responds.
+	Cluster bool
+	Topic   *Topic // its offsets and sizes
+	Group   string // its committed offsets
+	Sizes   bool   // those of all logs, as without Describe on the cluster
+	// Unlisted is set if that group is not listed either.
+	Unlisted bool
+}
+
+// Collector stands in for package collector.
+type Collector struct {
+	Cluster *Cluster
+	// Now is the exporter's clock.
+	Now func() model.Instant
+	// Plain is set if it watches the cluster as it would be without protect.
+	Plain bool
+	// Large is set if the predictor defers lookups from two partitions on, as it otherwise does above 200.
+	Large bool
+	// ReadsFiles is set if it reads the segment files of the first broker, as a sidecar does.
+	ReadsFiles bool
+	// LossRecords, if positive, replaces predictor.MaxLossRecords.
+	LossRecords int
+
+	last model.Snapshot
+	// unreachable is set if no broker responded to the last poll.
+	unreachable bool
+}
+
+// NewEngine returns an engine that is set up as that of a running exporter.
+func (c *Collector) NewEngine() *engine.Engine {
+	poll := c.Cluster.Poll
+	config := predictor.Config{
+		Poll: poll, ClockTolerance: Second, PackReports: true, BackgroundLookups: engine.BackgroundLookups, LossRecords: c.LossRecords,
+	}
+	if c.Large {
+		config.BackgroundLookups = 1
+	}
+	forecasts := predictor.New(config)
+	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.LookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
+}
+
+func (c *Collector) logOf(p *Partition) *model.Log {
+	if c.Plain {
+		return p.Plain
+	}
+	return p.Log
+}
+
+// LookUp answers timestamp lookups.
+func (c *Collector) LookUp(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
+	if c.unreachable {
+		return nil, nil
+	}
+	for _, q := range batch {
+		p := c.Cluster.Topic(q.Key.Topic).Partitions[q.Key.Partition]
+		out = append(out, model.TimeAnswer{TimeQuestion: q, Stamped: p.firstSince(c.logOf(p), q.At), Asked: now()})
+	}
+	return out, nil
+}
+
+// Sample reads the offsets of some pairs between two polls.
+func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample) {
+	if c.unreachable {
+		return nil
+	}
+	for _, consumer := range c.Cluster.Consumers {
+		for i := range consumer.Offsets {
+			p, offset := consumer.Topic.Partitions[i], consumer.CommittedOffset(i)
+			if key := (model.PairKey{Group: consumer.Group, PartitionKey: p.Key}); consumer.HasOffset(i) && slices.Contains(pairs, key) {
+				samples = append(samples, model.OffsetSample{Key: key, At: c.Now(), LogStart: p.Log.Start(), Committed: offset, End: p.Log.End()})
+			}
+		}
+	}
+	return samples
+}
+
+// Poll reads the cluster. What is missing keeps its last reading.
+func (c *Collector) Poll(missing Gaps) *model.Snapshot {
+	cluster, now := c.Cluster, c.Now()
+	if c.unreachable = missing.Cluster; c.unreachable {
+		s := c.last
+		s.Started, s.At, s.Reached = now, now, false
+		s.Problems = []model.Problem{{Stage: model.StageMetadata, Cause: "deadline"}}
+		return &s
+	}
+	s := &model.Snapshot{
+		Started: now, At: now, Reached: true, ClusterID: ClusterID, Brokers: map[model.BrokerID]model.Broker{}, Topics: map[string]model.Topic{},
+		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+	}
+	settings := model.BrokerSettings{CheckInterval: cluster.Check, OffsetsRetention: cluster.OffsetsRetention, OffsetsCheck: cluster.Tick}
+	dirs := map[string]model.Volume{"/data": {}}
+	for _, b := range cluster.Brokers {
+		if !b.Down {
+			s.Brokers[b.ID] = model.Broker{ID: b.ID, Up: true, LastAnswer: model.ReadAt(struct{}{}, now), Settings: model.ReadAt(settings, now), Dirs: dirs}
+		}
+	}
+	for _, t := range cluster.Topics {
+		s.Topics[t.Name] = c.readTopic(t)
+		for _, p := range t.Partitions {
+			read := c.readPartition(t, p, missing.Topic != t)
+			if missing.Sizes {
+				read.Size = c.last.Partitions[p.Key].Size
+			}
+			s.Partitions[p.Key] = read
+		}
+	}
+	if c.ReadsFiles {
+		s.Local = model.ReadAt(c.readFiles(), now)
+	}
+	for _, consumer := range cluster.Consumers {
+		readConsumer(s, consumer)
+	}
+	if missing.Group != "" {
+		c.failGroup(s, missing)
+	}
+	s.GroupsSeen = len(s.Groups)
+	c.last = *s
+	return s
+}
+
+func (c *Collector) readTopic(t *Topic) model.Topic {
+	v, last := t.Config(), c.last.Topics[t.Name]
+	out := model.Topic{Name: t.Name, ID: v.ID, Partitions: int32(len(t.Partitions)), Settings: map[model.BrokerID]model.Read[model.Settings]{}}
+	for _, p := range t.Partitions {
+		read := last.Settings[p.leader]
+		if _, fresh := read.FreshSince(c.Now().Add(-c.Cluster.Configs)); !fresh || c.Plain || last.ID != v.ID {
+			read = model.ReadAt(c.logOf(p).Settings(), c.Now())
+		}
+		out.Settings[p.leader] = read
+	}
+	return out
+}
+
+func (c *Collector) readPartition(t *Topic, p *Partition, readable bool) model.Partition {
+	out, log, now := c.last.Partitions[p.Key], c.logOf(p), c.Now()
+	if out.TopicID != t.Config().ID {
+		out = model.Partition{Key: p.Key, TopicID: t.Config().ID, Replicas: p.Replicas, LeaderKnown: true}
+	}
+	out.Leader, out.LeaderEpoch, out.Replicas = p.leader, p.epoch, p.Replicas
+	out.ISR = slices.DeleteFunc(slices.Clone(p.Replicas), func(id model.BrokerID) bool { return c.Cluster.Brokers[id].Down })
+	if readable {
+		out.LogStart, out.End = model.ReadAt(log.Start(), now), model.ReadAt(log.End(), now)
+		out.Size = model.ReadAt(model.SizeRead{Bytes: log.Size(), EndBefore: log.End(), EndAfter: log.End(), LogStart: log.Start(), Still: true}, now)
+		out.Oldest = model.ReadAt(p.firstSince(log, 0), now)
+	}
+	return out
+}
+
+// readFiles returns the segments of the partitions that the first broker leads.
+func (c *Collector) readFiles() model.LocalBroker {
+	broker := model.LocalBroker{ID: c.Cluster.Brokers[0].ID, ClusterID: ClusterID, Replicas: map[model.PartitionKey]*model.LocalReplica{}}
+	for _, t := range c.Cluster.Topics {
+		for _, p := range t.Partitions {
+			if log := c.logOf(p); p.leader == broker.ID {
+				broker.Replicas[p.Key] = &model.LocalReplica{Key: p.Key, TopicID: t.Config().ID, Segments: slices.Clone(log.Segments()), Start: log.Start()}
+			}
+		}
+	}
+	return broker
+}
+
+// readConsumer adds a consumer's membership and committed offsets to its group.
+func readConsumer(s *model.Snapshot, consumer *Consumer) {
+	if !consumer.isMember() && !consumer.Committed() {
+		return
+	}
+	g, listed := s.Groups[consumer.Group]
+	if !listed {
+		g = model.Group{
+			Name: consumer.Group, Kind: model.KindClassic, State: "Empty",
+			Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
+		}
+	}
+	if !consumer.recommitted && !consumer.Assigns {
+		g.ProtocolType = "consumer"
+		if consumer.ByCommit {
+			g.Kind = model.KindConsumer
+		}
+	}
+	if consumer.isMember() {
+		if g.Subscribed == nil {
+			g.Subscribed, g.Assigned = map[string]bool{}, map[model.PartitionKey]bool{}
+		}
+		g.State, g.Subscribed[consumer.Topic.Name] = "Stable", true
+		for i, p := range consumer.Topic.Partitions {
+			if !slices.Contains(consumer.Unnoticed, i) {
+				g.Assigned[p.Key] = true
+			}
+		}
+		g.Assignments = append(g.Assignments, consumer.assignments()...)
+	}
+	for i := range consumer.Offsets {
+		if consumer.HasOffset(i) {
+			commit := model.Commit{Offset: consumer.CommittedOffset(i)}
+			if consumer.NoEpoch || consumer.partitions[i].byTool {
+				commit.LeaderEpoch = -1
+			}
+			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(commit, s.At)
+		}
+	}
+	s.Groups[g.Name] = g
+}
+
+// assignments divides the topic's partitions among the consumer's static members, in turn.
+func (c *Consumer) assignments() []model.Assignment {
+	partitions := len(c.Topic.Partitions)
+	all := make([]model.Assignment, min(partitions, cmp.Or(c.Members, partitions)))
+	for i := range all {
+		all[i] = model.Assignment{Member: model.Member{Host: fmt.Sprint("10.0.0.", i)}, InstanceID: fmt.Sprint(c.Group, "-", i), Topic: c.Topic.Name}
+	}
+	for partition := range partitions {
+		member := &all[partition%len(all)]
+		member.Partitions = append(member.Partitions, int32(partition))
+	}
+	return all
+}
+
+// failGroup replaces what was read of a group with its last reading.
+func (c *Collector) failGroup(s *model.Snapshot, missing Gaps) {
+	name := missing.Group
+	last, known := c.last.Groups[name]
+	switch g, listed := s.Groups[name]; {
+	case missing.Unlisted:
+		s.Problems = append(s.Problems, model.Problem{Stage: model.StageGroups, Cause: "COORDINATOR_LOAD_IN_PROGRESS"})
+		delete(s.Groups, name)
+		if known {
+			s.Groups[name] = last
+		}
+	case listed:
+		s.Problems = append(s.Problems, model.Problem{Stage: model.StageOffsets, Cause: "deadline", Group: name})
+		g.Offsets, g.OffsetsRead = last.Offsets, last.OffsetsRead
+		s.Groups[name] = g
+	}
+}

@@ -1,0 +1,59 @@
+package verdict_test
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+// The first forecast after the committed offsets return cannot raise the alert by itself.
+func TestAlertResumesWhenMissingOffsetsReturn(t *testing.T) {
+	for name, c := range map[string]struct {
+		raise, obscure func(*cluster)
+		want           verdict.Severity
+	}{
+		"used ratio": {
+			func(c *cluster) { c.lag(never()).Used = model.Known(0.7) },
+			func(c *cluster) { c.pair().Used = model.Maybe[float64]{} }, warning,
+		},
+		"page": {func(c *cluster) { c.stop(hour) }, func(c *cluster) { c.hide(predictor.NotEnoughHistory) }, critical},
+	} {
+		for how, remove := range map[string]func(*cluster){
+			"without the group": func(c *cluster) { c.report.Pairs = nil },
+			"without its offsets": func(c *cluster) {
+				c.report.Pairs = []predictor.Forecast{{
+					Key: c.pair().Key, Status: predictor.StatusNeverCommitted, Reason: model.Known(predictor.NoCommit),
+					Unconsumed: predictor.Unconsumed{Deadline: never()},
+				}}
+			},
+		} {
+			for missing, want := range map[model.Millis]verdict.Severity{5 * minute: c.want, 10 * minute: none} {
+				t.Run(name+" "+how+" for "+missing.Duration().String(), func(t *testing.T) {
+					cl := newCluster(t)
+					c.raise(cl)
+					cl.expect(0, c.want)
+					pairs := cl.report.Pairs
+					remove(cl)
+					cl.expect(minute, none)
+					cl.expect(missing-minute, none)
+					cl.report.Pairs = pairs
+					c.obscure(cl)
+					cl.expect(minute, want)
+				})
+			}
+		}
+	}
+}
+
+func TestAlertDoesNotResumeForAGroupThatReturnsCaughtUp(t *testing.T) {
+	c := newCluster(t)
+	c.stop(hour)
+	c.expect(0, critical)
+	c.expect(10*minute, critical)
+	c.report.Pairs = nil
+	c.expect(minute, none)
+	c.report.Pairs = []predictor.Forecast{caughtUp("orders", 0)}
+	c.expect(minute, none)
+}

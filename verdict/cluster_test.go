@@ -1,0 +1,148 @@
+package verdict_test
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+const (
+	minute = model.Millis(60_000)
+	hour   = 60 * minute
+	day    = 24 * hour
+	start  = model.Instant(1_800_000_000_000)
+
+	none     = verdict.Severity("")
+	warning  = alertconfig.Warning
+	critical = alertconfig.Critical
+)
+
+// cluster has the group billing on two partitions of orders, which keeps records and offsets for a week.
+type cluster struct {
+	t        *testing.T
+	now      model.Instant
+	snapshot model.Snapshot
+	report   predictor.Report
+	settings alertconfig.Settings
+	judge    verdict.Judge
+	last     []verdict.Verdict
+}
+
+func newCluster(t *testing.T) *cluster {
+	t.Helper()
+	c := &cluster{t: t, now: start}
+	c.snapshot.Groups = map[string]model.Group{"billing": {Name: "billing", State: "Stable", ProtocolType: "consumer"}}
+	c.report = predictor.Report{
+		Pairs:      []predictor.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)},
+		Groups:     map[string]predictor.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},
+		Partitions: map[model.PartitionKey]predictor.Outlook{},
+	}
+	return c
+}
+
+func caughtUp(topic string, partition int32) predictor.Forecast {
+	return predictor.Forecast{
+		Key:   model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}},
+		State: model.Known(predictor.CaughtUp), SeenReading: true, Position: offsets(1000), Lag: offsets(0), Used: model.Known(0.0),
+		Loss: never(), OffsetExpires: never(), Rule: model.Known(predictor.ByTime),
+		Inputs: predictor.Inputs{
+			RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0), GroupState: "Stable", GroupKind: model.KindClassic,
+		},
+	}
+}
+
+func offsets(n model.Offset) model.Maybe[model.Offset] { return model.Known(n) }
+
+func never() model.Maybe[model.Instant] { return model.Known(model.Forever) }
+
+func (c *cluster) in(d model.Millis) model.Maybe[model.Instant] { return model.Known(c.now.Add(d)) }
+
+func (c *cluster) pair() *predictor.Forecast { return &c.report.Pairs[0] }
+
+// stop leaves the first partition without members, that long before its loss.
+func (c *cluster) stop(left model.Millis) *predictor.Forecast {
+	f := c.pair()
+	f.State, f.Status, f.Inputs.GroupState = model.Known(predictor.Empty), predictor.StatusStopped, "Empty"
+	f.Lag, f.Loss, f.Stopped = offsets(5000), c.in(left), c.in(left)
+	c.snapshot.Groups["billing"] = model.Group{Name: "billing", State: "Empty", ProtocolType: "consumer"}
+	return f
+}
+
+// lag makes the first partition read more slowly than is written.
+func (c *cluster) lag(loss model.Maybe[model.Instant]) *predictor.Forecast {
+	f := c.pair()
+	f.State, f.Lag, f.Loss, f.Inputs.RecentRead = model.Known(predictor.Progressing), offsets(5000), loss, model.Known(10.0)
+	return f
+}
+
+// hide takes the first partition's forecast away.
+func (c *cluster) hide(reason predictor.Reason) {
+	*c.pair() = predictor.Forecast{Key: c.pair().Key, Status: c.pair().Status, Reason: model.Known(reason), Incomplete: true}
+}
+
+func (c *cluster) configure(overrides string) {
+	c.t.Helper()
+	file, err := alertconfig.Decode([]byte(overrides))
+	if err == nil {
+		c.settings, err = alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
+	}
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// after returns the first verdict that much later.
+func (c *cluster) after(d model.Millis) verdict.Verdict {
+	c.now = c.now.Add(d)
+	c.report.At = c.now
+	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Settings: c.settings, MaxAge: 90_000})
+	if len(c.last) == 0 {
+		return verdict.Verdict{}
+	}
+	return c.last[0]
+}
+
+func (c *cluster) expect(after model.Millis, want verdict.Severity) verdict.Verdict {
+	c.t.Helper()
+	v := c.after(after)
+	if v.Severity != want {
+		c.t.Errorf("after %v the severity is %q, want %q: %+v", c.now.Sub(start).Duration(), v.Severity, want, v)
+	}
+	return v
+}
+
+func (c *cluster) restart() {
+	c.judge = verdict.Judge{}
+	c.last = c.judge.Restore(verdict.Save(c.last, wording.ToSave))
+}
+
+// skip records that the group has jumped over 64,851 offsets of a pair.
+func (c *cluster) skip(f *predictor.Forecast, lost int64, readableFor model.Millis) *predictor.LossRecord {
+	f.LastLost = c.in(0)
+	skipped := predictor.OffsetRange{From: 2000, To: 66_851}
+	c.report.Losses = append(c.report.Losses, predictor.LossRecord{
+		Group: f.Key.Group, Topic: f.Key.Topic, Partition: f.Key.Partition, At: c.now, Updated: c.now, Lost: lost,
+		Skipped: skipped, Readable: skipped, ReadableUntil: c.in(readableFor),
+	})
+	return &c.report.Losses[len(c.report.Losses)-1]
+}
+
+// fallBehind puts the first partition below the log start.
+func (c *cluster) fallBehind(nextDeletion model.Millis) *predictor.Forecast {
+	f := c.stop(0)
+	f.State, f.Used = model.Known(predictor.Lost), model.Known(1.0)
+	c.report.Partitions[f.Key.PartitionKey] = predictor.Outlook{NextDeletion: c.in(nextDeletion)}
+	return f
+}
+
+// expire removes the committed offset of a pair.
+func (c *cluster) expire(f *predictor.Forecast) {
+	*f = predictor.Forecast{
+		Key: f.Key, Inputs: f.Inputs, SeenReading: f.SeenReading, LooksUnused: f.LooksUnused, Reason: model.Known(predictor.ExpiredPosition),
+		ExpiredUnread: offsets(5000), ExpiredOffset: offsets(1000), OffsetExpires: c.in(0), ExpiredDeadline: c.in(3 * day),
+	}
+}

@@ -1,0 +1,337 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/alertconfig"
+)
+
+// UnknownPartition is the reason label of ForecastMissing for a partition that an external offset source lists and the
+// cluster does not have.
+const UnknownPartition = "unknown_partition"
+
+// Input is what verdicts are made from.
+type Input struct {
+	Snapshot *model.Snapshot
+	Report   *predictor.Report
+	Settings alertconfig.Settings
+	Part     model.Part // Part is the part of the cluster that Snapshot covers.
+	// Protected reports whether the policy of protect, which extends retention, covers a group on a topic. Such a group
+	// must read the topic. The function may be nil.
+	Protected func(group, topic string) bool
+	// Cover returns what protect will do for a group on a topic: raise the retention, or commit expired offsets again.
+	// The function may be nil.
+	Cover func(group, topic string) Cover
+	// MaxAge is the age beyond which the inputs of a forecast are stale; with 0, they never are. It is also how long an
+	// alert that was restored from the state file outlasts missing committed offsets, because a coordinator that is
+	// loading may omit them without an error.
+	MaxAge model.Millis
+	// Poll is the poll interval.
+	Poll model.Millis
+	// Extensions are the topics whose retention protect has raised.
+	Extensions map[string]Extension
+	// Lowered has, by topic, the retention limits that were lowered lately.
+	Lowered map[string][]Lowering
+	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
+	// them again. It must keep neither. The function may be nil.
+	Judged func(*Verdict, []predictor.Forecast)
+}
+
+// key identifies a verdict by its group and topic.
+type key struct{ group, topic string }
+
+func (v *Verdict) key() key { return key{v.Group, v.Topic} }
+
+func (k key) compare(other key) int {
+	return cmp.Or(strings.Compare(k.group, other.group), strings.Compare(k.topic, other.topic))
+}
+
+// sortByKey sorts verdicts by group and then by topic. It is quick if they are sorted already.
+func sortByKey(verdicts []Verdict) {
+	slices.SortFunc(verdicts, func(a, b Verdict) int { return a.key().compare(b.key()) })
+}
+
+// find returns the verdict with the key k, or nil. The verdicts must be sorted by key.
+func find(verdicts []Verdict, k key) *Verdict {
+	i, found := sort.Find(len(verdicts), func(i int) int { return k.compare(verdicts[i].key()) })
+	if !found {
+		return nil
+	}
+	return &verdicts[i]
+}
+
+// SeverityOf returns the severity of a group on a topic, or "" if there is no such verdict. The verdicts must be sorted
+// as Evaluate returns them.
+func SeverityOf(verdicts []Verdict, group, topic string) Severity {
+	if v := find(verdicts, key{group, topic}); v != nil {
+		return v.Severity
+	}
+	return ""
+}
+
+// evaluation holds the inputs and the caches that all verdicts of one report share.
+type evaluation struct {
+	snapshot *model.Snapshot
+	report   *predictor.Report
+	settings alertconfig.Settings
+	part     model.Part
+	readers  Readers
+	now      model.Instant // now is the time of the report.
+	started  model.Instant // started is the time of the first report since the exporter started.
+	poll     model.Millis
+	maxAge   model.Millis // maxAge is a copy of Input.MaxAge.
+
+	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
+	groupLosses map[string]lossList
+	established map[string]bool     // established has the new groups that can no longer be visitors.
+	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
+	lowered     map[string][]Lowering
+	resets      groupResets
+	raises      retentionRaises
+	shared      shared
+}
+
+// ownedGroup is a group with the owner of some of its topics.
+type ownedGroup struct{ group, owner string }
+
+// recallGroups fills e.established and e.paged with what the last verdict on any topic says about its whole group.
+func (e *evaluation) recallGroups(last []Verdict) {
+	e.established, e.paged = map[string]bool{}, map[ownedGroup]bool{}
+	for i := range last {
+		v := &last[i]
+		if v.established {
+			e.established[v.Group] = true
+		}
+		if v.hasPaged {
+			e.paged[ownedGroup{v.Group, v.Owner}] = true
+		}
+	}
+}
+
+// Judge turns successive reports into verdicts. It holds all that this package remembers between polls: whether an
+// alert stays depends on the alert before it, and a message repeats its figures while they are close.
+//
+// For the Judge, each alert of a group on a topic is in one of four states:
+//
+//   - Off: the Judge holds nothing about the alert.
+//   - Active: the alert is part of a verdict in last. Each Evaluate updates, keeps or ends it; see [lifecycle.alert].
+//   - Restored: Restore has put the alert into last from the state file. It is treated like an active alert, but
+//     also outlasts missing committed offsets for Input.MaxAge. The first report that updates it makes it active.
+//   - Absent: the alert has ended while committed offsets of its partitions were missing. It is in absent, and is not
+//     shown. If the offsets return within absentFactor times Input.MaxAge, the alert is judged as if it had never
+//     ended. Otherwise it is forgotten. Absent alerts are not saved in the state file.
+//
+// The invariant is that last is sorted by group and topic, and that Evaluate never modifies verdicts that it has
+// returned. Other goroutines can therefore read them while the next report is judged.
+//
+// The zero value is ready for use. A Judge is not safe for concurrent use.
+type Judge struct {
+	// last has the verdicts that the latest call of Evaluate or Restore returned.
+	last []Verdict
+	// absent has the alerts that ended while their committed offsets were missing from the brokers' responses.
+	absent map[key]alerts
+	// started is the time of the first report, or 0 before it.
+	started model.Instant
+	// suggested has, by topic, the raise of the retention that the last messages suggested.
+	suggested map[string]*Raise
+}
+
+// Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
+// them. It returns nil without a report.
+func (j *Judge) Evaluate(in Input) []Verdict {
+	if in.Report == nil {
+		return nil
+	}
+	e := j.beginEvaluation(&in)
+	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
+	verdicts := e.blankVerdicts(j.last)
+	e.resets = groupResets{evaluation: e, verdicts: verdicts, cover: in.Cover}
+
+	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
+	var s situation
+	var d decider
+	var forecasts []predictor.Forecast
+	for i := range verdicts {
+		v := &verdicts[i]
+		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
+		forecasts = e.appendPairs(forecasts[:0], v)
+		v.lag = e.lagOn(forecasts, v.Requirement)
+		v.use = useOf(forecasts)
+		if v.Requirement.Exempt() {
+			v.Deadline = never()
+		} else {
+			j.loadSituation(&s, e, &in, v, forecasts)
+			d.decide(&s, v)
+			j.rememberAbsent(&s, v.Alerts)
+		}
+		if in.Judged != nil {
+			in.Judged(v, forecasts)
+		}
+	}
+
+	j.suggested = e.raises.suggested
+	// From == To means that the report has no partition for the verdict.
+	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
+	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)
+	return j.last
+}
+
+// loadSituation overwrites s with all that the verdict v depends on. It reuses the lists of s.
+func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []predictor.Forecast) {
+	extension := in.Extensions[v.Topic]
+	*s = situation{
+		evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
+		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
+		adjusted: s.adjusted[:0], pairs: s.pairs[:0], inferred: s.inferred[:0],
+	}
+	if in.Cover != nil {
+		s.cover = in.Cover(v.Group, v.Topic)
+	}
+	last := find(j.last, s.key)
+	if last != nil {
+		s.previous, v.course = last.Alerts, last.course
+	}
+	s.trackDepartures(v, last)
+	s.loadPairs(v, extension, forecasts)
+	j.resumeAbsent(s)
+}
+
+// beginEvaluation returns the shared state for judging one report. The first call also sets j.started.
+func (j *Judge) beginEvaluation(in *Input) *evaluation {
+	j.started = cmp.Or(j.started, in.Report.At)
+	e := &evaluation{
+		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}),
+		report:   in.Report,
+		settings: in.Settings,
+		part:     in.Part,
+		readers:  Readers{Settings: in.Settings, Protected: in.Protected},
+		now:      in.Report.At,
+		started:  j.started,
+		poll:     in.Poll,
+		maxAge:   in.MaxAge,
+		lowered:  in.Lowered,
+		shared:   newShared(),
+	}
+	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
+	e.recallGroups(j.last)
+	e.indexLosses()
+	return e
+}
+
+// appendPairs appends copies of the forecasts for the partitions of v.
+func (e *evaluation) appendPairs(forecasts []predictor.Forecast, v *Verdict) []predictor.Forecast {
+	for i := v.From; i < v.To; i++ {
+		forecasts = append(forecasts, e.report.Pair(i))
+	}
+	return forecasts
+}
+
+// isStale reports whether the inputs of a forecast are older than e.maxAge.
+func (e *evaluation) isStale(f *predictor.Forecast) bool {
+	return e.maxAge != 0 && e.now.Sub(InputsAt(f, e.now)) > e.maxAge
+}
+
+// loadPairs adjusts copies of the forecasts for the partitions of v, and sets s.pairs to them. If protect has raised the
+// retention, they become the forecasts under the original one. Their status follows v.Requirement, which says whether the
+// group must read the topic, and values older than s.maxAge are unknown.
+func (s *situation) loadPairs(v *Verdict, extension Extension, forecasts []predictor.Forecast) {
+	s.adjusted = append(s.adjusted, forecasts...)
+	for n := range s.adjusted {
+		f := &s.adjusted[n]
+		extension.useOriginal(f)
+		s.pairs = append(s.pairs, f)
+		s.inferred = append(s.inferred, inferredDoubts(f))
+		v.Requirement.Apply(f)
+		if s.maxAge != 0 {
+			ClearStale(f, s.now, s.now.Add(-s.maxAge))
+		}
+	}
+}
+
+// blankVerdicts returns a verdict, not yet judged, for each group and topic that has partitions in the report, or may
+// have partitions that could not be read. The result is sorted by key. previous are the verdicts of the last report.
+func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
+	count := 0
+	for range e.pairRanges {
+		count++
+	}
+	verdicts := make([]Verdict, 0, count)
+	for from, to := range e.pairRanges {
+		first := e.report.Key(from)
+		verdicts = append(verdicts, Verdict{Group: first.Group, Topic: first.Topic, From: from, To: to})
+	}
+	sortByKey(verdicts)
+
+	withoutPairs := map[key]bool{}
+	include := func(k key) {
+		if find(verdicts, k) == nil {
+			withoutPairs[k] = true
+		}
+	}
+	for _, group := range e.report.UnreadableGroups() {
+		include(key{group: group})
+	}
+	for name, group := range e.snapshot.Groups {
+		for _, partition := range group.UnknownPartitions {
+			include(key{name, partition.Topic})
+		}
+	}
+	// A previous alert may have to stay although the report lacks its partitions. That applies only while the group
+	// belongs to this exporter's shard (Portion) and passes the group filters.
+	for i := range previous {
+		v := &previous[i]
+		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
+		if alertedOnTopic && e.snapshot.Portion.Owns(v.Group) && !e.groupIsExcluded(v.Group) {
+			include(v.key())
+		}
+	}
+	if len(withoutPairs) == 0 {
+		return verdicts
+	}
+	for k := range withoutPairs {
+		verdicts = append(verdicts, Verdict{Group: k.group, Topic: k.topic})
+	}
+	sortByKey(verdicts)
+	return verdicts
+}
+
+// pairRanges yields, for each group and topic, the index range [from, to) of its partitions' forecasts in the report.
+func (e *evaluation) pairRanges(yield func(from, to int) bool) {
+	for from, to := 0, 0; from < e.report.Len(); from = to {
+		first := e.report.Key(from)
+		for to = from + 1; to < e.report.Len(); to++ {
+			if next := e.report.Key(to); next.Group != first.Group || next.Topic != first.Topic {
+				break
+			}
+		}
+		if !yield(from, to) {
+			return
+		}
+	}
+}
+
+// groupIsExcluded reports whether the group filters hide a group.
+func (e *evaluation) groupIsExcluded(group string) bool {
+	_, found := slices.BinarySearch(e.snapshot.GroupsUnwatched, group)
+	return found
+}
+
+// groupIsUnreadable reports whether a group may have committed offsets that the report lacks: either they could not be
+// determined, or the group is missing from the snapshot after a request for the groups has failed.
+func (e *evaluation) groupIsUnreadable(group string) bool {
+	if reason, unknown := e.report.UnknownGroups[group]; unknown {
+		// A group that commits nothing has no offsets to miss.
+		return reason != predictor.NoCommit
+	}
+	if _, listed := e.snapshot.Groups[group]; listed {
+		return false
+	}
+	return slices.ContainsFunc(e.snapshot.Problems, func(p model.Problem) bool {
+		return p.Stage == model.StageGroups && (p.Group == "" || p.Group == group)
+	})
+}

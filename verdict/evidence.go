@@ -1,0 +1,207 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor"
+)
+
+// Evidence has the figures that show why a group is at risk. A field is set only for the causes that it bears on.
+type Evidence struct {
+	// Partitions are those that the cause concerns. The list is empty if that is all on which the group has an offset.
+	Partitions []int32
+	Members    []Member // Members are those to which Partitions are assigned, if that is known.
+	// HasMembers is set if the group has members. Without them, nothing shows whether a stalled consumer still runs.
+	HasMembers bool
+	// NeverJoined is set if the consumer may keep its own offsets, and so ignore those in Kafka. ResetUnproven is set if such a
+	// group has not advanced since its offsets were reset, and CommitsElsewhere if it runs, although it has stalled on Partitions.
+	NeverJoined, ResetUnproven, CommitsElsewhere bool
+	// SparkFails is set for a Spark query whose next record is deleted, so that it fails at its start.
+	SparkFails bool
+	// Spark is set for any Spark query. It has no auto.offset.reset.
+	Spark bool
+	// StartsAtEarliest is set if the operator has said that auto.offset.reset is earliest, and the consumer joins its group.
+	StartsAtEarliest bool
+
+	// NoProgressSince is when the group last advanced, or when the exporter first saw it if SinceFirstSeen is set.
+	NoProgressSince model.Maybe[model.Instant]
+	SinceFirstSeen  bool
+	// NoCommitFor is for how long an exporter that has just started has seen no commit. NoCommitOn lists the partitions,
+	// unless that holds for all.
+	NoCommitFor model.Millis
+	NoCommitOn  []int32
+
+	Rates Rates
+	Surge Surge
+	// AnotherConsumerHelps is set if a new member could take over some of the work of a slow group.
+	AnotherConsumerHelps bool
+
+	// Period is the time between two runs of a batch job, or between two departures of a group that keeps leaving.
+	Period model.Maybe[model.Millis]
+	// Since is when those departures began, or when stale offsets were last current.
+	Since model.Instant
+}
+
+// Member names a member of a group. A client can choose any name.
+type Member struct{ Name, Host string }
+
+// evidence returns the figures for the cause in a, the state of an alert whose message is about c.
+func (d *diagnosis) evidence(c *condition, a state) Evidence {
+	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
+	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
+	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
+	e.Spark = d.snapshot.Groups[d.group].Spark
+	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.group, d.topic) && !e.NeverJoined
+	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
+	switch a.Cause {
+	case NoMembers:
+		d.noteLastProgress(&e, d.pairs)
+	case Stalled:
+		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *predictor.Forecast) bool { return !d.hasStopped(f) })
+		d.notePartitions(&e, stalled)
+		d.noteLastProgress(&e, stalled)
+		e.CommitsElsewhere = d.commitsElsewhere(c.pair)
+	case Slow:
+		lagging := d.laggingWith(c.pair)
+		d.notePartitions(&e, lagging)
+		e.AnotherConsumerHelps = d.anotherConsumerHelps(lagging)
+	case Behind:
+		d.notePartitions(&e, d.laggingWith(c.pair))
+		d.noteMissingCommit(&e, c.pair)
+	case Rebalancing:
+		if d.departures.areRecurring(d.now) {
+			e.Period, e.Since = model.Known(d.departures.Period), d.departures.First
+		}
+	case Batch:
+		e.Period = c.pair.Inputs.RunPeriod
+	case StaleOffsets:
+		e.Since = a.StaleSince
+	case NeverCommitted:
+		e.Partitions = a.Partitions
+		if c.id.name != NotConsumed { // Any other alert may also be about partitions that have an offset.
+			e.Partitions = d.uncommittedPartitions()
+		}
+		if len(e.Partitions) == 0 {
+			e.Partitions = []int32{c.pair.Key.Partition}
+		}
+	default: // The other causes have no figures.
+	}
+	return e
+}
+
+// standsAtDeletedOffset reports whether a group has stopped below the log start, or at an offset of a deleted topic.
+func standsAtDeletedOffset(f *predictor.Forecast) bool {
+	return isOutOfRange(f) && f.Status != predictor.StatusActive || f.Reason == model.Known(predictor.Recreated)
+}
+
+// notePartitions adds the partitions of some pairs to e, with their members, unless those are all that the group reads.
+func (d *diagnosis) notePartitions(e *Evidence, pairs []*predictor.Forecast) {
+	e.Partitions = d.partitionsUnlessAll(pairs)
+	for _, a := range d.assignmentsOf(e.Partitions) {
+		e.Members = append(e.Members, Member{cmp.Or(a.InstanceID, a.ClientID), a.Host})
+	}
+}
+
+// partitionsUnlessAll returns the partitions of some pairs, or nil if they include all on which the group has an offset.
+func (d *diagnosis) partitionsUnlessAll(pairs []*predictor.Forecast) []int32 {
+	hasOthers := slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool {
+		return f.Position.IsKnown() && !slices.Contains(pairs, f)
+	})
+	if !hasOthers {
+		return nil
+	}
+	return partitionsOf(pairs)
+}
+
+// noteLastProgress adds to e since when the group has made no progress, on the partition that has waited longest.
+func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*predictor.Forecast) {
+	for _, f := range pairs {
+		if at, known := f.ProgressAt.Get(); known && at < e.NoProgressSince.Or(model.Forever) {
+			e.NoProgressSince = model.Known(d.lastProgress(f))
+			// Unmoved means that no progress was ever seen. ProgressAt is then when the exporter first saw the group,
+			// unless it is Backdated to an earlier time that a source of offsets outside Kafka has recorded.
+			// After the exporter's start, that is when the offset was committed.
+			e.SinceFirstSeen = f.Unmoved && !f.Backdated && at <= d.started
+		}
+	}
+}
+
+// noteMissingCommit adds to e for how long the committed offset of lead has stood still, if it has never been seen to advance.
+func (d *diagnosis) noteMissingCommit(e *Evidence, lead *predictor.Forecast) {
+	if !lead.Unmoved {
+		return
+	}
+	waited := d.now.Sub(lead.ProgressAt.Or(d.now))
+	appearedAfterStart := lead.ProgressAt.Or(0) > d.started && waited > 0
+	if waited.Duration() >= threshold.FirstCommitWait || appearedAfterStart {
+		d.noteLastProgress(e, []*predictor.Forecast{lead})
+		return
+	}
+	unmoved := slices.DeleteFunc(d.laggingWith(lead), func(f *predictor.Forecast) bool { return !f.Unmoved })
+	e.NoCommitFor, e.NoCommitOn = waited, d.partitionsUnlessAll(unmoved)
+}
+
+// laggingWith returns a new slice with the forecast lead, and the group's other forecasts on the topic whose lag is
+// comparable to that of lead, or larger. Lags are compared as shares of the retention (Used).
+func (d *diagnosis) laggingWith(lead *predictor.Forecast) []*predictor.Forecast {
+	return slices.DeleteFunc(slices.Clone(d.pairs), func(f *predictor.Forecast) bool {
+		lagsFarLess := f.Used.Or(0) < comparableLag*lead.Used.Or(0)
+		return f != lead && (keepsUp(f) || lagsFarLess)
+	})
+}
+
+// anotherConsumerHelps reports whether a new member could take over some of the work on these pairs. That is so in a
+// share group, and if one of their members has several partitions. If the assignments are unknown, the answer is yes
+// unless the topic has a single partition.
+func (d *diagnosis) anotherConsumerHelps(pairs []*predictor.Forecast) bool {
+	if d.snapshot.Groups[d.group].Kind == model.KindShare {
+		return true
+	}
+	owners := d.assignmentsOf(partitionsOf(pairs))
+	if len(owners) == 0 {
+		return d.snapshot.Topics[d.topic].Partitions != 1
+	}
+	return slices.ContainsFunc(owners, func(a model.Assignment) bool { return len(a.Partitions) > 1 })
+}
+
+// assignmentsOf returns the assignments of the members that have at least one of the given partitions of the topic.
+func (d *diagnosis) assignmentsOf(partitions []int32) (found []model.Assignment) {
+	isWanted := func(partition int32) bool { return slices.Contains(partitions, partition) }
+	for _, a := range d.snapshot.Groups[d.group].Assignments {
+		if a.Topic == d.topic && slices.ContainsFunc(a.Partitions, isWanted) {
+			found = append(found, a)
+		}
+	}
+	return found
+}
+
+// lastProgress returns the time since which the group has made no progress on a partition, for a message. That is
+// f.ProgressAt, unless the offsets are stored outside Kafka and last moved before the first poll (Backdated).
+// ProgressAt may then be an estimate that keeps changing, so the time that their source has recorded is used if it is
+// earlier.
+func (d *diagnosis) lastProgress(f *predictor.Forecast) model.Instant {
+	at := f.ProgressAt.Or(d.now)
+	if !f.Backdated {
+		return at
+	}
+	return min(at, d.snapshot.Groups[d.group].Progressed.Or(at))
+}
+
+// staleSince returns when offsets that are stored outside Kafka were last current, or 0 if they are not stale. If a
+// previous alert already has such a time, staleSince returns that one. Otherwise a source that is always late would
+// change the message in every poll, and each new message is a new Prometheus series.
+func (d *diagnosis) staleSince(f *predictor.Forecast) model.Instant {
+	age, stale := f.StaleAge.Get()
+	if !stale {
+		return 0
+	}
+	for _, a := range d.previous {
+		if a.state.StaleSince != 0 {
+			return a.state.StaleSince
+		}
+	}
+	return d.now.Add(-age)
+}

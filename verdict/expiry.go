@@ -1,0 +1,204 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/alertconfig"
+)
+
+// addExpiry adds a condition if the committed offset on the partition of f will expire or has expired.
+func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
+	if f.ExpiredUnread.IsKnown() {
+		rf.addExpired(f)
+		return
+	}
+	rf.pageAsIfExpired(f)
+	expiresAt, known := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Get()
+	if !known || expiresAt == model.Forever {
+		return
+	}
+	unread, stopped := unreadAtExpiry(f), rf.stoppedBeforeExpiry(f)
+	if unread == 0 && f.Unsubscribed {
+		return // The group has read everything and left the topic, so it does not need this offset.
+	}
+	if isEstimate := !f.OffsetExpires.IsKnown(); isEstimate && (unread == 0 || !stopped) {
+		return // The last record that a group has read says nothing about the commits of a consumer that runs.
+	}
+	c := condition{
+		id: alertID{name: LossPredicted}, risk: OffsetsExpire, deadline: model.Known(expiresAt), pair: f,
+		// A condition is secondary if no unread record is likely to be lost at its deadline.
+		secondary: unread == 0 || StatusOf(f) == predictor.StatusActive && !stopped,
+	}
+	offsetsRetention := rf.report.Groups[f.Key.Group].OffsetsRetention
+	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
+	// A healthy job with assign() also outlives its earliest expiry between two runs.
+	hasOutlived := expiresAt < rf.now && rf.renewalIsUnproven(f)
+	c.doubts = mayStillRun.when(!stopped) | mayRenewOffset.when(hasOutlived)
+	rf.addWithUnread(c, unread, period)
+}
+
+// mayExpireAtAnyTime reports whether a group has stopped with unread records, and nothing dates the expiry of its offset.
+func (s *situation) mayExpireAtAnyTime(f *predictor.Forecast) bool {
+	return f.ExpiryUndated && s.stoppedBeforeExpiry(f) && s.hasRecordsAtStake(f) && !s.pager.holdsForVisitor()
+}
+
+// hasRecordsAtStake reports whether an undated expiry would skip records. The last record that such a group has read is older
+// than offsets.retention.minutes, so a single offset that is as old is taken for its transaction marker. That guess does not
+// end a warning.
+func (s *situation) hasRecordsAtStake(f *predictor.Forecast) bool {
+	unread := unreadAtExpiry(f)
+	if !MayBeMarker(model.Known(unread)) {
+		return unread > 0
+	}
+	isRecent := s.now.Sub(f.NextStamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
+	return isRecent || s.required || s.previous.hasID(alertID{name: LossPredicted})
+}
+
+// addUndatedExpiries adds a warning for each offset that may expire at any time. It has no deadline, so it neither pages
+// nor hides the deadline of a deletion. A group that is losing records already has its alert.
+func (rf *riskFinder) addUndatedExpiries() {
+	if rf.hasLoss() {
+		return
+	}
+	for _, f := range rf.pairs {
+		if rf.mayExpireAtAnyTime(f) {
+			rf.add(undatedExpiry(f))
+		}
+	}
+}
+
+func undatedExpiry(f *predictor.Forecast) condition {
+	return condition{id: alertID{name: LossPredicted}, risk: OffsetsExpire, pair: f, minSeverity: alertconfig.Warning}
+}
+
+func (c *condition) isUndatedExpiry() bool { return c.risk == OffsetsExpire && !c.deadline.IsKnown() }
+
+// addWithUnread adds the condition for an expiry that puts some offsets at stake. period sets its thresholds.
+func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period model.Maybe[model.Millis]) {
+	c.warnBy(period)
+	if unread > 0 {
+		c.alertBy(period)
+	}
+	c.doubts |= mayBeMarker.when(MayBeMarker(model.Known(unread)))
+	rf.add(c)
+}
+
+// unreadAtExpiry returns how many records the group would skip if its offset expired now. It leaves out a lag that is
+// probably only transaction markers or aborted records.
+func unreadAtExpiry(f *predictor.Forecast) model.Offset {
+	hasReadAllRecords := f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End
+	if StatusOf(f) == predictor.StatusRemainder || hasReadAllRecords {
+		return 0
+	}
+	return f.Lag.Or(0)
+}
+
+// stoppedBeforeExpiry reports whether a group that is expected to read has stopped, so that no commit postpones the
+// expiry of its offset.
+func (s *situation) stoppedBeforeExpiry(f *predictor.Forecast) bool {
+	if StatusOf(f) != predictor.StatusActive {
+		return StatusOf(f) == predictor.StatusStopped
+	}
+	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
+	rewoundByOperator := f.State == model.Known(predictor.Rewound) && s.hasLostAllMembers(f)
+	runIsOverdue := s.now > f.RunDueBy.Or(model.Forever)
+	return rewoundByOperator || runIsOverdue || s.commitIsOverdue(f)
+}
+
+// addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
+// records that the group had not read.
+func (rf *riskFinder) addExpired(f *predictor.Forecast) {
+	unread := f.ExpiredUnread.Or(0)
+	group := rf.snapshot.Groups[rf.group]
+	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
+	// its missing offset therefore needs no alert.
+	isSubscribed := group.HasMembers() && group.Subscribed[rf.topic]
+	consumerIsBack := unread == 0 && isSubscribed
+	if StatusOf(f).Retired() || consumerIsBack {
+		return
+	}
+	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(FurtherLoss(rf.report, f))
+	if !rf.required && !rf.expiredLately(f) {
+		// Most such groups are retired. One that is in use again may have skipped the records, without a commit that shows it.
+		if unread > 0 && !f.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
+			rf.addWithUnread(c, unread, usualRetention(f))
+		}
+		return
+	}
+	c.minSeverity = alertconfig.Warning
+	rf.addWithUnread(c, unread, usualRetention(f))
+	if unread == 0 {
+		return
+	}
+	// Long before that deletion, a consumer that starts would skip the records. That is as urgent as the expiry was.
+	c.minSeverity = alertconfig.Critical
+	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon(f)) | seemsRetired.when(f.DeletionLooksLikeExpiry)
+	rf.addWithUnread(c, unread, usualRetention(f))
+}
+
+// mayCommitSoon reports whether a consumer with assign() may be running, and has yet to commit for new records.
+func mayCommitSoon(f *predictor.Forecast) bool {
+	return f.NeverJoined && max(f.Waited.Or(0), f.Age.Or(0)).Duration() < threshold.FirstCommitWait
+}
+
+func (s *situation) wasRestored(f *predictor.Forecast) bool {
+	return slices.Contains(s.cover.Restored, f.Key.Partition)
+}
+
+// pageAsIfExpired makes unread records urgent if the group has its offset only because protect has committed it by default.
+// Someone must still start its consumers, so that commit neither ends a page nor postpones one.
+func (rf *riskFinder) pageAsIfExpired(f *predictor.Forecast) {
+	if !rf.wasRestored(f) || rf.cover.Quiet || unreadAtExpiry(f) == 0 || mayCommitSoon(f) {
+		return
+	}
+	// For a while after its first unread record, the group seems to keep up, and so has no deletion ahead.
+	ifStopped := LossIfStopped(f, rf.now)
+	if rf.conditionOf(f, Retention) == nil && !IsBelowLogStart(f) && ifStopped.At != never() {
+		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f.Lag))}.at(ifStopped)
+		c.alertForDeletion(f)
+		rf.add(c)
+	}
+	if c := rf.keepUrgent(f, Retention); c != nil {
+		c.doubts &^= mayStillRun
+	}
+}
+
+// expiredLately reports whether an offset has expired within threshold.UnresolvedLoss.
+func (s *situation) expiredLately(f *predictor.Forecast) bool {
+	return f.ExpiredUnread.IsKnown() && s.now.Sub(f.OffsetExpires.Or(s.now)).Duration() < threshold.UnresolvedLoss
+}
+
+func (s *situation) hasOrLatelyHadOffset(f *predictor.Forecast) bool {
+	return f.Position.IsKnown() || s.expiredLately(f)
+}
+
+// warnEarlyOfExpiries makes each expiry that will page warn by the share of offsets.retention.minutes that has passed, as
+// a lag does by its share of the retention. The warning of the last day alone could fall into a weekend.
+func (rf *riskFinder) warnEarlyOfExpiries() {
+	period := rf.report.Groups[rf.group].OffsetsRetention
+	// The rule of HalfUsed waits for less time. With this head start it cannot fire first, and so stays inhibited.
+	headStart := min(model.MillisOf(threshold.WarningWait-threshold.HalfUsedWait), period/headStartDivisor)
+	for i := range rf.conditions {
+		c := &rf.conditions[i]
+		if c.risk == OffsetsExpire && period > 0 && !rf.pager.decide(*c, toRaise).isNever() {
+			left := c.deadline.Or(0).Sub(rf.now) - headStart
+			c.used = 1 - float64(left)/float64(period)
+		}
+	}
+}
+
+// firstExpiry returns when committed offsets first expire or have expired, among the expiries that page now or later. The
+// command check goes by it, whatever the group's severity may be.
+func (r *risks) firstExpiry() (first model.Maybe[model.Instant]) {
+	for _, c := range r.conditions {
+		if c.risk.event() == expiry && !r.pager.forRiskAlone().decide(c, toRaise).isNever() {
+			at := cmp.Or(c.pair.OffsetExpires, c.pair.OffsetMayExpire).Or(r.now)
+			first = model.Known(min(at, first.Or(at)))
+		}
+	}
+	return first
+}

@@ -1,0 +1,132 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor"
+)
+
+// lossList has some of a report's losses, sorted by topic and partition.
+type lossList []*predictor.LossRecord
+
+// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those can still grow, have
+// grown within threshold.UnresolvedLoss, or have a skip that goes on warning.
+func (e *evaluation) indexLosses() {
+	e.groupLosses = map[string]lossList{}
+	for i := range e.report.Losses {
+		loss := &e.report.Losses[i]
+		isUnresolved := loss.AtGap || e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
+		if isUnresolved && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss) {
+			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
+		}
+	}
+	for _, list := range e.groupLosses {
+		slices.SortFunc(list, func(a, b *predictor.LossRecord) int {
+			return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+		})
+	}
+}
+
+func (l lossList) onTopic(topic string) lossList {
+	from := sort.Search(len(l), func(i int) bool { return l[i].Topic >= topic })
+	to := sort.Search(len(l), func(i int) bool { return l[i].Topic > topic })
+	return l[from:to]
+}
+
+// onPartition needs a list that has only one topic.
+func (l lossList) onPartition(partition int32) lossList {
+	from := sort.Search(len(l), func(i int) bool { return l[i].Partition >= partition })
+	to := sort.Search(len(l), func(i int) bool { return l[i].Partition > partition })
+	return l[from:to]
+}
+
+// isRecent reports whether a loss has grown so recently that it still pages.
+func (s *situation) isRecent(loss *predictor.LossRecord) bool {
+	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss
+}
+
+// isCurrent reports whether a loss is recent, or the group has not moved past it. Partitions lose records and commit at
+// different times, so a loss that the open alert has counted stays current.
+func (s *situation) isCurrent(loss *predictor.LossRecord) bool {
+	hasCountedIt := func(a Alert) bool {
+		return a.Name == RecordsLost && a.state.Since.Sub(loss.Updated).Duration() < threshold.RecentLoss
+	}
+	return s.isRecent(loss) || s.hasNotMovedPast(loss) || slices.ContainsFunc(s.previous, hasCountedIt)
+}
+
+func reportsSkip(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
+
+// hasNotMovedPast reports whether the group's committed offset is still below the end of a loss's deleted records, or
+// the group has a backlog on that partition and has never committed there.
+func (s *situation) hasNotMovedPast(loss *predictor.LossRecord) bool {
+	i, found := sort.Find(len(s.pairs), func(i int) int { return cmp.Compare(loss.Partition, s.pairs[i].Key.Partition) })
+	if !found {
+		return false
+	}
+	f := s.pairs[i]
+	atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < loss.Deleted.To
+	expiredAtGap := f.ExpiredUnread.IsKnown() && loss.AtGap
+	return atGap || expiredAtGap || hasUncommittedBacklog(f)
+}
+
+// lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
+func (s *situation) lostBeforeDue() bool {
+	isEarly := func(loss *predictor.LossRecord) bool { return loss.Early && s.isCurrent(loss) }
+	return len(s.lowered[s.topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
+}
+
+// hasSkipped reports whether the group has skipped records of the topic recently, or earlier during the RecordsLost
+// alert that is still firing.
+func (s *situation) hasSkipped() bool {
+	isRecentSkip := func(loss *predictor.LossRecord) bool { return loss.Skip().WasSuspected && s.isRecent(loss) }
+	return slices.ContainsFunc(s.losses, isRecentSkip) || slices.ContainsFunc(s.previous, reportsSkip)
+}
+
+// Loss says whether a verdict reports records that are already lost. Its values appear in the JSON field "records_lost".
+type Loss string
+
+// These are the values of a Loss.
+const (
+	NoLoss       Loss = ""
+	PossibleLoss Loss = "possibly" // The group has jumped over records, but none was deleted unread.
+	CertainLoss  Loss = "yes"
+)
+
+// Rank is higher for the more certain loss.
+func (l Loss) Rank() int { return slices.Index([]Loss{NoLoss, PossibleLoss, CertainLoss}, l) }
+
+// LossOf returns whether a verdict reports a loss. pair returns a forecast of the verdict's report, by index.
+func LossOf(v *Verdict, pair func(int) predictor.Forecast) Loss {
+	if v.Risk == Losing {
+		return CertainLoss
+	}
+	anyPair := func(test func(predictor.Forecast) bool) bool {
+		for i := v.From; i < v.To; i++ {
+			if test(pair(i)) {
+				return true
+			}
+		}
+		return false
+	}
+	hasLostOffsets := func(f predictor.Forecast) bool { return f.LostOffsets > 0 }
+	for _, a := range v.Alerts {
+		if a.Name != RecordsLost {
+			continue
+		}
+		if a.Reason == skippedReason && !anyPair(hasLostOffsets) {
+			return PossibleLoss
+		}
+		return CertainLoss
+	}
+	// An expiry of offsets that comes before the next deletion takes the place of the risk Losing.
+	isLost := func(f predictor.Forecast) bool { return f.State == model.Known(predictor.Lost) }
+	if v.Risk == OffsetsExpire && anyPair(isLost) {
+		return CertainLoss
+	}
+	return NoLoss
+}

@@ -1,0 +1,61 @@
+package verdict
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/alertconfig"
+)
+
+// addMissing adds a condition that raises ForecastMissing for the given reason. f is nil if the reason concerns no
+// partition in the report.
+func (rf *riskFinder) addMissing(f *predictor.Forecast, reason string) {
+	rf.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, minSeverity: alertconfig.Warning})
+}
+
+// addMissingRates adds ForecastMissing for each partition whose forecast lacks only the consumption rate, if the
+// partition would warn were the group to stop reading. It leaves out a committed offset that has never been seen to
+// advance (Unmoved), because that case pages in time even without a rate.
+func (rf *riskFinder) addMissingRates() {
+	for _, f := range rf.pairs {
+		// Reason is known only if there is no loss time.
+		if !f.Reason.IsKnown() || f.Unmoved {
+			continue
+		}
+		assessment := f.Assess(rf.now)
+		reason, missing := f.WhyNoForecast(assessment)
+		if !missing || !assessment.IfStopped {
+			continue
+		}
+		ifStopped := condition{deadline: FirstLoss(f, rf.now).At, used: f.Used.Or(0)}
+		ifStopped.warnBy(usualRetention(f))
+		if rf.thresholds.severity(&ifStopped, toRaise) != "" {
+			rf.addMissing(f, reason.String())
+		}
+	}
+}
+
+// mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
+// only seems to be barely behind.
+func (rf *riskFinder) mayStillNeedSize(f *predictor.Forecast) bool {
+	lagIsUndated := f.Basis.Has(predictor.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextStamp.IsKnown()
+	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: predictor.SizeUnreadable.String()})
+}
+
+// lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
+// forecast misses a rise of the traffic for as long as no new size is read.
+func lagsUnderSizeLimit(f *predictor.Forecast) bool {
+	_, isKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
+	return isKnown && StatusOf(f).Expected() && !keepsUp(f)
+}
+
+// sizesTimeOut reports whether the leader of a pair is too slow to give its sizes.
+func (rf *riskFinder) sizesTimeOut(f *predictor.Forecast) bool {
+	return slices.ContainsFunc(rf.snapshot.Problems, func(p model.Problem) bool {
+		return p.Stage == model.StageLogDirs && IsTimeout(p) && model.Known(p.Broker) == f.Inputs.Leader
+	})
+}
+
+// IsTimeout reports whether a request got no response in time.
+func IsTimeout(p model.Problem) bool { return p.Cause == "deadline" || p.Cause == "throttled" }

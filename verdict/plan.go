@@ -1,0 +1,188 @@
+package verdict
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/alertconfig"
+)
+
+// Plan has the steps that an operator should take. They follow from all risks of the group, so that no step against one
+// risk brings on another. Their order is: raise the retention, reset or save the offsets, and remove the cause.
+type Plan struct {
+	// Raise is nil if no higher retention is needed, or if protect sees to that.
+	Raise *Raise
+	// ProtectRaises is set if protect has yet to raise the retention, and will do so in time.
+	ProtectRaises bool
+
+	Offsets OffsetsStep
+	// Reset says where to move the offsets for ResetOffsets and Rewind. It is empty if no command can.
+	Reset Reset
+	// Group is the group whose offsets are to be saved. It is set only for SaveOffsets.
+	Group string
+	// Standing is set for DeleteOffsets.
+	Standing *Standing
+
+	// HeldTopic is the topic whose extension lasts until the group has been rewound, or the operator releases it.
+	HeldTopic string
+	// MayBeStopped is set if an operator's reset may have moved a stopped group past its lost records.
+	MayBeStopped bool
+	// MayRunWeekly is set for a warning about a job whose offsets may nearly expire between its runs. A page leaves that out,
+	// because its cure is work for the daytime.
+	MayRunWeekly bool
+	Retirement   Retirement
+	// ForVisitor is set if the group is a visitor, for which the first question is whether it must read at all.
+	ForVisitor bool
+}
+
+// OffsetsStep is what an operator should do with a group's committed offsets.
+type OffsetsStep uint8
+
+// These are the values of an OffsetsStep.
+const (
+	KeepOffsets    OffsetsStep = iota
+	ResetOffsets               // A consumer that starts would apply auto.offset.reset.
+	Rewind                     // The group may have skipped records that are still in the log.
+	RestoreOffsets             // The offsets have expired, and the exporter does not know what they were.
+	SaveOffsets                // The offsets will expire unless the group runs.
+	DeleteOffsets              // The group seems to be retired, or to have left the topic.
+)
+
+// Retirement says how an operator can end the alerts of a group that is no longer in use.
+type Retirement uint8
+
+// These are the values of a Retirement.
+const (
+	NotRetired       Retirement = iota // The group is in use, or the operator has said that it must read.
+	RetireByOverride                   // Deleting the group would not end the alert.
+	RetireByEither                     // The operator can delete the group, or set required: false.
+)
+
+// planner chooses the steps for one alert.
+type planner struct {
+	*situation
+	risks *risks
+	lead  *condition // lead is the condition that the alert's message is about.
+	alert state
+}
+
+// planFor returns the steps for an alert with the state a, whose message is about lead.
+func planFor(r *risks, lead *condition, a state) Plan {
+	p := planner{r.situation, r, lead, a}
+	plan := Plan{Retirement: p.retirement(), ForVisitor: p.pager.holdsForVisitor()}
+	switch {
+	case lead.risk == Unknown, lead.risk == Failover: // Neither a raise nor a reset helps against these.
+	case lead.id.name == NotConsumed:
+		p.planForUnconsumed(&plan)
+	case lead.risk == Late: // A raise does not help, but the group may need a reset before it starts.
+		p.planOffsets(&plan)
+	default:
+		p.planRaise(&plan)
+		p.planOffsets(&plan)
+		plan.MayBeStopped = lead.risk == Lost && lead.pair.Inputs.GroupState == emptyState && !keepsUp(lead.pair)
+	}
+	if plan.Offsets == ResetOffsets && p.offsetsMayExpireUnannounced() {
+		plan.Reset = p.resets.withRenewal(plan.Reset)
+	}
+	return plan
+}
+
+// offsetsMayExpireUnannounced reports whether offsets may expire before the group starts, although the message's deadline has
+// not passed. Under the consumer protocol of KIP-848, old commits expire as soon as the members have been stopped.
+func (p *planner) offsetsMayExpireUnannounced() bool {
+	group := p.snapshot.Groups[p.group]
+	if group.HasMembers() {
+		return group.Kind == model.KindConsumer
+	}
+	return p.lead.id.name == NotConsumed
+}
+
+// planRaise adds a higher retention to the plan, if that helps. It adds none while protect covers the group, because protect
+// stops managing a topic whose retention someone has changed by hand.
+func (p *planner) planRaise(plan *Plan) {
+	switch {
+	case !p.raiseHelps():
+		return
+	case p.isCovered():
+		plan.ProtectRaises = !p.extended
+	default:
+		plan.Raise = p.raises.forTopic(p.topic)
+	}
+}
+
+// raiseHelps reports whether a higher retention would buy the group time that it needs.
+func (p *planner) raiseHelps() bool {
+	c := p.lead
+	lagIsLarge := c.risk == RetentionUsed && c.pair.State != model.Known(predictor.Lost)
+	switch {
+	case len(p.lowered[p.topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
+		return true
+	case lagIsLarge && c.deadline == never():
+		return p.alert.Rates.CatchUp == 0
+	case (lagIsLarge || c.risk == Retention) && !p.risks.expiresFirst(c):
+		return true
+	}
+	return slices.ContainsFunc(p.risks.conditions, func(other condition) bool { return p.risks.deletionIsNear(&other) })
+}
+
+// isCovered reports whether protect takes care of the group's records. If protect has raised the retention for the
+// group, the end of that protection must be too far off to page. Otherwise protect must be going to raise it in time.
+func (p *planner) isCovered() bool {
+	if !p.protection.Until.IsKnown() {
+		return p.cover.Raises
+	}
+	return p.thresholds.severityOfDeadline(p.protection.Until, p.lead.pair) != alertconfig.Critical
+}
+
+// planOffsets adds the step that keeps the group from skipping records when it starts, or that undoes a skip.
+func (p *planner) planOffsets(plan *Plan) {
+	c := p.lead
+	reset := p.resets.of(p.group)
+	if c.risk == Losing { // A page may have stayed for an offset that looks harmless by itself.
+		reset = reset.withShift(p.topic, slices.Values(p.pairs), p.snapshot.Topics[p.topic].Partitions)
+	}
+	switch {
+	case c.risk == Skipped:
+		plan.Offsets, plan.Reset = Rewind, reset.withRewind(p.groupLosses[p.group])
+		// protect keeps a raised retention while a required group can still read skipped records.
+		if p.extended && p.required && slices.ContainsFunc(p.losses, p.readers.WarnsOfSkip) {
+			plan.HeldTopic = p.topic
+		}
+	case !reset.IsEmpty():
+		plan.Offsets, plan.Reset = ResetOffsets, reset
+	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
+		plan.Offsets = RestoreOffsets
+	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
+		plan.Offsets, plan.Group = SaveOffsets, p.group
+		mayPage := p.pager.decide(*c, toRaise).why == PageFollows || p.alert.Cause == Batch
+		plan.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.group].HasMembers()
+	}
+}
+
+// planForUnconsumed adds the step for a NotConsumed alert, which is about records that the group is not expected to read.
+func (p *planner) planForUnconsumed(plan *Plan) {
+	switch f := p.lead.pair; {
+	case StatusOf(f).Retired():
+		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
+	case f.Status == predictor.StatusNeverCommitted:
+		plan.Offsets, plan.Reset = ResetOffsets, p.resets.withUnconsumed(p.pairs, p.alert.Partitions)
+	}
+}
+
+// retirement returns how to end the alerts of a group without members, in case it is no longer in use; a crashed group
+// looks the same. A group is in use if it keeps joining and leaving, or commits without joining.
+func (p *planner) retirement() Retirement {
+	f := p.lead.pair
+	if p.required || f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
+		return NotRetired
+	}
+	stillCommits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
+	switch {
+	case stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
+		return NotRetired
+	case f.DeletionLooksLikeExpiry || f.ExpiredUnread.IsKnown():
+		return RetireByOverride
+	}
+	return RetireByEither
+}

@@ -1,0 +1,42 @@
+package verdict_test
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+func TestRetentionAlerts(t *testing.T) {
+	for name, tc := range map[string]struct {
+		prepare func(*cluster)
+		want    bool
+	}{
+		"a page":              {func(c *cluster) { c.stop(hour) }, true},
+		"half used":           {func(c *cluster) { c.lag(never()).Used = model.Known(0.6) }, true},
+		"below the log start": {func(c *cluster) { c.fallBehind(3 * day) }, true},
+		"a distant loss":      {func(c *cluster) { c.stop(5 * day) }, false},
+		"an expiry":           {func(c *cluster) { c.stop(5 * day).OffsetExpires = c.in(hour) }, false},
+		"no forecast":         {func(c *cluster) { c.hide(predictor.Stale) }, false},
+		"limited to info":     {func(c *cluster) { c.stop(hour); c.configure("[{group: billing, severity: info}]") }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			tc.prepare(c)
+			if v := c.after(0); v.RetentionAlerts() != tc.want {
+				t.Errorf("want %t for %+v", tc.want, v)
+			}
+		})
+	}
+}
+
+func TestAGroupBelowTheLogStartPagesDuringAnExtension(t *testing.T) {
+	c := newCluster(t)
+	c.fallBehind(3 * day)
+	c.expect(0, warning)
+	extensions := map[string]verdict.Extension{"orders": {Original: &predictor.Report{}}}
+	if v := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Extensions: extensions})[0]; v.Severity != critical {
+		t.Errorf("the verdict is %+v", v)
+	}
+}

@@ -1,0 +1,136 @@
+package topicconfig
+
+import (
+	"cmp"
+	"math"
+	"strings"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+)
+
+// LagFactor is the ratio of a suggested retention limit to the group's lag. The lag then takes up a third of the
+// retention, so that it can grow for a while before it causes an alert.
+const LagFactor = 3
+
+// epochTimestampAge is 50 years. A record can seem that old only if its timestamp is near 0, the Unix epoch.
+const epochTimestampAge = model.Millis(50 * 365 * 24 * 3_600_000)
+
+// Raised suggests a higher retention.ms and retention.bytes in place of the present limits l. used is the ratio of the
+// lag to the present retention. Both are raised, because a limit left unchanged would delete the records instead.
+// Neither suggestion is below atLeast. For a limit that is already unlimited, the result is 0, which means "leave
+// unchanged".
+func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
+	if l.Age >= 0 {
+		raised.Age = Longest(RoundAge(withHeadroom(l.Age, used)), atLeast.Age)
+		timeLag := used * float64(l.Age)
+		if timeLag > float64(epochTimestampAge) {
+			// A lag of over 50 years means that the record timestamps are near 0, so only an unlimited retention.ms
+			// helps. Such a lag says nothing about the lag in bytes, so it must not scale retention.bytes.
+			raised.Age = Unlimited
+			used = 1
+		}
+	}
+	if l.Size >= 0 {
+		raised.Size = Longest(RoundSize(withHeadroom(l.Size, used)), atLeast.Size)
+	}
+	return raised
+}
+
+// Entries returns the config entries that set the suggested limits l. It omits a limit of 0, which means "leave
+// unchanged".
+func (l Limits) Entries() (entries []Entry) {
+	for _, k := range Keys() {
+		if value := l.Get(k); value != 0 {
+			entries = append(entries, k.Entry(value))
+		}
+	}
+	return entries
+}
+
+// Words describes for a message how much a topic keeps under the suggested limits l, in which 0 means "unchanged" and
+// is left out. The text is a duration, a size per partition, or both, followed by extraDisk if that is positive. If
+// neither limit is positive, it says that the retention is unlimited.
+func (l Limits) Words(extraDisk model.Bytes) string {
+	var limits []string
+	if l.Age > 0 {
+		limits = append(limits, human.Words(l.Age))
+	}
+	if l.Size > 0 {
+		limits = append(limits, human.Bytes(l.Size)+" per partition")
+	}
+	if len(limits) == 0 {
+		return "unlimited (which can fill the disk)"
+	}
+	text := strings.Join(limits, " or ")
+	if extraDisk > 0 {
+		text += " (about " + human.RoughBytes(extraDisk) + " more disk)"
+	}
+	return text
+}
+
+// ExtraDisk estimates how many more bytes all replicas of a partition would hold under the suggested limits l than under
+// the present settings. A limit of 0 in l stays unchanged. byteRate is the produce rate in bytes per second. The result
+// is 0 if the growth is unknown or unlimited, or if it goes to remote storage.
+func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate model.Maybe[float64]) model.Bytes {
+	old := LimitsOf(present)
+	size, _ := p.Size.Get()
+	if !byteRate.IsKnown() && old.Age > 0 {
+		// Estimate the produce rate by assuming that the log holds exactly retention.ms worth of records.
+		byteRate = model.Known(float64(size.Bytes) / old.Age.Duration().Seconds())
+	}
+	bytesKept := func(limits Limits) float64 {
+		most := math.Inf(1)
+		if perSecond, known := byteRate.Get(); known && limits.Age >= 0 {
+			most = perSecond * float64(limits.Age) / 1000
+		}
+		if limits.Size >= 0 {
+			most = min(most, float64(limits.Size))
+		}
+		return most
+	}
+	raised := Limits{cmp.Or(l.Age, old.Age), cmp.Or(l.Size, old.Size)}
+	extra := bytesKept(raised) - bytesKept(old)
+	grows := extra > 0 // If both sizes are infinite, extra is NaN and grows is false.
+	if !grows || math.IsInf(extra, 0) || present.Tiered {
+		return 0
+	}
+	return model.Saturate[model.Bytes](extra * float64(len(p.Replicas)))
+}
+
+// AgeFor suggests a retention.ms for a lag in time: LagFactor times the lag, rounded up.
+func AgeFor(lag model.Millis) model.Millis { return RoundAge(withHeadroom(lag, 1)) }
+
+// SizeFor suggests a retention.bytes for a lag in bytes: LagFactor times the lag, rounded up.
+func SizeFor(lag model.Bytes) model.Bytes { return RoundSize(withHeadroom(lag, 1)) }
+
+// withHeadroom returns LagFactor times the limit, or LagFactor times the lag if the lag is larger. used is the ratio of
+// the lag to the limit. The result saturates at 2^63-1, which is a legal retention.ms.
+func withHeadroom[T ~int64](limit T, used float64) T {
+	return model.Saturate[T](math.Ceil(float64(limit) * LagFactor * max(1, used)))
+}
+
+// RoundAge rounds a duration up to whole minutes, to whole hours from 2 hours on, or to whole days from 2 days on.
+func RoundAge(age model.Millis) model.Millis {
+	return roundUp(age, threshold.MinSuggestedMs, 3_600_000, 86_400_000)
+}
+
+// RoundSize rounds a size up to whole MiB or, from 2 GiB on, to whole GiB.
+func RoundSize(size model.Bytes) model.Bytes {
+	return roundUp(size, threshold.MinSuggestedBytes, 1<<30)
+}
+
+// roundUp rounds n up to a multiple of one of the units, which must be in ascending order. It uses the largest unit
+// that fits into n twice, so that rounding adds less than half of n. If no unit does, it uses the first. The result is
+// at least one unit.
+func roundUp[T ~int64](n T, units ...T) T {
+	unit := units[0]
+	for _, larger := range units[1:] {
+		if n >= 2*larger {
+			unit = larger
+		}
+	}
+	toNextMultiple := (unit - n%unit) % unit
+	return max(unit, model.Sum(n, toNextMultiple))
+}

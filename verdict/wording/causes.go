@@ -1,0 +1,243 @@
+package wording
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+)
+
+// causeWords has all that is said about one cause.
+type causeWords struct {
+	cause verdict.Cause
+	// name stands for the cause on the status page and in check.
+	name string
+	// state follows the word "It" in the headline of a message.
+	state string
+	// sentence explains the cause with its evidence.
+	sentence func(*verdict.Evidence) string
+	// remedy says how to remove the cause. It may return "" if the figures show that nothing is needed.
+	remedy func(*verdict.Decision) string
+}
+
+// These sentences serve in several places.
+const (
+	startConsumers  = "Start its consumers."
+	checkConsumers  = "Check that its consumers run and keep up."
+	checkPartitions = "Check that its consumers know all partitions of the topic."
+	leftText        = "The group goes on without this topic: its consumer has died or was removed."
+	remainderText   = "The log is idle, and what is unread at its end is probably transaction markers or aborted records."
+	abandonedText   = "It was below a log start when first seen, or a new group ID has replaced it, and it has had no member and no " +
+		"new offset since. A consumer that crashes at every start looks the same. If it must read, set required: true for it."
+)
+
+var causes = []causeWords{
+	{verdict.NoMembers, "no members", "has stopped", says("It has no members."), advises(startConsumers)},
+	{verdict.Stalled, "stalled", "has stalled", stalledText, stalledRemedy},
+	{
+		verdict.OpenTransaction, "open transaction", "is blocked",
+		says("An open transaction holds it at the last stable offset."),
+		advises("Find the transaction with kafka-transactions.sh describe-producers, and end it."),
+	},
+	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
+	{verdict.Rebalancing, "rebalancing", "is rebalancing", rebalancingText, rebalancingRemedy},
+	{verdict.Batch, "batch", "reads in batches", batchText, batchRemedy},
+	{verdict.OffsetReset, "offset reset", "was reset", resetText, advises("")}, // The last step of its message is the backfill.
+	{
+		verdict.StaleOffsets, "stale offsets", "has stale offsets",
+		staleOffsetsText, advises("Check the consumer and the source of its offsets."),
+	},
+	{verdict.Behind, "lagging at an unknown rate", "lags", behindText, advises(checkConsumers)},
+	{verdict.Abandoned, "abandoned", "seems abandoned", says(abandonedText), advises(checkConsumers)},
+	{verdict.Left, "left the topic", "has unsubscribed", says(leftText), advises("Start its consumer of this topic.")},
+	{verdict.NeverCommitted, "never committed", "lacks an offset", neverCommittedText, advises(checkPartitions)},
+	{verdict.Remainder, "last offsets unread", "has a few offsets left", says(remainderText), remainderRemedy},
+}
+
+// says returns a sentence that needs no evidence.
+func says(sentence string) func(*verdict.Evidence) string {
+	return func(*verdict.Evidence) string { return sentence }
+}
+
+// advises returns a remedy that is always the same.
+func advises(remedy string) func(*verdict.Decision) string {
+	return func(*verdict.Decision) string { return remedy }
+}
+
+// wordsFor returns the words for a cause. A cause that only a newer exporter knows is named after its label value.
+func wordsFor(cause verdict.Cause) causeWords {
+	if i := slices.IndexFunc(causes, func(w causeWords) bool { return w.cause == cause }); i >= 0 {
+		return causes[i]
+	}
+	return causeWords{cause, strings.ReplaceAll(string(cause), "_", " "), "", says(""), advises(checkConsumers)}
+}
+
+// Causes lists every cause.
+func Causes() []verdict.Cause {
+	list := make([]verdict.Cause, len(causes))
+	for i, w := range causes {
+		list[i] = w.cause
+	}
+	return list
+}
+
+// Cause returns the name of a cause for the status page and the check command. It is empty for NoCause.
+func Cause(c verdict.Cause) string { return wordsFor(c).name }
+
+func resetText(e *verdict.Evidence) string {
+	if e.ResetUnproven {
+		return "Its offsets were reset."
+	}
+	return "It has moved past the gap."
+}
+
+func stalledText(e *verdict.Evidence) string {
+	switch {
+	case mayBeDown(e):
+		return "Its consumers" + whereText(e) + " are down or hang."
+	case len(e.Partitions) > 0:
+		return "It does not commit" + whereText(e) + "."
+	}
+	return "Its members do not commit."
+}
+
+// mayBeDown reports whether nothing shows that a consumer of the group runs.
+func mayBeDown(e *verdict.Evidence) bool { return !e.HasMembers && !e.CommitsElsewhere }
+
+func stalledRemedy(d *verdict.Decision) string {
+	switch e := &d.Evidence; {
+	case mayBeDown(e):
+		return "Start its consumers, or find out why they hang."
+	case e.CommitsElsewhere:
+		return "Find out why its running consumer does not commit" + whereText(e) + "."
+	}
+	return "Find out why its consumers do not commit."
+}
+
+func slowText(e *verdict.Evidence) string {
+	if where := whereText(e); where != "" {
+		return "Its backlog is" + where + ". There it " + ratesClause(e.Rates)
+	}
+	return "It " + ratesClause(e.Rates)
+}
+
+func slowRemedy(d *verdict.Decision) string {
+	catchesUp := d.Evidence.Rates.CatchUp > 0
+	switch {
+	case catchesUp && d.Threat.NoLossExpected:
+		return "It needs nothing if that lasts."
+	case catchesUp && d.Risk == verdict.Late:
+		return mayStillLose
+	case catchesUp:
+		return ""
+	case d.Evidence.AnotherConsumerHelps:
+		return "Speed up or add consumers."
+	}
+	return "Speed up its consumers. Adding one does not help, because they cannot share a partition."
+}
+
+func rebalancingText(e *verdict.Evidence) string {
+	if period, keepsLeaving := e.Period.Get(); keepsLeaving {
+		return "Its members have joined and left about once in " + human.Words(period) + " since " + minuteOf(e.Since) + "."
+	}
+	return "Its members are joining or leaving."
+}
+
+func rebalancingRemedy(d *verdict.Decision) string {
+	if keepsLeaving := d.Evidence.Period.IsKnown(); keepsLeaving {
+		return "Find out why its members keep leaving. If it runs on a schedule, let each run read more."
+	}
+	return "Find out why its members keep joining or leaving."
+}
+
+func batchText(e *verdict.Evidence) string {
+	text := "It pauses between its runs"
+	if period, known := e.Period.Get(); known {
+		text = "It runs every " + strings.TrimPrefix(human.Words(roundPeriod(period)), "1 ")
+	}
+	if e.Rates.FallsBehind() {
+		return text + ", and " + ratesClause(e.Rates)
+	}
+	return text + "."
+}
+
+func batchRemedy(d *verdict.Decision) string {
+	switch {
+	case d.Evidence.Rates.FallsBehind():
+		return "Let each run read more, or run it more often."
+	case len(d.Threat.Lowered) > 0:
+		return "" // Its schedule suited the retention.
+	}
+	return "Run it sooner."
+}
+
+func staleOffsetsText(e *verdict.Evidence) string {
+	const text = "Its consumer has stopped, or the source of its offsets is broken."
+	if e.Since <= 0 {
+		return text
+	}
+	return sentences(text, "Those were last current at "+minuteOf(e.Since)+".")
+}
+
+func behindText(e *verdict.Evidence) string {
+	return "Its consumption rate is not known" + whereText(e) + "."
+}
+
+func neverCommittedText(e *verdict.Evidence) string {
+	return "The group has never committed an offset on " + partitionsText(e.Partitions) + "."
+}
+
+func remainderRemedy(d *verdict.Decision) string {
+	if d.Alert == verdict.NotConsumed {
+		return "If the topic has no transactions, find out why its consumer is stuck."
+	}
+	return checkConsumers
+}
+
+// whereText returns a clause such as " on partition 2, assigned to app-2 at 10.0.0.2", or "" if all partitions are concerned.
+func whereText(e *verdict.Evidence) string {
+	if len(e.Partitions) == 0 {
+		return ""
+	}
+	where := " on " + partitionsText(e.Partitions)
+	if len(e.Members) == 0 {
+		return where
+	}
+	names := make([]string, len(e.Members))
+	for i, m := range e.Members {
+		// A client can choose any name, so the name and the host are escaped and cut short.
+		names[i] = fmt.Sprintf("%.60s at %.45s", human.Escape(m.Name), human.Escape(m.Host))
+	}
+	slices.Sort(names)
+	return where + ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
+}
+
+// noProgressText says since when the group has made no progress, or returns "" if that is not known.
+func noProgressText(e *verdict.Evidence) string {
+	since, known := e.NoProgressSince.Get()
+	switch {
+	case !known:
+		return ""
+	case e.SinceFirstSeen:
+		return "It has made no progress since the exporter first saw it, at " + minuteOf(since) + "."
+	}
+	return "It has made no progress since " + minuteOf(since) + "."
+}
+
+// noCommitText says for how long a new exporter has seen no commit. It returns "" if that is only a moment.
+func noCommitText(e *verdict.Evidence) string {
+	commit := "commit"
+	if len(e.NoCommitOn) > 0 {
+		commit += " on " + partitionsText(e.NoCommitOn)
+	}
+	// The time is rounded down to a few fixed values, because each new message starts a new Prometheus series.
+	for _, minutes := range []model.Millis{10, 5, 2} {
+		if e.NoCommitFor >= minutes*minute {
+			return fmt.Sprintf("It has made no %s in the %d minutes since the exporter started.", commit, minutes)
+		}
+	}
+	return ""
+}

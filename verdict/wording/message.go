@@ -1,0 +1,157 @@
+package wording
+
+import "kafka-retention-exporter/verdict"
+
+// MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
+const MaxMessage = 1000
+
+// Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
+// the commands stay and sentences go, in the order of their importance. The group's page has them all.
+func Message(d *verdict.Decision, login Login) string {
+	m := draftOf(Brief(d))
+	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
+	for _, part := range [][]sentence{{{essential, headline(d)}}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
+		prose = append(prose, part...)
+	}
+	// Only one sidecar's message is delivered, so its commands must cover the partitions of all.
+	reset := d.Plan.Reset
+	resetsPart := reset.IsPart && !reset.IsEmpty()
+	if resetsPart {
+		if len(reset.Offsets) > 0 {
+			return withReferral(prose, sidecarsReferral)
+		}
+		m.coversAllSidecars = true
+	}
+	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
+	if message, fits := fit(prose, commands); fits {
+		return message
+	}
+	if resetsPart {
+		return withReferral(prose, sidecarsReferral)
+	}
+	return withReferral(prose, m.steps(essential).referral())
+}
+
+// withReferral returns a message that says where its commands are.
+func withReferral(prose []sentence, referral string) string {
+	message, _ := fit(prose, func(importance) string { return " " + referral })
+	return message
+}
+
+// fit leaves out the least important sentences until they and an ending fit into a message. The ending is slow to write,
+// so it is written only where it can fit. It must be the same for the importances from background to cost.
+func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
+	whole := ending(cost)
+	for least := background; least <= cost; least++ {
+		if text := join(prose, least); len(text)+len(whole) <= MaxMessage {
+			return text + whole, true
+		}
+	}
+	shortest := ending(essential)
+	for least := answer; least < essential; least++ {
+		text := join(prose, least)
+		if cannotFit := len(text)+len(shortest) > MaxMessage; cannotFit {
+			continue
+		}
+		if message = text + ending(least); len(message) <= MaxMessage {
+			return message, true
+		}
+	}
+	message = join(prose, essential) + shortest
+	return message, len(message) <= MaxMessage
+}
+
+// Message returns a text as one string, with the commands last. If that is longer than MaxMessage, it refers to the
+// group's page for the commands.
+func (t Text) Message() string {
+	prose := sentences(t.Why, t.What, t.Advice)
+	if whole := prose + t.Steps().MessageSuffix(); len(whole) <= MaxMessage {
+		return whole
+	}
+	return sentences(prose, t.Steps().referral())
+}
+
+// referral stands in for commands that do not fit into a message.
+func (s Steps) referral() string {
+	if len(s.Listed()) > 1 {
+		return "The steps are on its status page."
+	}
+	return "The command is on its status page."
+}
+
+// headline returns the first sentence of a message, from which the Prometheus rules make the title of a notification. They put
+// the group in place of its first word "It", and the topic in place of "this topic". Then they add the time left, as in
+// "billing has stopped, and will lose records of orders in 27m". So it must end with the event of the deadline, if there is one.
+func headline(d *verdict.Decision) string {
+	present, event := headlineClauses(d)
+	switch {
+	case event == "":
+		return "It " + present + "."
+	case present == "":
+		return "It " + event + "."
+	}
+	return "It " + present + ", and " + event + "."
+}
+
+// headlineClauses returns what is wrong now, and what will happen. Either may be "", and exactly one has "this topic".
+func headlineClauses(d *verdict.Decision) (present, event string) {
+	atDeadline := func(event string) string {
+		if !d.HasDeadline {
+			return ""
+		}
+		return event
+	}
+	switch {
+	case d.Risk == verdict.Skipped:
+		return "may have skipped records of this topic", atDeadline(retentionDeletes(&d.Threat) + " them")
+	case d.Alert == verdict.RecordsLost && d.Risk == verdict.OffsetsExpire:
+		return "has lost records of this topic", atDeadline("will lose its offsets")
+	case d.Alert == verdict.RecordsLost, d.Risk == verdict.Losing:
+		return "has lost records of this topic", atDeadline(loses(d) + " more")
+	case d.Risk == verdict.OffsetsExpired:
+		return "has lost its offsets on this topic", atDeadline(loses(d) + " records")
+	case d.Risk == verdict.Unknown:
+		return "has no forecast on this topic", ""
+	}
+	return wordsFor(d.Cause).state, eventOf(d)
+}
+
+// eventOf returns what will happen to a group that has lost nothing yet.
+func eventOf(d *verdict.Decision) string {
+	switch {
+	case d.Threat.Expiry.IsUndated:
+		return "may lose its offsets on this topic"
+	case d.Risk == verdict.OffsetsExpire:
+		return "will lose its offsets on this topic"
+	case d.Risk == verdict.Late:
+		return "is late on this topic"
+	case d.Risk == verdict.Tombstones:
+		return "may miss tombstones of this topic"
+	case d.Risk == verdict.Failover:
+		return "would lose records of this topic in a leader change"
+	case d.HasDeadline && d.Threat.ProtectedUntil.IsKnown():
+		return "even with protect " + loses(d) + " records of this topic"
+	case d.HasDeadline:
+		return loses(d) + " records of this topic"
+	case d.Risk == verdict.RetentionUsed:
+		return "is far behind on this topic"
+	}
+	return "may lose records of this topic"
+}
+
+// willOrMay returns the auxiliary verb for what happens at the deadline.
+func willOrMay(t *verdict.Threat) string {
+	if t.ByAge {
+		return "may"
+	}
+	return "will"
+}
+
+func loses(d *verdict.Decision) string { return willOrMay(&d.Threat) + " lose" }
+
+func retentionDeletes(t *verdict.Threat) string {
+	if t.ByAge {
+		return "retention may delete"
+	}
+	return "retention deletes"
+}

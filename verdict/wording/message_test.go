@@ -1,0 +1,76 @@
+package wording
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+func TestEveryHeadlineCanBecomeATitle(t *testing.T) {
+	// The Prometheus rules find a headline by this form.
+	form := regexp.MustCompile(`^It [^.]* this topic[^.]*\.$`)
+	risks := []verdict.Risk{
+		verdict.Retention, verdict.Losing, verdict.Skipped, verdict.Lost, verdict.OffsetsExpire, verdict.OffsetsExpired,
+		verdict.Tombstones, verdict.Failover, verdict.RetentionUsed, verdict.Unknown,
+	}
+	for _, alert := range []verdict.AlertName{verdict.LossPredicted, verdict.RecordsLost} {
+		for _, risk := range risks {
+			for _, cause := range append(Causes(), verdict.NoCause) {
+				for _, hasDeadline := range []bool{true, false} {
+					got := headline(&verdict.Decision{Alert: alert, Risk: risk, Cause: cause, HasDeadline: hasDeadline})
+					if !form.MatchString(got) || strings.Count(got, "this topic") != 1 {
+						t.Errorf("%s for %s and %q has the headline %q", alert, risk, cause, got)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestOnlyAMessageLogsIn(t *testing.T) {
+	d := &verdict.Decision{
+		Alert: verdict.RecordsLost, Risk: verdict.Losing, Cause: verdict.NoMembers,
+		Threat: verdict.Threat{NoLossExpected: true},
+		Plan: verdict.Plan{
+			Raise:   &verdict.Raise{Change: topicconfig.Change{Topic: "orders", Set: []topicconfig.Entry{{Name: "retention.ms", Value: "1"}}}},
+			Offsets: verdict.ResetOffsets,
+			Reset:   verdict.Reset{Group: "billing", Shifted: []verdict.TopicPartitions{{Topic: "orders", AreAll: true}}},
+		},
+	}
+	const option = `"$BOOTSTRAP" --command-config admin.properties --`
+	if message := Message(d, NeedsLogin); strings.Count(message, option) != 2 {
+		t.Errorf("want both commands to log in: %s", message)
+	}
+	if others := Message(d, NoLogin) + Of(d).Command; strings.Contains(others, "--command-config") {
+		t.Errorf("want no login in: %s", others)
+	}
+}
+
+func TestShortenedPageKeepsTheEndOfAProtection(t *testing.T) {
+	shortened := 0
+	for length := 1; length < MaxMessage; length += 10 {
+		d := &verdict.Decision{
+			Alert: verdict.LossPredicted, Risk: verdict.Retention, Cause: verdict.NoMembers, HasDeadline: true,
+			Threat: verdict.Threat{Deletion: &verdict.Deletion{}, Extended: true, ProtectedUntil: model.Known(model.Instant(1))},
+			Plan: verdict.Plan{
+				Offsets: verdict.ResetOffsets,
+				Reset:   verdict.Reset{Group: strings.Repeat("g", length), Shifted: []verdict.TopicPartitions{{Topic: "orders", AreAll: true}}},
+			},
+		}
+		message := Message(d, NoLogin)
+		hasCause, hasThreat := strings.Contains(message, "It has no members."), strings.Contains(message, retentionText(&d.Threat))
+		if hasCause && !hasThreat {
+			shortened++
+		}
+		if hasCause && !strings.Contains(message, "It is protected until") {
+			t.Errorf("the page keeps its cause, but not the end of the protection: %s", message)
+		}
+	}
+	if shortened == 0 {
+		t.Error("no page was shortened")
+	}
+}

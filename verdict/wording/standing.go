@@ -1,0 +1,69 @@
+package wording
+
+import (
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+// StatusNote explains why a group is not expected to read a partition.
+type StatusNote struct {
+	Text string
+	// Command is a shell command that deletes the group's obsolete offsets. Condition is a phrase that says when to run
+	// it, such as "If it is retired". Both may be empty.
+	Condition, Command string
+	// Preview is a read-only command that lists the offsets that Command would delete, as Kafka has no dry run for
+	// that.
+	Preview string
+}
+
+// NoteOn returns a note that explains why a group is not expected to read a partition, and how to delete its offsets.
+// For an active or stopped group, the note is empty, unless its offsets are stored outside Kafka and are out of date.
+func NoteOn(s verdict.Standing) StatusNote {
+	tool, topicOption := "kafka-consumer-groups.sh", "--topic "
+	switch s.Kind {
+	case model.KindShare:
+		tool = "kafka-share-groups.sh"
+	case model.KindStreams:
+		tool, topicOption = "kafka-streams-groups.sh", "--input-topic "
+	default: // Every other kind of group uses the consumer groups tool.
+	}
+	command := func(action string) string {
+		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(s.Group)
+	}
+	switch s.Status {
+	case predictor.StatusAbandoned:
+		return StatusNote{
+			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
+			Condition: "If it is retired",
+			Command:   command("--delete"),
+			Preview:   command("--describe"),
+		}
+	case predictor.StatusLeft:
+		return StatusNote{
+			Text:      leftText,
+			Condition: "Find that consumer, and only if it is retired",
+			Command:   command("--delete-offsets " + topicOption + human.ShellWord(s.Topic)),
+			Preview:   command("--describe"),
+		}
+	case predictor.StatusNeverCommitted:
+		return StatusNote{Text: "The group has never committed an offset on this partition."}
+	case predictor.StatusRemainder:
+		return StatusNote{Text: remainderText}
+	}
+	return StatusNote{Text: staleNote(s)}
+}
+
+// staleNote says how old an offset is, if it comes from a stale external source. Otherwise it returns "".
+func staleNote(s verdict.Standing) string {
+	age, stale := s.StaleAge.Get()
+	if !stale {
+		return ""
+	}
+	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
+	if s.Overtaken {
+		text += " The log start has passed them. That counts as a loss only once the source confirms them."
+	}
+	return text
+}

@@ -1,0 +1,99 @@
+// Package wording turns the decisions of the package verdict into sentences and shell commands. It reads nothing but those
+// decisions, and decides nothing itself.
+//
+//   - causes.go has the name, the sentence and the remedy of each cause.
+//   - threat.go says what will happen to the records, and losses.go what has happened.
+//   - advice.go says what to do. reset.go has the steps of a reset, and commands.go the other commands.
+//   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
+//   - statuspage.go has the sentences that the status page words differently.
+//   - summary.go has the few words with which the status page and check sum up a verdict.
+package wording
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// Text explains a decision in whole sentences, without the group, the topic or the time left. It changes only when
+// the facts do, so that it can be a label value.
+type Text struct {
+	Why    string // Why gives any loss so far and then the cause, such as "It has no members."
+	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
+	Advice string // Advice says what to do or know before the Command. It ends with a colon if there are no Notes for that.
+	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
+	Command string
+	// Notes has the [Step.WholeNote] of each line of Command. It is empty if Advice explains the only command.
+	Notes string
+	// Strimzi makes the same config change as the first line of Command, on a Strimzi KafkaTopic resource. It is
+	// empty if that line changes no topic config.
+	Strimzi string
+	// Raise has the retention limits that Command sets, and 0 for a limit that Command leaves alone.
+	Raise topicconfig.Limits
+	// RaiseWords is the phrase in Advice or Notes that states the suggested retention and the extra disk space that it
+	// needs. It is empty if no higher retention is suggested.
+	RaiseWords string
+}
+
+// Of returns the text of a decision, which may be nil.
+func Of(d *verdict.Decision) Text {
+	if d == nil {
+		return Text{}
+	}
+	t := Text(ToSave(d))
+	t.What = sentences(t.What, pagingText(d.Paging))
+	return t
+}
+
+// pagingText returns what a message says about the group's page. It leaves the other reasons to the group's page.
+func pagingText(paging verdict.Paging) string {
+	switch paging {
+	case verdict.PageFollows:
+		return "A page will follow."
+	case verdict.NoPageForVisitor:
+		return WhyNoPage(paging)
+	default:
+		return ""
+	}
+}
+
+// WhyNoPage says why a group does not page. It returns "" if nothing holds back its page.
+func WhyNoPage(paging verdict.Paging) string { return whyNoPage[paging] }
+
+var whyNoPage = map[verdict.Paging]string{
+	verdict.NoPageByOverrides:   "It does not page, because the overrides file limits its severity.",
+	verdict.NoPageByPolicy:      "It does not page, because the policy of protect says page: false.",
+	verdict.NoPageForVisitor:    "It does not page, because it ran only briefly.",
+	verdict.NoPageIfRetired:     "It does not page, because it seems to have given up this topic. If it must, set required: true.",
+	verdict.NoPageWithoutOffset: "It does not page for these records, because it has never committed an offset before them.",
+	verdict.NoPageForMarkers:    "It does not page, because its unread offsets may be transaction markers.",
+	verdict.NoPageIfUnused:      "It does not page, because nothing shows that it was in use lately. If it must, set required: true.",
+	verdict.NoPageIfRenewed:     "It does not page, because it may still commit its offsets unchanged. If it must, set required: true.",
+	verdict.NoPageUntilStopped:  "It does not page until it is known to have stopped.",
+}
+
+// ToSave returns the text of a decision for the state file. That leaves out whether a page follows, which can change before a
+// report updates the restored alert.
+func ToSave(d *verdict.Decision) verdict.Text {
+	if d.Saved != nil {
+		return *d.Saved
+	}
+	m := draftOf(d)
+	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: join(m.advice, background)}
+	steps := m.steps(background)
+	t.Command, t.Notes = steps.Commands(), steps.Notes()
+	if raise := d.Plan.Raise; raise != nil {
+		t.Strimzi, t.Raise, t.RaiseWords = raise.Change.Command().Strimzi, raise.Limits, raiseWords(raise)
+	}
+	return t
+}
+
+// Steps returns each line of Command with its note.
+func (t Text) Steps() Steps { return StepsOf(t.Command, t.Notes) }
+
+// sentences joins the parts that are not empty with spaces.
+func sentences(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " ")
+}

@@ -1,0 +1,224 @@
+package api
+
+import (
+	"io"
+	"iter"
+	"maps"
+	"net/http"
+	"slices"
+
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/web/httpcache"
+)
+
+// The body of /api/v1/forecasts. Unknown values are null, and infinite ones are the string "+Inf".
+// If the loss time is null, "reason" explains why.
+type (
+	jsonReport struct {
+		Up               bool                 `json:"up"`
+		ClusterID        string               `json:"cluster_id"`
+		Part             *jsonPart            `json:"part,omitempty"`
+		LastPoll         any                  `json:"last_poll"`
+		ForecastsUnknown map[string]int       `json:"forecasts_unknown"`
+		UnknownGroups    []jsonUnknown        `json:"unknown_groups"`
+		Hidden           jsonHidden           `json:"hidden"`
+		Problems         []jsonProblem        `json:"problems"`
+		Findings         []answers.Finding    `json:"findings"`
+		Raises           []answers.Raise      `json:"raises"`
+		Protect          *query.ProtectStatus `json:"protect,omitempty"`
+		Verdicts         []answers.Verdict    `json:"verdicts"`
+		Pairs            []jsonPair           `json:"pairs"`
+	}
+	jsonHidden struct {
+		Topics view.NameList `json:"topics"`
+		Groups view.NameList `json:"groups"`
+	}
+	jsonUnknown struct {
+		Group  string `json:"consumergroup"`
+		Reason string `json:"reason"`
+	}
+	jsonProblem struct {
+		Stage  string `json:"stage"`
+		Cause  string `json:"cause"`
+		Count  int    `json:"count"`
+		Detail string `json:"detail,omitempty"`
+		Broker any    `json:"broker"`
+		Topic  string `json:"topic,omitempty"`
+		Group  string `json:"consumergroup,omitempty"`
+	}
+	jsonPair struct {
+		Group          string     `json:"consumergroup"`
+		Topic          string     `json:"topic"`
+		Partition      int32      `json:"partition"`
+		Status         string     `json:"status"`
+		Urgency        string     `json:"urgency"`
+		Unconsumed     any        `json:"unconsumed_loss"`
+		State          any        `json:"state"`
+		Reason         any        `json:"reason"`
+		Rule           any        `json:"rule"`
+		Basis          []string   `json:"basis,omitempty"`
+		Committed      any        `json:"committed_offset"`
+		Lag            any        `json:"lag_records"`
+		NextTimestamp  any        `json:"next_record_timestamp"`
+		Used           any        `json:"retention_used_ratio"`
+		Loss           any        `json:"loss"`
+		Earliest       any        `json:"loss_earliest"`
+		Latest         any        `json:"loss_latest"`
+		Stopped        any        `json:"stopped_loss"`
+		Floor          any        `json:"stopped_loss_floor"`
+		TimeToLoss     any        `json:"time_to_loss_seconds"`
+		LostRecords    int64      `json:"lost_records_total"`
+		SkippedRecords int64      `json:"skipped_records"`
+		LastLost       any        `json:"last_lost"`
+		Exposed        any        `json:"failover_exposed_records"`
+		Expired        any        `json:"expired_unread_records"`
+		Unsubscribed   bool       `json:"unsubscribed"`
+		CommittedAt    any        `json:"committed_offset_read"`
+		InputsAt       any        `json:"inputs_read"`
+		Inputs         jsonInputs `json:"inputs"`
+	}
+	jsonInputs struct {
+		LogStart       any    `json:"log_start_offset"`
+		End            any    `json:"end_offset"`
+		Size           any    `json:"size_bytes"`
+		BytesUnread    any    `json:"unread_bytes"`
+		RetentionMs    any    `json:"retention_ms"`
+		RetentionBytes any    `json:"retention_bytes"`
+		Lifetime       any    `json:"effective_retention_ms"`
+		CheckInterval  any    `json:"check_interval_ms"`
+		ConsumeRate    any    `json:"group_offsets_per_second"`
+		ProduceRate    any    `json:"produce_offsets_per_second"`
+		ByteRate       any    `json:"produce_bytes_per_second"`
+		SegmentBase    any    `json:"segment_base_offset"`
+		SegmentEnd     any    `json:"next_segment_base_offset"`
+		GroupState     string `json:"group_state"`
+		Leader         any    `json:"leader"`
+	}
+)
+
+// ServeForecasts lists the verdicts, and the pairs' forecasts with their inputs.
+func (s *Server) ServeForecasts(w http.ResponseWriter, req *http.Request) {
+	only, err := readSelection(req)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	v := s.View()
+	lists := jsonstream.Lists{"verdicts": jsonstream.Items(verdictsJSON(v, only)), "pairs": jsonstream.Items(pairsJSON(v, only))}
+	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, reportJSON(v, only), lists) })
+}
+
+// reportJSON returns the body without its verdicts and pairs.
+func reportJSON(v *view.View, only selection) jsonReport {
+	out := jsonReport{
+		Up: v.Up(), Part: partJSON(v.Part), LastPoll: nil,
+		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{view.Truncate(nil), view.Truncate(nil)},
+		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
+		Raises: answers.Raises(only.Raises(v.Raises)),
+	}
+	if v.Protection != nil && v.Current() {
+		out.Protect = new(query.NewProtectStatus(v.Protection))
+	}
+	if v.Snapshot != nil {
+		out.ClusterID = v.Snapshot.ClusterID
+		out.Hidden = jsonHidden{view.Truncate(v.Snapshot.TopicsHidden), view.Truncate(v.Snapshot.GroupsHidden)}
+		for _, p := range v.Snapshot.Problems {
+			out.Problems = append(out.Problems, problemJSON(p))
+		}
+	}
+	if at, ok := v.LastSuccess.At(); ok {
+		out.LastPoll = instantJSON(at)
+	}
+	for reason, n := range v.Unknown {
+		out.ForecastsUnknown[reason.String()] = n
+	}
+	if v.Report != nil {
+		for _, group := range slices.Sorted(maps.Keys(v.Report.UnknownGroups)) {
+			if reason := v.Report.UnknownGroups[group]; only.unknownGroup(v, group, reason) {
+				out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{view.LabelValue(group), reason.String()})
+			}
+		}
+	}
+	return out
+}
+
+func verdictsJSON(v *view.View, only selection) iter.Seq[answers.Verdict] {
+	return func(yield func(answers.Verdict) bool) {
+		for i := range v.Verdicts {
+			if !only.verdict(v, &v.Verdicts[i]) {
+				continue
+			}
+			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
+			one.Owner = v.Owner(one.Group, one.Topic)
+			one.Group, one.Topic = view.LabelValue(one.Group), view.LabelValue(one.Topic)
+			if !yield(one) {
+				return
+			}
+		}
+	}
+}
+
+func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
+	return func(yield func(jsonPair) bool) {
+		if v.Report == nil {
+			return
+		}
+		var last model.PairKey
+		var named bool
+		for i := range v.Report.Len() {
+			if key := v.Report.Key(i); i == 0 || key.Group != last.Group || key.Topic != last.Topic {
+				last, named = key, only.subject(v, key.Group, key.Topic)
+			}
+			if named && only.urgency(v, i) && !yield(pairJSON(v.Pair(i), v.Report.At)) {
+				return
+			}
+		}
+	}
+}
+
+func problemJSON(p model.Problem) jsonProblem {
+	out := jsonProblem{
+		Stage: string(p.Stage), Cause: p.Cause, Count: max(1, p.Count), Detail: p.Detail,
+		Topic: view.LabelValue(p.Topic), Group: view.LabelValue(p.Group),
+	}
+	if p.HasBroker {
+		out.Broker = p.Broker
+	}
+	return out
+}
+
+func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
+	p := jsonPair{
+		Group: view.LabelValue(f.Key.Group), Topic: view.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
+		Status: f.Status.String(), Urgency: f.Assess(polled).Urgency.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
+		State: enumJSON(f.State), Reason: enumJSON(f.Reason), Basis: f.Basis.Names(), Rule: enumJSON(f.Rule),
+		Committed: valueJSON(f.Position), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
+		NextTimestamp: maybeInstantJSON(f.NextStamp), Loss: maybeInstantJSON(f.Loss),
+		Earliest: maybeInstantJSON(f.Earliest), Latest: maybeInstantJSON(f.Latest),
+		Stopped: maybeInstantJSON(f.Stopped), Floor: maybeInstantJSON(f.Floor),
+		LostRecords: f.LostOffsets, SkippedRecords: f.SkippedOffsets, LastLost: maybeInstantJSON(f.LastLost),
+		Exposed: valueJSON(f.FailoverExposed), Expired: valueJSON(f.ExpiredUnread), Unsubscribed: f.Unsubscribed,
+		CommittedAt: maybeInstantJSON(f.PositionAt), InputsAt: maybeInstantJSON(f.InputsAt),
+		Inputs: inputsJSON(f.Inputs),
+	}
+	if left, ok := view.TimeToLoss(f, polled); ok {
+		p.TimeToLoss = floatJSON(left)
+	}
+	return p
+}
+
+func inputsJSON(in predictor.Inputs) jsonInputs {
+	return jsonInputs{
+		LogStart: valueJSON(in.LogStart), End: valueJSON(in.End), Size: valueJSON(in.Size),
+		BytesUnread: valueJSON(in.BytesUnread), RetentionMs: valueJSON(in.RetentionMs),
+		RetentionBytes: valueJSON(in.RetentionBytes), Lifetime: valueJSON(in.Lifetime), CheckInterval: valueJSON(in.CheckInterval),
+		ConsumeRate: numberJSON(in.Pace), ProduceRate: numberJSON(in.ProduceRate), ByteRate: numberJSON(in.ByteRate),
+		SegmentBase: valueJSON(in.SegmentBase), SegmentEnd: valueJSON(in.SegmentEnd),
+		GroupState: in.GroupState, Leader: valueJSON(in.Leader),
+	}
+}

@@ -1,0 +1,121 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/web/httpcache"
+)
+
+// ServeCheck reports the verdicts that need attention, the pairs at risk and the topic findings.
+func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
+	check, err := s.check(req)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	httpcache.Stream(w, req, contentType, check.WriteJSON)
+}
+
+// ServeWhatIf reports what a config change would delete.
+func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
+	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor"}, []string{"set"})
+}
+
+// ServePlan reports the disk space that logs need in the steady state, or the retentions that an outage needs.
+func (s *Server) ServePlan(w http.ResponseWriter, req *http.Request) {
+	s.serveQuery(w, req, s.plan, []string{"topic", "rate", "within", "outage"}, []string{"set"})
+}
+
+// queryFunc computes a response body. An error means that a parameter is invalid.
+type queryFunc func(ctx context.Context, v *view.View, params url.Values) (any, error)
+
+func (s *Server) serveQuery(w http.ResponseWriter, req *http.Request, run queryFunc, single, repeatable []string) {
+	params, err := readParams(req, single, repeatable)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	body, err := run(req.Context(), s.View(), params)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	respond(w, req, body)
+}
+
+// respond sends a struct as JSON.
+func respond(w http.ResponseWriter, req *http.Request, body any) {
+	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, body, nil) })
+}
+
+func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) {
+	params, err := readParams(req, []string{"within"}, append(query.FilterParams(), "owner"))
+	if err != nil {
+		return none, err
+	}
+	within, err := param(params, "within", query.NoHorizon, input.NonNegativeDuration)
+	if err != nil {
+		return none, err
+	}
+	filter, err := query.ParseFilter(params)
+	if err != nil {
+		return none, err
+	}
+	v := s.View()
+	if owners := ownersIn(params); len(owners) > 0 {
+		filter = query.OwnedBy(filter, owners, v.LastVerdicts(), v.Losses("", ""), v.Owner)
+	}
+	return query.Check(v.Judged(), s.Now(), within, filter), nil
+}
+
+func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {
+	topic := params.Get("topic")
+	if topic == "" {
+		return nil, errors.New("topic is missing")
+	}
+	changes, err := query.ParseChanges(params["set"])
+	if err != nil {
+		return nil, err
+	}
+	factor, err := param(params, "factor", query.DefaultFactor, input.Factor)
+	if err != nil {
+		return nil, err
+	}
+	outcome := query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, topic, changes, factor)
+	return answers.NewWhatIf([]advice.Outcome{outcome}, factor), nil
+}
+
+func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, error) {
+	changes, err := query.ParseChanges(params["set"])
+	if err != nil {
+		return nil, err
+	}
+	rate, err := param(params, "rate", 0, input.Rate)
+	if err != nil {
+		return nil, err
+	}
+	within, err := param(params, "within", advice.PlanHorizon.Duration(), input.PositiveDuration)
+	if err != nil {
+		return nil, err
+	}
+	switch outage, err := param(params, "outage", 0, input.PositiveDuration); {
+	case err != nil:
+		return nil, err
+	case outage == 0:
+		return query.Plan(v.Fresh(), s.Now(), params.Get("topic"), rate, changes, within), nil
+	case len(changes) > 0 || rate != 0:
+		return nil, query.ErrOutageWithAssumptions
+	default:
+		return query.PlanOutage(v.Fresh(), s.Now(), params.Get("topic"), outage, within), nil
+	}
+}

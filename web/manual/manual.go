@@ -1,0 +1,110 @@
+// Package manual serves the embedded runbooks and documentation as HTML. All links are relative, so
+// a proxy may add a path prefix.
+package manual
+
+import (
+	_ "embed" // for go:embed
+	"html/template"
+	"io"
+	"io/fs"
+	"net/http"
+	"path"
+	"strings"
+
+	"kafka-retention-exporter/alerts/runbooks"
+	"kafka-retention-exporter/docs"
+	"kafka-retention-exporter/web/httpcache"
+)
+
+// section is a directory of Markdown pages.
+type section struct {
+	title string
+	route string // the first element of the URL path
+	dir   string // in the repository
+	files fs.FS
+	index string // the page that the route itself shows; if empty, it shows a list of the pages
+}
+
+var sections = []section{
+	{title: "Runbooks", route: "runbooks", dir: "alerts/runbooks", files: runbooks.Files},
+	{title: "Manual", route: "docs", dir: "docs", files: docs.Files, index: "README"},
+}
+
+//go:embed page.html
+var pageHTML string
+
+var pageTemplate = template.Must(template.New("page").Parse(pageHTML))
+
+// Routes returns the handlers by [http.ServeMux] pattern.
+func Routes() map[string]http.HandlerFunc {
+	routes := map[string]http.HandlerFunc{}
+	for _, s := range sections {
+		routes["/"+s.route] = s.redirectToIndex
+		routes["/"+s.route+"/"] = s.servePage
+	}
+	return routes
+}
+
+// redirectToIndex sends a relative location. ServeMux and [http.Redirect] send an absolute path, which would lose a
+// proxy's prefix.
+func (s section) redirectToIndex(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Location", s.route+"/")
+	w.WriteHeader(http.StatusFound)
+}
+
+// servePage serves the index, or the page that the path names with or without ".md".
+func (s section) servePage(w http.ResponseWriter, req *http.Request) {
+	name := strings.TrimSuffix(strings.TrimPrefix(req.URL.Path, "/"+s.route+"/"), ".md")
+	if name == "" {
+		name = s.index
+	}
+	source, err := s.markdown(name)
+	if err != nil {
+		http.NotFound(w, req)
+		return
+	}
+	httpcache.ServeUncached(w, req, http.StatusOK, "text/html; charset=utf-8", func(to io.Writer) error {
+		p, err := render(source, func(link string) (string, bool) { return s.resolve(name, link) })
+		if err != nil {
+			return err
+		}
+		p.Root = rootOf(name)
+		return pageTemplate.Execute(to, p)
+	})
+}
+
+// rootOf returns the relative URL that leads from the named page of a section to the status page.
+func rootOf(name string) string {
+	return strings.Repeat("../", 1+strings.Count(name, "/"))
+}
+
+// markdown returns the named page, or a list of all pages if name is empty.
+func (s section) markdown(name string) ([]byte, error) {
+	if name != "" {
+		return fs.ReadFile(s.files, name+".md")
+	}
+	files, err := fs.Glob(s.files, "*.md")
+	index := []byte("# " + s.title + "\n\n")
+	for _, file := range files {
+		index = append(index, "- ["+strings.TrimSuffix(file, ".md")+"]("+file+")\n"...)
+	}
+	return index, err
+}
+
+// resolve converts a link on the named page to a URL. It returns false for a file of the repository that is not
+// served.
+func (s section) resolve(name, link string) (url string, served bool) {
+	if strings.HasPrefix(link, "#") || strings.Contains(link, "://") {
+		return link, true
+	}
+	target := path.Join(s.dir, path.Dir(name), link)
+	for _, to := range sections {
+		if target == to.dir {
+			return rootOf(name) + to.route + "/", true
+		}
+		if file, inside := strings.CutPrefix(target, to.dir+"/"); inside && strings.Contains(file, ".md") {
+			return rootOf(name) + to.route + "/" + file, true
+		}
+	}
+	return "", false
+}

@@ -1,0 +1,97 @@
+package statuspage_test
+
+import (
+	"html"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/exportertest"
+)
+
+const (
+	toServer  = `.sh --bootstrap-server "$BOOTSTRAP"`
+	withLogin = toServer + " --command-config admin.properties "
+)
+
+// withAbandonedGroup adds a group whose offsets the pages offer to delete.
+func withAbandonedGroup(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := withInputs(s, now)
+	old := forecast("zzz", "orders", 0, now, time.Hour)
+	old.Status, old.Unconsumed.Deadline = predictor.StatusAbandoned, old.Loss
+	report.Pairs = append(report.Pairs, old)
+	return report
+}
+
+// allPages returns the text of the list, and of the opened row, the page and a pair of each group.
+func allPages(r *exportertest.Rig) string {
+	pages := r.Get("/?findings=all").Body.String()
+	for _, group := range groupsOf(pages) {
+		for _, path := range []string{"/?group=", "/group?name=", "/pair?topic=orders&partition=0&group="} {
+			pages += r.Get(path + group).Body.String()
+		}
+	}
+	return html.UnescapeString(pages)
+}
+
+func TestEveryCommandLogsInIfTheExporterDoes(t *testing.T) {
+	for _, c := range []struct {
+		report   func(*model.Snapshot, model.Instant) *predictor.Report
+		commands []string
+	}{
+		{withAbandonedGroup, []string{"--alter", "--reset-offsets", "--describe --group", "--delete --group"}},
+		{exportertest.DeadlinesReport, []string{"--from-file", "--to-current"}},
+	} {
+		for _, secured := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				r := exportertest.NewRig(t, 30*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
+					s := exportertest.VariedCluster(now)
+					s.Secured = secured
+					return s
+				})
+				r.Predictor.ReportFunc = c.report
+				r.Start()
+				synctest.Wait()
+				pages := allPages(r)
+				for _, command := range c.commands {
+					if !strings.Contains(pages, command) {
+						t.Errorf("no page has a command with %s", command)
+					}
+				}
+				want := 0
+				if secured {
+					want = strings.Count(pages, ".sh --bootstrap-server")
+				}
+				if got := strings.Count(pages, withLogin); got != want || strings.Count(pages, "--command-config") != want {
+					t.Errorf("secured %t: %d commands log in, want %d", secured, got, want)
+				}
+				for _, route := range []string{"forecasts", "check", "losses"} {
+					if strings.Contains(r.Get("/api/v1/"+route).Body.String(), "--command-config") {
+						t.Errorf("secured %t: a command of %s logs in", secured, route)
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestCommandsOfRaisesAndProtectLogIn(t *testing.T) {
+	const tool = "kafka-configs" + toServer
+	get := pagesAfter(t, engine.Result{
+		Snapshot: &model.Snapshot{Secured: true},
+		Raises:   []rollback.Raise{{Topic: "orders", Safe: true, Command: tool + " rollback"}},
+		Protection: &protect.Status{StateKnown: true, Problems: []protect.Problem{
+			{Reason: protect.StateTopic, Message: "Create it: " + tool + " sentence"},
+			{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Reset it.", Command: tool + " step"},
+		}},
+	}, 0)
+	for _, url := range []string{"/", billingPage, billingPair} {
+		says(t, get(url), 1, withLogin+"rollback", withLogin+"sentence", withLogin+"step")
+	}
+}

@@ -1,0 +1,185 @@
+package statuspage
+
+import (
+	"fmt"
+	"strings"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
+)
+
+// ruleText names the retention limit that will delete the next unread record.
+func ruleText(f predictor.Forecast) string {
+	rule, ok := f.Rule.Get()
+	switch {
+	case !ok:
+		return ""
+	case rule == predictor.BySize:
+		if limit, ok := f.Inputs.RetentionBytes.Get(); ok {
+			return "by size: retention.bytes is " + human.Bytes(limit)
+		}
+		return "by size"
+	}
+	if limit, ok := f.Inputs.RetentionMs.Get(); ok {
+		return "by time: retention.ms is " + human.Retention(limit)
+	}
+	return "by time"
+}
+
+// explain explains a forecast in a sentence or two.
+func explain(f predictor.Forecast, now model.Instant) string {
+	note := advice.NoteOn(f).Text
+	if !f.Status.Expected() || note != "" && !view.IsLost(f) {
+		return note
+	}
+	if reason, ok := f.Reason.Get(); ok {
+		return engine.ReasonText(reason) + ifStoppedText(f, now)
+	}
+	if view.IsLost(f) {
+		return strings.TrimSpace(explainLost(f) + " " + note)
+	}
+	if f.LostOffsets > 0 {
+		return explainForecast(f, now) + " It previously lost " + human.Count(f.LostOffsets, "offset") + "."
+	}
+	return explainForecast(f, now)
+}
+
+// explainForecast explains the forecast of a pair whose committed offset is still in the log.
+func explainForecast(f predictor.Forecast, now model.Instant) string {
+	loss, ok := f.Loss.Get()
+	switch {
+	case !ok:
+		return ""
+	case loss == model.Forever:
+		return explainSafe(f, now)
+	}
+	if isOverdue(f, now) {
+		return "Its next record is past the limit, and the next retention check deletes it within " + orUnknown(f.Inputs.CheckInterval, human.Duration) + ". " + rateText(f)
+	}
+	if assumesSurge(f) {
+		return usageText(f, now) + " " + rateText(f) + " The time left assumes that this traffic lasts."
+	}
+	return usageText(f, now) + " " + rateText(f)
+}
+
+// assumesSurge reports whether the loss time of f holds only if the present surge lasts.
+func assumesSurge(f predictor.Forecast) bool {
+	return f.LossIfSurgeLasts.IsKnown() && f.Loss == f.LossIfSurgeLasts
+}
+
+// isOverdue reports whether the next unread record only awaits the next retention check. The time of that check may
+// be unknown, and then the time left does not decrease.
+func isOverdue(f predictor.Forecast, now model.Instant) bool {
+	return f.Used.Or(0) >= 1 && f.Floor.Or(model.Forever) <= now && f.Loss.Or(model.Forever).Sub(now) <= f.Inputs.CheckInterval.Or(0)
+}
+
+func explainLost(f predictor.Forecast) string {
+	committed, p := f.Position.Get()
+	start, s := f.Inputs.LogStart.Get()
+	if !p || !s || committed >= start {
+		return "It has not committed an offset above the log start since the loss."
+	}
+	return fmt.Sprintf("Its committed offset is %s, but the log starts at %s.", human.Int(committed), human.Int(start))
+}
+
+func explainSafe(f predictor.Forecast, now model.Instant) string {
+	stopped, known := f.Stopped.Get()
+	lag, lagKnown := f.Lag.Get()
+	switch {
+	case known && stopped == model.Forever:
+		return "Retention will not delete any unread records."
+	case lagKnown && lag == 0:
+		return "It has read everything." + ifStoppedText(f, now)
+	}
+	if f.Assess(now).SizeUnknown {
+		return "It stays ahead of retention.ms. " + engine.ReasonText(predictor.SizeUnreadable)
+	}
+	return "It stays ahead of retention." + ifStoppedText(f, now)
+}
+
+// ifStoppedText describes the time left if the group stopped now. A non-empty result starts with a space.
+func ifStoppedText(f predictor.Forecast, now model.Instant) string {
+	loss := verdict.LossIfStopped(&f, now)
+	stopped := loss.At.Or(model.Forever)
+	switch {
+	case stopped == model.Forever:
+		return ""
+	case stopped <= now && loss.ByAge:
+		return " If it stops, retention may delete unread records at any time."
+	case stopped <= now:
+		return " If it stops, the next retention check deletes unread records."
+	case loss.ByAge:
+		return " If it stopped now, retention could delete unread records in " + human.Duration(stopped.Sub(now)) + "."
+	}
+	return " If it stopped now, retention would delete unread records in " + human.Duration(stopped.Sub(now)) + "."
+}
+
+// usageText describes how close the next unread record is to the retention limit.
+func usageText(f predictor.Forecast, now model.Instant) string {
+	if rule, ok := f.Rule.Get(); ok && rule == predictor.BySize {
+		unread, known := f.Inputs.BytesUnread.Get()
+		if !known {
+			return "The size of its backlog is unknown."
+		}
+		return "Its backlog is " + human.Bytes(unread) + "."
+	}
+	timestamp, known := f.NextStamp.Get()
+	fault, faulty := model.TimestampFaultOf(timestamp, now)
+	switch {
+	case !known:
+		return "The timestamp of its next record is unknown."
+	case faulty:
+		return "The producer's timestamps are " + string(fault) + "."
+	case timestamp > now:
+		return "Its next record has a timestamp in the future."
+	}
+	return "Its next record is at most " + human.Duration(now.Sub(timestamp)) + " old by its timestamp."
+}
+
+// isPaused reports whether the group's state, rather than a rate, explains its progress.
+func isPaused(f predictor.Forecast) bool {
+	return isStopped(f) || f.State == model.Known(predictor.Rebalancing)
+}
+
+// rateText compares the consumption rate with the produce rate of the same period.
+func rateText(f predictor.Forecast) string {
+	if state, _ := f.State.Get(); isPaused(f) {
+		return "The group " + stateText(state) + "."
+	}
+	read, readKnown := f.Inputs.RecentRead.Get()
+	written, writtenKnown := f.Inputs.RecentWritten.Get()
+	if readKnown && writtenKnown {
+		return "The group reads " + formatRate(read) + "; producers write " + formatRate(written) + "."
+	}
+	if pace, known := f.Inputs.Pace.Get(); known {
+		return "The group reads " + formatRate(pace) + "."
+	}
+	return ""
+}
+
+func stateText(s predictor.State) string {
+	switch s {
+	case predictor.Lost:
+		return "is behind the log start: its next record was deleted"
+	case predictor.Rewound:
+		return "was rewound, and its new consumption rate is not known yet"
+	case predictor.Rebalancing:
+		return "is rebalancing"
+	case predictor.Batch:
+		return "consumes in batches and is on schedule"
+	case predictor.Empty:
+		return "has no members"
+	case predictor.CaughtUp:
+		return "is caught up"
+	case predictor.Stalled:
+		return "is stalled: it has made no progress for longer than usual"
+	case predictor.Progressing:
+		return "is lagging but making progress"
+	}
+	return "is in an unknown state"
+}

@@ -1,0 +1,62 @@
+package statuspage
+
+import (
+	"strings"
+
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// frame is the data of the header.
+type frame struct {
+	MetricsPath string
+	Title       string
+	Headline    string
+	Part        string // empty if the exporter watches the whole cluster
+	Good        bool
+	Polled      displayTime // zero before the first successful poll
+	ClusterID   string
+	Refresh     int // seconds between refreshes by status.js
+}
+
+func (p *Pages) frame(v *view.View, title string) frame {
+	f := frame{
+		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
+		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Part: wording.PartNotice(v.Part),
+	}
+	if at, ok := v.LastSuccess.At(); ok {
+		f.Polled = formatTime(at)
+	}
+	if v.Snapshot != nil {
+		f.ClusterID = nameText(v.Snapshot.ClusterID)
+	}
+	return f
+}
+
+func headline(v *view.View) string {
+	obstacle, watchesNothing := v.Obstacle.Get()
+	switch {
+	case v.Polls == 0:
+		return "Waiting for the first poll."
+	case !v.Polling():
+		return "No poll has finished recently."
+	case watchesNothing && verdict.IsTimeout(obstacle):
+		return "Kafka answers too slowly, so no group is watched. Raise --poll.interval to wait longer."
+	case watchesNothing:
+		return "The offsets cannot be read (" + obstacle.Cause + "), so no group is watched."
+	case !v.Up():
+		return "No broker is reachable."
+	}
+	switch nothing, _ := v.NothingToMonitor(); {
+	case nothing != "":
+		return "The cluster is reachable, but there is nothing to monitor."
+	case missesData(v):
+		return "The cluster is reachable, but some data could not be read."
+	}
+	return "The cluster is reachable."
+}
+
+func missesData(v *view.View) bool {
+	return len(v.Snapshot.Problems) > 0 || len(v.Snapshot.TopicsHidden) > 0 || len(v.Snapshot.GroupsHidden) > 0
+}

@@ -1,0 +1,172 @@
+package statuspage
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// Limits on a group's page. Each card may have a command that names every partition of the group.
+const (
+	maxMembers = 200
+	maxCards   = 20
+)
+
+// groupPage is the data of group.html.
+type groupPage struct {
+	frame
+	ID         string // of the section with the topics
+	Name       string
+	Missing    string // why the group is not known; empty if it is
+	SearchURL  string
+	Summary    line // of all its topics
+	Cards      []card
+	MoreCards  int
+	Progress   []progress
+	Protection protection
+	Extended   bool // one of Topics is
+	Owned      bool // one of Topics has an owner
+	Notes      []advice.StatusNote
+	Topics     []topicText
+	Pages      pageLinks
+	Losses     lossTable
+	Members    *memberList // nil if Kafka does not know its members
+	Findings   findingList
+}
+
+// ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
+func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
+	s, params := p.scene(), req.URL.Query()
+	name := resolveGroup(s.topics, params.Get("name"))
+	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name)), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
+	topics := ofGroup(s.topics, name)
+	var group model.Group
+	var watched bool
+	if s.Snapshot != nil {
+		group, watched = s.Snapshot.Groups[name]
+	}
+	if !watched && len(topics) == 0 {
+		page.Missing = s.whyMissing(name)
+	}
+	number, _ := strconv.Atoi(params.Get("page"))
+	shown, pages := paginate(ordering{column: byTime}.sorted(topics), "topic", pageRows, number, func(n int) string {
+		return groupURL(name) + "&page=" + strconv.Itoa(n)
+	})
+	page.Pages, page.Owned = pages, len(ownersOf(shown)) > 0
+	cards := s.cards(shown, pageRows)
+	page.Cards, page.MoreCards = cards[:min(len(cards), maxCards)], max(0, len(cards)-maxCards)
+	page.Protection, page.Notes = s.protectionOf(name, ""), s.deletionNotes(shown)
+	page.Progress = p.progressOn(s, shown)
+	for _, topic := range shown {
+		text := s.topicText(topic)
+		if !slices.ContainsFunc(page.Progress, func(p progress) bool { return p.Topic == text.Name }) {
+			text.Rates = s.ratesText(topic)
+		}
+		text.ShortPage = s.shortPageText(topic)
+		text.AllURL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), requirementText(topic)
+		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
+	}
+	groups := groupRows(topics)
+	if len(groups) > 0 {
+		page.Summary = s.line(groups[0])
+	}
+	if name != "" { // an empty name would match all
+		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses, page.Cards)
+		page.Losses.AllURL += "?group=" + url.QueryEscape(name)
+	}
+	if watched && group.Kind != model.KindExternal {
+		page.Members = memberListOf(group)
+	}
+	read := topicsOf(groups)
+	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: filter{Group: name}, harmless: true}.url())
+	code := http.StatusOK
+	if page.Missing != "" && len(page.Losses.Rows) == 0 {
+		code = http.StatusNotFound
+	}
+	p.render(w, req, s.Login(), code, "group.html", page)
+}
+
+// requirementText says whether a group is expected to read a topic, and why.
+func requirementText(topic *row) string {
+	switch {
+	case topic.Requirement != verdict.ByEvidence:
+		return wording.Requirement(topic.Requirement)
+	case verdict.UseOf(topic.Verdict).AnyExpected || topic.partitions == 0:
+		return "The group seems to use this topic."
+	}
+	return "The group does not seem to use this topic."
+}
+
+// whyMissing says why the exporter does not know a group, and where to look for it.
+func (s scene) whyMissing(name string) string {
+	isIt := func(other string) bool { return other == name || view.LabelValue(other) == name }
+	switch {
+	case name == "":
+		return "The address names no group. Use group?name=GROUP."
+	case s.Report == nil:
+		return "No poll has reached a broker yet, so no group is known."
+	case slices.ContainsFunc(s.Snapshot.GroupsHidden, isIt):
+		return "The exporter lacks the Describe ACL on this group."
+	case !s.Snapshot.Portion.Owns(name):
+		return "This exporter is one of several shards, and the group belongs to another. Open the same address on the other exporters."
+	case slices.ContainsFunc(s.Snapshot.GroupsUnwatched, isIt):
+		return "The group is not watched: this exporter's filters exclude it."
+	}
+	return "The last poll did not find this group. It may have been deleted, its offsets may have expired, " +
+		"or another exporter may watch it: another shard, or one for another cluster."
+}
+
+// deletionNotes returns the commands that delete offsets which the group no longer uses.
+func (s scene) deletionNotes(topics []*row) (notes []advice.StatusNote) {
+	for _, t := range topics {
+		for i := t.From; i < t.To && !t.Requirement.Required(); i++ {
+			if note := advice.NoteOn(s.Report.Pair(i)); note.Command != "" {
+				notes = appendNew(notes, note)
+				break
+			}
+		}
+	}
+	return notes
+}
+
+// memberList folds the members that have the same host and client ID.
+type memberList struct {
+	Rows []memberRow
+	More int
+	None string // says why there are no rows
+}
+
+type memberRow struct {
+	Host, ClientID string
+	Count          int
+}
+
+func memberListOf(g model.Group) *memberList {
+	list := &memberList{}
+	for i, m := range g.Members {
+		switch {
+		case list.More == 0 && i > 0 && m == g.Members[i-1]:
+			list.Rows[len(list.Rows)-1].Count++
+		case len(list.Rows) < maxMembers:
+			list.Rows = append(list.Rows, memberRow{cmp.Or(nameText(m.Host), "unknown"), cmp.Or(nameText(m.ClientID), "none"), 1})
+		default:
+			list.More++
+		}
+	}
+	list.None = "The members could not be read."
+	if g.MemberCount().IsKnown() {
+		list.None = "The group has no members."
+	}
+	return list
+}
+
+// groupURL returns a relative URL, because a proxy may add a path prefix.
+func groupURL(group string) string { return "./group?" + url.Values{"name": {group}}.Encode() }

@@ -1,0 +1,154 @@
+package statuspage_test
+
+import (
+	"html"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/exportertest"
+)
+
+// pageWithLosses returns the page of a group that has a loss on each of its partitions.
+func pageWithLosses(t *testing.T, records ...predictor.LossRecord) string {
+	return pageWithPairsAndLosses(t, nil, records...)
+}
+
+func pageWithPairsAndLosses(t *testing.T, pairs []predictor.Forecast, records ...predictor.LossRecord) (page string) {
+	synctest.Test(t, func(t *testing.T) {
+		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+			report := &predictor.Report{At: now, Pairs: pairs}
+			for i, record := range records {
+				record.Group, record.Topic, record.Partition, record.At, record.Updated = "shop", "orders", int32(i), now, now
+				report.Losses = append(report.Losses, record)
+			}
+			return report
+		}
+		r.Start()
+		synctest.Wait()
+		page = r.Get("/group?name=shop").Body.String()
+	})
+	return page
+}
+
+var (
+	labelledCell = regexp.MustCompile(`(?s)<td class="c-\w+" data-label="[^"]*">(.*?)</td>`)
+	tags         = regexp.MustCompile(`(<[^>]*>)+`)
+)
+
+// lossCells returns the text of the cells in the list of losses.
+func lossCells(page string) (cells []string) {
+	for _, cell := range labelledCell.FindAllStringSubmatch(page, -1) {
+		cells = append(cells, strings.TrimSpace(html.UnescapeString(tags.ReplaceAllString(cell[1], " "))))
+	}
+	return cells
+}
+
+// jumped is a loss of the offsets 100 to 199, after which the group committed 1,000 and the log start rose to 300.
+func jumped(change func(*predictor.LossRecord)) predictor.LossRecord {
+	r := predictor.LossRecord{
+		Deleted: predictor.OffsetRange{From: 100, To: 200}, Lost: 100, MaybeRead: true,
+		Skipped: predictor.OffsetRange{From: 200, To: 990}, JumpedTo: 1000, Readable: predictor.OffsetRange{From: 300, To: 1000},
+	}
+	change(&r)
+	return r
+}
+
+func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
+	const (
+		deleted  = "100 records Offsets 100 to 199"
+		perhaps  = "up to 100 records Offsets 200 to 299"
+		readable = "up to 700 records Offsets 300 to 999 "
+		rewind   = readable + "To read them, rewind the group."
+		noRewind = readable + "No rewind is advised."
+	)
+	for name, c := range map[string]struct {
+		change func(*predictor.LossRecord)
+		want   []string
+	}{
+		"deleted": {func(r *predictor.LossRecord) {
+			*r = predictor.LossRecord{Deleted: r.Deleted, Lost: r.Lost}
+		}, []string{deleted, "", "", ""}},
+		"read or skipped": {func(*predictor.LossRecord) {}, []string{deleted, perhaps, rewind, "Read or skipped"}},
+		"counted": {
+			func(r *predictor.LossRecord) { r.MaybeRead = false },
+			[]string{deleted, perhaps, rewind, "Possibly skipped The group was probably too slow to have read them."},
+		},
+		"unwatched": {
+			func(r *predictor.LossRecord) { r.Unwatched, r.Lost = true, 0 },
+			[]string{"", "up to 200 records Offsets 100 to 299", rewind, "Not watched"},
+		},
+		"rewind pending": {
+			func(r *predictor.LossRecord) { r.Rewind.PendingSince = 1 },
+			[]string{deleted, perhaps, noRewind, "No commit since the rewind"},
+		},
+		"settled by the override": {
+			func(r *predictor.LossRecord) { r.ReadByOverride = true },
+			[]string{deleted, perhaps, noRewind, "Read, if the override auto_offset_reset is right"},
+		},
+		"external": {
+			func(r *predictor.LossRecord) { r.External = true },
+			[]string{deleted, perhaps, readable + "To read them, move the consumer back where it stores its offsets.", "Offsets stored outside Kafka"},
+		},
+		"merged": {func(r *predictor.LossRecord) {
+			r.Readable, r.Merged = predictor.OffsetRange{}, &predictor.MergedLosses{Certain: 40, InDoubt: 810, InDoubtFrom: 120}
+		}, []string{"40 records Offsets 100 to 199", "up to 810 records Offsets 200 to 999", "", "Read or skipped"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			page := pageWithLosses(t, jumped(c.change))
+			if got := lossCells(page); !slices.Equal(got, c.want) {
+				t.Errorf("got  %q\nwant %q", got, c.want)
+			}
+			if has, want := strings.Contains(page, "--to-offset"), c.want[2] == rewind; has != want {
+				t.Errorf("the page has a command to rewind: %v, want %v", has, want)
+			}
+		})
+	}
+}
+
+func TestTheOverrideIsSuggestedOnlyWhereItWouldSettleTheDoubt(t *testing.T) {
+	for name, c := range map[string]struct {
+		change            func(*predictor.LossRecord)
+		neverJoined, want bool
+	}{
+		"may have read":            {change: func(*predictor.LossRecord) {}, want: true},
+		"in doubt without a skip":  {change: func(r *predictor.LossRecord) { r.Skipped, r.MaybeRead = predictor.OffsetRange{}, false }, want: true},
+		"counted skip":             {change: func(r *predictor.LossRecord) { r.MaybeRead = false }},
+		"from another cluster":     {change: func(r *predictor.LossRecord) { r.BeyondEnd = true }},
+		"deleted offsets in doubt": {change: func(r *predictor.LossRecord) { r.Unwatched, r.Lost = true, 0 }},
+		"external offsets":         {change: func(r *predictor.LossRecord) { r.External = true }},
+		"rewound":                  {change: func(r *predictor.LossRecord) { r.Rewound = true }},
+		"never joins":              {change: func(*predictor.LossRecord) {}, neverJoined: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pair := predictor.Forecast{Key: model.PairKey{Group: "shop", PartitionKey: model.PartitionKey{Topic: "orders"}}, NeverJoined: c.neverJoined}
+			page := pageWithPairsAndLosses(t, []predictor.Forecast{pair}, jumped(c.change))
+			if cells := lossCells(page); len(cells) == 0 || cells[len(cells)-1] == "" {
+				t.Fatalf("the loss has no doubt: %q", cells)
+			}
+			if got := strings.Contains(page, "auto_offset_reset"); got != c.want {
+				t.Errorf("the page suggests the override: %t, want %t", got, c.want)
+			}
+		})
+	}
+}
+
+func TestEachExplanationStandsOnceAboveTheLosses(t *testing.T) {
+	inDoubt, settled := jumped(func(*predictor.LossRecord) {}), jumped(func(r *predictor.LossRecord) { r.ReadByOverride = true })
+	page := pageWithLosses(t, inDoubt, inDoubt, settled, settled)
+	above, _, _ := strings.Cut(page, `<table class="losses">`)
+	for _, sentence := range []string{
+		"Backfill them.", "Backfill them only if it had not.", "They are in the log until retention deletes them.",
+		"say so with auto_offset_reset: earliest in the overrides.", "The override auto_offset_reset: earliest says that the group has read them.",
+	} {
+		if n := strings.Count(page, sentence); n != 1 || !strings.Contains(above, sentence) {
+			t.Errorf("%q stands %d times, want once, above the table", sentence, n)
+		}
+	}
+}

@@ -1,0 +1,152 @@
+// Package statuspage renders the verdicts as HTML: the list, with a row per group, and a page for each group and pair.
+//
+// The pages are complete without JavaScript; static/status.js only updates them in place, filters
+// while the user types and adds copy buttons. They are paginated, so their size does not grow with
+// the cluster. All links are relative, so a proxy may add a path prefix.
+package statuspage
+
+import (
+	"embed"
+	"fmt"
+	"html/template"
+	"io"
+	"net/http"
+	"runtime"
+	"sync"
+	"time"
+	"weak"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+	"kafka-retention-exporter/web/httpcache"
+	"kafka-retention-exporter/web/lag"
+)
+
+//go:embed templates
+var templates embed.FS
+
+//go:embed static
+var static embed.FS
+
+// Config connects the pages to a running exporter.
+type Config struct {
+	View func() *view.View
+	Now  func() model.Instant
+	// Logs returns the estimated segments of a topic's partitions.
+	Logs        func(topic string, now model.Instant) []predictor.Log
+	Lags        *lag.History
+	MetricsPath string
+	// PollInterval is also how often an open page updates itself.
+	PollInterval time.Duration
+}
+
+// Pages serves the list and the pages of groups and pairs.
+type Pages struct {
+	cfg       Config
+	templates map[wording.Login]*template.Template
+
+	// last has the rows of lastView until that is collected. A strong pointer would keep an old poll in memory.
+	mu       sync.Mutex
+	lastView weak.Pointer[view.View]
+	last     rows
+}
+
+// rows is what every page derives from a view. Requests share it and must not modify it.
+type rows struct {
+	topics, groups []*row // sorted by group
+	abandoned      map[string]bool
+	owners         []string        // of all groups, sorted
+	status         *protect.Status // nil without protect, and once it is stale
+	extensions     map[string]*protect.TopicStatus
+}
+
+// scene is what a request shows.
+type scene struct {
+	*view.View
+	rows
+	// now is where the time left counts from: the last poll, unless that is stale.
+	now    model.Instant
+	poll   model.Millis
+	lags   *lag.History
+	isList bool // The page lists many groups.
+}
+
+// Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.
+func (s scene) Pair(i int) predictor.Forecast {
+	f := s.View.Pair(i)
+	verdict.AssumeSurgeLasts(&f)
+	return f
+}
+
+func (p *Pages) scene() scene {
+	v := p.cfg.View()
+	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now(), poll: model.MillisOf(p.cfg.PollInterval), lags: p.cfg.Lags}
+	if v.Current() {
+		s.now = v.Report.At
+	}
+	return s
+}
+
+func (p *Pages) rowsOf(v *view.View) rows {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lastView.Value() != v {
+		topics, abandoned := topicRows(v)
+		groups := groupRows(topics)
+		status, extensions := extensionsOf(v)
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandoned, ownersOf(groups), status, extensions}
+		runtime.AddCleanup(v, p.forget, p.lastView)
+	}
+	return p.last
+}
+
+func (p *Pages) forget(collected weak.Pointer[view.View]) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lastView == collected {
+		p.last = rows{}
+	}
+}
+
+// New parses the templates.
+func New(cfg Config) (*Pages, error) {
+	p := &Pages{cfg: cfg, templates: map[wording.Login]*template.Template{}}
+	for _, login := range []wording.Login{wording.NoLogin, wording.NeedsLogin} {
+		t, err := template.New("").Funcs(templateFuncs(login)).ParseFS(templates, "templates/*.html")
+		if err != nil {
+			return nil, fmt.Errorf("parse status pages: %w", err)
+		}
+		p.templates[login] = t
+	}
+	return p, nil
+}
+
+// templateFuncs returns the functions of the templates. Each text that may hold a command passes through "escape", or
+// through "withLogin" if its names are quoted for a shell and it may have several lines. Both add the login option.
+func templateFuncs(login wording.Login) template.FuncMap {
+	return template.FuncMap{
+		"across":      across,
+		"count":       human.Count[int],
+		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
+		"withLogin":   login.AddTo,
+		"nameParts":   nameParts,
+		"strimziNote": func() string { return advice.StrimziNote },
+	}
+}
+
+func (p *Pages) render(w http.ResponseWriter, req *http.Request, login wording.Login, code int, name string, data any) {
+	httpcache.ServeUncached(w, req, code, "text/html; charset=utf-8", func(to io.Writer) error {
+		return p.templates[login].ExecuteTemplate(to, name, data)
+	})
+}
+
+// ServeAsset serves the style sheet, script or icon that the request path names.
+func ServeAsset(w http.ResponseWriter, req *http.Request) {
+	http.ServeFileFS(w, req, static, "static"+req.URL.Path)
+}

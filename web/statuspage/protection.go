@@ -1,0 +1,241 @@
+package statuspage
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// Limits of the section. A page for one topic shows that topic.
+const (
+	shownRaised   = 10
+	shownProblems = 5 // per topic
+	shownNotes    = 20
+	shownNames    = 5 // of groups or topics in one line
+)
+
+// protection is the data of protection.html: what protect does, and the topics that someone else has raised.
+type protection struct {
+	Mode      *protectMode // nil unless the command is protect
+	Problems  []protectProblem
+	Topics    []raisedTopic
+	More      int
+	Notes     []topicNote
+	Noted     int // topics, including those of MoreNotes
+	MoreNotes int
+	OpenNotes bool
+}
+
+type protectMode struct {
+	DryRun          bool
+	Known           bool // whether Extended is
+	Named, Extended int
+	StateErr        string // empty if a problem has it
+}
+
+// raisedTopic has an extension, a raise by someone else, or problems.
+type raisedTopic struct {
+	Name, URL, Level string
+	Extension        *extensionText
+	Problems         []protectProblem
+	MoreProblems     int
+	Note             string
+	Raise            *raiseText
+}
+
+// protectProblem folds the problems that differ only in their group.
+type protectProblem struct {
+	line
+	Groups, Message string
+	Steps           wording.Steps
+}
+
+type raiseText struct {
+	rollback.Raise
+	Change configChange
+}
+
+// topicNote folds the topics that have the same note and nothing else.
+type topicNote struct{ Topics, Note string }
+
+// topicFacts is what is known about one topic.
+type topicFacts struct {
+	protect.TopicStatus
+	problems []protect.Problem
+	severity verdict.Severity // the highest of the problems
+	raise    *rollback.Raise
+}
+
+// rank orders by the need to act. It is 0 for a topic that has only a note.
+func (t *topicFacts) rank() int {
+	switch {
+	case len(t.problems) > 0:
+		return 3 + t.severity.Rank()
+	case t.Extended:
+		return 3
+	case t.raise == nil:
+		return 0
+	case t.raise.Safe:
+		return 2
+	}
+	return 1
+}
+
+// protection describes what concerns a group and a topic. An empty name matches all.
+func (s scene) protection(group, topic string) protection {
+	facts := s.topicFacts(group)
+	out := protection{Mode: s.protectMode()}
+	if general := facts[""]; general != nil && out.Mode != nil {
+		out.Problems = s.protectProblems(general.problems)
+		out.Mode.StateErr = ""
+		delete(facts, "")
+	}
+	read := topicsOf([]*row{{topics: ofGroup(s.topics, group)}})
+	var raised []*topicFacts
+	noted := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(facts)) {
+		t := facts[name]
+		named := slices.Contains(t.Groups, group) || slices.ContainsFunc(t.problems, func(p protect.Problem) bool { return p.Group == group })
+		switch {
+		case !matches(topic, name) || group != "" && !read[name] && !named:
+		case t.rank() > 0:
+			raised = append(raised, t)
+		case t.Note != "":
+			noted[t.Note] = append(noted[t.Note], name)
+			out.Noted++
+		}
+	}
+	slices.SortStableFunc(raised, func(a, b *topicFacts) int { return cmp.Or(b.rank()-a.rank(), cmp.Compare(a.End, b.End)) })
+	for _, t := range raised[:min(len(raised), shownRaised)] {
+		out.Topics = append(out.Topics, s.raisedTopic(t))
+	}
+	out.More = len(raised) - len(out.Topics)
+	out.Notes, out.MoreNotes = topicNotes(noted)
+	out.OpenNotes = group != "" || topic != "" || out.Mode != nil && out.Mode.DryRun
+	return out
+}
+
+// protectionOf is for the pages of a group and of a pair, which leave out a section that says nothing about them.
+func (s scene) protectionOf(group, topic string) protection {
+	if p := s.protection(group, topic); group != "" && (len(p.Topics) > 0 || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
+		return p
+	}
+	return protection{}
+}
+
+func (s scene) protectMode() *protectMode {
+	status := s.Protection
+	if status == nil {
+		return nil
+	}
+	return &protectMode{DryRun: status.DryRun, Known: status.StateKnown && s.status != nil, Named: status.Named, Extended: len(s.extensions), StateErr: status.StateErr}
+}
+
+// topicFacts leaves out the problems of other groups, unless group is empty. The state topic's are under "".
+func (s scene) topicFacts(group string) map[string]*topicFacts {
+	facts := map[string]*topicFacts{}
+	of := func(topic string) *topicFacts {
+		if facts[topic] == nil {
+			facts[topic] = &topicFacts{TopicStatus: protect.TopicStatus{Topic: topic}}
+		}
+		return facts[topic]
+	}
+	for i := range s.Raises {
+		of(s.Raises[i].Topic).raise = &s.Raises[i]
+	}
+	if s.status == nil {
+		return facts
+	}
+	for _, t := range s.status.Topics {
+		of(t.Topic).TopicStatus = t
+	}
+	for _, p := range s.status.Problems {
+		t := of(p.Topic)
+		if p.Group == "" || matches(group, p.Group) {
+			t.problems, t.severity = append(t.problems, p), s.higher(t.severity, p)
+		}
+	}
+	return facts
+}
+
+// higher returns the severity of a problem's alert if that is above the given one.
+func (s scene) higher(severity verdict.Severity, p protect.Problem) verdict.Severity {
+	if own, _ := p.Routing(s.Settings); own.Rank() > severity.Rank() {
+		return own
+	}
+	return severity
+}
+
+func (s scene) raisedTopic(t *topicFacts) raisedTopic {
+	problems := s.protectProblems(t.problems)
+	out := raisedTopic{
+		Name: nameText(t.Topic), URL: listURL(filter{Topic: t.Topic}), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
+		Problems: problems[:min(len(problems), shownProblems)], MoreProblems: max(0, len(problems)-shownProblems),
+	}
+	if t.Extended {
+		out.Extension = s.extensionText(&t.TopicStatus)
+	}
+	if t.raise != nil {
+		out.Raise = &raiseText{Raise: *t.raise}
+		if t.raise.Strimzi != "" {
+			out.Raise.Change = configChange{ID: "raise-" + topicID("", t.Topic).String(), Patches: []string{t.raise.Strimzi}}
+		}
+	}
+	return out
+}
+
+// protectProblems returns the most severe first.
+func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem) {
+	type folded struct {
+		protect.Problem
+		severity verdict.Severity
+		groups   []string
+	}
+	var all []*folded
+	index := map[protect.Problem]*folded{}
+	for _, p := range problems {
+		key := p
+		key.Group, key.Critical = "", false
+		if index[key] == nil {
+			index[key] = &folded{Problem: key}
+			all = append(all, index[key])
+		}
+		f := index[key]
+		f.severity = s.higher(f.severity, p)
+		if p.Group != "" {
+			f.groups = append(f.groups, nameText(p.Group))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *folded) int { return b.severity.Rank() - a.severity.Rank() })
+	for _, f := range all {
+		steps := wording.StepsOf(f.Command, f.Notes)
+		out = append(out, protectProblem{
+			line:   line{Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity)},
+			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.MessageSuffix()), Steps: steps.Listed(),
+		})
+	}
+	return out
+}
+
+// topicNotes puts the rarest notes first, so that a reason that thousands of topics share hides no other.
+func topicNotes(topics map[string][]string) (out []topicNote, more int) {
+	notes := slices.SortedFunc(maps.Keys(topics), func(a, b string) int {
+		return cmp.Or(len(topics[a])-len(topics[b]), strings.Compare(topics[a][0], topics[b][0]))
+	})
+	for i, note := range notes {
+		if i < shownNotes {
+			out = append(out, topicNote{human.List(topics[note], shownNames), note})
+		} else {
+			more += len(topics[note])
+		}
+	}
+	return out, more
+}

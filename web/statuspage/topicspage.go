@@ -1,0 +1,123 @@
+package statuspage
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/human"
+	parse "kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
+	queries "kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+const (
+	defaultOutage = "3d" // This is a long weekend.
+	topicsPerPage = 100
+	readersShown  = 2
+)
+
+// topicsPage is the table of plan --outage.
+type topicsPage struct {
+	frame
+	ID, Outage, Error string
+	Plan              answers.OutagePlan
+	Warning           string
+	SharedReasons     []string // These hold for several topics, and are not in their rows.
+	Rows              []fitRow
+	Pages             pageLinks
+}
+
+type fitRow struct {
+	answers.FitCells
+	Name, URL, Level, Readers, LagBy, Reason, LastWritten string
+	Command                                               string
+}
+
+var fitLevels = map[string]string{advice.TooShort.String(): "level-warning", advice.CanShorten.String(): "level-info"}
+
+// ServeTopics shows the retention that each topic needs for an outage.
+func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
+	v, params := p.cfg.View(), req.URL.Query()
+	page := topicsPage{frame: p.frame(v, "Topics · Kafka retention"), ID: "fits", Outage: cmp.Or(params.Get("outage"), defaultOutage)}
+	outage, err := parse.PositiveDuration(page.Outage)
+	if err != nil {
+		page.Error = err.Error()
+		p.render(w, req, v.Login(), http.StatusBadRequest, "topics.html", page)
+		return
+	}
+	page.Plan = queries.PlanOutage(v.Fresh(), p.cfg.Now(), "", outage, advice.PlanHorizon.Duration())
+	number, _ := strconv.Atoi(params.Get("page")) // Anything else shows the first page.
+	var shown []answers.TopicFit
+	shown, page.Pages = paginate(page.Plan.Topics, "topic", topicsPerPage, number, func(n int) string {
+		return "topics?" + url.Values{"outage": {page.Outage}, "page": {strconv.Itoa(n)}}.Encode()
+	})
+	_, extensions := extensionsOf(v)
+	shared := page.noteSharedReasons(shown)
+	for _, t := range shown {
+		row := fitRow{
+			FitCells: t.Cells(), Name: topicName(t.Topic), URL: listURL(filter{Topic: t.Topic}), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
+			Readers: human.List(t.Readers, readersShown), Reason: t.Reason, LastWritten: "unknown",
+		}
+		if len(t.Readers) != 1 || t.Readers[0] != t.LargestLagBy {
+			row.LagBy = t.LargestLagBy
+		}
+		if at, seen := t.LastWritten.Get(); seen {
+			row.LastWritten = human.Duration(p.cfg.Now().Sub(at)) + " ago"
+		}
+		switch {
+		case t.Fit == advice.CanShorten.String():
+			page.Warning = answers.ShorteningWarning
+			row.Command = `kafka-retention-exporter whatif --from="$EXPORTER" ` + row.WhatIf
+		case t.Fit == advice.TooShort.String() && extensions[t.Topic] == nil: // The command could lower an extended limit.
+			row.Command = raiseCommand(t, v.Snapshot.Topics[t.Topic])
+		case isKeptForAReason(t) && shared[t.Reason]:
+			row.Reason = ""
+		case isKeptForAReason(t):
+			row.Reason = "do not shorten: " + t.Reason
+		}
+		page.Rows = append(page.Rows, row)
+	}
+	p.render(w, req, v.Login(), http.StatusOK, "topics.html", page)
+}
+
+func isKeptForAReason(t answers.TopicFit) bool {
+	return t.Reason != "" && t.Fit == advice.Enough.String()
+}
+
+// noteSharedReasons states each reason against shortening that several topics have, and returns those reasons.
+func (p *topicsPage) noteSharedReasons(topics []answers.TopicFit) map[string]bool {
+	names, shared := map[string][]string{}, map[string]bool{}
+	for _, t := range topics {
+		if isKeptForAReason(t) {
+			names[t.Reason] = append(names[t.Reason], t.Topic)
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(names)) {
+		if len(names[reason]) > 1 {
+			shared[reason] = true
+			p.SharedReasons = append(p.SharedReasons, "Do not shorten "+human.List(names[reason], topTopics)+": "+reason+".")
+		}
+	}
+	return shared
+}
+
+// raiseCommand returns the command that sets the limits which a topic needs, or nothing if none is named.
+func raiseCommand(t answers.TopicFit, topic model.Topic) string {
+	var entries []topicconfig.Entry
+	for _, key := range topicconfig.Keys() {
+		if value, named := t.Limits[string(key)]; named {
+			entries = append(entries, key.Entry(value))
+		}
+	}
+	if len(entries) == 0 {
+		return ""
+	}
+	return topicconfig.SetLimits(t.Topic, topic, entries...).Shell
+}
