@@ -1,5 +1,7 @@
-// Package advice computes the results of the check, whatif and plan commands. Its functions are
-// pure: they take a snapshot, the predictor's output and the time. Package answers renders the results.
+// Package advice judges topic configs, and not single incidents. It takes a snapshot, the forecasts and the verdicts,
+// and gives the topic findings, the disk forecast and the calculations of check, whatif and plan. Package rollback
+// decides whether a retention that a person has raised can be lowered again, from the habits of the topic's readers.
+// Advice has no clock, does no I/O, and only suggests changes. Package query/answers renders its results.
 //
 // # Check
 //

@@ -1,4 +1,3 @@
-// Package cli implements the command line: flags, the configuration file and the subcommands.
 package cli
 
 import (

@@ -1,5 +1,6 @@
-// Package collector reads a Kafka cluster into a model.Snapshot. No other part of the exporter talks to
-// Kafka. It needs the Read ACL on no topic, unless configured to read __consumer_offsets or a Kafka
+// Package collector decides which requests a poll sends, and reads a Kafka cluster into a model.Snapshot. Its
+// subpackages read the other inputs: segment files, external offsets and credentials. It never writes to Kafka, and
+// makes no forecast. It needs the Read ACL on no topic, unless it is configured to read __consumer_offsets or a Kafka
 // Connect offsets topic.
 //
 //	config := collector.Default()

@@ -1,4 +1,3 @@
-// Package docs embeds the manual. The exporter serves it because the runbooks link to it.
 package docs
 
 import "embed"

@@ -1,8 +1,3 @@
-// Package engine turns each snapshot of a cluster into one immutable [Result]. [Engine.Step] lists the steps in order.
-// The exporter, the commands, the backtest and the simulations all run it.
-//
-// The engine owns what is remembered between polls. It has no timer and does no I/O itself: its caller supplies the
-// clock, the timestamp lookups and the controller of protect.
 package engine
 
 import (

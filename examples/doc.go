@@ -7,7 +7,7 @@
 //   - stack: the same with Prometheus, Alertmanager and a receiver (go run ./examples/stack)
 //   - world: the simulated cluster of demo and stack
 //   - embed: the exporter inside another program (go run ./examples/embed BROKER...)
-//   - prometheus: scrape, rule and alerting configuration, and a rule that warns about stopped groups
+//   - prometheus: scrape, rule and alerting configuration
 //   - alertmanager: a pointer to the example in the alerts directory
 //   - grafana: provisioning of the data source and dashboards
 //   - msk: the IAM policy for Amazon MSK

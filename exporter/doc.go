@@ -1,6 +1,7 @@
-// Package exporter runs the poll loop and serves its results over HTTP. It reads Kafka only through
-// [Source], so the loop can be tested without a broker and in virtual time. The protect command writes
-// to Kafka through a separate client, which the caller supplies.
+// Package exporter is the running process: the poll loop, the routes, the log and the state file. It takes a config,
+// polls on a timer, and mounts the metrics and the pages of package web. It reads Kafka only through [Source], so the
+// loop can be tested without a broker and in virtual time. Package app connects it to the collector and to protect, and
+// package statefile has the format of the state file and decides when it is written.
 //
 // Each poll reads a snapshot and gives it to the engine, which makes the forecasts and verdicts. This
 // package decides neither. It has the timer and the outputs, rereads the overrides file, and loads and

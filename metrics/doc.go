@@ -1,4 +1,5 @@
-// Package metrics defines the exporter's metrics and encodes a view in the exposition formats.
+// Package metrics defines the exporter's Prometheus metrics. It takes a view of the engine's result, and gives the page
+// of /metrics in each exposition format. It only shows values, and decides no severity.
 //
 // An unknown value is an absent series, never NaN, -1 or a guessed 0. A pair without a loss time
 // is counted by reason in kafka_retention_forecasts_unknown. The loss time is +Inf if no loss is

@@ -1,6 +1,6 @@
-// Package model holds the types shared by the whole exporter and a model of Apache Kafka's
-// retention rules. It imports only the standard library, does no I/O and has no clock: time is
-// always a parameter.
+// Package model holds the types that all stages share, and a model of Apache Kafka's retention rules. It takes a log
+// and a config, and says what a broker would delete or roll. It imports only the standard library, does no I/O and has
+// no clock. Package threshold has the default thresholds and waits of the alerts.
 //
 // # Units
 //

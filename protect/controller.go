@@ -1,8 +1,3 @@
-// Package protect raises a topic's retention before a group loses records, and restores it afterwards. The time
-// between the two is an extension.
-//
-// [Decide] makes all decisions, and the [Controller] orders the writes: it commits the intended change to the state
-// topic, changes the config, reads the config back from the replicas, and commits the result.
 package protect
 
 import (

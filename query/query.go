@@ -1,5 +1,3 @@
-// Package query evaluates check, whatif and plan on the engine's result, and formats protect status. The HTTP API
-// and the one-shot commands share it, so they agree. A result without a Report has no current forecast.
 package query
 
 import (

@@ -1,15 +1,3 @@
-// Package verdict decides, for each group and topic, how urgent it is, how much time is left, what will happen and
-// why. The metrics, the status page, the API and check all show its result, and judge nothing themselves. It has no
-// clock and does no I/O. Its result is data, which the package wording turns into sentences and commands.
-//
-// A pair is one group on one partition. An alert pages if its severity is critical. [Judge.Evaluate] is the entry
-// point, and decide.go has the order of the steps. Each step is a type that reads the group's situation:
-//
-//   - A riskFinder lists the risks of each pair as conditions. required.go and exemptions.go say which pairs count.
-//   - The thresholds give a condition its severity. size.go has those for retention.bytes.
-//   - The pager decides whether a condition pages, from the operator's word, an open page (ending.go) and doubtTable.
-//   - The lifecycle decides when an alert starts and ends. keep.go says whether it stays while an input is missing.
-//   - A diagnosis finds the cause, and a planner the steps against it. With the threat, these are the [Decision].
 package verdict
 
 import (

@@ -1,2 +1,2 @@
-// Package layout checks the module's imports against the picture and the tables of docs/development/architecture.md.
+// Package layout checks the module's imports against the order of the folders in docs/development/architecture.md.
 package layout

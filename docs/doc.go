@@ -1,0 +1,2 @@
+// Package docs embeds the manual. The exporter serves it because the runbooks link to it.
+package docs
