@@ -15,8 +15,7 @@
 // # Observations
 //
 // A [Snapshot] is the state of a cluster after one poll. Each value in it is a [Read], which
-// carries its read time, and each failed read is a [Problem]. Across polls, [TimeCurve] relates a
-// partition's offsets to timestamps, [ByteCurve] relates them to bytes, and [Growth] tracks rates.
+// carries its read time, and each failed read is a [Problem].
 //
 // # Retention rules
 //

@@ -42,23 +42,3 @@ func ExampleDecide() {
 		verdict.Deleted, rule, verdict.Start, model.TotalSize(segments[verdict.Deleted:]))
 	// Output: deleted 1 by size, log start 10, 250 bytes left
 }
-
-// Two timestamp lookups bracket the largest timestamp up to any offset between their results.
-func ExampleTimeCurve() {
-	const highWatermark = 500
-	var curve model.TimeCurve
-	curve.Learn(model.TimeAnswer{
-		TimeQuestion: model.TimeQuestion{At: 1000},
-		Stamped:      model.Stamped{Offset: 100, Stamp: 1010, Found: true},
-	}, highWatermark)
-	curve.Learn(model.TimeAnswer{
-		TimeQuestion: model.TimeQuestion{At: 2000},
-		Stamped:      model.Stamped{Offset: 200, Stamp: 2010, Found: true},
-	}, highWatermark)
-
-	at, below := curve.Newest(150)
-	lo, _ := at.Get()
-	hi, _ := below.Get()
-	fmt.Printf("%d <= timestamp < %d\n", lo, hi)
-	// Output: 1010 <= timestamp < 2000
-}

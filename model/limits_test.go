@@ -52,17 +52,3 @@ func TestConversionsAndSumsSaturate(t *testing.T) {
 		t.Errorf("sums are %d, %d and %d", a, b, c)
 	}
 }
-
-func TestASlowCounterNeverGrowsByAHugeAmount(t *testing.T) {
-	var g model.Growth
-	g.Add(0, 0)
-	g.Add(1000, 500)
-	for _, amount := range []int64{1e13, 1e18 - 1, math.MaxInt64} {
-		if d, ok := g.TimeFor(amount, model.Maybe[float64]{}); ok {
-			t.Errorf("%d takes %d ms", amount, d)
-		}
-	}
-	if d, ok := g.TimeFor(1e12, model.Maybe[float64]{}); !ok || d != 2e12 {
-		t.Errorf("1e12 takes %d ms (%t)", d, ok)
-	}
-}

@@ -3,6 +3,7 @@ package expiry
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 // LastRead holds bounds on the timestamp of the last record that a stopped group has read on one partition. The group
@@ -53,7 +54,7 @@ func (gs *Groups) NoteRead(r *LastRead, timestamp model.Instant) {
 }
 
 // Narrow tightens the bounds of r with the known timestamps of its log.
-func (gs *Groups) Narrow(r *LastRead, times *model.TimeCurve, logStart model.Offset) {
+func (gs *Groups) Narrow(r *LastRead, times *curve.TimeCurve, logStart model.Offset) {
 	if r.Committed <= logStart {
 		r.Below = r.Timestamp // The record is deleted, so no lookup can find it.
 		return

@@ -2,6 +2,7 @@ package history
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
@@ -139,7 +140,7 @@ func (l *Log) ExpectedEnd(at model.Instant) model.Offset {
 
 // Rate returns a counter's growth per millisecond. During a surge, which is growth far above anything in the counter's
 // history, that is the rate of the surge. Otherwise it is the mean over the window.
-func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
+func Rate(g *curve.Growth, window model.Millis) (perMs float64, ok bool) {
 	if rate, ok := g.Surge(); ok {
 		return rate, true
 	}

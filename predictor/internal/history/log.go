@@ -5,6 +5,7 @@ package history
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
+	"kafka-retention-exporter/predictor/internal/curve"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
@@ -20,11 +21,11 @@ type Log struct {
 	start, end       model.Offset    // The log start offset and the high watermark are 0 until they are read.
 	startAt, endAt   model.Instant   // These are the times at which start and end were read.
 	hasStart, hasEnd bool
-	times            model.TimeCurve // times maps an offset to the largest timestamp up to that offset.
-	bytes            model.ByteCurve // bytes maps an offset to the bytes appended before that offset.
-	ends             model.Growth    // ends is the high watermark over time.
+	times            curve.TimeCurve // times maps an offset to the largest timestamp up to that offset.
+	bytes            curve.ByteCurve // bytes maps an offset to the bytes appended before that offset.
+	ends             curve.Growth    // ends is the high watermark over time.
 	backlog          *backlog        // backlog has more of ends while a group lags, and is otherwise nil.
-	volume           model.Growth    // volume is the total of appended bytes over time.
+	volume           curve.Growth    // volume is the total of appended bytes over time.
 	delay            model.Millis    // The timestamps of new records are this much older than their arrival.
 }
 
@@ -74,16 +75,16 @@ func (l *Log) HasEnd() bool { return l.hasEnd }
 func (l *Log) HasOffsets() bool { return l.hasStart && l.hasEnd }
 
 // Times returns the curve that maps an offset to the largest timestamp up to that offset.
-func (l *Log) Times() *model.TimeCurve { return &l.times }
+func (l *Log) Times() *curve.TimeCurve { return &l.times }
 
 // Bytes returns the curve that maps an offset to the bytes appended before that offset.
-func (l *Log) Bytes() *model.ByteCurve { return &l.bytes }
+func (l *Log) Bytes() *curve.ByteCurve { return &l.bytes }
 
 // HighWatermarks returns the high watermark over time.
-func (l *Log) HighWatermarks() *model.Growth { return &l.ends }
+func (l *Log) HighWatermarks() *curve.Growth { return &l.ends }
 
 // AppendedBytes returns the total of appended bytes over time.
-func (l *Log) AppendedBytes() *model.Growth { return &l.volume }
+func (l *Log) AppendedBytes() *curve.Growth { return &l.volume }
 
 // Configure replaces the topic's settings; nil makes them unknown.
 func (l *Log) Configure(set *model.Settings) { l.settings = set }
@@ -110,7 +111,7 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 
 // ForgetPollHistory drops the two time series that polls have recorded: the high watermark and the appended bytes.
 func (l *Log) ForgetPollHistory() {
-	l.ends, l.volume = model.Growth{}, model.Growth{}
+	l.ends, l.volume = curve.Growth{}, curve.Growth{}
 	l.backlog = nil
 }
 

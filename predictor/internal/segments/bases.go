@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
@@ -27,7 +28,7 @@ type Bases struct {
 }
 
 // roll is the record that began a new segment because of segment.ms: the first record with a timestamp at or after
-// threshold. Bases stores these records itself, because the log's model.TimeCurve keeps only some looked-up records.
+// threshold. Bases stores these records itself, because the log's curve.TimeCurve keeps only some looked-up records.
 type roll struct {
 	threshold model.Instant
 	offset    model.Offset
@@ -144,7 +145,7 @@ func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
 
 // FirstTimestamp estimates the timestamp of the first record in the segment at base, assuming that timestamps are in
 // order. If that record was deleted before it was looked up, the timestamp of the oldest known record is returned.
-func (b *Bases) FirstTimestamp(times *model.TimeCurve, base model.Offset) (model.Instant, bool) {
+func (b *Bases) FirstTimestamp(times *curve.TimeCurve, base model.Offset) (model.Instant, bool) {
 	if b.oldest.Found && b.oldest.Offset == base { // b.oldest stays known even after that record is deleted.
 		return b.oldest.Stamp, true
 	}
@@ -204,7 +205,7 @@ func (b *Bases) dropFirst(n int) {
 // rememberFirstRecord copies the first record of the first segment to b.oldest, because the curve times forgets that
 // record once the log start offset has passed it. If the later bases were estimated without that record's timestamp,
 // they are discarded, so that they are estimated again.
-func (b *Bases) rememberFirstRecord(times *model.TimeCurve) {
+func (b *Bases) rememberFirstRecord(times *curve.TimeCurve) {
 	if len(b.offsets) == 0 {
 		return
 	}

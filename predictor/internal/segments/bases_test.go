@@ -4,14 +4,15 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 // The time curve drops points. Using an older one for a segment's first timestamp would roll the
 // segment too early.
 func TestFirstTimestampOutlivesTimeCurve(t *testing.T) {
 	const base, begins = 1000, 50_000
-	curve := func(known ...model.Stamped) *model.TimeCurve {
-		c := &model.TimeCurve{}
+	curveOf := func(known ...model.Stamped) *curve.TimeCurve {
+		c := &curve.TimeCurve{}
 		for _, r := range known {
 			c.LearnOldest(r)
 		}
@@ -20,14 +21,14 @@ func TestFirstTimestampOutlivesTimeCurve(t *testing.T) {
 	below := model.Stamped{Offset: 900, Stamp: 40_000, Found: true}
 	lookedUp := roll{threshold: begins - 1, offset: base, timestamp: begins}
 	for name, c := range map[string]struct {
-		times *model.TimeCurve
+		times *curve.TimeCurve
 		bases Bases
 		want  model.Instant
 	}{
-		"in the time curve":               {curve(below, model.Stamped{Offset: base, Stamp: begins, Found: true}), Bases{}, begins},
-		"only in a lookup result":         {curve(below), Bases{rolls: []roll{lookedUp}}, begins},
-		"lookup result of another offset": {curve(below), Bases{rolls: []roll{{1, base - 1, 2}}}, below.Stamp},
-		"deleted oldest record":           {curve(), Bases{oldest: model.Stamped{Offset: base, Stamp: begins, Found: true}}, begins},
+		"in the time curve":               {curveOf(below, model.Stamped{Offset: base, Stamp: begins, Found: true}), Bases{}, begins},
+		"only in a lookup result":         {curveOf(below), Bases{rolls: []roll{lookedUp}}, begins},
+		"lookup result of another offset": {curveOf(below), Bases{rolls: []roll{{1, base - 1, 2}}}, below.Stamp},
+		"deleted oldest record":           {curveOf(), Bases{oldest: model.Stamped{Offset: base, Stamp: begins, Found: true}}, begins},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got, ok := c.bases.FirstTimestamp(c.times, base); !ok || got != c.want {

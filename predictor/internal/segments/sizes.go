@@ -2,6 +2,7 @@ package segments
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
@@ -51,7 +52,7 @@ type sizeChange struct {
 // sizeChangeOf estimates the bytes that were deleted, freed on disk and appended between the previous size read, which
 // bytes holds, and a new one. ok is true only if the log start offset advanced between the two reads, and did not move
 // during the new read (size.Still).
-func sizeChangeOf(bytes *model.ByteCurve, size model.SizeRead) (c sizeChange, ok bool) {
+func sizeChangeOf(bytes *curve.ByteCurve, size model.SizeRead) (c sizeChange, ok bool) {
 	previous, ok := bytes.Size()
 	if !ok || !size.Still || size.LogStart <= previous.LogStart {
 		return c, false
@@ -81,7 +82,7 @@ func (c sizeChange) mayHaveLeftPartialSegment() bool {
 // FreedNoSegment reports whether the log start offset has advanced since the previous size read, while the deleted
 // bytes have stayed on disk. That indicates DeleteRecords, which leaves the files to the next retention check.
 // Retention frees the bytes at once.
-func FreedNoSegment(bytes *model.ByteCurve, size model.SizeRead) bool {
+func FreedNoSegment(bytes *curve.ByteCurve, size model.SizeRead) bool {
 	c, ok := sizeChangeOf(bytes, size)
 	return ok && c.passed > 0 && c.freedNoSegment()
 }
@@ -89,7 +90,7 @@ func FreedNoSegment(bytes *model.ByteCurve, size model.SizeRead) bool {
 // DetectDeleteRecords reports whether a new size read shows that the deletions since the previous read freed no
 // segment. They were then DeleteRecords rather than retention, and it undoes their effect on the bases. Call it before
 // ObserveSize.
-func (e *Estimator) DetectDeleteRecords(bytes *model.ByteCurve, size model.SizeRead) bool {
+func (e *Estimator) DetectDeleteRecords(bytes *curve.ByteCurve, size model.SizeRead) bool {
 	advance := e.unverified
 	change, ok := sizeChangeOf(bytes, size)
 	if advance == nil || !ok {
@@ -117,10 +118,10 @@ func (e *Estimator) DetectDeleteRecords(bytes *model.ByteCurve, size model.SizeR
 // ObserveSize adds a size read to the log's map from offsets to bytes, and corrects the estimated segment bases. It
 // reports whether the read was usable.
 func (e *Estimator) ObserveSize(l *history.Log, size model.SizeRead) bool {
-	var deletedSegment model.Filled // This stays zero unless every deleted segment is believed to have been full.
+	var deletedSegment curve.Filled // This stays zero unless every deleted segment is believed to have been full.
 	if limit := l.Settings().SegmentBytes; limit > 0 && !e.deletedTimeRoll {
 		// A full segment has segment.bytes, and Off is the possible error of that size.
-		deletedSegment = model.Filled{Bytes: limit, Off: limit / fullSlackDivisor}
+		deletedSegment = curve.Filled{Bytes: limit, Off: limit / fullSlackDivisor}
 	}
 	if !l.Bytes().Observe(size, e.startIsBase, deletedSegment) {
 		return false

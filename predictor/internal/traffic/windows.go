@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
@@ -20,7 +21,7 @@ type windowPeaks struct {
 }
 
 // observe raises each window's peak to the bytes of the window that ends at the latest size read.
-func (w *windowPeaks) observe(volume *model.Growth, poll model.Millis) {
+func (w *windowPeaks) observe(volume *curve.Growth, poll model.Millis) {
 	total, at, _ := volume.Last()
 	w.polled = max(w.polled, volume.Span())
 	w.known = max(w.known, w.polled)

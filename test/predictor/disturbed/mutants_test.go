@@ -20,7 +20,7 @@ func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {
 			mutant.Replace("predictor/internal/pairstate/resets.go", "OldEnd:    !poll.hasFreshEnd()", "OldEnd: false"),
 		},
 		"a new leader starts without sizes": {
-			mutant.Replace("predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.AppendedBytes(), p.traffic = model.Growth{}, nil"),
+			mutant.Replace("predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.AppendedBytes(), p.traffic = *new(Partition).log.AppendedBytes(), nil"),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,10 @@
-package model
+package curve
 
-import "iter"
+import (
+	"iter"
+
+	"kafka-retention-exporter/model"
+)
 
 // A Growth holds at most maxGrowthPoints samples and never drops the newest growthRecent.
 const (
@@ -11,11 +15,11 @@ const (
 // Growth is the sampled history of a counter, such as the log end offset or the bytes appended.
 // Older samples are thinned out progressively. The zero value is ready to use.
 type Growth struct {
-	words        []int64 // the samples; see point
-	lastIncrease Instant // time of the last sample that showed an increase
-	gapMean      float64 // moving average of the milliseconds between increases
-	pastPeak     float32 // highest rate per millisecond that was followed by a sharp slowdown
-	surge        uint8   // index at which the current surge begins; 0 if none
+	words        []int64       // the samples; see point
+	lastIncrease model.Instant // time of the last sample that showed an increase
+	gapMean      float64       // moving average of the milliseconds between increases
+	pastPeak     float32       // highest rate per millisecond that was followed by a sharp slowdown
+	surge        uint8         // index at which the current surge begins; 0 if none
 	increased    bool
 	n            uint8 // number of samples
 	wide         bool  // see point
@@ -23,7 +27,7 @@ type Growth struct {
 
 // Add records a sample, unless it is no newer than the last. A lower value means that the log was
 // replaced, and restarts the history.
-func (g *Growth) Add(at Instant, value int64) {
+func (g *Growth) Add(at model.Instant, value int64) {
 	n := g.len()
 	if n > 0 && at <= g.point(n-1).at {
 		return
@@ -45,7 +49,7 @@ func (g *Growth) Add(at Instant, value int64) {
 	g.surge = uint8(g.findSurge())
 }
 
-func (g *Growth) recordIncrease(at Instant) {
+func (g *Growth) recordIncrease(at model.Instant) {
 	if g.increased {
 		gap := float64(at.Sub(g.lastIncrease))
 		if g.gapMean == 0 {
@@ -58,7 +62,7 @@ func (g *Growth) recordIncrease(at Instant) {
 
 // Idle reports whether the counter has been constant for longer than both timeout and three times
 // the usual interval between increases.
-func (g *Growth) Idle(now Instant, timeout Millis) bool {
+func (g *Growth) Idle(now model.Instant, timeout model.Millis) bool {
 	if g.len() == 0 {
 		return true
 	}
@@ -66,18 +70,18 @@ func (g *Growth) Idle(now Instant, timeout Millis) bool {
 	if g.increased {
 		since = g.lastIncrease
 	}
-	return now.Sub(since) > max(timeout, Millis(3*g.gapMean))
+	return now.Sub(since) > max(timeout, model.Millis(3*g.gapMean))
 }
 
 // Every returns the usual interval between increases. ok is false before the second increase.
-func (g *Growth) Every() (gap Millis, ok bool) { return Millis(g.gapMean), g.gapMean > 0 }
+func (g *Growth) Every() (gap model.Millis, ok bool) { return model.Millis(g.gapMean), g.gapMean > 0 }
 
 // Rose returns the time of the last sample that showed an increase. ok is false if none did.
-func (g *Growth) Rose() (at Instant, ok bool) { return g.lastIncrease, g.increased }
+func (g *Growth) Rose() (at model.Instant, ok bool) { return g.lastIncrease, g.increased }
 
 // Passed returns the time of the first sample >= value. ok is false unless the counter crossed
 // value within the history.
-func (g *Growth) Passed(value int64) (at Instant, ok bool) {
+func (g *Growth) Passed(value int64) (at model.Instant, ok bool) {
 	i := g.firstAtLeast(value)
 	if i == 0 || i == g.len() {
 		return 0, false
@@ -86,7 +90,7 @@ func (g *Growth) Passed(value int64) (at Instant, ok bool) {
 }
 
 // Before returns the time of the last sample < value. ok is as for Passed.
-func (g *Growth) Before(value int64) (at Instant, ok bool) {
+func (g *Growth) Before(value int64) (at model.Instant, ok bool) {
 	i := g.firstAtLeast(value)
 	if i == 0 || i == g.len() {
 		return 0, false
@@ -108,7 +112,7 @@ func (g *Growth) Around(value int64) (below, above int64, ok bool) {
 }
 
 // Span returns the time from the first sample to the last.
-func (g *Growth) Span() Millis {
+func (g *Growth) Span() model.Millis {
 	if g.len() < 2 {
 		return 0
 	}
@@ -117,7 +121,7 @@ func (g *Growth) Span() Millis {
 
 // Rate returns the mean increase per millisecond over the last window, or over the whole history if
 // that is shorter. ok is false with fewer than two samples.
-func (g *Growth) Rate(window Millis) (perMs float64, ok bool) {
+func (g *Growth) Rate(window model.Millis) (perMs float64, ok bool) {
 	n := g.len()
 	if n < 2 {
 		return 0, false
@@ -129,7 +133,7 @@ func (g *Growth) Rate(window Millis) (perMs float64, ok bool) {
 
 // RateWithin is like Rate, but never reaches back further than window unless the last two samples do. It also returns the
 // period that the rate covers, which is 0 with fewer than two samples.
-func (g *Growth) RateWithin(window Millis) (perMs float64, period Millis) {
+func (g *Growth) RateWithin(window model.Millis) (perMs float64, period model.Millis) {
 	n := g.len()
 	if n < 2 {
 		return 0, 0
@@ -143,19 +147,19 @@ func (g *Growth) RateWithin(window Millis) (perMs float64, period Millis) {
 // TimeFor estimates how long the counter needs to grow by amount: as long as its latest increase by
 // amount took. The part that the history does not cover is extrapolated at the rate earlier (per
 // millisecond), or else at the mean rate. ok is false if it takes UnlimitedAge or longer.
-func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok bool) {
+func (g *Growth) TimeFor(amount int64, earlier model.Maybe[float64]) (d model.Millis, ok bool) {
 	if amount <= 0 {
 		return 0, true
 	}
 	n := g.len()
-	rest, spent := float64(amount), Millis(0)
+	rest, spent := float64(amount), model.Millis(0)
 	if n >= 2 {
 		tip := g.point(n - 1)
 		target := tip.value - amount
 		if i := g.firstAbove(target) - 1; i >= 0 {
 			a, b := g.point(i), g.point(i+1)
 			fraction := float64(target-a.value) / float64(b.value-a.value)
-			return tip.at.Sub(a.at) - Millis(fraction*float64(b.at.Sub(a.at))), true
+			return tip.at.Sub(a.at) - model.Millis(fraction*float64(b.at.Sub(a.at))), true
 		}
 		rest -= float64(tip.value - g.point(0).value)
 		spent = g.Span()
@@ -167,13 +171,13 @@ func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok boo
 	if rate <= 0 {
 		return 0, false
 	}
-	d = Sum(spent, Saturate[Millis](rest/rate))
-	return d, d < UnlimitedAge
+	d = model.Sum(spent, model.Saturate[model.Millis](rest/rate))
+	return d, d < model.UnlimitedAge
 }
 
 // Samples yields the time and the value of each sample, oldest first.
-func (g *Growth) Samples() iter.Seq2[Instant, int64] {
-	return func(yield func(Instant, int64) bool) {
+func (g *Growth) Samples() iter.Seq2[model.Instant, int64] {
+	return func(yield func(model.Instant, int64) bool) {
 		for i := range g.len() {
 			if p := g.point(i); !yield(p.at, p.value) {
 				return
@@ -183,7 +187,7 @@ func (g *Growth) Samples() iter.Seq2[Instant, int64] {
 }
 
 // First returns the oldest sample.
-func (g *Growth) First() (at Instant, value int64, ok bool) {
+func (g *Growth) First() (at model.Instant, value int64, ok bool) {
 	if g.len() == 0 {
 		return 0, 0, false
 	}
@@ -191,7 +195,7 @@ func (g *Growth) First() (at Instant, value int64, ok bool) {
 }
 
 // Last returns the newest sample.
-func (g *Growth) Last() (value int64, at Instant, ok bool) {
+func (g *Growth) Last() (value int64, at model.Instant, ok bool) {
 	if g.len() == 0 {
 		return 0, 0, false
 	}
@@ -201,7 +205,7 @@ func (g *Growth) Last() (value int64, at Instant, ok bool) {
 
 // Since returns the increase over the window that ends at the newest sample. covered is the time
 // actually spanned: at least window, unless the history is shorter.
-func (g *Growth) Since(window Millis) (amount int64, covered Millis) {
+func (g *Growth) Since(window model.Millis) (amount int64, covered model.Millis) {
 	n := g.len()
 	if n < 2 {
 		return 0, 0
@@ -211,7 +215,7 @@ func (g *Growth) Since(window Millis) (amount int64, covered Millis) {
 }
 
 // windowStart returns the index of the newest sample at least window before the last, or 0.
-func (g *Growth) windowStart(window Millis) int {
+func (g *Growth) windowStart(window model.Millis) int {
 	from := g.newest().at.Add(-window)
 	if g.point(0).at >= from {
 		return 0
@@ -220,18 +224,18 @@ func (g *Growth) windowStart(window Millis) int {
 }
 
 // Reached interpolates the time at which the counter reached value. ok is as for Passed.
-func (g *Growth) Reached(value int64) (at Instant, ok bool) {
+func (g *Growth) Reached(value int64) (at model.Instant, ok bool) {
 	i := g.firstAtLeast(value)
 	if i == 0 || i == g.len() {
 		return 0, false
 	}
 	a, b := g.point(i-1), g.point(i)
 	fraction := float64(value-a.value) / float64(b.value-a.value)
-	return a.at.Add(Millis(fraction * float64(b.at.Sub(a.at)))), true
+	return a.at.Add(model.Millis(fraction * float64(b.at.Sub(a.at)))), true
 }
 
 // At interpolates the counter at t. Outside the history it returns the nearest sample.
-func (g *Growth) At(t Instant) float64 {
+func (g *Growth) At(t model.Instant) float64 {
 	n := g.len()
 	i := g.firstAfter(t)
 	switch {
@@ -249,7 +253,7 @@ func (g *Growth) At(t Instant) float64 {
 
 // Sketch returns a checkpoint: samples at exponentially growing distances from the newest, oldest
 // first. Adding them to an empty Growth reproduces the rates approximately.
-func (g *Growth) Sketch() (at []Instant, values []int64) {
+func (g *Growth) Sketch() (at []model.Instant, values []int64) {
 	for i := range g.len() {
 		left := g.len() - 1 - i
 		if left&(left+1) == 0 || i == 0 {

@@ -1,13 +1,15 @@
-package model_test
+package curve_test
 
 import (
+	"math"
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 func TestGrowthBefore(t *testing.T) {
-	var g model.Growth
+	var g curve.Growth
 	for i, v := range []int64{10, 10, 20, 30} {
 		g.Add(model.Instant(100*i), v)
 	}
@@ -24,7 +26,7 @@ func TestGrowthBefore(t *testing.T) {
 }
 
 func TestGrowthAround(t *testing.T) {
-	var g model.Growth
+	var g curve.Growth
 	if _, _, ok := g.Around(5); ok {
 		t.Error("Around succeeded without samples")
 	}
@@ -38,5 +40,19 @@ func TestGrowthAround(t *testing.T) {
 	}
 	if _, _, ok := g.Around(40); ok {
 		t.Error("Around succeeded at the newest value")
+	}
+}
+
+func TestASlowCounterNeverGrowsByAHugeAmount(t *testing.T) {
+	var g curve.Growth
+	g.Add(0, 0)
+	g.Add(1000, 500)
+	for _, amount := range []int64{1e13, 1e18 - 1, math.MaxInt64} {
+		if d, ok := g.TimeFor(amount, model.Maybe[float64]{}); ok {
+			t.Errorf("%d takes %d ms", amount, d)
+		}
+	}
+	if d, ok := g.TimeFor(1e12, model.Maybe[float64]{}); !ok || d != 2e12 {
+		t.Errorf("1e12 takes %d ms (%t)", d, ok)
 	}
 }

@@ -1,9 +1,11 @@
-package model
+package curve
 
 import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"kafka-retention-exporter/model"
 )
 
 func TestGrowthPointsAreExactAtAnyDistance(t *testing.T) {
@@ -11,7 +13,7 @@ func TestGrowthPointsAreExactAtAnyDistance(t *testing.T) {
 	for range 200 {
 		var packed Growth
 		var want []growthPoint
-		p := growthPoint{Instant(r.Int64N(1<<42) - 1<<41), r.Int64N(1<<60) - 1<<59}
+		p := growthPoint{model.Instant(r.Int64N(1<<42) - 1<<41), r.Int64N(1<<60) - 1<<59}
 		maxMillis, maxAmount := int64(1)<<r.IntN(34), int64(1)<<r.IntN(40)
 		for range 2 * maxGrowthPoints {
 			if len(want) == maxGrowthPoints {
@@ -28,7 +30,7 @@ func TestGrowthPointsAreExactAtAnyDistance(t *testing.T) {
 			if !slices.Equal(got, want) {
 				t.Fatalf("points are %v, want %v", got, want)
 			}
-			p = growthPoint{p.at + 1 + Instant(r.Int64N(maxMillis)), p.value + r.Int64N(maxAmount)}
+			p = growthPoint{p.at + 1 + model.Instant(r.Int64N(maxMillis)), p.value + r.Int64N(maxAmount)}
 		}
 	}
 }

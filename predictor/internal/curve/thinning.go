@@ -1,15 +1,17 @@
-package model
+package curve
 
 import (
 	"math"
 	"slices"
+
+	"kafka-retention-exporter/model"
 )
 
 // Curves bound their memory by dropping the entry whose neighbours are closest together.
 
 // Keep replaces the offsets whose brackets (see Newest) must survive thinning. The curve grows with
 // their number. Otherwise the searches for many offsets would keep dropping each other's results.
-func (c *TimeCurve) Keep(offsets []Offset) {
+func (c *TimeCurve) Keep(offsets []model.Offset) {
 	c.kept = append(c.kept[:0], offsets...)
 	slices.Sort(c.kept)
 	c.kept = slices.Compact(c.kept)
@@ -19,7 +21,7 @@ func (c *TimeCurve) Keep(offsets []Offset) {
 func (c *TimeCurve) extra() int { return 3 * len(c.kept) }
 
 // keeps reports whether a kept offset is in [from, to).
-func (c *TimeCurve) keeps(from, to Offset) bool {
+func (c *TimeCurve) keeps(from, to model.Offset) bool {
 	i, _ := slices.BinarySearch(c.kept, from)
 	return i < len(c.kept) && c.kept[i] < to
 }

@@ -1,27 +1,33 @@
-package model
+package curve
 
-import "math"
+import (
+	"math"
+
+	"kafka-retention-exporter/model"
+)
 
 // Filled is the size of a segment that rolled because it was full (Bytes), and how much that size
 // varies (Off). Bytes is 0 if segments roll for another or an unknown reason.
-type Filled struct{ Bytes, Off Bytes }
+type Filled struct{ Bytes, Off model.Bytes }
 
 // byteEstimate is a byte count and its possible error.
-type byteEstimate struct{ bytes, maxError Bytes }
+type byteEstimate struct{ bytes, maxError model.Bytes }
 
 // Gone estimates the bytes deleted between the last two size reads; off is the possible error. Both
 // are 0 unless the log start moved from one segment base to another.
-func (c *ByteCurve) Gone() (gone, off Bytes) { return c.deletedBytes.bytes, c.deletedBytes.maxError }
+func (c *ByteCurve) Gone() (gone, off model.Bytes) {
+	return c.deletedBytes.bytes, c.deletedBytes.maxError
+}
 
 // correctForDeletion corrects a total inferred across a deletion with the size of the deleted
 // range. That size was either observed as the range was appended, or is a multiple of the segment
 // size. The error of an inferred total grows with the bytes appended meanwhile; uncorrected, it
 // would shift every later segment base until that segment is deleted.
-func (c *ByteCurve) correctForDeletion(next bytePoint, r SizeRead, full Filled) bytePoint {
+func (c *ByteCurve) correctForDeletion(next bytePoint, r model.SizeRead, full Filled) bytePoint {
 	tip, base := c.points[len(c.points)-1], c.points[0].total
 	off := float64(next.slack-tip.slack) / 3 // slack is a bound; the typical error is smaller
 	off += c.PerOffset() * float64(c.settled().uncertainty()+next.uncertainty())
-	c.deletedBytes = byteEstimate{next.total - r.Bytes - base, Bytes(off)}
+	c.deletedBytes = byteEstimate{next.total - r.Bytes - base, model.Bytes(off)}
 	if r.LogStart >= c.observedFrom { // the deleted range ends in observed appends
 		upTo, _ := c.At(r.LogStart)
 		return next.shifted(max(tip.total, upTo+r.Bytes) - next.total)
@@ -33,13 +39,13 @@ func (c *ByteCurve) correctForDeletion(next bytePoint, r SizeRead, full Filled) 
 	if !ok {
 		return next
 	}
-	bySegments := max(tip.total, base+Bytes(n*float64(full.Bytes))+r.Bytes)
+	bySegments := max(tip.total, base+model.Bytes(n*float64(full.Bytes))+r.Bytes)
 	weight := off * off / (off*off + n*float64(full.Off)*float64(full.Off))
-	return next.shifted(Bytes(weight * float64(bySegments-next.total)))
+	return next.shifted(model.Bytes(weight * float64(bySegments-next.total)))
 }
 
 // shifted corrects the point's total and widens its slack by the same amount.
-func (p bytePoint) shifted(by Bytes) bytePoint {
+func (p bytePoint) shifted(by model.Bytes) bytePoint {
 	p.total += by
 	p.slack += float32(max(by, -by))
 	return p
@@ -47,9 +53,9 @@ func (p bytePoint) shifted(by Bytes) bytePoint {
 
 // deletedSegments returns the number of segments deleted up to start. It tries the earlier size
 // reads first, then the inferred bytes. ok is false if neither is close to a whole number.
-func (c *ByteCurve) deletedSegments(start Offset, segmentBytes float64) (n float64, ok bool) {
+func (c *ByteCurve) deletedSegments(start model.Offset, segmentBytes float64) (n float64, ok bool) {
 	upTo, _ := c.At(start)
-	for _, deleted := range [...]Bytes{upTo - c.points[0].total, c.deletedBytes.bytes} {
+	for _, deleted := range [...]model.Bytes{upTo - c.points[0].total, c.deletedBytes.bytes} {
 		n = math.Round(float64(deleted) / segmentBytes)
 		if n >= 1 && math.Abs(float64(deleted)-n*segmentBytes) < segmentBytes/5 {
 			return n, true

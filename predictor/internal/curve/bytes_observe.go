@@ -1,9 +1,11 @@
-package model
+package curve
 
 import (
 	"math"
 	"slices"
 	"sort"
+
+	"kafka-retention-exporter/model"
 )
 
 // Observe adds a size read and reports whether it was used. base is true if the log start is a
@@ -13,7 +15,7 @@ import (
 // Two kinds of read are skipped. A size read while the log start moved may be off by a whole
 // segment. The first read after a deletion locates the new base, so an append during it would shift
 // every later base; Observe waits up to maxInexactReads reads for an exact one.
-func (c *ByteCurve) Observe(r SizeRead, base bool, full Filled) bool {
+func (c *ByteCurve) Observe(r model.SizeRead, base bool, full Filled) bool {
 	if !r.Still || r.EndAfter < r.EndBefore {
 		return false
 	}
@@ -25,7 +27,7 @@ func (c *ByteCurve) Observe(r SizeRead, base bool, full Filled) bool {
 	if !ok || len(c.points) == 0 {
 		c.last, c.observedFrom = r, r.EndAfter
 		c.points = append(c.points[:0],
-			bytePoint{at: r.LogStart, margin: exact}, r.point(r.Bytes))
+			bytePoint{at: r.LogStart, margin: exact}, pointOf(r, r.Bytes))
 		return true
 	}
 	deleted := r.LogStart != prev.LogStart || r.Bytes < prev.Bytes
@@ -53,9 +55,9 @@ func (c *ByteCurve) Observe(r SizeRead, base bool, full Filled) bool {
 }
 
 // nextPoint converts r to a point. Across a deletion the appended bytes have to be inferred.
-func (c *ByteCurve) nextPoint(r, prev SizeRead, deleted bool) bytePoint {
+func (c *ByteCurve) nextPoint(r, prev model.SizeRead, deleted bool) bytePoint {
 	tip := c.points[len(c.points)-1]
-	next := r.point(tip.total + r.Bytes - prev.Bytes)
+	next := pointOf(r, tip.total+r.Bytes-prev.Bytes)
 	next.slack = tip.slack
 	if deleted {
 		from := c.settled()
@@ -67,9 +69,9 @@ func (c *ByteCurve) nextPoint(r, prev SizeRead, deleted bool) bytePoint {
 	return next
 }
 
-// point places the read midway between the high watermarks before and after it.
-func (r SizeRead) point(total Bytes) bytePoint {
-	p := bytePoint{at: r.middle(), total: total, margin: exact}
+// pointOf places the read midway between the high watermarks before and after it.
+func pointOf(r model.SizeRead, total model.Bytes) bytePoint {
+	p := bytePoint{at: middleOf(r), total: total, margin: exact}
 	if r.EndBefore != r.EndAfter {
 		p.margin = offsetMargin(p.at, r.EndAfter)
 	}
@@ -84,7 +86,7 @@ type sizeVariation struct {
 }
 
 // observe adds two consecutive reads with no deletion between them.
-func (u *sizeVariation) observe(r, prev SizeRead, perOffset float64) {
+func (u *sizeVariation) observe(r, prev model.SizeRead, perOffset float64) {
 	n := r.EndAfter - prev.EndAfter
 	if n <= 0 || perOffset <= 0 || r.EndBefore != r.EndAfter || prev.EndBefore != prev.EndAfter {
 		return
@@ -95,11 +97,11 @@ func (u *sizeVariation) observe(r, prev SizeRead, perOffset float64) {
 }
 
 // slack returns the possible error of bytes inferred from the mean.
-func (u *sizeVariation) slack(inferred Bytes) Bytes {
+func (u *sizeVariation) slack(inferred model.Bytes) model.Bytes {
 	if u.reads < minVariationReads {
 		return inferred / 4
 	}
-	return Bytes(math.Ceil(float64(inferred) * max(1.5*u.deviation, 1.0/64)))
+	return model.Bytes(math.Ceil(float64(inferred) * max(1.5*u.deviation, 1.0/64)))
 }
 
 // settled returns the newest point that a later read will not replace: the last exact one, or the
@@ -114,7 +116,7 @@ func (c *ByteCurve) settled() bytePoint {
 	return c.points[n-1]
 }
 
-func (r SizeRead) middle() Offset { return r.EndBefore + (r.EndAfter-r.EndBefore)/2 }
+func middleOf(r model.SizeRead) model.Offset { return r.EndBefore + (r.EndAfter-r.EndBefore)/2 }
 
 func (c *ByteCurve) extend(p bytePoint) {
 	for i := 0; i < maxInexactReads && p.isExact() && len(c.points) > 1 && !c.points[len(c.points)-1].isExact(); i++ {
@@ -136,7 +138,7 @@ func (c *ByteCurve) extend(p bytePoint) {
 }
 
 // rebase puts an exact point at the new log start and drops the points below it.
-func (c *ByteCurve) rebase(start Offset, total Bytes) {
+func (c *ByteCurve) rebase(start model.Offset, total model.Bytes) {
 	i := sort.Search(len(c.points), func(i int) bool {
 		return c.points[i].at > start && c.points[i].total > total
 	})

@@ -1,18 +1,20 @@
-package model
+package curve
 
 import (
 	"math"
 	"sort"
+
+	"kafka-retention-exporter/model"
 )
 
 // ByteCurve maps the offsets of a partition's leader to totals: cumulative bytes appended, counted
 // from an arbitrary origin. Each size read adds a point. The zero value is ready to use.
 type ByteCurve struct {
-	points    []bytePoint // increasing in offset and total
-	last      SizeRead    // zero if there is none; any other is Still
+	points    []bytePoint    // increasing in offset and total
+	last      model.SizeRead // zero if there is none; any other is Still
 	variation sizeVariation
 	// observedFrom is the log end at the first read. Of earlier records only the total size is known.
-	observedFrom Offset
+	observedFrom model.Offset
 	skipped      uint8        // consecutive reads that Observe skipped
 	startsAtBase bool         // the first point is a segment base
 	lastDeleted  logRange     // the most recently deleted range
@@ -21,15 +23,15 @@ type ByteCurve struct {
 
 // logRange is the length of a part of the log.
 type logRange struct {
-	offsets Offset
-	bytes   Bytes
+	offsets model.Offset
+	bytes   model.Bytes
 }
 
 // bytePoint is the total at one offset. slack is the possible error of total, accumulated since the
 // origin by bytes that were inferred instead of read.
 type bytePoint struct {
-	at     Offset
-	total  Bytes
+	at     model.Offset
+	total  model.Bytes
 	slack  float32
 	margin int32 // the true offset is at most at+margin; exact if at is certain
 }
@@ -39,17 +41,17 @@ const exact = -1
 
 func (p bytePoint) isExact() bool { return p.margin < 0 }
 
-func (p bytePoint) maxOffset() Offset { return p.at + Offset(max(0, p.margin)) }
+func (p bytePoint) maxOffset() model.Offset { return p.at + model.Offset(max(0, p.margin)) }
 
 // uncertainty is the possible error of the point's offset, caused by appends during the size read.
-func (p bytePoint) uncertainty() Offset { return p.maxOffset() - p.at }
+func (p bytePoint) uncertainty() model.Offset { return p.maxOffset() - p.at }
 
 // tooClose reports that the uncertainty of two points is more than 2 % of their distance, which
 // is then too short to measure the bytes per offset.
 func tooClose(a, b bytePoint) bool { return 50*(a.uncertainty()+b.uncertainty()) > b.at-a.at }
 
 // offsetMargin returns b-a, clamped to a non-negative int32.
-func offsetMargin(a, b Offset) int32 { return int32(min(max(0, b-a), math.MaxInt32)) }
+func offsetMargin(a, b model.Offset) int32 { return int32(min(max(0, b-a), math.MaxInt32)) }
 
 // maxBytePoints bounds the memory of a ByteCurve.
 const maxBytePoints = 56
@@ -61,13 +63,13 @@ const maxInexactReads = 2
 const minVariationReads = 8
 
 // Size returns the last size read that Observe accepted.
-func (c *ByteCurve) Size() (SizeRead, bool) { return c.last, c.last.Still }
+func (c *ByteCurve) Size() (model.SizeRead, bool) { return c.last, c.last.Still }
 
 // Reset empties the curve.
 func (c *ByteCurve) Reset() { *c = ByteCurve{} }
 
 // Total returns the total at the latest size read.
-func (c *ByteCurve) Total() (Bytes, bool) {
+func (c *ByteCurve) Total() (model.Bytes, bool) {
 	if len(c.points) == 0 {
 		return 0, false
 	}
@@ -75,7 +77,7 @@ func (c *ByteCurve) Total() (Bytes, bool) {
 }
 
 // Settled returns the total at the newest point that later reads will not replace.
-func (c *ByteCurve) Settled() (Bytes, bool) {
+func (c *ByteCurve) Settled() (model.Bytes, bool) {
 	if len(c.points) == 0 {
 		return 0, false
 	}
@@ -83,7 +85,7 @@ func (c *ByteCurve) Settled() (Bytes, bool) {
 }
 
 // End returns the estimated offset of the latest size read.
-func (c *ByteCurve) End() (Offset, bool) {
+func (c *ByteCurve) End() (model.Offset, bool) {
 	if len(c.points) == 0 {
 		return 0, false
 	}
@@ -91,7 +93,7 @@ func (c *ByteCurve) End() (Offset, bool) {
 }
 
 // At estimates the total at an offset. Past the end it extrapolates with PerOffset.
-func (c *ByteCurve) At(o Offset) (Bytes, bool) {
+func (c *ByteCurve) At(o model.Offset) (model.Bytes, bool) {
 	n := len(c.points)
 	if n < 2 || c.points[n-1].at == c.points[0].at {
 		return c.Total()
@@ -102,7 +104,7 @@ func (c *ByteCurve) At(o Offset) (Bytes, bool) {
 		i = 1
 	case i == n:
 		end := c.points[n-1]
-		return end.total + Bytes(c.PerOffset()*float64(o-end.at)), true
+		return end.total + model.Bytes(c.PerOffset()*float64(o-end.at)), true
 	}
 	if i == 1 && o > c.points[0].at {
 		if unobserved, ok := c.unobserved(); ok {
@@ -114,7 +116,7 @@ func (c *ByteCurve) At(o Offset) (Bytes, bool) {
 		return b.total, true
 	}
 	fraction := float64(o-a.at) / float64(b.at-a.at)
-	return a.total + Bytes(fraction*float64(b.total-a.total)), true
+	return a.total + model.Bytes(fraction*float64(b.total-a.total)), true
 }
 
 // roundingSlack is the fraction of a record added before rounding down to an offset. It absorbs the
@@ -122,7 +124,7 @@ func (c *ByteCurve) At(o Offset) (Bytes, bool) {
 const roundingSlack = 0.1
 
 // Offset is the inverse of At, rounded down to a whole record.
-func (c *ByteCurve) Offset(total Bytes) (Offset, bool) {
+func (c *ByteCurve) Offset(total model.Bytes) (model.Offset, bool) {
 	n := len(c.points)
 	if n < 2 {
 		return 0, false
@@ -136,7 +138,7 @@ func (c *ByteCurve) Offset(total Bytes) (Offset, bool) {
 		if rate <= 0 {
 			return 0, false
 		}
-		return end.at + Offset(float64(total-end.total)/rate+roundingSlack), true
+		return end.at + model.Offset(float64(total-end.total)/rate+roundingSlack), true
 	}
 	if i == 1 && total >= c.points[0].total {
 		if unobserved, ok := c.unobserved(); ok {
@@ -148,11 +150,11 @@ func (c *ByteCurve) Offset(total Bytes) (Offset, bool) {
 		return a.at, true
 	}
 	fraction := float64(total-a.total) / float64(b.total-a.total)
-	return a.at + Offset(fraction*float64(b.at-a.at)+roundingSlack), true
+	return a.at + model.Offset(fraction*float64(b.at-a.at)+roundingSlack), true
 }
 
 // AtMost returns an upper bound on the bytes from an offset to the log end at the last size read.
-func (c *ByteCurve) AtMost(from Offset) (Bytes, bool) {
+func (c *ByteCurve) AtMost(from model.Offset) (model.Bytes, bool) {
 	size, ok := c.Size()
 	if !ok {
 		return 0, false

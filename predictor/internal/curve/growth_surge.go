@@ -1,4 +1,6 @@
-package model
+package curve
+
+import "kafka-retention-exporter/model"
 
 // A surge is at least surgeIntervals consecutive sample intervals at a similar rate, surgeFactor
 // times any earlier rate. It is expected to continue for surgeDurationFactor times its age.
@@ -56,7 +58,7 @@ func (g *Growth) recordPeak() {
 
 // TimeInSurge is like TimeFor, but expects a current surge to continue in proportion to its age.
 // The predictor has its own rule for that; this method stays for other programs.
-func (g *Growth) TimeInSurge(amount int64, earlier Maybe[float64]) (d Millis, ok bool) {
+func (g *Growth) TimeInSurge(amount int64, earlier model.Maybe[float64]) (d model.Millis, ok bool) {
 	rate, ok := g.Surge()
 	if !ok {
 		return g.TimeFor(amount, earlier)
@@ -64,11 +66,11 @@ func (g *Growth) TimeInSurge(amount int64, earlier Maybe[float64]) (d Millis, ok
 	first, last := g.point(int(g.surge)), g.newest()
 	appended, took := last.value-first.value, last.at.Sub(first.at)
 	if amount <= surgeDurationFactor*appended {
-		return Millis(float64(max(amount, 0)) / rate), true
+		return model.Millis(float64(max(amount, 0)) / rate), true
 	}
 	// TimeFor replays the surge once. Add the remaining repetitions.
 	d, ok = g.TimeFor(amount-(surgeDurationFactor-1)*appended, earlier)
-	return Sum(d, (surgeDurationFactor-1)*took), ok
+	return model.Sum(d, (surgeDurationFactor-1)*took), ok
 }
 
 func (g *Growth) rateBetween(from, to int) float64 {

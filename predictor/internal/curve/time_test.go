@@ -1,13 +1,14 @@
-package model_test
+package curve_test
 
 import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 func TestTimeCurveReached(t *testing.T) {
-	var c model.TimeCurve
+	var c curve.TimeCurve
 	for _, r := range []model.Stamped{{Offset: 0, Stamp: 1000}, {Offset: 100, Stamp: 2000}, {Offset: 400, Stamp: 3000}} {
 		r.Found = true
 		c.Learn(model.TimeAnswer{Stamped: r, TimeQuestion: model.TimeQuestion{At: r.Stamp}}, 500)
@@ -25,7 +26,7 @@ func TestTimeCurveReached(t *testing.T) {
 }
 
 func TestTimeCurveKeepsRecentLookups(t *testing.T) {
-	var c model.TimeCurve
+	var c curve.TimeCurve
 	learn := func(o model.Offset, at model.Instant) {
 		c.Learn(model.TimeAnswer{TimeQuestion: model.TimeQuestion{At: at}, Stamped: model.Stamped{Offset: o, Stamp: at, Found: true}}, 1_000_000)
 	}

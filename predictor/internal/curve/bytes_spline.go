@@ -1,6 +1,10 @@
-package model
+package curve
 
-import "sort"
+import (
+	"sort"
+
+	"kafka-retention-exporter/model"
+)
 
 // spline models the records older than the first size read, of which only the total size is known.
 // Record sizes tend to drift, so it is a cubic Hermite curve whose slopes, in bytes per offset,
@@ -58,12 +62,12 @@ func (b *spline) fraction(bytes float64) float64 {
 }
 
 // bytesAt returns the curve's total at an offset in the range.
-func (b *spline) bytesAt(o Offset) Bytes {
-	return b.from.total + Bytes(b.at(float64(o-b.from.at)/float64(b.to.at-b.from.at)))
+func (b *spline) bytesAt(o model.Offset) model.Bytes {
+	return b.from.total + model.Bytes(b.at(float64(o-b.from.at)/float64(b.to.at-b.from.at)))
 }
 
 // offset is the inverse of bytesAt.
-func (b *spline) offset(total Bytes) Offset {
+func (b *spline) offset(total model.Bytes) model.Offset {
 	fraction := b.fraction(float64(total - b.from.total))
-	return b.from.at + Offset(fraction*float64(b.to.at-b.from.at)+roundingSlack)
+	return b.from.at + model.Offset(fraction*float64(b.to.at-b.from.at)+roundingSlack)
 }

@@ -1,21 +1,25 @@
-package model
+package curve
 
-import "slices"
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
 
 // ByteSketch is the checkpoint of a ByteCurve. A curve restored from it has fewer points.
 type ByteSketch struct {
 	// End, Size and Start are the log end, size and log start at the last read.
-	End   Offset `json:"e"`
-	Size  Bytes  `json:"s"`
-	Start Offset `json:"l"`
-	Based bool   `json:"b,omitempty"`
+	End   model.Offset `json:"e"`
+	Size  model.Bytes  `json:"s"`
+	Start model.Offset `json:"l"`
+	Based bool         `json:"b,omitempty"`
 	// Watched is the number of offsets appended since the first read. Uneven is the variation of
 	// bytes per offset in millionths, and Even the number of reads it is based on.
-	Watched Offset `json:"w"`
-	Even    int    `json:"n"`
-	Uneven  int64  `json:"u"`
+	Watched model.Offset `json:"w"`
+	Even    int          `json:"n"`
+	Uneven  int64        `json:"u"`
 	// Back is the distance from the first point to End.
-	Back Offset `json:"f"`
+	Back model.Offset `json:"f"`
 	// Points holds, for each point, the increase in offset, total and slack up to the next point, and
 	// the point's own offset margin.
 	Points [][4]int64 `json:"p"`
@@ -62,11 +66,11 @@ func (c *ByteCurve) Resume(s *ByteSketch) {
 		if last := i+1 == len(s.Points); !last && (p[0] <= 0 || p[1] <= 0 || p[2] < 0) || p[3] < exact {
 			return
 		}
-		points[i] = bytePoint{at: Offset(at), total: Bytes(total), slack: float32(slack), margin: int32(p[3])}
+		points[i] = bytePoint{at: model.Offset(at), total: model.Bytes(total), slack: float32(slack), margin: int32(p[3])}
 		at, total, slack = at+p[0], total+p[1], slack+p[2]
 	}
 	*c = ByteCurve{
 		points: points, observedFrom: s.End - s.Watched, startsAtBase: s.Based, variation: sizeVariation{reads: s.Even, deviation: float64(s.Uneven) / 1e6},
-		last: SizeRead{Bytes: s.Size, EndBefore: s.End, EndAfter: s.End, LogStart: s.Start, Still: true},
+		last: model.SizeRead{Bytes: s.Size, EndBefore: s.End, EndAfter: s.End, LogStart: s.Start, Still: true},
 	}
 }

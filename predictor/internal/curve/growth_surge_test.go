@@ -1,14 +1,15 @@
-package model_test
+package curve_test
 
 import (
 	"slices"
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
-func growthOf(perPoll ...int64) *model.Growth {
-	var g model.Growth
+func growthOf(perPoll ...int64) *curve.Growth {
+	var g curve.Growth
 	value := int64(0)
 	for i, n := range perPoll {
 		value += n
@@ -55,7 +56,7 @@ func TestTimeInSurge(t *testing.T) {
 func TestSurgeDetection(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		growth *model.Growth
+		growth *curve.Growth
 		want   float64
 	}{
 		{"import", growthOf(0, 10, 10, 10, 10, 10, 1000, 1000, 1000), 1},

@@ -1,10 +1,11 @@
-package model_test
+package curve_test
 
 import (
 	"math/rand"
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 // With equal record sizes, segment bases are exact multiples (LogSegment.shouldRoll). Stepping from
@@ -12,9 +13,9 @@ import (
 func TestByteCurveHasNoRoundingDrift(t *testing.T) {
 	const perSegment = 30
 	for record := model.Bytes(200); record < 400; record++ {
-		var c model.ByteCurve
+		var c curve.ByteCurve
 		for end := model.Offset(7); end < 5000; end += 3 + end%5 {
-			c.Observe(model.SizeRead{Bytes: model.Bytes(end) * record, EndBefore: end, EndAfter: end, Still: true}, true, model.Filled{})
+			c.Observe(model.SizeRead{Bytes: model.Bytes(end) * record, EndBefore: end, EndAfter: end, Still: true}, true, curve.Filled{})
 		}
 		for base := model.Offset(0); base < 4900; base += perSegment {
 			at, _ := c.At(base)
@@ -31,7 +32,7 @@ func TestByteCurveWithAppendsDuringSizeReads(t *testing.T) {
 	const record, perSegment, kept = 271, 30, 270
 	for seed := range int64(50) {
 		random := rand.New(rand.NewSource(seed))
-		var c model.ByteCurve
+		var c curve.ByteCurve
 		var start model.Offset
 		inexact := 0
 		for end := model.Offset(300); end < 3000; end += model.Offset(3 + random.Intn(5)) {
@@ -47,7 +48,7 @@ func TestByteCurveWithAppendsDuringSizeReads(t *testing.T) {
 				counted += model.Offset(random.Intn(2))
 			}
 			r.Bytes = record * model.Bytes(counted-start)
-			if !c.Observe(r, true, model.Filled{}) || end < 400 {
+			if !c.Observe(r, true, curve.Filled{}) || end < 400 {
 				continue
 			}
 			for base := start; base+perSegment <= end; base += perSegment {

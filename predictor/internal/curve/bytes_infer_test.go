@@ -1,10 +1,11 @@
-package model_test
+package curve_test
 
 import (
 	"math"
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 // Records are large by day and small by night. Bytes appended during a deletion are inferred, and
@@ -16,13 +17,13 @@ func TestByteCurveWithDriftingRecordSizes(t *testing.T) {
 		x := 2 * math.Pi / period
 		return model.Bytes(3000*float64(o) + 600/x*(1-math.Cos(x*float64(o))))
 	}
-	var c model.ByteCurve
+	var c curve.ByteCurve
 	start, worst := model.Offset(0), 0.0
 	for end := model.Offset(20); end < 4*period; end += 20 {
 		if end-start >= kept+perSegment {
 			start += perSegment
 		}
-		c.Observe(model.SizeRead{Bytes: total(end) - total(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, model.Filled{})
+		c.Observe(model.SizeRead{Bytes: total(end) - total(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, curve.Filled{})
 		if end < 2*period {
 			continue
 		}
@@ -47,13 +48,13 @@ func TestByteCurveWithDriftingRecordSizes(t *testing.T) {
 func TestByteCurveOfABusyPartitionAcrossAnEarlyDeletion(t *testing.T) {
 	const record = 100
 	for readsBefore := model.Offset(1); readsBefore <= 3; readsBefore++ {
-		var c model.ByteCurve
+		var c curve.ByteCurve
 		var start, end model.Offset
 		for i := range readsBefore + 3 {
 			if end = 3000 + 50*i; i >= readsBefore {
 				start = 300
 			}
-			c.Observe(model.SizeRead{Bytes: record * model.Bytes(end-start), EndBefore: end - 1, EndAfter: end + 1, LogStart: start, Still: true}, true, model.Filled{})
+			c.Observe(model.SizeRead{Bytes: record * model.Bytes(end-start), EndBefore: end - 1, EndAfter: end + 1, LogStart: start, Still: true}, true, curve.Filled{})
 			if got := c.PerOffset(); got != record {
 				t.Errorf("deletion after %d reads: %g bytes per offset at read %d, want %d", readsBefore, got, i+1, record)
 			}

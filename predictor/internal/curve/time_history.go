@@ -1,13 +1,17 @@
-package model
+package curve
 
-import "sort"
+import (
+	"sort"
+
+	"kafka-retention-exporter/model"
+)
 
 // Record timestamps are the only evidence of traffic before the exporter started. The methods in
 // this file derive that history.
 
 // Widest returns the longest timestamp range [from, below) that holds records with unknown
 // timestamps. A lookup inside it adds the most information.
-func (c *TimeCurve) Widest() (from, below Instant) {
+func (c *TimeCurve) Widest() (from, below model.Instant) {
 	if c.widest == (gap{}) {
 		c.widest.from, c.widest.below = c.findWidest()
 	}
@@ -15,9 +19,9 @@ func (c *TimeCurve) Widest() (from, below Instant) {
 }
 
 // gap is the timestamp range [from, below).
-type gap struct{ from, below Instant }
+type gap struct{ from, below model.Instant }
 
-func (c *TimeCurve) findWidest() (from, below Instant) {
+func (c *TimeCurve) findWidest() (from, below model.Instant) {
 	j := 0
 	for i := 0; i+1 < len(c.points); i++ {
 		a, b := c.points[i], c.points[i+1]
@@ -37,7 +41,7 @@ func (c *TimeCurve) findWidest() (from, below Instant) {
 
 // Fastest returns the highest produce rate, in offsets per millisecond, between two points at least
 // window apart. It is 0 if there are no such points.
-func (c *TimeCurve) Fastest(window Millis) float64 {
+func (c *TimeCurve) Fastest(window model.Millis) float64 {
 	best := 0.0
 	for i := range c.points {
 		a := c.points[i]
@@ -52,7 +56,7 @@ func (c *TimeCurve) Fastest(window Millis) float64 {
 
 // Reached interpolates the offset at which P reaches t. ok is false if t is outside the known
 // points.
-func (c *TimeCurve) Reached(t Instant) (o float64, ok bool) {
+func (c *TimeCurve) Reached(t model.Instant) (o float64, ok bool) {
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp > t }) - 1
 	if i < 0 || i+1 == len(c.points) && c.points[i].timestamp < t {
 		return 0, false

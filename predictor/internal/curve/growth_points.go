@@ -1,13 +1,15 @@
-package model
+package curve
 
 import (
 	"math"
 	"slices"
 	"sort"
+
+	"kafka-retention-exporter/model"
 )
 
 type growthPoint struct {
-	at    Instant
+	at    model.Instant
 	value int64
 }
 
@@ -18,16 +20,16 @@ func (g *Growth) len() int { return int(g.n) }
 func (g *Growth) point(i int) growthPoint {
 	w := g.words
 	if g.wide || i == 0 {
-		return growthPoint{Instant(w[2*i]), w[2*i+1]}
+		return growthPoint{model.Instant(w[2*i]), w[2*i+1]}
 	}
 	d := uint64(w[i+1])
-	return growthPoint{Instant(w[0] + int64(d>>32)), w[1] + int64(uint32(d))}
+	return growthPoint{model.Instant(w[0] + int64(d>>32)), w[1] + int64(uint32(d))}
 }
 
 func (g *Growth) newest() growthPoint { return g.point(g.len() - 1) }
 
 // firstAfter returns the index of the first point later than t, or the length.
-func (g *Growth) firstAfter(t Instant) int {
+func (g *Growth) firstAfter(t model.Instant) int {
 	return sort.Search(g.len(), func(i int) bool { return g.point(i).at > t })
 }
 

@@ -1,10 +1,11 @@
-package model_test
+package curve_test
 
 import (
 	"math"
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 // Records grow steadily from 100 to 300 bytes. Once the record size is known at both ends of the
@@ -12,9 +13,9 @@ import (
 func TestByteCurveInterpolatesUnobservedRecords(t *testing.T) {
 	upTo := func(o model.Offset) model.Bytes { return model.Bytes(100*float64(o) + 0.01*float64(o)*float64(o)) }
 	const watched, end = model.Offset(8000), model.Offset(10_000)
-	var c model.ByteCurve
+	var c curve.ByteCurve
 	read := func(start, end model.Offset) {
-		c.Observe(model.SizeRead{Bytes: upTo(end) - upTo(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, model.Filled{})
+		c.Observe(model.SizeRead{Bytes: upTo(end) - upTo(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, curve.Filled{})
 	}
 	maxError := func() (most float64) {
 		first, _ := c.At(1000)

@@ -1,8 +1,10 @@
-package model
+package curve
 
 import (
 	"slices"
 	"sort"
+
+	"kafka-retention-exporter/model"
 )
 
 // Memory bounds of a TimeCurve, besides what Keep adds. A dropped point is looked up again when needed.
@@ -23,8 +25,8 @@ type TimeCurve struct {
 	points []timePoint // increasing in offset and timestamp
 	limits []limit     // increasing in offset and below
 	recent recentOffsets
-	kept   []Offset // ascending; see Keep
-	widest gap      // cached result of Widest; zero if outdated
+	kept   []model.Offset // ascending; see Keep
+	widest gap            // cached result of Widest; zero if outdated
 }
 
 // recentOffsets lists the latest lookup results, which thinning must keep. A binary search yields
@@ -32,23 +34,23 @@ type TimeCurve struct {
 // enough to distinguish them.
 type recentOffsets []uint32
 
-func (r *recentOffsets) add(o Offset) {
+func (r *recentOffsets) add(o model.Offset) {
 	if len(*r) == maxRecentOffsets {
 		*r = slices.Delete(*r, 0, 1)
 	}
 	*r = append(*r, uint32(o))
 }
 
-func (r *recentOffsets) has(o Offset) bool { return slices.Contains(*r, uint32(o)) }
+func (r *recentOffsets) has(o model.Offset) bool { return slices.Contains(*r, uint32(o)) }
 
 // timePoint is a record with P(offset) = timestamp.
 type timePoint struct {
-	offset    Offset
-	timestamp Instant
+	offset    model.Offset
+	timestamp model.Instant
 }
 
-func (k timePoint) record() Stamped {
-	return Stamped{Offset: k.offset, Stamp: k.timestamp, Found: true}
+func (k timePoint) record() model.Stamped {
+	return model.Stamped{Offset: k.offset, Stamp: k.timestamp, Found: true}
 }
 
 // limit states that every record before an offset is older than below. To save memory, packed holds
@@ -56,10 +58,10 @@ func (k timePoint) record() Stamped {
 // not proof (see TimeAnswer).
 type limit struct {
 	packed uint64
-	below  Instant
+	below  model.Instant
 }
 
-func limitAt(o Offset, below Instant, unproven bool) limit {
+func limitAt(o model.Offset, below model.Instant, unproven bool) limit {
 	l := limit{packed: uint64(o) << 1, below: below}
 	if unproven {
 		l.packed |= 1
@@ -67,14 +69,14 @@ func limitAt(o Offset, below Instant, unproven bool) limit {
 	return l
 }
 
-func (l limit) offset() Offset { return Offset(l.packed >> 1) }
+func (l limit) offset() model.Offset { return model.Offset(l.packed >> 1) }
 
 func (l limit) unproven() bool { return l.packed&1 != 0 }
 
 // Learn adds a lookup result. end is a high watermark read before the lookup. An empty result
 // usually means that all records before end are older, but not always (see TimeAnswer), so it is
 // used for estimates and never for the floor.
-func (c *TimeCurve) Learn(a TimeAnswer, end Offset) {
+func (c *TimeCurve) Learn(a model.TimeAnswer, end model.Offset) {
 	if !a.Found {
 		c.recent.add(end)
 		c.addLimit(limitAt(end, a.At, true))
@@ -86,14 +88,14 @@ func (c *TimeCurve) Learn(a TimeAnswer, end Offset) {
 }
 
 // LearnOldest adds the record at the log start.
-func (c *TimeCurve) LearnOldest(r Stamped) {
+func (c *TimeCurve) LearnOldest(r model.Stamped) {
 	if k := (timePoint{r.Offset, r.Stamp}); r.Found && (len(c.points) == 0 || c.points[0] != k) {
 		c.addPoint(k)
 	}
 }
 
 // Trim drops the points and limits below the log start.
-func (c *TimeCurve) Trim(start Offset) {
+func (c *TimeCurve) Trim(start model.Offset) {
 	c.widest = gap{}
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].offset >= start })
 	c.points = append(c.points[:0], c.points[i:]...)
@@ -105,48 +107,48 @@ func (c *TimeCurve) Trim(start Offset) {
 func (c *TimeCurve) Reset() { *c = TimeCurve{} }
 
 // Newest brackets P(o): at <= P(o) < below. The bracket is exact if the curve has a point at o.
-func (c *TimeCurve) Newest(o Offset) (at, below Maybe[Instant]) {
+func (c *TimeCurve) Newest(o model.Offset) (at, below model.Maybe[model.Instant]) {
 	if i := c.lastPoint(o); i >= 0 {
-		at = Known(c.points[i].timestamp)
+		at = model.Known(c.points[i].timestamp)
 		if c.points[i].offset == o {
-			return at, Known(c.points[i].timestamp + 1)
+			return at, model.Known(c.points[i].timestamp + 1)
 		}
 	}
 	if j := c.firstLimit(o); j < len(c.limits) {
-		below = Known(c.limits[j].below)
+		below = model.Known(c.limits[j].below)
 	}
 	return at, below
 }
 
 // Protector returns the last point at or before o. While that record is in the log and unexpired,
 // time retention cannot delete o.
-func (c *TimeCurve) Protector(o Offset) (r Stamped, ok bool) {
+func (c *TimeCurve) Protector(o model.Offset) (r model.Stamped, ok bool) {
 	i := c.lastPoint(o)
 	if i < 0 {
-		return Stamped{}, false
+		return model.Stamped{}, false
 	}
 	return c.points[i].record(), true
 }
 
 // FirstPoint returns the point with the lowest offset.
-func (c *TimeCurve) FirstPoint() (r Stamped, ok bool) {
+func (c *TimeCurve) FirstPoint() (r model.Stamped, ok bool) {
 	if len(c.points) == 0 {
-		return Stamped{}, false
+		return model.Stamped{}, false
 	}
 	return c.points[0].record(), true
 }
 
 // Head returns the point with the highest offset.
-func (c *TimeCurve) Head() (r Stamped, ok bool) {
+func (c *TimeCurve) Head() (r model.Stamped, ok bool) {
 	if len(c.points) == 0 {
-		return Stamped{}, false
+		return model.Stamped{}, false
 	}
 	return c.points[len(c.points)-1].record(), true
 }
 
 // Estimate interpolates P(o) between the points around o, using (end, endTimestamp) after the last
 // point. ok is false before the first point.
-func (c *TimeCurve) Estimate(o, end Offset, endTimestamp Instant) (Instant, bool) {
+func (c *TimeCurve) Estimate(o, end model.Offset, endTimestamp model.Instant) (model.Instant, bool) {
 	i := c.lastPoint(o)
 	if i < 0 {
 		return 0, false
@@ -158,7 +160,7 @@ func (c *TimeCurve) Estimate(o, end Offset, endTimestamp Instant) (Instant, bool
 	est := a.timestamp
 	if b.offset > a.offset && b.timestamp > a.timestamp {
 		fraction := float64(o-a.offset) / float64(b.offset-a.offset)
-		est += Instant(fraction * float64(b.timestamp.Sub(a.timestamp)))
+		est += model.Instant(fraction * float64(b.timestamp.Sub(a.timestamp)))
 	}
 	if j := c.firstLimit(o); j < len(c.limits) && est >= c.limits[j].below {
 		est = max(a.timestamp, c.limits[j].below-1)
@@ -168,7 +170,7 @@ func (c *TimeCurve) Estimate(o, end Offset, endTimestamp Instant) (Instant, bool
 
 // First brackets the first offset with a timestamp >= t: lo <= offset <= hi. Unlike NotBefore, lo
 // trusts empty lookup results.
-func (c *TimeCurve) First(t Instant) (lo Offset, hi Maybe[Offset]) {
+func (c *TimeCurve) First(t model.Instant) (lo model.Offset, hi model.Maybe[model.Offset]) {
 	j := sort.Search(len(c.limits), func(j int) bool { return c.limits[j].below > t })
 	if j > 0 {
 		lo = c.limits[j-1].offset()
@@ -178,13 +180,13 @@ func (c *TimeCurve) First(t Instant) (lo Offset, hi Maybe[Offset]) {
 		lo = max(lo, c.points[i-1].offset+1)
 	}
 	if i < len(c.points) {
-		hi = Known(c.points[i].offset)
+		hi = model.Known(c.points[i].offset)
 	}
 	return lo, hi
 }
 
 // NotBefore returns a proven lower bound on the first offset with a timestamp >= t.
-func (c *TimeCurve) NotBefore(t Instant) (lo Offset) {
+func (c *TimeCurve) NotBefore(t model.Instant) (lo model.Offset) {
 	j := sort.Search(len(c.limits), func(j int) bool { return c.limits[j].below > t }) - 1
 	for j >= 0 && c.limits[j].unproven() {
 		j--
@@ -199,15 +201,15 @@ func (c *TimeCurve) NotBefore(t Instant) (lo Offset) {
 }
 
 // NotAfter returns an upper bound on the first offset with a timestamp >= t.
-func (c *TimeCurve) NotAfter(t Instant) (o Offset, ok bool) {
+func (c *TimeCurve) NotAfter(t model.Instant) (o model.Offset, ok bool) {
 	r, ok := c.FirstSince(t)
 	return r.Offset, ok
 }
 
 // Below returns a proven exclusive upper bound on the timestamps before o. ok is false if none is
 // known.
-func (c *TimeCurve) Below(o Offset) (t Instant, ok bool) {
-	t = Forever
+func (c *TimeCurve) Below(o model.Offset) (t model.Instant, ok bool) {
+	t = model.Forever
 	for j := c.firstLimit(o - 1); j < len(c.limits); j++ {
 		if !c.limits[j].unproven() {
 			t = c.limits[j].below
@@ -217,14 +219,14 @@ func (c *TimeCurve) Below(o Offset) (t Instant, ok bool) {
 	if i := sort.Search(len(c.points), func(i int) bool { return c.points[i].offset >= o-1 }); i < len(c.points) {
 		t = min(t, c.points[i].timestamp.Add(1))
 	}
-	return t, t < Forever
+	return t, t < model.Forever
 }
 
-func (c *TimeCurve) lastPoint(o Offset) int {
+func (c *TimeCurve) lastPoint(o model.Offset) int {
 	return sort.Search(len(c.points), func(i int) bool { return c.points[i].offset > o }) - 1
 }
 
-func (c *TimeCurve) firstLimit(o Offset) int {
+func (c *TimeCurve) firstLimit(o model.Offset) int {
 	return sort.Search(len(c.limits), func(j int) bool { return c.limits[j].offset() > o })
 }
 
@@ -265,10 +267,10 @@ func (c *TimeCurve) addLimit(l limit) {
 
 // FirstSince returns the first known record with a timestamp >= t. If ok is false the log may still
 // hold one.
-func (c *TimeCurve) FirstSince(t Instant) (r Stamped, ok bool) {
+func (c *TimeCurve) FirstSince(t model.Instant) (r model.Stamped, ok bool) {
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp >= t })
 	if i == len(c.points) {
-		return Stamped{}, false
+		return model.Stamped{}, false
 	}
 	return c.points[i].record(), true
 }

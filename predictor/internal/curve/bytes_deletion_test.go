@@ -1,4 +1,4 @@
-package model_test
+package curve_test
 
 import (
 	"encoding/json"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/curve"
 )
 
 // smallRecordBurst is a log of 1000-byte records, except for 3000 records of 900 bytes from offset
@@ -21,23 +22,23 @@ func (l smallRecordBurst) total(o model.Offset) model.Bytes {
 func TestByteCurveCorrectsForDeletedBytes(t *testing.T) {
 	const segment = 500_000
 	l := smallRecordBurst{small: 10_000}
-	filled := model.Filled{Bytes: segment, Off: segment / 256}
+	filled := curve.Filled{Bytes: segment, Off: segment / 256}
 	for _, c := range []struct {
 		name     string
 		since    model.Offset // log end at the first read
-		full     model.Filled
+		full     curve.Filled
 		accurate bool
-	}{{"observed range", 1000, model.Filled{}, true}, {"whole segments", 7000, filled, true}, {"neither", 7000, model.Filled{}, false}} {
-		var curve model.ByteCurve
+	}{{"observed range", 1000, curve.Filled{}, true}, {"whole segments", 7000, filled, true}, {"neither", 7000, curve.Filled{}, false}} {
+		var sizes curve.ByteCurve
 		observe := func(start, end model.Offset) {
-			curve.Observe(model.SizeRead{Bytes: l.total(end) - l.total(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, c.full)
+			sizes.Observe(model.SizeRead{Bytes: l.total(end) - l.total(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, c.full)
 		}
 		for end := c.since; end <= 10_000; end += 50 {
 			observe(max(0, end-6000)/500*500, end)
 		}
 		observe(4500, 13_000)
-		from, _ := curve.At(4500)
-		upTo, _ := curve.At(9500)
+		from, _ := sizes.At(4500)
+		upTo, _ := sizes.At(9500)
 		off := float64(upTo-from)/(10*segment) - 1
 		if accurate := off > -0.01 && off < 0.01; accurate != c.accurate {
 			t.Errorf("%s: relative size error of ten segments is %+.3f", c.name, off)
@@ -47,10 +48,10 @@ func TestByteCurveCorrectsForDeletedBytes(t *testing.T) {
 
 func TestByteCurveCheckpointRoundTrip(t *testing.T) {
 	total := func(o model.Offset) model.Bytes { return model.Bytes(o)*100 + model.Bytes(o)*model.Bytes(o)/200 }
-	var c, d model.ByteCurve
-	observe := func(c *model.ByteCurve, end model.Offset) {
+	var c, d curve.ByteCurve
+	observe := func(c *curve.ByteCurve, end model.Offset) {
 		start := max(0, end-8000) / 1000 * 1000
-		c.Observe(model.SizeRead{Bytes: total(end) - total(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, model.Filled{})
+		c.Observe(model.SizeRead{Bytes: total(end) - total(start), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, true, curve.Filled{})
 	}
 	for end := model.Offset(100); end < 20_000; end += 100 {
 		observe(&c, end)
@@ -59,7 +60,7 @@ func TestByteCurveCheckpointRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var s model.ByteSketch
+	var s curve.ByteSketch
 	if err := json.Unmarshal(text, &s); err != nil {
 		t.Fatal(err)
 	}
@@ -77,15 +78,15 @@ func TestByteCurveCheckpointRoundTrip(t *testing.T) {
 	}
 }
 
-// Whatever a checkpoint holds, the restored curve must be monotonic.
+// Whatever a checkpoint holds, the restored sizes must be monotonic.
 func TestByteCurveIgnoresInvalidCheckpoints(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	for range 20_000 {
-		s := model.ByteSketch{End: model.Offset(random.Intn(100)), Size: model.Bytes(random.Intn(100)), Back: model.Offset(random.Intn(200) - 50)}
+		s := curve.ByteSketch{End: model.Offset(random.Intn(100)), Size: model.Bytes(random.Intn(100)), Back: model.Offset(random.Intn(200) - 50)}
 		for range random.Intn(4) {
 			s.Points = append(s.Points, [4]int64{random.Int63n(40) - 5, random.Int63n(40) - 5, random.Int63n(9) - 1, random.Int63n(9) - 3})
 		}
-		var c model.ByteCurve
+		var c curve.ByteCurve
 		c.Resume(&s)
 		before := model.Bytes(-1 << 60)
 		for o := range model.Offset(100) {
