@@ -55,7 +55,7 @@ type Runtime struct {
 }
 
 // New returns a Runtime that has not polled yet. A nil clock is time.Now, a nil logger slog.Default().
-func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
+func New(cfg Config, source Source, p engine.Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("check poll interval: %w", err)
 	}

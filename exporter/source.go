@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 // Source reads a Kafka cluster. Package collector implements it.
@@ -21,29 +20,11 @@ type Source interface {
 	Requests() map[string]int64
 }
 
-// Predictor turns snapshots into forecasts. *predictor.Predictor implements it. A Runtime never
-// calls it concurrently.
-type Predictor interface {
-	Observe(*model.Snapshot)
-	Questions(max int) []model.TimeQuestion
-	Learn([]model.TimeAnswer)
-	Report(now model.Instant) *predictor.Report
-	Logs(topic string, now model.Instant) []predictor.Log
-	Study(topic string) []model.TimeQuestion
-	Memory() predictor.Memory
-	Recall(predictor.Memory)
-}
-
 // OffsetSampler is a Source that can read offsets between polls. Without it, a loss that a consumer
 // hides by resetting itself can only be inferred. After a long poll it is called without pairs, and
 // may then return samples that it took before that poll read the committed offsets.
 type OffsetSampler interface {
 	SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample
-}
-
-// SampleObserver is a Predictor that takes offsets read between polls, and reports whether they show a loss.
-type SampleObserver interface {
-	ObserveSamples([]model.OffsetSample) (lost bool)
 }
 
 // restoringSource is a Source that can look for saved groups which the brokers do not list.

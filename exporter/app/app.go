@@ -63,7 +63,7 @@ func New(c Config) (*App, error) {
 	if c.WrapSource != nil {
 		source = c.WrapSource(core.Collector)
 	}
-	var forecaster exporter.Predictor = core.Predictor
+	var forecaster engine.Predictor = core.Predictor
 	if c.WrapPredictor != nil {
 		forecaster = c.WrapPredictor(core.Predictor)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -36,7 +37,7 @@ type Config struct {
 
 	// WrapSource and WrapPredictor, if set, intercept the poll loop's calls. System tests record them.
 	WrapSource    func(*collector.Collector) exporter.Source
-	WrapPredictor func(*predictor.Predictor) exporter.Predictor
+	WrapPredictor func(*predictor.Predictor) engine.Predictor
 }
 
 // Default returns the defaults that the library and the command line share. The caller must set Cluster.Brokers.

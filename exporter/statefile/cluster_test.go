@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
@@ -206,7 +207,7 @@ func (s *scripted) RestoreGroups(names []string) { s.asked = names }
 
 // runOn runs an exporter whose polls find the given clusters in turn, and then stay on the last.
 // Each snapshot has in GroupsHidden the saved groups that its poll looked for.
-func runOn(t *testing.T, path string, p exporter.Predictor, clusters ...string) {
+func runOn(t *testing.T, path string, p engine.Predictor, clusters ...string) {
 	t.Helper()
 	source := &scripted{}
 	source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {

@@ -52,7 +52,7 @@ func (s *Source) RecordTimes(_ context.Context, _ func() model.Instant, q []mode
 // Requests implements exporter.Source.
 func (s *Source) Requests() map[string]int64 { return maps.Clone(s.RequestCounts) }
 
-// Predictor is an exporter.Predictor scripted by functions.
+// Predictor is an engine.Predictor scripted by functions.
 type Predictor struct {
 	ReportFunc  func(s *model.Snapshot, now model.Instant) *predictor.Report
 	LookupsFunc func() []model.TimeQuestion
@@ -65,13 +65,13 @@ type Predictor struct {
 	Learned     atomic.Int64 // lookup results
 }
 
-// Observe implements exporter.Predictor.
+// Observe implements engine.Predictor.
 func (p *Predictor) Observe(s *model.Snapshot) {
 	p.last = s
 	p.Observed.Add(1)
 }
 
-// Questions implements exporter.Predictor.
+// Questions implements engine.Predictor.
 func (p *Predictor) Questions(int) []model.TimeQuestion {
 	p.Rounds.Add(1)
 	if p.LookupsFunc == nil {
@@ -80,16 +80,16 @@ func (p *Predictor) Questions(int) []model.TimeQuestion {
 	return p.LookupsFunc()
 }
 
-// Study implements exporter.Predictor.
+// Study implements engine.Predictor.
 func (p *Predictor) Study(string) []model.TimeQuestion { return nil }
 
-// Memory implements exporter.Predictor.
+// Memory implements engine.Predictor.
 func (p *Predictor) Memory() predictor.Memory { return p.State }
 
-// Recall implements exporter.Predictor.
+// Recall implements engine.Predictor.
 func (p *Predictor) Recall(m predictor.Memory) { p.Restored = append(p.Restored, m) }
 
-// Logs implements exporter.Predictor.
+// Logs implements engine.Predictor.
 func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {
 	if p.LogsFunc == nil {
 		return nil
@@ -97,10 +97,10 @@ func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {
 	return p.LogsFunc(topic, now)
 }
 
-// Learn implements exporter.Predictor.
+// Learn implements engine.Predictor.
 func (p *Predictor) Learn(a []model.TimeAnswer) { p.Learned.Add(int64(len(a))) }
 
-// Report implements exporter.Predictor.
+// Report implements engine.Predictor.
 func (p *Predictor) Report(now model.Instant) *predictor.Report {
 	return p.ReportFunc(p.last, now)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -80,7 +80,7 @@ func (w *week) watch(ctx context.Context) {
 		Cluster: config, PollInterval: w.poll, ClockTolerance: clockSkew, StateFile: w.file,
 		Logger:        slog.New(slog.NewTextHandler(&w.log, nil)),
 		Clock:         func() time.Time { return time.Now().Add(clockSkew) },
-		WrapPredictor: func(p *predictor.Predictor) exporter.Predictor { return recorder{p, w} },
+		WrapPredictor: func(p *predictor.Predictor) engine.Predictor { return recorder{p, w} },
 	})
 	if err != nil {
 		w.t.Error(err)
