@@ -98,8 +98,6 @@ func rewordWebError(err error) error {
 	switch parts := webDecodeError.FindStringSubmatch(err.Error()); {
 	case strings.Contains(err.Error(), "bcrypt"), strings.Contains(err.Error(), "strconv"):
 		return errors.New("basic_auth_users: a password is not a bcrypt hash; create one with htpasswd -nB USER")
-	case strings.Contains(err.Error(), "control characters"):
-		return errors.New("the encoding is UTF-16 without a byte order mark; save it as UTF-8")
 	case parts == nil:
 		return err
 	case parts[2] != "":

@@ -1,7 +1,6 @@
 package input
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -84,17 +83,14 @@ func ReadTextFile(path string, limit Limit) ([]byte, error) {
 	return text, withPath(path, err)
 }
 
-// ReadLooseTextFile is [ReadTextFile] for formats without a defined encoding. It still decodes UTF-16
-// and removes a byte order mark, but keeps the bytes of other text, such as Latin-1, and its line ends.
+// ReadLooseTextFile is [ReadTextFile] for formats without a defined encoding. It follows a byte order mark,
+// but keeps line ends and the bytes of text without a mark, such as Latin-1.
 func ReadLooseTextFile(path string, limit Limit) ([]byte, error) {
 	data, err := ReadFile(path, limit)
 	if err != nil {
 		return nil, err
 	}
-	if !bytes.Contains(data, []byte{0}) && !bytes.HasPrefix(data, []byte("\xff\xfe")) && !bytes.HasPrefix(data, []byte("\xfe\xff")) {
-		return bytes.TrimLeft(data, "\ufeff"), nil
-	}
-	text, err := Text(data)
+	text, err := looseText(data)
 	return text, withPath(path, err)
 }
 

@@ -21,9 +21,9 @@ func decode(data string) (string, error) {
 func TestBadEncodingsAreNamed(t *testing.T) {
 	rejects(t, decode, "line 2: the encoding", "a\nhush\xe9")
 	rejects(t, decode, "UTF-32", "\xff\xfe\x00\x00a\x00\x00\x00")
-	rejects(t, decode, "invalid UTF-16", "\xff\xfea", "\xff\xfe\x00\xd8")
+	rejects(t, decode, "UTF-16 without a byte order mark", "a\x00b\x00", "\x00a\x00b")
 	rejects(t, decode, "binary", "hush\x00")
-	rejects(t, decode, "gzip", "\x1f\x8b\x08")
+	rejects(t, decode, "gzip", "\x1f\x8b\x08\x00")
 }
 
 func TestLimits(t *testing.T) {

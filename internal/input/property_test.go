@@ -84,9 +84,9 @@ func TestGlobHintMatchesLikeTheGlob(t *testing.T) {
 func TestEncodingsGiveTheSameText(t *testing.T) {
 	forAll(t, func(r *rand.Rand) {
 		want := "k" + randomText(r, "a: \né€😀", 30)
-		saved := randomText(r, "\ufeff", 1) + strings.ReplaceAll(want, "\n", []string{"\n", "\r\n", "\r"}[r.IntN(3)])
-		little, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(saved)))
-		big, _ := binary.Append(nil, binary.BigEndian, utf16.Encode([]rune(saved)))
-		accepts(t, decode, want, saved, string(little), string(big))
+		saved := strings.ReplaceAll(want, "\n", []string{"\n", "\r\n", "\r"}[r.IntN(3)])
+		little, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+saved)))
+		big, _ := binary.Append(nil, binary.BigEndian, utf16.Encode([]rune("\ufeff"+saved)))
+		accepts(t, decode, want, saved, "\ufeff"+saved, string(little), string(big))
 	})
 }

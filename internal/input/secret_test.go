@@ -11,7 +11,7 @@ import (
 func TestSecretsKeepTheirBytes(t *testing.T) {
 	for saved, want := range map[string]string{
 		"caf\xe9\r\n": "caf\xe9", "a\rb\n": "a\rb", "$HOME${X}": "$HOME${X}", "\ufeffcafé": "café",
-		"\xff\xfea\x00\n\x00": "a", "a\x00b\x00": "ab", "\xff\xfe\xc6\x5b": "密",
+		"\xff\xfea\x00\n\x00": "a", "\xff\xfe\xc6\x5b": "密",
 	} {
 		path := filepath.Join(t.TempDir(), "secret")
 		if err := os.WriteFile(path, []byte(saved), 0o600); err != nil {

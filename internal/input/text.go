@@ -2,58 +2,52 @@ package input
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// Text converts UTF-8 or UTF-16 with any line ends to UTF-8 with LF and no byte order mark. It
+// Text converts UTF-8, or UTF-16 with a byte order mark, to UTF-8 with LF line ends and no mark. It
 // rejects other encodings and binary data. Errors never quote the content.
 func Text(data []byte) ([]byte, error) {
-	starts := func(magic string) bool { return bytes.HasPrefix(data, []byte(magic)) }
-	var err error
-	switch {
-	case starts("\xff\xfe\x00\x00"), starts("\x00\x00\xfe\xff"):
-		err = errors.New("the encoding is UTF-32; save it as UTF-8")
-	case starts("\x1f\x8b"):
-		err = errors.New("the content is gzip-compressed; decompress it")
-	case starts("PK\x03\x04"):
-		err = errors.New("the content is a zip archive or a spreadsheet; save it as UTF-8 text")
-	case starts("\xff\xfe"), len(data) > 1 && data[0] != 0 && data[1] == 0: // without a mark, text starts with ASCII
-		data, err = decodeUTF16(data, binary.LittleEndian)
-	case starts("\xfe\xff"), len(data) > 1 && data[0] == 0 && data[1] != 0:
-		data, err = decodeUTF16(data, binary.BigEndian)
-	}
+	text, err := looseText(data)
 	if err != nil {
 		return nil, err
 	}
-	if bytes.Contains(data, []byte{0}) {
-		return nil, errors.New("the content is binary or mixes encodings; save it as UTF-8 text")
-	}
-	data = bytes.TrimLeft(data, "\ufeff")
-	if bytes.Contains(data, []byte("\r")) {
-		data = bytes.ReplaceAll(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
+	if bytes.Contains(text, []byte("\r")) {
+		text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 	}
 	number := 0
-	for line := range bytes.Lines(data) {
+	for line := range bytes.Lines(text) {
 		if number++; !utf8.Valid(line) {
 			return nil, fmt.Errorf("line %d: the encoding is neither UTF-8 nor UTF-16; save it as UTF-8", number)
 		}
 	}
-	return data, nil
+	return text, nil
 }
 
-func decodeUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i:])
+// looseText decodes data as its byte order mark says. Without a mark, the bytes stay as they are.
+func looseText(data []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	if err != nil {
+		return nil, err
 	}
-	runes := utf16.Decode(units)
-	if len(data)%2 != 0 || !slices.Equal(utf16.Encode(runes), units) {
-		return nil, errors.New("the content is truncated or invalid UTF-16; save it as UTF-8")
+	if bytes.Contains(text, []byte{0}) {
+		return nil, notText(text)
 	}
-	return []byte(string(runes)), nil
+	return text, nil
+}
+
+// notText returns the error for data that holds a NUL byte.
+func notText(data []byte) error {
+	switch {
+	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
+		return errors.New("the content is gzip-compressed; decompress it")
+	case bytes.HasPrefix(data, []byte("PK\x03\x04")):
+		return errors.New("the content is a zip archive or a spreadsheet; save it as UTF-8 text")
+	}
+	return errors.New("the content is binary, UTF-32, or UTF-16 without a byte order mark; save it as UTF-8 text")
 }
