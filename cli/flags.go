@@ -2,7 +2,9 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"io"
+	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/common/promslog"
@@ -14,6 +16,7 @@ import (
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 const (
@@ -37,7 +40,7 @@ func newCommandLine(out io.Writer) *commandLine {
 
 	c.app.Flag("config.file", "YAML configuration file. Its keys are the names of the global flags; flags and environment variables override it. Every flag has a variable, such as "+variableName("kafka.brokers")+".").StringVar(&c.configFile)
 	c.app.Flag("config.check", "Validate the flags and the configuration file, say where the state file is, then exit.").BoolVar(&c.configCheck)
-	defaults := app.Default()
+	defaults := exporter.Default()
 	c.kafkaFlags()
 	c.filterFlags()
 	c.alertFlags()
@@ -80,9 +83,11 @@ func (c *commandLine) filterFlags() {
 }
 
 func (c *commandLine) alertFlags() {
-	c.flag("alerts.warn", "Warn about a loss within this time, or within half the retention if that is shorter.", "24h", parseInto(&c.alerts.Warn, input.PositiveDuration))
-	c.flag("alerts.page", "Page (severity critical) for a loss within this time. A short retention shortens it.", "4h", parseInto(&c.alerts.Page, input.PositiveDuration))
-	c.flag("alerts.used", "Warn when lag uses more than this fraction of the retention.", "0.5", parseInto(&c.alerts.Used, parseUsed))
+	defaults := alertconfig.Default()
+	hours := func(d time.Duration) string { return fmt.Sprintf("%gh", d.Hours()) }
+	c.flag("alerts.warn", "Warn about a loss within this time, or within half the retention if that is shorter.", hours(defaults.Warn), parseInto(&c.alerts.Warn, input.PositiveDuration))
+	c.flag("alerts.page", "Page (severity critical) for a loss within this time. A short retention shortens it.", hours(defaults.Page), parseInto(&c.alerts.Page, input.PositiveDuration))
+	c.flag("alerts.used", "Warn when lag uses more than this fraction of the retention.", fmt.Sprint(defaults.Used), parseInto(&c.alerts.Used, parseUsed))
 	c.app.Flag("alerts.overrides", "YAML file that sets thresholds, severity and owner per group or topic. It is reread when it changes.").StringVar(&c.alerts.OverridesFile)
 }
 

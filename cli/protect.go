@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -103,8 +104,7 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 		return err
 	}
 	s.printWarnings(stderr)
-	config.Logger = s.logger(stderr)
-	controller, err := app.NewController(config, rules)
+	controller, err := app.NewController(config, s.logger(stderr), rules)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 
 // readAlertsOrThresholds is like readAlerts, but only warns if the overrides file cannot be used. An operator must be
 // able to inspect and end an extension from a host that has only the configuration file and the policy.
-func (s *settings) readAlertsOrThresholds(config app.Config) (alertconfig.Settings, error) {
+func (s *settings) readAlertsOrThresholds(config exporter.Config) (alertconfig.Settings, error) {
 	alerts, err := s.readAlerts(config)
 	if err == nil {
 		return alerts, nil

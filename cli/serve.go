@@ -47,20 +47,20 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		return nil
 	}
 	if _, set := env("GOGC"); !set {
-		config.TuneGC()
+		config.TuneGC = true
 	}
 	signal.Ignore(syscall.SIGHUP) // sent to request a reload, which is not supported; it must not kill the process
-	config.Logger = s.logger(stderr)
-	config.Logger.Info("Starting "+program, "version", version.Info())
-	config.Logger.Info("Build context", "build_context", version.BuildContext())
-	state.log(config.Logger)
+	logger := s.logger(stderr)
+	logger.Info("Starting "+program, "version", version.Info())
+	logger.Info("Build context", "build_context", version.BuildContext())
+	state.log(logger)
 	config.StateFile, config.CreateStateDirectory, config.StateFileMissing = state.path, state.isDefault, state.missing != nil
 
 	var a *app.App
 	if rules == nil {
-		a, err = app.New(config)
+		a, err = app.New(config, logger)
 	} else {
-		a, err = app.NewProtecting(config, rules)
+		a, err = app.NewProtecting(config, logger, rules)
 	}
 	if err != nil {
 		return err
@@ -68,6 +68,6 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 	defer a.Close()
 	return a.Serve(ctx, s.telemetryPath, func(server *http.Server) error {
 		server.Handler = s.mount.Handler(server.Handler)
-		return web.ListenAndServe(server, s.web, config.Logger)
+		return web.ListenAndServe(server, s.web, logger)
 	})
 }

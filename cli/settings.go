@@ -60,8 +60,8 @@ type settings struct {
 type filter struct{ include, exclude *regexp.Regexp }
 
 // appConfig validates the settings and converts them. Errors name the flag.
-func (s *settings) appConfig(env login.Lookup) (c app.Config, err error) {
-	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, Metrics: s.metricsShape(), Alerts: s.alerts}
+func (s *settings) appConfig(env login.Lookup) (c exporter.Config, err error) {
+	c = exporter.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, Metrics: s.metricsShape(), Alerts: s.alerts}
 	if s.urlTemplate != "" {
 		return c, errors.New("web.external-url: only the command rules takes a template; give this exporter its own URL")
 	}
@@ -118,14 +118,14 @@ func (s *settings) withFlagName(err error) error {
 		}
 		return input.Invalid(cmp.Or(flag, invalid.Field), errors.New(reason))
 	}
-	if invalid, ok := errors.AsType[*app.ConfigError](err); ok {
-		if invalid.Field == app.FieldAlerts { // the error begins with the rest of the flag
+	if invalid, ok := errors.AsType[*exporter.ConfigError](err); ok {
+		if invalid.Field == exporter.FieldAlerts { // the error begins with the rest of the flag
 			return fmt.Errorf("alerts.%w", invalid.Err)
 		}
-		flag := map[app.Field]string{
-			app.FieldCluster:        "kafka.tls", // the collector's other errors are all about TLS files
-			app.FieldPollInterval:   "poll.interval",
-			app.FieldClockTolerance: "clock.tolerance",
+		flag := map[exporter.Field]string{
+			exporter.FieldCluster:        "kafka.tls", // the collector's other errors are all about TLS files
+			exporter.FieldPollInterval:   "poll.interval",
+			exporter.FieldClockTolerance: "clock.tolerance",
 		}[invalid.Field]
 		return input.Invalid(cmp.Or(flag, string(invalid.Field)), invalid.Err)
 	}
@@ -133,10 +133,13 @@ func (s *settings) withFlagName(err error) error {
 }
 
 // readAlerts reads the thresholds and the overrides file, and keeps the warnings about it.
-func (s *settings) readAlerts(config app.Config) (alertconfig.Settings, error) {
-	settings, warnings, err := config.ReadAlerts()
-	for _, warning := range warnings {
+func (s *settings) readAlerts(config exporter.Config) (alertconfig.Settings, error) {
+	source, err := config.Alerts.Open()
+	if err != nil {
+		return alertconfig.Settings{}, err
+	}
+	for _, warning := range source.Warnings() {
 		s.warn("alerts.%s", warning)
 	}
-	return settings, err
+	return source.Settings(), nil
 }

@@ -1,11 +1,13 @@
 package embedded_test
 
 import (
+	"reflect"
 	"regexp"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/embedded"
 	"kafka-retention-exporter/test/helpers/wait"
 )
@@ -21,4 +23,11 @@ func TestStartWithoutALogger(t *testing.T) {
 		defer runtime.Close()
 		wait.Until(t, 30*time.Second, "a poll is published", runtime.Ready)
 	})
+}
+
+func TestDefaultHasNoStateFileAndAllSeries(t *testing.T) {
+	want := embedded.Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
+	if got := embedded.Default(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
 }

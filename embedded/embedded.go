@@ -3,56 +3,27 @@ package embedded
 import (
 	"context"
 	"log/slog"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 )
 
 // Config configures a [Runtime]. Start from [Default].
-type Config struct {
-	// Cluster sets the brokers, TLS, SASL and filters. Package collector/login builds SASL mechanisms.
-	Cluster collector.Config
-	// PollInterval is the time between the starts of two polls.
-	PollInterval time.Duration
-	// ClockTolerance is the largest clock skew between brokers. Floors (lower bounds on the loss time)
-	// are earlier by this much.
-	ClockTolerance time.Duration
-	// StateFile keeps losses, open pages and history across restarts. Its directory must exist. Empty disables it.
-	StateFile string
-	// Metrics limits the series. The zero value exports all of them.
-	Metrics exporter.Shape
-	// Alerts are the thresholds of the verdicts. The zero value has the defaults. Start reads the overrides file.
-	Alerts exporter.Alerts
-}
+type Config = exporter.Config
 
 // Default returns a Config that needs only Cluster.Brokers. Unlike the binary's defaults, it has no state file, exports
 // all series, and with Cluster.LogDirs watches only the partitions that the broker leads.
-func Default() Config {
-	c := app.Default()
-	return Config{Cluster: c.Cluster, PollInterval: c.PollInterval, ClockTolerance: c.ClockTolerance}
-}
-
-// Validate returns an error for the first invalid field.
-func (c Config) Validate() error { return c.appConfig(nil).Validate() }
-
-func (c Config) appConfig(logger *slog.Logger) app.Config {
-	return app.Config{
-		Cluster: c.Cluster, PollInterval: c.PollInterval, ClockTolerance: c.ClockTolerance,
-		StateFile: c.StateFile, Metrics: c.Metrics, Alerts: c.Alerts, Logger: logger,
-	}
-}
+func Default() Config { return exporter.Default() }
 
 // Runtime is a running exporter. It is safe for concurrent use.
 type Runtime struct{ app *app.App }
 
-// Start validates c and starts polling. An unreachable cluster is not an error; it shows in the
-// metrics and the log. A nil logger means slog.Default().
+// Start validates c, reads the overrides file and starts polling. An unreachable cluster is not an error;
+// it shows in the metrics and the log. A nil logger means slog.Default().
 func Start(c Config, logger *slog.Logger) (*Runtime, error) {
-	a, err := app.New(c.appConfig(logger))
+	a, err := app.New(c, logger)
 	if err != nil {
 		return nil, err
 	}

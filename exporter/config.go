@@ -4,34 +4,43 @@ import (
 	"fmt"
 	"time"
 
+	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
-// Config configures a Runtime.
+// Config configures the exporter of one cluster, in the binary and in package embedded. Start from [Default].
 type Config struct {
-	// PollInterval is the time from the start of one poll to the start of the next.
+	// Cluster sets the brokers, TLS, SASL and filters. Package collector/login builds SASL mechanisms.
+	Cluster collector.Config
+	// PollInterval is the time between the starts of two polls.
 	PollInterval time.Duration
-	// SizesEvery is how often the source reads the sizes of logs that have no size limit. Up to that
-	// age, a size is not stale while its broker responds.
-	SizesEvery time.Duration
-	// StateFile is the path where the predictor's state is saved across restarts. Empty disables it.
-	StateFile string
-	// CreateStateDirectory creates the directory of StateFile whenever a write finds it absent.
-	CreateStateDirectory bool
-	// StateFileMissing says that StateFile is empty only because no place was found for it. Writes then count as failing.
-	StateFileMissing bool
-	// Metrics limits the cardinality of /metrics.
+	// ClockTolerance is the largest clock skew between brokers. Floors (lower bounds on the loss time)
+	// are earlier by this much.
+	ClockTolerance time.Duration
+	// Metrics limits the series. The zero value exports all of them.
 	Metrics Shape
-	// Alerts are the thresholds of the verdicts.
+	// Alerts are the thresholds of the verdicts. The zero value has the defaults.
 	Alerts Alerts
 	// ExternalURL is where people reach the exporter, for the links in the log. If it is empty, they have only a path.
 	ExternalURL string
-	// CollectGarbage runs Go's garbage collector after each poll, which saves CPU time and memory. It
-	// affects the whole process: set it for at most one Runtime, in a process that does little else.
-	CollectGarbage bool
-	// TuneGC lets Run set the GOGC of the whole process.
+
+	// StateFile keeps losses, open pages and history across restarts. Empty disables it.
+	StateFile string
+	// CreateStateDirectory creates the directory of StateFile whenever a write finds it absent. Otherwise it must exist.
+	CreateStateDirectory bool
+	// StateFileMissing says that StateFile is empty only because no place was found for it. Writes then count as failing.
+	StateFileMissing bool
+
+	// TuneGC sets GOGC and collects garbage after each poll, which saves CPU time and memory. It affects
+	// the whole process, so set it only in a process that runs one exporter and little else.
 	TuneGC bool
+}
+
+// Default returns a Config that needs only Cluster.Brokers.
+func Default() Config {
+	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
 // Alerts decide when a verdict is a warning or critical. A threshold of 0 is the default.
@@ -43,27 +52,40 @@ type Alerts struct {
 	OverridesFile string
 }
 
+func (a Alerts) thresholds() alertconfig.Thresholds {
+	return alertconfig.Thresholds{Warn: a.Warn, Page: a.Page, Used: a.Used}
+}
+
+// Open checks the thresholds and reads the overrides file.
+func (a Alerts) Open() (*alertconfig.Source, error) {
+	source, err := alertconfig.Open(a.thresholds(), a.OverridesFile)
+	if err != nil {
+		return nil, fmt.Errorf("alerts.%w", err)
+	}
+	return source, nil
+}
+
+// longestWait is the most that the collector accepts.
+const longestWait = 5 * time.Minute
+
+// CollectorConfig returns Cluster with its broker deadlines extended to suit the poll interval.
+func (c Config) CollectorConfig() collector.Config {
+	cluster := c.Cluster
+	cluster.BrokerDeadline = collector.Patience(cluster.BrokerDeadline, c.PollInterval)
+	cluster.SlowBrokerDeadline = max(cluster.SlowBrokerDeadline, min(c.PollInterval*2/3, longestWait))
+	return cluster
+}
+
 // minPollTimeout applies at very short poll intervals.
 const minPollTimeout = 5 * time.Second
 
-// minInterval keeps a typo from overloading the cluster.
-const minInterval = 100 * time.Millisecond
-
-// Validate returns an error if PollInterval is too short.
-func (c *Config) Validate() error {
-	if c.PollInterval < minInterval {
-		return fmt.Errorf("must be at least %s (got %s)", minInterval, c.PollInterval)
-	}
-	return nil
-}
-
 // pollTimeout is the time limit of one poll.
-func (c *Config) pollTimeout() time.Duration { return max(c.PollInterval, minPollTimeout) }
+func (c Config) pollTimeout() time.Duration { return max(c.PollInterval, minPollTimeout) }
 
 // maxAge is how long a value is served after it was last read.
-func (c *Config) maxAge() model.Millis { return engine.MaxAge(model.MillisOf(c.PollInterval)) }
+func (c Config) maxAge() model.Millis { return engine.MaxAge(model.MillisOf(c.PollInterval)) }
 
 // healthTimeout is how long the loop may go without starting or ending a poll before it is unhealthy.
-func (c *Config) healthTimeout() time.Duration {
+func (c Config) healthTimeout() time.Duration {
 	return max(5*c.PollInterval, 2*c.pollTimeout())
 }

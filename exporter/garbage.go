@@ -15,7 +15,7 @@ const (
 
 // collectGarbage runs between polls. During a poll two snapshots are alive, which would raise the heap goal.
 func (r *Runtime) collectGarbage() {
-	if !r.cfg.CollectGarbage {
+	if !r.cfg.TuneGC {
 		return
 	}
 	runtime.GC()

@@ -56,7 +56,7 @@ type Runtime struct {
 
 // New returns a Runtime that has not polled yet. A nil clock is time.Now, a nil logger slog.Default().
 func New(cfg Config, source Source, p engine.Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
-	if err := cfg.Validate(); err != nil {
+	if err := checkPollInterval(cfg.PollInterval); err != nil {
 		return nil, fmt.Errorf("check poll interval: %w", err)
 	}
 	if source == nil || p == nil {
@@ -68,9 +68,9 @@ func New(cfg Config, source Source, p engine.Predictor, clock func() time.Time, 
 	if logger == nil {
 		logger = slog.Default()
 	}
-	alerts, err := alertconfig.Open(alertconfig.Thresholds{Warn: cfg.Alerts.Warn, Page: cfg.Alerts.Page, Used: cfg.Alerts.Used}, cfg.Alerts.OverridesFile)
+	alerts, err := cfg.Alerts.Open()
 	if err != nil {
-		return nil, fmt.Errorf("alerts.%w", err)
+		return nil, err
 	}
 	alerts.LogWarnings(logger)
 	r := &Runtime{
@@ -126,7 +126,7 @@ func (r *Runtime) Ready() bool {
 
 // view returns the published state as of now.
 func (r *Runtime) view() *view.View {
-	return r.views.At(r.current.Load(), view.Freshness{Now: r.now(), MaxAge: r.cfg.maxAge(), SizesEvery: model.MillisOf(r.cfg.SizesEvery)})
+	return r.views.At(r.current.Load(), view.Freshness{Now: r.now(), MaxAge: r.cfg.maxAge(), SizesEvery: model.MillisOf(r.cfg.Cluster.SizesEvery)})
 }
 
 // newLogReader returns the reader behind whatif, the only route that waits for brokers.

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -37,7 +38,7 @@ func TestPedanticRegistryAndLint(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.VariedCluster)
 		r.Predictor.ReportFunc = exportertest.VariedReport
 		r.Build(exporter.Config{
-			PollInterval: 30 * time.Second, SizesEvery: 10 * time.Minute, StateFile: t.TempDir() + "/state", Alerts: exporter.Alerts{OverridesFile: os.DevNull},
+			PollInterval: 30 * time.Second, Cluster: collector.Default(), StateFile: t.TempDir() + "/state", Alerts: exporter.Alerts{OverridesFile: os.DevNull},
 		}, time.Now)
 		r.Start()
 		synctest.Wait()

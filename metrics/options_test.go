@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -20,7 +21,7 @@ func scrapeShape(t *testing.T, shape exporter.Shape, cluster func(model.Instant)
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, cluster)
 		r.Predictor.ReportFunc = report
-		r.Build(exporter.Config{PollInterval: 30 * time.Second, SizesEvery: 10 * time.Minute, Metrics: shape}, time.Now)
+		r.Build(exporter.Config{PollInterval: 30 * time.Second, Cluster: collector.Default(), Metrics: shape}, time.Now)
 		r.Start()
 		synctest.Wait()
 		page, log = r.Get("/metrics").Body.String(), r.Log.String()

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -56,7 +57,7 @@ type Progress struct {
 // LookWithProgress is like [Look], and calls polled after each poll.
 func LookWithProgress(ctx context.Context, config collector.Config, tolerance time.Duration, topics []string, polled func(Progress)) (*Cluster, error) {
 	config.SizesEvery = time.Millisecond // at every poll, to measure byte rates
-	core, err := app.NewCore(app.Config{Cluster: config, PollInterval: pollInterval, ClockTolerance: max(0, tolerance)})
+	core, err := app.NewCore(exporter.Config{Cluster: config, PollInterval: pollInterval, ClockTolerance: max(0, tolerance)})
 	if err != nil {
 		return nil, err
 	}

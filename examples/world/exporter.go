@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/protect/policy"
 )
@@ -21,15 +22,15 @@ type exporterServer struct {
 }
 
 func newExporter(brokers []string, listener net.Listener, logger *slog.Logger, rules *policy.Policy) (e *exporterServer, err error) {
-	config := app.Default()
-	config.Cluster.Brokers, config.PollInterval, config.Logger = brokers, PollInterval, logger
+	config := exporter.Default()
+	config.Cluster.Brokers, config.PollInterval = brokers, PollInterval
 	config.ClockTolerance = 0                                       // the brokers share this process's clock
 	config.Alerts.Warn, config.Alerts.Page = Retention, Retention/6 // the defaults, for a retention of a day
 	e = &exporterServer{listener: listener}
 	if rules == nil {
-		e.app, err = app.New(config)
+		e.app, err = app.New(config, logger)
 	} else {
-		e.app, err = app.NewProtecting(config, rules)
+		e.app, err = app.NewProtecting(config, logger, rules)
 	}
 	return e, err
 }

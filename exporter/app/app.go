@@ -1,5 +1,5 @@
-// Package app is the composition root: the one place that validates the configuration, applies
-// defaults and connects collector, predictor and exporter.
+// Package app is the composition root: the one place that connects collector, predictor and exporter
+// as an [exporter.Config] says.
 package app
 
 import (
@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -22,9 +24,9 @@ type Core struct {
 }
 
 // NewCore builds a Core, which the caller must close. An unreachable cluster is not an error.
-func NewCore(c Config) (Core, error) { return newCore(c, c.predictorConfig()) }
+func NewCore(c exporter.Config) (Core, error) { return newCore(c, predictorConfig(c)) }
 
-func newCore(c Config, forecasts predictor.Config) (Core, error) {
+func newCore(c exporter.Config, forecasts predictor.Config) (Core, error) {
 	if err := c.Validate(); err != nil {
 		return Core{}, fmt.Errorf("check configuration: %w", err)
 	}
@@ -33,6 +35,10 @@ func newCore(c Config, forecasts predictor.Config) (Core, error) {
 		return Core{}, err
 	}
 	return Core{Collector: source, Predictor: predictor.New(forecasts)}, nil
+}
+
+func predictorConfig(c exporter.Config) predictor.Config {
+	return predictor.Config{Poll: model.MillisOf(c.PollInterval), ClockTolerance: model.MillisOf(c.ClockTolerance)}
 }
 
 // Close closes the broker connections.
@@ -49,9 +55,21 @@ type App struct {
 	controller *Controller
 }
 
-// New builds an App that has not polled yet. The caller must close it.
-func New(c Config) (*App, error) {
-	forecasts := c.predictorConfig()
+// New builds an App that has not polled yet. The caller must close it. A nil logger means slog.Default().
+func New(c exporter.Config, logger *slog.Logger) (*App, error) {
+	return NewWithHooks(c, logger, Hooks{})
+}
+
+// Hooks let system tests set the time and record the calls of the poll loop. Each may be nil.
+type Hooks struct {
+	Clock         func() time.Time
+	WrapSource    func(*collector.Collector) exporter.Source
+	WrapPredictor func(*predictor.Predictor) engine.Predictor
+}
+
+// NewWithHooks is [New] for system tests.
+func NewWithHooks(c exporter.Config, logger *slog.Logger, hooks Hooks) (*App, error) {
+	forecasts := predictorConfig(c)
 	forecasts.BackgroundLookups = engine.BackgroundLookups // only a poll loop can leave lookups for later
 	forecasts.PackReports = true
 	c.Cluster.ShareOffsets = true
@@ -60,15 +78,15 @@ func New(c Config) (*App, error) {
 		return nil, err
 	}
 	var source exporter.Source = core.Collector
-	if c.WrapSource != nil {
-		source = c.WrapSource(core.Collector)
+	if hooks.WrapSource != nil {
+		source = hooks.WrapSource(core.Collector)
 	}
 	var forecaster engine.Predictor = core.Predictor
-	if c.WrapPredictor != nil {
-		forecaster = c.WrapPredictor(core.Predictor)
+	if hooks.WrapPredictor != nil {
+		forecaster = hooks.WrapPredictor(core.Predictor)
 	}
-	logger := cmp.Or(c.Logger, slog.Default())
-	runtime, err := exporter.New(c.exporterConfig(), source, forecaster, c.Clock, logger)
+	logger = cmp.Or(logger, slog.Default())
+	runtime, err := exporter.New(c, source, forecaster, hooks.Clock, logger)
 	if err != nil {
 		core.Close()
 		return nil, err

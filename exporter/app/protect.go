@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/admin"
 	"kafka-retention-exporter/protect/policy"
@@ -18,7 +19,7 @@ import (
 // handoverTimeout fits within shutdownTimeout.
 const handoverTimeout = 2 * time.Second
 
-// Controller is that of the protect commands, with its own connections. No field of [Config] leads to one, so no
+// Controller is that of the protect commands, with its own connections. No field of [exporter.Config] leads to one, so no
 // setting can make another command or the library write.
 type Controller struct {
 	*protect.Controller
@@ -26,17 +27,14 @@ type Controller struct {
 }
 
 // NewController opens no connection. The caller must close the result.
-func NewController(c Config, p *policy.Policy) (*Controller, error) {
+func NewController(c exporter.Config, logger *slog.Logger, p *policy.Policy) (*Controller, error) {
 	connector, err := collector.NewConnector(c.CollectorConfig())
 	if err != nil {
 		return nil, err
 	}
-	if c.Clock == nil {
-		c.Clock = time.Now
-	}
 	client := admin.New(connector, p.StateTopic)
 	return &Controller{client: client, Controller: &protect.Controller{
-		Policy: p, Cluster: client, Store: client, Instance: instanceName(), Logger: cmp.Or(c.Logger, slog.Default()), Clock: c.Clock,
+		Policy: p, Cluster: client, Store: client, Instance: instanceName(), Logger: logger, Clock: time.Now,
 	}}, nil
 }
 
@@ -50,12 +48,12 @@ func instanceName() string {
 func (c *Controller) Close() { c.client.Close() }
 
 // NewProtecting is like [New], and each poll runs a [Controller].
-func NewProtecting(c Config, p *policy.Policy) (*App, error) {
-	a, err := New(c)
+func NewProtecting(c exporter.Config, logger *slog.Logger, p *policy.Policy) (*App, error) {
+	a, err := New(c, logger)
 	if err != nil {
 		return nil, err
 	}
-	if a.controller, err = NewController(c, p); err != nil {
+	if a.controller, err = NewController(c, a.logger, p); err != nil {
 		a.Close()
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/exporter/statefile/memory"
@@ -78,10 +79,10 @@ type running struct {
 
 // start runs an exporter for the groups that match a pattern.
 func (s *sharedFile) start(groups, path string) *running {
-	r, config := &running{t: s.t}, app.Default()
+	r, config := &running{t: s.t}, exporter.Default()
 	config.Cluster.Brokers, config.Cluster.Dial, config.Cluster.GroupInclude = s.cluster.Addresses(), s.address.dial, regexp.MustCompile(groups)
-	config.StateFile, config.Logger = path, slog.New(slog.NewTextHandler(&r.log, nil))
-	a, err := app.New(config)
+	config.StateFile = path
+	a, err := app.New(config, slog.New(slog.NewTextHandler(&r.log, nil)))
 	must(s.t, err)
 	r.handler, err = a.Handler("/metrics")
 	must(s.t, err)

@@ -58,8 +58,8 @@ func oldestStart(s *model.Snapshot) (age model.Millis) {
 func Start(t *testing.T, config collector.Config, interval time.Duration) (m *Metered, stop func()) {
 	t.Helper()
 	m = &Metered{}
-	a, err := app.New(app.Config{
-		Cluster: config, PollInterval: interval, Logger: slog.New(slog.DiscardHandler),
+	logger := slog.New(slog.DiscardHandler)
+	a, err := app.NewWithHooks(exporter.Config{Cluster: config, PollInterval: interval}, logger, app.Hooks{
 		WrapSource: func(c *collector.Collector) exporter.Source { m.Collector = c; return m },
 	})
 	if err != nil {

@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/kfaketest"
@@ -124,7 +125,7 @@ func TestOneShotWhatIfReportsOnlyLossesThatLookupsShow(t *testing.T) {
 func TestRunningExporterAnswersWithinTheBudget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const interval = 30 * time.Second
-		runtime, err := app.New(app.Config{Cluster: fakeTiered(t, 400*time.Millisecond), PollInterval: interval, Logger: slog.New(slog.DiscardHandler)})
+		runtime, err := app.New(exporter.Config{Cluster: fakeTiered(t, 400*time.Millisecond), PollInterval: interval}, slog.New(slog.DiscardHandler))
 		must(t, err)
 		defer runtime.Close()
 		runtime.Start(t.Context())

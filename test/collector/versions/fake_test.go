@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -36,7 +37,7 @@ func TestForecastsAreCompleteOnEveryRelease(t *testing.T) {
 				defer client.Close()
 				config := collector.Default()
 				config.Brokers, config.Dial = cluster.ListenAddrs(), network.DialContext
-				core, err := app.NewCore(app.Config{Cluster: config, PollInterval: 30 * time.Second})
+				core, err := app.NewCore(exporter.Config{Cluster: config, PollInterval: 30 * time.Second})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -29,7 +29,7 @@ func TestProtectedGroupPagesIfSlownessPreventsItsRaise(t *testing.T) {
 				w.must(w.cluster.CreateTopic(w.t.Context(), "state", 1, map[string]string{"cleanup.policy": "compact"}))
 				rules, err := policy.Decode([]byte(`{state_topic: state, dry_run: false, rules: [{topic: by-time, group: billing, max_retention_ms: 30d, max_duration: 7d, page: false}]}`))
 				w.must(err)
-				protect, err := app.NewProtecting(w.config, rules)
+				protect, err := app.NewProtecting(w.config, w.logger, rules)
 				w.must(err)
 				w.start(protect)
 				w.runUntil(10 * time.Minute)

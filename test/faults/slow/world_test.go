@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
@@ -79,7 +80,8 @@ func isLookup(request kmsg.Request) bool {
 type world struct {
 	t       *testing.T
 	cluster *fakebroker.Cluster
-	config  app.Config
+	config  exporter.Config
+	logger  *slog.Logger
 	began   time.Time
 	log     locked.Buffer
 	handler http.Handler
@@ -139,9 +141,9 @@ func inWorldWith(t *testing.T, options fakebroker.Options, test func(*world)) {
 		w := &world{t: t, cluster: c, began: time.Now(), step: step, ends: map[string]model.Offset{}, delay: everything(0)}
 		w.must(err)
 		t.Cleanup(func() { w.must(c.Close()) })
-		w.config = app.Default()
+		w.config = exporter.Default()
 		w.config.Cluster.Brokers, w.config.Cluster.Dial = c.Addresses(), w.dial
-		w.config.Logger = slog.New(slog.NewTextHandler(&w.log, nil))
+		w.logger = slog.New(slog.NewTextHandler(&w.log, nil))
 		w.addTopic(byTime, 0, map[string]string{"retention.ms": "3600000", "segment.ms": "300000"})
 		hourlyBytes := int(time.Hour/step) * recordsPerStep * recordBytes
 		w.addTopic(bySize, 0, map[string]string{"retention.bytes": strconv.Itoa(hourlyBytes), "segment.ms": "300000"})
@@ -242,7 +244,7 @@ func (w *world) answers(keep func(answer) bool) []answer {
 }
 
 func (w *world) startExporter() *app.App {
-	a, err := app.New(w.config)
+	a, err := app.New(w.config, w.logger)
 	w.must(err)
 	return w.start(a)
 }

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/invariants"
@@ -37,7 +38,7 @@ func NewRig(t testing.TB, interval time.Duration, clock func() time.Time, cluste
 		PollFunc: func(_ context.Context, now func() model.Instant) *model.Snapshot { return cluster(now()) },
 	}
 	r.Predictor = &Predictor{ReportFunc: SimpleReport}
-	r.Build(exporter.Config{PollInterval: interval, SizesEvery: 10 * time.Minute}, clock)
+	r.Build(exporter.Config{PollInterval: interval, Cluster: collector.Default()}, clock)
 	return r
 }
 

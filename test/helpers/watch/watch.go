@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -44,7 +45,7 @@ func NewAs(t testing.TB, brokers []string, interval time.Duration, change func(*
 	for _, every := range []*time.Duration{&config.MetadataEvery, &config.ConfigsEvery, &config.SizesEvery, &config.ReplicasEvery, &config.DescribeEvery} {
 		*every = time.Millisecond
 	}
-	core, err := app.NewCore(app.Config{Cluster: config, PollInterval: interval})
+	core, err := app.NewCore(exporter.Config{Cluster: config, PollInterval: interval})
 	if err != nil {
 		t.Fatalf("watch the cluster: %v", err)
 	}

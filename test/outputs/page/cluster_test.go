@@ -213,7 +213,8 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 	t.Helper()
 	c.now = begin
 	forecasts := predictor.New(predictor.Config{Poll: pollEvery, ClockTolerance: 1000})
-	cfg := exporter.Config{PollInterval: pollEvery.Duration(), SizesEvery: time.Minute}
+	cfg := exporter.Config{PollInterval: pollEvery.Duration()}
+	cfg.Cluster.SizesEvery = time.Minute
 	if c.overrides != "" {
 		cfg.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")
 		if err := os.WriteFile(cfg.Alerts.OverridesFile, []byte(c.overrides), 0o600); err != nil {

@@ -125,16 +125,16 @@ func (in *incident) nextLoss(t *testing.T, cluster *fakebroker.Cluster, group st
 	return time.Time{}
 }
 
-func configOf(cluster *fakebroker.Cluster, detail exporter.Detail) app.Config {
-	config := app.Default()
+func configOf(cluster *fakebroker.Cluster, detail exporter.Detail) exporter.Config {
+	config := exporter.Default()
 	config.Cluster.Brokers, config.Cluster.Dial = cluster.Addresses(), cluster.Dial
-	config.Metrics.Detail, config.Logger = detail, slog.New(slog.DiscardHandler)
+	config.Metrics.Detail = detail
 	return config
 }
 
 // serve runs an exporter as the program does until ctx ends, and returns its handler.
-func serve(ctx context.Context, t *testing.T, running *sync.WaitGroup, config app.Config) http.Handler {
-	a, err := app.New(config)
+func serve(ctx context.Context, t *testing.T, running *sync.WaitGroup, config exporter.Config) http.Handler {
+	a, err := app.New(config, slog.New(slog.DiscardHandler))
 	noError(t, err)
 	handler := make(chan http.Handler, 1)
 	running.Go(func() {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/dashboards"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/kfaketest"
@@ -47,14 +48,14 @@ func TestPollDurationsShowWithAndWithoutNativeHistograms(t *testing.T) {
 func scrapeIdleExporter(t *testing.T, flags []string) *Prometheus {
 	t.Helper()
 	cluster := kfaketest.Start(t)
-	config := app.Default()
-	config.Cluster.Brokers, config.PollInterval, config.Logger = cluster.ListenAddrs(), time.Second, slog.New(slog.DiscardHandler)
-	exporter, err := app.New(config)
+	config := exporter.Default()
+	config.Cluster.Brokers, config.PollInterval = cluster.ListenAddrs(), time.Second
+	running, err := app.New(config, slog.New(slog.DiscardHandler))
 	must(t, err)
-	t.Cleanup(func() { exporter.Close() })
-	handler, err := exporter.Handler("/metrics")
+	t.Cleanup(func() { running.Close() })
+	handler, err := running.Handler("/metrics")
 	must(t, err)
-	exporter.Start(t.Context())
+	running.Start(t.Context())
 	target := httptest.NewServer(handler)
 	t.Cleanup(target.Close)
 

@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
@@ -110,7 +109,7 @@ type pods struct {
 	stop     func()
 }
 
-func startPods(t *testing.T, cluster, name string, configs map[string]app.Config) pods {
+func startPods(t *testing.T, cluster, name string, configs map[string]exporter.Config) pods {
 	var running sync.WaitGroup
 	ctx, cancel := context.WithCancel(t.Context())
 	started := pods{map[target]http.Handler{}, func() {
@@ -136,18 +135,18 @@ func (p pods) failToScrape(samples *bytes.Buffer) {
 	}
 }
 
-func edgeConfigs(t *testing.T, cluster *fakebroker.Cluster) map[string]app.Config {
+func edgeConfigs(t *testing.T, cluster *fakebroker.Cluster) map[string]exporter.Config {
 	overrides := overridesFile(t, "{group: retired, required: false}")
 	stateful, stateless := configOf(cluster, exporter.Full), configOf(cluster, exporter.Full)
 	stateful.Alerts.OverridesFile, stateless.Alerts.OverridesFile = overrides, overrides
 	stateful.StateFile = filepath.Join(t.TempDir(), "state")
-	return map[string]app.Config{"stateful": stateful, "stateless": stateless}
+	return map[string]exporter.Config{"stateful": stateful, "stateless": stateless}
 }
 
 func (out *outage) play(t *testing.T, cluster *fakebroker.Cluster) {
 	refused := configOf(cluster, exporter.Summary)
 	refused.Cluster.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("connection refused") }
-	unreachable := startPods(t, "unreachable", "a", map[string]app.Config{"unreachable": refused})
+	unreachable := startPods(t, "unreachable", "a", map[string]exporter.Config{"unreachable": refused})
 	defer unreachable.stop()
 	configs := edgeConfigs(t, cluster)
 	edge := startPods(t, "edge", "a", configs)

@@ -16,7 +16,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
@@ -145,7 +144,7 @@ func visitLogs(t *testing.T, cluster *fakebroker.Cluster) {
 
 func (r *recovery) play(t *testing.T, cluster *fakebroker.Cluster) {
 	overrides := overridesFile(t, "{group: debug, required: false}, {group: 'billing|fraud-scorer|refunds', owner: payments}, {group: 'log.*', owner: platform}")
-	configs := map[string]app.Config{}
+	configs := map[string]exporter.Config{}
 	for job, groups := range map[string]string{"whole": "", "east": "^[a-m]", "west": "^[n-z]"} {
 		config := configOf(cluster, exporter.Summary)
 		config.Cluster.GroupInclude, config.Alerts.OverridesFile = regexp.MustCompile(groups), overrides

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/wire"
@@ -118,7 +119,7 @@ func (w *watcher) start() {
 	config := collector.Default()
 	config.Brokers, config.Dial = w.scenario.cluster.Addresses(), w.dial
 	var err error
-	w.app, err = app.New(app.Config{Cluster: config, PollInterval: poll, StateFile: w.file, Logger: slog.New(slog.DiscardHandler)})
+	w.app, err = app.New(exporter.Config{Cluster: config, PollInterval: poll, StateFile: w.file}, slog.New(slog.DiscardHandler))
 	w.check(err)
 	w.handler, err = w.app.Handler("/metrics")
 	w.check(err)

@@ -228,8 +228,8 @@ func watch(t *testing.T, cluster *fakebroker.Cluster, interval time.Duration) *w
 	config := collector.Default()
 	config.Brokers, config.Dial = cluster.Addresses(), cluster.Dial
 	source := &counting{}
-	a, err := app.New(app.Config{
-		Cluster: config, PollInterval: interval, Logger: slog.New(slog.DiscardHandler),
+	logger := slog.New(slog.DiscardHandler)
+	a, err := app.NewWithHooks(exporter.Config{Cluster: config, PollInterval: interval}, logger, app.Hooks{
 		WrapSource: func(c *collector.Collector) exporter.Source { source.Collector = c; return source },
 	})
 	if err != nil {

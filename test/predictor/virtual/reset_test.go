@@ -64,8 +64,8 @@ func (s *resetFixture) SampleOffsets(ctx context.Context, now func() model.Insta
 func (s *resetFixture) startExporter() (stop func()) {
 	config := collector.Default()
 	config.Brokers, config.Dial = s.cluster.Addresses(), s.cluster.Dial
-	a, err := app.New(app.Config{
-		Cluster: config, PollInterval: 30 * time.Second, StateFile: s.file, Logger: slog.New(slog.NewTextHandler(&s.log, nil)),
+	logger := slog.New(slog.NewTextHandler(&s.log, nil))
+	a, err := app.NewWithHooks(exporter.Config{Cluster: config, PollInterval: 30 * time.Second, StateFile: s.file}, logger, app.Hooks{
 		WrapSource: func(c *collector.Collector) exporter.Source { s.Collector = c; return s },
 	})
 	s.must(err)

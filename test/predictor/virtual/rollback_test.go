@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
@@ -51,14 +52,16 @@ func newBacklog(t *testing.T) *backlog {
 
 // start runs an exporter, or protect if there is a policy, until stop is called or the test ends.
 func (b *backlog) start(stateFile string, rules *policy.Policy) (stop func()) {
-	config := app.Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, StateFile: stateFile, Logger: slog.New(slog.DiscardHandler)}
+	config := exporter.Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, StateFile: stateFile}
 	config.Cluster.Brokers, config.Cluster.Dial = b.cluster.Addresses(), b.cluster.Dial
 	config.Cluster.GroupExclude = b.exclude
 	build := app.New
 	if rules != nil {
-		build = func(c app.Config) (*app.App, error) { return app.NewProtecting(c, rules) }
+		build = func(c exporter.Config, logger *slog.Logger) (*app.App, error) {
+			return app.NewProtecting(c, logger, rules)
+		}
 	}
-	a, err := build(config)
+	a, err := build(config, slog.New(slog.DiscardHandler))
 	harness.Must(b.t, err)
 	b.handler, err = a.Handler("/metrics")
 	harness.Must(b.t, err)

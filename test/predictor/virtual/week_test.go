@@ -76,9 +76,8 @@ func (w *week) watch(ctx context.Context) {
 	config := collector.Default()
 	config.Brokers, config.Dial = w.cluster.Addresses(), w.cluster.Dial
 	w.audits = append(w.audits, predictor.Audit{})
-	r, err := app.New(app.Config{
-		Cluster: config, PollInterval: w.poll, ClockTolerance: clockSkew, StateFile: w.file,
-		Logger:        slog.New(slog.NewTextHandler(&w.log, nil)),
+	logger := slog.New(slog.NewTextHandler(&w.log, nil))
+	r, err := app.NewWithHooks(exporter.Config{Cluster: config, PollInterval: w.poll, ClockTolerance: clockSkew, StateFile: w.file}, logger, app.Hooks{
 		Clock:         func() time.Time { return time.Now().Add(clockSkew) },
 		WrapPredictor: func(p *predictor.Predictor) engine.Predictor { return recorder{p, w} },
 	})

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
@@ -83,7 +85,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 type incident struct {
 	t       *testing.T
 	cluster *fakebroker.Cluster
-	config  app.Config
+	config  exporter.Config
 	policy  *policy.Policy
 
 	minute  int
@@ -297,7 +299,7 @@ func (in *incident) client(options ...kgo.Opt) *kgo.Client {
 }
 
 func (in *incident) startProtect() (stop func()) {
-	a, err := app.NewProtecting(in.config, in.policy)
+	a, err := app.NewProtecting(in.config, slog.New(slog.DiscardHandler), in.policy)
 	must(in.t, err)
 	stop = sync.OnceFunc(a.Close)
 	in.t.Cleanup(stop)

@@ -45,7 +45,7 @@ func (n names) addServed(t *testing.T) {
 			for by, granularity := range map[string]exporter.Granularity{"partition": exporter.ByPartition, "topic": exporter.ByTopic} {
 				config := configFor(t, c)
 				config.Metrics = exporter.Shape{Detail: detail, Granularity: granularity}
-				a, err := app.New(config)
+				a, err := app.New(config, slog.New(slog.DiscardHandler))
 				must(t, err)
 				exporters[word+" by "+by] = start(t, a)
 			}
@@ -67,10 +67,10 @@ func (n names) addServed(t *testing.T) {
 	})
 }
 
-func configFor(t *testing.T, c *fakebroker.Cluster) app.Config {
-	config := app.Default()
+func configFor(t *testing.T, c *fakebroker.Cluster) exporter.Config {
+	config := exporter.Default()
 	config.Cluster.Brokers, config.Cluster.Dial = c.Addresses(), c.Dial
-	config.StateFile, config.Logger = filepath.Join(t.TempDir(), "state"), slog.New(slog.DiscardHandler)
+	config.StateFile = filepath.Join(t.TempDir(), "state")
 	return config
 }
 
@@ -87,7 +87,7 @@ func start(t *testing.T, a *app.App) http.Handler {
 func startProtect(t *testing.T, c *fakebroker.Cluster) http.Handler {
 	rules, err := policy.ReadFile(filepath.Join(next, "protect.yml"))
 	must(t, err)
-	a, err := app.NewProtecting(configFor(t, c), rules)
+	a, err := app.NewProtecting(configFor(t, c), slog.New(slog.DiscardHandler), rules)
 	must(t, err)
 	return start(t, a)
 }

@@ -148,15 +148,16 @@ func TestWorkloads(t *testing.T) {
 }
 
 func (j job) run(t *testing.T) {
-	config := app.Default()
-	config.TuneGC()
+	config := exporter.Default()
+	config.TuneGC = true
 	config.Cluster.Brokers, config.Cluster.Dial = []string{j.Broker}, dialWithClock
-	config.Metrics.Detail, config.Logger = j.Detail, slog.Default()
+	config.Metrics.Detail = j.Detail
 	config.PollInterval, config.StateFile = cmp.Or(j.Interval, config.PollInterval), j.StateFile
+	logger := slog.Default()
 	if j.StateFile != "" {
-		config.Logger = slog.New(slog.NewTextHandler(io.Discard, nil)) //nolint:sloglint // Formatting the lines is part of the cost.
+		logger = slog.New(slog.NewTextHandler(io.Discard, nil)) //nolint:sloglint // Formatting the lines is part of the cost.
 	}
-	a, err := app.New(config)
+	a, err := app.New(config, logger)
 	if err != nil {
 		t.Fatal(err)
 	}

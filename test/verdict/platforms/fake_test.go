@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
@@ -23,7 +24,7 @@ import (
 
 // fakeCluster has a replicated topic with a day of retention and a record per hour. Without members, the
 // group "stopped" is 22 hours behind and "healthy" has read everything.
-func fakeCluster(t *testing.T, platform imitation) (config app.Config, nextUnread time.Time) {
+func fakeCluster(t *testing.T, platform imitation) (config exporter.Config, nextUnread time.Time) {
 	t.Helper()
 	cluster := kfaketest.Start(t, kfake.NumBrokers(2), kfaketest.CheckInterval(5*time.Minute))
 	ops, err := kafkatest.NewOps(cluster.ListenAddrs())
@@ -38,8 +39,8 @@ func fakeCluster(t *testing.T, platform imitation) (config app.Config, nextUnrea
 	must(t, ops.Commit(t.Context(), "stopped", "orders", 0, 1))
 	must(t, ops.Commit(t.Context(), "healthy", "orders", 0, 23))
 
-	config = app.Default()
-	config.PollInterval, config.Logger, config.Cluster.BrokerDeadline = time.Second, slog.New(slog.DiscardHandler), 10*time.Second
+	config = exporter.Default()
+	config.PollInterval, config.Cluster.BrokerDeadline = time.Second, 10*time.Second
 	config.Cluster.Brokers = imitate(t, platform, cluster.ListenAddrs())
 	if platform.hidesEmptyGroups {
 		config.Cluster.Groups = []string{"stopped", "healthy"}
@@ -48,39 +49,39 @@ func fakeCluster(t *testing.T, platform imitation) (config app.Config, nextUnrea
 }
 
 // exporter is an in-process exporter.
-type exporter struct {
+type runningExporter struct {
 	*app.App
 	t       *testing.T
 	handler http.Handler
 }
 
 // start returns after the first poll. The caller closes the result.
-func start(t *testing.T, config app.Config) exporter {
+func start(t *testing.T, config exporter.Config) runningExporter {
 	t.Helper()
-	a, err := app.New(config)
+	a, err := app.New(config, slog.New(slog.DiscardHandler))
 	must(t, err)
 	handler, err := a.Handler("/metrics")
 	must(t, err)
 	a.Start(t.Context())
-	e := exporter{a, t, handler}
+	e := runningExporter{a, t, handler}
 	e.await("/metrics", "\nkafka_retention_up 1")
 	return e
 }
 
-func (e exporter) get(path string) string {
+func (e runningExporter) get(path string) string {
 	w := httptest.NewRecorder()
 	e.handler.ServeHTTP(w, httptest.NewRequestWithContext(e.t.Context(), http.MethodGet, path, nil))
 	return w.Body.String()
 }
 
-func (e exporter) await(path, text string) {
+func (e runningExporter) await(path, text string) {
 	e.t.Helper()
 	if !wait.Holds(time.Minute, func() bool { return strings.Contains(e.get(path), text) }) {
 		e.t.Fatalf("no %s in %s:\n%s", text, path, e.get(path))
 	}
 }
 
-func query[T any](e exporter, path string) (result T) {
+func query[T any](e runningExporter, path string) (result T) {
 	e.t.Helper()
 	must(e.t, json.Unmarshal([]byte(e.get("/api/v1/"+path)), &result))
 	return result

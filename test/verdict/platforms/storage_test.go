@@ -20,7 +20,7 @@ import (
 )
 
 // value returns the value of a series once it is served.
-func (e exporter) value(series string) float64 {
+func (e runningExporter) value(series string) float64 {
 	e.t.Helper()
 	e.await("/metrics", "\n"+series+" ")
 	_, rest, _ := strings.Cut(e.get("/metrics"), "\n"+series+" ")
