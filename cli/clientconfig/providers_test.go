@@ -25,7 +25,7 @@ func providerFiles(t *testing.T) string {
 			t.Fatal(err)
 		}
 	}
-	for name, target := range map[string]string{"my secrets/password": "..data/password", "my secrets/out": "../../connection/outside", "link": "my secrets"} {
+	for name, target := range map[string]string{"my secrets/password": "..data/password", "my secrets/out": "../outside", "link": "my secrets"} {
 		if err := os.Symlink(target, filepath.Join(root, name)); err != nil {
 			t.Fatal(err)
 		}
@@ -50,7 +50,7 @@ func TestPlaceholdersResolveAsInKafkaOrAreRefused(t *testing.T) {
 		"no path":                   {dir, "", "${p:password}", "", "without a path"},
 		"file in a subdirectory":    {dir, "", "${p:" + secrets + ":..data/password}", "hush", ""},
 		"subdirectory outside":      {dir, paths + secrets, "${p:" + secrets + ":out/all.properties}", "", "is outside"},
-		"parent directory":          {dir, paths + secrets, "${p:" + secrets + ":../../connection/my secrets-2/password}", "", "is outside"},
+		"parent directory":          {dir, paths + secrets, "${p:" + secrets + ":../my secrets-2/password}", "", "is outside"},
 		"allowed, with a space":     {dir, paths + "ROOT/outside," + secrets, "${p:" + secrets + ":password}", "hush", ""},
 		"allowed through a link":    {dir, paths + "ROOT/link", "${p:" + secrets + ":password}", "hush", ""},
 		"allowed file":              {file, paths + secrets + "/all.properties", "${p:ROOT/link/all.properties:long}", "ab", ""},
