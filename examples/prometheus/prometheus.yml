@@ -10,7 +10,7 @@ global:
   evaluation_interval: 30s
 
 rule_files:
-  - ../../alerts/compact.rules.yml # the output of `kafka-retention-exporter rules --compact`
+  - ../../alerts/rules.yml # the output of `kafka-retention-exporter rules`
 
 scrape_configs:
   - job_name: kafka-retention

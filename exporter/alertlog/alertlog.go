@@ -1,4 +1,4 @@
-// Package alertlog logs the warnings and pages about groups when the compact rules would send them. It is for teams that
+// Package alertlog logs the warnings and pages about groups when the rules would send them. It is for teams that
 // alert on logs.
 package alertlog
 

@@ -10,17 +10,12 @@ import (
 	"kafka-retention-exporter/examples"
 )
 
-// Nobody is an address without a listener, for running Prometheus without Alertmanager.
-//
-// Deprecated: the port may belong to another program. Start a server that discards the alerts.
-const Nobody = "127.0.0.1:9"
-
 // PrometheusConfig returns examples/prometheus with the given addresses (host:port) and rule file.
 // It scrapes and evaluates every second.
 func PrometheusConfig(exporter, rules, alertmanager string) (string, error) {
 	return replaced(examples.PrometheusConfig,
 		"kafka-retention-exporter:10059", exporter,
-		"../../../alerts/compact.rules.yml", rules,
+		"../../alerts/rules.yml", rules,
 		"alertmanager:9093", alertmanager,
 		"_interval: 30s", "_interval: 1s")
 }
