@@ -16,7 +16,12 @@ func (gr *groupReader) routeUnlisted(p *poll, names []string, listed map[string]
 		g, omitted := gr.groups[c.group], gr.wouldBeListed(p, c, complete)
 		switch {
 		case g == nil:
-			if gr.mayAddUnlisted(p, c, omitted) {
+			gr.forgetIfDenied(c)
+			if !gr.isExpected(c.group) {
+				continue
+			}
+			hasCoordinator := gr.checkCoordinator(p, c)
+			if hasCoordinator && gr.mayAddUnlisted(c.group, omitted) {
 				work[c.broker] = append(work[c.broker], c.group)
 			}
 		case !omitted:
@@ -33,16 +38,22 @@ func (gr *groupReader) routeUnlisted(p *poll, names []string, listed map[string]
 	return work, gone
 }
 
-// mayAddUnlisted reports whether to fetch the offsets of a group that is not watched yet. A restored
-// one waits for its coordinator's list, and is dropped if unauthorized.
-func (gr *groupReader) mayAddUnlisted(p *poll, c groupCoordinator, omitted bool) bool {
-	if slices.Contains(gr.config.Groups, c.group) {
-		return gr.checkCoordinator(p, c)
-	}
-	if c.code == kerr.GroupAuthorizationFailed.Code {
+// forgetIfDenied stops looking for a restored group that is unauthorized, unless the configuration names it.
+func (gr *groupReader) forgetIfDenied(c groupCoordinator) {
+	if c.code == kerr.GroupAuthorizationFailed.Code && !gr.isNamed(c.group) {
 		delete(gr.restored, c.group)
 	}
-	return gr.restored[c.group] && gr.checkCoordinator(p, c) && omitted
+}
+
+func (gr *groupReader) isNamed(group string) bool { return slices.Contains(gr.config.Groups, group) }
+
+// isExpected reports whether the configuration or an earlier run says that a group should exist.
+func (gr *groupReader) isExpected(group string) bool { return gr.isNamed(group) || gr.restored[group] }
+
+// mayAddUnlisted reports whether to fetch the offsets of a group that is not watched yet. A restored
+// one waits until its coordinator's list has omitted it.
+func (gr *groupReader) mayAddUnlisted(group string, omitted bool) bool {
+	return gr.isNamed(group) || gr.restored[group] && omitted
 }
 
 // unlistedCoordinators is findCoordinators without a lookup for groups that had offsets in the last poll.
