@@ -10,7 +10,7 @@ import (
 
 func TestSourceWithTheNameOfAGroupMakesResultsUnsure(t *testing.T) {
 	const detail = "external offsets of job are ignored"
-	s := &model.Snapshot{Problems: []model.Problem{{Stage: model.StageOffsets, Cause: "position_name_taken", Detail: detail}}}
+	s := &model.Snapshot{Problems: []model.Problem{{Stage: model.StageOffsets, Class: model.ProblemNameTaken, Cause: "position_name_taken", Detail: detail}}}
 	for command, reasons := range map[string][]string{"check": Untold(s), "whatif": Blind(s, &predictor.Report{}, "orders")} {
 		if !slices.Contains(reasons, detail) {
 			t.Errorf("%s: %q does not name the source", command, reasons)

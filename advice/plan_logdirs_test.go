@@ -10,7 +10,7 @@ import (
 )
 
 func TestUnreadLogDirsMakeThePlanUnsure(t *testing.T) {
-	refused := model.Problem{Stage: model.StageLogDirs, Cause: "CLUSTER_AUTHORIZATION_FAILED", Broker: 2, HasBroker: true}
+	refused := model.Problem{Stage: model.StageLogDirs, Class: model.ProblemClusterDenied, Cause: "CLUSTER_AUTHORIZATION_FAILED", Broker: 2, HasBroker: true}
 	broken := model.Problem{Stage: model.StageLogDirs, Cause: "KAFKA_STORAGE_ERROR", Broker: 1, HasBroker: true}
 	for name, c := range map[string]struct {
 		problems   []model.Problem

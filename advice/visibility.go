@@ -109,7 +109,7 @@ func ignoredExternalOffsets(s *model.Snapshot) []string {
 	}
 	out := UnknownPartitions(s)
 	for _, p := range s.Problems {
-		if p.Cause == model.CauseNameTaken {
+		if p.Class == model.ProblemNameTaken {
 			out = append(out, p.Detail)
 		}
 	}

@@ -17,10 +17,10 @@ func TestInvisibleGroupsAndTopicsAreReported(t *testing.T) {
 	}{
 		"everything is visible": {func(*model.Snapshot) {}, "", ""},
 		"a coordinator that does not list its groups": {func(s *model.Snapshot) {
-			s.Problems = []model.Problem{{Stage: model.StageGroups, Cause: "COORDINATOR_LOAD_IN_PROGRESS", Broker: 2, HasBroker: true}}
+			s.Problems = []model.Problem{{Stage: model.StageGroups, Class: model.ProblemCoordinator, Cause: "COORDINATOR_LOAD_IN_PROGRESS", Broker: 2, HasBroker: true}}
 		}, "groups of broker 2", "groups of broker 2"},
 		"describing a group fails": {func(s *model.Snapshot) {
-			s.Problems = []model.Problem{{Stage: model.StageGroups, Cause: "deadline", Broker: 2, HasBroker: true, Group: "g"}}
+			s.Problems = []model.Problem{{Stage: model.StageGroups, Class: model.ProblemDeadline, Cause: "deadline", Broker: 2, HasBroker: true, Group: "g"}}
 		}, "", ""},
 		"no groups, with the cluster ACL": {none, "", ""},
 		"no groups, without the cluster ACL": {func(s *model.Snapshot) {

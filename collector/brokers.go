@@ -161,6 +161,6 @@ func (bi *brokerInfo) isNotOffered(one model.Problem) bool {
 	if one.Stage != model.StageLogDirs || !one.HasBroker {
 		return false
 	}
-	rejected := one.Cause == kerr.UnsupportedVersion.Message || one.Cause == kerr.InvalidRequest.Message
+	rejected := one.Class == model.ProblemUnsupported || one.Class == model.ProblemInvalidRequest
 	return bi.lacks(one.Broker, model.LogSizes) || rejected && bi.vendor(one.Broker).OwnRetention
 }

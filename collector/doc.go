@@ -52,6 +52,7 @@
 // has one entry per stage, cause and broker, with a count and one example. An unauthorized topic or group
 // affects no other. The problem of an infrequent read is repeated in every poll until the next attempt.
 // What the platform never offers (Snapshot.Platform) is not a problem.
+// Each problem has a model.ProblemClass, by which callers decide, and a cause, which they show.
 // The cause is Kafka's error name, a file error of package disk, or one of:
 //
 //	deadline               no response within the broker's time budget

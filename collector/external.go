@@ -1,13 +1,16 @@
 package collector
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector/positions"
@@ -131,15 +134,20 @@ func (ex *externalSources) noteNameConflicts(listed map[string]listedGroup, comp
 func (ex *externalSources) apply(p *poll, results []sourceResult) {
 	// Each cause is one problem. It names every source, where other problems give one example.
 	names, texts := map[string][]string{}, map[string][]string{}
+	classes := map[string]model.ProblemClass{}
 	for _, a := range results {
 		name := a.reader.Name
 		cause, text := ex.applySource(a)
 		if cause != "" {
 			names[cause], texts[cause] = append(names[cause], name), append(texts[cause], text)
 		}
+		if cause == causeSourceFailed && errors.Is(a.err, kerr.TopicAuthorizationFailed) {
+			classes[cause] = model.ProblemSourceDenied
+		}
 	}
 	for cause, all := range names {
-		p.problems.addCause(model.StageOffsets, cause, strings.Join(texts[cause], "; "), scope{group: all[0], count: len(all)})
+		class := cmp.Or(classes[cause], classOfCause[cause])
+		p.problems.addWithClass(model.StageOffsets, class, cause, strings.Join(texts[cause], "; "), scope{group: all[0], count: len(all)})
 	}
 }
 
@@ -149,7 +157,7 @@ func (ex *externalSources) applySource(a sourceResult) (cause, text string) {
 	name := a.reader.Name
 	if ex.conflicts[name] {
 		ex.groups.removeExternal(name)
-		return model.CauseNameTaken, fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name)
+		return causeNameTaken, fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name)
 	}
 	g := ex.groups.external(name)
 	if a.err != nil {

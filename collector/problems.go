@@ -19,7 +19,30 @@ const (
 	causeShardsUnknown = "undivided"
 	causeSourceFailed  = "position_source"
 	causeSourceStale   = "position_source_stale"
+	causeNameTaken     = "position_name_taken"
 )
+
+// classOfCause has the causes whose class is not the zero value.
+var classOfCause = map[string]model.ProblemClass{
+	kafkaconn.CauseDeadline:  model.ProblemDeadline,
+	kafkaconn.CauseThrottled: model.ProblemThrottled,
+	kafkaconn.CauseEmpty:     model.ProblemNothingToRead,
+	// Metadata hides the topic that shards need if an ACL is missing or no group has ever existed.
+	causeShardsUnknown: model.ProblemNothingToRead,
+	causeNameTaken:     model.ProblemNameTaken,
+
+	kerr.CoordinatorLoadInProgress.Message:          model.ProblemCoordinator,
+	kerr.CoordinatorNotAvailable.Message:            model.ProblemCoordinator,
+	kerr.NotCoordinator.Message:                     model.ProblemCoordinator,
+	kerr.TransactionCoordinatorFenced.Message:       model.ProblemCoordinator,
+	kerr.ClusterAuthorizationFailed.Message:         model.ProblemClusterDenied,
+	kerr.TopicAuthorizationFailed.Message:           model.ProblemTopicDenied,
+	kerr.GroupAuthorizationFailed.Message:           model.ProblemGroupDenied,
+	kerr.TransactionalIDAuthorizationFailed.Message: model.ProblemOtherDenied,
+	kerr.DelegationTokenAuthorizationFailed.Message: model.ProblemOtherDenied,
+	kerr.UnsupportedVersion.Message:                 model.ProblemUnsupported,
+	kerr.InvalidRequest.Message:                     model.ProblemInvalidRequest,
+}
 
 type problemKey struct {
 	stage     model.Stage
@@ -54,6 +77,11 @@ func (p *problems) addCode(stage model.Stage, code int16, a scope) {
 }
 
 func (p *problems) addCause(stage model.Stage, cause, detail string, a scope) {
+	p.addWithClass(stage, classOfCause[cause], cause, detail, a)
+}
+
+// addWithClass is addCause for a problem whose cause does not determine its class.
+func (p *problems) addWithClass(stage model.Stage, class model.ProblemClass, cause, detail string, a scope) {
 	key := problemKey{stage: stage, cause: cause}
 	if a.broker != nil {
 		key.broker, key.hasBroker = a.broker.id, true
@@ -63,7 +91,7 @@ func (p *problems) addCause(stage model.Stage, cause, detail string, a scope) {
 	}
 	entry := p.found[key]
 	if entry == nil {
-		entry = &model.Problem{Stage: stage, Cause: cause, Detail: detail, Broker: key.broker, HasBroker: key.hasBroker, Topic: a.topic, Group: a.group}
+		entry = &model.Problem{Stage: stage, Class: class, Cause: cause, Detail: detail, Broker: key.broker, HasBroker: key.hasBroker, Topic: a.topic, Group: a.group}
 		p.found[key] = entry
 	}
 	entry.Count += max(1, a.count)

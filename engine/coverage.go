@@ -8,7 +8,6 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
-	"kafka-retention-exporter/verdict"
 )
 
 // Coverage says how much of a cluster gets forecasts, for doctor and the exporter's log.
@@ -57,7 +56,7 @@ func (r *Result) Coverage() Coverage {
 	coverage := Coverage{
 		Platform: snap.Platform.String(), Lacks: snap.Platform.Lacks.Names(),
 		Brokers: len(snap.Brokers), Topics: len(snap.Topics), Groups: len(snap.Groups),
-		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{}, TimedOut: verdict.IsTimeout(r.Obstacle.Or(model.Problem{})),
+		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{}, TimedOut: r.Obstacle.Or(model.Problem{}).IsTimeout(),
 	}
 	for _, b := range snap.Brokers {
 		if b.Up {

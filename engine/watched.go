@@ -2,7 +2,6 @@ package engine
 
 import (
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/model"
 )
@@ -58,7 +57,7 @@ func (r *Result) knowsTheGroups() bool {
 
 // isOfAGroup reports whether a problem has kept a coordinator's offsets from being read, or this exporter from getting its shard.
 func isOfAGroup(p model.Problem) bool {
-	isOfCoordinator := p.Stage == model.StageOffsets && (p.HasBroker || strings.Contains(p.Cause, "COORDINATOR"))
+	isOfCoordinator := p.Stage == model.StageOffsets && (p.HasBroker || p.Class == model.ProblemCoordinator)
 	isOfShard := p.Stage == model.StageGroups && p.Group != "" && !p.HasBroker
 	return isOfCoordinator || isOfShard
 }
@@ -73,7 +72,7 @@ func firstFailure(s *model.Snapshot, isOfKind func(model.Problem) bool) model.Ma
 }
 
 // isExcused reports whether a broker has answered that an ACL is missing, that it does not offer a request, or that there is nothing
-// to read. Metadata hides the topic that shards need ("undivided") if an ACL is missing or no group has ever existed.
+// to read.
 func isExcused(p model.Problem) bool {
-	return strings.HasSuffix(p.Cause, "_AUTHORIZATION_FAILED") || slices.Contains([]string{"UNSUPPORTED_VERSION", "empty_answer", "undivided"}, p.Cause)
+	return p.IsDenied() || p.Class == model.ProblemUnsupported || p.Class == model.ProblemNothingToRead
 }

@@ -211,7 +211,7 @@ func TestFailedLookupsStopAndAreCounted(t *testing.T) {
 		r := exportertest.NewRig(t, 10*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.LookupsFunc = func() []model.TimeQuestion { return make([]model.TimeQuestion, 3) }
 		r.Source.LookupFunc = func([]model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
-			return nil, []model.Problem{{Stage: model.StageTimes, Cause: "deadline", Count: 3}}
+			return nil, []model.Problem{{Stage: model.StageTimes, Class: model.ProblemDeadline, Cause: "deadline", Count: 3}}
 		}
 		r.Start()
 		synctest.Wait()

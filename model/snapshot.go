@@ -213,47 +213,6 @@ type Stamped struct {
 	Found  bool // false if the lookup returned no record
 }
 
-// Stage is the part of a poll that a problem belongs to.
-type Stage string
-
-// The stages, as poll_failures_total names them.
-const (
-	StageMetadata  Stage = "metadata"
-	StageConfigs   Stage = "configs"
-	StageGroups    Stage = "groups"
-	StageOffsets   Stage = "offsets"
-	StageLogStarts Stage = "log_starts"
-	StageEnds      Stage = "ends"
-	StageLogDirs   Stage = "log_dirs"
-	StageTimes     Stage = "times"
-	StageReplicas  Stage = "replicas"
-)
-
-// Stages lists every stage.
-func Stages() []Stage {
-	return []Stage{StageMetadata, StageConfigs, StageGroups, StageOffsets, StageLogStarts, StageEnds, StageLogDirs, StageTimes, StageReplicas}
-}
-
-// Problem is a read that failed in a poll. Broker, Topic and Group are set if they apply. Count is
-// the number of items affected.
-type Problem struct {
-	Stage     Stage
-	Cause     string // a Kafka error name like TOPIC_AUTHORIZATION_FAILED, or deadline, refused, unreachable
-	Detail    string // human-readable error
-	Broker    BrokerID
-	HasBroker bool
-	Topic     string
-	Group     string
-	Count     int
-}
-
-// IsOfGroupListing reports whether the groups could not be listed, so that some may be missing. A problem with Group set
-// comes from describing that group.
-func (p Problem) IsOfGroupListing() bool { return p.Stage == StageGroups && p.Group == "" }
-
-// CauseNameTaken is the Problem.Cause for an external offset source that has a consumer group's name.
-const CauseNameTaken = "position_name_taken"
-
 // TimeQuestion is a timestamp lookup: a ListOffsets request for the first record with a timestamp
 // >= At. It needs only the Describe ACL.
 type TimeQuestion struct {

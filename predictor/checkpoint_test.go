@@ -222,7 +222,9 @@ func TestGroupDeletedDuringARestartIsNeverReportedAsExpired(t *testing.T) {
 
 func TestGroupThatMayStillExistIsNotReportedAsExpired(t *testing.T) {
 	for name, hide := range map[string]func(*model.Snapshot){
-		"coordinator down": func(s *model.Snapshot) { s.Problems = []model.Problem{{Stage: model.StageGroups, Cause: "deadline"}} },
+		"coordinator down": func(s *model.Snapshot) {
+			s.Problems = []model.Problem{{Stage: model.StageGroups, Class: model.ProblemDeadline, Cause: "deadline"}}
+		},
 		"filtered out":     func(s *model.Snapshot) { s.GroupsUnwatched = []string{"g"} },
 		"in another shard": func(s *model.Snapshot) { s.Portion = model.PortionOf(50, nil) },
 		"offsets not read": func(s *model.Snapshot) { s.Groups["g"] = model.Group{Name: "g", State: "Empty"} },

@@ -53,9 +53,6 @@ func lagsUnderSizeLimit(f *predictor.Forecast) bool {
 // sizesTimeOut reports whether the leader of a pair is too slow to give its sizes.
 func (rf *riskFinder) sizesTimeOut(f *predictor.Forecast) bool {
 	return slices.ContainsFunc(rf.snapshot.Problems, func(p model.Problem) bool {
-		return p.Stage == model.StageLogDirs && IsTimeout(p) && model.Known(p.Broker) == f.Inputs.Leader
+		return p.Stage == model.StageLogDirs && p.IsTimeout() && model.Known(p.Broker) == f.Inputs.Leader
 	})
 }
-
-// IsTimeout reports whether a request got no response in time.
-func IsTimeout(p model.Problem) bool { return p.Cause == "deadline" || p.Cause == "throttled" }

@@ -199,7 +199,9 @@ func TestSafeIsWithdrawnAtOnceAndReturnsLate(t *testing.T) {
 			c.edit = func(s *model.Snapshot) { s.Topics["orders"] = model.Topic{ID: c.id, Partitions: 1, Unreadable: true} }
 		},
 		"unknown: some groups may be missing": func(c *cluster) {
-			c.edit = func(s *model.Snapshot) { s.Problems = []model.Problem{{Stage: model.StageGroups, Cause: "deadline"}} }
+			c.edit = func(s *model.Snapshot) {
+				s.Problems = []model.Problem{{Stage: model.StageGroups, Class: model.ProblemDeadline, Cause: "deadline"}}
+			}
 		},
 	} {
 		t.Run(phrase, func(t *testing.T) {

@@ -3,7 +3,6 @@ package doctor
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/positions"
@@ -137,11 +136,10 @@ func (c *aclCheck) resourceName(a acl.ACL) string {
 	return wildcard
 }
 
-// deniedConnectSource returns the Kafka Connect source whose topic p reports as denied, or nil. All
-// failures of external offset sources share one cause, so the error code is only in the detail.
+// deniedConnectSource returns the Kafka Connect source whose topic p reports as denied, or nil.
 func deniedConnectSource(p model.Problem, c collector.Config) *positions.Connect {
 	for _, source := range c.Positions {
-		if source.Name == p.Group && strings.Contains(p.Detail, "TOPIC_AUTHORIZATION_FAILED") {
+		if source.Name == p.Group && p.Class == model.ProblemSourceDenied {
 			return source.Connect
 		}
 	}

@@ -33,7 +33,7 @@ func checkPoll(snap *model.Snapshot, c collector.Config, watchesNothing bool) (r
 		if p.HasBroker {
 			r.Subject += fmt.Sprintf(" on broker %d", p.Broker)
 		}
-		if p.Cause == causeDeadline && snap.Reached {
+		if p.Class == model.ProblemDeadline && snap.Reached {
 			r.Fix = waitLonger
 			if !watchesNothing {
 				r.Status = diagnosis.Warning
@@ -46,8 +46,6 @@ func checkPoll(snap *model.Snapshot, c collector.Config, watchesNothing bool) (r
 	}
 	return append(results, slowBrokers(snap)...)
 }
-
-const causeDeadline = "deadline"
 
 func slowBrokers(snap *model.Snapshot) (results []diagnosis.Result) {
 	for _, id := range slices.Sorted(maps.Keys(snap.Brokers)) {

@@ -18,7 +18,7 @@ func TestPlatformLimitsAndPollProblems(t *testing.T) {
 		Reached:  true,
 		Platform: model.Platform{Name: "Event Hubs", Evidence: "host name", Lacks: model.EmptyGroups | model.LogSizes},
 		Problems: []model.Problem{
-			{Stage: model.StageEnds, Cause: "deadline", Broker: 2, HasBroker: true}, {Stage: model.StageGroups, Cause: "deadline"},
+			{Stage: model.StageEnds, Class: model.ProblemDeadline, Cause: "deadline", Broker: 2, HasBroker: true}, {Stage: model.StageGroups, Class: model.ProblemDeadline, Cause: "deadline"},
 			{Stage: model.StageOffsets, Cause: "position_source", Detail: "job\x1b: no such file"},
 		},
 	}

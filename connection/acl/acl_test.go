@@ -10,7 +10,7 @@ import (
 )
 
 func TestDenialWithoutATopicName(t *testing.T) {
-	missing := Denied([]model.Problem{{Stage: model.StageGroups, Cause: "TOPIC_AUTHORIZATION_FAILED", Group: "billing"}})
+	missing := Denied([]model.Problem{{Stage: model.StageGroups, Class: model.ProblemTopicDenied, Cause: "TOPIC_AUTHORIZATION_FAILED", Group: "billing"}})
 	if got := missing[DescribeTopics]; got.Count != 1 || len(got.Names) != 0 {
 		t.Errorf("got %+v", got)
 	}

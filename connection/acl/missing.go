@@ -18,13 +18,13 @@ type Missing map[ACL]Denial
 
 // Of returns the ACL whose absence caused p. ok is false if p is not an authorization error.
 func Of(p model.Problem) (a ACL, ok bool) {
-	switch p.Cause {
-	case "CLUSTER_AUTHORIZATION_FAILED":
+	switch p.Class {
+	case model.ProblemClusterDenied:
 		if p.Stage == model.StageConfigs {
 			return ClusterConfigs, true
 		}
 		return DescribeCluster, true
-	case "TOPIC_AUTHORIZATION_FAILED":
+	case model.ProblemTopicDenied:
 		switch {
 		case p.Stage == model.StageConfigs:
 			return TopicConfigs, true
@@ -32,7 +32,7 @@ func Of(p model.Problem) (a ACL, ok bool) {
 			return ReadOffsetsTopic, true
 		}
 		return DescribeTopics, true
-	case "GROUP_AUTHORIZATION_FAILED":
+	case model.ProblemGroupDenied:
 		if p.Stage == model.StageGroups && !p.HasBroker { // errors from joining the group name no broker
 			return ReadShardGroup, true
 		}

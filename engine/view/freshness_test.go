@@ -76,7 +76,7 @@ func TestOldestRecordIsDroppedOnceDeleted(t *testing.T) {
 // The rig's source reads sizes every ten minutes.
 func TestSizeIsFreshUntilNextReadIsDue(t *testing.T) {
 	const minute = 60_000
-	problem := model.Problem{Stage: model.StageLogDirs, Cause: "CLUSTER_AUTHORIZATION_FAILED", Broker: 1, HasBroker: true}
+	problem := model.Problem{Stage: model.StageLogDirs, Class: model.ProblemClusterDenied, Cause: "CLUSTER_AUTHORIZATION_FAILED", Broker: 1, HasBroker: true}
 	for name, c := range map[string]struct {
 		age, silence model.Millis // of the size, and of its broker's last response
 		problems     []model.Problem

@@ -11,8 +11,8 @@ import (
 )
 
 func TestMissingACLsAreLoggedOnce(t *testing.T) {
-	refusal := func(stage model.Stage, cause string) model.Problem {
-		return model.Problem{Stage: stage, Cause: cause, Topic: "orders", Group: "billing", Broker: 1, HasBroker: true, Count: 1}
+	refusal := func(stage model.Stage, class model.ProblemClass) model.Problem {
+		return model.Problem{Stage: stage, Class: class, Cause: "denied", Topic: "orders", Group: "billing", Broker: 1, HasBroker: true, Count: 1}
 	}
 	for name, c := range map[string]struct {
 		change func(*model.Snapshot)
@@ -27,17 +27,17 @@ func TestMissingACLsAreLoggedOnce(t *testing.T) {
 			change: func(s *model.Snapshot) { s.TopicsHidden = strings.Split("abcdefghijklm", "") },
 			want:   []string{`acl="Describe on a topic" count=13 names="a, b, c, d, e, f, g, h, i, j and 3 more" impact=`},
 		},
-		"topics":         {change: problems(refusal(model.StageEnds, "TOPIC_AUTHORIZATION_FAILED"), refusal(model.StageLogStarts, "TOPIC_AUTHORIZATION_FAILED")), want: []string{`acl="Describe on a topic" count=1`}},
-		"groups":         {change: problems(refusal(model.StageOffsets, "GROUP_AUTHORIZATION_FAILED")), want: []string{`acl="Describe on a group" count=1 names=billing`}},
-		"cluster":        {change: problems(refusal(model.StageLogDirs, "CLUSTER_AUTHORIZATION_FAILED")), want: []string{`acl="Describe on the cluster" count=1`}},
-		"sharding group": {change: problems(model.Problem{Stage: model.StageGroups, Cause: "GROUP_AUTHORIZATION_FAILED", Group: "exporters", Count: 1}), want: []string{`acl="Read on the group of --cluster.group" count=1`}},
-		"topic configs":  {change: problems(refusal(model.StageConfigs, "TOPIC_AUTHORIZATION_FAILED")), want: []string{`acl="DescribeConfigs on a topic" count=1`}},
+		"topics":         {change: problems(refusal(model.StageEnds, model.ProblemTopicDenied), refusal(model.StageLogStarts, model.ProblemTopicDenied)), want: []string{`acl="Describe on a topic" count=1`}},
+		"groups":         {change: problems(refusal(model.StageOffsets, model.ProblemGroupDenied)), want: []string{`acl="Describe on a group" count=1 names=billing`}},
+		"cluster":        {change: problems(refusal(model.StageLogDirs, model.ProblemClusterDenied)), want: []string{`acl="Describe on the cluster" count=1`}},
+		"sharding group": {change: problems(model.Problem{Stage: model.StageGroups, Class: model.ProblemGroupDenied, Cause: "GROUP_AUTHORIZATION_FAILED", Group: "exporters", Count: 1}), want: []string{`acl="Read on the group of --cluster.group" count=1`}},
+		"topic configs":  {change: problems(refusal(model.StageConfigs, model.ProblemTopicDenied)), want: []string{`acl="DescribeConfigs on a topic" count=1`}},
 		"offsets topic": {
-			change: problems(model.Problem{Stage: model.StageOffsets, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: model.OffsetsTopic, Count: 1}),
+			change: problems(model.Problem{Stage: model.StageOffsets, Class: model.ProblemTopicDenied, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: model.OffsetsTopic, Count: 1}),
 			want:   []string{`acl="Read on __consumer_offsets for --offsets.topic" count=1 impact="no commit times`},
 		},
 		"broker configs": {
-			change: problems(refusal(model.StageConfigs, "CLUSTER_AUTHORIZATION_FAILED")),
+			change: problems(refusal(model.StageConfigs, model.ProblemClusterDenied)),
 			want:   []string{`acl="DescribeConfigs on the cluster" count=1 impact="a retention check interval of 300 s is assumed`},
 		},
 	} {
@@ -78,7 +78,7 @@ func TestRevokedACLIsLogged(t *testing.T) {
 			s := exportertest.HealthyCluster(now)
 			if time.Since(begin) > time.Minute {
 				s.TopicsHidden = []string{"payments"}
-				s.Problems = []model.Problem{{Stage: model.StageConfigs, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: "orders", Broker: 1, HasBroker: true, Count: 1}}
+				s.Problems = []model.Problem{{Stage: model.StageConfigs, Class: model.ProblemTopicDenied, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: "orders", Broker: 1, HasBroker: true, Count: 1}}
 			}
 			return s
 		})

@@ -12,9 +12,9 @@ import (
 
 func TestEachProblemIsLoggedOnce(t *testing.T) {
 	denied := func(topic string) model.Problem {
-		return model.Problem{Stage: model.StageEnds, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: topic, Broker: 1, HasBroker: true, Count: 1}
+		return model.Problem{Stage: model.StageEnds, Class: model.ProblemTopicDenied, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: topic, Broker: 1, HasBroker: true, Count: 1}
 	}
-	silent := model.Problem{Stage: model.StageOffsets, Cause: "deadline", Broker: 2, HasBroker: true, Detail: "read offsets: context deadline exceeded", Count: 30}
+	silent := model.Problem{Stage: model.StageOffsets, Class: model.ProblemDeadline, Cause: "deadline", Broker: 2, HasBroker: true, Detail: "read offsets: context deadline exceeded", Count: 30}
 	for name, c := range map[string]struct {
 		polls []func(*model.Snapshot)
 		want  []string

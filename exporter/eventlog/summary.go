@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/model"
 )
 
 // maxSummaryDelay is how many polls the summary waits for one without a timeout. The first polls of
@@ -24,7 +24,7 @@ func (l *summaryLog) update(logger *slog.Logger, s *view.State) {
 	if l.logged || !s.Snapshot.Reached || s.Report == nil {
 		return
 	}
-	if l.delayed < maxSummaryDelay && slices.ContainsFunc(s.Snapshot.Problems, verdict.IsTimeout) {
+	if l.delayed < maxSummaryDelay && slices.ContainsFunc(s.Snapshot.Problems, model.Problem.IsTimeout) {
 		l.delayed++
 		return
 	}

@@ -12,8 +12,8 @@ import (
 
 func TestSummaryIsLoggedOnce(t *testing.T) {
 	down := func(s *model.Snapshot) { s.Reached = false }
-	slow := problems(model.Problem{Stage: model.StageConfigs, Cause: "deadline"})
-	denied := problems(model.Problem{Stage: model.StageLogDirs, Cause: "CLUSTER_AUTHORIZATION_FAILED"})
+	slow := problems(model.Problem{Stage: model.StageConfigs, Class: model.ProblemDeadline, Cause: "deadline"})
+	denied := problems(model.Problem{Stage: model.StageLogDirs, Class: model.ProblemClusterDenied, Cause: "CLUSTER_AUTHORIZATION_FAILED"})
 	vendor := func(s *model.Snapshot) { s.Platform = model.Platform{Name: "WarpStream", Lacks: model.LogSizes} }
 	for want, polls := range map[string][]func(*model.Snapshot){
 		"missing_acls=1 pairs_full=": {down, slow, denied, down, problems()},

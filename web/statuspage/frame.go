@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -41,7 +40,7 @@ func headline(v *view.View) string {
 		return "Waiting for the first poll."
 	case !v.Polling():
 		return "No poll has finished recently."
-	case watchesNothing && verdict.IsTimeout(obstacle):
+	case watchesNothing && obstacle.IsTimeout():
 		return "Kafka answers too slowly, so no group is watched. Raise --poll.interval to wait longer."
 	case watchesNothing:
 		return "The offsets cannot be read (" + obstacle.Cause + "), so no group is watched."

@@ -113,9 +113,9 @@ func VariedCluster(now model.Instant) *model.Snapshot {
 	}
 	s.Groups["stream-job"] = model.Group{Name: "stream-job", Kind: model.KindExternal, OffsetsRead: model.ReadAt(struct{}{}, now), Told: model.Known(now - 45_000)}
 	s.Problems = []model.Problem{
-		{Stage: model.StageConfigs, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: "secret", Count: 1},
-		{Stage: model.StageEnds, Cause: "deadline", Broker: 2, HasBroker: true, Count: 1},
-		{Stage: model.StageEnds, Cause: "deadline", Broker: 2, HasBroker: true, Count: 1},
+		{Stage: model.StageConfigs, Class: model.ProblemTopicDenied, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: "secret", Count: 1},
+		{Stage: model.StageEnds, Class: model.ProblemDeadline, Cause: "deadline", Broker: 2, HasBroker: true, Count: 1},
+		{Stage: model.StageEnds, Class: model.ProblemDeadline, Cause: "deadline", Broker: 2, HasBroker: true, Count: 1},
 	}
 	return s
 }

@@ -98,7 +98,7 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	if c.unreachable = missing.Cluster; c.unreachable {
 		s := c.last
 		s.Started, s.At, s.Reached = now, now, false
-		s.Problems = []model.Problem{{Stage: model.StageMetadata, Cause: "deadline"}}
+		s.Problems = []model.Problem{{Stage: model.StageMetadata, Class: model.ProblemDeadline, Cause: "deadline"}}
 		return &s
 	}
 	s := &model.Snapshot{
@@ -239,13 +239,13 @@ func (c *Collector) failGroup(s *model.Snapshot, missing Gaps) {
 	last, known := c.last.Groups[name]
 	switch g, listed := s.Groups[name]; {
 	case missing.Unlisted:
-		s.Problems = append(s.Problems, model.Problem{Stage: model.StageGroups, Cause: "COORDINATOR_LOAD_IN_PROGRESS"})
+		s.Problems = append(s.Problems, model.Problem{Stage: model.StageGroups, Class: model.ProblemCoordinator, Cause: "COORDINATOR_LOAD_IN_PROGRESS"})
 		delete(s.Groups, name)
 		if known {
 			s.Groups[name] = last
 		}
 	case listed:
-		s.Problems = append(s.Problems, model.Problem{Stage: model.StageOffsets, Cause: "deadline", Group: name})
+		s.Problems = append(s.Problems, model.Problem{Stage: model.StageOffsets, Class: model.ProblemDeadline, Cause: "deadline", Group: name})
 		g.Offsets, g.OffsetsRead = last.Offsets, last.OffsetsRead
 		s.Groups[name] = g
 	}

@@ -86,7 +86,7 @@ func (u unlisted) Poll(_ context.Context, now func() model.Instant) *model.Snaps
 	return &model.Snapshot{
 		ClusterID: u.saved.Cluster, Reached: true, Started: now(), At: now(),
 		Topics:   map[string]model.Topic{"orders": {Name: "orders", ID: u.saved.Partitions[0].ID, Unreadable: true}},
-		Problems: []model.Problem{{Stage: model.StageGroups, Cause: "COORDINATOR_LOAD_IN_PROGRESS"}},
+		Problems: []model.Problem{{Stage: model.StageGroups, Class: model.ProblemCoordinator, Cause: "COORDINATOR_LOAD_IN_PROGRESS"}},
 	}
 }
 
