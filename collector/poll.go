@@ -24,6 +24,7 @@ type poll struct {
 
 	// takeSample is set while the poll may take samples, which is until it reads the committed offsets itself.
 	takeSample func()
+	samples    []model.OffsetSample
 
 	problems   problems
 	sticky     stickyProblems
@@ -130,6 +131,7 @@ func (p *poll) snapshot(c *Collector) *model.Snapshot {
 		Problems:     slices.DeleteFunc(p.listProblems(), c.brokers.isNotOffered),
 		Platform:     c.brokers.platform(p),
 		Secured:      c.config.TLS != nil || c.config.SASL != nil,
+		Samples:      p.samples,
 	}
 	c.topology.copyTo(next)
 	c.groups.copyTo(next)

@@ -19,9 +19,8 @@ type sampler struct {
 	skipped, skippedForShares map[model.BrokerID]bool
 	// shareTurn counts the samples of share groups, which take turns if there are many.
 	shareTurn int
-	// pairs are those of the last sample since the last poll, and during has the samples that this poll took of them.
-	pairs  []model.PairKey
-	during []model.OffsetSample
+	// pairs are those of the last sample since the last poll.
+	pairs []model.PairKey
 	// problems are the failed requests since the last poll, which the next one reports.
 	problems problems
 }
@@ -33,16 +32,12 @@ type sampler struct {
 // It uses the leaders and coordinators of the last poll, and skips brokers that failed in it or needed more than
 // BrokerDeadline. Pairs that could not be read are left out. The next poll reports the failed requests.
 //
-// A poll that waits for a slow broker goes on sampling the same pairs on the others. A call without pairs returns those samples,
-// which are older than that poll's committed offsets.
+// A poll that waits for a slow broker goes on sampling the same pairs on the others, and returns those samples in
+// Snapshot.Samples.
 func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
 	c.polling.Lock()
 	defer c.polling.Unlock()
-	during := c.sampler.during
-	c.sampler.pairs, c.sampler.during = pairs, nil
-	if len(pairs) == 0 {
-		return during
-	}
+	c.sampler.pairs = pairs
 	return c.sample(ctx, now, pairs)
 }
 
@@ -56,9 +51,9 @@ func (c *Collector) sample(ctx context.Context, now func() model.Instant, pairs 
 func (c *Collector) sampleDuring(p *poll) {
 	s := c.sampler
 	pairs := s.pairs
-	s.pairs, s.during = nil, nil
+	s.pairs = nil
 	if len(pairs) > 0 && len(s.skipped) > 0 {
-		p.takeSample = func() { s.during = append(s.during, c.sample(p.ctx, p.now, pairs)...) }
+		p.takeSample = func() { p.samples = append(p.samples, c.sample(p.ctx, p.now, pairs)...) }
 	}
 }
 

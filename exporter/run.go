@@ -36,9 +36,7 @@ func (r *Runtime) Run(ctx context.Context) {
 // announceLoaded tells the log of losses and the source what the state file holds.
 func (r *Runtime) announceLoaded() {
 	r.lossLog.MarkLogged(r.stateFile.LoadedLosses())
-	if source, ok := r.source.(restoringSource); ok {
-		source.RestoreGroups(r.stateFile.LoadedGroups())
-	}
+	r.source.RestoreGroups(r.stateFile.LoadedGroups())
 }
 
 // poll reads the cluster, runs the engine and publishes its result. It starts again at most once, so that an
@@ -65,7 +63,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 		r.engine.Follow(snapshot.ClusterID)
 		r.stateFile.Restore(r.engine)
 	}
-	r.observeSamplesOfPoll(ctx, snapshot)
+	r.observeSamplesOfPoll(snapshot)
 	r.alerts.Refresh(r.logger)
 	result := r.engine.Step(ctx, engine.Input{Snapshot: snapshot, Settings: r.alerts.Settings(), Protect: r.protectStep(parent)})
 	if parent.Err() != nil {

@@ -131,12 +131,8 @@ func (r *Runtime) view() *view.View {
 
 // newLogReader returns the reader behind whatif, the only route that waits for brokers.
 func newLogReader(source Source, e *engine.Engine) *query.LogReader {
-	lookup := source.RecordTimes
-	if source, ok := source.(awaitingSource); ok {
-		lookup = source.AwaitRecordTimes
-	}
 	return &query.LogReader{
-		Engine: e, Lookup: lookup, Timeout: minPollTimeout,
+		Engine: e, Lookup: source.AwaitRecordTimes, Timeout: minPollTimeout,
 		SegmentsTimeout: minPollTimeout * 3 / 4, // slow lookups must leave time for the cutoffs
 	}
 }

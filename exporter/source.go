@@ -16,23 +16,13 @@ type Source interface {
 	// RecordTimes looks up offsets by timestamp on the partition leaders. Failed lookups are omitted
 	// from the results and explained in the problems.
 	RecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
+	// AwaitRecordTimes is RecordTimes, but also waits for the background lookups on tiered topics.
+	AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
+	// SampleOffsets reads the offsets of some pairs between two polls, which shows a loss that a consumer hides by
+	// resetting itself. Pairs that could not be read are left out.
+	SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample
+	// RestoreGroups names the saved groups, which later polls look for even if no broker lists them.
+	RestoreGroups(names []string)
 	// Requests returns the number of requests sent to brokers since startup, by API name.
 	Requests() map[string]int64
-}
-
-// OffsetSampler is a Source that can read offsets between polls. Without it, a loss that a consumer
-// hides by resetting itself can only be inferred. After a long poll it is called without pairs, and
-// may then return samples that it took before that poll read the committed offsets.
-type OffsetSampler interface {
-	SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample
-}
-
-// restoringSource is a Source that can look for saved groups which the brokers do not list.
-type restoringSource interface {
-	RestoreGroups(names []string)
-}
-
-// awaitingSource is a Source that can wait for its background lookups on tiered topics.
-type awaitingSource interface {
-	AwaitRecordTimes(context.Context, func() model.Instant, []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
 }

@@ -111,6 +111,8 @@ type Snapshot struct {
 	MetadataAsOf Maybe[Instant]
 	// Internal has the internal topics that match the topic filters and are not watched.
 	Internal InternalTopics
+	// Samples are the offsets that the poll sampled while it waited for a slow broker. They are older than those in Groups.
+	Samples []OffsetSample
 }
 
 // InternalTopics are kept apart from the watched topics, because only the metrics of kafka_exporter show them.

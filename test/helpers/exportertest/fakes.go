@@ -49,6 +49,19 @@ func (s *Source) RecordTimes(_ context.Context, _ func() model.Instant, q []mode
 	return s.LookupFunc(q)
 }
 
+// AwaitRecordTimes implements exporter.Source.
+func (s *Source) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+	return s.RecordTimes(ctx, now, q)
+}
+
+// SampleOffsets implements exporter.Source.
+func (*Source) SampleOffsets(context.Context, func() model.Instant, []model.PairKey) []model.OffsetSample {
+	return nil
+}
+
+// RestoreGroups implements exporter.Source.
+func (*Source) RestoreGroups([]string) {}
+
 // Requests implements exporter.Source.
 func (s *Source) Requests() map[string]int64 { return maps.Clone(s.RequestCounts) }
 

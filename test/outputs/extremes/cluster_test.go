@@ -150,6 +150,16 @@ func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, questi
 	return out, nil
 }
 
+func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+	return c.RecordTimes(ctx, now, q)
+}
+
+func (cluster) SampleOffsets(context.Context, func() model.Instant, []model.PairKey) []model.OffsetSample {
+	return nil
+}
+
+func (cluster) RestoreGroups([]string) {}
+
 func (cluster) Attend(model.Attention) {}
 
 func (cluster) Requests() map[string]int64 { return nil }

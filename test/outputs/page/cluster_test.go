@@ -191,6 +191,16 @@ func (c *cluster) RecordTimes(_ context.Context, _ func() model.Instant, lookups
 	return out, nil
 }
 
+func (c *cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+	return c.RecordTimes(ctx, now, q)
+}
+
+func (*cluster) SampleOffsets(context.Context, func() model.Instant, []model.PairKey) []model.OffsetSample {
+	return nil
+}
+
+func (*cluster) RestoreGroups([]string) {}
+
 // Requests returns nil: the source sends none.
 func (c *cluster) Requests() map[string]int64 { return nil }
 

@@ -97,6 +97,16 @@ func (unlisted) RecordTimes(context.Context, func() model.Instant, []model.TimeQ
 	return nil, nil
 }
 
+func (u unlisted) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+	return u.RecordTimes(ctx, now, q)
+}
+
+func (unlisted) SampleOffsets(context.Context, func() model.Instant, []model.PairKey) []model.OffsetSample {
+	return nil
+}
+
+func (unlisted) RestoreGroups([]string) {}
+
 type entry struct {
 	Kind  string `json:"k"`
 	Value any    `json:"v"`
