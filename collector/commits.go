@@ -98,7 +98,7 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 		g.filter.committed.add(gr.topology.includes(response.commits[i].key.Topic))
 	}
 	commits := g.Offsets
-	unchanged := gr.config.ShareOffsets && gr.repeatsOffsets(g, response)
+	unchanged := gr.repeatsOffsets(g, response)
 	if !unchanged {
 		commits = gr.watchedCommits(p, b, g, response)
 	}

@@ -184,7 +184,7 @@ func TestWithoutReadOnTheOffsetsTopic(t *testing.T) {
 				t.Errorf("problems: %+v", s.Problems)
 			}
 			committedAt(t, s, "g", model.Maybe[model.Instant]{})
-			fresh(t, "commit", s, s.Groups["g"].Offsets[key("orders", 0)])
+			fresh(t, "commit", s, offsetOf(s.Groups["g"], key("orders", 0)))
 		}
 		if n := c.Requests()["Fetch"]; n > 3 {
 			t.Errorf("%d Fetch requests despite the authorization error", n)
@@ -218,7 +218,7 @@ func TestOffsetsTopicThatHangs(t *testing.T) {
 			t.Errorf("problems: %+v", s.Problems)
 		}
 		committedAt(t, s, "g", model.Known(model.Instant(100)))
-		fresh(t, "commit", s, s.Groups["g"].Offsets[key("orders", 0)])
+		fresh(t, "commit", s, offsetOf(s.Groups["g"], key("orders", 0)))
 		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
 	})
 }

@@ -40,10 +40,6 @@ type Config struct {
 	// Without the ACL everything else still works.
 	OffsetsTopic bool
 
-	// ShareOffsets lets snapshots share the Offsets of a group while they do not change, which saves about 1 KB per
-	// idle group and poll. The caller must then take their read times from model.Group.LastRead.
-	ShareOffsets bool
-
 	// BrokerDeadline is the total time one broker may take in a poll. It is then skipped for the rest
 	// of that poll. Without SlowBrokerDeadline, a poll ends within twice this time.
 	BrokerDeadline time.Duration

@@ -18,7 +18,7 @@ func TestMovedCoordinatorIsFoundInTheSamePoll(t *testing.T) {
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetFetch}, Group: "billing", Err: kerr.NotCoordinator, Count: 1})
 	var s *model.Snapshot
 	requests := f.watch(func() { s = pollOK(t, c, now) })
-	fresh(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
+	fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 	lookups := 0
 	for _, r := range requests {
 		if r.key == kmsg.FindCoordinator {

@@ -60,7 +60,7 @@ func TestExternalOffsets(t *testing.T) {
 		t.Errorf("offsets %v, %d groups seen", g.Offsets, s.GroupsSeen)
 	}
 	want(t, "offset", g.Offsets[key("orders", 0)], model.Commit{Offset: 7, LeaderEpoch: -1})
-	fresh(t, "offset", s, g.Offsets[key("orders", 0)])
+	fresh(t, "offset", s, offsetOf(g, key("orders", 0)))
 
 	file.write(950, 9)
 	s = pollOK(t, c, now)
@@ -70,7 +70,7 @@ func TestExternalOffsets(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = poll(t, c, now)
-	carried(t, "offset of a file that is gone", s, s.Groups["job"].Offsets[key("orders", 0)])
+	carried(t, "offset of a file that is gone", s, offsetOf(s.Groups["job"], key("orders", 0)))
 	if p := problem(t, s, model.StageOffsets, "position_source"); p.Group != "job" {
 		t.Errorf("problem %+v", p)
 	}
@@ -84,7 +84,7 @@ func TestStaleExternalOffsets(t *testing.T) {
 	s := poll(t, newCollector(t, file.addTo(f.config(), "job")), clock())
 	problem(t, s, model.StageOffsets, "position_source_stale")
 	g := s.Groups["job"]
-	carried(t, "offset", s, g.Offsets[key("orders", 0)])
+	carried(t, "offset", s, offsetOf(g, key("orders", 0)))
 	if !g.Lapsed(s.Started) {
 		t.Errorf("group %+v is not stale at %v", g, s.Started)
 	}
@@ -108,7 +108,7 @@ func TestEverySourceWithoutOffsetsIsNamed(t *testing.T) {
 	if p := problem(t, s, model.StageOffsets, "position_source"); p.Detail != text || p.Count != 2 {
 		t.Errorf("problem %+v", p)
 	}
-	carried(t, "offset", s, s.Groups["emptied"].Offsets[key("orders", 0)])
+	carried(t, "offset", s, offsetOf(s.Groups["emptied"], key("orders", 0)))
 }
 
 // A consumer group keeps its name until it is deleted, even if it is filtered out.

@@ -254,6 +254,11 @@ func carried[T any](t *testing.T, what string, s *model.Snapshot, r model.Read[T
 	}
 }
 
+// offsetOf returns a group's offset with the time at which it was last read.
+func offsetOf(g model.Group, k model.PartitionKey) model.Read[model.Commit] {
+	return g.LastRead(g.Offsets[k])
+}
+
 // problem finds the problem of a stage and cause, or fails the test.
 func problem(t *testing.T, s *model.Snapshot, stage model.Stage, cause string) model.Problem {
 	t.Helper()

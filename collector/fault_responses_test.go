@@ -38,7 +38,7 @@ func TestNotLeaderRetriesAreBounded(t *testing.T) {
 	}
 	carried(t, "end", s, s.Partitions[key("orders", 3)].End)
 	checkLogStartCurrent(t, s, key("orders", 3), false)
-	fresh(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
+	fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 
 	storm.Remove()
 	s = pollOK(t, c, now)
@@ -89,14 +89,14 @@ func TestLoadingCoordinatorKeepsItsCommits(t *testing.T) {
 	pollOK(t, c, now)
 	loading := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetFetch}, Group: "billing", Err: kerr.CoordinatorLoadInProgress, Count: -1})
 	s := poll(t, c, now)
-	carried(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
-	fresh(t, "commit of another group", s, s.Groups["other"].Offsets[key("orders", 0)])
+	carried(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
+	fresh(t, "commit of another group", s, offsetOf(s.Groups["other"], key("orders", 0)))
 	if p := problem(t, s, model.StageOffsets, "COORDINATOR_LOAD_IN_PROGRESS"); p.Group != "billing" || p.Count != 1 {
 		t.Errorf("problem: %+v", p)
 	}
 	loading.Remove()
 	s = pollOK(t, c, now)
-	fresh(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
+	fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 }
 
 // A response that claims to be 2 GB is neither read nor allocated.

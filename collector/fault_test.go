@@ -122,8 +122,8 @@ func TestDeniedGroupAffectsNoOther(t *testing.T) {
 
 	denial := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetFetch}, Group: "closed", Err: kerr.GroupAuthorizationFailed, Count: -1})
 	s := poll(t, c, now)
-	fresh(t, "commit", s, s.Groups["open"].Offsets[key("orders", 0)])
-	carried(t, "commit of a forbidden group", s, s.Groups["closed"].Offsets[key("orders", 0)])
+	fresh(t, "commit", s, offsetOf(s.Groups["open"], key("orders", 0)))
+	carried(t, "commit of a forbidden group", s, offsetOf(s.Groups["closed"], key("orders", 0)))
 	if got := s.Groups["closed"].Refused; got != "GROUP_AUTHORIZATION_FAILED" {
 		t.Errorf("refused: %q", got)
 	}
@@ -136,7 +136,7 @@ func TestDeniedGroupAffectsNoOther(t *testing.T) {
 	if g := s.Groups["closed"]; g.Refused != "" {
 		t.Errorf("still refused: %+v", g)
 	}
-	fresh(t, "commit", s, s.Groups["closed"].Offsets[key("orders", 0)])
+	fresh(t, "commit", s, offsetOf(s.Groups["closed"], key("orders", 0)))
 }
 
 func TestMovedLeaderIsFoundInTheSamePoll(t *testing.T) {

@@ -151,7 +151,7 @@ func TestLoadingCoordinatorHidesNoGroup(t *testing.T) {
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListGroups}, TopLevel: true, Err: kerr.CoordinatorLoadInProgress, Count: -1})
 	for range 3 {
 		s := poll(t, c, now)
-		fresh(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
+		fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 		problem(t, s, model.StageGroups, "COORDINATOR_LOAD_IN_PROGRESS")
 	}
 }
@@ -238,7 +238,7 @@ func TestEmptyOffsetFetchNeedsConfirmation(t *testing.T) {
 		return response
 	})()
 	s := poll(t, c, now)
-	carried(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
+	carried(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 	problem(t, s, model.StageOffsets, "empty_answer")
 	s = pollOK(t, c, now)
 	if offsets := s.Groups["billing"].Offsets; len(offsets) != 0 {

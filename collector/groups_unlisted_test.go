@@ -54,7 +54,7 @@ func TestUnlistedGroupStaysWithoutCoordinatorConfirmation(t *testing.T) {
 			c.inject(f, group)
 			for range 4 {
 				s := poll(t, source, now)
-				carried(t, "commit", s, s.Groups[group].Offsets[key("orders", 0)])
+				carried(t, "commit", s, offsetOf(s.Groups[group], key("orders", 0)))
 				if p := problem(t, s, model.StageOffsets, c.cause); p.Group != group || p.Count != 1 {
 					t.Errorf("problem: %+v", p)
 				}
@@ -92,7 +92,7 @@ func TestDeletedGroupIsRemovedWhileAnotherBrokerHangs(t *testing.T) {
 		if _, there := s.Groups[deleted]; there {
 			t.Error("the group remains two polls after its deletion")
 		}
-		carried(t, "commit of the unresponsive broker's group", s, s.Groups[hidden].Offsets[key("orders", 0)])
+		carried(t, "commit of the unresponsive broker's group", s, offsetOf(s.Groups[hidden], key("orders", 0)))
 	})
 }
 
@@ -144,7 +144,7 @@ func TestCommitsAreReadWhenListGroupsFails(t *testing.T) {
 			f.commit(group, "orders", 0, 2)
 			for range 3 {
 				s := poll(t, c, now)
-				fresh(t, "commit", s, s.Groups[group].Offsets[key("orders", 0)])
+				fresh(t, "commit", s, offsetOf(s.Groups[group], key("orders", 0)))
 				want(t, "commit", s.Groups[group].Offsets[key("orders", 0)], model.Commit{Offset: 2, LeaderEpoch: -1})
 				problem(t, s, model.StageGroups, "COORDINATOR_LOAD_IN_PROGRESS")
 			}
@@ -174,7 +174,7 @@ func TestUnlistedGroupStaysWhileItHasOffsets(t *testing.T) {
 		f.commit("billing", "orders", 0, step.offset)
 		s := pollOK(t, c, now)
 		g := s.Groups["billing"]
-		fresh(t, "commit", s, g.Offsets[key("orders", 0)])
+		fresh(t, "commit", s, offsetOf(g, key("orders", 0)))
 		if g.State != step.state || g.ProtocolType != step.protocol || s.GroupsSeen != 1 {
 			t.Errorf("poll %d: %+v, %d groups seen", i, g, s.GroupsSeen)
 		}

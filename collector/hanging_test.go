@@ -55,7 +55,7 @@ func TestHangingSecondaryRequestDoesNotAffectOffsets(t *testing.T) {
 					part := s.Partitions[key("orders", 0)]
 					fresh(t, "log start", s, part.LogStart)
 					fresh(t, "end", s, part.End)
-					fresh(t, "commit", s, s.Groups["billing"].Offsets[key("orders", 0)])
+					fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 				}
 			})
 		})

@@ -47,7 +47,7 @@ func TestCommitsOnHiddenTopicsAreKept(t *testing.T) {
 	}
 	end()
 	pollUntil(t, c, now, "a fresh committed offset", func(s *model.Snapshot) bool {
-		_, fresh := s.Groups["billing"].Offsets[key("orders", 0)].FreshSince(s.Started)
+		_, fresh := offsetOf(s.Groups["billing"], key("orders", 0)).FreshSince(s.Started)
 		return fresh
 	})
 }

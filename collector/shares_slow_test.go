@@ -31,7 +31,7 @@ func TestSlowShareGroupAffectsNoOther(t *testing.T) {
 		c := newCollector(t, config)
 		now := clock()
 		before := poll(t, c, now)
-		fresh(t, "start of the share group", before, before.Groups["workers"].Offsets[key("orders", 0)])
+		fresh(t, "start of the share group", before, offsetOf(before.Groups["workers"], key("orders", 0)))
 
 		waits.Store(true)
 		started := time.Now()
@@ -39,8 +39,8 @@ func TestSlowShareGroupAffectsNoOther(t *testing.T) {
 		if took := time.Since(started); took > 2*config.BrokerDeadline+5*time.Second {
 			t.Errorf("the poll took %v with a deadline of %v for one broker", took, config.BrokerDeadline)
 		}
-		carried(t, "start of the share group", s, s.Groups["workers"].Offsets[key("orders", 0)])
-		fresh(t, "commit of the other group", s, s.Groups["billing"].Offsets[key("orders", 0)])
+		carried(t, "start of the share group", s, offsetOf(s.Groups["workers"], key("orders", 0)))
+		fresh(t, "commit of the other group", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 		fresh(t, "log start", s, s.Partitions[key("orders", 0)].LogStart)
 		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
 		late := 0
@@ -58,7 +58,7 @@ func TestSlowShareGroupAffectsNoOther(t *testing.T) {
 
 		waits.Store(false)
 		s = pollUntil(t, c, now, "the share group's offsets", func(s *model.Snapshot) bool {
-			_, ok := s.Groups["workers"].Offsets[key("orders", 0)].FreshSince(s.Started)
+			_, ok := offsetOf(s.Groups["workers"], key("orders", 0)).FreshSince(s.Started)
 			return ok
 		})
 		if !s.Brokers[0].Up {

@@ -187,7 +187,7 @@ func TestShareGroupIsRetriedAfterCoordinatorMove(t *testing.T) {
 	f.setShareOffsets(shareState{start: 5, lag: 3})
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeShareGroupOffsets}, Err: kerr.NotCoordinator, Count: 1})
 	s := pollOK(t, newCollector(t, f.config()), clock())
-	fresh(t, "start", s, s.Groups["a"].Offsets[key("orders", 0)])
+	fresh(t, "start", s, offsetOf(s.Groups["a"], key("orders", 0)))
 }
 
 func TestHiddenShareGroupIsAProblem(t *testing.T) {

@@ -14,32 +14,28 @@ func sameMap(a, b model.Group) bool {
 	return reflect.ValueOf(a.Offsets).Pointer() == reflect.ValueOf(b.Offsets).Pointer()
 }
 
-func TestUnchangedOffsetsAreSharedOnlyOnRequest(t *testing.T) {
+func TestUnchangedOffsetsAreShared(t *testing.T) {
 	f := newFake(t)
 	f.topic("orders", nil, 0, 0)
 	f.topic("other", nil, 0)
 	f.commit("billing", "orders", 0, 1)
 	f.commit("billing", "other", 0, 1)
-	for _, share := range []bool{false, true} {
-		config := f.steady()
-		config.ShareOffsets, config.TopicExclude = share, pattern("^other$")
-		c, now := newCollector(t, config), clock()
-		first, second := pollOK(t, c, now), pollOK(t, c, now)
-		g := second.Groups["billing"]
-		if shared := sameMap(first.Groups["billing"], g); shared != share || g.OffsetsUnchanged != share {
-			t.Errorf("ShareOffsets %v: shared %v, OffsetsUnchanged %v", share, shared, g.OffsetsUnchanged)
-		}
-		fresh(t, "the offset", second, g.LastRead(g.Offsets[key("orders", 0)]))
+	config := f.steady()
+	config.TopicExclude = pattern("^other$")
+	c, now := newCollector(t, config), clock()
+	first, second := pollOK(t, c, now), pollOK(t, c, now)
+	g := second.Groups["billing"]
+	if shared := sameMap(first.Groups["billing"], g); !shared || !g.OffsetsUnchanged {
+		t.Errorf("shared %v, OffsetsUnchanged %v", shared, g.OffsetsUnchanged)
 	}
+	fresh(t, "the offset", second, g.LastRead(g.Offsets[key("orders", 0)]))
 }
 
 func TestChangedOffsetsLeaveEarlierSnapshotsAlone(t *testing.T) {
 	f := newFake(t)
 	f.topic("orders", nil, 0, 0)
 	f.commit("billing", "orders", 0, 1)
-	config := f.steady()
-	config.ShareOffsets = true
-	c, now := newCollector(t, config), clock()
+	c, now := newCollector(t, f.steady()), clock()
 	pollOK(t, c, now)
 	for _, partition := range []int32{0, 1} { // an offset moves, then one is added
 		before := pollOK(t, c, now).Groups["billing"]
@@ -58,9 +54,7 @@ func TestSharedOffsetThatFailsKeepsItsLastReadTime(t *testing.T) {
 	f := newFake(t)
 	f.topic("orders", nil, 0)
 	f.commit("billing", "orders", 0, 1)
-	config := f.steady()
-	config.ShareOffsets = true
-	c, now := newCollector(t, config), clock()
+	c, now := newCollector(t, f.steady()), clock()
 	pollOK(t, c, now)
 	before := pollOK(t, c, now).Groups["billing"]
 	f.ControlKey(int16(kmsg.OffsetFetch), func(r kmsg.Request) (kmsg.Response, error, bool) {

@@ -84,7 +84,7 @@ func TestUnsupportedAPIAffectsOnlyItsData(t *testing.T) {
 				_, sized := part.Size.FreshSince(s.Started)
 				_, ended := part.End.FreshSince(s.Started)
 				_, started := part.LogStart.FreshSince(s.Started)
-				_, committed := group.Offsets[key("orders", 0)].FreshSince(s.Started)
+				_, committed := offsetOf(group, key("orders", 0)).FreshSince(s.Started)
 				for what, known := range map[kmsg.Key]bool{
 					kmsg.DescribeConfigs: settings, kmsg.ListOffsets: ended && started, kmsg.OffsetFetch: committed || api == kmsg.ListGroups,
 					kmsg.DescribeLogDirs: sized || api == kmsg.ListOffsets || api == kmsg.DescribeConfigs, // sizes are deferred if retention.bytes is unknown

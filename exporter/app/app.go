@@ -72,7 +72,6 @@ func NewWithHooks(c exporter.Config, logger *slog.Logger, hooks Hooks) (*App, er
 	forecasts := predictorConfig(c)
 	forecasts.BackgroundLookups = engine.BackgroundLookups // only a poll loop can leave lookups for later
 	forecasts.PackReports = true
-	c.Cluster.ShareOffsets = true
 	core, err := newCore(c, forecasts)
 	if err != nil {
 		return nil, err
