@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/collector/positions"
+	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/internal/input"
@@ -110,7 +111,7 @@ func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err erro
 // withFlagName replaces the field in a validation error with the flag that sets it. Without brokers, it adds the
 // command's example.
 func (s *settings) withFlagName(err error) error {
-	if invalid, ok := errors.AsType[*collector.ConfigError](err); ok {
+	if invalid, ok := errors.AsType[*kafkaconn.ConfigError](err); ok {
 		flag := map[string]string{"Brokers": "kafka.brokers", "TLS": "kafka.tls", "Positions": positionsKey, "LogDirs": "log.dirs"}[invalid.Field]
 		reason := invalid.Reason
 		if invalid.Field == "Brokers" && len(s.connection.Brokers) == 0 && s.connection.CommandConfig == "" {

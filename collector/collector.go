@@ -44,7 +44,7 @@ type Collector struct {
 }
 
 // New creates a collector without waiting for a connection: polls report an unreachable cluster as
-// a problem. An invalid field yields a *ConfigError.
+// a problem. An invalid field yields a *kafkaconn.ConfigError.
 func New(config Config) (*Collector, error) {
 	if err := config.Validate(); err != nil {
 		return nil, fmt.Errorf("check collector configuration: %w", err)

@@ -101,7 +101,7 @@ func Patience(least, pollInterval time.Duration) time.Duration {
 	return max(least, min(pollInterval/6, 10*time.Second))
 }
 
-// Validate returns the first error found: a *ConfigError, or an error reading a TLS file.
+// Validate returns the first error found: a *kafkaconn.ConfigError, or an error reading a TLS file.
 func (c Config) Validate() error {
 	if err := checkBrokers(c.Brokers); err != nil {
 		return err
@@ -118,30 +118,30 @@ func (c Config) Validate() error {
 		{"DescribeEvery", c.DescribeEvery},
 	} {
 		if d.value <= 0 {
-			return &ConfigError{Field: d.field, Reason: fmt.Sprintf("want a positive duration, have %v", d.value)}
+			return &kafkaconn.ConfigError{Field: d.field, Reason: fmt.Sprintf("want a positive duration, have %v", d.value)}
 		}
 	}
 	if c.BrokerDeadline < minDeadline || c.BrokerDeadline > maxDeadline {
-		return &ConfigError{Field: "BrokerDeadline", Reason: fmt.Sprintf("want between %v and %v, have %v", minDeadline, maxDeadline, c.BrokerDeadline)}
+		return &kafkaconn.ConfigError{Field: "BrokerDeadline", Reason: fmt.Sprintf("want between %v and %v, have %v", minDeadline, maxDeadline, c.BrokerDeadline)}
 	}
 	if c.SlowBrokerDeadline < 0 || c.SlowBrokerDeadline > maxDeadline {
-		return &ConfigError{Field: "SlowBrokerDeadline", Reason: fmt.Sprintf("want between 0s and %v, have %v", maxDeadline, c.SlowBrokerDeadline)}
+		return &kafkaconn.ConfigError{Field: "SlowBrokerDeadline", Reason: fmt.Sprintf("want between 0s and %v, have %v", maxDeadline, c.SlowBrokerDeadline)}
 	}
 	if c.MaxAnswer <= 0 {
-		return &ConfigError{Field: "MaxAnswer", Reason: fmt.Sprintf("want a positive number of bytes, have %d", c.MaxAnswer)}
+		return &kafkaconn.ConfigError{Field: "MaxAnswer", Reason: fmt.Sprintf("want a positive number of bytes, have %d", c.MaxAnswer)}
 	}
 	if slices.Contains(c.LogDirs, "") { // "" would mean the working directory
-		return &ConfigError{Field: "LogDirs", Reason: "want the path of a log dir, have none"}
+		return &kafkaconn.ConfigError{Field: "LogDirs", Reason: "want the path of a log dir, have none"}
 	}
 	if err := positions.Validate(c.Positions); err != nil {
-		return &ConfigError{Field: "Positions", Reason: err.Error()}
+		return &kafkaconn.ConfigError{Field: "Positions", Reason: err.Error()}
 	}
 	for _, s := range c.Positions {
 		if s.Connect == nil || s.Connect.Brokers == nil {
 			continue
 		}
-		if invalid, ok := errors.AsType[*ConfigError](checkBrokers(s.Connect.Brokers)); ok {
-			return &ConfigError{Field: "Positions", Reason: s.Name + ": brokers: " + invalid.Reason}
+		if invalid, ok := errors.AsType[*kafkaconn.ConfigError](checkBrokers(s.Connect.Brokers)); ok {
+			return &kafkaconn.ConfigError{Field: "Positions", Reason: s.Name + ": brokers: " + invalid.Reason}
 		}
 	}
 	_, err := kafkaconn.New(c.connection())
@@ -157,12 +157,12 @@ const (
 
 func checkBrokers(brokers []string) error {
 	if len(brokers) == 0 {
-		return &ConfigError{Field: "Brokers", Reason: "want at least one host:port"}
+		return &kafkaconn.ConfigError{Field: "Brokers", Reason: "want at least one host:port"}
 	}
 	for _, b := range brokers {
 		host, port, err := net.SplitHostPort(b)
 		if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
-			return &ConfigError{Field: "Brokers", Reason: fmt.Sprintf("want host:port, have %q", b)}
+			return &kafkaconn.ConfigError{Field: "Brokers", Reason: fmt.Sprintf("want host:port, have %q", b)}
 		}
 	}
 	return nil

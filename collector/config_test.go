@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/connection/kafkaconn"
 )
 
 func TestConfigErrorsNameTheField(t *testing.T) {
@@ -43,7 +44,7 @@ func TestConfigErrorsNameTheField(t *testing.T) {
 
 func checkField(t *testing.T, err error, field string) {
 	t.Helper()
-	var invalid *collector.ConfigError
+	var invalid *kafkaconn.ConfigError
 	if !errors.As(err, &invalid) {
 		if err != nil || field != "" {
 			t.Errorf("have %v, want an error about %q", err, field)

@@ -10,14 +10,11 @@ import (
 )
 
 type (
-	// ConfigError describes an invalid field of Config.
-	ConfigError = kafkaconn.ConfigError
 	// TLSFiles configures TLS to the brokers. The files are read again for every connection.
 	TLSFiles = kafkaconn.TLSFiles
 	// HostCheck says where a broker's certificate must have its host name.
 	HostCheck = kafkaconn.HostCheck
-	// Prober finds out why a connection or login fails, and tests single ACLs. It serves the doctor
-	// command; its members are not a stable API.
+	// Prober finds out why a connection or login fails, and tests single ACLs. It serves the doctor command.
 	Prober = probe.Prober
 )
 
@@ -36,7 +33,7 @@ func (c Config) connection() kafkaconn.Config {
 }
 
 // NewConnector returns a maker of clients that connect as a collector with this configuration would. It serves the
-// protect command; its members are not a stable API.
+// protect command.
 func NewConnector(c Config) (*kafkaconn.Connector, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
