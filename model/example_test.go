@@ -37,8 +37,7 @@ func ExampleDecide() {
 	segments := []model.Segment{{Base: 0, Size: 100}, {Base: 10, Size: 100}, {Base: 20, Size: 100}, {Base: 30, Size: 50}}
 
 	verdict := model.Decide(segments, model.Marks{HighWatermark: 35, End: 35}, settings, 0, model.Release{})
-	rule, _ := verdict.RuleOf(0)
-	fmt.Printf("deleted %d by %s, log start %d, %d bytes left\n",
-		verdict.Deleted, rule, verdict.Start, model.TotalSize(segments[verdict.Deleted:]))
-	// Output: deleted 1 by size, log start 10, 250 bytes left
+	fmt.Printf("deleted %d, log start %d, %d bytes left\n",
+		verdict.Deleted, verdict.Start, model.TotalSize(segments[verdict.Deleted:]))
+	// Output: deleted 1, log start 10, 250 bytes left
 }

@@ -1,7 +1,7 @@
 package model
 
 // Operators write "keep forever" as -1 or as some huge number. From these values on, a limit counts
-// as none in forecasts, advice and metrics. Decide, DecideLocal and DecideRemote still apply it.
+// as none in forecasts, advice and metrics. Decide still applies it, as a broker does.
 const (
 	// UnlimitedAge is 100 years: even a record with timestamp 0 is kept until 2069. A forecast
 	// duration of that length also counts as never.

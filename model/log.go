@@ -15,8 +15,8 @@ var (
 
 // Log simulates one replica's log. It rolls, deletes and reloads exactly like Kafka's UnifiedLog,
 // but stores segment metadata only, so its memory is proportional to the live segments. Methods
-// take the broker's time as a parameter. Truncation, compaction and tiered storage (see
-// DecideLocal) are not simulated. It is not safe for concurrent use.
+// take the broker's time as a parameter. Truncation, compaction and tiered storage
+// are not simulated. It is not safe for concurrent use.
 type Log struct {
 	settings Settings
 	release  Release

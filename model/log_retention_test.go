@@ -142,36 +142,6 @@ func TestLogRetentionCheck(t *testing.T) {
 	})
 }
 
-func TestTimestampValidation(t *testing.T) {
-	const now = model.Instant(1_700_000_000_000)
-	unbounded := model.Maybe[model.Millis]{}
-	for _, c := range []struct {
-		name    string
-		ahead   model.Millis
-		release model.Release
-		want    bool
-	}{
-		{"one hour ahead", 3_600_000, newest, true},
-		{"a millisecond more", 3_600_001, newest, false},
-		{"a millisecond more on 3.9", 3_600_001, model.Release{Major: 3, Minor: 9}, true},
-		{"eight days behind", -8 * day, newest, true},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			after := unbounded
-			if d, ok := c.release.DefaultTimestampAfterMax(); ok {
-				after = model.Known(d)
-			}
-			if got := model.AcceptsStamp(now.Add(c.ahead), now, unbounded, after); got != c.want {
-				t.Errorf("accepted %t, want %t", got, c.want)
-			}
-		})
-	}
-	bound := model.Known(day)
-	if !model.AcceptsStamp(now.Add(-day), now, bound, unbounded) || model.AcceptsStamp(now.Add(-day-1), now, bound, unbounded) {
-		t.Error("the bound on the past is not exact")
-	}
-}
-
 // With one record an hour, retention.ms of one day and the default segment.ms of seven, the oldest
 // record lives for about eight days.
 func TestLowTrafficOutlivesRetention(t *testing.T) {

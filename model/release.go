@@ -89,24 +89,3 @@ func (r Release) MinTopicSegmentBytes() Bytes {
 	}
 	return mebibyte
 }
-
-// MinBrokerSegmentBytes returns the minimum log.segment.bytes: 1 MiB since 4.0 (ServerLogConfigs,
-// KIP-1030).
-func (r Release) MinBrokerSegmentBytes() Bytes {
-	if r.Before(4, 0) {
-		return recordOverheadV0
-	}
-	return mebibyte
-}
-
-// DefaultTimestampAfterMax returns the default of message.timestamp.after.max.ms, the limit on
-// future timestamps. ok is false before 4.0, where the default is unlimited.
-func (r Release) DefaultTimestampAfterMax() (d Millis, ok bool) {
-	if r.Before(4, 0) {
-		return 0, false
-	}
-	return 60 * 60 * 1000, true
-}
-
-// EmptyPolicyIsLegal reports whether cleanup.policy may be empty (KAFKA-19112, since 4.2).
-func (r Release) EmptyPolicyIsLegal() bool { return !r.Before(4, 2) }

@@ -40,28 +40,10 @@ func TestReleaseOrder(t *testing.T) {
 	}
 }
 
-func TestMinimaByRelease(t *testing.T) {
-	for _, c := range []struct {
-		release       model.Release
-		topic, broker model.Bytes
-		emptyPolicy   bool
-	}{
-		{model.Release{Major: 3, Minor: 9}, 14, 14, false},
-		{release(0), 14, mib, false},
-		{release(1), mib, mib, false},
-		{release(2), mib, mib, true},
-		{newest, mib, mib, true},
-	} {
-		t.Run(c.release.String(), func(t *testing.T) {
-			if got := c.release.MinTopicSegmentBytes(); got != c.topic {
-				t.Errorf("topic minimum %d, want %d", got, c.topic)
-			}
-			if got := c.release.MinBrokerSegmentBytes(); got != c.broker {
-				t.Errorf("broker minimum %d, want %d", got, c.broker)
-			}
-			if got := c.release.EmptyPolicyIsLegal(); got != c.emptyPolicy {
-				t.Errorf("empty policy legal %t", got)
-			}
-		})
+func TestMinimumSegmentSizeByRelease(t *testing.T) {
+	for r, want := range map[model.Release]model.Bytes{{Major: 3, Minor: 9}: 14, release(0): 14, release(1): mib, newest: mib} {
+		if got := r.MinTopicSegmentBytes(); got != want {
+			t.Errorf("%s: minimum %d, want %d", r, got, want)
+		}
 	}
 }

@@ -46,17 +46,6 @@ type Verdict struct {
 	Shares  [3]Share // deletions by rule, in the order the rules ran
 }
 
-// RuleOf returns the rule that deletes segment i. ok is false if the segment is kept.
-func (v Verdict) RuleOf(i int) (rule Rule, ok bool) {
-	for _, share := range v.Shares {
-		if i < share.Segments {
-			return share.Rule, i >= 0
-		}
-		i -= share.Segments
-	}
-	return 0, false
-}
-
 // Decide computes one retention check on a replica without tiered storage
 // (UnifiedLog.deleteOldSegments, Kafka 1.0 and later). Each rule starts where the previous one
 // stopped and stops at the first segment it must keep. Decide is pure, takes linear time and does

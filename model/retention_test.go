@@ -193,16 +193,9 @@ func TestDecideBefore30(t *testing.T) {
 func TestVerdictNamesTheRuleOfEverySegment(t *testing.T) {
 	segments := []model.Segment{seg(0, 10, 9000), seg(10, 100, 9000), seg(20, 100, 100), seg(30, 100, 100), seg(40, 60, 9000)}
 	at := model.Marks{Start: 10, HighWatermark: 45, End: 45}
-	want := []model.Rule{model.RuleStart, model.RuleSize, model.RuleTime, model.RuleTime}
+	want := [3]model.Share{{Rule: model.RuleStart, Segments: 1}, {Rule: model.RuleSize, Segments: 1}, {Rule: model.RuleTime, Segments: 2}}
 	verdict := model.Decide(segments, at, with(ms(1000), bytes(200)), 5000, newest)
-	for i, rule := range want {
-		if got, ok := verdict.RuleOf(i); !ok || got != rule {
-			t.Errorf("segment %d deleted by %s (%t), want %s", i, got, ok, rule)
-		}
-	}
-	for _, i := range []int{-1, 4, 5} {
-		if rule, ok := verdict.RuleOf(i); ok {
-			t.Errorf("segment %d deleted by %s, want it kept", i, rule)
-		}
+	if verdict.Shares != want {
+		t.Errorf("deletions by rule are %v, want %v", verdict.Shares, want)
 	}
 }

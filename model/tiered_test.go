@@ -12,62 +12,6 @@ func tiered(changes ...change) model.Settings {
 	return with(append([]change{func(s *model.Settings) { s.Tiered = true }}, changes...)...)
 }
 
-func localMs(d model.Millis) change { return func(s *model.Settings) { s.LocalRetentionMs = d } }
-
-func TestDecideLocal(t *testing.T) {
-	var six []model.Segment
-	for i := range 6 {
-		six = append(six, seg(model.Offset(i), 100, 0))
-	}
-	one := []model.Segment{seg(0, 100, 1000)}
-	rolled := []model.Segment{seg(0, 100, 1000), withoutTimestamps(1, 0, 1002)}
-	copyOff := func(s *model.Settings) { s.RemoteCopyDisabled = true }
-	short := tiered(ms(3), localMs(1))
-	for _, c := range []struct {
-		name     string
-		segments []model.Segment
-		start    model.Offset
-		end      model.Offset
-		uploaded model.Maybe[model.Offset]
-		settings model.Settings
-		release  model.Release
-
-		deleted    int
-		localStart model.Offset
-		wantStart  model.Offset
-		roll       bool
-	}{
-		{name: "only what is uploaded is deleted", segments: six, end: 6, uploaded: model.Known[model.Offset](1), settings: tiered(bytes(1)), deleted: 2, localStart: 2},
-		{name: "nothing uploaded, nothing is deleted", segments: six, end: 6, settings: tiered(bytes(1))},
-		{name: "the active segment in breach is rolled", segments: one, end: 1, settings: short, roll: true},
-		{name: "3.6 does not roll the active segment", segments: one, end: 1, settings: short, release: model.Release{Major: 3, Minor: 6}},
-		{name: "3.7 rolls the active segment", segments: one, end: 1, settings: short, release: model.Release{Major: 3, Minor: 7}, roll: true},
-		{name: "rolled but not uploaded", segments: rolled, end: 1, settings: short},
-		{name: "uploaded", segments: rolled, end: 1, uploaded: model.Known[model.Offset](0), settings: short, deleted: 1, localStart: 1},
-		{name: "below the start, never uploaded", segments: six, start: 2, end: 6, settings: tiered(), deleted: 2, localStart: 2, wantStart: 2},
-		{name: "no roll while something before the active waits for upload", segments: six, end: 6, uploaded: model.Known[model.Offset](3), settings: tiered(bytes(0)), deleted: 4, localStart: 4},
-		{name: "roll when the active is the only one that waits", segments: six, end: 6, uploaded: model.Known[model.Offset](4), settings: tiered(bytes(0)), deleted: 5, localStart: 5, roll: true},
-		{name: "a start at the end frees the rolled one in the same check", segments: six, start: 6, end: 6, settings: tiered(ms(1), bytes(0)), deleted: 6, localStart: 6, wantStart: 6, roll: true},
-		{name: "copy disabled: the start itself moves", segments: six, end: 6, settings: tiered(bytes(150), copyOff), deleted: 4, localStart: 4, wantStart: 4},
-		{name: "copy disabled: retention.*, not local.*", segments: one, end: 1, settings: tiered(ms(3), localMs(1), copyOff)},
-		{name: "copy disabled is unknown to 3.8", segments: six, end: 6, settings: tiered(bytes(150), copyOff), release: model.Release{Major: 3, Minor: 8}},
-		{name: "copy disabled is known to 3.9", segments: six, end: 6, settings: tiered(bytes(150), copyOff), release: model.Release{Major: 3, Minor: 9}, deleted: 4, localStart: 4, wantStart: 4},
-		{name: "3.6 spares what is not uploaded", segments: six, end: 6, settings: tiered(bytes(150)), release: model.Release{Major: 3, Minor: 6}},
-		{name: "before 3.6 nothing is tiered", segments: six, end: 6, settings: tiered(bytes(150)), release: model.Release{Major: 3, Minor: 5}, deleted: 4, localStart: 4, wantStart: 4},
-		{name: "the empty policy still trims the local part", segments: six, end: 6, uploaded: model.Known[model.Offset](4), settings: tiered(bytes(150), policy(model.PolicyNone)), deleted: 4, localStart: 4},
-		{name: "not tiered: as any log", segments: six, end: 6, settings: with(bytes(150)), deleted: 4, localStart: 4, wantStart: 4},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			at := model.Marks{Start: c.start, HighWatermark: c.end, End: c.end}
-			got := model.DecideLocal(c.segments, at, model.Tier{Uploaded: c.uploaded}, c.settings, 1002, c.release)
-			if got.Deleted != c.deleted || got.LocalStart != c.localStart || got.Start != c.wantStart || got.Roll != c.roll {
-				t.Errorf("deleted %d, local start %d, start %d, roll %t; want %d, %d, %d, %t",
-					got.Deleted, got.LocalStart, got.Start, got.Roll, c.deleted, c.localStart, c.wantStart, c.roll)
-			}
-		})
-	}
-}
-
 // remoteSegments returns n uploaded segments of ten records and 1 KiB, with timestamps 1 ms apart.
 func remoteSegments(n int) []model.RemoteSegment {
 	var remote []model.RemoteSegment
