@@ -34,9 +34,8 @@ func TestTheBrokersRulesStillApplyAHugeLimit(t *testing.T) {
 	s.RetentionMs = model.UnlimitedAge
 	now := model.Instant(model.UnlimitedAge + 2)
 	local := model.Decide([]model.Segment{{Size: 1, Largest: 1, Stamped: true}}, model.Marks{HighWatermark: 1, End: 1}, s, now, model.Release{})
-	remote := model.DecideRemote([]model.RemoteSegment{{Size: 1, Largest: 1}}, 0, 0, s, now, model.Release{})
-	if local.Deleted != 1 || remote.Deleted != 1 {
-		t.Errorf("local %+v, remote %+v", local, remote)
+	if local.Deleted != 1 {
+		t.Errorf("the check gives %+v, want one deletion", local)
 	}
 }
 

@@ -1,25 +1,28 @@
 package sim
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/model/remote"
+)
 
 // remoteTask is remote.log.manager.task.interval.ms.
 const remoteTask = 30 * second
 
-// expireRemote runs remote segment expiration (model.DecideRemote), assuming that all closed
+// expireRemote runs remote segment expiration (remote.Decide), assuming that all closed
 // segments are uploaded. Local retention is not modelled because it loses no records.
 func expireRemote(log *model.Log, now model.Instant) {
 	segments := log.Segments()
-	var remote []model.RemoteSegment
+	var copies []remote.Segment
 	for i := range segments[:len(segments)-1] {
 		s := segments[i]
-		remote = append(remote, model.RemoteSegment{Base: s.Base, Last: segments[i+1].Base - 1, Size: s.Size, Largest: s.Stamp()})
+		copies = append(copies, remote.Segment{Base: s.Base, Last: segments[i+1].Base - 1, Size: s.Size, Largest: s.Stamp()})
 	}
 	uploaded := model.Maybe[model.Offset]{}
-	if n := len(remote); n > 0 {
-		uploaded = model.Known(remote[n-1].Last)
+	if n := len(copies); n > 0 {
+		uploaded = model.Known(copies[n-1].Last)
 	}
-	local := model.LocalOnlySize(segments, uploaded)
-	verdict := model.DecideRemote(remote, local, log.Start(), log.Settings(), now, model.Release{})
+	local := remote.LocalOnlySize(segments, uploaded)
+	verdict := remote.Decide(copies, local, log.Start(), log.Settings(), now, model.Release{})
 	if verdict.Deleted > 0 {
 		_ = log.RaiseStart(verdict.Start) // This cannot fail: the new start is never above the high watermark.
 	}

@@ -1,29 +1,32 @@
-package model
+// Package remote models how Kafka expires segments in remote storage. The backtest simulates tiered topics with it.
+package remote
 
-// RemoteSegment is one segment in remote storage whose copy is finished.
-type RemoteSegment struct {
-	Base    Offset
-	Last    Offset // last offset, inclusive
-	Size    Bytes
-	Largest Instant // Segment.Stamp at the time of the upload
+import "kafka-retention-exporter/model"
+
+// Segment is one segment in remote storage whose copy is finished.
+type Segment struct {
+	Base    model.Offset
+	Last    model.Offset // last offset, inclusive
+	Size    model.Bytes
+	Largest model.Instant // model.Segment.Stamp at the time of the upload
 }
 
-// RemoteVerdict is the outcome of one run of the remote expiration task.
-type RemoteVerdict struct {
-	Deleted int    // number of leading segments deleted
-	Start   Offset // the log start offset afterwards, set before the objects are deleted
-	Shares  [3]Share
+// Verdict is the outcome of one run of the remote expiration task.
+type Verdict struct {
+	Deleted int          // number of leading segments deleted
+	Start   model.Offset // the log start offset afterwards, set before the objects are deleted
+	Shares  [3]model.Share
 }
 
-// DecideRemote computes one run of RemoteLogManager.RLMExpirationTask (3.6 and later). The leader
+// Decide computes one run of RemoteLogManager.RLMExpirationTask (3.6 and later). The leader
 // runs that task every remote.log.manager.task.interval.ms, independently of retention checks. It
 // applies retention.* to the whole log, even with an empty cleanup.policy, and does nothing without
 // remote segments.
 //
 // remote must be contiguous and in offset order; leader epochs are not modelled. localOnly is the
 // result of LocalOnlySize.
-func DecideRemote(remote []RemoteSegment, localOnly Bytes, start Offset, s Settings, now Instant, release Release) RemoteVerdict {
-	verdict := RemoteVerdict{Start: start, Shares: [3]Share{{Rule: RuleStart}, {Rule: RuleTime}, {Rule: RuleSize}}}
+func Decide(remote []Segment, localOnly model.Bytes, start model.Offset, s model.Settings, now model.Instant, release model.Release) Verdict {
+	verdict := Verdict{Start: start, Shares: [3]model.Share{{Rule: model.RuleStart}, {Rule: model.RuleTime}, {Rule: model.RuleSize}}}
 	excess := remoteExcess(remote, localOnly, s)
 	for _, segment := range remote {
 		switch {
@@ -47,7 +50,7 @@ func DecideRemote(remote []RemoteSegment, localOnly Bytes, start Offset, s Setti
 
 // remotelyExpired is the remote time rule: strict like the local one since 4.3 (KAFKA-20091);
 // 3.6 to 4.2 delete at exactly retention.ms.
-func remotelyExpired(segment RemoteSegment, s Settings, now Instant, release Release) bool {
+func remotelyExpired(segment Segment, s model.Settings, now model.Instant, release model.Release) bool {
 	limit := s.RetentionMs
 	if !s.Limited() || limit < 0 {
 		return false
@@ -61,7 +64,7 @@ func remotelyExpired(segment RemoteSegment, s Settings, now Instant, release Rel
 
 // remoteExcess returns the bytes by which the whole log exceeds retention.bytes
 // (RLMExpirationTask.buildRetentionSizeData), or 0 without a size limit.
-func remoteExcess(remote []RemoteSegment, localOnly Bytes, s Settings) Bytes {
+func remoteExcess(remote []Segment, localOnly model.Bytes, s model.Settings) model.Bytes {
 	limit := s.RetentionBytes
 	if !s.Limited() || limit < 0 {
 		return 0
@@ -77,9 +80,9 @@ func remoteExcess(remote []RemoteSegment, localOnly Bytes, s Settings) Bytes {
 // highest offset in remote storage (UnifiedLog.onlyLocalLogSegmentsSize). That offset is inclusive,
 // so Kafka counts an uploaded one-record segment twice. While it is unknown every segment counts;
 // late 4.3 patch releases wait for it instead (KAFKA-20732).
-func LocalOnlySize(segments []Segment, uploaded Maybe[Offset]) Bytes {
+func LocalOnlySize(segments []model.Segment, uploaded model.Maybe[model.Offset]) model.Bytes {
 	highest, known := uploaded.Get()
-	var sum Bytes
+	var sum model.Bytes
 	for i := range segments {
 		if !known || segments[i].Base >= highest {
 			sum += segments[i].Size
