@@ -25,8 +25,6 @@
 //   - [Decide] computes one retention check. The caller decides when checks run.
 //   - [DecideRoll] decides whether an append rolls a new segment. Kafka has no roll timer: only
 //     appends and retention checks roll.
-//   - [DecideLocal] and [DecideRemote] cover tiered storage. Records are lost when the log start
-//     passes them, not when the local log start does.
 //   - [Release] holds the differences between Kafka releases since 1.0.
 //   - [Log] combines Decide and DecideRoll into a simulated replica.
 //
