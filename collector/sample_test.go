@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -97,4 +99,43 @@ func TestSampleOffsetsReadsAShareGroupsStartOffset(t *testing.T) {
 	if len(got) != 1 || got[0].Committed != 2 || got[0].End != 5 {
 		t.Errorf("samples are %+v, want offset 2 of 5", got)
 	}
+}
+
+func TestPollThatWaitsForASlowBrokerReturnsItsSamples(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newVirtualFake(t, kfake.NumBrokers(2))
+		fast := f.CoordinatorFor("billing")
+		f.topic("orders", nil, fast)
+		f.produce("orders", 0, 1, 2, 3)
+		f.commit("billing", "orders", 0, 1)
+		f.ControlKey(int16(kmsg.ListGroups), func(kmsg.Request) (kmsg.Response, error, bool) {
+			f.KeepControl()
+			if f.CurrentNode() != fast {
+				f.SleepControl(func() { time.Sleep(3 * time.Second) })
+			}
+			return nil, nil, false
+		})
+		config := f.steady()
+		config.BrokerDeadline, config.SlowBrokerDeadline = time.Second, 20*time.Second
+		c, now := newCollector(t, config), clock()
+		poll(t, c, now)
+		pair := model.PairKey{Group: "billing", PartitionKey: key("orders", 0)}
+		c.SampleOffsets(t.Context(), now, []model.PairKey{pair})
+
+		s := poll(t, c, now)
+		if len(s.Samples) == 0 {
+			t.Fatalf("the poll has no samples; its problems are %+v", s.Problems)
+		}
+		for _, got := range s.Samples {
+			if want := (model.OffsetSample{Key: pair, At: got.At, Committed: 1, End: 3}); got != want || got.At < s.Started {
+				t.Errorf("sample %+v, want %+v after %v", got, want, s.Started)
+			}
+		}
+		if got := c.SampleOffsets(t.Context(), now, nil); len(got) > 0 {
+			t.Errorf("a call without pairs returns %+v", got)
+		}
+		if got := poll(t, c, now).Samples; len(got) > 0 {
+			t.Errorf("the next poll repeats %+v", got)
+		}
+	})
 }
