@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
