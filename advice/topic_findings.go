@@ -131,7 +131,7 @@ func retentionShort(t *topic, w clusterView) (Finding, bool) {
 	lag := w.lags[t.name]
 	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
 	if tooShort(s, topicconfig.RetentionMs, lag) {
-		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Retention(s.RetentionMs), lag.Group, human.Duration(lag.Time), lag.Partition)
+		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", topicconfig.RetentionText(s.RetentionMs), lag.Group, human.Duration(lag.Time), lag.Partition)
 		return f.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
 	}
 	if tooShort(s, topicconfig.RetentionBytes, lag) {

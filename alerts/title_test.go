@@ -28,7 +28,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		{"billing", "orders", kept + stopped + "Why.", "1650", willLose + "in 27m", "1970-01-01 00:27", kept + "Why."},
 		{"billing", "", "It has no forecast on this topic. Why.", "Inf", "billing has no forecast on its topics", "", "Why."},
 		{"$1 this topic\n", "a.b", stopped + "Why.", "Inf", "$1 this topic? has stopped, and will lose records of a.b", "", "Why."},
-		{"billing", "orders", "It has stopped. " + steps, "Inf", "", "", "It has stopped. " + steps}, // An older exporter has no headline.
+		{"billing", "orders", "It has stopped. " + steps, "Inf", "", "", "It has stopped. " + steps}, // This message has no headline.
 		{"billing", "orders", "", "1", "billing: a warning about orders is ending", "", ""},
 	}
 	for form, o := range forms() {

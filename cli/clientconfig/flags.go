@@ -10,7 +10,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/connection/secretfile"
 	"kafka-retention-exporter/model"
 )
 
@@ -82,7 +82,7 @@ func (f Flags) warnings(file Config) (all []string) {
 		all = append(all, "kafka.tls.enabled: TLS is off, although security.protocol in "+f.CommandConfig+" turns it on")
 	}
 	for _, path := range []string{f.SASL.PasswordFile, f.SASL.TokenFile, f.CAPasswordFile, f.KeyPasswordFile} {
-		if warning := input.SecretWarning(path); warning != "" {
+		if warning := secretfile.Warning(path); warning != "" {
 			all = append(all, warning)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/connection/certstore"
-	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/connection/secretfile"
 )
 
 // checkTLSUnused rejects TLS flags while TLS is off: a user who names a CA does not expect plaintext.
@@ -21,7 +21,7 @@ func (f Flags) checkTLSUnused() error {
 
 // tlsReader returns a function that reads the current TLS settings.
 func (f Flags) tlsReader(properties propertiesReader) func() (collector.TLSFiles, error) {
-	readCAPassword, readKeyPassword := rereadable(f.CAPasswordFile, input.ReadSecret), rereadable(f.KeyPasswordFile, input.ReadSecret)
+	readCAPassword, readKeyPassword := rereadable(f.CAPasswordFile, secretfile.Read), rereadable(f.KeyPasswordFile, secretfile.Read)
 	return func() (t collector.TLSFiles, err error) {
 		file, err := properties()
 		if err != nil {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/connection/secretfile"
 )
 
 // secret returns the current value of a secret. Its errors must not contain that value.
@@ -12,7 +12,7 @@ type secret func() (string, error)
 
 // fromFile reads a secret from a file, without trailing newlines.
 func fromFile(path string) secret {
-	return lastGood(func() (string, error) { return input.ReadSecret(path) })
+	return lastGood(func() (string, error) { return secretfile.Read(path) })
 }
 
 func fromText(text string) secret { return func() (string, error) { return text, nil } }

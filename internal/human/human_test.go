@@ -6,8 +6,6 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-
-	"kafka-retention-exporter/model"
 )
 
 func TestFormats(t *testing.T) {
@@ -63,13 +61,5 @@ func TestBashReadsQuotedNamesBack(t *testing.T) {
 	}
 	if got, err := exec.CommandContext(t.Context(), bash, "-c", script).Output(); err != nil || string(got) != string(want) {
 		t.Errorf("bash read %q (%v), want %q", got, err, want)
-	}
-}
-
-func TestRetention(t *testing.T) {
-	for limit, want := range map[model.Millis]string{999: "999ms", 59_998: "59s", 59_999: "1m", 60_000: "1m", 907_199_999: "10d 12h"} {
-		if got := Retention(limit); got != want {
-			t.Errorf("Retention(%d) = %q, want %q", limit, got, want)
-		}
 	}
 }

@@ -35,14 +35,6 @@ func Duration(d model.Millis) string {
 	return "0s"
 }
 
-// Retention is Duration for a value of retention.ms. It shows 59999, as protect writes it, as "1m".
-func Retention(limit model.Millis) string {
-	if limit > 1000 && limit%1000 == 999 {
-		limit = model.Sum(limit, 1)
-	}
-	return Duration(limit)
-}
-
 // Words writes d in the largest unit that divides it, such as "13 days" or "90 minutes", or else as Duration does.
 func Words(d model.Millis) string {
 	for _, unit := range []struct {

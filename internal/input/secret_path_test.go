@@ -21,7 +21,8 @@ func TestMissingFileIsNamedOnlyIfItLooksLikeAPath(t *testing.T) {
 		"wJalrXUtnFEMI/K7MDENG/bPxRfiCY":              false,
 		"line one\n/etc/two.pem":                      false,
 	} {
-		_, err := ReadSecret(path)
+		_, err := ReadFile(path, MaxSettings)
+		err = HideSecretPath(err)
 		if !errors.Is(err, fs.ErrNotExist) || strings.Contains(err.Error(), path) != shown {
 			t.Errorf("%q: have %v, want it shown: %t", path, err, shown)
 		}

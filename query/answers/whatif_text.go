@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Summary writes, for each topic, one row per group that would lose records. Topics and groups are
@@ -101,7 +102,7 @@ func withUnit(entry, qualifier string) string {
 	case err != nil || n <= 0:
 		return entry
 	case strings.HasSuffix(key, ".ms"):
-		return entry + " (" + qualifier + human.Retention(model.Millis(n)) + ")"
+		return entry + " (" + qualifier + topicconfig.RetentionText(model.Millis(n)) + ")"
 	case strings.HasSuffix(key, ".bytes"):
 		return entry + " (" + qualifier + human.Bytes(n) + ")"
 	}

@@ -48,7 +48,7 @@ func (k Key) Format(value int64) string {
 	case k.Normalize(value) == Unlimited:
 		return "unlimited"
 	case k == RetentionMs:
-		return human.Retention(model.Millis(value))
+		return RetentionText(model.Millis(value))
 	}
 	return human.Bytes(value)
 }
@@ -137,7 +137,7 @@ func LongestOf(t model.Topic) (l Limits, ok bool) {
 func (l Limits) Names() string {
 	var names []string
 	if l.Age >= 0 {
-		names = append(names, "retention.ms ("+human.Retention(l.Age)+")")
+		names = append(names, "retention.ms ("+RetentionText(l.Age)+")")
 	}
 	if l.Size >= 0 {
 		names = append(names, "retention.bytes ("+human.Bytes(l.Size)+" per partition)")

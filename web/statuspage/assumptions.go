@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // assumptions lists what the forecast assumes, one sentence or two each.
@@ -46,7 +47,7 @@ func retentionRules(s model.Settings) (out []string) {
 		if s.TimestampType == model.LogAppendTime {
 			source = "LogAppendTime, set by the broker"
 		}
-		out = append(out, fmt.Sprintf("retention.ms deletes a whole segment at the first retention check after its newest record is %s old (%s).", human.Retention(age), source))
+		out = append(out, fmt.Sprintf("retention.ms deletes a whole segment at the first retention check after its newest record is %s old (%s).", topicconfig.RetentionText(age), source))
 	}
 	if size, ok := s.SizeLimit(); ok {
 		out = append(out, fmt.Sprintf("retention.bytes deletes the oldest segment once the rest of the log holds at least %s.", human.Bytes(size)))

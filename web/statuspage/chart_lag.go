@@ -5,9 +5,9 @@ import (
 	"math"
 	"strings"
 
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/lag"
 )
@@ -129,7 +129,7 @@ func newLagChart(series lag.Series, limits []lagLimit, deadline, now model.Insta
 }
 
 func (c *lagChart) addLimit(p axes, limit lagLimit) {
-	text := limit.name + " " + human.Retention(limit.age)
+	text := limit.name + " " + topicconfig.RetentionText(limit.age)
 	switch age := float64(limit.age); {
 	case age > p.high:
 		c.Beyond = append(c.Beyond, "↑ "+text)

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // ruleText names the retention limit that will delete the next unread record.
@@ -26,7 +27,7 @@ func ruleText(f predictor.Forecast) string {
 		return "by size"
 	}
 	if limit, ok := f.Inputs.RetentionMs.Get(); ok {
-		return "by time: retention.ms is " + human.Retention(limit)
+		return "by time: retention.ms is " + topicconfig.RetentionText(limit)
 	}
 	return "by time"
 }

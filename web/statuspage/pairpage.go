@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // pairPage is the data of pair.html.
@@ -118,7 +119,7 @@ func inputsOf(f predictor.Forecast, v *view.View) []input {
 		{"High watermark", orUnknown(in.End, human.Int)},
 		{"Log size", orUnknown(in.Size, human.Bytes)},
 		{"Segment of the committed offset", segmentText(in)},
-		{"Effective retention.ms", limitText(in.RetentionMs, human.Retention)},
+		{"Effective retention.ms", limitText(in.RetentionMs, topicconfig.RetentionText)},
 		{"Effective retention.bytes", limitText(in.RetentionBytes, human.Bytes)},
 		{"Retention check interval", orUnknown(in.CheckInterval, human.Duration)},
 		{"Consumption rate", orUnknown(in.Pace, formatRate)},

@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // topicSummary says what a topic keeps. It returns nil if the exporter does not watch the topic.
@@ -53,7 +54,7 @@ func (s scene) oldestAge(p view.Partition) model.Maybe[model.Millis] {
 
 func timeLimitText(settings model.Settings) string {
 	if limit, applies := settings.TimeLimit(); applies {
-		return human.Retention(limit)
+		return topicconfig.RetentionText(limit)
 	}
 	return "no limit"
 }

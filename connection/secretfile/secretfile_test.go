@@ -1,11 +1,11 @@
-package input_test
+package secretfile_test
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
 
-	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/connection/secretfile"
 )
 
 func TestSecretsKeepTheirBytes(t *testing.T) {
@@ -17,7 +17,7 @@ func TestSecretsKeepTheirBytes(t *testing.T) {
 		if err := os.WriteFile(path, []byte(saved), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := input.ReadSecret(path); err != nil || got != want {
+		if got, err := secretfile.Read(path); err != nil || got != want {
 			t.Errorf("%q: got %q, %v; want %q", saved, got, err, want)
 		}
 	}

@@ -1,4 +1,5 @@
-package input
+// Package secretfile reads a password or a token from a file.
+package secretfile
 
 import (
 	"fmt"
@@ -6,16 +7,18 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"kafka-retention-exporter/internal/input"
 )
 
 var clientSettings = regexp.MustCompile(`LoginModule\s+required\b|(?m)^\s*(sasl|ssl|security)\.[a-z.]+\s*=`)
 
-// SecretWarning describes a secret that is valid but rarely meant, or returns "". It does not consume a pipe.
-func SecretWarning(path string) string {
+// Warning describes a secret that is valid but rarely meant, or returns "". It does not consume a pipe.
+func Warning(path string) string {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return ""
 	}
-	switch secret, err := ReadSecret(path); {
+	switch secret, err := Read(path); {
 	case err != nil:
 	case secret != strings.TrimSpace(secret) || strings.ContainsAny(secret, "\r\n"):
 		return path + " has outer spaces or several lines, which count as part of the secret"
@@ -25,12 +28,12 @@ func SecretWarning(path string) string {
 	return ""
 }
 
-// ReadSecret returns the secret without a byte order mark and trailing newlines. Spaces are part of it.
+// Read returns the secret without a byte order mark and trailing newlines. Spaces are part of it.
 // Errors never quote the content, nor a secret that is given in place of the path.
-func ReadSecret(path string) (string, error) {
-	text, err := ReadLooseTextFile(path, MaxSettings)
+func Read(path string) (string, error) {
+	text, err := input.ReadLooseTextFile(path, input.MaxSettings)
 	if err != nil {
-		return "", fmt.Errorf("read secret: %w", HideSecretPath(err))
+		return "", fmt.Errorf("read secret: %w", input.HideSecretPath(err))
 	}
 	secret := strings.TrimRight(string(text), "\r\n")
 	switch {
