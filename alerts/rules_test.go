@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 )
 
 // alertNames returns the severity and the wait of each alert's rules. "verdict" is the severity that the exporter reports.
@@ -95,8 +96,8 @@ func TestEveryMetricExists(t *testing.T) {
 // TestRulesNeedNoDetail checks that no value of --metrics.detail disables an alert.
 func TestRulesNeedNoDetail(t *testing.T) {
 	used := regexp.MustCompile(`kafka_retention_\w+`).FindAllString(string(read(t, "rules.yml")), -1)
-	for _, f := range exporter.Families() {
-		isAlwaysServed := f.ServedAt(exporter.Summary) && f.ServedAt(exporter.Standard) && f.ServedAt(exporter.Full)
+	for _, f := range metrics.Families() {
+		isAlwaysServed := exporter.Summary.Serves(f.Name) && exporter.Standard.Serves(f.Name) && exporter.Full.Serves(f.Name)
 		if slices.Contains(used, f.Name) && !isAlwaysServed {
 			t.Errorf("the rules use %s, which some detail leaves out", f.Name)
 		}
@@ -105,7 +106,7 @@ func TestRulesNeedNoDetail(t *testing.T) {
 
 func servedMetrics() []string {
 	var names []string
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		names = append(names, f.Name)
 	}
 	return names

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/docs"
 )
 
@@ -52,17 +53,17 @@ func checkTables(t *testing.T, path string, tables map[string]string) {
 
 func metricTable() string {
 	var rows [][]string
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		rows = append(rows, []string{"`" + f.Name + "`", f.Type, codeList(f.Labels), detail(f), f.Help})
 	}
 	return docs.Table([]string{"metric", "type", "labels", "at detail", "meaning"}, rows)
 }
 
 // detail lists the values of --metrics.detail that serve a metric.
-func detail(f exporter.Family) string {
+func detail(f metrics.Family) string {
 	var serving []string
 	for _, name := range []string{"full", "standard", "summary"} {
-		if d, _ := exporter.ParseDetail(name); f.ServedAt(d) {
+		if d, _ := exporter.ParseDetail(name); d.Serves(f.Name) {
 			serving = append(serving, name)
 		}
 	}

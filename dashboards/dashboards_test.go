@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/helpers/names"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -123,9 +124,9 @@ func TestEveryMetricExists(t *testing.T) {
 
 func TestPanelsBeyondTheSummaryAreInACollapsedRowThatNamesTheFlag(t *testing.T) {
 	forEachPanel(t, func(t *testing.T, _ dashboards.Dashboard, p dashboards.Panel) {
-		for _, f := range exporter.Families() {
+		for _, f := range metrics.Families() {
 			uses := slices.ContainsFunc(p.Targets, func(q dashboards.Query) bool { return slices.Contains(metricsIn(q.Expr), f.Name) })
-			if uses && !f.ServedAt(exporter.Summary) && !strings.Contains(p.CollapsedIn, "--metrics.detail=full") {
+			if uses && !exporter.Summary.Serves(f.Name) && !strings.Contains(p.CollapsedIn, "--metrics.detail=full") {
 				t.Errorf("it uses %s, and its collapsed row is %q", f.Name, p.CollapsedIn)
 			}
 		}

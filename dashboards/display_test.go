@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/dashboards"
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 )
 
 // fieldConfig holds the display settings of a panel.
@@ -104,7 +104,7 @@ func TestStylesDoNotDependOnLabelValues(t *testing.T) {
 
 func TestInfinityIsDroppedOrShownAsText(t *testing.T) {
 	var infinite []string
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		if strings.Contains(f.Help, "+Inf") || strings.Contains(f.Name, "_loss_") {
 			infinite = append(infinite, f.Name)
 		}
@@ -166,7 +166,7 @@ func TestTheTableOfGroupsHasRoomForLongNames(t *testing.T) {
 
 func TestHistogramsAreReadInBothForms(t *testing.T) {
 	forEachPanel(t, func(t *testing.T, _ dashboards.Dashboard, p dashboards.Panel) {
-		for _, f := range exporter.Families() {
+		for _, f := range metrics.Families() {
 			for _, q := range p.Targets {
 				if native, classic := strings.Contains(q.Expr, f.Name+"{"), strings.Contains(q.Expr, f.Name+"_"); f.Type == "histogram" && native != classic {
 					t.Errorf("query %s reads %s as native: %t, as classic: %t", q.RefID, f.Name, native, classic)

@@ -58,6 +58,9 @@ func parseEnum[T ~uint8](word string, choices ...string) (T, error) {
 	return T(i + 1), nil
 }
 
+// Serves reports whether the named metric is served at this detail.
+func (d Detail) Serves(metric string) bool { return d.level().Serves(metric) }
+
 func (d Detail) level() metrics.Detail {
 	switch d {
 	case Standard:

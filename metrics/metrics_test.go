@@ -13,6 +13,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
@@ -62,7 +63,7 @@ func TestPedanticRegistryAndLint(t *testing.T) {
 		// The varied cluster produces every family except build_info, which the binary registers,
 		// group_single_offsets_at_risk, which only the summary has, group_info, which needs overrides, the nine of protect,
 		// and the three that need members, a group that catches up or a shard.
-		if want := len(exporter.Families()) - 3 - 9 - 3; len(families) != want {
+		if want := len(metrics.Families()) - 3 - 9 - 3; len(families) != want {
 			t.Errorf("%d families served, %d declared", len(families), want)
 		}
 	})

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 )
 
 // Every name in testdata/contract_names.txt must be served. Any other metric must be listed here.
 func TestContractNamesAreServed(t *testing.T) {
 	contract := contractNames(t)
 	var served []string
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		served = append(served, f.Name)
 	}
 	for _, name := range contract {

@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -99,7 +100,7 @@ func TestByTopic(t *testing.T) {
 func TestStandardDetailOmitsFullOnlyFamilies(t *testing.T) {
 	full, _ := scrapeShape(t, exporter.Shape{}, exportertest.VariedCluster, exportertest.VariedReport)
 	page, _ := scrapeShape(t, exporter.Shape{Detail: exporter.Standard}, exportertest.VariedCluster, exportertest.VariedReport)
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		in, served := strings.Contains(full, "# TYPE "+f.Name+" "), strings.Contains(page, "# TYPE "+f.Name+" ")
 		if want := in && !f.FullOnly; served != want {
 			t.Errorf("%s: served %t, want %t", f.Name, served, want)

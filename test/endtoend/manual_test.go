@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
@@ -37,7 +37,7 @@ func TestManual(t *testing.T) {
 		}
 		for _, name := range regexp.MustCompile(`:?\bkafka_retention_[a-z_]+[a-z]\b`).FindAllString(text, -1) {
 			recorded := name[0] == ':'
-			if !recorded && !slices.ContainsFunc(exporter.Families(), func(f exporter.Family) bool { return f.Name == name }) {
+			if !recorded && !slices.ContainsFunc(metrics.Families(), func(f metrics.Family) bool { return f.Name == name }) {
 				t.Errorf("%s names the unknown metric %s", page, name)
 			}
 		}

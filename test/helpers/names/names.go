@@ -1,12 +1,12 @@
 // Package names lists the exporter's metric names for tests.
 package names
 
-import "kafka-retention-exporter/exporter"
+import "kafka-retention-exporter/metrics"
 
 // Served returns every metric name, including the _bucket, _sum and _count series of histograms.
 func Served() []string {
 	var all []string
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		all = append(all, series(f.Name, f.Type == "histogram")...)
 	}
 	return all

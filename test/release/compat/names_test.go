@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/cli"
 	"kafka-retention-exporter/cli/doctor"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
@@ -134,10 +135,10 @@ var details = map[string]exporter.Detail{"full": exporter.Full, "standard": expo
 
 // addMetrics adds the metrics that are defined, including those that addServed does not provoke.
 func (n names) addMetrics() {
-	for _, f := range exporter.Families() {
+	for _, f := range metrics.Families() {
 		n[fmt.Sprint("metric ", f.Name, " ", f.Type, " ", f.Labels)] = true
 		for word, detail := range details {
-			if f.ServedAt(detail) {
+			if detail.Serves(f.Name) {
 				n["detail "+word+" "+f.Name] = true
 			}
 		}
