@@ -16,7 +16,6 @@ import (
 const maxLine = 64 * input.KiB
 
 var (
-	digits     = regexp.MustCompile(`^\d+$`)
 	legalTopic = regexp.MustCompile(`^[\w.-]+$`)
 	scientific = regexp.MustCompile(`\d[eE]\+?\d`)
 )
@@ -31,6 +30,7 @@ type table struct {
 	columns   columns // zero until the header or the first row
 	separator rune
 	group     string
+	sums      sums          // of the rows so far
 	buffer    *bufio.Reader // shared by the CSV readers of all lines
 }
 
@@ -55,7 +55,9 @@ func parseTable(text string) (offsetSet, error) {
 			continue
 		}
 		if t.columns = cmp.Or(t.columns, exportColumns(cells)); t.columns.width == 0 {
-			title = cmp.Or(title, number)
+			if !t.isSpreadsheetTitle(cells) {
+				title = cmp.Or(title, number)
+			}
 			continue
 		}
 		if title != 0 {
@@ -131,25 +133,33 @@ func namedColumns(cells []string) (c columns, ok bool) {
 // exportColumns returns the layout of a row without a header, or zero if it is no such row.
 func exportColumns(cells []string) columns {
 	switch {
-	case len(cells) == 3 && digits.MatchString(cells[1]):
+	case len(cells) == 3 && isWhole(cells[1]):
 		return columns{group: -1, topic: 0, partition: 1, offset: 2, width: 3}
-	case len(cells) == 4 && digits.MatchString(cells[2]) && !digits.MatchString(cells[1]): // not orders,0,1,042
+	case len(cells) == 4 && isWhole(cells[2]) && !isWhole(cells[1]): // not orders,0,1,042
 		return columns{group: 0, topic: 1, partition: 2, offset: 3, width: 4}
 	}
 	return columns{}
 }
 
+func isWhole(cell string) bool {
+	_, err := input.Int(cell)
+	return err == nil
+}
+
 func (t *table) addRow(cells []string) error {
 	c := t.columns
 	if len(cells) > c.width || len(cells) <= max(c.group, c.topic, c.partition, c.offset) {
-		return fmt.Errorf("want %d fields separated by %q, as in the lines above, with paired quotes and no thousands separators", c.width, t.separator)
+		return fmt.Errorf("want %d fields separated by %q, as in the lines above, with paired quotes, also around a number with thousands separators", c.width, t.separator)
+	}
+	topic, partition, offset := cells[c.topic], cells[c.partition], withoutGrouping(cells[c.offset])
+	if t.sums.areIn(cmp.Or(topic, cells[0]), partition, offset) {
+		return nil
 	}
 	if c.group >= 0 {
 		if t.group = cmp.Or(t.group, cells[c.group]); cells[c.group] != t.group {
 			return fmt.Errorf("group %s follows group %s; want one group per source", input.Name(cells[c.group]), input.Name(t.group))
 		}
 	}
-	topic, offset := cells[c.topic], cells[c.offset]
 	switch {
 	case !legalTopic.MatchString(topic):
 		return fmt.Errorf("topic: %s is not a topic name; want letters, digits, '.', '_' and '-'", input.Quote(topic))
@@ -158,5 +168,6 @@ func (t *table) addRow(cells []string) error {
 	case scientific.MatchString(offset):
 		return fmt.Errorf("offset: %s may have been rounded by a spreadsheet; want all digits", input.Quote(offset))
 	}
-	return t.offsets.add(topic, cells[c.partition], offset)
+	t.sums.add(partition, offset)
+	return t.offsets.add(topic, partition, offset)
 }
