@@ -78,7 +78,7 @@ func TestYAML(t *testing.T) {
 	rejects(t, flatYAML, "aliases are expanded", bomb, "a: &a [*a]")
 	rejects(t, flatYAML, "single quotes", "a: *hush", "a: *.dlq", `a: "\."`, "a: !hush")
 	rejects(t, flatYAML, "code fence", "```yaml\na: 1\n```")
-	rejects(t, flatYAML, "line 2 has a no-break space", "a: 1\nb:\u00a02\nc: 3")
+	rejects(t, flatYAML, "line 2 has a no-break space", "a: 1\nb:\u00a02\nc: 3", "a:\n  b:\u00a02")
 	rejects(t, flatYAML, "not tabs", "a:\n\tb: 1")
 	rejects(t, flatYAML, "line 2: a: already set on line 1", "a: 1\na: 2")
 	rejects(t, flatYAML, "line 1: a: is blank", "a:")

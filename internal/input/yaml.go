@@ -23,6 +23,8 @@ var (
 	codeFence = regexp.MustCompile("(?m)^ *```")
 	// A no-break space where YAML needs a plain one, as in text copied from a web page.
 	noBreakSpace = regexp.MustCompile(`(?m)^[ -]*([\w.-]+:)?[\x{a0}\x{202f}]`)
+	// A key that such a space has joined to its value. YAML takes both for one value.
+	joinedKey = regexp.MustCompile(`^[\w.-]+:[\x{a0}\x{202f}]`)
 )
 
 // YAML returns the root of each non-empty document in data, which may be any [Text]. Aliases are
@@ -82,6 +84,9 @@ func (e *expansion) resolve(n *yaml.Node, depth int) error {
 	e.text += Limit(len(n.Value))
 	if e.nodes > maxYAMLNodes || e.text > maxYAMLText || depth > maxYAMLDepth {
 		return fmt.Errorf("line %d: %w or too deeply nested once its aliases are expanded", n.Line, ErrTooLarge)
+	}
+	if isUnquoted := n.Style == 0; isUnquoted && joinedKey.MatchString(n.Value) {
+		return fmt.Errorf("line %d has a no-break space; replace it with a plain one", n.Line)
 	}
 	for i, child := range n.Content {
 		if child.Kind == yaml.AliasNode {
