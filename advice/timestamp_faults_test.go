@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 )
 
@@ -26,13 +25,5 @@ func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
 				t.Errorf("%+v", found)
 			}
 		})
-	}
-}
-
-func TestMoreTimeDoesNotCoverDecades(t *testing.T) {
-	used := float64(noon-noon/1000) / float64(day)
-	room, _ := advice.MoreTime("t", model.Known(day), model.Known(gib), model.Known(used), advice.Keeps{})
-	if !strings.Contains(room.Command, "retention.ms=-1,retention.bytes=3221225472") {
-		t.Error(room.Command)
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 type runbook struct{ name, text string }
@@ -198,7 +198,7 @@ func checkClasses(t *testing.T, tools string) {
 }
 
 func TestRunbookShowsTheStrimziPatchThatIsSuggested(t *testing.T) {
-	patch := advice.StrimziPatch(`kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config 'retention.ms=1209600000'`)
+	patch := topicconfig.Set("orders", topicconfig.Entry{Name: "retention.ms", Value: "1209600000"}).Strimzi
 	if patch == "" || !strings.Contains(string(read(t, "runbooks/KafkaRetentionLossPredicted.md")), patch) {
 		t.Errorf("the runbook lacks %q", patch)
 	}

@@ -24,8 +24,6 @@ type Threat struct {
 	Deletion *Deletion
 	// ByAge is set if the deadline is when the records are as old as retention.ms. They may be deleted much later.
 	ByAge bool
-	// Deprecated: MayBeSooner is never set.
-	MayBeSooner bool
 	// UsedThreshold is the share of the retention at which a lag warns. NearlyUsed is set if the lag has fallen just below it.
 	UsedThreshold float64
 	NearlyUsed    bool

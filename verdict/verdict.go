@@ -46,8 +46,6 @@ type Verdict struct {
 	Alerts []Alert
 	// Decision is what the verdict's message says. It is nil if Risk is NoRisk.
 	Decision *Decision
-	// Text is a released field, in which a caller of answers.NewVerdict may pass its own message. The Judge leaves it nil.
-	Text *Text
 
 	lag         Lag
 	course      backlogCourse
@@ -97,7 +95,6 @@ type Alert struct {
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // Deadline is when records are next lost, or model.Forever for never.
 	Decision       *Decision
-	Text           *Text // Text is like that of a Verdict.
 	state          state
 }
 

@@ -16,12 +16,6 @@ import (
 
 const wantTrials = `want topics with their configs, such as "orders: {retention.ms: 7d}", or Strimzi KafkaTopic resources`
 
-// ReadTrials is [ReadTrialFile] without the notes.
-func ReadTrials(path string) ([]Trial, error) {
-	trials, _, err := ReadTrialFile(path)
-	return trials, err
-}
-
 // ReadTrialFile reads YAML or JSON documents that map topics to configs, or are Strimzi KafkaTopic
 // resources. It returns the trials sorted by topic, and a note on each thing that it skipped, even
 // if that leaves no trial.

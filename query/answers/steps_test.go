@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict"
 )
 
 func TestCheckNumbersStepsAndExplainsEachAboveItsCommand(t *testing.T) {
@@ -48,13 +47,4 @@ func tableOf(t *testing.T, explanation string) string {
 		t.Fatal(err)
 	}
 	return out.String()
-}
-
-func TestAMessageThatTheCallerGivesIsShown(t *testing.T) {
-	given := &verdict.Text{Why: "It has no members."}
-	v := verdict.Verdict{Text: given, Alerts: []verdict.Alert{{Text: given}}}
-	got := answers.NewVerdict(&v, nil, 0)
-	if got.Why != given.Why || got.Alerts[0].Why != given.Why {
-		t.Errorf("the verdict says %q and its alert %q, want %q", got.Why, got.Alerts[0].Why, given.Why)
-	}
 }

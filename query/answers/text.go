@@ -9,11 +9,11 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -61,7 +61,7 @@ func (p *printer) strimzi(patches ...string) {
 	}
 	intro := "With Strimzi:"
 	if len(p.patches) == 0 {
-		intro = advice.StrimziNote
+		intro = topicconfig.StrimziNote
 	}
 	for _, patch := range patches {
 		command, _ := human.CutShellComment(patch)

@@ -80,7 +80,7 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 		Group: v.Group, Topic: v.Topic, Owner: v.Owner, RequiredBy: v.Requirement.Source(),
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
 		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
-		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision, v.Text), Alerts: []Alert{},
+		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision), Alerts: []Alert{},
 		RecordsLost: string(verdict.LossOf(v, pair)), SkippedDeadline: When{v.SkippedDeadline},
 	}
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
@@ -97,17 +97,14 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 	}
 	out.Required = v.Requirement.MustRead(anyExpected)
 	for _, a := range v.Alerts {
-		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Decision, a.Text)})
+		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Decision)})
 	}
 	return out
 }
 
-// explanationOf words a decision, unless the caller of NewVerdict has given a message.
-func explanationOf(d *verdict.Decision, given *verdict.Text) Explanation {
+// explanationOf words a decision.
+func explanationOf(d *verdict.Decision) Explanation {
 	t := wording.Of(d)
-	if given != nil {
-		t = wording.Text(*given)
-	}
 	steps := t.Steps()
 	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.OneLine()}
 	if t.Notes != "" {

@@ -25,14 +25,6 @@ type Name struct {
 // Expected returns the names that should exist in the cluster.
 func (s Settings) Expected() Expected { return s.expected }
 
-// RequiredNames returns the patterns of Expected.Groups.
-func (s Settings) RequiredNames() (patterns []string) {
-	for _, name := range s.expected.Groups {
-		patterns = append(patterns, name.Pattern)
-	}
-	return patterns
-}
-
 func expectedBy(overrides []Override) Expected {
 	var groups, topics, owned []string
 	for _, v := range overrides {

@@ -17,19 +17,6 @@ type File struct {
 	Warnings []string
 }
 
-// ReadFile reads and decodes an overrides file.
-func ReadFile(path string) (File, error) {
-	text, err := input.ReadFile(path, input.MaxSettings)
-	if err != nil {
-		return File{}, fmt.Errorf("read overrides: %w", err)
-	}
-	file, err := Decode(text)
-	if err != nil {
-		return File{}, fmt.Errorf("%s: %w", path, err)
-	}
-	return file, nil
-}
-
 // Decode parses an overrides file, and joins the entries of all its YAML documents. It rejects unknown keys, because a
 // misspelled threshold could suppress a page.
 func Decode(text []byte) (File, error) {

@@ -51,13 +51,6 @@ func (v Override) independentKeys() (keys []string) {
 	return keys
 }
 
-// SetsOnlyRequired reports whether v sets Required and nothing else besides its patterns.
-//
-// Deprecated: Use HidesLaterEntries.
-func (v Override) SetsOnlyRequired() bool {
-	return v.MaxLag == nil && v.AutoOffsetReset == "" && !v.HidesLaterEntries()
-}
-
 // HidesLaterEntries reports whether v keeps later entries from setting the thresholds, the severity and the owner of what it
 // matches. Every entry does, except one that sets just Required, MaxLag or AutoOffsetReset.
 func (v Override) HidesLaterEntries() bool {

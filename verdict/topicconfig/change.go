@@ -68,6 +68,9 @@ type Command struct {
 	ChangesLimit bool
 }
 
+// StrimziNote introduces the Strimzi form of a command.
+const StrimziNote = "Strimzi and Terraform undo a direct change, so make it where the topic is defined. With Strimzi:"
+
 // Commented returns the command with a shell comment after it.
 func (c Command) Commented(comment string) Command {
 	c.Shell += " # " + comment

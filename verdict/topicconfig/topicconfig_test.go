@@ -34,6 +34,22 @@ func TestCommandHasBothForms(t *testing.T) {
 	}
 }
 
+func TestStrimziPatchFindsTheResourceByItsTopic(t *testing.T) {
+	entry := topicconfig.Entry{Name: "retention.ms", Value: "9223372036854775807"}
+	for _, topic := range []string{"My_Topic.v1", "-x"} {
+		want := `kubectl patch kafkatopic "$(kubectl get kafkatopic -o jsonpath='{.items[?(@.status.topicName=="` + topic + `")].metadata.name}')"` +
+			` --type merge -p '{"spec":{"config":{"retention.ms":"9223372036854775807"}}}'`
+		if got := topicconfig.Set(topic, entry).Strimzi; got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+	for _, command := range []topicconfig.Command{topicconfig.Set("orders"), topicconfig.Set(`a'b"$(c)`, entry)} {
+		if command.Strimzi != "" {
+			t.Errorf("%s has the patch %s", command.Shell, command.Strimzi)
+		}
+	}
+}
+
 func TestEveryUnlimitedValueKeepsMost(t *testing.T) {
 	for _, key := range topicconfig.Keys() {
 		for _, unlimited := range []int64{-1, -2, math.MaxInt64} {

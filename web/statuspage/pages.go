@@ -16,13 +16,13 @@ import (
 	"time"
 	"weak"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
 	"kafka-retention-exporter/web/lag"
@@ -136,7 +136,7 @@ func templateFuncs(login wording.Login) template.FuncMap {
 		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
 		"withLogin":   login.AddTo,
 		"nameParts":   nameParts,
-		"strimziNote": func() string { return advice.StrimziNote },
+		"strimziNote": func() string { return topicconfig.StrimziNote },
 	}
 }
 

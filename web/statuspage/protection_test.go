@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
@@ -102,7 +101,8 @@ func TestPlainExporterOffersTheStrimziPatchAndNothingOfProtect(t *testing.T) {
 		}
 		page := get(url)
 		command := captures(page, `class="command">([^<]*)`)[0]
-		says(t, page, places, command, advice.StrimziNote+" "+advice.StrimziPatch(command))
+		raise := topicconfig.Set("orders", topicconfig.Entry{Name: "retention.ms", Value: captures(command, `retention\.ms=(\d+)`)[0]})
+		says(t, page, places, raise.Shell, topicconfig.StrimziNote+" "+raise.Strimzi)
 		says(t, page, 0, "protect", "Raised retention", "extended")
 	}
 }
@@ -170,7 +170,7 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)
-	safe := "Topic orders Rollback safe Restore it: restore orders If Strimzi or Terraform manages the topic " + advice.StrimziNote + " patch orders Argo CD and Flux undo a patch too. With those, make the change in Git, or suspend the sync first."
+	safe := "Topic orders Rollback safe Restore it: restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders Argo CD and Flux undo a patch too. With those, make the change in Git, or suspend the sync first."
 	for url, want := range map[string]string{"/": safe + " Topic clicks Rollback not safe yet It would lose records.", billingPage: safe, billingPair: safe} {
 		if got := words(protectionSection(get(url))); got != "Raised retention "+want {
 			t.Errorf("%s: %s", url, got)

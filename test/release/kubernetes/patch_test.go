@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // strimziPatchFindsItsTopic runs suggested patches next to a resource that has the topic's name and is another topic.
@@ -20,8 +20,8 @@ func strimziPatchFindsItsTopic(t *testing.T, s *server) {
 	}
 	n.apply("---\n{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: not-reconciled}}")
 	patch := func(topic string) *exec.Cmd {
-		command := advice.Keeps{}.Rollback(topic, []string{"retention.bytes=9223372036854775807"}, []string{"retention.ms"})
-		cmd := exec.Command("sh", "-c", `kubectl() { command kubectl --namespace=`+n.name+` "$@"; }; `+advice.StrimziPatch(command))
+		change := topicconfig.Change{Topic: topic, Set: []topicconfig.Entry{{Name: "retention.bytes", Value: "9223372036854775807"}}, Delete: []string{"retention.ms"}}
+		cmd := exec.Command("sh", "-c", `kubectl() { command kubectl --namespace=`+n.name+` "$@"; }; `+change.Command().Strimzi)
 		cmd.Env = []string{"HOME=" + s.home, "KUBECONFIG=" + filepath.Join(s.home, "kubeconfig"), "PATH=" + os.Getenv("PATH")}
 		return cmd
 	}
