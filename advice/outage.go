@@ -17,8 +17,8 @@ type OutageQuestion struct {
 	Outage model.Millis
 	Factor float64 // Factor is that of Question.
 	Topic  string  // Topic is empty for all topics.
-	// Usage returns that of a topic.
-	Usage func(topic string) Usage
+	// Usage returns how a topic was written and read in the last weeks.
+	Usage func(topic string) readers.Topic
 	// Unsettled says, by topic, why it must not be shortened at present.
 	Unsettled map[string]string
 	// Restores has, for each topic that protect has extended, the changes that will end the extension.
@@ -54,7 +54,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, n
 	for t := range topicsOf(s, report) {
 		var raises overrides
 		if q.Topic == "" || q.Topic == t.name {
-			sizing := sizing{OutageQuestion: q, topic: t, usage: q.Usage(t.name), pairs: pairs[t.name], seesAllGroups: seesAllGroups}
+			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), pairs: pairs[t.name], seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s)
 			if fit.Fit == TooShort {
 				raises.changes = fit.Needs

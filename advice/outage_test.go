@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
@@ -16,7 +17,7 @@ import (
 type outageScene struct {
 	*cluster
 	question advice.OutageQuestion
-	usage    advice.Usage
+	usage    readers.Topic
 	adjust   func(*model.Snapshot)
 }
 
@@ -25,14 +26,14 @@ func (s *outageScene) limit(age model.Millis, size model.Bytes) {
 }
 
 func TestPlanOutage(t *testing.T) {
-	once := []advice.Habit{{Group: "g", Time: advice.Peaks[model.Millis]{Largest: 10 * day}}}
-	weekly := []advice.Habit{{Group: "g", Period: 7 * day}}
+	once := []readers.Reader{{Group: "g", Time: readers.Peaks[model.Millis]{Largest: 10 * day}}}
+	weekly := []readers.Reader{{Group: "g", Period: 7 * day}}
 	busyDay := slices.Concat(slices.Repeat([]model.Bytes{mib}, 200), slices.Repeat([]model.Bytes{10 * mib}, 24))
 	for want, change := range map[string]func(*outageScene){
 		"0 can_shorten [retention.ms=345600000]":  func(*outageScene) {},
-		"0 can_shorten [retention.ms=1123200000]": func(s *outageScene) { s.usage.Habits = once },
-		"0 can_shorten [retention.ms=1468800000]": func(s *outageScene) { s.usage.Habits = weekly },
-		"0 enough []  No topic":                   func(s *outageScene) { s.usage.Habits = once; s.limit(4*day, -1) },
+		"0 can_shorten [retention.ms=1123200000]": func(s *outageScene) { s.usage.Readers = once },
+		"0 can_shorten [retention.ms=1468800000]": func(s *outageScene) { s.usage.Readers = weekly },
+		"0 enough []  No topic":                   func(s *outageScene) { s.usage.Readers = once; s.limit(4*day, -1) },
 		"1 too_short [retention.ms=345600000]":    func(s *outageScene) { s.limit(hour, -1) },
 		"The volumes hold that":                   func(s *outageScene) { s.limit(hour, -1) },
 		"A volume would fill up":                  func(s *outageScene) { s.limit(hour, -1); s.volume.Usable = model.ReadAt(mib, noon) },
@@ -61,8 +62,8 @@ func TestPlanOutage(t *testing.T) {
 		"0 enough [] some groups": func(s *outageScene) { s.adjust = func(c *model.Snapshot) { c.GroupsUnwatched = []string{"other"} } },
 		"2 enough [] some groups": func(s *outageScene) { s.problems = []model.Problem{{Stage: model.StageGroups, Cause: "timeout"}} },
 	} {
-		s := &outageScene{cluster: healthy(), usage: advice.Usage{Watched: 15 * day}, adjust: func(*model.Snapshot) {}}
-		s.question = advice.OutageQuestion{Outage: 3 * day, Factor: 2, Usage: func(string) advice.Usage { return s.usage }}
+		s := &outageScene{cluster: healthy(), usage: readers.Topic{Watched: 15 * day}, adjust: func(*model.Snapshot) {}}
+		s.question = advice.OutageQuestion{Outage: 3 * day, Factor: 2, Usage: func(string) readers.Topic { return s.usage }}
 		s.part.Size = model.ReadAt(model.SizeRead{Bytes: 2500 * mib}, noon)
 		s.limit(30*day, -1)
 		change(s)

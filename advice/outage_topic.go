@@ -35,9 +35,9 @@ type TopicFit struct {
 	Keeps, Survives model.Maybe[model.Millis]
 	Rule            model.Rule
 	Readers         []string
-	// Usual is the longest usual lag or period of a reader. Largest is the habit with the largest lag in time.
+	// Usual is the longest usual lag or period of a reader. Largest is the reader with the largest lag in time.
 	Usual   model.Millis
-	Largest Habit
+	Largest readers.Reader
 	Needs   []Change
 	// Disk is the size of all replicas, and DiskChange is what Needs would add to it.
 	Disk, DiskChange model.Maybe[model.Bytes]
@@ -58,7 +58,6 @@ const (
 type sizing struct {
 	OutageQuestion
 	topic         *topic
-	usage         Usage
 	pairs         topicPairs
 	seesAllGroups bool
 
@@ -72,8 +71,8 @@ type sizing struct {
 
 func (z *sizing) fit(s *model.Snapshot) TopicFit {
 	disk, _ := z.topic.need(s, overrides{})
-	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, Watched: z.usage.Watched, LastWritten: z.topic.lastWritten()}
-	z.known = z.usage.topic(z.pairs.groups, 0)
+	out := TopicFit{Topic: z.topic.name, Disk: disk.Now, Watched: z.known.Watched, LastWritten: z.topic.lastWritten()}
+	z.known = z.known.WithGroups(z.pairs.groups)
 	z.readLags(&out)
 	if out.Reason = z.readPartitions(); out.Reason != "" {
 		out.Fit = FitUnknown
@@ -120,12 +119,11 @@ func (z *sizing) readLags(out *TopicFit) {
 			z.usual = z.usual.Longest(r.Usual())
 		}
 		z.largest, z.backlog = z.largest.Longest(r.Largest()), z.backlog.Longest(r.Backlog)
-		h := z.usage.HabitOf(r.Group)
-		if h.Replay.Largest > h.Time.Largest {
-			h.Time.Largest, h.Time.At = h.Replay.Largest, h.Replay.At
+		if r.Replay.Largest > r.Time.Largest {
+			r.Time.Largest, r.Time.At = r.Replay.Largest, r.Replay.At
 		}
-		if h.Time.Largest > out.Largest.Time.Largest {
-			out.Largest = h
+		if r.Time.Largest > out.Largest.Time.Largest {
+			out.Largest = r
 		}
 	}
 	out.Usual = z.usual.Age
@@ -137,6 +135,7 @@ func (z *sizing) readPartitions() (unknown string) {
 		return "none of its partitions is watched"
 	}
 	z.present = topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}
+	z.known.Rate = 0
 	for _, p := range z.topic.partitions {
 		limits := activeLimits(applyChanges(p.settings, z.Restores[z.topic.name]))
 		switch {
@@ -228,7 +227,7 @@ func (z *sizing) whyUnknown(keeps model.Millis) string {
 		return behind[0].String()
 	case z.losesTombstones:
 		return "its tombstones go first, so a reader may keep deleted keys. If it has any, raise delete.retention.ms"
-	case z.present.Size >= 0 && z.usage.Watched < readers.WatchForTraffic:
+	case z.present.Size >= 0 && z.known.Watched < readers.WatchForTraffic:
 		return "it has retention.bytes, and a week of its traffic has yet to be seen"
 	case keeps == model.UnlimitedAge:
 		return ""
@@ -238,7 +237,7 @@ func (z *sizing) whyUnknown(keeps model.Millis) string {
 
 func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 	mayLose := z.known.Judge(lower, readers.Cut()).With(readers.MayLose)
-	if z.usage.Watched < readers.WatchForHabits { // The topic's own time to be watched is then the better reason.
+	if z.known.Watched < readers.WatchForHabits { // The topic's own time to be watched is then the better reason.
 		mayLose = slices.DeleteFunc(mayLose, readers.Remark.IsUnwatched)
 	}
 	settings, _ := z.topic.settings()
@@ -254,7 +253,7 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 		return "protect has extended it"
 	case !z.seesAllGroups:
 		return "some groups or partitions are not watched"
-	case z.pairs.hasExpired: // A Usage that a caller has built may lack the standings.
+	case z.pairs.hasExpired:
 		return "a group's offsets have expired"
 	case len(mayLose) > 0:
 		return "group " + mayLose[0].Group + " may lose records"
@@ -262,8 +261,8 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 		return "no reader is known"
 	case z.Unsettled[z.topic.name] != "":
 		return z.Unsettled[z.topic.name]
-	case z.usage.Watched < readers.WatchForHabits:
-		return "it must be watched for another " + human.Duration(topicconfig.RoundAge(readers.WatchForHabits-z.usage.Watched))
+	case z.known.Watched < readers.WatchForHabits:
+		return "it must be watched for another " + human.Duration(topicconfig.RoundAge(readers.WatchForHabits-z.known.Watched))
 	}
 	return ""
 }
@@ -271,7 +270,7 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 // groupsThatExpire returns the readers whose committed offsets do not last for their period and the outage.
 func (z *sizing) groupsThatExpire(report *predictor.Report) (groups []string) {
 	for _, r := range z.known.Readers {
-		lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-z.usage.Delay
+		lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-z.known.Delay
 		if r.Standing.IsExpected() && lasts > 0 && pause+z.Outage > lasts {
 			groups = append(groups, r.Group)
 		}

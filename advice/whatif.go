@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -27,7 +28,7 @@ type Question struct {
 	// Consumed is set if a group reads the topic, even one without a committed offset; see Consumed.
 	Consumed bool
 	// Usage has the readers' habits, and WithoutMembers the groups that have no members now.
-	Usage          Usage
+	Usage          readers.Topic
 	WithoutMembers map[string]bool
 }
 

@@ -22,7 +22,8 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 			isEstimated[r.Group] = isEstimated[r.Group] || !r.SegmentsKnown
 		}
 	}
-	t := q.Usage.topic(slices.Collect(maps.Keys(fallsBehind)), rate)
+	t := q.Usage.WithGroups(slices.Collect(maps.Keys(fallsBehind)))
+	t.Rate = rate
 	for i, r := range t.Readers {
 		if fallsBehind[r.Group] {
 			t.Readers[i].Standing = readers.FallsBehind
@@ -35,7 +36,7 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 }
 
 func (q Question) leavesOut(r predictor.Reader) bool {
-	return readers.Standing(q.Usage.HabitOf(r.Group).Standing).IsLeftOut()
+	return q.Usage.Reader(r.Group).Standing.IsLeftOut()
 }
 
 // addJudgement adds what the judgement of the proposed limits says, and marks the groups that are unsafe.
@@ -73,6 +74,14 @@ func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[
 	}
 }
 
+// activeLimits returns the limits that delete records under some settings. Any other is unlimited.
+func activeLimits(s model.Settings) topicconfig.Limits {
+	return topicconfig.Limits{
+		Age:  model.MaybeOf(s.TimeLimit()).Or(topicconfig.Unlimited),
+		Size: model.MaybeOf(s.SizeLimit()).Or(topicconfig.Unlimited),
+	}
+}
+
 // assumptions returns what the answer takes for granted about the groups.
 func (q Question) assumptions(logs []changedLog, safe []string) (notes []string) {
 	for _, l := range logs {
@@ -94,6 +103,8 @@ func (q Question) assumptions(logs []changedLog, safe []string) (notes []string)
 	}
 	return append(notes, watchedNote(q.Usage.Watched))
 }
+
+const aMinute = model.Millis(60_000)
 
 func watchedNote(watched model.Millis) string {
 	if watched < aMinute {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
@@ -18,7 +19,8 @@ var ErrOutageWithAssumptions = errors.New("outage: cannot be combined with set o
 func PlanOutage(r *engine.Result, now model.Instant, topic string, outage, within time.Duration) answers.OutagePlan {
 	q := advice.OutageQuestion{
 		Outage: max(1, model.MillisOf(outage)), Factor: DefaultFactor, Topic: topic,
-		Usage: func(topic string) advice.Usage { return usageOf(r, topic) }, Unsettled: unsettledTopics(r), Restores: restores(r),
+		Usage:     func(topic string) readers.Topic { return r.Habits.Readers(topic, r.Snapshot, r.Report) },
+		Unsettled: unsettledTopics(r), Restores: restores(r),
 	}
 	plan := advice.PlanOutage(q, r.Snapshot, withOffsetsToRead(r), now)
 	return answers.NewOutagePlan(plan, q.Outage, now.Add(model.MillisOf(within)))

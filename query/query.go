@@ -74,7 +74,7 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	if r.Report == nil {
 		return advice.WhatIf(q, nil, now)
 	}
-	q.Seen, q.Usage = r.Habits.LargestLag(topic), usageOf(r, topic)
+	q.Seen, q.Usage = r.Habits.LargestLag(topic), r.Habits.Readers(topic, r.Snapshot, r.Report)
 	q.WithoutMembers = map[string]bool{}
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Topic == topic {

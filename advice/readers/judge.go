@@ -1,6 +1,7 @@
 package readers
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -13,6 +14,31 @@ type Topic struct {
 	Readers []Reader
 	Traffic
 	Watched model.Millis
+}
+
+// Reader returns what is known of any group on the topic. Its usual lag is at least its period and the delay.
+func (t Topic) Reader(group string) Reader {
+	r := Reader{Group: group}
+	i, found := slices.BinarySearchFunc(t.Readers, group, func(r Reader, name string) int { return cmp.Compare(r.Group, name) })
+	if found {
+		r = t.Readers[i]
+	}
+	return r.WithDelay(t.Delay)
+}
+
+// WithGroups returns a copy of t that has a reader for each of the groups, besides its own.
+func (t Topic) WithGroups(groups []string) Topic {
+	all := slices.Clone(groups)
+	for _, r := range t.Readers {
+		all = append(all, r.Group)
+	}
+	slices.Sort(all)
+	out := t
+	out.Readers = nil
+	for _, group := range slices.Compact(all) {
+		out.Readers = append(out.Readers, t.Reader(group))
+	}
+	return out
 }
 
 // Question is what some limits are judged for.
