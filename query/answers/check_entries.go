@@ -36,6 +36,11 @@ type explanation struct {
 	review, deletion string
 }
 
+// texts returns what tells explanations apart. Command, Strimzi and Notes join those of the steps.
+func (e explanation) texts() [8]string {
+	return [...]string{e.Why, e.What, e.Advice, e.Command, e.Strimzi, e.Notes, e.review, e.deletion}
+}
+
 // entries returns the groups and topics, most urgent first.
 func (c Check) entries(now model.Instant) (out []entry) {
 	if c.Verdicts == nil {
@@ -193,8 +198,8 @@ func cells(head []string, values ...string) []string {
 
 // writeExplanations writes each distinct explanation once, up to a limit, and returns whether it left any out.
 func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
-	explained := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.explanation == explanation{} })
-	alike := groupBy(explained, func(e entry) explanation { return e.explanation })
+	explained := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.texts() == explanation{}.texts() })
+	alike := groupBy(explained, entry.texts)
 	for _, same := range alike[:min(len(alike), limit)] {
 		e := same[0].explanation
 		p.section()

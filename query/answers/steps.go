@@ -1,7 +1,6 @@
 package answers
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -14,45 +13,6 @@ type Step struct {
 	Command string `json:"command"`
 	Note    string `json:"note"`              // what to do before the command and after it, in whole sentences
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
-}
-
-// Steps is a list of [Step], and an array in JSON. It is not a slice, because an [Explanation] must be comparable.
-type Steps struct{ encoded string }
-
-func newSteps(list []Step) Steps {
-	if len(list) == 0 {
-		return Steps{}
-	}
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false) // A person may copy a command from the JSON.
-	_ = encoder.Encode(list)     // Encoding strings into a Builder cannot fail.
-	return Steps{text.String()}
-}
-
-// List returns the steps in the order in which they are run.
-func (s Steps) List() (list []Step) {
-	_ = json.Unmarshal([]byte(s.encoded), &list) // It fails only for the zero value, which has no steps.
-	return list
-}
-
-// MarshalJSON implements json.Marshaler.
-func (s Steps) MarshalJSON() ([]byte, error) {
-	if s.encoded == "" {
-		return []byte("[]"), nil
-	}
-	return []byte(s.encoded), nil
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (s *Steps) UnmarshalJSON(text []byte) error {
-	var list []Step
-	err := json.Unmarshal(text, &list)
-	if err != nil {
-		return fmt.Errorf("parse steps: %w", err)
-	}
-	*s = newSteps(list)
-	return nil
 }
 
 // listSteps converts the steps of a verdict. patch is the first step for Strimzi, or "".
@@ -70,8 +30,8 @@ func listSteps(steps wording.Steps, patch string) []Step {
 // stepsToPrint returns the commands of e as steps, also if e has no Steps. That is so for a single command without a
 // note, and for the answer of an older exporter, which may have a step on each line of Command.
 func (e Explanation) stepsToPrint() []Step {
-	if list := e.Steps.List(); len(list) > 0 {
-		return list
+	if len(e.Steps) > 0 {
+		return e.Steps
 	}
 	patch := ""
 	if withPatch := splitLines(e.Strimzi, ""); len(withPatch) > 0 {

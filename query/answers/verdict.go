@@ -56,7 +56,7 @@ type Explanation struct {
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
 	// Notes has the notes of all steps on one line. Notes and Steps are empty for a single command that needs no note.
 	Notes string `json:"command_notes,omitempty"`
-	Steps Steps  `json:"steps,omitzero"`
+	Steps []Step `json:"steps,omitempty"`
 }
 
 // adviceWithoutNotes returns Advice for a text that shows each note beside its step.
@@ -110,7 +110,7 @@ func explanationOf(d *verdict.Decision) Explanation {
 	if t.Notes != "" {
 		e.Notes = strings.ReplaceAll(t.Notes, "\n", " ")
 		e.Advice = cmp.Or(e.Advice, "Do this:") + " " + e.Notes
-		e.Steps = newSteps(listSteps(steps, t.Strimzi))
+		e.Steps = listSteps(steps, t.Strimzi)
 	}
 	if t.Strimzi != "" {
 		steps[0].Command = t.Strimzi

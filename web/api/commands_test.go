@@ -24,7 +24,7 @@ func skippedGroup(t *testing.T) (v answers.Verdict, rewind string) {
 func TestCommandInJSONIsOneLineBesideItsSteps(t *testing.T) {
 	v, _ := skippedGroup(t)
 	for name, e := range map[string]answers.Explanation{"verdict": v.Explanation, "alert": v.Alerts[0].Explanation} {
-		steps := e.Steps.List()
+		steps := e.Steps
 		if len(steps) != 3 {
 			t.Fatalf("the %s has the steps %+v, want a raise, a file and a preview", name, steps)
 		}

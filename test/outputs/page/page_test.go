@@ -103,10 +103,10 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	screen := eval[string](b, visibleTextJS)
 	words := wording.TimeUntil(verdict.Risk(next.Risk), model.Known(model.Instant(next.TimeLeft.Or(0)*1000)), 0)
 	wanted := []string{"Most urgent", next.Severity, next.Group, next.Topic, words, next.Why, next.What}
-	if len(next.Steps.List()) == 0 {
+	if len(next.Steps) == 0 {
 		wanted = append(wanted, next.Advice, next.Command)
 	}
-	for _, step := range next.Steps.List() {
+	for _, step := range next.Steps {
 		wanted = append(wanted, step.Command)
 		text := wording.Text{Command: step.Command, Notes: step.Note}.OnStatusPage()
 		for _, listed := range text.Steps().Listed() {

@@ -142,7 +142,7 @@ func (s *scene) paste(command string, variables ...string) {
 // pasteReset runs the steps of an alert, except for a raise of the retention.
 func (s *scene) pasteReset(alert answers.Alert) {
 	s.t.Helper()
-	for _, step := range alert.Steps.List() {
+	for _, step := range alert.Steps {
 		if !strings.HasPrefix(step.Command, "kafka-configs.sh") {
 			s.paste(step.Command)
 		}
