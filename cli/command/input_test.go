@@ -27,7 +27,7 @@ func TestResponseOfAnotherServiceIsAnError(t *testing.T) {
 }
 
 func TestExporterAddressWithoutAScheme(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"exit":1}`) }))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"exit":1,"verdicts":[]}`) }))
 	defer server.Close()
 	running, err := command.Ask(server.Listener.Addr().String())
 	if err != nil {

@@ -25,17 +25,7 @@ const maxMessage = 1000
 // Running is a client of a running exporter's HTTP API.
 type Running struct {
 	base   *url.URL
-	filter *Filter // of Check; may be nil
-}
-
-// statusError is a response other than 200.
-type statusError struct {
-	code        int
-	explanation string
-}
-
-func (e *statusError) Error() string {
-	return fmt.Sprintf("%d %s: %s", e.code, http.StatusText(e.code), e.explanation)
+	filter Filter // of Check
 }
 
 // Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme, http is assumed;
@@ -94,8 +84,8 @@ func (r Running) PlanOutage(ctx context.Context, topic string, outage, within ti
 		query.Set("topic", topic)
 	}
 	err = r.get(ctx, "plan", query, &out.Exit, target{result: &out})
-	if err == nil && out.OutageMs == 0 {
-		return answers.OutagePlan{Exit: answers.ExitUnsure}, errors.New("outage: the exporter is older than 0.9.0 and ignores it; upgrade the exporter, or leave out --from")
+	if err == nil && isOutdatedOutagePlan(out) {
+		return answers.OutagePlan{Exit: answers.ExitUnsure}, errTooOld
 	}
 	return out, err
 }
@@ -144,7 +134,11 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 	}
 	defer func() { _ = res.Body.Close() }()
 	if res.StatusCode != http.StatusOK {
-		return &statusError{res.StatusCode, explainStatus(res, endpoint)}
+		explanation := explainStatus(res, endpoint)
+		if rejectsParameter(explanation) {
+			return errTooOld
+		}
+		return fmt.Errorf("%d %s: %s", res.StatusCode, http.StatusText(res.StatusCode), explanation)
 	}
 	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
 		return errors.New("the response is HTML, perhaps a login page: the server is not a kafka-retention-exporter")

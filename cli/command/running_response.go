@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"time"
 
 	"kafka-retention-exporter/internal/input"
@@ -26,8 +25,8 @@ const (
 // exporterLimits end a response that begins as an exporter's and never ends. Text is enough for ten million pairs.
 var exporterLimits = jsonstream.Limits{Text: 8192 * input.MiB, Value: maxResponse, Kept: 1024 * input.MiB}
 
-// exporterBeginnings are the first bytes of the responses of every release.
-var exporterBeginnings = []string{`{"exit":`, `{"up":`}
+// exporterBeginning has the first bytes of an exporter's response to check, whatif and plan.
+const exporterBeginning = `{"exit":`
 
 var (
 	errNotAnExporter  = errors.New("unexpected response: the server is not a kafka-retention-exporter")
@@ -63,11 +62,11 @@ func (t target) decode(res *http.Response) error {
 // bodyOf returns the body of an exporter as it arrives. Any other is read first, up to maxResponse.
 func bodyOf(res *http.Response) (body io.Reader, ofExporter bool, err error) {
 	buffered := bufio.NewReaderSize(res.Body, 64<<10)
-	first, err := buffered.Peek(len(exporterBeginnings[0]))
+	first, err := buffered.Peek(len(exporterBeginning))
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, false, err
 	}
-	if slices.ContainsFunc(exporterBeginnings, func(beginning string) bool { return bytes.HasPrefix(first, []byte(beginning)) }) {
+	if string(first) == exporterBeginning {
 		return buffered, true, nil
 	}
 	whole := *res

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -17,7 +16,6 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -91,14 +89,12 @@ func TestResponsesAreReadItemByItem(t *testing.T) {
 }
 
 func TestSummaryAndJSONDoNotHoldThePairs(t *testing.T) {
-	older := manyPairs(5, 10)
-	older.Verdicts = nil
 	tooManyToKeep := manyPairs(10, 600)
 	_, err := serving(t, jsonOf(tooManyToKeep)).Check(t.Context(), time.Hour)
 	if !strings.HasSuffix(fmt.Sprint(err), "the limit is 1 MiB") {
 		t.Fatal(err)
 	}
-	for i, want := range []answers.Check{manyPairs(1, 1), manyPairs(1, 2), older, tooManyToKeep} {
+	for i, want := range []answers.Check{manyPairs(1, 1), manyPairs(1, 2), manyPairs(5, 10), tooManyToKeep} {
 		running := serving(t, jsonOf(want))
 		got, err := running.CheckSummary(t.Context(), time.Hour)
 		if err != nil || summaryOf(t, got) != summaryOf(t, want) {
@@ -111,22 +107,8 @@ func TestSummaryAndJSONDoNotHoldThePairs(t *testing.T) {
 	}
 }
 
-func TestJSONOfAnOlderExporterIsFiltered(t *testing.T) {
-	older := manyPairs(3, 2)
-	older.Verdicts = nil
-	running := serving(t, jsonOf(older)).Only(Filter{Groups: query.Patterns{Include: regexp.MustCompile("1")}})
-	_, write, err := running.CheckJSON(t.Context(), time.Hour)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if text := textOf(t, write); strings.Count(text, "group-") != 4 || strings.Count(text, "group-1") != 4 {
-		t.Error(text)
-	}
-}
-
 func TestEndlessOrTruncatedResponseIsAnError(t *testing.T) {
 	for _, c := range []struct{ start, repeat, want string }{
-		{`{"exit":0,"risks":[`, `{},`, "the limit is 1 MiB"},
 		{`{"exit":0,"verdicts":[],"risks":[`, `{"note":"` + strings.Repeat("a", 1000) + `"},`, "the limit is 4 MiB"},
 		{`{"exit":0,"problems":["`, `a`, "the limit is 4 KiB"},
 		{``, `{"exit":0}`, "not one JSON value"},

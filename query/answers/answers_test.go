@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict"
 )
 
 const noon = model.Instant(1_700_000_000_123)
@@ -18,6 +19,15 @@ var key = model.PartitionKey{Topic: "orders", Partition: 3}
 
 func forecast(group string, loss model.Maybe[model.Instant]) predictor.Forecast {
 	return predictor.Forecast{Key: model.PairKey{Group: group, PartitionKey: key}, Loss: loss, Lag: model.Known(model.Offset(40)), Rule: model.Known(predictor.BySize)}
+}
+
+// newCheck returns the result of check for a report, with the verdicts under the default settings.
+func newCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) answers.Check {
+	c := answers.NewCheckStream(s, report, findings, within)
+	if report == nil {
+		return c.Collect()
+	}
+	return c.WithVerdicts(new(verdict.Judge).Evaluate(verdict.Input{Report: report}), report.Pair, noon).Collect()
 }
 
 func TestExitCodeOfACheck(t *testing.T) {
@@ -36,7 +46,7 @@ func TestExitCodeOfACheck(t *testing.T) {
 		"a group that is unknown": {&predictor.Report{At: noon, UnknownGroups: map[string]predictor.Reason{"s": predictor.UnsupportedGroup}}, answers.ExitUnsure},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := answers.NewCheck(nil, c.report, nil, 60_000).Exit; got != c.want {
+			if got := newCheck(nil, c.report, nil, 60_000).Exit; got != c.want {
 				t.Errorf("exit %d, want %d", got, c.want)
 			}
 		})
@@ -86,7 +96,7 @@ func outcome() advice.Outcome {
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon.Add(1000))), forecast("lost", model.Known(noon.Add(-1000)))}}
-	check := answers.NewCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureStamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureStamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
@@ -115,7 +125,7 @@ func TestTables(t *testing.T) {
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{
 		forecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)},
 	}}
-	check := answers.NewCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []string{"first", "second"}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []string{"first", "second"}}}, 60_000)
 	for name, c := range map[string]struct {
 		table func(*strings.Builder) error
 		want  []string
@@ -127,7 +137,7 @@ func TestTables(t *testing.T) {
 			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200 (about 7s), retention.bytes=unknown",
 		}},
 		"healthy check": {func(b *strings.Builder) error {
-			return answers.NewCheck(nil, &predictor.Report{At: noon}, nil, 1).Table(b)
+			return newCheck(nil, &predictor.Report{At: noon}, nil, 1).Table(b)
 		}, []string{"No group is at risk."}},
 		"plan": {func(b *strings.Builder) error {
 			return answers.NewPlan(advice.Need{Volumes: []advice.Volume{{Broker: 7, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(model.Forever)}}}, false).Table(b)

@@ -24,7 +24,7 @@ type Check struct {
 	WithinSeconds float64 `json:"within_seconds"`
 	// CriticalCounts is set if no horizon was given. A critical verdict then counts as a risk, whatever its time left.
 	CriticalCounts bool `json:"critical_counts,omitempty"`
-	// Verdicts are those with an alert or a loss within the horizon, most urgent first. Older exporters send none: nil.
+	// Verdicts are those with an alert or a loss within the horizon, most urgent first.
 	Verdicts []Verdict `json:"verdicts"`
 	Risks    []Risk    `json:"risks"`
 	Findings []Finding `json:"findings"`
@@ -79,12 +79,6 @@ type Unsure struct {
 	Topic     string `json:"topic,omitempty"`
 	Partition Number `json:"partition"`
 	Reason    string `json:"reason"`
-}
-
-// NewCheck builds the result for the given horizon. A nil report means that the cluster was not
-// reached.
-func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) Check {
-	return NewCheckStream(s, report, findings, within).Collect()
 }
 
 func (c Check) within() model.Millis {

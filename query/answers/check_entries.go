@@ -8,7 +8,6 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -43,12 +42,6 @@ func (e explanation) texts() [8]string {
 
 // entries returns the groups and topics, most urgent first.
 func (c Check) entries(now model.Instant) (out []entry) {
-	if c.Verdicts == nil {
-		for _, risks := range groupBy(sortedBy(c.Risks, byUrgency), Risk.names) {
-			out = append(out, entryOfRisks(risks, now))
-		}
-		return out
-	}
 	risks := c.risksByName()
 	for _, v := range c.Verdicts {
 		e := entryOfVerdict(v, risks[names{v.Group, v.Topic}], now)
@@ -97,26 +90,6 @@ func orEmpty(value string) string {
 		return ""
 	}
 	return value
-}
-
-// entryOfRisks describes a group and topic in the words of an exporter without verdicts. risks are sorted by urgency.
-func entryOfRisks(risks []Risk, now model.Instant) entry {
-	first := risks[0]
-	e := entry{
-		names: first.names(), severity: cmp.Or(first.Urgency, spaced(first.State)), timeLeft: first.timeLeft(now),
-		partitions: len(risks), cause: statusWords(first.Status), risk: first.rule(), inHorizon: true,
-	}
-	for _, r := range risks {
-		e.unread.add(r.Records.Get())
-	}
-	return e
-}
-
-func byUrgency(a, b Risk) int {
-	rank := func(r Risk) int {
-		return slices.IndexFunc(predictor.Urgencies(), func(u predictor.Urgency) bool { return u.String() == r.Urgency })
-	}
-	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Deadline.sortKey(), b.Deadline.sortKey()))
 }
 
 func (r Risk) timeLeft(now model.Instant) string {

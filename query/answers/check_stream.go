@@ -25,7 +25,8 @@ type CheckStream struct {
 	atRisk   map[names]bool
 }
 
-// NewCheckStream is like NewCheck. The report must not change while the result is in use.
+// NewCheckStream builds the result for a horizon. A nil report means that the cluster was not reached. The report must not
+// change while the result is in use.
 func NewCheckStream(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) CheckStream {
 	out := CheckStream{rest: Check{
 		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000,

@@ -9,7 +9,6 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -24,11 +23,6 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 	writeLosses(p, entries)
 	writeEntries(p, entries)
 	omitted := writeExplanations(p, entries, maxExplanations)
-	if c.Verdicts == nil {
-		for _, risks := range groupBy(sortedBy(c.Risks, byUrgency), func(r Risk) string { return r.Note }) {
-			writeNote(p, risks)
-		}
-	}
 	writeExpiredLosses(p, c.ExpiredLosses, maxExplanations)
 	omitted = omitted || len(c.ExpiredLosses) > maxExplanations
 	writeRaises(p, c.Raises)
@@ -196,9 +190,6 @@ func severityCounts(groups [][]entry) string {
 	var counts []string
 	for _, same := range groupBy(groups, func(g []entry) string { return g[0].severity }) {
 		label := same[0][0].severity
-		if label == predictor.UrgencyUnknown.String() { // a risk has a deadline, so only the consumption rate is unknown
-			label = "if stopped"
-		}
 		if label == wording.Severity("") {
 			label = "with " + label
 		}

@@ -34,10 +34,10 @@ func (t TopicFit) Cells() FitCells {
 	case t.SurvivesMs.Or(0) > 0 && model.Millis(t.WatchedMs) < readers.WatchForHabits:
 		c.Survives = "at most " + c.Survives
 	}
-	if len(t.Needs) == 0 {
+	limits := t.namedLimits()
+	if len(limits) == 0 {
 		return c
 	}
-	limits := t.namedLimits()
 	c.WhatIf = "--topic=" + human.ShellWord(t.Topic) + " --set=" + strings.Join(t.Needs, ",")
 	c.Needs, c.DiskChange = "raise to "+strings.Join(limits, ", "), "+"+t.DiskChange.bytes()
 	if t.Fit == advice.CanShorten.String() {
@@ -54,9 +54,6 @@ func (t TopicFit) namedLimits() (texts []string) {
 		case named:
 			texts = append(texts, k.Format(value))
 		}
-	}
-	if isOlderExporter := len(texts) == 0; isOlderExporter {
-		return t.Needs
 	}
 	return texts
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -27,27 +26,12 @@ func listSteps(steps wording.Steps, patch string) []Step {
 	return list
 }
 
-// stepsToPrint returns the commands of e as steps, also if e has no Steps. That is so for a single command without a
-// note, and for the answer of an older exporter, which may have a step on each line of Command.
+// stepsToPrint returns the steps of e. A single command without a note is not in Steps, and becomes one.
 func (e Explanation) stepsToPrint() []Step {
-	if len(e.Steps) > 0 {
+	if len(e.Steps) > 0 || e.Command == "" {
 		return e.Steps
 	}
-	patch := ""
-	if withPatch := splitLines(e.Strimzi, ""); len(withPatch) > 0 {
-		patch = withPatch[0].Command // The other steps are the same with Strimzi.
-	}
-	return listSteps(splitLines(e.Command, e.Notes), patch)
-}
-
-// splitLines makes a step of each line of commands. An exporter quotes every control character in a command, so a
-// text with any but the line breaks is not a list of steps. It stays in one piece, which the printer escapes.
-func splitLines(commands, notes string) wording.Steps {
-	joined := strings.ReplaceAll(commands, "\n", "")
-	if human.Escape(joined) != joined {
-		return wording.Steps{{Command: commands, Note: notes}}
-	}
-	return wording.StepsOf(commands, notes)
+	return []Step{{Command: e.Command, Strimzi: e.Strimzi}}
 }
 
 // writeSteps writes each command below its note, and numbers them if there are several. Their forms for Strimzi follow.

@@ -9,20 +9,12 @@ import (
 )
 
 func TestCheckNumbersStepsAndExplainsEachAboveItsCommand(t *testing.T) {
-	for exporter, explanation := range map[string]string{
-		"present": `{"advice": "To read them: This raises. This previews. Afterwards: Start it.", "command": "raise && reset --dry-run",
-			"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews. Afterwards: Start it.", "steps": [
-			{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews. Afterwards: Start it."}]}`,
-		"0.5.0": `{"advice": "To read them:", "command": "raise\nreset --dry-run",
-			"strimzi": "patch\nreset --dry-run", "command_notes": "This raises.\nThis previews. Afterwards: Start it."}`,
-	} {
-		t.Run(exporter, func(t *testing.T) {
-			const want = "  To read them:\n  1. This raises.\n     raise\n  2. This previews.\n     reset --dry-run\n  3. Start it.\n"
-			text := tableOf(t, explanation)
-			if !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
-				t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)
-			}
-		})
+	text := tableOf(t, `{"advice": "To read them: This raises. This previews. Afterwards: Start it.", "command": "raise && reset --dry-run",
+		"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews. Afterwards: Start it.", "steps": [
+		{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews. Afterwards: Start it."}]}`)
+	const want = "  To read them:\n  1. This raises.\n     raise\n  2. This previews.\n     reset --dry-run\n  3. Start it.\n"
+	if !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
+		t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)
 	}
 }
 

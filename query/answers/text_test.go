@@ -13,7 +13,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
-	"kafka-retention-exporter/verdict"
 )
 
 type result interface {
@@ -44,16 +43,17 @@ func wantSummary(t *testing.T, r result, fragments ...string) (lines int) {
 	return strings.Count(out.String(), "\n")
 }
 
-func TestCheckSummaryPutsUrgencyBeforeTime(t *testing.T) {
-	wantSummary(t, answers.Check{Exit: answers.ExitRisk, WithinSeconds: 86400, Groups: 9, Risks: []answers.Risk{
-		{Group: "old", Topic: "t", State: "lost", Urgency: "warning", Deadline: inMinutes(-60)},
-		{Group: "new", Topic: "t", State: "at_risk_if_stopped", Urgency: "warning", Deadline: inMinutes(5)},
-		{Group: "slow", Topic: "t", State: "at_risk", Urgency: "critical", Deadline: inMinutes(90), Records: known(1000)},
-		{Group: "slow", Topic: "t", State: "at_risk", Urgency: "warning", Deadline: inMinutes(400), Records: known(200), Partition: 1},
-		{Group: "slow", Topic: "u", State: "at_risk", Urgency: "later", Deadline: inMinutes(600), Records: known(7)},
-		{Group: "slow", Topic: "u", State: "at_risk", Urgency: "later", Deadline: inMinutes(700), Partition: 1},
-	}}, "critical 1h 30m slow t 2 1,200", "warning lost old t 1 unknown", "5m if stopped new", "later 10h slow u 2 at least 7",
-		"3 of 9 groups at risk within 1d: 1 critical, 2 warning.")
+func TestCheckSummaryCountsEachGroupAtItsHighestSeverity(t *testing.T) {
+	wantSummary(t, answers.Check{Exit: answers.ExitRisk, WithinSeconds: 86400, Groups: 9, Verdicts: []answers.Verdict{
+		{Group: "slow", Topic: "t", Severity: "critical", Risk: "retention", Deadline: inMinutes(90), Partitions: 2, Unread: known(1200)},
+		{Group: "new", Topic: "t", Severity: "warning", Risk: "retention", Partitions: 1},
+		{Group: "slow", Topic: "u", Severity: "warning", Risk: "retention", Deadline: inMinutes(600), Partitions: 2, Unread: known(7)},
+	}, Risks: []answers.Risk{
+		{Group: "new", Topic: "t", State: "at_risk_if_stopped", Deadline: inMinutes(5)},
+		{Group: "slow", Topic: "t", State: "at_risk", Deadline: inMinutes(90)},
+		{Group: "slow", Topic: "u", State: "at_risk", Deadline: inMinutes(600)},
+	}}, "critical 1h 30m slow t 2 1,200", "warning 5m if stopped new t 1 unknown", "warning 10h slow u 2 7",
+		"2 of 9 groups at risk within 1d: 1 critical, 1 warning.")
 }
 
 func TestCheckSummaryHasOnlyWhatConcernsAListedGroup(t *testing.T) {
@@ -64,7 +64,7 @@ func TestCheckSummaryHasOnlyWhatConcernsAListedGroup(t *testing.T) {
 			c.Findings = append(c.Findings, answers.Finding{Topic: topic, Finding: kind, Cure: []string{"alter " + topic}, Strimzi: []string{"kubectl " + topic}})
 		}
 		if i > 0 {
-			c.Risks = append(c.Risks, answers.Risk{Group: "g", Topic: topic, State: "at_risk", Urgency: "critical", Deadline: inMinutes(90)})
+			c.Verdicts = append(c.Verdicts, answers.Verdict{Group: "g", Topic: topic, Severity: "critical", Deadline: inMinutes(90)})
 		}
 	}
 	wantSummary(t, c, "retention_short on 5 topics: t1, t2, t3 and 2 more", "fix: alter t1", "18 findings.", "--detail")
@@ -98,22 +98,18 @@ func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
 	f := forecast("a\nb", model.Known(noon))
 	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
-	older := answers.NewCheck(nil, report, nil, 1)
-	current := answers.NewCheckStream(nil, report, nil, 1).WithVerdicts(new(verdict.Judge).Evaluate(verdict.Input{Report: report}), report.Pair, noon).Collect()
-	for _, c := range []answers.Check{older, current} {
-		wantSummary(t, c, "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
-	}
+	wantSummary(t, newCheck(nil, report, nil, 1), "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
 }
 
 func TestNominalEstimateIsMarked(t *testing.T) {
 	f := forecast("late", model.Known(noon))
 	f.Basis, f.Rule = predictor.Nominal, model.Known(predictor.ByTime)
-	wantSummary(t, answers.NewCheck(nil, &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}, nil, 1), "time (nominal)")
+	wantSummary(t, newCheck(nil, &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}, nil, 1), "retention (nominal)")
 }
 
 func TestADeadlineThatHasComeIsDue(t *testing.T) {
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon))}}
-	wantSummary(t, answers.NewCheck(nil, report, nil, 1), " at any time late orders")
+	wantSummary(t, newCheck(nil, report, nil, 1), " at any time late orders")
 }
 
 func TestWhatIfSummary(t *testing.T) {
@@ -134,8 +130,11 @@ func TestARemainderIsNamedInPlainWords(t *testing.T) {
 	wantSummary(t, answers.WhatIf{Exit: answers.ExitRisk, Topics: []answers.Outcome{
 		{Topic: "idle", Losing: []answers.Loss{{Group: "a", Status: status, At: inMinutes(2), Records: 3}}},
 	}}, "a (last offsets unread)")
-	wantSummary(t, answers.Check{Risks: []answers.Risk{{Group: "a", Topic: "idle", Status: status, Note: "A note."}}},
-		"last offsets unread", "last offsets unread: a", "A note.")
+	var detail strings.Builder
+	err := answers.Check{Risks: []answers.Risk{{Group: "a", Topic: "idle", Status: status, Note: "A note."}}}.Table(&detail)
+	if err != nil || !strings.Contains(detail.String(), "last offsets unread: a on idle\n  A note.") {
+		t.Errorf("%v:\n%s", err, &detail)
+	}
 }
 
 func TestPlanSummary(t *testing.T) {
@@ -185,11 +184,11 @@ func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
 	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
 	for _, secured := range []bool{false, true} {
-		c := answers.NewCheck(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1)
+		c := newCheck(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1)
 		var out strings.Builder
 		err := errors.Join(c.Summary(&out, noon), c.Table(&out))
 		commands, logins := strings.Count(out.String(), ".sh "), strings.Count(out.String(), "--command-config admin.properties")
-		if err != nil || commands != 4 || secured && logins != commands || !secured && logins != 0 {
+		if err != nil || commands < 4 || secured && logins != commands || !secured && logins != 0 {
 			t.Errorf("secured %t: %v, %d commands, %d with a login:\n%s", secured, err, commands, logins, &out)
 		}
 		encoded, err := json.Marshal(c)

@@ -26,7 +26,7 @@ type Verdict struct {
 	Cause    string `json:"cause"`    // why, or none
 	Deadline When   `json:"deadline"` // when the group next loses records
 	// RecordsLost is "yes" if the verdict reports records that are already lost, and "possibly" if the group has only
-	// jumped over some. It is empty otherwise, and in the answer of an older exporter.
+	// jumped over some. It is empty otherwise.
 	RecordsLost string `json:"records_lost,omitempty"`
 	// TimeLeft is from the poll to Deadline, and never negative.
 	TimeLeft Seconds `json:"time_left_seconds"`
