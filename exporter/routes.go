@@ -65,12 +65,8 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, handler := range manual.Routes() {
 		routes[path] = pages.limit(handler)
 	}
-	// This may replace /group, /topics, /api/v1/losses, KafkaExporterPath or a route of the manual, which earlier releases accept as the telemetry path.
-	serveMetrics := r.metricsHandler(encoder, &r.responses)
-	if telemetryPath == "/group" {
-		serveMetrics = ifNamed(status.ServeGroup, serveMetrics)
-	}
-	routes[telemetryPath] = pages.limit(serveMetrics)
+	// The metrics take precedence over a route that CheckTelemetryPath does not reserve.
+	routes[telemetryPath] = pages.limit(r.metricsHandler(encoder, &r.responses))
 	mux := http.NewServeMux()
 	for path, handler := range routes {
 		mux.Handle("GET "+path, handler)
@@ -80,17 +76,6 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	return withSecurityHeaders(mux), nil
 }
 
-// ifNamed chooses a handler by whether the request has the parameter name, as the links in alerts do.
-func ifNamed(named, other http.HandlerFunc) http.HandlerFunc {
-	return func(w http.ResponseWriter, req *http.Request) {
-		if req.URL.Query().Has("name") {
-			named(w, req)
-		} else {
-			other(w, req)
-		}
-	}
-}
-
 // CheckTelemetryPath rejects a path that another route uses or that http.ServeMux would treat as a
 // pattern.
 func CheckTelemetryPath(path string) error {
@@ -98,7 +83,7 @@ func CheckTelemetryPath(path string) error {
 		return fmt.Errorf("must be a plain path that starts with / (got %q)", path)
 	}
 	switch path {
-	case "/", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
+	case "/", "/group", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil

@@ -138,6 +138,7 @@ func TestTelemetryPath(t *testing.T) {
 		"metrics":   `check telemetry path: must be a plain path that starts with / (got "metrics")`,
 		"/{x}":      `check telemetry path: must be a plain path that starts with / (got "/{x}")`,
 		"/":         "check telemetry path: / is taken by another page",
+		"/group":    "check telemetry path: /group is taken by another page",
 		"/-/ready":  "check telemetry path: /-/ready is taken by another page",
 	} {
 		_, err := r.Runtime.Handler(path)
@@ -178,20 +179,6 @@ func TestTheTelemetryPathTakesPrecedenceOverTheLossesRoute(t *testing.T) {
 		handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/api/v1/losses", nil))
 		if !strings.Contains(page.Body.String(), want) {
 			t.Errorf("with metrics at %s the page lacks %q:\n%s", telemetryPath, want, page.Body)
-		}
-	}
-}
-
-func TestMetricsAtTheRouteOfGroupsLeaveTheirPagesReachable(t *testing.T) {
-	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
-	var err error
-	r.Handler, err = r.Runtime.Handler("/group")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for path, want := range map[string]string{"/group": "kafka_retention_up 0", "/group?name=billing": "<title>Group billing</title>"} {
-		if page := r.Get(path).Body.String(); !strings.Contains(page, want) {
-			t.Errorf("%s lacks %q:\n%s", path, want, page)
 		}
 	}
 }
