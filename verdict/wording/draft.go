@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/verdict"
@@ -19,6 +20,9 @@ const (
 	caution                      // It is the backfill, or a caution that the commands may be outdated or ignored.
 	essential                    // It makes the commands safe, and stays for as long as they do.
 )
+
+// isShort reports whether a message that keeps only the sentences from this importance on also has shorter notes.
+func (i importance) isShort() bool { return i > cost }
 
 // sentence is a part of a message that makes sense without the less important ones. Its text may be empty.
 type sentence struct {
@@ -62,42 +66,60 @@ func draftOf(d *verdict.Decision) draft {
 
 // steps returns the commands, with the notes that have at least some importance.
 func (m *draft) steps(least importance) Steps {
-	isShort := least > cost
-	var steps Steps
-	if raise := m.raise; raise.Command != "" {
-		if isShort && raise.Note != "" {
-			raise.Note = "Raise retention if it is lower."
-		}
-		steps = Steps{raise}
+	resets, start := m.resets(least)
+	steps := slices.Concat(m.raises(least), resets, m.further)
+	steps = steps.followedBy(sentences(start, m.cure.from(least)), m.backfill.from(least))
+	if len(steps) > 0 {
+		last := &steps[len(steps)-1]
+		last.Next = sentences(last.Next, m.instead.from(least))
 	}
-	reset, start := m.reset, m.start
+	for i := range steps {
+		steps[i] = steps[i].shortened(least)
+	}
+	return steps
+}
+
+// raises returns the step that raises the retention, if there is one.
+func (m *draft) raises(least importance) Steps {
+	raise := m.raise
+	if raise.Command == "" {
+		return nil
+	}
+	if least.isShort() && raise.Note != "" {
+		raise.Note = "Raise retention if it is lower."
+	}
+	return Steps{raise}
+}
+
+// resets returns the steps that reset the group, and the sentences on starting it afterwards.
+func (m *draft) resets(least importance) (steps Steps, start string) {
+	reset := m.reset
 	if least == essential && reset.OnlyRenews {
 		reset.Shifted = nil
 	}
 	if m.coversAllSidecars {
-		steps = append(steps, wholeShiftSteps(reset, m.ifStuck)...)
-	} else if resets := resetSteps(reset, m.ifStuck, isShort); len(resets) > 0 {
-		resets[0].Note = sentences(m.ifLate.from(least), resets[0].Note)
-		steps = append(steps, resets...)
-		start = sentences(partialResetText(reset), start)
+		return wholeShiftSteps(reset, m.ifStuck), m.start
 	}
-	steps = append(steps, m.further...).followedBy(sentences(start, m.cure.from(least)), m.backfill.from(least))
-	for i := range steps {
-		step := &steps[i]
-		if isLast := i == len(steps)-1; isLast {
-			step.Next = sentences(step.Next, m.instead.from(least))
-		}
-		if least == essential && strings.HasPrefix(step.Next, waitToStart) {
-			step.Next = waitToStart + "it."
-		}
-		if isShort {
-			step.Note, step.Next = inShort.Replace(step.Note), inShort.Replace(step.Next)
-		}
-		if least == essential {
-			step.Note = inShortest.Replace(step.Note)
-		}
+	steps = resetSteps(reset, m.ifStuck, least.isShort())
+	if len(steps) == 0 {
+		return nil, m.start
 	}
-	return steps
+	steps[0].Note = sentences(m.ifLate.from(least), steps[0].Note)
+	return steps, sentences(partialResetText(reset), m.start)
+}
+
+// shortened returns the step in the words of a message whose sentences have at least some importance.
+func (s Step) shortened(least importance) Step {
+	if least == essential && strings.HasPrefix(s.Next, waitToStart) {
+		s.Next = waitToStart + "it."
+	}
+	if least.isShort() {
+		s.Note, s.Next = inShort.Replace(s.Note), inShort.Replace(s.Next)
+	}
+	if least == essential {
+		s.Note = inShortest.Replace(s.Note)
+	}
+	return s
 }
 
 // from returns the text of a sentence that has at least some importance, and otherwise "".
