@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -36,7 +35,7 @@ func BenchmarkFindings(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if f := advice.Findings(s, report, nil, noon); len(f) != 0 {
+		if f := reviewedFindings(s, report, nil, noon); len(f) != 0 {
 			b.Fatalf("%d findings in healthy topics", len(f))
 		}
 	}

@@ -56,7 +56,7 @@ func TestSidecarCountsEveryReplicaOnItsVolume(t *testing.T) {
 		} else {
 			clear(s.Partitions)
 		}
-		got := advice.Volumes(s, c.report(), noon)[0].Full.Or(0).Sub(noon)
+		got := reviewedVolumes(s, c.report(), noon)[0].Full.Or(0).Sub(noon)
 		if want := model.Millis(50*gib) * second / (4 * rate); max(got-want, want-got) > second {
 			t.Errorf("leads one: %t: full in %v, want %v", leadsOne, got.Duration(), want.Duration())
 		}
@@ -74,7 +74,7 @@ func TestOneBatchOnAFollowerFillsNoVolume(t *testing.T) {
 	s := c.snapshot()
 	s.Beside = model.Known[model.BrokerID](1)
 	clear(s.Partitions)
-	if full := advice.Volumes(s, c.report(), noon)[0].Full; full != model.Known(model.Forever) {
+	if full := reviewedVolumes(s, c.report(), noon)[0].Full; full != model.Known(model.Forever) {
 		t.Errorf("the volume is full at %v, want never", full)
 	}
 }

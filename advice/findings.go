@@ -11,16 +11,11 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Findings returns the findings of all topics, ordered by topic and kind. A topic has at most one
-// of each kind, which names one partition or group as evidence. lags must already include report
-// (see Lags.With). The result is nil before the first report.
-func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) []Finding {
-	findings, _ := Review(new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report}), s, report, lags, now)
-	return findings
-}
-
-// Review returns Findings and Volumes from one pass over the partitions. No fix undoes the command of an alert among
-// the verdicts. It is not a stable API.
+// Review returns the findings of all topics, ordered by topic and kind, and the forecast for every known log dir, sorted
+// by broker and path. Both are nil before the first report. lags must already include report (see Lags.With).
+//
+// A topic has at most one finding of each kind, which names one partition or group as evidence. No fix undoes the command
+// of an alert among the verdicts. Logs of unwatched topics are assumed not to grow.
 func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) ([]Finding, []Volume) {
 	if s == nil || report == nil {
 		return nil, nil

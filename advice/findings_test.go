@@ -130,7 +130,7 @@ func TestNoFindingWithoutItsInputs(t *testing.T) {
 			if name == "the other broker's config is stale" {
 				s.Topics["t"].Settings[2] = model.ReadAt(c.settings[1], noon.Add(-hour))
 			}
-			if f := advice.Findings(s, c.report(), nil, noon); len(f) > 0 {
+			if f := reviewedFindings(s, c.report(), nil, noon); len(f) > 0 {
 				t.Errorf("%+v", f)
 			}
 		})

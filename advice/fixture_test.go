@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/verdict"
 )
 
 const (
@@ -96,11 +97,23 @@ func (c *cluster) report() *predictor.Report {
 
 func (c *cluster) findings(lags advice.Lags) []advice.Finding {
 	s, report := c.snapshot(), c.report()
-	return advice.Findings(s, report, lags.With(s, report), noon)
+	return reviewedFindings(s, report, lags.With(s, report), noon)
 }
 
 func TestHealthyClusterHasNoFindings(t *testing.T) {
 	for _, f := range healthy().findings(nil) {
 		t.Errorf("%+v", f)
 	}
+}
+
+// reviewedFindings returns the findings beside the verdicts under the default settings.
+func reviewedFindings(s *model.Snapshot, report *predictor.Report, lags advice.Lags, now model.Instant) []advice.Finding {
+	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report})
+	findings, _ := advice.Review(verdicts, s, report, lags, now)
+	return findings
+}
+
+func reviewedVolumes(s *model.Snapshot, report *predictor.Report, now model.Instant) []advice.Volume {
+	_, volumes := advice.Review(nil, s, report, nil, now)
+	return volumes
 }

@@ -1,6 +1,8 @@
 package advice_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/advice"
@@ -123,7 +125,7 @@ func TestVolumes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			k := healthy()
 			c.mutate(k)
-			all := advice.Volumes(k.snapshot(), k.report(), noon)
+			all := reviewedVolumes(k.snapshot(), k.report(), noon)
 			if len(all) != 2 || all[0].Broker != 1 || all[1].Broker != 2 || all[0].Dir != "/data" {
 				t.Fatalf("%+v", all)
 			}
@@ -151,7 +153,7 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 	room := first.OnDisk - 100*mib
 	// The first log stops growing at its limit; the other fills the rest.
 	want := noon.Add(model.Millis(50*gib - max(0, room)))
-	full, ok := advice.Volumes(s, report, noon)[0].Full.Get()
+	full, ok := reviewedVolumes(s, report, noon)[0].Full.Get()
 	if off := full.Sub(want); !ok || off > 2 || off < -2 {
 		t.Errorf("full %v, want %v", full, want)
 	}
@@ -172,15 +174,20 @@ func TestRisks(t *testing.T) {
 		pair("stopped far", predictor.Forecast{Stopped: known(48 * hour), Reason: model.Known(predictor.NotEnoughHistory)}),
 		pair("unknown", predictor.Forecast{Reason: model.Known(predictor.NoCommit)}),
 	}}
-	risks, unsure := advice.Risks(report, day)
-	var names []string
-	for _, r := range risks {
-		names = append(names, r.Key.Group)
+	var got []string
+	for _, f := range report.All() {
+		switch r, atRisk, unknown := advice.RiskOf(*f, noon, day); {
+		case atRisk:
+			got = append(got, fmt.Sprintf("%s: in %v, lost %t, paced %t", r.Key.Group, r.Deadline.Sub(noon).Duration(), r.Lost, r.Paced))
+		case unknown:
+			got = append(got, r.Key.Group+": unknown")
+		}
 	}
-	if len(names) != 3 || names[0] != "lost" || names[1] != "stopped" || names[2] != "later" || !risks[0].Lost || risks[1].Paced {
-		t.Errorf("risks %v", names)
+	want := []string{
+		"later: in 20h0m0s, lost false, paced true", "lost: in -1h0m0s, lost true, paced true",
+		"stopped: in 2h0m0s, lost false, paced false", "unknown: unknown",
 	}
-	if len(unsure) != 1 || unsure[0].Key.Group != "unknown" {
-		t.Errorf("unsure %+v", unsure)
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

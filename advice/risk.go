@@ -1,9 +1,6 @@
 package advice
 
 import (
-	"cmp"
-	"slices"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
@@ -20,25 +17,8 @@ type Risk struct {
 	Paced bool
 }
 
-// Risks returns the pairs that have lost records or will within the horizon, soonest first, and the
-// pairs whose forecast is unknown.
-func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure []predictor.Forecast) {
-	if report == nil {
-		return nil, nil
-	}
-	for _, f := range report.All() {
-		switch r, atRisk, unknown := RiskOf(*f, report.At, within); {
-		case atRisk:
-			risks = append(risks, r)
-		case unknown:
-			unsure = append(unsure, r.Forecast)
-		}
-	}
-	slices.SortStableFunc(risks, func(a, b Risk) int { return cmp.Compare(a.Deadline, b.Deadline) })
-	return risks, unsure
-}
-
-// RiskOf is Risks for one pair. If its forecast is unknown, the result has only the Forecast, with the reason.
+// RiskOf says whether a pair has lost records or will within the horizon. If its forecast is unknown, the result has only
+// the Forecast, with the reason.
 func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
 	verdict.AssumeSurgeLasts(&f)
 	a := f.Assess(now)

@@ -48,7 +48,7 @@ func TestFixesNeverLowerAnyBrokersRetention(t *testing.T) {
 	third := c.settings[0]
 	third.RetentionMs = 7 * day
 	s.Topics["t"].Settings[3] = model.ReadAt(third, noon)
-	findings := advice.Findings(s, c.report(), advice.Lags{"t": {Time: 13 * hour, Group: "g"}}, noon)
+	findings := reviewedFindings(s, c.report(), advice.Lags{"t": {Time: 13 * hour, Group: "g"}}, noon)
 	for _, kind := range []advice.Kind{advice.BrokersDisagree, advice.BrokerDefault, advice.RetentionShort, advice.ReplicaAhead} {
 		if ms := configValue(t, firstFix(t, findings, kind), "retention.ms"); model.Millis(ms) != 7*day {
 			t.Errorf("%v: retention.ms=%d", kind, ms)
@@ -64,7 +64,7 @@ func TestReplicaAheadOfUnreadableSettings(t *testing.T) {
 	topic := s.Topics["t"]
 	topic.Settings, topic.Unreadable = nil, true
 	s.Topics["t"] = topic
-	if cure := firstFix(t, advice.Findings(s, c.report(), nil, noon), advice.ReplicaAhead); !strings.HasPrefix(cure, "# ") {
+	if cure := firstFix(t, reviewedFindings(s, c.report(), nil, noon), advice.ReplicaAhead); !strings.HasPrefix(cure, "# ") {
 		t.Errorf("cure %q", cure)
 	}
 }

@@ -19,7 +19,7 @@ func TestUnverifiedBrokersGetNoPrediction(t *testing.T) {
 	if plan := advice.Plan(c.snapshot(), c.report(), "t", model.Known(1000.0), nil, noon); len(plan.Unsure) != 1 || len(plan.Topics[0].Partitions) > 0 {
 		t.Errorf("plan %+v", plan)
 	}
-	for _, v := range advice.Volumes(c.snapshot(), c.report(), noon) {
+	for _, v := range reviewedVolumes(c.snapshot(), c.report(), noon) {
 		if full, known := v.Full.Get(); known {
 			t.Errorf("the volume of broker %d is full at %v, want unknown", v.Broker, full)
 		}

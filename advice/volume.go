@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 // Volume is the disk forecast for the file system under one log dir.
@@ -21,19 +20,6 @@ type Volume struct {
 	Full model.Maybe[model.Instant]
 	// Read is when Free was read.
 	Read model.Instant
-}
-
-// Volumes returns the forecast for every known log dir, sorted by broker and path. Logs of
-// unwatched topics are assumed not to grow.
-func Volumes(s *model.Snapshot, report *predictor.Report, now model.Instant) []Volume {
-	if s == nil || report == nil {
-		return nil
-	}
-	dirs := logDirsOf(s)
-	for t := range topicsOf(s, report) {
-		dirs.add(s, t, overrides{})
-	}
-	return dirs.volumes(now)
 }
 
 // overrides holds a plan's assumed rate and config changes for one topic, or for all if topic is

@@ -75,7 +75,7 @@ func isQuery(command string) bool {
 type backend interface {
 	Check(ctx context.Context, within time.Duration) (answers.Check, error)
 	WhatIf(ctx context.Context, trials []command.Trial, factor float64) (answers.WhatIf, error)
-	PlanWithin(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error)
+	Plan(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error)
 	PlanOutage(ctx context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error)
 }
 
@@ -118,7 +118,7 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 			out, err := b.PlanOutage(ctx, q.topic, q.outage, q.within)
 			return q.printer(out), out.Exit, err
 		}
-		out, err := b.PlanWithin(ctx, q.topic, q.rate, q.set, q.within)
+		out, err := b.Plan(ctx, q.topic, q.rate, q.set, q.within)
 		return q.printer(out), out.Exit, err
 	}
 }

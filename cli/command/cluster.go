@@ -146,14 +146,9 @@ func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (a
 	return answers.NewWhatIf(out, factor), c.connectionError()
 }
 
-// Plan is PlanWithin with the default horizon.
-func (c *Cluster) Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
-	return c.PlanWithin(ctx, topic, rate, settings, advice.PlanHorizon.Duration())
-}
-
-// PlanWithin returns the disk space that logs need, and whether a volume fills up within a horizon.
+// Plan returns the disk space that logs need, and whether a volume fills up within a horizon.
 // An empty topic means all topics. rate is in bytes per second; 0 means the measured rate.
-func (c *Cluster) PlanWithin(_ context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
+func (c *Cluster) Plan(_ context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
 	changes, err := query.ParseChanges(settings)
 	if err != nil {
 		return answers.Plan{}, err

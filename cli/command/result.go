@@ -13,10 +13,10 @@ func (c *Cluster) Result() (*model.Snapshot, *predictor.Report) {
 	return last.Snapshot, last.Report
 }
 
-// Coverage says how much of the cluster gets forecasts. The report of Result must not be nil. It is not a stable API.
+// Coverage says how much of the cluster gets forecasts. The report of Result must not be nil.
 func (c *Cluster) Coverage() engine.Coverage { return c.engine.Last().Coverage() }
 
-// LastPoll returns what protect status and protect release decide on. It is not a stable API.
+// LastPoll returns what protect status and protect release decide on.
 func (c *Cluster) LastPoll() (rollback.Poll, error) {
 	poll := c.engine.LastPoll()
 	poll.Readers.Settings = *c.alerts

@@ -13,7 +13,6 @@ import (
 	"time"
 	"unicode"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/collector/address"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/query/answers"
@@ -59,13 +58,8 @@ func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (an
 	return all, nil
 }
 
-// Plan is PlanWithin with the default horizon.
-func (r Running) Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
-	return r.PlanWithin(ctx, topic, rate, settings, advice.PlanHorizon.Duration())
-}
-
-// PlanWithin is like [Cluster.PlanWithin].
-func (r Running) PlanWithin(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
+// Plan is like [Cluster.Plan].
+func (r Running) Plan(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
 	query := url.Values{"set": settings, "within": {within.String()}}
 	if topic != "" {
 		query.Set("topic", topic)

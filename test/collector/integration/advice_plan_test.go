@@ -51,7 +51,7 @@ func (s settling) compare(t *testing.T, c *kafkatest.Cluster) {
 	}
 	for topic := range s.topics {
 		t.Run("plan/"+topic, func(t *testing.T) {
-			plan, err := cluster.Plan(c.Context(waitTimeout), topic, 0, nil)
+			plan, err := cluster.Plan(c.Context(waitTimeout), topic, 0, nil, advice.PlanHorizon.Duration())
 			if err != nil || len(plan.Topics) != 1 || len(plan.Topics[0].Partitions) != 1 {
 				t.Fatalf("%+v: %v", plan, err)
 			}

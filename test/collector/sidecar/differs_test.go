@@ -45,7 +45,8 @@ func TestFilesThatDisagree(t *testing.T) {
 	for i := range 4 {
 		found := map[string]bool{}
 		polled := copied.Poll(ctx)
-		for _, f := range advice.Findings(polled.Snapshot, polled.Report, nil, polled.Report.At) {
+		findings, _ := advice.Review(nil, polled.Snapshot, polled.Report, nil, polled.Report.At)
+		for _, f := range findings {
 			if f.Kind == advice.FilesDisagree {
 				found[f.Topic] = true
 			}
