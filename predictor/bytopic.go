@@ -96,8 +96,9 @@ func setSeenReading(entries []entry) {
 }
 
 // setRetiredBeside marks the entries without an offset of one group on one topic, if the group has given up that topic.
+// Unlike hasGivenUp, it counts only reported pairs: one that is no longer reported must not retire those that still are.
 func setRetiredBeside(entries []entry) {
-	i := slices.IndexFunc(entries, func(e entry) bool { return e.pair != nil && retired(e.pair) })
+	i := slices.IndexFunc(entries, func(e entry) bool { return isGivenUp(e.pair) })
 	if i < 0 {
 		return
 	}

@@ -30,10 +30,12 @@ func (p *Predictor) assumeOffsets() {
 // hasGivenUp reports whether a group that is not required to read a topic seems to be abandoned, or to have left it.
 func (p *Predictor) hasGivenUp(gt groupTopic) bool {
 	return slices.ContainsFunc(p.partitions.Topic(gt.topic), func(part *partition) bool {
-		pair := p.pairs.get(gt.pairKey(part))
-		return pair != nil && retired(pair)
+		return isGivenUp(p.pairs.get(gt.pairKey(part)))
 	})
 }
+
+// isGivenUp reports whether a pair, which may be nil, shows that its group has given up the topic.
+func isGivenUp(pair *pairstate.Pair) bool { return pair != nil && retired(pair) }
 
 // usesConsumerOffsets reports whether a group commits to __consumer_offsets. Share groups and external sources do not.
 func usesConsumerOffsets(g *model.Group) bool {
