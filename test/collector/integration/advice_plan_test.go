@@ -5,6 +5,8 @@ import (
 	"time"
 
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+
+	"kafka-retention-exporter/advice"
 )
 
 // settling is a set of topics with steady traffic that reach their retention limits within seconds.
