@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
-	kafkatest "kafka-retention-exporter/test/helpers/kafka"
-
 	"kafka-retention-exporter/advice"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
 // settling is a set of topics with steady traffic that reach their retention limits within seconds.
