@@ -53,7 +53,6 @@ type Engine struct {
 // New returns an Engine that has seen no poll.
 func New(config Config) *Engine {
 	e := &Engine{config: config, predictor: &lockedPredictor{p: config.Predictor}}
-	e.predictor.IgnoreVisitors(e.judge.IsVisitor) // Only Observe calls it, in the goroutine of Step.
 	e.last.Store(&Result{})
 	return e
 }
@@ -117,24 +116,38 @@ func (e *Engine) LastPoll() rollback.Poll {
 func (e *Engine) pollOf(r *Result) rollback.Poll {
 	return rollback.Poll{
 		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval,
-		Readers: new(r.Readers()), Reviser: reviser{e.predictor, r},
+		Readers: new(r.Readers()), Reviser: reviser{e, r},
 	}
 }
 
 // reviser implements [rollback.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
 // yet shared with other goroutines.
 type reviser struct {
-	predictor *lockedPredictor
-	result    *Result
+	engine *Engine
+	result *Result
 }
 
 // Revise forecasts the same poll again, given which groups must read which topics. It stores the new report in the
-// result and returns it. If the predictor does not support such requirements, Revise returns the old report.
+// result and returns it.
 func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
-	if report := v.predictor.RequireNow(known, v.result.Report.At); report != nil {
-		v.result.Report = report
-	}
+	v.engine.predictor.Revise(v.engine.rules(known.Readers, known.Offsets), known.Skips)
+	v.result.Report = v.engine.predictor.Report(v.result.Report.At)
 	return v.result.Report
+}
+
+// rules returns what the predictor must know about the groups. lastOffsets are those that protect has saved.
+func (e *Engine) rules(readers verdict.Readers, lastOffsets []predictor.LastOffset) predictor.Rules {
+	rules := predictor.Rules{
+		IsRequired:       readers.IsRequired,
+		IsExempt:         readers.IsExempt,
+		IsVisitor:        e.judge.IsVisitor, // Only Observe calls it, in the goroutine of Step.
+		StartsAtEarliest: readers.Settings.StartsAtEarliest,
+		LastOffsets:      lastOffsets,
+	}
+	if readers.Settings.SetsMaxLag() {
+		rules.MaxLag = readers.Settings.MaxLag
+	}
+	return rules
 }
 
 // ResultUnder returns a copy of the last result with the alerts and the config advice that other alert settings would
@@ -144,7 +157,7 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 	r.Settings = settings
 	if r.Report != nil {
 		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
-		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
+		reviser{e, r}.Revise(rollback.Requirements{Readers: r.Readers()})
 		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
 		r.addFindings()
 	}
@@ -158,10 +171,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 		earlierPolls := r.Polls - 1
 		searches = e.SearchesForPoll(earlierPolls, len(r.Snapshot.Partitions))
 	}
-	// Tell the predictor which groups must read which topics, and the committed offsets that protect has saved.
-	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
-	e.predictor.LimitWaits(r.Settings)
-	e.predictor.Observe(r.Snapshot)
+	e.predictor.Observe(r.Snapshot, e.rules(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At)))
 	for _, search := range searches {
 		r.addProblems(e.RunSearch(ctx, e.config.Lookup, search)...)
 	}

@@ -127,7 +127,7 @@ func (p *Predictor) observeArrival(key model.PairKey, a arrival, r readerOfTopic
 	if r.isSaved {
 		pair := &pairstate.Pair{}
 		pair.ObserveArrival(&a.part.state, a.NewRecords, p.hasRunningMember(key))
-		if r.expiredAt != 0 && !p.required.mustRead(groupTopicOf(key)) {
+		if r.expiredAt != 0 && !p.rules.mustRead(groupTopicOf(key)) {
 			pair.ExpireAssumed(a.part.state.Log(), r.expiredAt, r.dueAt)
 		}
 		m := savePair(key, pair, p.saved.at)
@@ -161,14 +161,14 @@ type readerOfTopic struct {
 
 func (p *Predictor) readerOf(gt groupTopic, previous *model.Snapshot) (r readerOfTopic) {
 	g := p.groups.Get(gt.group)
-	if g != nil && !usesConsumerOffsets(g) || p.required.onlyVisits(gt) || p.required.exempts(gt) {
+	if g != nil && !usesConsumerOffsets(g) || p.rules.onlyVisits(gt) || p.rules.exempts(gt) {
 		return r
 	}
 	r.wasSeenInUse = p.groups.SeenWithMembers(gt.group)
 	neverJoins := p.groups.NeverJoined(gt.group) || g == nil && !r.wasSeenInUse
 	offsets, hasLiveOffset := int32(0), false
 	for key, pair := range p.pairsOn(gt) {
-		if pair.LooksRetired() && !p.required.mustRead(gt) {
+		if pair.LooksRetired() && !p.rules.mustRead(gt) {
 			return readerOfTopic{}
 		}
 		if pair.HasOffset() || pair.Expired() {

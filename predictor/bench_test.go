@@ -56,7 +56,7 @@ func warmPredictor(partitions, readers, polls int) (*predictor.Predictor, model.
 	now := epoch
 	for i := range polls {
 		now = epoch.Add(pollInterval * model.Millis(i))
-		p.Observe(clusterSnapshot(partitions, readers, now, model.Offset(100*i)))
+		p.Observe(clusterSnapshot(partitions, readers, now, model.Offset(100*i)), predictor.Rules{})
 		for range 6 {
 			var results []model.TimeAnswer
 			for _, q := range p.Questions(partitions) {
@@ -118,7 +118,7 @@ func BenchmarkObserve(b *testing.B) {
 	p, now := warmPredictor(pairs, 1, 100)
 	b.ReportAllocs()
 	for i := 1; b.Loop(); i++ {
-		p.Observe(clusterSnapshot(pairs, 1, now.Add(pollInterval*model.Millis(i)), 10_000+model.Offset(100*i)))
+		p.Observe(clusterSnapshot(pairs, 1, now.Add(pollInterval*model.Millis(i)), 10_000+model.Offset(100*i)), predictor.Rules{})
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/pairs, "ns/pair")
 }
@@ -180,7 +180,7 @@ func TestAnOffsetThatNeverMovesTakesLittleMemory(t *testing.T) {
 	got := retainedBytes(func() any {
 		p := predictor.New(predictor.Config{Poll: pollInterval})
 		for i := range 10 {
-			p.Observe(poll(i))
+			p.Observe(poll(i), predictor.Rules{})
 		}
 		return p
 	}) - retainedBytes(func() any { return poll(0) })

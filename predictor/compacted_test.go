@@ -103,7 +103,7 @@ func TestLookupsTerminateOnALongLog(t *testing.T) {
 	for now := model.Millis(0); now < 8*hour; now += pollInterval {
 		s.growCompacted(now)
 		s.now = epoch.Add(now)
-		s.pred.Observe(s.snapshot())
+		s.pred.Observe(s.snapshot(), s.rules)
 		lookups := 0
 		for q := s.pred.Questions(10); len(q) > 0 && lookups <= 100; q = s.pred.Questions(10) {
 			s.pred.Learn([]model.TimeAnswer{s.lookUp(q[0])})

@@ -55,7 +55,7 @@ func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis, oth
 	for _, group := range others {
 		addCommit(snap, group, key, 3400, logs[0].now)
 	}
-	p.Observe(snap)
+	p.Observe(snap, predictor.Rules{})
 	for range 6 {
 		for _, q := range p.Questions(len(logs)) {
 			p.Learn([]model.TimeAnswer{logs[q.Key.Partition].lookUp(q)})

@@ -32,7 +32,7 @@ func ExamplePredictor() {
 			OffsetsRead: model.ReadAt(struct{}{}, now),
 			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: 400}, now)},
 		}},
-	})
+	}, predictor.Rules{})
 
 	// Serve the timestamp lookups as ListOffsets would. Here all records have the same timestamp.
 	for lookups := p.Questions(10); len(lookups) > 0; lookups = p.Questions(10) {

@@ -39,7 +39,7 @@ func (p *Predictor) followPair(key model.PairKey, pair *pairstate.Pair) {
 		return
 	}
 	// The pair remembers these facts, because they are no longer known once its group is not reported.
-	if !usesConsumerOffsets(g) || pairstate.Unsubscribed(g, key.Topic) || p.required.onlyVisits(groupTopicOf(key)) {
+	if !usesConsumerOffsets(g) || pairstate.Unsubscribed(g, key.Topic) || p.rules.onlyVisits(groupTopicOf(key)) {
 		pair.Unfollow()
 	}
 	part := p.partitionWithNews(key, pair.Offset().Topic, pair.Offset().Value)
@@ -78,10 +78,10 @@ func (p *Predictor) followsSaved(key model.PairKey, m *PairMemory) bool {
 	}
 	looksRetired := m.Activity.Abandoned || m.Activity.Left
 	isExpectedBack := !looksRetired && !m.Unfollowed && p.expiredLately(key, p.saved.at.Add(-m.Ago))
-	return isExpectedBack || p.required.mustRead(groupTopicOf(key))
+	return isExpectedBack || p.rules.mustRead(groupTopicOf(key))
 }
 
 // expiredLately reports whether an offset was last seen within maxLossRecordAge, and the operator has not exempted its group.
 func (p *Predictor) expiredLately(key model.PairKey, seenAt model.Instant) bool {
-	return p.snapshot.At.Sub(seenAt) <= maxLossRecordAge && !p.required.exempts(groupTopicOf(key))
+	return p.snapshot.At.Sub(seenAt) <= maxLossRecordAge && !p.rules.exempts(groupTopicOf(key))
 }

@@ -200,7 +200,7 @@ func TestADeletionAfterAnExpiryMovesNoCounter(t *testing.T) {
 	if a := r.Account(); !r.OnlyListed() || a.CertainRecords != 39_900 || !a.Growing || f.LostOffsets != 0 || f.LastLost.IsKnown() {
 		t.Errorf("the account is %+v, with %d counted at %v", a, f.LostOffsets, f.LastLost)
 	}
-	s.pred.Exempt(func(string, string) bool { return true })
+	s.rules.IsExempt = func(string, string) bool { return true }
 	if s.pollAfter(pollInterval); len(s.report.Losses) > 0 {
 		t.Errorf("a group that need not read keeps %+v", s.report.Losses)
 	}
@@ -209,7 +209,7 @@ func TestADeletionAfterAnExpiryMovesNoCounter(t *testing.T) {
 func TestAnExpiredGroupIsForgotten(t *testing.T) {
 	for isVisitor, days := range map[bool]int{true: 7, false: 30} {
 		s := longLog(t)
-		s.pred.IgnoreVisitors(func(string, string) bool { return isVisitor })
+		s.rules.IsVisitor = func(string, string) bool { return isVisitor }
 		expire(s, 100)
 		for range days - 1 {
 			s.pollAfter(day)

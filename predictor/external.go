@@ -17,7 +17,7 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 			continue
 		}
 		if _, read := g.OffsetsRead.Get(); !read {
-			g = p.recallSource(g, s)
+			g = p.restoreSource(g, s)
 		}
 		readAt, read := g.OffsetsRead.At()
 		if !read {
@@ -34,9 +34,9 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 	return out
 }
 
-// recallSource returns g with the offsets from the checkpoint, and with Told set to when they were up to date. It is
+// restoreSource returns g with the offsets from the checkpoint, and with Told set to when they were up to date. It is
 // for a group whose offsets are stored outside Kafka and have not been read since the exporter started.
-func (p *Predictor) recallSource(g model.Group, s *model.Snapshot) model.Group {
+func (p *Predictor) restoreSource(g model.Group, s *model.Snapshot) model.Group {
 	g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{}
 	add := func(saved PairMemory, savedAt model.Instant) {
 		key := saved.key().PartitionKey

@@ -27,6 +27,7 @@ const (
 type fixture struct {
 	t             *testing.T
 	pred          *predictor.Predictor
+	rules         predictor.Rules
 	settings      model.Settings
 	checkInterval model.Millis
 	offsetsCheck  model.Millis
@@ -105,7 +106,7 @@ func (s *fixture) pollAt(t model.Millis) *predictor.Report {
 // observe polls at t, serves all timestamp lookups and returns the number of lookup rounds.
 func (s *fixture) observe(t model.Millis) (rounds int) {
 	s.now = epoch.Add(t)
-	s.pred.Observe(s.snapshot())
+	s.pred.Observe(s.snapshot(), s.rules)
 	for ; ; rounds++ {
 		lookups := s.pred.Questions(10)
 		if len(lookups) == 0 {

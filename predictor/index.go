@@ -217,7 +217,7 @@ func (p *Predictor) markMustCommit(g *model.Group, entries []entry) {
 	}
 	for i := range entries {
 		e := &entries[i]
-		e.mustCommit = e.pair == nil && p.required.mustRead(groupTopic{g.Name, e.part.key.Topic})
+		e.mustCommit = e.pair == nil && p.rules.mustRead(groupTopic{g.Name, e.part.key.Topic})
 	}
 }
 

@@ -18,7 +18,7 @@ func TestForecastFromLocalSegmentFiles(t *testing.T) {
 	}
 	snap := localSnapshot(set, r, now)
 	p := predictor.New(predictor.Config{Poll: 1000})
-	p.Observe(snap)
+	p.Observe(snap, predictor.Rules{})
 	report := p.Report(now)
 	// The floor is the expiry time. Stopped adds half of the 1 s check interval.
 	for committed, age := range map[model.Offset]model.Millis{5: 90_000, 15: 50_000, 25: 50_000} {
@@ -53,7 +53,7 @@ func TestSegmentThatBlocksDeletion(t *testing.T) {
 		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), Stamped: true})
 	}
 	p := predictor.New(predictor.Config{Poll: 1000})
-	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now))
+	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 	if got := p.Report(now).Replicas[key]; got.Blocker != model.Known(model.Offset(10)) || got.Segments != 1 {
 		t.Errorf("replica: %+v", got)
 	}
@@ -102,7 +102,7 @@ func TestGapOfOneOffset(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
 			p := predictor.New(predictor.Config{Poll: 1000})
-			p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now))
+			p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 			later := *r
 			later.Below = model.Below{Start: c.start, Marker: c.marker}
 			snap := localSnapshot(settings(100_000, -1, 1<<40), &later, now+1000)
@@ -110,7 +110,7 @@ func TestGapOfOneOffset(t *testing.T) {
 			part := snap.Partitions[key]
 			part.LogStart = model.ReadAt(model.Offset(6), now+1000)
 			snap.Partitions[key] = part
-			p.Observe(snap)
+			p.Observe(snap, predictor.Rules{})
 			for _, f := range p.Report(now + 1000).Pairs {
 				if f.Position != model.Known(model.Offset(5)) {
 					continue
@@ -131,7 +131,7 @@ func TestFilesThatDifferAreNotUsed(t *testing.T) {
 	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Differs: model.Known(model.Difference{Of: model.DifferingSize, Files: 1, Told: 2}),
 		Segments: []model.Segment{{Size: 1000, Largest: now.Add(-90_000), Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
 	p := predictor.New(predictor.Config{Poll: 1000})
-	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now))
+	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 	for _, f := range p.Report(now).Pairs {
 		if f.Stopped.IsKnown() {
 			t.Errorf("%v: Stopped should be unknown at the first poll, got %v", f.Key, f.Stopped)

@@ -31,7 +31,7 @@ func (s *fixture) pollAsExporter(t model.Millis) {
 		p.Size = model.Read[model.SizeRead]{}
 		snap.Partitions[key] = p
 	}
-	s.pred.Observe(snap)
+	s.pred.Observe(snap, s.rules)
 	for _, search := range engine.New(engine.Config{Predictor: s.pred}).SearchesForPoll(int64(t/s.poll), len(snap.Partitions)) {
 		for range search.MaxBatches {
 			for _, q := range search.Next() {

@@ -16,7 +16,7 @@ func follow(s *fixture, from, to model.Millis, position func(now model.Millis) m
 	for now := from; now < to; now += s.poll {
 		s.now, s.end = epoch.Add(now), model.Offset(now/second)
 		s.addGroup("g", model.Offset(position(now)/second))
-		s.pred.Observe(s.snapshot())
+		s.pred.Observe(s.snapshot(), s.rules)
 		lookups := 0
 		for range 16 {
 			for _, q := range s.pred.Questions(100) {

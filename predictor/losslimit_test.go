@@ -19,9 +19,9 @@ func trimmed(records []predictor.LossRecord) *predictor.Predictor {
 		records[i].ID, records[i].Updated = int64(i+1), trimmedAt
 	}
 	p := predictor.New(predictor.Config{LossRecords: 1})
-	p.Exempt(func(group, _ string) bool { return strings.HasPrefix(group, "exempt") })
+	isExempt := func(group, _ string) bool { return strings.HasPrefix(group, "exempt") }
 	p.Recall(predictor.Memory{At: trimmedAt, Losses: records})
-	p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt})
+	p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt}, predictor.Rules{IsExempt: isExempt})
 	return p
 }
 
@@ -95,7 +95,7 @@ func TestARecordStaysOpenWhileAnotherSidecarHasItsPartition(t *testing.T) {
 	open.Topic, open.ClosedAt = "orders", 0
 	p := trimmed([]predictor.LossRecord{open})
 	for _, topic := range []string{"orders", "another"} {
-		p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt, Topics: map[string]model.Topic{topic: {Name: topic, Partitions: 1}}})
+		p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt, Topics: map[string]model.Topic{topic: {Name: topic, Partitions: 1}}}, predictor.Rules{})
 		if isOpen := p.Report(trimmedAt).Losses[0].ClosedAt == 0; isOpen != (topic == "orders") {
 			t.Errorf("in a cluster with only the topic %s, the record is open: %t", topic, isOpen)
 		}

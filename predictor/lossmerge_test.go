@@ -34,7 +34,7 @@ func TestRecallAfterAPollMergesLossRecords(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := predictor.New(predictor.Config{})
 			p.Recall(predictor.Memory{At: now, Losses: records{own}, Pairs: []predictor.PairMemory{{Group: "a", Topic: "orders", Lost: 10}}})
-			p.Observe(&model.Snapshot{Started: now, At: now})
+			p.Observe(&model.Snapshot{Started: now, At: now}, predictor.Rules{})
 			for range 2 {
 				p.Recall(predictor.Memory{At: now, Losses: c.other})
 				if got := p.Memory(); !slices.Equal(got.Losses, c.want) || len(got.Pairs) != 1 {

@@ -128,7 +128,7 @@ func (r *race) poll(set model.Settings) {
 			OffsetsRead: model.ReadAt(struct{}{}, r.now),
 			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: r.committedOffset}, r.now)}}},
 	}
-	r.pred.Observe(snap)
+	r.pred.Observe(snap, predictor.Rules{})
 	rounds := 3
 	if len(r.forecasts) == 0 {
 		rounds = 200

@@ -55,7 +55,7 @@ func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 
 // poll compares the losses that the two predictors report.
 func (r *scheduledReads) poll() {
-	r.scheduled.Observe(r.takeSnapshot())
+	r.scheduled.Observe(r.takeSnapshot(), predictor.Rules{})
 	for range 12 {
 		lookups := r.scheduled.Questions(100)
 		if len(lookups) == 0 {

@@ -109,7 +109,7 @@ func (p *Predictor) leavesRest(r *LossRecord, to, logStart model.Offset) bool {
 		return false
 	}
 	state, _ := r.stateAtJump()
-	return Skip{State: state}.Holds(p.required.mustRead(groupTopicOf(r.Key())))
+	return Skip{State: state}.Holds(p.rules.mustRead(groupTopicOf(r.Key())))
 }
 
 // awaitingRewind returns the groups and partitions with skipped offsets that are still in the log, so that a rewind
@@ -123,7 +123,7 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 		if skip.State == SkipClosed || r.External {
 			continue
 		}
-		required := p.required.mustRead(groupTopicOf(r.Key()))
+		required := p.rules.mustRead(groupTopicOf(r.Key()))
 		expectsRewind := skip.WarnsWithoutPage() || skip.Holds(required) || skip.State == SkipRewindPending
 		if expectsRewind && r.changedLately(now) || required && skip.Holds(required) {
 			keys[r.Key()] = true

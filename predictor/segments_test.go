@@ -15,7 +15,7 @@ func TestDistantBasesAreEstimatedBeforeLookups(t *testing.T) {
 	s.addGroup("g", 50_000) // the 14th segment, of 3601 records each
 	s.pollRange(0, 59*minute, func(now model.Millis) { s.end = model.Offset((now + day) / second) })
 	s.now, s.start, s.end = epoch.Add(62*minute), 3601+off, model.Offset((62*minute+day)/second)
-	s.pred.Observe(s.snapshot())
+	s.pred.Observe(s.snapshot(), s.rules)
 	s.report = s.pred.Report(s.now)
 	last := model.Millis(14*3601+off-1) * second
 	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, last-minute, last+301*second)
@@ -29,7 +29,7 @@ func TestShiftedBasesAreInterpolated(t *testing.T) {
 	s.addGroup("g", 2993)
 	s.pollAt(0)
 	s.now, s.start, s.end = epoch.Add(620*second), 610, 7821
-	s.pred.Observe(s.snapshot())
+	s.pred.Observe(s.snapshot(), s.rules)
 	s.report = s.pred.Report(s.now)
 	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 3013*second-30*second, 3013*second+330*second)
 }

@@ -59,7 +59,7 @@ func (p *Predictor) findSiblings(topic string) siblings {
 			}
 			byGroup[g.name] = distinct[id]
 			// A group counts as a reader unless it has abandoned the topic or is exempt from reading it.
-			if !retired(g.pair) && !p.required.exempts(gt) {
+			if !retired(g.pair) && !p.rules.exempts(gt) {
 				distinct[id].read = true
 			}
 		}

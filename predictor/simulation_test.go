@@ -130,7 +130,7 @@ func (w *simulation) observe() {
 	if w.leaderless {
 		w.snapshot.Partitions = before.Partitions
 	}
-	w.pred.Observe(w.snapshot)
+	w.pred.Observe(w.snapshot, predictor.Rules{})
 	for range 12 {
 		lookups := w.pred.Questions(100)
 		if len(lookups) == 0 || w.leaderless {

@@ -144,7 +144,7 @@ func TestASupersededGroupStaysSoWhenItsSuccessorIsDeleted(t *testing.T) {
 		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
 	}
 
-	s.pred.Require(func(string, string) bool { return true }, nil)
+	s.rules.IsRequired = func(string, string) bool { return true }
 	s.pollAfter(pollInterval)
 	s.forecast(old).wantEstimate(lastReadAt)
 }

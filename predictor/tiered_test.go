@@ -28,7 +28,7 @@ func newTieredFixture(t *testing.T, segment model.Millis) *tieredFixture {
 func (s *tieredFixture) pollLate(t model.Millis) {
 	s.now, s.end = epoch.Add(t), recordsPerDay+model.Offset(t/second)
 	s.start = model.Offset((t - t%s.settings.SegmentMs) / second)
-	s.pred.Observe(s.snapshot())
+	s.pred.Observe(s.snapshot(), s.rules)
 	s.pred.Learn(s.pending)
 	s.pending = nil
 	for _, q := range append(s.pred.Questions(1), s.pred.Scan()...) {

@@ -182,7 +182,7 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(d.settings, now)}}},
 		Groups: map[string]model.Group{"g": {Name: "g", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer", OffsetsRead: model.ReadAt(struct{}{}, now),
 			Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)}}},
-	})
+	}, predictor.Rules{})
 	for range 10 {
 		var results []model.TimeAnswer
 		for _, q := range d.pred.Questions(10) {

@@ -18,7 +18,7 @@ import (
 func (p *Predictor) assumeOffsets() {
 	for _, gt := range p.partlyCommitted {
 		g := p.groups.Get(gt.group)
-		if usesConsumerOffsets(g) && p.required.mustRead(gt) && offsetsAreKnown(p.snapshot, gt.group) {
+		if usesConsumerOffsets(g) && p.rules.mustRead(gt) && offsetsAreKnown(p.snapshot, gt.group) {
 			p.assumeOffsetsOn(gt, g)
 		}
 	}

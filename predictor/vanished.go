@@ -16,7 +16,7 @@ func (v vanishedOffsets) add(key model.PairKey, proof expiry.Proof) { v[key] = m
 // observeNoOffset records that the coordinator has no offset for a pair. A required group whose offsets have expired is
 // reported until it commits again.
 func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
-	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
+	pair.SetRequired(p.rules.mustRead(groupTopicOf(key)))
 	isCleared, proof := p.isClearedByMember(key, pair), expiry.NoProof
 	if pair.HasOffset() && !isCleared {
 		proof = p.proofOfDeletion(key, pair)

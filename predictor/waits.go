@@ -5,23 +5,17 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// LimitWaits says, for later polls, how long a record of a topic may wait for a group's commit. Groups with a limit above 0
-// get Forecast.Waited, which is most precise near that limit. maxLag may be nil. LimitWaits is not a stable API.
-func (p *Predictor) LimitWaits(maxLag func(group, topic string) model.Millis) {
-	p.required.maxLag = maxLag
-}
-
 // observeWaits notes when the unread records of the groups with a limit arrived.
 func (p *Predictor) observeWaits() {
-	if p.required.maxLag == nil {
+	if p.rules.MaxLag == nil {
 		p.forgetWaits()
 		return
 	}
-	limits := map[groupTopic]model.Millis{} // This cache makes one call of maxLag serve all partitions of a topic.
+	limits := map[groupTopic]model.Millis{} // This cache makes one call of MaxLag serve all partitions of a topic.
 	for key, pair := range p.pairs.all {
 		gt := groupTopicOf(key)
 		if !has(limits, gt) {
-			limits[gt] = p.required.maxLag(gt.group, gt.topic)
+			limits[gt] = p.rules.MaxLag(gt.group, gt.topic)
 		}
 		if part := p.partitions.Get(key.PartitionKey); part != nil {
 			pair.ObserveWait(&part.state, limits[gt])

@@ -11,7 +11,7 @@ import (
 func TestLastTwoOffsetsWaitOnlyForAShareGroup(t *testing.T) {
 	s, share := shareFixture(t)
 	s.addGroup("classic", 98)
-	s.pred.LimitWaits(func(_, _ string) model.Millis { return 10 * minute })
+	s.rules.MaxLag = func(_, _ string) model.Millis { return 10 * minute }
 	const polls = 40
 	for poll := range polls + 1 {
 		s.pollShare(share, poll, sharePoll{shareStart: 98, unfinished: 2, end: 100})

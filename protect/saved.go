@@ -134,32 +134,25 @@ func (s savedOffsets) hasNewerThan(other savedOffsets) bool {
 	return false
 }
 
-// lastOffsets converts the saved offsets to the form that [predictor.Predictor.Require] accepts. It includes the
+// lastOffsets converts the saved offsets to the form that [predictor.Rules] has. It includes the
 // offsets that are assumed for partitions on which a group never committed. Ago is the time from the last change of the
 // group's saved offsets to polled, the time of the poll.
-func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.PairMemory) {
+func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.LastOffset) {
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
-			memoryOf := func(partition int32, offset model.Offset) predictor.PairMemory {
-				return predictor.PairMemory{
-					Group: group, Topic: topic, Partition: partition, ID: saved.TopicID,
-					Position: offset, Ago: polled.Sub(g.At), HadMembers: g.HadMembers,
-				}
+			lastOffset := func(partition int32, offset model.Offset) predictor.LastOffset {
+				key := model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}}
+				return predictor.LastOffset{Key: key, TopicID: saved.TopicID, Offset: offset, Ago: polled.Sub(g.At), HadMembers: g.HadMembers}
 			}
 			for partition, o := range g.Offsets {
-				m := memoryOf(partition, o.Offset)
-				m.Expires = o.Expires
-				m.Restored = o.Restored
-				if o.Markers > 0 {
-					// This tells the predictor that only transaction markers lie between the offset and NoRecordsBelow.
-					m.Remainder = &predictor.Remainder{NoRecordsBelow: o.Offset + o.Markers}
-				}
-				out = append(out, m)
+				last := lastOffset(partition, o.Offset)
+				last.Markers, last.Expires, last.Restored = o.Markers, o.Expires, o.Restored
+				out = append(out, last)
 			}
 			for partition, offset := range g.Assumed {
-				m := memoryOf(partition, offset)
-				m.Assumed = true
-				out = append(out, m)
+				last := lastOffset(partition, offset)
+				last.Assumed = true
+				out = append(out, last)
 			}
 		}
 	}

@@ -62,7 +62,7 @@ func (s *Status) CoverOf(group, topic string) verdict.Cover {
 
 // LastOffsets returns the consumer offsets saved in the state topic, in the form that the predictor accepts. Each has
 // its age as of now. s may be nil.
-func (s *Status) LastOffsets(now model.Instant) []predictor.PairMemory {
+func (s *Status) LastOffsets(now model.Instant) []predictor.LastOffset {
 	if s == nil {
 		return nil
 	}

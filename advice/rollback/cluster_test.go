@@ -121,7 +121,7 @@ func (c *cluster) snapshot() *model.Snapshot {
 func (c *cluster) poll() {
 	c.now = c.now.Add(c.interval)
 	s := c.snapshot()
-	c.predictor.Observe(s)
+	c.predictor.Observe(s, predictor.Rules{})
 	for range 50 {
 		var answers []model.TimeAnswer
 		for _, q := range c.predictor.Questions(10) {

@@ -37,12 +37,12 @@ type Reviser interface {
 }
 
 // Requirements are facts that the predictor cannot read from a snapshot. They are passed on to
-// [predictor.Predictor.RequireNow].
+// [predictor.Predictor.Revise].
 type Requirements struct {
 	// Readers says which group must read which topic.
 	Readers verdict.Readers
 	// Offsets are the last known committed offsets, which may since have expired in Kafka.
-	Offsets []predictor.PairMemory
+	Offsets []predictor.LastOffset
 	// Skips are the offset ranges that groups may have jumped over, unread, after their committed offsets expired.
 	Skips []predictor.LossRecord
 }

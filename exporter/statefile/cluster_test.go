@@ -296,9 +296,9 @@ type observer struct {
 	see func(*model.Snapshot)
 }
 
-func (o observer) Observe(s *model.Snapshot) {
+func (o observer) Observe(s *model.Snapshot, rules predictor.Rules) {
 	o.see(s)
-	o.Predictor.Observe(s)
+	o.Predictor.Observe(s, rules)
 }
 
 func TestTheSourceLooksForSavedGroupsBeforeTheirClusterIsJudged(t *testing.T) {

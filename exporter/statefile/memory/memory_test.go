@@ -271,7 +271,7 @@ func restoreAndPoll(m predictor.Memory) {
 	p.Recall(m)
 	for i := range 3 {
 		at := now.Add(model.Millis(30_000 * (i + 1)))
-		p.Observe(poll(m, at, model.Offset(i)))
+		p.Observe(poll(m, at, model.Offset(i)), predictor.Rules{})
 		p.Report(at)
 		p.Memory()
 	}

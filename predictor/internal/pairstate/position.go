@@ -75,18 +75,18 @@ func (q *Pair) SetStartsAtEarliest(earliest bool) {
 	}
 }
 
-// RecallMarkers adopts what another exporter process had saved: that only transaction markers lie between the group's
+// RestoreMarkers adopts what another exporter process had saved: that only transaction markers lie between the group's
 // offset and firstRecord. It does nothing unless the group must read the topic (Required), and firstRecord lies between
 // that offset and the log end.
-func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
+func (q *Pair) RestoreMarkers(firstRecord model.Offset, log *history.Log) {
 	if q.Required() && q.offset <= firstRecord && firstRecord <= log.End() {
 		q.remainder = recordsBeginAt(firstRecord)
 	}
 }
 
-// RecallExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since
+// RestoreExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since
 // expired. dueAt is the earliest time of that expiry, or 0. The parameter left says whether the group has stopped reading this topic.
-func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt, dueAt model.Instant, left bool) {
+func (q *Pair) RestoreExpired(topic model.TopicID, offset model.Offset, readAt, dueAt model.Instant, left bool) {
 	q.startOverAt(topic, offset, readAt)
 	q.becomeExpired(dueAt)
 	q.activity.Left = left

@@ -57,7 +57,7 @@ func TestDeferredLookupsAreAllMadeInTurn(t *testing.T) {
 func TestUrgentPartitionsComeFirstAndNoneStarves(t *testing.T) {
 	c := newScripted(t, 6, 1)
 	c.lag = func(_, partition int) model.Millis { return []model.Millis{0, 3, 6, 1, 2, 5}[partition] * day }
-	c.predictor.Observe(c.snapshot())
+	c.predictor.Observe(c.snapshot(), predictor.Rules{})
 	var got []int32
 	for range 4 {
 		for _, q := range c.predictor.Questions(2) {

@@ -214,7 +214,7 @@ func BenchmarkCalmQuestions(b *testing.B) {
 	s := c.snapshot()
 	for b.Loop() {
 		b.StopTimer()
-		c.predictor.Observe(s)
+		c.predictor.Observe(s, predictor.Rules{})
 		b.StartTimer()
 		c.predictor.Questions(10_000)
 		c.predictor.CatchUp(10_000)

@@ -79,7 +79,7 @@ type Predictor struct {
 }
 
 // Observe implements engine.Predictor.
-func (p *Predictor) Observe(s *model.Snapshot) {
+func (p *Predictor) Observe(s *model.Snapshot, _ predictor.Rules) {
 	p.last = s
 	p.Observed.Add(1)
 }
@@ -108,6 +108,25 @@ func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {
 		return nil
 	}
 	return p.LogsFunc(topic, now)
+}
+
+// LogsWithoutReaders implements engine.Predictor.
+func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+	return p.Logs(topic, now)
+}
+
+// ObserveSamples implements engine.Predictor.
+func (p *Predictor) ObserveSamples([]model.OffsetSample) (lost bool) { return false }
+
+// Revise implements engine.Predictor.
+func (p *Predictor) Revise(predictor.Rules, []predictor.LossRecord) {}
+
+// CatchUp implements engine.Predictor.
+func (p *Predictor) CatchUp(int) []model.TimeQuestion { return nil }
+
+// ReportUnder implements engine.Predictor.
+func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *predictor.Report {
+	return &predictor.Report{At: now}
 }
 
 // Learn implements engine.Predictor.

@@ -38,7 +38,7 @@ func checkStateFile(t *testing.T, fixture string) {
 	p := predictor.New(predictor.Config{Poll: 1000})
 	e := engine.New(engine.Config{Predictor: p})
 	e.Recall(loaded)
-	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}})
+	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}}, predictor.Rules{})
 	again := e.Memory()
 	again.Verdicts = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts), wording.ToSave) // the engine has none before its first poll
 	var saved bytes.Buffer

@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/kfaketest"
@@ -111,7 +112,7 @@ func TestWhatAPlatformLacksIsNoProblem(t *testing.T) {
 			if last["FindCoordinator"] != first["FindCoordinator"] || (last["DescribeLogDirs"] == first["DescribeLogDirs"]) != s.Platform.Lacks.Has(model.LogSizes) {
 				t.Errorf("requests after one poll %v, after three %v", first, last)
 			}
-			core.Predictor.Observe(s)
+			core.Predictor.Observe(s, predictor.Rules{})
 			if got := core.Predictor.Report(s.At).Pairs[0].Basis.Names(); !slices.Equal(got, platform.basis) {
 				t.Errorf("basis %v, want %v", got, platform.basis)
 			}

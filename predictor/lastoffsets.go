@@ -6,29 +6,46 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// The protect command saves the committed offsets of the groups that it protects, and passes them to Predictor.Require
-// as "last known offsets". This file compares those offsets with what the polls show.
+// LastOffset is a committed offset that the protect command has saved. This file compares such offsets with what the
+// polls show.
+type LastOffset struct {
+	Key     model.PairKey
+	TopicID model.TopicID
+	Offset  model.Offset
+	// Ago is the time from the saving to the poll.
+	Ago model.Millis
+	// Markers counts the transaction markers that directly follow the offset.
+	Markers model.Offset
+	// Expires is the earliest time at which the offset may expire, or 0 if that is unknown.
+	Expires model.Instant
+	// Restored is when protect committed the offset again after it had expired, or 0.
+	Restored model.Instant
+	// Assumed is set if the group has never committed on the partition. Offset is then where it should begin to read.
+	Assumed bool
+	// HadMembers is set if the group has ever had members.
+	HadMembers bool
+}
 
 // partitionFor returns the partition of an offset that the protect command has saved. It returns nil if the last poll
 // cannot be compared with the offset, because the partition was not polled, its topic was re-created, or the group's
 // offsets were not read.
-func (p *Predictor) partitionFor(lastKnown PairMemory) *partition {
-	if !offsetsAreKnown(p.snapshot, lastKnown.Group) {
+func (p *Predictor) partitionFor(lastKnown LastOffset) *partition {
+	if !offsetsAreKnown(p.snapshot, lastKnown.Key.Group) {
 		return nil
 	}
-	return p.partitionOf(lastKnown.key(), lastKnown.ID)
+	return p.partitionOf(lastKnown.Key, lastKnown.TopicID)
 }
 
 // savedAt returns when the protect command saved a group's last known offset.
-func (p *Predictor) savedAt(lastKnown PairMemory) model.Instant {
+func (p *Predictor) savedAt(lastKnown LastOffset) model.Instant {
 	return p.snapshot.At.Add(-lastKnown.Ago)
 }
 
-// recallCommit passes two facts from an offset that the protect command has saved to the group's state on the
+// applyLastCommit passes two facts from an offset that the protect command has saved to the group's state on the
 // partition: when protect committed the offset again after it had expired (Restored), and when the offset will expire
 // (Expires). It must run before that state is updated with the poll.
-func (p *Predictor) recallCommit(lastKnown PairMemory) {
-	key := lastKnown.key()
+func (p *Predictor) applyLastCommit(lastKnown LastOffset) {
+	key := lastKnown.Key
 	pair, g := p.pairs.get(key), p.groups.Get(key.Group)
 	if pair == nil || g == nil {
 		return
@@ -37,81 +54,81 @@ func (p *Predictor) recallCommit(lastKnown PairMemory) {
 	if lastKnown.Assumed || p.partitionFor(lastKnown) == nil {
 		return
 	}
-	losses := pair.ObserveRestore(lastKnown.Position, lastKnown.Restored)
+	losses := pair.ObserveRestore(lastKnown.Offset, lastKnown.Restored)
 	p.losses.record(key, g, losses)
-	p.recallExpiry(lastKnown, pair)
+	p.applyLastExpiry(lastKnown, pair)
 }
 
-// recallExpiry gives a pair the earliest expiry that the protect command has saved with its offset.
-func (p *Predictor) recallExpiry(lastKnown PairMemory, pair *pairstate.Pair) {
-	sameOffset := pair.HasOffset() && pair.Offset().Value == lastKnown.Position
-	holds := p.groups.SavedExpiryHolds(lastKnown.Group, lastKnown.Expires, p.savedAt(lastKnown))
+// applyLastExpiry gives a pair the earliest expiry that the protect command has saved with its offset.
+func (p *Predictor) applyLastExpiry(lastKnown LastOffset, pair *pairstate.Pair) {
+	sameOffset := pair.HasOffset() && pair.Offset().Value == lastKnown.Offset
+	holds := p.groups.SavedExpiryHolds(lastKnown.Key.Group, lastKnown.Expires, p.savedAt(lastKnown))
 	if sameOffset && holds && pair.Expiry() == 0 {
 		pair.SetExpiry(lastKnown.Expires)
 	}
 }
 
-// recallOffset uses an offset that the protect command has saved as the group's position, if the coordinator has none.
+// applyLastOffset uses an offset that the protect command has saved as the group's position, if the coordinator has none.
 // It also looks for records that the group skipped before the first poll. It must run after the poll has been observed.
-func (p *Predictor) recallOffset(lastKnown PairMemory) {
+func (p *Predictor) applyLastOffset(lastKnown LastOffset) {
 	part := p.partitionFor(lastKnown)
-	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(lastKnown.Group) {
+	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(lastKnown.Key.Group) {
 		return
 	}
-	committed := has(p.snapshot.Groups[lastKnown.Group].Offsets, part.key)
+	committed := has(p.snapshot.Groups[lastKnown.Key.Group].Offsets, part.key)
 	if !committed {
-		p.groups.KeepExpired(lastKnown.Group, p.snapshot.At)
+		p.groups.KeepExpired(lastKnown.Key.Group, p.snapshot.At)
 	}
 	if lastKnown.HadMembers {
-		p.groups.MarkJoined(lastKnown.Group)
+		p.groups.MarkJoined(lastKnown.Key.Group)
 	}
 	// An assumed offset was never committed. It is where a group without a commit should begin to read.
 	if lastKnown.Assumed {
 		if !committed {
-			p.recallAssumed(lastKnown, part)
+			p.restoreAssumed(lastKnown, part)
 		}
 		return
 	}
 	if !committed {
-		p.recallMissing(lastKnown, part)
+		p.restoreMissing(lastKnown, part)
 	}
-	if pair := p.pairs.get(lastKnown.key()); pair != nil {
+	if pair := p.pairs.get(lastKnown.Key); pair != nil {
 		pair.Consumer().MarkReading() // The protect command saves only the offsets of a group that reads the topic.
-		p.recallExpiry(lastKnown, pair)
+		p.applyLastExpiry(lastKnown, pair)
 	}
 	p.recordUnwatchedSkip(lastKnown, part)
 }
 
-// recallAssumed restores the saved offset from which a group that never committed on a partition should begin to read.
+// restoreAssumed restores the saved offset from which a group that never committed on a partition should begin to read.
 // If the group did commit there and that offset has expired, the expired offset is kept instead.
-func (p *Predictor) recallAssumed(lastKnown PairMemory, part *partition) {
-	if pair := p.pairWithoutOffset(lastKnown.key(), part); !pair.Expired() {
-		pair.Assume(&part.state, lastKnown.Position)
+func (p *Predictor) restoreAssumed(lastKnown LastOffset, part *partition) {
+	if pair := p.pairWithoutOffset(lastKnown.Key, part); !pair.Expired() {
+		pair.Assume(&part.state, lastKnown.Offset)
 	}
 }
 
-// recallMissing handles an offset that the protect command has saved and the coordinator no longer has. That offset
+// restoreMissing handles an offset that the protect command has saved and the coordinator no longer has. That offset
 // becomes the group's expired offset, unless the predictor's own last offset is the same or was read later. An offset
 // that disappeared before it could expire is noted as deleted.
-func (p *Predictor) recallMissing(lastKnown PairMemory, part *partition) {
+func (p *Predictor) restoreMissing(lastKnown LastOffset, part *partition) {
 	s, savedAt := p.snapshot, p.savedAt(lastKnown)
-	pair := p.pairWithoutOffset(lastKnown.key(), part)
+	pair := p.pairWithoutOffset(lastKnown.Key, part)
 	own, logStart := pair.Offset(), part.state.Log().Start()
 	// The protect command raises an offset that is below the log start to the log start, so do the same before comparing.
-	differs := max(own.Value, logStart) != max(lastKnown.Position, logStart)
+	differs := max(own.Value, logStart) != max(lastKnown.Offset, logStart)
 	ownIsOutdated := differs && own.ReadAt < savedAt
 	isNews := !own.Known || ownIsOutdated
 	if isNews {
-		g := s.Groups[lastKnown.Group]
-		pair.RecallExpired(lastKnown.ID, lastKnown.Position, savedAt, lastKnown.Expires, pairstate.Unsubscribed(&g, lastKnown.Topic))
+		g := s.Groups[lastKnown.Key.Group]
+		pair.RestoreExpired(lastKnown.TopicID, lastKnown.Offset, savedAt, lastKnown.Expires, pairstate.Unsubscribed(&g, lastKnown.Key.Topic))
 	}
 	if savedAt >= s.Started {
 		return // The offset may have been committed after the poll read the offsets.
 	}
-	proof := p.groups.ProofBySavedExpiry(lastKnown.Group, lastKnown.Expires, savedAt, s.At)
+	proof := p.groups.ProofBySavedExpiry(lastKnown.Key.Group, lastKnown.Expires, savedAt, s.At)
 	expiredBeforeSaving := lastKnown.Expires != 0 && lastKnown.Expires <= savedAt
 	if proof != expiry.NoProof || isNews && !expiredBeforeSaving {
-		p.vanished.add(lastKnown.key(), proof)
+		p.vanished.add(lastKnown.Key, proof)
 	}
 }
 
@@ -126,15 +143,15 @@ func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairs
 	}
 	pair := p.pair(key)
 	pair.ObserveNoOffset()
-	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
+	pair.SetRequired(p.rules.mustRead(groupTopicOf(key)))
 	return pair
 }
 
 // recordUnwatchedSkip records what a group may have skipped while no exporter was watching: between the protect
 // command's saving of lastKnown and the first poll. It checks each group and partition once, and only if the state file
 // is older than lastKnown.
-func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
-	key, savedAt := lastKnown.key(), p.savedAt(lastKnown)
+func (p *Predictor) recordUnwatchedSkip(lastKnown LastOffset, part *partition) {
+	key, savedAt := lastKnown.Key, p.savedAt(lastKnown)
 	unwatched := savedAt < p.firstPoll && savedAt > p.saved.at
 	if !unwatched || p.skipChecked[key] {
 		return
@@ -142,10 +159,10 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 	p.skipChecked[key] = true
 	pair, log := p.pairs.get(key), part.state.Log()
 	// firstRecord is the saved offset, moved past any transaction markers that follow it.
-	firstRecord := (*pairstate.Remainder)(lastKnown.Remainder).FirstRecord(lastKnown.Position)
-	if pair.Offset().Value == lastKnown.Position {
+	firstRecord := lastKnown.Offset + max(0, lastKnown.Markers)
+	if pair.Offset().Value == lastKnown.Offset {
 		// The committed offset is unchanged, so the offsets from it up to firstRecord are still known to hold no records.
-		pair.RecallMarkers(firstRecord, log)
+		pair.RestoreMarkers(firstRecord, log)
 		return
 	}
 	expires := lastKnown.Expires
@@ -155,7 +172,7 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 	mayHaveExpired := expires <= p.firstPoll
 	recordsDeleted := firstRecord < log.Start()
 	mayHaveReset := pair.HasOffset() && (mayHaveExpired || recordsDeleted)
-	if mayHaveReset && !p.losses.hasSkip(key, lastKnown.ID, firstRecord+1) {
+	if mayHaveReset && !p.losses.hasSkip(key, lastKnown.TopicID, firstRecord+1) {
 		// This records a possible skip if the group is now past half of the offsets from firstRecord to the log end.
 		losses := pair.CountUnseenReturn(log, firstRecord, mayHaveExpired, p.snapshot.At)
 		p.losses.record(key, p.groups.Get(key.Group), losses)
