@@ -5,14 +5,12 @@ import (
 	"sync/atomic"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/advice/habits"
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // Config connects an Engine to a predictor, a cluster and a clock.
@@ -40,13 +38,12 @@ func MaxAge(interval model.Millis) model.Millis { return max(3*interval, 10_000)
 //
 // A published result is never modified: Step and ObserveSamples publish a changed copy in its place.
 //
-// Step, Follow, ObserveSamples and LastPoll must be called from one goroutine. The other methods are safe for concurrent use.
+// Step, ObserveSamples and LastPoll must be called from one goroutine. The other methods are safe for concurrent use.
 type Engine struct {
 	config    Config
 	predictor *lockedPredictor
 	judge     verdict.Judge
 	raises    rollback.Tracker
-	cluster   string // cluster is the ID that Follow was last given.
 	last      atomic.Pointer[Result]
 }
 
@@ -55,6 +52,27 @@ func New(config Config) *Engine {
 	e := &Engine{config: config, predictor: &lockedPredictor{p: config.Predictor}}
 	e.last.Store(&Result{})
 	return e
+}
+
+// Successor returns an engine for another cluster, with p as its predictor. Clusters have different offsets, so it
+// takes over only what describes the process: the number of polls, and when the last one succeeded.
+func (e *Engine) Successor(p Predictor) *Engine {
+	config, last := e.config, e.Last()
+	config.Predictor = p
+	next := New(config)
+	next.last.Store(&Result{Polls: last.Polls, LastSuccess: last.LastSuccess, LastWatched: last.LastWatched})
+	return next
+}
+
+// Accepts reports whether a snapshot may be given to Step. If it is of another cluster, it needs a Successor.
+func (e *Engine) Accepts(s *model.Snapshot) bool {
+	return !s.Reached || !IsOtherCluster(e.Last().cluster, s.ClusterID)
+}
+
+// IsOtherCluster reports whether a poll's cluster ID ends the polls of a cluster. A poll without an ID does not.
+func IsOtherCluster(cluster model.Maybe[string], polled string) bool {
+	id, isKnown := cluster.Get()
+	return isKnown && polled != "" && polled != id
 }
 
 // Input is one poll of the cluster.
@@ -74,6 +92,7 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 	last := e.Last()
 	r := last.copyForPoll(in)
 	if in.Snapshot.Reached {
+		r.cluster = model.Known(last.cluster.Or(in.Snapshot.ClusterID))
 		e.forecast(ctx, r, in.Searches)
 		e.protect(r, in.Protect)
 		e.followRaises(r)
@@ -225,42 +244,6 @@ func (e *Engine) publish(last, next *Result) *Result {
 	next.SaveNow = next.SaveNow || !next.hasSamePages(last)
 	e.last.Store(next)
 	return next
-}
-
-// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts, the readers' habits
-// and the retentions that people have raised.
-func (e *Engine) Memory() predictor.Memory {
-	m := e.predictor.Memory()
-	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts, wording.ToSave), e.raises.Save()
-	m.Habits = e.Last().Habits.Save()
-	return m
-}
-
-// Follow names the cluster of the next Step. If that is another cluster than before, the engine forgets its forecasts,
-// alerts, habits and raises, so that Recall can load those of the new one. The predictor notices the change itself.
-func (e *Engine) Follow(cluster string) {
-	if cluster == "" || cluster == e.cluster {
-		return
-	}
-	e.cluster, e.judge = cluster, verdict.Judge{}
-	e.raises.Forget()
-	r := *e.Last()
-	r.Report, r.Protection, r.Verdicts, r.Raises, r.Findings, r.Volumes, r.Totals = nil, nil, nil, nil, nil, nil, Totals{}
-	r.hasListedGroups = false
-	e.last.Store(&r)
-}
-
-// Recall loads the content of a state file into the engine. The saved alerts, habits and retention raises are loaded only
-// before the first forecast, so that they do not replace newer ones. The predictor's part is always loaded.
-func (e *Engine) Recall(m predictor.Memory) {
-	e.predictor.Recall(m)
-	if last := e.Last(); last.Report == nil {
-		restored := *last
-		restored.Habits = habits.Restore(m.Habits)
-		e.last.CompareAndSwap(last, &restored)
-		e.judge.Restore(m.Verdicts)
-		e.raises.Restore(m.Raises)
-	}
 }
 
 // Logs describes each partition of a topic as the predictor models it: its offsets, its estimated segments and the

@@ -21,8 +21,8 @@ type Predictor interface {
 	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
 	Logs(topic string, now model.Instant) []predictor.Log
 	LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
-	Memory() predictor.Memory
-	Recall(state predictor.Memory)
+	Save() predictor.State
+	Restore(state predictor.State)
 }
 
 // lockedPredictor serializes the calls that the poll loop and the HTTP handlers make to a Predictor. No
@@ -98,14 +98,14 @@ func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []
 	return l.p.LogsWithoutReaders(topic, now)
 }
 
-func (l *lockedPredictor) Memory() predictor.Memory {
+func (l *lockedPredictor) Save() predictor.State {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.p.Memory()
+	return l.p.Save()
 }
 
-func (l *lockedPredictor) Recall(state predictor.Memory) {
+func (l *lockedPredictor) Restore(state predictor.State) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.p.Recall(state)
+	l.p.Restore(state)
 }

@@ -31,6 +31,8 @@ type Result struct {
 
 	// The remaining fields of the struct describe the last poll that reached a broker.
 
+	// cluster is the cluster ID of the first such poll.
+	cluster model.Maybe[string]
 	// LastSuccess holds the time at which the engine finished the last poll that reached a broker.
 	LastSuccess model.Read[struct{}]
 	// LastWatched is that time for the last such poll without an Obstacle.

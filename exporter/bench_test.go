@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/common/expfmt"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -36,7 +37,7 @@ func BenchmarkPage(b *testing.B) {
 		source := &exportertest.Source{PollFunc: func(context.Context, func() model.Instant) *model.Snapshot { return snap }}
 		forecasts := &exportertest.Predictor{ReportFunc: func(*model.Snapshot, model.Instant) *predictor.Report { return report }}
 		clock := func() time.Time { return time.UnixMilli(int64(now)) }
-		r, err := exporter.New(exporter.Config{PollInterval: time.Hour}, source, forecasts, clock, slog.New(slog.DiscardHandler))
+		r, err := exporter.New(exporter.Config{PollInterval: time.Hour}, source, func() engine.Predictor { return forecasts }, clock, slog.New(slog.DiscardHandler))
 		if err != nil {
 			b.Fatal(err)
 		}

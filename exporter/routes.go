@@ -36,7 +36,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		return nil, fmt.Errorf("check telemetry path: %w", err)
 	}
 	status, err := statuspage.New(statuspage.Config{
-		View: r.view, Now: r.now, Logs: r.engine.LogsWithoutReaders, Lags: r.lags, MetricsPath: telemetryPath, PollInterval: r.cfg.PollInterval,
+		View: r.view, Now: r.now, Logs: r.logsWithoutReaders, Lags: r.lags, MetricsPath: telemetryPath, PollInterval: r.cfg.PollInterval,
 	})
 	if err != nil {
 		return nil, err

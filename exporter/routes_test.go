@@ -15,6 +15,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -166,7 +167,7 @@ func TestTheTelemetryPathTakesPrecedenceOverThatOfKafkaExporter(t *testing.T) {
 
 func TestTheTelemetryPathTakesPrecedenceOverTheLossesRoute(t *testing.T) {
 	var neverPolled struct{ exporter.Source }
-	r, err := exporter.New(exporter.Config{PollInterval: time.Minute}, neverPolled, predictor.New(predictor.Config{}), nil, nil)
+	r, err := exporter.New(exporter.Config{PollInterval: time.Minute}, neverPolled, func() engine.Predictor { return predictor.New(predictor.Config{}) }, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

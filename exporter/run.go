@@ -2,13 +2,11 @@ package exporter
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 )
 
@@ -21,7 +19,7 @@ func (r *Runtime) Run(ctx context.Context) {
 	r.tuneGC(leastGCPercent)
 	r.stateFile.Load()
 	r.announceLoaded()
-	defer r.stateFile.Close(r.engine)
+	defer func() { r.stateFile.Close(r.engine()) }()
 	for ctx.Err() == nil {
 		r.poll(ctx, true)
 		select { // drop a tick that fired during the poll
@@ -31,12 +29,6 @@ func (r *Runtime) Run(ctx context.Context) {
 		untilNextPoll := r.cfg.PollInterval - time.Since(began)%r.cfg.PollInterval
 		r.waitForPoll(ctx, ticker.C, time.Now().Add(untilNextPoll))
 	}
-}
-
-// announceLoaded tells the log of losses and the source what the state file holds.
-func (r *Runtime) announceLoaded() {
-	r.lossLog.MarkLogged(r.stateFile.LoadedLosses())
-	r.source.RestoreGroups(r.stateFile.LoadedGroups())
 }
 
 // poll reads the cluster, runs the engine and publishes its result. It starts again at most once, so that an
@@ -52,7 +44,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	if parent.Err() != nil {
 		return // shutting down: cancelled requests say nothing about the cluster
 	}
-	if snapshot.Reached && r.stateFile.Follow(r.engine, snapshot.ClusterID) {
+	if snapshot.Reached && r.chooseStateFile(snapshot.ClusterID) {
 		r.announceLoaded()
 		if mayRepeat && r.isIncomplete(snapshot) {
 			r.poll(parent, false)
@@ -60,12 +52,12 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 		}
 	}
 	if snapshot.Reached {
-		r.engine.Follow(snapshot.ClusterID)
-		r.stateFile.Restore(r.engine)
+		r.chooseEngine(snapshot)
+		r.stateFile.Restore(r.engine())
 	}
 	r.observeSamplesOfPoll(snapshot)
 	r.alerts.Refresh(r.logger)
-	result := r.engine.Step(ctx, engine.Input{Snapshot: snapshot, Settings: r.alerts.Settings(), Protect: r.protectStep(parent)})
+	result := r.engine().Step(ctx, engine.Input{Snapshot: snapshot, Settings: r.alerts.Settings(), Protect: r.protectStep(parent)})
 	if parent.Err() != nil {
 		return
 	}
@@ -78,7 +70,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	next.StateFileFailing, next.OverridesFailing = r.stateFileFailing(), r.overridesFailing()
 	r.problemLog.Update(next)
 	next.SetupNotes = r.setup.Update(parent, result, r.clock())
-	r.lags.Record(result)
+	r.lags().Record(result)
 	r.publish(next)
 	r.alertLog.Update(result.Verdicts, r.view().Login(), r.now())
 	r.responses.Prerender(r.view())
@@ -87,14 +79,6 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	// before the write, whose copy of the state would raise the heap goal.
 	r.collectGarbage()
 	r.saveIfDue()
-}
-
-// isIncomplete reports whether the first snapshot of a cluster was read with the wrong expectations: the source had
-// the topics and groups of the previous cluster, or did not look for a saved group, which would then count as gone.
-func (r *Runtime) isIncomplete(first *model.Snapshot) bool {
-	followsAnotherCluster := r.current.Load().Report != nil
-	isMissing := func(group string) bool { return first.Groups[group].Name == "" }
-	return followsAnotherCluster || slices.ContainsFunc(r.stateFile.LoadedGroups(), isMissing)
 }
 
 // protectStep returns nil unless the command is protect. The step has its own time limit, apart from the poll's.
@@ -119,6 +103,6 @@ func (r *Runtime) publish(next *view.State) {
 // saveIfDue gives the published state to the state file.
 func (r *Runtime) saveIfDue() {
 	if s := r.current.Load(); s.Snapshot.Reached {
-		r.stateFile.SaveIfDue(r.engine, &s.Result)
+		r.stateFile.SaveIfDue(r.engine(), &s.Result)
 	}
 }

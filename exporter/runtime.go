@@ -21,16 +21,16 @@ import (
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/web/httpcache"
-	"kafka-retention-exporter/web/lag"
 )
 
 // Runtime polls one cluster and serves the results.
 type Runtime struct {
-	cfg     Config
-	source  Source
-	engine  *engine.Engine
-	clock   func() time.Time
-	started time.Time
+	cfg    Config
+	source Source
+	// newPredictor is called once for each cluster.
+	newPredictor func() engine.Predictor
+	clock        func() time.Time
+	started      time.Time
 
 	// Used only by the poll loop.
 	problemLog *eventlog.Problems
@@ -44,22 +44,23 @@ type Runtime struct {
 
 	// Shared with the HTTP handlers.
 	current      atomic.Pointer[view.State] // never nil
+	cluster      atomic.Pointer[cluster]    // never nil
 	progress     atomic.Int64               // nanoseconds from started until the loop last began or ended a poll
 	pollDuration prometheus.Histogram
 	logs         *query.LogReader
-	lags         *lag.History
 	scrapes      *setup.Scrapes
 	views        view.Cache
 	// Each path of metrics has its own cache.
 	responses, kafkaExporterResponses httpcache.Cache
 }
 
-// New returns a Runtime that has not polled yet. A nil clock is time.Now, a nil logger slog.Default().
-func New(cfg Config, source Source, p engine.Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
+// New returns a Runtime that has not polled yet. It calls newPredictor once for each cluster that the polls reach.
+// A nil clock is time.Now, a nil logger slog.Default().
+func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
 	if err := checkPollInterval(cfg.PollInterval); err != nil {
 		return nil, fmt.Errorf("check poll interval: %w", err)
 	}
-	if source == nil || p == nil {
+	if source == nil || newPredictor == nil {
 		return nil, errors.New("source and predictor must not be nil")
 	}
 	if clock == nil {
@@ -74,18 +75,16 @@ func New(cfg Config, source Source, p engine.Predictor, clock func() time.Time, 
 	}
 	alerts.LogWarnings(logger)
 	r := &Runtime{
-		cfg: cfg, source: source, clock: clock, started: time.Now(),
+		cfg: cfg, source: source, newPredictor: newPredictor, clock: clock, started: time.Now(),
 		problemLog: eventlog.NewProblems(logger), lossLog: eventlog.NewLosses(logger), pollDuration: metrics.NewPollDuration(),
-		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger, alertLog: alertlog.New(logger, cfg.ExternalURL),
-		lags: lag.NewHistory(model.MillisOf(cfg.PollInterval)), scrapes: setup.NewScrapes(cfg.PollInterval),
+		alerts: alerts, logger: logger, alertLog: alertlog.New(logger, cfg.ExternalURL),
+		scrapes: setup.NewScrapes(cfg.PollInterval),
 	}
-	if cfg.CreateStateDirectory {
-		r.stateFile.CreateDirectoryOnWrite()
-	}
+	r.stateFile = r.newStateFile()
 	r.setup = setup.Notes{Logger: logger, Scrapes: r.scrapes}
-	r.engine = engine.New(engine.Config{
-		Predictor: p, Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
-	})
+	r.use(engine.New(engine.Config{
+		Predictor: newPredictor(), Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
+	}))
 	r.logs = newLogReader(source, r.engine)
 	state := view.NewState(cfg.Metrics.MaxPairs)
 	state.Settings, state.OverridesFailing = alerts.Settings(), r.overridesFailing()
@@ -130,9 +129,9 @@ func (r *Runtime) view() *view.View {
 }
 
 // newLogReader returns the reader behind whatif, the only route that waits for brokers.
-func newLogReader(source Source, e *engine.Engine) *query.LogReader {
+func newLogReader(source Source, current func() *engine.Engine) *query.LogReader {
 	return &query.LogReader{
-		Engine: e, Lookup: source.AwaitRecordTimes, Timeout: minPollTimeout,
+		Engine: current, Lookup: source.AwaitRecordTimes, Timeout: minPollTimeout,
 		SegmentsTimeout: minPollTimeout * 3 / 4, // slow lookups must leave time for the cutoffs
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
@@ -16,7 +17,7 @@ func TestNilClockAndLoggerAreDefaults(t *testing.T) {
 		r := exportertest.NewRig(t, time.Second, time.Now, exportertest.HealthyCluster)
 		var err error
 		cfg := exporter.Config{PollInterval: time.Second, StateFile: t.TempDir()} // a directory causes a warning
-		if r.Runtime, err = exporter.New(cfg, r.Source, r.Predictor, nil, nil); err != nil {
+		if r.Runtime, err = exporter.New(cfg, r.Source, func() engine.Predictor { return r.Predictor }, nil, nil); err != nil {
 			t.Fatal(err)
 		}
 		r.Start()
@@ -29,7 +30,7 @@ func TestNilClockAndLoggerAreDefaults(t *testing.T) {
 
 func TestNilSourceOrPredictorIsAnError(t *testing.T) {
 	cfg := exporter.Config{PollInterval: time.Second}
-	if _, err := exporter.New(cfg, nil, &exportertest.Predictor{}, nil, nil); err == nil {
+	if _, err := exporter.New(cfg, nil, func() engine.Predictor { return &exportertest.Predictor{} }, nil, nil); err == nil {
 		t.Error("a nil source was accepted")
 	}
 	if _, err := exporter.New(cfg, &exportertest.Source{}, nil, nil, nil); err == nil {

@@ -42,14 +42,14 @@ func (r *Runtime) sample(ctx context.Context, pairs []model.PairKey) {
 // They precede its snapshot.
 func (r *Runtime) observeSamplesOfPoll(poll *model.Snapshot) {
 	wasLong := poll.At.Sub(poll.Started) > model.SampleInterval(model.MillisOf(r.cfg.PollInterval))
-	if last := r.engine.Last().Report; wasLong && last != nil && len(last.Sample) > 0 {
+	if last := r.engine().Last().Report; wasLong && last != nil && len(last.Sample) > 0 {
 		r.observeSamples(poll.Samples)
 	}
 }
 
 // observeSamples publishes a loss that the samples show without waiting for the next poll.
 func (r *Runtime) observeSamples(samples []model.OffsetSample) {
-	if result := r.engine.ObserveSamples(samples); result != nil {
+	if result := r.engine().ObserveSamples(samples); result != nil {
 		r.publish(r.current.Load().With(result))
 		r.saveIfDue()
 	}

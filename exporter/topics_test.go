@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
@@ -41,7 +42,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		f, never := &report.Pairs[i], model.Known(model.Forever)
 		f.State, f.Loss, f.Earliest, f.Latest = model.Known(predictor.CaughtUp), never, never, never
 	}
-	saved := predictor.Memory{Cluster: s.ClusterID, At: now}
+	saved := engine.State{Cluster: s.ClusterID, Predictor: predictor.State{At: now}}
 	for name := range s.Topics {
 		saved.Habits = append(saved.Habits, fmt.Appendf(nil, `{"n":%q,"a":%d,"w":%d}`, name, now, 16*day))
 	}

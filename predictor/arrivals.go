@@ -130,7 +130,7 @@ func (p *Predictor) observeArrival(key model.PairKey, a arrival, r readerOfTopic
 		if r.expiredAt != 0 && !p.rules.mustRead(groupTopicOf(key)) {
 			pair.ExpireAssumed(a.part.state.Log(), r.expiredAt, r.dueAt)
 		}
-		m := savePair(key, pair, p.saved.at)
+		m := pair.Save(key, p.saved.at)
 		m.Ago = p.saved.at.Sub(max(r.expiredAt, r.readAt))
 		p.saved.pairs[key] = m
 		return
@@ -206,7 +206,7 @@ func (p *Predictor) pairsOn(gt groupTopic) iter.Seq2[model.PairKey, *pairstate.P
 			key := gt.pairKey(part)
 			pair := p.pairs.get(key)
 			if m, isSaved := p.saved.pairs[key]; pair == nil && isSaved {
-				pair = m.restore(p.saved.at)
+				pair = p.saved.restore(m)
 			}
 			if pair != nil && pair.Offset().Topic == part.state.ID() && !yield(key, pair) {
 				return

@@ -85,9 +85,9 @@ func TestArrivalTimesStayExactAfterDaysAndARestart(t *testing.T) {
 		g.committed = model.Offset(min(t, 2*day) / second)
 	}
 	s.pollRange(0, 2*day+30*minute, advance)
-	saved := s.pred.Memory()
+	saved := s.pred.Save()
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
-	s.pred.Recall(saved)
+	s.pred.Restore(saved)
 	s.pollRange(2*day+35*minute, 2*day+45*minute, advance)
 	f := s.forecast("g")
 	f.wantUsed(0.75)
@@ -104,9 +104,9 @@ func TestFailedLookupAfterARestartDoesNotAgeTheBacklog(t *testing.T) {
 	s.pollRange(0, 50*minute, advance)
 	s.forecast("g").wantUsed(0.5)
 
-	saved := s.pred.Memory()
+	saved := s.pred.Save()
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
-	s.pred.Recall(saved)
+	s.pred.Restore(saved)
 	s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
 	s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.Stamped]{} })
 	s.pollRange(51*minute, 52*minute, advance)

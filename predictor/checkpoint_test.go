@@ -6,13 +6,14 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
 // restart replaces the predictor with one restored from its checkpoint, and returns the checkpoint.
-func (s *fixture) restart() predictor.Memory {
-	saved := s.pred.Memory()
+func (s *fixture) restart() predictor.State {
+	saved := s.pred.Save()
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
-	s.pred.Recall(saved)
+	s.pred.Restore(saved)
 	return saved
 }
 
@@ -135,15 +136,15 @@ func TestCheckpointRoundTrip(t *testing.T) {
 		s.retain(now, hour)
 		s.groups["g"].committed = s.end * 3 / 4
 	})
-	saved := s.pred.Memory()
-	if len(saved.Partitions) != 1 || len(saved.Pairs) != 1 || len(saved.Groups) != 1 || len(saved.Phases) != 1 || len(saved.Widths) == 0 {
+	saved := s.pred.Save()
+	if len(saved.Partitions) != 1 || len(saved.Pairs) != 1 || len(saved.Groups) != 1 || len(saved.Timings) != 1 || len(saved.Errors) == 0 {
 		t.Fatalf("incomplete checkpoint: %+v", saved)
 	}
 	s.restart()
 	s.pollAt(3 * hour)
-	restored := s.pred.Memory()
-	if !reflect.DeepEqual(saved.Widths, restored.Widths) || !reflect.DeepEqual(saved.Phases, restored.Phases) {
-		t.Errorf("saved %+v %+v, restored %+v %+v", saved.Widths, saved.Phases, restored.Widths, restored.Phases)
+	restored := s.pred.Save()
+	if !reflect.DeepEqual(saved.Errors, restored.Errors) || !reflect.DeepEqual(saved.Timings, restored.Timings) {
+		t.Errorf("saved %+v %+v, restored %+v %+v", saved.Errors, saved.Timings, restored.Errors, restored.Timings)
 	}
 	saved.Partitions[0].Ends, restored.Partitions[0].Ends = nil, nil // downsampling twice leaves fewer points
 	if !reflect.DeepEqual(saved.Partitions, restored.Partitions) {
@@ -159,19 +160,19 @@ func TestCheckpointRoundTrip(t *testing.T) {
 func TestSegmentBaseOfAnotherEpochIsNotRestored(t *testing.T) {
 	s := fastPollFixture(t, settings(hour, -1, 5*minute))
 	s.pollRange(0, 2*hour, func(now model.Millis) { s.retain(now, hour) })
-	if !s.pred.Memory().Partitions[0].Base {
+	if !s.pred.Save().Partitions[0].Base {
 		t.Fatal("the log start after retention was not saved as a segment base")
 	}
 	saved := s.restart()
 	s.pollAt(2 * hour)
-	if !s.pred.Memory().Partitions[0].Base {
+	if !s.pred.Save().Partitions[0].Base {
 		t.Error("the segment base was not restored")
 	}
 	saved.Partitions[0].Epoch++
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
-	s.pred.Recall(saved)
+	s.pred.Restore(saved)
 	s.pollAt(2 * hour)
-	if s.pred.Memory().Partitions[0].Base {
+	if s.pred.Save().Partitions[0].Base {
 		t.Error("the segment base of another epoch was restored")
 	}
 }
@@ -190,8 +191,8 @@ func TestExpiredOffsetsAreReportedAcrossRestarts(t *testing.T) {
 			s.pollAfter(pollInterval)
 			if c.whileDown {
 				if m := s.restart(); c.releasedFile {
-					m.Groups[0] = predictor.GroupMemory{Group: "g", Busy: m.Groups[0].Busy}
-					s.pred.Recall(m)
+					m.Groups[0] = checkpoint.Group{Group: "g", Busy: m.Groups[0].Busy}
+					s.pred.Restore(m)
 				}
 			}
 			g.noCommit, g.unlisted = true, !c.groupStays

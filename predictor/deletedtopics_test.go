@@ -187,28 +187,15 @@ func TestTopicRecreatedAndReadToTheSameOffset(t *testing.T) {
 	f.wantBetween("loss", f.Loss, 7*day, 7*day+20*minute)
 }
 
-// New topic IDs under a new cluster ID mean a switch to a standby cluster, which deletes nothing.
-// Under the same cluster ID the topic was recreated, and its unread records are lost.
-func TestNewClusterIDResetsState(t *testing.T) {
-	for name, c := range map[string]struct {
-		then string
-		lost int64
-	}{
-		"switch to a standby cluster": {"spare", 0},
-		"topic recreated":             {"main", 4000},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s, cluster := newFixture(t, settings(7*day, -1, 7*day)), "main"
-			s.editSnapshot = func(snap *model.Snapshot) { snap.ClusterID = cluster }
-			s.maxTimestamp, s.end = sameTimestamp(0), 10_000
-			s.addGroup("g", 6000)
-			s.pollRange(0, 5*minute, func(model.Millis) {})
-			cluster, s.id = c.then, model.TopicID{2}
-			s.pollRange(5*minute+pollInterval, 10*minute, func(model.Millis) {})
-			if got := s.forecast("g").LostOffsets; got != c.lost {
-				t.Errorf("%d offsets are lost, want %d", got, c.lost)
-			}
-		})
+func TestANewTopicIDLosesTheUnreadRecords(t *testing.T) {
+	s := newFixture(t, settings(7*day, -1, 7*day))
+	s.maxTimestamp, s.end = sameTimestamp(0), 10_000
+	s.addGroup("g", 6000)
+	s.pollRange(0, 5*minute, func(model.Millis) {})
+	s.id = model.TopicID{2}
+	s.pollRange(5*minute+pollInterval, 10*minute, func(model.Millis) {})
+	if got := s.forecast("g").LostOffsets; got != 4000 {
+		t.Errorf("%d offsets are lost, want 4000", got)
 	}
 }
 

@@ -62,7 +62,7 @@ func TestRetentionIsNotMistakenForDeleteRecords(t *testing.T) {
 			s.start = model.Offset((now+30*minute)/second) / 1801 * 1801
 			base = s.start
 		})
-		if saved := s.pred.Memory().Partitions[0]; !saved.Base {
+		if saved := s.pred.Save().Partitions[0]; !saved.Base {
 			t.Error("the log start is not recognized as a segment base")
 		}
 	}

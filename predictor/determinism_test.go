@@ -10,18 +10,18 @@ import (
 
 // The result must not depend on the order in which Go iterates over a snapshot's maps.
 func TestSamePollsGiveTheSameResult(t *testing.T) {
-	run := func() (*predictor.Report, predictor.Memory) {
+	run := func() (*predictor.Report, predictor.State) {
 		p := predictor.New(predictor.Config{Poll: pollInterval})
 		var r *predictor.Report
 		for at := hour; at < 2*hour; at += pollInterval {
 			r = pollDeletingLogs(t, p, at)
 		}
-		return r, p.Memory()
+		return r, p.Save()
 	}
 	first, firstState := run()
 	again, againState := run()
-	if len(first.Losses) < 2 || len(firstState.Widths) == 0 {
-		t.Fatalf("%d loss records and %d classes of forecast errors, want some of both", len(first.Losses), len(firstState.Widths))
+	if len(first.Losses) < 2 || len(firstState.Errors) == 0 {
+		t.Fatalf("%d loss records and %d classes of forecast errors, want some of both", len(first.Losses), len(firstState.Errors))
 	}
 	if !reflect.DeepEqual(first, again) {
 		t.Error("the reports differ")

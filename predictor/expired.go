@@ -25,11 +25,11 @@ func (p *Predictor) followExpired() {
 		followed[key.Group] = true
 		if part := p.partitionWithNews(key, saved.ID, max(saved.Position, saved.Counted)); part != nil {
 			const hasReturned = false
-			p.losses.record(key, &model.Group{}, saved.restore(p.saved.at).DeletedSinceExpiry(part.state.Log(), hasReturned, p.snapshot.At))
+			p.losses.record(key, &model.Group{}, p.saved.restore(saved).DeletedSinceExpiry(part.state.Log(), hasReturned, p.snapshot.At))
 		}
 	}
 	if gone := p.groups.ForgetGone(p.snapshot.At, followed); len(gone) > 0 {
-		maps.DeleteFunc(p.saved.pairs, func(key model.PairKey, _ PairMemory) bool { return gone[key.Group] })
+		maps.DeleteFunc(p.saved.pairs, func(key model.PairKey, _ SavedPair) bool { return gone[key.Group] })
 	}
 }
 
@@ -72,7 +72,7 @@ func (p *Predictor) followsPair(key model.PairKey, pair *pairstate.Pair) bool {
 	return pair.Expired() && !p.groups.Deleted(key.Group) && (isExpectedBack || pair.Required())
 }
 
-func (p *Predictor) followsSaved(key model.PairKey, m *PairMemory) bool {
+func (p *Predictor) followsSaved(key model.PairKey, m *SavedPair) bool {
 	if !m.Expired || m.Deleted || !p.groups.Gone(key.Group) {
 		return false
 	}

@@ -214,11 +214,11 @@ func TestAnExpiredGroupIsForgotten(t *testing.T) {
 		for range days - 1 {
 			s.pollAfter(day)
 		}
-		if m := s.pred.Memory(); len(m.Pairs) != 1 {
+		if m := s.pred.Save(); len(m.Pairs) != 1 {
 			t.Errorf("before %d days, the state has the pairs %+v", days, m.Pairs)
 		}
 		s.pollAfter(2 * day)
-		if m := s.pred.Memory(); len(m.Pairs)+len(m.Groups) > 0 {
+		if m := s.pred.Save(); len(m.Pairs)+len(m.Groups) > 0 {
 			t.Errorf("after %d days, the state has pairs %+v and groups %+v", days, m.Pairs, m.Groups)
 		}
 	}
@@ -321,10 +321,10 @@ func TestAnUpgradeReopensNoWarning(t *testing.T) {
 	if r := s.onlyLoss(); r.Skip().State != predictor.SkipRewoundShort {
 		t.Fatalf("the account is %+v", r.Account())
 	}
-	older := s.pred.Memory()
+	older := s.pred.Save()
 	older.Losses[0].Rewind.FellShort = false
 	s.pred = predictor.New(predictor.Config{Poll: pollInterval})
-	s.pred.Recall(older)
+	s.pred.Restore(older)
 	s.pollAfter(pollInterval)
 	if r := s.onlyLoss(); r.Skip().IsRisk() || r.Account().Readable != (predictor.OffsetRange{From: 100, To: 60_000}) {
 		t.Errorf("the account is %+v", r.Account())

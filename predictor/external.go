@@ -38,8 +38,8 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 // for a group whose offsets are stored outside Kafka and have not been read since the exporter started.
 func (p *Predictor) restoreSource(g model.Group, s *model.Snapshot) model.Group {
 	g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{}
-	add := func(saved PairMemory, savedAt model.Instant) {
-		key := saved.key().PartitionKey
+	add := func(saved SavedPair, savedAt model.Instant) {
+		key := saved.Key().PartitionKey
 		part, polled := s.Partitions[key]
 		sameLog := polled && part.TopicID == saved.ID
 		offsetGone := saved.Expired || saved.NoOffset || saved.TopicDeleted != 0

@@ -130,9 +130,9 @@ func TestSizesCarryOverToANewLeader(t *testing.T) {
 		before, old := s.forecast("g"), s.partition()
 		loss := before.Loss.Or(0).Sub(epoch)
 		if restart {
-			state := s.pred.Memory()
+			state := s.pred.Save()
 			s.pred, old = predictor.New(predictor.Config{}), model.Partition{}
-			s.pred.Recall(state)
+			s.pred.Restore(state)
 		}
 		for i := range model.Millis(5) {
 			at := 4*hour + 50*minute + (i+1)*pollInterval

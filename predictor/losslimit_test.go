@@ -20,7 +20,7 @@ func trimmed(records []predictor.LossRecord) *predictor.Predictor {
 	}
 	p := predictor.New(predictor.Config{LossRecords: 1})
 	isExempt := func(group, _ string) bool { return strings.HasPrefix(group, "exempt") }
-	p.Recall(predictor.Memory{At: trimmedAt, Losses: records})
+	p.Restore(predictor.State{At: trimmedAt, Losses: records})
 	p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt}, predictor.Rules{IsExempt: isExempt})
 	return p
 }
@@ -47,14 +47,14 @@ func TestClosedRecordsAreMergedByTopicAndDoubt(t *testing.T) {
 	p := trimmed(records)
 	for _, when := range []string{"at first", "after the unmerged records of another exporter"} {
 		var got []string
-		for _, r := range p.Memory().Losses {
+		for _, r := range p.Save().Losses {
 			a := r.Account()
 			got = append(got, fmt.Sprintf("%d: %v has %d certain, and %d in doubt within %v", r.ID, a.Gone, a.CertainRecords, a.InDoubtRecords, a.InDoubt))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s, the accounts are\n%s", when, strings.Join(got, "\n"))
 		}
-		p.Recall(predictor.Memory{At: trimmedAt, Losses: records})
+		p.Restore(predictor.State{At: trimmedAt, Losses: records})
 	}
 }
 
@@ -74,7 +74,7 @@ func TestTheHardLimitDropsOpenRecordsLast(t *testing.T) {
 				records = append(records, r)
 			}
 		}
-		m, kept := trimmed(records).Memory(), map[string]int{}
+		m, kept := trimmed(records).Save(), map[string]int{}
 		for _, r := range m.Losses {
 			kept[r.Topic]++
 		}

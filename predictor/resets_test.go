@@ -110,14 +110,14 @@ func (r *resetRun) runUntil(t model.Millis) {
 
 // restartAt stops the exporter now and starts it with its state at t; meanwhile may be nil.
 func (r *resetRun) restartAt(t model.Millis, meanwhile func()) {
-	state := r.pred.Memory()
+	state := r.pred.Save()
 	r.down = true
 	if meanwhile != nil {
 		meanwhile()
 	}
 	r.runUntil(t)
 	r.down, r.report, r.pred = false, nil, predictor.New(predictor.Config{Poll: r.poll})
-	r.pred.Recall(state)
+	r.pred.Restore(state)
 }
 
 // stopRetention ends the retention checks without a change of settings: their times then fall between ticks.

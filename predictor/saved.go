@@ -19,12 +19,17 @@ import (
 // Invariant: each pair's Ago is the age of its offset at the time in the field at, even if the pair was added later.
 type savedState struct {
 	partitions map[model.PartitionKey]checkpoint.Partition
-	pairs      map[model.PairKey]PairMemory
+	pairs      map[model.PairKey]SavedPair
 	at         model.Instant // at is the time of the state file's last poll, or 0 without a state file.
 }
 
 func newSavedState(at model.Instant) savedState {
-	return savedState{map[model.PartitionKey]checkpoint.Partition{}, map[model.PairKey]PairMemory{}, at}
+	return savedState{map[model.PartitionKey]checkpoint.Partition{}, map[model.PairKey]SavedPair{}, at}
+}
+
+// restore rebuilds a pair from one of s.pairs.
+func (s *savedState) restore(saved SavedPair) *pairstate.Pair {
+	return pairstate.Restore(upgradePair(saved), s.at)
 }
 
 // takePair removes a pair's checkpoint and returns the restored pair. Without a checkpoint it returns an empty pair.
@@ -34,17 +39,17 @@ func (s *savedState) takePair(key model.PairKey) *pairstate.Pair {
 		return &pairstate.Pair{}
 	}
 	delete(s.pairs, key)
-	return m.restore(s.at)
+	return s.restore(m)
 }
 
 // addDeleted saves a group's state on a partition whose topic was deleted, and the offset range of the deleted log. If
 // the topic is re-created, the saved offset and that range show what the group had not read.
 func (s *savedState) addDeleted(key model.PairKey, pair *pairstate.Pair, log *history.Log, now model.Instant) {
-	m := savePair(key, pair, s.at)
+	m := pair.Save(key, s.at)
 	m.TopicDeleted = now
 	// The offset went with its topic, so it counts as neither expired nor deleted by an operator.
 	m.Expired, m.Deleted = false, false
-	m.Pace = nil // The history of the consumption rate is not needed to count a loss.
+	m.Consumer = nil // The history of the consumption rate is not needed to count a loss.
 	s.pairs[key] = m
 	s.partitions[key.PartitionKey] = checkpoint.Partition{
 		Topic: key.Topic, Partition: key.Partition, ID: m.ID, At: now, Leader: -1, Start: log.Start(), End: log.End(),
@@ -90,7 +95,7 @@ func (s *savedState) lostWithPartition(key model.PairKey, poll *model.Snapshot) 
 	if !hasOldLog || oldLog.ID != saved.ID {
 		return nil
 	}
-	pair := saved.restore(s.at)
+	pair := s.restore(saved)
 	saved.NoOffset = true // This keeps the next poll from returning the loss again.
 	s.pairs[key] = saved
 	return pair.Recreate(topic.ID, &logstate.DeletedLog{ID: oldLog.ID, Start: oldLog.Start, End: oldLog.End}, poll.At)

@@ -102,12 +102,12 @@ func TestOlderStateFilesImplySeenReadingForOffsetsInUse(t *testing.T) {
 	s.pollAt(0)
 	stopped.state = "Empty"
 	s.pollAfter(pollInterval)
-	saved := s.pred.Memory()
+	saved := s.pred.Save()
 	for i := range saved.Pairs {
 		saved.Pairs[i].SeenReading = nil
 	}
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
-	s.pred.Recall(saved)
+	s.pred.Restore(saved)
 	s.pollAfter(pollInterval)
 	if stopped, found := s.forecast("stopped").SeenReading, s.forecast("found").SeenReading; !stopped || found {
 		t.Errorf("SeenReading is %v for a group that was seen to stop and %v for one that was found stopped", stopped, found)

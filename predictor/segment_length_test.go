@@ -116,7 +116,7 @@ func TestNoLengthIsLearnedIfTheConfigExplainsRolls(t *testing.T) {
 		s.maxTimestamp = evenTimestamps(-2*hour, second)
 		s.addGroup("g", 5100)
 		s.pollRange(0, hour, func(now model.Millis) { s.advanceLog(now, 0, 500) })
-		if saved := s.pred.Memory().Partitions[0]; saved.Strides != nil {
+		if saved := s.pred.Save().Partitions[0]; saved.Strides != nil {
 			t.Errorf("learned segment lengths %v, want none", saved.Strides)
 		}
 		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 5499*second, 5499*second+310*second)
@@ -160,7 +160,7 @@ func TestNoLengthIsLearnedFromDeleteRecords(t *testing.T) {
 		s.advanceLog(now, 0, 1<<40)
 		s.start = 1000 + 500*model.Offset(now/(10*minute))
 	})
-	if saved := s.pred.Memory().Partitions[0]; saved.Strides != nil {
+	if saved := s.pred.Save().Partitions[0]; saved.Strides != nil {
 		t.Errorf("learned segment lengths %v, want none", saved.Strides)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/internal/expiry"
 )
 
 // lastReadAt is the timestamp of the last record that the group of foundStopped has read.
@@ -46,7 +47,7 @@ func TestAnEstimatedExpiryIsSavedButNotAsAKnownOne(t *testing.T) {
 	s, g := foundStopped(t)
 	s.pollAt(0)
 	s.pollAt(5*day - hour)
-	saved := s.pred.Memory()
+	saved := s.pred.Save()
 	if saved.Pairs[0].Expires != 0 || saved.Pairs[0].Committed != 0 || len(saved.Groups) > 0 {
 		t.Errorf("the estimate is saved as a fact: %+v, %+v", saved.Pairs[0], saved.Groups)
 	}
@@ -119,10 +120,10 @@ func TestAnUndatedExpiryCountsFromTheLastMemberThatWasSeen(t *testing.T) {
 func TestAGroupThatAnOlderStateFileMarksAsSupersededIsAbandoned(t *testing.T) {
 	s, _ := foundStopped(t)
 	s.pollAt(0)
-	saved := s.pred.Memory()
-	saved.Pairs[0].LastRead = &predictor.LastReadMemory{Superseded: true}
+	saved := s.pred.Save()
+	saved.Pairs[0].LastRead = &expiry.LastRead{Superseded: true}
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
-	s.pred.Recall(saved)
+	s.pred.Restore(saved)
 	s.pollAfter(pollInterval)
 	if f := s.forecast("g"); f.OffsetMayExpire.IsKnown() || f.Status != predictor.StatusAbandoned {
 		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)

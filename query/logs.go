@@ -16,7 +16,8 @@ import (
 // LogReader sends the timestamp lookups that whatif needs. It serves one query at a time, which
 // bounds the load that clients of the API can put on brokers.
 type LogReader struct {
-	Engine *engine.Engine
+	// Engine returns the engine of the present cluster.
+	Engine func() *engine.Engine
 	Lookup engine.LookupFunc
 	// Timeout bounds all lookups of one query.
 	Timeout time.Duration
@@ -36,7 +37,7 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 	segmentsCtx, cancelSegments := context.WithTimeout(ctx, r.SegmentsTimeout)
 	defer cancelSegments()
 
-	e := r.Engine
+	e := r.Engine()
 	e.RunSearch(segmentsCtx, r.Lookup, e.SegmentSearch(topic))
 	failures := e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
 		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))

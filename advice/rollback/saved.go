@@ -20,13 +20,6 @@ func (t *Tracker) Save() (saved []json.RawMessage) {
 	return saved
 }
 
-// Forget returns the Tracker to its zero value.
-func (t *Tracker) Forget() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.records, t.topics = nil, nil
-}
-
 // Restore loads the records that Save returned, and skips any record that it cannot decode. It must be called before the
 // first Update.
 func (t *Tracker) Restore(saved []json.RawMessage) {

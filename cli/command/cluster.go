@@ -96,11 +96,16 @@ func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progr
 func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 	ctx, cancel := context.WithTimeout(ctx, c.pollTimeout)
 	defer cancel()
+	snapshot := c.core.Collector.Poll(ctx, now)
+	if !c.engine.Accepts(snapshot) {
+		c.core.Predictor = c.core.NewPredictor()
+		c.engine = c.engine.Successor(c.core.Predictor)
+	}
 	searches := []engine.Search{c.engine.ForecastSearch(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
 	for _, topic := range topics {
 		searches = append(searches, c.engine.SegmentSearch(topic))
 	}
-	return c.engine.Step(ctx, engine.Input{Snapshot: c.core.Collector.Poll(ctx, now), Searches: searches})
+	return c.engine.Step(ctx, engine.Input{Snapshot: snapshot, Searches: searches})
 }
 
 // awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
@@ -138,7 +143,7 @@ func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check,
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each
 // partition.
 func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
-	logs := &query.LogReader{Engine: c.engine, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout}
+	logs := &query.LogReader{Engine: func() *engine.Engine { return c.engine }, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout}
 	var out []advice.Outcome
 	for _, t := range trials {
 		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, t.Topic, t.Changes, factor))

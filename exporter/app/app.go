@@ -21,7 +21,11 @@ import (
 type Core struct {
 	Collector *collector.Collector
 	Predictor *predictor.Predictor
+	forecasts predictor.Config
 }
+
+// NewPredictor returns an empty predictor with the settings of c.Predictor, for another cluster.
+func (c Core) NewPredictor() *predictor.Predictor { return predictor.New(c.forecasts) }
 
 // NewCore builds a Core, which the caller must close. An unreachable cluster is not an error.
 func NewCore(c exporter.Config) (Core, error) { return newCore(c, predictorConfig(c)) }
@@ -34,7 +38,7 @@ func newCore(c exporter.Config, forecasts predictor.Config) (Core, error) {
 	if err != nil {
 		return Core{}, err
 	}
-	return Core{Collector: source, Predictor: predictor.New(forecasts)}, nil
+	return Core{Collector: source, Predictor: predictor.New(forecasts), forecasts: forecasts}, nil
 }
 
 func predictorConfig(c exporter.Config) predictor.Config {
@@ -80,12 +84,14 @@ func NewWithHooks(c exporter.Config, logger *slog.Logger, hooks Hooks) (*App, er
 	if hooks.WrapSource != nil {
 		source = hooks.WrapSource(core.Collector)
 	}
-	var forecaster engine.Predictor = core.Predictor
-	if hooks.WrapPredictor != nil {
-		forecaster = hooks.WrapPredictor(core.Predictor)
+	newPredictor := func() engine.Predictor {
+		if hooks.WrapPredictor != nil {
+			return hooks.WrapPredictor(core.NewPredictor())
+		}
+		return core.NewPredictor()
 	}
 	logger = cmp.Or(logger, slog.Default())
-	runtime, err := exporter.New(c, source, forecaster, hooks.Clock, logger)
+	runtime, err := exporter.New(c, source, newPredictor, hooks.Clock, logger)
 	if err != nil {
 		core.Close()
 		return nil, err

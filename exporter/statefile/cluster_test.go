@@ -207,8 +207,18 @@ func (s *scripted) RestoreGroups(names []string) { s.asked = names }
 
 // runOn runs an exporter whose polls find the given clusters in turn, and then stay on the last.
 // Each snapshot has in GroupsHidden the saved groups that its poll looked for.
-func runOn(t *testing.T, path string, p engine.Predictor, clusters ...string) {
+func runOn(t *testing.T, path string, clusters ...string) (last *predictor.Predictor) {
 	t.Helper()
+	return observeOn(t, path, func(*model.Snapshot) {}, clusters...)
+}
+
+// observeOn is like runOn, and passes each snapshot that a predictor gets to see.
+func observeOn(t *testing.T, path string, see func(*model.Snapshot), clusters ...string) (last *predictor.Predictor) {
+	t.Helper()
+	newPredictor := func() engine.Predictor {
+		last = predictor.New(predictor.Config{})
+		return observer{last, see}
+	}
 	source := &scripted{}
 	source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
 		s := exportertest.HealthyCluster(now())
@@ -216,26 +226,25 @@ func runOn(t *testing.T, path string, p engine.Predictor, clusters ...string) {
 		clusters = clusters[min(1, len(clusters)-1):]
 		return s
 	}
-	r, err := exporter.New(exporter.Config{PollInterval: 30 * time.Second, StateFile: path}, source, p, time.Now, slog.New(slog.DiscardHandler))
+	r, err := exporter.New(exporter.Config{PollInterval: 30 * time.Second, StateFile: path}, source, newPredictor, time.Now, slog.New(slog.DiscardHandler))
 	must(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	r.Run(ctx)
+	return last
 }
-
-func newPredictor() *predictor.Predictor { return predictor.New(predictor.Config{}) }
 
 // addLoss adds a loss record of a group to a state file.
 func addLoss(t *testing.T, path, group string) {
 	t.Helper()
 	m, _, err := memory.Load(path)
 	must(t, err)
-	m.Losses = append(m.Losses, predictor.LossRecord{ID: 1, Group: group, Topic: "t", Lost: 1, At: m.At, Updated: m.At})
+	m.Predictor.Losses = append(m.Predictor.Losses, predictor.LossRecord{ID: 1, Group: group, Topic: "t", Lost: 1, At: m.Predictor.At, Updated: m.Predictor.At})
 	must(t, memory.Save(path, m))
 }
 
 func hasOnlyLossOf(p *predictor.Predictor, group string) bool {
-	losses := p.Memory().Losses
+	losses := p.Save().Losses
 	return len(losses) == 1 && losses[0].Group == group
 }
 
@@ -243,11 +252,11 @@ func TestEachClusterIDGetsAFileOfItsOwn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir, long := t.TempDir(), strings.Repeat("x", 30_000)
 		path := filepath.Join(dir, "state")
-		runOn(t, path, newPredictor(), "home")
+		runOn(t, path, "home")
 		ids := []string{"", "..", "../up", "a/b", "a%2Fb", `a\b:*?`, "a b", "a+b", "a\x00\n", "a", "a.lock", "ü", "\xff\xfe", long + "1", long + "2", strings.Repeat("/", 99)}
 		seen := []string{path}
 		for _, id := range ids {
-			runOn(t, path, newPredictor(), id)
+			runOn(t, path, id)
 			files, _ := filepath.Glob(path + ".cluster-*")
 			files = slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, ".lock") || slices.Contains(seen, f) })
 			if len(files) != 1 {
@@ -257,9 +266,8 @@ func TestEachClusterIDGetsAFileOfItsOwn(t *testing.T) {
 			addLoss(t, files[0], files[0])
 		}
 		for i, id := range ids {
-			p := newPredictor()
-			if runOn(t, path, p, id); !hasOnlyLossOf(p, seen[i+1]) {
-				t.Errorf("the ID %.20q has the losses %+v after a restart", id, p.Memory().Losses)
+			if p := runOn(t, path, id); !hasOnlyLossOf(p, seen[i+1]) {
+				t.Errorf("the ID %.20q has the losses %+v after a restart", id, p.Save().Losses)
 			}
 		}
 		if !slices.Contains(seen, path+".cluster-a%2Fb") {
@@ -270,12 +278,12 @@ func TestEachClusterIDGetsAFileOfItsOwn(t *testing.T) {
 
 func TestAFileWithoutAClusterIDGoesToTheFirstCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		path, p := filepath.Join(t.TempDir(), "state"), newPredictor()
-		runOn(t, path, newPredictor(), "")
+		path := filepath.Join(t.TempDir(), "state")
+		runOn(t, path, "")
 		addLoss(t, path, "old")
-		runOn(t, path, p, "home", "standby", "standby", "home")
+		p := runOn(t, path, "home", "standby", "standby", "home")
 		if m, _, err := memory.Load(path); err != nil || m.Cluster != "home" || !hasOnlyLossOf(p, "old") {
-			t.Errorf("the file is of %q, and the losses are %+v; %v", m.Cluster, p.Memory().Losses, err)
+			t.Errorf("the file is of %q, and the losses are %+v; %v", m.Cluster, p.Save().Losses, err)
 		}
 	})
 }
@@ -284,7 +292,7 @@ func TestTheSecondFileIsBesideTheTargetOfALink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		path, link := filepath.Join(t.TempDir(), "state"), filepath.Join(t.TempDir(), "link")
 		must(t, os.Symlink(path, link))
-		runOn(t, link, newPredictor(), "home", "standby")
+		runOn(t, link, "home", "standby")
 		_, err := os.Stat(path + ".cluster-standby")
 		must(t, err)
 	})
@@ -305,14 +313,14 @@ func TestTheSourceLooksForSavedGroupsBeforeTheirClusterIsJudged(t *testing.T) {
 	for _, clusters := range [][]string{{"home", "standby"}, {"standby"}} {
 		synctest.Test(t, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "state")
-			saved := predictor.Memory{Cluster: "standby", At: 1, Pairs: []predictor.PairMemory{{Group: "idle", Topic: "orders"}}}
+			saved := engine.State{Cluster: "standby", Predictor: predictor.State{At: 1, Pairs: []predictor.SavedPair{{Group: "idle", Topic: "orders"}}}}
 			must(t, memory.Save(path+".cluster-standby", saved))
 			var lookedForIt []bool
-			runOn(t, path, observer{newPredictor(), func(s *model.Snapshot) {
+			observeOn(t, path, func(s *model.Snapshot) {
 				if s.ClusterID == "standby" {
 					lookedForIt = append(lookedForIt, slices.Contains(s.GroupsHidden, "idle"))
 				}
-			}}, clusters...)
+			}, clusters...)
 			if len(lookedForIt) == 0 || slices.Contains(lookedForIt, false) {
 				t.Errorf("on %v, the polls looked for the saved group: %v", clusters, lookedForIt)
 			}
@@ -339,16 +347,16 @@ func TestAnAddressThatAlternatesMixesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		path, polls := filepath.Join(t.TempDir(), "state"), 0
 		files := map[string]string{"home": path, "standby": path + ".cluster-standby"}
-		runOn(t, path, newPredictor(), "home", "standby")
+		runOn(t, path, "home", "standby")
 		for id, file := range files {
 			addLoss(t, file, id)
 		}
 		clusters := slices.Repeat([]string{"home", "standby", "home", "standby", "standby"}, 20)
-		runOn(t, path, observer{newPredictor(), func(*model.Snapshot) { polls++ }}, clusters...)
+		observeOn(t, path, func(*model.Snapshot) { polls++ }, clusters...)
 		for id, file := range files {
 			m, _, err := memory.Load(file)
-			if err != nil || m.Cluster != id || len(m.Losses) != 1 || m.Losses[0].Group != id || polls < 10 {
-				t.Errorf("after %d polls, the file of %s is of %s and has %+v; %v", polls, id, m.Cluster, m.Losses, err)
+			if err != nil || m.Cluster != id || len(m.Predictor.Losses) != 1 || m.Predictor.Losses[0].Group != id || polls < 10 {
+				t.Errorf("after %d polls, the file of %s is of %s and has %+v; %v", polls, id, m.Cluster, m.Predictor.Losses, err)
 			}
 		}
 	})

@@ -10,12 +10,6 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Predictor is the owner of the state that is saved. It must be safe for concurrent use.
-type Predictor interface {
-	Memory() predictor.Memory
-	Recall(predictor.Memory)
-}
-
 // saveInterval is the normal time between writes. Losses are written at once, because they cannot be
 // read from Kafka again.
 const saveInterval = model.Millis(300_000)
@@ -24,7 +18,7 @@ const saveInterval = model.Millis(300_000)
 // crash needs the group's recent rate. It is every second poll by default.
 const saveIntervalNearLoss = model.Millis(45_000)
 
-// File saves the predictor's state and restores it after a restart. File errors are logged once
+// File saves the state of one cluster and restores it after a restart. File errors are logged once
 // and never stop the exporter. It is not safe for concurrent use.
 type File struct {
 	store   *store
@@ -62,61 +56,55 @@ func (f *File) Load() {
 	}
 }
 
-// Follow chooses the file for the cluster that a poll has reached, and reports whether that replaced what was loaded.
-// If the cluster has changed, it first saves p as the state of the previous one, and waits for the write.
-func (f *File) Follow(p Predictor, cluster string) (hasSwitched bool) {
-	previous, hadCluster := f.cluster.Get()
-	if hadCluster && (cluster == previous || cluster == "") {
-		return false
-	}
+// Choose names the cluster, once, when a poll has reached it. It reports whether the cluster has a file of its own,
+// which then replaces what Load has read.
+func (f *File) Choose(cluster string) (hasMoved bool) {
 	f.cluster = model.Known(cluster)
-	if hadCluster {
-		f.Close(p)
-		f.restored, f.savedAt = false, 0
-		f.Load()
-	}
-	hasMoved := f.store.configured != "" && f.store.moveBeside(f.loaded, cluster)
+	hasMoved = f.store.configured != "" && f.store.moveBeside(f.loaded, cluster)
 	if hasMoved {
 		f.loaded = f.store.read()
 	}
-	if hadCluster {
-		f.store.logger.Warn("Cluster ID has changed", "cluster_id", cluster, "previous_cluster_id", previous, "file", f.store.path)
-	}
-	return hadCluster || hasMoved
+	return hasMoved
 }
 
-// LoadedLosses returns the loss records that Load or Follow read. It returns nil after Restore.
+// Cluster returns the ID that Choose was given.
+func (f *File) Cluster() model.Maybe[string] { return f.cluster }
+
+// Path returns the name of the file in use. It must not be called during a write.
+func (f *File) Path() string { return f.store.path }
+
+// LoadedLosses returns the loss records that Load or Choose read. It returns nil after Restore.
 func (f *File) LoadedLosses() []predictor.LossRecord {
 	if f.loaded == nil {
 		return nil
 	}
-	return f.loaded.Losses
+	return f.loaded.Predictor.Losses
 }
 
-// LoadedGroups returns the groups of the pairs that Load or Follow read. It returns nil after Restore.
+// LoadedGroups returns the groups of the pairs that Load or Choose read. It returns nil after Restore.
 func (f *File) LoadedGroups() (names []string) {
 	if f.loaded == nil {
 		return nil
 	}
-	for i := range f.loaded.Pairs { // sorted by group
-		if name := f.loaded.Pairs[i].Group; i == 0 || name != names[len(names)-1] {
+	for i := range f.loaded.Predictor.Pairs { // sorted by group
+		if name := f.loaded.Predictor.Pairs[i].Group; i == 0 || name != names[len(names)-1] {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// Restore passes the loaded state to p. Call it after Follow, and before p observes the first snapshot of that
+// Restore passes the loaded state to e. Call it after Choose, and before e gets the first snapshot of that
 // cluster. Later calls do nothing.
-func (f *File) Restore(p Predictor) {
+func (f *File) Restore(e *engine.Engine) {
 	if f.store.accept(f.loaded, f.cluster.Or("")) {
-		p.Recall(f.loaded.Memory)
+		e.Restore(f.loaded.State)
 	}
 	f.restored, f.loaded = true, nil
 }
 
 // SaveIfDue starts a background write if one is due. It never waits for the disk.
-func (f *File) SaveIfDue(p Predictor, result *engine.Result) {
+func (f *File) SaveIfDue(e *engine.Engine, result *engine.Result) {
 	report := result.Report
 	if report == nil || !f.active() {
 		return
@@ -128,17 +116,17 @@ func (f *File) SaveIfDue(p Predictor, result *engine.Result) {
 		interval = saveIntervalNearLoss
 	}
 	due := f.changed || lost != f.losses || f.savedAt == 0 || report.At.Sub(f.savedAt) >= interval || f.writer.failing()
-	if due && f.writer.start(p) {
+	if due && f.writer.start(e) {
 		f.savedAt, f.losses = report.At, lost
 		f.changed = false
 	}
 }
 
 // Close writes the final state, waits for the write and releases the lock.
-func (f *File) Close(p Predictor) {
+func (f *File) Close(e *engine.Engine) {
 	f.writer.wait()
 	if f.active() && f.savedAt > 0 {
-		f.writer.start(p)
+		f.writer.start(e)
 		f.writer.wait()
 	}
 	f.store.lock.release()

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
@@ -36,7 +37,7 @@ func runWithStateFile(t *testing.T, path string, d time.Duration, p *exportertes
 	if p.ReportFunc == nil {
 		p.ReportFunc = exportertest.SimpleReport
 	}
-	r, err := exporter.New(exporter.Config{PollInterval: 30 * time.Second, StateFile: path}, source, p, time.Now, slog.New(slog.NewTextHandler(k.log, nil)))
+	r, err := exporter.New(exporter.Config{PollInterval: 30 * time.Second, StateFile: path}, source, func() engine.Predictor { return p }, time.Now, slog.New(slog.NewTextHandler(k.log, nil)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,14 +51,14 @@ func runWithStateFile(t *testing.T, path string, d time.Duration, p *exportertes
 func savedLost(t *testing.T, path string) int64 {
 	t.Helper()
 	m, damage, err := memory.Load(path)
-	if err != nil || damage.Any() || m.Cluster != "abc" || len(m.Pairs) != 1 {
+	if err != nil || damage.Any() || m.Cluster != "abc" || len(m.Predictor.Pairs) != 1 {
 		t.Fatalf("the file has %+v, damage %+v, %v", m, damage, err)
 	}
-	return m.Pairs[0].Lost
+	return m.Predictor.Pairs[0].Lost
 }
 
-func stateWithLost(lost int64) predictor.Memory {
-	return predictor.Memory{Cluster: "abc", At: 1, Pairs: []predictor.PairMemory{{Group: "billing", Topic: "orders", Lost: lost}}}
+func stateWithLost(lost int64) predictor.State {
+	return predictor.State{At: 1, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: lost}}}
 }
 
 func TestStateIsSavedAndRestored(t *testing.T) {
@@ -105,7 +106,7 @@ func TestForeignStateFileIsNotRestored(t *testing.T) {
 func TestTruncatedStateFileIsPartlyRestored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "state")
-		if err := memory.Save(path, stateWithLost(5)); err != nil {
+		if err := memory.Save(path, engine.State{Cluster: "abc", Predictor: stateWithLost(5)}); err != nil {
 			t.Fatal(err)
 		}
 		whole, _ := os.ReadFile(path)

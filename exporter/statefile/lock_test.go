@@ -64,8 +64,8 @@ func (s *sharedFile) wantSaved(want map[string]int64) {
 	s.t.Helper()
 	m, damage, err := memory.Load(s.path)
 	wrong := func(r predictor.LossRecord) bool { return r.Lost != want[r.Group] }
-	if err != nil || damage.Any() || len(m.Losses) != len(want) || slices.ContainsFunc(m.Losses, wrong) {
-		s.t.Errorf("the file has %+v, damage %+v, %v; want %v", m.Losses, damage, err, want)
+	if err != nil || damage.Any() || len(m.Predictor.Losses) != len(want) || slices.ContainsFunc(m.Predictor.Losses, wrong) {
+		s.t.Errorf("the file has %+v, damage %+v, %v; want %v", m.Predictor.Losses, damage, err, want)
 	}
 }
 

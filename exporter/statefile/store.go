@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile/memory"
-	"kafka-retention-exporter/predictor"
 )
 
 // existingFile is what must happen to the file at the path before a new one is written.
@@ -39,7 +39,7 @@ type store struct {
 
 // contents is a state file that could be read.
 type contents struct {
-	predictor.Memory
+	engine.State
 	damage memory.Damage
 }
 
@@ -73,7 +73,7 @@ func (s *store) accept(c *contents, cluster string) bool {
 	case c.damage.Any():
 		s.logger.Warn("State file is damaged; restoring the intact part", "file", s.path, "lines", c.damage.Lines, "torn", c.damage.Torn)
 	}
-	c.Cluster, s.existing = cluster, fileReplaceable
+	s.existing = fileReplaceable
 	return true
 }
 
@@ -84,8 +84,8 @@ func (s *store) protect(message string, attributes ...any) {
 	s.existing = fileProtected
 }
 
-// write saves m, a checkpoint of p. If another exporter has written the file, p first takes over its loss records.
-func (s *store) write(p Predictor, m predictor.Memory) error {
+// write saves m, the state of e. If another exporter has written the file, e first takes over its loss records.
+func (s *store) write(e *engine.Engine, m engine.State) error {
 	if s.existing == fileProtected && !s.changed() {
 		return errProtected
 	}
@@ -101,11 +101,11 @@ func (s *store) write(p Predictor, m predictor.Memory) error {
 	if s.changed() {
 		found := s.read()
 		if s.moveBeside(found, m.Cluster) {
-			return s.write(p, m)
+			return s.write(e, m)
 		}
 		if s.accept(found, m.Cluster) {
-			p.Recall(found.Memory)
-			m = p.Memory()
+			e.Restore(found.State)
+			m = e.Save()
 		}
 	}
 	switch s.existing {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"kafka-retention-exporter/engine"
 )
 
 // writeTimeout is how long a write may run before it is reported as failing.
@@ -29,16 +31,16 @@ func (w *writer) failing() bool {
 	return w.last != written || time.Since(w.started) > writeTimeout
 }
 
-// start begins to write the predictor's state. It returns false if another write is in progress.
-func (w *writer) start(p Predictor) bool {
+// start begins to write the engine's state. It returns false if another write is in progress.
+func (w *writer) start(e *engine.Engine) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.started.IsZero() {
 		return false
 	}
 	w.started = time.Now()
-	m := p.Memory()
-	w.done.Go(func() { w.finish(w.store.write(p, m)) })
+	m := e.Save()
+	w.done.Go(func() { w.finish(w.store.write(e, m)) })
 	return true
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
@@ -47,7 +48,11 @@ func TestStateFileWithoutAHeaderIsSetAside(t *testing.T) {
 
 // startWithStateFile returns a function that checks the gauge after a few more polls.
 func startWithStateFile(t *testing.T, path string) (expect func(value string)) {
-	r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+	r := exportertest.NewRig(t, 30*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
+		s := exportertest.HealthyCluster(now)
+		s.ClusterID = "abc"
+		return s
+	})
 	r.Predictor.State = stateWithLost(7)
 	r.Build(exporter.Config{PollInterval: 30 * time.Second, StateFile: path}, time.Now)
 	r.Start()

@@ -96,7 +96,7 @@ func (e *exporter) start() {
 	if e.stateFile.Len() > 0 {
 		saved, _, err := memory.Decode(bytes.NewReader(e.stateFile.Bytes()))
 		e.out.fail(err)
-		e.engine.Recall(saved)
+		e.engine.Restore(saved)
 	} else {
 		e.out.check.noteNewExporter()
 	}
@@ -116,7 +116,7 @@ func (e *exporter) stop() {
 		e.controller.Stop(context.Background())
 	}
 	e.stateFile.Reset()
-	e.out.fail(memory.Encode(&e.stateFile, e.engine.Memory()))
+	e.out.fail(memory.Encode(&e.stateFile, e.engine.Save()))
 	e.collector, e.engine, e.controller = nil, nil, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
@@ -30,7 +31,7 @@ func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
 		}
 		return e.collector.LookUp(ctx, now, batch)
 	}
-	logs := &query.LogReader{Engine: e.engine, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
+	logs := &query.LogReader{Engine: func() *engine.Engine { return e.engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
 	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, topic, changes, query.DefaultFactor)
 	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
 }

@@ -40,7 +40,7 @@ type Config struct {
 	Now  func() model.Instant
 	// Logs returns the estimated segments of a topic's partitions.
 	Logs        func(topic string, now model.Instant) []predictor.Log
-	Lags        *lag.History
+	Lags        func() *lag.History
 	MetricsPath string
 	// PollInterval is also how often an open page updates itself.
 	PollInterval time.Duration
@@ -86,7 +86,7 @@ func (s scene) Pair(i int) predictor.Forecast {
 
 func (p *Pages) scene() scene {
 	v := p.cfg.View()
-	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now(), poll: model.MillisOf(p.cfg.PollInterval), lags: p.cfg.Lags}
+	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now(), poll: model.MillisOf(p.cfg.PollInterval), lags: p.cfg.Lags()}
 	if v.Current() {
 		s.now = v.Report.At
 	}

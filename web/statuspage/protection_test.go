@@ -46,7 +46,7 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
 	pages, err := statuspage.New(statuspage.Config{
 		View: func() *view.View { return v }, Now: func() model.Instant { return polledAt.Add(age) },
-		Logs: func(string, model.Instant) []predictor.Log { return nil }, Lags: lag.NewHistory(30_000),
+		Logs: func(string, model.Instant) []predictor.Log { return nil }, Lags: func() *lag.History { return lag.NewHistory(30_000) },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -1,5 +1,5 @@
 // Package memory reads and writes the state file, which preserves the predictor's checkpoint
-// (predictor.Memory) across restarts.
+// (engine.State) across restarts.
 //
 // # Format
 //

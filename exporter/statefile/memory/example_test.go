@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/predictor"
 )
@@ -12,7 +13,8 @@ import (
 // A truncated state file still yields its complete lines.
 func ExampleDecode() {
 	var file bytes.Buffer
-	state := predictor.Memory{Cluster: "east", At: 1_700_000_000_000, Pairs: []predictor.PairMemory{{Group: "billing", Topic: "orders", Lost: 20}}}
+	state := engine.State{Cluster: "east"}
+	state.Predictor = predictor.State{At: 1_700_000_000_000, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: 20}}}
 	if err := memory.Encode(&file, state); err != nil {
 		log.Fatal(err)
 	}
@@ -22,6 +24,6 @@ func ExampleDecode() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println("truncated:", damage.Torn, "lost records:", restored.Pairs[0].Lost)
+	fmt.Println("truncated:", damage.Torn, "lost records:", restored.Predictor.Pairs[0].Lost)
 	// Output: truncated: true lost records: 20
 }

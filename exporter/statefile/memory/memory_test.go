@@ -3,7 +3,6 @@ package memory_test
 import (
 	"bytes"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -14,41 +13,32 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-var update = flag.Bool("update", false, "rewrite the newest file in testdata; older ones must not change")
-
 const now = model.Instant(1_700_000_000_000)
 
-// sample returns a checkpoint with the given number of pairs.
-func sample(pairs int) predictor.Memory {
-	ago := model.Millis(7000)
-	m := predictor.Memory{
-		Cluster: "abc", At: now,
-		Phases:     []predictor.PhaseMemory{{Broker: 1, Period: 300_000, Votes: [][2]model.Millis{{5000, 30_000}, {6000, 30_000}, {4000, 30_000}}}},
-		Widths:     []predictor.WidthMemory{{Rule: 1, Zone: 2, Labels: []byte{1, 2, 255}}},
-		Groups:     []predictor.GroupMemory{{Group: "billing", Busy: now.Add(-5000)}},
-		Partitions: []predictor.PartitionMemory{{Topic: "orders", ID: model.TopicID{1, 2}, At: now, Leader: 1, Epoch: 7, Start: 100, End: 900, Base: true, Most: 77, Poll: 30_000, Burst: [2]int64{5, 500}, Lack: [2]int64{6, 700}, Strides: []int64{250, 4, 1, 30, 1000}, Ends: [][2]int64{{60_000, 100}, {0, 0}}, Rule: 1, Errors: [][]byte{{1}, {}, {2, 3}}}},
+// sample returns the state of a file in testdata, with the given number of pairs.
+func sample(pairs int) engine.State {
+	m, damage, err := memory.Load("testdata/version1-lack")
+	if err != nil || damage.Any() {
+		panic(fmt.Sprint(damage, err))
 	}
+	saved := m.Predictor.Pairs
+	m.Predictor.Pairs = nil
 	for i := range pairs {
-		q := predictor.PairMemory{Group: fmt.Sprint("group-of-usual-length-", i/10), Topic: "orders", Partition: int32(i % 10), Ago: 35, Position: model.Offset(123_456_789 + i), Lost: int64(i), Counted: 123_000_000}
-		q.Pace = &predictor.PaceMemory{
-			Trail: [][2]int64{{960_000, 32_000}, {450_000, 15_000}, {210_000, 7000}, {90_000, 3000}, {30_000, 1000}},
-			Waits: []int32{30_000, 30_000, 30_000, 60_000, 30_000}, Runs: [][3]int64{{86_400_000, 86_400_000, 2880}},
-			Swings: [][2]float32{{.01, 15}, {.005, 9}}, Lively: 0, Regime: 86_400_000, Behind: 86_400_000, Advances: 32,
-		}
-		if i == 0 {
-			q.LostAt, q.Pace.Rewound = now.Add(-1000), &ago
-		}
-		m.Pairs = append(m.Pairs, q)
+		q := saved[min(i, 1)]
+		q.Group, q.Partition = fmt.Sprint("group-of-usual-length-", i/10), int32(i%10)
+		q.Position, q.Lost = model.Offset(123_456_789+i), int64(i)
+		m.Predictor.Pairs = append(m.Predictor.Pairs, q)
 	}
 	return m
 }
 
-func encoded(t testing.TB, m predictor.Memory) []byte {
+func encoded(t testing.TB, m engine.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := memory.Encode(&b, m); err != nil {
@@ -107,7 +97,7 @@ func TestSaveFollowsSymlinks(t *testing.T) {
 	if at, err := os.Readlink(link); err != nil || at != to {
 		t.Errorf("the link leads to %q (%v)", at, err)
 	}
-	if m, _, err := memory.Load(to); err != nil || len(m.Pairs) != 3 {
+	if m, _, err := memory.Load(to); err != nil || len(m.Predictor.Pairs) != 3 {
 		t.Errorf("read %+v, %v", m, err)
 	}
 }
@@ -127,7 +117,7 @@ func TestTruncatedFiles(t *testing.T) {
 		if err != nil || !damage.Any() {
 			t.Fatalf("cut off at %d of %d: damage %+v, %v", n, len(whole), damage, err)
 		}
-		got := 1 + len(m.Phases) + len(m.Widths) + len(m.Groups) + len(m.Partitions) + len(m.Pairs)
+		got := 1 + len(m.Predictor.Timings) + len(m.Predictor.Errors) + len(m.Predictor.Groups) + len(m.Predictor.Partitions) + len(m.Predictor.Pairs)
 		if want := bytes.Count(whole[:n], []byte("\n")); !damage.Header && got < want || got > lines {
 			t.Fatalf("cut off at %d of %d: %d lines are read of %d", n, len(whole), got, want)
 		}
@@ -137,14 +127,14 @@ func TestTruncatedFiles(t *testing.T) {
 func TestACutFileKeepsEveryCompleteLossRecord(t *testing.T) {
 	m := sample(2)
 	for id := range int64(8) {
-		m.Losses = append(m.Losses, predictor.LossRecord{ID: 8 - id, Group: "billing", Topic: "orders", At: now, Deleted: predictor.OffsetRange{From: 1, To: 5}, Lost: 4})
+		m.Predictor.Losses = append(m.Predictor.Losses, predictor.LossRecord{ID: 8 - id, Group: "billing", Topic: "orders", At: now, Deleted: predictor.OffsetRange{From: 1, To: 5}, Lost: 4})
 	}
 	whole := encoded(t, m)
 	for n := range len(whole) {
 		lines := bytes.Count(whole[:n+1], []byte("\n")) // a line is complete without its newline
-		want := m.Losses[:min(max(lines-1, 0), len(m.Losses))]
-		if got, _, err := memory.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]predictor.LossRecord{}, got.Losses...), want) {
-			t.Fatalf("cut off at %d of %d: %d records, want %d; %v", n, len(whole), len(got.Losses), len(want), err)
+		want := m.Predictor.Losses[:min(max(lines-1, 0), len(m.Predictor.Losses))]
+		if got, _, err := memory.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]predictor.LossRecord{}, got.Predictor.Losses...), want) {
+			t.Fatalf("cut off at %d of %d: %d records, want %d; %v", n, len(whole), len(got.Predictor.Losses), len(want), err)
 		}
 	}
 }
@@ -170,7 +160,7 @@ func TestDamagedLines(t *testing.T) {
 		if i < first {
 			continue // the header has no checksum
 		}
-		missing := len(want.Pairs) - len(m.Pairs) + len(want.Partitions) - len(m.Partitions) + len(want.Groups) - len(m.Groups) + len(want.Widths) - len(m.Widths) + len(want.Phases) - len(m.Phases)
+		missing := len(want.Predictor.Pairs) - len(m.Predictor.Pairs) + len(want.Predictor.Partitions) - len(m.Predictor.Partitions) + len(want.Predictor.Groups) - len(m.Predictor.Groups) + len(want.Predictor.Errors) - len(m.Predictor.Errors) + len(want.Predictor.Timings) - len(m.Predictor.Timings)
 		if missing > 2 || missing > 0 && !damage.Any() { // a corrupt newline loses two lines
 			t.Fatalf("byte %d: %d lines are missing, damage %+v", i, missing, damage)
 		}
@@ -197,25 +187,31 @@ func TestUnknownKindsAreIgnored(t *testing.T) {
 	whole := string(encoded(t, sample(1)))
 	more := strings.Replace(whole, "\n", "\n"+`{"k":"dream","c":1218087534,"v":{}}`+"\n", 1)
 	m, damage, err := memory.Decode(strings.NewReader(more))
-	if err != nil || len(m.Pairs) != 1 || damage.Lines > 1 {
+	if err != nil || len(m.Predictor.Pairs) != 1 || damage.Lines > 1 {
 		t.Errorf("with a line of another kind: %+v, %v", damage, err)
 	}
 }
 
 // The files in testdata were written by earlier builds. Fields added since then load as zero.
 func TestOlderVersionsAreRead(t *testing.T) {
-	const newest = "testdata/version1-lack"
-	if *update {
-		if err := memory.Save(newest, sample(2)); err != nil {
-			t.Fatal(err)
+	const partition = `"v":{"t":"orders","p":0,"i":"AQIAAAAAAAAAAAAAAAAAAA","a":1700000000000,"l":1,"e":7,"s":100,"n":900,"b":true,"m":77,"o":30000,"u":[5,500],` +
+		`"h":[250,4,1,30,1000],"g":[[60000,100],[0,0]],"r":1,"w":["AQ==","","AgM="]}}`
+	newest, err := os.ReadFile("testdata/version1-lack")
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved := encoded(t, sample(2))
+	for line := range bytes.Lines(newest) {
+		if bytes.HasPrefix(line, []byte(`{"k":"partition"`)) {
+			line = []byte(partition) // Nothing reads its key k.
+		}
+		if !bytes.Contains(saved, line) {
+			t.Errorf("%s is not in:\n%s", line, saved)
 		}
 	}
-	first, strides := sample(2), sample(2)
-	first.Partitions[0].Strides = nil
-	first.Partitions[0].Lack, strides.Partitions[0].Lack = [2]int64{}, [2]int64{}
-	for path, want := range map[string]predictor.Memory{
-		"testdata/version1": first, "testdata/version1-batches": first, "testdata/version1-strides": strides, newest: sample(2),
-	} {
+	first := sample(2)
+	first.Predictor.Partitions[0].Strides = nil
+	for path, want := range map[string]engine.State{"testdata/version1": first, "testdata/version1-batches": first, "testdata/version1-strides": sample(2)} {
 		got, damage, err := memory.Load(path)
 		if err != nil || damage.Any() || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: read %+v, damage %+v, %v", path, got, damage, err)
@@ -253,32 +249,32 @@ func FuzzFile(f *testing.F) {
 func TestRestoringAbsurdValuesDoesNotPanic(t *testing.T) {
 	for _, n := range []int64{-1, 1 << 62, -1 << 62} {
 		m := sample(3)
-		p, q := &m.Partitions[0], &m.Pairs[0]
+		p, q := &m.Predictor.Partitions[0], &m.Predictor.Pairs[0]
 		p.Start, p.End, p.Most, p.Poll, p.LedFrom = model.Offset(n), model.Offset(n), n, model.Millis(n), model.Offset(n)
-		p.Burst, p.Lack, p.Ends, p.Errors = [2]int64{n, n}, [2]int64{n, n}, [][2]int64{{n, n}, {0, n}}, [][]byte{{255}, nil, bytes.Repeat([]byte{9}, 99)}
+		p.Burst, p.Ends, p.Errors = [2]int64{n, n}, [][2]int64{{n, n}, {0, n}}, [][]byte{{255}, nil, bytes.Repeat([]byte{9}, 99)}
 		p.Strides = []int64{n, n, n, n, n}
 		q.Lost, q.Counted, q.Position, q.Ago, q.LostAt = n, model.Offset(n), model.Offset(n), model.Millis(n), model.Instant(n)
-		q.Pace.Trail, q.Pace.Waits, q.Pace.Runs = [][2]int64{{n, n}, {0, n}}, []int32{-5}, [][3]int64{{n, n, n}, {n, n, n}, {n, n, n}, {n, n, n}}
-		q.Pace.Swings, q.Pace.Lively, q.Pace.Regime, q.Pace.Advances = [][2]float32{{-1, 99}, {1, 1}, {1, 1}, {1, 1}, {1, 1}, {1, 1}, {1, 1}}, model.Millis(n), model.Millis(n), int(n)
-		m.Phases[0].Period, m.Phases[0].Votes = model.Millis(n), [][2]model.Millis{{model.Millis(n), model.Millis(n)}}
-		m.Widths[0].Zone, m.Widths[0].Rule = 200, 200
+		q.Consumer.Trail, q.Consumer.Waits, q.Consumer.Runs = [][2]int64{{n, n}, {0, n}}, []int32{-5}, [][3]int64{{n, n, n}, {n, n, n}, {n, n, n}, {n, n, n}}
+		q.Consumer.Swings, q.Consumer.Lively, q.Consumer.Regime, q.Consumer.Advances = [][2]float32{{-1, 99}, {1, 1}, {1, 1}, {1, 1}, {1, 1}, {1, 1}, {1, 1}}, model.Millis(n), model.Millis(n), int(n)
+		m.Predictor.Timings[0].Period, m.Predictor.Timings[0].Votes = model.Millis(n), [][2]model.Millis{{model.Millis(n), model.Millis(n)}}
+		m.Predictor.Errors[0].Zone, m.Predictor.Errors[0].Rule = 200, 200
 		restoreAndPoll(m)
 	}
 }
 
-func restoreAndPoll(m predictor.Memory) {
+func restoreAndPoll(m engine.State) {
 	p := predictor.New(predictor.Config{Poll: 30_000})
-	p.Recall(m)
+	p.Restore(m.Predictor)
 	for i := range 3 {
 		at := now.Add(model.Millis(30_000 * (i + 1)))
 		p.Observe(poll(m, at, model.Offset(i)), predictor.Rules{})
 		p.Report(at)
-		p.Memory()
+		p.Save()
 	}
 }
 
 // poll returns a snapshot with the partitions and groups of a checkpoint.
-func poll(m predictor.Memory, at model.Instant, more model.Offset) *model.Snapshot {
+func poll(m engine.State, at model.Instant, more model.Offset) *model.Snapshot {
 	s := &model.Snapshot{
 		Started: at, At: at, Reached: true, ClusterID: m.Cluster,
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true}}, Topics: map[string]model.Topic{},
@@ -286,7 +282,7 @@ func poll(m predictor.Memory, at model.Instant, more model.Offset) *model.Snapsh
 	}
 	set := model.DefaultSettings()
 	set.RetentionMs, set.RetentionBytes = 86_400_000, 1<<30
-	for _, f := range m.Partitions {
+	for _, f := range m.Predictor.Partitions {
 		key := model.PartitionKey{Topic: f.Topic, Partition: f.Partition}
 		s.Topics[f.Topic] = model.Topic{Name: f.Topic, ID: f.ID, Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{f.Leader: model.ReadAt(set, at)}}
 		start, end := max(0, f.Start), max(0, f.Start, f.End)
@@ -297,7 +293,7 @@ func poll(m predictor.Memory, at model.Instant, more model.Offset) *model.Snapsh
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100, EndBefore: end, EndAfter: end, LogStart: start, Still: true}, at),
 			Oldest: model.ReadAt(model.Stamped{Offset: start, Stamp: at.Add(-3_600_000), Found: true}, at)}
 	}
-	for _, q := range m.Pairs {
+	for _, q := range m.Predictor.Pairs {
 		g, ok := s.Groups[q.Group]
 		if !ok {
 			g = model.Group{Name: q.Group, Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",

@@ -9,8 +9,8 @@ import (
 	"io"
 	"os"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/predictor"
 )
 
 // ErrForeign means that a file is not a state file, or has an unsupported version.
@@ -33,7 +33,7 @@ const maxLine = 1 << 20
 const maxFile = 2048 * input.MiB
 
 // Decode reads a checkpoint and skips damaged lines. The error is ErrForeign or a read error.
-func Decode(from io.Reader) (m predictor.Memory, d Damage, err error) {
+func Decode(from io.Reader) (m engine.State, d Damage, err error) {
 	var start [8]byte
 	read, err := io.ReadFull(from, start[:])
 	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
@@ -54,7 +54,7 @@ func Decode(from io.Reader) (m predictor.Memory, d Damage, err error) {
 	case err != nil:
 		return m, d, err
 	}
-	m.Cluster, m.At = first.Cluster, first.At
+	m.Cluster, m.Predictor.At = first.Cluster, first.At
 	n := 0
 	for lines.Scan() {
 		l, ok := readLine(lines.Bytes())
@@ -86,20 +86,20 @@ func readLine(b []byte) (l line, ok bool) {
 
 // addEntry adds a line's value to m and reports whether it could be decoded. Unknown kinds are
 // ignored.
-func addEntry(m *predictor.Memory, l line) bool {
+func addEntry(m *engine.State, l line) bool {
 	switch l.Kind {
 	case kindCheckTiming:
-		return appendJSON(&m.Phases, l.Value)
+		return appendJSON(&m.Predictor.Timings, l.Value)
 	case kindCalibration:
-		return appendJSON(&m.Widths, l.Value)
+		return appendJSON(&m.Predictor.Errors, l.Value)
 	case kindGroup:
-		return appendJSON(&m.Groups, l.Value)
+		return appendJSON(&m.Predictor.Groups, l.Value)
 	case kindPartition:
-		return appendJSON(&m.Partitions, l.Value)
+		return appendJSON(&m.Predictor.Partitions, l.Value)
 	case kindLoss:
-		return appendJSON(&m.Losses, l.Value)
+		return appendJSON(&m.Predictor.Losses, l.Value)
 	case kindDropped:
-		return appendJSON(&m.DroppedLosses, l.Value)
+		return appendJSON(&m.Predictor.DroppedLosses, l.Value)
 	case kindVerdict:
 		return appendJSON(&m.Verdicts, l.Value)
 	case kindRaise:
@@ -107,7 +107,7 @@ func addEntry(m *predictor.Memory, l line) bool {
 	case kindHabits:
 		return appendJSON(&m.Habits, l.Value)
 	case kindPair:
-		return appendJSON(&m.Pairs, l.Value)
+		return appendJSON(&m.Predictor.Pairs, l.Value)
 	}
 	return true
 }
@@ -122,23 +122,23 @@ func appendJSON[T any](to *[]T, value json.RawMessage) bool {
 }
 
 // Load reads a state file. If there is none, the error wraps fs.ErrNotExist.
-func Load(path string) (predictor.Memory, Damage, error) {
+func Load(path string) (engine.State, Damage, error) {
 	if info, err := os.Stat(path); err == nil {
 		if !info.Mode().IsRegular() { // opening a pipe would block
-			return predictor.Memory{}, Damage{}, fmt.Errorf("read state file %s: %w: not a regular file", path, ErrForeign)
+			return engine.State{}, Damage{}, fmt.Errorf("read state file %s: %w: not a regular file", path, ErrForeign)
 		}
 		if err := maxFile.Check(info.Size()); err != nil {
-			return predictor.Memory{}, Damage{}, fmt.Errorf("read state file %s: %w", path, err)
+			return engine.State{}, Damage{}, fmt.Errorf("read state file %s: %w", path, err)
 		}
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return predictor.Memory{}, Damage{}, fmt.Errorf("read state file: %w", err)
+		return engine.State{}, Damage{}, fmt.Errorf("read state file: %w", err)
 	}
 	defer func() { _ = file.Close() }()
 	m, d, err := Decode(file)
 	if err != nil {
-		return predictor.Memory{}, d, fmt.Errorf("read state file %s: %w", path, err)
+		return engine.State{}, d, fmt.Errorf("read state file %s: %w", path, err)
 	}
 	return m, d, nil
 }

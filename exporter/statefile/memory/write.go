@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 const (
@@ -58,21 +58,21 @@ func checksum(kind string, value []byte) uint32 {
 }
 
 // Encode writes a checkpoint in the state file format.
-func Encode(to io.Writer, m predictor.Memory) error {
+func Encode(to io.Writer, m engine.State) error {
 	first := json.NewEncoder(to)
 	first.SetEscapeHTML(false)
-	e := encoder{to: to, err: first.Encode(header{format, version, m.Cluster, m.At})}
+	e := encoder{to: to, err: first.Encode(header{format, version, m.Cluster, m.Predictor.At})}
 	e.values = json.NewEncoder(&e.value)
-	writeEntries(&e, kindLoss, m.Losses) // these three first, to survive truncation: all else can be learned again
-	writeEntries(&e, kindDropped, m.DroppedLosses)
+	writeEntries(&e, kindLoss, m.Predictor.Losses) // these three first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindDropped, m.Predictor.DroppedLosses)
 	writeEntries(&e, kindRaise, m.Raises)
 	writeEntries(&e, kindVerdict, m.Verdicts)
 	writeEntries(&e, kindHabits, m.Habits)
-	writeEntries(&e, kindCheckTiming, m.Phases)
-	writeEntries(&e, kindCalibration, m.Widths)
-	writeEntries(&e, kindGroup, m.Groups)
-	writeEntries(&e, kindPartition, m.Partitions)
-	writeEntries(&e, kindPair, m.Pairs)
+	writeEntries(&e, kindCheckTiming, m.Predictor.Timings)
+	writeEntries(&e, kindCalibration, m.Predictor.Errors)
+	writeEntries(&e, kindGroup, m.Predictor.Groups)
+	writeEntries(&e, kindPartition, m.Predictor.Partitions)
+	writeEntries(&e, kindPair, m.Predictor.Pairs)
 	writeEntries(&e, kindEnd, []int{e.n})
 	return e.err
 }
@@ -101,7 +101,7 @@ func writeEntries[T any](e *encoder, kind string, values []T) {
 }
 
 // Save replaces the state file atomically. If path is a symbolic link, it replaces the target.
-func Save(path string, m predictor.Memory) (err error) {
+func Save(path string, m engine.State) (err error) {
 	removeStaleTempFiles(path, time.Now()) // They may have filled the volume.
 	if to, err := filepath.EvalSymlinks(path); err == nil {
 		path = to

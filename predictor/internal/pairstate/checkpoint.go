@@ -2,70 +2,44 @@ package pairstate
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/expiry"
 )
 
-// Checkpoint is the saved state of a Pair. predictor.PairMemory is its form in the state file.
-type Checkpoint struct {
-	Offset        Offset
-	Counters      Counters
-	Counted       model.Offset // Counted is the log start up to which deleted offsets are accounted for in Counters.
-	NextTimestamp uint32       // NextTimestamp is a Unix time in seconds at or before the first unread record, or 0.
-	Purges        bool         // The group itself deletes the records that it has read.
-	// The last commit moved back to a long deleted offset. It is ignored, and Offset.Value is the offset from before
-	// it.
-	Obsolete    bool
-	SeenReading bool // A consumer of the group was seen to read the partition.
-	ReadsToEnd  bool // Each recent commit reached the log end of the poll before.
-	// PassStart is when the group began to read a compacted log or last rewound on it, in Unix seconds, or 0.
-	PassStart uint32
-	Commit    expiry.SavedCommit
-	Activity  Activity
-	Held      Held
-	Remainder *Remainder
-	Consumer  *checkpoint.Consumer
-	// ShareEpisode is known only for a share group. It counts the offsets lost since the log last held all of the
-	// group's unacknowledged offsets.
-	ShareEpisode model.Maybe[int64]
-	// The group has no committed offset, and Offset.Value is where it should begin if it must read the topic.
-	Assumed bool
-	// Arrived, RemainderEnd and Appeared are the other facts of a pair that has never committed; see [assumption].
-	Arrived      model.Maybe[model.Offset]
-	RemainderEnd model.Offset
-	Appeared     bool
-	Expires      model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
-	// Restored is when the protect feature last committed the group's expired offset again, or 0.
-	Restored      model.Instant
-	LastRead      *expiry.LastRead
-	Recoveries    *Recoveries
-	Wait          *Wait
-	ResetUnproven bool
-	Cleared       bool
-	Unfollowed    bool
-	Replaying     bool
-	Foreign       bool
-	Wakes         uint8
-	Assigned      int32
-}
+// Save returns the state from which Restore rebuilds the pair. Its Ago is the age of the committed offset as of now.
+func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
+	offset, commit := q.Offset(), q.commit.Save()
+	s := Saved{
+		Group:     key.Group,
+		Topic:     key.Topic,
+		Partition: key.Partition,
 
-// Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
-func (q *Pair) Save() Checkpoint {
-	c := Checkpoint{
-		Offset:        q.Offset(),
-		Counters:      q.counter.Counters,
-		Counted:       q.counter.countedUpTo,
+		ID:       offset.Topic,
+		Ago:      now.Sub(offset.ReadAt),
+		Position: offset.Value,
+		Expired:  offset.Removed,
+		Deleted:  offset.Deleted,
+		NoOffset: !offset.Known,
+
+		Lost:      q.counter.Lost,
+		Skipped:   q.counter.Skipped,
+		LostAt:    q.counter.BelowSince,
+		LastLost:  q.counter.Last,
+		Counted:   q.counter.countedUpTo,
+		PassStart: q.counter.passStart,
+		Losing:    q.counter.held.Losing,
+
+		Committed:    commit.After,
+		CommitSpread: commit.Spread,
+		HasEpoch:     commit.HasEpoch,
+
 		NextTimestamp: q.resets.nextTimestamp,
 		Purges:        q.resets.purges,
 		Obsolete:      q.resets.obsolete,
-		SeenReading:   q.consumer.SeenReading(),
-		ReadsToEnd:    q.consumer.ReadsToEnd(),
-		PassStart:     q.counter.passStart,
-		Commit:        q.commit.Save(),
-		Activity:      q.activity,
-		Held:          q.counter.held,
-		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
+		SeenReading:   new(q.consumer.SeenReading()),
+		ReadsToEnd:    q.consumer.ReadsToEnd(),
+		Activity:      q.activity,
+		Remainder:     cloneOf(q.remainder),
 		Expires:       q.Expiry(),
 		Restored:      q.RestoredAt(),
 		LastRead:      cloneOf(q.LastRead()),
@@ -80,98 +54,116 @@ func (q *Pair) Save() Checkpoint {
 		Assigned:      q.AssignedWhileCommitting(),
 	}
 	if a := q.rare().assumption; a != nil {
-		c.Arrived, c.RemainderEnd, c.Appeared = a.arrived, a.remainderEnd, a.appeared
-		c.Assumed, c.Offset.Value = a.ifRequired.IsKnown(), a.ifRequired.Or(q.offset)
+		s.Position = a.ifRequired.Or(q.offset)
+		s.Assumed, s.Added = a.ifRequired.IsKnown(), a.appeared
+		if from, hasArrived := a.arrived.Get(); hasArrived {
+			s.Arrived = &SavedRange{from, a.remainderEnd}
+		}
 	}
-	q.adjustForReset(&c)
+	q.adjustForReset(&s, now)
+	if !offset.Known && !q.Assumed() {
+		// There is no offset to take the age of, so the age of the last loss decides when the saved pair is dropped.
+		s.Ago = now.Sub(s.LastLost)
+	}
 	if q.share != nil {
-		c.ShareEpisode = model.Known(int64(q.share.episode))
+		s.Share = &SavedShare{Start: offset.Reported, Episode: int64(q.share.episode)}
 	}
-	return c
+	return s
 }
 
-// adjustForReset changes the offset in a checkpoint so that a recent jump of the committed offset over deleted records
-// is counted as a loss exactly once, even if the process restarts now. c.Counted is the log start up to which losses
-// are counted.
-func (q *Pair) adjustForReset(c *Checkpoint) {
+// adjustForReset changes the saved offset so that a recent jump of the committed offset over deleted records is counted
+// as a loss exactly once, even if the process restarts now.
+func (q *Pair) adjustForReset(s *Saved, now model.Instant) {
 	tracker := q.resets.tracker
 	if tracker == nil {
 		return
 	}
-	// A read between polls may have seen the offset jump and counted the loss. The checkpoint then gets the offset from
-	// after the jump, so that a restart does not count the loss again.
-	jumpCountedSincePoll := tracker.JumpedSince(q.readAt) && q.offset < c.Counted
+	// A read between polls may have seen the offset jump and counted the loss. The offset from after the jump is then
+	// saved, so that a restart does not count the loss again.
+	jumpCountedSincePoll := tracker.JumpedSince(q.readAt) && q.offset < s.Counted
 	if jumpCountedSincePoll {
-		c.Offset.Value = tracker.Committed()
-		c.Counters.BelowSince = 0
+		s.Position = tracker.Committed()
+		s.LostAt = 0
 	}
-	// If a jump of the offset is not counted as a loss yet, the checkpoint gets the offset from before it, so that the
-	// jump is detected again after a restart.
+	// If a jump of the offset is not counted as a loss yet, the offset from before it is saved, so that the jump is
+	// detected again after a restart.
 	if before, unconfirmed := tracker.BeforeJump(); unconfirmed {
-		c.Offset.Value, c.Offset.ReadAt = before.Committed, before.At
-		c.Counted = before.Start
-		if c.Consumer != nil {
-			c.Consumer.Near = false // Near means "keeps up", which the consumer did not before the jump.
+		s.Position, s.Ago = before.Committed, now.Sub(before.At)
+		s.Counted = before.Start
+		if s.Consumer != nil {
+			s.Consumer.Near = false // Near means "keeps up", which the consumer did not before the jump.
 		}
 	}
 }
 
-// Restore returns the pair that a checkpoint was saved from. The group may have committed since the save, so the pair's
-// LastCommit().Seen is false until a poll reads its offset. For a share group, c.ShareEpisode is the number of offsets
-// lost in an ongoing loss.
-func Restore(c Checkpoint) *Pair {
-	saved := c.Offset
+// Restore returns the pair that was saved at savedAt. The group may have committed since, so the pair's
+// LastCommit().Seen is false until a poll reads its offset. Negative counters, which only a damaged file has, become 0.
+func Restore(s Saved, savedAt model.Instant) *Pair {
+	readAt := savedAt.Add(-s.Ago)
 	q := &Pair{
-		topic:     saved.Topic,
-		activity:  c.Activity,
-		remainder: cloneOf(c.Remainder),
-		counter:   lossCounter{Counters: c.Counters, countedUpTo: c.Counted, hasBaseline: saved.Known, held: c.Held, passStart: c.PassStart},
-		resets:    resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
+		topic:     s.ID,
+		activity:  s.Activity,
+		remainder: cloneOf(s.Remainder),
+		counter: lossCounter{
+			Counters:    Counters{Lost: max(0, s.Lost), Skipped: max(0, s.Skipped), BelowSince: s.LostAt, Last: max(0, s.LastLost)},
+			countedUpTo: max(0, s.Counted),
+			hasBaseline: !s.NoOffset,
+			held:        Held{Losing: s.Losing},
+			passStart:   s.PassStart,
+		},
+		resets: resetDetector{nextTimestamp: s.NextTimestamp, purges: s.Purges, obsolete: s.Obsolete},
 	}
-	if saved.Known {
-		q.commit = expiry.RestoreCommit(c.Commit, saved.Value)
+	if !s.NoOffset {
+		q.commit = expiry.RestoreCommit(expiry.SavedCommit{After: s.Committed, Spread: s.CommitSpread, HasEpoch: s.HasEpoch}, s.Position)
 	}
-	rare := uncommonState{
-		expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
-		wait: c.Wait.clone(), resetUnproven: c.ResetUnproven, unfollowed: c.Unfollowed,
-		replaying: c.Replaying, wakes: c.Wakes, assigned: c.Assigned,
-	}
-	if c.Replaying {
-		rare.replayedFrom = saved.Value
-	}
-	if c.Foreign {
-		rare.origin = foreign
-	}
-	if rare != (uncommonState{}) {
+	if rare := s.uncommonState(); rare != (uncommonState{}) {
 		*q.editRare() = rare
 	}
-	q.becomeSaved(&c)
-	if episode, isShareGroup := c.ShareEpisode.Get(); isShareGroup {
-		q.share = &shareState{start: saved.Reported, finished: saved.Value, episode: model.Offset(episode)}
+	q.becomeSaved(&s, readAt)
+	if s.Share != nil {
+		episode := model.Offset(max(0, s.Share.Episode))
+		q.share = &shareState{start: s.Share.Start, finished: s.Position, episode: episode}
 		if episode > 0 {
-			q.share.countedUpTo = saved.Value + model.Offset(episode)
+			q.share.countedUpTo = s.Position + episode
 		}
 	}
-	if c.Consumer != nil {
-		q.consumer.Restore(c.Consumer, saved.ReadAt, saved.Value)
+	if s.Consumer != nil {
+		q.consumer.Restore(s.Consumer, readAt, s.Position)
 	}
-	if c.SeenReading {
+	if s.SeenReading != nil && *s.SeenReading {
 		q.consumer.MarkReading()
 	}
-	if c.ReadsToEnd {
+	if s.ReadsToEnd {
 		q.consumer.MarkReadsToEnd()
 	}
 	return q
 }
 
+func (s *Saved) uncommonState() uncommonState {
+	rare := uncommonState{
+		expires: max(0, s.Expires), restoredAt: max(0, s.Restored), lastRead: cloneOf(s.LastRead), recoveries: cloneOf(s.Recoveries),
+		wait: s.Wait.clone(), resetUnproven: s.ResetUnproven, unfollowed: s.Unfollowed,
+		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned,
+	}
+	if s.Replaying {
+		rare.replayedFrom = s.Position
+	}
+	if s.Foreign {
+		rare.origin = foreign
+	}
+	return rare
+}
+
 // assumption returns where the group should begin if it has never committed, or else nil.
-func (c *Checkpoint) assumption() *assumption {
-	if !c.Assumed && !c.Arrived.IsKnown() {
+func (s *Saved) assumption() *assumption {
+	if !s.Assumed && s.Arrived == nil {
 		return nil
 	}
-	return &assumption{
-		arrived: c.Arrived, ifRequired: model.MaybeOf(c.Offset.Value, c.Assumed), remainderEnd: c.RemainderEnd, appeared: c.Appeared,
+	a := &assumption{ifRequired: model.MaybeOf(s.Position, s.Assumed), appeared: s.Added}
+	if s.Arrived != nil {
+		a.arrived, a.remainderEnd = model.Known(s.Arrived.From), s.Arrived.To
 	}
+	return a
 }
 
 // cloneOf returns a pointer to a copy of a value, or nil for nil.

@@ -22,8 +22,7 @@ type Recoveries struct {
 	At     model.Instant `json:"a,omitempty"`
 }
 
-// These are the indexes of Recoveries.Growing and Recoveries.Shrinking, which are arrays in the state file and in the
-// released API.
+// These are the indexes of Recoveries.Growing and Recoveries.Shrinking, which are arrays in the state file.
 const (
 	offsetsRead = iota
 	millisTaken

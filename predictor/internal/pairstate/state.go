@@ -100,24 +100,24 @@ func (q *Pair) becomeUnknown() {
 }
 
 // becomeSaved gives a new pair the offset and the state of a checkpoint.
-func (q *Pair) becomeSaved(c *Checkpoint) {
-	saved, a := c.Offset, c.assumption()
-	if !saved.Known && a == nil {
+func (q *Pair) becomeSaved(s *Saved, readAt model.Instant) {
+	a := s.assumption()
+	if s.NoOffset && a == nil {
 		return
 	}
-	q.offset, q.readAt = saved.Value, saved.ReadAt
+	q.offset, q.readAt = s.Position, readAt
 	switch {
-	case !saved.Known:
+	case s.NoOffset:
 		q.becomeAssumed(a)
-	case !saved.Removed:
+	case !s.Expired && s.TopicDeleted == 0:
 		q.state = committed
-	case saved.Deleted:
+	case s.Deleted:
 		q.state = deleted
-	case c.Cleared:
+	case s.Cleared:
 		q.state = cleared
 	case a != nil:
 		q.becomeAssumed(a)
-		q.becomeExpired(c.Expires)
+		q.becomeExpired(max(0, s.Expires))
 	default:
 		q.state = expired
 	}

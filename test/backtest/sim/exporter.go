@@ -108,11 +108,11 @@ func (e *exporter) start(w *world) {
 
 // restart simulates a process restart, with the state file if there is one.
 func (e *exporter) restart(w *world) {
-	before := e.engine.Memory()
+	before := e.engine.Save()
 	e.start(w)
 	e.restored = e.Remember
 	if e.Remember {
-		e.engine.Recall(before)
+		e.engine.Restore(before)
 		return
 	}
 	e.lostBefore += e.counter

@@ -84,7 +84,7 @@ func (w *world) overlapsCheck(vote [2]model.Millis) bool {
 
 // votesOf returns the predictor's bounds on the timing of the leader's checks, oldest first.
 func votesOf(e *exporter) [][2]model.Millis {
-	for _, phase := range e.pred.Memory().Phases {
+	for _, phase := range e.pred.Save().Timings {
 		if phase.Broker == leaderID {
 			return phase.Votes
 		}

@@ -71,8 +71,8 @@ type Predictor struct {
 	LookupsFunc func() []model.TimeQuestion
 	LogsFunc    func(topic string, now model.Instant) []predictor.Log
 	last        *model.Snapshot
-	State       predictor.Memory
-	Restored    []predictor.Memory
+	State       predictor.State
+	Restored    []predictor.State
 	Observed    atomic.Int64 // snapshots
 	Rounds      atomic.Int64 // rounds of timestamp lookups
 	Learned     atomic.Int64 // lookup results
@@ -96,11 +96,11 @@ func (p *Predictor) Questions(int) []model.TimeQuestion {
 // Study implements engine.Predictor.
 func (p *Predictor) Study(string) []model.TimeQuestion { return nil }
 
-// Memory implements engine.Predictor.
-func (p *Predictor) Memory() predictor.Memory { return p.State }
+// Save implements engine.Predictor.
+func (p *Predictor) Save() predictor.State { return p.State }
 
-// Recall implements engine.Predictor.
-func (p *Predictor) Recall(m predictor.Memory) { p.Restored = append(p.Restored, m) }
+// Restore implements engine.Predictor.
+func (p *Predictor) Restore(m predictor.State) { p.Restored = append(p.Restored, m) }
 
 // Logs implements engine.Predictor.
 func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/invariants"
@@ -47,7 +48,7 @@ func (r *Rig) Build(cfg exporter.Config, clock func() time.Time) {
 	r.T.Helper()
 	logger := slog.New(slog.NewTextHandler(r.Log, &slog.HandlerOptions{ReplaceAttr: withoutTime}))
 	var err error
-	if r.Runtime, err = exporter.New(cfg, r.Source, r.Predictor, clock, logger); err != nil {
+	if r.Runtime, err = exporter.New(cfg, r.Source, func() engine.Predictor { return r.Predictor }, clock, logger); err != nil {
 		r.T.Fatal(err)
 	}
 	if r.Handler, err = r.Runtime.Handler("/metrics"); err != nil {

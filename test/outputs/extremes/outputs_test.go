@@ -18,6 +18,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -48,7 +49,7 @@ type served struct {
 func serve(t *testing.T, shape exporter.Shape) served {
 	c := newCluster(t, model.InstantOf(time.Now()))
 	p := predictor.New(predictor.Config{Poll: model.MillisOf(pollInterval)})
-	runtime, err := exporter.New(exporter.Config{PollInterval: pollInterval, Metrics: shape}, c, p, time.Now, slog.New(slog.DiscardHandler))
+	runtime, err := exporter.New(exporter.Config{PollInterval: pollInterval, Metrics: shape}, c, func() engine.Predictor { return p }, time.Now, slog.New(slog.DiscardHandler))
 	must(t, err)
 	handler, err := runtime.Handler("/metrics")
 	must(t, err)

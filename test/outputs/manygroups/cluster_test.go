@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -94,7 +95,7 @@ func (cluster) Requests() map[string]int64 { return nil }
 func startExporter(t *testing.T, groups int) string {
 	source := cluster{groups, model.InstantOf(time.Now())}
 	forecasts := predictor.New(predictor.Config{PackReports: true})
-	runtime, err := exporter.New(exporter.Config{PollInterval: time.Hour}, source, forecasts, nil, slog.New(slog.DiscardHandler))
+	runtime, err := exporter.New(exporter.Config{PollInterval: time.Hour}, source, func() engine.Predictor { return forecasts }, nil, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

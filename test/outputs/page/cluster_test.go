@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -231,7 +232,7 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 			t.Fatal(err)
 		}
 	}
-	r, err := exporter.New(cfg, c, forecasts, c.clock, slog.New(slog.DiscardHandler))
+	r, err := exporter.New(cfg, c, func() engine.Predictor { return forecasts }, c.clock, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -95,7 +96,7 @@ type running struct {
 
 func start(t *testing.T, config exporter.Config, source cluster) running {
 	p := predictor.New(predictor.Config{Poll: model.MillisOf(config.PollInterval)})
-	runtime, err := exporter.New(config, source, p, time.Now, slog.New(slog.DiscardHandler))
+	runtime, err := exporter.New(config, source, func() engine.Predictor { return p }, time.Now, slog.New(slog.DiscardHandler))
 	must(t, err)
 	handler, err := runtime.Handler("/metrics")
 	must(t, err)

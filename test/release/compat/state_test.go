@@ -30,6 +30,9 @@ func TestStateFileLoadsWhole(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r releases.Release) { checkStateFile(t, r.File("state")) })
 }
 
+// unusedKeys has, by kind of line, the keys that releases wrote and nothing reads.
+var unusedKeys = map[string][]string{"pair": {"ur", "hu"}, "partition": {"k"}}
+
 func checkStateFile(t *testing.T, fixture string) {
 	loaded, damage, err := memory.Load(fixture)
 	if err != nil || damage.Any() {
@@ -37,15 +40,18 @@ func checkStateFile(t *testing.T, fixture string) {
 	}
 	p := predictor.New(predictor.Config{Poll: 1000})
 	e := engine.New(engine.Config{Predictor: p})
-	e.Recall(loaded)
-	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}}, predictor.Rules{})
-	again := e.Memory()
+	e.Restore(loaded)
+	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.Predictor.At, At: loaded.Predictor.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}}, predictor.Rules{})
+	again := e.Save()
 	again.Verdicts = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts), wording.ToSave) // the engine has none before its first poll
 	var saved bytes.Buffer
 	must(t, memory.Encode(&saved, again))
 
 	kept := entries(t, saved.Bytes())
 	for _, want := range entries(t, read(t, fixture)) {
+		for _, key := range unusedKeys[want.Kind] {
+			delete(want.Value.(map[string]any), key)
+		}
 		if !slices.ContainsFunc(kept, func(got entry) bool { return got.Kind == want.Kind && includes(got.Value, want.Value) }) {
 			t.Errorf("lost or changed: %v", want)
 		}
@@ -58,9 +64,9 @@ func TestSavedPageAndRaiseAreServed(t *testing.T) {
 	must(t, os.WriteFile(file, read(t, releases.Numbered("0.3.0").File("state")), 0o600))
 	loaded, _, err := memory.Load(file)
 	must(t, err)
-	clock := func() time.Time { return time.UnixMilli(int64(loaded.At)) }
+	clock := func() time.Time { return time.UnixMilli(int64(loaded.Predictor.At)) }
 	config := exporter.Config{PollInterval: time.Minute, StateFile: file}
-	r, err := exporter.New(config, unlisted{loaded}, predictor.New(predictor.Config{Poll: 60_000}), clock, slog.New(slog.DiscardHandler))
+	r, err := exporter.New(config, unlisted{loaded}, func() engine.Predictor { return predictor.New(predictor.Config{Poll: 60_000}) }, clock, slog.New(slog.DiscardHandler))
 	must(t, err)
 	handler, err := r.Handler("/metrics")
 	must(t, err)
@@ -80,12 +86,12 @@ func TestSavedPageAndRaiseAreServed(t *testing.T) {
 }
 
 // unlisted is the cluster of a state file, whose groups and topic configs cannot be read.
-type unlisted struct{ saved predictor.Memory }
+type unlisted struct{ saved engine.State }
 
 func (u unlisted) Poll(_ context.Context, now func() model.Instant) *model.Snapshot {
 	return &model.Snapshot{
 		ClusterID: u.saved.Cluster, Reached: true, Started: now(), At: now(),
-		Topics:   map[string]model.Topic{"orders": {Name: "orders", ID: u.saved.Partitions[0].ID, Unreadable: true}},
+		Topics:   map[string]model.Topic{"orders": {Name: "orders", ID: u.saved.Predictor.Partitions[0].ID, Unreadable: true}},
 		Problems: []model.Problem{{Stage: model.StageGroups, Class: model.ProblemCoordinator, Cause: "COORDINATOR_LOAD_IN_PROGRESS"}},
 	}
 }

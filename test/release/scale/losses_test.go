@@ -57,12 +57,12 @@ func (r *result) addLosses(t *testing.T, stateFile string) {
 		t.Fatal(err)
 	}
 	pairs := map[model.PairKey]bool{}
-	for _, loss := range saved.Losses {
+	for _, loss := range saved.Predictor.Losses {
 		pairs[loss.Key()] = true
 	}
 	info, err := os.Stat(stateFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.PairsWithLoss, r.LossRecords, r.StateMB = len(pairs), len(saved.Losses), float64(info.Size())/1e6
+	r.PairsWithLoss, r.LossRecords, r.StateMB = len(pairs), len(saved.Predictor.Losses), float64(info.Size())/1e6
 }
