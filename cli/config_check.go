@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/internal/input"
 )
 
@@ -47,7 +47,7 @@ func (s *settings) checkStateFile() error {
 	if err := s.checkDirectory("state.file", filepath.Dir(s.stateFile)); err != nil {
 		return err
 	}
-	switch _, _, err := memory.Load(s.stateFile); {
+	switch _, _, err := statefile.Load(s.stateFile); {
 	case errors.Is(err, fs.ErrPermission):
 		s.warn("state.file: %v", err)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"kafka-retention-exporter/connection/diagnosis"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 )
 
 const chooseStateFile = "Set --state.file to a file in a writable directory."
@@ -65,7 +65,7 @@ func (l stateLocation) checkUsable() error {
 	if err := checkWritableDirectory(dir); err != nil {
 		return fmt.Errorf("cannot write %s: %w", l.path, err)
 	}
-	if _, _, err := memory.Load(l.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, _, err := statefile.Load(l.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
@@ -47,7 +47,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		saved.Habits = append(saved.Habits, fmt.Appendf(nil, `{"n":%q,"a":%d,"w":%d}`, name, now, 16*day))
 	}
 	config := exporter.Config{PollInterval: time.Hour, StateFile: filepath.Join(tb.TempDir(), "state")}
-	if err := memory.Save(config.StateFile, saved); err != nil {
+	if err := statefile.Save(config.StateFile, saved); err != nil {
 		tb.Fatal(err)
 	}
 	r := exportertest.NewRig(tb, time.Hour, func() time.Time { return clock }, func(model.Instant) *model.Snapshot { return s })

@@ -21,7 +21,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -237,10 +237,10 @@ func observeOn(t *testing.T, path string, see func(*model.Snapshot), clusters ..
 // addLoss adds a loss record of a group to a state file.
 func addLoss(t *testing.T, path, group string) {
 	t.Helper()
-	m, _, err := memory.Load(path)
+	m, _, err := statefile.Load(path)
 	must(t, err)
 	m.Predictor.Losses = append(m.Predictor.Losses, predictor.LossRecord{ID: 1, Group: group, Topic: "t", Lost: 1, At: m.Predictor.At, Updated: m.Predictor.At})
-	must(t, memory.Save(path, m))
+	must(t, statefile.Save(path, m))
 }
 
 func hasOnlyLossOf(p *predictor.Predictor, group string) bool {
@@ -282,7 +282,7 @@ func TestAFileWithoutAClusterIDGoesToTheFirstCluster(t *testing.T) {
 		runOn(t, path, "")
 		addLoss(t, path, "old")
 		p := runOn(t, path, "home", "standby", "standby", "home")
-		if m, _, err := memory.Load(path); err != nil || m.Cluster != "home" || !hasOnlyLossOf(p, "old") {
+		if m, _, err := statefile.Load(path); err != nil || m.Cluster != "home" || !hasOnlyLossOf(p, "old") {
 			t.Errorf("the file is of %q, and the losses are %+v; %v", m.Cluster, p.Save().Losses, err)
 		}
 	})
@@ -314,7 +314,7 @@ func TestTheSourceLooksForSavedGroupsBeforeTheirClusterIsJudged(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "state")
 			saved := engine.State{Cluster: "standby", Predictor: predictor.State{At: 1, Pairs: []predictor.SavedPair{{Group: "idle", Topic: "orders"}}}}
-			must(t, memory.Save(path+".cluster-standby", saved))
+			must(t, statefile.Save(path+".cluster-standby", saved))
 			var lookedForIt []bool
 			observeOn(t, path, func(s *model.Snapshot) {
 				if s.ClusterID == "standby" {
@@ -354,7 +354,7 @@ func TestAnAddressThatAlternatesMixesNothing(t *testing.T) {
 		clusters := slices.Repeat([]string{"home", "standby", "home", "standby", "standby"}, 20)
 		observeOn(t, path, func(*model.Snapshot) { polls++ }, clusters...)
 		for id, file := range files {
-			m, _, err := memory.Load(file)
+			m, _, err := statefile.Load(file)
 			if err != nil || m.Cluster != id || len(m.Predictor.Losses) != 1 || m.Predictor.Losses[0].Group != id || polls < 10 {
 				t.Errorf("after %d polls, the file of %s is of %s and has %+v; %v", polls, id, m.Cluster, m.Predictor.Losses, err)
 			}
@@ -383,7 +383,7 @@ func TestRaisesHabitsAndGroupsStayWithTheirCluster(t *testing.T) {
 		home.address.leadTo(home)
 		r.stop()
 
-		m, _, err := memory.Load(home.path)
+		m, _, err := statefile.Load(home.path)
 		must(t, err)
 		if len(m.Raises) != 1 || !strings.Contains(string(m.Raises[0]), `{"o":{"v":604800000,"i":true},"r":true`) {
 			t.Errorf("the old retention of 7d is forgotten: %s", m.Raises)

@@ -1,5 +1,3 @@
-// Package statefile decides when the state file is restored, locked, written, set aside or left alone.
-// Each cluster has a file of its own. Package memory defines the format.
 package statefile
 
 import (

@@ -12,7 +12,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
@@ -50,7 +50,7 @@ func runWithStateFile(t *testing.T, path string, d time.Duration, p *exportertes
 // savedLost returns the lost record count in the state file.
 func savedLost(t *testing.T, path string) int64 {
 	t.Helper()
-	m, damage, err := memory.Load(path)
+	m, damage, err := statefile.Load(path)
 	if err != nil || damage.Any() || m.Cluster != "abc" || len(m.Predictor.Pairs) != 1 {
 		t.Fatalf("the file has %+v, damage %+v, %v", m, damage, err)
 	}
@@ -106,7 +106,7 @@ func TestForeignStateFileIsNotRestored(t *testing.T) {
 func TestTruncatedStateFileIsPartlyRestored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "state")
-		if err := memory.Save(path, engine.State{Cluster: "abc", Predictor: stateWithLost(5)}); err != nil {
+		if err := statefile.Save(path, engine.State{Cluster: "abc", Predictor: stateWithLost(5)}); err != nil {
 			t.Fatal(err)
 		}
 		whole, _ := os.ReadFile(path)

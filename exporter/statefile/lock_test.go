@@ -19,7 +19,6 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/exporter/statefile"
-	"kafka-retention-exporter/exporter/statefile/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/fakebroker"
@@ -62,7 +61,7 @@ func (s *sharedFile) lose(topic string, before model.Offset) {
 // wantSaved checks the records in the file, as the number of lost offsets by group.
 func (s *sharedFile) wantSaved(want map[string]int64) {
 	s.t.Helper()
-	m, damage, err := memory.Load(s.path)
+	m, damage, err := statefile.Load(s.path)
 	wrong := func(r predictor.LossRecord) bool { return r.Lost != want[r.Group] }
 	if err != nil || damage.Any() || len(m.Predictor.Losses) != len(want) || slices.ContainsFunc(m.Predictor.Losses, wrong) {
 		s.t.Errorf("the file has %+v, damage %+v, %v; want %v", m.Predictor.Losses, damage, err, want)

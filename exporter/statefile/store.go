@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 
 	"kafka-retention-exporter/engine"
-	"kafka-retention-exporter/exporter/statefile/memory"
 )
 
 // existingFile is what must happen to the file at the path before a new one is written.
@@ -40,13 +39,13 @@ type store struct {
 // contents is a state file that could be read.
 type contents struct {
 	engine.State
-	damage memory.Damage
+	damage Damage
 }
 
 // read returns nil if the file is absent or unreadable.
 func (s *store) read() *contents {
 	s.known = stat(s.path)
-	m, damage, err := memory.Load(s.path)
+	m, damage, err := Load(s.path)
 	switch {
 	case err == nil:
 		return &contents{m, damage}
@@ -118,7 +117,7 @@ func (s *store) write(e *engine.Engine, m engine.State) error {
 		}
 	}
 	s.removeTempFiles(target)
-	if err := memory.Save(target, m); err != nil {
+	if err := Save(target, m); err != nil {
 		return err
 	}
 	s.known = stat(s.path)
@@ -126,7 +125,7 @@ func (s *store) write(e *engine.Engine, m engine.State) error {
 }
 
 func (s *store) setAside(target string) error {
-	name, err := memory.SetAside(target)
+	name, err := setAside(target)
 	if err != nil {
 		return err
 	}

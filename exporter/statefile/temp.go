@@ -28,7 +28,7 @@ func (s *store) removeTempFiles(target string) {
 	}
 }
 
-// stateFileOfTemp returns NAME for .NAME.NUMBER, which is a temporary file of [memory.Save], and otherwise "".
+// stateFileOfTemp returns NAME for .NAME.NUMBER, which is a temporary file of [Save], and otherwise "".
 func stateFileOfTemp(temp string) string {
 	withoutNumber := strings.TrimRight(temp, "0123456789")
 	name, isHidden := strings.CutPrefix(withoutNumber, ".")
@@ -40,7 +40,7 @@ func stateFileOfTemp(temp string) string {
 }
 
 // removeTemp removes a temporary file of the locked state file. Without locks, another exporter may still be writing
-// it, so it is left to [memory.Save], which waits for an hour.
+// it, so it is left to [Save], which waits for an hour.
 func (l *lock) removeTemp(path string) {
 	if l.exclusive {
 		_ = os.Remove(path)

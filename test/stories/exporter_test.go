@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/engine"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect"
@@ -94,7 +94,7 @@ func (e *exporter) start() {
 	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, LossRecords: e.lossRecords}
 	e.engine = e.collector.NewEngine()
 	if e.stateFile.Len() > 0 {
-		saved, _, err := memory.Decode(bytes.NewReader(e.stateFile.Bytes()))
+		saved, _, err := statefile.Decode(bytes.NewReader(e.stateFile.Bytes()))
 		e.out.fail(err)
 		e.engine.Restore(saved)
 	} else {
@@ -116,7 +116,7 @@ func (e *exporter) stop() {
 		e.controller.Stop(context.Background())
 	}
 	e.stateFile.Reset()
-	e.out.fail(memory.Encode(&e.stateFile, e.engine.Save()))
+	e.out.fail(statefile.Encode(&e.stateFile, e.engine.Save()))
 	e.collector, e.engine, e.controller = nil, nil, nil
 }
 

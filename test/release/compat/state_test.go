@@ -16,7 +16,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/releases"
@@ -34,7 +34,7 @@ func TestStateFileLoadsWhole(t *testing.T) {
 var unusedKeys = map[string][]string{"pair": {"ur", "hu"}, "partition": {"k"}}
 
 func checkStateFile(t *testing.T, fixture string) {
-	loaded, damage, err := memory.Load(fixture)
+	loaded, damage, err := statefile.Load(fixture)
 	if err != nil || damage.Any() {
 		t.Fatalf("damage %+v, error %v", damage, err)
 	}
@@ -45,7 +45,7 @@ func checkStateFile(t *testing.T, fixture string) {
 	again := e.Save()
 	again.Verdicts = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts), wording.ToSave) // the engine has none before its first poll
 	var saved bytes.Buffer
-	must(t, memory.Encode(&saved, again))
+	must(t, statefile.Encode(&saved, again))
 
 	kept := entries(t, saved.Bytes())
 	for _, want := range entries(t, read(t, fixture)) {
@@ -62,7 +62,7 @@ func checkStateFile(t *testing.T, fixture string) {
 func TestSavedPageAndRaiseAreServed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "state")
 	must(t, os.WriteFile(file, read(t, releases.Numbered("0.3.0").File("state")), 0o600))
-	loaded, _, err := memory.Load(file)
+	loaded, _, err := statefile.Load(file)
 	must(t, err)
 	clock := func() time.Time { return time.UnixMilli(int64(loaded.Predictor.At)) }
 	config := exporter.Config{PollInterval: time.Minute, StateFile: file}

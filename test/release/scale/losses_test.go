@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 )
 
@@ -52,7 +52,7 @@ func BenchmarkLosses(b *testing.B) {
 
 // addLosses adds the size of a state file, and counts its losses.
 func (r *result) addLosses(t *testing.T, stateFile string) {
-	saved, _, err := memory.Load(stateFile)
+	saved, _, err := statefile.Load(stateFile)
 	if err != nil {
 		t.Fatal(err)
 	}

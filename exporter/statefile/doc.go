@@ -1,5 +1,5 @@
-// Package memory reads and writes the state file, which preserves the predictor's checkpoint
-// (engine.State) across restarts.
+// Package statefile keeps an [engine.State] across restarts. Each cluster has a file of its own. [File] decides when it
+// is restored, locked, written, set aside or left alone.
 //
 // # Format
 //
@@ -13,7 +13,7 @@
 // and the predictor relearns missing fields. A file with another version is not read.
 //
 // A file without a usable header has Damage.Header if it holds no data or is recognisably a state
-// file; [SetAside] keeps it under another name. Any other file is [ErrForeign] and must not be replaced.
+// file; it is kept under another name. Any other file is [ErrForeign] and must not be replaced.
 //
 // [Save] writes a temporary file, syncs it and renames it, so a crash leaves the old or the new file.
-package memory
+package statefile

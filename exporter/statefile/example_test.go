@@ -1,4 +1,4 @@
-package memory_test
+package statefile_test
 
 import (
 	"bytes"
@@ -6,7 +6,7 @@ import (
 	"log"
 
 	"kafka-retention-exporter/engine"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -15,12 +15,12 @@ func ExampleDecode() {
 	var file bytes.Buffer
 	state := engine.State{Cluster: "east"}
 	state.Predictor = predictor.State{At: 1_700_000_000_000, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: 20}}}
-	if err := memory.Encode(&file, state); err != nil {
+	if err := statefile.Encode(&file, state); err != nil {
 		log.Fatal(err)
 	}
 	file.Truncate(file.Len() - 10)
 
-	restored, damage, err := memory.Decode(&file)
+	restored, damage, err := statefile.Decode(&file)
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package memory_test
+package statefile_test
 
 import (
 	"bytes"
@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/engine"
-	"kafka-retention-exporter/exporter/statefile/memory"
+	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -23,7 +23,7 @@ const now = model.Instant(1_700_000_000_000)
 
 // sample returns the state of a file in testdata, with the given number of pairs.
 func sample(pairs int) engine.State {
-	m, damage, err := memory.Load("testdata/version1-lack")
+	m, damage, err := statefile.Load("testdata/version1-lack")
 	if err != nil || damage.Any() {
 		panic(fmt.Sprint(damage, err))
 	}
@@ -41,7 +41,7 @@ func sample(pairs int) engine.State {
 func encoded(t testing.TB, m engine.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
-	if err := memory.Encode(&b, m); err != nil {
+	if err := statefile.Encode(&b, m); err != nil {
 		t.Fatal(err)
 	}
 	return b.Bytes()
@@ -51,10 +51,10 @@ func TestSaveAndLoad(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state")
 	for _, pairs := range []int{3, 20} { // the second save replaces the first
 		want := sample(pairs)
-		if err := memory.Save(path, want); err != nil {
+		if err := statefile.Save(path, want); err != nil {
 			t.Fatal(err)
 		}
-		got, damage, err := memory.Load(path)
+		got, damage, err := statefile.Load(path)
 		if err != nil || damage.Any() || !reflect.DeepEqual(got, want) {
 			t.Fatalf("read %+v, damage %+v, %v; written %+v", got, damage, err, want)
 		}
@@ -75,7 +75,7 @@ func TestSaveRemovesStaleTempFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := memory.Save(path, sample(1)); err != nil {
+	if err := statefile.Save(path, sample(1)); err != nil {
 		t.Fatal(err)
 	}
 	var left []string
@@ -91,19 +91,19 @@ func TestSaveRemovesStaleTempFiles(t *testing.T) {
 // The link may point to a persistent volume.
 func TestSaveFollowsSymlinks(t *testing.T) {
 	to, link := filepath.Join(t.TempDir(), "state"), filepath.Join(t.TempDir(), "link")
-	if err := errors.Join(os.WriteFile(to, nil, 0o600), os.Symlink(to, link), memory.Save(link, sample(3))); err != nil {
+	if err := errors.Join(os.WriteFile(to, nil, 0o600), os.Symlink(to, link), statefile.Save(link, sample(3))); err != nil {
 		t.Fatal(err)
 	}
 	if at, err := os.Readlink(link); err != nil || at != to {
 		t.Errorf("the link leads to %q (%v)", at, err)
 	}
-	if m, _, err := memory.Load(to); err != nil || len(m.Predictor.Pairs) != 3 {
+	if m, _, err := statefile.Load(to); err != nil || len(m.Predictor.Pairs) != 3 {
 		t.Errorf("read %+v, %v", m, err)
 	}
 }
 
 func TestSaveFailsInAMissingDirectory(t *testing.T) {
-	if err := memory.Save(filepath.Join(t.TempDir(), "none", "state"), sample(1)); err == nil {
+	if err := statefile.Save(filepath.Join(t.TempDir(), "none", "state"), sample(1)); err == nil {
 		t.Error("Save succeeded, want an error")
 	}
 }
@@ -113,7 +113,7 @@ func TestTruncatedFiles(t *testing.T) {
 	whole := encoded(t, sample(4))
 	lines := bytes.Count(whole, []byte("\n"))
 	for n := range len(whole) - 1 {
-		m, damage, err := memory.Decode(bytes.NewReader(whole[:n]))
+		m, damage, err := statefile.Decode(bytes.NewReader(whole[:n]))
 		if err != nil || !damage.Any() {
 			t.Fatalf("cut off at %d of %d: damage %+v, %v", n, len(whole), damage, err)
 		}
@@ -133,7 +133,7 @@ func TestACutFileKeepsEveryCompleteLossRecord(t *testing.T) {
 	for n := range len(whole) {
 		lines := bytes.Count(whole[:n+1], []byte("\n")) // a line is complete without its newline
 		want := m.Predictor.Losses[:min(max(lines-1, 0), len(m.Predictor.Losses))]
-		if got, _, err := memory.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]predictor.LossRecord{}, got.Predictor.Losses...), want) {
+		if got, _, err := statefile.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]predictor.LossRecord{}, got.Predictor.Losses...), want) {
 			t.Fatalf("cut off at %d of %d: %d records, want %d; %v", n, len(whole), len(got.Predictor.Losses), len(want), err)
 		}
 	}
@@ -150,7 +150,7 @@ func TestDamagedLines(t *testing.T) {
 		}
 		bad := bytes.Clone(whole)
 		bad[i] ^= 0x15
-		m, damage, err := memory.Decode(bytes.NewReader(bad))
+		m, damage, err := statefile.Decode(bytes.NewReader(bad))
 		if err != nil {
 			if i > first {
 				t.Fatalf("byte %d: %v", i, err)
@@ -174,11 +174,11 @@ func TestForeignFiles(t *testing.T) {
 		"later version": `{"format":"kafka-retention-exporter memory","version":99,"cluster":"abc","at":1}` + "\n",
 		"binary":        "\x7fELF\x00\x01",
 	} {
-		if _, _, err := memory.Decode(strings.NewReader(text)); !errors.Is(err, memory.ErrForeign) {
+		if _, _, err := statefile.Decode(strings.NewReader(text)); !errors.Is(err, statefile.ErrForeign) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if m, damage, err := memory.Decode(strings.NewReader("")); err != nil || !damage.Any() || m.Cluster != "" {
+	if m, damage, err := statefile.Decode(strings.NewReader("")); err != nil || !damage.Any() || m.Cluster != "" {
 		t.Errorf("an empty file: %+v, %+v, %v", m, damage, err)
 	}
 }
@@ -186,7 +186,7 @@ func TestForeignFiles(t *testing.T) {
 func TestUnknownKindsAreIgnored(t *testing.T) {
 	whole := string(encoded(t, sample(1)))
 	more := strings.Replace(whole, "\n", "\n"+`{"k":"dream","c":1218087534,"v":{}}`+"\n", 1)
-	m, damage, err := memory.Decode(strings.NewReader(more))
+	m, damage, err := statefile.Decode(strings.NewReader(more))
 	if err != nil || len(m.Predictor.Pairs) != 1 || damage.Lines > 1 {
 		t.Errorf("with a line of another kind: %+v, %v", damage, err)
 	}
@@ -212,7 +212,7 @@ func TestOlderVersionsAreRead(t *testing.T) {
 	first := sample(2)
 	first.Predictor.Partitions[0].Strides = nil
 	for path, want := range map[string]engine.State{"testdata/version1": first, "testdata/version1-batches": first, "testdata/version1-strides": sample(2)} {
-		got, damage, err := memory.Load(path)
+		got, damage, err := statefile.Load(path)
 		if err != nil || damage.Any() || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: read %+v, damage %+v, %v", path, got, damage, err)
 		}
@@ -237,7 +237,7 @@ func FuzzFile(f *testing.F) {
 	f.Add([]byte{})
 	f.Add(bytes.ReplaceAll(whole, []byte("1"), []byte("-9")))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m, _, err := memory.Decode(bytes.NewReader(data))
+		m, _, err := statefile.Decode(bytes.NewReader(data))
 		if err != nil {
 			return
 		}
@@ -309,7 +309,7 @@ func BenchmarkEncode(b *testing.B) {
 	m := sample(65_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		if err := memory.Encode(io.Discard, m); err != nil {
+		if err := statefile.Encode(io.Discard, m); err != nil {
 			b.Fatal(err)
 		}
 	}

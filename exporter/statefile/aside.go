@@ -1,4 +1,4 @@
-package memory
+package statefile
 
 import (
 	"errors"
@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 )
 
-// SetAside moves the contents of a damaged file to PATH.damaged-NUMBER and leaves an empty file, so that a
+// setAside moves the contents of a damaged file to PATH.damaged-NUMBER and leaves an empty file, so that a
 // symbolic link to it stays valid. It returns the new name, or "" if the file is missing or empty.
-func SetAside(path string) (name string, err error) {
+func setAside(path string) (name string, err error) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
