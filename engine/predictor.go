@@ -21,8 +21,8 @@ type Predictor interface {
 	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
 	Logs(topic string, now model.Instant) []predictor.Log
 	LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
-	Save() predictor.State
-	Restore(state predictor.State)
+	Save() predictor.Saved
+	Restore(state predictor.Saved)
 }
 
 // lockedPredictor serializes the calls that the poll loop and the HTTP handlers make to a Predictor. No
@@ -98,13 +98,13 @@ func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []
 	return l.p.LogsWithoutReaders(topic, now)
 }
 
-func (l *lockedPredictor) Save() predictor.State {
+func (l *lockedPredictor) Save() predictor.Saved {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Save()
 }
 
-func (l *lockedPredictor) Restore(state predictor.State) {
+func (l *lockedPredictor) Restore(state predictor.Saved) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.p.Restore(state)

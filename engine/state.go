@@ -13,7 +13,7 @@ import (
 // file while the next poll runs.
 type State struct {
 	Cluster   string
-	Predictor predictor.State
+	Predictor predictor.Saved
 	// Verdicts, Raises and Habits are in the formats of the packages verdict, rollback and habits.
 	Verdicts, Raises, Habits []json.RawMessage
 }

@@ -42,7 +42,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		f, never := &report.Pairs[i], model.Known(model.Forever)
 		f.State, f.Loss, f.Earliest, f.Latest = model.Known(predictor.CaughtUp), never, never, never
 	}
-	saved := engine.State{Cluster: s.ClusterID, Predictor: predictor.State{At: now}}
+	saved := engine.State{Cluster: s.ClusterID, Predictor: predictor.Saved{At: now}}
 	for name := range s.Topics {
 		saved.Habits = append(saved.Habits, fmt.Appendf(nil, `{"n":%q,"a":%d,"w":%d}`, name, now, 16*day))
 	}

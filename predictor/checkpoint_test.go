@@ -10,7 +10,7 @@ import (
 )
 
 // restart replaces the predictor with one restored from its checkpoint, and returns the checkpoint.
-func (s *fixture) restart() predictor.State {
+func (s *fixture) restart() predictor.Saved {
 	saved := s.pred.Save()
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
 	s.pred.Restore(saved)

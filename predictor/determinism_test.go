@@ -10,7 +10,7 @@ import (
 
 // The result must not depend on the order in which Go iterates over a snapshot's maps.
 func TestSamePollsGiveTheSameResult(t *testing.T) {
-	run := func() (*predictor.Report, predictor.State) {
+	run := func() (*predictor.Report, predictor.Saved) {
 		p := predictor.New(predictor.Config{Poll: pollInterval})
 		var r *predictor.Report
 		for at := hour; at < 2*hour; at += pollInterval {

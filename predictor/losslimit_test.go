@@ -20,7 +20,7 @@ func trimmed(records []predictor.LossRecord) *predictor.Predictor {
 	}
 	p := predictor.New(predictor.Config{LossRecords: 1})
 	isExempt := func(group, _ string) bool { return strings.HasPrefix(group, "exempt") }
-	p.Restore(predictor.State{At: trimmedAt, Losses: records})
+	p.Restore(predictor.Saved{At: trimmedAt, Losses: records})
 	p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt}, predictor.Rules{IsExempt: isExempt})
 	return p
 }
@@ -54,7 +54,7 @@ func TestClosedRecordsAreMergedByTopicAndDoubt(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%s, the accounts are\n%s", when, strings.Join(got, "\n"))
 		}
-		p.Restore(predictor.State{At: trimmedAt, Losses: records})
+		p.Restore(predictor.Saved{At: trimmedAt, Losses: records})
 	}
 }
 

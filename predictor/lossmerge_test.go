@@ -33,10 +33,10 @@ func TestRecallAfterAPollMergesLossRecords(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := predictor.New(predictor.Config{})
-			p.Restore(predictor.State{At: now, Losses: records{own}, Pairs: []predictor.SavedPair{{Group: "a", Topic: "orders", Lost: 10}}})
+			p.Restore(predictor.Saved{At: now, Losses: records{own}, Pairs: []predictor.SavedPair{{Group: "a", Topic: "orders", Lost: 10}}})
 			p.Observe(&model.Snapshot{Started: now, At: now}, predictor.Rules{})
 			for range 2 {
-				p.Restore(predictor.State{At: now, Losses: c.other})
+				p.Restore(predictor.Saved{At: now, Losses: c.other})
 				if got := p.Save(); !slices.Equal(got.Losses, c.want) || len(got.Pairs) != 1 {
 					t.Fatalf("got %+v and %d pairs, want %+v and 1", got.Losses, len(got.Pairs), c.want)
 				}

@@ -11,8 +11,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// State is what the predictor has learned and cannot read from Kafka again.
-type State struct {
+// Saved is what the predictor has learned and cannot read from Kafka again.
+type Saved struct {
 	At model.Instant // At is the time of the last poll.
 	// Timings say when each broker runs its retention checks.
 	Timings []checkpoint.Timing
@@ -50,7 +50,7 @@ func worthRestoring(saved *SavedPair) bool {
 // Restore loads a state before the first poll. The saved state of a partition or group takes effect when a poll finds
 // it, and only as far as it still matches the cluster. After the first poll, Restore only merges the list of losses,
 // which another exporter may have saved.
-func (p *Predictor) Restore(state State) {
+func (p *Predictor) Restore(state Saved) {
 	for _, dropped := range state.DroppedLosses {
 		p.losses.noteDropped(dropped)
 	}
@@ -93,11 +93,11 @@ func (p *Predictor) Restore(state State) {
 }
 
 // Save returns the state, with its lists in a fixed order. It is empty before the first poll.
-func (p *Predictor) Save() State {
+func (p *Predictor) Save() Saved {
 	if p.snapshot == nil {
-		return State{}
+		return Saved{}
 	}
-	state := State{At: p.snapshot.At}
+	state := Saved{At: p.snapshot.At}
 	state.Pairs = p.savePairs(p.snapshot.At)
 	state.Losses, state.DroppedLosses = p.losses.list(), p.losses.listDropped()
 	for _, id := range slices.Sorted(maps.Keys(p.timings)) {

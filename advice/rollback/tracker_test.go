@@ -51,7 +51,7 @@ func TestFromRaiseToRollback(t *testing.T) {
 func TestADroppedSkipHoldsTheRollbackUntilRetentionHasPassedIt(t *testing.T) {
 	c := atRisk(t)
 	c.setAge(2 * day)
-	c.predictor.Restore(predictor.State{DroppedLosses: []predictor.DroppedLosses{{Topic: orders.Topic, TopicID: c.id, At: c.now, UnreadTo: 20}}})
+	c.predictor.Restore(predictor.Saved{DroppedLosses: []predictor.DroppedLosses{{Topic: orders.Topic, TopicID: c.id, At: c.now, UnreadTo: 20}}})
 	c.want("", wouldLose)
 	c.recover("", "the list of skipped records is incomplete")
 	c.edit = func(s *model.Snapshot) {

@@ -313,7 +313,7 @@ func TestTheSourceLooksForSavedGroupsBeforeTheirClusterIsJudged(t *testing.T) {
 	for _, clusters := range [][]string{{"home", "standby"}, {"standby"}} {
 		synctest.Test(t, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "state")
-			saved := engine.State{Cluster: "standby", Predictor: predictor.State{At: 1, Pairs: []predictor.SavedPair{{Group: "idle", Topic: "orders"}}}}
+			saved := engine.State{Cluster: "standby", Predictor: predictor.Saved{At: 1, Pairs: []predictor.SavedPair{{Group: "idle", Topic: "orders"}}}}
 			must(t, statefile.Save(path+".cluster-standby", saved))
 			var lookedForIt []bool
 			observeOn(t, path, func(s *model.Snapshot) {

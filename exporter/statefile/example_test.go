@@ -14,7 +14,7 @@ import (
 func ExampleDecode() {
 	var file bytes.Buffer
 	state := engine.State{Cluster: "east"}
-	state.Predictor = predictor.State{At: 1_700_000_000_000, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: 20}}}
+	state.Predictor = predictor.Saved{At: 1_700_000_000_000, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: 20}}}
 	if err := statefile.Encode(&file, state); err != nil {
 		log.Fatal(err)
 	}

@@ -57,8 +57,8 @@ func savedLost(t *testing.T, path string) int64 {
 	return m.Predictor.Pairs[0].Lost
 }
 
-func stateWithLost(lost int64) predictor.State {
-	return predictor.State{At: 1, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: lost}}}
+func stateWithLost(lost int64) predictor.Saved {
+	return predictor.Saved{At: 1, Pairs: []predictor.SavedPair{{Group: "billing", Topic: "orders", Lost: lost}}}
 }
 
 func TestStateIsSavedAndRestored(t *testing.T) {

@@ -71,8 +71,8 @@ type Predictor struct {
 	LookupsFunc func() []model.TimeQuestion
 	LogsFunc    func(topic string, now model.Instant) []predictor.Log
 	last        *model.Snapshot
-	State       predictor.State
-	Restored    []predictor.State
+	State       predictor.Saved
+	Restored    []predictor.Saved
 	Observed    atomic.Int64 // snapshots
 	Rounds      atomic.Int64 // rounds of timestamp lookups
 	Learned     atomic.Int64 // lookup results
@@ -97,10 +97,10 @@ func (p *Predictor) Questions(int) []model.TimeQuestion {
 func (p *Predictor) Study(string) []model.TimeQuestion { return nil }
 
 // Save implements engine.Predictor.
-func (p *Predictor) Save() predictor.State { return p.State }
+func (p *Predictor) Save() predictor.Saved { return p.State }
 
 // Restore implements engine.Predictor.
-func (p *Predictor) Restore(m predictor.State) { p.Restored = append(p.Restored, m) }
+func (p *Predictor) Restore(m predictor.Saved) { p.Restored = append(p.Restored, m) }
 
 // Logs implements engine.Predictor.
 func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {
