@@ -1,7 +1,6 @@
 package protect
 
 import (
-	"encoding/json"
 	"maps"
 
 	"kafka-retention-exporter/model"
@@ -61,36 +60,6 @@ type SavedOffset struct {
 	// the default of restore_offsets applies to the group.
 	Due   model.Instant `json:"due,omitempty"`
 	Watch Watch         `json:"watch,omitempty"`
-}
-
-// UnmarshalJSON reads a group in the present format or in that of an earlier version of this program. That version
-// stored "expires" and "fetched" once for the whole group, so they are copied to each offset. It called HadMembers
-// "joined", and set "missing" while Kafka lacked some of the offsets.
-func (g *SavedGroup) UnmarshalJSON(text []byte) error {
-	type plain SavedGroup // This type lacks the method UnmarshalJSON, so decoding into it does not recurse.
-	var whole struct {
-		plain
-		Expires model.Instant `json:"expires"`
-		Fetched bool          `json:"fetched"`
-		Missing bool          `json:"missing"`
-		Joined  bool          `json:"joined"`
-	}
-	if err := json.Unmarshal(text, &whole); err != nil {
-		return err
-	}
-	*g = SavedGroup(whole.plain)
-	g.HadMembers = g.HadMembers || whole.Joined
-	// Offsets that were gone before they were saved have no expiry time, so the time of saving stands in for it.
-	savedAfterExpiry := whole.Missing && !whole.Fetched && whole.Expires == 0
-	if savedAfterExpiry {
-		whole.Expires = g.At
-	}
-	for partition, saved := range g.Offsets {
-		saved.Expires = max(saved.Expires, whole.Expires)
-		saved.Fetched = saved.Fetched || whole.Fetched
-		g.Offsets[partition] = saved
-	}
-	return nil
 }
 
 func (g SavedGroup) isEmpty() bool { return len(g.Offsets)+len(g.Assumed) == 0 }

@@ -127,29 +127,6 @@ func (s *State) dropOtherClusters(local *model.Snapshot) (latest model.Instant) 
 	return latest
 }
 
-// migrateOffsets moves the committed offsets that the first version of this program kept in each Record to s.Offsets.
-// It discards them if the topic's retention is no longer raised, or if s.Offsets has the group already.
-func (s *State) migrateOffsets() {
-	for topic, stored := range s.Records {
-		r := stored.clone()
-		for i, g := range r.Groups {
-			r.Groups[i].Offsets = nil // The loop's copy, g, still has the offsets.
-			_, alreadySaved := s.Offsets[topic].Groups[g.Name]
-			if alreadySaved || len(g.Offsets) == 0 || !r.extended() {
-				continue
-			}
-			moved := SavedGroup{At: r.At, Offsets: map[int32]SavedOffset{}}
-			for partition, offset := range g.Offsets {
-				moved.Offsets[partition] = SavedOffset{Commit: Commit{Offset: offset}}
-			}
-			groups := map[string]SavedGroup{g.Name: moved}
-			maps.Copy(groups, s.Offsets[topic].Groups)
-			s.Offsets[topic] = SavedOffsets{Version: FormatVersion, TopicID: r.TopicID, Groups: groups}
-		}
-		s.Records[topic] = r
-	}
-}
-
 // protects reports whether protect treats a group as required to read a topic: either the topic's retention is raised
 // for the group, or a rule lists the group by its plain name rather than by a pattern. With an empty topic, it reports
 // whether any rule lists the group by name.
