@@ -9,8 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
-	"time"
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
@@ -102,7 +100,6 @@ func writeEntries[T any](e *encoder, kind string, values []T) {
 
 // Save replaces the state file atomically. If path is a symbolic link, it replaces the target.
 func Save(path string, m engine.State) (err error) {
-	removeStaleTempFiles(path, time.Now()) // They may have filled the volume.
 	if to, err := filepath.EvalSymlinks(path); err == nil {
 		path = to
 	}
@@ -134,22 +131,6 @@ func Save(path string, m engine.State) (err error) {
 		return err
 	}
 	return syncDir(filepath.Dir(path))
-}
-
-// removeStaleTempFiles removes the temporary files of killed writers. It keeps recent ones, which
-// another process may still be writing.
-func removeStaleTempFiles(path string, now time.Time) {
-	dir := filepath.Dir(path)
-	files, _ := os.ReadDir(dir) // best effort
-	for _, file := range files {
-		number, ours := strings.CutPrefix(file.Name(), "."+filepath.Base(path)+".")
-		if !ours || strings.Trim(number, "0123456789") != "" {
-			continue
-		}
-		if info, err := file.Info(); err == nil && now.Sub(info.ModTime()) > time.Hour {
-			_ = os.Remove(filepath.Join(dir, file.Name()))
-		}
-	}
 }
 
 // syncDir makes a rename in the directory durable.

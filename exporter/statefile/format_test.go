@@ -8,10 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile"
@@ -62,29 +60,6 @@ func TestSaveAndLoad(t *testing.T) {
 	left, err := os.ReadDir(filepath.Dir(path))
 	if err != nil || len(left) != 1 {
 		t.Errorf("the directory has %v, want the file alone (%v)", left, err)
-	}
-}
-
-// Recent temporary files may belong to a running writer and must be kept, as must unrelated files.
-func TestSaveRemovesStaleTempFiles(t *testing.T) {
-	dir := t.TempDir()
-	path, long := filepath.Join(dir, "state"), time.Now().Add(-2*time.Hour)
-	for name, written := range map[string]time.Time{".state.123": long, ".state.456": time.Now(), ".state.bak": long, ".other.123": long} {
-		name = filepath.Join(dir, name)
-		if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Chtimes(name, written, written)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := statefile.Save(path, sample(1)); err != nil {
-		t.Fatal(err)
-	}
-	var left []string
-	files, _ := os.ReadDir(dir)
-	for _, f := range files {
-		left = append(left, f.Name())
-	}
-	if want := []string{".other.123", ".state.456", ".state.bak", "state"}; !slices.Equal(left, want) {
-		t.Errorf("the directory has %v, want %v", left, want)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 // removeTempFiles removes what killed writers have left of the state files of all clusters, because it may have filled
@@ -39,10 +40,12 @@ func stateFileOfTemp(temp string) string {
 	return ""
 }
 
-// removeTemp removes a temporary file of the locked state file. Without locks, another exporter may still be writing
-// it, so it is left to [Save], which waits for an hour.
+// removeTemp removes a temporary file of the locked state file. On a file system without locks it keeps a recent one,
+// which another exporter may still be writing.
 func (l *lock) removeTemp(path string) {
-	if l.exclusive {
+	info, err := os.Lstat(path)
+	isOld := err == nil && time.Since(info.ModTime()) > time.Hour
+	if l.exclusive || isOld {
 		_ = os.Remove(path)
 	}
 }
