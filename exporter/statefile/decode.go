@@ -32,15 +32,15 @@ const maxLine = 1 << 20
 // maxFile limits a state file, which is loaded into memory whole.
 const maxFile = 2048 * input.MiB
 
-// Decode reads a checkpoint and skips damaged lines. The error is ErrForeign or a read error.
-func Decode(from io.Reader) (m engine.State, d Damage, err error) {
+// Decode reads a state and skips damaged lines. The error is ErrForeign or a read error.
+func Decode(from io.Reader) (state engine.State, d Damage, err error) {
 	var start [8]byte
 	read, err := io.ReadFull(from, start[:])
 	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return m, d, err
+		return state, d, err
 	}
 	if bytes.Contains(start[:], []byte("{\x00\"\x00f")) {
-		return m, d, fmt.Errorf("%w: the encoding is UTF-16; save it as UTF-8", ErrForeign)
+		return state, d, fmt.Errorf("%w: the encoding is UTF-16; save it as UTF-8", ErrForeign)
 	}
 	lines := bufio.NewScanner(io.MultiReader(bytes.NewReader(start[:read]), from))
 	lines.Buffer(make([]byte, 0, 1<<16), maxLine)
@@ -50,11 +50,11 @@ func Decode(from io.Reader) (m engine.State, d Damage, err error) {
 	switch {
 	case errors.Is(err, errDamaged):
 		d.Header = true
-		return m, d, nil
+		return state, d, nil
 	case err != nil:
-		return m, d, err
+		return state, d, err
 	}
-	m.Cluster, m.Predictor.At = first.Cluster, first.At
+	state.Cluster, state.Predictor.At = first.Cluster, first.At
 	n := 0
 	for lines.Scan() {
 		l, ok := readLine(lines.Bytes())
@@ -67,15 +67,15 @@ func Decode(from io.Reader) (m engine.State, d Damage, err error) {
 			break
 		}
 		n++
-		if !addEntry(&m, l) {
+		if !addEntry(&state, l) {
 			d.Lines++
 		}
 	}
 	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) { // the scanner cannot continue after an oversized line
 		d.Lines++
-		return m, d, nil
+		return state, d, nil
 	}
-	return m, d, lines.Err()
+	return state, d, lines.Err()
 }
 
 // readLine parses a line after the header. ok is false if it is malformed or fails its checksum.
@@ -84,30 +84,30 @@ func readLine(b []byte) (l line, ok bool) {
 	return l, ok
 }
 
-// addEntry adds a line's value to m and reports whether it could be decoded. Unknown kinds are
+// addEntry adds a line's value to state and reports whether it could be decoded. Unknown kinds are
 // ignored.
-func addEntry(m *engine.State, l line) bool {
+func addEntry(state *engine.State, l line) bool {
 	switch l.Kind {
 	case kindCheckTiming:
-		return appendJSON(&m.Predictor.Timings, l.Value)
+		return appendJSON(&state.Predictor.Timings, l.Value)
 	case kindCalibration:
-		return appendJSON(&m.Predictor.Errors, l.Value)
+		return appendJSON(&state.Predictor.Errors, l.Value)
 	case kindGroup:
-		return appendJSON(&m.Predictor.Groups, l.Value)
+		return appendJSON(&state.Predictor.Groups, l.Value)
 	case kindPartition:
-		return appendJSON(&m.Predictor.Partitions, l.Value)
+		return appendJSON(&state.Predictor.Partitions, l.Value)
 	case kindLoss:
-		return appendJSON(&m.Predictor.Losses, l.Value)
+		return appendJSON(&state.Predictor.Losses, l.Value)
 	case kindDropped:
-		return appendJSON(&m.Predictor.DroppedLosses, l.Value)
+		return appendJSON(&state.Predictor.DroppedLosses, l.Value)
 	case kindVerdict:
-		return appendJSON(&m.Verdicts, l.Value)
+		return appendJSON(&state.Verdicts, l.Value)
 	case kindRaise:
-		return appendJSON(&m.Raises, l.Value)
+		return appendJSON(&state.Raises, l.Value)
 	case kindHabits:
-		return appendJSON(&m.Habits, l.Value)
+		return appendJSON(&state.Habits, l.Value)
 	case kindPair:
-		return appendJSON(&m.Predictor.Pairs, l.Value)
+		return appendJSON(&state.Predictor.Pairs, l.Value)
 	}
 	return true
 }
@@ -136,9 +136,9 @@ func Load(path string) (engine.State, Damage, error) {
 		return engine.State{}, Damage{}, fmt.Errorf("read state file: %w", err)
 	}
 	defer func() { _ = file.Close() }()
-	m, d, err := Decode(file)
+	state, d, err := Decode(file)
 	if err != nil {
 		return engine.State{}, d, fmt.Errorf("read state file %s: %w", path, err)
 	}
-	return m, d, nil
+	return state, d, nil
 }

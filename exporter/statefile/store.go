@@ -45,10 +45,10 @@ type contents struct {
 // read returns nil if the file is absent or unreadable.
 func (s *store) read() *contents {
 	s.known = stat(s.path)
-	m, damage, err := Load(s.path)
+	state, damage, err := Load(s.path)
 	switch {
 	case err == nil:
-		return &contents{m, damage}
+		return &contents{state, damage}
 	case errors.Is(err, fs.ErrNotExist):
 		s.existing = fileReplaceable
 	default: // the error may be temporary or a matter of permissions
@@ -83,8 +83,8 @@ func (s *store) protect(message string, attributes ...any) {
 	s.existing = fileProtected
 }
 
-// write saves m, the state of e. If another exporter has written the file, e first takes over its loss records.
-func (s *store) write(e *engine.Engine, m engine.State) error {
+// write saves state, the state of e. If another exporter has written the file, e first takes over its loss records.
+func (s *store) write(e *engine.Engine, state engine.State) error {
 	if s.existing == fileProtected && !s.changed() {
 		return errProtected
 	}
@@ -99,12 +99,12 @@ func (s *store) write(e *engine.Engine, m engine.State) error {
 	}
 	if s.changed() {
 		found := s.read()
-		if s.moveBeside(found, m.Cluster) {
-			return s.write(e, m)
+		if s.moveBeside(found, state.Cluster) {
+			return s.write(e, state)
 		}
-		if s.accept(found, m.Cluster) {
+		if s.accept(found, state.Cluster) {
 			e.Restore(found.State)
-			m = e.Save()
+			state = e.Save()
 		}
 	}
 	switch s.existing {
@@ -117,7 +117,7 @@ func (s *store) write(e *engine.Engine, m engine.State) error {
 		}
 	}
 	s.removeTempFiles(target)
-	if err := Save(target, m); err != nil {
+	if err := Save(target, state); err != nil {
 		return err
 	}
 	s.known = stat(s.path)

@@ -39,8 +39,8 @@ func (w *writer) start(e *engine.Engine) bool {
 		return false
 	}
 	w.started = time.Now()
-	m := e.Save()
-	w.done.Go(func() { w.finish(w.store.write(e, m)) })
+	state := e.Save()
+	w.done.Go(func() { w.finish(w.store.write(e, state)) })
 	return true
 }
 
