@@ -9,6 +9,9 @@ import (
 	"io"
 	"os"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/internal/input"
 )
@@ -34,15 +37,7 @@ const maxFile = 2048 * input.MiB
 
 // Decode reads a state and skips damaged lines. The error is ErrForeign or a read error.
 func Decode(from io.Reader) (state engine.State, d Damage, err error) {
-	var start [8]byte
-	read, err := io.ReadFull(from, start[:])
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return state, d, err
-	}
-	if bytes.Contains(start[:], []byte("{\x00\"\x00f")) {
-		return state, d, fmt.Errorf("%w: the encoding is UTF-16; save it as UTF-8", ErrForeign)
-	}
-	lines := bufio.NewScanner(io.MultiReader(bytes.NewReader(start[:read]), from))
+	lines := bufio.NewScanner(transform.NewReader(from, unicode.BOMOverride(transform.Nop)))
 	lines.Buffer(make([]byte, 0, 1<<16), maxLine)
 	lines.Split(scanLines)
 	d.Torn = true

@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
@@ -155,6 +158,28 @@ func TestForeignFiles(t *testing.T) {
 	}
 	if m, damage, err := statefile.Decode(strings.NewReader("")); err != nil || !damage.Any() || m.Cluster != "" {
 		t.Errorf("an empty file: %+v, %+v, %v", m, damage, err)
+	}
+}
+
+func TestAFileThatAnEditorHasEncodedAgain(t *testing.T) {
+	want := sample(3)
+	for _, c := range []struct {
+		encoding encoding.Encoding
+		hasMark  bool
+	}{
+		{unicode.UTF8BOM, true},
+		{unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), true},
+		{unicode.UTF16(unicode.BigEndian, unicode.UseBOM), true},
+		{unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), false},
+		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), false},
+	} {
+		file, err := c.encoding.NewEncoder().Bytes(bytes.ReplaceAll(encoded(t, want), []byte("\n"), []byte("\r\n")))
+		must(t, err)
+		got, damage, err := statefile.Decode(bytes.NewReader(file))
+		loadsWhole := err == nil && !damage.Any() && reflect.DeepEqual(got, want)
+		if c.hasMark && !loadsWhole || !c.hasMark && !errors.Is(err, statefile.ErrForeign) {
+			t.Errorf("%v: damage %+v, %v", c.encoding, damage, err)
+		}
 	}
 }
 

@@ -33,7 +33,7 @@ func scanLines(data []byte, atEOF bool) (advance int, token []byte, err error) {
 // readHeader reads the first line. The error is errDamaged only if the file holds no data or is
 // recognisably a state file, and names no other version. For other contents it is ErrForeign.
 func readHeader(lines *bufio.Scanner) (h header, err error) {
-	first := strings.TrimPrefix(nextLine(lines), "\ufeff")
+	first := nextLine(lines)
 	complete := json.Unmarshal([]byte(first), &h) == nil
 	ours := h.Format == format
 	if rest, ok := strings.CutPrefix(first, headerPrefix); ok {

@@ -17,13 +17,3 @@ func TestOversizedFileIsRefused(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
-
-func TestUTF16IsNamed(t *testing.T) {
-	wide := strings.Join(strings.Split(headerPrefix, ""), "\x00")
-	for _, start := range []string{"\xff\xfe", "\xfe\xff\x00", "", "\x00"} {
-		_, _, err := Decode(strings.NewReader(start + wide))
-		if !errors.Is(err, ErrForeign) || !strings.Contains(err.Error(), "UTF-16") {
-			t.Errorf("%q: got %v", start, err)
-		}
-	}
-}
