@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 
 	"golang.org/x/text/encoding/unicode"
@@ -29,17 +30,14 @@ type Damage struct {
 // Any reports whether the file is damaged.
 func (d Damage) Any() bool { return d.Header || d.Lines > 0 || d.Torn }
 
-// maxLine exceeds the length of any line that Encode writes.
-const maxLine = 1 << 20
-
 // maxFile limits a state file, which is loaded into memory whole.
 const maxFile = 2048 * input.MiB
 
 // Decode reads a state and skips damaged lines. The error is ErrForeign or a read error.
 func Decode(from io.Reader) (state engine.State, d Damage, err error) {
 	lines := bufio.NewScanner(transform.NewReader(from, unicode.BOMOverride(transform.Nop)))
-	lines.Buffer(make([]byte, 0, 1<<16), maxLine)
-	lines.Split(scanLines)
+	lines.Buffer(make([]byte, 0, 1<<16), math.MaxInt) // A verdict grows with the partitions of its topic.
+	lines.Split(new(lineSplitter).split)
 	d.Torn = true
 	first, err := readHeader(lines)
 	switch {
@@ -61,14 +59,11 @@ func Decode(from io.Reader) (state engine.State, d Damage, err error) {
 			d.Torn = string(bytes.TrimSpace(l.Value)) != fmt.Sprint(n+d.Lines)
 			break
 		}
-		n++
-		if !addEntry(&state, l) {
+		if addEntry(&state, l) {
+			n++
+		} else {
 			d.Lines++
 		}
-	}
-	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) { // the scanner cannot continue after an oversized line
-		d.Lines++
-		return state, d, nil
 	}
 	return state, d, lines.Err()
 }

@@ -2,12 +2,15 @@ package statefile_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -141,6 +144,44 @@ func TestDamagedLines(t *testing.T) {
 		missing := len(want.Predictor.Pairs) - len(m.Predictor.Pairs) + len(want.Predictor.Partitions) - len(m.Predictor.Partitions) + len(want.Predictor.Groups) - len(m.Predictor.Groups) + len(want.Predictor.Errors) - len(m.Predictor.Errors) + len(want.Predictor.Timings) - len(m.Predictor.Timings)
 		if missing > 2 || missing > 0 && !damage.Any() { // a corrupt newline loses two lines
 			t.Fatalf("byte %d: %d lines are missing, damage %+v", i, missing, damage)
+		}
+	}
+}
+
+// withLongVerdict returns a state whose first line after the header has about 3 MiB, as when a group skips records on
+// thousands of partitions.
+func withLongVerdict() engine.State {
+	state := sample(4)
+	command := strings.Repeat(strings.Repeat("t", 249)+":0 ", 12_000)
+	state.Verdicts = []json.RawMessage{
+		fmt.Appendf(nil, `{"g":"billing","t":"orders","as":[{"n":"RecordsLost","x":["","","",%q]}]}`, command),
+		[]byte(`{"g":"shipping","t":"orders","as":null,"es":true}`),
+	}
+	return state
+}
+
+func TestALongLineLoads(t *testing.T) {
+	want := withLongVerdict()
+	got, damage, err := statefile.Decode(bytes.NewReader(encoded(t, want)))
+	if err != nil || damage.Any() || !reflect.DeepEqual(got, want) {
+		t.Errorf("%d verdicts and %d pairs, damage %+v, %v", len(got.Verdicts), len(got.Predictor.Pairs), damage, err)
+	}
+}
+
+func TestADamagedLineCostsOnlyItself(t *testing.T) {
+	want := withLongVerdict()
+	lines := bytes.SplitAfter(encoded(t, want), []byte("\n"))
+	want.Verdicts = want.Verdicts[1:]
+	sum := crc32.Checksum([]byte("pair[]"), crc32.MakeTable(crc32.Castagnoli))
+	for name, damaged := range map[string][]byte{
+		"a changed letter":        bytes.Replace(lines[1], []byte("billing"), []byte("balling"), 1),
+		"2 MiB of garbage":        append(bytes.Repeat([]byte{0xff}, 2<<20), '\n'),
+		"a value of another type": fmt.Appendf(nil, `{"k":"pair","c":%d,"v":[]}`+"\n", sum),
+	} {
+		file := slices.Concat(lines[0], damaged, bytes.Join(lines[2:], nil))
+		got, damage, err := statefile.Decode(bytes.NewReader(file))
+		if err != nil || damage != (statefile.Damage{Lines: 1}) || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %d verdicts and %d pairs, damage %+v, %v", name, len(got.Verdicts), len(got.Predictor.Pairs), damage, err)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package statefile
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,21 +13,6 @@ const headerPrefix = `{"format":"` + format + `","version":`
 
 // errDamaged is returned for a state file without a usable header.
 var errDamaged = errors.New("the first line is damaged")
-
-// scanLines is a bufio.SplitFunc for non-empty lines. NUL bytes end a line too: a crash leaves them in
-// blocks that were not written.
-func scanLines(data []byte, atEOF bool) (advance int, token []byte, err error) {
-	const separators = "\r\n\x00"
-	rest := bytes.TrimLeft(data, separators)
-	skipped := len(data) - len(rest)
-	if n := bytes.IndexAny(rest, separators); n >= 0 {
-		return skipped + n, rest[:n], nil
-	}
-	if atEOF && len(rest) > 0 {
-		return len(data), rest, nil
-	}
-	return skipped, nil, nil
-}
 
 // readHeader reads the first line. The error is errDamaged only if the file holds no data or is
 // recognisably a state file, and names no other version. For other contents it is ErrForeign.
