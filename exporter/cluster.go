@@ -36,7 +36,7 @@ func (r *Runtime) chooseEngine(snapshot *model.Snapshot) {
 	if r.engine().Accepts(snapshot) {
 		return
 	}
-	r.cluster.Store(&cluster{engine: r.engine().Successor(r.newPredictor()), lags: r.lags()})
+	r.use(r.engine().Successor(r.newPredictor()))
 }
 
 func (r *Runtime) newStateFile() *statefile.File {
