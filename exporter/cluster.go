@@ -37,6 +37,9 @@ func (r *Runtime) chooseEngine(snapshot *model.Snapshot) {
 		return
 	}
 	r.use(r.engine().Successor(r.newPredictor()))
+	if r.controller != nil {
+		r.controller.ForgetCluster()
+	}
 }
 
 func (r *Runtime) newStateFile() *statefile.File {

@@ -137,6 +137,16 @@ func (c *Controller) Stop(ctx context.Context) {
 	c.journal.acquired = false
 }
 
+// ForgetCluster prepares for the polls of another cluster, which has its own state topic. Like Stop, it logs a warning
+// for each topic whose retention stays raised. Only the counts of config changes go on.
+func (c *Controller) ForgetCluster() {
+	c.log.stop(c.Logger)
+	*c = Controller{
+		Policy: c.Policy, Cluster: c.Cluster, Store: c.Store, Instance: c.Instance, Logger: c.Logger, Clock: c.Clock, Sleep: c.Sleep,
+		changeCounts: c.changeCounts,
+	}
+}
+
 // begin loads the state topic, and returns a step that has made its decisions but has written nothing. release is nil
 // unless the user has run the command "protect release", which restores the original retention on request.
 func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *ReleaseRequest, access access) *step {
