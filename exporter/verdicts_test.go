@@ -183,7 +183,6 @@ func TestAPageOutlastsACrash(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		first := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "first")})
-		first.Predictor.State.Cluster = "c-1"
 		first.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
 			if first.Predictor.Observed.Load() == 1 { // the first poll is always saved
 				return &predictor.Report{At: now}

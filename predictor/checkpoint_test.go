@@ -151,8 +151,8 @@ func TestCheckpointRoundTrip(t *testing.T) {
 		t.Errorf("saved %+v, restored %+v", saved.Partitions, restored.Partitions)
 	}
 	was, is := saved.Pairs[0], restored.Pairs[0]
-	if was.Lost != is.Lost || was.Counted != is.Counted || !reflect.DeepEqual(was.Pace.Waits, is.Pace.Waits) || !reflect.DeepEqual(was.Pace.Runs, is.Pace.Runs) {
-		t.Errorf("saved %+v %+v, restored %+v %+v", was, was.Pace, is, is.Pace)
+	if was.Lost != is.Lost || was.Counted != is.Counted || !reflect.DeepEqual(was.Consumer.Waits, is.Consumer.Waits) || !reflect.DeepEqual(was.Consumer.Runs, is.Consumer.Runs) {
+		t.Errorf("saved %+v %+v, restored %+v %+v", was, was.Consumer, is, is.Consumer)
 	}
 }
 
