@@ -1,18 +1,15 @@
 package curve
 
-import "kafka-retention-exporter/model"
-
 // A surge is at least surgeIntervals consecutive sample intervals at a similar rate, surgeFactor
-// times any earlier rate. It is expected to continue for surgeDurationFactor times its age.
+// times any earlier rate.
 const (
-	surgeIntervals      = 3
-	surgeFactor         = 4
-	surgeDurationFactor = 2
+	surgeIntervals = 3
+	surgeFactor    = 4
 )
 
 // Surge returns the rate per millisecond of ongoing growth far above anything in the history, such
 // as an import or a replay. The history predicts neither its rate nor its length. ok is false if
-// there was not detected as a surge, or no history to compare with.
+// there is no surge, or no history to compare with.
 func (g *Growth) Surge() (perMs float64, ok bool) {
 	if g.surge == 0 {
 		return 0, false
@@ -54,23 +51,6 @@ func (g *Growth) recordPeak() {
 	if rate := g.rateBetween(n-3, n-2); g.rateBetween(n-2, n-1) < rate/2 {
 		g.pastPeak = max(g.pastPeak, float32(rate))
 	}
-}
-
-// TimeInSurge is like TimeFor, but expects a current surge to continue in proportion to its age.
-// The predictor has its own rule for that; this method stays for other programs.
-func (g *Growth) TimeInSurge(amount int64, earlier model.Maybe[float64]) (d model.Millis, ok bool) {
-	rate, ok := g.Surge()
-	if !ok {
-		return g.TimeFor(amount, earlier)
-	}
-	first, last := g.point(int(g.surge)), g.newest()
-	appended, took := last.value-first.value, last.at.Sub(first.at)
-	if amount <= surgeDurationFactor*appended {
-		return model.Millis(float64(max(amount, 0)) / rate), true
-	}
-	// TimeFor replays the surge once. Add the remaining repetitions.
-	d, ok = g.TimeFor(amount-(surgeDurationFactor-1)*appended, earlier)
-	return model.Sum(d, (surgeDurationFactor-1)*took), ok
 }
 
 func (g *Growth) rateBetween(from, to int) float64 {

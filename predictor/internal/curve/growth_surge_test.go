@@ -36,23 +36,6 @@ func TestRecurringBurstIsNotASurge(t *testing.T) {
 	}
 }
 
-// A surge is expected to continue for twice its age, and the earlier rate to resume after it.
-func TestTimeInSurge(t *testing.T) {
-	g := growthOf(slices.Concat(repeated(11, 10), repeated(5, 1000))...)
-	for _, c := range []struct {
-		amount int64
-		want   model.Millis
-	}{{0, 0}, {-1, 0}, {5000, 5000}, {10_000, 10_000}, {10_050, 15_000}} {
-		if got, ok := g.TimeInSurge(c.amount, model.Maybe[float64]{}); !ok || got != c.want {
-			t.Errorf("TimeInSurge(%d) = %d, %v; want %d", c.amount, got, ok, c.want)
-		}
-	}
-	calm := growthOf(0, 10, 10, 10, 10, 10)
-	if got, ok := calm.TimeInSurge(20, model.Maybe[float64]{}); !ok || got != 2000 {
-		t.Errorf("without a surge TimeInSurge(20) = %d, %v; want 2000", got, ok)
-	}
-}
-
 func TestSurgeDetection(t *testing.T) {
 	for _, c := range []struct {
 		name   string
