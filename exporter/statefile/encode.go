@@ -94,7 +94,7 @@ func writeEntries[T any](e *encoder, kind string, values []T) {
 }
 
 // writeEntry encodes the value, then the head with its checksum, and joins the two. Encoding a whole [line] would parse
-// the value a second time, which is much slower.
+// the value a second time.
 func (e *encoder) writeEntry(kind string, value any) error {
 	e.buffer.Reset()
 	if err := e.json.Encode(value); err != nil {
