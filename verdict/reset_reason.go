@@ -33,22 +33,14 @@ func (l *lifecycle) markNeededReset() {
 		}
 	}
 	warningGetsReason := old.Severity == alertconfig.Warning && a.Severity == alertconfig.Warning && old.Reason == ""
-	switch {
-	case a.Reason == "":
-		return
-	case l.extended:
-		a.state.OverlapUntil = l.now.Add(extensionLookback)
-	case warningGetsReason:
+	if warningGetsReason && a.Reason != "" {
 		a.state.OverlapUntil = l.now.Add(model.MillisOf(threshold.WarningWait))
 	}
 }
 
 // Reasons returns the values of the label reason with which an alert is reported. As a rule, that is its Reason alone. An alert
-// with a reason for a reset is also reported without it in two cases:
-//
-//   - While the rule of a warning waits for the new reason, because the warning would seem to end in between. The rule of a page
-//     waits for less time than it keeps firing.
-//   - On a topic that protect has extended, because installed rule files may relay only the series without a reason there.
+// with a reason for a reset is also reported without it while the rule of a warning waits for the new reason, because the
+// warning would seem to end in between. The rule of a page waits for less time than it keeps firing.
 func (a *Alert) Reasons() []string {
 	if a.state.Confirmed < a.state.OverlapUntil {
 		return []string{"", a.Reason}

@@ -44,18 +44,14 @@ func TestAnExpiryUnderAnOpenAlertChangesItsLabelsWithoutAGap(t *testing.T) {
 	}
 }
 
-// Installed rule files that relay only the series without a reason would otherwise lose the page at the expiry.
-func TestAPageOnAnExtendedTopicIsAlsoReportedWithoutItsReason(t *testing.T) {
+func TestAPageOnAnExtendedTopicIsReportedOnlyWithItsReason(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
 	c.expire(c.pair())
 	c.pair().ExpiredDeadline = c.in(hour)
 	page := c.extended(verdict.Protection{Until: c.in(3 * day)}).Alerts[0]
-	if got := page.Reasons(); page.Severity != critical || !slices.Equal(got, []string{"", "offsets_expired"}) {
+	if got := page.Reasons(); page.Severity != critical || !slices.Equal(got, []string{"offsets_expired"}) {
 		t.Errorf("the alert is %s with the reasons %q", page.Severity, got)
-	}
-	if got := c.expect(15*minute, critical).Alerts[0].Reasons(); !slices.Equal(got, []string{"offsets_expired"}) {
-		t.Errorf("15 minutes after the extension the reasons are %q", got)
 	}
 }
 

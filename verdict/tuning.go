@@ -31,9 +31,6 @@ const (
 // That is longer than the ten polls for which the predictor remembers a missing offset.
 const absentFactor = 4
 
-// extensionLookback is for how long after the end of an extension installed rule files may still relay the verdicts on its topic.
-const extensionLookback = 15 * minute
-
 // fullWaitsFrom is compared with the time left at which a group warns. From this value up, an alert's Prometheus
 // rule is assumed to wait for its whole default time. Below it, the wait shrinks in proportion, as it does in
 // rules that are generated with --scale.
