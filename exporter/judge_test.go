@@ -45,7 +45,6 @@ func TestEveryFilterForUrgentGroupsFindsAnExpiry(t *testing.T) {
 		for query, want := range map[string][]string{
 			"severity=critical": {"expiring"}, "severity=none": {"retention"}, "severity=warning,info": nil,
 			"severity=critical&severity=none": {"expiring", "retention"}, "severity=critical&group=retention": nil,
-			"urgency=critical": nil, // it is released, and goes by retention alone
 		} {
 			var body struct{ Verdicts, Pairs []answers.Unsure }
 			decode(r, "/api/v1/forecasts?"+query, &body)

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 func (f checkedForecast) wantNoFloor(basis predictor.Basis) {
@@ -42,8 +43,8 @@ func TestUnknownSizeIsSafeOnlyForGroupsThatKeepUp(t *testing.T) {
 		s.end = model.Offset(t / second)
 		behind.committed, healthy.committed = 2*(s.end-7000), s.end-3
 	})
-	for group, want := range map[string]predictor.Urgency{"behind": predictor.UrgencyUnknown, "healthy": predictor.UrgencySafe} {
-		if f := s.forecast(group); f.Assess(s.now).Urgency != want {
+	for group, want := range map[string]nearness.Level{"behind": nearness.Unknown, "healthy": nearness.Safe} {
+		if f := s.forecast(group); nearness.Of(f.Forecast, s.now) != want {
 			t.Errorf("%s: %+v, want %v", group, f.Assess(s.now), want)
 		}
 	}

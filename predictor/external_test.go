@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 const sourceMaxAge = 5 * minute
@@ -50,11 +51,11 @@ func (s *source) grow(from, to model.Millis) {
 	s.pollRange(from, to, func(t model.Millis) { s.retain(t, hour) })
 }
 
-func (s *source) wantUrgency(want predictor.Urgency) {
+func (s *source) wantLevel(want nearness.Level) {
 	s.t.Helper()
 	f := s.forecast("g")
-	if got := f.Assess(s.now).Urgency; got != want {
-		s.t.Fatalf("at %v the urgency is %v, want %v: %+v", s.now.Sub(epoch).Duration(), got, want, f.Forecast)
+	if got := nearness.Of(f.Forecast, s.now); got != want {
+		s.t.Fatalf("at %v the level is %v, want %v: %+v", s.now.Sub(epoch).Duration(), got, want, f.Forecast)
 	}
 }
 
@@ -87,12 +88,12 @@ func TestStaleSourcePagesUntilItIsCurrentAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newSource(t)
 			s.keepUp(10*minute, 20*minute)
-			s.wantUrgency(predictor.UrgencySafe)
+			s.wantLevel(nearness.Safe)
 			fail(s)
 			s.grow(31*minute, 72*minute)
 			for now := 73 * minute; now < 4*hour; now += s.poll {
 				s.grow(now, now)
-				s.wantUrgency(predictor.UrgencyCritical)
+				s.wantLevel(nearness.Critical)
 				s.wantNoLoss()
 				f := s.forecast("g")
 				if reason, _ := f.Missing(s.now); f.StaleAge != model.Known(now-20*minute) || f.InputsAt != model.Known(s.now) || reason != predictor.Stale {
@@ -102,7 +103,7 @@ func TestStaleSourcePagesUntilItIsCurrentAgain(t *testing.T) {
 			// Only the source was broken.
 			s.unreadable = false
 			s.keepUp(4*hour, 4*hour+10*minute)
-			s.wantUrgency(predictor.UrgencySafe)
+			s.wantLevel(nearness.Safe)
 			s.wantNoLoss()
 		})
 	}
@@ -117,7 +118,7 @@ func TestLossOfAStaleSourceCountsOnceItsOffsetIsConfirmed(t *testing.T) {
 			s.grow(31*minute, 2*hour)
 			s.unreadable, s.at = false, 2*hour
 			s.grow(2*hour+s.poll, 2*hour+2*minute)
-			s.wantUrgency(predictor.UrgencyLost)
+			s.wantLevel(nearness.Lost)
 			want := predictor.OffsetRange{From: 1200, To: s.start}
 			if got := s.report.Losses; len(got) != 1 || got[0].Deleted != want || got[0].Lost != want.Len() {
 				t.Errorf("records %+v, want one of %+v", got, want)
@@ -144,12 +145,12 @@ func TestStaleSourceThatIsFoundBelowTheLogStartPages(t *testing.T) {
 	s := newSource(t)
 	s.offset = 1200
 	s.grow(3*hour, 3*hour)
-	s.wantUrgency(predictor.UrgencyCritical)
+	s.wantLevel(nearness.Critical)
 	s.wantNoLoss()
 
 	s.start = s.end // the page outlasts the last record
 	s.pollAt(5 * hour)
-	s.wantUrgency(predictor.UrgencyCritical)
+	s.wantLevel(nearness.Critical)
 }
 
 func TestUnreadableSourceOutlastsTheAgeLimitOfTheStateFile(t *testing.T) {
@@ -160,7 +161,7 @@ func TestUnreadableSourceOutlastsTheAgeLimitOfTheStateFile(t *testing.T) {
 	s.restart()
 	s.forget()
 	s.grow(9*day+minute, 9*day+minute)
-	s.wantUrgency(predictor.UrgencyCritical)
+	s.wantLevel(nearness.Critical)
 }
 
 func TestFailedReadsOfASourceChangeNothingForThreePolls(t *testing.T) {
@@ -185,7 +186,7 @@ func TestStaleSourceWithNothingAtStakeDoesNotPage(t *testing.T) {
 				s.start = s.end
 			}
 		})
-		s.wantUrgency(predictor.UrgencySafe)
+		s.wantLevel(nearness.Safe)
 	})
 	t.Run("it never had a lag or moved", func(t *testing.T) {
 		s := newSource(t)
@@ -194,7 +195,7 @@ func TestStaleSourceWithNothingAtStakeDoesNotPage(t *testing.T) {
 		s.restart()
 		for now := 21 * minute; now < 2*hour; now += s.poll {
 			s.grow(now, now)
-			s.wantUrgency(predictor.UrgencyUnknown)
+			s.wantLevel(nearness.Unknown)
 		}
 		s.forecast("g").wantUnknown(predictor.Stale)
 		s.wantNoLoss()
@@ -205,7 +206,7 @@ func TestStaleSourceWithNothingAtStakeDoesNotPage(t *testing.T) {
 			s.retain(t, hour)
 			s.offset = s.end - 5
 		})
-		s.wantUrgency(predictor.UrgencyLater)
+		s.wantLevel(nearness.Later)
 		s.wantNoLoss()
 	})
 }
@@ -216,15 +217,15 @@ func TestTrailingOffsetsOfAConnectSource(t *testing.T) {
 		trailing   model.Offset
 		heartbeats bool
 		found      bool // the log was idle before the first poll
-		want       predictor.Urgency
+		want       nearness.Level
 	}{
-		"a marker":                          {trailing: 1, want: predictor.UrgencySafe},
-		"two markers":                       {trailing: 2, want: predictor.UrgencySafe},
-		"two markers, found idle":           {trailing: 2, found: true, want: predictor.UrgencySafe},
-		"five markers":                      {trailing: 5, want: predictor.UrgencyWarning},
-		"five markers, found idle":          {trailing: 5, found: true, heartbeats: true, want: predictor.UrgencyWarning},
-		"five records of a dead worker":     {trailing: 5, found: true, want: predictor.UrgencyCritical},
-		"a backlog behind a running worker": {trailing: 50, heartbeats: true, want: predictor.UrgencyCritical},
+		"a marker":                          {trailing: 1, want: nearness.Safe},
+		"two markers":                       {trailing: 2, want: nearness.Safe},
+		"two markers, found idle":           {trailing: 2, found: true, want: nearness.Safe},
+		"five markers":                      {trailing: 5, want: nearness.Warning},
+		"five markers, found idle":          {trailing: 5, found: true, heartbeats: true, want: nearness.Warning},
+		"five records of a dead worker":     {trailing: 5, found: true, want: nearness.Critical},
+		"a backlog behind a running worker": {trailing: 50, heartbeats: true, want: nearness.Critical},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSource(t)
@@ -238,10 +239,10 @@ func TestTrailingOffsetsOfAConnectSource(t *testing.T) {
 				}
 			}
 			s.pollRange(20*minute, 78*minute, idle)
-			s.wantUrgency(c.want)
+			s.wantLevel(c.want)
 			s.start = s.end
 			s.pollRange(81*minute, 85*minute, idle)
-			if lost := s.forecast("g").LostOffsets; (lost > 0) != (c.want == predictor.UrgencyCritical) {
+			if lost := s.forecast("g").LostOffsets; (lost > 0) != (c.want == nearness.Critical) {
 				t.Errorf("%d offsets are lost", lost)
 			}
 		})
@@ -262,7 +263,7 @@ func TestRecordsAfterTrailingMarkersPage(t *testing.T) {
 					s.at = t
 				}
 			})
-			s.wantUrgency(predictor.UrgencyCritical)
+			s.wantLevel(nearness.Critical)
 		})
 	}
 }

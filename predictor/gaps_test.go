@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 func TestAResetIsRecordedWhileTheLeaderIsUnreachable(t *testing.T) {
@@ -141,8 +142,8 @@ func TestSizesCarryOverToANewLeader(t *testing.T) {
 			s.pollAt(at)
 			f := s.forecast("g")
 			f.wantBetween("loss", f.Loss, loss-5*minute, loss+5*minute)
-			if f.Basis != 0 || f.Assess(s.now).Urgency != predictor.UrgencyCritical {
-				t.Errorf("restart %t, poll %d: basis %v and urgency %v, want the full model and critical", restart, i, f.Basis.Names(), f.Assess(s.now).Urgency)
+			if f.Basis != 0 || nearness.Of(f.Forecast, s.now) != nearness.Critical {
+				t.Errorf("restart %t, poll %d: basis %v and level %v, want the full model and critical", restart, i, f.Basis.Names(), nearness.Of(f.Forecast, s.now))
 			}
 			if i > 0 && !restart {
 				f.wantBetween("floor", f.Floor, at+minute, loss)
@@ -201,8 +202,8 @@ func TestASlowdownIsNoticedWhileEveryOtherPollFails(t *testing.T) {
 		s.end, g.committed = model.Offset((at+10*hour)/200), g.committed+60
 		s.pollAt(at)
 	}
-	if f := s.forecast("g"); f.Assess(s.now).Urgency != predictor.UrgencyCritical {
-		t.Errorf("the rate is %v and the urgency %v, want 1 and critical", f.Inputs.Pace, f.Assess(s.now).Urgency)
+	if f := s.forecast("g"); nearness.Of(f.Forecast, s.now) != nearness.Critical {
+		t.Errorf("the rate is %v and the level %v, want 1 and critical", f.Inputs.Pace, nearness.Of(f.Forecast, s.now))
 	}
 }
 
@@ -216,7 +217,16 @@ func stoppedNearALoss(t *testing.T) (*fixture, *fakeGroup) {
 	return s, g
 }
 
-func TestAMissingInputDoesNotLowerTheUrgency(t *testing.T) {
+func TestAMissingInputDoesNotHideANearLoss(t *testing.T) {
+	s, _ := stoppedNearALoss(t)
+	s.editSnapshot = func(snap *model.Snapshot) { snap.Topics["t"] = model.Topic{Name: "t", Partitions: 1, Unreadable: true} }
+	s.pollAfter(pollInterval)
+	if f := s.forecast("g"); !f.WasNearLoss {
+		t.Error("the forecast has forgotten that a loss is near")
+	}
+}
+
+func TestAMissingInputKeepsTheForecastIncomplete(t *testing.T) {
 	denied := func(snap *model.Snapshot) { snap.Topics["t"] = model.Topic{Name: "t", Partitions: 1, Unreadable: true} }
 	s, g := stoppedNearALoss(t)
 	s.editSnapshot = denied
@@ -224,15 +234,15 @@ func TestAMissingInputDoesNotLowerTheUrgency(t *testing.T) {
 		s.pollAfter(pollInterval)
 		f := s.forecast("g")
 		f.wantUnknown(predictor.ConfigUnreadable)
-		if u := f.Assess(s.now).Urgency; u != predictor.UrgencyCritical {
-			t.Errorf("the urgency is %v, want critical", u)
+		if !f.Incomplete {
+			t.Error("the forecast counts as complete, so it could end a page")
 		}
 		s.restart()
 	}
 	g.state, g.committed = "Stable", s.end
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.Assess(s.now).Urgency <= predictor.UrgencyWarning {
-		t.Errorf("the urgency is %v after the group has caught up", f.Assess(s.now).Urgency)
+	if f := s.forecast("g"); f.Incomplete || f.WasNearLoss {
+		t.Errorf("after the group has caught up, Incomplete is %t and WasNearLoss is %t", f.Incomplete, f.WasNearLoss)
 	}
 }
 

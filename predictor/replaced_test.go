@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 const (
@@ -37,7 +38,7 @@ func (d deployment) run(t *testing.T, before func(s *fixture, at model.Millis)) 
 			before(s, at)
 		}
 		for _, f := range s.pollAt(at).Pairs {
-			paged[f.Key.Group] = paged[f.Key.Group] || f.Assess(s.now).Urgency <= predictor.UrgencyCritical
+			paged[f.Key.Group] = paged[f.Key.Group] || nearness.Of(f, s.now) <= nearness.Critical
 		}
 	}
 	return s, paged
@@ -97,7 +98,7 @@ func TestAReplacedGroupOnlyWarns(t *testing.T) {
 			if paged[oldID] != c.pages || f.LostOffsets == 0 {
 				t.Errorf("paged: %t, want %t; %d lost", paged[oldID], c.pages, f.LostOffsets)
 			}
-			if u := f.Assess(s.now).Urgency; !c.pages && (f.Status != predictor.StatusAbandoned || u != predictor.UrgencyWarning) {
+			if u := nearness.Of(f.Forecast, s.now); !c.pages && (f.Status != predictor.StatusAbandoned || u != nearness.Warning) {
 				t.Errorf("it is %v and %v, want abandoned and a warning", f.Status, u)
 			}
 		})

@@ -156,7 +156,7 @@ func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 // during the next poll. It works through one partition at a time, so that all groups on a partition share one
 // calculation of the segments' deletion times.
 //
-// Report also stores what later polls need from each forecast, such as its urgency and its offset's expiry.
+// Report also stores what later polls need from each forecast, such as whether it predicts a loss and when its offset expires.
 func (p *Predictor) Report(now model.Instant) *Report {
 	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
 	if p.snapshot == nil {
@@ -180,7 +180,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 			fc.forecast(&f, e)
 			unconsumedAtRisk = unconsumedAtRisk || f.Unconsumed.atRisk()
 			if e.pair != nil {
-				held := f.holdUrgency(e.pair, p.snapshot.Started, now)
+				held := f.holdConclusions(e.pair, p.snapshot.Started, now)
 				e.pair.ObserveReport(fc.log, held)
 				e.rememberExpiry(now)
 				observeBacklog(&f, e)

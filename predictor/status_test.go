@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 // assignedLog has 6 h of retention, 1000 offsets written just now, and a member assigned to it.
@@ -23,24 +24,24 @@ func (s *fixture) idleUntil(t model.Millis) {
 	s.pollRange(max(0, s.now.Sub(epoch)+s.poll), t, func(model.Millis) {})
 }
 
-func (s *fixture) wantStatus(status predictor.Status, urgency predictor.Urgency) {
+func (s *fixture) wantStatus(status predictor.Status, level nearness.Level) {
 	s.t.Helper()
 	f := s.forecast("g")
-	if got := f.Assess(s.now).Urgency; f.Status != status || got != urgency {
-		s.t.Errorf("at %v the pair is %v and %v, want %v and %v", s.now.Sub(epoch).Duration(), f.Status, got, status, urgency)
+	if got := nearness.Of(f.Forecast, s.now); f.Status != status || got != level {
+		s.t.Errorf("at %v the pair is %v and %v, want %v and %v", s.now.Sub(epoch).Duration(), f.Status, got, status, level)
 	}
 }
 
 func TestGroupOfUnknownRateIsSafeOnlyIfBarelyBehind(t *testing.T) {
-	for behind, want := range map[model.Millis]predictor.Urgency{
-		3 * second: predictor.UrgencySafe, 20 * minute: predictor.UrgencyUnknown, 4 * hour: predictor.UrgencyWarning,
+	for behind, want := range map[model.Millis]nearness.Level{
+		3 * second: nearness.Safe, 20 * minute: nearness.Unknown, 4 * hour: nearness.Warning,
 	} {
 		s, _ := assignedLog(t, 900)
 		s.maxTimestamp = sameTimestamp(-behind)
 		s.idleUntil(pollInterval)
 		s.wantStatus(predictor.StatusActive, want)
 		f := s.forecast("g")
-		if _, missing := f.Missing(s.now); missing != (want == predictor.UrgencyWarning) {
+		if _, missing := f.Missing(s.now); missing != (want == nearness.Warning) {
 			t.Errorf("%v behind: forecast missing is %t", behind.Duration(), missing)
 		}
 	}
@@ -52,9 +53,9 @@ func TestCommitOnlyGroupOnAnIdleLogIsStoppedWithinMinutes(t *testing.T) {
 	g := s.addGroup("g", 500)
 	g.state, g.proto = "Empty", ""
 	s.idleUntil(3 * minute)
-	s.wantStatus(predictor.StatusStopped, predictor.UrgencyWarning)
+	s.wantStatus(predictor.StatusStopped, nearness.Warning)
 	s.pollAt(5 * hour)
-	s.wantStatus(predictor.StatusStopped, predictor.UrgencyCritical)
+	s.wantStatus(predictor.StatusStopped, nearness.Critical)
 }
 
 func TestOffsetWrittenLongAfterTheLastCommitIsNotTakenForAMarker(t *testing.T) {
@@ -62,25 +63,25 @@ func TestOffsetWrittenLongAfterTheLastCommitIsNotTakenForAMarker(t *testing.T) {
 	s.idleUntil(10 * minute)
 	s.end++
 	s.idleUntil(4 * hour)
-	s.wantStatus(predictor.StatusRemainder, predictor.UrgencyWarning)
+	s.wantStatus(predictor.StatusRemainder, nearness.Warning)
 	s.start = s.end
 	s.idleUntil(4*hour + 30*minute)
-	s.wantStatus(predictor.StatusRemainder, predictor.UrgencyWarning)
+	s.wantStatus(predictor.StatusRemainder, nearness.Warning)
 	s.idleUntil(5*hour + minute)
-	s.wantStatus(predictor.StatusRemainder, predictor.UrgencySafe)
+	s.wantStatus(predictor.StatusRemainder, nearness.Safe)
 }
 
 func TestBacklogAfterARemainderIsLostInFull(t *testing.T) {
 	s, _ := assignedLog(t, 998)
 	s.idleUntil(5 * minute)
-	s.wantStatus(predictor.StatusRemainder, predictor.UrgencySafe)
+	s.wantStatus(predictor.StatusRemainder, nearness.Safe)
 	s.forecast("g").wantLagAndLost(2, 0)
 	s.end += 100
 	s.idleUntil(20 * minute)
-	s.wantStatus(predictor.StatusStopped, predictor.UrgencyLater)
+	s.wantStatus(predictor.StatusStopped, nearness.Later)
 	s.start = s.end
 	s.idleUntil(30 * minute)
-	s.wantStatus(predictor.StatusStopped, predictor.UrgencyLost)
+	s.wantStatus(predictor.StatusStopped, nearness.Lost)
 	s.forecast("g").wantLagAndLost(0, 102)
 }
 
@@ -91,14 +92,14 @@ func TestStuckConsumerOfARarelyWrittenTopicPages(t *testing.T) {
 		s.end = 1 + model.Offset(at/hour)
 		g.committed = min(s.end, 5)
 	})
-	s.wantStatus(predictor.StatusStopped, predictor.UrgencyCritical)
+	s.wantStatus(predictor.StatusStopped, nearness.Critical)
 }
 
 func TestRemainderDeletedBeforeTheFirstPollIsNoLoss(t *testing.T) {
 	s, _ := assignedLog(t, 995)
 	s.start = s.end
 	s.pollAt(0)
-	s.wantStatus(predictor.StatusRemainder, predictor.UrgencySafe)
+	s.wantStatus(predictor.StatusRemainder, nearness.Safe)
 }
 
 func TestAbandonedGroupThatCommitsOnAnotherPartition(t *testing.T) {

@@ -46,9 +46,8 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, retentionMs
 		var f Forecast
 		fc.forecast(&f, e)
 		if e.pair != nil {
-			// This sets f.Incomplete and f.MinUrgency. The result is discarded, so that an urgency from hypothetical settings
-			// is not stored for later reports.
-			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
+			// This sets f.Incomplete. What follows from hypothetical settings is not stored for later reports.
+			f.holdConclusions(e.pair, p.snapshot.Started, r.At)
 		}
 		p.index.addTopicFields(e, &f)
 		r.Pairs = append(r.Pairs, f)

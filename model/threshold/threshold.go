@@ -1,5 +1,5 @@
 // Package threshold holds the default alert thresholds and delays, so that the Prometheus rules and the exporter's own
-// ratings of urgency agree.
+// verdicts agree.
 package threshold
 
 import (

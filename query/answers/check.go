@@ -56,7 +56,6 @@ type Risk struct {
 	// BackfillInDoubt counts those of them that the group may have read after all.
 	BackfillInDoubt int64  `json:"backfill_records_in_doubt,omitempty"`
 	Status          string `json:"status"`            // see predictor.Status
-	Urgency         string `json:"urgency"`           // see predictor.Urgency
 	Nominal         bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see predictor.Nominal
 	// Original is set during an extension by protect. The times are then those of the original retention.
 	Original bool `json:"original_retention,omitempty"`
@@ -104,12 +103,12 @@ func (c Check) risksByName() map[names][]Risk {
 
 func (r Risk) names() names { return names{r.Group, r.Topic} }
 
-func riskOf(r advice.Risk, now model.Instant) Risk {
+func riskOf(r advice.Risk) Risk {
 	note := advice.NoteOn(r.Forecast)
 	out := Risk{
 		Group: r.Key.Group, Topic: r.Key.Topic, Partition: r.Key.Partition, State: stateAtRisk,
 		Deadline: at(r.Deadline), Floor: When{r.Floor}, Records: number(advice.Unread(r.Forecast)), Bytes: number(r.Inputs.BytesUnread), Lost: r.LostOffsets,
-		Status: r.Status.String(), Urgency: r.Assess(now).Urgency.String(), Note: note.Text, Command: note.Command, Preview: note.Preview,
+		Status: r.Status.String(), Note: note.Text, Command: note.Command, Preview: note.Preview,
 		Nominal: r.Basis.Has(predictor.Nominal),
 	}
 	if note.Command != "" {

@@ -216,7 +216,7 @@ func (p *checkedPairs) allRisks(yield func(Risk) bool) {
 		inDoubt[loss.Key()] += a.GoneRecords - a.CertainRecords
 	}
 	for _, r := range p.risks {
-		risk := riskOf(p.at(r.index), p.report.At)
+		risk := riskOf(p.at(r.index))
 		key := p.report.Key(r.index)
 		risk.Backfill, risk.BackfillInDoubt = backfill[key], inDoubt[key]
 		if !yield(risk) {

@@ -56,7 +56,6 @@ type (
 		Topic          string     `json:"topic"`
 		Partition      int32      `json:"partition"`
 		Status         string     `json:"status"`
-		Urgency        string     `json:"urgency"`
 		Unconsumed     any        `json:"unconsumed_loss"`
 		State          any        `json:"state"`
 		Reason         any        `json:"reason"`
@@ -150,7 +149,7 @@ func reportJSON(v *view.View, only selection) jsonReport {
 func verdictsJSON(v *view.View, only selection) iter.Seq[answers.Verdict] {
 	return func(yield func(answers.Verdict) bool) {
 		for i := range v.Verdicts {
-			if !only.verdict(v, &v.Verdicts[i]) {
+			if !only.subject(v, v.Verdicts[i].Group, v.Verdicts[i].Topic) {
 				continue
 			}
 			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
@@ -174,7 +173,7 @@ func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
 			if key := v.Report.Key(i); i == 0 || key.Group != last.Group || key.Topic != last.Topic {
 				last, named = key, only.subject(v, key.Group, key.Topic)
 			}
-			if named && only.urgency(v, i) && !yield(pairJSON(v.Pair(i), v.Report.At)) {
+			if named && !yield(pairJSON(v.Pair(i), v.Report.At)) {
 				return
 			}
 		}
@@ -195,7 +194,7 @@ func problemJSON(p model.Problem) jsonProblem {
 func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
 	p := jsonPair{
 		Group: view.LabelValue(f.Key.Group), Topic: view.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
-		Status: f.Status.String(), Urgency: f.Assess(polled).Urgency.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
+		Status: f.Status.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
 		State: enumJSON(f.State), Reason: enumJSON(f.Reason), Basis: f.Basis.Names(), Rule: enumJSON(f.Rule),
 		Committed: valueJSON(f.Position), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
 		NextTimestamp: maybeInstantJSON(f.NextStamp), Loss: maybeInstantJSON(f.Loss),

@@ -49,7 +49,7 @@ func TestRejectedParametersAreNamed(t *testing.T) {
 			"plan?rate=1e30":             "rate: ",
 			"plan?topic=orders;rate=1":   "separate parameters with &",
 			"losses?consumergroup=a":     "this route takes group, topic",
-			"forecasts?urgency=soon":     `urgency: "soon" is not supported`,
+			"forecasts?urgency=lost":     "use severity",
 			"forecasts?urgncy=lost":      "unknown parameter urgncy",
 			"forecasts?consumergroup=a":  "unknown parameter consumergroup",
 			"forecasts?group.include=*a": `group.include: "*a" is a glob`,

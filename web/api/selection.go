@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -22,23 +23,19 @@ const noSeverity = "none"
 type selection struct {
 	query.Filter
 	// An empty list selects all.
-	severities, urgencies, owners []string
+	severities, owners []string
 }
 
 func readSelection(req *http.Request) (s selection, err error) {
-	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "urgency", "owner"))
+	// Unknown parameters are ignored as a rule, but ignoring this one would select every pair.
+	if slices.ContainsFunc(req.URL.Query()["urgency"], func(value string) bool { return value != "" }) {
+		return s, errors.New("urgency: this parameter does not exist; use severity, which is critical, warning, info or none")
+	}
+	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "owner"))
 	if err != nil {
 		return s, err
 	}
 	s.severities, err = choices(params, "severity", string(alertconfig.Critical), string(alertconfig.Warning), string(alertconfig.Info), noSeverity)
-	if err != nil {
-		return s, err
-	}
-	var urgencies []string
-	for _, u := range predictor.Urgencies() {
-		urgencies = append(urgencies, u.String())
-	}
-	s.urgencies, err = choices(params, "urgency", urgencies...)
 	if err != nil {
 		return s, err
 	}
@@ -66,10 +63,6 @@ func ownersIn(params url.Values) []string {
 	return slices.DeleteFunc(slices.Clone(params["owner"]), func(owner string) bool { return owner == "" })
 }
 
-func among(selected []string, value string) bool {
-	return len(selected) == 0 || slices.Contains(selected, value)
-}
-
 // subject reports whether a group and topic are selected by their names, their owner and the severity of their verdict.
 // Names are matched as the response has them. An empty topic is unknown, and may be any.
 func (s selection) subject(v *view.View, group, topic string) bool {
@@ -82,29 +75,7 @@ func (s selection) subject(v *view.View, group, topic string) bool {
 	return len(s.severities) == 0 || slices.Contains(s.severities, cmp.Or(string(verdict.SeverityOf(v.Verdicts, group, topic)), noSeverity))
 }
 
-// urgency reports whether the urgency of the pair with this index is selected.
-func (s selection) urgency(v *view.View, index int) bool {
-	if len(s.urgencies) == 0 {
-		return true
-	}
-	f := v.Pair(index)
-	return slices.Contains(s.urgencies, f.Assess(v.Report.At).Urgency.String())
-}
-
-// verdict reports whether one of a verdict's pairs is selected. Without pairs, its urgency is unknown.
-func (s selection) verdict(v *view.View, of *verdict.Verdict) bool {
-	if !s.subject(v, of.Group, of.Topic) {
-		return false
-	}
-	for i := of.From; i < of.To; i++ {
-		if s.urgency(v, i) {
-			return true
-		}
-	}
-	return of.From == of.To && among(s.urgencies, predictor.UrgencyUnknown.String())
-}
-
 // unknownGroup reports whether a group without pairs is selected. It may read any topic, unless it has no committed offset.
 func (s selection) unknownGroup(v *view.View, group string, reason predictor.Reason) bool {
-	return s.subject(v, group, "") && among(s.urgencies, predictor.UrgencyUnknown.String()) && (reason != predictor.NoCommit || s.Topics.Include == nil)
+	return s.subject(v, group, "") && (reason != predictor.NoCommit || s.Topics.Include == nil)
 }

@@ -41,16 +41,16 @@ func TestForecastsFollowTheFilter(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
 		for params, want := range map[string]struct{ pairs, verdicts, unknown string }{
 			"group=billing": {"billing/orders billing/secret", "billing/orders billing/secret", ""},
-			"group=billing&group=shared&topic=orders": {"billing/orders", "billing/orders shared", "shared"},
-			"topic=secret&group=&urgency=":            {"billing/secret", "billing/secret shared", "shared"},
-			"group.include=^(a|r)&group.exclude=ive$": {"reports/orders", "reports/orders", ""},
-			"urgency=lost":                                 {"reports/orders", "reports/orders", ""},
-			"urgency=lost&urgency=safe":                    {"archive/orders reports/orders", "archive/orders reports/orders", ""},
-			"urgency=Safe,lost":                            {"archive/orders reports/orders", "archive/orders reports/orders", ""},
-			"urgency=unknown&group=billing&group=shared":   {"billing/secret", "billing/secret shared", "shared"}, // its inputs are stale
-			"urgency=lost&group=billing":                   {},
-			"group=bill":                                   {},
-			"group=archive&_=1234&trace.id=1&topic=orders": {"archive/orders", "archive/orders", ""},
+			"group=billing&group=shared&topic=orders":              {"billing/orders", "billing/orders shared", "shared"},
+			"topic=secret&group=&severity=&urgency=":               {"billing/secret", "billing/secret shared", "shared"},
+			"group.include=^(a|r)&group.exclude=ive$":              {"reports/orders", "reports/orders", ""},
+			"severity=critical&group=reports":                      {"reports/orders", "reports/orders", ""},
+			"severity=critical&severity=none&group.include=^(a|r)": {"archive/orders reports/orders", "archive/orders reports/orders", ""},
+			"severity=None,critical&group.include=^(a|r)":          {"archive/orders reports/orders", "archive/orders reports/orders", ""},
+			"topic=secret&group=billing&group=shared":              {"billing/secret", "billing/secret shared", "shared"}, // its inputs are stale
+			"severity=critical&group=archive":                      {},
+			"group=bill":                                           {},
+			"group=archive&_=1234&trace.id=1&topic=orders":         {"archive/orders", "archive/orders", ""},
 		} {
 			got := getJSON[forecastNames](r, "/api/v1/forecasts?"+params)
 			if got.Pairs.String() != want.pairs || got.Verdicts.String() != want.verdicts || got.Unknown.String() != want.unknown {
@@ -83,7 +83,7 @@ func TestForecastsSelectPartitionsAndUnusualGroups(t *testing.T) {
 			t.Fatalf("%+v", all)
 		}
 		for params, want := range map[string]int{
-			"group=billing": 2, "urgency=safe": 1, "group=" + url.QueryEscape(all.Pairs[3].Group): 1, "topic=orders&group.exclude=^$|^z": 2,
+			"group=billing": 2, "group=" + url.QueryEscape(all.Pairs[3].Group): 1, "topic=orders&group.exclude=^$|^z": 2,
 		} {
 			got := getJSON[forecastNames](r, "/api/v1/forecasts?"+params)
 			if len(got.Pairs) != want || len(got.Verdicts) != 1 || len(got.Unknown) != 0 {

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 func TestGroupsThatKeepUpCostOneLookupAtStartUp(t *testing.T) {
@@ -78,23 +79,23 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 	spread := func(partition int) model.Millis { return model.Millis(partition) * 8 * hour }
 	for name, incident := range map[string]struct {
 		begin func(*scripted)
-		worst predictor.Urgency
+		worst nearness.Level
 	}{
-		"none":              {func(*scripted) {}, predictor.UrgencySafe},
-		"all lags":          {func(c *scripted) { stoppedAt(c, spread) }, predictor.UrgencyWarning},
-		"all past half":     {func(c *scripted) { stoppedAt(c, func(p int) model.Millis { return 4*day + spread(p)/4 }) }, predictor.UrgencyWarning},
-		"all moving slowly": {func(c *scripted) { c.lag = func(_, p int) model.Millis { return 4*day + spread(p)/4 + c.elapsed()/2 } }, predictor.UrgencyWarning},
+		"none":              {func(*scripted) {}, nearness.Safe},
+		"all lags":          {func(c *scripted) { stoppedAt(c, spread) }, nearness.Warning},
+		"all past half":     {func(c *scripted) { stoppedAt(c, func(p int) model.Millis { return 4*day + spread(p)/4 }) }, nearness.Warning},
+		"all moving slowly": {func(c *scripted) { c.lag = func(_, p int) model.Millis { return 4*day + spread(p)/4 + c.elapsed()/2 } }, nearness.Warning},
 		"all near a loss": {func(c *scripted) {
 			c.settings.RetentionMs = logAge - 4*hour
 			c.lag = func(_, p int) model.Millis { return logAge - spread(p)/40 + c.elapsed()*9/10 }
-		}, predictor.UrgencyCritical},
+		}, nearness.Critical},
 		"two groups catching up": {func(c *scripted) {
 			c.groups, c.lag = 2, func(group, p int) model.Millis { return model.Millis(group)*3*day + spread(p)/8 + hour - 2*c.elapsed() }
-		}, predictor.UrgencyWarning},
-		"retention.ms lowered": {func(c *scripted) { c.settings.RetentionMs = 2 * day; stoppedAt(c, spread) }, predictor.UrgencyCritical},
+		}, nearness.Warning},
+		"retention.ms lowered": {func(c *scripted) { c.settings.RetentionMs = 2 * day; stoppedAt(c, spread) }, nearness.Critical},
 		"no commit": {func(c *scripted) {
 			c.groups, c.lag = 2, func(group, p int) model.Millis { return model.Millis(-group * p % 2) }
-		}, predictor.UrgencyWarning},
+		}, nearness.Warning},
 	} {
 		for when, before := range map[string]int{"at start-up": 0, "later": 12} {
 			t.Run(name+" "+when, func(t *testing.T) {
@@ -103,23 +104,23 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 					c.run(before)
 					incident.begin(c)
 				}
-				worst := predictor.UrgencySafe
+				worst := nearness.Safe
 				for i := 0; i < 30 && !t.Failed(); i++ {
 					got, want := c.run(1), unlimited.run(1)
 					for i := range got.Pairs {
 						c.checkAgainstLog(&got.Pairs[i], got.At)
 						c.compare(&got.Pairs[i], &want.Pairs[i], got.At)
-						if u := got.Pairs[i].Assess(got.At).Urgency; u != predictor.UrgencyUnknown {
+						if u := nearness.Of(got.Pairs[i], got.At); u != nearness.Unknown {
 							worst = min(worst, u)
 						}
 					}
 				}
 				want := incident.worst
 				if name == "no commit" && before > 0 { // polls saw the group appear, so the older records do not count
-					want = predictor.UrgencyLater
+					want = nearness.Later
 				}
 				if worst != want {
-					t.Errorf("the worst urgency is %v, want %v", worst, want)
+					t.Errorf("the worst level is %v, want %v", worst, want)
 				}
 			})
 		}
@@ -146,16 +147,16 @@ func (c *scripted) checkAgainstLog(f *predictor.Forecast, now model.Instant) {
 // compare checks that f has the verdict and the known values of a forecast made without deferral.
 func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
 	c.t.Helper()
-	got, expected := min(f.Assess(now).Urgency, predictor.UrgencyUnknown), min(want.Assess(now).Urgency, predictor.UrgencyUnknown) // the last two raise no alert
+	got, expected := min(nearness.Of(*f, now), nearness.Unknown), min(nearness.Of(*want, now), nearness.Unknown) // the last two raise no alert
 	// With deferral, committed offsets are looked up first, so a lag may show sooner.
 	sooner := got < expected && f.Used.IsKnown() && !want.NextStamp.IsKnown()
 	// A used ratio is an upper bound, to within a thousandth near the threshold.
-	borderline := min(got, expected) == predictor.UrgencyWarning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
+	borderline := min(got, expected) == nearness.Warning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
 		max(f.Used.Or(0), want.Used.Or(0)) > 0.5 && f.Used.Or(1) <= 0.501
 	// A member has five minutes for its first commit. Polls show that these have not passed, where lookups date the records too early.
-	awaitsCommit := expected == predictor.UrgencyLater && f.Status == predictor.StatusNeverCommitted && f.UsedFor.Or(hour) <= hour/12+pollInterval
+	awaitsCommit := expected == nearness.Later && f.Status == predictor.StatusNeverCommitted && f.UsedFor.Or(hour) <= hour/12+pollInterval
 	if got != expected && !sooner && !borderline && !awaitsCommit {
-		c.t.Errorf("poll %d, %v: urgency %v, want %v", c.polls, f.Key, got, expected)
+		c.t.Errorf("poll %d, %v: level %v, want %v", c.polls, f.Key, got, expected)
 	}
 	if f.Reason != want.Reason || want.Used.IsKnown() && !f.Used.IsKnown() {
 		c.t.Errorf("poll %d, %v: reason %v and used ratio %v, want %v and %v", c.polls, f.Key, f.Reason, f.Used, want.Reason, want.Used)

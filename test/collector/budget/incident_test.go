@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/nearness"
 )
 
 const (
@@ -54,7 +55,7 @@ type firstVerdict struct{ used, timestamp, stopped, loss, warning int }
 func (v *firstVerdict) observe(f *predictor.Forecast, now model.Instant, poll int) {
 	for first, shown := range map[*int]bool{
 		&v.used: f.Used.IsKnown(), &v.timestamp: f.NextStamp.IsKnown(), &v.stopped: f.Stopped.IsKnown(), &v.loss: f.Loss.IsKnown(),
-		&v.warning: f.Assess(now).Urgency <= predictor.UrgencyWarning,
+		&v.warning: nearness.Of(*f, now) <= nearness.Warning,
 	} {
 		if shown && *first == 0 {
 			*first = poll

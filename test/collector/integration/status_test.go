@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/watch"
 )
 
@@ -45,10 +46,10 @@ func TestAbortedTransactionAtTheEndOfALogIsNoLoss(t *testing.T) {
 	for name, tc := range map[string]struct {
 		aborted int64
 		files   bool
-		want    predictor.Urgency
+		want    nearness.Level
 	}{
-		"small, without log files": {5, false, predictor.UrgencyWarning},
-		"large, with log files":    {500, true, predictor.UrgencySafe},
+		"small, without log files": {5, false, nearness.Warning},
+		"large, with log files":    {500, true, nearness.Safe},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := shared(t)
@@ -78,10 +79,10 @@ func TestAbortedTransactionAtTheEndOfALogIsNoLoss(t *testing.T) {
 			awaitStatus(ctx, t, w, group, topic, predictor.StatusRemainder)
 			member.Close()
 			c.Must(c.DeleteRecords(ctx, topic, 0, end))
-			if f := settledForecast(ctx, t, w, group, topic); f.LostOffsets != 0 || f.Assess(watch.Now()).Urgency != tc.want {
+			if f := settledForecast(ctx, t, w, group, topic); f.LostOffsets != 0 || nearness.Of(f, watch.Now()) != tc.want {
 				t.Errorf("%d lost, %+v, want none and %v", f.LostOffsets, f.Assess(watch.Now()), tc.want)
 			}
-			if f := settledForecast(ctx, t, w, missesOne, topic); f.Assess(watch.Now()).Urgency != predictor.UrgencyLost {
+			if f := settledForecast(ctx, t, w, missesOne, topic); nearness.Of(f, watch.Now()) != nearness.Lost {
 				t.Errorf("a group that missed the committed record: %+v", f.Assess(watch.Now()))
 			}
 		})
@@ -114,13 +115,17 @@ func TestCheckPassesAHealthyGroupAndNamesTheOthers(t *testing.T) {
 	produce(read, 1, 5*time.Hour)
 	c.Must(c.Commit(ctx, retired, read, 0, 0))
 	c.Must(c.DeleteRecords(ctx, read, 0, 30))
-	got, urgency := check(t, c), map[string]string{}
+	got, severity := check(t, c), map[string]string{}
 	for _, r := range got.Risks {
-		urgency[r.Group+" "+r.Status] = r.Urgency
+		for _, v := range got.Verdicts {
+			if v.Group == r.Group && v.Topic == r.Topic {
+				severity[r.Group+" "+r.Status] = v.Severity
+			}
+		}
 	}
 	for _, want := range []string{group + " left", group + " never_committed", retired + " abandoned"} {
-		if urgency[want] != "warning" || got.Exit != answers.ExitRisk {
-			t.Errorf("no warning for %s: %+v", want, got)
+		if severity[want] == "" || severity[want] == "critical" || got.Exit != answers.ExitRisk {
+			t.Errorf("%s is not listed, or pages: %+v", want, got)
 		}
 	}
 }

@@ -24,12 +24,12 @@
 // # What each exporter must do
 //
 //   - Every reset has a loss record within five polls after the consumers have recovered, and the
-//     group's urgency is then lost. The record starts at or before the gap. Its two ends, and the sum of
+//     group's level is then lost. The record starts at or before the gap. Its two ends, and the sum of
 //     the lost and skipped counters, are within the tolerance of the truth: 2,600 records, which a slow
 //     group reads in two polls and a commit interval. Most gaps have 8,000 or 40,000 records.
 //   - A share group that is overtaken again and again has a loss record for every gap, and a counter that rises
 //     repeatedly, to between half and twice what it missed.
-//   - A healthy group has no loss record, no count, and never the urgency critical or lost. Some keep
+//   - A healthy group has no loss record, no count, and never the level critical or lost. Some keep
 //     up, and some work off a backlog in time.
 //   - A stopped group that retention.bytes is about to overtake is critical before the operation and
 //     is never less urgent afterwards.
@@ -38,7 +38,7 @@
 //
 // Each test prints a table and keeps it in .cache/logs/operations/TEST-TIME-*, with the files of the
 // harness, the brokers' logs and timeline.txt. The timeline has the operations, leaders, coordinators,
-// deletions, commits and gaps, and each exporter's polls, problems, counters and urgencies. To follow one
+// deletions, commits and gaps, and each exporter's polls, problems, counters and levels. To follow one
 // group on one exporter:
 //
 //	grep -E ' (cluster|TOPIC|GROUP|EXPORTER|EXPORTER/GROUP):' timeline.txt

@@ -110,11 +110,11 @@ func (r *run) table(results []result) string {
 			fmt.Fprintf(w, "\t%d", res.byGroup[g.Group].counted)
 		}
 	}
-	fmt.Fprintln(w, "\n\nexporter\tresets\trecorded\tmissed\tcounted\tlargest range error\thealthy groups\tfalse reports\turgency drops")
+	fmt.Fprintln(w, "\n\nexporter\tresets\trecorded\tmissed\tcounted\tlargest range error\thealthy groups\tfalse reports\tlevel drops")
 	for _, res := range results {
 		v := res.total
 		fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%d\n", res.exporter,
-			v.gaps, v.recorded, v.missed, v.counted, v.rangeError, len(r.groups(harness.Healthy)), v.falseReports, v.urgencyDrops)
+			v.gaps, v.recorded, v.missed, v.counted, v.rangeError, len(r.groups(harness.Healthy)), v.falseReports, v.levelDrops)
 	}
 	harness.Must(r.T, w.Flush())
 	return text.String()

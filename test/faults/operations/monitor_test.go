@@ -12,21 +12,21 @@ import (
 	"kafka-retention-exporter/test/helpers/harness"
 )
 
-// urgency is the field of /api/v1/forecasts.
-type urgency string
+// level is the severity of a group's verdict, or lost if that is critical and reports lost records.
+type level string
 
 const (
-	lost     urgency = "lost"
-	critical urgency = "critical"
-	absent   urgency = "absent" // the pair was listed before and no longer is
+	lost     level = "lost"
+	critical level = "critical"
+	absent   level = "absent" // the pair was listed before and no longer is
 )
 
-func (u urgency) pages() bool { return u == lost || u == critical }
+func (u level) pages() bool { return u == lost || u == critical }
 
-// urgencyChange is the first time that a group had an urgency.
-type urgencyChange struct {
-	at      time.Time
-	urgency urgency
+// levelChange is the first time that a group had a level.
+type levelChange struct {
+	at    time.Time
+	level level
 }
 
 // forecasts is a subset of /api/v1/forecasts.
@@ -36,9 +36,13 @@ type forecasts struct {
 		Stage, Cause string
 		Broker       int32
 	}
+	Verdicts []struct {
+		Group       string `json:"consumergroup"`
+		Severity    level
+		RecordsLost string `json:"records_lost"`
+	}
 	Pairs []struct {
 		Group                 string `json:"consumergroup"`
-		Urgency               urgency
 		Status, State, Reason string
 		Committed             int64 `json:"committed_offset"`
 		TimeToLoss            any   `json:"time_to_loss_seconds"`
@@ -47,6 +51,19 @@ type forecasts struct {
 			End   int64 `json:"end_offset"`
 		}
 	}
+}
+
+func (f *forecasts) levelOf(group string) level {
+	for _, v := range f.Verdicts {
+		if v.Group != group {
+			continue
+		}
+		if v.Severity == critical && v.RecordsLost != "" {
+			return lost
+		}
+		return v.Severity
+	}
+	return absent
 }
 
 // offsetRange includes From and excludes To.
@@ -72,13 +89,13 @@ type monitor struct {
 	*harness.Exporter
 	timeline *timeline
 
-	mu        sync.Mutex
-	lastPoll  endtoend.Instant
-	urgencies map[string][]urgencyChange // by group
+	mu       sync.Mutex
+	lastPoll endtoend.Instant
+	levels   map[string][]levelChange // by group
 }
 
 func startMonitor(e *harness.Exporter, tl *timeline) *monitor {
-	m := &monitor{Exporter: e, timeline: tl, urgencies: map[string][]urgencyChange{}}
+	m := &monitor{Exporter: e, timeline: tl, levels: map[string][]levelChange{}}
 	harness.Every(e.Suite.T, 2*time.Second, func(context.Context) error {
 		if e.Polls() == 0 {
 			return nil
@@ -111,34 +128,34 @@ func (m *monitor) readForecasts() error {
 	listed := map[string]bool{}
 	for _, p := range f.Pairs {
 		listed[p.Group] = true
-		changed := m.noteUrgency(now, p.Group, p.Urgency)
+		changed := m.noteLevel(now, p.Group, f.levelOf(p.Group))
 		if changed || polled {
-			m.timeline.add(now, m.Name+"/"+p.Group, "urgency %s, status %s, state %q, reason %q, committed %d, log %v, loss in %v s",
-				p.Urgency, p.Status, p.State, p.Reason, p.Committed, offsetRange{p.Inputs.Start, p.Inputs.End}, p.TimeToLoss)
+			m.timeline.add(now, m.Name+"/"+p.Group, "level %s, status %s, state %q, reason %q, committed %d, log %v, loss in %v s",
+				f.levelOf(p.Group), p.Status, p.State, p.Reason, p.Committed, offsetRange{p.Inputs.Start, p.Inputs.End}, p.TimeToLoss)
 		}
 	}
-	for group := range m.urgencies {
+	for group := range m.levels {
 		if !listed[group] {
-			m.noteUrgency(now, group, absent)
+			m.noteLevel(now, group, absent)
 		}
 	}
 	return nil
 }
 
-func (m *monitor) noteUrgency(now time.Time, group string, u urgency) (changed bool) {
-	past := m.urgencies[group]
-	if len(past) > 0 && past[len(past)-1].urgency == u {
+func (m *monitor) noteLevel(now time.Time, group string, u level) (changed bool) {
+	past := m.levels[group]
+	if len(past) > 0 && past[len(past)-1].level == u {
 		return false
 	}
-	m.urgencies[group] = append(past, urgencyChange{now, u})
+	m.levels[group] = append(past, levelChange{now, u})
 	return true
 }
 
 // report is what an exporter has said about one group. The lists of changes are oldest first.
 type report struct {
-	records   []offsetRange
-	counters  []harness.Counters
-	urgencies []urgencyChange
+	records  []offsetRange
+	counters []harness.Counters
+	levels   []levelChange
 }
 
 // reports returns what the exporter has said so far, by group.
@@ -155,7 +172,7 @@ func (m *monitor) reports(groups []harness.Group) (map[string]report, error) {
 	defer m.mu.Unlock()
 	all := map[string]report{}
 	for _, g := range groups {
-		rep := report{counters: m.History(g.Group), urgencies: slices.Clone(m.urgencies[g.Group])}
+		rep := report{counters: m.History(g.Group), levels: slices.Clone(m.levels[g.Group])}
 		for _, l := range body.Losses {
 			if l.Group == g.Group {
 				rep.records = append(rep.records, l.offsets())

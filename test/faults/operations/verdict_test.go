@@ -18,7 +18,7 @@ type verdict struct {
 	missed, counted int64 // records; counted is lost plus skipped
 	rangeError      int64 // the largest distance between the ends of a gap and of its record
 	falseReports    int
-	urgencyDrops    int
+	levelDrops      int
 	faults          []string
 }
 
@@ -38,7 +38,7 @@ func (v *verdict) add(o verdict) {
 	v.counted += o.counted
 	v.rangeError = max(v.rangeError, o.rangeError)
 	v.falseReports += o.falseReports
-	v.urgencyDrops += o.urgencyDrops
+	v.levelDrops += o.levelDrops
 	v.faults = append(v.faults, o.faults...)
 }
 
@@ -49,7 +49,7 @@ func distance(a, b int64) int64 { return max(a-b, b-a) }
 // compare fills in the figures, and finds the faults that do not depend on the kind of group.
 func compare(gaps []harness.Gap, rep report) verdict {
 	v := verdict{gaps: len(gaps)}
-	if len(rep.counters) == 0 || len(rep.urgencies) == 0 {
+	if len(rep.counters) == 0 || len(rep.levels) == 0 {
 		v.fault("it is missing from the metrics or the forecasts")
 	}
 	for _, c := range rep.counters {
@@ -72,8 +72,8 @@ func compare(gaps []harness.Gap, rep report) verdict {
 	if len(gaps) == 0 && v.counted > 0 {
 		v.falseReport("it missed nothing, but %d records were counted", v.counted)
 	}
-	if n := len(rep.urgencies); len(gaps) > 0 && n > 0 && rep.urgencies[n-1].urgency != lost {
-		v.fault("its urgency is %s after a loss", rep.urgencies[n-1].urgency)
+	if n := len(rep.levels); len(gaps) > 0 && n > 0 && rep.levels[n-1].level != lost {
+		v.fault("its level is %s after a loss", rep.levels[n-1].level)
 	}
 	return v
 }
@@ -122,9 +122,9 @@ func judgeEstimate(gaps []harness.Gap, rep report) verdict {
 
 func judgeHealthy(rep report) verdict {
 	v := compare(nil, rep)
-	for _, c := range rep.urgencies {
-		if c.urgency.pages() {
-			v.falseReport("its urgency was %s at %s", c.urgency, c.at.Format(time.TimeOnly))
+	for _, c := range rep.levels {
+		if c.level.pages() {
+			v.falseReport("its level was %s at %s", c.level, c.at.Format(time.TimeOnly))
 		}
 	}
 	return v
@@ -134,31 +134,31 @@ func judgeHealthy(rep report) verdict {
 func judgeStopped(rep report, operation time.Time) verdict {
 	v := compare(nil, rep)
 	before := absent
-	for _, c := range rep.urgencies {
+	for _, c := range rep.levels {
 		switch {
 		case c.at.Before(operation):
-			before = c.urgency
-		case !c.urgency.pages():
-			v.urgencyDrops++
-			v.fault("its urgency dropped to %s at %s", c.urgency, c.at.Format(time.TimeOnly))
+			before = c.level
+		case !c.level.pages():
+			v.levelDrops++
+			v.fault("its level dropped to %s at %s", c.level, c.at.Format(time.TimeOnly))
 		}
 	}
 	if before != critical {
-		v.fault("its urgency was %s before the operation, want critical", before)
+		v.fault("its level was %s before the operation, want critical", before)
 	}
 	return v
 }
 
 func TestVerdictsFindEachFault(t *testing.T) {
 	at := func(seconds int64) time.Time { return time.Unix(seconds, 0) }
-	// said returns a report with the counter values and with urgencies at 0 s, 10 s and so on.
-	said := func(records []offsetRange, counts []int64, urgencies ...urgency) report {
+	// said returns a report with the counter values and with levels at 0 s, 10 s and so on.
+	said := func(records []offsetRange, counts []int64, levels ...level) report {
 		rep := report{records: records, counters: []harness.Counters{{}}}
 		for _, n := range counts {
 			rep.counters = append(rep.counters, harness.Counters{Lost: n})
 		}
-		for i, u := range urgencies {
-			rep.urgencies = append(rep.urgencies, urgencyChange{at(int64(10 * i)), u})
+		for i, u := range levels {
+			rep.levels = append(rep.levels, levelChange{at(int64(10 * i)), u})
 		}
 		return rep
 	}
@@ -174,20 +174,20 @@ func TestVerdictsFindEachFault(t *testing.T) {
 		"reset not counted":     {judgeResets(gap, said(record, nil, lost)), 1},
 		"reset counted twice":   {judgeResets(gap, said(record, []int64{10_000, 20_000}, lost)), 1},
 		"reset recorded twice":  {judgeResets(gap, said(slices.Repeat(record, 2), count, lost)), 1},
-		"reset forgotten":       {judgeResets(gap, said(record, count, lost, "safe")), 1},
+		"reset forgotten":       {judgeResets(gap, said(record, count, lost, "none")), 1},
 		"record starts late":    {judgeResets(gap, said([]offsetRange{{10_001, 20_000}}, count, lost)), 1},
 		"record ends early":     {judgeResets(gap, said([]offsetRange{{10_000, 15_000}}, count, lost)), 1},
 		"estimate close":        {judgeEstimate(twoGaps, said(record, []int64{3_000, 8_000}, lost)), 0},
 		"estimate too low":      {judgeEstimate(twoGaps, said(record, []int64{3_000, 4_000}, lost)), 1},
 		"estimate lacks a gap":  {judgeEstimate(twoGaps, said([]offsetRange{{9_900, 14_000}}, []int64{3_000, 8_000}, lost)), 1},
 		"estimate rises once":   {judgeEstimate(twoGaps, said(record, count, lost)), 1},
-		"healthy and quiet":     {judgeHealthy(said(nil, nil, "safe", "warning")), 0},
+		"healthy and quiet":     {judgeHealthy(said(nil, nil, "none", "warning")), 0},
 		"healthy and unwatched": {judgeHealthy(report{}), 1},
-		"healthy but paged":     {judgeHealthy(said(nil, nil, "safe", critical, "safe")), 1},
-		"healthy but recorded":  {judgeHealthy(said(record, count, "safe")), 2},
-		"stopped stays urgent":  {judgeStopped(said(nil, nil, "unknown", critical), at(15)), 0},
-		"stopped drops":         {judgeStopped(said(nil, nil, critical, "later", critical), at(5)), 1},
-		"stopped never urgent":  {judgeStopped(said(nil, nil, "later"), at(5)), 1},
+		"healthy but paged":     {judgeHealthy(said(nil, nil, "none", critical, "none")), 1},
+		"healthy but recorded":  {judgeHealthy(said(record, count, "none")), 2},
+		"stopped stays urgent":  {judgeStopped(said(nil, nil, "none", critical), at(15)), 0},
+		"stopped drops":         {judgeStopped(said(nil, nil, critical, "none", critical), at(5)), 1},
+		"stopped never urgent":  {judgeStopped(said(nil, nil, "none"), at(5)), 1},
 	} {
 		if len(c.verdict.faults) != c.faults {
 			t.Errorf("%s: got the faults %q, want %d", name, c.verdict.faults, c.faults)

@@ -296,8 +296,8 @@ func TestAPIPagesAndCommands(t *testing.T) {
 	})
 }
 
-// urgencies returns the right urgencies of the stopped or the healthy group, or nil for any.
-func (t *topic) urgencies(stopped bool) []string {
+// severities returns the right severities of the stopped or the healthy group, or nil for any.
+func (t *topic) severities(stopped bool) []string {
 	c := t.configs(t.own)[0]
 	age, size := c.limit("retention.ms"), c.limit("retention.bytes")
 	dueSoon := stopped && age == usualAge && size >= 1e10 && c.number("segment.ms") <= 600_000 && t.skew == 0
@@ -309,24 +309,29 @@ func (t *topic) urgencies(stopped bool) []string {
 	case c.tiered() && size < noSize: // the size of remote segments is unknown
 		return nil
 	case !stopped, age >= noAge && size >= 1e16:
-		return []string{"safe"}
+		return []string{"none"}
 	case age == noAge-1 && size >= 1e16:
-		return []string{"later"}
+		return []string{"none"}
 	}
 	return nil
 }
 
 func (s served) checkForecasts() {
-	var body struct{ Pairs []json.RawMessage }
+	var body struct {
+		Pairs    []json.RawMessage
+		Verdicts []struct{ Consumergroup, Topic, Severity string }
+	}
 	s.query("/api/v1/forecasts", &body)
 	forecasts := map[string]string{}
 	for _, raw := range body.Pairs {
-		var pair struct{ Consumergroup, Topic, Urgency string }
+		var pair struct{ Consumergroup, Topic string }
 		must(s.t, json.Unmarshal(raw, &pair))
 		forecasts[pair.Topic] += string(raw) + "\n"
-		t := s.topics[pair.Topic]
-		if want := t.urgencies(strings.HasPrefix(pair.Consumergroup, "stopped")); want != nil && !slices.Contains(want, pair.Urgency) {
-			s.fail("%s is %s, want one of %v", pair.Consumergroup, pair.Urgency, want)
+	}
+	for _, v := range body.Verdicts {
+		t := s.topics[v.Topic]
+		if want := t.severities(strings.HasPrefix(v.Consumergroup, "stopped")); want != nil && !slices.Contains(want, v.Severity) {
+			s.fail("%s is %s, want one of %v", v.Consumergroup, v.Severity, want)
 		}
 	}
 	if len(body.Pairs) != 2*len(s.topics) {

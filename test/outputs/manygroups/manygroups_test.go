@@ -62,7 +62,7 @@ func testCommands(t *testing.T, url string, groups int) {
 }
 
 func testForecasts(t *testing.T, url string, groups int) {
-	for params, want := range map[string]int{"": groups * partitions, "group=" + groupName(7): partitions, "topic=orders&urgency=safe": 0} {
+	for params, want := range map[string]int{"": groups * partitions, "group=" + groupName(7): partitions, "topic=orders&severity=none": 0} {
 		t.Run(params, func(t *testing.T) {
 			if got := countText(t, get(t, url+"/api/v1/forecasts?"+params), `"inputs"`); got != want {
 				t.Errorf("%d pairs, want %d", got, want)

@@ -25,8 +25,8 @@ import (
 	"kafka-retention-exporter/test/helpers/ruletest"
 )
 
-// byUrgency is what each urgency means elsewhere. The unknown pairs here have been so for long enough to warn.
-var byUrgency = map[string]struct {
+// byLevel is what each level means in each output. The unknown pairs here have been so for long enough to warn.
+var byLevel = map[string]struct {
 	severity, page string
 	atRisk         bool
 }{
@@ -115,8 +115,8 @@ func (e running) get(path string) string {
 }
 
 type row struct {
-	Consumergroup, Status, Urgency, Command, Note string
-	Partition                                     int
+	Consumergroup, Status, Command, Note string
+	Partition                            int
 }
 
 func find(rows []row, group string) (row, bool) {
@@ -134,24 +134,24 @@ func (e running) compareAnswers(m int) {
 	must(e.t, json.Unmarshal([]byte(e.get("/api/v1/check")), &api))
 	for name, s := range scenarios {
 		want := s.at(m)
-		means := byUrgency[want.urgency]
+		means := byLevel[want.level]
 		wrong := func(output string, got any) {
 			e.t.Errorf("minute %d, %s is %v, but %s has %+v", m, name, want, output, got)
 		}
-		if r, _ := find(api.Pairs, name); (verdict{r.Status, r.Urgency}) != want {
+		if r, _ := find(api.Pairs, name); r.Status != want.status {
 			wrong("the JSON API", r)
 		}
 		r, atRisk := find(api.Risks, name)
 		command := map[string]string{"abandoned": "--delete --group '" + name, "left": "--delete-offsets --topic " + name}[want.status]
-		if atRisk != means.atRisk || atRisk && (verdict{r.Status, r.Urgency}) != want || !strings.Contains(r.Command, command) {
+		if atRisk != means.atRisk || atRisk && r.Status != want.status || !strings.Contains(r.Command, command) {
 			wrong("check", r)
 		}
-		if r, unsure := find(api.Unsure, name); unsure != (want.urgency == "unknown") {
+		if r, unsure := find(api.Unsure, name); unsure != (want.level == "unknown") {
 			wrong("check's unsure list", r)
 		}
 		_, table, _ := strings.Cut(e.get("/?group="+name+"&topic="+name+"&risk="+means.page), `<table class="pairs">`)
 		if rows, _, _ := strings.Cut(table, "</table>"); strings.Contains(rows, "Partition 1<") != (want != verdict{}) {
-			wrong("the status page", "another urgency")
+			wrong("the status page", "another level")
 		}
 		if strings.HasSuffix(name, "-source") {
 			note := fmt.Sprintf("Its offsets are %dm old: the consumer has stopped, or the source of the offsets is itself broken.", m)
@@ -159,7 +159,7 @@ func (e running) compareAnswers(m int) {
 				wrong("check or the status page", "no age, as in "+r.Note)
 			}
 		}
-		if m == before && want.urgency != "unknown" {
+		if m == before && want.level != "unknown" {
 			var whatif struct{ Exit int }
 			body := e.get("/api/v1/whatif?set=retention.ms=3600000&topic=" + name)
 			must(e.t, json.Unmarshal([]byte(body), &whatif))
@@ -252,7 +252,7 @@ func (h history) compareAlerts(t *testing.T) {
 		}
 		seen := map[string]bool{}
 		for _, m := range []int{before, after} {
-			severity := byUrgency[s.at(m).urgency].severity
+			severity := byLevel[s.at(m).level].severity
 			if seen[severity] = true; severity == "" {
 				file.expect(m, firing("warning|critical"), "")
 			} else {

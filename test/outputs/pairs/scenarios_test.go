@@ -3,8 +3,8 @@ package pairs
 // The minutes in which the verdicts are compared: before the deletion, and after it and the restart.
 const before, after = 18, 40
 
-// verdict is the status and urgency of a pair. Both are empty if the pair is gone.
-type verdict struct{ status, urgency string }
+// verdict is the status of a pair, and how near its loss is. Both are empty if the pair is gone.
+type verdict struct{ status, level string }
 
 type scenario struct {
 	before, after verdict

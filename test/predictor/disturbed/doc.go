@@ -1,4 +1,4 @@
-// Package disturbed tests that a gap in the exporter's knowledge never lowers an urgency, mutes a page or forgets
+// Package disturbed tests that a gap in the exporter's knowledge never lowers a severity, mutes a page or forgets
 // a loss.
 //
 // Each seed plays one scenario twice on an in-process cluster, in virtual time. The first run has one undisturbed

@@ -26,14 +26,14 @@ import (
 
 // verdict is a pair in /api/v1/forecasts.
 type verdict struct {
-	Group           string `json:"consumergroup"`
-	Status, Urgency string
-	State, Reason   string
-	Loss            instant
-	Used            float64 `json:"retention_used_ratio"` // 0 if unknown
-	Lost            int64   `json:"lost_records_total"`
-	Skipped         int64   `json:"skipped_records"`
-	Severity        int     `json:"-"` // kafka_retention_verdict_severity of its group
+	Group         string `json:"consumergroup"`
+	Status        string
+	State, Reason string
+	Loss          instant
+	Used          float64 `json:"retention_used_ratio"` // 0 if unknown
+	Lost          int64   `json:"lost_records_total"`
+	Skipped       int64   `json:"skipped_records"`
+	Severity      int     `json:"-"` // kafka_retention_verdict_severity of its group
 }
 
 // instant is in Unix seconds, 0 if unknown.

@@ -86,10 +86,9 @@ func checkReference(t *testing.T, w *watcher) {
 				t.Errorf("the undisturbed exporter did not record that %s missed %+v", name, g)
 			}
 		}
-		paged := slices.ContainsFunc(w.verdicts[:], func(all map[string]verdict) bool { return all[name].pages() })
 		critical := slices.ContainsFunc(w.verdicts[:], func(all map[string]verdict) bool { return all[name].severityRank() == 2 })
-		if safe := c.perStep > perStep; paged == safe || critical == safe {
-			t.Errorf("the undisturbed exporter paged for %s: %t by urgency, %t by verdict", name, paged, critical)
+		if safe := c.perStep > perStep; critical == safe {
+			t.Errorf("the undisturbed exporter paged for %s: %t", name, critical)
 		}
 	}
 }
@@ -114,26 +113,13 @@ func (w *watcher) unseen(at time.Duration) time.Duration {
 	return 0
 }
 
-func (v verdict) pages() bool { return v.Urgency == "critical" || v.Urgency == "lost" }
-
-// rank is higher for a more urgent verdict. Both kinds of page rank alike, and so does all that is below a warning.
-func (v verdict) rank() int {
-	switch {
-	case v.pages():
-		return 2
-	case v.Urgency == "warning":
-		return 1
-	}
-	return 0
-}
-
-// severityRank is rank for the verdict on the group.
+// severityRank is 2 for a page, 1 for a warning, and otherwise 0.
 func (v verdict) severityRank() int { return max(0, v.Severity-1) }
 
 // compare lists what w got wrong, at most one fault of each kind per group.
 func compare(reference, w *watcher) (faults []string) {
 	for _, name := range slices.Sorted(maps.Keys(w.scenario.groups)) {
-		for _, check := range []func(reference, w *watcher, group string) string{compareLosses, compareCounters, compareRanks(verdict.rank), compareRanks(verdict.severityRank)} {
+		for _, check := range []func(reference, w *watcher, group string) string{compareLosses, compareCounters, compareRanks(verdict.severityRank)} {
 			if fault := check(reference, w, name); fault != "" {
 				faults = append(faults, name+": "+fault)
 			}

@@ -2,44 +2,13 @@ package predictor
 
 import (
 	"slices"
-	"time"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 )
 
-// Urgency rates how soon retention deletes a group's unread records on a partition, by the default thresholds. A
-// smaller value is more urgent.
-//
-// Urgency is a released API that is kept for compatibility, so its rules do not change. Package verdict decides alerts
-// without it, and also considers the expiry of offsets and the operator's settings.
-type Urgency int
-
-// These are the urgencies of a pair, with the most urgent first.
-const (
-	UrgencyLost     Urgency = iota + 1 // Records were lost, which warrants a page.
-	UrgencyCritical                    // A loss is forecast soon enough to page someone (threshold.PageHorizon).
-	// A loss may come within threshold.WarnHorizon, or the lag is over half the retention.
-	UrgencyWarning
-	UrgencyLater   // A loss is forecast, but too far ahead for a warning.
-	UrgencyUnknown // The pair has no usable forecast.
-	UrgencySafe    // No loss is forecast.
-)
-
-var urgencyLabels = [...]string{
-	UrgencyLost: "lost", UrgencyCritical: "critical", UrgencyWarning: "warning",
-	UrgencyLater: "later", UrgencyUnknown: "unknown", UrgencySafe: "safe",
-}
-
-// String returns the urgency's name as it appears in JSON.
-func (u Urgency) String() string { return label(urgencyLabels[:], int(u)) }
-
-// Urgencies lists every urgency, the most urgent first.
-func Urgencies() []Urgency { return enumerate[Urgency](len(urgencyLabels)) }
-
-// Assessment says when a group loses records on a partition, and how urgent that is by the default thresholds.
+// Assessment says when a group loses records on a partition.
 type Assessment struct {
-	Urgency Urgency
 	// Deadline is when unread offsets will be or were deleted. It is model.Forever if no loss is forecast.
 	Deadline model.Maybe[model.Instant]
 	// Deleted is set if unread offsets are already deleted. Deadline is then the time when that was seen.
@@ -51,7 +20,7 @@ type Assessment struct {
 	SizeUnknown bool
 }
 
-// Assess returns when the group loses records and how urgent that is at now. It reads only the forecast's exported
+// Assess returns when the group loses records, as of now. It reads only the forecast's exported
 // fields, so if a caller clears stale values from the forecast, the assessment reflects that.
 func (f *Forecast) Assess(now model.Instant) Assessment {
 	expected := f.Status.Expected()
@@ -61,7 +30,6 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 		left := *f
 		left.Status = StatusLeft
 		left.Unconsumed = f.unconsumed()
-		left.MinUrgency = 0
 		return left.Assess(now)
 	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
@@ -81,51 +49,28 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 	if expected && f.Basis.Has(TimeOnly) {
 		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
 	}
-	a.Urgency = f.urgency(a, now)
-	if f.MinUrgency != 0 {
-		a.Urgency = min(a.Urgency, f.MinUrgency)
-	}
 	return a
 }
 
-// urgency applies the default thresholds to an assessment whose other fields are set.
-func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
-	expected := f.Status.Expected()
-	lastLost, hasLost := f.LastLost.Get()
-	belowLogStart := expected && a.Deleted
-	lostRecently := hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired()
-	if belowLogStart || lostRecently {
-		return UrgencyLost
+// IsNearLoss reports whether the deadline is within the default horizon of a warning, or the lag takes up more of the
+// retention than a warning allows. Past losses do not count, unless the group is still below the log start.
+func (f *Forecast) IsNearLoss(now model.Instant) bool {
+	a, expected := f.Assess(now), f.Status.Expected()
+	horizon := model.MillisOf(threshold.WarnHorizon)
+	if lifetime, limited := f.Inputs.Lifetime.Get(); limited {
+		horizon = min(horizon, lifetime/threshold.WarnDivisor)
 	}
-
 	deadline, known := a.Deadline.Get()
-	// dueWithin reports whether the deadline is within a horizon: longest, or the time for which retention keeps a record
-	// divided by divisor, whichever is shorter.
-	dueWithin := func(longest time.Duration, divisor model.Millis) bool {
-		horizon := model.MillisOf(longest)
-		if lifetime, limited := f.Inputs.Lifetime.Get(); limited {
-			horizon = min(horizon, lifetime/divisor)
-		}
-		return known && deadline <= now.Add(horizon)
-	}
-	mayBeMarker := f.Lag.Or(0) == 1 // A single unread offset may be a transaction marker.
-	// IfStopped means that the deadline is only a worst case, which assumes that the group reads nothing more.
-	canPage := expected && !a.IfStopped && !mayBeMarker
+	isDue := known && deadline <= now.Add(horizon)
 	batchOnSchedule := f.State == model.Known(Batch) && deadline == model.Forever
-	usesMuchRetention := expected && !batchOnSchedule && f.Used.Or(0) > threshold.WarnUsed
-	switch {
-	case canPage && dueWithin(threshold.PageHorizon, threshold.PageDivisor):
-		return UrgencyCritical
-	case dueWithin(threshold.WarnHorizon, threshold.WarnDivisor), usesMuchRetention:
-		return UrgencyWarning
-	case !known || a.IfStopped:
-		return UrgencyUnknown
-	case deadline != model.Forever:
-		return UrgencyLater
-	case a.SizeUnknown:
-		return UrgencyUnknown
-	}
-	return UrgencySafe
+	usesMuchRetention := !batchOnSchedule && f.Used.Or(0) > threshold.WarnUsed
+	return isDue || expected && (a.Deleted || usesMuchRetention)
+}
+
+// LostRecently reports whether a group that is still in use has lost records within threshold.RecentLoss.
+func (f *Forecast) LostRecently(now model.Instant) bool {
+	lastLost, hasLost := f.LastLost.Get()
+	return hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired()
 }
 
 // barelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
@@ -135,18 +80,19 @@ func (f *Forecast) barelyBehind(now model.Instant) bool {
 }
 
 // Missing returns why there is no forecast for a group that may have unread records, like WhyNoForecast. In addition,
-// it returns false if only the consumption rate is unknown (a.IfStopped) and even a stopped group would be less urgent
-// than a warning. A larger Urgency is less urgent.
+// it returns false if only the consumption rate is unknown (a.IfStopped) and even a stopped group would be far from
+// a loss.
 func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	a := f.Assess(now)
-	if a.IfStopped && a.Urgency > UrgencyWarning && !f.assumesStaleSourceStopped() {
+	isFarEvenIfStopped := a.IfStopped && !f.WasNearLoss && !f.IsNearLoss(now) && !f.LostRecently(now)
+	if isFarEvenIfStopped && !f.assumesStaleSourceStopped() {
 		return 0, false
 	}
 	return f.WhyNoForecast(a)
 }
 
-// WhyNoForecast returns why there is no forecast for a group that may have unread records. a is the assessment of f;
-// its Urgency is ignored. ok is false if there is a forecast, if none is needed, or if the committed offset has
+// WhyNoForecast returns why there is no forecast for a group that may have unread records. a is the assessment of f.
+// ok is false if there is a forecast, if none is needed, or if the committed offset has
 // expired, which ExpiredUnread reports. A forecast from stale offsets stored outside Kafka is only a worst case, so it
 // counts as missing.
 func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
