@@ -66,9 +66,6 @@ func (r Reason) String() string { return label(reasonLabels[:], int(r)) }
 // Reasons lists every reason.
 func Reasons() []Reason { return enumerate[Reason](len(reasonLabels)) }
 
-// States lists every state.
-func States() []State { return enumerate[State](len(stateLabels)) }
-
 // Rule is the retention limit that deletes an offset first.
 type Rule int
 

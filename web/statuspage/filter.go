@@ -105,7 +105,7 @@ func (f filter) selectsPartition(pair *predictor.Forecast, topic *verdict.Verdic
 	return (f.State == "" || known && f.State == state.String()) && (f.Risk == "" || hasRisk(f.Risk, topic, risk))
 }
 
-// hasRisk gives the released values of the risk parameter their meaning: a partition that is at risk counts by the
+// hasRisk reports whether a partition matches a value of the risk parameter. One that is at risk counts by the
 // severity of its topic's verdict.
 func hasRisk(wanted string, topic *verdict.Verdict, risk verdict.Risk) bool {
 	switch {

@@ -71,11 +71,8 @@ type Break struct {
 const maxBreaks = 5
 
 // New returns an empty Scorer. The seed is used for sampling and the bootstrap.
-func New(seed int64) *Scorer { return NewOf(seed, Daily()) }
-
-// NewOf is like New with custom ranges for Near, Mid and Far.
-func NewOf(seed int64, ranges Ranges) *Scorer {
-	return &Scorer{seed: seed, tracks: newTrackScorer(ranges), strata: map[stratumKey]*stratum{}}
+func New(seed int64) *Scorer {
+	return &Scorer{seed: seed, tracks: newTrackScorer(), strata: map[stratumKey]*stratum{}}
 }
 
 // Add scores a track.

@@ -33,8 +33,8 @@ type scratch struct {
 	a, b              []float32
 }
 
-func newTrackScorer(ranges Ranges) *trackScorer {
-	tr := &trackScorer{ranges: ranges, players: Players()}
+func newTrackScorer() *trackScorer {
+	tr := &trackScorer{ranges: Daily(), players: Players()}
 	for w := range tr.scratch {
 		for i := range tr.scratch[w] {
 			tr.scratch[w][i] = make([]scratch, len(tr.players))
