@@ -17,9 +17,8 @@ func addPriorities(out sampleSet, v *view.View) {
 			if isLeftOut(v, r.Verdict) {
 				continue
 			}
-			out.add(groupPriority, priority, out.labels(
-				"consumergroup", view.LabelValue(r.Group), "expected", strconv.FormatBool(r.IsExpected()),
-				"owner", v.Owner(r.Group, r.Topic), "topic", view.LabelValue(r.Topic)))
+			out.add(groupPriority, priority, out.with(subjectOf(out, r.Verdict),
+				"expected", strconv.FormatBool(r.IsExpected()), "owner", v.Owner(r.Group, r.Topic)))
 		}
 	}
 }
