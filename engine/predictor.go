@@ -18,7 +18,7 @@ type Predictor interface {
 	Study(topic string) []model.TimeQuestion
 	Learn(answers []model.TimeAnswer)
 	Report(now model.Instant) *predictor.Report
-	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
+	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.TopicReport
 	Logs(topic string, now model.Instant) []predictor.Log
 	LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
 	Save() predictor.Saved
@@ -80,7 +80,7 @@ func (l *lockedPredictor) Report(now model.Instant) *predictor.Report {
 	return l.p.Report(now)
 }
 
-func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report {
+func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.TopicReport {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.ReportUnder(topic, age, size, now)

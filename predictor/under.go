@@ -8,12 +8,23 @@ import (
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
 
+// TopicReport holds the forecasts for one topic under retention limits that it need not have.
+type TopicReport struct {
+	At         model.Instant
+	Pairs      []Forecast // Pairs is ordered by group and partition.
+	Partitions map[model.PartitionKey]Outlook
+}
+
+// Report returns the forecasts in the form that verdicts are made from.
+func (t *TopicReport) Report() *Report {
+	return &Report{At: t.At, Pairs: t.Pairs, Partitions: t.Partitions}
+}
+
 // ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit. The
-// call changes no later forecast. The result has only the fields At, Pairs and Partitions, even with
-// Config.PackReports. Until the next Observe, all results for a topic list the same groups and partitions in the same
-// order.
-func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *Report {
-	r := &Report{At: now, Partitions: map[model.PartitionKey]Outlook{}}
+// call changes no later forecast. Until the next Observe, all results for a topic list the same groups and partitions
+// in the same order.
+func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *TopicReport {
+	r := &TopicReport{At: now, Partitions: map[model.PartitionKey]Outlook{}}
 	if p.snapshot == nil {
 		return r
 	}
@@ -29,7 +40,7 @@ func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentio
 
 // reportPartitionUnder adds the forecasts and the outlook of one partition to r, as if it had the given
 // retention.ms and retention.bytes. It swaps the log's settings for the duration of the call.
-func (p *Predictor) reportPartitionUnder(r *Report, part *partition, retentionMs model.Millis, retentionBytes model.Bytes) {
+func (p *Predictor) reportPartitionUnder(r *TopicReport, part *partition, retentionMs model.Millis, retentionBytes model.Bytes) {
 	log := part.state.Log()
 	actual := log.Settings()
 	if log.HasSettings() {

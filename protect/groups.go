@@ -15,7 +15,7 @@ const recoveredBelowShare = 0.25
 
 // byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
 // first forecast, and all the group's forecasts.
-func byGroup(r *predictor.Report) iter.Seq2[int, []predictor.Forecast] {
+func byGroup(r *predictor.TopicReport) iter.Seq2[int, []predictor.Forecast] {
 	return func(yield func(int, []predictor.Forecast) bool) {
 		for from := 0; from < len(r.Pairs); {
 			to := from
@@ -31,7 +31,7 @@ func byGroup(r *predictor.Report) iter.Seq2[int, []predictor.Forecast] {
 }
 
 // pairsOf returns one group's forecasts from a report that is sorted by group.
-func pairsOf(r *predictor.Report, group string) []predictor.Forecast {
+func pairsOf(r *predictor.TopicReport, group string) []predictor.Forecast {
 	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f predictor.Forecast, name string) int {
 		return strings.Compare(f.Key.Group, name)
 	})

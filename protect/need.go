@@ -14,7 +14,7 @@ import (
 type need struct {
 	group string
 	rule  *policy.Rule
-	// pairIndexes has the index in predictor.Report.Pairs of each partition on which the group could lose records. It
+	// pairIndexes has the index in predictor.TopicReport.Pairs of each partition on which the group could lose records. It
 	// is empty if it is unknown what the group has read, in which case every record of the topic counts as unread.
 	pairIndexes []int
 	// lead is how long before earliestLoss the topic's retention should be raised.
@@ -109,7 +109,8 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		n.earliestLoss = min(n.earliestLoss, earliestLoss)
 		n.lead = max(n.lead, lead)
 		n.byAge = n.byAge || byAge
-		n.estimatedLoss = min(n.estimatedLoss, verdict.NextLoss(presentReport, underPresent).At.Or(earliestLoss))
+		nextLoss := verdict.NextLoss(underPresent, presentReport.Partitions[underPresent.Key.PartitionKey], presentReport.At)
+		n.estimatedLoss = min(n.estimatedLoss, nextLoss.At.Or(earliestLoss))
 	}
 	t.addFirstWithinLead(toRaise, toReport)
 }
@@ -118,7 +119,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 // segment deletion is estimated, which takes a new process a few polls. The raise waits only while the earliest
 // possible loss is further away than ShortestLead, the few polls that a raise takes.
 func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, earliestLoss model.Instant) bool {
-	outlook, _ := t.reportUnder(t.presentLimits).Outlook(f.Key.PartitionKey)
+	outlook := t.reportUnder(t.presentLimits).Partitions[f.Key.PartitionKey]
 	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
 	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
 }
@@ -128,11 +129,11 @@ func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, earliestLoss model
 // max_duration. A deletion can be that far off because the earliest possible loss by retention.ms is a record's own
 // expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits if retention.bytes could
 // cause a loss within the lead time, because a traffic surge can bring that deletion forward. pairIndex is the index of
-// the group's forecast for the partition in Report.Pairs.
+// the group's forecast for the partition in TopicReport.Pairs.
 func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy.Rule) bool {
 	present := t.reportUnder(t.presentLimits)
 	f := &present.Pairs[pairIndex]
-	outlook, _ := present.Outlook(f.Key.PartitionKey)
+	outlook := present.Partitions[f.Key.PartitionKey]
 	// f.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
 	// If NextDeletion or Stopped is unknown, the 0 puts firstDeletion in the past, so the raise does not wait.
 	firstDeletion := min(outlook.NextDeletion.Or(0), f.Earliest.Or(model.Forever), f.Stopped.Or(0))
@@ -197,7 +198,7 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 
 // lossOfSkippedUnder returns until when skipped records could be read under the given retention limits.
 func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss predictor.LossRecord) model.Instant {
-	outlook, _ := t.reportUnder(limits).Outlook(loss.Key().PartitionKey)
+	outlook := t.reportUnder(limits).Partitions[loss.Key().PartitionKey]
 	polled, _ := topicconfig.LongestOf(t.in.Snapshot.Topics[t.name]) // The record is of these limits.
 	aged, known := loss.ReadableByAge.Get()
 	loss.ReadableUntil = outlook.NextDeletion
@@ -207,9 +208,9 @@ func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss predictor.Los
 
 // earliestLossOf returns a lower bound on when a group next loses records. Without a valid offset it has none, so the deadline
 // for its unread records stands in.
-func earliestLossOf(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+func earliestLossOf(r *predictor.TopicReport, f *predictor.Forecast) model.Maybe[model.Instant] {
 	if f.ExpiredUnread.IsKnown() || f.State == model.Known(predictor.Lost) {
-		return verdict.FurtherLoss(r, f).At
+		return verdict.FurtherLoss(f, r.Partitions[f.Key.PartitionKey], r.At).At
 	}
 	return rollback.EarliestLoss(r, f)
 }

@@ -280,7 +280,7 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		if !verdict.Reads(&f) || f.State == model.Known(predictor.Lost) {
 			continue
 		}
-		loss, known := verdict.NextLoss(forecasts, &f).At.Get()
+		loss, known := verdict.NextLoss(&f, forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()
 		if !known && !hasLast { // The group's rate may be unknown so far, so use the loss time if it stopped now.
 			loss, known = verdict.LossIfStopped(&f, forecasts.At).At.Get()
 		}

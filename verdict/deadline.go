@@ -37,23 +37,28 @@ func FirstLoss(f *predictor.Forecast, now model.Instant) DeletionTime {
 }
 
 // NextLoss is FirstLoss, but also covers a group that is below the log start, or whose offset has expired.
-func NextLoss(r *predictor.Report, f *predictor.Forecast) DeletionTime {
-	if f.ExpiredUnread.IsKnown() || f.Assess(r.At).Deleted {
-		return FurtherLoss(r, f)
+func NextLoss(f *predictor.Forecast, outlook predictor.Outlook, now model.Instant) DeletionTime {
+	if f.ExpiredUnread.IsKnown() || f.Assess(now).Deleted {
+		return FurtherLoss(f, outlook, now)
 	}
-	return FirstLoss(f, r.At)
+	return FirstLoss(f, now)
 }
 
 // FurtherLoss returns when retention next deletes unread records of a group that has no valid offset.
-func FurtherLoss(r *predictor.Report, f *predictor.Forecast) DeletionTime {
-	outlook, _ := r.Outlook(f.Key.PartitionKey)
+func FurtherLoss(f *predictor.Forecast, outlook predictor.Outlook, now model.Instant) DeletionTime {
 	estimate := outlook.NextDeletion
 	if f.ExpiredUnread.IsKnown() {
 		estimate = f.ExpiredDeadline
 	} else if f.Lag == model.Known[model.Offset](0) {
 		estimate = never()
 	}
-	return atAge(f, estimate, f.StoppedByAge, r.At)
+	return atAge(f, estimate, f.StoppedByAge, now)
+}
+
+// furtherLoss is FurtherLoss for a forecast of the report that is being judged.
+func (rf *riskFinder) furtherLoss(f *predictor.Forecast) DeletionTime {
+	outlook, _ := rf.report.Outlook(f.Key.PartitionKey)
+	return FurtherLoss(f, outlook, rf.report.At)
 }
 
 // LossIfStopped returns when a group would first lose records if it read no more.

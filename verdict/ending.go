@@ -115,7 +115,7 @@ func (rf *riskFinder) keepOutOfRange(f *predictor.Forecast) *condition {
 	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
-	rf.add(condition{risk: Losing, pair: f}.at(FurtherLoss(rf.report, f)))
+	rf.add(condition{risk: Losing, pair: f}.at(rf.furtherLoss(f)))
 	return rf.keepUrgent(f, Losing)
 }
 

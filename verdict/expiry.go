@@ -121,7 +121,7 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	if StatusOf(f).Retired() || consumerIsBack {
 		return
 	}
-	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(FurtherLoss(rf.report, f))
+	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(rf.furtherLoss(f))
 	if !rf.required && !rf.expiredLately(f) {
 		// Most such groups are retired. One that is in use again may have skipped the records, without a commit that shows it.
 		if unread > 0 && !f.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {

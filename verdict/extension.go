@@ -13,7 +13,7 @@ import (
 // retention, because a raise does not fix the consumer and can be undone at any time.
 type Extension struct {
 	// Original has the forecasts for the topic under the retention that it had before the raise.
-	Original *predictor.Report
+	Original *predictor.TopicReport
 	// Groups says, by group name, until when the raise protects each group.
 	Groups map[string]Protection
 }

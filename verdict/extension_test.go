@@ -14,7 +14,7 @@ import (
 // extended returns the verdict with the cluster's pairs as the forecasts under the original retention. Under the raised
 // one, the first loses records in 20 days.
 func (c *cluster) extended(p verdict.Protection) verdict.Verdict {
-	original, raised := c.report, c.report
+	original, raised := predictor.TopicReport{At: c.report.At, Pairs: c.report.Pairs}, c.report
 	raised.At, raised.Pairs = c.now, slices.Clone(raised.Pairs)
 	raised.Pairs[0].Loss, raised.Pairs[0].Inputs.RetentionMs = c.in(20*day), model.Known(28*day)
 	c.last = c.judge.Evaluate(verdict.Input{

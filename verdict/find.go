@@ -181,7 +181,7 @@ func (rf *riskFinder) minSeverityBelowLogStart(f *predictor.Forecast) Severity {
 // lossTime returns when a pair that has a committed offset next loses records to retention.
 func (rf *riskFinder) lossTime(f *predictor.Forecast, assessment predictor.Assessment) DeletionTime {
 	if assessment.Deleted {
-		return FurtherLoss(rf.report, f)
+		return rf.furtherLoss(f)
 	}
 	return FirstLoss(f, rf.now)
 }

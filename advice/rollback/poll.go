@@ -13,7 +13,7 @@ import (
 // Predictor forecasts a topic as if it had other retention limits, as [predictor.Predictor.ReportUnder] does.
 // ReportUnder returns nil if the implementation cannot make such a forecast.
 type Predictor interface {
-	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
+	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.TopicReport
 }
 
 // Poll holds the snapshot and the forecasts of a poll that reached a broker.
@@ -49,10 +49,10 @@ type Requirements struct {
 
 // Under forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
 // cannot forecast under other limits.
-func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
+func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.TopicReport {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
 	if r == nil {
-		return &predictor.Report{At: p.Report.At}
+		return &predictor.TopicReport{At: p.Report.At}
 	}
 	for i := range r.Pairs {
 		// Whether the group is configured to read the topic overrides what the predictor has inferred about that.
@@ -102,7 +102,7 @@ func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 // EarliestLoss returns the earliest time at which retention can next delete records that the group of forecast f has
 // not read. f must belong to the report r. If the group is below the log start offset or its committed offset has
 // expired, the result is only an estimate, not a lower bound.
-func EarliestLoss(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+func EarliestLoss(r *predictor.TopicReport, f *predictor.Forecast) model.Maybe[model.Instant] {
 	switch {
 	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
 		// The committed offset has expired, and this is when the first record after it is deleted.
@@ -110,8 +110,7 @@ func EarliestLoss(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.
 	case f.Lag == model.Known[model.Offset](0):
 		return model.Known(model.Forever)
 	case f.State == model.Known(predictor.Lost), f.ExpiredUnread.IsKnown():
-		outlook, _ := r.Outlook(f.Key.PartitionKey)
-		return outlook.NextDeletion
+		return r.Partitions[f.Key.PartitionKey].NextDeletion
 	}
 	return f.Floor // Floor is the earliest possible loss time if the group stops reading now.
 }

@@ -79,7 +79,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	// Judge above finds only imminent losses. A rollback must not bring back an alert either, so also work out
 	// the alerts that the groups would have under the old retention.
 	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
-		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
+		Snapshot: in.Snapshot, Report: lower.Report(), Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
 	alerting := r.groupsWhere((*verdict.Verdict).RetentionAlerts)
 	skipping := groupsWithSkips(&in.Poll, r.Topic)
@@ -197,10 +197,11 @@ const maxBehind = 100
 // noteBehind updates r.Behind, the groups that are at risk under the old retention or were so when their committed
 // offsets vanished. The list lets the message name such a group even after the predictor has forgotten its offsets.
 // lower holds the forecasts under the old retention, and atRisk lists the groups that are at risk in this poll.
-func (r *record) noteBehind(lower *predictor.Report, readers *verdict.Readers, atRisk []string) {
+func (r *record) noteBehind(lower *predictor.TopicReport, readers *verdict.Readers, atRisk []string) {
 	// Keep only the groups whose committed offsets have vanished and that are still meant to read the topic. The groups
 	// that are at risk in this poll are added after the loop.
-	for _, f := range lower.All() {
+	for i := range lower.Pairs {
+		f := &lower.Pairs[i]
 		if f.Position.IsKnown() || readers.IsExempt(f.Key.Group, r.Topic) {
 			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
 		}

@@ -43,7 +43,7 @@ func (s Safety) WhyUnsafe() string {
 // under the lower limits. Judge ignores the groups that need not read the topic, as the alerts do. It goes by
 // the earliest possible deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback
 // safe.
-func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
+func (p *Poll) Judge(topic string, lower *predictor.TopicReport) Safety {
 	// A loss cannot be ruled out if groups may be missing from the snapshot, because another exporter watches them or
 	// because the brokers did not list them.
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
@@ -65,7 +65,8 @@ func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 			s.Unknown = append(s.Unknown, "the offsets of group "+group+" cannot be read")
 		}
 	}
-	for _, f := range lower.All() {
+	for i := range lower.Pairs {
+		f := &lower.Pairs[i]
 		p.judgePair(&s, lower, f)
 	}
 	for _, list := range []*[]string{&s.Losing, &s.Unknown, &s.Joining} {
@@ -77,7 +78,7 @@ func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 
 // judgePair adds the group of forecast f to s.Joining or s.Losing, or a reason to s.Unknown. It adds nothing if the
 // group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
-func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Forecast) {
+func (p *Poll) judgePair(s *Safety, lower *predictor.TopicReport, f *predictor.Forecast) {
 	group := f.Key.Group
 	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
 	if !earliestLossKnown {

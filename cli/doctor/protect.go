@@ -123,7 +123,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *predictor.Report)
 // noForecasts is enough to list the extensions.
 type noForecasts struct{}
 
-func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, model.Instant) *predictor.Report {
+func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, model.Instant) *predictor.TopicReport {
 	return nil
 }
 

@@ -125,7 +125,7 @@ func (p *Predictor) Revise(predictor.Rules, []predictor.LossRecord) {}
 func (p *Predictor) CatchUp(int) []model.TimeQuestion { return nil }
 
 // ReportUnder implements engine.Predictor.
-func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *predictor.Report {
+func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *predictor.TopicReport {
 	return &predictor.Report{At: now}
 }
 
