@@ -11,19 +11,21 @@ import (
 // BenchmarkFindings checks 2,000 topics of 5 partitions, with 500 groups that read 20 topics each.
 func BenchmarkFindings(b *testing.B) {
 	c := healthy()
-	s, report := c.snapshot(), c.report()
+	s := c.snapshot()
 	one := s.Topics["t"]
 	s.Topics, s.Groups = map[string]model.Topic{}, map[string]model.Group{}
-	s.Partitions, report.Partitions = map[model.PartitionKey]model.Partition{}, map[model.PartitionKey]predictor.Outlook{}
+	s.Partitions = map[model.PartitionKey]model.Partition{}
+	outlooks := map[model.PartitionKey]predictor.Outlook{}
 	for i := range 2000 {
 		name := fmt.Sprint("topic-", i)
 		s.Topics[name] = model.Topic{Name: name, Partitions: 5, Settings: one.Settings}
 		for p := range int32(5) {
 			part := c.part
 			part.Key = model.PartitionKey{Topic: name, Partition: p}
-			s.Partitions[part.Key], report.Partitions[part.Key] = part, c.outlook
+			s.Partitions[part.Key], outlooks[part.Key] = part, c.outlook
 		}
 	}
+	report := c.report().With(c.pairs, outlooks)
 	for i := range 500 {
 		g := model.Group{Name: fmt.Sprint("group-", i), Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
 		for j := range 20 {

@@ -157,7 +157,7 @@ func TestLagsDropDeletedTopics(t *testing.T) {
 		t.Fatalf("%+v", lags)
 	}
 	delete(s.Topics, "t")
-	report.Pairs = nil
+	report = report.With(nil, nil)
 	if after := lags.With(s, report); len(after) != 0 {
 		t.Errorf("kept %+v", after)
 	}

@@ -92,7 +92,7 @@ func (c *cluster) broker(id model.BrokerID) model.Broker {
 }
 
 func (c *cluster) report() *predictor.Report {
-	return &predictor.Report{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]predictor.Outlook{c.part.Key: c.outlook}}
+	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]predictor.Outlook{c.part.Key: c.outlook}}.Pack()
 }
 
 func (c *cluster) findings(lags advice.Lags) []advice.Finding {

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // The formula must match a model.Log under a constant produce rate.
@@ -147,8 +148,7 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 	s.Topics["u"] = model.Topic{Name: "u", Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(unlimited, noon), 2: model.ReadAt(unlimited, noon)}}
 	s.Partitions[other] = model.Partition{Key: other, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}}
 	c.volume.Replicas[other] = 0
-	report := c.report()
-	report.Partitions[other] = predictor.Outlook{ByteRate: model.Known(1000.0)}
+	report := c.report().With(c.pairs, map[model.PartitionKey]predictor.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
 	first, _ := advice.SteadyState(c.settings[0], 1000, 300*second)
 	room := first.OnDisk - 100*mib
 	// The first log stops growing at its limit; the other fills the rest.
@@ -165,7 +165,7 @@ func TestRisks(t *testing.T) {
 		return f
 	}
 	known := func(d model.Millis) model.Maybe[model.Instant] { return model.Known(noon.Add(d)) }
-	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{
+	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{
 		pair("later", predictor.Forecast{Loss: known(20 * hour), Stopped: known(hour)}),
 		pair("lost", predictor.Forecast{Loss: known(-hour), State: model.Known(predictor.Lost)}),
 		pair("never", predictor.Forecast{Loss: model.Known(model.Forever), Stopped: known(hour)}),

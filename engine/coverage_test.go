@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestEachPairCountsOnce(t *testing.T) {
@@ -13,13 +14,13 @@ func TestEachPairCountsOnce(t *testing.T) {
 		Platform: model.Platform{Name: "WarpStream", Lacks: model.LogSizes},
 		Brokers:  map[model.BrokerID]model.Broker{1: {Up: true}, 2: {}},
 		Groups:   map[string]model.Group{"billing": {}}, GroupsNamed: []string{"billing", "typo"},
-	}, Report: &predictor.Report{
+	}, Report: reporttest.Draft{
 		Pairs: []predictor.Forecast{
 			{}, {Reason: model.Known(predictor.NotEnoughHistory)}, {Basis: predictor.TimeOnly | predictor.Arrival},
 			{Basis: predictor.TimeOnly, Reason: model.Known(predictor.NoCommit)},
 		},
 		UnknownGroups: map[string]predictor.Reason{"secret": predictor.Unreadable},
-	}}
+	}.Pack()}
 	got, want := result.Coverage(), Coverage{
 		Platform: "WarpStream", Lacks: []string{"log sizes"}, Brokers: 2, BrokersUp: 1, Groups: 1,
 		Full: 2, WarmingUp: 1, Reduced: 1, None: 1, ByBasis: Counts{"arrival+time_only": 1}, ByReason: Counts{"no_commit": 1},

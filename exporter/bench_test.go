@@ -15,8 +15,8 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // BenchmarkPage measures scrapes of 500 groups on 200 partitions each: the first after a poll,
@@ -25,7 +25,7 @@ func BenchmarkPage(b *testing.B) {
 	const groups, partitions = 500, 200
 	now := model.InstantOf(time.Now())
 	snap := exportertest.HealthyCluster(now)
-	report := &predictor.Report{At: now}
+	report := &reporttest.Draft{At: now}
 	pair := exportertest.SimpleReport(snap, now).Pairs[0]
 	for g := range groups {
 		for p := range partitions {
@@ -35,7 +35,7 @@ func BenchmarkPage(b *testing.B) {
 	}
 	handler := func() http.Handler {
 		source := &exportertest.Source{PollFunc: func(context.Context, func() model.Instant) *model.Snapshot { return snap }}
-		forecasts := &exportertest.Predictor{ReportFunc: func(*model.Snapshot, model.Instant) *predictor.Report { return report }}
+		forecasts := &exportertest.Predictor{ReportFunc: func(*model.Snapshot, model.Instant) *reporttest.Draft { return report }}
 		clock := func() time.Time { return time.UnixMilli(int64(now)) }
 		r, err := exporter.New(exporter.Config{PollInterval: time.Hour}, source, func() engine.Predictor { return forecasts }, clock, slog.New(slog.DiscardHandler))
 		if err != nil {
@@ -97,7 +97,7 @@ func BenchmarkPublishAndScrape(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				r := exportertest.NewRig(b, time.Hour, clock, func(model.Instant) *model.Snapshot { return snap })
-				r.Predictor.ReportFunc = func(*model.Snapshot, model.Instant) *predictor.Report { return report }
+				r.Predictor.ReportFunc = func(*model.Snapshot, model.Instant) *reporttest.Draft { return report }
 				r.Build(exporter.Config{PollInterval: time.Hour, Metrics: exporter.Shape{Detail: c.detail}}, clock)
 				r.Start()
 				for !r.Runtime.Ready() {

@@ -14,17 +14,20 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // withDeadlines runs a test on an exporter that has polled the groups of DeadlinesReport with these names.
 func withDeadlines(t *testing.T, alerts exporter.Alerts, groups []string, test func(*exportertest.Rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := alertingRig(t, exporter.Config{Alerts: alerts})
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
-			return exportertest.DeadlinesReport(s, now).Derive(func(f *predictor.Forecast) bool {
-				f.Inputs.Lifetime = model.Known(model.MillisOf(30 * 24 * time.Hour)) // so that it caps no threshold
-				return slices.Contains(groups, f.Key.Group)
-			})
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report := exportertest.DeadlinesReport(s, now)
+			report.Pairs = slices.DeleteFunc(report.Pairs, func(f predictor.Forecast) bool { return !slices.Contains(groups, f.Key.Group) })
+			for i := range report.Pairs {
+				report.Pairs[i].Inputs.Lifetime = model.Known(model.MillisOf(30 * 24 * time.Hour)) // so that it caps no threshold
+			}
+			return report
 		}
 		r.Start()
 		synctest.Wait()

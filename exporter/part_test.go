@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // asSidecar leaves two further partitions of orders to a second broker.
@@ -72,7 +73,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 					c.cluster(s)
 					return s
 				})
-				rig.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+				rig.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 					report := exportertest.SimpleReport(s, now)
 					c.pair(&report.Pairs[0])
 					return report

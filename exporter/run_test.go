@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const lossSeries = `kafka_retention_group_loss_timestamp_seconds{consumergroup="billing"`
@@ -266,7 +266,7 @@ func TestSourceReceivesReadSchedule(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		key := model.PartitionKey{Topic: "orders"}
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			report.Attention.LogStarts = map[model.PartitionKey]model.Instant{key: now.Add(1)}
 			return report

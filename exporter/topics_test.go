@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // withTopics runs an exporter that has watched so many topics for nine days. Each has a group, and they keep 1, 4 or 30 days in turn.
@@ -51,7 +52,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		tb.Fatal(err)
 	}
 	r := exportertest.NewRig(tb, time.Hour, func() time.Time { return clock }, func(model.Instant) *model.Snapshot { return s })
-	r.Predictor.ReportFunc = func(*model.Snapshot, model.Instant) *predictor.Report { return report }
+	r.Predictor.ReportFunc = func(*model.Snapshot, model.Instant) *reporttest.Draft { return report }
 	r.Build(config, func() time.Time { return clock })
 	r.Start()
 	for !r.Runtime.Ready() {

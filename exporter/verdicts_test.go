@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // severityOf returns the series of billing's verdict, which loses records in an hour.
@@ -40,7 +41,7 @@ func TestVerdictSeriesAtEveryDetail(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := alertingRig(t, exporter.Config{Metrics: shape})
 			exportertest.Has(t, r.Scrape(), `kafka_retention_verdict_threshold_seconds{severity="critical"} 14400`)
-			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 				report := exportertest.SimpleReport(s, now)
 				if f := &report.Pairs[0]; r.Predictor.Observed.Load() > 1 {
 					f.State, f.Loss = model.Known(predictor.CaughtUp), model.Known(model.Forever)
@@ -106,7 +107,7 @@ func TestALateGroupIsShownLikeAnyOtherWarning(t *testing.T) {
 		}
 		write("15m")
 		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{Warn: time.Minute, Page: time.Second, OverridesFile: path}})
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			report.Pairs[0].Waited = model.Known(model.MillisOf(40 * time.Minute))
 			return report
@@ -183,9 +184,9 @@ func TestAPageOutlastsACrash(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		first := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "first")})
-		first.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		first.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			if first.Predictor.Observed.Load() == 1 { // the first poll is always saved
-				return &predictor.Report{At: now}
+				return &reporttest.Draft{At: now}
 			}
 			return exportertest.SimpleReport(s, now)
 		}
@@ -200,9 +201,9 @@ func TestAPageOutlastsACrash(t *testing.T) {
 		}
 
 		second := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "second")})
-		second.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		second.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			key := exportertest.SimpleReport(s, now).Pairs[0].Key
-			return &predictor.Report{At: now, Pairs: []predictor.Forecast{{Key: key, Reason: model.Known(predictor.NotEnoughHistory), Incomplete: true}}}
+			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{{Key: key, Reason: model.Known(predictor.NotEnoughHistory), Incomplete: true}}}
 		}
 		second.Start()
 		exportertest.Has(t, scrapeAfter(second, time.Minute), severityOf("", "3"))

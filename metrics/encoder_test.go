@@ -15,8 +15,8 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // The writers must produce the same lines as a registry with expfmt, also for names that need
@@ -26,7 +26,7 @@ func TestEncodingMatchesExpfmt(t *testing.T) {
 	for _, format := range []string{string(protobuf), "text/plain;version=0.0.4", "application/openmetrics-text;version=1.0.0"} {
 		synctest.Test(t, func(t *testing.T) {
 			r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.VariedCluster)
-			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 				report := exportertest.VariedReport(s, now)
 				for _, name := range []string{`say "hi"`, "two\nlines", `back\slash`, "<b>bold</b>", "日本", "", strings.Repeat("long", 100), "\xff"} {
 					odd := report.Pairs[0]

@@ -14,10 +14,11 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // scrapeShape returns /metrics and the log after one poll with the given shape.
-func scrapeShape(t *testing.T, shape exporter.Shape, cluster func(model.Instant) *model.Snapshot, report func(*model.Snapshot, model.Instant) *predictor.Report) (page, log string) {
+func scrapeShape(t *testing.T, shape exporter.Shape, cluster func(model.Instant) *model.Snapshot, report func(*model.Snapshot, model.Instant) *reporttest.Draft) (page, log string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, cluster)
@@ -32,7 +33,7 @@ func scrapeShape(t *testing.T, shape exporter.Shape, cluster func(model.Instant)
 
 // The topic has three partitions: one at risk, one safe and one without a commit.
 func TestByTopic(t *testing.T) {
-	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
 		soon := r.Pairs[0]
 		soon.State, soon.Used, soon.LostOffsets = model.Known(predictor.Stalled), model.Known(0.75), 3
@@ -109,7 +110,7 @@ func TestStandardDetailOmitsFullOnlyFamilies(t *testing.T) {
 }
 
 func TestMaxPairsKeepsPairsAtRisk(t *testing.T) {
-	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
 		one := r.Pairs[0]
 		r.Pairs = nil
@@ -143,7 +144,7 @@ func TestMaxPairsKeepsPairsAtRisk(t *testing.T) {
 }
 
 func TestMaxPairsLeavesOnlyThePrioritiesOfPages(t *testing.T) {
-	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
 		one := r.Pairs[0]
 		r.Pairs = nil
@@ -167,7 +168,7 @@ func TestMaxPairsLeavesOnlyThePrioritiesOfPages(t *testing.T) {
 
 // The first of the two partitions is stale.
 func TestUnsubscribedAppliesToWholeTopic(t *testing.T) {
-	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := exportertest.SimpleReport(s, now)
 		report.Pairs[0].Unsubscribed = true
 		second := report.Pairs[0]

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/invariants"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const hour = 3_600_000
@@ -30,10 +31,10 @@ func eachShapeByTopic(t *testing.T, test func(*testing.T, exporter.Shape)) {
 }
 
 func TestSummarySeriesInAnIncident(t *testing.T) {
-	var report *predictor.Report
+	var report *reporttest.Draft
 	page, _ := scrapeShape(t, summary,
 		func(now model.Instant) (s *model.Snapshot) { s, report = exportertest.Incident(now, 3); return s },
-		func(*model.Snapshot, model.Instant) *predictor.Report { return report })
+		func(*model.Snapshot, model.Instant) *reporttest.Draft { return report })
 	verdicts := strings.Count(page, "\nkafka_retention_verdict")
 	series := strings.Count(page, "\nkafka_retention_") - verdicts
 	t.Logf("%d series, and %d of verdicts", series, verdicts)
@@ -82,8 +83,8 @@ func kindsOfPair(now model.Instant) map[string]predictor.Forecast {
 }
 
 // mixedReport has a group "a+b" with two partitions for every two kinds of pair.
-func mixedReport(_ *model.Snapshot, now model.Instant) *predictor.Report {
-	report, kinds := &predictor.Report{At: now}, kindsOfPair(now)
+func mixedReport(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+	report, kinds := &reporttest.Draft{At: now}, kindsOfPair(now)
 	for first, a := range kinds {
 		for second, b := range kinds {
 			a.Key = model.PairKey{Group: first + "+" + second, PartitionKey: model.PartitionKey{Topic: "orders"}}
@@ -183,7 +184,7 @@ func TestAnUnknownPartitionNeitherLooksSafeNorHidesALoss(t *testing.T) {
 func TestAPairBeyondTheLimitStillBoundsItsTopicsFloor(t *testing.T) {
 	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
 		shape.MaxPairs = 2
-		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := mixedReport(s, now)
 			report.Pairs = slices.DeleteFunc(report.Pairs, func(f predictor.Forecast) bool {
 				return !slices.Contains([]string{"slow+recovering", "slow+unknown", "idle+healthy"}, f.Key.Group)
@@ -206,8 +207,8 @@ func TestNoDeletionIsRuledOutWhileAPartitionIsUnknown(t *testing.T) {
 			p.Key = second
 			s.Partitions[second] = p
 			return s
-		}, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			return &predictor.Report{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{
+		}, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+			return &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{
 				first: {NextDeletion: model.Known(model.Forever)}, second: {NextDeletion: other},
 			}}
 		})
@@ -218,7 +219,7 @@ func TestNoDeletionIsRuledOutWhileAPartitionIsUnknown(t *testing.T) {
 }
 
 func TestSummaryTakesEffectiveRetentionFromPartitionsAtRisk(t *testing.T) {
-	var report *predictor.Report
+	var report *reporttest.Draft
 	page, _ := scrapeShape(t, summary, func(now model.Instant) (s *model.Snapshot) {
 		s, report = exportertest.Incident(now, 2)
 		for _, i := range []int{0, 2} {
@@ -226,7 +227,7 @@ func TestSummaryTakesEffectiveRetentionFromPartitionsAtRisk(t *testing.T) {
 		}
 		report.Pairs = report.Pairs[:1]
 		return s
-	}, func(*model.Snapshot, model.Instant) *predictor.Report { return report })
+	}, func(*model.Snapshot, model.Instant) *reporttest.Draft { return report })
 	exportertest.Has(t, page, `kafka_retention_partition_effective_retention_seconds{topic="topic-000"} 3600`,
 		`kafka_retention_partition_effective_retention_seconds{topic="topic-001"} 86400`)
 }
@@ -238,8 +239,8 @@ func TestTopicCountersNeverFall(t *testing.T) {
 	}{{[]int64{3, 4}, 7}, {[]int64{3}, 7}, {[]int64{3, 4}, 7}, {[]int64{5, 0}, 9}, {[]int64{5, 1}, 10}}
 	synctest.Test(t, func(t *testing.T) {
 		r, begin := exportertest.NewRig(t, time.Minute, time.Now, exportertest.HealthyCluster), time.Now()
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
-			report, f := &predictor.Report{At: now}, exportertest.SimpleReport(s, now).Pairs[0]
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report, f := &reporttest.Draft{At: now}, exportertest.SimpleReport(s, now).Pairs[0]
 			for i, n := range steps[time.Since(begin)/time.Minute].counts {
 				f.Key.Partition, f.LostOffsets, f.SkippedOffsets = int32(i), n, 2*n
 				report.Pairs = append(report.Pairs, f)

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // nightlyJob is a group that reads its whole backlog in the hour after midnight, from a log that
@@ -54,7 +55,7 @@ func (n *nightlyJob) pairs() []predictor.Forecast {
 	if n.report == nil {
 		return nil
 	}
-	return n.report.Pairs
+	return reporttest.Pairs(n.report)
 }
 
 func ignore(model.Millis) {}

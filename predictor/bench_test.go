@@ -108,7 +108,7 @@ func TestReportAllocationsAreBounded(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	r := p.Report(now)
 	runtime.ReadMemStats(&after)
-	if got := (after.TotalAlloc - before.TotalAlloc) / uint64(len(r.Pairs)); got > maximum {
+	if got := (after.TotalAlloc - before.TotalAlloc) / uint64(r.Len()); got > maximum {
 		t.Errorf("a report allocates %d bytes per pair, want no more than %d", got, maximum)
 	}
 }

@@ -91,10 +91,10 @@ func TestEachPartitionUsesItsLeadersConfig(t *testing.T) {
 		snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: 10}, s.now)
 	}
 	s.pollAt(0)
-	if len(s.report.Pairs) != 2 {
-		t.Fatalf("%d pairs, want 2", len(s.report.Pairs))
+	if s.report.Len() != 2 {
+		t.Fatalf("%d pairs, want 2", s.report.Len())
 	}
-	first, second := checkedForecast{t, s.report.Pairs[0]}, checkedForecast{t, s.report.Pairs[1]}
+	first, second := checkedForecast{t, s.report.Pair(0)}, checkedForecast{t, s.report.Pair(1)}
 	first.wantBetween("floor", first.Floor, -day, -day+1)
 	second.wantBetween("floor", second.Floor, 22*day, 22*day+1)
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Lowering retention.ms makes segments due in the past. The broker is late only once it has let
@@ -16,12 +17,12 @@ func TestADeletionIsNotOverdueRightAfterAConfigChange(t *testing.T) {
 	s.pollRange(0, 2*hour, func(model.Millis) {})
 	s.settings.RetentionMs = hour
 	for at := 2*hour + minute; at <= 2*hour+14*minute; at += minute {
-		if since, overdue := s.pollAt(at).Partitions[key].Overdue.Get(); overdue {
+		if since, overdue := reporttest.Outlook(s.pollAt(at), key).Overdue.Get(); overdue {
 			t.Fatalf("%d ms after the change, overdue since %v", at-2*hour, since)
 		}
 	}
 	s.pollRange(2*hour+15*minute, 2*hour+20*minute, func(model.Millis) {})
-	if !s.report.Partitions[key].Overdue.IsKnown() {
+	if !reporttest.Outlook(s.report, key).Overdue.IsKnown() {
 		t.Error("not overdue after four retention checks")
 	}
 }

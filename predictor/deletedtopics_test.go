@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // withUnread returns a fixture in which group "g" has not read 900 of 1000 records.
@@ -32,7 +33,7 @@ func (s *fixture) pollWithoutTopic(after model.Millis) {
 
 func (s *fixture) wantNoPairs() {
 	s.t.Helper()
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		s.t.Errorf("%v is reported with reason %v, %d lost", f.Key, f.Reason, f.LostOffsets)
 	}
 }
@@ -230,7 +231,7 @@ func TestLossOutlastsAGroupThatWentWithItsTopic(t *testing.T) {
 				}
 				g.unlisted = poll >= listedFor
 				s.pollAfter(pollInterval)
-				if all := s.report.Pairs; len(all) != 1 || all[0].LostOffsets != 900 || all[0].ExpiredUnread.IsKnown() {
+				if all := reporttest.Pairs(s.report); len(all) != 1 || all[0].LostOffsets != 900 || all[0].ExpiredUnread.IsKnown() {
 					t.Errorf("listed for %d polls, restart at %d: poll %d does not report just the loss", listedFor, restartAt, poll)
 					break
 				}

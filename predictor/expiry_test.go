@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // wantExpiry checks that the group's offsets expire in [want-within, want].
@@ -155,7 +156,7 @@ func TestExpiredGroupIsReported(t *testing.T) {
 	s.pollAt(7*day + 24*hour)
 	s.forecast("simple").wantLagAndLost(0, 0)
 	s.pollAt(8*day + hour)
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key.Group == "classic" || f.Key.Group == "new" {
 			t.Errorf("%s is still reported after a day", f.Key.Group)
 		}
@@ -169,7 +170,7 @@ func TestDeletedGroupIsNotReported(t *testing.T) {
 	s.pollAt(2 * pollInterval)
 	s.groups["classic"].unlisted, s.groups["new"].unlisted = true, true
 	s.pollAt(3 * pollInterval)
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key.Group == "classic" || f.Key.Group == "new" {
 			t.Errorf("%s was deleted but is reported with reason %v", f.Key.Group, f.Reason)
 		}
@@ -181,7 +182,7 @@ func TestDeletedGroupIsNotReported(t *testing.T) {
 func TestUnsubscribedTopic(t *testing.T) {
 	s := groupsOfEachKind(t)
 	s.pollAt(6 * day)
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		if want := f.Key.Group == "moved"; f.Unsubscribed != want {
 			t.Errorf("%s: unsubscribed is %v", f.Key.Group, f.Unsubscribed)
 		}
@@ -194,7 +195,7 @@ func TestUnsubscribedTopic(t *testing.T) {
 	s.groups["moved"].state = "Stable"
 	s.groups["moved"].noCommit = true
 	s.pollAt(7*day + 10*minute)
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key.Group == "moved" {
 			t.Errorf("an unsubscribed topic is reported with reason %+v", f.Reason)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // setReplicas places the partition on brokers 1 (the leader), 2 and 3.
@@ -55,7 +56,7 @@ func TestFailoverUsesTheHighestLogStartInTheISR(t *testing.T) {
 			s.addGroup("g", 150)
 			s.setReplicas(c.isr, c.starts, c.silent...)
 			s.pollAt(0)
-			start, ok := s.report.Partitions[key].FailoverLogStart.Get()
+			start, ok := reporttest.Outlook(s.report, key).FailoverLogStart.Get()
 			exposed, also := s.forecast("g").FailoverExposed.Get()
 			if ok == c.unknown || also == c.unknown || start != c.start || exposed != c.exposed {
 				t.Errorf("start %d (known %v), exposed %d (known %v), want %d and %d, known %v", start, ok, exposed, also, c.start, c.exposed, !c.unknown)

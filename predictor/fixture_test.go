@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const (
@@ -188,7 +189,7 @@ func (s *fixture) oldest() model.Offset { return max(s.start, s.first) }
 // forecast returns the group's forecast from the last report.
 func (s *fixture) forecast(group string) checkedForecast {
 	s.t.Helper()
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key.Group == group {
 			return checkedForecast{s.t, f}
 		}

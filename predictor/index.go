@@ -32,7 +32,7 @@ type index struct {
 
 	logStarts deferredLogStarts
 
-	// The following fields are used only with Config.PackReports, which stores a report as rows of bytes.
+	// The following fields serve to store a report as rows of bytes.
 	keys                        *partitionOrder // keys caches the result of the order method, or is nil.
 	forecastBytes, outlookBytes int             // These are the byte sizes of the last report's packed data.
 }

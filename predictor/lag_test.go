@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Committed offset and log end are read at different times. An offset beyond the end means zero lag
@@ -50,7 +51,7 @@ func TestSomePartitionsWithoutACommit(t *testing.T) {
 	s.pollAt(0)
 	var lag model.Offset
 	without := 0
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		n, _ := f.Lag.Get()
 		lag += n
 		if reason, _ := f.Reason.Get(); reason == predictor.NoCommit && !f.Lag.IsKnown() {

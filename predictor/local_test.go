@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Only the log start, the log end and the leader's files are known. The second of three closed
@@ -22,8 +23,8 @@ func TestForecastFromLocalSegmentFiles(t *testing.T) {
 	report := p.Report(now)
 	// The floor is the expiry time. Stopped adds half of the 1 s check interval.
 	for committed, age := range map[model.Offset]model.Millis{5: 90_000, 15: 50_000, 25: 50_000} {
-		f := report.Pairs[0]
-		for _, one := range report.Pairs {
+		f := report.Pair(0)
+		for _, one := range reporttest.Pairs(report) {
 			if one.Position == model.Known(committed) {
 				f = one
 			}
@@ -111,7 +112,7 @@ func TestGapOfOneOffset(t *testing.T) {
 			part.LogStart = model.ReadAt(model.Offset(6), now+1000)
 			snap.Partitions[key] = part
 			p.Observe(snap, predictor.Rules{})
-			for _, f := range p.Report(now + 1000).Pairs {
+			for _, f := range reporttest.Pairs(p.Report(now + 1000)) {
 				if f.Position != model.Known(model.Offset(5)) {
 					continue
 				}
@@ -132,7 +133,7 @@ func TestFilesThatDifferAreNotUsed(t *testing.T) {
 		Segments: []model.Segment{{Size: 1000, Largest: now.Add(-90_000), Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
-	for _, f := range p.Report(now).Pairs {
+	for _, f := range reporttest.Pairs(p.Report(now)) {
 		if f.Stopped.IsKnown() {
 			t.Errorf("%v: Stopped should be unknown at the first poll, got %v", f.Key, f.Stopped)
 		}

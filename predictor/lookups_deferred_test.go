@@ -27,7 +27,7 @@ func deferredFixture(t *testing.T, set model.Settings) *fixture {
 func (s *fixture) pollAsExporter(t model.Millis) {
 	s.now = epoch.Add(t)
 	snap := s.snapshot()
-	if p := snap.Partitions[key]; t%(10*minute) != 0 && (!s.report.Pairs[0].Inputs.RetentionBytes.IsKnown() || s.report.Attention.SizeRests(key, s.now)) {
+	if p := snap.Partitions[key]; t%(10*minute) != 0 && (!s.report.Pair(0).Inputs.RetentionBytes.IsKnown() || s.report.Attention.SizeRests(key, s.now)) {
 		p.Size = model.Read[model.SizeRead]{}
 		snap.Partitions[key] = p
 	}

@@ -25,9 +25,7 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 			out[i] = r
 		}
 	}
-	if p.cfg.PackReports {
-		p.losses.reported = out
-	}
+	p.losses.reported = out
 	return out
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Sizes are read less often than log starts. The last size then includes deleted records, which the
@@ -16,7 +17,7 @@ func TestByteRateAcrossADeletion(t *testing.T) {
 		checkInterval: 1000, poll: 1000, sizeInterval: 30_000, state: "Empty", proto: "consumer", restart: epoch + 300_000}
 	known := 0
 	w.afterPoll = func() {
-		rate, ok := w.pred.Report(w.now).Partitions[key].ByteRate.Get()
+		rate, ok := reporttest.Outlook(w.pred.Report(w.now), key).ByteRate.Get()
 		if since := w.now.Sub(w.restart); !ok || since < 0 {
 			return
 		}

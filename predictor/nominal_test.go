@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func nominalFixture(t *testing.T, set model.Settings) *fixture {
@@ -65,7 +66,7 @@ func TestNominalLogThatOutlivesRetention(t *testing.T) {
 	f = s.forecast("overdue")
 	f.wantNotLost()
 	f.wantBetween("loss", f.Loss, 10*day+10*minute, 10*day+10*minute+second)
-	if outlook := s.report.Partitions[key]; outlook.Overdue.IsKnown() || outlook.NextDeletion.IsKnown() {
+	if outlook := reporttest.Outlook(s.report, key); outlook.Overdue.IsKnown() || outlook.NextDeletion.IsKnown() {
 		t.Errorf("outlook %+v, want no prediction of deletions", outlook)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // deletion is the result of one retention check.
@@ -43,7 +44,7 @@ func (o *outlookRecorder) attach(w *simulation) {
 			o.outlooks = append(o.outlooks, struct {
 				at model.Instant
 				predictor.Outlook
-			}{now, w.pred.Report(now).Partitions[key]})
+			}{now, reporttest.Outlook(w.pred.Report(now), key)})
 		}
 		return consume(now, at, start, end)
 	}
@@ -127,7 +128,7 @@ func TestNothingToDelete(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w.t, w.checkInterval, w.poll, w.consume = t, 1000, 1000, steadyConsumer(0, 1000)
 			w.run(10_000)
-			out := w.pred.Report(w.now).Partitions[key]
+			out := reporttest.Outlook(w.pred.Report(w.now), key)
 			if at, ok := out.NextDeletion.Get(); !ok || at != model.Forever {
 				t.Errorf("next deletion %v (%t), want never", at, ok)
 			}
@@ -158,7 +159,7 @@ func TestTheFirstBlockerIsNamed(t *testing.T) {
 		return steadyProducer(1000, 1)(now)
 	}
 	w.run(20_000)
-	r, ok := w.pred.Report(w.now).Partitions[key].Blocker.Get()
+	r, ok := reporttest.Outlook(w.pred.Report(w.now), key).Blocker.Get()
 	if want := model.Offset(5); !ok || r.Offset != want {
 		t.Errorf("blocker %+v (%t), want the record at offset %d", r, ok, want)
 	}

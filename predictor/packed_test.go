@@ -2,41 +2,50 @@ package predictor_test
 
 import (
 	"maps"
-	"reflect"
 	"slices"
 	"testing"
 
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
-func forecastsOf(r *predictor.Report) (all []predictor.Forecast) {
-	for _, f := range r.All() {
-		all = append(all, *f)
-	}
-	return all
-}
-
-func TestPackedReportReadsAsThePlainOne(t *testing.T) {
-	plain, packing := predictor.New(predictor.Config{Poll: pollInterval}), predictor.New(predictor.Config{Poll: pollInterval, PackReports: true})
+func TestAReportReadsAsItWasPacked(t *testing.T) {
+	p := predictor.New(predictor.Config{Poll: pollInterval})
 	withoutB := func(f *predictor.Forecast) bool {
 		f.LostOffsets++
 		return f.Key.Group != "b"
 	}
 	for at := hour; at < hour+30*minute; at += pollInterval {
-		want, got := pollDeletingLogs(t, plain, at, "a", "b", "c"), pollDeletingLogs(t, packing, at, "a", "b", "c")
-		if want.Pair(1).Status != predictor.StatusNeverCommitted || got.Pairs != nil {
-			t.Fatalf("the second pair is %v, and the packed report has %d plain pairs", want.Pair(1).Status, len(got.Pairs))
+		r := pollDeletingLogs(t, p, at, "a", "b", "c")
+		pairs, outlooks := reporttest.Pairs(r), maps.Collect(r.Outlooks())
+		if pairs[1].Status != predictor.StatusNeverCommitted {
+			t.Fatalf("the second pair is %v", pairs[1].Status)
 		}
-		if !slices.Equal(forecastsOf(got.Derive(withoutB)), want.Derive(withoutB).Pairs) || !slices.Equal(forecastsOf(got), want.Pairs) {
-			t.Fatalf("at %v the forecasts differ", at.Duration())
-		}
-		for i, f := range want.Pairs {
-			if o, _ := got.Outlook(f.Key.PartitionKey); got.Key(i) != f.Key || got.Pair(i) != f || o != want.Partitions[f.Key.PartitionKey] {
+		repacked := r.With(pairs, outlooks)
+		var kept []predictor.Forecast
+		for i, f := range pairs {
+			// ReportUnder computes the same forecast without packing it.
+			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), r.At)
+			if !slices.Contains(under.Pairs, f) || under.Partitions[f.Key.PartitionKey] != outlooks[f.Key.PartitionKey] {
+				t.Fatalf("at %v, %v is not as it was computed", at.Duration(), f.Key)
+			}
+			if o, _ := repacked.Outlook(f.Key.PartitionKey); repacked.Key(i) != f.Key || repacked.Pair(i) != f || o != outlooks[f.Key.PartitionKey] {
 				t.Fatalf("at %v, %v differs", at.Duration(), f.Key)
 			}
+			if withoutB(&f) {
+				kept = append(kept, f)
+			}
 		}
-		if !maps.Equal(maps.Collect(got.Outlooks()), want.Partitions) || !reflect.DeepEqual(got.Attention, want.Attention) {
-			t.Fatalf("at %v the outlooks or the read schedules differ", at.Duration())
+		if !slices.Equal(reporttest.Pairs(r.Derive(withoutB)), kept) {
+			t.Fatalf("at %v the derived forecasts differ", at.Duration())
+		}
+	}
+}
+
+func TestAPartitionWithOnlyForecastsHasNoOutlook(t *testing.T) {
+	for _, r := range []*predictor.Report{{}, predictor.Report{}.With([]predictor.Forecast{{}}, nil)} {
+		if _, ok := r.Outlook(predictor.Forecast{}.Key.PartitionKey); ok || len(maps.Collect(r.Outlooks())) > 0 {
+			t.Errorf("a report of %d pairs has an outlook", r.Len())
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // race simulates a consumer against retention for days, at production scale: polls every 30 s and
@@ -144,7 +145,7 @@ func (r *race) poll(set model.Settings) {
 		}
 		r.pred.Learn(results)
 	}
-	for _, f := range r.pred.Report(r.now).Pairs {
+	for _, f := range reporttest.Pairs(r.pred.Report(r.now)) {
 		r.forecasts = append(r.forecasts, raceForecast{r.now, r.committedOffset, end, f})
 	}
 }

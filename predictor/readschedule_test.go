@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // scheduledReads adds a second predictor to a simulation. The first sees everything at every poll,
@@ -70,7 +71,7 @@ func (r *scheduledReads) poll() {
 	report := r.scheduled.Report(r.now)
 	r.schedule = report.Attention
 	everything := r.forecasts[len(r.forecasts)-1]
-	for _, f := range report.Pairs {
+	for _, f := range reporttest.Pairs(report) {
 		lost, lostToo := isLost(everything.Forecast), isLost(f)
 		if lost != lostToo || f.LostOffsets != everything.LostOffsets {
 			r.t.Fatalf("%v, check %d, at %d: lost %v with %d offsets, and %v with %d under the read schedule",

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/nearness"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const (
@@ -37,7 +38,7 @@ func (d deployment) run(t *testing.T, before func(s *fixture, at model.Millis)) 
 		if before != nil {
 			before(s, at)
 		}
-		for _, f := range s.pollAt(at).Pairs {
+		for _, f := range reporttest.Pairs(s.pollAt(at)) {
 			paged[f.Key.Group] = paged[f.Key.Group] || nearness.Of(f, s.now) <= nearness.Critical
 		}
 	}

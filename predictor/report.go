@@ -6,13 +6,10 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Report holds the forecasts that follow from one poll. With Config.PackReports, the fields Pairs and Partitions are
-// nil and their data is stored as encoded bytes. The methods work in both cases.
+// Report holds the forecasts that follow from one poll. The forecasts, ordered by group, topic and partition, and the
+// outlooks of all polled partitions are stored as encoded bytes, and are read through the methods.
 type Report struct {
-	At    model.Instant
-	Pairs []Forecast // Pairs is ordered by group, topic and partition.
-	// Partitions holds an outlook for every polled partition, whether or not a group reads it.
-	Partitions map[model.PartitionKey]Outlook
+	At model.Instant
 	// Replicas holds an outlook for each replica whose segment files the exporter reads.
 	Replicas map[model.PartitionKey]ReplicaOutlook
 	// Groups holds an outlook for each group whose offsets can expire, by group name.
@@ -27,36 +24,29 @@ type Report struct {
 	// records that it has skipped. Until the next poll, the caller should read their offsets every model.SampleInterval
 	// and pass them to ObserveSamples.
 	Sample []model.PairKey
-	// Losses are the recorded losses, the most recently updated first. With Config.PackReports, successive reports share the
+	// Losses are the recorded losses, the most recently updated first. Successive reports share the
 	// list while it does not change.
 	Losses []LossRecord
 	// DroppedLosses is empty unless Losses is incomplete, because there were too many.
 	DroppedLosses []DroppedLosses
 
-	packed *packedReport
+	packed packedReport
+}
+
+// With returns a copy of the report that has the given forecasts and outlooks in place of its own.
+func (r Report) With(pairs []Forecast, outlooks map[model.PartitionKey]Outlook) *Report {
+	r.packed = pack(r.At, pairs, outlooks)
+	return &r
 }
 
 // Len returns the number of forecasts in the report, which has one per group and partition.
-func (r *Report) Len() int {
-	if r.packed == nil {
-		return len(r.Pairs)
-	}
-	return len(r.packed.pairs)
-}
+func (r *Report) Len() int { return len(r.packed.pairs) }
 
 // Key returns the key of the i-th pair. It is much cheaper than Pair.
-func (r *Report) Key(i int) model.PairKey {
-	if r.packed == nil {
-		return r.Pairs[i].Key
-	}
-	return r.packed.key(i)
-}
+func (r *Report) Key(i int) model.PairKey { return r.packed.key(i) }
 
 // Pair returns the forecast of the i-th pair.
 func (r *Report) Pair(i int) (f Forecast) {
-	if r.packed == nil {
-		return r.Pairs[i]
-	}
 	r.packed.load(i, &f)
 	return f
 }
@@ -64,15 +54,10 @@ func (r *Report) Pair(i int) (f Forecast) {
 // All yields the forecasts in order. Callers must not modify a yielded forecast, or keep it beyond its iteration.
 func (r *Report) All() iter.Seq2[int, *Forecast] {
 	return func(yield func(int, *Forecast) bool) {
-		var loaded Forecast
+		var f Forecast
 		for i := range r.Len() {
-			f := &loaded
-			if r.packed == nil {
-				f = &r.Pairs[i]
-			} else {
-				r.packed.load(i, f)
-			}
-			if !yield(i, f) {
+			r.packed.load(i, &f)
+			if !yield(i, &f) {
 				return
 			}
 		}
@@ -84,37 +69,22 @@ func (r *Report) All() iter.Seq2[int, *Forecast] {
 func (r *Report) Derive(keep func(*Forecast) bool) *Report {
 	out := *r
 	var f Forecast
-	if r.packed == nil {
-		out.Pairs = []Forecast{}
-		for i := range r.Pairs {
-			f = r.Pairs[i]
-			if keep(&f) {
-				out.Pairs = append(out.Pairs, f)
-			}
-		}
-		return &out
-	}
-	packed := *r.packed
-	packed.pairs = nil
-	rows := newForecastRows(packed.at, len(packed.partitions.keys), 0)
+	out.packed.pairs = nil
+	rows := newForecastRows(r.packed.at, len(r.packed.partitions.keys), 0)
 	for i, pair := range r.packed.pairs {
 		r.packed.load(i, &f)
 		if keep(&f) {
 			pair.row = rows.add(pair.partition, &f)
-			packed.pairs = append(packed.pairs, pair)
+			out.packed.pairs = append(out.packed.pairs, pair)
 		}
 	}
-	packed.forecasts = rows.finish()
-	out.packed = &packed
+	out.packed.forecasts = rows.finish()
 	return &out
 }
 
 // WriteRate returns that field of a partition's outlook, at a fraction of the cost of Outlook.
 func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
-	if r.packed == nil {
-		return r.Partitions[key].WriteRate
-	}
-	if rank, ok := r.packed.partitions.rank(key); ok {
+	if rank, ok := r.packed.outlookRank(key); ok {
 		rate = r.packed.writeRate(rank)
 	}
 	return rate
@@ -122,11 +92,7 @@ func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
 
 // Outlook returns the outlook of a partition. ok is false if the partition was not polled.
 func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
-	if r.packed == nil {
-		o, ok = r.Partitions[key]
-		return o, ok
-	}
-	rank, ok := r.packed.partitions.rank(key)
+	rank, ok := r.packed.outlookRank(key)
 	if ok {
 		o = r.packed.outlook(rank)
 	}
@@ -136,16 +102,8 @@ func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
 // Outlooks yields the outlook of every polled partition, in no particular order.
 func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 	return func(yield func(model.PartitionKey, Outlook) bool) {
-		for key, o := range r.Partitions {
-			if !yield(key, o) {
-				return
-			}
-		}
-		if r.packed == nil {
-			return
-		}
 		for rank, key := range r.packed.partitions.keys {
-			if !yield(key, r.packed.outlook(int32(rank))) {
+			if r.packed.outlookRows[rank] != noOutlook && !yield(key, r.packed.outlook(int32(rank))) {
 				return
 			}
 		}
@@ -156,7 +114,7 @@ func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 // during the next poll. It works through one partition at a time, so that all groups on a partition share one
 // calculation of the segments' deletion times.
 //
-// Report also stores what later polls need from each forecast, such as whether it predicts a loss and when its offset expires.
+// Report also stores what later polls need from each forecast, such as its offset's expiry.
 func (p *Predictor) Report(now model.Instant) *Report {
 	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
 	if p.snapshot == nil {
@@ -165,7 +123,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	p.stopped.narrowAll()
 	entries := p.entries(r.UnknownGroups)
 	p.describeTopics(entries)
-	out := p.newReportWriter(r)
+	out := newPacker(r, &p.index)
 	reads := p.newReadPlan()
 	r.Losses, r.DroppedLosses = p.reportLosses(now), p.losses.listDropped()
 	awaitsRewind := p.awaitingRewind(r.Losses, now)
@@ -201,27 +159,3 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	r.Attention = p.readSchedule(reads, entries, now)
 	return r
 }
-
-// reportWriter stores the forecasts and outlooks of one report.
-type reportWriter interface {
-	setPair(i int32, f *Forecast)
-	setOutlook(part *partition, o Outlook) // setOutlook must be called for the partitions in key order.
-	finish()
-}
-
-// newReportWriter allocates r's storage for forecasts and outlooks, packed or plain, and returns the writer for it.
-func (p *Predictor) newReportWriter(r *Report) reportWriter {
-	if p.cfg.PackReports {
-		return newPacker(r, &p.index)
-	}
-	r.Pairs = make([]Forecast, len(p.index.entries))
-	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.index.sorted))
-	return plainWriter{r}
-}
-
-// plainWriter is the reportWriter that stores structs in Report.Pairs and Report.Partitions.
-type plainWriter struct{ *Report }
-
-func (w plainWriter) setPair(i int32, f *Forecast)          { w.Pairs[i] = *f }
-func (w plainWriter) setOutlook(part *partition, o Outlook) { w.Partitions[part.key] = o }
-func (plainWriter) finish()                                 {}

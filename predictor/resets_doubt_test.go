@@ -29,7 +29,7 @@ func TestCommittingALongDeletedOffsetIsNoLoss(t *testing.T) {
 				r.runUntil(10*minute + model.Millis(seed)*4*second)
 				r.afterPoll = func() {
 					r.publish()
-					if f := r.report.Pairs[0]; f.State == model.Known(predictor.Lost) || f.Position != model.Known(r.simulation.committed) {
+					if f := r.report.Pair(0); f.State == model.Known(predictor.Lost) || f.Position != model.Known(r.simulation.committed) {
 						t.Errorf("the state is %v and the committed offset %v, want %d and no loss", f.State, f.Position, r.simulation.committed)
 					}
 				}
@@ -112,7 +112,7 @@ func TestAReplayThatRetentionOvertakesIsALoss(t *testing.T) {
 		r.runUntil(25 * minute)
 		start := r.log.Start()
 		r.commitFor(from(r), 15*minute)
-		if f := r.report.Pairs[0]; f.State != model.Known(predictor.Lost) || f.LostOffsets == 0 || f.LostOffsets > int64(r.log.Start()-start) {
+		if f := r.report.Pair(0); f.State != model.Known(predictor.Lost) || f.LostOffsets == 0 || f.LostOffsets > int64(r.log.Start()-start) {
 			t.Errorf("%s: the state is %v with %d lost, and %d were deleted", name, f.State, f.LostOffsets, r.log.Start()-start)
 		}
 	}
@@ -134,7 +134,7 @@ func TestASkipThatMayBeReadingIsNotCounted(t *testing.T) {
 				r.runUntil(20 * minute)
 				r.restartAt(20*minute+second, nil)
 				r.runUntil(22 * minute)
-				f, l := r.report.Pairs[0], r.report.Losses
+				f, l := r.report.Pair(0), r.report.Losses
 				if len(l) != 1 || !l[0].MaybeRead || l[0].Skipped.Len() == 0 || f.SkippedOffsets != 0 || f.LostOffsets != l[0].Deleted.Len() || f.LostOffsets == 0 {
 					t.Errorf("latest=%t: %d lost and %d skipped in %+v, want the loss and an uncertain range", latest, f.LostOffsets, f.SkippedOffsets, l)
 				}
@@ -185,7 +185,7 @@ func TestARunningShareGroupThatIsOvertakenLosesRecords(t *testing.T) {
 					continue
 				}
 				r.wantCounted()
-				if f := r.report.Pairs[0]; f.SkippedOffsets != 0 || !f.LastLost.IsKnown() {
+				if f := r.report.Pair(0); f.SkippedOffsets != 0 || !f.LastLost.IsKnown() {
 					t.Errorf("%d skipped, last loss %v", f.SkippedOffsets, f.LastLost)
 				}
 			}

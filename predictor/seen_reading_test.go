@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const noEpoch = -1
@@ -24,7 +25,7 @@ func addOffset(snap *model.Snapshot, k model.PartitionKey, committed model.Offse
 // forecastOn returns the forecast of group g on a partition.
 func (s *fixture) forecastOn(k model.PartitionKey) checkedForecast {
 	s.t.Helper()
-	for _, f := range s.report.Pairs {
+	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key == (model.PairKey{Group: "g", PartitionKey: k}) {
 			return checkedForecast{s.t, f}
 		}

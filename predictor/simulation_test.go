@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // simulation runs one partition and one group tick by tick under Kafka's retention rules
@@ -142,7 +143,7 @@ func (w *simulation) observe() {
 		}
 		w.pred.Learn(results)
 	}
-	for _, f := range w.pred.Report(w.now).Pairs {
+	for _, f := range reporttest.Pairs(w.pred.Report(w.now)) {
 		committed, _ := f.Position.Get()
 		w.forecasts = append(w.forecasts, forecast{w.now, committed, f})
 	}

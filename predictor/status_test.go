@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/nearness"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // assignedLog has 6 h of retention, 1000 offsets written just now, and a member assigned to it.
@@ -116,14 +117,14 @@ func TestAbandonedGroupThatCommitsOnAnotherPartition(t *testing.T) {
 			snap.Partitions[other] = p
 			snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: committed}, s.now)
 		}
-		for _, f := range s.pollAt(0).Pairs {
+		for _, f := range reporttest.Pairs(s.pollAt(0)) {
 			if f.Status != predictor.StatusAbandoned {
 				t.Errorf("%v is %v, want the whole group abandoned", f.Key, f.Status)
 			}
 		}
 		committed++
 		s.idleUntil(10 * minute)
-		if pairs := s.report.Pairs; pairs[0].Status != want || !pairs[1].Status.Expected() {
+		if pairs := reporttest.Pairs(s.report); pairs[0].Status != want || !pairs[1].Status.Expected() {
 			t.Errorf("after a commit on %v: %v and %v, want %v and a pair in use", other, pairs[0].Status, pairs[1].Status, want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // The segment of a low-volume topic rolls only after a week, so records outlive retention.ms by
@@ -72,7 +73,7 @@ func TestOverdueDeletionIsNotALoss(t *testing.T) {
 	f.wantNotLost()
 	f.wantBetween("loss", f.Loss, now, now+300*second)
 	f.wantLagAndLost(5000, 0)
-	since := s.report.Partitions[key].Overdue
+	since := reporttest.Outlook(s.report, key).Overdue
 	f.wantBetween("overdue", since, due, due+300*second)
 }
 

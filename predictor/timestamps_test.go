@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // The next retention check deletes a backfill of expired records, even while more arrive.
@@ -62,7 +63,7 @@ func TestTimestampsFromAnotherTimeZone(t *testing.T) {
 		s.pollRange(0, 10*minute, func(model.Millis) {})
 		f := s.forecast("g")
 		f.wantBetween("loss", f.Loss, 26*hour, 26*hour+5*minute)
-		f.wantBetween("next deletion", s.report.Partitions[key].NextDeletion, 26*hour, 26*hour+5*minute)
+		f.wantBetween("next deletion", reporttest.Outlook(s.report, key).NextDeletion, 26*hour, 26*hour+5*minute)
 	}
 }
 
@@ -81,7 +82,7 @@ func TestFaultyTimestampsDoNotDistortRates(t *testing.T) {
 			s.addGroup("g", 0).state = "Empty"
 			s.pollRange(0, 10*minute, func(now model.Millis) { s.end = model.Offset((hour + now) / second) })
 			s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 9*hour, 9*hour+15*minute)
-			if rate, _ := s.report.Partitions[key].ByteRate.Get(); math.Abs(rate-100) > 1 {
+			if rate, _ := reporttest.Outlook(s.report, key).ByteRate.Get(); math.Abs(rate-100) > 1 {
 				t.Errorf("%g bytes a second, want 100", rate)
 			}
 			if lag := s.pred.Logs("t", s.now)[0].Readers[0].Lag; lag.IsKnown() {

@@ -194,7 +194,7 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 		}
 		d.pred.Learn(results)
 	}
-	d.forecasts = append(d.forecasts, forecast{now, committed, d.pred.Report(now).Pairs[0]})
+	d.forecasts = append(d.forecasts, forecast{now, committed, d.pred.Report(now).Pair(0)})
 }
 
 // applyLocalRetention limits the size to segments within local.retention.ms, as DescribeLogDirs

@@ -17,7 +17,7 @@ type TopicReport struct {
 
 // Report returns the forecasts in the form that verdicts are made from.
 func (t *TopicReport) Report() *Report {
-	return &Report{At: t.At, Pairs: t.Pairs, Partitions: t.Partitions}
+	return Report{At: t.At}.With(t.Pairs, t.Partitions)
 }
 
 // ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit. The

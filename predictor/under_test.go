@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // stoppedLog has a record a minute for two days, and a group that stopped after the first 1,000.
@@ -54,8 +55,8 @@ func TestReportUnderOtherLimitsAgreesWithATopicThatHasThem(t *testing.T) {
 
 func TestReportUnderChangesNoForecast(t *testing.T) {
 	asked, other := stoppedLog(t, 7*day, gib), stoppedLog(t, 7*day, gib)
-	if same := asked.pred.ReportUnder(key.Topic, 7*day, gib, asked.now); !reflect.DeepEqual(same.Pairs, asked.report.Pairs) {
-		t.Errorf("under its own limits:\n got %+v\nwant %+v", same.Pairs, asked.report.Pairs)
+	if same := asked.pred.ReportUnder(key.Topic, 7*day, gib, asked.now); !reflect.DeepEqual(same.Pairs, reporttest.Pairs(asked.report)) {
+		t.Errorf("under its own limits:\n got %+v\nwant %+v", same.Pairs, reporttest.Pairs(asked.report))
 	}
 	for at := hour + minute; at < 2*hour; at += minute {
 		asked.pred.ReportUnder(key.Topic, minute, kib, asked.now)

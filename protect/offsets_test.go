@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func snapshotOfOrders() *model.Snapshot {
@@ -20,7 +21,7 @@ func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
 		return predictor.Forecast{Key: key, Reason: model.MaybeOf(reason, reason != 0)}
 	}
 	for second, want := range map[predictor.Reason]bool{0: false, predictor.ExpiredPosition: false, predictor.NoCommit: true} {
-		report := &predictor.Report{Pairs: []predictor.Forecast{pair(0, predictor.NoCommit), pair(1, second)}}
+		report := reporttest.Draft{Pairs: []predictor.Forecast{pair(0, predictor.NoCommit), pair(1, second)}}.Pack()
 		in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: report}}
 		if got := in.hasNoOffsets("billing", "orders"); got != want {
 			t.Errorf("with the reason %d on partition 1: %t", second, got)

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -26,7 +27,7 @@ type cluster struct {
 	t        *testing.T
 	now      model.Instant
 	snapshot model.Snapshot
-	report   predictor.Report
+	report   reporttest.Draft
 	settings alertconfig.Settings
 	judge    verdict.Judge
 	last     []verdict.Verdict
@@ -36,7 +37,7 @@ func newCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := &cluster{t: t, now: start}
 	c.snapshot.Groups = map[string]model.Group{"billing": {Name: "billing", State: "Stable", ProtocolType: "consumer"}}
-	c.report = predictor.Report{
+	c.report = reporttest.Draft{
 		Pairs:      []predictor.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)},
 		Groups:     map[string]predictor.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},
 		Partitions: map[model.PartitionKey]predictor.Outlook{},
@@ -99,7 +100,7 @@ func (c *cluster) configure(overrides string) {
 func (c *cluster) after(d model.Millis) verdict.Verdict {
 	c.now = c.now.Add(d)
 	c.report.At = c.now
-	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Settings: c.settings, MaxAge: 90_000})
+	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Settings: c.settings, MaxAge: 90_000})
 	if len(c.last) == 0 {
 		return verdict.Verdict{}
 	}

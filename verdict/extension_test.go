@@ -18,7 +18,7 @@ func (c *cluster) extended(p verdict.Protection) verdict.Verdict {
 	raised.At, raised.Pairs = c.now, slices.Clone(raised.Pairs)
 	raised.Pairs[0].Loss, raised.Pairs[0].Inputs.RetentionMs = c.in(20*day), model.Known(28*day)
 	c.last = c.judge.Evaluate(verdict.Input{
-		Snapshot: &c.snapshot, Report: &raised, Settings: c.settings,
+		Snapshot: &c.snapshot, Report: raised.Pack(), Settings: c.settings,
 		Extensions: map[string]verdict.Extension{"orders": {Original: &original, Groups: map[string]verdict.Protection{"billing": p}}},
 	})
 	return c.last[0]

@@ -86,7 +86,7 @@ func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
 		}}}
 		c.report.At = c.now
 		lowered := map[string][]verdict.Lowering{"orders": {{Key: topicconfig.RetentionBytes, From: int64(test.earlier), At: c.now}}}
-		d := c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Lowered: lowered})[0].Decision
+		d := c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Lowered: lowered})[0].Decision
 		message := wording.Message(d, wording.NoLogin)
 		if d.SuggestedLimits().Size != test.want || strings.Contains(message, "more disk") != (test.want > 0) {
 			t.Errorf("%s: %s", name, message)

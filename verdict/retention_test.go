@@ -36,7 +36,7 @@ func TestAGroupBelowTheLogStartPagesDuringAnExtension(t *testing.T) {
 	c.fallBehind(3 * day)
 	c.expect(0, warning)
 	extensions := map[string]verdict.Extension{"orders": {Original: &predictor.TopicReport{}}}
-	if v := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Extensions: extensions})[0]; v.Severity != critical {
+	if v := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Extensions: extensions})[0]; v.Severity != critical {
 		t.Errorf("the verdict is %+v", v)
 	}
 }

@@ -79,7 +79,7 @@ func TestDeadlinesIgnoreTheLossesOfOtherGroups(t *testing.T) {
 	for group, want := range map[string]verdict.Risk{"billing": verdict.Skipped, "shipping": verdict.NoRisk} {
 		record.Group = group
 		v.Risk = want
-		if got := v.Deadlines(&c.report, *c.pair())[0]; len(got) != 1 || got[0].Risk != want {
+		if got := v.Deadlines(c.report.Pack(), *c.pair())[0]; len(got) != 1 || got[0].Risk != want {
 			t.Errorf("with a loss of %s: %+v, want the risk %q", group, got, want)
 		}
 	}
@@ -90,7 +90,7 @@ func TestEachPartitionKeepsItsOwnDeadlines(t *testing.T) {
 	later := *c.lag(c.in(2 * hour))
 	sooner := *c.lag(c.in(hour))
 	v := c.after(0)
-	got := v.Deadlines(&c.report, sooner, later)
+	got := v.Deadlines(c.report.Pack(), sooner, later)
 	if got[0][0].At != c.in(hour) || got[1][0].At != c.in(2*hour) {
 		t.Errorf("the deadlines are %+v, want them in one and in two hours", got)
 	}

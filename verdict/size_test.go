@@ -18,7 +18,7 @@ func TestAYoungSurgeShowsAndKeepsAPageButStartsNone(t *testing.T) {
 	if v.Severity != critical || v.Deadline != c.in(20*minute) {
 		t.Errorf("3 hours before it: %s at %v, want a page by the present rate", v.Severity, v.Deadline)
 	}
-	if got := v.Deadlines(&c.report, *c.pair())[0]; got[0].At != v.Deadline {
+	if got := v.Deadlines(c.report.Pack(), *c.pair())[0]; got[0].At != v.Deadline {
 		t.Errorf("the partition's deadlines are %+v, want that of the page", got)
 	}
 

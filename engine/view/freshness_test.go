@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // A log start whose read is deferred on purpose is fresh. It goes stale after the deferral ends.
@@ -117,7 +118,7 @@ func TestUnsubscribedSurvivesOutage(t *testing.T) {
 			}
 			return exportertest.Unreachable(now)
 		})
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			f, gone := &report.Pairs[0], model.Known(now-500)
 			f.State, f.Unsubscribed, f.LostOffsets, f.LastLost = model.Known(predictor.Lost), true, 6, gone

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestTimeToLossIsNeverNegative(t *testing.T) {
@@ -25,11 +26,11 @@ func TestTimeToLossIsNeverNegative(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-				r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+				r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 					at := model.Known(c.loss(now))
 					f := predictor.Forecast{Key: model.PairKey{Group: "g"}, State: model.Known(c.state), InputsAt: model.Known(now)}
 					f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = at, at, at, at, at
-					return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+					return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
 				}
 				r.Start()
 				synctest.Wait()
@@ -42,11 +43,11 @@ func TestTimeToLossIsNeverNegative(t *testing.T) {
 func TestUnknownForecastsAreCountedByReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			pair := func(group string, why predictor.Reason) predictor.Forecast {
 				return predictor.Forecast{Key: model.PairKey{Group: group}, Reason: model.Known(why), InputsAt: model.Known(now)}
 			}
-			return &predictor.Report{
+			return &reporttest.Draft{
 				At:            now,
 				Pairs:         []predictor.Forecast{pair("a", predictor.NoCommit), pair("b", predictor.BeyondEnd), pair("c", predictor.NoCommit)},
 				UnknownGroups: map[string]predictor.Reason{"s": predictor.UnsupportedGroup},

@@ -75,7 +75,6 @@ type Hooks struct {
 func NewWithHooks(c exporter.Config, logger *slog.Logger, hooks Hooks) (*App, error) {
 	forecasts := predictorConfig(c)
 	forecasts.BackgroundLookups = engine.BackgroundLookups // only a poll loop can leave lookups for later
-	forecasts.PackReports = true
 	core, err := newCore(c, forecasts)
 	if err != nil {
 		return nil, err

@@ -39,10 +39,10 @@ func TestExitCodeOfACheck(t *testing.T) {
 		want   int
 	}{
 		"no broker responded":     {nil, answers.ExitUnsure},
-		"nothing at risk":         {&predictor.Report{At: noon, Pairs: []predictor.Forecast{safe}}, answers.ExitSafe},
-		"one at risk":             {&predictor.Report{At: noon, Pairs: []predictor.Forecast{safe, risk}}, answers.ExitRisk},
-		"one unknown":             {&predictor.Report{At: noon, Pairs: []predictor.Forecast{safe, unknown}}, answers.ExitUnsure},
-		"a risk wins over unsure": {&predictor.Report{At: noon, Pairs: []predictor.Forecast{unknown, risk}}, answers.ExitRisk},
+		"nothing at risk":         {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{safe}}.Pack(), answers.ExitSafe},
+		"one at risk":             {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{safe, risk}}.Pack(), answers.ExitRisk},
+		"one unknown":             {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{safe, unknown}}.Pack(), answers.ExitUnsure},
+		"a risk wins over unsure": {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{unknown, risk}}.Pack(), answers.ExitRisk},
 		"a group that is unknown": {&predictor.Report{At: noon, UnknownGroups: map[string]predictor.Reason{"s": predictor.UnsupportedGroup}}, answers.ExitUnsure},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -122,7 +122,7 @@ func roundTrip[T any](t *testing.T, answer T) {
 }
 
 func TestTables(t *testing.T) {
-	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{
+	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{
 		forecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)},
 	}}
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []string{"first", "second"}}}, 60_000)

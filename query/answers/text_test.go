@@ -182,7 +182,7 @@ func TestWhatIfGivesItsLimitsReadableUnits(t *testing.T) {
 func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
 	f := forecast("old", model.Known(noon))
 	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
-	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
+	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{f}}.Pack()
 	for _, secured := range []bool{false, true} {
 		c := newCheck(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1)
 		var out strings.Builder

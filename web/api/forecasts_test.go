@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestForecastsAsJSON(t *testing.T) {
@@ -20,7 +21,7 @@ func TestForecastsAsJSON(t *testing.T) {
 			s.TopicsHidden = strings.Split("abcdefghijkl", "")
 			return s
 		})
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.VariedReport(s, now)
 			report.Pairs[1].Inputs = predictor.Inputs{
 				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
@@ -56,7 +57,7 @@ func TestForecastsBeforeTheFirstPollAreAnEmptyList(t *testing.T) {
 func TestTimesAfterYear9999(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			report.Pairs[0].Loss, report.Pairs[0].Latest = model.Known(model.Instant(1e18)), model.Known(model.Forever)
 			return report

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 type namedRows []struct {
@@ -67,7 +68,7 @@ func TestForecastsFollowTheFilter(t *testing.T) {
 func TestForecastsSelectPartitionsAndUnusualGroups(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			empty, near, safe, invalid := report.Pairs[0], report.Pairs[0], report.Pairs[0], report.Pairs[0]
 			empty.Key.Group, invalid.Key.Group = "", "z\xff"

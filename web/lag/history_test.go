@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -36,7 +37,7 @@ func (w *watch) run(length, step model.Millis) {
 
 func (w *watch) record(reached bool, pairs ...predictor.Forecast) {
 	w.now = w.now.Add(poll)
-	snapshot, report := &model.Snapshot{Started: w.now, Reached: reached}, &predictor.Report{At: w.now, Pairs: pairs}
+	snapshot, report := &model.Snapshot{Started: w.now, Reached: reached}, reporttest.Draft{At: w.now, Pairs: pairs}.Pack()
 	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: snapshot, Report: report, Poll: poll})
 	w.Record(&engine.Result{Snapshot: snapshot, Report: report, Verdicts: verdicts})
 }

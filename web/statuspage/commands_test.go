@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 )
 
 // withAbandonedGroup adds a group whose offsets the pages offer to delete.
-func withAbandonedGroup(s *model.Snapshot, now model.Instant) *predictor.Report {
+func withAbandonedGroup(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := withInputs(s, now)
 	old := forecast("zzz", "orders", 0, now, time.Hour)
 	old.Status, old.Unconsumed.Deadline = predictor.StatusAbandoned, old.Loss
@@ -42,7 +43,7 @@ func allPages(r *exportertest.Rig) string {
 
 func TestEveryCommandLogsInIfTheExporterDoes(t *testing.T) {
 	for _, c := range []struct {
-		report   func(*model.Snapshot, model.Instant) *predictor.Report
+		report   func(*model.Snapshot, model.Instant) *reporttest.Draft
 		commands []string
 	}{
 		{withAbandonedGroup, []string{"--alter", "--reset-offsets", "--describe --group", "--delete --group"}},

@@ -11,10 +11,11 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // withStatusPage calls check after one poll of the varied cluster with the given report.
-func withStatusPage(t *testing.T, report func(*model.Snapshot, model.Instant) *predictor.Report, check func(r *exportertest.Rig)) {
+func withStatusPage(t *testing.T, report func(*model.Snapshot, model.Instant) *reporttest.Draft, check func(r *exportertest.Rig)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.VariedCluster)
@@ -44,7 +45,7 @@ func threeSegments(topic string, now model.Instant) []predictor.Log {
 }
 
 // withInputs adds the inputs that the charts need to the varied report.
-func withInputs(s *model.Snapshot, now model.Instant) *predictor.Report {
+func withInputs(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := exportertest.VariedReport(s, now)
 	for i := range report.Pairs {
 		if report.Pairs[i].Key.Topic == "orders" && report.Pairs[i].Position.IsKnown() {
@@ -63,8 +64,8 @@ func withInputs(s *model.Snapshot, now model.Instant) *predictor.Report {
 // withPairs calls check with a function that fetches a relative URL.
 func withPairs(t *testing.T, pairs func(model.Instant) []predictor.Forecast, check func(get func(string) string)) {
 	t.Helper()
-	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-		return &predictor.Report{At: now, Pairs: pairs(now)}
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+		return &reporttest.Draft{At: now, Pairs: pairs(now)}
 	}, func(r *exportertest.Rig) {
 		check(func(link string) string { return r.Get("/" + strings.TrimPrefix(link, "./")).Body.String() })
 	})

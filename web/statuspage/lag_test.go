@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func withoutTags(html string) string { return regexp.MustCompile(`<[^>]*>`).ReplaceAllString(html, "") }
@@ -48,7 +49,7 @@ func TestBehindBy(t *testing.T) {
 }
 
 func TestTopicViewBeginsWithWhatTheTopicKeeps(t *testing.T) {
-	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
 		r.Partitions = map[model.PartitionKey]predictor.Outlook{{Topic: "orders"}: {ByteRate: model.Known(1024.0 / 36)}}
 		return r

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestStatusPage(t *testing.T) {
@@ -66,14 +67,14 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 			s.Groups[name] = model.Group{Members: []model.Member{{Host: name, ClientID: name}}}
 			return s
 		})
-		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			f := forecast(name, name, 0, now, time.Hour)
 			f.Inputs = predictor.Inputs{GroupState: name, RetentionMs: model.Known[model.Millis](86_400_000)}
 			abandoned := forecast(name, "old", 0, now, time.Hour)
 			abandoned.Status = predictor.StatusAbandoned
 			offsets := predictor.OffsetRange{From: 1, To: 5}
 			loss := predictor.LossRecord{Group: name, Topic: name, Skipped: offsets, Readable: offsets}
-			return &predictor.Report{At: now, Pairs: []predictor.Forecast{f, abandoned}, Losses: []predictor.LossRecord{loss}}
+			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f, abandoned}, Losses: []predictor.LossRecord{loss}}
 		}
 		r.Start()
 		synctest.Wait()
@@ -116,8 +117,8 @@ func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := exportertest.NewRig(t, 30*time.Second, time.Now, cluster)
-			r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-				return &predictor.Report{At: now, Pairs: []predictor.Forecast{forecast("job", "orders", 0, now, 167*time.Hour)}}
+			r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+				return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{forecast("job", "orders", 0, now, 167*time.Hour)}}
 			}
 			r.Start()
 			synctest.Wait()
@@ -130,8 +131,8 @@ func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
 
 // While no broker responds, an alert stays and its time runs out, and nothing passes for safe.
 func TestListDuringAnOutage(t *testing.T) {
-	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-		return &predictor.Report{At: now, Pairs: []predictor.Forecast{forecast("late", "t", 0, now, time.Hour), forecast("safe", "t", 0, now, never)}}
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{forecast("late", "t", 0, now, time.Hour), forecast("safe", "t", 0, now, never)}}
 	}, func(r *exportertest.Rig) {
 		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			return exportertest.Unreachable(now())
@@ -157,12 +158,12 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 		{hour, 6 * hour, "critical"}, {hour + 1, 6 * hour, "warning"}, {3 * hour, 6 * hour, "warning"}, {3*hour + 1, 6 * hour, "soon"},
 		{4 * hour, 0, "critical"}, {24 * hour, 0, "warning"}, {25 * hour, 0, "none"}, {-hour, 48 * hour, "critical"},
 	} {
-		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(c.left)), InputsAt: model.Known(now)}
 			if c.retention > 0 {
 				f.Inputs.Lifetime = model.Known(c.retention)
 			}
-			return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
 		}, func(r *exportertest.Rig) {
 			if page := r.Get("/").Body.String(); !strings.Contains(page, `<tr class="level-`+c.want+`">`) {
 				t.Errorf("%d ms left of %d: not %s", c.left, c.retention, c.want)
@@ -173,13 +174,13 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 
 // An overdue pair shows no past floor, but does show its earlier losses.
 func TestOverduePair(t *testing.T) {
-	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		f := predictor.Forecast{
 			Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(150_000)), Floor: model.Known(now.Add(-1)), Used: model.Known(1.01),
 			InputsAt: model.Known(now), LostOffsets: 1365,
 		}
 		f.Inputs.CheckInterval = model.Known(model.Millis(300_000))
-		return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
 	}, func(r *exportertest.Rig) {
 		page := r.Get("/pair?group=g&partition=0").Body.String()
 		for _, words := range []string{"the next retention check deletes it within 5m", "not safe now", "It previously lost 1,365 offsets."} {
@@ -196,9 +197,9 @@ func TestTimeLeftAtUnitBoundaries(t *testing.T) {
 		5_400_000: "1h 30m", 86_400_000: "1d", 90_000_000: "1d 1h", 86_399_999: "23h 59m",
 		5 * 86_400_000: "5d", 0: "at any time", 365 * 5 * 86_400_000: "5y",
 	} {
-		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(left)), InputsAt: model.Known(now)}
-			return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
 		}, func(r *exportertest.Rig) {
 			if page := r.Get("/?group=g").Body.String(); !strings.Contains(page, `<p class="left">`+want+`</p>`) {
 				t.Errorf("%d ms: %s", left, regexp.MustCompile(`<p class="left">[^<]*`).FindString(page))

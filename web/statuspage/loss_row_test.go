@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // pageWithLosses returns the page of a group that has a loss on each of its partitions.
@@ -22,8 +23,8 @@ func pageWithLosses(t *testing.T, records ...predictor.LossRecord) string {
 func pageWithPairsAndLosses(t *testing.T, pairs []predictor.Forecast, records ...predictor.LossRecord) (page string) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			report := &predictor.Report{At: now, Pairs: pairs}
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report := &reporttest.Draft{At: now, Pairs: pairs}
 			for i, record := range records {
 				record.Group, record.Topic, record.Partition, record.At, record.Updated = "shop", "orders", int32(i), now, now
 				report.Losses = append(report.Losses, record)

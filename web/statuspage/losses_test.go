@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // withLosses reports a loss for each group, the latest first. The group "old" is abandoned, "sink" may have skipped
@@ -19,8 +20,8 @@ import (
 func withLosses(t *testing.T, groups []string, test func(get func(path string) string)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			report := &predictor.Report{At: now}
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report := &reporttest.Draft{At: now}
 			for _, group := range groups {
 				f := forecast(group, "orders", 0, now, time.Hour)
 				if group == "old" {
@@ -140,8 +141,8 @@ func TestTheAccountOfAnExpiredGroup(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			report := &predictor.Report{At: now, DroppedLosses: []predictor.DroppedLosses{{Topic: "orders", At: now}}}
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+			report := &reporttest.Draft{At: now, DroppedLosses: []predictor.DroppedLosses{{Topic: "orders", At: now}}}
 			for partition := range int32(2100) {
 				report.Losses = append(report.Losses, predictor.LossRecord{
 					Group: "retired", Topic: "orders", Partition: partition, At: now, Updated: now, Unfollowed: true,

@@ -15,17 +15,18 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // afterALoss calls check when billing has just lost records of orders. It next loses some after nextLoss, and
 // group loses records of payments after left.
 func afterALoss(t *testing.T, nextLoss time.Duration, group string, left time.Duration, check func(r *exportertest.Rig)) {
 	t.Helper()
-	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		lost := forecast("billing", "orders", 0, now, nextLoss)
 		lost.LostOffsets, lost.LastLost = 5, model.Known(now)
 		record := predictor.LossRecord{Group: "billing", Topic: "orders", At: now, Lost: 5, Deleted: predictor.OffsetRange{From: 5, To: 10}}
-		return &predictor.Report{At: now, Pairs: []predictor.Forecast{lost, forecast(group, "payments", 0, now, left)}, Losses: []predictor.LossRecord{record}}
+		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{lost, forecast(group, "payments", 0, now, left)}, Losses: []predictor.LossRecord{record}}
 	}, check)
 }
 
@@ -93,8 +94,8 @@ func TestOnlyAPageOpensTheCardAndOnlyARiskIsRed(t *testing.T) {
 // The groups are random, with several topics each. Their deadlines and lags come from short lists, so that many are equal.
 func TestThePriorityMetricHasTheOrderOfTheList(t *testing.T) {
 	for seed := range uint64(20) {
-		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			return &predictor.Report{At: now, Pairs: randomPairs(rand.New(rand.NewPCG(seed, 0)), now)}
+		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
+			return &reporttest.Draft{At: now, Pairs: randomPairs(rand.New(rand.NewPCG(seed, 0)), now)}
 		}, func(r *exportertest.Rig) {
 			highest := map[string]float64{}
 			for _, series := range captures(r.Get("/metrics").Body.String(), `group_priority\{consumergroup="(.*)`) {

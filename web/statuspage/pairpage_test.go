@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestPairPage(t *testing.T) {
@@ -43,7 +44,7 @@ func TestLostPairShowsDeletedRange(t *testing.T) {
 // Any client can choose a group ID, and an operator runs the command.
 func TestCommandsQuoteGroupIDs(t *testing.T) {
 	const name = "it's; rm -r /"
-	named := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	named := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := withInputs(s, now)
 		for i := range report.Pairs {
 			if report.Pairs[i].Key.Group == "reports" {
@@ -85,7 +86,7 @@ func TestPairsThatDoNotExistAreNotFound(t *testing.T) {
 
 // kafka-consumer-groups.sh would create a group of that name, which the external consumer ignores.
 func TestExternalConsumerGetsNoResetCommand(t *testing.T) {
-	job := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	job := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := withInputs(s, now)
 		for i := range report.Pairs {
 			if report.Pairs[i].Key.Group == "reports" {
@@ -124,7 +125,7 @@ func TestPairPageNamesTheStateOnce(t *testing.T) {
 
 // A surge has used too little of retention.bytes for an alert, and the history predicts no loss.
 func TestPagesShowTheLossIfASurgeLasts(t *testing.T) {
-	inSurge := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+	inSurge := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := withInputs(s, now)
 		isOther := func(f predictor.Forecast) bool {
 			return f.Key != model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}

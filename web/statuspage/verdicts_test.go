@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
@@ -50,10 +51,10 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 
 // If it stopped now, its offsets would expire before retention deletes anything.
 func TestRunningGroupIsSafeForAtMostTheRetentionOfOffsets(t *testing.T) {
-	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		f := forecast("g", "t", 0, now, never)
 		f.Floor, f.OffsetExpires = model.Known(now.Add(30*86_400_000)), model.Known(model.Forever)
-		return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}, Groups: map[string]predictor.GroupOutlook{"g": {OffsetsRetention: 86_400_000}}}
+		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}, Groups: map[string]predictor.GroupOutlook{"g": {OffsetsRetention: 86_400_000}}}
 	}, func(r *exportertest.Rig) {
 		got := captures(r.Get("/pair?group=g&topic=t&partition=0").Body.String(), `Safe until</dt><dd><time datetime="([^"]*)`)
 		if want := model.InstantOf(time.Now().Add(24 * time.Hour)).String(); !slices.Equal(got, []string{want}) {
@@ -186,13 +187,13 @@ func TestFindingsAreFoldedAndFollowTheFilter(t *testing.T) {
 }
 
 func TestAVisitorComesLastAndIsAskedWhetherItMustRead(t *testing.T) {
-	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		peek := forecast("peek", "orders", 0, now, time.Minute)
 		peek.UsedFor = model.Known[model.Millis](1000)
 		peek.Inputs.RetentionMs = model.Known[model.Millis](86_400_000)
 		finished := forecast("shop", "orders", 0, now, never)
 		finished.LastLost = model.Known(now)
-		return &predictor.Report{At: now, Pairs: []predictor.Forecast{peek, finished, forecast("slow", "refunds", 0, now, 10*time.Hour)}}
+		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{peek, finished, forecast("slow", "refunds", 0, now, 10*time.Hour)}}
 	}, func(r *exportertest.Rig) {
 		if got, want := groupsOf(r.Get("/").Body.String()), []string{"shop", "slow", "peek"}; !slices.Equal(got, want) {
 			t.Errorf("groups %q, want %q", got, want)

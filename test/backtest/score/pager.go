@@ -84,7 +84,7 @@ func judgeAlone(retention model.Millis) func(model.Instant, predictor.Forecast) 
 	var judge verdict.Judge
 	settings := scaled.Settings(retention)
 	return func(now model.Instant, f predictor.Forecast) judgement {
-		report := &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+		report := predictor.Report{At: now}.With([]predictor.Forecast{f}, nil)
 		v := judge.Evaluate(verdict.Input{Report: report, Settings: settings})[0]
 		return judgement{v.Severity, v.Deadline}
 	}

@@ -166,9 +166,9 @@ func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	p = track.Poll{At: started, Fresh: e.coldStart(), Seen: e.baselineInputs(w)}
 	p.Severity = model.Known(string(verdict.SeverityOf(result.Verdicts, groupName, topicName)))
 	p.Deadline = deadlineOf(result.Verdicts)
-	for _, f := range report.Pairs {
+	for _, f := range report.All() {
 		if f.Key == (model.PairKey{Group: groupName, PartitionKey: key}) {
-			p.Said = f
+			p.Said = *f
 			e.counter = f.LostOffsets
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/nearness"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestGroupsThatKeepUpCostOneLookupAtStartUp(t *testing.T) {
@@ -45,9 +46,9 @@ func TestDeferredLookupsAreAllMadeInTurn(t *testing.T) {
 		t.Errorf("partitions got %d to %d lookups", least, most)
 	}
 	got, want := c.run(350), unlimited.run(400)
-	for key, o := range got.Partitions {
-		if o.Active != want.Partitions[key].Active || !o.Active.IsKnown() {
-			t.Errorf("%v: active segment of %v bytes, want %v", key, o.Active, want.Partitions[key].Active)
+	for key, o := range got.Outlooks() {
+		if o.Active != reporttest.Outlook(want, key).Active || !o.Active.IsKnown() {
+			t.Errorf("%v: active segment of %v bytes, want %v", key, o.Active, reporttest.Outlook(want, key).Active)
 		}
 	}
 	if n := c.count(15); n > c.partitions {
@@ -107,10 +108,10 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 				worst := nearness.Safe
 				for i := 0; i < 30 && !t.Failed(); i++ {
 					got, want := c.run(1), unlimited.run(1)
-					for i := range got.Pairs {
-						c.checkAgainstLog(&got.Pairs[i], got.At)
-						c.compare(&got.Pairs[i], &want.Pairs[i], got.At)
-						if u := nearness.Of(got.Pairs[i], got.At); u != nearness.Unknown {
+					for i := range got.Len() {
+						c.checkAgainstLog(new(got.Pair(i)), got.At)
+						c.compare(new(got.Pair(i)), new(want.Pair(i)), got.At)
+						if u := nearness.Of(got.Pair(i), got.At); u != nearness.Unknown {
 							worst = min(worst, u)
 						}
 					}
@@ -172,8 +173,8 @@ func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
 		c.settings.RetentionBytes, unlimited.settings.RetentionBytes = 60e6, 60e6
 		for i := range 12 {
 			got, want := c.run(1), unlimited.run(1)
-			for j, f := range got.Pairs {
-				left, allowed := f.Floor.Or(got.At).Sub(got.At), want.Pairs[j].Floor.Or(got.At).Sub(got.At)
+			for j, f := range reporttest.Pairs(got) {
+				left, allowed := f.Floor.Or(got.At).Sub(got.At), want.Pair(j).Floor.Or(got.At).Sub(got.At)
 				if left > allowed+allowed/5 || i >= 6 && !f.Floor.IsKnown() { // other timestamps give a slightly different peak
 					t.Fatalf("poll %d, %v: floor in %v, without deferral in %v", c.polls, f.Key, left.Duration(), allowed.Duration())
 				}
@@ -185,7 +186,7 @@ func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
 func TestOverdueDeletionIsReportedOnceTheLogIsMapped(t *testing.T) {
 	c := newScripted(t, 10, 1)
 	c.settings.RetentionMs = 6 * hour
-	for key, o := range c.run(240).Partitions {
+	for key, o := range c.run(240).Outlooks() {
 		if !o.Overdue.IsKnown() {
 			t.Errorf("%v: overdue since %v after %d lookups", key, o.Overdue, c.lookups[key.Partition])
 		}

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/nearness"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 const (
@@ -76,9 +77,9 @@ func (c *scripted) incident(polls int) (lookups []int, verdicts []firstVerdict) 
 		before := c.total
 		r := c.run(1)
 		lookups = append(lookups, c.total-before)
-		for i := range r.Pairs {
-			c.checkAgainstLog(&r.Pairs[i], r.At)
-			verdicts[i].observe(&r.Pairs[i], r.At, poll)
+		for i := range r.Len() {
+			c.checkAgainstLog(new(r.Pair(i)), r.At)
+			verdicts[i].observe(new(r.Pair(i)), r.At, poll)
 		}
 	}
 	return lookups, verdicts
@@ -160,9 +161,9 @@ func TestLogsNearestToALossAreMappedFirst(t *testing.T) {
 
 	// Each mapped log makes room for the next.
 	got := c.run(400)
-	for i := range got.Pairs {
-		f := &got.Pairs[i]
-		if off := c.timestampOf(f.Position.Or(0)).Sub(f.NextStamp.Or(0)); off > week/1000 || !got.Partitions[f.Key.PartitionKey].Active.IsKnown() {
+	for i := range got.Len() {
+		f := new(got.Pair(i))
+		if off := c.timestampOf(f.Position.Or(0)).Sub(f.NextStamp.Or(0)); off > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
 			t.Errorf("%v is not mapped after %d lookups: its timestamp is %v early", f.Key, c.lookups[i], off.Duration())
 		}
 	}
@@ -175,8 +176,8 @@ func TestGroupsJustBelowHalfOfTheRetentionGetNoWarning(t *testing.T) {
 	c.lag = func(_, partition int) model.Millis { return week/2 - hour/4 - model.Millis(partition)*hour/15 }
 	for range 60 {
 		r := c.run(1)
-		for i := range r.Pairs {
-			if f := &r.Pairs[i]; f.Used.Or(1) > 0.5 {
+		for i := range r.Len() {
+			if f := new(r.Pair(i)); f.Used.Or(1) > 0.5 {
 				t.Fatalf("poll %d, %v: used ratio %v", c.polls, f.Key, f.Used)
 			}
 		}
@@ -200,9 +201,9 @@ func TestLogsAreMappedBeforeAnyPageIsDue(t *testing.T) {
 		t.Errorf("a log near its loss got only %d lookups in the first poll", least)
 	}
 	got, want := c.run(5), unlimited.run(6)
-	for i := range got.Pairs {
-		f, expected := &got.Pairs[i], want.Pairs[i].Stopped.Or(0)
-		if d := f.Stopped.Or(0).Sub(expected); max(d, -d) > week/1000 || !got.Partitions[f.Key.PartitionKey].Active.IsKnown() {
+	for i := range got.Len() {
+		f, expected := new(got.Pair(i)), want.Pair(i).Stopped.Or(0)
+		if d := f.Stopped.Or(0).Sub(expected); max(d, -d) > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
 			t.Errorf("%v: loss at %v if stopped, want %v", f.Key, f.Stopped, expected)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/test/helpers/watch"
 )
 
@@ -156,7 +157,7 @@ type observation struct {
 // observations returns the forecasts in s for the segments that files shows as closed.
 func observations(s, files watch.Sight) (out []observation) {
 	local, _ := files.Snapshot.Local.Get()
-	for _, f := range s.Report.Pairs {
+	for _, f := range reporttest.Pairs(s.Report) {
 		r := local.Replicas[f.Key.PartitionKey]
 		committed, ok := f.Position.Get()
 		if !ok || r == nil || len(r.Segments) == 0 || committed < r.Segments[0].Base || committed >= r.Segments[len(r.Segments)-1].Base {

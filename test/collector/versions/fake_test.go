@@ -19,6 +19,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/kfaketest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // With each release's API versions, every pair must get complete forecasts and no poll may report a
@@ -83,10 +84,10 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 		source.Attend(report.Attention)
 		time.Sleep(30 * time.Second)
 	}
-	if len(report.Pairs) != 4 {
-		t.Fatalf("%d pairs, want 4", len(report.Pairs))
+	if report.Len() != 4 {
+		t.Fatalf("%d pairs, want 4", report.Len())
 	}
-	for _, f := range report.Pairs {
+	for _, f := range reporttest.Pairs(report) {
 		if !f.Floor.IsKnown() || !f.Stopped.IsKnown() || !f.Loss.IsKnown() || !f.Used.IsKnown() || !f.Lag.IsKnown() {
 			t.Errorf("%v: %+v", f.Key, f)
 		}

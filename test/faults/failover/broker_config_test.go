@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/test/helpers/watch"
 )
 
@@ -83,7 +84,7 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 	// The follower deletes only up to its own high watermark, so it may need two retention checks.
 	for settled := time.Now().Add(30 * time.Second); predicted != 30 && time.Now().Before(settled); {
 		polled := w.Poll(ctx)
-		predicted, _ = polled.Report.Partitions[key].FailoverLogStart.Get()
+		predicted, _ = reporttest.Outlook(polled.Report, key).FailoverLogStart.Get()
 		exposed, _ = forecastOf(t, polled, "slow", key).FailoverExposed.Get()
 		time.Sleep(time.Second)
 	}
@@ -114,7 +115,7 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 
 func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKey) predictor.Forecast {
 	t.Helper()
-	for _, f := range s.Report.Pairs {
+	for _, f := range reporttest.Pairs(s.Report) {
 		if f.Key.Group == group && f.Key.PartitionKey == key {
 			return f
 		}

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/test/helpers/watch"
 )
 
@@ -114,7 +115,7 @@ func checkUnchanged(t *testing.T, before, now watch.Sight, group string) {
 		t.Errorf("%s was at %v with floor %v and %d lost; now at %v with %v and %d", group,
 			was.Position, was.Floor, was.LostOffsets, is.Position, is.Floor, is.LostOffsets)
 	}
-	if !slices.ContainsFunc(now.Report.Pairs, func(f predictor.Forecast) bool { return f.Key.Group == group }) {
+	if !slices.ContainsFunc(reporttest.Pairs(now.Report), func(f predictor.Forecast) bool { return f.Key.Group == group }) {
 		t.Errorf("no forecast for %s", group)
 	}
 }

@@ -3,11 +3,12 @@ package exportertest
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // DeadlinesReport has a group on "orders" for each way to lose records, named after it. Retention would take three
 // days in each, and the other deadline comes first.
-func DeadlinesReport(_ *model.Snapshot, now model.Instant) *predictor.Report {
+func DeadlinesReport(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 	const hour = model.Millis(3_600_000)
 	in := func(d model.Millis) model.Maybe[model.Instant] { return model.Known(now.Add(d)) }
 	stopped := func(group string) predictor.Forecast {
@@ -29,7 +30,7 @@ func DeadlinesReport(_ *model.Snapshot, now model.Instant) *predictor.Report {
 	loss := predictor.LossRecord{Group: "skipped", Topic: "orders", At: now, Updated: now, Expired: true, Skipped: unread, Readable: unread, ReadableUntil: in(hour)}
 	otherTopic := loss
 	otherTopic.Topic = "payments"
-	return &predictor.Report{
+	return &reporttest.Draft{
 		At: now, Pairs: []predictor.Forecast{expiring, retention, skipped, tombstones, unseen}, Losses: []predictor.LossRecord{loss, otherTopic},
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Source is an exporter.Source scripted by functions.
@@ -67,7 +68,7 @@ func (s *Source) Requests() map[string]int64 { return maps.Clone(s.RequestCounts
 
 // Predictor is an engine.Predictor scripted by functions.
 type Predictor struct {
-	ReportFunc  func(s *model.Snapshot, now model.Instant) *predictor.Report
+	ReportFunc  func(s *model.Snapshot, now model.Instant) *reporttest.Draft
 	LookupsFunc func() []model.TimeQuestion
 	LogsFunc    func(topic string, now model.Instant) []predictor.Log
 	last        *model.Snapshot
@@ -126,7 +127,7 @@ func (p *Predictor) CatchUp(int) []model.TimeQuestion { return nil }
 
 // ReportUnder implements engine.Predictor.
 func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *predictor.TopicReport {
-	return &predictor.Report{At: now}
+	return &predictor.TopicReport{At: now}
 }
 
 // Learn implements engine.Predictor.
@@ -134,5 +135,5 @@ func (p *Predictor) Learn(a []model.TimeAnswer) { p.Learned.Add(int64(len(a))) }
 
 // Report implements engine.Predictor.
 func (p *Predictor) Report(now model.Instant) *predictor.Report {
-	return p.ReportFunc(p.last, now)
+	return p.ReportFunc(p.last, now).Pack()
 }

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // HealthyCluster is one broker with topic "orders" of one partition and group "billing" at
@@ -40,8 +41,8 @@ func DayOrGigabyte() model.Settings {
 }
 
 // SimpleReport forecasts a loss one hour after the poll for every committed offset.
-func SimpleReport(s *model.Snapshot, now model.Instant) *predictor.Report {
-	report := &predictor.Report{At: now}
+func SimpleReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
+	report := &reporttest.Draft{At: now}
 	for name, g := range s.Groups {
 		for key, commit := range g.Offsets {
 			report.Pairs = append(report.Pairs, simpleForecast(s, name, key, commit, now))
@@ -122,7 +123,7 @@ func VariedCluster(now model.Instant) *model.Snapshot {
 
 // VariedReport has one pair of each kind: caught up, at risk, stale, never committed, unsubscribed,
 // lost and expired.
-func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
+func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	key := model.PartitionKey{Topic: "orders"}
 	atRisk := simpleForecast(s, "billing", key, s.Groups["billing"].Offsets[key], now)
 	atRisk.FailoverExposed = model.Known(model.Offset(7))
@@ -151,7 +152,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 	silent := atRisk
 	silent.Key = model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "secret"}}
 	silent.InputsAt = model.Known(now - 90_001)
-	return &predictor.Report{
+	return &reporttest.Draft{
 		At: now, Pairs: []predictor.Forecast{caughtUp, atRisk, silent, none, moved, lost, expired},
 		Audit: predictor.Audit{
 			Deadlines: 12, BandHits: 11, Violations: map[predictor.Cause]int64{predictor.ConfigChanged: 3},
@@ -181,7 +182,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 }
 
 // CatchingUp is a report in which each group reads 3 offsets a second of 1 that is written, with a backlog of 7,200.
-func CatchingUp(s *model.Snapshot, now model.Instant) *predictor.Report {
+func CatchingUp(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := SimpleReport(s, now)
 	report.Partitions = map[model.PartitionKey]predictor.Outlook{}
 	for i := range report.Pairs {

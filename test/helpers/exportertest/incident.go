@@ -5,11 +5,12 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Incident returns 1,000 topics with both limits and the given number of partitions. Each has its own
 // group, which has lost and skipped records on every partition and is about to lose more.
-func Incident(now model.Instant, partitions int32) (*model.Snapshot, *predictor.Report) {
+func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest.Draft) {
 	one, s := HealthyCluster(now), HealthyCluster(now)
 	topic, group, partition := one.Topics["orders"], one.Groups["billing"], one.Partitions[model.PartitionKey{Topic: "orders"}]
 	commit, pair := group.Offsets[partition.Key], SimpleReport(one, now).Pairs[0]
@@ -18,7 +19,7 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *predictor.
 	clear(s.Topics)
 	clear(s.Partitions)
 	clear(s.Groups)
-	report := &predictor.Report{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{}, Groups: map[string]predictor.GroupOutlook{}}
+	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{}, Groups: map[string]predictor.GroupOutlook{}}
 	for i := range 1000 {
 		topic.Name, topic.Partitions = fmt.Sprintf("topic-%03d", i), partitions
 		group.Name, group.Offsets = fmt.Sprintf("group-%03d", i), map[model.PartitionKey]model.Read[model.Commit]{}

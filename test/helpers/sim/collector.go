@@ -48,7 +48,7 @@ type Collector struct {
 func (c *Collector) NewEngine() *engine.Engine {
 	poll := c.Cluster.Poll
 	config := predictor.Config{
-		Poll: poll, ClockTolerance: Second, PackReports: true, BackgroundLookups: engine.BackgroundLookups, LossRecords: c.LossRecords,
+		Poll: poll, ClockTolerance: Second, BackgroundLookups: engine.BackgroundLookups, LossRecords: c.LossRecords,
 	}
 	if c.Large {
 		config.BackgroundLookups = 1

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // Watch polls one cluster. It is not safe for concurrent use.
@@ -75,7 +76,7 @@ func (w *Watch) Poll(ctx context.Context) Sight {
 
 // Pair returns a group's forecast on partition 0 of a topic; ok is false if there is none.
 func (s Sight) Pair(group, topic string) (f predictor.Forecast, ok bool) {
-	for _, f := range s.Report.Pairs {
+	for _, f := range reporttest.Pairs(s.Report) {
 		if f.Key.Group == group && f.Key.Topic == topic && f.Key.Partition == 0 {
 			return f, true
 		}

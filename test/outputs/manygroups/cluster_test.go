@@ -94,7 +94,7 @@ func (cluster) Requests() map[string]int64 { return nil }
 // startExporter returns the URL of an exporter that has polled once.
 func startExporter(t *testing.T, groups int) string {
 	source := cluster{groups, model.InstantOf(time.Now())}
-	forecasts := predictor.New(predictor.Config{PackReports: true})
+	forecasts := predictor.New(predictor.Config{})
 	runtime, err := exporter.New(exporter.Config{PollInterval: time.Hour}, source, func() engine.Predictor { return forecasts }, nil, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

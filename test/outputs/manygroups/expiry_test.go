@@ -76,7 +76,7 @@ func TestOnlyTheLastOfManyGeneratedGroupsPagesForItsExpiry(t *testing.T) {
 		return answers, nil
 	}
 	e := engine.New(engine.Config{
-		Predictor: predictor.New(predictor.Config{Poll: interval, PackReports: true, BackgroundLookups: engine.BackgroundLookups}),
+		Predictor: predictor.New(predictor.Config{Poll: interval, BackgroundLookups: engine.BackgroundLookups}),
 		Lookup:    lookUp, Now: func() model.Instant { return now }, Interval: interval, MaxAge: engine.MaxAge(interval),
 	})
 	paged := map[string]bool{}

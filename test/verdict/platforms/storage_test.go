@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
@@ -78,10 +79,10 @@ func TestCommandsForecastTopicsInObjectStorage(t *testing.T) {
 			must(t, err)
 			defer cluster.Close()
 			_, report := cluster.Result()
-			if len(report.Pairs) != 2 {
-				t.Fatalf("%d pairs, want 2", len(report.Pairs))
+			if report.Len() != 2 {
+				t.Fatalf("%d pairs, want 2", report.Len())
 			}
-			for _, f := range report.Pairs {
+			for _, f := range reporttest.Pairs(report) {
 				if !f.Loss.IsKnown() {
 					t.Errorf("no forecast: %+v", f)
 				}
