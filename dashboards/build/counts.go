@@ -29,11 +29,6 @@ func notJudged() string { return pairs.of("forecast_missing") }
 
 func notRequired() string { return clusters.where(`required="false"`).of("group_info") }
 
-// tooOld selects the exporters that have groups, but not the metric that lists them.
-func tooOld() string {
-	return fmt.Sprintf("%s unless on (%s) %s", clusters.of("group_lost_records_total"), byExporter, clusters.of(priority))
-}
-
 // unlessAny drops good news while the query gaps has a result.
 func unlessAny(news, gaps string) string { return fmt.Sprintf("((%s) unless on () (%s))", news, gaps) }
 

@@ -36,22 +36,19 @@ func overview() (classic, error) {
 	}.build()
 }
 
-const (
-	aboutUnknown = " Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast." + aboutUpgrade
-	aboutUpgrade = " It is also unknown while an exporter is older than release 0.12.0. Upgrade that exporter."
-)
+const aboutUnknown = " Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast."
 
 // groupsWith counts as the status page does: each group once, by its highest severity.
 func groupsWith(title string, rank int, color string) panel {
 	count := fmt.Sprintf("count(%s == %d)", maxBy(byGroup, ownPairs.where(`cause!="abandoned"`).of("verdict_severity")), rank)
 	return statPanel(panelInfo{title, "Groups whose most urgent alert has this severity, except abandoned ones." + aboutUnknown, units.NoUnit, 6, 3},
-		query{orZero(count, clusters, anyOf(unwatched(clusters), tooOld(), notJudged())), title}).Thresholds(zeroIsGood(color))
+		query{orZero(count, clusters, anyOf(unwatched(clusters), notJudged())), title}).Thresholds(zeroIsGood(color))
 }
 
 func nextLoss() panel {
 	expected := fmt.Sprintf("%s and on (%s) %s", clusters.of("verdict_risk_timestamp_seconds"), byGroupAndTopic, expectedRows())
 	none := unlessAny("Inf + "+clusters.of("up"), anyOf(unwatched(clusters), notJudged()))
-	withoutAlert := unlessAny(anyOf(finite(expected), none), tooOld())
+	withoutAlert := anyOf(finite(expected), none)
 	return statPanel(panelInfo{"Least time left", "Time until the earliest deadline of a group that must read." + aboutUnknown, units.Seconds, 6, 3},
 		query{timeUntil("min(" + anyOf(finite(lossAlerts()), withoutAlert) + ")"), "next loss"}).
 		Mappings(append(infAs(noDeadline), valuesAs(map[string]string{"0": "at any time"})))
@@ -59,8 +56,8 @@ func nextLoss() panel {
 
 func withoutForecast() panel {
 	count := "count(" + maxBy(byGroup, notJudged()+" unless on ("+byGroupAndTopic+") "+notRequired()) + ")"
-	return statPanel(panelInfo{"Without a forecast", "Groups of any owner that may have unread records and lack a forecast. Exporter health shows the reasons. Unknown means that an exporter is down or cannot reach Kafka." + aboutUpgrade, units.NoUnit, 6, 3},
-		query{orZero(count, clusters, anyOf(unwatched(clusters), tooOld())), "groups"}).Thresholds(zeroIsGood(warning))
+	return statPanel(panelInfo{"Without a forecast", "Groups of any owner that may have unread records and lack a forecast. Exporter health shows the reasons. Unknown means that an exporter is down or cannot reach Kafka.", units.NoUnit, 6, 3},
+		query{orZero(count, clusters, unwatched(clusters)), "groups"}).Thresholds(zeroIsGood(warning))
 }
 
 // noneReported fills an empty list. It is also true while the exporter is down.

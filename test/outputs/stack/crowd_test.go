@@ -33,8 +33,8 @@ var crowdTime = time.Date(2000, 1, 5, 0, 0, 0, 0, time.UTC)
 
 func crowdVisit(query string) visit { return visit{overviewUID, query, crowdTime} }
 
-// recordCrowd returns the samples of three jobs. The job crowd has all metrics. The job old lacks the priorities, like
-// release 0.11.0. The job cut-off has not reached Kafka for so long that it serves no verdicts.
+// recordCrowd returns the samples of two jobs. The job crowd has all metrics.
+// The job cut-off has not reached Kafka for so long that it serves no verdicts.
 func recordCrowd(t *testing.T) []byte {
 	var always, verdicts, priorities strings.Builder
 	always.WriteString(`kafka_retention_topic_finding{topic="2024.10",finding="retention_short"} 1` + "\n")
@@ -67,7 +67,6 @@ func recordCrowd(t *testing.T) []byte {
 	synctest.Test(t, func(*testing.T) {
 		time.Sleep(time.Until(crowdTime) - time.Minute)
 		target{"crowd", "crowd", "main"}.record(&samples, always.String()+verdicts.String()+priorities.String())
-		target{"old", "old", "main"}.record(&samples, always.String()+verdicts.String())
 		target{"cut-off", "cut-off", "main"}.record(&samples, always.String()+priorities.String()+"kafka_retention_up 0\n")
 	})
 	return samples.Bytes()
@@ -88,13 +87,6 @@ func crowdCases() []panelCase {
 			{"Critical", "", exactly(0).in(green)},
 			{nextLoss, "", near(duration, 400*3600, 3600)},
 		}},
-		{name: "an older exporter shows its alerts, and has no rows", visit: crowdVisit("var-job=old"), wants: []want{
-			{"Critical", "", exactly(1).in(red)},
-			{nextLoss, "", lasts(8 * time.Minute)},
-			{"Groups", "", unknown},
-		}},
-		{name: "an older exporter gives no good news", visit: crowdVisit("var-job=old&var-group=007"), wants: allUnknown()},
-		{name: "nor does one beside a new one", visit: crowdVisit("var-job=old&var-job=crowd&var-group=distant"), wants: allUnknown()},
 		{name: "an exporter without verdicts", visit: crowdVisit("var-job=cut-off"), wants: append(allUnknown(),
 			want{"Groups", "007 2024.10: Severity", unknown},
 			want{"Groups", "007 2024.10: Time left", unknown},
