@@ -50,7 +50,7 @@ func (rf *riskFinder) addConditions(f *predictor.Forecast) {
 	if reason, missing := f.WhyNoForecast(assessment); missing && !assessment.IfStopped {
 		rf.addMissing(f, reason.String())
 	}
-	if assessment.SizeUnknown || rf.mayStillNeedSize(f) || lagsUnderSizeLimit(f) && rf.sizesTimeOut(f) {
+	if assessment.SizeUnknown || rf.mayStillNeedSize(f) || lagsUnderSizeLimit(f) && rf.sizesFail(f) {
 		rf.addMissing(f, predictor.SizeUnreadable.String())
 	}
 	status := StatusOf(f)

@@ -50,9 +50,14 @@ func lagsUnderSizeLimit(f *predictor.Forecast) bool {
 	return isKnown && StatusOf(f).Expected() && !keepsUp(f)
 }
 
-// sizesTimeOut reports whether the leader of a pair is too slow to give its sizes.
-func (rf *riskFinder) sizesTimeOut(f *predictor.Forecast) bool {
-	return slices.ContainsFunc(rf.snapshot.Problems, func(p model.Problem) bool {
-		return p.Stage == model.StageLogDirs && p.IsTimeout() && model.Known(p.Broker) == f.Inputs.Leader
+// sizesFail reports whether the leader of a pair is too slow to give its sizes, or refuses to and no other source has them.
+func (s *situation) sizesFail(f *predictor.Forecast) bool {
+	return slices.ContainsFunc(s.snapshot.Problems, func(p model.Problem) bool {
+		if p.Stage != model.StageLogDirs || model.Known(p.Broker) != f.Inputs.Leader {
+			return false
+		}
+		refuses := p.IsDenied() || p.Class == model.ProblemNothingToRead || p.Class == model.ProblemUnsupported
+		_, hasNewSize := s.snapshot.Partitions[f.Key.PartitionKey].Size.FreshSince(s.snapshot.Started)
+		return p.IsTimeout() || refuses && !hasNewSize
 	})
 }

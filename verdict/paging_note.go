@@ -58,7 +58,7 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 		if f.Replaying && !f.SegmentsKnown && !l.required {
 			return false // Its page goes by an estimate that nothing has confirmed.
 		}
-		if f.Basis.Has(predictor.TimeOnly) {
+		if f.Basis.Has(predictor.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
 			return false // retention.bytes may delete the records before the page.
 		}
 		if lacksExpiryTime(f) {

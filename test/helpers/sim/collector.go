@@ -110,6 +110,11 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	for _, b := range cluster.Brokers {
 		if !b.Down {
 			s.Brokers[b.ID] = model.Broker{ID: b.ID, Up: true, LastAnswer: model.ReadAt(struct{}{}, now), Settings: model.ReadAt(settings, now), Dirs: dirs}
+			if missing.Sizes {
+				s.Problems = append(s.Problems, model.Problem{
+					Stage: model.StageLogDirs, Class: model.ProblemClusterDenied, Cause: "CLUSTER_AUTHORIZATION_FAILED", Broker: b.ID, HasBroker: true,
+				})
+			}
 		}
 	}
 	for _, t := range cluster.Topics {
