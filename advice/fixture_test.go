@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 )
 

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -95,7 +96,7 @@ func outcome() advice.Outcome {
 
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
-	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon.Add(1000))), forecast("lost", model.Known(noon.Add(-1000)))}}
+	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon.Add(1000))), forecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureStamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)

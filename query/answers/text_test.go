@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 type result interface {
@@ -97,18 +98,18 @@ func TestCheckSummaryFoldsByKind(t *testing.T) {
 func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
 	f := forecast("a\nb", model.Known(noon))
 	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
-	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
+	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{f}}.Pack()
 	wantSummary(t, newCheck(nil, report, nil, 1), "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
 }
 
 func TestNominalEstimateIsMarked(t *testing.T) {
 	f := forecast("late", model.Known(noon))
 	f.Basis, f.Rule = predictor.Nominal, model.Known(predictor.ByTime)
-	wantSummary(t, newCheck(nil, &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}, nil, 1), "retention (nominal)")
+	wantSummary(t, newCheck(nil, reporttest.Draft{At: noon, Pairs: []predictor.Forecast{f}}.Pack(), nil, 1), "retention (nominal)")
 }
 
 func TestADeadlineThatHasComeIsDue(t *testing.T) {
-	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon))}}
+	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon))}}.Pack()
 	wantSummary(t, newCheck(nil, report, nil, 1), " at any time late orders")
 }
 
