@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
+	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestTheLagChartDoesNotJoinTwoClusters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		lags := map[string]time.Duration{"home": 5 * time.Hour, "standby": 2 * time.Hour}
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			for i := range report.Pairs {
 				report.Pairs[i].Age = model.Known(model.MillisOf(lags[s.ClusterID]))
