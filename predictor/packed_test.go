@@ -24,9 +24,12 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 		repacked := r.With(pairs, outlooks)
 		var kept []predictor.Forecast
 		for i, f := range pairs {
-			// ReportUnder computes the same forecast without packing it.
+			// ReportUnder computes the pair without packing it. It accepts coarser timestamps, so its times may differ.
 			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), r.At)
-			if !slices.Contains(under.Pairs, f) || under.Partitions[f.Key.PartitionKey] != outlooks[f.Key.PartitionKey] {
+			isSame := func(u predictor.Forecast) bool {
+				return u.Key == f.Key && u.Status == f.Status && u.Position == f.Position && u.Inputs == f.Inputs
+			}
+			if !slices.ContainsFunc(under.Pairs, isSame) || under.Partitions[f.Key.PartitionKey].Active != outlooks[f.Key.PartitionKey].Active {
 				t.Fatalf("at %v, %v is not as it was computed", at.Duration(), f.Key)
 			}
 			if o, _ := repacked.Outlook(f.Key.PartitionKey); repacked.Key(i) != f.Key || repacked.Pair(i) != f || o != outlooks[f.Key.PartitionKey] {
