@@ -91,10 +91,17 @@ func TestQueriesAgainstACluster(t *testing.T) {
 			t.Errorf("%+v, want a loss in 15 minutes", l)
 		}
 	})
-	t.Run("whatif that is safe", func(t *testing.T) {
+	t.Run("whatif is unsure of a cut beside a stopped group", func(t *testing.T) {
 		t.Parallel()
 		exit, w := runJSON[answers.WhatIf](t, "whatif", brokers, "--topic=orders", "--set=retention.ms=172800000")
-		if exit != answers.ExitSafe || len(w.Topics[0].Safe) != 2 || len(w.Topics[0].Pending) != 1 {
+		if exit != answers.ExitUnsure || len(w.Topics[0].Losing) != 0 || len(w.Topics[0].Pending) != 1 {
+			t.Errorf("exit %d, %+v", exit, w)
+		}
+	})
+	t.Run("whatif that is safe", func(t *testing.T) {
+		t.Parallel()
+		exit, w := runJSON[answers.WhatIf](t, "whatif", brokers, "--topic=orders", "--set=retention.ms=30d")
+		if exit != answers.ExitSafe || len(w.Topics[0].Safe) != 2 {
 			t.Errorf("exit %d, %+v", exit, w)
 		}
 	})
