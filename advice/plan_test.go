@@ -173,7 +173,7 @@ func TestRisks(t *testing.T) {
 		pair("stopped", predictor.Forecast{Stopped: known(2 * hour), Reason: model.Known(predictor.NotEnoughHistory)}),
 		pair("stopped far", predictor.Forecast{Stopped: known(48 * hour), Reason: model.Known(predictor.NotEnoughHistory)}),
 		pair("unknown", predictor.Forecast{Reason: model.Known(predictor.NoCommit)}),
-	}}
+	}}.Pack()
 	var got []string
 	for _, f := range report.All() {
 		switch r, atRisk, unknown := advice.RiskOf(*f, noon, day); {
