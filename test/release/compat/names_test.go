@@ -15,9 +15,9 @@ import (
 
 	"kafka-retention-exporter/cli"
 	"kafka-retention-exporter/cli/doctor"
-	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/metrics"
+	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -156,7 +156,7 @@ func (n names) addJSON(t *testing.T) {
 	must(t, json.Unmarshal(read(t, root+"/web/api/testdata/forecasts.golden.json"), &forecasts))
 	n.addKeys("json forecasts", forecasts)
 	// One state file cannot have every optional field.
-	for f := range reflect.TypeFor[engine.State]().Fields() {
+	for f := range reflect.TypeFor[predictor.Saved]().Fields() {
 		n.addFields("state "+f.Name, f.Type)
 	}
 }
