@@ -125,7 +125,7 @@ func roundTrip[T any](t *testing.T, answer T) {
 func TestTables(t *testing.T) {
 	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{
 		forecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)},
-	}}
+	}}.Pack()
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []string{"first", "second"}}}, 60_000)
 	for name, c := range map[string]struct {
 		table func(*strings.Builder) error
