@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 func TestSourceWithTheNameOfAGroupMakesResultsUnsure(t *testing.T) {
 	const detail = "external offsets of job are ignored"
 	s := &model.Snapshot{Problems: []model.Problem{{Stage: model.StageOffsets, Class: model.ProblemNameTaken, Cause: "position_name_taken", Detail: detail}}}
-	for command, reasons := range map[string][]string{"check": Untold(s), "whatif": Blind(s, &predictor.Report{}, "orders")} {
+	for command, reasons := range map[string][]string{"check": Untold(s), "whatif": Blind(s, &forecast.Report{}, "orders")} {
 		if !slices.Contains(reasons, detail) {
 			t.Errorf("%s: %q does not name the source", command, reasons)
 		}

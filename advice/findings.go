@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -16,7 +16,7 @@ import (
 //
 // A topic has at most one finding of each kind, which names one partition or group as evidence. No fix undoes the command
 // of an alert among the verdicts. Logs of unwatched topics are assumed not to grow.
-func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) ([]Finding, []Volume) {
+func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Report, lags Lags, now model.Instant) ([]Finding, []Volume) {
 	if s == nil || report == nil {
 		return nil, nil
 	}
@@ -56,7 +56,7 @@ type topic struct {
 // partition is a partition with the config that its leader applies.
 type partition struct {
 	model.Partition
-	predictor.Outlook
+	forecast.Outlook
 	settings      model.Settings
 	configKnown   bool
 	checkInterval model.Millis
@@ -64,7 +64,7 @@ type partition struct {
 
 // topicsOf iterates over this shard's topics by name. A topic is valid only until the next
 // iteration: its partitions are reused, to avoid copying the whole snapshot.
-func topicsOf(s *model.Snapshot, report *predictor.Report) iter.Seq[*topic] {
+func topicsOf(s *model.Snapshot, report *forecast.Report) iter.Seq[*topic] {
 	numbers := make(map[string][]int32, len(s.Topics))
 	for name, t := range s.Topics {
 		if s.Portion.Owns(name) {
@@ -94,7 +94,7 @@ func topicsOf(s *model.Snapshot, report *predictor.Report) iter.Seq[*topic] {
 	}
 }
 
-func (t *topic) loadPartition(p *partition, s *model.Snapshot, report *predictor.Report, key model.PartitionKey) {
+func (t *topic) loadPartition(p *partition, s *model.Snapshot, report *forecast.Report, key model.PartitionKey) {
 	p.Partition = s.Partitions[key]
 	p.Outlook, _ = report.Outlook(key)
 	p.settings, p.configKnown = model.Settings{}, false

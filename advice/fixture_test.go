@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 )
@@ -23,9 +23,9 @@ const (
 type cluster struct {
 	settings   [2]model.Settings // as brokers 1 and 2 resolve them
 	part       model.Partition
-	outlook    predictor.Outlook
+	outlook    forecast.Outlook
 	groups     map[string]model.Group
-	pairs      []predictor.Forecast
+	pairs      []forecast.Forecast
 	problems   []model.Problem
 	volume     model.Volume
 	files      model.LocalBroker
@@ -45,13 +45,13 @@ func healthy() *cluster {
 			Size: model.ReadAt(model.SizeRead{Bytes: 100 * mib}, noon), Oldest: model.ReadAt(model.Stamped{Offset: 100, Stamp: noon.Add(-day), Found: true}, noon),
 			FollowerLogStart: map[model.BrokerID]model.Read[model.Offset]{2: model.ReadAt(model.Offset(100), noon)},
 		},
-		outlook: predictor.Outlook{
+		outlook: forecast.Outlook{
 			Newest: model.Known(noon), Active: model.Known(mib), ByteRate: model.Known(1000.0),
 		},
 		groups: map[string]model.Group{"g": {Name: "g", Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 800}, noon)}}},
-		pairs: []predictor.Forecast{{
+		pairs: []forecast.Forecast{{
 			Key: model.PairKey{Group: "g", PartitionKey: key}, NextStamp: model.Known(noon.Add(-hour)),
-			Inputs: predictor.Inputs{BytesUnread: model.Known(mib)},
+			Inputs: forecast.Inputs{BytesUnread: model.Known(mib)},
 		}},
 		volume: model.Volume{
 			Total: model.ReadAt(100*gib, noon), Usable: model.ReadAt(50*gib, noon),
@@ -92,8 +92,8 @@ func (c *cluster) broker(id model.BrokerID) model.Broker {
 	}
 }
 
-func (c *cluster) report() *predictor.Report {
-	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]predictor.Outlook{c.part.Key: c.outlook}}.Pack()
+func (c *cluster) report() *forecast.Report {
+	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook}}.Pack()
 }
 
 func (c *cluster) findings(lags advice.Lags) []advice.Finding {
@@ -108,13 +108,13 @@ func TestHealthyClusterHasNoFindings(t *testing.T) {
 }
 
 // reviewedFindings returns the findings beside the verdicts under the default settings.
-func reviewedFindings(s *model.Snapshot, report *predictor.Report, lags advice.Lags, now model.Instant) []advice.Finding {
+func reviewedFindings(s *model.Snapshot, report *forecast.Report, lags advice.Lags, now model.Instant) []advice.Finding {
 	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report})
 	findings, _ := advice.Review(verdicts, s, report, lags, now)
 	return findings
 }
 
-func reviewedVolumes(s *model.Snapshot, report *predictor.Report, now model.Instant) []advice.Volume {
+func reviewedVolumes(s *model.Snapshot, report *forecast.Report, now model.Instant) []advice.Volume {
 	_, volumes := advice.Review(nil, s, report, nil, now)
 	return volumes
 }

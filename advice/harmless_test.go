@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -67,7 +67,7 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 		"nothing lags": {func(*cluster) {}, day},
 		"a group lags": {func(c *cluster) { c.pairs[0].NextStamp = model.Known(noon.Add(-20 * hour)) }, 3 * day},
 		"an alert suggests a higher limit": {func(c *cluster) {
-			c.pairs[0].Status, c.pairs[0].Loss = predictor.StatusStopped, model.Known(noon.Add(hour))
+			c.pairs[0].Status, c.pairs[0].Loss = forecast.StatusStopped, model.Known(noon.Add(hour))
 		}, 3 * day},
 		"records are backdated": {func(c *cluster) { c.outlook.Newest = model.Known(noon.Add(-2 * day)) }, 5 * day},
 	} {
@@ -105,7 +105,7 @@ func TestATemporaryLimitIsUndoneTheWayItWasSet(t *testing.T) {
 func TestWhatIfWithoutAKnownConsumer(t *testing.T) {
 	for name, c := range map[string]struct {
 		change   string
-		readers  []predictor.Reader
+		readers  []forecast.Reader
 		arriving float64
 		unsure   string
 		empties  bool
@@ -118,12 +118,12 @@ func TestWhatIfWithoutAKnownConsumer(t *testing.T) {
 		"compaction":                 {"cleanup.policy=compact", nil, 0, "no consumer is known, and the change keeps fewer records", false},
 		"a higher limit":             {"retention.ms=6048000000", nil, 0, "", false},
 		"a limit that is none":       {"retention.bytes=9223372036854775807", nil, 0, "", false},
-		"a group has read it all":    {"retention.ms=7", []predictor.Reader{reader("g", 1000, 0)}, 0, "", true},
+		"a group has read it all":    {"retention.ms=7", []forecast.Reader{reader("g", 1000, 0)}, 0, "", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := hourly(c.readers...)
 			l.Arriving = c.arriving
-			result := answers.NewWhatIf([]advice.Outcome{advice.WhatIf(propose(t, c.change), []predictor.Log{l}, noon)}, 2)
+			result := answers.NewWhatIf([]advice.Outcome{advice.WhatIf(propose(t, c.change), []forecast.Log{l}, noon)}, 2)
 			var text strings.Builder
 			if err := result.Summary(&text, noon); err != nil {
 				t.Fatal(err)
@@ -146,7 +146,7 @@ func TestWhatIfNamesChangesThatATieredTopicRejects(t *testing.T) {
 	} {
 		l := hourly(reader("g", 950, second))
 		l.Settings.Tiered, l.Settings.LocalRetentionMs, l.Settings.LocalRetentionBytes = true, 2*hour, -1
-		out := advice.WhatIf(propose(t, change), []predictor.Log{l}, noon)
+		out := advice.WhatIf(propose(t, change), []forecast.Log{l}, noon)
 		if strings.Contains(strings.Join(out.Unsure, "\n"), "brokers reject") != rejected {
 			t.Errorf("%s: %q", change, out.Unsure)
 		}

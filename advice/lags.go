@@ -2,7 +2,7 @@ package advice
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -22,7 +22,7 @@ type Lags map[string]Lag
 
 // With returns a copy of l updated with report, which may be nil, and without deleted topics. The
 // lag in time is the age of the largest timestamp up to the next unread record.
-func (l Lags) With(s *model.Snapshot, report *predictor.Report) Lags {
+func (l Lags) With(s *model.Snapshot, report *forecast.Report) Lags {
 	out := make(Lags, len(l))
 	for topic, lag := range l {
 		if _, exists := s.Topics[topic]; exists {
@@ -39,7 +39,7 @@ func (l Lags) With(s *model.Snapshot, report *predictor.Report) Lags {
 }
 
 // Add updates l with the lag of one pair at now.
-func (l Lags) Add(f *predictor.Forecast, now model.Instant) {
+func (l Lags) Add(f *forecast.Forecast, now model.Instant) {
 	if !verdict.StatusOf(f).Expected() {
 		return
 	}

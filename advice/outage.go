@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // OutageQuestion asks which retention each topic needs, so that its readers can stop for some time without a loss.
@@ -41,7 +41,7 @@ type OutagePlan struct {
 }
 
 // PlanOutage answers q. The groups that must read are those whose status in the report says so.
-func PlanOutage(q OutageQuestion, s *model.Snapshot, report *predictor.Report, now model.Instant) (out OutagePlan) {
+func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, now model.Instant) (out OutagePlan) {
 	if s == nil || report == nil {
 		return OutagePlan{Unsure: []string{"there is no current poll of the cluster"}}
 	}
@@ -109,7 +109,7 @@ type topicPairs struct {
 
 // missingOffset says that a group has unread records on a partition where it has never committed, or returns "". No lag shows
 // how long those have waited.
-func missingOffset(f *predictor.Forecast) string {
+func missingOffset(f *forecast.Forecast) string {
 	isAtRisk := f.Lag.Or(0) > 0 || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
 	if f.Position.IsKnown() || !isAtRisk {
 		return ""
@@ -117,7 +117,7 @@ func missingOffset(f *predictor.Forecast) string {
 	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
 }
 
-func pairsByTopic(report *predictor.Report) map[string]topicPairs {
+func pairsByTopic(report *forecast.Report) map[string]topicPairs {
 	all := map[string]topicPairs{}
 	for _, f := range report.All() {
 		if f.Status.Retired() {

@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -43,12 +43,12 @@ func TestPlanOutage(t *testing.T) {
 		},
 		// The busiest three days have 288 MiB, and two minutes and a tenth more make 318 MiB.
 		"1 too_short [retention.bytes=333447168]": func(s *outageScene) { s.limit(-1, 200*mib); s.usage.Hourly = busyDay },
-		"2 unknown [] it has retention.bytes":     func(s *outageScene) { s.limit(-1, gib); s.outlook = predictor.Outlook{} },
+		"2 unknown [] it has retention.bytes":     func(s *outageScene) { s.limit(-1, gib); s.outlook = forecast.Outlook{} },
 		"2 unknown [] its config":                 func(s *outageScene) { s.part.LeaderKnown = false },
-		"2 unknown [] group g":                    func(s *outageScene) { s.pairs[0].Reason = model.Known(predictor.Stale) },
+		"2 unknown [] group g":                    func(s *outageScene) { s.pairs[0].Reason = model.Known(forecast.Stale) },
 
 		"0 enough [] it must be watched for another 10d": func(s *outageScene) { s.usage.Watched = 5 * day },
-		"0 enough [] no reader":                          func(s *outageScene) { s.pairs[0].Status = predictor.StatusAbandoned },
+		"0 enough [] no reader":                          func(s *outageScene) { s.pairs[0].Status = forecast.StatusAbandoned },
 		"0 enough [] a group's offsets have expired":     func(s *outageScene) { s.pairs[0].ExpiredUnread = model.Known[model.Offset](5) },
 		"0 enough [] it is tiered":                       func(s *outageScene) { s.configure(func(c *model.Settings) { c.Tiered = true }) },
 		"0 enough [] it is compacted":                    func(s *outageScene) { s.configure(func(c *model.Settings) { c.Policy = model.PolicyCompactDelete }) },

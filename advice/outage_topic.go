@@ -6,7 +6,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -268,7 +268,7 @@ func (z *sizing) whyNoSaving(lower topicconfig.Limits) string {
 }
 
 // groupsThatExpire returns the readers whose committed offsets do not last for their period and the outage.
-func (z *sizing) groupsThatExpire(report *predictor.Report) (groups []string) {
+func (z *sizing) groupsThatExpire(report *forecast.Report) (groups []string) {
 	for _, r := range z.known.Readers {
 		lasts, pause := report.Groups[r.Group].OffsetsRetention, r.Time.Usual-z.known.Delay
 		if r.Standing.IsExpected() && lasts > 0 && pause+z.Outage > lasts {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // PlanHorizon is the default for how soon a volume must fill up to count as a risk. Any log without a
@@ -56,13 +56,13 @@ type PartitionNeed struct {
 	Unlimited   bool // no limit applies
 	RateUnknown bool // Rate is 0 for lack of a measurement
 	// Surge is the present traffic, if that is far above the usual rate. Rate is the mean of a longer time.
-	Surge model.Maybe[predictor.Surge]
+	Surge model.Maybe[forecast.Surge]
 }
 
 // Plan computes the steady-state disk usage of one topic, or of all watched topics if topic is "",
 // after the given changes. If rate (bytes per second and partition) is known, it replaces the
 // observed rate.
-func Plan(s *model.Snapshot, report *predictor.Report, topic string, rate model.Maybe[float64], changes []Change, now model.Instant) Need {
+func Plan(s *model.Snapshot, report *forecast.Report, topic string, rate model.Maybe[float64], changes []Change, now model.Instant) Need {
 	out := Need{At: now, Within: PlanHorizon}
 	if s == nil || report == nil {
 		return out

@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -148,7 +148,7 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 	s.Topics["u"] = model.Topic{Name: "u", Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(unlimited, noon), 2: model.ReadAt(unlimited, noon)}}
 	s.Partitions[other] = model.Partition{Key: other, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}}
 	c.volume.Replicas[other] = 0
-	report := c.report().With(c.pairs, map[model.PartitionKey]predictor.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
+	report := c.report().With(c.pairs, map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
 	first, _ := advice.SteadyState(c.settings[0], 1000, 300*second)
 	room := first.OnDisk - 100*mib
 	// The first log stops growing at its limit; the other fills the rest.
@@ -160,19 +160,19 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 }
 
 func TestRisks(t *testing.T) {
-	pair := func(name string, f predictor.Forecast) predictor.Forecast {
+	pair := func(name string, f forecast.Forecast) forecast.Forecast {
 		f.Key.Group = name
 		return f
 	}
 	known := func(d model.Millis) model.Maybe[model.Instant] { return model.Known(noon.Add(d)) }
-	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{
-		pair("later", predictor.Forecast{Loss: known(20 * hour), Stopped: known(hour)}),
-		pair("lost", predictor.Forecast{Loss: known(-hour), State: model.Known(predictor.Lost)}),
-		pair("never", predictor.Forecast{Loss: model.Known(model.Forever), Stopped: known(hour)}),
-		pair("far", predictor.Forecast{Loss: known(30 * hour)}),
-		pair("stopped", predictor.Forecast{Stopped: known(2 * hour), Reason: model.Known(predictor.NotEnoughHistory)}),
-		pair("stopped far", predictor.Forecast{Stopped: known(48 * hour), Reason: model.Known(predictor.NotEnoughHistory)}),
-		pair("unknown", predictor.Forecast{Reason: model.Known(predictor.NoCommit)}),
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{
+		pair("later", forecast.Forecast{Loss: known(20 * hour), Stopped: known(hour)}),
+		pair("lost", forecast.Forecast{Loss: known(-hour), State: model.Known(forecast.Lost)}),
+		pair("never", forecast.Forecast{Loss: model.Known(model.Forever), Stopped: known(hour)}),
+		pair("far", forecast.Forecast{Loss: known(30 * hour)}),
+		pair("stopped", forecast.Forecast{Stopped: known(2 * hour), Reason: model.Known(forecast.NotEnoughHistory)}),
+		pair("stopped far", forecast.Forecast{Stopped: known(48 * hour), Reason: model.Known(forecast.NotEnoughHistory)}),
+		pair("unknown", forecast.Forecast{Reason: model.Known(forecast.NoCommit)}),
 	}}.Pack()
 	var got []string
 	for _, f := range report.All() {

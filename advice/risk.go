@@ -2,13 +2,13 @@ package advice
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
 // Risk is a pair that has lost unread records or will lose some.
 type Risk struct {
-	predictor.Forecast
+	forecast.Forecast
 	// Deadline is the time of the loss.
 	Deadline model.Instant
 	Lost     bool
@@ -19,7 +19,7 @@ type Risk struct {
 
 // RiskOf says whether a pair has lost records or will within the horizon. If its forecast is unknown, the result has only
 // the Forecast, with the reason.
-func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
+func RiskOf(f forecast.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
 	verdict.AssumeSurgeLasts(&f)
 	a := f.Assess(now)
 	switch deadline, known := verdict.FirstLoss(&f, now).At.Get(); {
@@ -29,9 +29,9 @@ func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Ris
 		return Risk{f, deadline, a.Deleted, !a.IfStopped}, true, false
 	case !known:
 	case f.StaleAge.IsKnown():
-		f.Reason = model.Known(predictor.Stale)
+		f.Reason = model.Known(forecast.Stale)
 	case a.SizeUnknown:
-		f.Reason = model.Known(predictor.SizeUnreadable)
+		f.Reason = model.Known(forecast.SizeUnreadable)
 	default:
 		return Risk{}, false, false
 	}

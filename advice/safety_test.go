@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // configValue returns the value that a command sets for a config.
@@ -98,9 +98,9 @@ func TestSmallestSafeRetentionIsSafe(t *testing.T) {
 		for i := range 100 {
 			l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: mib, Largest: noon.Add(-model.Millis(99-i) * lag / 5), Stamped: true})
 		}
-		ms, _ := advice.WhatIf(propose(t, "retention.ms=604800000"), []predictor.Log{l}, noon).Smallest.RetentionMs.Get()
+		ms, _ := advice.WhatIf(propose(t, "retention.ms=604800000"), []forecast.Log{l}, noon).Smallest.RetentionMs.Get()
 		l.NextPass = noon.Add(150 * second) // check timing unknown: half an interval from now
-		if out := advice.WhatIf(propose(t, fmt.Sprintf("retention.ms=%d", ms)), []predictor.Log{l}, noon); len(out.Losing) > 0 {
+		if out := advice.WhatIf(propose(t, fmt.Sprintf("retention.ms=%d", ms)), []forecast.Log{l}, noon); len(out.Losing) > 0 {
 			t.Errorf("lag %v: retention.ms=%d was suggested as safe, but loses %+v", lag, ms, out.Losing)
 		}
 	}
@@ -111,7 +111,7 @@ func TestSmallestSafeRetentionIsSafe(t *testing.T) {
 func TestWhatIfAssumesTheLatestCheckTime(t *testing.T) {
 	l := hourly(reader("g", 850, hour))
 	l.NextPass = noon.Add(150 * second)
-	if out := advice.WhatIf(propose(t, "retention.ms=3800000"), []predictor.Log{l}, noon); len(out.Losing) != 1 {
+	if out := advice.WhatIf(propose(t, "retention.ms=3800000"), []forecast.Log{l}, noon); len(out.Losing) != 1 {
 		t.Errorf("the segment is due in 200 s, the check runs within 300 s, want a loss: %+v", out)
 	}
 }
@@ -121,7 +121,7 @@ func TestWhatIfAssumesTheLatestCheckTime(t *testing.T) {
 func TestWhatIfOfASlowTopic(t *testing.T) {
 	l := hourly(reader("slow", 950, hour/2))
 	l.Arriving, l.Gap = 300, 60*second
-	if out := advice.WhatIf(propose(t, "retention.ms=1000"), []predictor.Log{l}, noon); len(out.Losing) != 1 {
+	if out := advice.WhatIf(propose(t, "retention.ms=1000"), []forecast.Log{l}, noon); len(out.Losing) != 1 {
 		t.Errorf("%+v", out)
 	}
 }

@@ -2,7 +2,7 @@ package advice
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -18,13 +18,13 @@ type StatusNote struct {
 
 // NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
 // offsets are stale.
-func NoteOn(f predictor.Forecast) StatusNote {
+func NoteOn(f forecast.Forecast) StatusNote {
 	return StatusNote(wording.NoteOn(verdict.StandingOf(&f)))
 }
 
 // Unread returns a pair's lag or, if it never committed, the offsets in the log.
-func Unread(f predictor.Forecast) model.Maybe[model.Offset] {
-	if f.Status == predictor.StatusNeverCommitted {
+func Unread(f forecast.Forecast) model.Maybe[model.Offset] {
+	if f.Status == forecast.StatusNeverCommitted {
 		return f.Unconsumed.Offsets
 	}
 	return f.Lag

@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Question is the input of WhatIf: a topic and the proposed config changes.
@@ -70,7 +70,7 @@ type Pass struct {
 }
 
 // inputCaveats returns a caveat for each partition missing from logs, followed by q.Unsure.
-func (q Question) inputCaveats(logs []predictor.Log) []string {
+func (q Question) inputCaveats(logs []forecast.Log) []string {
 	present := map[model.PartitionKey]bool{}
 	for _, l := range logs {
 		present[l.Key] = true
@@ -90,7 +90,7 @@ func (q Question) inputCaveats(logs []predictor.Log) []string {
 
 // Blind returns the reasons why WhatIf may miss a loss on a topic: parts covered by other
 // exporters, unlisted groups, unverified brokers and unknown committed offsets.
-func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
+func Blind(s *model.Snapshot, report *forecast.Report, topic string) []string {
 	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic))
 	for _, f := range report.All() {
 		if f.Key.Topic != topic {
@@ -104,9 +104,9 @@ func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
 }
 
 // unknownOffset says why a pair's committed offset cannot be relied on, or returns "".
-func unknownOffset(f *predictor.Forecast) string {
+func unknownOffset(f *forecast.Forecast) string {
 	switch reason, unknown := f.Reason.Get(); {
-	case f.Status == predictor.StatusNeverCommitted:
+	case f.Status == forecast.StatusNeverCommitted:
 	case f.StaleAge.IsKnown():
 		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0)))
 	case unknown && !f.Position.IsKnown():
@@ -115,7 +115,7 @@ func unknownOffset(f *predictor.Forecast) string {
 	return ""
 }
 
-func unreadableGroups(report *predictor.Report) (out []string) {
+func unreadableGroups(report *forecast.Report) (out []string) {
 	for _, group := range report.UnreadableGroups() {
 		out = append(out, fmt.Sprintf("group %s: its topics are unknown (%s)", group, report.UnknownGroups[group]))
 	}
@@ -145,7 +145,7 @@ type Loss struct {
 	Bytes    model.Bytes
 	// UpTo is the largest timestamp deleted.
 	UpTo         model.Maybe[model.Instant]
-	Status       predictor.Status
+	Status       forecast.Status
 	Cause        LossCause
 	At           model.Maybe[model.Instant] // time of the deletion; unknown for compaction
 	BytesUnknown bool
@@ -165,7 +165,7 @@ type Smallest struct {
 
 // WhatIf predicts what the next retention check would delete if the config were changed now, and
 // what each group would lose then or later.
-func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
+func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 	out := Outcome{Topic: q.Topic, Changes: q.Changes}
 	if len(logs) == 0 {
 		out.Unsure = append(out.Unsure, "no such topic is known, or its offsets or config could not be read")

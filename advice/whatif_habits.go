@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -35,7 +35,7 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 	return t
 }
 
-func (q Question) leavesOut(r predictor.Reader) bool {
+func (q Question) leavesOut(r forecast.Reader) bool {
 	return q.Usage.Reader(r.Group).Standing.IsLeftOut()
 }
 
@@ -86,7 +86,7 @@ func activeLimits(s model.Settings) topicconfig.Limits {
 func (q Question) assumptions(logs []changedLog, safe []string) (notes []string) {
 	for _, l := range logs {
 		for _, r := range l.Readers {
-			if r.Status == predictor.StatusActive && r.Rate == model.Known(0.0) {
+			if r.Status == forecast.StatusActive && r.Rate == model.Known(0.0) {
 				notes = append(notes, "group "+r.Group+": it is behind and its rate is not known yet, so it is assumed to stop for a day")
 			}
 		}

@@ -7,28 +7,28 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 )
 
 var (
-	stopped = predictor.Progress{Status: predictor.StatusStopped, Rate: model.Known(0.0)}
-	keepsUp = predictor.Progress{KeepsUp: true}
+	stopped = forecast.Progress{Status: forecast.StatusStopped, Rate: model.Known(0.0)}
+	keepsUp = forecast.Progress{KeepsUp: true}
 )
 
-func reading(rate float64) predictor.Progress { return predictor.Progress{Rate: model.Known(rate)} }
+func reading(rate float64) forecast.Progress { return forecast.Progress{Rate: model.Known(rate)} }
 
 // oneSegment holds 1000 records, the newest written at noon. Group "g" has 991 of them unread.
-func oneSegment(lag model.Millis, progress predictor.Progress) predictor.Log {
+func oneSegment(lag model.Millis, progress forecast.Progress) forecast.Log {
 	l := hourly(reader("g", 9, lag))
 	l.Readers[0].Progress, l.Settings.SegmentMs = progress, 7*day
 	l.Segments = []model.Segment{{Size: 10 * mib, Largest: noon, Stamped: true}}
 	return l
 }
 
-func runWhatIf(t *testing.T, l predictor.Log, changes ...string) (advice.Outcome, int, string) {
+func runWhatIf(t *testing.T, l forecast.Log, changes ...string) (advice.Outcome, int, string) {
 	t.Helper()
-	out := advice.WhatIf(propose(t, changes...), []predictor.Log{l}, noon)
+	out := advice.WhatIf(propose(t, changes...), []forecast.Log{l}, noon)
 	a := answers.NewWhatIf([]advice.Outcome{out}, 2)
 	var text strings.Builder
 	if err := a.Table(&text); err != nil {
@@ -42,7 +42,7 @@ func TestWhatIfReportsLossesAfterTheNextCheck(t *testing.T) {
 	live := oneSegment(7*hour, stopped)
 	live.ActiveSince = model.Known(noon.Add(-7 * hour))
 	for name, c := range map[string]struct {
-		log     predictor.Log
+		log     forecast.Log
 		changes string
 		exit    int
 		in      model.Millis // until the loss; 0 for none
@@ -50,11 +50,11 @@ func TestWhatIfReportsLossesAfterTheNextCheck(t *testing.T) {
 		"stopped":                       {oneSegment(7*hour, stopped), anHour, 1, hour + 1},
 		"stopped within the limit":      {oneSegment(hour/2, stopped), anHour, 1, hour + 1},
 		"stopped, beyond the horizon":   {oneSegment(7*hour, stopped), "retention.ms=172800000", 0, 2*day + 1},
-		"rate unknown":                  {oneSegment(7*hour, predictor.Progress{}), anHour, 1, hour + 1},
-		"rate unknown within the limit": {oneSegment(hour/2, predictor.Progress{}), anHour, 0, hour + 1},
+		"rate unknown":                  {oneSegment(7*hour, forecast.Progress{}), anHour, 1, hour + 1},
+		"rate unknown within the limit": {oneSegment(hour/2, forecast.Progress{}), anHour, 0, hour + 1},
 		"too slow":                      {oneSegment(7*hour, reading(0.1)), anHour, 1, hour + 1},
 		"fast enough":                   {oneSegment(7*hour, reading(1)), anHour, 0, 0},
-		"falls behind":                  {oneSegment(7*hour, predictor.Progress{Rate: model.Known(1.0), FallsBehind: true}), anHour, 2, 0},
+		"falls behind":                  {oneSegment(7*hour, forecast.Progress{Rate: model.Known(1.0), FallsBehind: true}), anHour, 2, 0},
 		"keeps up":                      {oneSegment(3*second, keepsUp), anHour, 0, 0},
 		"segment still written":         {live, anHour, 1, 7*day - 6*hour + 1},
 		"segment.ms lowered too":        {live, anHour + " segment.ms=60000", 1, hour + 1},
@@ -78,11 +78,11 @@ func TestWhatIfReportsCompactionOfUnreadRecords(t *testing.T) {
 	compacted := oneSegment(hour, stopped)
 	compacted.Settings.Policy = model.PolicyCompactDelete
 	for name, c := range map[string]struct {
-		log    predictor.Log
+		log    forecast.Log
 		policy string
 		exit   int
 	}{
-		"compact":           {oneSegment(second, predictor.Progress{}), "compact", 1},
+		"compact":           {oneSegment(second, forecast.Progress{}), "compact", 1},
 		"compact,delete":    {oneSegment(hour, reading(1)), "[compact,delete]", 1},
 		"keeps up":          {oneSegment(second, keepsUp), "compact", 0},
 		"nothing unread":    {hourly(reader("g", 1000, 0)), "compact", 0},

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // nextCheck applies model.Decide to a log with the proposed config, at the expected and at the
 // latest time of the next retention check.
-func (q Question) nextCheck(l predictor.Log, now model.Instant) Pass {
+func (q Question) nextCheck(l forecast.Log, now model.Instant) Pass {
 	after := applyChanges(l.Settings, q.Changes)
 	p := Pass{
 		Key: l.Key, At: l.NextPass, Latest: now.Add(l.Check), Start: l.Marks.Start, After: l.Marks.Start,
@@ -47,7 +47,7 @@ func (q Question) nextCheck(l predictor.Log, now model.Instant) Pass {
 
 // segmentsAt projects the segments to a future retention check. All bytes appended until then are
 // added to the active segment.
-func segmentsAt(l predictor.Log, check, now model.Instant) []model.Segment {
+func segmentsAt(l forecast.Log, check, now model.Instant) []model.Segment {
 	segments := slices.Clone(l.Segments)
 	if last := len(segments) - 1; !l.Sized && last >= 0 && max(segments[last].Base, l.Marks.Start) < l.Marks.End {
 		segments[last].Size = 1 // it holds records, and model.Decide keeps an active segment of size 0
@@ -73,7 +73,7 @@ func newestOf(segments []model.Segment) (newest model.Maybe[model.Instant]) {
 
 // lossOf returns a group's loss if the next retention check runs as late as possible, or false if
 // there is none.
-func lossOf(r predictor.Reader, l predictor.Log, p Pass) (Loss, bool) {
+func lossOf(r forecast.Reader, l forecast.Log, p Pass) (Loss, bool) {
 	from := max(r.Position, p.Start)
 	if from >= p.Furthest {
 		return Loss{}, false
@@ -111,7 +111,7 @@ func (l changedLog) caveats() (out []string) {
 }
 
 // dependsOnSegments reports whether the proposed limits alone may not keep a reader's backlog.
-func (l changedLog) dependsOnSegments(r predictor.Reader) bool {
+func (l changedLog) dependsOnSegments(r forecast.Reader) bool {
 	proposed := activeLimits(l.proposed)
 	lagUnknown := r.Position < l.Marks.End && !r.Lag.IsKnown()
 	return lagUnknown || proposed.Longest(l.leastFor(r)) != proposed
@@ -120,7 +120,7 @@ func (l changedLog) dependsOnSegments(r predictor.Reader) bool {
 // Cutoffs returns, for each log, the timestamp lookup that finds the first record to survive the
 // proposed retention.ms. Once the predictor has the results, WhatIf is exact for segments rolled by
 // time.
-func Cutoffs(changes []Change, logs []predictor.Log) []model.TimeQuestion {
+func Cutoffs(changes []Change, logs []forecast.Log) []model.TimeQuestion {
 	var out []model.TimeQuestion
 	for _, l := range logs {
 		if age, ok := applyChanges(l.Settings, changes).TimeLimit(); ok {

@@ -6,14 +6,14 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // hourly is a log of ten segments of 100 offsets and 1 MiB, one an hour, the last one active.
-func hourly(readers ...predictor.Reader) predictor.Log {
+func hourly(readers ...forecast.Reader) forecast.Log {
 	s := model.DefaultSettings()
 	s.RetentionMs, s.SegmentMs = 7*day, hour
-	l := predictor.Log{
+	l := forecast.Log{
 		Key: model.PartitionKey{Topic: "t"}, Leader: model.Known(model.BrokerID(1)), Settings: s, Sized: true, Laid: true,
 		Marks: model.Marks{Start: 0, HighWatermark: 1000, End: 1000}, Check: 300 * second, NextPass: noon.Add(60 * second),
 		ByteRate: model.Known(float64(mib) / 3600), Readers: readers,
@@ -26,8 +26,8 @@ func hourly(readers ...predictor.Reader) predictor.Log {
 	return l
 }
 
-func reader(group string, committed model.Offset, lag model.Millis) predictor.Reader {
-	return predictor.Reader{Group: group, Position: committed, Before: mib * model.Bytes(committed) / 100, Lag: model.Known(lag)}
+func reader(group string, committed model.Offset, lag model.Millis) forecast.Reader {
+	return forecast.Reader{Group: group, Position: committed, Before: mib * model.Bytes(committed) / 100, Lag: model.Known(lag)}
 }
 
 func propose(t *testing.T, changes ...string) advice.Question {
@@ -63,7 +63,7 @@ func TestWhatIf(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := hourly(reader("slow", 50, 9*hour), reader("edge", 500, 4*hour), reader("fast", 995, 0))
-			out := advice.WhatIf(propose(t, c.changes...), []predictor.Log{l}, noon)
+			out := advice.WhatIf(propose(t, c.changes...), []forecast.Log{l}, noon)
 			check := out.Partitions[0]
 			if len(out.Unsure) > 0 || check.Start != 0 || check.After != c.start || check.Bytes != mib*model.Bytes(c.start)/100 || check.AllReplicas != 3*check.Bytes || !slices.Equal(check.Rules, c.rules) {
 				t.Errorf("%+v, unsure %v", check, out.Unsure)
@@ -94,7 +94,7 @@ func TestSmallestRetention(t *testing.T) {
 	l.ByteRate = model.Known(2.0 * float64(mib))
 	q := propose(t, "retention.ms=86400000")
 	q.Seen = advice.Lag{Time: 31 * hour, Group: "c"}
-	small := advice.WhatIf(q, []predictor.Log{l}, noon).Smallest
+	small := advice.WhatIf(q, []forecast.Log{l}, noon).Smallest
 	ms, _ := small.RetentionMs.Get()
 	bytes, _ := small.RetentionBytes.Get()
 	if ms != 62*hour || small.Lag.Group != "c" || bytes/gib != 435 {
@@ -104,25 +104,25 @@ func TestSmallestRetention(t *testing.T) {
 
 func TestWhatIfCountsAppendsUntilTheNextCheck(t *testing.T) {
 	l := hourly(reader("slow", 0, 9*hour))
-	l.Arriving = float64(mib) / 60                                                        // 1 MiB more by the check
-	out := advice.WhatIf(propose(t, "retention.bytes=9961472"), []predictor.Log{l}, noon) // 9.5 MiB
+	l.Arriving = float64(mib) / 60                                                       // 1 MiB more by the check
+	out := advice.WhatIf(propose(t, "retention.bytes=9961472"), []forecast.Log{l}, noon) // 9.5 MiB
 	if p := out.Partitions[0]; p.After != 100 {
 		t.Errorf("log start after the check %d, want 100", p.After)
 	}
 }
 
 func TestWhatIfReportsMissingInformation(t *testing.T) {
-	for name, mutate := range map[string]func(*predictor.Log){
-		"unknown segments": func(l *predictor.Log) { l.Laid = false },
-		"no sizes":         func(l *predictor.Log) { l.Sized = false },
-		"compacted":        func(l *predictor.Log) { l.Settings.Policy = model.PolicyCompactDelete },
-		"tiered":           func(l *predictor.Log) { l.Settings.Tiered = true },
-		"no timestamps":    func(l *predictor.Log) { l.Segments[9].Stamped = false },
+	for name, mutate := range map[string]func(*forecast.Log){
+		"unknown segments": func(l *forecast.Log) { l.Laid = false },
+		"no sizes":         func(l *forecast.Log) { l.Sized = false },
+		"compacted":        func(l *forecast.Log) { l.Settings.Policy = model.PolicyCompactDelete },
+		"tiered":           func(l *forecast.Log) { l.Settings.Tiered = true },
+		"no timestamps":    func(l *forecast.Log) { l.Segments[9].Stamped = false },
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := hourly()
 			mutate(&l)
-			if out := advice.WhatIf(propose(t, "retention.ms=1000", "retention.bytes=1"), []predictor.Log{l}, noon); len(out.Unsure) == 0 {
+			if out := advice.WhatIf(propose(t, "retention.ms=1000", "retention.bytes=1"), []forecast.Log{l}, noon); len(out.Unsure) == 0 {
 				t.Errorf("%+v", out)
 			}
 		})
@@ -142,7 +142,7 @@ func TestParseChangeRejectsInvalidInput(t *testing.T) {
 
 func TestCutoffsLookUpTheFirstRetainedRecord(t *testing.T) {
 	q := propose(t, "retention.ms=3600000")
-	got := advice.Cutoffs(q.Changes, []predictor.Log{hourly()})
+	got := advice.Cutoffs(q.Changes, []forecast.Log{hourly()})
 	if len(got) != 1 || got[0].At != noon.Add(60*second-hour) {
 		t.Errorf("%+v", got)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Coverage says how much of a cluster gets forecasts, for doctor and the exporter's log.
@@ -80,9 +80,9 @@ func (r *Result) Coverage() Coverage {
 
 // addPair counts the forecast of one group and partition as full, as reduced (simplified because an input is missing),
 // or as none (the loss time is unknown).
-func (c *Coverage) addPair(f *predictor.Forecast) {
+func (c *Coverage) addPair(f *forecast.Forecast) {
 	reason, lossUnknown := f.Reason.Get()
-	if reason == predictor.NotEnoughHistory {
+	if reason == forecast.NotEnoughHistory {
 		c.WarmingUp++ // The pair only needs more polls, so it also counts as Full or Reduced below.
 	} else if lossUnknown {
 		c.None++

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -15,11 +15,11 @@ func TestEachPairCountsOnce(t *testing.T) {
 		Brokers:  map[model.BrokerID]model.Broker{1: {Up: true}, 2: {}},
 		Groups:   map[string]model.Group{"billing": {}}, GroupsNamed: []string{"billing", "typo"},
 	}, Report: reporttest.Draft{
-		Pairs: []predictor.Forecast{
-			{}, {Reason: model.Known(predictor.NotEnoughHistory)}, {Basis: predictor.TimeOnly | predictor.Arrival},
-			{Basis: predictor.TimeOnly, Reason: model.Known(predictor.NoCommit)},
+		Pairs: []forecast.Forecast{
+			{}, {Reason: model.Known(forecast.NotEnoughHistory)}, {Basis: forecast.TimeOnly | forecast.Arrival},
+			{Basis: forecast.TimeOnly, Reason: model.Known(forecast.NoCommit)},
 		},
-		UnknownGroups: map[string]predictor.Reason{"secret": predictor.Unreadable},
+		UnknownGroups: map[string]forecast.Reason{"secret": forecast.Unreadable},
 	}.Pack()}
 	got, want := result.Coverage(), Coverage{
 		Platform: "WarpStream", Lacks: []string{"log sizes"}, Brokers: 2, BrokersUp: 1, Groups: 1,

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -148,7 +149,7 @@ type reviser struct {
 
 // Revise forecasts the same poll again, given which groups must read which topics. It stores the new report in the
 // result and returns it.
-func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
+func (v reviser) Revise(known rollback.Requirements) *forecast.Report {
 	v.engine.predictor.Revise(v.engine.rules(known.Readers, known.Offsets), known.Skips)
 	v.result.Report = v.engine.predictor.Report(v.result.Report.At)
 	return v.result.Report
@@ -248,11 +249,11 @@ func (e *Engine) publish(last, next *Result) *Result {
 
 // Logs describes each partition of a topic as the predictor models it: its offsets, its estimated segments and the
 // groups that read it. The whatif command and the status page use it.
-func (e *Engine) Logs(topic string, now model.Instant) []predictor.Log {
+func (e *Engine) Logs(topic string, now model.Instant) []forecast.Log {
 	return e.predictor.Logs(topic, now)
 }
 
 // LogsWithoutReaders is like Logs, but may leave out the groups that read each log, which are costly to compute.
-func (e *Engine) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+func (e *Engine) LogsWithoutReaders(topic string, now model.Instant) []forecast.Log {
 	return e.predictor.LogsWithoutReaders(topic, now)
 }

@@ -3,7 +3,7 @@ package engine
 import (
 	"maps"
 
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 type groupTopic struct{ group, topic string }
@@ -34,7 +34,7 @@ type lossCounters map[groupTopic]map[int32]partitionCounters
 
 // add updates c with the lost and skipped offsets in one forecast of a new report. last holds the counters of the
 // previous report, from which c continues.
-func (c lossCounters) add(f *predictor.Forecast, last lossCounters) {
+func (c lossCounters) add(f *forecast.Forecast, last lossCounters) {
 	key := groupTopic{f.Key.Group, f.Key.Topic}
 	if f.LostOffsets == 0 && f.SkippedOffsets == 0 && last[key] == nil {
 		return

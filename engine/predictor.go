@@ -5,6 +5,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // Predictor turns snapshots into forecasts. [predictor.Predictor] implements it and describes the methods. An Engine
@@ -12,15 +14,15 @@ import (
 type Predictor interface {
 	Observe(s *model.Snapshot, rules predictor.Rules)
 	ObserveSamples(samples []model.OffsetSample) (lost bool)
-	Revise(rules predictor.Rules, skips []predictor.LossRecord)
+	Revise(rules predictor.Rules, skips []losses.Record)
 	Questions(limit int) []model.TimeQuestion
 	CatchUp(limit int) []model.TimeQuestion
 	Study(topic string) []model.TimeQuestion
 	Learn(answers []model.TimeAnswer)
-	Report(now model.Instant) *predictor.Report
-	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.TopicReport
-	Logs(topic string, now model.Instant) []predictor.Log
-	LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
+	Report(now model.Instant) *forecast.Report
+	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport
+	Logs(topic string, now model.Instant) []forecast.Log
+	LogsWithoutReaders(topic string, now model.Instant) []forecast.Log
 	Save() predictor.Saved
 	Restore(state predictor.Saved)
 }
@@ -44,7 +46,7 @@ func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost boo
 	return l.p.ObserveSamples(samples)
 }
 
-func (l *lockedPredictor) Revise(rules predictor.Rules, skips []predictor.LossRecord) {
+func (l *lockedPredictor) Revise(rules predictor.Rules, skips []losses.Record) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.p.Revise(rules, skips)
@@ -74,25 +76,25 @@ func (l *lockedPredictor) Learn(answers []model.TimeAnswer) {
 	l.p.Learn(answers)
 }
 
-func (l *lockedPredictor) Report(now model.Instant) *predictor.Report {
+func (l *lockedPredictor) Report(now model.Instant) *forecast.Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Report(now)
 }
 
-func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.TopicReport {
+func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.ReportUnder(topic, age, size, now)
 }
 
-func (l *lockedPredictor) Logs(topic string, now model.Instant) []predictor.Log {
+func (l *lockedPredictor) Logs(topic string, now model.Instant) []forecast.Log {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Logs(topic, now)
 }
 
-func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []forecast.Log {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.LogsWithoutReaders(topic, now)

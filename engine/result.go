@@ -6,7 +6,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -40,7 +40,7 @@ type Result struct {
 	// hasListedGroups is set once every broker has listed its groups in the same poll.
 	hasListedGroups bool
 	// Report is nil until a poll has reached a broker.
-	Report *predictor.Report
+	Report *forecast.Report
 	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
 	Protection *protect.Status
 	// Verdicts are sorted by group and topic.

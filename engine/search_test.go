@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // recorder is a predictor that needs a number of batches and records its calls.
@@ -27,9 +27,9 @@ func (r *recorder) Learn([]model.TimeAnswer) {
 	r.calls = append(r.calls, "learn")
 }
 
-func (r *recorder) Report(now model.Instant) *predictor.Report {
+func (r *recorder) Report(now model.Instant) *forecast.Report {
 	r.calls = append(r.calls, "report")
-	return &predictor.Report{At: now}
+	return &forecast.Report{At: now}
 }
 
 func TestStepReportsHoweverTheSearchEnds(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/habits"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -15,7 +15,7 @@ type Totals struct {
 	Habits habits.History
 	Lags   advice.Lags
 	// Reasons counts, by reason, the forecasts whose loss time is unknown.
-	Reasons map[predictor.Reason]int
+	Reasons map[forecast.Reason]int
 	// OldestInput is the time of the oldest offset reading that any forecast depends on.
 	OldestInput model.Instant
 	// LostOrSkipped counts, over all forecasts in the report, the offsets that were deleted unread and those that a
@@ -38,13 +38,13 @@ type totalsUpdate struct {
 func (r *Result) updateTotals(poll model.Millis) *totalsUpdate {
 	return &totalsUpdate{
 		result: r,
-		next:   Totals{Reasons: map[predictor.Reason]int{}, OldestInput: r.Report.At, counters: lossCounters{}},
+		next:   Totals{Reasons: map[forecast.Reason]int{}, OldestInput: r.Report.At, counters: lossCounters{}},
 		habits: r.Habits.Update(r.Snapshot, r.Report, poll),
 	}
 }
 
 // add takes a verdict with its forecasts. Each forecast belongs to one verdict.
-func (u *totalsUpdate) add(v *verdict.Verdict, pairs []predictor.Forecast) {
+func (u *totalsUpdate) add(v *verdict.Verdict, pairs []forecast.Forecast) {
 	for i := range pairs {
 		u.next.add(&pairs[i], &u.result.Totals, u.result.Report.At)
 	}
@@ -58,14 +58,14 @@ func (u *totalsUpdate) finish() Totals {
 	return u.next
 }
 
-func (t *Totals) add(f *predictor.Forecast, last *Totals, at model.Instant) {
+func (t *Totals) add(f *forecast.Forecast, last *Totals, at model.Instant) {
 	t.counters.add(f, last.counters)
 	t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
 	t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
 	if reason, unknown := f.Reason.Get(); unknown {
 		t.Reasons[reason]++
 	}
-	if f.State == model.Known(predictor.Lost) {
+	if f.State == model.Known(forecast.Lost) {
 		t.PairsBelowLogStart++
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/web/lag"
 )
 
@@ -26,7 +26,7 @@ func (r *Runtime) engine() *engine.Engine { return r.cluster.Load().engine }
 
 func (r *Runtime) lags() *lag.History { return r.cluster.Load().lags }
 
-func (r *Runtime) logsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+func (r *Runtime) logsWithoutReaders(topic string, now model.Instant) []forecast.Log {
 	return r.engine().LogsWithoutReaders(topic, now)
 }
 

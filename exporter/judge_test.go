@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -23,7 +23,7 @@ func withDeadlines(t *testing.T, alerts exporter.Alerts, groups []string, test f
 		r := alertingRig(t, exporter.Config{Alerts: alerts})
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.DeadlinesReport(s, now)
-			report.Pairs = slices.DeleteFunc(report.Pairs, func(f predictor.Forecast) bool { return !slices.Contains(groups, f.Key.Group) })
+			report.Pairs = slices.DeleteFunc(report.Pairs, func(f forecast.Forecast) bool { return !slices.Contains(groups, f.Key.Group) })
 			for i := range report.Pairs {
 				report.Pairs[i].Inputs.Lifetime = model.Known(model.MillisOf(30 * 24 * time.Hour)) // so that it caps no threshold
 			}

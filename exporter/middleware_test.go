@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
@@ -17,7 +17,7 @@ func TestConcurrentQueriesAreLimited(t *testing.T) {
 	const limit = 8
 	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
 	release, waiting := make(chan struct{}), make(chan struct{}, 1)
-	r.Predictor.LogsFunc = func(string, model.Instant) []predictor.Log {
+	r.Predictor.LogsFunc = func(string, model.Instant) []forecast.Log {
 		select {
 		case waiting <- struct{}{}:
 		default:

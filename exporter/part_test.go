@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -22,19 +22,19 @@ func asSidecar(s *model.Snapshot) {
 
 func TestEveryOutputNamesItsPart(t *testing.T) {
 	const sidecar, shard = "only the 1 of 3 partitions that broker 1 leads", "only a part of the groups"
-	belowLogStart := func(f *predictor.Forecast) {
-		f.State, f.Position, f.LostOffsets, f.LastLost = model.Known(predictor.Lost), model.Known[model.Offset](4), 6, f.PositionAt
+	belowLogStart := func(f *forecast.Forecast) {
+		f.State, f.Position, f.LostOffsets, f.LastLost = model.Known(forecast.Lost), model.Known[model.Offset](4), 6, f.PositionAt
 	}
-	expired := func(f *predictor.Forecast) {
-		*f = predictor.Forecast{
-			Key: f.Key, Reason: model.Known(predictor.ExpiredPosition), SeenReading: true, OffsetExpires: f.PositionAt,
+	expired := func(f *forecast.Forecast) {
+		*f = forecast.Forecast{
+			Key: f.Key, Reason: model.Known(forecast.ExpiredPosition), SeenReading: true, OffsetExpires: f.PositionAt,
 			ExpiredOffset: f.Position, ExpiredUnread: f.Lag, ExpiredDeadline: f.Loss,
 		}
 	}
 	type texts map[string][]string // The key is a path.
 	for name, c := range map[string]struct {
 		cluster        func(*model.Snapshot)
-		pair           func(*predictor.Forecast)
+		pair           func(*forecast.Forecast)
 		want, unwanted texts
 	}{
 		"the sidecar of the only broker": {

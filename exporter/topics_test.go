@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -26,7 +27,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 	now := model.InstantOf(clock)
 	s, one := exportertest.HealthyCluster(now), exportertest.HealthyCluster(now)
 	s.Topics, s.Partitions, s.Groups = map[string]model.Topic{}, map[model.PartitionKey]model.Partition{}, map[string]model.Group{}
-	outlooks := map[model.PartitionKey]predictor.Outlook{}
+	outlooks := map[model.PartitionKey]forecast.Outlook{}
 	for i := range n {
 		name, settings := fmt.Sprintf("payments.transactions.eu-%04d", i), model.DefaultSettings()
 		settings.RetentionMs = []model.Millis{day, 4 * day, 30 * day}[i%3]
@@ -35,13 +36,13 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		p.Key.Topic, p.Size = name, model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(settings.RetentionMs)}, now)
 		g.Name, g.Offsets = fmt.Sprintf("billing-invoicer-%04d", i), map[model.PartitionKey]model.Read[model.Commit]{p.Key: model.ReadAt(model.Commit{Offset: 99}, now)}
 		s.Partitions[p.Key], s.Groups[g.Name] = p, g
-		outlooks[p.Key] = predictor.Outlook{ByteRate: model.Known(1e5), Rose: model.Known(now - 20_000)}
+		outlooks[p.Key] = forecast.Outlook{ByteRate: model.Known(1e5), Rose: model.Known(now - 20_000)}
 	}
 	report := exportertest.SimpleReport(s, now)
 	report.Partitions = outlooks
 	for i := range report.Pairs {
 		f, never := &report.Pairs[i], model.Known(model.Forever)
-		f.State, f.Loss, f.Earliest, f.Latest = model.Known(predictor.CaughtUp), never, never, never
+		f.State, f.Loss, f.Earliest, f.Latest = model.Known(forecast.CaughtUp), never, never, never
 	}
 	saved := engine.State{Cluster: s.ClusterID, Predictor: predictor.Saved{At: now}}
 	for name := range s.Topics {

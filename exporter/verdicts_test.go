@@ -12,7 +12,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -44,7 +44,7 @@ func TestVerdictSeriesAtEveryDetail(t *testing.T) {
 			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 				report := exportertest.SimpleReport(s, now)
 				if f := &report.Pairs[0]; r.Predictor.Observed.Load() > 1 {
-					f.State, f.Loss = model.Known(predictor.CaughtUp), model.Known(model.Forever)
+					f.State, f.Loss = model.Known(forecast.CaughtUp), model.Known(model.Forever)
 					f.Latest = f.Loss
 				}
 				return report
@@ -203,7 +203,7 @@ func TestAPageOutlastsACrash(t *testing.T) {
 		second := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "second")})
 		second.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			key := exportertest.SimpleReport(s, now).Pairs[0].Key
-			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{{Key: key, Reason: model.Known(predictor.NotEnoughHistory), Incomplete: true}}}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{{Key: key, Reason: model.Known(forecast.NotEnoughHistory), Incomplete: true}}}
 		}
 		second.Start()
 		exportertest.Has(t, scrapeAfter(second, time.Minute), severityOf("", "3"))

@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -13,13 +13,13 @@ import (
 type topicRows struct {
 	out   sampleSet
 	view  *view.View
-	pairs []predictor.Forecast // of the current row
+	pairs []forecast.Forecast // of the current row
 	// served is set if one of them is within the limit. The others count too, or the floor would be no lower bound.
 	served bool
 }
 
 // add takes the pairs in report order.
-func (r *topicRows) add(f *predictor.Forecast, withinLimit bool) {
+func (r *topicRows) add(f *forecast.Forecast, withinLimit bool) {
 	if len(r.pairs) > 0 && !sameGroupAndTopic(f.Key, r.pairs[0].Key) {
 		r.flush()
 	}
@@ -48,11 +48,11 @@ func (r *topicRows) flush() {
 }
 
 // unknown has no known value. It is never modified.
-var unknown predictor.Forecast
+var unknown forecast.Forecast
 
 // topicRow returns the values of one group and topic, except for the loss counters. It modifies the pairs.
 // singleOffsets is the condition of groupSingleOffsets.
-func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Forecast, singleOffsets bool) {
+func topicRow(pairs []forecast.Forecast, now model.Instant) (all forecast.Forecast, singleOffsets bool) {
 	status := pairs[0].Status
 	for i := range pairs {
 		if statusRank(pairs[i].Status) > statusRank(status) {
@@ -63,10 +63,10 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 	for i := range pairs {
 		f := &pairs[i]
 		if setAside(f, status) {
-			*f = predictor.Forecast{Key: f.Key, Lag: f.Lag, ExpiredUnread: f.ExpiredUnread, Unsubscribed: f.Unsubscribed}
+			*f = forecast.Forecast{Key: f.Key, Lag: f.Lag, ExpiredUnread: f.ExpiredUnread, Unsubscribed: f.Unsubscribed}
 			continue
 		}
-		lacksFloor = lacksFloor || !f.Floor.IsKnown() && f.Status != predictor.StatusNeverCommitted
+		lacksFloor = lacksFloor || !f.Floor.IsKnown() && f.Status != forecast.StatusNeverCommitted
 		if f.Status.Expected() {
 			_, missing := f.Missing(now)
 			lacksForecast = lacksForecast || missing
@@ -74,10 +74,10 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 		}
 	}
 	// The state is that of the first loss.
-	folded := view.FoldPartitions(pairs, func(f *predictor.Forecast) view.Measures {
+	folded := view.FoldPartitions(pairs, func(f *forecast.Forecast) view.Measures {
 		return view.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
 	})
-	all = predictor.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
+	all = forecast.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
 	for i := range pairs {
 		f := &pairs[i]
 		all.State = cmp.Or(all.State, f.State)
@@ -100,16 +100,16 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 }
 
 // setAside reports whether a pair is retired while its row is in use. It then adds only its counts.
-func setAside(f *predictor.Forecast, row predictor.Status) bool {
+func setAside(f *forecast.Forecast, row forecast.Status) bool {
 	return f.Status.Retired() && !row.Retired()
 }
 
 // statusRank orders statuses. A row of several partitions takes the highest.
-func statusRank(s predictor.Status) int {
+func statusRank(s forecast.Status) int {
 	switch {
 	case s.Expected():
 		return 3
-	case s == predictor.StatusRemainder:
+	case s == forecast.StatusRemainder:
 		return 2
 	case s.Retired():
 		return 1
@@ -125,6 +125,6 @@ func finite(t model.Maybe[model.Instant]) model.Maybe[model.Instant] {
 	return t
 }
 
-func lossAhead(f *predictor.Forecast) bool {
-	return finite(f.Loss).IsKnown() && f.State != model.Known(predictor.Lost)
+func lossAhead(f *forecast.Forecast) bool {
+	return finite(f.Loss).IsKnown() && f.State != model.Known(forecast.Lost)
 }

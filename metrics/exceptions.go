@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 var (
@@ -36,7 +36,7 @@ type exception struct {
 }
 
 // addPair takes the pairs in report order.
-func (e *exceptions) addPair(f *predictor.Forecast) {
+func (e *exceptions) addPair(f *forecast.Forecast) {
 	if at := f.Unconsumed.Deadline.Or(model.Forever); at != model.Forever {
 		e.add(f.Key, exception{groupUnconsumed, "status", f.Status.String(), view.UnixSeconds(at)})
 	}

@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 var (
@@ -107,7 +107,7 @@ func addGroups(out sampleSet, v *view.View) {
 	addExternalTimestamps(out, v)
 }
 
-func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels labelSet) {
+func addPair(out sampleSet, v *view.View, f *forecast.Forecast, labels labelSet) {
 	addInt(out, groupCommitted, f.Position, labels)
 	addInt(out, groupLag, f.Lag, labels)
 	out.addTime(groupNextTimestamp, f.NextStamp, labels)

@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -109,7 +109,7 @@ func unreadOn(v *view.View, one *verdict.Verdict, partitions []int32) (sum model
 }
 
 // addReadRate adds the sum over some pairs, unless the rate of one is unknown.
-func addReadRate(out sampleSet, v *view.View, labels labelSet, pairs ...predictor.Forecast) {
+func addReadRate(out sampleSet, v *view.View, labels labelSet, pairs ...forecast.Forecast) {
 	var sum float64
 	for i := range pairs {
 		rate, known := verdict.ReadRate(v.Report, &pairs[i]).Get()

@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -36,22 +36,22 @@ func TestByTopic(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
 		soon := r.Pairs[0]
-		soon.State, soon.Used, soon.LostOffsets = model.Known(predictor.Stalled), model.Known(0.75), 3
+		soon.State, soon.Used, soon.LostOffsets = model.Known(forecast.Stalled), model.Known(0.75), 3
 		soon.LastLost = model.Known(now - 70_000)
 		soon.Loss, soon.Earliest, soon.Latest = model.Known(now+60_000), model.Known(now+50_000), model.Known(now+70_000)
 		soon.Stopped, soon.Floor = model.Known(now+60_000), model.Known(now+50_000)
 		soon.Lag, soon.NextStamp, soon.FailoverExposed = model.Known(model.Offset(40)), model.Known(now-5000), model.Known(model.Offset(2))
 		safe := soon
-		safe.Key.Partition, safe.State, safe.Used, safe.LostOffsets = 1, model.Known(predictor.Progressing), model.Known(0.25), 4
+		safe.Key.Partition, safe.State, safe.Used, safe.LostOffsets = 1, model.Known(forecast.Progressing), model.Known(0.25), 4
 		safe.LastLost = model.Known(now - 60_000)
 		never := model.Known(model.Forever)
 		safe.Loss, safe.Earliest, safe.Latest, safe.Stopped, safe.Floor = never, never, never, model.Known(now+90_000), model.Known(now+40_000)
 		safe.Closest = model.Known(model.Millis(80_000))
 		safe.Lag, safe.NextStamp, safe.FailoverExposed = model.Known(model.Offset(2)), model.Known(now-1000), model.Maybe[model.Offset]{}
-		unknown := predictor.Forecast{Key: safe.Key, Status: predictor.StatusNeverCommitted, Reason: model.Known(predictor.NoCommit)}
+		unknown := forecast.Forecast{Key: safe.Key, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit)}
 		unknown.Key.Partition, unknown.ExpiredUnread = 2, model.Known(model.Offset(9))
-		r.Pairs = []predictor.Forecast{soon, safe, unknown}
-		r.Partitions = map[model.PartitionKey]predictor.Outlook{
+		r.Pairs = []forecast.Forecast{soon, safe, unknown}
+		r.Partitions = map[model.PartitionKey]forecast.Outlook{
 			{Topic: "orders"}:               {NextDeletion: model.Known(now + 9000), NextBytes: model.Known(model.Bytes(10)), Lifetime: model.Known(model.Millis(6000))},
 			{Topic: "orders", Partition: 1}: {NextDeletion: model.Known(now + 8000), NextBytes: model.Known(model.Bytes(20)), Lifetime: model.Known(model.Millis(7000))},
 		}
@@ -119,9 +119,9 @@ func TestMaxPairsKeepsPairsAtRisk(t *testing.T) {
 		} {
 			one.Key.Group = string(rune('a' + i))
 			one.Loss, one.Earliest, one.Latest, one.Stopped, one.Floor = loss, loss, loss, loss, loss
-			one.Reason = model.Maybe[predictor.Reason]{}
+			one.Reason = model.Maybe[forecast.Reason]{}
 			if !loss.IsKnown() {
-				one.Reason = model.Known(predictor.NotEnoughHistory)
+				one.Reason = model.Known(forecast.NotEnoughHistory)
 			}
 			r.Pairs = append(r.Pairs, one)
 		}

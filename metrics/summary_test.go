@@ -12,7 +12,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/invariants"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -50,35 +50,35 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 }
 
 // kindsOfPair returns forecasts in each state and status, for a retention of one day.
-func kindsOfPair(now model.Instant) map[string]predictor.Forecast {
-	pair := func(state predictor.State, lag model.Offset, used float64, loss model.Instant) predictor.Forecast {
+func kindsOfPair(now model.Instant) map[string]forecast.Forecast {
+	pair := func(state forecast.State, lag model.Offset, used float64, loss model.Instant) forecast.Forecast {
 		at, stopped := model.Known(loss), model.Known(min(loss, now+model.Instant((1-used)*24*hour)))
-		return predictor.Forecast{State: model.Known(state), Lag: model.Known(lag), Used: model.Known(used), Loss: at, Earliest: at, Latest: at, Stopped: stopped, Floor: stopped}
+		return forecast.Forecast{State: model.Known(state), Lag: model.Known(lag), Used: model.Known(used), Loss: at, Earliest: at, Latest: at, Stopped: stopped, Floor: stopped}
 	}
-	lost := func(at model.Instant) predictor.Forecast {
-		f := pair(predictor.Lost, 50, 1, at)
+	lost := func(at model.Instant) forecast.Forecast {
+		f := pair(forecast.Lost, 50, 1, at)
 		f.LostOffsets, f.LastLost = 5, model.Known(at)
 		return f
 	}
-	unconsumed := func(f predictor.Forecast, status predictor.Status) predictor.Forecast {
+	unconsumed := func(f forecast.Forecast, status forecast.Status) forecast.Forecast {
 		f.Status, f.Unconsumed.Deadline = status, model.Known(now+hour)
 		return f
 	}
-	return map[string]predictor.Forecast{
-		"idle":        pair(predictor.CaughtUp, 0, 0, model.Forever),
-		"healthy":     pair(predictor.CaughtUp, 5, 0.01, model.Forever),
-		"recovering":  pair(predictor.Progressing, 50, 0.6, model.Forever),
-		"slow":        pair(predictor.Progressing, 50, 0.1, now+100*hour),
-		"paused":      pair(predictor.Stalled, 50, 0.1, now+21*hour),
-		"critical":    pair(predictor.Stalled, 50, 0.95, now+hour),
-		"marker":      pair(predictor.Empty, 1, 0.97, now+hour/2),
-		"batch":       pair(predictor.Batch, 50, 0.8, model.Forever),
+	return map[string]forecast.Forecast{
+		"idle":        pair(forecast.CaughtUp, 0, 0, model.Forever),
+		"healthy":     pair(forecast.CaughtUp, 5, 0.01, model.Forever),
+		"recovering":  pair(forecast.Progressing, 50, 0.6, model.Forever),
+		"slow":        pair(forecast.Progressing, 50, 0.1, now+100*hour),
+		"paused":      pair(forecast.Stalled, 50, 0.1, now+21*hour),
+		"critical":    pair(forecast.Stalled, 50, 0.95, now+hour),
+		"marker":      pair(forecast.Empty, 1, 0.97, now+hour/2),
+		"batch":       pair(forecast.Batch, 50, 0.8, model.Forever),
 		"lost":        lost(now),
 		"long-lost":   lost(now - 48*hour),
-		"left":        unconsumed(lost(now), predictor.StatusLeft),
-		"remainder":   unconsumed(pair(predictor.CaughtUp, 7, 0, model.Forever), predictor.StatusRemainder),
-		"uncommitted": unconsumed(predictor.Forecast{Reason: model.Known(predictor.NoCommit)}, predictor.StatusNeverCommitted),
-		"unknown":     {Reason: model.Known(predictor.Unreadable)},
+		"left":        unconsumed(lost(now), forecast.StatusLeft),
+		"remainder":   unconsumed(pair(forecast.CaughtUp, 7, 0, model.Forever), forecast.StatusRemainder),
+		"uncommitted": unconsumed(forecast.Forecast{Reason: model.Known(forecast.NoCommit)}, forecast.StatusNeverCommitted),
+		"unknown":     {Reason: model.Known(forecast.Unreadable)},
 	}
 }
 
@@ -104,7 +104,7 @@ func seriesOfGroup(metric, group string) string {
 func TestATopicHasTheWorstValuesOfItsPartitions(t *testing.T) {
 	const now = 946684800_000
 	kinds := kindsOfPair(now)
-	maps.DeleteFunc(kinds, func(_ string, f predictor.Forecast) bool { return !f.Status.Expected() || !f.Loss.IsKnown() })
+	maps.DeleteFunc(kinds, func(_ string, f forecast.Forecast) bool { return !f.Status.Expected() || !f.Loss.IsKnown() })
 	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
 		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
 		for first, a := range kinds {
@@ -186,7 +186,7 @@ func TestAPairBeyondTheLimitStillBoundsItsTopicsFloor(t *testing.T) {
 		shape.MaxPairs = 2
 		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := mixedReport(s, now)
-			report.Pairs = slices.DeleteFunc(report.Pairs, func(f predictor.Forecast) bool {
+			report.Pairs = slices.DeleteFunc(report.Pairs, func(f forecast.Forecast) bool {
 				return !slices.Contains([]string{"slow+recovering", "slow+unknown", "idle+healthy"}, f.Key.Group)
 			})
 			return report
@@ -208,7 +208,7 @@ func TestNoDeletionIsRuledOutWhileAPartitionIsUnknown(t *testing.T) {
 			s.Partitions[second] = p
 			return s
 		}, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			return &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{
+			return &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{
 				first: {NextDeletion: model.Known(model.Forever)}, second: {NextDeletion: other},
 			}}
 		})
@@ -223,7 +223,7 @@ func TestSummaryTakesEffectiveRetentionFromPartitionsAtRisk(t *testing.T) {
 	page, _ := scrapeShape(t, summary, func(now model.Instant) (s *model.Snapshot) {
 		s, report = exportertest.Incident(now, 2)
 		for _, i := range []int{0, 2} {
-			report.Partitions[report.Pairs[i].Key.PartitionKey] = predictor.Outlook{Lifetime: model.Known[model.Millis](hour)}
+			report.Partitions[report.Pairs[i].Key.PartitionKey] = forecast.Outlook{Lifetime: model.Known[model.Millis](hour)}
 		}
 		report.Pairs = report.Pairs[:1]
 		return s

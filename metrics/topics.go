@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 var (
@@ -138,7 +138,7 @@ func addBases(out sampleSet, v *view.View) {
 	if v.Report == nil {
 		return
 	}
-	byTopic := map[string]predictor.Basis{}
+	byTopic := map[string]forecast.Basis{}
 	for key, outlook := range v.Report.Outlooks() {
 		if outlook.Basis == 0 || !v.Snapshot.Portion.Owns(key.Topic) {
 			continue

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -24,12 +25,12 @@ func (p *Predictor) keepArrivals() {
 }
 
 // measureAge fills in the age of the oldest unread record at a time. f's lag, Status and Waited must be set.
-func (fc *forecaster) measureAge(f *Forecast, pair *pairstate.Pair, at model.Instant) {
+func (fc *forecaster) measureAge(f *forecast.Forecast, pair *pairstate.Pair, at model.Instant) {
 	if !f.Lag.IsKnown() && !f.ExpiredUnread.IsKnown() {
 		return
 	}
 	oldest := pair.OldestUnread(fc.part)
-	if first := pair.Remainder().FirstRecord(fc.log.Start()); f.Status == StatusRemainder && !fc.log.SawArrive(first) {
+	if first := pair.Remainder().FirstRecord(fc.log.Start()); f.Status == forecast.StatusRemainder && !fc.log.SawArrive(first) {
 		oldest = first // No poll saw whether these offsets arrived together.
 	}
 	if oldest >= fc.log.End() {
@@ -41,7 +42,7 @@ func (fc *forecaster) measureAge(f *Forecast, pair *pairstate.Pair, at model.Ins
 		f.AgeMargin = arrival.Margin
 	}
 	// A remainder may be an aborted transaction, so its age is only an upper bound, unless max_lag counts it.
-	if age, dated := f.Age.Get(); dated && f.Status == StatusRemainder && f.Waited.Or(0) == 0 {
+	if age, dated := f.Age.Get(); dated && f.Status == forecast.StatusRemainder && f.Waited.Or(0) == 0 {
 		f.Age, f.AgeMargin = model.Known[model.Millis](0), age+f.AgeMargin
 	}
 }

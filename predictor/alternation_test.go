@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // twoConsumers polls a log that gets 10 records a second. Group "alone" reads 4 a second, and group "g" commits
@@ -43,7 +43,7 @@ func TestAlternatingCommitsAreForecastFromTheLowerOffset(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			twoConsumers(t, ahead, 35, func(g, alone checkedForecast) {
 				want, _ := alone.Loss.Get()
-				g.wantState(predictor.Progressing)
+				g.wantState(forecast.Progressing)
 				g.wantBetween("loss", g.Loss, want.Sub(epoch)-20*minute, want.Sub(epoch)+20*minute)
 				floor, _ := alone.Floor.Get()
 				g.wantBetween("floor", g.Floor, floor.Sub(epoch)-15*minute, floor.Sub(epoch)+minute)

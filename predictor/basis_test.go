@@ -5,10 +5,11 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 )
 
-func (f checkedForecast) wantNoFloor(basis predictor.Basis) {
+func (f checkedForecast) wantNoFloor(basis forecast.Basis) {
 	f.t.Helper()
 	if f.Basis != basis || f.Floor.IsKnown() {
 		f.t.Errorf("basis %v, floor %v; want %v and no floor", f.Basis.Names(), f.Floor, basis.Names())
@@ -27,7 +28,7 @@ func TestUnknownSizeLeavesTheTimeRule(t *testing.T) {
 			hideSize(s)
 			s.pollRange(0, 3*minute, func(model.Millis) {})
 			f := s.forecast("g")
-			f.wantNoFloor(predictor.TimeOnly)
+			f.wantNoFloor(forecast.TimeOnly)
 			f.wantUsed(22.0 / 24)
 			f.wantBetween("loss", f.Loss, 2*hour, 2*hour+5*minute)
 			f.wantBetween("latest", f.Latest, 2*hour, 2*hour+15*minute)
@@ -67,7 +68,7 @@ func TestRecordsWithoutTimestampsAreDatedByArrival(t *testing.T) {
 		s.end, stopped.committed, slow.committed, healthy.committed = 100+n, 100+min(n, 600), 100+n/4, 95+n
 	})
 	f := s.forecast("stopped")
-	f.wantNoFloor(predictor.Arrival)
+	f.wantNoFloor(forecast.Arrival)
 	f.wantUsed(40.0 / 60)
 	f.wantBetween("loss", f.Loss, 70*minute, 75*minute)
 	f.wantBetween("latest", f.Latest, 80*minute, 90*minute) // its segment stays active for up to 10 more minutes
@@ -75,7 +76,7 @@ func TestRecordsWithoutTimestampsAreDatedByArrival(t *testing.T) {
 	f.wantBetween("loss", f.Loss, 78*minute, 86*minute) // t - t/4 = 1 h
 	f = s.forecast("healthy")
 	f.wantNever("loss", f.Loss)
-	s.forecast("before the first poll").wantUnknown(predictor.NoTimestamps)
+	s.forecast("before the first poll").wantUnknown(forecast.NoTimestamps)
 }
 
 func TestArrivalTimesStayExactAfterDaysAndARestart(t *testing.T) {

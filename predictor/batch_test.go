@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -51,7 +51,7 @@ func (n *nightlyJob) run(from, to model.Millis, check func(t model.Millis)) {
 	})
 }
 
-func (n *nightlyJob) pairs() []predictor.Forecast {
+func (n *nightlyJob) pairs() []forecast.Forecast {
 	if n.report == nil {
 		return nil
 	}
@@ -69,7 +69,7 @@ func TestNightlyJobOnTime(t *testing.T) {
 		if lag, _ := f.Lag.Get(); lag == 0 {
 			return
 		}
-		f.wantState(predictor.Batch)
+		f.wantState(forecast.Batch)
 		f.wantNever("loss", f.Loss)
 		f.wantNever("latest", f.Latest)
 		if at, ok := f.Earliest.Get(); !ok || at == model.Forever {
@@ -86,7 +86,7 @@ func TestRunBeforeTheFirstPollCounts(t *testing.T) {
 	n.run(-12*hour, hour+5*minute, ignore)
 	n.run(hour+10*minute, 3*day, func(model.Millis) {
 		f := n.forecast("g")
-		f.wantState(predictor.Batch)
+		f.wantState(forecast.Batch)
 		f.wantNever("loss", f.Loss)
 	})
 }
@@ -98,11 +98,11 @@ func TestTwoCompletedRunsEstablishASchedule(t *testing.T) {
 		name   string
 		state  string
 		unread model.Offset // when the second run ends
-		want   predictor.State
+		want   forecast.State
 	}{
-		{"completed", "Empty", 0, predictor.Batch},
-		{"with members", "Stable", 0, predictor.Stalled},
-		{"something unread", "Empty", 30_000, predictor.Empty},
+		{"completed", "Empty", 0, forecast.Batch},
+		{"with members", "Stable", 0, forecast.Stalled},
+		{"something unread", "Empty", 30_000, forecast.Empty},
 	} {
 		n := newNightlyJob(t, 40*hour)
 		n.g.committed = 30 * 3600
@@ -120,7 +120,7 @@ func TestTwoCompletedRunsEstablishASchedule(t *testing.T) {
 			if state, _ := f.State.Get(); state != c.want && at < 2*day-5*minute {
 				t.Fatalf("%s: state %v at %v", c.name, state, at.Duration())
 			}
-			if safe := f.lossInstant() == model.Forever; safe != (c.want == predictor.Batch) {
+			if safe := f.lossInstant() == model.Forever; safe != (c.want == forecast.Batch) {
 				t.Fatalf("%s: loss is %v at %v", c.name, f.Loss, at.Duration())
 			}
 		})
@@ -141,7 +141,7 @@ func TestNightlyJobUnderASizeLimit(t *testing.T) {
 	n.run(0, 3*day, ignore)
 	n.run(3*day+5*minute, 6*day, func(model.Millis) {
 		f := n.forecast("g")
-		f.wantState(predictor.Batch)
+		f.wantState(forecast.Batch)
 		f.wantNever("loss", f.Loss)
 	})
 }
@@ -160,7 +160,7 @@ func TestNightlyJobSkipped(t *testing.T) {
 			forecastAfter = at - due
 			f.wantBetween("loss", f.Loss, due-23*hour+39*hour, due-23*hour+43*hour)
 		}
-		if state, _ := f.State.Get(); stalled == 0 && state != predictor.Batch {
+		if state, _ := f.State.Get(); stalled == 0 && state != forecast.Batch {
 			stalled = at - due
 		}
 	})
@@ -172,7 +172,7 @@ func TestNightlyJobSkipped(t *testing.T) {
 	}
 	n.run(due+12*hour+5*minute, due+day+2*hour, ignore)
 	f := n.forecast("g") // it ran the next night, at a multiple of the period
-	f.wantState(predictor.Batch)
+	f.wantState(forecast.Batch)
 	f.wantNever("loss", f.Loss)
 }
 
@@ -187,7 +187,7 @@ func TestNightlyJobWithLittleSlack(t *testing.T) {
 	})
 	n.run(5*day, 5*day+110*minute, ignore)
 	f := n.forecast("g")
-	f.wantState(predictor.Batch)
+	f.wantState(forecast.Batch)
 	f.wantBetween("loss", f.Loss, 5*day+3*hour, 5*day+6*hour)
 }
 
@@ -199,11 +199,11 @@ func TestHourlyCommitsAreNotABatchJob(t *testing.T) {
 		if t%hour == 0 {
 			g.committed = s.end - 500
 		}
-		if state, _ := stateNow(s); state == predictor.Batch {
+		if state, _ := stateNow(s); state == forecast.Batch {
 			s.t.Fatalf("batch at %v", t.Duration())
 		}
 	})
-	s.forecast("g").wantState(predictor.CaughtUp)
+	s.forecast("g").wantState(forecast.CaughtUp)
 }
 
 func TestShortPausesAreNotABatchJob(t *testing.T) {
@@ -213,7 +213,7 @@ func TestShortPausesAreNotABatchJob(t *testing.T) {
 		if t%hour > 6*minute {
 			g.committed = s.end - 20_000 + model.Offset(t/minute)
 		}
-		if state, _ := stateNow(s); state == predictor.Batch {
+		if state, _ := stateNow(s); state == forecast.Batch {
 			s.t.Fatalf("batch at %v", t.Duration())
 		}
 	})
@@ -228,13 +228,13 @@ func TestSporadicTrafficIsNotABatchJob(t *testing.T) {
 		if t%hour == 0 {
 			g.committed -= 5
 		}
-		if state, ok := stateNow(s); ok && state != predictor.CaughtUp && state != predictor.Progressing {
+		if state, ok := stateNow(s); ok && state != forecast.CaughtUp && state != forecast.Progressing {
 			s.t.Fatalf("%v at %v", state, t.Duration())
 		}
 	})
 }
 
-func stateNow(s *fixture) (predictor.State, bool) {
+func stateNow(s *fixture) (forecast.State, bool) {
 	if s.report == nil {
 		return 0, false
 	}

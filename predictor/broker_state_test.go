@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // retention.ms has no effect unless cleanup.policy includes delete.
@@ -37,7 +37,7 @@ func TestCommitBelowTheLogStartAtTheFirstPoll(t *testing.T) {
 	s.maxTimestamp, s.start, s.end = sameTimestamp(-hour), 1_977_562, 2_000_000
 	s.addGroup("g", 0)
 	s.pollAt(0)
-	s.forecast("g").wantState(predictor.Lost)
+	s.forecast("g").wantState(forecast.Lost)
 	s.forecast("g").wantLagAndLost(22_438, 0)
 }
 
@@ -55,7 +55,7 @@ func TestLossIsCountedOnceWhenTheLogStartMovesBack(t *testing.T) {
 		s.pollAt(pollInterval * model.Millis(i))
 		f := s.forecast("g")
 		state, _ := f.State.Get()
-		if f.LostOffsets != c.lost || (state == predictor.Lost) != c.state {
+		if f.LostOffsets != c.lost || (state == forecast.Lost) != c.state {
 			t.Errorf("start %v: %d lost, state %v, want %d, lost %v", c.start, f.LostOffsets, state, c.lost, c.state)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/internal/reset"
@@ -132,7 +133,7 @@ func (p *Predictor) setNeverJoined(entries []entry) {
 
 // addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
 // LooksUnused, UsedFor, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
-func (x *index) addTopicFields(e *entry, f *Forecast) {
+func (x *index) addTopicFields(e *entry, f *forecast.Forecast) {
 	f.SeenReading = e.seenReading
 	f.LooksUnused = e.pair != nil && e.pair.LooksUnused()
 	f.UsedFor = x.usedFor[e.group]
@@ -168,9 +169,9 @@ func (e *entry) rememberExpiry(now model.Instant) {
 //
 // It counts delete.retention.ms from the arrival of the first unread record, because compaction cannot see a tombstone
 // before it arrives. If the group was first seen on the log, or was rewound, after that arrival, it counts from then.
-func tombstonesExpire(f *Forecast, e *entry) model.Maybe[model.Instant] {
+func tombstonesExpire(f *forecast.Forecast, e *entry) model.Maybe[model.Instant] {
 	log, appends := e.part.state.Log(), e.part.state.Appends()
-	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {
+	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(forecast.CaughtUp) {
 		return model.Maybe[model.Instant]{}
 	}
 	// Take the lowest offset if several consumers overwrite each other's commits, and skip transaction markers after it.

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
@@ -30,7 +31,7 @@ func TestLossesSurviveARestart(t *testing.T) {
 	s.restart()
 	s.pollRange(130*minute, 131*minute, func(now model.Millis) { s.retain(now, hour) })
 	after := s.forecast("g")
-	after.wantState(predictor.Lost)
+	after.wantState(forecast.Lost)
 	if want := before.LostOffsets + int64(s.start-counted); after.LostOffsets != want {
 		t.Errorf("%d offsets are lost after the restart, want %d", after.LostOffsets, want)
 	}
@@ -83,8 +84,8 @@ func TestStatesSurviveARestart(t *testing.T) {
 	s.restart()
 	advance(52 * minute)
 	s.pollAt(52 * minute)
-	s.forecast("slow").wantState(predictor.Progressing)
-	s.forecast("still").wantState(predictor.Stalled)
+	s.forecast("slow").wantState(forecast.Progressing)
+	s.forecast("still").wantState(forecast.Stalled)
 	was, _ := before.Loss.Get()
 	if is, ok := s.forecast("slow").Loss.Get(); !ok || max(is.Sub(was), was.Sub(is)) > 10*minute {
 		t.Errorf("slow loses its next records at %v after the restart, %v before it", s.forecast("slow").Loss, before.Loss)
@@ -106,10 +107,10 @@ func TestJobsSurviveARestart(t *testing.T) {
 		}
 	}
 	s.pollRange(0, 25*hour, advance)
-	s.forecast("job").wantState(predictor.Batch)
+	s.forecast("job").wantState(forecast.Batch)
 	s.restart()
 	s.pollRange(25*hour+5*minute, 26*hour, advance)
-	s.forecast("job").wantState(predictor.Batch)
+	s.forecast("job").wantState(forecast.Batch)
 }
 
 // A coordinator that is unavailable after a restart must not cost its groups their saved state.
@@ -199,7 +200,7 @@ func TestExpiredOffsetsAreReportedAcrossRestarts(t *testing.T) {
 			for _, wait := range []model.Millis{8 * day, pollInterval, 23 * hour} {
 				s.pollAfter(wait)
 				f := s.forecast("g")
-				if f.wantUnknown(predictor.ExpiredPosition); f.ExpiredUnread != model.Known[model.Offset](900) {
+				if f.wantUnknown(forecast.ExpiredPosition); f.ExpiredUnread != model.Known[model.Offset](900) {
 					t.Errorf("%v unread, want 900", f.ExpiredUnread)
 				}
 				s.restart()
@@ -238,7 +239,7 @@ func TestGroupThatMayStillExistIsNotReportedAsExpired(t *testing.T) {
 			s.wantNoPairs()
 			s.editSnapshot, g.unlisted, g.noCommit = nil, false, true
 			s.pollAfter(pollInterval)
-			s.forecast("g").wantUnknown(predictor.ExpiredPosition)
+			s.forecast("g").wantUnknown(forecast.ExpiredPosition)
 		})
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // commitHistory returns n commits, gap and step apart. The last commits the given offset at time
@@ -43,13 +43,13 @@ func TestCommitHistoryGivesARateAtTheFirstPoll(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := halfReadLog(t)
 			s.pollAt(day)
-			s.forecast("g").wantUnknown(predictor.NotEnoughHistory)
+			s.forecast("g").wantUnknown(forecast.NotEnoughHistory)
 
 			s = halfReadLog(t)
 			s.setCommitHistory("g", commitHistory(12, day-gap/2, gap, 40_000, model.Offset(gap/second/2)))
 			s.pollAt(day)
 			f := s.forecast("g")
-			f.wantState(predictor.Progressing)
+			f.wantState(forecast.Progressing)
 			f.wantBetween("loss", f.Loss, day+78_000*second, day+83_000*second)
 			if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 0.45 || rate > 0.55 {
 				t.Errorf("consumption rate is %v/s (known %v), want 0.5", rate, ok)
@@ -71,7 +71,7 @@ func TestUnusableCommitHistory(t *testing.T) {
 			s := halfReadLog(t)
 			s.setCommitHistory("g", history)
 			s.pollAt(day)
-			s.forecast("g").wantUnknown(predictor.NotEnoughHistory)
+			s.forecast("g").wantUnknown(forecast.NotEnoughHistory)
 		})
 	}
 }
@@ -108,7 +108,7 @@ func TestCommitHistoryIdentifiesABatchJob(t *testing.T) {
 			s.setCommitHistory("g", c.history)
 			s.pollAt(day)
 			state, _ := s.forecast("g").State.Get()
-			if (state == predictor.Batch) != c.job {
+			if (state == forecast.Batch) != c.job {
 				t.Fatalf("state is %v", state)
 			}
 			if c.job {
@@ -125,13 +125,13 @@ func TestLateCommitHistoryIdentifiesABatchJob(t *testing.T) {
 	s.addGroup("g", history[len(history)-1].Offset)
 	grow := func(at model.Millis) { s.start, s.end = 3600, model.Offset(at/second) }
 	s.pollRange(day, day+20*minute, grow)
-	s.forecast("g").wantState(predictor.Stalled)
+	s.forecast("g").wantState(forecast.Stalled)
 	s.setCommitHistory("g", history)
 	s.pollRange(day+20*minute+pollInterval, day+20*minute+pollInterval, grow)
-	s.forecast("g").wantState(predictor.Batch)
+	s.forecast("g").wantState(forecast.Batch)
 	s.editSnapshot = nil
 	s.pollRange(day+20*minute+2*pollInterval, day+hour, grow)
-	s.forecast("g").wantState(predictor.Batch)
+	s.forecast("g").wantState(forecast.Batch)
 }
 
 // A run that starts just after the first poll is not merged with the previous run.
@@ -151,9 +151,9 @@ func TestBatchRunJustAfterTheFirstPoll(t *testing.T) {
 	s.pollRange(day, day, advance)
 	s.editSnapshot = nil // the history is delivered once
 	s.pollRange(day+pollInterval, day+5*hour, advance)
-	s.forecast("g").wantState(predictor.Batch)
+	s.forecast("g").wantState(forecast.Batch)
 	s.pollRange(day+5*hour+pollInterval, day+6*hour, advance)
-	s.forecast("g").wantState(predictor.Empty) // overdue
+	s.forecast("g").wantState(forecast.Empty) // overdue
 }
 
 // A known commit time gives the expiry, even at the first poll.

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // states polls like pollRange and returns the states of group "g" without consecutive repeats; 0 is
 // unknown.
-func (s *fixture) states(from, to model.Millis, set func(t model.Millis)) (states []predictor.State) {
+func (s *fixture) states(from, to model.Millis, set func(t model.Millis)) (states []forecast.State) {
 	for t := from; t <= to; t += s.poll {
 		s.pollRange(t, t, set)
 		state, _ := s.forecast("g").State.Get()
@@ -22,7 +22,7 @@ func (s *fixture) states(from, to model.Millis, set func(t model.Millis)) (state
 	return states
 }
 
-func wantStates(t *testing.T, got []predictor.State, want ...predictor.State) {
+func wantStates(t *testing.T, got []forecast.State, want ...forecast.State) {
 	t.Helper()
 	if !slices.Equal(got, want) {
 		t.Errorf("states were %v, want %v", got, want)
@@ -41,7 +41,7 @@ func TestStalledUntilTheSecondCommit(t *testing.T) {
 		if t >= 40*minute {
 			g.committed += 60
 		}
-	}), predictor.Progressing, predictor.Stalled, predictor.Progressing)
+	}), forecast.Progressing, forecast.Stalled, forecast.Progressing)
 	f := s.forecast("g")
 	if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 1.9 || rate > 2.1 {
 		t.Errorf("consumption rate is %v/s (known %v), want 2, the rate since the stall", rate, ok)
@@ -50,7 +50,7 @@ func TestStalledUntilTheSecondCommit(t *testing.T) {
 	s.states(hour+20*minute+pollInterval, hour+40*minute, s.produceUntil)
 	g.committed += 60
 	s.states(hour+40*minute+pollInterval, hour+40*minute+pollInterval, s.produceUntil)
-	s.forecast("g").wantState(predictor.Stalled)
+	s.forecast("g").wantState(forecast.Stalled)
 	if f := s.forecast("g"); f.Loss != f.Stopped {
 		t.Errorf("after one commit the loss is %v, want Stopped %v", f.Loss, f.Stopped)
 	}
@@ -61,11 +61,11 @@ func TestStallTimeoutStartsWithLag(t *testing.T) {
 	s, g := busyLog(t)
 	s.follow(g, 0, 20*minute, 0)
 	still := func(model.Millis) {}
-	wantStates(t, s.states(20*minute+pollInterval, 5*hour, still), predictor.CaughtUp)
+	wantStates(t, s.states(20*minute+pollInterval, 5*hour, still), forecast.CaughtUp)
 	s.end += 100
 	states := s.states(5*hour+pollInterval, 5*hour+20*minute, still)
-	wantStates(t, states[len(states)-1:], predictor.Stalled)
-	if len(states) < 2 || states[0] == predictor.Stalled {
+	wantStates(t, states[len(states)-1:], forecast.Stalled)
+	if len(states) < 2 || states[0] == forecast.Stalled {
 		t.Errorf("states were %v, want another state before Stalled", states)
 	}
 }
@@ -82,7 +82,7 @@ func TestCommitsEveryTenMinutes(t *testing.T) {
 			g.committed = s.end - 9300
 		}
 	})
-	if last := states[len(states)-1]; last != predictor.Progressing || len(states) > 5 {
+	if last := states[len(states)-1]; last != forecast.Progressing || len(states) > 5 {
 		t.Errorf("states were %v", states)
 	}
 	f := s.forecast("g")
@@ -106,7 +106,7 @@ func TestNoRateJustAfterARewind(t *testing.T) {
 		rewoundFor := model.Millis(0)
 		s.pollRange(hour+pollInterval, hour+20*minute, func(t model.Millis) {
 			s.produceUntil(t)
-			if state, _ := s.forecast("g").State.Get(); rewoundFor == 0 && t > hour+2*pollInterval && state != predictor.Rewound {
+			if state, _ := s.forecast("g").State.Get(); rewoundFor == 0 && t > hour+2*pollInterval && state != forecast.Rewound {
 				rewoundFor = t - pollInterval - hour - pollInterval
 			}
 			if t > hour+pollInterval && t%gap == 0 {
@@ -125,10 +125,10 @@ func TestRewindEndsAtTheLogEnd(t *testing.T) {
 	s.follow(g, 0, 20*minute, 0)
 	g.committed--
 	s.pollAt(20*minute + pollInterval)
-	s.forecast("g").wantState(predictor.Rewound)
+	s.forecast("g").wantState(forecast.Rewound)
 	g.committed++
 	s.pollAt(21*minute + pollInterval)
-	s.forecast("g").wantState(predictor.CaughtUp)
+	s.forecast("g").wantState(forecast.CaughtUp)
 }
 
 // The lag oscillates around the threshold for CaughtUp.
@@ -138,9 +138,9 @@ func TestCaughtUpDoesNotFlap(t *testing.T) {
 	wantStates(t, s.states(20*minute+pollInterval, 2*hour, func(t model.Millis) {
 		s.produceUntil(t)
 		g.committed = max(g.committed, s.end-60+5*model.Offset(t/pollInterval%3-1))
-	}), predictor.CaughtUp)
+	}), forecast.CaughtUp)
 	s.follow(g, 2*hour+pollInterval, 3*hour, 90)
-	s.forecast("g").wantState(predictor.Progressing)
+	s.forecast("g").wantState(forecast.Progressing)
 }
 
 // With one poll a day, the offset history spans months.
@@ -181,7 +181,7 @@ func TestConsumptionRateCloseToTheProduceRate(t *testing.T) {
 			}
 		})
 		f := s.forecast("g")
-		f.wantState(predictor.Progressing)
+		f.wantState(forecast.Progressing)
 		if all := int(2 * hour / pollInterval); seen < all*9/10 {
 			t.Errorf("at %v times the produce rate, loss forecast was %v in %d of %d polls, want 90 %%", c.speed, c.loss, seen, all)
 		}
@@ -212,7 +212,7 @@ func TestClosestApproach(t *testing.T) {
 		g.committed = s.end - 20
 	})
 	f = s.forecast("g")
-	f.wantState(predictor.CaughtUp)
+	f.wantState(forecast.CaughtUp)
 	if left, ok := f.Closest.Get(); !ok || left < 24*hour || left > 25*hour+10*minute {
 		t.Errorf("caught up, Closest is %v (known %v), want the time until Stopped", left.Duration(), ok)
 	}
@@ -233,5 +233,5 @@ func TestPartlyObservedCommitInterval(t *testing.T) {
 			g.committed = s.end - 20_000
 		}
 	})
-	s.forecast("g").wantState(predictor.Progressing)
+	s.forecast("g").wantState(forecast.Progressing)
 }

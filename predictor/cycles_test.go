@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // runCycles simulates 20 records per second in one-hour segments, and a group that reads for on of
@@ -59,7 +59,7 @@ func TestStopStartConsumerThatFallsBehind(t *testing.T) {
 					s.pollAt(at)
 				}
 				f := s.forecast("g")
-				if state, _ := f.State.Get(); state == predictor.Stalled || state == predictor.Empty {
+				if state, _ := f.State.Get(); state == forecast.Stalled || state == forecast.Empty {
 					t.Fatalf("%v in its usual pause at %v", state, at.Duration())
 				}
 				loss, ok := f.Loss.Get()

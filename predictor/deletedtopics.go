@@ -129,7 +129,7 @@ func (p *Predictor) countRecreation(key model.PairKey, pair *pairstate.Pair) (dr
 	}
 	p.excuseRecomputed(key, pair, deletedLog.End)
 	losses := pair.Recreate(part.state.ID(), deletedLog, p.snapshot.At)
-	p.losses.record(key, g, losses)
+	p.recordLosses(key, g, losses)
 	return pair.Losses().Last == 0
 }
 
@@ -140,7 +140,7 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 		part := p.partitions.Get(key.PartitionKey)
 		if part == nil {
 			g := s.Groups[key.Group]
-			p.losses.record(key, &g, p.saved.lostWithPartition(key, s))
+			p.recordLosses(key, &g, p.saved.lostWithPartition(key, s))
 			continue
 		}
 		sameTopic := part.state.ID() == saved.ID

@@ -7,7 +7,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -123,7 +124,7 @@ func TestTopicRecreatedWithFewerPartitionsRecordsEveryLoss(t *testing.T) {
 	s.pollAfter(pollInterval)
 	s.pollAfter(pollInterval)
 	// The first commit on the added partition has a record too, for the offsets that it leaves in doubt.
-	l := slices.DeleteFunc(slices.Clone(s.report.Losses), func(r predictor.LossRecord) bool { return !r.TopicDeleted })
+	l := slices.DeleteFunc(slices.Clone(s.report.Losses), func(r losses.Record) bool { return !r.TopicDeleted })
 	if len(l) != 2 || l[0].Lost != 900 || l[1].Lost != 900 {
 		t.Errorf("loss records %+v, want 900 on each partition", l)
 	}
@@ -184,7 +185,7 @@ func TestTopicRecreatedAndReadToTheSameOffset(t *testing.T) {
 	s.end = 12_000 // the consumer hangs from here on
 	s.pollRange(20*minute+pollInterval, 5*day, func(model.Millis) {})
 	f := s.forecast("g")
-	f.wantState(predictor.Stalled)
+	f.wantState(forecast.Stalled)
 	f.wantBetween("loss", f.Loss, 7*day, 7*day+20*minute)
 }
 

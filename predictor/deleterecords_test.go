@@ -104,7 +104,7 @@ func TestFloorAfterDeleteRecordsInsideASegment(t *testing.T) {
 			return follow(now, committed, start, end)
 		}
 		w.run(4 * retention)
-		w.forecasts = slices.DeleteFunc(w.forecasts, func(f forecast) bool { return f.at <= at.Add(second) || f.committed < to })
+		w.forecasts = slices.DeleteFunc(w.forecasts, func(f forecastOf) bool { return f.at <= at.Add(second) || f.committed < to })
 		w.checkFloors(second)
 	}
 }

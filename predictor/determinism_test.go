@@ -6,13 +6,14 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // The result must not depend on the order in which Go iterates over a snapshot's maps.
 func TestSamePollsGiveTheSameResult(t *testing.T) {
-	run := func() (*predictor.Report, predictor.Saved) {
+	run := func() (*forecast.Report, predictor.Saved) {
 		p := predictor.New(predictor.Config{Poll: pollInterval})
-		var r *predictor.Report
+		var r *forecast.Report
 		for at := hour; at < 2*hour; at += pollInterval {
 			r = pollDeletingLogs(t, p, at)
 		}
@@ -33,7 +34,7 @@ func TestSamePollsGiveTheSameResult(t *testing.T) {
 
 // pollDeletingLogs polls 30 partitions with segments of different lengths, which the same retention
 // checks delete. One group has stopped on all of them, and the others have committed only on the first.
-func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis, others ...string) *predictor.Report {
+func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis, others ...string) *forecast.Report {
 	const retention = 20 * minute
 	logs := make([]*fixture, 30)
 	for n := range logs {

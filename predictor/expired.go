@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // With Kafka's defaults, a stopped group's offsets expire before its records are deleted. This file follows such a group from
@@ -25,7 +26,7 @@ func (p *Predictor) followExpired() {
 		followed[key.Group] = true
 		if part := p.partitionWithNews(key, saved.ID, max(saved.Position, saved.Counted)); part != nil {
 			const hasReturned = false
-			p.losses.record(key, &model.Group{}, p.saved.restore(saved).DeletedSinceExpiry(part.state.Log(), hasReturned, p.snapshot.At))
+			p.recordLosses(key, &model.Group{}, p.saved.restore(saved).DeletedSinceExpiry(part.state.Log(), hasReturned, p.snapshot.At))
 		}
 	}
 	if gone := p.groups.ForgetGone(p.snapshot.At, followed); len(gone) > 0 {
@@ -44,7 +45,7 @@ func (p *Predictor) followPair(key model.PairKey, pair *pairstate.Pair) {
 	}
 	part := p.partitionWithNews(key, pair.Offset().Topic, pair.Offset().Value)
 	if part != nil && usesConsumerOffsets(g) && p.followsPair(key, pair) {
-		p.losses.record(key, g, pair.DeletedSinceExpiry(part.state.Log(), p.hasReturned(key, pair), p.snapshot.At))
+		p.recordLosses(key, g, pair.DeletedSinceExpiry(part.state.Log(), p.hasReturned(key, pair), p.snapshot.At))
 	}
 }
 
@@ -61,7 +62,7 @@ func (p *Predictor) hasReturned(key model.PairKey, pair *pairstate.Pair) bool {
 // position and the pair's recorded losses. Otherwise it returns nil.
 func (p *Predictor) partitionWithNews(key model.PairKey, topic model.TopicID, position model.Offset) *partition {
 	part := p.partitionOf(key, topic)
-	if part == nil || part.state.Log().Start() <= max(position, p.losses.recordedUpTo(key, topic)) || !offsetsAreKnown(p.snapshot, key.Group) {
+	if part == nil || part.state.Log().Start() <= max(position, p.losses.RecordedUpTo(key, topic)) || !offsetsAreKnown(p.snapshot, key.Group) {
 		return nil
 	}
 	return part
@@ -81,7 +82,7 @@ func (p *Predictor) followsSaved(key model.PairKey, m *SavedPair) bool {
 	return isExpectedBack || p.rules.mustRead(groupTopicOf(key))
 }
 
-// expiredLately reports whether an offset was last seen within maxLossRecordAge, and the operator has not exempted its group.
+// expiredLately reports whether an offset was last seen within losses.MaxAge, and the operator has not exempted its group.
 func (p *Predictor) expiredLately(key model.PairKey, seenAt model.Instant) bool {
-	return p.snapshot.At.Sub(seenAt) <= maxLossRecordAge && !p.rules.exempts(groupTopicOf(key))
+	return p.snapshot.At.Sub(seenAt) <= losses.MaxAge && !p.rules.exempts(groupTopicOf(key))
 }

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // expire stops group g at t=0 and removes it with its offset seven days later.
@@ -25,7 +26,7 @@ func (s *fixture) returnAt(g *fakeGroup, committed model.Offset) {
 	s.pollAfter(pollInterval)
 }
 
-func (s *fixture) onlyLoss() predictor.LossRecord {
+func (s *fixture) onlyLoss() losses.Record {
 	s.t.Helper()
 	if len(s.report.Losses) != 1 {
 		s.t.Fatalf("losses are %+v, want one", s.report.Losses)
@@ -54,7 +55,7 @@ func TestAJumpAfterAnExpiryIsALoss(t *testing.T) {
 				meanwhile(s, g)
 				restart(s)
 				s.returnAt(g, 100_005)
-				jumped, skipped := s.now, predictor.OffsetRange{From: 100, To: 100_005}
+				jumped, skipped := s.now, losses.OffsetRange{From: 100, To: 100_005}
 				for range 3 {
 					r, f := s.onlyLoss(), s.forecast("g")
 					if !r.Expired || r.MaybeRead || r.Rewound || r.Lost != 0 || r.Skipped != skipped || r.Readable != skipped {
@@ -85,7 +86,7 @@ func TestRecordsDeletedAfterAnExpiryAreLost(t *testing.T) {
 			s.returnAt(g, c.committed)
 			s.pollAfter(pollInterval)
 			r, f := s.onlyLoss(), s.forecast("g")
-			if !r.Expired || r.Deleted != (predictor.OffsetRange{From: 100, To: 40_000}) || r.Lost != 39_900 || r.Skipped.Len() != c.skipped {
+			if !r.Expired || r.Deleted != (losses.OffsetRange{From: 100, To: 40_000}) || r.Lost != 39_900 || r.Skipped.Len() != c.skipped {
 				t.Errorf("the record is %+v", r)
 			}
 			if f.LostOffsets != 39_900 || f.SkippedOffsets != c.skipped {
@@ -183,7 +184,7 @@ func TestAReturnWithinTheBacklogIsOnlyInDoubt(t *testing.T) {
 	s.returnAt(expire(s, 5000), 30_000)
 	r, f := s.onlyLoss(), s.forecast("g")
 	a := r.Account()
-	if !isOnlyInDoubt(r) || a.InDoubt != (predictor.OffsetRange{From: 5000, To: 30_000}) || a.Skip.State != predictor.SkipListed {
+	if !isOnlyInDoubt(r) || a.InDoubt != (losses.OffsetRange{From: 5000, To: 30_000}) || a.Skip.State != losses.SkipListed {
 		t.Errorf("the account is %+v", a)
 	}
 	if f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
@@ -318,7 +319,7 @@ func TestAnUpgradeReopensNoWarning(t *testing.T) {
 	s.returnAt(g, 100_005)
 	g.state, g.committed, g.epoch = "Empty", 60_000, noEpoch
 	s.pollAfter(pollInterval)
-	if r := s.onlyLoss(); r.Skip().State != predictor.SkipRewoundShort {
+	if r := s.onlyLoss(); r.Skip().State != losses.SkipRewoundShort {
 		t.Fatalf("the account is %+v", r.Account())
 	}
 	older := s.pred.Save()
@@ -326,7 +327,7 @@ func TestAnUpgradeReopensNoWarning(t *testing.T) {
 	s.pred = predictor.New(predictor.Config{Poll: pollInterval})
 	s.pred.Restore(older)
 	s.pollAfter(pollInterval)
-	if r := s.onlyLoss(); r.Skip().IsRisk() || r.Account().Readable != (predictor.OffsetRange{From: 100, To: 60_000}) {
+	if r := s.onlyLoss(); r.Skip().IsRisk() || r.Account().Readable != (losses.OffsetRange{From: 100, To: 60_000}) {
 		t.Errorf("the account is %+v", r.Account())
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -145,10 +145,10 @@ func TestExpiredGroupIsReported(t *testing.T) {
 	}
 	s.pollAt(7*day + 10*minute)
 	for _, name := range []string{"classic", "simple", "new"} {
-		s.forecast(name).wantUnknown(predictor.ExpiredPosition)
+		s.forecast(name).wantUnknown(forecast.ExpiredPosition)
 	}
 	s.pollAt(7*day + 23*hour)
-	s.forecast("simple").wantUnknown(predictor.ExpiredPosition)
+	s.forecast("simple").wantUnknown(forecast.ExpiredPosition)
 	if f := s.forecast("classic"); !f.ExpiredUnread.IsKnown() {
 		t.Error("ExpiredUnread of an expired group is unknown")
 	}
@@ -231,7 +231,7 @@ func TestOffsetsDeletedLongBeforeTheyCanExpireAreNotReported(t *testing.T) {
 			for range 3 {
 				s.pollAfter(pollInterval)
 				if c.expired {
-					s.forecast("g").wantUnknown(predictor.ExpiredPosition)
+					s.forecast("g").wantUnknown(forecast.ExpiredPosition)
 				} else {
 					s.wantNoPairs()
 				}

@@ -5,6 +5,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/nearness"
 )
 
@@ -61,7 +63,7 @@ func (s *source) wantLevel(want nearness.Level) {
 
 func (s *source) wantNoLoss() {
 	s.t.Helper()
-	if f := s.forecast("g"); f.LostOffsets != 0 || f.SkippedOffsets != 0 || len(s.report.Losses) > 0 || f.State == model.Known(predictor.Lost) {
+	if f := s.forecast("g"); f.LostOffsets != 0 || f.SkippedOffsets != 0 || len(s.report.Losses) > 0 || f.State == model.Known(forecast.Lost) {
 		s.t.Fatalf("%d lost, %d skipped, state %v, records %+v; want no loss", f.LostOffsets, f.SkippedOffsets, f.State, s.report.Losses)
 	}
 }
@@ -96,7 +98,7 @@ func TestStaleSourcePagesUntilItIsCurrentAgain(t *testing.T) {
 				s.wantLevel(nearness.Critical)
 				s.wantNoLoss()
 				f := s.forecast("g")
-				if reason, _ := f.Missing(s.now); f.StaleAge != model.Known(now-20*minute) || f.InputsAt != model.Known(s.now) || reason != predictor.Stale {
+				if reason, _ := f.Missing(s.now); f.StaleAge != model.Known(now-20*minute) || f.InputsAt != model.Known(s.now) || reason != forecast.Stale {
 					t.Fatalf("at %v: age %v, inputs at %v, missing for %v", now.Duration(), f.StaleAge, f.InputsAt, reason)
 				}
 			}
@@ -119,7 +121,7 @@ func TestLossOfAStaleSourceCountsOnceItsOffsetIsConfirmed(t *testing.T) {
 			s.unreadable, s.at = false, 2*hour
 			s.grow(2*hour+s.poll, 2*hour+2*minute)
 			s.wantLevel(nearness.Lost)
-			want := predictor.OffsetRange{From: 1200, To: s.start}
+			want := losses.OffsetRange{From: 1200, To: s.start}
 			if got := s.report.Losses; len(got) != 1 || got[0].Deleted != want || got[0].Lost != want.Len() {
 				t.Errorf("records %+v, want one of %+v", got, want)
 			}
@@ -171,7 +173,7 @@ func TestFailedReadsOfASourceChangeNothingForThreePolls(t *testing.T) {
 	for polls := range model.Millis(4) {
 		now := 20*minute + (polls+1)*s.poll
 		s.grow(now, now)
-		if f := s.forecast("g"); f.StaleAge.IsKnown() != (polls == 3) || (f.Status == predictor.StatusStopped) != (polls == 3) || !f.Loss.IsKnown() {
+		if f := s.forecast("g"); f.StaleAge.IsKnown() != (polls == 3) || (f.Status == forecast.StatusStopped) != (polls == 3) || !f.Loss.IsKnown() {
 			t.Errorf("after %d failed reads: %+v", polls+1, f.Forecast)
 		}
 	}
@@ -197,7 +199,7 @@ func TestStaleSourceWithNothingAtStakeDoesNotPage(t *testing.T) {
 			s.grow(now, now)
 			s.wantLevel(nearness.Unknown)
 		}
-		s.forecast("g").wantUnknown(predictor.Stale)
+		s.forecast("g").wantUnknown(forecast.Stale)
 		s.wantNoLoss()
 	})
 	t.Run("it moves, with a clock that is behind", func(t *testing.T) {

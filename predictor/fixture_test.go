@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -45,7 +46,7 @@ type fixture struct {
 	editSnapshot func(*model.Snapshot) // applied to each snapshot; may be nil
 
 	now    model.Instant
-	report *predictor.Report
+	report *forecast.Report
 }
 
 // fakeGroup is a group of a fixture.
@@ -98,7 +99,7 @@ func (s *fixture) addGroup(name string, committed model.Offset) *fakeGroup {
 const maxLookupRounds = 200
 
 // pollAt polls at t, serves all timestamp lookups and returns the report.
-func (s *fixture) pollAt(t model.Millis) *predictor.Report {
+func (s *fixture) pollAt(t model.Millis) *forecast.Report {
 	s.observe(t)
 	s.report = s.pred.Report(s.now)
 	return s.report
@@ -201,7 +202,7 @@ func (s *fixture) forecast(group string) checkedForecast {
 // checkedForecast is a forecast with assertion methods.
 type checkedForecast struct {
 	t *testing.T
-	predictor.Forecast
+	forecast.Forecast
 }
 
 // wantBetween checks that got is in [epoch+from, epoch+to].
@@ -241,7 +242,7 @@ func (f checkedForecast) wantUsed(want float64) {
 	}
 }
 
-func (f checkedForecast) wantState(want predictor.State) {
+func (f checkedForecast) wantState(want forecast.State) {
 	f.t.Helper()
 	if got, ok := f.State.Get(); !ok || got != want {
 		f.t.Errorf("state is %v (known %v), want %v", got, ok, want)
@@ -250,13 +251,13 @@ func (f checkedForecast) wantState(want predictor.State) {
 
 func (f checkedForecast) wantNotLost() {
 	f.t.Helper()
-	if got, _ := f.State.Get(); got == predictor.Lost {
+	if got, _ := f.State.Get(); got == forecast.Lost {
 		f.t.Error("state is lost")
 	}
 }
 
 // wantUnknown checks that the loss time is unknown for the given reason.
-func (f checkedForecast) wantUnknown(want predictor.Reason) {
+func (f checkedForecast) wantUnknown(want forecast.Reason) {
 	f.t.Helper()
 	if got, ok := f.Reason.Get(); !ok || got != want {
 		f.t.Errorf("reason is %v (known %v), want %v", got, ok, want)

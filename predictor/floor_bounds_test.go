@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Batches far larger than any seen before roll segments earlier than expected.
@@ -51,7 +51,7 @@ func (w *simulation) checkFloors(margin model.Millis) (tight int) {
 		floor, ok := f.Floor.Get()
 		actual, deleted := w.lossOf(f.committed)
 		state, _ := f.State.Get()
-		if !ok || !deleted || state == predictor.Lost || f.committed >= w.endAt(f.at) {
+		if !ok || !deleted || state == forecast.Lost || f.committed >= w.endAt(f.at) {
 			continue
 		}
 		if floor > actual {

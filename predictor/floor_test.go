@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
@@ -26,7 +26,7 @@ func TestFloorIsTightWithLongSegments(t *testing.T) {
 			floor, ok := f.Floor.Get()
 			actual, deleted := w.lossOf(f.committed)
 			state, _ := f.State.Get()
-			if !ok || !deleted || state == predictor.Lost || f.committed == w.endAt(f.at) {
+			if !ok || !deleted || state == forecast.Lost || f.committed == w.endAt(f.at) {
 				continue
 			}
 			if left := actual.Sub(f.at); left > 0 && f.at > max(epoch, w.restart).Add(w.retention()*3/2) {

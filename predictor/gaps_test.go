@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 )
 
@@ -186,7 +187,7 @@ func TestTimeWithoutAClusterIsNotSlowReading(t *testing.T) {
 				}
 				s.pollAt(at)
 				f := s.forecast("g")
-				f.wantState(predictor.Progressing)
+				f.wantState(forecast.Progressing)
 				f.wantNever("loss", f.Loss)
 				if rate := f.Inputs.Pace.Or(0); math.Abs(rate-6) > 0.1 {
 					t.Errorf("at %v the rate is %.2f, want 6", at.Duration(), rate)
@@ -233,7 +234,7 @@ func TestAMissingInputKeepsTheForecastIncomplete(t *testing.T) {
 	for range 2 {
 		s.pollAfter(pollInterval)
 		f := s.forecast("g")
-		f.wantUnknown(predictor.ConfigUnreadable)
+		f.wantUnknown(forecast.ConfigUnreadable)
 		if !f.Incomplete {
 			t.Error("the forecast counts as complete, so it could end a page")
 		}
@@ -255,7 +256,7 @@ func TestAGroupThatIsMissingFromTheResponsesKeepsItsHistory(t *testing.T) {
 	s.wantNoPairs()
 	g.unlisted, g.state, s.start = false, "Empty", 3601
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.LostOffsets != 3501 || f.Status != predictor.StatusStopped {
+	if f := s.forecast("g"); f.LostOffsets != 3501 || f.Status != forecast.StatusStopped {
 		t.Errorf("it is %v with %d lost, want stopped with 3501", f.Status, f.LostOffsets)
 	}
 }

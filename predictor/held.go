@@ -3,12 +3,13 @@ package predictor
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
 // holdConclusions sets f.Incomplete and f.WasNearLoss, and returns what the caller should store in pair for the next
 // report. polled is when the last poll began. An incomplete forecast takes back nothing that a complete one concluded.
-func (f *Forecast) holdConclusions(pair *pairstate.Pair, polled, now model.Instant) pairstate.Held {
+func holdConclusions(f *forecast.Forecast, pair *pairstate.Pair, polled, now model.Instant) pairstate.Held {
 	held := pair.Held()
 	reason, _ := f.Reason.Get()
 	// A forecast is fresh if the last poll read its inputs, and the committed offset has made no jump that is still
@@ -17,9 +18,9 @@ func (f *Forecast) holdConclusions(pair *pairstate.Pair, polled, now model.Insta
 	if fresh {
 		held.Losing = f.Loss.Or(model.Forever) != model.Forever
 	}
-	cannotBeForecast := reason != 0 && !reason.isMissingInput()
+	cannotBeForecast := reason != 0 && !reason.IsMissingInput()
 	needsNoForecast := cannotBeForecast || retired(pair)
-	nothingToRead := fresh && (f.State == model.Known(CaughtUp) || !f.Status.Expected())
+	nothingToRead := fresh && (f.State == model.Known(forecast.CaughtUp) || !f.Status.Expected())
 	hasForecast := fresh && reason == 0
 	f.Incomplete = !needsNoForecast && !nothingToRead && !hasForecast
 
@@ -38,13 +39,4 @@ func (f *Forecast) holdConclusions(pair *pairstate.Pair, polled, now model.Insta
 	}
 	f.WasNearLoss = held.NearLoss
 	return held
-}
-
-// isMissingInput reports whether the reason is an input that the exporter lacks, rather than a fact about the pair.
-func (r Reason) isMissingInput() bool {
-	switch r {
-	case Stale, Unreadable, ConfigUnreadable, SizeUnreadable, NoTimestamps, NotEnoughHistory:
-		return true
-	}
-	return false
 }

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/internal/rows"
 )
 
 // index puts the partitions, and the groups on each, in the order of a report. It reuses its memory between reports.
@@ -33,41 +35,22 @@ type index struct {
 	logStarts deferredLogStarts
 
 	// The following fields serve to store a report as rows of bytes.
-	keys                        *partitionOrder // keys caches the result of the order method, or is nil.
-	forecastBytes, outlookBytes int             // These are the byte sizes of the last report's packed data.
-}
-
-// partitionOrder maps between partition keys and their positions in index.sorted. Reports share it, so it is immutable.
-type partitionOrder struct {
-	keys  []model.PartitionKey
-	first map[string]int32 // first has the position of each topic's first key.
-}
-
-// rank returns the position of a key. It searches only on a topic of which some partitions are not watched.
-func (o *partitionOrder) rank(key model.PartitionKey) (_ int32, found bool) {
-	if i := o.first[key.Topic] + key.Partition; 0 <= i && int(i) < len(o.keys) && o.keys[i] == key {
-		return i, true
-	}
-	i, found := slices.BinarySearchFunc(o.keys, key, model.PartitionKey.Compare)
-	return int32(i), found
+	keys  *forecast.PartitionOrder // keys caches the result of the order method, or is nil.
+	sizes forecast.PackedSizes     // sizes are those of the last report.
 }
 
 // order returns the mapping between partition keys and their positions (ranks) in x.sorted. It is cached until the set
 // of partitions changes.
-func (x *index) order() *partitionOrder {
+func (x *index) order() *forecast.PartitionOrder {
 	if x.keys != nil {
 		return x.keys
 	}
-	order := &partitionOrder{
-		keys:  make([]model.PartitionKey, len(x.sorted)),
-		first: map[string]int32{},
+	keys := make([]model.PartitionKey, len(x.sorted))
+	for rank, part := range x.sorted {
+		keys[rank] = part.key
 	}
-	for rank, part := range slices.Backward(x.sorted) {
-		order.keys[rank] = part.key
-		order.first[part.key.Topic] = int32(rank)
-	}
-	x.keys = order
-	return order
+	x.keys = forecast.NewPartitionOrder(keys)
+	return x.keys
 }
 
 // entry is one pair of a report: one group on one partition.
@@ -85,7 +68,7 @@ type entry struct {
 	mustCommit bool
 	// retiredAs is the status of the group on a topic that it has given up, and otherwise StatusActive. replaced is
 	// Unconsumed.Replaced there. describeTopics sets both where there is no offset.
-	retiredAs Status
+	retiredAs forecast.Status
 	replaced  bool
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
@@ -126,7 +109,7 @@ func (x *index) add(g *model.Group, all *pairs, parts ...*partition) {
 
 // trim frees the capacity of entries that is well above the needed number, as after growth or when groups have gone.
 func (x *index) trim(needed int) {
-	if enough := withRoom(needed); cap(x.entries) > withRoom(enough) {
+	if enough := rows.WithRoom(needed); cap(x.entries) > rows.WithRoom(enough) {
 		x.entries = append(make([]entry, 0, enough), x.entries...)
 	}
 }
@@ -148,7 +131,7 @@ func (x *index) link() {
 // group gets an entry on all partitions of the topics where it has an offset, on its assigned partitions, and on those
 // that partitionsWithoutOffsets lists. Groups whose partitions cannot be determined are added to unknown, with the
 // reason.
-func (p *Predictor) entries(unknown map[string]Reason) []entry {
+func (p *Predictor) entries(unknown map[string]forecast.Reason) []entry {
 	withoutOffsets := p.partitionsWithoutOffsets()
 	x := &p.index
 	x.update(p.partitions.All())
@@ -255,20 +238,20 @@ func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 // whyNoPairs returns the reason to report for a group for which no partitions were found. It returns 0 if the group
 // needs no forecast: it is empty, reads only unmonitored topics (g.Elsewhere), or does not consume at all, like the
 // workers of Kafka Connect.
-func whyNoPairs(g *model.Group) Reason {
+func whyNoPairs(g *model.Group) forecast.Reason {
 	noOffsets := len(g.Offsets) == 0
 	if noOffsets && g.Unsupported {
-		return UnsupportedGroup
+		return forecast.UnsupportedGroup
 	}
 	_, everRead := g.OffsetsRead.Get()
 	refused := noOffsets && g.Refused != ""
 	if refused || !everRead {
-		return Unreadable
+		return forecast.Unreadable
 	}
 	consumes := g.Kind != model.KindClassic || g.ProtocolType == "" || g.ProtocolType == "consumer"
 	shouldCommit := g.HasMembers() && consumes && !g.Elsewhere
 	if noOffsets && shouldCommit {
-		return NoCommit
+		return forecast.NoCommit
 	}
 	return 0
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -20,7 +20,7 @@ func TestCommitBeyondTheLogEnd(t *testing.T) {
 	f.wantNever("loss", f.Loss)
 	s.pollAt(pollInterval)
 	f = s.forecast("g")
-	f.wantUnknown(predictor.BeyondEnd)
+	f.wantUnknown(forecast.BeyondEnd)
 	if f.Lag.IsKnown() {
 		t.Errorf("lag %v for a commit beyond the log end, want unknown", f.Lag)
 	}
@@ -54,7 +54,7 @@ func TestSomePartitionsWithoutACommit(t *testing.T) {
 	for _, f := range reporttest.Pairs(s.report) {
 		n, _ := f.Lag.Get()
 		lag += n
-		if reason, _ := f.Reason.Get(); reason == predictor.NoCommit && !f.Lag.IsKnown() {
+		if reason, _ := f.Reason.Get(); reason == forecast.NoCommit && !f.Lag.IsKnown() {
 			without++
 		}
 	}
@@ -92,7 +92,7 @@ func TestAssignedPartitionWithoutACommit(t *testing.T) {
 	}
 	s.pollAt(0)
 	f := s.forecast("g")
-	f.wantUnknown(predictor.NoCommit)
+	f.wantUnknown(forecast.NoCommit)
 	if f.Lag.IsKnown() || f.Position.IsKnown() {
 		t.Errorf("lag %v, committed offset %v without a commit", f.Lag, f.Position)
 	}
@@ -110,7 +110,7 @@ func TestGroupWithoutMembersIsStillForecast(t *testing.T) {
 	g.state = "Empty"
 	s.pollRange(hour+pollInterval, 4*hour, update)
 	f := s.forecast("g")
-	f.wantState(predictor.Empty)
+	f.wantState(forecast.Empty)
 	f.wantUsed(0.5)
 	f.wantLagAndLost(100+100*3*3600, 0)
 	if stopped, _ := f.Stopped.Get(); stopped != f.lossInstant() {
@@ -131,7 +131,7 @@ func TestLagOfAStalledGroupGrows(t *testing.T) {
 	update := func(t model.Millis) { s.end = 1000 + 100*model.Offset(t/second) }
 	s.pollRange(0, hour, update)
 	s.forecast("g").wantLagAndLost(360_000, 0)
-	s.forecast("g").wantState(predictor.Stalled)
+	s.forecast("g").wantState(forecast.Stalled)
 	s.pollRange(hour+pollInterval, 5*hour, update)
 	s.forecast("g").wantUsed(0.5)
 }
@@ -144,7 +144,7 @@ func TestCaughtUpOnAnIdleTopic(t *testing.T) {
 	s.pollAt(0)
 	s.pollRange(9*day, 9*day+5*minute, func(model.Millis) {})
 	f := s.forecast("g")
-	f.wantState(predictor.CaughtUp)
+	f.wantState(forecast.CaughtUp)
 	f.wantNever("loss", f.Loss)
 	f.wantUsed(0)
 }
@@ -172,7 +172,7 @@ func TestUsedRatioEdgeCases(t *testing.T) {
 		f := s.forecast("g")
 		f.wantLagAndLost(c.lag, 0)
 		f.wantUsed(c.used)
-		if state, _ := f.State.Get(); (state == predictor.Lost) != c.lost {
+		if state, _ := f.State.Get(); (state == forecast.Lost) != c.lost {
 			t.Errorf("%+v: state %v", c, state)
 		}
 	}
@@ -221,13 +221,13 @@ func TestStallNeedsHistory(t *testing.T) {
 	update := func(t model.Millis) { s.end = 100 + model.Offset(t/second) }
 	s.pollRange(0, minute, update)
 	f := s.forecast("g")
-	f.wantUnknown(predictor.NotEnoughHistory)
+	f.wantUnknown(forecast.NotEnoughHistory)
 	if f.State.IsKnown() {
 		t.Errorf("state %v after a minute", f.State)
 	}
 	s.pollRange(minute+pollInterval, 3*hour, update)
 	f = s.forecast("g")
-	f.wantState(predictor.Stalled)
+	f.wantState(forecast.Stalled)
 	if stopped, _ := f.Stopped.Get(); stopped != f.lossInstant() {
 		t.Errorf("loss %v of a stalled group differs from Stopped %v", f.Loss, f.Stopped)
 	}

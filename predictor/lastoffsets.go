@@ -55,7 +55,7 @@ func (p *Predictor) applyLastCommit(lastKnown LastOffset) {
 		return
 	}
 	losses := pair.ObserveRestore(lastKnown.Offset, lastKnown.Restored)
-	p.losses.record(key, g, losses)
+	p.recordLosses(key, g, losses)
 	p.applyLastExpiry(lastKnown, pair)
 }
 
@@ -172,9 +172,9 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown LastOffset, part *partition) {
 	mayHaveExpired := expires <= p.firstPoll
 	recordsDeleted := firstRecord < log.Start()
 	mayHaveReset := pair.HasOffset() && (mayHaveExpired || recordsDeleted)
-	if mayHaveReset && !p.losses.hasSkip(key, lastKnown.TopicID, firstRecord+1) {
+	if mayHaveReset && !p.losses.HasSkip(key, lastKnown.TopicID, firstRecord+1) {
 		// This records a possible skip if the group is now past half of the offsets from firstRecord to the log end.
 		losses := pair.CountUnseenReturn(log, firstRecord, mayHaveExpired, p.snapshot.At)
-		p.losses.record(key, p.groups.Get(key.Group), losses)
+		p.recordLosses(key, p.groups.Get(key.Group), losses)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -92,13 +93,13 @@ func TestGapOfOneOffset(t *testing.T) {
 		start  model.Offset   // log start according to the files
 		disk   model.BrokerID // The leader is broker 1.
 		lost   int64
-		reason predictor.Reason
+		reason forecast.Reason
 	}{
 		{"record", model.Known(false), 6, 1, 1, 0},
 		{"marker", model.Known(true), 6, 1, 0, 0},
-		{"not read", unread, 6, 1, 0, predictor.SingleOffsetGap},
-		{"marker on a follower's disk", model.Known(true), 6, 2, 0, predictor.SingleOffsetGap},
-		{"files have another log start", model.Known(true), 5, 1, 0, predictor.SingleOffsetGap},
+		{"not read", unread, 6, 1, 0, forecast.SingleOffsetGap},
+		{"marker on a follower's disk", model.Known(true), 6, 2, 0, forecast.SingleOffsetGap},
+		{"files have another log start", model.Known(true), 5, 1, 0, forecast.SingleOffsetGap},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
@@ -118,7 +119,7 @@ func TestGapOfOneOffset(t *testing.T) {
 				}
 				reason, _ := f.Reason.Get()
 				state, _ := f.State.Get()
-				if f.LostOffsets != c.lost || (state == predictor.Lost) != (c.lost > 0) || (reason == predictor.SingleOffsetGap) != (c.reason != 0) {
+				if f.LostOffsets != c.lost || (state == forecast.Lost) != (c.lost > 0) || (reason == forecast.SingleOffsetGap) != (c.reason != 0) {
 					t.Errorf("%d lost, state %v, reason %v", f.LostOffsets, state, reason)
 				}
 			}

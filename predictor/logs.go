@@ -4,70 +4,18 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/deadline"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 )
 
-// Log is the estimated layout of a partition on its leader. Callers can pass it to model.Decide to see what other
-// retention settings would delete.
-type Log struct {
-	Key      model.PartitionKey
-	Leader   model.Maybe[model.BrokerID]
-	Settings model.Settings
-	Marks    model.Marks
-	// Segments lists the log's segments, oldest first, and ends with the active one. On a broker that is not Apache Kafka
-	// (Settings.Nominal), segments are unknown, and each element is the range between two offsets with known timestamps.
-	Segments []model.Segment
-	Sized    bool // Sized is set if the segment sizes are known. Otherwise they are 0.
-	// Goes holds, for each segment, the time of the retention check that is expected to delete it, or model.Forever.
-	// Goes is nil if those times are unknown.
-	Goes []model.Instant
-	// Laid is set if Segments has one element for every segment of the log. If it is false, the later segment boundaries
-	// are unknown, and the last element may cover several segments.
-	Laid     bool
-	Check    model.Millis         // Check is the interval between retention checks.
-	NextPass model.Instant        // NextPass is the time of the next retention check.
-	ByteRate model.Maybe[float64] // ByteRate is the long-run produce rate, in bytes per second.
-	Arriving float64              // Arriving is the present produce rate, in bytes per second.
-	Gap      model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
-	Readers  []Reader             // Readers is sorted by group.
-	// ActiveSince is the timestamp of the first record in the active segment. It is unknown while no records arrive.
-	ActiveSince model.Maybe[model.Instant]
-}
-
-// Reader is a group that can lose records on a partition. If the group never committed there, its Position is the log
-// start offset.
-type Reader struct {
-	Group    string
-	Position model.Offset
-	Before   model.Bytes // Before counts the bytes in the log that precede the next unread record.
-	// Lag is the time lag: the age of the largest record timestamp up to and including the next unread record. It is
-	// unknown if nothing is unread.
-	Lag model.Maybe[model.Millis]
-	// SegmentsKnown is as in Forecast.
-	SegmentsKnown bool
-	Progress
-}
-
-// Progress says how a group is advancing through a partition, which does not depend on the retention settings. The zero
-// value is a group whose consumption rate is unknown.
-type Progress struct {
-	Status Status
-	// Rate is the consumption rate in offsets per second. A group that is behind and was not seen to read gets 0.
-	Rate model.Maybe[float64]
-	// KeepsUp is set if the lag is no more than a healthy consumer has between two commits.
-	KeepsUp bool
-	// FallsBehind is set if the group reads, but clearly slower than records arrive.
-	FallsBehind bool
-}
-
 // Logs returns the estimated segments of each partition of a topic, with the groups that read it, in partition order.
 // It leaves out partitions whose offsets or settings are unknown.
-func (p *Predictor) Logs(topic string, now model.Instant) []Log {
-	entries := p.entries(map[string]Reason{})
-	var readers []Reader // This buffer is reused and copied, so that each Log gets a slice of the exact size.
-	return p.logs(topic, now, func(part *partition, fc *forecaster, layout *Log) {
+func (p *Predictor) Logs(topic string, now model.Instant) []forecast.Log {
+	entries := p.entries(map[string]forecast.Reason{})
+	var readers []forecast.Reader // This buffer is reused and copied, so that each Log gets a slice of the exact size.
+	return p.logs(topic, now, func(part *partition, fc *forecaster, layout *forecast.Log) {
 		readers = readers[:0]
 		for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
 			if r, ok := fc.reader(&entries[i], layout.Segments[0].Base); ok {
@@ -79,13 +27,13 @@ func (p *Predictor) Logs(topic string, now model.Instant) []Log {
 }
 
 // LogsWithoutReaders is like Logs, but leaves Log.Readers empty, so its cost does not grow with the number of groups.
-func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []Log {
-	return p.logs(topic, now, func(*partition, *forecaster, *Log) {})
+func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []forecast.Log {
+	return p.logs(topic, now, func(*partition, *forecaster, *forecast.Log) {})
 }
 
 // logs returns the estimated segments and their deletion times (Log.Goes) for each partition of a topic whose offsets
 // and settings are known. It calls addReaders on each Log, with a forecaster that is set to the partition.
-func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*partition, *forecaster, *Log)) (out []Log) {
+func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*partition, *forecaster, *forecast.Log)) (out []forecast.Log) {
 	for _, part := range p.partitions.Topic(topic) {
 		if log := part.state.Log(); !log.HasSettings() || !log.HasOffsets() {
 			continue
@@ -101,12 +49,12 @@ func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*parti
 
 // describeLog returns a partition's offsets, settings, produce rates and estimated segments. The caller fills in the
 // segments' deletion times (Log.Goes) and the groups that read the partition (Log.Readers).
-func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Instant) Log {
+func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Instant) forecast.Log {
 	log := part.Log()
 	_, hasSize := log.Bytes().Total()
 	empty := log.Start() >= log.End()
 	rateWindow := currentRatePolls * log.Poll()
-	out := Log{
+	out := forecast.Log{
 		Key:      key,
 		Leader:   part.Leader().ID,
 		Settings: *log.Settings(),
@@ -181,7 +129,7 @@ func bytesBetween(log *history.Log, from, to model.Offset) model.Bytes {
 
 // deletionTimes returns the time of the retention check that deletes each segment, or nil if any is unknown. The times
 // never decrease, because a check stops at the first segment that it keeps (UnifiedLog.deleteOldSegments).
-func deletionTimes(schedule *deadline.Schedule, layout *Log, now model.Instant) (times []model.Instant) {
+func deletionTimes(schedule *deadline.Schedule, layout *forecast.Log, now model.Instant) (times []model.Instant) {
 	at := now
 	for _, segment := range layout.Segments {
 		due, ok := schedule.Due(max(layout.Marks.Start, segment.Base))
@@ -196,14 +144,14 @@ func deletionTimes(schedule *deadline.Schedule, layout *Log, now model.Instant) 
 
 // reader returns the position and lag of an entry's group on the partition. firstBase is the base offset of the oldest
 // segment. ok is false if the group has no records to lose there.
-func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok bool) {
+func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r forecast.Reader, ok bool) {
 	log, pair := fc.log, e.pair
-	r = Reader{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
+	r = forecast.Reader{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
 	uncommitted := pair == nil || pair.Assumed()
 	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
 		// Without a usable offset, the group counts only if it commits elsewhere, and if no other instance of the same
 		// service (a sibling) reads this partition under its own group ID.
-		ok = r.Status == StatusNeverCommitted && commitsOffsets(e.group) && !e.readBySibling
+		ok = r.Status == forecast.StatusNeverCommitted && commitsOffsets(e.group) && !e.readBySibling
 	} else {
 		// Take the lowest offset if several consumers overwrite each other's commits, and skip transaction markers after
 		// it.
@@ -224,26 +172,26 @@ func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok boo
 }
 
 // progress returns how an entry's group is advancing: its status, its consumption rate, and whether it keeps up.
-func (fc *forecaster) progress(e *entry) Progress {
-	var f Forecast
+func (fc *forecaster) progress(e *entry) forecast.Progress {
+	var f forecast.Forecast
 	fc.forecast(&f, e)
-	out := Progress{Status: f.Status}
+	out := forecast.Progress{Status: f.Status}
 	state := f.State.Or(0)
 	switch {
-	case f.Status == StatusStopped, f.Status.Retired(), f.Unconsumed.atRisk():
+	case f.Status == forecast.StatusStopped, f.Status.Retired(), f.Unconsumed.AtRisk():
 		out.Rate = model.Known(0.0)
-	case state == CaughtUp:
+	case state == forecast.CaughtUp:
 		out.KeepsUp = true
-	case state == Progressing:
+	case state == forecast.Progressing:
 		if trend, ok := e.pair.Consumer().FitTrend(fc.now, fc.log.Poll()); ok {
 			// Prefer the consumption rate that the forecast used (Pace). It used none if retention is unlimited.
 			rate := f.Inputs.Pace.Or(trend.PerMs * 1000)
 			out.Rate = model.Known(rate)
 			out.FallsBehind = rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
 		}
-	case state == Batch, e.pair == nil, e.pair.Assumed():
+	case state == forecast.Batch, e.pair == nil, e.pair.Assumed():
 		// Leave the rate unknown: a batch job has no steady rate, and a group that never committed has none to measure.
-	case !f.barelyBehind(fc.now): // The group is behind and was not seen to advance.
+	case !f.BarelyBehind(fc.now): // The group is behind and was not seen to advance.
 		out.Rate = model.Known(0.0)
 	default: // The lag is small. That shows a healthy consumer only if the group has members and records are arriving.
 		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextStamp.IsKnown()

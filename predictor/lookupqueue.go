@@ -44,7 +44,7 @@ type lookupQueue struct {
 	nextDeferred int
 }
 
-// lookupStatus is a partition's state in the lookupQueue. All fields but atRisk are reset at each poll.
+// lookupStatus is a partition's state in the lookupQueue. All fields but AtRisk are reset at each poll.
 type lookupStatus struct {
 	// urgency is the share of retention taken up by the largest lag of any group. It is set only if that lag is large.
 	urgency float32
@@ -53,7 +53,7 @@ type lookupStatus struct {
 	// hasSlot is set if the partition took one of lookupQueue.mappingSlots, which lets it make even its low-priority
 	// lookups in this poll.
 	hasSlot bool
-	// atRisk is set if the last report found an overdue deletion, or records that retention will delete and that a group
+	// AtRisk is set if the last report found an overdue deletion, or records that retention will delete and that a group
 	// is not expected to read. The partition then makes even its low-priority timestamp lookups without waiting.
 	atRisk bool
 }

@@ -4,8 +4,10 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/lookup"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // Questions returns at most max timestamp lookups (ListOffsets by time) that make the forecasts more precise. It
@@ -129,8 +131,8 @@ func needsTimestamps(pair *pairstate.Pair) bool {
 // Reports say when such an offset will be deleted, so it needs timestamp lookups like a committed offset.
 func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 	lowest := map[*partition]model.Offset{}
-	for _, stored := range p.losses.all {
-		if stored.Skipped.Len() == 0 || !stored.changedLately(p.snapshot.At) {
+	for _, stored := range p.losses.All() {
+		if stored.Skipped.Len() == 0 || !stored.ChangedLately(p.snapshot.At) {
 			continue
 		}
 		part := p.partitionOf(stored.Key(), stored.TopicID)
@@ -138,8 +140,8 @@ func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 			continue
 		}
 		r := *stored
-		r.setReadable(part.state.Log().Start(), p.snapshot.At)
-		if skip := r.Skip(); !skip.IsRisk() && skip.State != SkipRewindPending {
+		setReadable(&r, part.state.Log().Start(), p.snapshot.At)
+		if skip := r.Skip(); !skip.IsRisk() && skip.State != losses.SkipRewindPending {
 			continue
 		}
 		if other, seen := lowest[part]; !seen || r.Readable.From < other {
@@ -155,7 +157,7 @@ func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 // latter means that retention deletes records that a group is not expected to read.
 //
 // If lookups were put off, it clears the estimates in o that need them and could otherwise raise a false warning.
-func reviewDeferred(part *partition, o Outlook, unconsumedAtRisk bool) Outlook {
+func reviewDeferred(part *partition, o forecast.Outlook, unconsumedAtRisk bool) forecast.Outlook {
 	part.lookups.atRisk = unconsumedAtRisk || o.Overdue.IsKnown()
 	if !part.state.Lookups().Deferred() {
 		return o

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // The consumer returns and seeks to the end without committing, so the committed offset stays
@@ -30,12 +30,12 @@ func TestSeekToEndWithoutACommit(t *testing.T) {
 	s.pollRange(70*minute, 3*hour, update)
 	f := s.forecast("g")
 	f.wantLagAndLost(36_000, 72_000)
-	f.wantState(predictor.Lost)
+	f.wantState(forecast.Lost)
 	f.wantBetween("loss", f.Loss, 70*minute, 70*minute)
 	s.pollRange(3*hour+pollInterval, 4*hour+5*minute, update)
 	f = s.forecast("g")
 	f.wantLagAndLost(0, 108_000)
-	f.wantState(predictor.Lost)
+	f.wantState(forecast.Lost)
 	f.wantBetween("loss", f.Loss, 70*minute, 70*minute)
 }
 
@@ -67,7 +67,7 @@ func TestGroupStoppedForADay(t *testing.T) {
 	s.forecast("g").wantUsed(0.5)
 	s.end, s.start = base+88_000_000, base+perSegment
 	s.pollAt(day + 36*minute)
-	s.forecast("g").wantState(predictor.Lost)
+	s.forecast("g").wantState(forecast.Lost)
 	s.forecast("g").wantLagAndLost(88_000_000-perSegment, int64(perSegment))
 }
 
@@ -82,9 +82,9 @@ func TestSlowAndFastGroupOnOneTopic(t *testing.T) {
 		fast.committed, slow.committed = s.end, 900*model.Offset(t/second)
 	})
 	s.forecast("fast").wantNever("loss", s.forecast("fast").Loss)
-	s.forecast("fast").wantState(predictor.CaughtUp)
+	s.forecast("fast").wantState(forecast.CaughtUp)
 	f := s.forecast("slow")
-	f.wantState(predictor.Progressing)
+	f.wantState(forecast.Progressing)
 	f.wantUsed(0.5)
 	f.wantBetween("stopped", f.Stopped, 5*day+12*hour, 5*day+12*hour+16*minute)
 	f.wantBetween("loss", f.Loss, 10*day-2*hour, 10*day+5*hour)
@@ -123,7 +123,7 @@ func TestBurstFillsTheSizeLimit(t *testing.T) {
 	s.pollRange(35*second, 55*second, importing)
 	f = s.forecast("g")
 	f.wantBetween("loss", f.Loss, 60*second, 73*second+300*second)
-	if rule, _ := f.Rule.Get(); rule != predictor.BySize {
+	if rule, _ := f.Rule.Get(); rule != forecast.BySize {
 		t.Errorf("rule is %v, want size", rule)
 	}
 }
@@ -139,7 +139,7 @@ func TestUnreadTransactionMarkerIsNotALoss(t *testing.T) {
 	f := s.forecast("g")
 	f.wantNotLost()
 	f.wantLagAndLost(0, 0)
-	f.wantUnknown(predictor.SingleOffsetGap)
+	f.wantUnknown(forecast.SingleOffsetGap)
 }
 
 // The unread records of the old topic are lost, and the old committed offset does not apply to the
@@ -152,16 +152,16 @@ func TestRecreatedTopicInvalidatesTheCommit(t *testing.T) {
 	s.id, s.end = model.TopicID{2}, 500
 	s.pollAt(minute)
 	f := s.forecast("g")
-	f.wantUnknown(predictor.Recreated)
+	f.wantUnknown(forecast.Recreated)
 	if f.LostOffsets != 3698 {
 		t.Errorf("%d offsets counted as lost, want 3698", f.LostOffsets)
 	}
 	s.end = 30_000
 	s.pollAt(10 * hour)
-	s.forecast("g").wantUnknown(predictor.Recreated)
+	s.forecast("g").wantUnknown(forecast.Recreated)
 	g.committed = 20_000
 	s.pollAt(10*hour + pollInterval)
-	if reason, _ := s.forecast("g").Reason.Get(); reason == predictor.Recreated {
+	if reason, _ := s.forecast("g").Reason.Get(); reason == forecast.Recreated {
 		t.Error("reason is still Recreated after a new commit")
 	}
 	s.forecast("g").wantLagAndLost(10_000, 3698)
@@ -181,7 +181,7 @@ func TestCaughtUpGroupHasALossTimeIfStopped(t *testing.T) {
 	f.wantNever("loss", f.Loss)
 	f.wantUsed(0)
 	f.wantBetween("stopped", f.Stopped, now+50*1024*second, now+51*1024*second+300*second)
-	if rule, _ := f.Rule.Get(); rule != predictor.BySize {
+	if rule, _ := f.Rule.Get(); rule != forecast.BySize {
 		t.Errorf("rule is %v, want size", rule)
 	}
 }
@@ -240,7 +240,7 @@ func TestExpiredOffsetIsReported(t *testing.T) {
 	g.noCommit = true
 	s.pollAt(24 * hour)
 	f := s.forecast("g")
-	f.wantUnknown(predictor.ExpiredPosition)
+	f.wantUnknown(forecast.ExpiredPosition)
 	if f.Lag.IsKnown() || f.Position.IsKnown() {
 		t.Errorf("lag %v, committed offset %v after expiry, want both unknown", f.Lag, f.Position)
 	}

@@ -9,12 +9,13 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 const trimmedAt = model.Instant(1_700_000_000_000)
 
 // trimmed returns a predictor that has loaded some records and polled once. It merges above one record, and drops above 100.
-func trimmed(records []predictor.LossRecord) *predictor.Predictor {
+func trimmed(records []losses.Record) *predictor.Predictor {
 	for i := range records {
 		records[i].ID, records[i].Updated = int64(i+1), trimmedAt
 	}
@@ -26,10 +27,10 @@ func trimmed(records []predictor.LossRecord) *predictor.Predictor {
 }
 
 // closedLoss has ten deleted offsets, and then some skipped ones.
-func closedLoss(from, skipped model.Offset) predictor.LossRecord {
-	r := predictor.LossRecord{Deleted: predictor.OffsetRange{From: from, To: from + 10}, Lost: 10, ClosedAt: trimmedAt}
+func closedLoss(from, skipped model.Offset) losses.Record {
+	r := losses.Record{Deleted: losses.OffsetRange{From: from, To: from + 10}, Lost: 10, ClosedAt: trimmedAt}
 	if skipped > 0 {
-		r.Skipped = predictor.OffsetRange{From: from + 10, To: from + 10 + skipped}
+		r.Skipped = losses.OffsetRange{From: from + 10, To: from + 10 + skipped}
 	}
 	return r
 }
@@ -37,7 +38,7 @@ func closedLoss(from, skipped model.Offset) predictor.LossRecord {
 func TestClosedRecordsAreMergedByTopicAndDoubt(t *testing.T) {
 	otherTopic, open := closedLoss(600, 0), closedLoss(700, 0)
 	otherTopic.TopicID, open.ClosedAt = model.TopicID{7}, 0
-	records := []predictor.LossRecord{closedLoss(100, 0), closedLoss(200, 5), closedLoss(300, 0), closedLoss(400, 7), closedLoss(500, 0), otherTopic, open}
+	records := []losses.Record{closedLoss(100, 0), closedLoss(200, 5), closedLoss(300, 0), closedLoss(400, 7), closedLoss(500, 0), otherTopic, open}
 	want := []string{
 		"7: {700 710} has 10 certain, and 0 in doubt within {0 0}",
 		"6: {600 610} has 10 certain, and 0 in doubt within {0 0}",
@@ -67,8 +68,8 @@ func TestTheHardLimitDropsOpenRecordsLast(t *testing.T) {
 		60:  {"open": 60, "closed": 40},
 		110: {"open": 100},
 	} {
-		var records []predictor.LossRecord
-		for topic, r := range map[string]predictor.LossRecord{"open": open, "closed": closedLoss(100, 5), "expired": expired, "exempt": open} {
+		var records []losses.Record
+		for topic, r := range map[string]losses.Record{"open": open, "closed": closedLoss(100, 5), "expired": expired, "exempt": open} {
 			for i := range each {
 				r.Topic, r.Group = topic, fmt.Sprint(topic, i)
 				records = append(records, r)
@@ -82,7 +83,7 @@ func TestTheHardLimitDropsOpenRecordsLast(t *testing.T) {
 			t.Errorf("of %d each, it keeps %v, want %v", each, kept, want)
 		}
 		for topic, unreadTo := range map[string]model.Offset{"open": 115, "closed": 0, "expired": 0, "exempt": 0} {
-			isNoted := slices.Contains(m.DroppedLosses, predictor.DroppedLosses{Topic: topic, At: trimmedAt, UnreadTo: unreadTo})
+			isNoted := slices.Contains(m.DroppedLosses, losses.Dropped{Topic: topic, At: trimmedAt, UnreadTo: unreadTo})
 			if isNoted != (kept[topic] < each) {
 				t.Errorf("of %d each, it keeps %d on %s, and notes %+v", each, kept[topic], topic, m.DroppedLosses)
 			}
@@ -93,7 +94,7 @@ func TestTheHardLimitDropsOpenRecordsLast(t *testing.T) {
 func TestARecordStaysOpenWhileAnotherSidecarHasItsPartition(t *testing.T) {
 	open := closedLoss(100, 5)
 	open.Topic, open.ClosedAt = "orders", 0
-	p := trimmed([]predictor.LossRecord{open})
+	p := trimmed([]losses.Record{open})
 	for _, topic := range []string{"orders", "another"} {
 		p.Observe(&model.Snapshot{Started: trimmedAt, At: trimmedAt, Topics: map[string]model.Topic{topic: {Name: topic, Partitions: 1}}}, predictor.Rules{})
 		if isOpen := p.Report(trimmedAt).Losses[0].ClosedAt == 0; isOpen != (topic == "orders") {

@@ -6,20 +6,21 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 func TestRecallAfterAPollMergesLossRecords(t *testing.T) {
 	const now = model.Instant(1_700_000_000_000)
-	type records = []predictor.LossRecord
-	loss := func(id int64, group string, ago model.Millis, from, to model.Offset) predictor.LossRecord {
-		return predictor.LossRecord{
+	type records = []losses.Record
+	loss := func(id int64, group string, ago model.Millis, from, to model.Offset) losses.Record {
+		return losses.Record{
 			ID: id, Group: group, Topic: "orders", At: now.Add(-ago), Updated: now.Add(-ago),
-			Deleted: predictor.OffsetRange{From: from, To: to}, Lost: int64(to - from),
+			Deleted: losses.OffsetRange{From: from, To: to}, Lost: int64(to - from),
 		}
 	}
 	own := loss(1, "a", 5000, 10, 20)
 	skipped, recreated := own, loss(2, "a", 1000, 10, 20)
-	skipped.Skipped, recreated.TopicID = predictor.OffsetRange{From: 20, To: 90}, model.TopicID{7}
+	skipped.Skipped, recreated.TopicID = losses.OffsetRange{From: 20, To: 90}, model.TopicID{7}
 	for name, c := range map[string]struct{ other, want records }{
 		"the same record":          {records{own}, records{own}},
 		"seen at another poll":     {records{loss(4, "a", 3000, 12, 20)}, records{own}},

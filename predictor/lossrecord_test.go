@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
@@ -21,7 +21,7 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 	if first := r.timestamps[gap.from]; got.FromTime > first || got.FromTime < first.Add(-r.poll) || got.ToTime != r.timestamps[start] {
 		t.Errorf("record times are %v to %v, want %v to %v", got.FromTime, got.ToTime, first, r.timestamps[start])
 	}
-	upToCommit := predictor.OffsetRange{From: start, To: got.JumpedTo}
+	upToCommit := losses.OffsetRange{From: start, To: got.JumpedTo}
 	if got.Skipped.From != start || max(got.Skipped.To-gap.to, gap.to-got.Skipped.To) > 200 || got.Readable != upToCommit {
 		t.Errorf("skipped %v of which %v is readable, want %d to %d", got.Skipped, got.Readable, start, gap.to)
 	}
@@ -33,7 +33,7 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 	if until, _ := got.ReadableUntil.Get(); max(until.Sub(deleted), deleted.Sub(until)) > r.checkInterval {
 		t.Errorf("readable until %v, deleted at %v", until, deleted)
 	}
-	got.Readable, got.ReadableUntil, got.ReadableFromTime = predictor.OffsetRange{}, model.Maybe[model.Instant]{}, 0
+	got.Readable, got.ReadableUntil, got.ReadableFromTime = losses.OffsetRange{}, model.Maybe[model.Instant]{}, 0
 	got.ClosedAt = r.report.Losses[0].ClosedAt
 	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pair(0).SkippedOffsets != got.Skipped.Len() {
 		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pair(0).SkippedOffsets, got)
@@ -57,7 +57,7 @@ func TestAStoppedGroupHasOneRecordUntilItResumes(t *testing.T) {
 }
 
 func TestSamplesAreBoundedAndEveryPairKeepsItsLoss(t *testing.T) {
-	const groups = predictor.MaxLossRecords + 50
+	const groups = losses.MaxRecords + 50
 	s := newFixture(t, settings(hour, -1, 10*minute))
 	s.maxTimestamp, s.end = evenTimestamps(-2*hour, second), 7200
 	for i := range groups {

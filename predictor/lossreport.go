@@ -7,16 +7,67 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/losses"
 )
 
-// reportLosses returns copies of the loss records for a Report. A packed report gets the last list again if that is still right.
-func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
-	p.losses.sort()
-	out, isShared := p.losses.reported, true
-	if len(out) != len(p.losses.all) {
-		out, isShared = make([]LossRecord, len(p.losses.all)), false
+// recordLosses converts the losses just counted for one group on one partition to LossRecords, and adds them to the list.
+func (p *Predictor) recordLosses(key model.PairKey, g *model.Group, found []pairstate.Loss) {
+	for _, loss := range found {
+		if loss.Preexisting || loss.Uncounted {
+			// No counter shows which of these offsets are listed already, so leave those out here.
+			loss.From = max(loss.From, p.losses.RecordedUpTo(key, loss.Topic))
+			loss.Lost = loss.To - loss.From
+			if loss.Lost <= 0 {
+				continue
+			}
+		}
+		r := losses.Record{
+			Group:        key.Group,
+			Topic:        key.Topic,
+			Partition:    key.Partition,
+			TopicID:      loss.Topic,
+			External:     g.Kind == model.KindExternal,
+			At:           loss.At,
+			Updated:      loss.At,
+			Inferred:     loss.Inferred,
+			Expired:      loss.Expired,
+			Early:        loss.Early,
+			TopicDeleted: loss.TopicDeleted,
+			Deleted:      losses.OffsetRange{From: loss.From, To: loss.To},
+			Lost:         int64(loss.Lost),
+			FromTime:     loss.FromTime,
+			Presumed:     loss.Presumed,
+			Unwatched:    loss.Unwatched,
+		}
+		if loss.Uncounted {
+			r.Uncounted = r.Lost
+		}
+		if isOnlyDoubt := loss.Lost == 0; isOnlyDoubt {
+			r.JumpedTo = loss.JumpedTo
+		}
+		if loss.Skipped > 0 {
+			r.Skipped = losses.OffsetRange{From: loss.To, To: loss.To + loss.Skipped}
+			r.JumpedTo = max(r.Skipped.To, loss.JumpedTo)
+			r.MaybeRead = loss.MaybeRead
+			r.AutoReset = loss.AutoReset
+			r.BeyondEnd = loss.Why == pairstate.Foreign
+			r.Unsuspected = loss.AutoReset && !loss.Suspected // If a detector has found the same skip, add keeps that one instead.
+		}
+		if loss.AfterToolReset {
+			r.DoubtedAt = loss.At
+		}
+		p.losses.Add(r)
 	}
-	for i, stored := range p.losses.all {
+}
+
+// reportLosses returns copies of the loss records for a Report. A packed report gets the last list again if that is still right.
+func (p *Predictor) reportLosses(now model.Instant) []losses.Record {
+	p.losses.Sort()
+	out, isShared := p.reportedLosses, true
+	if len(out) != len(p.losses.All()) {
+		out, isShared = make([]losses.Record, len(p.losses.All())), false
+	}
+	for i, stored := range p.losses.All() {
 		r := p.reportLoss(stored, now)
 		if isShared && r != out[i] {
 			out, isShared = slices.Clone(out), false
@@ -25,30 +76,30 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 			out[i] = r
 		}
 	}
-	p.losses.reported = out
+	p.reportedLosses = out
 	return out
 }
 
 // reportLoss returns a copy of a record with the fields that only a Report has. It also tightens the stored timestamps, and
 // notes whether the record is closed.
-func (p *Predictor) reportLoss(stored *LossRecord, now model.Instant) LossRecord {
+func (p *Predictor) reportLoss(stored *losses.Record, now model.Instant) losses.Record {
 	stored.ReadByOverride = p.isReadByOverride(stored)
 	r := *stored
 	if part := p.partitionOf(r.Key(), r.TopicID); part != nil {
 		p.compareWithLog(&r, part, now)
 		r.AtGap, r.Unfollowed = p.standingOf(stored, part.state.Log())
-	} else if p.isWatchedElsewhere(&r) && now.Sub(r.Updated) <= maxLossRecordAge {
+	} else if p.isWatchedElsewhere(&r) && now.Sub(r.Updated) <= losses.MaxAge {
 		return r // Nothing shows that the record has closed.
 	}
 	r.ClosedAt = cmp.Or(r.ClosedAt, now)
-	if r.AtGap || r.unreadInLog().Len() > 0 {
+	if r.AtGap || r.UnreadInLog().Len() > 0 {
 		r.ClosedAt = 0
 	}
 	stored.ToTime, stored.UnreadToTime, stored.ClosedAt = r.ToTime, r.UnreadToTime, r.ClosedAt
 	return r
 }
 
-func (p *Predictor) isReadByOverride(r *LossRecord) bool {
+func (p *Predictor) isReadByOverride(r *losses.Record) bool {
 	deletedInDoubt := r.Uncertain() && r.Deleted.Len() > 0
 	isExplained := !r.External && pairstate.EarliestExplains(r.MaybeRead, r.BeyondEnd, deletedInDoubt)
 	isOnlyInDoubt := r.Skipped.Len() == 0 && r.JumpedTo > 0 && !deletedInDoubt && !r.External
@@ -56,20 +107,20 @@ func (p *Predictor) isReadByOverride(r *LossRecord) bool {
 }
 
 // isWatchedElsewhere reports whether a partition that was not polled still exists, as when its leader has left a sidecar.
-func (p *Predictor) isWatchedElsewhere(r *LossRecord) bool {
+func (p *Predictor) isWatchedElsewhere(r *losses.Record) bool {
 	topic, exists := p.snapshot.Topics[r.Topic]
 	return exists && topic.ID == r.TopicID
 }
 
 // compareWithLog sets the timestamps at the ends of a record's ranges, which of its offsets are readable, and until when.
-func (p *Predictor) compareWithLog(r *LossRecord, part *partition, now model.Instant) {
+func (p *Predictor) compareWithLog(r *losses.Record, part *partition, now model.Instant) {
 	log := part.state.Log()
 	r.ToTime = latestTimestamp(log, r.Deleted.To, r.ToTime)
-	if r.jumpEnd() == 0 {
+	if r.JumpEnd() == 0 {
 		return
 	}
-	r.UnreadToTime = latestTimestamp(log, r.unreadTo(), r.UnreadToTime)
-	r.setReadable(log.Start(), now)
+	r.UnreadToTime = latestTimestamp(log, r.UnreadTo(), r.UnreadToTime)
+	setReadable(r, log.Start(), now)
 	if r.Readable.Len() == 0 {
 		return
 	}
@@ -87,22 +138,22 @@ func (p *Predictor) compareWithLog(r *LossRecord, part *partition, now model.Ins
 }
 
 // setReadable fills in the fields on which the state of a skip depends.
-func (r *LossRecord) setReadable(logStart model.Offset, now model.Instant) {
-	if r.jumpEnd() <= max(logStart, r.jumpStart()) {
+func setReadable(r *losses.Record, logStart model.Offset, now model.Instant) {
+	if r.JumpEnd() <= max(logStart, r.JumpStart()) {
 		return
 	}
-	r.Readable = OffsetRange{max(logStart, r.jumpStart()), r.jumpEnd()}
-	r.RecentDoubt = r.DoubtedAt != 0 && isUnresolved(r.DoubtedAt, now) && r.Readable.From < r.unreadTo()
+	r.Readable = losses.OffsetRange{From: max(logStart, r.JumpStart()), To: r.JumpEnd()}
+	r.RecentDoubt = r.DoubtedAt != 0 && losses.IsUnresolved(r.DoubtedAt, now) && r.Readable.From < r.UnreadTo()
 }
 
 // standingOf returns the fields AtGap and Unfollowed for a stored record.
-func (p *Predictor) standingOf(r *LossRecord, log *history.Log) (atGap, unfollowed bool) {
+func (p *Predictor) standingOf(r *losses.Record, log *history.Log) (atGap, unfollowed bool) {
 	key := r.Key()
-	if r.jumpEnd() > 0 || r.Merged != nil {
+	if r.JumpEnd() > 0 || r.Merged != nil {
 		return false, false
 	}
 	// A return while the group is followed counts all that was deleted.
-	if p.losses.newest(key) != r {
+	if p.losses.Newest(key) != r {
 		return false, r.Uncounted > 0
 	}
 	pair := p.pairs.get(key)
@@ -128,4 +179,13 @@ func latestTimestamp(log *history.Log, offset model.Offset, earlier model.Instan
 		return below - 1
 	}
 	return earlier
+}
+
+// logStartOf returns the topic ID and the log start of a partition, and false if it is not watched.
+func (p *Predictor) logStartOf(key model.PartitionKey) (model.TopicID, model.Offset, bool) {
+	part := p.partitions.Get(key)
+	if part == nil {
+		return model.TopicID{}, 0, false
+	}
+	return part.state.ID(), part.state.Log().Start(), true
 }

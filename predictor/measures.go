@@ -2,6 +2,7 @@ package predictor
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
@@ -14,11 +15,11 @@ import (
 func perSecond(perMs float64, ok bool) model.Maybe[float64] { return model.MaybeOf(perMs*1000, ok) }
 
 // inputsOf returns the fields of Inputs that are the same for all groups on a partition.
-func inputsOf(part *logstate.Partition, now model.Instant) Inputs {
+func inputsOf(part *logstate.Partition, now model.Instant) forecast.Inputs {
 	log := part.Log()
 	settings := log.Settings()
 	size, sized := log.Bytes().Size()
-	in := Inputs{
+	in := forecast.Inputs{
 		LogStart:       model.MaybeOf(log.StartRead().Get()),
 		End:            model.MaybeOf(log.EndRead().Get()),
 		Size:           model.MaybeOf(size.Bytes, sized),
@@ -59,7 +60,7 @@ func failoverStart(s *model.Snapshot, polled *model.Partition, poll model.Millis
 
 // measure fills in the fields of f that need no prediction, such as the lag, the unread bytes and the share of retention
 // used. from is the first unread offset that is still in the log.
-func (fc *forecaster) measure(f *Forecast, from model.Offset) {
+func (fc *forecaster) measure(f *forecast.Forecast, from model.Offset) {
 	log := fc.log
 	// InputsAt is the oldest of the times as of which the log start, the log end and the committed offset are known.
 	_, startAt := fc.part.StartUnchanged()
@@ -111,7 +112,7 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 
 // measureProgress fills in when a group that is behind last made progress, and how much it has lately read of what was
 // written.
-func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
+func (fc *forecaster) measureProgress(f *forecast.Forecast, pair *pairstate.Pair) {
 	tracker := pair.Consumer()
 	f.ProgressAt = model.MaybeOf(tracker.ProgressAt(), tracker.ProgressAt() != 0)
 	// Unmoved means that no poll has seen progress. Backdated means that ProgressAt precedes the first poll of the group.
@@ -124,7 +125,7 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 	case has(fc.turns, pair):
 		readPerMs, period = tracker.RecentRate(waitUnit)
 		writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
-	case f.State == model.Known(Batch):
+	case f.State == model.Known(forecast.Batch):
 		f.Inputs.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
 		if schedule, known := tracker.BatchSchedule(fc.now, fc.log.Poll()); known {
 			_, latest := schedule.NextRun(fc.log.Poll())
@@ -135,7 +136,7 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 			readPerMs, period = runRate, runPeriod
 			writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
 		}
-	case f.State == model.Known(Progressing):
+	case f.State == model.Known(forecast.Progressing):
 		trend, known := fc.fitTrend(tracker)
 		if !known {
 			return

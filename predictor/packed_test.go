@@ -6,27 +6,28 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestAReportReadsAsItWasPacked(t *testing.T) {
 	p := predictor.New(predictor.Config{Poll: pollInterval})
-	withoutB := func(f *predictor.Forecast) bool {
+	withoutB := func(f *forecast.Forecast) bool {
 		f.LostOffsets++
 		return f.Key.Group != "b"
 	}
 	for at := hour; at < hour+30*minute; at += pollInterval {
 		r := pollDeletingLogs(t, p, at, "a", "b", "c")
 		pairs, outlooks := reporttest.Pairs(r), maps.Collect(r.Outlooks())
-		if pairs[1].Status != predictor.StatusNeverCommitted {
+		if pairs[1].Status != forecast.StatusNeverCommitted {
 			t.Fatalf("the second pair is %v", pairs[1].Status)
 		}
 		repacked := r.With(pairs, outlooks)
-		var kept []predictor.Forecast
+		var kept []forecast.Forecast
 		for i, f := range pairs {
 			// ReportUnder computes the pair without packing it. It accepts coarser timestamps, so its times may differ.
 			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), r.At)
-			isSame := func(u predictor.Forecast) bool {
+			isSame := func(u forecast.Forecast) bool {
 				return u.Key == f.Key && u.Status == f.Status && u.Position == f.Position && u.Inputs == f.Inputs
 			}
 			if !slices.ContainsFunc(under.Pairs, isSame) || under.Partitions[f.Key.PartitionKey].Active != outlooks[f.Key.PartitionKey].Active {
@@ -46,8 +47,8 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 }
 
 func TestAPartitionWithOnlyForecastsHasNoOutlook(t *testing.T) {
-	for _, r := range []*predictor.Report{{}, predictor.Report{}.With([]predictor.Forecast{{}}, nil)} {
-		if _, ok := r.Outlook(predictor.Forecast{}.Key.PartitionKey); ok || len(maps.Collect(r.Outlooks())) > 0 {
+	for _, r := range []*forecast.Report{{}, forecast.Report{}.With([]forecast.Forecast{{}}, nil)} {
+		if _, ok := r.Outlook(forecast.Forecast{}.Key.PartitionKey); ok || len(maps.Collect(r.Outlooks())) > 0 {
 			t.Errorf("a report of %d pairs has an outlook", r.Len())
 		}
 	}

@@ -6,10 +6,11 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 func TestUnsetConfigUsesDefaults(t *testing.T) {
-	forecast := func(cfg predictor.Config) predictor.Forecast {
+	forecast := func(cfg predictor.Config) forecast.Forecast {
 		s := newFixture(t, settings(7*day, 10*mib, 7*day))
 		s.pred = predictor.New(cfg)
 		g := s.addGroup("g", 0)
@@ -56,7 +57,7 @@ func TestClockThatJumps(t *testing.T) {
 	}
 	f := s.forecast("g")
 	f.wantNotLost()
-	f.wantState(predictor.Progressing)
+	f.wantState(forecast.Progressing)
 	after, ok := f.Loss.Get()
 	if off := after.Sub(before); !ok || max(off, -off) > 10*minute {
 		t.Errorf("the loss was expected at %v, and is now at %v (%v)", before, after, ok)

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 func TestLogsDescribeHowEachGroupProgresses(t *testing.T) {
@@ -16,8 +16,8 @@ func TestLogsDescribeHowEachGroupProgresses(t *testing.T) {
 			s.end = model.Offset(now / second)
 			slow.committed, live.committed = s.end/2, s.end-3
 		})
-		want := map[string]predictor.Progress{
-			"stopped": {Status: predictor.StatusStopped, Rate: model.Known(0.0)},
+		want := map[string]forecast.Progress{
+			"stopped": {Status: forecast.StatusStopped, Rate: model.Known(0.0)},
 			"slow":    {Rate: model.Known(0.5), FallsBehind: true},
 			"live":    {KeepsUp: true},
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
@@ -30,7 +30,7 @@ func TestFloorIsNeverLate(t *testing.T) {
 			floor, ok := f.Floor.Get()
 			actual, deleted := w.lossOf(f.committed)
 			state, _ := f.State.Get()
-			if !ok || state == predictor.Lost {
+			if !ok || state == forecast.Lost {
 				continue
 			}
 			floors++
@@ -72,7 +72,7 @@ func ruleOf(s model.Settings) string {
 }
 
 // inconsistency describes the first invariant that f violates, or returns "".
-func inconsistency(f predictor.Forecast) string {
+func inconsistency(f forecast.Forecast) string {
 	at := func(m model.Maybe[model.Instant], unknown model.Instant) model.Instant {
 		if v, ok := m.Get(); ok {
 			return v

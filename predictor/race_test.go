@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -44,7 +45,7 @@ type raceForecast struct {
 	at        model.Instant
 	committed model.Offset
 	end       model.Offset
-	predictor.Forecast
+	forecast.Forecast
 }
 
 // raceCheck holds the log start and the committed offset after a retention check.
@@ -184,10 +185,10 @@ func (r *race) loss(at model.Instant) (model.Instant, bool) {
 type score struct {
 	errors          [4][]float64 // relative errors, by time left: up to 0.1, 0.3, 1 and more retention periods
 	missing         [4]int       // polls that forecast no loss although one followed
-	unknown         map[predictor.Reason]int
+	unknown         map[forecast.Reason]int
 	alarms          int // safe polls that forecast a loss within two retention periods
 	safe            int // polls that no loss followed
-	states          map[predictor.State]int
+	states          map[forecast.State]int
 	flips           int // state changes
 	flaps           int // times a loss forecast appeared
 	pages           int
@@ -196,8 +197,8 @@ type score struct {
 }
 
 func (r *race) score() score {
-	sc := score{states: map[predictor.State]int{}, unknown: map[predictor.Reason]int{}}
-	var before predictor.State
+	sc := score{states: map[forecast.State]int{}, unknown: map[forecast.Reason]int{}}
+	var before forecast.State
 	appeared, paging := false, false
 	until := r.now
 	for _, l := range r.forecasts {
@@ -210,7 +211,7 @@ func (r *race) score() score {
 			sc.flips++
 		}
 		before = state
-		if state == predictor.Lost {
+		if state == forecast.Lost {
 			appeared, paging = false, false
 			continue
 		}

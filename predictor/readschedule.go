@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/checktime"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/lookup"
@@ -42,8 +43,8 @@ func (p *Predictor) newReadPlan() readPlan {
 
 // addPair notes which of the partition's offsets must be read at every poll, given f, the forecast for one group on it.
 // It also updates the partition's soonest loss time, and sets e.hasPosition for readSchedule.
-func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
-	if f.stalledWhileRunning(e.group) {
+func (plan readPlan) addPair(e *entry, f *forecast.Forecast, now model.Instant) {
+	if stalledWhileRunning(f, e.group) {
 		// The last stable offset shows whether the group is waiting for an open transaction.
 		plan.lastStable[e.part.key] = true
 	}
@@ -52,7 +53,7 @@ func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
 	if e.hasPosition && !reads.needsLogStart {
 		reads.needsLogStart = mayLoseSoon(f, e.part.state.Log(), now) || mayHaveStopped(f, e, now)
 	}
-	if f.State != model.Known(Lost) {
+	if f.State != model.Known(forecast.Lost) {
 		// f.Stopped is when the group would lose records if it stopped now.
 		reads.firstLoss = min(reads.firstLoss, f.Stopped.Or(model.Forever))
 	}
@@ -143,9 +144,9 @@ func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) 
 
 // mayLoseSoon reports whether retention may delete an unread record of the pair within nearPolls polls. It is also true
 // if the time left is unknown.
-func mayLoseSoon(f *Forecast, log *history.Log, now model.Instant) bool {
+func mayLoseSoon(f *forecast.Forecast, log *history.Log, now model.Instant) bool {
 	// SingleOffsetGap means that the committed offset is just one below the log start.
-	if !f.Lag.IsKnown() || f.Reason == model.Known(SingleOffsetGap) {
+	if !f.Lag.IsKnown() || f.Reason == model.Known(forecast.SingleOffsetGap) {
 		return true
 	}
 	// Floor is a lower bound on the deletion time of the next unread record, and Stopped is the best estimate of that
@@ -162,7 +163,7 @@ func mayLoseSoon(f *Forecast, log *history.Log, now model.Instant) bool {
 // mayHaveStopped reports whether a group with unread records has no consumers or has missed a commit. It reacts sooner
 // than StatusStopped. The caller then reads the log start offset at every poll, to notice a DeleteRecords call before
 // the group resumes: afterwards, the group's offset reset would look like catching up.
-func mayHaveStopped(f *Forecast, e *entry, now model.Instant) bool {
+func mayHaveStopped(f *forecast.Forecast, e *entry, now model.Instant) bool {
 	if f.Lag.Or(0) == 0 || !f.Status.Expected() {
 		return false
 	}
@@ -171,7 +172,7 @@ func mayHaveStopped(f *Forecast, e *entry, now model.Instant) bool {
 	}
 	tracker, poll := e.pair.Consumer(), e.part.state.Log().Poll()
 	pause := now.Sub(tracker.State().ActiveAt) - poll/2 // Subtract half a poll interval to allow for jitter.
-	return pause > poll && pause > min(tracker.CommitInterval(), commitLagAge)
+	return pause > poll && pause > min(tracker.CommitInterval(), forecast.CommitLagAge)
 }
 
 // nextSizeRead returns when the size of a log under retention.bytes must next be read, which is at most longest after

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -85,9 +86,9 @@ func (r *scheduledReads) poll() {
 	}
 }
 
-func isLost(f predictor.Forecast) bool {
+func isLost(f forecast.Forecast) bool {
 	state, ok := f.State.Get()
-	return ok && state == predictor.Lost
+	return ok && state == forecast.Lost
 }
 
 // Retention checks are many polls apart. Deferring log start reads must change neither when a loss

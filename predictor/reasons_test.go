@@ -4,46 +4,46 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Each case checks the reason for an unknown forecast, and whether a floor remains.
 func TestReasons(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		want  predictor.Reason
+		want  forecast.Reason
 		polls int
 		floor bool
 		setup func(s *fixture, g *fakeGroup)
 	}{
-		{"log never read", predictor.Unreadable, 2, false, func(s *fixture, _ *fakeGroup) {
+		{"log never read", forecast.Unreadable, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.editPartition(func(p *model.Partition) { p.LogStart, p.End = model.Read[model.Offset]{}, model.Read[model.Offset]{} })
 		}},
-		{"config denied", predictor.ConfigUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
+		{"config denied", forecast.ConfigUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.editSnapshot = func(snap *model.Snapshot) {
 				snap.Topics["t"] = model.Topic{Name: "t", Partitions: 1, ID: s.id, Unreadable: true}
 			}
 		}},
-		{"config read, then denied", predictor.ConfigUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
+		{"config read, then denied", forecast.ConfigUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.editSnapshot = func(snap *model.Snapshot) {
 				topic := snap.Topics["t"]
 				topic.Unreadable = true
 				snap.Topics["t"] = topic
 			}
 		}},
-		{"sizes denied", predictor.SizeUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
+		{"sizes denied", forecast.SizeUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.settings.RetentionMs, s.settings.RetentionBytes, s.recordSize = -1, gib, 0
 		}},
-		{"tiered under a size limit", predictor.SizeUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
+		{"tiered under a size limit", forecast.SizeUnreadable, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.settings.RetentionMs, s.settings.RetentionBytes, s.settings.Tiered = -1, gib, true
 		}},
-		{"records without timestamps", predictor.NoTimestamps, 2, false, func(s *fixture, _ *fakeGroup) {
+		{"records without timestamps", forecast.NoTimestamps, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
 			s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.Stamped]{} })
 		}},
-		{"consumption rate unknown", predictor.NotEnoughHistory, 1, true, func(*fixture, *fakeGroup) {}},
-		{"committed offset beyond the end", predictor.BeyondEnd, 2, false, func(_ *fixture, g *fakeGroup) { g.committed = 2000 }},
-		{"one offset missing", predictor.SingleOffsetGap, 1, false, func(s *fixture, g *fakeGroup) { s.start, g.committed = 100, 99 }},
+		{"consumption rate unknown", forecast.NotEnoughHistory, 1, true, func(*fixture, *fakeGroup) {}},
+		{"committed offset beyond the end", forecast.BeyondEnd, 2, false, func(_ *fixture, g *fakeGroup) { g.committed = 2000 }},
+		{"one offset missing", forecast.SingleOffsetGap, 1, false, func(s *fixture, g *fakeGroup) { s.start, g.committed = 100, 99 }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newFixture(t, settings(day, -1, 7*day))
@@ -87,8 +87,8 @@ func TestUnknownGroups(t *testing.T) {
 		}
 	}
 	s.pollAt(0)
-	want := map[string]predictor.Reason{"share": predictor.UnsupportedGroup, "refused": predictor.Unreadable,
-		"pending": predictor.Unreadable, "new": predictor.NoCommit}
+	want := map[string]forecast.Reason{"share": forecast.UnsupportedGroup, "refused": forecast.Unreadable,
+		"pending": forecast.Unreadable, "new": forecast.NoCommit}
 	if len(s.report.UnknownGroups) != len(want) {
 		t.Errorf("unknown groups are %v, want %v", s.report.UnknownGroups, want)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -99,7 +99,7 @@ func TestAReplacedGroupOnlyWarns(t *testing.T) {
 			if paged[oldID] != c.pages || f.LostOffsets == 0 {
 				t.Errorf("paged: %t, want %t; %d lost", paged[oldID], c.pages, f.LostOffsets)
 			}
-			if u := nearness.Of(f.Forecast, s.now); !c.pages && (f.Status != predictor.StatusAbandoned || u != nearness.Warning) {
+			if u := nearness.Of(f.Forecast, s.now); !c.pages && (f.Status != forecast.StatusAbandoned || u != nearness.Warning) {
 				t.Errorf("it is %v and %v, want abandoned and a warning", f.Status, u)
 			}
 		})

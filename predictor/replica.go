@@ -4,34 +4,21 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/checktime"
 	"kafka-retention-exporter/predictor/internal/retention"
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// ReplicaOutlook is what retention will do next to a replica whose segment files the exporter reads.
-type ReplicaOutlook struct {
-	// Next is the time of the next retention check that deletes a segment, or model.Forever if no check will.
-	Next model.Maybe[model.Instant]
-	// Segments, Bytes and Offsets say how much the retention check at Next deletes.
-	Segments int
-	Bytes    model.Bytes
-	Offsets  model.Offset
-	// Blocker is the base offset of the first segment that retention.ms still keeps. It is known only if the next segment
-	// is already older than retention.ms, and so is kept only because deletion stops at this one.
-	Blocker model.Maybe[model.Offset]
-	Newest  model.Maybe[model.Instant] // Newest is the largest timestamp in the replica.
-}
-
 // replicaOutlooks returns what retention will do next to each replica whose segment files the last poll read from disk.
 // For compacted and tiered replicas, the next deletion is left unknown. report must already hold the partitions'
 // outlooks.
-func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model.PartitionKey]ReplicaOutlook {
+func (p *Predictor) replicaOutlooks(report *forecast.Report, now model.Instant) map[model.PartitionKey]forecast.ReplicaOutlook {
 	local, ok := p.snapshot.Local.FreshSince(p.snapshot.Started)
 	if !ok {
 		return nil
 	}
-	all := make(map[model.PartitionKey]ReplicaOutlook, len(local.Replicas))
+	all := make(map[model.PartitionKey]forecast.ReplicaOutlook, len(local.Replicas))
 	broker := p.snapshot.Brokers[local.ID]
 	var files segments.Files
 	for key, replica := range local.Replicas {
@@ -40,7 +27,7 @@ func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model
 		if !hasSettings || len(files) == 0 {
 			continue
 		}
-		out := ReplicaOutlook{
+		out := forecast.ReplicaOutlook{
 			Newest:  model.Known(files[len(files)-1].Newest),
 			Blocker: blockingSegment(replica.Segments, &settings, now),
 		}
@@ -54,7 +41,7 @@ func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model
 				outlook, _ := report.Outlook(key)
 				next = outlook.NextDeletion.Or(next)
 			}
-			out.runCheck(replica, settings, next, broker.Release())
+			runCheck(&out, replica, settings, next, broker.Release())
 		}
 		all[key] = out
 	}
@@ -74,7 +61,7 @@ func fileDue(f segments.File, set *model.Settings, now model.Instant) model.Inst
 }
 
 // runCheck sets Next to at, and fills in what a retention check at that time deletes from the replica.
-func (o *ReplicaOutlook) runCheck(r *model.LocalReplica, set model.Settings, at model.Instant, release model.Release) {
+func runCheck(o *forecast.ReplicaOutlook, r *model.LocalReplica, set model.Settings, at model.Instant, release model.Release) {
 	o.Next = model.Known(at)
 	if at == model.Forever {
 		return

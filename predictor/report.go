@@ -1,144 +1,39 @@
 package predictor
 
 import (
-	"iter"
-
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
-
-// Report holds the forecasts that follow from one poll. The forecasts, ordered by group, topic and partition, and the
-// outlooks of all polled partitions are stored as encoded bytes, and are read through the methods.
-type Report struct {
-	At model.Instant
-	// Replicas holds an outlook for each replica whose segment files the exporter reads.
-	Replicas map[model.PartitionKey]ReplicaOutlook
-	// Groups holds an outlook for each group whose offsets can expire, by group name.
-	Groups map[string]GroupOutlook
-	// UnknownGroups holds the groups whose partitions cannot be determined.
-	UnknownGroups map[string]Reason
-	// Audit is the accuracy of earlier forecasts.
-	Audit Audit
-	// Attention tells the collector which reads from Kafka the next polls may put off, and until when.
-	Attention model.Attention
-	// Sample lists the groups and partitions where unread records may soon be deleted, or where the group may rewind to
-	// records that it has skipped. Until the next poll, the caller should read their offsets every model.SampleInterval
-	// and pass them to ObserveSamples.
-	Sample []model.PairKey
-	// Losses are the recorded losses, the most recently updated first. Successive reports share the
-	// list while it does not change.
-	Losses []LossRecord
-	// DroppedLosses is empty unless Losses is incomplete, because there were too many.
-	DroppedLosses []DroppedLosses
-
-	packed packedReport
-}
-
-// With returns a copy of the report that has the given forecasts and outlooks in place of its own.
-func (r Report) With(pairs []Forecast, outlooks map[model.PartitionKey]Outlook) *Report {
-	r.packed = pack(r.At, pairs, outlooks)
-	return &r
-}
-
-// Len returns the number of forecasts in the report, which has one per group and partition.
-func (r *Report) Len() int { return len(r.packed.pairs) }
-
-// Key returns the key of the i-th pair. It is much cheaper than Pair.
-func (r *Report) Key(i int) model.PairKey { return r.packed.key(i) }
-
-// Pair returns the forecast of the i-th pair.
-func (r *Report) Pair(i int) (f Forecast) {
-	r.packed.load(i, &f)
-	return f
-}
-
-// All yields the forecasts in order. Callers must not modify a yielded forecast, or keep it beyond its iteration.
-func (r *Report) All() iter.Seq2[int, *Forecast] {
-	return func(yield func(int, *Forecast) bool) {
-		var f Forecast
-		for i := range r.Len() {
-			r.packed.load(i, &f)
-			if !yield(i, &f) {
-				return
-			}
-		}
-	}
-}
-
-// Derive returns a copy of the report with only the forecasts that keep accepts. keep gets a copy of each forecast and
-// may change it, except for the key and the group's state and kind.
-func (r *Report) Derive(keep func(*Forecast) bool) *Report {
-	out := *r
-	var f Forecast
-	out.packed.pairs = nil
-	rows := newForecastRows(r.packed.at, len(r.packed.partitions.keys), 0)
-	for i, pair := range r.packed.pairs {
-		r.packed.load(i, &f)
-		if keep(&f) {
-			pair.row = rows.add(pair.partition, &f)
-			out.packed.pairs = append(out.packed.pairs, pair)
-		}
-	}
-	out.packed.forecasts = rows.finish()
-	return &out
-}
-
-// WriteRate returns that field of a partition's outlook, at a fraction of the cost of Outlook.
-func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
-	if rank, ok := r.packed.outlookRank(key); ok {
-		rate = r.packed.writeRate(rank)
-	}
-	return rate
-}
-
-// Outlook returns the outlook of a partition. ok is false if the partition was not polled.
-func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
-	rank, ok := r.packed.outlookRank(key)
-	if ok {
-		o = r.packed.outlook(rank)
-	}
-	return o, ok
-}
-
-// Outlooks yields the outlook of every polled partition, in no particular order.
-func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
-	return func(yield func(model.PartitionKey, Outlook) bool) {
-		for rank, key := range r.packed.partitions.keys {
-			if r.packed.outlookRows[rank] != noOutlook && !yield(key, r.packed.outlook(int32(rank))) {
-				return
-			}
-		}
-	}
-}
 
 // Report forecasts every group on each of its partitions as of now, and chooses what to read from Kafka before and
 // during the next poll. It works through one partition at a time, so that all groups on a partition share one
 // calculation of the segments' deletion times.
 //
 // Report also stores what later polls need from each forecast, such as its offset's expiry.
-func (p *Predictor) Report(now model.Instant) *Report {
-	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
+func (p *Predictor) Report(now model.Instant) *forecast.Report {
+	r := &forecast.Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]forecast.Reason{}}
 	if p.snapshot == nil {
 		return r
 	}
 	p.stopped.narrowAll()
 	entries := p.entries(r.UnknownGroups)
 	p.describeTopics(entries)
-	out := newPacker(r, &p.index)
+	out := p.index.startPacking(r)
 	reads := p.newReadPlan()
-	r.Losses, r.DroppedLosses = p.reportLosses(now), p.losses.listDropped()
+	r.Losses, r.DroppedLosses = p.reportLosses(now), p.losses.ListDropped()
 	awaitsRewind := p.awaitingRewind(r.Losses, now)
 	var samples sampleCandidates
-	var f Forecast
+	var f forecast.Forecast
 	for _, part := range p.index.sorted {
 		fc := p.forecaster.reset(part, now)
 		unconsumedAtRisk := false
 		for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
 			e := &entries[i]
-			f = Forecast{}
+			f = forecast.Forecast{}
 			fc.forecast(&f, e)
-			unconsumedAtRisk = unconsumedAtRisk || f.Unconsumed.atRisk()
+			unconsumedAtRisk = unconsumedAtRisk || f.Unconsumed.AtRisk()
 			if e.pair != nil {
-				held := f.holdConclusions(e.pair, p.snapshot.Started, now)
+				held := holdConclusions(&f, e.pair, p.snapshot.Started, now)
 				e.pair.ObserveReport(fc.log, held)
 				e.rememberExpiry(now)
 				observeBacklog(&f, e)
@@ -146,16 +41,25 @@ func (p *Predictor) Report(now model.Instant) *Report {
 			p.index.addTopicFields(e, &f)
 			samples.add(i, e, &f, awaitsRewind[f.Key], now)
 			reads.addPair(e, &f, now)
-			out.setPair(i, &f)
+			out.SetPair(i, &f)
 		}
 		outlook := reviewDeferred(part, fc.outlook(), unconsumedAtRisk)
 		reads.probes.add(part, outlook.NextDeletion, now)
-		out.setOutlook(part, outlook)
+		out.SetOutlook(part.rank, outlook)
 	}
-	out.finish()
+	out.Finish()
 	r.Replicas = p.replicaOutlooks(r, now)
 	r.Groups = groupOutlooks(p.groups, &p.index)
 	r.Sample = samples.choose(entries)
 	r.Attention = p.readSchedule(reads, entries, now)
 	return r
+}
+
+// startPacking attaches packed storage for the index's entries to r, and returns the writer that fills in its rows.
+func (x *index) startPacking(r *forecast.Report) *forecast.Packer {
+	w := forecast.NewPacker(r, x.order(), len(x.groups), len(x.entries), &x.sizes)
+	for i := range x.entries {
+		w.AddPair(x.entries[i].group, x.entries[i].part.rank)
+	}
+	return w
 }

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // commitFor makes the group commit an offset for a while, during which it reads nothing.
@@ -29,7 +30,7 @@ func TestCommittingALongDeletedOffsetIsNoLoss(t *testing.T) {
 				r.runUntil(10*minute + model.Millis(seed)*4*second)
 				r.afterPoll = func() {
 					r.publish()
-					if f := r.report.Pair(0); f.State == model.Known(predictor.Lost) || f.Position != model.Known(r.simulation.committed) {
+					if f := r.report.Pair(0); f.State == model.Known(forecast.Lost) || f.Position != model.Known(r.simulation.committed) {
 						t.Errorf("the state is %v and the committed offset %v, want %d and no loss", f.State, f.Position, r.simulation.committed)
 					}
 				}
@@ -112,7 +113,7 @@ func TestAReplayThatRetentionOvertakesIsALoss(t *testing.T) {
 		r.runUntil(25 * minute)
 		start := r.log.Start()
 		r.commitFor(from(r), 15*minute)
-		if f := r.report.Pair(0); f.State != model.Known(predictor.Lost) || f.LostOffsets == 0 || f.LostOffsets > int64(r.log.Start()-start) {
+		if f := r.report.Pair(0); f.State != model.Known(forecast.Lost) || f.LostOffsets == 0 || f.LostOffsets > int64(r.log.Start()-start) {
 			t.Errorf("%s: the state is %v with %d lost, and %d were deleted", name, f.State, f.LostOffsets, r.log.Start()-start)
 		}
 	}

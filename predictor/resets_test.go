@@ -8,6 +8,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // client is a consumer with a fetch buffer, periodic commits and auto.offset.reset.
@@ -64,7 +66,7 @@ type resetRun struct {
 	simulation
 	client
 	noSamples, down bool
-	report          *predictor.Report
+	report          *forecast.Report
 	reported        []model.Instant // when the counters rose
 	counted         int64
 	samples         int
@@ -284,7 +286,7 @@ func (r *resetRun) wantOnlyDoubt() {
 }
 
 // isOnlyInDoubt reports whether a record calls no offset certain, and raises no alert.
-func isOnlyInDoubt(r predictor.LossRecord) bool {
+func isOnlyInDoubt(r losses.Record) bool {
 	return r.OnlyListed() && r.Account().CertainRecords == 0
 }
 

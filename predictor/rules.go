@@ -3,6 +3,7 @@ package predictor
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // groupTopic names a group on a topic.
@@ -45,7 +46,7 @@ func (p *Predictor) startsAtEarliest(gt groupTopic) bool {
 
 // Revise replaces the rules of the last poll, for the next report. skips are losses with skipped offsets, which are
 // added unless they are already listed.
-func (p *Predictor) Revise(rules Rules, skips []LossRecord) {
+func (p *Predictor) Revise(rules Rules, skips []losses.Record) {
 	p.rules = rules
 	if p.snapshot == nil {
 		return
@@ -60,7 +61,7 @@ func (p *Predictor) Revise(rules Rules, skips []LossRecord) {
 		pair.SetRequired(required[gt])
 	}
 	for _, r := range skips {
-		p.losses.addSavedSkip(r)
+		p.losses.AddSavedSkip(r)
 	}
 	p.completePositions()
 	p.observeRewinds()

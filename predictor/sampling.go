@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // ObserveSamples takes the offsets that the caller has read since the last poll for the groups and partitions listed in
@@ -14,7 +15,7 @@ func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 		if pair := p.pairs.get(s.Key); pair != nil {
 			g := p.snapshot.Groups[s.Key.Group]
 			losses := pair.ObserveSample(&g, s)
-			p.losses.record(s.Key, &g, losses)
+			p.recordLosses(s.Key, &g, losses)
 			lost = lost || len(losses) > 0
 			p.observeSampledRewind(s, pair.Offset().Topic)
 		}
@@ -54,7 +55,7 @@ type sampleCandidate struct {
 // add lists e, the i-th entry of the report, as a candidate if its committed offset should be read between polls. It
 // first clears the mark that the previous report's choice left on e.pair. awaitsRewind is set if the group has skipped
 // records that it could still rewind to.
-func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, awaitsRewind bool, now model.Instant) {
+func (all *sampleCandidates) add(i int32, e *entry, f *forecast.Forecast, awaitsRewind bool, now model.Instant) {
 	if e.pair == nil {
 		return
 	}
@@ -93,7 +94,7 @@ func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
 
 // priorityOf returns how important it is to read a pair's offset between polls in order to detect a loss. It returns
 // false if the pair needs no such samples.
-func priorityOf(f *Forecast, e *entry, now model.Instant) (samplePriority, bool) {
+func priorityOf(f *forecast.Forecast, e *entry, now model.Instant) (samplePriority, bool) {
 	g, pair := e.group, e.pair
 	switch {
 	case g.Kind == model.KindExternal || pair.Offset().Removed:
@@ -102,17 +103,17 @@ func priorityOf(f *Forecast, e *entry, now model.Instant) (samplePriority, bool)
 		return sampleUndecided, true
 	case pair.Losses().BelowLogStart():
 		// A group below the log start that still commits may lose further records before the next poll.
-		return sampleRunning, f.Status == StatusActive
+		return sampleRunning, f.Status == forecast.StatusActive
 	case !deletionIsNear(f, e, now):
 		return 0, false
-	case f.Status == StatusActive:
+	case f.Status == forecast.StatusActive:
 		return sampleRunning, true
 	}
-	return sampleStopped, f.Status == StatusStopped
+	return sampleStopped, f.Status == forecast.StatusStopped
 }
 
 // deletionIsNear reports whether retention may pass the committed offset of a lagging group within the next polls.
-func deletionIsNear(f *Forecast, e *entry, now model.Instant) bool {
+func deletionIsNear(f *forecast.Forecast, e *entry, now model.Instant) bool {
 	horizon := now.Add(nearPolls * e.part.state.Log().Poll())
 	// f.Floor is a lower bound on the deletion time, and f.Used is the share of retention that the lag takes up.
 	floorIsNear := f.Floor.Or(now) <= horizon

@@ -4,14 +4,14 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // sharePoll is the input and the expected result of one poll of a share group.
 type sharePoll struct {
 	shareStart, unfinished model.Offset // unfinished is -1 if the broker does not report it
 	start, end             model.Offset
-	state                  predictor.State // 0: any but lost
+	state                  forecast.State // 0: any but lost
 	lost                   int64
 }
 
@@ -39,32 +39,32 @@ func TestShareGroupLossCount(t *testing.T) {
 	for name, polls := range map[string][]sharePoll{
 		"as on a broker": {
 			{0, 95, 0, 100, 0, 0}, {5, 94, 0, 100, 0, 0},
-			{5, 94, 20, 100, predictor.Lost, 15}, // 14 to 15
+			{5, 94, 20, 100, forecast.Lost, 15}, // 14 to 15
 			{10, 80, 20, 100, 0, 15}, {20, 80, 20, 100, 0, 15},
-			{20, 80, 60, 100, predictor.Lost, 55},
-			{20, 80, 60, 120, predictor.Lost, 55}, // new records add no loss
+			{20, 80, 60, 100, forecast.Lost, 55},
+			{20, 80, 60, 120, forecast.Lost, 55}, // new records add no loss
 		},
 		"everything read, start offset stays 0": {
-			{0, 0, 0, 100, predictor.CaughtUp, 0}, {0, 0, 50, 100, predictor.CaughtUp, 0}, {0, 0, 100, 100, predictor.CaughtUp, 0},
+			{0, 0, 0, 100, forecast.CaughtUp, 0}, {0, 0, 50, 100, forecast.CaughtUp, 0}, {0, 0, 100, 100, forecast.CaughtUp, 0},
 		},
 		"everything read, then it stops": {
-			{0, 0, 0, 100, predictor.CaughtUp, 0}, {0, 0, 0, 100, predictor.CaughtUp, 0},
+			{0, 0, 0, 100, forecast.CaughtUp, 0}, {0, 0, 0, 100, forecast.CaughtUp, 0},
 			{0, 50, 50, 150, 0, 0},
-			{0, 50, 120, 150, predictor.Lost, 20},
+			{0, 50, 120, 150, forecast.Lost, 20},
 		},
-		"deleted records may have been read": {{0, 50, 0, 100, 0, 0}, {0, 50, 40, 100, 0, 0}, {0, 50, 70, 100, predictor.Lost, 50}},
-		"one offset":                         {{50, 50, 50, 100, 0, 0}, {50, 50, 51, 100, 0, 0}, {50, 50, 60, 100, predictor.Lost, 10}},
-		"first seen with a loss":             {{0, 90, 50, 100, predictor.Lost, 0}, {0, 90, 60, 100, predictor.Lost, 10}},
-		"resumes at the log start":           {{0, 100, 0, 100, 0, 0}, {0, 100, 50, 100, predictor.Lost, 50}, {50, 50, 50, 100, 0, 50}},
-		"offset reset by an operator":        {{0, 0, 0, 100, predictor.CaughtUp, 0}, {50, 50, 0, 100, 0, 0}, {50, 50, 80, 100, predictor.Lost, 30}},
-		"rewound by an operator":             {{0, 0, 0, 100, predictor.CaughtUp, 0}, {80, 20, 0, 100, 0, 0}, {10, 90, 0, 100, 0, 0}, {10, 90, 30, 100, predictor.Lost, 20}},
+		"deleted records may have been read": {{0, 50, 0, 100, 0, 0}, {0, 50, 40, 100, 0, 0}, {0, 50, 70, 100, forecast.Lost, 50}},
+		"one offset":                         {{50, 50, 50, 100, 0, 0}, {50, 50, 51, 100, 0, 0}, {50, 50, 60, 100, forecast.Lost, 10}},
+		"first seen with a loss":             {{0, 90, 50, 100, forecast.Lost, 0}, {0, 90, 60, 100, forecast.Lost, 10}},
+		"resumes at the log start":           {{0, 100, 0, 100, 0, 0}, {0, 100, 50, 100, forecast.Lost, 50}, {50, 50, 50, 100, 0, 50}},
+		"offset reset by an operator":        {{0, 0, 0, 100, forecast.CaughtUp, 0}, {50, 50, 0, 100, 0, 0}, {50, 50, 80, 100, forecast.Lost, 30}},
+		"rewound by an operator":             {{0, 0, 0, 100, forecast.CaughtUp, 0}, {80, 20, 0, 100, 0, 0}, {10, 90, 0, 100, 0, 0}, {10, 90, 30, 100, forecast.Lost, 20}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, r := shareFixture(t)
 			for i, l := range polls {
 				f := s.pollShare(r, i, l)
 				state, known := f.State.Get()
-				if l.state != 0 && state != l.state || l.state == 0 && known && state == predictor.Lost {
+				if l.state != 0 && state != l.state || l.state == 0 && known && state == forecast.Lost {
 					t.Errorf("poll %d: state %v (known %t), want %v", i, state, known, l.state)
 				}
 				if f.LostOffsets != l.lost {
@@ -85,8 +85,8 @@ func TestShareGroupBelowTheLogStartIsUnknownWithoutLag(t *testing.T) {
 		t.Error("no floor for a start that is in the log")
 	}
 	f := s.pollShare(r, 1, sharePoll{shareStart: 40, unfinished: -1, start: 60, end: 100})
-	f.wantUnknown(predictor.UnsupportedGroup)
-	if f.LostOffsets != 0 || f.State == model.Known(predictor.Lost) {
+	f.wantUnknown(forecast.UnsupportedGroup)
+	if f.LostOffsets != 0 || f.State == model.Known(forecast.Lost) {
 		t.Errorf("%d lost, state %v; want no loss", f.LostOffsets, f.State)
 	}
 	if f = s.pollShare(r, 2, sharePoll{shareStart: 70, unfinished: -1, start: 60, end: 100}); !f.Floor.IsKnown() {
@@ -104,12 +104,12 @@ func TestShareGroupWithoutAStartHasNoCommit(t *testing.T) {
 		snap.Groups["g"] = g
 	}
 	s.pollAt(0)
-	s.forecast("g").wantUnknown(predictor.NoCommit)
+	s.forecast("g").wantUnknown(forecast.NoCommit)
 	r.noCommit, r.unfinished = false, model.Known(model.Offset(5))
 	s.pollAt(pollInterval)
 	r.noCommit = true
 	s.pollAt(2 * pollInterval)
-	s.forecast("g").wantUnknown(predictor.NoCommit)
+	s.forecast("g").wantUnknown(forecast.NoCommit)
 }
 
 // Only the unfinished records of the old topic are lost.
@@ -131,7 +131,7 @@ func TestShareGroupSurvivesARestart(t *testing.T) {
 	}
 	s.restart()
 	f := s.pollShare(r, 2, sharePoll{shareStart: 0, unfinished: 50, start: 120, end: 150})
-	if state, _ := f.State.Get(); state != predictor.Lost || f.LostOffsets != 20 {
+	if state, _ := f.State.Get(); state != forecast.Lost || f.LostOffsets != 20 {
 		t.Errorf("state %v, %d lost", state, f.LostOffsets)
 	}
 	s.restart()

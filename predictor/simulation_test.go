@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -44,7 +45,7 @@ type simulation struct {
 	committed  model.Offset
 	pred       *predictor.Predictor
 	starts     []logStartSample
-	forecasts  []forecast
+	forecasts  []forecastOf
 	snapshot   *model.Snapshot
 	ranges     map[model.Instant]logRange // as polled
 	size       model.Read[model.SizeRead]
@@ -58,10 +59,10 @@ type logStartSample struct {
 	start model.Offset
 }
 
-type forecast struct {
+type forecastOf struct {
 	at        model.Instant
 	committed model.Offset
-	predictor.Forecast
+	forecast.Forecast
 }
 
 const (
@@ -145,7 +146,7 @@ func (w *simulation) observe() {
 	}
 	for _, f := range reporttest.Pairs(w.pred.Report(w.now)) {
 		committed, _ := f.Position.Get()
-		w.forecasts = append(w.forecasts, forecast{w.now, committed, f})
+		w.forecasts = append(w.forecasts, forecastOf{w.now, committed, f})
 	}
 	if w.afterPoll != nil {
 		w.afterPoll()
@@ -292,7 +293,7 @@ func (w *simulation) verify() {
 	worst := model.Millis(0)
 	age, timed := w.settings.TimeLimit()
 	for i, f := range w.forecasts {
-		if st, _ := f.State.Get(); st == predictor.Lost {
+		if st, _ := f.State.Get(); st == forecast.Lost {
 			continue
 		}
 		n++

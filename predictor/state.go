@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/checktime"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // Saved is what the predictor has learned and cannot read from Kafka again.
@@ -21,8 +22,8 @@ type Saved struct {
 	Groups        []checkpoint.Group
 	Partitions    []checkpoint.Partition
 	Pairs         []SavedPair
-	Losses        []LossRecord
-	DroppedLosses []DroppedLosses
+	Losses        []losses.Record
+	DroppedLosses []losses.Dropped
 }
 
 // SavedPair is the state of one group on one partition.
@@ -52,10 +53,10 @@ func worthRestoring(saved *SavedPair) bool {
 // which another exporter may have saved.
 func (p *Predictor) Restore(state Saved) {
 	for _, dropped := range state.DroppedLosses {
-		p.losses.noteDropped(dropped)
+		p.losses.NoteDropped(dropped)
 	}
 	if p.snapshot != nil {
-		p.losses.merge(state.Losses)
+		p.losses.Merge(state.Losses)
 		return
 	}
 	p.saved = newSavedState(state.At)
@@ -66,7 +67,7 @@ func (p *Predictor) Restore(state Saved) {
 		p.errors.Restore(errors)
 	}
 	for _, record := range state.Losses {
-		p.losses.insert(record)
+		p.losses.Insert(record)
 	}
 	topicIDs := map[model.PartitionKey]model.TopicID{}
 	for _, part := range state.Partitions {
@@ -99,7 +100,7 @@ func (p *Predictor) Save() Saved {
 	}
 	state := Saved{At: p.snapshot.At}
 	state.Pairs = p.savePairs(p.snapshot.At)
-	state.Losses, state.DroppedLosses = p.losses.list(), p.losses.listDropped()
+	state.Losses, state.DroppedLosses = p.losses.Copy(), p.losses.ListDropped()
 	for _, id := range slices.Sorted(maps.Keys(p.timings)) {
 		state.Timings = append(state.Timings, p.timings[id].Save(id))
 	}

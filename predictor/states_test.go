@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // busyLog has a day of retention, one record per second since t=-10 h, and a group at offset 0.
@@ -26,15 +26,15 @@ func TestStatesAtTheFirstPoll(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		group     fakeGroup
-		want      predictor.State // 0: unknown
+		want      forecast.State // 0: unknown
 		committed model.Offset
 	}{
 		{"behind", fakeGroup{state: "Stable", proto: "consumer"}, 0, 500},
 		{"rebalancing", fakeGroup{state: "PreparingRebalance", proto: "consumer"}, 0, 500},
 		{"only commits", fakeGroup{state: "Empty"}, 0, 500},
-		{"no members", fakeGroup{state: "Empty", proto: "consumer"}, predictor.Empty, 500},
-		{"at the end", fakeGroup{state: "Stable", proto: "consumer"}, predictor.CaughtUp, 1000},
-		{"below the start", fakeGroup{state: "Stable", proto: "consumer"}, predictor.Lost, 50},
+		{"no members", fakeGroup{state: "Empty", proto: "consumer"}, forecast.Empty, 500},
+		{"at the end", fakeGroup{state: "Stable", proto: "consumer"}, forecast.CaughtUp, 1000},
+		{"below the start", fakeGroup{state: "Stable", proto: "consumer"}, forecast.Lost, 50},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, _ := busyLog(t)
@@ -57,27 +57,27 @@ func TestStatesAtTheFirstPoll(t *testing.T) {
 func TestLagWithinACommitIntervalIsCaughtUp(t *testing.T) {
 	s, g := busyLog(t)
 	s.follow(g, 0, 20*minute, 10)
-	s.forecast("g").wantState(predictor.CaughtUp)
+	s.forecast("g").wantState(forecast.CaughtUp)
 	s.forecast("g").wantNever("loss", s.forecast("g").Loss)
 }
 
 func TestProgressingThenStalledThenEmpty(t *testing.T) {
 	s, g := busyLog(t)
 	s.follow(g, 0, 20*minute, 5000)
-	s.forecast("g").wantState(predictor.Progressing)
+	s.forecast("g").wantState(forecast.Progressing)
 	g.state = "PreparingRebalance"
 	s.follow(g, 20*minute+pollInterval, 21*minute, 5000)
-	s.forecast("g").wantState(predictor.Rebalancing)
+	s.forecast("g").wantState(forecast.Rebalancing)
 	g.state = "Stable"
 	stays := func(t model.Millis) { s.end = model.Offset((t + 10*hour) / second) }
 	s.pollRange(21*minute+pollInterval, 30*minute, stays)
-	s.forecast("g").wantState(predictor.Stalled)
+	s.forecast("g").wantState(forecast.Stalled)
 	g.state = "Empty"
 	s.pollRange(30*minute+pollInterval, 31*minute, stays)
-	s.forecast("g").wantState(predictor.Empty)
+	s.forecast("g").wantState(forecast.Empty)
 	g.committed = s.end
 	s.pollAt(32 * minute)
-	s.forecast("g").wantState(predictor.Empty)
+	s.forecast("g").wantState(forecast.Empty)
 }
 
 // A group with manual assignment never has members, so only its commits show activity.
@@ -85,7 +85,7 @@ func TestCommitOnlyGroupIsProgressing(t *testing.T) {
 	s, g := busyLog(t)
 	g.state, g.proto = "Empty", ""
 	s.follow(g, 0, 20*minute, 5000)
-	s.forecast("g").wantState(predictor.Progressing)
+	s.forecast("g").wantState(forecast.Progressing)
 }
 
 func TestRewindEndsWithProgressOrTheStallTimeout(t *testing.T) {
@@ -95,8 +95,8 @@ func TestRewindEndsWithProgressOrTheStallTimeout(t *testing.T) {
 		g.committed -= 20_000
 		s.pollAt(20*minute + pollInterval)
 		f := s.forecast("g")
-		f.wantState(predictor.Rewound)
-		f.wantUnknown(predictor.NotEnoughHistory)
+		f.wantState(forecast.Rewound)
+		f.wantUnknown(forecast.NotEnoughHistory)
 		if !f.Stopped.IsKnown() || !f.Floor.IsKnown() {
 			t.Errorf("Stopped %v, floor %v of a rewound group", f.Stopped, f.Floor)
 		}
@@ -105,12 +105,12 @@ func TestRewindEndsWithProgressOrTheStallTimeout(t *testing.T) {
 				s.end = model.Offset((t + 10*hour) / second)
 				g.committed += 100
 			})
-			s.forecast("g").wantState(predictor.Progressing)
+			s.forecast("g").wantState(forecast.Progressing)
 			continue
 		}
 		s.pollRange(21*minute, 40*minute, func(t model.Millis) { s.end = model.Offset((t + 10*hour) / second) })
 		f = s.forecast("g")
-		f.wantState(predictor.Stalled)
+		f.wantState(forecast.Stalled)
 		if f.lossInstant() == 0 || f.Loss != f.Stopped {
 			t.Errorf("loss %v of a stalled group differs from Stopped %v", f.Loss, f.Stopped)
 		}
@@ -139,10 +139,10 @@ func TestStallTimeoutWithAnUnknownCommitInterval(t *testing.T) {
 				return
 			}
 			if f := s.forecast("g"); f.Loss.IsKnown() {
-				f.wantState(predictor.Stalled)
+				f.wantState(forecast.Stalled)
 				stalledAt = at - pollInterval // the report is from the previous poll
 			} else {
-				f.wantUnknown(predictor.NotEnoughHistory)
+				f.wantUnknown(forecast.NotEnoughHistory)
 			}
 		})
 		if stalledAt < c.from || stalledAt > c.upTo {
@@ -175,7 +175,7 @@ func TestStallTimeoutScalesWithEffectiveRetention(t *testing.T) {
 			}
 			s.pollRange(c.at, c.at, func(t model.Millis) { s.end = model.Offset((t + 30*minute) / second) })
 			f := s.forecast("g")
-			f.wantState(predictor.Stalled)
+			f.wantState(forecast.Stalled)
 			if f.lossInstant() == 0 || f.Loss != f.Stopped {
 				t.Errorf("loss %v differs from Stopped %v", f.Loss, f.Stopped)
 			}
@@ -192,7 +192,7 @@ func TestResetOfAnEmptyGroup(t *testing.T) {
 	g.committed -= 20_000
 	s.pollAt(10*minute + pollInterval)
 	f := s.forecast("g")
-	f.wantState(predictor.Rewound)
+	f.wantState(forecast.Rewound)
 	if f.lossInstant() == 0 || f.Loss != f.Stopped {
 		t.Errorf("loss %v differs from Stopped %v", f.Loss, f.Stopped)
 	}
@@ -207,7 +207,7 @@ func TestLostUntilACommitAtTheLogStart(t *testing.T) {
 	for i, committed := range []model.Offset{0, 300, 499} {
 		g.committed = committed
 		s.pollAt(pollInterval * model.Millis(i+1))
-		s.forecast("g").wantState(predictor.Lost)
+		s.forecast("g").wantState(forecast.Lost)
 		s.forecast("g").wantBetween("loss", s.forecast("g").Loss, pollInterval, pollInterval)
 		s.forecast("g").wantLagAndLost(500, 500)
 	}
@@ -233,7 +233,7 @@ func TestLostTakesPrecedence(t *testing.T) {
 		change()
 		s.pollAt(pollInterval * model.Millis(i+2))
 		f := s.forecast("g")
-		f.wantState(predictor.Lost)
+		f.wantState(forecast.Lost)
 		for what, at := range map[string]model.Maybe[model.Instant]{
 			"floor": f.Floor, "stopped": f.Stopped, "earliest": f.Earliest, "loss": f.Loss, "latest": f.Latest} {
 			f.wantBetween(what, at, pollInterval, pollInterval)
@@ -260,13 +260,13 @@ func TestStaleCommitBelowANewLogStart(t *testing.T) {
 	s.start = behind + 500
 	s.pollAt(20*minute + pollInterval)
 	f := s.forecast("g")
-	f.wantUnknown(predictor.Unreadable)
+	f.wantUnknown(forecast.Unreadable)
 	if f.Floor.IsKnown() || f.Stopped.IsKnown() || f.State.IsKnown() {
 		t.Errorf("floor %v, Stopped %v, state %v for a stale commit below the log start, want all unknown", f.Floor, f.Stopped, f.State)
 	}
 	s.editSnapshot, g.committed = nil, behind+600
 	s.pollAt(21*minute + pollInterval)
-	s.forecast("g").wantState(predictor.Progressing)
+	s.forecast("g").wantState(forecast.Progressing)
 }
 
 // Resets to the log end that are further apart than retention.ms are not a safe commit interval.
@@ -287,7 +287,7 @@ func TestRareResetsAreNotACommitInterval(t *testing.T) {
 		s.pollRange(i*every, until, produced)
 	}
 	f := s.forecast("g")
-	f.wantState(predictor.Stalled)
+	f.wantState(forecast.Stalled)
 	loss, ok := f.Loss.Get()
 	if !ok || loss == model.Forever {
 		t.Errorf("13 hours after its last commit, at a day of retention, its loss is %v", f.Loss)

@@ -2,99 +2,41 @@ package predictor
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// Status says whether a group is expected to read a partition. docs/reference/verdict.md has the rules.
-type Status uint8
-
-// These are the statuses of a group on a partition. Only an active or stopped group can raise a paging alert before
-// records are lost.
-const (
-	// StatusActive means that the group is reading, or is not known to have stopped.
-	StatusActive Status = iota
-	// StatusStopped means that the group is stalled or has no members.
-	StatusStopped
-	// StatusAbandoned means that the group was below the log start when it was first seen, or was replaced by a group
-	// with a new ID, and has shown no activity since.
-	StatusAbandoned
-	// StatusLeft means that the group is still in use, but no longer consumes this topic.
-	StatusLeft
-	// StatusNeverCommitted means that the group has no committed offset on this partition.
-	StatusNeverCommitted
-	// StatusRemainder means that only a few offsets at the end of an idle log are unread. They are probably transaction
-	// markers or aborted records.
-	StatusRemainder
-)
-
-var statusLabels = [...]string{"active", "stopped", "abandoned", "left", "never_committed", "remainder"}
-
-// String returns the value of the status label and JSON field.
-func (s Status) String() string {
-	if int(s) >= len(statusLabels) {
-		return "invalid"
-	}
-	return statusLabels[s]
-}
-
-// Expected reports whether the group is expected to consume the pair's unread offsets. If not, Forecast.Unconsumed
-// describes them.
-func (s Status) Expected() bool { return s == StatusActive || s == StatusStopped }
-
-// Retired reports whether the group has probably stopped using its committed offset for good. Losses are then counted
-// but raise no paging alert, and the offset may be deleted or expire without any alert.
-func (s Status) Retired() bool { return s == StatusAbandoned || s == StatusLeft }
-
-// Unconsumed describes the unread offsets on a partition that the group is not expected to read, for example because it
-// has left the topic or never committed there.
-type Unconsumed struct {
-	Offsets model.Maybe[model.Offset] // Offsets counts the unconsumed offsets that are still in the log.
-	// Deadline is when retention deletes the first unconsumed offset, or model.Forever if no record is at risk.
-	Deadline model.Maybe[model.Instant]
-	// Deleted is set if some unconsumed offsets are already deleted. Deadline is then the time when that was seen.
-	Deleted bool
-	// Replaced is set if a group with another generated ID has taken over.
-	Replaced bool
-}
-
-// atRisk reports whether retention is known to delete, or to have deleted, some of the unconsumed offsets.
-func (u *Unconsumed) atRisk() bool { return u.Deadline.Or(model.Forever) != model.Forever }
-
-func nothingUnconsumed() Unconsumed {
-	return Unconsumed{Offsets: model.Known[model.Offset](0), Deadline: never()}
-}
-
 // statusOf returns whether group g is expected to read a partition. pair is nil before the group's first commit there.
 // It never returns StatusStopped: the caller tells stopped from active groups once the forecast has a State.
-func statusOf(g *model.Group, pair *pairstate.Pair) Status {
+func statusOf(g *model.Group, pair *pairstate.Pair) forecast.Status {
 	if pair == nil {
 		if _, read := g.OffsetsRead.Get(); read && g.Refused == "" {
-			return StatusNeverCommitted
+			return forecast.StatusNeverCommitted
 		}
-		return StatusActive // The group may have an offset that could not be read.
+		return forecast.StatusActive // The group may have an offset that could not be read.
 	}
 	switch {
 	case pair.Assumed(): // The offset is only an assumed starting point, not a commit.
-		return StatusNeverCommitted
+		return forecast.StatusNeverCommitted
 	case pair.Activity().Abandoned:
-		return StatusAbandoned
+		return forecast.StatusAbandoned
 	case pair.Activity().Left:
-		return StatusLeft
+		return forecast.StatusLeft
 	case !pair.Offset().Known && pair.Losses().Last != 0: // The committed offset went away when the topic was re-created.
-		return StatusNeverCommitted
+		return forecast.StatusNeverCommitted
 	case pair.Offset().Deleted:
-		return StatusNeverCommitted
+		return forecast.StatusNeverCommitted
 	// A remainder is a few offsets at the end of an idle log that are probably transaction markers.
 	case pair.Remainder().CoversAllUnread() && !pair.Offset().Removed && !pair.Losses().BelowLogStart():
-		return StatusRemainder
+		return forecast.StatusRemainder
 	}
-	return StatusActive
+	return forecast.StatusActive
 }
 
 // classify sets f.Status, which says whether the group is expected to read the partition. If it is not, classify
 // describes the unread offsets in f.Unconsumed. f's State and loss times must be set. position is the first offset that
 // the group is expected to read.
-func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
+func (fc *forecaster) classify(f *forecast.Forecast, e *entry, position model.Offset) {
 	g, pair := e.group, e.pair
 	f.Status = statusOf(g, pair)
 	// A remainder is a few offsets after the committed offset that are probably transaction markers or aborted records.
@@ -103,31 +45,31 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 		fc.includeRemainder(f, pair.Offset().Value)
 	}
 	switch f.Status {
-	case StatusAbandoned, StatusLeft:
-		f.Unconsumed = f.unconsumed()
+	case forecast.StatusAbandoned, forecast.StatusLeft:
+		f.Unconsumed = f.AsUnconsumed()
 		f.Unconsumed.Replaced = pair.Activity().Replaced
-	case StatusNeverCommitted:
+	case forecast.StatusNeverCommitted:
 		// Nothing is at risk if the group never commits at all, or another instance of its service reads this partition. If
 		// its offsets are stored outside Kafka and are stale (Lapsed), f.Unconsumed stays unknown.
 		switch {
 		case e.mustCommit && fc.firstCommitIsOverdue(g): // What it has read is unknown.
 		case !commitsOffsets(g) || e.readBySibling:
-			f.Unconsumed = nothingUnconsumed()
+			f.Unconsumed = forecast.NothingUnconsumed()
 		case !g.Lapsed(fc.now):
-			f.setUnconsumed(g, fc.neverRead(g))
+			setUnconsumed(f, g, fc.neverRead(g))
 		}
-		if e.retiredAs != StatusActive { // A group that has given up the topic needs no offset here either.
+		if e.retiredAs != forecast.StatusActive { // A group that has given up the topic needs no offset here either.
 			f.Status, f.Unconsumed.Replaced = e.retiredAs, e.replaced
 		}
-	case StatusRemainder:
-		f.setUnconsumed(g, fc.unreadFrom(pair.Remainder().NoRecordsBelow))
+	case forecast.StatusRemainder:
+		setUnconsumed(f, g, fc.unreadFrom(pair.Remainder().NoRecordsBelow))
 		if at := pair.Remainder().DeletedAt; at != 0 && fc.now.Sub(at) < remainderDeletedFor {
 			f.Unconsumed.Deadline = model.Known(at)
 			f.Unconsumed.Deleted = true
 		}
 	default:
 		if fc.hasStopped(f.State.Or(0), g, pair) {
-			f.Status = StatusStopped
+			f.Status = forecast.StatusStopped
 		}
 	}
 }
@@ -135,10 +77,10 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 // includeRemainder recomputes f.Lag and f.Floor, the lower bound on the loss time, from the committed offset. The other
 // estimates skip the remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must
 // be right even if those offsets are records.
-func (fc *forecaster) includeRemainder(f *Forecast, committed model.Offset) {
+func (fc *forecaster) includeRemainder(f *forecast.Forecast, committed model.Offset) {
 	exact := fc.stoppedAt(committed)
 	f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
-	if f.Status == StatusRemainder {
+	if f.Status == forecast.StatusRemainder {
 		f.SegmentsKnown, f.StoppedByAge, f.DueByAge = exact.SegmentsKnown, exact.StoppedByAge, exact.DueByAge
 		f.ActiveSegmentExpires = exact.ActiveSegmentExpires
 	}
@@ -149,11 +91,11 @@ func (fc *forecaster) includeRemainder(f *Forecast, committed model.Offset) {
 
 // hasStopped reports whether a pair in the given state gets StatusStopped. The state Lost does not say whether the
 // group still runs, so the group's members and recent commits decide.
-func (fc *forecaster) hasStopped(state State, g *model.Group, pair *pairstate.Pair) bool {
-	if state == Lost {
+func (fc *forecaster) hasStopped(state forecast.State, g *model.Group, pair *pairstate.Pair) bool {
+	if state == forecast.Lost {
 		return pairstate.ConsumersLeft(g) || !committedLately(pair, fc.now, fc.log.Poll())
 	}
-	return state == Stalled || state == Empty
+	return state == forecast.Stalled || state == forecast.Empty
 }
 
 // committedLately reports whether a group has committed on a partition so recently that its consumer counts as running.
@@ -169,7 +111,7 @@ func commitsOffsets(g *model.Group) bool { return len(g.Offsets) > 0 }
 
 // unread describes the part of a log from some offset to the end, independently of any group.
 type unread struct {
-	Unconsumed
+	forecast.Unconsumed
 	recent   bool // recent is set if the unread records are no more than a healthy consumer's lag between two commits.
 	inputsAt model.Maybe[model.Instant]
 }
@@ -190,28 +132,18 @@ func (fc *forecaster) neverRead(g *model.Group) unread {
 // unreadFrom describes the part of the log from an offset to the end, assuming that nobody reads it.
 func (fc *forecaster) unreadFrom(from model.Offset) unread {
 	stopped := fc.stoppedAt(from)
-	return unread{Unconsumed: stopped.unconsumed(), recent: stopped.barelyBehind(fc.now), inputsAt: stopped.InputsAt}
+	return unread{Unconsumed: stopped.AsUnconsumed(), recent: stopped.BarelyBehind(fc.now), inputsAt: stopped.InputsAt}
 }
 
 // setUnconsumed copies the description of the unread offsets from u to f.Unconsumed. It also sets f.InputsAt, the time
 // at which the inputs were read, if that is unknown. If the group has members and the unread records are recent, a
 // commit is probably on its way, so no deletion deadline is reported.
-func (f *Forecast) setUnconsumed(g *model.Group, u unread) {
+func setUnconsumed(f *forecast.Forecast, g *model.Group, u unread) {
 	f.Unconsumed = u.Unconsumed
 	if g.HasMembers() && u.recent {
-		f.Unconsumed.Deadline = never()
+		f.Unconsumed.Deadline = forecast.Never()
 	}
 	if !f.InputsAt.IsKnown() {
 		f.InputsAt = u.inputsAt
 	}
-}
-
-// unconsumed returns the offsets that the group loses if it never reads again, and when (f.Stopped) the first is
-// deleted.
-func (f *Forecast) unconsumed() Unconsumed {
-	lost := f.State == model.Known(Lost)
-	if lag, ok := f.Lag.Get(); ok && lag == 0 && !lost {
-		return nothingUnconsumed()
-	}
-	return Unconsumed{Offsets: f.Lag, Deadline: f.Stopped, Deleted: lost}
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -25,7 +25,7 @@ func (s *fixture) idleUntil(t model.Millis) {
 	s.pollRange(max(0, s.now.Sub(epoch)+s.poll), t, func(model.Millis) {})
 }
 
-func (s *fixture) wantStatus(status predictor.Status, level nearness.Level) {
+func (s *fixture) wantStatus(status forecast.Status, level nearness.Level) {
 	s.t.Helper()
 	f := s.forecast("g")
 	if got := nearness.Of(f.Forecast, s.now); f.Status != status || got != level {
@@ -40,7 +40,7 @@ func TestGroupOfUnknownRateIsSafeOnlyIfBarelyBehind(t *testing.T) {
 		s, _ := assignedLog(t, 900)
 		s.maxTimestamp = sameTimestamp(-behind)
 		s.idleUntil(pollInterval)
-		s.wantStatus(predictor.StatusActive, want)
+		s.wantStatus(forecast.StatusActive, want)
 		f := s.forecast("g")
 		if _, missing := f.Missing(s.now); missing != (want == nearness.Warning) {
 			t.Errorf("%v behind: forecast missing is %t", behind.Duration(), missing)
@@ -54,9 +54,9 @@ func TestCommitOnlyGroupOnAnIdleLogIsStoppedWithinMinutes(t *testing.T) {
 	g := s.addGroup("g", 500)
 	g.state, g.proto = "Empty", ""
 	s.idleUntil(3 * minute)
-	s.wantStatus(predictor.StatusStopped, nearness.Warning)
+	s.wantStatus(forecast.StatusStopped, nearness.Warning)
 	s.pollAt(5 * hour)
-	s.wantStatus(predictor.StatusStopped, nearness.Critical)
+	s.wantStatus(forecast.StatusStopped, nearness.Critical)
 }
 
 func TestOffsetWrittenLongAfterTheLastCommitIsNotTakenForAMarker(t *testing.T) {
@@ -64,25 +64,25 @@ func TestOffsetWrittenLongAfterTheLastCommitIsNotTakenForAMarker(t *testing.T) {
 	s.idleUntil(10 * minute)
 	s.end++
 	s.idleUntil(4 * hour)
-	s.wantStatus(predictor.StatusRemainder, nearness.Warning)
+	s.wantStatus(forecast.StatusRemainder, nearness.Warning)
 	s.start = s.end
 	s.idleUntil(4*hour + 30*minute)
-	s.wantStatus(predictor.StatusRemainder, nearness.Warning)
+	s.wantStatus(forecast.StatusRemainder, nearness.Warning)
 	s.idleUntil(5*hour + minute)
-	s.wantStatus(predictor.StatusRemainder, nearness.Safe)
+	s.wantStatus(forecast.StatusRemainder, nearness.Safe)
 }
 
 func TestBacklogAfterARemainderIsLostInFull(t *testing.T) {
 	s, _ := assignedLog(t, 998)
 	s.idleUntil(5 * minute)
-	s.wantStatus(predictor.StatusRemainder, nearness.Safe)
+	s.wantStatus(forecast.StatusRemainder, nearness.Safe)
 	s.forecast("g").wantLagAndLost(2, 0)
 	s.end += 100
 	s.idleUntil(20 * minute)
-	s.wantStatus(predictor.StatusStopped, nearness.Later)
+	s.wantStatus(forecast.StatusStopped, nearness.Later)
 	s.start = s.end
 	s.idleUntil(30 * minute)
-	s.wantStatus(predictor.StatusStopped, nearness.Lost)
+	s.wantStatus(forecast.StatusStopped, nearness.Lost)
 	s.forecast("g").wantLagAndLost(0, 102)
 }
 
@@ -93,20 +93,20 @@ func TestStuckConsumerOfARarelyWrittenTopicPages(t *testing.T) {
 		s.end = 1 + model.Offset(at/hour)
 		g.committed = min(s.end, 5)
 	})
-	s.wantStatus(predictor.StatusStopped, nearness.Critical)
+	s.wantStatus(forecast.StatusStopped, nearness.Critical)
 }
 
 func TestRemainderDeletedBeforeTheFirstPollIsNoLoss(t *testing.T) {
 	s, _ := assignedLog(t, 995)
 	s.start = s.end
 	s.pollAt(0)
-	s.wantStatus(predictor.StatusRemainder, nearness.Safe)
+	s.wantStatus(forecast.StatusRemainder, nearness.Safe)
 }
 
 func TestAbandonedGroupThatCommitsOnAnotherPartition(t *testing.T) {
-	for other, want := range map[model.PartitionKey]predictor.Status{
-		{Topic: "t", Partition: 1}: predictor.StatusStopped,
-		{Topic: "u"}:               predictor.StatusLeft,
+	for other, want := range map[model.PartitionKey]forecast.Status{
+		{Topic: "t", Partition: 1}: forecast.StatusStopped,
+		{Topic: "u"}:               forecast.StatusLeft,
 	} {
 		s, g := assignedLog(t, 10)
 		s.start, g.state, g.proto = 100, "Empty", ""
@@ -118,7 +118,7 @@ func TestAbandonedGroupThatCommitsOnAnotherPartition(t *testing.T) {
 			snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: committed}, s.now)
 		}
 		for _, f := range reporttest.Pairs(s.pollAt(0)) {
-			if f.Status != predictor.StatusAbandoned {
+			if f.Status != forecast.StatusAbandoned {
 				t.Errorf("%v is %v, want the whole group abandoned", f.Key, f.Status)
 			}
 		}

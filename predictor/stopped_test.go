@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/expiry"
 )
 
@@ -125,7 +126,7 @@ func TestAGroupThatAnOlderStateFileMarksAsSupersededIsAbandoned(t *testing.T) {
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
 	s.pred.Restore(saved)
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.OffsetMayExpire.IsKnown() || f.Status != predictor.StatusAbandoned {
+	if f := s.forecast("g"); f.OffsetMayExpire.IsKnown() || f.Status != forecast.StatusAbandoned {
 		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
 	}
 }
@@ -141,7 +142,7 @@ func TestASupersededGroupStaysSoWhenItsSuccessorIsDeleted(t *testing.T) {
 	newer.unlisted = true
 	s.restart()
 	s.pollAfter(pollInterval)
-	if f := s.forecast(old); f.OffsetMayExpire.IsKnown() || f.Status != predictor.StatusAbandoned {
+	if f := s.forecast(old); f.OffsetMayExpire.IsKnown() || f.Status != forecast.StatusAbandoned {
 		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
 	}
 

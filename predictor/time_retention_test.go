@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -42,7 +42,7 @@ func TestActiveSegmentIsDeleted(t *testing.T) {
 	s.forecast("x").wantBetween("stopped", s.forecast("x").Stopped, hour, 65*minute)
 	s.start = 500
 	s.pollAt(65 * minute)
-	s.forecast("x").wantState(predictor.Lost)
+	s.forecast("x").wantState(forecast.Lost)
 	s.forecast("x").wantLagAndLost(0, 20)
 	f := s.forecast("y")
 	f.wantNever("loss", f.Loss)
@@ -114,7 +114,7 @@ func TestTimestampsInSeconds(t *testing.T) {
 	}
 	s.start = 10_000
 	s.pollAt(5 * minute)
-	s.forecast("g").wantState(predictor.Lost)
+	s.forecast("g").wantState(forecast.Lost)
 	s.forecast("g").wantLagAndLost(0, 10_000)
 }
 
@@ -125,7 +125,7 @@ func TestRecordsProducedAndDeletedBetweenPolls(t *testing.T) {
 	s.pollAt(0)
 	s.start, s.end = 10_000, 10_000
 	s.pollAt(pollInterval)
-	s.forecast("g").wantState(predictor.Lost)
+	s.forecast("g").wantState(forecast.Lost)
 	s.forecast("g").wantLagAndLost(0, 10_000)
 }
 

@@ -99,7 +99,7 @@ type trafficRun struct {
 	starts    []logStartSample
 	fraction  float64
 	pred      *predictor.Predictor
-	forecasts []forecast
+	forecasts []forecastOf
 }
 
 // dailyWindow returns within between the hours from and to of each day, and outside otherwise.
@@ -194,7 +194,7 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 		}
 		d.pred.Learn(results)
 	}
-	d.forecasts = append(d.forecasts, forecast{now, committed, d.pred.Report(now).Pair(0)})
+	d.forecasts = append(d.forecasts, forecastOf{now, committed, d.pred.Report(now).Pair(0)})
 }
 
 // applyLocalRetention limits the size to segments within local.retention.ms, as DescribeLogDirs

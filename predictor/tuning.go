@@ -54,11 +54,6 @@ const (
 	// maxSavedAge is how long the checkpoint of a partition, pair or group is kept if no poll finds it again. It is the
 	// default of offsets.retention.minutes.
 	maxSavedAge = model.Millis(7 * retention.Day)
-	// maxLossRecordAge is how long a loss record is kept once it is closed, which leaves time for a backfill. A group that
-	// is not required is followed for as long after its offsets have expired.
-	maxLossRecordAge = model.Millis(30 * retention.Day)
-	// Loss records are dropped above hardLimitFactor times MaxLossRecords. That allows two for each of 100,000 pairs.
-	hardLimitFactor = 100
 	// remainderDeletedFor is how long it is reported that retention deleted the last few unread offsets of an idle log,
 	// which were probably transaction markers (StatusRemainder). It is long enough for a warning to fire.
 	remainderDeletedFor = model.Millis(3_600_000)
@@ -84,11 +79,6 @@ const (
 
 // These constants describe healthy consumers.
 const (
-	// commitLagAge is the age that unread records may reach between two commits of a healthy consumer. It is the
-	// default of max.poll.interval.ms.
-	commitLagAge = model.Millis(5 * 60_000)
-	// commitLagRatio is the share of retention that the lag of a healthy consumer may take up between two commits.
-	commitLagRatio = 0.1
 	// fallsBehindRatio is the share of the produce rate below which a consumer counts as falling behind. It leaves room
 	// for noise in a rate that is measured from a few commits.
 	fallsBehindRatio = 0.9

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
@@ -127,7 +128,7 @@ func (p *Predictor) observeAssumed() {
 		case isOwnPartition && expired:
 			pair.ExpireAssumed(part.state.Log(), readAt, dueAt)
 		case isOwnPartition && usesTopic[gt]:
-			p.losses.record(key, g, pair.ObserveStillUncommitted(&part.state, p.snapshot.At))
+			p.recordLosses(key, g, pair.ObserveStillUncommitted(&part.state, p.snapshot.At))
 		default:
 			pair.ForgetAssumed()
 			forgotten[pair] = true
@@ -201,7 +202,7 @@ func (p *Predictor) hasOrHadOffset(gt groupTopic, partition int32) bool {
 // measureUncommitted fills in the lag and the deletion times for a group that must read a partition but has no
 // committed offset there. position is where the group should begin to read. Stopped is the estimated time at which
 // retention deletes that offset, Floor a lower bound on that time, and Rule the limit that deletes it.
-func (fc *forecaster) measureUncommitted(f *Forecast, pair *pairstate.Pair, position model.Offset) {
+func (fc *forecaster) measureUncommitted(f *forecast.Forecast, pair *pairstate.Pair, position model.Offset) {
 	from := max(position, fc.log.Start())
 	fc.measure(f, from)
 	f.InputsAt = model.Known(min(f.InputsAt.Or(fc.now), pair.Offset().ReadAt))
@@ -218,7 +219,7 @@ func (fc *forecaster) countsAssumedOffset(g *model.Group, pair *pairstate.Pair, 
 		return true
 	}
 	stopped := fc.stoppedAt(position)
-	return !stopped.barelyBehind(fc.now)
+	return !stopped.BarelyBehind(fc.now)
 }
 
 // firstCommitIsOverdue reports whether records have waited for so long that a group's members should have committed.

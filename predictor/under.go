@@ -5,42 +5,31 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
-
-// TopicReport holds the forecasts for one topic under retention limits that it need not have.
-type TopicReport struct {
-	At         model.Instant
-	Pairs      []Forecast // Pairs is ordered by group and partition.
-	Partitions map[model.PartitionKey]Outlook
-}
-
-// Report returns the forecasts in the form that verdicts are made from.
-func (t *TopicReport) Report() *Report {
-	return Report{At: t.At}.With(t.Pairs, t.Partitions)
-}
 
 // ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit. The
 // call changes no later forecast. Until the next Observe, all results for a topic list the same groups and partitions
 // in the same order.
-func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *TopicReport {
-	r := &TopicReport{At: now, Partitions: map[model.PartitionKey]Outlook{}}
+func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *forecast.TopicReport {
+	r := &forecast.TopicReport{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{}}
 	if p.snapshot == nil {
 		return r
 	}
 	if !p.index.described {
-		p.describeTopics(p.entries(map[string]Reason{}))
+		p.describeTopics(p.entries(map[string]forecast.Reason{}))
 	}
 	for _, part := range p.partitions.Topic(topic) {
 		p.reportPartitionUnder(r, part, retentionMs, retentionBytes)
 	}
-	slices.SortStableFunc(r.Pairs, func(a, b Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
+	slices.SortStableFunc(r.Pairs, func(a, b forecast.Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
 	return r
 }
 
 // reportPartitionUnder adds the forecasts and the outlook of one partition to r, as if it had the given
 // retention.ms and retention.bytes. It swaps the log's settings for the duration of the call.
-func (p *Predictor) reportPartitionUnder(r *TopicReport, part *partition, retentionMs model.Millis, retentionBytes model.Bytes) {
+func (p *Predictor) reportPartitionUnder(r *forecast.TopicReport, part *partition, retentionMs model.Millis, retentionBytes model.Bytes) {
 	log := part.state.Log()
 	actual := log.Settings()
 	if log.HasSettings() {
@@ -54,11 +43,11 @@ func (p *Predictor) reportPartitionUnder(r *TopicReport, part *partition, retent
 	fc.minTolerance = lookup.CoarseTolerance(actual)
 	for i := p.index.firstEntry[part.rank]; i >= 0; i = p.index.entries[i].next {
 		e := &p.index.entries[i]
-		var f Forecast
+		var f forecast.Forecast
 		fc.forecast(&f, e)
 		if e.pair != nil {
 			// This sets f.Incomplete. What follows from hypothetical settings is not stored for later reports.
-			f.holdConclusions(e.pair, p.snapshot.Started, r.At)
+			holdConclusions(&f, e.pair, p.snapshot.Started, r.At)
 		}
 		p.index.addTopicFields(e, &f)
 		r.Pairs = append(r.Pairs, f)

@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -15,8 +16,8 @@ const recoveredBelowShare = 0.25
 
 // byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
 // first forecast, and all the group's forecasts.
-func byGroup(r *predictor.TopicReport) iter.Seq2[int, []predictor.Forecast] {
-	return func(yield func(int, []predictor.Forecast) bool) {
+func byGroup(r *forecast.TopicReport) iter.Seq2[int, []forecast.Forecast] {
+	return func(yield func(int, []forecast.Forecast) bool) {
 		for from := 0; from < len(r.Pairs); {
 			to := from
 			for to < len(r.Pairs) && r.Pairs[to].Key.Group == r.Pairs[from].Key.Group {
@@ -31,8 +32,8 @@ func byGroup(r *predictor.TopicReport) iter.Seq2[int, []predictor.Forecast] {
 }
 
 // pairsOf returns one group's forecasts from a report that is sorted by group.
-func pairsOf(r *predictor.TopicReport, group string) []predictor.Forecast {
-	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f predictor.Forecast, name string) int {
+func pairsOf(r *forecast.TopicReport, group string) []forecast.Forecast {
+	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f forecast.Forecast, name string) int {
 		return strings.Compare(f.Key.Group, name)
 	})
 	to := from
@@ -95,7 +96,7 @@ func (t *topic) updateSuspension(g *Group) {
 func (t *topic) restoreDeletedNothing(group string) bool {
 	restoredAt := t.record.At
 	pairs := pairsOf(t.reportUnder(t.presentLimits), group)
-	return len(pairs) > 0 && !slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
+	return len(pairs) > 0 && !slices.ContainsFunc(pairs, func(f forecast.Forecast) bool {
 		isTooEarly := t.in.Now.Sub(restoredAt) <= 2*f.Inputs.CheckInterval.Or(0)
 		hasLost := verdict.IsBelowLogStart(&f) || f.LastLost.Or(0) >= restoredAt
 		return isTooEarly || hasLost || verdict.Reads(&f) && !t.in.Fresh(&f)
@@ -142,12 +143,12 @@ func (t *topic) isExempt(group string) bool {
 }
 
 // hasOffset reports whether a forecast rests on a committed offset, or on an offset that has expired.
-func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
+func hasOffset(f forecast.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
 
 // groupRecovered reports whether a group has caught up enough to do without the raised retention. pairs are its
 // forecasts, one for each partition, under the topic's original retention. For a group that is required to read the
 // topic, they cover every partition with unread records, even where the group has no committed offset.
-func (t *topic) groupRecovered(pairs []predictor.Forecast) bool {
+func (t *topic) groupRecovered(pairs []forecast.Forecast) bool {
 	for i := range pairs {
 		f := &pairs[i]
 		// A partition counts only if the group is expected to read it.
@@ -192,7 +193,7 @@ func (t *topic) updateGroups(record *Record) {
 
 // dependentGroups returns the groups that depend on a raised retention: they would lose records under the original
 // retention, need a raise, or may have skipped records that are still in the log. A name may occur more than once.
-func (t *topic) dependentGroups(skips map[string][]*predictor.LossRecord) []string {
+func (t *topic) dependentGroups(skips map[string][]*losses.Record) []string {
 	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {
 		names = append(names, n.group)

@@ -3,7 +3,8 @@ package protect
 import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -14,7 +15,7 @@ import (
 type need struct {
 	group string
 	rule  *policy.Rule
-	// pairIndexes has the index in predictor.TopicReport.Pairs of each partition on which the group could lose records. It
+	// pairIndexes has the index in forecast.TopicReport.Pairs of each partition on which the group could lose records. It
 	// is empty if it is unknown what the group has read, in which case every record of the topic counts as unread.
 	pairIndexes []int
 	// lead is how long before earliestLoss the topic's retention should be raised.
@@ -53,7 +54,7 @@ func (t *topic) addFirstWithinLead(candidates ...need) {
 
 // leadTime returns how long before a forecast's earliest possible loss the retention should be raised. A raise lasts
 // for max_duration, so the rule's lead is cut to half of that. The other half is left for the time after that loss.
-func (t *topic) leadTime(f *predictor.Forecast, rule *policy.Rule) model.Millis {
+func (t *topic) leadTime(f *forecast.Forecast, rule *policy.Rule) model.Millis {
 	wanted := t.in.Lead(f, rule.Lead)
 	shortened := min(wanted, rule.MaxDuration/2)
 	return t.in.Lead(f, shortened) // Lead lengthens shortened again if it is less than a few poll intervals.
@@ -65,7 +66,7 @@ func (t *topic) leadTime(f *predictor.Forecast, rule *policy.Rule) model.Millis 
 //
 // A partition with stale offsets, or without a lower bound on its loss time, cannot justify a raise. Such partitions
 // form a need that is only reported, and only if none of the group's other partitions calls for a raise.
-func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
+func (t *topic) addNeed(firstIndex int, pairs []forecast.Forecast) {
 	toRaise := t.newNeed(pairs[0].Key.Group)
 	rule := toRaise.rule
 	if rule == nil {
@@ -91,7 +92,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		lead := t.leadTime(underPresent, rule)
 		n := &toRaise
 		switch {
-		case !hasEarliestLoss && underPresent.State == model.Known(predictor.Lost):
+		case !hasEarliestLoss && underPresent.State == model.Known(forecast.Lost):
 			continue // The group's offset is below the log start, and the next deletion has no estimate yet.
 		case !hasEarliestLoss && t.in.Starting && t.in.Fresh(underOriginal):
 			continue // A new process needs a few polls before it can forecast the earliest loss.
@@ -118,7 +119,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 // awaitsDeletionEstimate reports whether the first raise of a topic's retention should wait until the partition's next
 // segment deletion is estimated, which takes a new process a few polls. The raise waits only while the earliest
 // possible loss is further away than ShortestLead, the few polls that a raise takes.
-func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, earliestLoss model.Instant) bool {
+func (t *topic) awaitsDeletionEstimate(f *forecast.Forecast, earliestLoss model.Instant) bool {
 	outlook := t.reportUnder(t.presentLimits).Partitions[f.Key.PartitionKey]
 	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
 	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
@@ -170,8 +171,8 @@ func (t *topic) addNeedOfWholeLog(group string) {
 
 // forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Inputs.Lifetime: how long
 // the partition keeps a record.
-func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *predictor.Forecast {
-	return &predictor.Forecast{Inputs: predictor.Inputs{Lifetime: lifetime}}
+func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *forecast.Forecast {
+	return &forecast.Forecast{Inputs: forecast.Inputs{Lifetime: lifetime}}
 }
 
 // earliestLossUnder returns the earliest time at which n's group could lose records under the given retention limits.
@@ -197,7 +198,7 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 }
 
 // lossOfSkippedUnder returns until when skipped records could be read under the given retention limits.
-func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss predictor.LossRecord) model.Instant {
+func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss losses.Record) model.Instant {
 	outlook := t.reportUnder(limits).Partitions[loss.Key().PartitionKey]
 	polled, _ := topicconfig.LongestOf(t.in.Snapshot.Topics[t.name]) // The record is of these limits.
 	aged, known := loss.ReadableByAge.Get()
@@ -208,8 +209,8 @@ func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss predictor.Los
 
 // earliestLossOf returns a lower bound on when a group next loses records. Without a valid offset it has none, so the deadline
 // for its unread records stands in.
-func earliestLossOf(r *predictor.TopicReport, f *predictor.Forecast) model.Maybe[model.Instant] {
-	if f.ExpiredUnread.IsKnown() || f.State == model.Known(predictor.Lost) {
+func earliestLossOf(r *forecast.TopicReport, f *forecast.Forecast) model.Maybe[model.Instant] {
+	if f.ExpiredUnread.IsKnown() || f.State == model.Known(forecast.Lost) {
 		return verdict.FurtherLoss(f, r.Partitions[f.Key.PartitionKey], r.At).At
 	}
 	return rollback.EarliestLoss(r, f)

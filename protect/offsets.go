@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // This file decides which committed offsets are saved in the state topic. [SavedOffset] describes their life cycle.
@@ -108,7 +108,7 @@ func (in *Input) hasNoOffsets(group, topic string) bool {
 	first, _ := sort.Find(in.Report.Len(), compare)
 	for i := first; i < in.Report.Len() && compare(i) == 0; i++ {
 		// Any forecast that is not marked NoCommit may rest on a committed or expired offset.
-		if in.Report.Pair(i).Reason != model.Known(predictor.NoCommit) {
+		if in.Report.Pair(i).Reason != model.Known(forecast.NoCommit) {
 			return false
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -16,12 +16,12 @@ func snapshotOfOrders() *model.Snapshot {
 }
 
 func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
-	pair := func(partition int32, reason predictor.Reason) predictor.Forecast {
+	pair := func(partition int32, reason forecast.Reason) forecast.Forecast {
 		key := model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders", Partition: partition}}
-		return predictor.Forecast{Key: key, Reason: model.MaybeOf(reason, reason != 0)}
+		return forecast.Forecast{Key: key, Reason: model.MaybeOf(reason, reason != 0)}
 	}
-	for second, want := range map[predictor.Reason]bool{0: false, predictor.ExpiredPosition: false, predictor.NoCommit: true} {
-		report := reporttest.Draft{Pairs: []predictor.Forecast{pair(0, predictor.NoCommit), pair(1, second)}}.Pack()
+	for second, want := range map[forecast.Reason]bool{0: false, forecast.ExpiredPosition: false, forecast.NoCommit: true} {
+		report := reporttest.Draft{Pairs: []forecast.Forecast{pair(0, forecast.NoCommit), pair(1, second)}}.Pack()
 		in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: report}}
 		if got := in.hasNoOffsets("billing", "orders"); got != want {
 			t.Errorf("with the reason %d on partition 1: %t", second, got)

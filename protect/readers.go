@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
 )
@@ -96,10 +96,10 @@ func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) read
 }
 
 // addForecast adds the group's position on one partition, and updates the flags that sum up all its partitions.
-func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
+func (r *reader) addForecast(p *rollback.Poll, f *forecast.Forecast) {
 	position, hasPosition := positionOf(f)
 	if !hasPosition {
-		if f.Reason == model.Known(predictor.ExpiredPosition) {
+		if f.Reason == model.Known(forecast.ExpiredPosition) {
 			r.fresh = false // The offset has expired, and this poll cannot tell where it was.
 		}
 		return
@@ -113,7 +113,7 @@ func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
 }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
-func positionOf(f *predictor.Forecast) (p position, ok bool) {
+func positionOf(f *forecast.Forecast) (p position, ok bool) {
 	p = position{
 		partition:       f.Key.Partition,
 		logStart:        f.Inputs.LogStart.Or(0),
@@ -121,7 +121,7 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 		expires:         f.OffsetExpires,
 		keepsCommitting: f.OffsetRenewed,
 		hasUnread:       f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
-		stopped:         f.Status == predictor.StatusStopped,
+		stopped:         f.Status == forecast.StatusStopped,
 	}
 	switch {
 	case f.Position.IsKnown():
@@ -142,7 +142,7 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 // mayNeedRaise reports whether a group is expected to read a partition and lags by at least half of the retention. f is
 // the forecast under the original retention. If the committed offset has expired, that share is unknown, so any unread
 // record is enough, provided that the offset was in use lately.
-func mayNeedRaise(f *predictor.Forecast) bool {
+func mayNeedRaise(f *forecast.Forecast) bool {
 	if !verdict.Reads(f) {
 		return false
 	}
@@ -152,7 +152,7 @@ func mayNeedRaise(f *predictor.Forecast) bool {
 
 // offsetsUnreadable reports whether a group may have committed offsets that a poll could not read.
 func offsetsUnreadable(p *rollback.Poll, group string) bool {
-	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != predictor.NoCommit {
+	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != forecast.NoCommit {
 		return true
 	}
 	// UnknownGroups lists only groups whose partitions are unknown. A group whose offsets this poll did not read can

@@ -104,7 +104,7 @@ type Group struct {
 	OnceMore bool `json:"once_more,omitempty"`
 }
 
-// skipDoubt has the fields DoubtedAt and Rewound of a predictor.LossRecord.
+// skipDoubt has the fields DoubtedAt and Rewound of a losses.Record.
 type skipDoubt struct {
 	At      model.Instant `json:"at"`
 	Rewound bool          `json:"rewound,omitempty"`

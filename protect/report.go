@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -174,7 +174,7 @@ func (r report) addMissingOffsets() {
 	if !r.hasCurrentForecast() {
 		return
 	}
-	hasVerdict := func(f predictor.Forecast) bool {
+	hasVerdict := func(f forecast.Forecast) bool {
 		expiredInUse := f.ExpiredUnread.IsKnown() && !f.LooksUnused
 		return f.Position.IsKnown() || expiredInUse
 	}
@@ -277,7 +277,7 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	until := r.record.End
 	for _, f := range pairsOf(forecasts, group) {
 		// A partition counts only if the group is expected to read it and is not below the log start already.
-		if !verdict.Reads(&f) || f.State == model.Known(predictor.Lost) {
+		if !verdict.Reads(&f) || f.State == model.Known(forecast.Lost) {
 			continue
 		}
 		loss, known := verdict.NextLoss(&f, forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -28,7 +28,7 @@ type topic struct {
 	// protect has undone its raise.
 	presentLimits, restoredLimits topicconfig.Limits
 
-	reports map[topicconfig.Limits]*predictor.TopicReport // The map caches the topic's forecasts by retention limits.
+	reports map[topicconfig.Limits]*forecast.TopicReport // The map caches the topic's forecasts by retention limits.
 	needs   []need
 	// obstacle is why the topic's retention cannot be raised as its groups need. Its Reason is empty if it can be.
 	obstacle Problem
@@ -40,7 +40,7 @@ type topic struct {
 // config. It has two views of the topic: in.Snapshot is from the poll, and in.Topics was read after the poll.
 func newTopic(in *Input, name string) *topic {
 	stored := in.State.Records[name]
-	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*predictor.TopicReport{}}
+	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*forecast.TopicReport{}}
 	t.settings = settingsOf(in.Snapshot, name)
 	described := in.Topics[name]
 	t.actualConfig, t.mixedDefaults, t.configErr = described.agreedLimits()
@@ -110,7 +110,7 @@ func (t *topic) hasOurValue(key topicconfig.Key) bool {
 
 // reportUnder returns the topic's forecasts as they would be under the given limits. The reports for all limits list
 // the same pairs of group and partition in the same order, so an index into one report is valid in the others.
-func (t *topic) reportUnder(limits topicconfig.Limits) *predictor.TopicReport {
+func (t *topic) reportUnder(limits topicconfig.Limits) *forecast.TopicReport {
 	if t.reports[limits] == nil {
 		t.reports[limits] = t.in.Under(t.name, limits)
 	}

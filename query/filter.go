@@ -12,7 +12,8 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -30,7 +31,7 @@ type groupTopic struct{ group, topic string }
 
 // OwnedBy limits a filter to the groups and topics of the verdicts and losses that have one of the owners. Without owners, it
 // returns f. ownerOf returns the owner of a group on a topic.
-func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, losses []*predictor.LossRecord, ownerOf func(group, topic string) string) Filter {
+func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, losses []*losses.Record, ownerOf func(group, topic string) string) Filter {
 	if len(owners) == 0 {
 		return f
 	}
@@ -158,22 +159,22 @@ func (f Filter) snapshot(s *model.Snapshot) *model.Snapshot {
 }
 
 // report returns the selected pairs, losses and unknown groups.
-func (f Filter) report(r *predictor.Report) *predictor.Report {
+func (f Filter) report(r *forecast.Report) *forecast.Report {
 	if r == nil || f.IsZero() {
 		return r
 	}
 	var last model.PairKey
 	selected := true
-	out := r.Derive(func(p *predictor.Forecast) bool {
+	out := r.Derive(func(p *forecast.Forecast) bool {
 		if p.Key.Group != last.Group || p.Key.Topic != last.Topic { // patterns are slow
 			last, selected = p.Key, f.Selects(p.Key.Group, p.Key.Topic)
 		}
 		return selected
 	})
-	out.Losses = keep(r.Losses, func(loss *predictor.LossRecord) bool { return f.Selects(loss.Group, loss.Topic) })
-	out.DroppedLosses = keep(r.DroppedLosses, func(d *predictor.DroppedLosses) bool { return f.Selects("", d.Topic) })
+	out.Losses = keep(r.Losses, func(loss *losses.Record) bool { return f.Selects(loss.Group, loss.Topic) })
+	out.DroppedLosses = keep(r.DroppedLosses, func(d *losses.Dropped) bool { return f.Selects("", d.Topic) })
 	out.UnknownGroups = maps.Clone(r.UnknownGroups)
-	maps.DeleteFunc(out.UnknownGroups, func(name string, _ predictor.Reason) bool { return !f.Selects(name, "") })
+	maps.DeleteFunc(out.UnknownGroups, func(name string, _ forecast.Reason) bool { return !f.Selects(name, "") })
 	return out
 }
 

@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // LogReader sends the timestamp lookups that whatif needs. It serves one query at a time, which
@@ -29,7 +29,7 @@ type LogReader struct {
 
 // read returns a topic's logs after locating their segments and the first record that survives the
 // changes. If the lookups for that record fail, unsure says why.
-func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []predictor.Log, unsure []string) {
+func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Change, at model.Instant) (logs []forecast.Log, unsure []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, r.Timeout)

@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
 )
@@ -46,25 +46,25 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
 	}
 	if r.Report == nil {
-		return c.WithVerdicts(verdicts, func(int) predictor.Forecast { return predictor.Forecast{} }, now)
+		return c.WithVerdicts(verdicts, func(int) forecast.Forecast { return forecast.Forecast{} }, now)
 	}
 	return c.WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
 }
 
 // asRequired returns the report with the answers of [verdict.Readers] applied.
-func asRequired(r *engine.Result) *predictor.Report {
+func asRequired(r *engine.Result) *forecast.Report {
 	if r.Report == nil {
 		return nil
 	}
 	readers, out := r.Readers(), new(*r.Report)
 	if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement != verdict.ByEvidence }) {
-		out = r.Report.Derive(func(f *predictor.Forecast) bool {
+		out = r.Report.Derive(func(f *forecast.Forecast) bool {
 			readers.ApplyForFirstLoss(r.Snapshot, f)
 			return true
 		})
 	}
 	out.UnknownGroups = maps.Clone(out.UnknownGroups)
-	maps.DeleteFunc(out.UnknownGroups, func(group string, _ predictor.Reason) bool { return readers.Of(r.Snapshot, group, "").Exempt() })
+	maps.DeleteFunc(out.UnknownGroups, func(group string, _ forecast.Reason) bool { return readers.Of(r.Snapshot, group, "").Exempt() })
 	return out
 }
 

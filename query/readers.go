@@ -5,15 +5,15 @@ import (
 
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/engine"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // withOffsetsToRead returns the report without the pairs whose missing offset the list of readers explains.
-func withOffsetsToRead(r *engine.Result) *predictor.Report {
+func withOffsetsToRead(r *engine.Result) *forecast.Report {
 	if r.Report == nil {
 		return nil
 	}
-	return asRequired(r).Derive(func(f *predictor.Forecast) bool { return !f.ExpiredUnread.IsKnown() && !f.Status.Retired() })
+	return asRequired(r).Derive(func(f *forecast.Forecast) bool { return !f.ExpiredUnread.IsKnown() && !f.Status.Retired() })
 }
 
 // onlyLeftOut reports whether a topic has groups, and none of them is a reader.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // A broker that is starting may omit a group or topic without an error. That looks like a deletion, so the alerts end.
@@ -18,8 +18,8 @@ func (s *situation) offsetsAbsent(a *Alert) bool {
 		return false
 	}
 	for _, partition := range a.state.Partitions {
-		hasOffset := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
-			return f.Key.Partition == partition && f.Reason != model.Known(predictor.NoCommit)
+		hasOffset := slices.ContainsFunc(s.pairs, func(f *forecast.Forecast) bool {
+			return f.Key.Partition == partition && f.Reason != model.Known(forecast.NoCommit)
 		})
 		if !hasOffset {
 			return true

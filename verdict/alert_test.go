@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -74,7 +74,7 @@ func TestARestoredPageWaitsThreePollsForItsOffsets(t *testing.T) {
 	for name, remove := range map[string]func(*cluster){
 		"the group":     func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
 		"the partition": func(c *cluster) { c.report.Pairs = c.report.Pairs[1:] },
-		"the offset":    func(c *cluster) { c.hide(predictor.NoCommit); c.pair().Incomplete = false },
+		"the offset":    func(c *cluster) { c.hide(forecast.NoCommit); c.pair().Incomplete = false },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
@@ -92,11 +92,11 @@ func TestARestoredPageWaitsThreePollsForItsOffsets(t *testing.T) {
 
 func TestAMissingInputEndsNoPage(t *testing.T) {
 	for name, hide := range map[string]func(*cluster){
-		"stale":       func(c *cluster) { c.hide(predictor.Stale) },
-		"no history":  func(c *cluster) { c.hide(predictor.NotEnoughHistory) },
+		"stale":       func(c *cluster) { c.hide(forecast.Stale) },
+		"no history":  func(c *cluster) { c.hide(forecast.NotEnoughHistory) },
 		"old offsets": func(c *cluster) { c.lag(never()).Incomplete = true },
 		"unreadable group": func(c *cluster) {
-			c.report.Pairs, c.report.UnknownGroups = nil, map[string]predictor.Reason{"billing": predictor.Unreadable}
+			c.report.Pairs, c.report.UnknownGroups = nil, map[string]forecast.Reason{"billing": forecast.Unreadable}
 		},
 		"unlisted group": func(c *cluster) {
 			c.report.Pairs, c.snapshot.Groups, c.snapshot.Problems = nil, nil, []model.Problem{{Stage: model.StageGroups}}
@@ -131,7 +131,7 @@ func TestAWarningBecomesAPageWhileItsInputsAreMissing(t *testing.T) {
 	eachWay(t, func(c *cluster, pause func()) {
 		c.stop(5 * hour)
 		c.expect(0, warning)
-		c.hide(predictor.Stale)
+		c.hide(forecast.Stale)
 		c.expect(59*minute, warning)
 		pause()
 		c.expect(minute, critical)
@@ -140,7 +140,7 @@ func TestAWarningBecomesAPageWhileItsInputsAreMissing(t *testing.T) {
 
 func TestAMissingForecastWarnsAfterFifteenMinutes(t *testing.T) {
 	c := newCluster(t)
-	c.hide(predictor.Stale)
+	c.hide(forecast.Stale)
 	c.expect(0, none)
 	c.expect(14*minute, none)
 	c.expect(minute, warning)
@@ -178,7 +178,7 @@ func TestALaterDeadlineHidesNoUnreadableOne(t *testing.T) {
 	c.stop(5 * hour)
 	c.report.Pairs[1].Lag, c.report.Pairs[1].Loss = offsets(9), c.in(20*hour)
 	c.expect(0, warning)
-	c.hide(predictor.Stale)
+	c.hide(forecast.Stale)
 	c.expect(59*minute, warning)
 	c.expect(minute, critical)
 }
@@ -189,7 +189,7 @@ func TestAConsumerEndsAnExpiryPage(t *testing.T) {
 	c.expect(0, critical)
 	c.expect(10*minute, critical)
 	f := c.lag(never())
-	f.Status, f.OffsetExpires, f.Inputs.GroupState = predictor.StatusActive, never(), "Stable"
+	f.Status, f.OffsetExpires, f.Inputs.GroupState = forecast.StatusActive, never(), "Stable"
 	c.expect(minute, none)
 }
 
@@ -237,7 +237,7 @@ func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	c := newCluster(t)
 	f := c.lag(c.in(minute))
 	before := c.expect(0, critical)
-	f.State, f.LastLost, f.Inputs.RecentRead = model.Known(predictor.Lost), c.in(0), model.Maybe[float64]{}
+	f.State, f.LastLost, f.Inputs.RecentRead = model.Known(forecast.Lost), c.in(0), model.Maybe[float64]{}
 	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(wording.Of(v.Decision).Why, wording.Of(before.Decision).Why) {
 		t.Errorf("%+v", wording.Of(v.Decision))
 	}

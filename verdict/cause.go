@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -12,7 +12,7 @@ import (
 type Cause string
 
 // These are the causes that a verdict can have. Abandoned, Left, NeverCommitted and Remainder say why a group is not
-// expected to read, and are named after the predictor.Status values that explain them.
+// expected to read, and are named after the forecast.Status values that explain them.
 const (
 	NoCause         Cause = ""
 	NoMembers       Cause = "no_members"
@@ -78,7 +78,7 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 	case d.departures.areRecurring(d.now) && !OnSchedule(f):
 		// The group keeps losing all its members, and is not a batch job that will run in time.
 		return Rebalancing
-	case pairState == predictor.Batch:
+	case pairState == forecast.Batch:
 		return Batch
 	case hasUncommittedBacklog(f) && slices.ContainsFunc(d.pairs, OnSchedule):
 		// A job that runs in time has no members between its runs, but that is not why these records wait.
@@ -94,9 +94,9 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 	case d.hasJustResumed(f):
 		// Behind means that the group lags at a rate that is not known yet, and Slow that the rate is known.
 		return Behind
-	case status == predictor.StatusStopped, pairState == predictor.Stalled, d.pagesForOverdueCommit(c):
+	case status == forecast.StatusStopped, pairState == forecast.Stalled, d.pagesForOverdueCommit(c):
 		return Stalled
-	case pairState == predictor.Rebalancing:
+	case pairState == forecast.Rebalancing:
 		return Rebalancing
 	case f.Lag == model.Known[model.Offset](0):
 		return NoCause
@@ -118,7 +118,7 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 	}
 	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only
 	// the cause in the previous verdict then shows that the group had members and lost them.
-	isStoppedAndEmpty := StatusOf(f) == predictor.StatusStopped && f.Inputs.GroupState == emptyState
+	isStoppedAndEmpty := StatusOf(f) == forecast.StatusStopped && f.Inputs.GroupState == emptyState
 	return isStoppedAndEmpty && d.previousCause() == NoMembers
 }
 
@@ -134,28 +134,28 @@ func (d *diagnosis) pagesForOverdueCommit(c *condition) bool {
 // ratesAreKnown reports whether a message about the forecast f can say how fast records are read and written. If the
 // group is advancing or below the log start on that partition, a rate from any lagging partition of the topic is
 // enough.
-func (d *diagnosis) ratesAreKnown(f *predictor.Forecast) bool {
+func (d *diagnosis) ratesAreKnown(f *forecast.Forecast) bool {
 	if f.Inputs.RecentRead.IsKnown() {
 		return true
 	}
 	_, measured := ratesOf(d.pairs)
 	pairState := f.State.Or(0)
-	return measured && (pairState == predictor.Progressing || pairState == predictor.Lost)
+	return measured && (pairState == forecast.Progressing || pairState == forecast.Lost)
 }
 
 // hasJustResumed reports whether the group has only just started to read again: its members have returned since the
 // last verdict, or its committed offset has advanced in this poll while the forecast f still calls it stalled.
-func (d *diagnosis) hasJustResumed(f *predictor.Forecast) bool {
+func (d *diagnosis) hasJustResumed(f *forecast.Forecast) bool {
 	hadNoMembers := slices.ContainsFunc(d.previous, func(a Alert) bool { return a.state.Cause == NoMembers })
 	if hadNoMembers && d.snapshot.Groups[d.group].HasMembers() {
 		return true
 	}
-	return f.State == model.Known(predictor.Stalled) && d.hasJustAdvanced(f)
+	return f.State == model.Known(forecast.Stalled) && d.hasJustAdvanced(f)
 }
 
 // hasJustAdvanced reports whether the group has a backlog on the partition, and its committed offset has advanced in
 // this poll.
-func (d *diagnosis) hasJustAdvanced(f *predictor.Forecast) bool {
+func (d *diagnosis) hasJustAdvanced(f *forecast.Forecast) bool {
 	advancedAt, hasBacklog := f.ProgressAt.Get() // ProgressAt is unknown while the group keeps up.
 	// If no advance was ever seen (Unmoved), ProgressAt is not the time of one. Started is when this poll began.
 	return hasBacklog && !f.Unmoved && advancedAt >= d.snapshot.Started

@@ -4,7 +4,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -38,19 +39,19 @@ func newCluster(t *testing.T) *cluster {
 	c := &cluster{t: t, now: start}
 	c.snapshot.Groups = map[string]model.Group{"billing": {Name: "billing", State: "Stable", ProtocolType: "consumer"}}
 	c.report = reporttest.Draft{
-		Pairs:      []predictor.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)},
-		Groups:     map[string]predictor.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},
-		Partitions: map[model.PartitionKey]predictor.Outlook{},
+		Pairs:      []forecast.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)},
+		Groups:     map[string]forecast.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},
+		Partitions: map[model.PartitionKey]forecast.Outlook{},
 	}
 	return c
 }
 
-func caughtUp(topic string, partition int32) predictor.Forecast {
-	return predictor.Forecast{
+func caughtUp(topic string, partition int32) forecast.Forecast {
+	return forecast.Forecast{
 		Key:   model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}},
-		State: model.Known(predictor.CaughtUp), SeenReading: true, Position: offsets(1000), Lag: offsets(0), Used: model.Known(0.0),
-		Loss: never(), OffsetExpires: never(), Rule: model.Known(predictor.ByTime),
-		Inputs: predictor.Inputs{
+		State: model.Known(forecast.CaughtUp), SeenReading: true, Position: offsets(1000), Lag: offsets(0), Used: model.Known(0.0),
+		Loss: never(), OffsetExpires: never(), Rule: model.Known(forecast.ByTime),
+		Inputs: forecast.Inputs{
 			RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0), GroupState: "Stable", GroupKind: model.KindClassic,
 		},
 	}
@@ -62,27 +63,27 @@ func never() model.Maybe[model.Instant] { return model.Known(model.Forever) }
 
 func (c *cluster) in(d model.Millis) model.Maybe[model.Instant] { return model.Known(c.now.Add(d)) }
 
-func (c *cluster) pair() *predictor.Forecast { return &c.report.Pairs[0] }
+func (c *cluster) pair() *forecast.Forecast { return &c.report.Pairs[0] }
 
 // stop leaves the first partition without members, that long before its loss.
-func (c *cluster) stop(left model.Millis) *predictor.Forecast {
+func (c *cluster) stop(left model.Millis) *forecast.Forecast {
 	f := c.pair()
-	f.State, f.Status, f.Inputs.GroupState = model.Known(predictor.Empty), predictor.StatusStopped, "Empty"
+	f.State, f.Status, f.Inputs.GroupState = model.Known(forecast.Empty), forecast.StatusStopped, "Empty"
 	f.Lag, f.Loss, f.Stopped = offsets(5000), c.in(left), c.in(left)
 	c.snapshot.Groups["billing"] = model.Group{Name: "billing", State: "Empty", ProtocolType: "consumer"}
 	return f
 }
 
 // lag makes the first partition read more slowly than is written.
-func (c *cluster) lag(loss model.Maybe[model.Instant]) *predictor.Forecast {
+func (c *cluster) lag(loss model.Maybe[model.Instant]) *forecast.Forecast {
 	f := c.pair()
-	f.State, f.Lag, f.Loss, f.Inputs.RecentRead = model.Known(predictor.Progressing), offsets(5000), loss, model.Known(10.0)
+	f.State, f.Lag, f.Loss, f.Inputs.RecentRead = model.Known(forecast.Progressing), offsets(5000), loss, model.Known(10.0)
 	return f
 }
 
 // hide takes the first partition's forecast away.
-func (c *cluster) hide(reason predictor.Reason) {
-	*c.pair() = predictor.Forecast{Key: c.pair().Key, Status: c.pair().Status, Reason: model.Known(reason), Incomplete: true}
+func (c *cluster) hide(reason forecast.Reason) {
+	*c.pair() = forecast.Forecast{Key: c.pair().Key, Status: c.pair().Status, Reason: model.Known(reason), Incomplete: true}
 }
 
 func (c *cluster) configure(overrides string) {
@@ -122,10 +123,10 @@ func (c *cluster) restart() {
 }
 
 // skip records that the group has jumped over 64,851 offsets of a pair.
-func (c *cluster) skip(f *predictor.Forecast, lost int64, readableFor model.Millis) *predictor.LossRecord {
+func (c *cluster) skip(f *forecast.Forecast, lost int64, readableFor model.Millis) *losses.Record {
 	f.LastLost = c.in(0)
-	skipped := predictor.OffsetRange{From: 2000, To: 66_851}
-	c.report.Losses = append(c.report.Losses, predictor.LossRecord{
+	skipped := losses.OffsetRange{From: 2000, To: 66_851}
+	c.report.Losses = append(c.report.Losses, losses.Record{
 		Group: f.Key.Group, Topic: f.Key.Topic, Partition: f.Key.Partition, At: c.now, Updated: c.now, Lost: lost,
 		Skipped: skipped, Readable: skipped, ReadableUntil: c.in(readableFor),
 	})
@@ -133,17 +134,17 @@ func (c *cluster) skip(f *predictor.Forecast, lost int64, readableFor model.Mill
 }
 
 // fallBehind puts the first partition below the log start.
-func (c *cluster) fallBehind(nextDeletion model.Millis) *predictor.Forecast {
+func (c *cluster) fallBehind(nextDeletion model.Millis) *forecast.Forecast {
 	f := c.stop(0)
-	f.State, f.Used = model.Known(predictor.Lost), model.Known(1.0)
-	c.report.Partitions[f.Key.PartitionKey] = predictor.Outlook{NextDeletion: c.in(nextDeletion)}
+	f.State, f.Used = model.Known(forecast.Lost), model.Known(1.0)
+	c.report.Partitions[f.Key.PartitionKey] = forecast.Outlook{NextDeletion: c.in(nextDeletion)}
 	return f
 }
 
 // expire removes the committed offset of a pair.
-func (c *cluster) expire(f *predictor.Forecast) {
-	*f = predictor.Forecast{
-		Key: f.Key, Inputs: f.Inputs, SeenReading: f.SeenReading, LooksUnused: f.LooksUnused, Reason: model.Known(predictor.ExpiredPosition),
+func (c *cluster) expire(f *forecast.Forecast) {
+	*f = forecast.Forecast{
+		Key: f.Key, Inputs: f.Inputs, SeenReading: f.SeenReading, LooksUnused: f.LooksUnused, Reason: model.Known(forecast.ExpiredPosition),
 		ExpiredUnread: offsets(5000), ExpiredOffset: offsets(1000), OffsetExpires: c.in(0), ExpiredDeadline: c.in(3 * day),
 	}
 }

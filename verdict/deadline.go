@@ -3,7 +3,8 @@ package verdict
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // This file gives the one time left that every page, screen and command shows, and by which protect acts. Kafka deletes
@@ -29,7 +30,7 @@ func deletionTime(estimate, aged model.Maybe[model.Instant], floor, now model.In
 }
 
 // FirstLoss returns when a group first loses records at its present pace, or when it was seen to. A surge is assumed to last.
-func FirstLoss(f *predictor.Forecast, now model.Instant) DeletionTime {
+func FirstLoss(f *forecast.Forecast, now model.Instant) DeletionTime {
 	if StatusOf(f).Expected() && surgeHastensLoss(f) {
 		return atItsPace(f, f.LossIfSurgeLasts, now)
 	}
@@ -37,7 +38,7 @@ func FirstLoss(f *predictor.Forecast, now model.Instant) DeletionTime {
 }
 
 // NextLoss is FirstLoss, but also covers a group that is below the log start, or whose offset has expired.
-func NextLoss(f *predictor.Forecast, outlook predictor.Outlook, now model.Instant) DeletionTime {
+func NextLoss(f *forecast.Forecast, outlook forecast.Outlook, now model.Instant) DeletionTime {
 	if f.ExpiredUnread.IsKnown() || f.Assess(now).Deleted {
 		return FurtherLoss(f, outlook, now)
 	}
@@ -45,7 +46,7 @@ func NextLoss(f *predictor.Forecast, outlook predictor.Outlook, now model.Instan
 }
 
 // FurtherLoss returns when retention next deletes unread records of a group that has no valid offset.
-func FurtherLoss(f *predictor.Forecast, outlook predictor.Outlook, now model.Instant) DeletionTime {
+func FurtherLoss(f *forecast.Forecast, outlook forecast.Outlook, now model.Instant) DeletionTime {
 	estimate := outlook.NextDeletion
 	if f.ExpiredUnread.IsKnown() {
 		estimate = f.ExpiredDeadline
@@ -56,26 +57,26 @@ func FurtherLoss(f *predictor.Forecast, outlook predictor.Outlook, now model.Ins
 }
 
 // furtherLoss is FurtherLoss for a forecast of the report that is being judged.
-func (rf *riskFinder) furtherLoss(f *predictor.Forecast) DeletionTime {
+func (rf *riskFinder) furtherLoss(f *forecast.Forecast) DeletionTime {
 	outlook, _ := rf.report.Outlook(f.Key.PartitionKey)
 	return FurtherLoss(f, outlook, rf.report.At)
 }
 
 // LossIfStopped returns when a group would first lose records if it read no more.
-func LossIfStopped(f *predictor.Forecast, now model.Instant) DeletionTime {
+func LossIfStopped(f *forecast.Forecast, now model.Instant) DeletionTime {
 	return atAge(f, f.Stopped, f.StoppedByAge, now)
 }
 
 // LossOfSkipped returns until when the first record that a group may have skipped can be read.
-func LossOfSkipped(loss *predictor.LossRecord, now model.Instant) DeletionTime {
+func LossOfSkipped(loss *losses.Record, now model.Instant) DeletionTime {
 	return deletionTime(loss.ReadableUntil, loss.ReadableByAge, now, now)
 }
 
-func atItsPace(f *predictor.Forecast, estimate model.Maybe[model.Instant], now model.Instant) DeletionTime {
+func atItsPace(f *forecast.Forecast, estimate model.Maybe[model.Instant], now model.Instant) DeletionTime {
 	return atAge(f, estimate, agedAt(f), now)
 }
 
-func atAge(f *predictor.Forecast, estimate, aged model.Maybe[model.Instant], now model.Instant) DeletionTime {
+func atAge(f *forecast.Forecast, estimate, aged model.Maybe[model.Instant], now model.Instant) DeletionTime {
 	// The files tell only where closed segments end. The active one ends when the producer does, which may be now.
 	if expires, isActive := f.ActiveSegmentExpires.Get(); isActive && !keepsUp(f) && !ignoresAge(f, now) {
 		return deletionTime(estimate, aged, expires, now)
@@ -87,7 +88,7 @@ func atAge(f *predictor.Forecast, estimate, aged model.Maybe[model.Instant], now
 }
 
 // agedAt returns when a group first has an unread record that is as old as retention.ms, at its present pace.
-func agedAt(f *predictor.Forecast) model.Maybe[model.Instant] {
+func agedAt(f *forecast.Forecast) model.Maybe[model.Instant] {
 	switch {
 	case f.Inputs.Pace.IsKnown():
 		return f.LossByAge
@@ -98,35 +99,35 @@ func agedAt(f *predictor.Forecast) model.Maybe[model.Instant] {
 }
 
 // GoesByEstimate reports whether the estimate by segments also says when a pair loses records, while the producer goes on.
-func GoesByEstimate(f *predictor.Forecast, now model.Instant) bool {
+func GoesByEstimate(f *forecast.Forecast, now model.Instant) bool {
 	return f.SegmentsKnown || ignoresAge(f, now)
 }
 
 // ignoresAge reports whether the age of a pair's records would alert for nothing. Nobody awaits those of a retired group.
-func ignoresAge(f *predictor.Forecast, now model.Instant) bool {
+func ignoresAge(f *forecast.Forecast, now model.Instant) bool {
 	return StatusOf(f).Retired() || isExcusedReplay(f, now) || hasJustArrivedOld(f, now)
 }
 
 // isExcusedReplay reports whether a group reads records that were older than retention.ms when it began. Their age would page
 // it at each pause. A required group, for which FirstUnread is known, is excused only while it advances.
-func isExcusedReplay(f *predictor.Forecast, now model.Instant) bool {
+func isExcusedReplay(f *forecast.Forecast, now model.Instant) bool {
 	standsStill := now.Sub(f.ProgressAt.Or(0)).Duration() >= threshold.FirstCommitWait
 	mustNotWait := f.FirstUnread.IsKnown() && standsStill
 	return f.Replaying && !mustNotWait
 }
 
 // hasJustArrivedOld reports whether the oldest unread record arrived so old that its age could page a restart of the consumer.
-func hasJustArrivedOld(f *predictor.Forecast, now model.Instant) bool {
+func hasJustArrivedOld(f *forecast.Forecast, now model.Instant) bool {
 	retention, waited := f.Inputs.RetentionMs.Or(0), f.Age.Or(0)
 	longestRestart := retention / 2
 	leftOnArrival := f.StoppedByAge.Or(now).Sub(now) + waited
 	couldPage := leftOnArrival < longestRestart+retention/threshold.PageDivisor
-	isNew := !outlastsRestart(f) && waited < longestRestart && f.Status != predictor.StatusRemainder // A remainder has no Age.
+	isNew := !outlastsRestart(f) && waited < longestRestart && f.Status != forecast.StatusRemainder // A remainder has no Age.
 	return couldPage && isNew
 }
 
 // outlastsRestart reports whether the oldest unread record may have waited for longer than a restart of its consumer takes.
-func outlastsRestart(f *predictor.Forecast) bool {
+func outlastsRestart(f *forecast.Forecast) bool {
 	waited, known := f.Age.Get()
 	return !known || waited.Duration() >= threshold.TimeToRestart
 }

@@ -2,7 +2,7 @@ package verdict
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Decision has everything that the message of an alert says, as data. The package wording turns it into sentences and
@@ -49,7 +49,7 @@ const (
 )
 
 // noForecast returns the decision for a group that has no alert, and no forecast for that reason.
-func noForecast(reason predictor.Reason) *Decision {
+func noForecast(reason forecast.Reason) *Decision {
 	return &Decision{Risk: Unknown, Threat: Threat{MissingReason: reason.String()}}
 }
 
@@ -57,7 +57,7 @@ func noForecast(reason predictor.Reason) *Decision {
 type Standing struct {
 	Group, Topic string
 	Kind         model.GroupKind
-	Status       predictor.Status
+	Status       forecast.Status
 	// StaleAge is the age of an offset from an external source that is out of date. Overtaken is set if the log start has
 	// passed that offset.
 	StaleAge  model.Maybe[model.Millis]
@@ -65,7 +65,7 @@ type Standing struct {
 }
 
 // StandingOf returns the standing of a group on the partition of f.
-func StandingOf(f *predictor.Forecast) Standing {
+func StandingOf(f *forecast.Forecast) Standing {
 	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
 	return Standing{
 		Group: f.Key.Group, Topic: f.Key.Topic, Kind: f.Inputs.GroupKind, Status: StatusOf(f), StaleAge: f.StaleAge,

@@ -1,6 +1,6 @@
 package verdict
 
-import "kafka-retention-exporter/predictor"
+import "kafka-retention-exporter/predictor/forecast"
 
 // doubts is a set of guesses that a risk needs no page. A new doubt needs its evidence, a row in doubtTable, and its
 // sentence in the package wording.
@@ -64,11 +64,11 @@ func (d doubts) when(evidence bool) doubts {
 }
 
 // inferredDoubts returns the doubts that follow from the status which the predictor has inferred for a pair.
-func inferredDoubts(f *predictor.Forecast) doubts {
+func inferredDoubts(f *forecast.Forecast) doubts {
 	status := StatusOf(f)
 	return seemsRetired.when(status.Retired()) |
-		neverCommitted.when(status == predictor.StatusNeverCommitted && !hasUncommittedBacklog(f)) |
-		onlyRemainder.when(status == predictor.StatusRemainder) |
+		neverCommitted.when(status == forecast.StatusNeverCommitted && !hasUncommittedBacklog(f)) |
+		onlyRemainder.when(status == forecast.StatusRemainder) |
 		looksUnused.when(f.LooksUnused)
 }
 

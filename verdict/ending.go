@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -40,7 +40,7 @@ func (rf *riskFinder) markOpenPage() {
 			continue
 		case isOutOfRange(f):
 			open = rf.keepOutOfRange(f)
-		case StatusOf(f) == predictor.StatusRemainder:
+		case StatusOf(f) == forecast.StatusRemainder:
 			open = rf.conditionOf(f, Retention)
 		case page.state.Risk == OffsetsExpire && rf.renewalIsUnproven(f):
 			open = rf.keepUrgent(f, OffsetsExpire)
@@ -88,12 +88,12 @@ func (rf *riskFinder) keepSeverityByAge() {
 }
 
 // awaitsReplay reports whether a group has been moved back to old records, and is not seen to read them.
-func awaitsReplay(f *predictor.Forecast) bool {
-	return f.Replaying && f.State != model.Known(predictor.Progressing) && !keepsUp(f)
+func awaitsReplay(f *forecast.Forecast) bool {
+	return f.Replaying && f.State != model.Known(forecast.Progressing) && !keepsUp(f)
 }
 
 // conditionOf returns the condition for a risk on the partition of f, or nil.
-func (r *risks) conditionOf(f *predictor.Forecast, risk Risk) *condition {
+func (r *risks) conditionOf(f *forecast.Forecast, risk Risk) *condition {
 	i := slices.IndexFunc(r.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
 	if i < 0 {
 		return nil
@@ -102,7 +102,7 @@ func (r *risks) conditionOf(f *predictor.Forecast, risk Risk) *condition {
 }
 
 // keepUrgent makes a risk on the partition of f urgent whatever its deadline. It returns nil if there is no such risk.
-func (rf *riskFinder) keepUrgent(f *predictor.Forecast, risk Risk) *condition {
+func (rf *riskFinder) keepUrgent(f *forecast.Forecast, risk Risk) *condition {
 	c := rf.conditionOf(f, risk)
 	if c != nil {
 		c.minSeverity = alertconfig.Critical
@@ -111,7 +111,7 @@ func (rf *riskFinder) keepUrgent(f *predictor.Forecast, risk Risk) *condition {
 }
 
 // keepOutOfRange returns an urgent condition for a group whose offset has been deleted, even if no loss was counted for that.
-func (rf *riskFinder) keepOutOfRange(f *predictor.Forecast) *condition {
+func (rf *riskFinder) keepOutOfRange(f *forecast.Forecast) *condition {
 	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
@@ -121,26 +121,26 @@ func (rf *riskFinder) keepOutOfRange(f *predictor.Forecast) *condition {
 
 // renewalIsUnproven reports whether a stopped consumer with assign() has only been inferred to have committed its offset
 // again. Nothing shows when it stopped, so the offset may still expire at any time.
-func (s *situation) renewalIsUnproven(f *predictor.Forecast) bool {
+func (s *situation) renewalIsUnproven(f *forecast.Forecast) bool {
 	return f.OffsetRenewed && s.stoppedBeforeExpiry(f) && !s.hasLostAllMembers(f)
 }
 
 // IsBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
-func IsBelowLogStart(f *predictor.Forecast) bool {
+func IsBelowLogStart(f *forecast.Forecast) bool {
 	mustReadWithoutOffset := hasUncommittedBacklog(f) || f.FirstUnread.IsKnown() && f.ExpiredUnread.IsKnown()
 	backlogWasDeleted := mustReadWithoutOffset && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
-	return StatusOf(f).Expected() && (f.State == model.Known(predictor.Lost) || backlogWasDeleted)
+	return StatusOf(f).Expected() && (f.State == model.Known(forecast.Lost) || backlogWasDeleted)
 }
 
 // isOutOfRange reports whether a consumer that starts would apply auto.offset.reset, because its committed offset is below
 // the log start. That is so even if the deleted offsets were only transaction markers.
-func isOutOfRange(f *predictor.Forecast) bool {
-	if f.State == model.Known(predictor.Lost) {
+func isOutOfRange(f *forecast.Forecast) bool {
+	if f.State == model.Known(forecast.Lost) {
 		return true
 	}
 	committed, known := f.Position.Get()
 	// Unreadable means that the offset was last fetched before the deletion.
-	isCurrent := known && f.Lag.IsKnown() && f.Reason != model.Known(predictor.Unreadable)
+	isCurrent := known && f.Lag.IsKnown() && f.Reason != model.Known(forecast.Unreadable)
 	hasOwnOffsets := f.Inputs.GroupKind == model.KindShare || f.Inputs.GroupKind == model.KindExternal
 	return isCurrent && !hasOwnOffsets && committed < f.Inputs.LogStart.Or(0)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -18,7 +18,7 @@ const UnknownPartition = "unknown_partition"
 // Input is what verdicts are made from.
 type Input struct {
 	Snapshot *model.Snapshot
-	Report   *predictor.Report
+	Report   *forecast.Report
 	Settings alertconfig.Settings
 	Part     model.Part // Part is the part of the cluster that Snapshot covers.
 	// Protected reports whether the policy of protect, which extends retention, covers a group on a topic. Such a group
@@ -39,7 +39,7 @@ type Input struct {
 	Lowered map[string][]Lowering
 	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
 	// them again. It must keep neither. The function may be nil.
-	Judged func(*Verdict, []predictor.Forecast)
+	Judged func(*Verdict, []forecast.Forecast)
 }
 
 // key identifies a verdict by its group and topic.
@@ -77,7 +77,7 @@ func SeverityOf(verdicts []Verdict, group, topic string) Severity {
 // evaluation holds the inputs and the caches that all verdicts of one report share.
 type evaluation struct {
 	snapshot *model.Snapshot
-	report   *predictor.Report
+	report   *forecast.Report
 	settings alertconfig.Settings
 	part     model.Part
 	readers  Readers
@@ -155,7 +155,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
 	var s situation
 	var d decider
-	var forecasts []predictor.Forecast
+	var forecasts []forecast.Forecast
 	for i := range verdicts {
 		v := &verdicts[i]
 		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
@@ -182,7 +182,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 }
 
 // loadSituation overwrites s with all that the verdict v depends on. It reuses the lists of s.
-func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []predictor.Forecast) {
+func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []forecast.Forecast) {
 	extension := in.Extensions[v.Topic]
 	*s = situation{
 		evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
@@ -224,7 +224,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 }
 
 // appendPairs appends copies of the forecasts for the partitions of v.
-func (e *evaluation) appendPairs(forecasts []predictor.Forecast, v *Verdict) []predictor.Forecast {
+func (e *evaluation) appendPairs(forecasts []forecast.Forecast, v *Verdict) []forecast.Forecast {
 	for i := v.From; i < v.To; i++ {
 		forecasts = append(forecasts, e.report.Pair(i))
 	}
@@ -232,14 +232,14 @@ func (e *evaluation) appendPairs(forecasts []predictor.Forecast, v *Verdict) []p
 }
 
 // isStale reports whether the inputs of a forecast are older than e.maxAge.
-func (e *evaluation) isStale(f *predictor.Forecast) bool {
+func (e *evaluation) isStale(f *forecast.Forecast) bool {
 	return e.maxAge != 0 && e.now.Sub(InputsAt(f, e.now)) > e.maxAge
 }
 
 // loadPairs adjusts copies of the forecasts for the partitions of v, and sets s.pairs to them. If protect has raised the
 // retention, they become the forecasts under the original one. Their status follows v.Requirement, which says whether the
 // group must read the topic, and values older than s.maxAge are unknown.
-func (s *situation) loadPairs(v *Verdict, extension Extension, forecasts []predictor.Forecast) {
+func (s *situation) loadPairs(v *Verdict, extension Extension, forecasts []forecast.Forecast) {
 	s.adjusted = append(s.adjusted, forecasts...)
 	for n := range s.adjusted {
 		f := &s.adjusted[n]
@@ -326,7 +326,7 @@ func (e *evaluation) groupIsExcluded(group string) bool {
 func (e *evaluation) groupIsUnreadable(group string) bool {
 	if reason, unknown := e.report.UnknownGroups[group]; unknown {
 		// A group that commits nothing has no offsets to miss.
-		return reason != predictor.NoCommit
+		return reason != forecast.NoCommit
 	}
 	if _, listed := e.snapshot.Groups[group]; listed {
 		return false

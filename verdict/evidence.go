@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Evidence has the figures that show why a group is at risk. A field is set only for the causes that it bears on.
@@ -52,7 +52,7 @@ type Member struct{ Name, Host string }
 func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
 	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
-	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool { return f.ResetUnproven })
+	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *forecast.Forecast) bool { return f.ResetUnproven })
 	e.Spark = d.snapshot.Groups[d.group].Spark
 	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.group, d.topic) && !e.NeverJoined
 	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
@@ -60,7 +60,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)
 	case Stalled:
-		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *predictor.Forecast) bool { return !d.hasStopped(f) })
+		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Forecast) bool { return !d.hasStopped(f) })
 		d.notePartitions(&e, stalled)
 		d.noteLastProgress(&e, stalled)
 		e.CommitsElsewhere = d.commitsElsewhere(c.pair)
@@ -93,12 +93,12 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 }
 
 // standsAtDeletedOffset reports whether a group has stopped below the log start, or at an offset of a deleted topic.
-func standsAtDeletedOffset(f *predictor.Forecast) bool {
-	return isOutOfRange(f) && f.Status != predictor.StatusActive || f.Reason == model.Known(predictor.Recreated)
+func standsAtDeletedOffset(f *forecast.Forecast) bool {
+	return isOutOfRange(f) && f.Status != forecast.StatusActive || f.Reason == model.Known(forecast.Recreated)
 }
 
 // notePartitions adds the partitions of some pairs to e, with their members, unless those are all that the group reads.
-func (d *diagnosis) notePartitions(e *Evidence, pairs []*predictor.Forecast) {
+func (d *diagnosis) notePartitions(e *Evidence, pairs []*forecast.Forecast) {
 	e.Partitions = d.partitionsUnlessAll(pairs)
 	for _, a := range d.assignmentsOf(e.Partitions) {
 		e.Members = append(e.Members, Member{cmp.Or(a.InstanceID, a.ClientID), a.Host})
@@ -106,8 +106,8 @@ func (d *diagnosis) notePartitions(e *Evidence, pairs []*predictor.Forecast) {
 }
 
 // partitionsUnlessAll returns the partitions of some pairs, or nil if they include all on which the group has an offset.
-func (d *diagnosis) partitionsUnlessAll(pairs []*predictor.Forecast) []int32 {
-	hasOthers := slices.ContainsFunc(d.pairs, func(f *predictor.Forecast) bool {
+func (d *diagnosis) partitionsUnlessAll(pairs []*forecast.Forecast) []int32 {
+	hasOthers := slices.ContainsFunc(d.pairs, func(f *forecast.Forecast) bool {
 		return f.Position.IsKnown() && !slices.Contains(pairs, f)
 	})
 	if !hasOthers {
@@ -117,7 +117,7 @@ func (d *diagnosis) partitionsUnlessAll(pairs []*predictor.Forecast) []int32 {
 }
 
 // noteLastProgress adds to e since when the group has made no progress, on the partition that has waited longest.
-func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*predictor.Forecast) {
+func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*forecast.Forecast) {
 	for _, f := range pairs {
 		if at, known := f.ProgressAt.Get(); known && at < e.NoProgressSince.Or(model.Forever) {
 			e.NoProgressSince = model.Known(d.lastProgress(f))
@@ -130,24 +130,24 @@ func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*predictor.Forecast) {
 }
 
 // noteMissingCommit adds to e for how long the committed offset of lead has stood still, if it has never been seen to advance.
-func (d *diagnosis) noteMissingCommit(e *Evidence, lead *predictor.Forecast) {
+func (d *diagnosis) noteMissingCommit(e *Evidence, lead *forecast.Forecast) {
 	if !lead.Unmoved {
 		return
 	}
 	waited := d.now.Sub(lead.ProgressAt.Or(d.now))
 	appearedAfterStart := lead.ProgressAt.Or(0) > d.started && waited > 0
 	if waited.Duration() >= threshold.FirstCommitWait || appearedAfterStart {
-		d.noteLastProgress(e, []*predictor.Forecast{lead})
+		d.noteLastProgress(e, []*forecast.Forecast{lead})
 		return
 	}
-	unmoved := slices.DeleteFunc(d.laggingWith(lead), func(f *predictor.Forecast) bool { return !f.Unmoved })
+	unmoved := slices.DeleteFunc(d.laggingWith(lead), func(f *forecast.Forecast) bool { return !f.Unmoved })
 	e.NoCommitFor, e.NoCommitOn = waited, d.partitionsUnlessAll(unmoved)
 }
 
 // laggingWith returns a new slice with the forecast lead, and the group's other forecasts on the topic whose lag is
 // comparable to that of lead, or larger. Lags are compared as shares of the retention (Used).
-func (d *diagnosis) laggingWith(lead *predictor.Forecast) []*predictor.Forecast {
-	return slices.DeleteFunc(slices.Clone(d.pairs), func(f *predictor.Forecast) bool {
+func (d *diagnosis) laggingWith(lead *forecast.Forecast) []*forecast.Forecast {
+	return slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Forecast) bool {
 		lagsFarLess := f.Used.Or(0) < comparableLag*lead.Used.Or(0)
 		return f != lead && (keepsUp(f) || lagsFarLess)
 	})
@@ -156,7 +156,7 @@ func (d *diagnosis) laggingWith(lead *predictor.Forecast) []*predictor.Forecast 
 // anotherConsumerHelps reports whether a new member could take over some of the work on these pairs. That is so in a
 // share group, and if one of their members has several partitions. If the assignments are unknown, the answer is yes
 // unless the topic has a single partition.
-func (d *diagnosis) anotherConsumerHelps(pairs []*predictor.Forecast) bool {
+func (d *diagnosis) anotherConsumerHelps(pairs []*forecast.Forecast) bool {
 	if d.snapshot.Groups[d.group].Kind == model.KindShare {
 		return true
 	}
@@ -182,7 +182,7 @@ func (d *diagnosis) assignmentsOf(partitions []int32) (found []model.Assignment)
 // f.ProgressAt, unless the offsets are stored outside Kafka and last moved before the first poll (Backdated).
 // ProgressAt may then be an estimate that keeps changing, so the time that their source has recorded is used if it is
 // earlier.
-func (d *diagnosis) lastProgress(f *predictor.Forecast) model.Instant {
+func (d *diagnosis) lastProgress(f *forecast.Forecast) model.Instant {
 	at := f.ProgressAt.Or(d.now)
 	if !f.Backdated {
 		return at
@@ -193,7 +193,7 @@ func (d *diagnosis) lastProgress(f *predictor.Forecast) model.Instant {
 // staleSince returns when offsets that are stored outside Kafka were last current, or 0 if they are not stale. If a
 // previous alert already has such a time, staleSince returns that one. Otherwise a source that is always late would
 // change the message in every poll, and each new message is a new Prometheus series.
-func (d *diagnosis) staleSince(f *predictor.Forecast) model.Instant {
+func (d *diagnosis) staleSince(f *forecast.Forecast) model.Instant {
 	age, stale := f.StaleAge.Get()
 	if !stale {
 		return 0

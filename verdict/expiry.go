@@ -6,12 +6,12 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // addExpiry adds a condition if the committed offset on the partition of f will expire or has expired.
-func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
+func (rf *riskFinder) addExpiry(f *forecast.Forecast) {
 	if f.ExpiredUnread.IsKnown() {
 		rf.addExpired(f)
 		return
@@ -31,7 +31,7 @@ func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 	c := condition{
 		id: alertID{name: LossPredicted}, risk: OffsetsExpire, deadline: model.Known(expiresAt), pair: f,
 		// A condition is secondary if no unread record is likely to be lost at its deadline.
-		secondary: unread == 0 || StatusOf(f) == predictor.StatusActive && !stopped,
+		secondary: unread == 0 || StatusOf(f) == forecast.StatusActive && !stopped,
 	}
 	offsetsRetention := rf.report.Groups[f.Key.Group].OffsetsRetention
 	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
@@ -42,14 +42,14 @@ func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 }
 
 // mayExpireAtAnyTime reports whether a group has stopped with unread records, and nothing dates the expiry of its offset.
-func (s *situation) mayExpireAtAnyTime(f *predictor.Forecast) bool {
+func (s *situation) mayExpireAtAnyTime(f *forecast.Forecast) bool {
 	return f.ExpiryUndated && s.stoppedBeforeExpiry(f) && s.hasRecordsAtStake(f) && !s.pager.holdsForVisitor()
 }
 
 // hasRecordsAtStake reports whether an undated expiry would skip records. The last record that such a group has read is older
 // than offsets.retention.minutes, so a single offset that is as old is taken for its transaction marker. That guess does not
 // end a warning.
-func (s *situation) hasRecordsAtStake(f *predictor.Forecast) bool {
+func (s *situation) hasRecordsAtStake(f *forecast.Forecast) bool {
 	unread := unreadAtExpiry(f)
 	if !MayBeMarker(model.Known(unread)) {
 		return unread > 0
@@ -71,7 +71,7 @@ func (rf *riskFinder) addUndatedExpiries() {
 	}
 }
 
-func undatedExpiry(f *predictor.Forecast) condition {
+func undatedExpiry(f *forecast.Forecast) condition {
 	return condition{id: alertID{name: LossPredicted}, risk: OffsetsExpire, pair: f, minSeverity: alertconfig.Warning}
 }
 
@@ -89,9 +89,9 @@ func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period mod
 
 // unreadAtExpiry returns how many records the group would skip if its offset expired now. It leaves out a lag that is
 // probably only transaction markers or aborted records.
-func unreadAtExpiry(f *predictor.Forecast) model.Offset {
+func unreadAtExpiry(f *forecast.Forecast) model.Offset {
 	hasReadAllRecords := f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End
-	if StatusOf(f) == predictor.StatusRemainder || hasReadAllRecords {
+	if StatusOf(f) == forecast.StatusRemainder || hasReadAllRecords {
 		return 0
 	}
 	return f.Lag.Or(0)
@@ -99,19 +99,19 @@ func unreadAtExpiry(f *predictor.Forecast) model.Offset {
 
 // stoppedBeforeExpiry reports whether a group that is expected to read has stopped, so that no commit postpones the
 // expiry of its offset.
-func (s *situation) stoppedBeforeExpiry(f *predictor.Forecast) bool {
-	if StatusOf(f) != predictor.StatusActive {
-		return StatusOf(f) == predictor.StatusStopped
+func (s *situation) stoppedBeforeExpiry(f *forecast.Forecast) bool {
+	if StatusOf(f) != forecast.StatusActive {
+		return StatusOf(f) == forecast.StatusStopped
 	}
 	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
-	rewoundByOperator := f.State == model.Known(predictor.Rewound) && s.hasLostAllMembers(f)
+	rewoundByOperator := f.State == model.Known(forecast.Rewound) && s.hasLostAllMembers(f)
 	runIsOverdue := s.now > f.RunDueBy.Or(model.Forever)
 	return rewoundByOperator || runIsOverdue || s.commitIsOverdue(f)
 }
 
 // addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
 // records that the group had not read.
-func (rf *riskFinder) addExpired(f *predictor.Forecast) {
+func (rf *riskFinder) addExpired(f *forecast.Forecast) {
 	unread := f.ExpiredUnread.Or(0)
 	group := rf.snapshot.Groups[rf.group]
 	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
@@ -141,17 +141,17 @@ func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 }
 
 // mayCommitSoon reports whether a consumer with assign() may be running, and has yet to commit for new records.
-func mayCommitSoon(f *predictor.Forecast) bool {
+func mayCommitSoon(f *forecast.Forecast) bool {
 	return f.NeverJoined && max(f.Waited.Or(0), f.Age.Or(0)).Duration() < threshold.FirstCommitWait
 }
 
-func (s *situation) wasRestored(f *predictor.Forecast) bool {
+func (s *situation) wasRestored(f *forecast.Forecast) bool {
 	return slices.Contains(s.cover.Restored, f.Key.Partition)
 }
 
 // pageAsIfExpired makes unread records urgent if the group has its offset only because protect has committed it by default.
 // Someone must still start its consumers, so that commit neither ends a page nor postpones one.
-func (rf *riskFinder) pageAsIfExpired(f *predictor.Forecast) {
+func (rf *riskFinder) pageAsIfExpired(f *forecast.Forecast) {
 	if !rf.wasRestored(f) || rf.cover.Quiet || unreadAtExpiry(f) == 0 || mayCommitSoon(f) {
 		return
 	}
@@ -168,11 +168,11 @@ func (rf *riskFinder) pageAsIfExpired(f *predictor.Forecast) {
 }
 
 // expiredLately reports whether an offset has expired within threshold.UnresolvedLoss.
-func (s *situation) expiredLately(f *predictor.Forecast) bool {
+func (s *situation) expiredLately(f *forecast.Forecast) bool {
 	return f.ExpiredUnread.IsKnown() && s.now.Sub(f.OffsetExpires.Or(s.now)).Duration() < threshold.UnresolvedLoss
 }
 
-func (s *situation) hasOrLatelyHadOffset(f *predictor.Forecast) bool {
+func (s *situation) hasOrLatelyHadOffset(f *forecast.Forecast) bool {
 	return f.Position.IsKnown() || s.expiredLately(f)
 }
 

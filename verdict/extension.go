@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Extension describes a topic whose retention protect has raised. Its alerts are still judged by the original
 // retention, because a raise does not fix the consumer and can be undone at any time.
 type Extension struct {
 	// Original has the forecasts for the topic under the retention that it had before the raise.
-	Original *predictor.TopicReport
+	Original *forecast.TopicReport
 	// Groups says, by group name, until when the raise protects each group.
 	Groups map[string]Protection
 }
@@ -42,11 +42,11 @@ type Cover struct {
 // useOriginal replaces f by the forecast for the same group and partition under the retention before protect raised it.
 // So that no real loss is hidden, it leaves f alone if the group is below the log start, or if the two forecasts
 // disagree on when records were last lost.
-func (e Extension) useOriginal(f *predictor.Forecast) {
-	if e.Original == nil || f.State == model.Known(predictor.Lost) {
+func (e Extension) useOriginal(f *forecast.Forecast) {
+	if e.Original == nil || f.State == model.Known(forecast.Lost) {
 		return
 	}
-	i, found := slices.BinarySearchFunc(e.Original.Pairs, f.Key, func(other predictor.Forecast, key model.PairKey) int {
+	i, found := slices.BinarySearchFunc(e.Original.Pairs, f.Key, func(other forecast.Forecast, key model.PairKey) int {
 		return cmp.Or(strings.Compare(other.Key.Group, key.Group), other.Key.PartitionKey.Compare(key.PartitionKey))
 	})
 	if found && e.Original.Pairs[i].LastLost == f.LastLost {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -14,7 +14,7 @@ import (
 // extended returns the verdict with the cluster's pairs as the forecasts under the original retention. Under the raised
 // one, the first loses records in 20 days.
 func (c *cluster) extended(p verdict.Protection) verdict.Verdict {
-	original, raised := predictor.TopicReport{At: c.report.At, Pairs: c.report.Pairs}, c.report
+	original, raised := forecast.TopicReport{At: c.report.At, Pairs: c.report.Pairs}, c.report
 	raised.At, raised.Pairs = c.now, slices.Clone(raised.Pairs)
 	raised.Pairs[0].Loss, raised.Pairs[0].Inputs.RetentionMs = c.in(20*day), model.Known(28*day)
 	c.last = c.judge.Evaluate(verdict.Input{
@@ -71,7 +71,7 @@ func TestAQuietWarningStillPagesWhenTheForecastGoesMissing(t *testing.T) {
 	c.stop(0)
 	protection := verdict.Protection{Until: c.in(10 * hour), Quiet: true}
 	c.extended(protection)
-	c.hide(predictor.Unreadable)
+	c.hide(forecast.Unreadable)
 	c.expect(5*hour, warning)
 	c.expect(2*hour, critical)
 }

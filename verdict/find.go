@@ -5,7 +5,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -35,11 +36,11 @@ func (rf *riskFinder) findConditions() {
 }
 
 // addConditions adds a condition to rf.conditions for each risk of one partition.
-func (rf *riskFinder) addConditions(f *predictor.Forecast) {
+func (rf *riskFinder) addConditions(f *forecast.Forecast) {
 	assessment := f.Assess(rf.now)
-	if f.Reason == model.Known(predictor.SingleOffsetGap) && hasStoppedOutOfRange(f) {
+	if f.Reason == model.Known(forecast.SingleOffsetGap) && hasStoppedOutOfRange(f) {
 		// Whether or not the deleted offset was a record, the group is at risk like any other below the log start.
-		assessment = predictor.Assessment{Deadline: model.Known(rf.now), Deleted: true}
+		assessment = forecast.Assessment{Deadline: model.Known(rf.now), Deleted: true}
 	}
 	rf.addLoss(f)
 	rf.addRetention(f, assessment)
@@ -51,7 +52,7 @@ func (rf *riskFinder) addConditions(f *predictor.Forecast) {
 		rf.addMissing(f, reason.String())
 	}
 	if assessment.SizeUnknown || rf.mayStillNeedSize(f) || lagsUnderSizeLimit(f) && rf.sizesFail(f) {
-		rf.addMissing(f, predictor.SizeUnreadable.String())
+		rf.addMissing(f, forecast.SizeUnreadable.String())
 	}
 	status := StatusOf(f)
 	// FailoverExposed counts the unread offsets that an in-sync replica has already deleted. They do not matter if the
@@ -79,16 +80,16 @@ func (rf *riskFinder) addConditions(f *predictor.Forecast) {
 }
 
 // mayHaveLag reports whether a pair has unread offsets in the log, or its lag is unknown.
-func mayHaveLag(f *predictor.Forecast) bool { return f.Lag.Or(1) > 0 }
+func mayHaveLag(f *forecast.Forecast) bool { return f.Lag.Or(1) > 0 }
 
 // usedByLag returns the lag as a share of the retention. That is normally f.Used, which counts the age of the next
 // unread record. A record with an old timestamp is old on arrival, which is not the consumer's fault. For a group that
 // keeps up, the share is therefore capped by the time that it took to write the unread records.
-func usedByLag(f *predictor.Forecast) float64 {
+func usedByLag(f *forecast.Forecast) float64 {
 	used := f.Used.Or(0)
 	produceRate := f.Inputs.ProduceRate.Or(0)
 	lifetime := f.Inputs.Lifetime.Or(0)
-	if f.State != model.Known(predictor.CaughtUp) || produceRate <= 0 || lifetime <= 0 {
+	if f.State != model.Known(forecast.CaughtUp) || produceRate <= 0 || lifetime <= 0 {
 		return used
 	}
 	lagSeconds := float64(f.Lag.Or(0)) / produceRate
@@ -97,7 +98,7 @@ func usedByLag(f *predictor.Forecast) float64 {
 
 // addLoss adds a condition if the group has lost records on the partition, and one for each range of records that it
 // has skipped there and can still read.
-func (rf *riskFinder) addLoss(f *predictor.Forecast) {
+func (rf *riskFinder) addLoss(f *forecast.Forecast) {
 	// A group that is abandoned or has left the topic does not alert on its losses.
 	if StatusOf(f).Retired() {
 		return
@@ -115,19 +116,19 @@ func (rf *riskFinder) addLoss(f *predictor.Forecast) {
 }
 
 // skipCondition returns the condition for skipped records that can still be read.
-func (rf *riskFinder) skipCondition(id alertID, f *predictor.Forecast, loss *predictor.LossRecord) condition {
+func (rf *riskFinder) skipCondition(id alertID, f *forecast.Forecast, loss *losses.Record) condition {
 	return condition{id: id, risk: Skipped, pair: f, isCertainSkip: loss.Skip().IsCertain()}.at(LossOfSkipped(loss, rf.now))
 }
 
 // lostCondition returns the condition for a past loss. It has no deadline, and is secondary, so that the message prefers
 // any coming loss.
-func lostCondition(f *predictor.Forecast) condition {
+func lostCondition(f *forecast.Forecast) condition {
 	return condition{id: alertID{name: RecordsLost}, risk: Lost, deadline: never(), pair: f, minSeverity: alertconfig.Critical, secondary: true}
 }
 
 // addRetention adds a condition for the next deletion of the group's unread records on the partition of f. If no
 // deletion is forecast, it adds none. It then sets rf.lacksForecast if a deletion is still possible.
-func (rf *riskFinder) addRetention(f *predictor.Forecast, assessment predictor.Assessment) {
+func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Assessment) {
 	status := StatusOf(f)
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f}.at(rf.lossTime(f, assessment))
 	if !assessment.Deleted && status.Expected() && surgeHastensLoss(f) {
@@ -163,7 +164,7 @@ func (rf *riskFinder) addRetention(f *predictor.Forecast, assessment predictor.A
 
 // minSeverityBelowLogStart returns the lowest severity for a group whose offset is below the log start. It applies even
 // if the next deletion is far off.
-func (rf *riskFinder) minSeverityBelowLogStart(f *predictor.Forecast) Severity {
+func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Forecast) Severity {
 	switch {
 	case !StatusOf(f).Expected():
 		return alertconfig.Warning
@@ -179,7 +180,7 @@ func (rf *riskFinder) minSeverityBelowLogStart(f *predictor.Forecast) Severity {
 }
 
 // lossTime returns when a pair that has a committed offset next loses records to retention.
-func (rf *riskFinder) lossTime(f *predictor.Forecast, assessment predictor.Assessment) DeletionTime {
+func (rf *riskFinder) lossTime(f *forecast.Forecast, assessment forecast.Assessment) DeletionTime {
 	if assessment.Deleted {
 		return rf.furtherLoss(f)
 	}
@@ -196,7 +197,7 @@ func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 	pagesForSkip := lossID.reason == skippedReason
 	alreadyWarns := rf.previous.hasID(skippedWarning())
 	holdsExtension := rf.extended && rf.required
-	warnsWithoutPage := slices.ContainsFunc(rf.losses, func(loss *predictor.LossRecord) bool { return loss.Skip().WarnsWithoutPage() })
+	warnsWithoutPage := slices.ContainsFunc(rf.losses, func(loss *losses.Record) bool { return loss.Skip().WarnsWithoutPage() })
 	if !pagesForSkip && !alreadyWarns && !holdsExtension && !warnsWithoutPage {
 		return
 	}

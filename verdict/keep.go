@@ -12,7 +12,7 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -44,8 +44,8 @@ func (l *lifecycle) keep(a Alert) Alert {
 }
 
 // lacksHistory reports whether a pair has no loss forecast because it has not been watched for long enough.
-func lacksHistory(f *predictor.Forecast) bool {
-	return f.Reason == model.Known(predictor.NotEnoughHistory)
+func lacksHistory(f *forecast.Forecast) bool {
+	return f.Reason == model.Known(forecast.NotEnoughHistory)
 }
 
 // awaitsOffsetsAfterRestart reports whether an alert from the state file is still waiting for a committed offset that
@@ -77,17 +77,17 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 		// An alert about a past loss or skipped records ends by the report's list of losses, and needs no forecast.
 		return false
 	}
-	return l.anyAlertingPair(a, func(f *predictor.Forecast) bool { return l.pairLacksInput(a, f) })
+	return l.anyAlertingPair(a, func(f *forecast.Forecast) bool { return l.pairLacksInput(a, f) })
 }
 
 // pairLacksInput reports whether the forecast f lacks a value that is needed to tell whether the alert's risk is over
 // on that partition.
-func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
+func (l *lifecycle) pairLacksInput(a *Alert, f *forecast.Forecast) bool {
 	risk := a.state.Risk
 	isAboutExpiry := risk == OffsetsExpire || risk == OffsetsExpired
 	needsAge := risk == RetentionUsed || a.state.ByAge
 	switch {
-	case isAboutExpiry && f.Reason == model.Known(predictor.ExpiredPosition):
+	case isAboutExpiry && f.Reason == model.Known(forecast.ExpiredPosition):
 		// The committed offset has expired, so the only input needed is the count of unread offsets after it. A retired
 		// group (abandoned, or gone from the topic) does not need even that.
 		return !f.ExpiredUnread.IsKnown() && !StatusOf(f).Retired()
@@ -105,22 +105,22 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 // lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time. An
 // offset that looks unused, or that the group keeps committing unchanged (OffsetRenewed), does not count: its expiry
 // time can be unknown even with all inputs present.
-func lacksExpiryTime(f *predictor.Forecast) bool {
+func lacksExpiryTime(f *forecast.Forecast) bool {
 	mayExpire := f.Position.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed && !f.LooksUnused
 	return mayExpire && !f.OffsetExpires.IsKnown() && !f.OffsetMayExpire.IsKnown()
 }
 
 // lacksUsedRatio reports whether a pair has a backlog to read, and it is unknown what share of the retention that
 // backlog has used.
-func lacksUsedRatio(f *predictor.Forecast) bool {
-	hasBacklog := f.Lag.Or(0) > 0 && f.State != model.Known(predictor.CaughtUp)
+func lacksUsedRatio(f *forecast.Forecast) bool {
+	hasBacklog := f.Lag.Or(0) > 0 && f.State != model.Known(forecast.CaughtUp)
 	return hasBacklog && StatusOf(f).Expected() && !f.Used.IsKnown()
 }
 
 // fallsEvenIfStopped reports whether the alert's severity falls even if the group reads no more, as after a large advance
 // or a raise of the retention. The alert then need not wait for the consumption rate, which a newly started exporter may
 // not know for an hour.
-func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *predictor.Forecast) bool {
+func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *forecast.Forecast) bool {
 	lacksOnlyRate := lacksHistory(f) && f.Stopped.IsKnown()
 	if !lacksOnlyRate {
 		return false

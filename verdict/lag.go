@@ -6,13 +6,13 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Lag is the age of the oldest unread record on the worst of some partitions. The zero value covers no partition.
 type Lag struct {
 	Age    model.Maybe[model.Millis]
-	Margin model.Millis // Margin is that of [predictor.Forecast.AgeMargin].
+	Margin model.Millis // Margin is that of [forecast.Forecast.AgeMargin].
 	Trend  Trend        // Trend is set only for a whole topic.
 	// CatchUp is the time until the group has read its backlog. It is 0 unless the trend is CatchingUp.
 	CatchUp model.Millis
@@ -39,19 +39,19 @@ const (
 func LagOf(v *Verdict) Lag { return v.lag }
 
 // PairLag returns the lag on one partition.
-func PairLag(f *predictor.Forecast, requirement Requirement) Lag {
+func PairLag(f *forecast.Forecast, requirement Requirement) Lag {
 	if hasNoPosition(f) {
 		return Lag{}
 	}
 	return Lag{
 		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown() || hasOlderRecords(f),
 		inUse:   requirement.MustRead(!f.Status.Retired()),
-		keepsUp: f.State == model.Known(predictor.CaughtUp),
+		keepsUp: f.State == model.Known(forecast.CaughtUp),
 	}
 }
 
-func hasNoPosition(f *predictor.Forecast) bool {
-	return f.Status == predictor.StatusNeverCommitted && !f.Lag.IsKnown()
+func hasNoPosition(f *forecast.Forecast) bool {
+	return f.Status == forecast.StatusNeverCommitted && !f.Lag.IsKnown()
 }
 
 // CompareLags orders the worse lag last. A partition that is in use is worse than any that the group has left.
@@ -99,7 +99,7 @@ func (l Lag) Backlog() model.Millis {
 func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > noisePolls*poll }
 
 // lagOn returns the lag on all of a group's partitions of a topic, without a trend.
-func (e *evaluation) lagOn(pairs []predictor.Forecast, requirement Requirement) (lag Lag) {
+func (e *evaluation) lagOn(pairs []forecast.Forecast, requirement Requirement) (lag Lag) {
 	var hasUndated, isCarried bool
 	for i := range pairs {
 		f := &pairs[i]
@@ -118,11 +118,11 @@ func (e *evaluation) lagOn(pairs []predictor.Forecast, requirement Requirement) 
 
 // ReadRate returns the offsets per second that a group reads on a partition. It is unknown for a few polls after a group that
 // is behind has started or was reset.
-func ReadRate(report *predictor.Report, f *predictor.Forecast) model.Maybe[float64] {
+func ReadRate(report *forecast.Report, f *forecast.Forecast) model.Maybe[float64] {
 	switch {
-	case f.Reason == model.Known(predictor.Stale):
+	case f.Reason == model.Known(forecast.Stale):
 		return model.Maybe[float64]{}
-	case f.Status != predictor.StatusActive || f.ExpiredUnread.IsKnown():
+	case f.Status != forecast.StatusActive || f.ExpiredUnread.IsKnown():
 		return model.Known(0.0)
 	case keepsUp(f):
 		return report.WriteRate(f.Key.PartitionKey)

@@ -5,12 +5,12 @@ import (
 	"math"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // addLateness adds a condition if the oldest unread record on the partition of f has waited for nearly max_lag, or longer.
 // The predictor has left out transaction markers.
-func (rf *riskFinder) addLateness(f *predictor.Forecast) {
+func (rf *riskFinder) addLateness(f *forecast.Forecast) {
 	if rf.maxLag == 0 || unreadOffsets(f).Or(0) == 0 || StatusOf(f).Retired() {
 		return
 	}
@@ -21,7 +21,7 @@ func (rf *riskFinder) addLateness(f *predictor.Forecast) {
 }
 
 // unreadOffsets counts the offsets in the log after the group's committed offset, or after its expired one.
-func unreadOffsets(f *predictor.Forecast) model.Maybe[model.Offset] {
+func unreadOffsets(f *forecast.Forecast) model.Maybe[model.Offset] {
 	return cmp.Or(f.Lag, f.ExpiredUnread)
 }
 

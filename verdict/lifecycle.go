@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -108,7 +108,7 @@ func (l *lifecycle) marginApplies(a *Alert) bool {
 		// A past loss and a missing forecast are facts, so they have no noise.
 		return false
 	}
-	return l.anyAlertingPair(a, func(f *predictor.Forecast) bool {
+	return l.anyAlertingPair(a, func(f *forecast.Forecast) bool {
 		retentionOrThresholdChanged := l.thresholds.operatorSettingsOf(f) != a.state.Settings
 		if retentionOrThresholdChanged {
 			return false
@@ -181,10 +181,10 @@ func (l *lifecycle) dropMissingBesidePage() {
 	if !l.hasUrgentLoss() {
 		return
 	}
-	hasStaleSource := slices.ContainsFunc(l.pairs, func(f *predictor.Forecast) bool { return f.StaleAge.IsKnown() })
+	hasStaleSource := slices.ContainsFunc(l.pairs, func(f *forecast.Forecast) bool { return f.StaleAge.IsKnown() })
 	l.raised = slices.DeleteFunc(l.raised, func(a Alert) bool {
-		lacksRate := a.Reason == predictor.NotEnoughHistory.String()
-		sourceIsStale := a.Reason == predictor.Stale.String() && hasStaleSource
+		lacksRate := a.Reason == forecast.NotEnoughHistory.String()
+		sourceIsStale := a.Reason == forecast.Stale.String() && hasStaleSource
 		return a.Name == ForecastMissing && (lacksRate || sourceIsStale)
 	})
 }

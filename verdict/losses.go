@@ -8,11 +8,12 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // lossList has some of a report's losses, sorted by topic and partition.
-type lossList []*predictor.LossRecord
+type lossList []*losses.Record
 
 // indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those can still grow, have
 // grown within threshold.UnresolvedLoss, or have a skip that goes on warning.
@@ -26,7 +27,7 @@ func (e *evaluation) indexLosses() {
 		}
 	}
 	for _, list := range e.groupLosses {
-		slices.SortFunc(list, func(a, b *predictor.LossRecord) int {
+		slices.SortFunc(list, func(a, b *losses.Record) int {
 			return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 		})
 	}
@@ -46,13 +47,13 @@ func (l lossList) onPartition(partition int32) lossList {
 }
 
 // isRecent reports whether a loss has grown so recently that it still pages.
-func (s *situation) isRecent(loss *predictor.LossRecord) bool {
+func (s *situation) isRecent(loss *losses.Record) bool {
 	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss
 }
 
 // isCurrent reports whether a loss is recent, or the group has not moved past it. Partitions lose records and commit at
 // different times, so a loss that the open alert has counted stays current.
-func (s *situation) isCurrent(loss *predictor.LossRecord) bool {
+func (s *situation) isCurrent(loss *losses.Record) bool {
 	hasCountedIt := func(a Alert) bool {
 		return a.Name == RecordsLost && a.state.Since.Sub(loss.Updated).Duration() < threshold.RecentLoss
 	}
@@ -63,27 +64,27 @@ func reportsSkip(a Alert) bool { return a.Name == RecordsLost && a.Reason == ski
 
 // hasNotMovedPast reports whether the group's committed offset is still below the end of a loss's deleted records, or
 // the group has a backlog on that partition and has never committed there.
-func (s *situation) hasNotMovedPast(loss *predictor.LossRecord) bool {
+func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 	i, found := sort.Find(len(s.pairs), func(i int) int { return cmp.Compare(loss.Partition, s.pairs[i].Key.Partition) })
 	if !found {
 		return false
 	}
 	f := s.pairs[i]
-	atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < loss.Deleted.To
+	atGap := f.State == model.Known(forecast.Lost) && f.Position.Or(0) < loss.Deleted.To
 	expiredAtGap := f.ExpiredUnread.IsKnown() && loss.AtGap
 	return atGap || expiredAtGap || hasUncommittedBacklog(f)
 }
 
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
 func (s *situation) lostBeforeDue() bool {
-	isEarly := func(loss *predictor.LossRecord) bool { return loss.Early && s.isCurrent(loss) }
+	isEarly := func(loss *losses.Record) bool { return loss.Early && s.isCurrent(loss) }
 	return len(s.lowered[s.topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
 }
 
 // hasSkipped reports whether the group has skipped records of the topic recently, or earlier during the RecordsLost
 // alert that is still firing.
 func (s *situation) hasSkipped() bool {
-	isRecentSkip := func(loss *predictor.LossRecord) bool { return loss.Skip().WasSuspected && s.isRecent(loss) }
+	isRecentSkip := func(loss *losses.Record) bool { return loss.Skip().WasSuspected && s.isRecent(loss) }
 	return slices.ContainsFunc(s.losses, isRecentSkip) || slices.ContainsFunc(s.previous, reportsSkip)
 }
 
@@ -101,11 +102,11 @@ const (
 func (l Loss) Rank() int { return slices.Index([]Loss{NoLoss, PossibleLoss, CertainLoss}, l) }
 
 // LossOf returns whether a verdict reports a loss. pair returns a forecast of the verdict's report, by index.
-func LossOf(v *Verdict, pair func(int) predictor.Forecast) Loss {
+func LossOf(v *Verdict, pair func(int) forecast.Forecast) Loss {
 	if v.Risk == Losing {
 		return CertainLoss
 	}
-	anyPair := func(test func(predictor.Forecast) bool) bool {
+	anyPair := func(test func(forecast.Forecast) bool) bool {
 		for i := v.From; i < v.To; i++ {
 			if test(pair(i)) {
 				return true
@@ -113,7 +114,7 @@ func LossOf(v *Verdict, pair func(int) predictor.Forecast) Loss {
 		}
 		return false
 	}
-	hasLostOffsets := func(f predictor.Forecast) bool { return f.LostOffsets > 0 }
+	hasLostOffsets := func(f forecast.Forecast) bool { return f.LostOffsets > 0 }
 	for _, a := range v.Alerts {
 		if a.Name != RecordsLost {
 			continue
@@ -124,7 +125,7 @@ func LossOf(v *Verdict, pair func(int) predictor.Forecast) Loss {
 		return CertainLoss
 	}
 	// An expiry of offsets that comes before the next deletion takes the place of the risk Losing.
-	isLost := func(f predictor.Forecast) bool { return f.State == model.Known(predictor.Lost) }
+	isLost := func(f forecast.Forecast) bool { return f.State == model.Known(forecast.Lost) }
 	if v.Risk == OffsetsExpire && anyPair(isLost) {
 		return CertainLoss
 	}

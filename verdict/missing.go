@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // addMissing adds a condition that raises ForecastMissing for the given reason. f is nil if the reason concerns no
 // partition in the report.
-func (rf *riskFinder) addMissing(f *predictor.Forecast, reason string) {
+func (rf *riskFinder) addMissing(f *forecast.Forecast, reason string) {
 	rf.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, minSeverity: alertconfig.Warning})
 }
 
@@ -38,20 +38,20 @@ func (rf *riskFinder) addMissingRates() {
 
 // mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
 // only seems to be barely behind.
-func (rf *riskFinder) mayStillNeedSize(f *predictor.Forecast) bool {
-	lagIsUndated := f.Basis.Has(predictor.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextStamp.IsKnown()
-	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: predictor.SizeUnreadable.String()})
+func (rf *riskFinder) mayStillNeedSize(f *forecast.Forecast) bool {
+	lagIsUndated := f.Basis.Has(forecast.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextStamp.IsKnown()
+	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: forecast.SizeUnreadable.String()})
 }
 
 // lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
 // forecast misses a rise of the traffic for as long as no new size is read.
-func lagsUnderSizeLimit(f *predictor.Forecast) bool {
+func lagsUnderSizeLimit(f *forecast.Forecast) bool {
 	_, isKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
 	return isKnown && StatusOf(f).Expected() && !keepsUp(f)
 }
 
 // sizesFail reports whether the leader of a pair is too slow to give its sizes, or refuses to and no other source has them.
-func (s *situation) sizesFail(f *predictor.Forecast) bool {
+func (s *situation) sizesFail(f *forecast.Forecast) bool {
 	return slices.ContainsFunc(s.snapshot.Problems, func(p model.Problem) bool {
 		if p.Stage != model.StageLogDirs || model.Known(p.Broker) != f.Inputs.Leader {
 			return false

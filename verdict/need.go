@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -46,7 +46,7 @@ func (e *evaluation) topicNeeds() map[string]topicNeed {
 }
 
 // sharesUsed returns the shares of retention.ms and of retention.bytes that a pair's lag takes up.
-func sharesUsed(f *predictor.Forecast, now model.Instant) (age, size float64) {
+func sharesUsed(f *forecast.Forecast, now model.Instant) (age, size float64) {
 	used := f.Used.Or(0) // Used is the larger of both.
 	retentionMs := float64(max(1, f.Inputs.RetentionMs.Or(math.MaxInt64)))
 	size, sizeKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
@@ -64,7 +64,7 @@ func sharesUsed(f *predictor.Forecast, now model.Instant) (age, size float64) {
 }
 
 // sharesOfLog returns the shares of retention.ms and of retention.bytes that a partition's log takes up once it is full.
-func sharesOfLog(f *predictor.Forecast) (age, size float64) {
+func sharesOfLog(f *forecast.Forecast) (age, size float64) {
 	retentionMs := f.Inputs.RetentionMs.Or(math.MaxInt64)
 	if lifetime := f.Inputs.Lifetime.Or(retentionMs); lifetime < retentionMs {
 		return float64(lifetime) / float64(retentionMs), 1
@@ -77,7 +77,7 @@ func sharesOfLog(f *predictor.Forecast) (age, size float64) {
 
 // headroomScale returns how many times the usual raise it takes to end the warning of a group that is set to warn at a
 // lower share of the retention than the default.
-func (e *evaluation) headroomScale(f *predictor.Forecast) float64 {
+func (e *evaluation) headroomScale(f *forecast.Forecast) float64 {
 	lowest := e.settings.LowestUsed()
 	if mayWarnEarlier := lowest < threshold.WarnUsed && f.Used.Or(0) > usedMargin*lowest; !mayWarnEarlier {
 		return 1
@@ -86,10 +86,10 @@ func (e *evaluation) headroomScale(f *predictor.Forecast) float64 {
 }
 
 // surgeGrowth returns how many bytes a surge adds to a pair's backlog each second, or 0 without a surge.
-func (e *evaluation) surgeGrowth(f *predictor.Forecast) float64 {
+func (e *evaluation) surgeGrowth(f *forecast.Forecast) float64 {
 	outlook, _ := e.report.Outlook(f.Key.PartitionKey)
 	surge, surges := outlook.Surge.Get()
-	r, _ := ratesOf([]*predictor.Forecast{f})
+	r, _ := ratesOf([]*forecast.Forecast{f})
 	if !surges || r.Read >= r.Written {
 		return 0
 	}

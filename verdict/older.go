@@ -7,21 +7,21 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // hasOlderRecords reports whether a group without a commit has unread records both from its position on and before it.
-func hasOlderRecords(f *predictor.Forecast) bool {
+func hasOlderRecords(f *forecast.Forecast) bool {
 	return hasUncommittedBacklog(f) && f.Unconsumed.Offsets.Or(0) > f.Lag.Or(0)
 }
 
 // addOlderRecords adds the risk of the records before a group's position.
-func (rf *riskFinder) addOlderRecords(f *predictor.Forecast) {
+func (rf *riskFinder) addOlderRecords(f *forecast.Forecast) {
 	if !hasOlderRecords(f) || f.Unconsumed.Deadline.Or(model.Forever) == model.Forever {
 		return
 	}
-	older := &predictor.Forecast{
-		Key: f.Key, Status: predictor.StatusNeverCommitted, Reason: model.Known(predictor.NoCommit), Unconsumed: f.Unconsumed,
+	older := &forecast.Forecast{
+		Key: f.Key, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit), Unconsumed: f.Unconsumed,
 		Basis: f.Basis, SeenReading: f.SeenReading, NeverJoined: f.NeverJoined, InputsAt: f.InputsAt, Inputs: f.Inputs,
 	}
 	c := condition{id: alertID{name: NotConsumed, status: older.Status.String()}, risk: Retention, pair: older, doubts: neverCommitted}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // notePaging sets Decision.Paging of each raised alert. It runs once the severities are final, because an alert that keeps
@@ -51,14 +51,14 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 	if a.Deadline.Or(model.Forever) < pageAt {
 		return false // That page would come too late for what the warning is about.
 	}
-	staysAtRisk := func(f *predictor.Forecast) bool {
+	staysAtRisk := func(f *forecast.Forecast) bool {
 		if l.thresholds.deletionPageHorizon(f) < f.Inputs.CheckInterval.Or(0) {
 			return false // The time of a retention check may be unknown, so the deletion can come before the page.
 		}
 		if f.Replaying && !f.SegmentsKnown && !l.required {
 			return false // Its page goes by an estimate that nothing has confirmed.
 		}
-		if f.Basis.Has(predictor.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
+		if f.Basis.Has(forecast.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
 			return false // retention.bytes may delete the records before the page.
 		}
 		if lacksExpiryTime(f) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Deadline is the time at which one risk makes a group lose records on a partition.
@@ -15,7 +15,7 @@ type Deadline struct {
 
 // Deadlines returns a list of deadlines for each of the given pairs, which must belong to the verdict v. Unlike the
 // result of [Partitions.Deadlines], the lists are the caller's to keep.
-func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecast) [][]Deadline {
+func (v *Verdict) Deadlines(report *forecast.Report, pairs ...forecast.Forecast) [][]Deadline {
 	partitions := PartitionsOf(report)
 	out := make([][]Deadline, len(pairs))
 	for i := range pairs {
@@ -30,12 +30,12 @@ type Partitions struct {
 	evaluation evaluation
 	situation  situation
 	finder     riskFinder
-	pair       predictor.Forecast
+	pair       forecast.Forecast
 	deadlines  []Deadline
 }
 
 // PartitionsOf returns a Partitions for the verdicts that were made from that report.
-func PartitionsOf(report *predictor.Report) *Partitions {
+func PartitionsOf(report *forecast.Report) *Partitions {
 	p := &Partitions{evaluation: evaluation{snapshot: &model.Snapshot{}, report: report, now: report.At}}
 	p.evaluation.indexLosses()
 	return p
@@ -43,7 +43,7 @@ func PartitionsOf(report *predictor.Report) *Partitions {
 
 // Deadlines returns the deadlines of the pair f, which must belong to the verdict v, with the earliest first. The list
 // has at least one entry, whose risk may be NoRisk or Unknown. The next call overwrites the list.
-func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
+func (p *Partitions) Deadlines(v *Verdict, f forecast.Forecast) []Deadline {
 	p.situation = situation{
 		evaluation: &p.evaluation, key: v.key(), required: v.Requirement.Required(), losses: p.evaluation.groupLosses[v.Group].onTopic(v.Topic),
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -114,7 +114,7 @@ func (p *planner) planRaise(plan *Plan) {
 // raiseHelps reports whether a higher retention would buy the group time that it needs.
 func (p *planner) raiseHelps() bool {
 	c := p.lead
-	lagIsLarge := c.risk == RetentionUsed && c.pair.State != model.Known(predictor.Lost)
+	lagIsLarge := c.risk == RetentionUsed && c.pair.State != model.Known(forecast.Lost)
 	switch {
 	case len(p.lowered[p.topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
 		return true
@@ -165,7 +165,7 @@ func (p *planner) planForUnconsumed(plan *Plan) {
 	switch f := p.lead.pair; {
 	case StatusOf(f).Retired():
 		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
-	case f.Status == predictor.StatusNeverCommitted:
+	case f.Status == forecast.StatusNeverCommitted:
 		plan.Offsets, plan.Reset = ResetOffsets, p.resets.withUnconsumed(p.pairs, p.alert.Partitions)
 	}
 }
@@ -177,7 +177,7 @@ func (p *planner) retirement() Retirement {
 	if p.required || f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
 		return NotRetired
 	}
-	stillCommits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
+	stillCommits := StatusOf(f) == forecast.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
 	switch {
 	case stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
 		return NotRetired

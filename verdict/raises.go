@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -184,6 +184,6 @@ func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (ex
 }
 
 // limitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.
-func limitsOf(f *predictor.Forecast) topicconfig.Limits {
+func limitsOf(f *forecast.Forecast) topicconfig.Limits {
 	return topicconfig.Limits{Age: f.Inputs.RetentionMs.Or(topicconfig.Unlimited), Size: f.Inputs.RetentionBytes.Or(topicconfig.Unlimited)}
 }

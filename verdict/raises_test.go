@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -14,12 +14,12 @@ import (
 const gib = model.Bytes(1 << 30)
 
 // lagUnderBothLimits makes billing lag by some shares of a retention.ms of 7 days and a retention.bytes of 10 GiB.
-func (c *cluster) lagUnderBothLimits(ageUsed, sizeUsed float64) *predictor.Forecast {
+func (c *cluster) lagUnderBothLimits(ageUsed, sizeUsed float64) *forecast.Forecast {
 	for i := range c.report.Pairs {
 		c.report.Pairs[i].Inputs.RetentionBytes = model.Known(10 * gib)
 	}
 	f := c.lag(c.in(hour))
-	f.Used, f.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(predictor.BySize)
+	f.Used, f.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(forecast.BySize)
 	f.NextStamp = c.in(-model.Millis(ageUsed * float64(7*day)))
 	f.Inputs.BytesUnread = model.Known(model.Bytes(sizeUsed * float64(10*gib)))
 	return f
@@ -56,7 +56,7 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		c := newCluster(t)
 		f := c.lagUnderBothLimits(0.01, 0.6)
 		f.Inputs.ByteRate = model.Known(5.0 * (1 << 20))
-		c.report.Partitions[f.Key.PartitionKey] = predictor.Outlook{Surge: model.Known(predictor.Surge{ByteRate: 5 << 20})}
+		c.report.Partitions[f.Key.PartitionKey] = forecast.Outlook{Surge: model.Known(forecast.Surge{ByteRate: 5 << 20})}
 		replicas := map[model.PartitionKey]model.Bytes{{Topic: "orders"}: 0, {Topic: "orders", Partition: 1}: 0}
 		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 2}}
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{

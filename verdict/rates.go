@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Rates are the records that are read and written each second, summed over some partitions of a topic. Both cover the
@@ -18,7 +18,7 @@ type Rates struct {
 
 // ratesOf sums the read and write rates of the given partitions. Where the group keeps up, it counts as reading all
 // that is written. measured is true if some partition with a backlog has a consumption rate above 0.
-func ratesOf(pairs []*predictor.Forecast) (r Rates, measured bool) {
+func ratesOf(pairs []*forecast.Forecast) (r Rates, measured bool) {
 	for _, f := range pairs {
 		written := f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))
 		read := f.Inputs.RecentRead.Or(0)
@@ -52,7 +52,7 @@ func (r Rates) FallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.
 
 // timeToCatchUp returns how long the group takes to read its backlog on some partitions together. It returns 0 unless the
 // group clearly gains on it.
-func timeToCatchUp(pairs ...*predictor.Forecast) model.Millis {
+func timeToCatchUp(pairs ...*forecast.Forecast) model.Millis {
 	r, _ := ratesOf(pairs)
 	if r.Written >= behindShare*r.Read {
 		return 0
@@ -89,7 +89,7 @@ func (s *situation) surgeOf(c *condition) Surge {
 	byRetention := c.risk == Retention || c.risk == RetentionUsed || c.risk == Losing
 	// Even if retention.ms applies now, retention.bytes is the threat if a lasting surge would lose records before
 	// Stopped, the loss time of a group that reads nothing.
-	bySize := f.Rule != model.Known(predictor.ByTime) || f.LossIfSurgeLasts.Or(model.Forever) < f.Stopped.Or(model.Forever)
+	bySize := f.Rule != model.Known(forecast.ByTime) || f.LossIfSurgeLasts.Or(model.Forever) < f.Stopped.Or(model.Forever)
 	if !surges || !byRetention || !bySize {
 		return Surge{}
 	}

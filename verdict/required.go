@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -59,20 +60,20 @@ func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, 
 func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
 
 // WarnsOfSkip reports whether a loss has a skip that holds up a rollback, and warns for as long as it does.
-func (r Readers) WarnsOfSkip(loss *predictor.LossRecord) bool {
+func (r Readers) WarnsOfSkip(loss *losses.Record) bool {
 	skip := loss.Skip()
 	return skip.Holds(r.IsRequired(loss.Group, loss.Topic))
 }
 
 // Apply looks up whether the group of f must read the topic, and changes the status in f to match; see
 // [Requirement.Apply].
-func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
+func (r Readers) Apply(s *model.Snapshot, f *forecast.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
 }
 
 // ApplyForFirstLoss is Apply for an answer that has one deadline for each pair. That stays the deadline of the older records
 // on a partition without a commit, which Kafka deletes first.
-func (r Readers) ApplyForFirstLoss(s *model.Snapshot, f *predictor.Forecast) {
+func (r Readers) ApplyForFirstLoss(s *model.Snapshot, f *forecast.Forecast) {
 	if requirement := r.Of(s, f.Key.Group, f.Key.Topic); requirement.Exempt() || !hasOlderRecords(f) {
 		requirement.Apply(f)
 	}
@@ -120,10 +121,10 @@ type Use struct {
 // UseOf returns what the predictor infers about a verdict's group on its topic.
 func UseOf(v *Verdict) Use { return v.use }
 
-func useOf(pairs []predictor.Forecast) (use Use) {
+func useOf(pairs []forecast.Forecast) (use Use) {
 	for i := range pairs {
 		use.AnyExpected = use.AnyExpected || pairs[i].Status.Expected()
-		use.AnyAbandoned = use.AnyAbandoned || pairs[i].Status == predictor.StatusAbandoned
+		use.AnyAbandoned = use.AnyAbandoned || pairs[i].Status == forecast.StatusAbandoned
 	}
 	return use
 }
@@ -142,12 +143,12 @@ func (q Requirement) Source() string {
 // Apply overrides the status that the predictor has inferred in f. A required group is always expected to read its
 // unread records. An exempt group counts as abandoned with no record at risk, so that it raises no alert and holds up
 // no change of the retention.
-func (q Requirement) Apply(f *predictor.Forecast) {
+func (q Requirement) Apply(f *forecast.Forecast) {
 	switch {
 	case q.Exempt():
-		*f = predictor.Forecast{
-			Key: f.Key, Status: predictor.StatusAbandoned,
-			Unconsumed: predictor.Unconsumed{Offsets: f.Lag, Deadline: never()},
+		*f = forecast.Forecast{
+			Key: f.Key, Status: forecast.StatusAbandoned,
+			Unconsumed: forecast.Unconsumed{Offsets: f.Lag, Deadline: never()},
 		}
 	case q.Required():
 		f.SeenReading, f.LooksUnused = true, false
@@ -163,28 +164,28 @@ func (q Requirement) Apply(f *predictor.Forecast) {
 
 // hasUncommittedBacklog reports whether a group that must read the topic has unread records on a partition where it
 // never committed. On a partition that was added while it ran, that is any group. Position is the committed offset.
-func hasUncommittedBacklog(f *predictor.Forecast) bool {
+func hasUncommittedBacklog(f *forecast.Forecast) bool {
 	return f.FirstUnread.IsKnown() && !f.Position.IsKnown() && f.Lag.Or(0) > 0
 }
 
 // setStatusStopped marks the group as one that should read the partition but has stopped. It clears the fields that
 // apply only to a group that is not expected to read.
-func setStatusStopped(f *predictor.Forecast) {
-	f.Status = predictor.StatusStopped
+func setStatusStopped(f *forecast.Forecast) {
+	f.Status = forecast.StatusStopped
 	f.Unsubscribed = false
-	f.Unconsumed = predictor.Unconsumed{}
+	f.Unconsumed = forecast.Unconsumed{}
 }
 
 // countAsStopped gives a group that never committed on a partition the forecast of a consumer that has stopped at its
 // first unread record. f.Stopped is the loss time if the group reads nothing.
-func countAsStopped(f *predictor.Forecast) {
+func countAsStopped(f *forecast.Forecast) {
 	unconsumed, hasOlder := f.Unconsumed, hasOlderRecords(f)
 	setStatusStopped(f)
 	if hasOlder {
 		f.Unconsumed = unconsumed
 	}
-	f.State = model.Known(predictor.Stalled)
+	f.State = model.Known(forecast.Stalled)
 	f.Loss = f.Stopped
 	f.Incomplete = !f.Stopped.IsKnown()
-	f.Reason = model.MaybeOf(predictor.NotEnoughHistory, f.Incomplete)
+	f.Reason = model.MaybeOf(forecast.NotEnoughHistory, f.Incomplete)
 }

@@ -7,7 +7,8 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // Reset says how to move a group's committed offsets, so that it reads every unread record that is still in the log. The
@@ -47,7 +48,7 @@ func (r Reset) IsEmpty() bool { return len(r.Offsets) == 0 && len(r.Shifted) == 
 
 // Rewinds returns, by group, the reset that moves it back to the first record that it skipped on each partition, on all
 // topics. A group is missing if it has no such record in the log, or stores its offsets outside Kafka.
-func Rewinds(verdicts []Verdict, losses []predictor.LossRecord) map[string]Reset {
+func Rewinds(verdicts []Verdict, losses []losses.Record) map[string]Reset {
 	skips := map[string]lossList{}
 	for i := range losses {
 		if loss := &losses[i]; loss.Skip().OffersRewind() && !loss.External {
@@ -114,7 +115,7 @@ func (r Reset) withoutNeedlessShifts() Reset {
 
 // withShift returns a copy of r that also shifts the offsets of some pairs, which must be all of the group's on the topic.
 // partitions is how many the topic has.
-func (r Reset) withShift(topic string, pairs iter.Seq[*predictor.Forecast], partitions int32) Reset {
+func (r Reset) withShift(topic string, pairs iter.Seq[*forecast.Forecast], partitions int32) Reset {
 	shifted := TopicPartitions{Topic: topic}
 	for f := range pairs {
 		if f.Position.IsKnown() && canReset(f) {
@@ -166,7 +167,7 @@ func (g *groupResets) addTopic(v *Verdict) {
 	needsShift := false
 	for i := v.From; i < v.To; i++ {
 		f := g.report.Pair(i)
-		isBelow := f.State == model.Known(predictor.Lost) || hasStoppedOutOfRange(&f)
+		isBelow := f.State == model.Known(forecast.Lost) || hasStoppedOutOfRange(&f)
 		if !isBelow && !f.ExpiredOffset.IsKnown() && !hasUncommittedBacklog(&f) {
 			continue
 		}
@@ -197,8 +198,8 @@ func (g *groupResets) addTopic(v *Verdict) {
 
 // withShiftOf returns a copy of r that also shifts the offsets of a verdict.
 func (g *groupResets) withShiftOf(r Reset, v *Verdict) Reset {
-	pairs := func(yield func(*predictor.Forecast) bool) {
-		var f predictor.Forecast // A forecast is large, so all pairs share this one.
+	pairs := func(yield func(*forecast.Forecast) bool) {
+		var f forecast.Forecast // A forecast is large, so all pairs share this one.
 		for i := v.From; i < v.To; i++ {
 			f = g.report.Pair(i)
 			if !yield(&f) {
@@ -223,7 +224,7 @@ func (g *groupResets) withRenewal(r Reset) Reset {
 
 // withUnconsumed returns the group's reset with some partitions that it is not expected to read. Only their own alert has them,
 // because an offset there would page later.
-func (g *groupResets) withUnconsumed(pairs []*predictor.Forecast, partitions []int32) Reset {
+func (g *groupResets) withUnconsumed(pairs []*forecast.Forecast, partitions []int32) Reset {
 	r := g.of(pairs[0].Key.Group)
 	r.Offsets, r.PassesOlder = maps.Clone(r.Offsets), maps.Clone(r.PassesOlder)
 	for _, f := range pairs {
@@ -235,7 +236,7 @@ func (g *groupResets) withUnconsumed(pairs []*predictor.Forecast, partitions []i
 }
 
 // addUncommitted makes r move the group to its first unread record on a partition where it has never committed.
-func (g *groupResets) addUncommitted(r *Reset, f *predictor.Forecast) {
+func (g *groupResets) addUncommitted(r *Reset, f *forecast.Forecast) {
 	if !canReset(f) {
 		return
 	}
@@ -263,7 +264,7 @@ func put[V any](m *map[model.PartitionKey]V, partition model.PartitionKey, value
 
 // canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
 // outside Kafka, nor for share groups, which have their own tool.
-func canReset(f *predictor.Forecast) bool {
+func canReset(f *forecast.Forecast) bool {
 	kind := f.Inputs.GroupKind
 	return kind != model.KindExternal && kind != model.KindShare
 }

@@ -1,7 +1,7 @@
 package verdict
 
 import (
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -31,7 +31,7 @@ func (a *Alert) concernsRetention() bool {
 
 // Judged returns the forecast by which the alerts for the group and partition of f are judged. While protect has raised
 // the topic's retention, that is normally the forecast under the original retention. Otherwise it is f.
-func Judged(f predictor.Forecast, extensions map[string]Extension) predictor.Forecast {
+func Judged(f forecast.Forecast, extensions map[string]Extension) forecast.Forecast {
 	extensions[f.Key.Topic].useOriginal(&f)
 	return f
 }

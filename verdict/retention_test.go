@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -18,7 +18,7 @@ func TestRetentionAlerts(t *testing.T) {
 		"below the log start": {func(c *cluster) { c.fallBehind(3 * day) }, true},
 		"a distant loss":      {func(c *cluster) { c.stop(5 * day) }, false},
 		"an expiry":           {func(c *cluster) { c.stop(5 * day).OffsetExpires = c.in(hour) }, false},
-		"no forecast":         {func(c *cluster) { c.hide(predictor.Stale) }, false},
+		"no forecast":         {func(c *cluster) { c.hide(forecast.Stale) }, false},
 		"limited to info":     {func(c *cluster) { c.stop(hour); c.configure("[{group: billing, severity: info}]") }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -35,7 +35,7 @@ func TestAGroupBelowTheLogStartPagesDuringAnExtension(t *testing.T) {
 	c := newCluster(t)
 	c.fallBehind(3 * day)
 	c.expect(0, warning)
-	extensions := map[string]verdict.Extension{"orders": {Original: &predictor.TopicReport{}}}
+	extensions := map[string]verdict.Extension{"orders": {Original: &forecast.TopicReport{}}}
 	if v := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Extensions: extensions})[0]; v.Severity != critical {
 		t.Errorf("the verdict is %+v", v)
 	}

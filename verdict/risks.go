@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // risks are the conditions of a group on a topic, as a riskFinder has listed them. Its methods compare them.
@@ -213,7 +213,7 @@ func (r *risks) lagEndsSoon() bool {
 			return false
 		}
 		catchUp := timeToCatchUp(c.pair)
-		if c.deadline != never() || c.pair.State != model.Known(predictor.Progressing) || catchUp == 0 {
+		if c.deadline != never() || c.pair.State != model.Known(forecast.Progressing) || catchUp == 0 {
 			return true
 		}
 		excessShare := 1 - r.thresholds.Used/c.used

@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // shared saves memory by letting the verdicts of one report point to a single copy of equal lists of alerts and their
 // decisions. Thousands of idle groups have the same ones until their first forecast.
 type shared struct {
 	alerts  map[alertsKey][]Alert // alerts has the list that was stored last under each key.
-	missing map[predictor.Reason]*Decision
+	missing map[forecast.Reason]*Decision
 }
 
 // alertsKey is a map key for a list of alerts, made from the first alert. Equal lists have equal keys, but different
@@ -25,10 +25,10 @@ type alertsKey struct {
 	partition  int32
 }
 
-func newShared() shared { return shared{map[alertsKey][]Alert{}, map[predictor.Reason]*Decision{}} }
+func newShared() shared { return shared{map[alertsKey][]Alert{}, map[forecast.Reason]*Decision{}} }
 
 // noForecast returns the shared decision for a group that has no alert, and no forecast for that reason.
-func (s shared) noForecast(reason predictor.Reason) *Decision {
+func (s shared) noForecast(reason forecast.Reason) *Decision {
 	if s.missing[reason] == nil {
 		s.missing[reason] = noForecast(reason)
 	}

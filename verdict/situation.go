@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // situation is what one report shows about one group on one topic, and what the operator has said about it. It lasts for
@@ -13,11 +13,11 @@ import (
 type situation struct {
 	*evaluation
 	key
-	adjusted []predictor.Forecast  // adjusted has the copies of the report's forecasts that pairs points to.
-	pairs    []*predictor.Forecast // pairs has a forecast for each partition, in ascending order.
-	inferred []doubts              // inferred has the doubts of each of those pairs, from before its status followed the requirement.
-	losses   lossList              // losses are the group's recent or recoverable losses on the topic.
-	previous alerts                // previous are the alerts of the last verdict, the most urgent first.
+	adjusted []forecast.Forecast  // adjusted has the copies of the report's forecasts that pairs points to.
+	pairs    []*forecast.Forecast // pairs has a forecast for each partition, in ascending order.
+	inferred []doubts             // inferred has the doubts of each of those pairs, from before its status followed the requirement.
+	losses   lossList             // losses are the group's recent or recoverable losses on the topic.
+	previous alerts               // previous are the alerts of the last verdict, the most urgent first.
 	// thresholds and pager are set once the risks are listed.
 	thresholds thresholds
 	pager      pager
@@ -45,8 +45,8 @@ const emptyState = "Empty"
 
 // hasLostAllMembers reports whether the group had members and has none at present. A group that commits offsets without
 // ever joining does not count: Kafka always lists it as Empty, and without a protocol type.
-func (s *situation) hasLostAllMembers(f *predictor.Forecast) bool {
-	if f.State == model.Known(predictor.Empty) {
+func (s *situation) hasLostAllMembers(f *forecast.Forecast) bool {
+	if f.State == model.Known(forecast.Empty) {
 		return true
 	}
 	return f.Inputs.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
@@ -61,8 +61,8 @@ func (s *situation) hasLeftTopic() bool {
 // commitIsOverdue reports whether a committed offset has not advanced since the exporter first saw it (Unmoved), and
 // that has lasted for threshold.FirstCommitWait. The predictor may not call the group stalled yet, because it does not know
 // how often the group commits.
-func (s *situation) commitIsOverdue(f *predictor.Forecast) bool {
-	if !f.Unmoved || f.State == model.Known(predictor.Progressing) {
+func (s *situation) commitIsOverdue(f *forecast.Forecast) bool {
+	if !f.Unmoved || f.State == model.Known(forecast.Progressing) {
 		return false
 	}
 	return s.now.Sub(f.ProgressAt.Or(s.now)).Duration() >= threshold.FirstCommitWait
@@ -70,35 +70,35 @@ func (s *situation) commitIsOverdue(f *predictor.Forecast) bool {
 
 // hasStopped reports whether the group does not read a partition, although it has unread records there. That is so if
 // the predictor calls it stopped or stalled, or if its offset has stood still for too long since it was first seen.
-func (s *situation) hasStopped(f *predictor.Forecast) bool {
+func (s *situation) hasStopped(f *forecast.Forecast) bool {
 	if f.Lag.Or(0) <= 0 {
 		return false
 	}
-	predictorSaysStopped := StatusOf(f) == predictor.StatusStopped || f.State == model.Known(predictor.Stalled)
+	predictorSaysStopped := StatusOf(f) == forecast.StatusStopped || f.State == model.Known(forecast.Stalled)
 	return predictorSaysStopped || s.commitIsOverdue(f)
 }
 
 // hasStoppedAtItsOffset reports whether the group has a committed offset on the partition of f, and has stopped reading
 // the records after it.
-func (s *situation) hasStoppedAtItsOffset(f *predictor.Forecast) bool {
+func (s *situation) hasStoppedAtItsOffset(f *forecast.Forecast) bool {
 	return f.Position.IsKnown() && s.hasStopped(f)
 }
 
 // commitsElsewhere reports whether a group that never joined has gone on committing since it stopped on the partition of f,
 // and on any other.
-func (s *situation) commitsElsewhere(f *predictor.Forecast) bool {
-	stoppedLast := func(other *predictor.Forecast) bool { return s.hasStopped(other) && !other.CommitsElsewhere }
+func (s *situation) commitsElsewhere(f *forecast.Forecast) bool {
+	stoppedLast := func(other *forecast.Forecast) bool { return s.hasStopped(other) && !other.CommitsElsewhere }
 	return f.CommitsElsewhere && !slices.ContainsFunc(s.pairs, stoppedLast)
 }
 
 // mayBecomeRemainder reports whether members leave so few offsets unread that those will look like markers once the log is idle.
-func (s *situation) mayBecomeRemainder(f *predictor.Forecast) bool {
+func (s *situation) mayBecomeRemainder(f *forecast.Forecast) bool {
 	return !s.required && s.snapshot.Groups[s.group].HasMembers() && f.Lag.Or(0) <= threshold.MaxRemainder
 }
 
 // anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.
-func (s *situation) anyAlertingPair(a *Alert, test func(*predictor.Forecast) bool) bool {
-	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
+func (s *situation) anyAlertingPair(a *Alert, test func(*forecast.Forecast) bool) bool {
+	return slices.ContainsFunc(s.pairs, func(f *forecast.Forecast) bool {
 		_, raisedAlert := slices.BinarySearch(a.state.Partitions, f.Key.Partition)
 		return raisedAlert && test(f)
 	})
@@ -106,7 +106,7 @@ func (s *situation) anyAlertingPair(a *Alert, test func(*predictor.Forecast) boo
 
 // pairWithoutForecast returns the forecast of the first partition that has no loss time, which is when its Reason is
 // known. If there is no such partition, it returns the first forecast.
-func (s *situation) pairWithoutForecast() *predictor.Forecast {
+func (s *situation) pairWithoutForecast() *forecast.Forecast {
 	for _, f := range s.pairs {
 		if f.Reason.IsKnown() {
 			return f
@@ -126,11 +126,11 @@ func (s *situation) uncommittedPartitions() (numbers []int32) {
 }
 
 // keepsUp reports whether a pair counts as caught up, or has no lag at all.
-func keepsUp(f *predictor.Forecast) bool {
-	return f.State == model.Known(predictor.CaughtUp) || f.Lag == model.Known[model.Offset](0)
+func keepsUp(f *forecast.Forecast) bool {
+	return f.State == model.Known(forecast.CaughtUp) || f.Lag == model.Known[model.Offset](0)
 }
 
-func partitionsOf(pairs []*predictor.Forecast) []int32 {
+func partitionsOf(pairs []*forecast.Forecast) []int32 {
 	numbers := make([]int32, len(pairs))
 	for i, f := range pairs {
 		numbers[i] = f.Key.Partition

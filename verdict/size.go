@@ -3,7 +3,7 @@ package verdict
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // This file has the rules for a coming deletion under retention.bytes. Its time depends on traffic that has yet to
@@ -14,7 +14,7 @@ func (t *thresholds) warnGate() float64 { return min(threshold.WarnUsed, t.Used)
 
 // pageGate returns the share of retention.bytes from which a coming deletion by size can page. It lies above a backlog
 // from which the group has twice recovered by itself.
-func (t *thresholds) pageGate(f *predictor.Forecast) float64 {
+func (t *thresholds) pageGate(f *forecast.Forecast) float64 {
 	recoveredFrom, known := shareOfSizeLimit(f, f.RecoveredFrom)
 	if !known || recoveredFrom < t.warnGate() {
 		return t.warnGate()
@@ -23,14 +23,14 @@ func (t *thresholds) pageGate(f *predictor.Forecast) float64 {
 }
 
 // shareOfSizeLimit returns some bytes as a share of the pair's retention.bytes, if both are known.
-func shareOfSizeLimit(f *predictor.Forecast, bytes model.Maybe[model.Bytes]) (share float64, known bool) {
+func shareOfSizeLimit(f *forecast.Forecast, bytes model.Maybe[model.Bytes]) (share float64, known bool) {
 	limit := f.Inputs.RetentionBytes.Or(0)
 	return float64(bytes.Or(0)) / float64(limit), bytes.IsKnown() && limit > 0
 }
 
 // deadlineAtGate returns the deadline by which a coming deletion is judged. While the backlog is below the gate, a share
 // of retention.bytes, that is no earlier than retention.ms can delete the next unread record.
-func (t *thresholds) deadlineAtGate(f *predictor.Forecast, deadline model.Instant, gate float64) model.Instant {
+func (t *thresholds) deadlineAtGate(f *forecast.Forecast, deadline model.Instant, gate float64) model.Instant {
 	share, known := shareOfSizeLimit(f, f.Inputs.BytesUnread)
 	if !known || share >= gate {
 		return deadline
@@ -45,13 +45,13 @@ func (t *thresholds) deadlineAtGate(f *predictor.Forecast, deadline model.Instan
 }
 
 // surgeHastensLoss reports whether a pair would lose records earlier than forecast if the present produce rate lasted.
-func surgeHastensLoss(f *predictor.Forecast) bool {
+func surgeHastensLoss(f *forecast.Forecast) bool {
 	return f.Loss.IsKnown() && f.LossIfSurgeLasts.Or(model.Forever) < f.Loss.Or(0)
 }
 
 // AssumeSurgeLasts gives a forecast the loss times that follow if the present surge lasts, and reports whether they are
 // earlier. People are shown these times, although only the expected ones start an alert.
-func AssumeSurgeLasts(f *predictor.Forecast) (changed bool) {
+func AssumeSurgeLasts(f *forecast.Forecast) (changed bool) {
 	if !surgeHastensLoss(f) {
 		return false
 	}

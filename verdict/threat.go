@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -155,7 +156,7 @@ func (t *Threat) addDeletion(r *risks, c *condition) {
 	f := c.pair
 	t.Deletion = deletionOf(r.situation, c)
 	t.Uncommitted = r.uncommittedPartitions()
-	t.BelowLogStart = f.State == model.Known(predictor.Lost)
+	t.BelowLogStart = f.State == model.Known(forecast.Lost)
 	t.UsedThreshold, t.NearlyUsed = r.thresholds.Used, c.used <= r.thresholds.Used
 
 	isNearExpiry := func(other condition) bool {
@@ -193,13 +194,13 @@ func (t *Threat) addExpiry(r *risks, c *condition) {
 func deletionOf(s *situation, c *condition) *Deletion {
 	f := c.pair
 	// While protect has raised the retention, f assumes the original retention, unless the group is below the log start.
-	d := &Deletion{Limits: limitsOf(f), Original: s.extended && f.State != model.Known(predictor.Lost)}
+	d := &Deletion{Limits: limitsOf(f), Original: s.extended && f.State != model.Known(forecast.Lost)}
 	d.ByAge = c.byAge
 	d.Aged = c.byAge && c.deadline.Or(0) <= s.now
 	switch rule := f.Rule.Or(0); {
-	case rule == predictor.ByTime, c.byAge:
+	case rule == forecast.ByTime, c.byAge:
 		d.Limits.Size = topicconfig.Unlimited
-	case rule == predictor.BySize:
+	case rule == forecast.BySize:
 		d.Limits.Age = topicconfig.Unlimited
 	}
 	assumesSurge := s.surgeOf(c) != Surge{} || c.expected.IsKnown()
@@ -237,7 +238,7 @@ func lostRecords(s *situation, c *condition) *LostRecords {
 		lost.Backfill = gone
 		return lost
 	}
-	isSkip := func(loss *predictor.LossRecord) bool { return loss.Skipped.Len() > 0 && !loss.ReadByOverride }
+	isSkip := func(loss *losses.Record) bool { return loss.Skipped.Len() > 0 && !loss.ReadByOverride }
 	if lost.Offsets == 0 && slices.ContainsFunc(s.losses, isSkip) {
 		return nil
 	}
@@ -252,12 +253,12 @@ func jumpOf(s *situation) *Jump {
 			readable := loss.Account().Readable
 			jump.Skipped = model.Sum(jump.Skipped, int64(readable.To-loss.Skipped.From))
 			jump.Readable = model.Sum(jump.Readable, readable.Len())
-			jump.FellShort = jump.FellShort || skip.State == predictor.SkipRewoundShort
+			jump.FellShort = jump.FellShort || skip.State == losses.SkipRewoundShort
 			jump.BeyondEnd = jump.BeyondEnd || loss.BeyondEnd
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
-			jump.Unwatched = jump.Unwatched && skip.State == predictor.SkipUnwatched
-			jump.AfterReset = jump.AfterReset || skip.State == predictor.SkipResetInDoubt
-			jump.AfterRewind = jump.AfterRewind && skip.State == predictor.SkipRewindInDoubt
+			jump.Unwatched = jump.Unwatched && skip.State == losses.SkipUnwatched
+			jump.AfterReset = jump.AfterReset || skip.State == losses.SkipResetInDoubt
+			jump.AfterRewind = jump.AfterRewind && skip.State == losses.SkipRewindInDoubt
 		}
 	}
 	return jump

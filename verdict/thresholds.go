@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -55,7 +55,7 @@ func (t *thresholds) supportsAlert(c *condition) bool { return t.severity(c, toK
 
 // severityOfDeadline returns the severity that a loss at that deadline would have on the partition of f. It uses the
 // slightly wider thresholds that keep a firing alert from flapping.
-func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *predictor.Forecast) Severity {
+func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *forecast.Forecast) Severity {
 	c := condition{deadline: deadline}
 	c.alertForDeletion(f)
 	return t.severity(&c, toKeep)
@@ -72,14 +72,14 @@ func (t *thresholds) pageHorizon(c *condition) model.Millis {
 }
 
 // deletionPageHorizon returns the time left at which a deletion on the partition of f pages.
-func (t *thresholds) deletionPageHorizon(f *predictor.Forecast) model.Millis {
+func (t *thresholds) deletionPageHorizon(f *forecast.Forecast) model.Millis {
 	var c condition
 	c.alertForDeletion(f)
 	return t.pageHorizon(&c)
 }
 
 // PageHorizon returns the time left at which a deletion on the partition of f pages under a group's settings.
-func PageHorizon(settings alertconfig.Match, f *predictor.Forecast) model.Millis {
+func PageHorizon(settings alertconfig.Match, f *forecast.Forecast) model.Millis {
 	return min(model.MillisOf(settings.Page), threshold.PageLead(usualRetention(f).Or(math.MaxInt64)))
 }
 
@@ -109,7 +109,7 @@ type operatorSettings struct {
 }
 
 // operatorSettingsOf returns the thresholds of the group and the retention limits of a pair. f may be nil.
-func (t *thresholds) operatorSettingsOf(f *predictor.Forecast) operatorSettings {
+func (t *thresholds) operatorSettingsOf(f *forecast.Forecast) operatorSettings {
 	settings := operatorSettings{Warn: model.MillisOf(t.Warn), Page: model.MillisOf(t.Page), Used: t.Used}
 	if f != nil {
 		settings.RetentionMs = f.Inputs.RetentionMs.Or(0)

@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // This file says which way the lag of a group is going. No alert depends on it.
@@ -73,7 +73,7 @@ func (d *diagnosis) ratesOfTrend(v *Verdict) Rates {
 	if v.Cause == Slow && v.Decision.Saved == nil {
 		return v.Decision.Evidence.Rates
 	}
-	worst := slices.MaxFunc(d.pairs, func(a, b *predictor.Forecast) int {
+	worst := slices.MaxFunc(d.pairs, func(a, b *forecast.Forecast) int {
 		return CompareLags(PairLag(a, v.Requirement), PairLag(b, v.Requirement))
 	})
 	if OnSchedule(worst) || !worst.Inputs.RecentRead.IsKnown() {
@@ -105,13 +105,13 @@ func (d *diagnosis) hasStuckPartition(v *Verdict) bool {
 }
 
 // standsStill reports whether nothing reads a partition, and no run of a batch job is still to come in time.
-func (d *diagnosis) standsStill(f *predictor.Forecast) bool {
+func (d *diagnosis) standsStill(f *forecast.Forecast) bool {
 	switch {
 	case f.RunDueBy.IsKnown():
 		return d.now > f.RunDueBy.Or(0)
 	case d.hasJustAdvanced(f) || f.Inputs.RecentRead.IsKnown():
 		return false
-	case f.Status == predictor.StatusStopped || f.ExpiredUnread.IsKnown():
+	case f.Status == forecast.StatusStopped || f.ExpiredUnread.IsKnown():
 		return true
 	}
 	return d.now.Sub(f.ProgressAt.Or(d.now)) > noisePolls*d.poll

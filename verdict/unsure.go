@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // UnsureLoss is a loss on one partition that may come from a time on.
@@ -66,7 +66,7 @@ func (c *condition) isReportedSkip(open alerts) bool { return c.risk == Skipped 
 func (c *condition) isDatedCertainSkip() bool { return c.isCertainSkip && c.deadline.IsKnown() }
 
 // unsureExpiry returns from when the offset of f may expire with records unread, if nothing shows when its group stopped.
-func (r *risks) unsureExpiry(f *predictor.Forecast) (from model.Maybe[model.Instant]) {
+func (r *risks) unsureExpiry(f *forecast.Forecast) (from model.Maybe[model.Instant]) {
 	if r.mayExpireAtAnyTime(f) || r.mayHaveStoppedLongAgo(f) {
 		return model.Known(r.now)
 	}
@@ -82,7 +82,7 @@ func (r *risks) unsureExpiry(f *predictor.Forecast) (from model.Maybe[model.Inst
 
 // mayHaveStoppedLongAgo reports whether a group without members leaves old records unread, and nothing shows yet that its
 // offset is recent. An alert waits until the group is known to have stopped, but check without an exporter cannot wait.
-func (s *situation) mayHaveStoppedLongAgo(f *predictor.Forecast) bool {
+func (s *situation) mayHaveStoppedLongAgo(f *forecast.Forecast) bool {
 	hasNoDate := f.DeletionLooksLikeExpiry && !f.OffsetExpires.IsKnown() && !f.OffsetMayExpire.IsKnown()
 	if !hasNoDate || !f.Unmoved {
 		return false

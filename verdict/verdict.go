@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -83,7 +83,7 @@ func Withdrawn(v *Verdict) Verdict {
 	}
 }
 
-var outdated = noForecast(predictor.Stale)
+var outdated = noForecast(forecast.Stale)
 
 // Alert is one alert about a group and topic. It makes the Prometheus rule of the same name fire.
 type Alert struct {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -60,14 +60,14 @@ func TestVerdicts(t *testing.T) {
 		"a stalled group": {
 			arrange: func(c *cluster) {
 				f := c.lag(c.in(hour))
-				f.State, f.Status = model.Known(predictor.Stalled), predictor.StatusStopped
+				f.State, f.Status = model.Known(forecast.Stalled), forecast.StatusStopped
 			},
 			want: "critical retention stalled 1h0m LossPredicted",
 		},
 		"an open transaction": {
 			arrange: func(c *cluster) {
 				f := c.lag(c.in(hour))
-				f.State, f.OpenTransaction = model.Known(predictor.Stalled), true
+				f.State, f.OpenTransaction = model.Known(forecast.Stalled), true
 			},
 			want: "critical retention open_transaction 1h0m LossPredicted", says: []string{"last stable offset"},
 		},
@@ -77,7 +77,7 @@ func TestVerdicts(t *testing.T) {
 		"a batch job on schedule": {
 			arrange: func(c *cluster) {
 				f := c.lag(never())
-				f.State, f.Used = model.Known(predictor.Batch), model.Known(0.6)
+				f.State, f.Used = model.Known(forecast.Batch), model.Known(0.6)
 			}, want: "never",
 		},
 		"offsets expire before the records": {
@@ -92,7 +92,7 @@ func TestVerdicts(t *testing.T) {
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {
 				f := c.stop(2 * day)
-				f.OffsetExpires, f.State, f.Status = c.in(hour), model.Known(predictor.Rewound), predictor.StatusActive
+				f.OffsetExpires, f.State, f.Status = c.in(hour), model.Known(forecast.Rewound), forecast.StatusActive
 			},
 			want: "critical offsets_expire no_members 1h0m LossPredicted", expiry: true,
 		},
@@ -113,7 +113,7 @@ func TestVerdicts(t *testing.T) {
 		"offsets are kept for an hour": {
 			arrange: func(c *cluster) {
 				c.stop(6 * day).OffsetExpires = c.in(50 * minute)
-				c.report.Groups["billing"] = predictor.GroupOutlook{OffsetsRetention: hour}
+				c.report.Groups["billing"] = forecast.GroupOutlook{OffsetsRetention: hour}
 			},
 			want: "offsets_expire no_members 50m", expiry: true,
 		},
@@ -128,7 +128,7 @@ func TestVerdicts(t *testing.T) {
 		"an abandoned group's offsets expire": {
 			arrange: func(c *cluster) {
 				f := c.stop(2 * day)
-				f.Status, f.OffsetExpires, f.Unconsumed.Deadline = predictor.StatusAbandoned, c.in(hour), f.Loss
+				f.Status, f.OffsetExpires, f.Unconsumed.Deadline = forecast.StatusAbandoned, c.in(hour), f.Loss
 			},
 			want: "warning offsets_expire abandoned 1h0m LossPredicted",
 		},
@@ -206,7 +206,7 @@ func TestVerdicts(t *testing.T) {
 		"an abandoned group loses records": {
 			arrange: func(c *cluster) {
 				f := c.fallBehind(4 * minute)
-				f.Status, f.LastLost, f.Unconsumed = predictor.StatusAbandoned, c.in(0), predictor.Unconsumed{Deadline: f.Loss, Deleted: true}
+				f.Status, f.LastLost, f.Unconsumed = forecast.StatusAbandoned, c.in(0), forecast.Unconsumed{Deadline: f.Loss, Deleted: true}
 			},
 			want: "warning next_deletion abandoned 4m NotConsumed", says: []string{"--describe --group 'billing'"},
 		},
@@ -214,18 +214,18 @@ func TestVerdicts(t *testing.T) {
 			arrange: func(c *cluster) { c.lag(never()).FailoverExposed = offsets(9) }, want: "warning failover slow unknown FailoverExposed",
 		},
 		"an unreadable partition": {
-			arrange: func(c *cluster) { c.hide(predictor.Unreadable) }, want: "unknown unknown ForecastMissing", says: []string{"reason unreadable"},
+			arrange: func(c *cluster) { c.hide(forecast.Unreadable) }, want: "unknown unknown ForecastMissing", says: []string{"reason unreadable"},
 		},
 		"an unreadable partition beside a loss": {
 			arrange: func(c *cluster) {
 				c.stop(hour)
-				c.report.Pairs[1] = predictor.Forecast{Key: c.report.Pairs[1].Key, Reason: model.Known(predictor.Stale)}
+				c.report.Pairs[1] = forecast.Forecast{Key: c.report.Pairs[1].Key, Reason: model.Known(forecast.Stale)}
 			},
 			want: "critical retention no_members 1h0m LossPredicted ForecastMissing",
 		},
 		"an unreadable group": {
 			arrange: func(c *cluster) {
-				c.report.Pairs, c.report.UnknownGroups = nil, map[string]predictor.Reason{"billing": predictor.Unreadable}
+				c.report.Pairs, c.report.UnknownGroups = nil, map[string]forecast.Reason{"billing": forecast.Unreadable}
 			},
 			want: "unknown unknown ForecastMissing",
 		},

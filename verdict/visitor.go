@@ -6,7 +6,7 @@ package verdict
 import (
 	"slices"
 
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -34,7 +34,7 @@ func (s *situation) isVisitor() bool {
 }
 
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
-func (t *thresholds) isPastVisit(f *predictor.Forecast) bool {
+func (t *thresholds) isPastVisit(f *forecast.Forecast) bool {
 	usedFor, isNew := f.UsedFor.Get()
 	// The longer threshold of a short retention does not count, or a new service would lose its page.
 	var c condition

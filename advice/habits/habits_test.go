@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/advice/habits"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -35,14 +35,14 @@ func (w *watch) snapshot() *model.Snapshot {
 func (w *watch) see(lags ...model.Millis) readers.Topic {
 	for _, lag := range lags {
 		w.now = w.now.Add(hour)
-		update := w.Update(w.snapshot(), &predictor.Report{At: w.now}, poll)
+		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, poll)
 		for i := range max(1, w.groups) {
 			key := model.PairKey{Group: fmt.Sprintf("g%03d", i), PartitionKey: model.PartitionKey{Topic: "t"}}
-			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []predictor.Forecast{{Key: key, Position: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)}})
+			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []forecast.Forecast{{Key: key, Position: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)}})
 		}
 		w.History = update.Finish(func(string, string) verdict.Requirement { return w.requirement })
 	}
-	return w.Readers("t", w.snapshot(), &predictor.Report{})
+	return w.Readers("t", w.snapshot(), &forecast.Report{})
 }
 
 func TestALagIsUsualFromItsSecondOccasion(t *testing.T) {
@@ -113,8 +113,8 @@ func TestAPeriodCountsOnlyIfRecordsHaveWaitedThatLong(t *testing.T) {
 	const waited = 270_000
 	for period, wantUsual := range map[model.Millis]model.Millis{300_000: 300_000, 844_000: 0, 1_336_000: 0} {
 		w := watch{now: model.Instant(hour)}
-		update := w.Update(w.snapshot(), &predictor.Report{At: w.now}, 30_000)
-		update.Add(&verdict.Verdict{Group: "job", Topic: "t"}, []predictor.Forecast{{
+		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, 30_000)
+		update.Add(&verdict.Verdict{Group: "job", Topic: "t"}, []forecast.Forecast{{
 			Position: model.Known[model.Offset](1), Age: model.Known[model.Millis](waited),
 			ProgressAt: model.Known(w.now), RunDueBy: model.Known(w.now.Add(period)),
 		}})

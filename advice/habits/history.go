@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 const (
@@ -51,7 +51,7 @@ func (t *topic) indexOf(group string) (int, bool) {
 }
 
 // Readers returns the one list of a topic's readers: the groups of the last poll, and those that are remembered.
-func (h History) Readers(name string, s *model.Snapshot, report *predictor.Report) (out readers.Topic) {
+func (h History) Readers(name string, s *model.Snapshot, report *forecast.Report) (out readers.Topic) {
 	t := h[name]
 	if t == nil || t.ID != s.Topics[name].ID {
 		return out

@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -37,9 +37,9 @@ func (p presence) raise(lag *advice.Lag) {
 var byWeight = []readers.Standing{readers.Replaced, readers.Left, readers.Abandoned, readers.Reads, readers.FallsBehind, readers.Expired}
 
 // standingOn returns the standing of a verdict's group on one partition.
-func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
+func standingOn(f *forecast.Forecast, v *verdict.Verdict) readers.Standing {
 	status := verdict.StatusOf(f)
-	isReading := f.State == model.Known(predictor.Progressing) || f.State == model.Known(predictor.CaughtUp)
+	isReading := f.State == model.Known(forecast.Progressing) || f.State == model.Known(forecast.CaughtUp)
 	isRetired := status.Retired() && !v.Requirement.Required()
 	switch {
 	case v.Requirement.Exempt():
@@ -48,7 +48,7 @@ func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
 		return readers.Visitor
 	case isRetired && f.Unconsumed.Replaced:
 		return readers.Replaced
-	case isRetired && status == predictor.StatusLeft:
+	case isRetired && status == forecast.StatusLeft:
 		return readers.Left
 	case isRetired:
 		return readers.Abandoned
@@ -62,27 +62,27 @@ func standingOn(f *predictor.Forecast, v *verdict.Verdict) readers.Standing {
 
 // isStopped reports whether a group has lost its members, has stalled, or waits for its next run. A group that never joins
 // also counts if it was not seen to commit and leaves old records unread, which a single poll can show.
-func (u *Update) isStopped(g *model.Group, pairs []predictor.Forecast) bool {
+func (u *Update) isStopped(g *model.Group, pairs []forecast.Forecast) bool {
 	if hasLostMembers := !g.HasMembers() && g.ProtocolType != ""; hasLostMembers {
 		return true
 	}
-	return slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
+	return slices.ContainsFunc(pairs, func(f forecast.Forecast) bool {
 		standsStill := f.Unmoved && u.hasOldBacklog(&f)
 		hangs := standsStill && u.now.Sub(f.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
-		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(predictor.Batch))
-		return f.Status == predictor.StatusStopped || hangs || isIdle
+		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(forecast.Batch))
+		return f.Status == forecast.StatusStopped || hangs || isIdle
 	})
 }
 
 // catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
-func (u *Update) catchesUp(f predictor.Forecast) bool {
+func (u *Update) catchesUp(f forecast.Forecast) bool {
 	const clearlyFaster = 1.5
 	return u.hasOldBacklog(&f) && f.Inputs.Pace.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
 }
 
 // hasOldBacklog reports whether the next unread record is older than a running consumer lets one get.
-func (u *Update) hasOldBacklog(f *predictor.Forecast) bool {
-	hasUnread := f.Lag.Or(0) > 0 && f.Status != predictor.StatusRemainder
+func (u *Update) hasOldBacklog(f *forecast.Forecast) bool {
+	hasUnread := f.Lag.Or(0) > 0 && f.Status != forecast.StatusRemainder
 	age := max(f.Age.Or(0), u.now.Sub(f.NextStamp.Or(u.now)))
 	return hasUnread && age.Duration() >= threshold.FirstCommitWait
 }

@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -27,7 +27,7 @@ type Update struct {
 	now           model.Instant
 	poll          model.Millis
 	mayMissGroups bool
-	unknownGroups map[string]predictor.Reason
+	unknownGroups map[string]forecast.Reason
 }
 
 // groupLag is the worst of the forecasts for one group and topic.
@@ -42,7 +42,7 @@ type groupLag struct {
 }
 
 // Update begins the history that follows h. poll is the poll interval.
-func (h History) Update(s *model.Snapshot, report *predictor.Report, poll model.Millis) *Update {
+func (h History) Update(s *model.Snapshot, report *forecast.Report, poll model.Millis) *Update {
 	now := report.At
 	next := make(History, len(s.Topics))
 	for name, t := range h {
@@ -72,7 +72,7 @@ func (h History) Update(s *model.Snapshot, report *predictor.Report, poll model.
 }
 
 // Add takes a verdict with its forecasts.
-func (u *Update) Add(v *verdict.Verdict, pairs []predictor.Forecast) {
+func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Forecast) {
 	t := u.next[v.Topic]
 	if t == nil || len(pairs) == 0 {
 		return
@@ -86,7 +86,7 @@ func (u *Update) Add(v *verdict.Verdict, pairs []predictor.Forecast) {
 	for i := range pairs {
 		f := &pairs[i]
 		u.addBacklog(&p, f)
-		if f.Status == predictor.StatusNeverCommitted {
+		if f.Status == forecast.StatusNeverCommitted {
 			continue
 		}
 		standing := standingOn(f, v)
@@ -94,7 +94,7 @@ func (u *Update) Add(v *verdict.Verdict, pairs []predictor.Forecast) {
 			p.standing = standing
 		}
 		p.hasOffsets = true
-		if standing.IsExpected() && f.Status != predictor.StatusRemainder || standing == readers.Visitor {
+		if standing.IsExpected() && f.Status != forecast.StatusRemainder || standing == readers.Visitor {
 			u.addLag(&lag, f, t)
 		}
 	}
@@ -120,11 +120,11 @@ func (u *Update) watchedFrom(name, group string) model.Millis {
 }
 
 // addBacklog adds what a pair has yet to read of the log.
-func (u *Update) addBacklog(p *presence, f *predictor.Forecast) {
+func (u *Update) addBacklog(p *presence, f *forecast.Forecast) {
 	if f.ExpiredUnread.IsKnown() {
 		return // Such a group is only named.
 	}
-	if f.State == model.Known(predictor.Lost) {
+	if f.State == model.Known(forecast.Lost) {
 		inLog := *f
 		inLog.Position = f.Inputs.LogStart
 		f = &inLog
@@ -139,8 +139,8 @@ func (u *Update) addBacklog(p *presence, f *predictor.Forecast) {
 }
 
 // addLag adds a pair's lag, including what retention has deleted of it.
-func (u *Update) addLag(lag *groupLag, f *predictor.Forecast, t *topic) {
-	if f.Reason == model.Known(predictor.Stale) || !f.Position.IsKnown() {
+func (u *Update) addLag(lag *groupLag, f *forecast.Forecast, t *topic) {
+	if f.Reason == model.Known(forecast.Stale) || !f.Position.IsKnown() {
 		lag.partialTime, lag.partialBytes = true, true
 		if last := u.last[f.Key.Topic]; last != nil && !f.ExpiredUnread.IsKnown() {
 			t.Watched = min(t.Watched, last.Watched)
@@ -149,7 +149,7 @@ func (u *Update) addLag(lag *groupLag, f *predictor.Forecast, t *topic) {
 	}
 	lag.partialTime = lag.partialTime || !f.Age.IsKnown() || f.AgeMargin > 0
 	lag.partialBytes = lag.partialBytes || f.Lag.Or(1) > 0 && !f.Inputs.BytesUnread.IsKnown()
-	lag.isRewound = lag.isRewound || f.State == model.Known(predictor.Rewound)
+	lag.isRewound = lag.isRewound || f.State == model.Known(forecast.Rewound)
 	lag.waited = max(lag.waited, f.Age.Or(model.UnlimitedAge))
 	age, bytes := f.RetentionNeeded(u.now)
 	mayBeOldMarkers := f.Unmoved && f.Lag.Or(0) <= threshold.MaxMarkers

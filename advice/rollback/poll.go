@@ -6,6 +6,8 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -13,13 +15,13 @@ import (
 // Predictor forecasts a topic as if it had other retention limits, as [predictor.Predictor.ReportUnder] does.
 // ReportUnder returns nil if the implementation cannot make such a forecast.
 type Predictor interface {
-	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.TopicReport
+	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport
 }
 
 // Poll holds the snapshot and the forecasts of a poll that reached a broker.
 type Poll struct {
 	Snapshot *model.Snapshot
-	Report   *predictor.Report
+	Report   *forecast.Report
 	// Predictor must not have observed a later poll than Snapshot.
 	Predictor Predictor
 	// Interval is the time between two polls.
@@ -33,7 +35,7 @@ type Poll struct {
 // Reviser repeats the forecasts of a poll with facts that were learned only after that poll, such as the committed
 // offsets that protect has saved in its state topic. Revise returns the new report.
 type Reviser interface {
-	Revise(Requirements) *predictor.Report
+	Revise(Requirements) *forecast.Report
 }
 
 // Requirements are facts that the predictor cannot read from a snapshot. They are passed on to
@@ -44,15 +46,15 @@ type Requirements struct {
 	// Offsets are the last known committed offsets, which may since have expired in Kafka.
 	Offsets []predictor.LastOffset
 	// Skips are the offset ranges that groups may have jumped over, unread, after their committed offsets expired.
-	Skips []predictor.LossRecord
+	Skips []losses.Record
 }
 
 // Under forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
 // cannot forecast under other limits.
-func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.TopicReport {
+func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicReport {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
 	if r == nil {
-		return &predictor.TopicReport{At: p.Report.At}
+		return &forecast.TopicReport{At: p.Report.At}
 	}
 	for i := range r.Pairs {
 		// Whether the group is configured to read the topic overrides what the predictor has inferred about that.
@@ -63,7 +65,7 @@ func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.TopicRe
 
 // Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an
 // earlier one.
-func (p *Poll) Fresh(f *predictor.Forecast) bool {
+func (p *Poll) Fresh(f *forecast.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
 		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the group
 		// still has no committed offset: either it fetched the group's offsets, or the group is gone.
@@ -87,7 +89,7 @@ const (
 
 // Lead returns the lead time for a forecast: how long before its earliest possible loss the group counts as close
 // to that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
-func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis {
+func (p *Poll) Lead(f *forecast.Forecast, configured model.Millis) model.Millis {
 	lead := configured
 	if lead == 0 {
 		retention := f.Inputs.Lifetime.Or(model.UnlimitedAge)
@@ -102,14 +104,14 @@ func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 // EarliestLoss returns the earliest time at which retention can next delete records that the group of forecast f has
 // not read. f must belong to the report r. If the group is below the log start offset or its committed offset has
 // expired, the result is only an estimate, not a lower bound.
-func EarliestLoss(r *predictor.TopicReport, f *predictor.Forecast) model.Maybe[model.Instant] {
+func EarliestLoss(r *forecast.TopicReport, f *forecast.Forecast) model.Maybe[model.Instant] {
 	switch {
 	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
 		// The committed offset has expired, and this is when the first record after it is deleted.
 		return f.ExpiredDeadline
 	case f.Lag == model.Known[model.Offset](0):
 		return model.Known(model.Forever)
-	case f.State == model.Known(predictor.Lost), f.ExpiredUnread.IsKnown():
+	case f.State == model.Known(forecast.Lost), f.ExpiredUnread.IsKnown():
 		return r.Partitions[f.Key.PartitionKey].NextDeletion
 	}
 	return f.Floor // Floor is the earliest possible loss time if the group stops reading now.
@@ -117,7 +119,7 @@ func EarliestLoss(r *predictor.TopicReport, f *predictor.Forecast) model.Maybe[m
 
 // UsedHalfOfRetention reports whether the group's lag has reached half of the retention, by time or by size. The result
 // is unknown if that share, f.Used, is unknown. Callers treat a group with less lag as far from a loss.
-func UsedHalfOfRetention(f *predictor.Forecast) model.Maybe[bool] {
+func UsedHalfOfRetention(f *forecast.Forecast) model.Maybe[bool] {
 	used, known := f.Used.Get()
 	// WarnUsed is the constant 0.5. The operator's alert thresholds do not change it.
 	return model.MaybeOf(used >= threshold.WarnUsed, known)

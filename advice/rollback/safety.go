@@ -5,7 +5,8 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -43,14 +44,14 @@ func (s Safety) WhyUnsafe() string {
 // under the lower limits. Judge ignores the groups that need not read the topic, as the alerts do. It goes by
 // the earliest possible deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback
 // safe.
-func (p *Poll) Judge(topic string, lower *predictor.TopicReport) Safety {
+func (p *Poll) Judge(topic string, lower *forecast.TopicReport) Safety {
 	// A loss cannot be ruled out if groups may be missing from the snapshot, because another exporter watches them or
 	// because the brokers did not list them.
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
 	if len(lower.Partitions) == 0 {
 		s.Unknown = append(s.Unknown, "the topic is not watched")
 	}
-	mayHideSkip := func(d predictor.DroppedLosses) bool { return d.Topic == topic && d.UnreadTo > 0 }
+	mayHideSkip := func(d losses.Dropped) bool { return d.Topic == topic && d.UnreadTo > 0 }
 	if slices.ContainsFunc(p.Report.DroppedLosses, mayHideSkip) {
 		s.Unknown = append(s.Unknown, "the list of skipped records is incomplete")
 	}
@@ -59,7 +60,7 @@ func (p *Poll) Judge(topic string, lower *predictor.TopicReport) Safety {
 		if p.Readers.Of(p.Snapshot, group, topic).Exempt() {
 			continue
 		}
-		if reason == predictor.NoCommit {
+		if reason == forecast.NoCommit {
 			s.Joining = append(s.Joining, group)
 		} else {
 			s.Unknown = append(s.Unknown, "the offsets of group "+group+" cannot be read")
@@ -78,14 +79,14 @@ func (p *Poll) Judge(topic string, lower *predictor.TopicReport) Safety {
 
 // judgePair adds the group of forecast f to s.Joining or s.Losing, or a reason to s.Unknown. It adds nothing if the
 // group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
-func (p *Poll) judgePair(s *Safety, lower *predictor.TopicReport, f *predictor.Forecast) {
+func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Forecast) {
 	group := f.Key.Group
 	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
 	if !earliestLossKnown {
 		earliestLoss, earliestLossKnown = verdict.LossIfStopped(f, lower.At).At.Get()
 	}
 	switch {
-	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
+	case f.Status == forecast.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
 		s.Joining = append(s.Joining, group)
 	// A group that is not expected to read this partition has nothing to lose.
 	case !verdict.Reads(f):

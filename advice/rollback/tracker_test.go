@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -51,7 +52,7 @@ func TestFromRaiseToRollback(t *testing.T) {
 func TestADroppedSkipHoldsTheRollbackUntilRetentionHasPassedIt(t *testing.T) {
 	c := atRisk(t)
 	c.setAge(2 * day)
-	c.predictor.Restore(predictor.Saved{DroppedLosses: []predictor.DroppedLosses{{Topic: orders.Topic, TopicID: c.id, At: c.now, UnreadTo: 20}}})
+	c.predictor.Restore(predictor.Saved{DroppedLosses: []losses.Dropped{{Topic: orders.Topic, TopicID: c.id, At: c.now, UnreadTo: 20}}})
 	c.want("", wouldLose)
 	c.recover("", "the list of skipped records is incomplete")
 	c.edit = func(s *model.Snapshot) {

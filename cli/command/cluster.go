@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -124,7 +124,7 @@ func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
 }
 
 // needsHistory reports whether some pair needs more polls for a forecast.
-func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[predictor.NotEnoughHistory] > 0 }
+func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[forecast.NotEnoughHistory] > 0 }
 
 // AlertSettings are the thresholds and overrides of the verdicts. The zero value is the defaults.
 type AlertSettings = alertconfig.Settings

@@ -4,11 +4,11 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Result returns the last snapshot and the last report. The report is nil if no broker responded.
-func (c *Cluster) Result() (*model.Snapshot, *predictor.Report) {
+func (c *Cluster) Result() (*model.Snapshot, *forecast.Report) {
 	last := c.engine.Last()
 	return last.Snapshot, last.Report
 }

@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // coverageText says how many forecasts the exporter can make, and why it simplifies or lacks the others.
@@ -20,7 +20,7 @@ func coverageText(c engine.Coverage) string {
 	for _, basis := range slices.Sorted(maps.Keys(c.ByBasis)) {
 		sentences = append(sentences, fmt.Sprintf("It simplifies %d, because %s (%s).", c.ByBasis[basis], basisClauses.Replace(basis), basis))
 	}
-	for _, reason := range predictor.Reasons() {
+	for _, reason := range forecast.Reasons() {
 		if n := c.ByReason[reason.String()]; n > 0 {
 			sentences = append(sentences, fmt.Sprintf("It cannot make %d, because %s (%s).", n, reasonClause(reason), reason))
 		}
@@ -50,7 +50,7 @@ var basisClauses = strings.NewReplacer(
 	"+", " and ",
 )
 
-func reasonClause(r predictor.Reason) string {
+func reasonClause(r forecast.Reason) string {
 	sentence := engine.ReasonText(r)
 	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(sentence[1:], ".")
 }

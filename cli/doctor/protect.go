@@ -15,7 +15,7 @@ import (
 	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/admin"
 	"kafka-retention-exporter/verdict"
@@ -37,7 +37,7 @@ type protectCheck struct {
 }
 
 // checkProtect leaves out the missing ACLs that earlier results name.
-func checkProtect(ctx context.Context, c Config, to grantee, snap *model.Snapshot, report *predictor.Report, earlier []diagnosis.Result) ([]diagnosis.Result, error) {
+func checkProtect(ctx context.Context, c Config, to grantee, snap *model.Snapshot, report *forecast.Report, earlier []diagnosis.Result) ([]diagnosis.Result, error) {
 	connector, err := collector.NewConnector(c.Cluster)
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (p *protectCheck) addDenied(a acl.ACL, names ...string) {
 	p.add(r)
 }
 
-func (p *protectCheck) checkStore(ctx context.Context, report *predictor.Report) {
+func (p *protectCheck) checkStore(ctx context.Context, report *forecast.Report) {
 	ctx, cancel := p.limit(ctx)
 	defer cancel()
 	subject := "state topic " + p.Policy.StateTopic
@@ -123,7 +123,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *predictor.Report)
 // noForecasts is enough to list the extensions.
 type noForecasts struct{}
 
-func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, model.Instant) *predictor.TopicReport {
+func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, model.Instant) *forecast.TopicReport {
 	return nil
 }
 

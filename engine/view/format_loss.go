@@ -4,11 +4,11 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // Evidence returns "observed" or "inferred".
-func Evidence(r *predictor.LossRecord) string {
+func Evidence(r *losses.Record) string {
 	if r.Inferred {
 		return "inferred"
 	}
@@ -17,7 +17,7 @@ func Evidence(r *predictor.LossRecord) string {
 
 // RewindCommand returns a dry run that moves the group back to the skipped records of one partition, or "" if none
 // are left or Kafka does not store the group's offsets.
-func RewindCommand(r *predictor.LossRecord) string {
+func RewindCommand(r *losses.Record) string {
 	if r.Skipped.Len() == 0 || r.Readable.Len() == 0 || r.External || r.ReadByOverride {
 		return ""
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -121,7 +121,7 @@ func TestUnsubscribedSurvivesOutage(t *testing.T) {
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			f, gone := &report.Pairs[0], model.Known(now-500)
-			f.State, f.Unsubscribed, f.LostOffsets, f.LastLost = model.Known(predictor.Lost), true, 6, gone
+			f.State, f.Unsubscribed, f.LostOffsets, f.LastLost = model.Known(forecast.Lost), true, 6, gone
 			f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor, f.Used = gone, gone, gone, gone, gone, model.Known(1.0)
 			return report
 		}

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // pairsOverLimit returns, for each pair of the report, whether it gets no series because of the limit. Those are
 // the least at risk. It returns nil if there are none; a limit of 0 means none.
-func pairsOverLimit(report *predictor.Report, limit int) []bool {
+func pairsOverLimit(report *forecast.Report, limit int) []bool {
 	if report == nil || limit <= 0 || report.Len() <= limit {
 		return nil
 	}
@@ -37,7 +37,7 @@ func (s *State) isOverLimit(i int) bool { return s.overLimit != nil && s.overLim
 // limitRank returns a sort key; lower keys keep their series. The order is: pairs with a loss time,
 // pairs with past losses (their counters would look like new losses if they reappeared), pairs
 // without a forecast, and safe pairs.
-func limitRank(f *predictor.Forecast) model.Instant {
+func limitRank(f *forecast.Forecast) model.Instant {
 	loss, ok := f.Loss.Get()
 	if !f.Status.Expected() {
 		loss, ok = f.Unconsumed.Deadline.Get()
@@ -54,12 +54,12 @@ func limitRank(f *predictor.Forecast) model.Instant {
 
 // Forecasts yields each forecast with stale fields cleared, and whether it is within --metrics.max-pairs. Callers must
 // not modify or keep one.
-func (v *View) Forecasts() iter.Seq2[*predictor.Forecast, bool] {
-	return func(yield func(*predictor.Forecast, bool) bool) {
+func (v *View) Forecasts() iter.Seq2[*forecast.Forecast, bool] {
+	return func(yield func(*forecast.Forecast, bool) bool) {
 		if v.Report == nil {
 			return
 		}
-		var cleared predictor.Forecast
+		var cleared forecast.Forecast
 		for i, f := range v.Report.All() {
 			if v.anyStale {
 				cleared = *f

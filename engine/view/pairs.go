@@ -6,21 +6,22 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
 // Pair returns Report.Pair(i) with stale fields cleared.
-func (v *View) Pair(i int) predictor.Forecast {
+func (v *View) Pair(i int) forecast.Forecast {
 	f := v.Report.Pair(i)
 	v.clearStale(&f)
 	return f
 }
 
-func (v *View) clearStale(f *predictor.Forecast) { verdict.ClearStale(f, v.Report.At, v.fresh.since()) }
+func (v *View) clearStale(f *forecast.Forecast) { verdict.ClearStale(f, v.Report.At, v.fresh.since()) }
 
 // InputsFresh reports whether f.Inputs, which Pair never clears, are fresh.
-func (v *View) InputsFresh(f predictor.Forecast) bool {
+func (v *View) InputsFresh(f forecast.Forecast) bool {
 	return v.fresh.isFresh(verdict.InputsAt(&f, v.Report.At))
 }
 
@@ -38,25 +39,25 @@ func (v *View) Judged() *engine.Result {
 	return &r
 }
 
-func (v *View) freshReport() *predictor.Report {
+func (v *View) freshReport() *forecast.Report {
 	if v.Report == nil || !v.Current() {
 		return nil
 	}
 	if !v.anyStale {
 		return v.Report
 	}
-	return v.Report.Derive(func(f *predictor.Forecast) bool {
+	return v.Report.Derive(func(f *forecast.Forecast) bool {
 		v.clearStale(f)
 		return true
 	})
 }
 
-func (v *View) judgedReport() *predictor.Report {
+func (v *View) judgedReport() *forecast.Report {
 	extensions := v.Protection.Extensions()
 	if len(extensions) == 0 || !v.Current() {
 		return v.freshReport()
 	}
-	return v.Report.Derive(func(f *predictor.Forecast) bool {
+	return v.Report.Derive(func(f *forecast.Forecast) bool {
 		*f = verdict.Judged(*f, extensions)
 		v.clearStale(f)
 		return true
@@ -65,7 +66,7 @@ func (v *View) judgedReport() *predictor.Report {
 
 // Losses returns the loss records of a group on a topic, newest first. An empty name matches all, and so does an
 // empty list of owners.
-func (v *View) Losses(group, topic string, owners ...string) (out []*predictor.LossRecord) {
+func (v *View) Losses(group, topic string, owners ...string) (out []*losses.Record) {
 	if v.Report == nil {
 		return nil
 	}
@@ -81,12 +82,12 @@ func (v *View) Losses(group, topic string, owners ...string) (out []*predictor.L
 
 // LossesIncomplete reports whether loss records of a topic were dropped, because there were too many. An empty name matches all.
 func (v *View) LossesIncomplete(topic string) bool {
-	isOfTopic := func(d predictor.DroppedLosses) bool { return topic == "" || d.Topic == topic }
+	isOfTopic := func(d losses.Dropped) bool { return topic == "" || d.Topic == topic }
 	return v.Report != nil && slices.ContainsFunc(v.Report.DroppedLosses, isOfTopic)
 }
 
 // Rewinds returns the rewind of each group that has one of these losses and can still read what it skipped, in their order.
-func (v *View) Rewinds(losses []*predictor.LossRecord) (out []verdict.Reset) {
+func (v *View) Rewinds(losses []*losses.Record) (out []verdict.Reset) {
 	if len(losses) == 0 {
 		return nil
 	}
@@ -102,22 +103,22 @@ func (v *View) Rewinds(losses []*predictor.LossRecord) (out []verdict.Reset) {
 }
 
 // Audit returns the scores of past forecasts, or zeros before the first report.
-func (v *View) Audit() predictor.Audit {
+func (v *View) Audit() forecast.Audit {
 	if v.Report == nil {
-		return predictor.Audit{}
+		return forecast.Audit{}
 	}
 	return v.Report.Audit
 }
 
 // IsLost reports whether the pair is in state lost.
-func IsLost(fc predictor.Forecast) bool {
+func IsLost(fc forecast.Forecast) bool {
 	state, ok := fc.State.Get()
-	return ok && state == predictor.Lost
+	return ok && state == forecast.Lost
 }
 
 // TimeToLoss returns the seconds from the poll to the loss, never negative. ok is false if the loss
 // time is unknown.
-func TimeToLoss(f predictor.Forecast, polled model.Instant) (left float64, ok bool) {
+func TimeToLoss(f forecast.Forecast, polled model.Instant) (left float64, ok bool) {
 	loss, ok := f.Loss.Get()
 	switch {
 	case !ok:

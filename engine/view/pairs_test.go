@@ -6,31 +6,31 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 func TestTimeToLossIsNeverNegative(t *testing.T) {
 	for name, c := range map[string]struct {
-		state predictor.State
+		state forecast.State
 		loss  func(now model.Instant) model.Instant
 		want  string
 	}{
-		"ahead":         {predictor.Progressing, func(now model.Instant) model.Instant { return now + 1500 }, "1.5"},
-		"overdue":       {predictor.Stalled, func(now model.Instant) model.Instant { return now - 1500 }, "0"},
-		"lost":          {predictor.Lost, func(now model.Instant) model.Instant { return now - 90_000 }, "0"},
-		"never":         {predictor.CaughtUp, func(model.Instant) model.Instant { return model.Forever }, "+Inf"},
-		"in 1000 years": {predictor.Stalled, func(now model.Instant) model.Instant { return now + 365*86_400_000_000 }, "3.1536e+10"},
+		"ahead":         {forecast.Progressing, func(now model.Instant) model.Instant { return now + 1500 }, "1.5"},
+		"overdue":       {forecast.Stalled, func(now model.Instant) model.Instant { return now - 1500 }, "0"},
+		"lost":          {forecast.Lost, func(now model.Instant) model.Instant { return now - 90_000 }, "0"},
+		"never":         {forecast.CaughtUp, func(model.Instant) model.Instant { return model.Forever }, "+Inf"},
+		"in 1000 years": {forecast.Stalled, func(now model.Instant) model.Instant { return now + 365*86_400_000_000 }, "3.1536e+10"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 				r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 					at := model.Known(c.loss(now))
-					f := predictor.Forecast{Key: model.PairKey{Group: "g"}, State: model.Known(c.state), InputsAt: model.Known(now)}
+					f := forecast.Forecast{Key: model.PairKey{Group: "g"}, State: model.Known(c.state), InputsAt: model.Known(now)}
 					f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = at, at, at, at, at
-					return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
+					return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
 				}
 				r.Start()
 				synctest.Wait()
@@ -44,13 +44,13 @@ func TestUnknownForecastsAreCountedByReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			pair := func(group string, why predictor.Reason) predictor.Forecast {
-				return predictor.Forecast{Key: model.PairKey{Group: group}, Reason: model.Known(why), InputsAt: model.Known(now)}
+			pair := func(group string, why forecast.Reason) forecast.Forecast {
+				return forecast.Forecast{Key: model.PairKey{Group: group}, Reason: model.Known(why), InputsAt: model.Known(now)}
 			}
 			return &reporttest.Draft{
 				At:            now,
-				Pairs:         []predictor.Forecast{pair("a", predictor.NoCommit), pair("b", predictor.BeyondEnd), pair("c", predictor.NoCommit)},
-				UnknownGroups: map[string]predictor.Reason{"s": predictor.UnsupportedGroup},
+				Pairs:         []forecast.Forecast{pair("a", forecast.NoCommit), pair("b", forecast.BeyondEnd), pair("c", forecast.NoCommit)},
+				UnknownGroups: map[string]forecast.Reason{"s": forecast.UnsupportedGroup},
 			}
 		}
 		r.Start()

@@ -4,7 +4,7 @@ package view
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -19,17 +19,17 @@ type View struct {
 	// until is the last time at which the view is still accurate.
 	until model.Instant
 	// Unknown counts pairs and groups without a loss time. Every reason has an entry.
-	Unknown map[predictor.Reason]int
+	Unknown map[forecast.Reason]int
 }
 
 func newView(s *State, fresh Freshness) *View {
-	v := &View{State: *s, published: s, fresh: fresh, Unknown: map[predictor.Reason]int{}, until: s.unchangedUntil(fresh)}
+	v := &View{State: *s, published: s, fresh: fresh, Unknown: map[forecast.Reason]int{}, until: s.unchangedUntil(fresh)}
 	v.sizesFailed = v.logDirFailures()
 	v.dropStaleVerdicts()
 	if !v.Current() {
 		v.Findings, v.Volumes = nil, nil
 	}
-	for _, r := range predictor.Reasons() {
+	for _, r := range forecast.Reasons() {
 		v.Unknown[r] = s.Reasons[r]
 	}
 	if s.Report == nil {
@@ -62,7 +62,7 @@ func (v *View) countDropped() {
 		}
 		v.clearStale(&f)
 		if v.isOverLimit(i) {
-			f.Reason = model.Known(predictor.Limit)
+			f.Reason = model.Known(forecast.Limit)
 		}
 		if reason, unknown := f.Reason.Get(); unknown {
 			v.Unknown[reason]++

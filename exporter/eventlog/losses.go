@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -21,7 +21,7 @@ type loggedLoss struct {
 	backfillTo                                    model.Offset
 }
 
-func loggedLossOf(r *predictor.LossRecord) loggedLoss {
+func loggedLossOf(r *losses.Record) loggedLoss {
 	logged := loggedLoss{asLoss: !r.OnlyListed(), withSkipped: r.Skipped.Len() > 0 && !r.ReadByOverride, afterExpiry: r.Uncounted > 0}
 	logged.onlyInDoubt = r.JumpedTo > 0 && !logged.withSkipped
 	logged.backfillTo = r.Deleted.To - model.Offset(r.Uncounted)
@@ -43,7 +43,7 @@ type lossID struct {
 }
 
 // Update logs the records that are new, have gained a range, or have more to backfill.
-func (l *Losses) Update(records []predictor.LossRecord) {
+func (l *Losses) Update(records []losses.Record) {
 	for i := len(records) - 1; i >= 0; i-- {
 		r := &records[i]
 		id := lossID{r.ID, r.At}
@@ -67,7 +67,7 @@ func (l *Losses) Update(records []predictor.LossRecord) {
 }
 
 // logChange logs what is new about a record. Operators alert on the warnings, so a range that raises no alert gets none.
-func (l *Losses) logChange(r *predictor.LossRecord, last, next loggedLoss) {
+func (l *Losses) logChange(r *losses.Record, last, next loggedLoss) {
 	isNew := next.asLoss && !last.asLoss
 	hasSkipped := next.withSkipped && !last.withSkipped
 	switch {
@@ -94,7 +94,7 @@ func (l *Losses) logChange(r *predictor.LossRecord, last, next loggedLoss) {
 
 // logNew logs the message that every loss has. A second line follows if the group has only skipped records. Operators
 // alert on each of these messages, so neither may replace the other.
-func (l *Losses) logNew(r *predictor.LossRecord) {
+func (l *Losses) logNew(r *losses.Record) {
 	l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
 	switch {
 	case r.Lost == 0 && r.MaybeRead:
@@ -105,14 +105,14 @@ func (l *Losses) logNew(r *predictor.LossRecord) {
 }
 
 // MarkLogged replaces the set of records that count as logged.
-func (l *Losses) MarkLogged(records []predictor.LossRecord) {
+func (l *Losses) MarkLogged(records []losses.Record) {
 	l.logged = make(map[lossID]loggedLoss, len(records))
 	for _, r := range records {
 		l.logged[lossID{r.ID, r.At}] = loggedLossOf(&r)
 	}
 }
 
-func lossAttributes(r *predictor.LossRecord) []any {
+func lossAttributes(r *losses.Record) []any {
 	out := []any{"id", r.ID, "group", r.Group, "topic", r.Topic, "partition", r.Partition, "evidence", view.Evidence(r)}
 	if r.Lost > 0 {
 		out = append(out, "lost", r.Lost)
@@ -144,7 +144,7 @@ func lossAttributes(r *predictor.LossRecord) []any {
 	return append(out, backfillAttributes(r.Account())...)
 }
 
-func backfillAttributes(a predictor.LossAccount) (out []any) {
+func backfillAttributes(a losses.Account) (out []any) {
 	if a.InDoubt.Len() > 0 {
 		out = append(out, "in_doubt_from", int64(a.InDoubt.From), "in_doubt_to", int64(a.InDoubt.To))
 	}
@@ -158,7 +158,7 @@ func backfillAttributes(a predictor.LossAccount) (out []any) {
 	if a.ToTime != 0 {
 		out = append(out, "backfill_to_time", a.ToTime.String())
 	}
-	if a.Doubt != predictor.NoLossDoubt {
+	if a.Doubt != losses.NoDoubt {
 		out = append(out, "backfill_doubt", string(a.Doubt))
 	}
 	return out

@@ -5,42 +5,42 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 func TestEachLossIsLoggedOnceWithEveryReleasedMessage(t *testing.T) {
-	deleted, skipped := predictor.OffsetRange{From: 70, To: 100}, predictor.OffsetRange{From: 100, To: 250}
+	deleted, skipped := losses.OffsetRange{From: 70, To: 100}, losses.OffsetRange{From: 100, To: 250}
 	for name, c := range map[string]struct {
-		record     predictor.LossRecord
+		record     losses.Record
 		messages   []string
 		attributes string
 	}{
 		"deletion": {
-			predictor.LossRecord{Deleted: deleted, Lost: 30},
+			losses.Record{Deleted: deleted, Lost: 30},
 			[]string{"lost records"}, "lost=30 deleted_from=70 deleted_to=100",
 		},
 		"deletion and skip": {
-			predictor.LossRecord{Deleted: deleted, Lost: 30, Skipped: skipped},
+			losses.Record{Deleted: deleted, Lost: 30, Skipped: skipped},
 			[]string{"lost records"}, "lost=30 deleted_from=70 deleted_to=100 skipped=150",
 		},
 		"skip": {
-			predictor.LossRecord{Skipped: skipped},
+			losses.Record{Skipped: skipped},
 			[]string{"lost records", "skipped records"}, "skipped=150 skipped_from=100 skipped_to=250",
 		},
 		"uncertain skip": {
-			predictor.LossRecord{Skipped: skipped, MaybeRead: true},
+			losses.Record{Skipped: skipped, MaybeRead: true},
 			[]string{"lost records", "may have skipped records"}, "skipped=150 skipped_from=100 skipped_to=250 skipped_uncertain=true",
 		},
 		"probably read": {
-			predictor.LossRecord{Deleted: deleted, TopicDeleted: true},
+			losses.Record{Deleted: deleted, TopicDeleted: true},
 			[]string{"has probably read the last records of a deleted topic"}, "deleted_from=70 deleted_to=100 topic_deleted=true",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
 			log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
-			log.Update([]predictor.LossRecord{c.record})
-			log.Update([]predictor.LossRecord{c.record})
+			log.Update([]losses.Record{c.record})
+			log.Update([]losses.Record{c.record})
 			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 			if len(lines) != len(c.messages) {
 				t.Fatalf("want a line for each of %q; have\n%s", c.messages, &out)
@@ -58,8 +58,8 @@ func TestEachLossIsLoggedOnceWithEveryReleasedMessage(t *testing.T) {
 func TestSkippedRecordsAreLoggedWhenTheyAreDeleted(t *testing.T) {
 	var out strings.Builder
 	log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
-	skipped := predictor.OffsetRange{From: 1179, To: 1994}
-	records := []predictor.LossRecord{{Deleted: predictor.OffsetRange{From: 1092, To: 1179}, Lost: 87, Skipped: skipped, Readable: skipped}}
+	skipped := losses.OffsetRange{From: 1179, To: 1994}
+	records := []losses.Record{{Deleted: losses.OffsetRange{From: 1092, To: 1179}, Lost: 87, Skipped: skipped, Readable: skipped}}
 	log.MarkLogged(records)
 	records[0].Readable.From = 1484
 	log.Update(records)
@@ -72,11 +72,11 @@ func TestSkippedRecordsAreLoggedWhenTheyAreDeleted(t *testing.T) {
 func TestRangesWithoutAnAlertGetOneInfoLine(t *testing.T) {
 	var out strings.Builder
 	log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
-	r := predictor.LossRecord{Deleted: predictor.OffsetRange{From: 70, To: 100}, Lost: 30, Uncounted: 30, AtGap: true}
+	r := losses.Record{Deleted: losses.OffsetRange{From: 70, To: 100}, Lost: 30, Uncounted: 30, AtGap: true}
 	want := func(lines int, text string) {
 		t.Helper()
 		out.Reset()
-		log.Update([]predictor.LossRecord{r})
+		log.Update([]losses.Record{r})
 		if strings.Count(out.String(), "\n") != lines || !strings.Contains(out.String(), text) {
 			t.Errorf("want %d lines with %q, have:\n%s", lines, text, &out)
 		}
@@ -86,8 +86,8 @@ func TestRangesWithoutAnAlertGetOneInfoLine(t *testing.T) {
 	want(0, "")
 	r.Uncounted = 0 // The group has returned.
 	want(1, `WARN msg="Consumer group lost records"`)
-	r.JumpedTo, r.Readable = 200, predictor.OffsetRange{From: 120, To: 200}
+	r.JumpedTo, r.Readable = 200, losses.OffsetRange{From: 120, To: 200}
 	want(1, `INFO msg="Consumer group has passed offsets that it may not have read"`)
-	r.Readable = predictor.OffsetRange{}
+	r.Readable = losses.OffsetRange{}
 	want(0, "")
 }

@@ -24,6 +24,7 @@ import (
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 )
@@ -239,7 +240,7 @@ func addLoss(t *testing.T, path, group string) {
 	t.Helper()
 	m, _, err := statefile.Load(path)
 	must(t, err)
-	m.Predictor.Losses = append(m.Predictor.Losses, predictor.LossRecord{ID: 1, Group: group, Topic: "t", Lost: 1, At: m.Predictor.At, Updated: m.Predictor.At})
+	m.Predictor.Losses = append(m.Predictor.Losses, losses.Record{ID: 1, Group: group, Topic: "t", Lost: 1, At: m.Predictor.At, Updated: m.Predictor.At})
 	must(t, statefile.Save(path, m))
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // saveInterval is the normal time between writes. Losses are written at once, because they cannot be
@@ -72,7 +72,7 @@ func (f *File) Cluster() model.Maybe[string] { return f.cluster }
 func (f *File) Path() string { return f.store.path }
 
 // LoadedLosses returns the loss records that Load or Choose read. It returns nil after Restore.
-func (f *File) LoadedLosses() []predictor.LossRecord {
+func (f *File) LoadedLosses() []losses.Record {
 	if f.loaded == nil {
 		return nil
 	}

@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 const now = model.Instant(1_700_000_000_000)
@@ -108,13 +109,13 @@ func TestTruncatedFiles(t *testing.T) {
 func TestACutFileKeepsEveryCompleteLossRecord(t *testing.T) {
 	m := sample(2)
 	for id := range int64(8) {
-		m.Predictor.Losses = append(m.Predictor.Losses, predictor.LossRecord{ID: 8 - id, Group: "billing", Topic: "orders", At: now, Deleted: predictor.OffsetRange{From: 1, To: 5}, Lost: 4})
+		m.Predictor.Losses = append(m.Predictor.Losses, losses.Record{ID: 8 - id, Group: "billing", Topic: "orders", At: now, Deleted: losses.OffsetRange{From: 1, To: 5}, Lost: 4})
 	}
 	whole := encoded(t, m)
 	for n := range len(whole) {
 		lines := bytes.Count(whole[:n+1], []byte("\n")) // a line is complete without its newline
 		want := m.Predictor.Losses[:min(max(lines-1, 0), len(m.Predictor.Losses))]
-		if got, _, err := statefile.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]predictor.LossRecord{}, got.Predictor.Losses...), want) {
+		if got, _, err := statefile.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]losses.Record{}, got.Predictor.Losses...), want) {
 			t.Fatalf("cut off at %d of %d: %d records, want %d; %v", n, len(whole), len(got.Predictor.Losses), len(want), err)
 		}
 	}

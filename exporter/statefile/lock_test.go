@@ -20,7 +20,7 @@ import (
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/locked"
 )
@@ -62,7 +62,7 @@ func (s *sharedFile) lose(topic string, before model.Offset) {
 func (s *sharedFile) wantSaved(want map[string]int64) {
 	s.t.Helper()
 	m, damage, err := statefile.Load(s.path)
-	wrong := func(r predictor.LossRecord) bool { return r.Lost != want[r.Group] }
+	wrong := func(r losses.Record) bool { return r.Lost != want[r.Group] }
 	if err != nil || damage.Any() || len(m.Predictor.Losses) != len(want) || slices.ContainsFunc(m.Predictor.Losses, wrong) {
 		s.t.Errorf("the file has %+v, damage %+v, %v; want %v", m.Predictor.Losses, damage, err, want)
 	}

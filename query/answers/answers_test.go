@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
@@ -18,12 +18,12 @@ const noon = model.Instant(1_700_000_000_123)
 
 var key = model.PartitionKey{Topic: "orders", Partition: 3}
 
-func forecast(group string, loss model.Maybe[model.Instant]) predictor.Forecast {
-	return predictor.Forecast{Key: model.PairKey{Group: group, PartitionKey: key}, Loss: loss, Lag: model.Known(model.Offset(40)), Rule: model.Known(predictor.BySize)}
+func pairForecast(group string, loss model.Maybe[model.Instant]) forecast.Forecast {
+	return forecast.Forecast{Key: model.PairKey{Group: group, PartitionKey: key}, Loss: loss, Lag: model.Known(model.Offset(40)), Rule: model.Known(forecast.BySize)}
 }
 
 // newCheck returns the result of check for a report, with the verdicts under the default settings.
-func newCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) answers.Check {
+func newCheck(s *model.Snapshot, report *forecast.Report, findings []advice.Finding, within model.Millis) answers.Check {
 	c := answers.NewCheckStream(s, report, findings, within)
 	if report == nil {
 		return c.Collect()
@@ -32,19 +32,19 @@ func newCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Fin
 }
 
 func TestExitCodeOfACheck(t *testing.T) {
-	risk := forecast("late", model.Known(noon.Add(1000)))
-	safe := forecast("healthy", model.Known(model.Forever))
-	unknown := predictor.Forecast{Key: risk.Key, Reason: model.Known(predictor.NoCommit)}
+	risk := pairForecast("late", model.Known(noon.Add(1000)))
+	safe := pairForecast("healthy", model.Known(model.Forever))
+	unknown := forecast.Forecast{Key: risk.Key, Reason: model.Known(forecast.NoCommit)}
 	for name, c := range map[string]struct {
-		report *predictor.Report
+		report *forecast.Report
 		want   int
 	}{
 		"no broker responded":     {nil, answers.ExitUnsure},
-		"nothing at risk":         {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{safe}}.Pack(), answers.ExitSafe},
-		"one at risk":             {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{safe, risk}}.Pack(), answers.ExitRisk},
-		"one unknown":             {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{safe, unknown}}.Pack(), answers.ExitUnsure},
-		"a risk wins over unsure": {reporttest.Draft{At: noon, Pairs: []predictor.Forecast{unknown, risk}}.Pack(), answers.ExitRisk},
-		"a group that is unknown": {&predictor.Report{At: noon, UnknownGroups: map[string]predictor.Reason{"s": predictor.UnsupportedGroup}}, answers.ExitUnsure},
+		"nothing at risk":         {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{safe}}.Pack(), answers.ExitSafe},
+		"one at risk":             {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{safe, risk}}.Pack(), answers.ExitRisk},
+		"one unknown":             {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{safe, unknown}}.Pack(), answers.ExitUnsure},
+		"a risk wins over unsure": {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{unknown, risk}}.Pack(), answers.ExitRisk},
+		"a group that is unknown": {&forecast.Report{At: noon, UnknownGroups: map[string]forecast.Reason{"s": forecast.UnsupportedGroup}}, answers.ExitUnsure},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := newCheck(nil, c.report, nil, 60_000).Exit; got != c.want {
@@ -96,7 +96,7 @@ func outcome() advice.Outcome {
 
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
-	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon.Add(1000))), forecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureStamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
@@ -123,8 +123,8 @@ func roundTrip[T any](t *testing.T, answer T) {
 }
 
 func TestTables(t *testing.T) {
-	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{
-		forecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)},
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{
+		pairForecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(forecast.NoCommit)},
 	}}.Pack()
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []string{"first", "second"}}}, 60_000)
 	for name, c := range map[string]struct {
@@ -138,7 +138,7 @@ func TestTables(t *testing.T) {
 			"orders with retention.ms=1000", "10 -> 50", "size+time", "12000 bytes of disk are freed", "2023-11-14 22:14:20.123", "20 to 49", "Safe: healthy", "2 x the largest lag (3600 ms, late): retention.ms=7200 (about 7s), retention.bytes=unknown",
 		}},
 		"healthy check": {func(b *strings.Builder) error {
-			return newCheck(nil, &predictor.Report{At: noon}, nil, 1).Table(b)
+			return newCheck(nil, &forecast.Report{At: noon}, nil, 1).Table(b)
 		}, []string{"No group is at risk."}},
 		"plan": {func(b *strings.Builder) error {
 			return answers.NewPlan(advice.Need{Volumes: []advice.Volume{{Broker: 7, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(model.Forever)}}}, false).Table(b)

@@ -3,7 +3,7 @@ package answers
 import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 )
 
 // ExpiredLoss is a range of offsets that were deleted unread, of a group that has not returned since its offset expired.
@@ -18,7 +18,7 @@ type ExpiredLoss struct {
 	Growing bool `json:"growing"`
 }
 
-func expiredLosses(losses []predictor.LossRecord) (out []ExpiredLoss) {
+func expiredLosses(losses []losses.Record) (out []ExpiredLoss) {
 	for i := range losses {
 		if r := &losses[i]; r.Uncounted > 0 {
 			a := r.Account()

@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -27,7 +27,7 @@ type CheckStream struct {
 
 // NewCheckStream builds the result for a horizon. A nil report means that the cluster was not reached. The report must not
 // change while the result is in use.
-func NewCheckStream(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) CheckStream {
+func NewCheckStream(s *model.Snapshot, report *forecast.Report, findings []advice.Finding, within model.Millis) CheckStream {
 	out := CheckStream{rest: Check{
 		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000,
 		Risks: []Risk{}, Findings: Findings(findings), Unsure: []Unsure{}, Problems: problems(s),
@@ -63,7 +63,7 @@ func (c CheckStream) CountingCritical() CheckStream {
 // WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets or a
 // deletion of skipped records within the horizon sets the exit code to ExitRisk. A loss that cannot be ruled out there turns
 // ExitSafe into ExitUnsure.
-func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) CheckStream {
+func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) forecast.Forecast, now model.Instant) CheckStream {
 	var listed []*verdict.Verdict
 	var unsure []Unsure
 	horizon := now.Add(c.rest.within())
@@ -170,7 +170,7 @@ func (c CheckStream) WriteJSON(w io.Writer) error {
 
 // checkedPairs has the pairs that check lists, by their index in the report.
 type checkedPairs struct {
-	report           *predictor.Report
+	report           *forecast.Report
 	within           model.Millis
 	risks            []dueIndex // soonest first
 	unsure           []int
@@ -183,7 +183,7 @@ type dueIndex struct {
 	index    int
 }
 
-func checkPairs(report *predictor.Report, within model.Millis) *checkedPairs {
+func checkPairs(report *forecast.Report, within model.Millis) *checkedPairs {
 	p := &checkedPairs{report: report, within: within, unreadableGroups: report.UnreadableGroups(), atRisk: map[names]bool{}}
 	for i, f := range report.All() {
 		switch r, atRisk, unsure := advice.RiskOf(*f, report.At, within); {

@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -46,7 +46,7 @@ func TestTextOfAFindingKeepsItsNotes(t *testing.T) {
 		Cure:    []string{"unset", "alter # deletes old records", "restart # takes a minute"},
 		Strimzi: []string{"unpatch", "patch # deletes old records", ""},
 	}
-	check := newCheck(nil, &predictor.Report{At: noon}, []advice.Finding{finding}, 60_000)
+	check := newCheck(nil, &forecast.Report{At: noon}, []advice.Finding{finding}, 60_000)
 	roundTrip(t, check)
 	var text strings.Builder
 	if err := check.Table(&text); err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -183,7 +183,7 @@ func spaced(label string) string { return strings.ReplaceAll(label, "_", " ") }
 
 // statusWords returns the value of the JSON field status in plain words.
 func statusWords(status string) string {
-	if status == predictor.StatusRemainder.String() {
+	if status == forecast.StatusRemainder.String() {
 		return wording.Cause(verdict.Remainder)
 	}
 	return spaced(status)

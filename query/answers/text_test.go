@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -96,20 +96,20 @@ func TestCheckSummaryFoldsByKind(t *testing.T) {
 }
 
 func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
-	f := forecast("a\nb", model.Known(noon))
-	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
-	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{f}}.Pack()
+	f := pairForecast("a\nb", model.Known(noon))
+	f.Status, f.Unconsumed.Deadline = forecast.StatusAbandoned, model.Known(noon)
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{f}}.Pack()
 	wantSummary(t, newCheck(nil, report, nil, 1), "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
 }
 
 func TestNominalEstimateIsMarked(t *testing.T) {
-	f := forecast("late", model.Known(noon))
-	f.Basis, f.Rule = predictor.Nominal, model.Known(predictor.ByTime)
-	wantSummary(t, newCheck(nil, reporttest.Draft{At: noon, Pairs: []predictor.Forecast{f}}.Pack(), nil, 1), "retention (nominal)")
+	f := pairForecast("late", model.Known(noon))
+	f.Basis, f.Rule = forecast.Nominal, model.Known(forecast.ByTime)
+	wantSummary(t, newCheck(nil, reporttest.Draft{At: noon, Pairs: []forecast.Forecast{f}}.Pack(), nil, 1), "retention (nominal)")
 }
 
 func TestADeadlineThatHasComeIsDue(t *testing.T) {
-	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{forecast("late", model.Known(noon))}}.Pack()
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{pairForecast("late", model.Known(noon))}}.Pack()
 	wantSummary(t, newCheck(nil, report, nil, 1), " at any time late orders")
 }
 
@@ -127,7 +127,7 @@ func TestWhatIfSummary(t *testing.T) {
 }
 
 func TestARemainderIsNamedInPlainWords(t *testing.T) {
-	status := predictor.StatusRemainder.String()
+	status := forecast.StatusRemainder.String()
 	wantSummary(t, answers.WhatIf{Exit: answers.ExitRisk, Topics: []answers.Outcome{
 		{Topic: "idle", Losing: []answers.Loss{{Group: "a", Status: status, At: inMinutes(2), Records: 3}}},
 	}}, "a (last offsets unread)")
@@ -181,9 +181,9 @@ func TestWhatIfGivesItsLimitsReadableUnits(t *testing.T) {
 }
 
 func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
-	f := forecast("old", model.Known(noon))
-	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
-	report := reporttest.Draft{At: noon, Pairs: []predictor.Forecast{f}}.Pack()
+	f := pairForecast("old", model.Known(noon))
+	f.Status, f.Unconsumed.Deadline = forecast.StatusAbandoned, model.Known(noon)
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{f}}.Pack()
 	for _, secured := range []bool{false, true} {
 		c := newCheck(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1)
 		var out strings.Builder

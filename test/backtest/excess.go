@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
 )
 
@@ -54,7 +54,7 @@ func excessErrorOf(t *track.Track) excessError {
 func excessAt(t *track.Track, p *track.Poll) (excess float64, ok bool) {
 	deleted, known := p.Gone.Get()
 	state, _ := p.Said.State.Get()
-	if !known || deleted <= p.At || state == predictor.Lost {
+	if !known || deleted <= p.At || state == forecast.Lost {
 		return 0, false
 	}
 	if t.Compacts || t.Disturbed(p.At, deleted) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/report"
 	"kafka-retention-exporter/test/backtest/score"
 	"kafka-retention-exporter/test/backtest/sim"
@@ -100,7 +100,7 @@ func offset(m model.Maybe[model.Offset]) string {
 }
 
 // consumptionRate returns the forecast's consumption rate in records per second, or 0 if it is unknown.
-func consumptionRate(f predictor.Forecast) float64 {
+func consumptionRate(f forecast.Forecast) float64 {
 	p, _ := f.Inputs.Pace.Get()
 	return p
 }

@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -40,7 +40,7 @@ func (t *truthCheck) checkEnds(r *engine.Result) {
 	for i := range r.Report.Losses {
 		loss := &r.Report.Losses[i]
 		t.hasDoubtedATool = t.hasDoubtedATool || loss.Skip().DoubtsTool()
-		if loss.Skip().State == predictor.SkipResetInDoubt && !t.cluster.Consumer(loss.Group, loss.Topic).Assigns {
+		if loss.Skip().State == losses.SkipResetInDoubt && !t.cluster.Consumer(loss.Group, loss.Topic).Assigns {
 			t.fail(fmt.Errorf("at %s, a tool's reset is in doubt for %s, which joins its group", clock(t.cluster.Elapsed()), loss.Group))
 		}
 	}
@@ -48,7 +48,7 @@ func (t *truthCheck) checkEnds(r *engine.Result) {
 
 // check judges the accounts of one pair. v is its verdict, or nil.
 func (p *watchedPair) check(r *engine.Result, v *verdict.Verdict) error {
-	var accounts []predictor.LossAccount
+	var accounts []losses.Account
 	for i := range r.Report.Losses {
 		loss := &r.Report.Losses[i]
 		if loss.Key().PartitionKey != p.partition.Key || loss.Group != p.consumer.Group || loss.TopicID != p.consumer.Topic.Config().ID {
@@ -74,16 +74,16 @@ func (p *watchedPair) check(r *engine.Result, v *verdict.Verdict) error {
 // checkWarning requires that the warning of a counted skip stays while the group can still read what it has missed.
 func (p *watchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
 	offset, isReadable := g.firstReadable()
-	i := slices.IndexFunc(g.accounts, func(a predictor.LossAccount) bool { return a.Readable.From <= offset && offset < a.Readable.To })
+	i := slices.IndexFunc(g.accounts, func(a losses.Account) bool { return a.Readable.From <= offset && offset < a.Readable.To })
 	if !isReadable || i < 0 || v == nil || !p.sight.mustRead {
 		return nil
 	}
 	a := g.accounts[i]
 	warns := slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Reason == "skipped" })
-	if warns && a.Skip.State == predictor.SkipCounted {
+	if warns && a.Skip.State == losses.SkipCounted {
 		p.warnedOf = g.At
 	}
-	mayHaveGoneBack := a.Doubt == predictor.DoubtRewindPending || a.Doubt == predictor.DoubtRewindUnproven
+	mayHaveGoneBack := a.Doubt == losses.DoubtRewindPending || a.Doubt == losses.DoubtRewindUnproven
 	if p.warnedOf == g.At && !warns && !mayHaveGoneBack {
 		return errors.New("its warning has ended")
 	}
@@ -97,7 +97,7 @@ const mayBeMarkers = 2
 func (g missedRange) checkBackfill() error {
 	end := min(g.To-mayBeMarkers, g.partition.Log.Start())
 	for next := g.From + mayBeMarkers; next < end; {
-		i := slices.IndexFunc(g.accounts, func(a predictor.LossAccount) bool { return a.Gone.From <= next && next < a.Gone.To })
+		i := slices.IndexFunc(g.accounts, func(a losses.Account) bool { return a.Gone.From <= next && next < a.Gone.To })
 		if i < 0 {
 			return fmt.Errorf("no backfill has offset %d: %+v", next, g.accounts)
 		}
@@ -115,7 +115,7 @@ func (g missedRange) checkBackfill() error {
 // firstReadable returns the first offset of the gap that is still in the log, if there are more than may be markers.
 func (g missedRange) firstReadable() (offset model.Offset, found bool) {
 	offset = max(g.From, g.partition.Log.Start()) + mayBeMarkers
-	isBackfilled := func(a predictor.LossAccount) bool { return a.Gone.From <= offset && g.To <= a.Gone.To }
+	isBackfilled := func(a losses.Account) bool { return a.Gone.From <= offset && g.To <= a.Gone.To }
 	return offset, offset < g.To && !slices.ContainsFunc(g.accounts, isBackfilled)
 }
 
@@ -123,7 +123,7 @@ func (g missedRange) firstReadable() (offset model.Offset, found bool) {
 // said to be rewound to that part.
 func (g missedRange) checkReadable() error {
 	offset, found := g.firstReadable()
-	willGrow := func(a predictor.LossAccount) bool {
+	willGrow := func(a losses.Account) bool {
 		return a.Growing && a.Readable.From <= offset && (a.ReadAgain.Len() == 0 || g.To <= a.ReadAgain.From)
 	}
 	if found && !slices.ContainsFunc(g.accounts, willGrow) {
@@ -164,7 +164,7 @@ func (e *exporter) printBackfill() error {
 	for _, loss := range slices.Backward(e.engine.Last().Report.Losses) {
 		a := loss.Account()
 		var parts []string
-		add := func(name string, r predictor.OffsetRange) {
+		add := func(name string, r losses.OffsetRange) {
 			if r.Len() > 0 {
 				parts = append(parts, fmt.Sprintf("%s %d to %d", name, r.From, r.To-1))
 			}

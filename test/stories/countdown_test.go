@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 )
@@ -87,12 +87,12 @@ func (t *truthCheck) hasSteadyTrafficUnderTimeLimit(topic *sim.Topic) bool {
 	return !sized && !hasHadBurst && topic.Rate*seconds(t.cluster.Poll) >= 1
 }
 
-func (t *truthCheck) deadlineFactsOf(f predictor.Forecast, topic *sim.Topic) deadlineFacts {
+func (t *truthCheck) deadlineFactsOf(f forecast.Forecast, topic *sim.Topic) deadlineFacts {
 	hasJustArrived := f.Age.Or(0).Duration() < threshold.TimeToRestart
 	return deadlineFacts{
 		logStart: f.Inputs.LogStart, segment: f.Inputs.SegmentBase, floor: f.Floor.Or(0), segmentsKnown: f.SegmentsKnown,
-		stoppedAt:    model.MaybeOf(f.Position.Or(0), f.Status == predictor.StatusStopped),
-		racesCheck:   f.State == model.Known(predictor.Progressing) && f.Stopped.Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
+		stoppedAt:    model.MaybeOf(f.Position.Or(0), f.Status == forecast.StatusStopped),
+		racesCheck:   f.State == model.Known(forecast.Progressing) && f.Stopped.Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
 		hasException: f.Replaying || topic.Delay > 0 && hasJustArrived,
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/statefile"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/query"
@@ -182,7 +182,7 @@ func (e *exporter) check(args []string) (err error) {
 		return errors.New("the exporter has not polled")
 	}
 	result := *e.engine.Last()
-	result.Report = result.Report.Derive(func(f *predictor.Forecast) bool {
+	result.Report = result.Report.Derive(func(f *forecast.Forecast) bool {
 		*f = verdict.Judged(*f, result.Protection.Extensions())
 		return true
 	})

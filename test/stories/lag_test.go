@@ -10,7 +10,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 )
@@ -162,7 +162,7 @@ func (j *lagJudge) check(c *sim.Consumer, v *verdict.Verdict, certainWait model.
 }
 
 // waitBeyondMarkers returns the longest wait of a record that the exporter may not take for a marker.
-func (j *lagJudge) waitBeyondMarkers(c *sim.Consumer, v *verdict.Verdict, report *predictor.Report) (longest model.Millis) {
+func (j *lagJudge) waitBeyondMarkers(c *sim.Consumer, v *verdict.Verdict, report *forecast.Report) (longest model.Millis) {
 	for i := v.From; i < v.To; i++ {
 		f := report.Pair(i)
 		if !f.Position.IsKnown() {

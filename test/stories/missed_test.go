@@ -7,7 +7,8 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 )
@@ -25,7 +26,7 @@ const (
 type missedRange struct {
 	sim.Gap
 	partition *sim.Partition
-	accounts  []predictor.LossAccount // These are of all losses of the group on the partition.
+	accounts  []losses.Account // These are of all losses of the group on the partition.
 }
 
 type pairID struct {
@@ -130,7 +131,7 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 			f := forecastOn(r, v, p.partition)
 			s.mustRead = !verdict.StatusOf(&f).Retired() && !verdict.IsOfVisitor(v)
 			s.isStopped = s.isStopped && !verdict.OnSchedule(&f)
-			if f.Status == predictor.StatusRemainder {
+			if f.Status == forecast.StatusRemainder {
 				s.remainderTo = p.partition.Log.End()
 			}
 		}
@@ -148,13 +149,13 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 }
 
 // forecastOn returns a verdict's forecast for a partition, which is empty if it has none.
-func forecastOn(r *engine.Result, v *verdict.Verdict, p *sim.Partition) predictor.Forecast {
+func forecastOn(r *engine.Result, v *verdict.Verdict, p *sim.Partition) forecast.Forecast {
 	for i := v.From; i < v.To; i++ {
 		if r.Report.Key(i).PartitionKey == p.Key {
 			return r.Report.Pair(i)
 		}
 	}
-	return predictor.Forecast{}
+	return forecast.Forecast{}
 }
 
 // exception names the limit under which a gap need not be on the account, or is "". The simulation forgets a deleted group.
@@ -185,11 +186,11 @@ func (s sight) isFollowed() bool {
 
 // missed returns the ranges that must be on the account by now. A range of which the exporter has recorded any part must be
 // there whole, whatever exception might apply.
-func (p *watchedPair) missed(accounts []predictor.LossAccount) (ranges []missedRange) {
+func (p *watchedPair) missed(accounts []losses.Account) (ranges []missedRange) {
 	c, now := p.consumer, p.cluster.Now
 	add := func(gap sim.Gap, before sight) {
 		gap.From = max(gap.From, p.forgottenBelow)
-		overlaps := func(a predictor.LossAccount) bool {
+		overlaps := func(a losses.Account) bool {
 			return a.Gone.From < gap.To && gap.From < max(a.Gone.To, a.Readable.To)
 		}
 		isPassed := gap.At != 0
@@ -223,17 +224,17 @@ func (p *watchedPair) missed(accounts []predictor.LossAccount) (ranges []missedR
 }
 
 // missedWithin counts the offsets of a range that the consumer has not read.
-func (p *watchedPair) missedWithin(r predictor.OffsetRange) (count int64) {
+func (p *watchedPair) missedWithin(r losses.OffsetRange) (count int64) {
 	ahead := sim.Gap{From: p.consumer.Offsets[p.number], To: r.To}
 	for _, gap := range append(slices.Clip(p.consumer.Gaps(p.number)), ahead) {
-		count += predictor.OffsetRange{From: max(r.From, gap.From), To: min(r.To, gap.To)}.Len()
+		count += losses.OffsetRange{From: max(r.From, gap.From), To: min(r.To, gap.To)}.Len()
 	}
 	return count
 }
 
 // mayReadUnseen returns how many offsets of a loss the consumer may have read although they are called certain. A range begins at
 // the last commit that a poll saw, and may include markers.
-func (p *watchedPair) mayReadUnseen(loss *predictor.LossRecord) int64 {
+func (p *watchedPair) mayReadUnseen(loss *losses.Record) int64 {
 	presumedRead := max(0, loss.Account().CertainRecords-loss.Lost)
 	return presumedRead + int64(p.mostPerCommit) + mayBeMarkers
 }

@@ -37,7 +37,7 @@ var missingRules = []missingRule{
 		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
 
 	{"skipped records that are deleted later need no backfill", "TestOperatorWhoObeys",
-		mutant.Replace("predictor/lossaccount.go", "if goneTo > r.jumpStart() {", "if false {")},
+		mutant.Replace("predictor/losses/account.go", "if goneTo > r.JumpStart() {", "if false {")},
 	{"a tool's reset proves a read", "TestOperatorWhoObeys SEED=170",
 		mutant.Replace(pairStatePackage+"/resume.go", "q.ResetUnproven() && c.poll.Absence.NeverJoined", "false")},
 	{"a tool's rewind proves a read", "TestStories/checkpoint-ignores",

@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -194,7 +194,7 @@ func (s *severities) note(c *sim.Consumer, r *engine.Result, now model.Millis) {
 	hasAlert := func(name verdict.AlertName) bool {
 		return slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Name == name && a.Reason == "" })
 	}
-	isAfterExpiry := func(loss predictor.LossRecord) bool { return loss.Group == c.Group && loss.Expired && loss.Lost > 0 }
+	isAfterExpiry := func(loss losses.Record) bool { return loss.Group == c.Group && loss.Expired && loss.Lost > 0 }
 	poll := polledSeverity{
 		at: now, severity: v.Severity, hasLargeLag: hasAlert(verdict.HalfUsed),
 		hasPaged:                v.Severity == alertconfig.Critical || len(s.polls) > 0 && s.polls[len(s.polls)-1].hasPaged,

@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -44,7 +44,7 @@ func (s *story) checkRunningGroupIsQuiet(r *engine.Result) error {
 	if v := verdictOf(r, "running"); v.Severity == alertconfig.Warning || v.Severity == alertconfig.Critical {
 		return errors.New("the running group has an alert")
 	}
-	if slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool { return loss.Group == "running" }) {
+	if slices.ContainsFunc(r.Report.Losses, func(loss losses.Record) bool { return loss.Group == "running" }) {
 		return errors.New("the running group has a range")
 	}
 	return nil
@@ -67,11 +67,11 @@ func (s *story) checkNoPageForDoubt(r *engine.Result) error {
 }
 
 func hasDeletedRange(r *engine.Result, group string) bool {
-	return slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool { return loss.Group == group && loss.Deleted.Len() > 0 })
+	return slices.ContainsFunc(r.Report.Losses, func(loss losses.Record) bool { return loss.Group == group && loss.Deleted.Len() > 0 })
 }
 
 func hasCountedSkip(r *engine.Result, group string) bool {
-	return slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool {
+	return slices.ContainsFunc(r.Report.Losses, func(loss losses.Record) bool {
 		return loss.Group == group && loss.Skipped.Len() > 0 && !loss.MaybeRead
 	})
 }
@@ -141,7 +141,7 @@ func isOfExpiry(a verdict.Alert) bool {
 }
 
 func hasUnexplainedSkip(r *engine.Result, group string) bool {
-	return hasCountedSkip(r, group) || slices.ContainsFunc(r.Report.Losses, func(loss predictor.LossRecord) bool {
+	return hasCountedSkip(r, group) || slices.ContainsFunc(r.Report.Losses, func(loss losses.Record) bool {
 		return loss.Group == group && loss.Unwatched && loss.Deleted.Len() > 0
 	})
 }

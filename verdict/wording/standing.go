@@ -3,7 +3,7 @@ package wording
 import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -33,23 +33,23 @@ func NoteOn(s verdict.Standing) StatusNote {
 		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(s.Group)
 	}
 	switch s.Status {
-	case predictor.StatusAbandoned:
+	case forecast.StatusAbandoned:
 		return StatusNote{
 			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
 			Condition: "If it is retired",
 			Command:   command("--delete"),
 			Preview:   command("--describe"),
 		}
-	case predictor.StatusLeft:
+	case forecast.StatusLeft:
 		return StatusNote{
 			Text:      leftText,
 			Condition: "Find that consumer, and only if it is retired",
 			Command:   command("--delete-offsets " + topicOption + human.ShellWord(s.Topic)),
 			Preview:   command("--describe"),
 		}
-	case predictor.StatusNeverCommitted:
+	case forecast.StatusNeverCommitted:
 		return StatusNote{Text: "The group has never committed an offset on this partition."}
-	case predictor.StatusRemainder:
+	case forecast.StatusRemainder:
 		return StatusNote{Text: remainderText}
 	}
 	return StatusNote{Text: staleNote(s)}

@@ -2,7 +2,7 @@ package wording
 
 import (
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -73,17 +73,17 @@ func riskText(d *verdict.Decision) string {
 
 func missingText(d *verdict.Decision) string {
 	reason := "(reason " + d.Threat.MissingReason + ")"
-	if d.Threat.MissingReason == predictor.BeyondEnd.String() {
+	if d.Threat.MissingReason == forecast.BeyondEnd.String() {
 		return "Its committed offset is beyond the log end " + reason + ", so a consumer that starts will skip the log or read all of it again." +
 			" Before it starts, reset it to a time with kafka-consumer-groups.sh --reset-offsets --to-datetime."
 	}
 	if d.Paging == verdict.PageIsOpen {
 		return "Its forecast cannot be updated " + reason + ", so its time left may be wrong."
 	}
-	if d.Threat.MissingReason == predictor.SizeUnreadable.String() {
+	if d.Threat.MissingReason == forecast.SizeUnreadable.String() {
 		return "It is behind, and the size of the log is unknown " + reason + ", so retention.bytes could delete unread records with no page beforehand."
 	}
-	if d.Threat.MissingReason == predictor.NoCommit.String() && d.Evidence.HasMembers {
+	if d.Threat.MissingReason == forecast.NoCommit.String() && d.Evidence.HasMembers {
 		return "Its members have never committed an offset, although records arrive " + reason + ". It is unknown whether they read them."
 	}
 	return "Without a forecast " + reason + ", retention could delete unread records with no page beforehand."

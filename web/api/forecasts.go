@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/web/httpcache"
@@ -191,7 +191,7 @@ func problemJSON(p model.Problem) jsonProblem {
 	return out
 }
 
-func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
+func pairJSON(f forecast.Forecast, polled model.Instant) jsonPair {
 	p := jsonPair{
 		Group: view.LabelValue(f.Key.Group), Topic: view.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
 		Status: f.Status.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
@@ -211,7 +211,7 @@ func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
 	return p
 }
 
-func inputsJSON(in predictor.Inputs) jsonInputs {
+func inputsJSON(in forecast.Inputs) jsonInputs {
 	return jsonInputs{
 		LogStart: valueJSON(in.LogStart), End: valueJSON(in.End), Size: valueJSON(in.Size),
 		BytesUnread: valueJSON(in.BytesUnread), RetentionMs: valueJSON(in.RetentionMs),

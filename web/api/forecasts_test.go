@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -23,7 +23,7 @@ func TestForecastsAsJSON(t *testing.T) {
 		})
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.VariedReport(s, now)
-			report.Pairs[1].Inputs = predictor.Inputs{
+			report.Pairs[1].Inputs = forecast.Inputs{
 				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
 				RetentionMs: model.Known(model.Millis(86_400_000)), Pace: model.Known(1.5), RecentRead: model.Known(1.5), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
 			}

@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
@@ -42,17 +42,17 @@ type jsonLoss struct {
 	Backfill  jsonBackfill `json:"backfill"`
 }
 
-// jsonBackfill is a predictor.LossAccount. Its own range has the offsets that are gone.
+// jsonBackfill is a losses.Account. Its own range has the offsets that are gone.
 type jsonBackfill struct {
 	jsonTimedRange
-	Certain    *jsonTimedRange     `json:"certain"`
-	Merged     bool                `json:"merged,omitempty"`
-	Unfollowed bool                `json:"unfollowed,omitempty"`
-	Growing    bool                `json:"growing"`
-	Readable   *jsonRange          `json:"readable"`
-	ReadAgain  *jsonRange          `json:"read_again"`
-	InDoubt    *jsonRange          `json:"in_doubt"`
-	Doubt      predictor.LossDoubt `json:"doubt,omitempty"`
+	Certain    *jsonTimedRange `json:"certain"`
+	Merged     bool            `json:"merged,omitempty"`
+	Unfollowed bool            `json:"unfollowed,omitempty"`
+	Growing    bool            `json:"growing"`
+	Readable   *jsonRange      `json:"readable"`
+	ReadAgain  *jsonRange      `json:"read_again"`
+	InDoubt    *jsonRange      `json:"in_doubt"`
+	Doubt      losses.Doubt    `json:"doubt,omitempty"`
 }
 
 type jsonRange struct {
@@ -106,7 +106,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, body, lists) })
 }
 
-func lossJSON(r *predictor.LossRecord, now model.Instant) jsonLoss {
+func lossJSON(r *losses.Record, now model.Instant) jsonLoss {
 	out := jsonLoss{
 		ID: r.ID, Group: view.LabelValue(r.Group), Topic: view.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: view.Evidence(r),
@@ -125,7 +125,7 @@ func lossJSON(r *predictor.LossRecord, now model.Instant) jsonLoss {
 	return out
 }
 
-func backfillJSON(a predictor.LossAccount) jsonBackfill {
+func backfillJSON(a losses.Account) jsonBackfill {
 	out := jsonBackfill{
 		jsonTimedRange: timedRangeJSON(a.Gone, a.GoneRecords, a.FromTime, a.ToTime),
 		Growing:        a.Growing, Merged: a.Merged, Unfollowed: a.Unfollowed,
@@ -140,12 +140,12 @@ func backfillJSON(a predictor.LossAccount) jsonBackfill {
 	return out
 }
 
-func timedRangeJSON(r predictor.OffsetRange, records int64, from, to model.Instant) jsonTimedRange {
+func timedRangeJSON(r losses.OffsetRange, records int64, from, to model.Instant) jsonTimedRange {
 	return jsonTimedRange{jsonRange{r.From, r.To, records}, maybeInstantJSON(view.RecordTime(from)), maybeInstantJSON(view.RecordTime(to))}
 }
 
 // rangeJSON returns nil for an empty range.
-func rangeJSON(r predictor.OffsetRange) *jsonRange {
+func rangeJSON(r losses.OffsetRange) *jsonRange {
 	if r.Len() == 0 {
 		return nil
 	}

@@ -11,25 +11,25 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
 // hourlyLog is a log of ten segments of 10 offsets, one an hour, the last one active.
-func hourlyLog(topic string, now model.Instant) []predictor.Log {
+func hourlyLog(topic string, now model.Instant) []forecast.Log {
 	if topic != "orders" {
 		return nil
 	}
-	l := predictor.Log{
+	l := forecast.Log{
 		Key: model.PartitionKey{Topic: topic}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true, NextPass: now,
 		Marks:   model.Marks{HighWatermark: 100, End: 100},
-		Readers: []predictor.Reader{{Group: "billing", Position: 60, Before: 600, Lag: model.Known(model.Millis(4 * 3_600_000))}},
+		Readers: []forecast.Reader{{Group: "billing", Position: 60, Before: 600, Lag: model.Known(model.Millis(4 * 3_600_000))}},
 	}
 	for i := range 10 {
 		l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: 100, Largest: now.Add(-model.Millis(9-i) * 3_600_000), Stamped: true})
 	}
-	return []predictor.Log{l}
+	return []forecast.Log{l}
 }
 
 // withQueries calls f after one poll of the varied cluster.

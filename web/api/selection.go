@@ -10,7 +10,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -76,6 +76,6 @@ func (s selection) subject(v *view.View, group, topic string) bool {
 }
 
 // unknownGroup reports whether a group without pairs is selected. It may read any topic, unless it has no committed offset.
-func (s selection) unknownGroup(v *view.View, group string, reason predictor.Reason) bool {
-	return s.subject(v, group, "") && (reason != predictor.NoCommit || s.Topics.Include == nil)
+func (s selection) unknownGroup(v *view.View, group string, reason forecast.Reason) bool {
+	return s.subject(v, group, "") && (reason != forecast.NoCommit || s.Topics.Include == nil)
 }

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -73,8 +73,8 @@ func TestForecastsSelectPartitionsAndUnusualGroups(t *testing.T) {
 			empty, near, safe, invalid := report.Pairs[0], report.Pairs[0], report.Pairs[0], report.Pairs[0]
 			empty.Key.Group, invalid.Key.Group = "", "z\xff"
 			safe.Key.Partition, safe.Loss = 1, model.Known(model.Forever)
-			report.Pairs = []predictor.Forecast{empty, near, safe, invalid}
-			report.UnknownGroups = map[string]predictor.Reason{"new": predictor.NoCommit}
+			report.Pairs = []forecast.Forecast{empty, near, safe, invalid}
+			report.UnknownGroups = map[string]forecast.Reason{"new": forecast.NoCommit}
 			return report
 		}
 		r.Start()

@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 )
@@ -18,7 +18,7 @@ type watch struct {
 	*History
 	now  model.Instant
 	age  model.Millis
-	pair predictor.Forecast
+	pair forecast.Forecast
 }
 
 func newWatch(age model.Millis) *watch {
@@ -35,7 +35,7 @@ func (w *watch) run(length, step model.Millis) {
 	}
 }
 
-func (w *watch) record(reached bool, pairs ...predictor.Forecast) {
+func (w *watch) record(reached bool, pairs ...forecast.Forecast) {
 	w.now = w.now.Add(poll)
 	snapshot, report := &model.Snapshot{Started: w.now, Reached: reached}, reporttest.Draft{At: w.now, Pairs: pairs}.Pack()
 	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: snapshot, Report: report, Poll: poll})
@@ -52,7 +52,7 @@ func TestATimeThatNoPollSawIsAGap(t *testing.T) {
 		w := newWatch(hour)
 		w.run(hour, poll)
 		miss(w)
-		w.pair = predictor.Forecast{}
+		w.pair = forecast.Forecast{}
 		w.run(hour, poll)
 		if s := w.Of("g", "t"); len(s) != 4 || s[1].AfterGap || !s[2].AfterGap || s[3].AfterGap {
 			t.Errorf("%s: %+v, want two lines", name, s)

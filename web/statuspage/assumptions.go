@@ -5,12 +5,12 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // assumptions lists what the forecast assumes, one sentence or two each.
-func assumptions(f predictor.Forecast, log predictor.Log, known bool, now model.Instant) []string {
+func assumptions(f forecast.Forecast, log forecast.Log, known bool, now model.Instant) []string {
 	out := []string{"The group's behaviour does not change."}
 	if !isPaused(f) { // the forecast card already names that state
 		out[0] += " " + rateText(f)
@@ -18,7 +18,7 @@ func assumptions(f predictor.Forecast, log predictor.Log, known bool, now model.
 	if !known {
 		return append(out, "The log's segments are currently unknown.")
 	}
-	if f.Basis.Has(predictor.Nominal) {
+	if f.Basis.Has(forecast.Nominal) {
 		return append(out, basisNotes(f.Basis)...)
 	}
 	out = append(out, retentionRules(log.Settings)...)
@@ -64,7 +64,7 @@ func retentionRules(s model.Settings) (out []string) {
 	return out
 }
 
-func segmentAssumption(log predictor.Log) string {
+func segmentAssumption(log forecast.Log) string {
 	if log.Laid {
 		return "Segment boundaries are estimated by applying the broker’s roll rules from the log start. Each may be off by one batch."
 	}
@@ -72,14 +72,14 @@ func segmentAssumption(log predictor.Log) string {
 }
 
 // basisNotes explains the limits of a forecast that uses less than the full model.
-func basisNotes(b predictor.Basis) (notes []string) {
-	if b.Has(predictor.Nominal) {
+func basisNotes(b forecast.Basis) (notes []string) {
+	if b.Has(forecast.Nominal) {
 		notes = append(notes, "The forecast is nominal, because the broker has its own retention code: a record counts as deleted as soon as it exceeds a retention limit. The broker may keep it longer, but no time is guaranteed.")
 	}
-	if b.Has(predictor.TimeOnly) {
+	if b.Has(forecast.TimeOnly) {
 		notes = append(notes, "The size of the log is unknown, so only retention.ms is forecast. retention.bytes may delete records earlier.")
 	}
-	if b.Has(predictor.Arrival) {
+	if b.Has(forecast.Arrival) {
 		notes = append(notes, "The records have no timestamps and are dated by their arrival. Their segment may be deleted up to segment.ms later.")
 	}
 	return notes

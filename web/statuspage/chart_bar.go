@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // barWidth is the width of the bar's SVG viewBox.
@@ -19,7 +19,7 @@ type bar struct {
 	Start, End   string // offsets
 }
 
-func barOf(f predictor.Forecast) bar {
+func barOf(f forecast.Forecast) bar {
 	start, s := f.Inputs.LogStart.Get()
 	end, e := f.Inputs.End.Get()
 	committed, p := f.Position.Get()

@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // projectionChart plots the projected log start, committed offset and high watermark over time.
@@ -36,13 +36,13 @@ type crossing struct {
 // projection extrapolates the three offsets. Times are milliseconds after now; rates are offsets per
 // millisecond.
 type projection struct {
-	log                    predictor.Log
+	log                    forecast.Log
 	now                    model.Instant
 	committed, consumeRate float64
 	end, produceRate       float64
 }
 
-func newProjectionChart(f predictor.Forecast, log predictor.Log, now model.Instant) projectionChart {
+func newProjectionChart(f forecast.Forecast, log forecast.Log, now model.Instant) projectionChart {
 	committed, ok := f.Position.Get()
 	span, finite := timeSpan(f, now)
 	if !ok || !finite || view.IsLost(f) || log.Goes == nil {
@@ -70,14 +70,14 @@ func newProjectionChart(f predictor.Forecast, log predictor.Log, now model.Insta
 	return out
 }
 
-func isStopped(f predictor.Forecast) bool {
+func isStopped(f forecast.Forecast) bool {
 	state, ok := f.State.Get()
-	return ok && (state == predictor.Stalled || state == predictor.Empty)
+	return ok && (state == forecast.Stalled || state == forecast.Empty)
 }
 
 // timeSpan returns the length of the time axis in milliseconds: a little past the loss time, or
 // else past the loss time if stopped. It returns false if neither is ahead.
-func timeSpan(f predictor.Forecast, now model.Instant) (float64, bool) {
+func timeSpan(f forecast.Forecast, now model.Instant) (float64, bool) {
 	for _, m := range []model.Maybe[model.Instant]{f.Loss, f.Stopped} {
 		if at, ok := m.Get(); ok && at != model.Forever && at > now {
 			return 1.3 * float64(at.Sub(now)), true
@@ -98,7 +98,7 @@ func (r projection) caughtUp() float64 {
 func (r projection) endAt(after float64) float64 { return r.end + r.produceRate*after }
 
 // deletionsInSurge returns when each segment of a log is deleted at the latest, if that many bytes arrive each second.
-func deletionsInSurge(log predictor.Log, byteRate float64, now model.Instant) []model.Instant {
+func deletionsInSurge(log forecast.Log, byteRate float64, now model.Instant) []model.Instant {
 	deletions := slices.Clone(log.Goes)
 	room := float64(log.Settings.RetentionBytes)
 	for i := len(deletions) - 1; i >= 0 && byteRate > 0; i-- {
@@ -153,7 +153,7 @@ func (p axes) line(at func(after float64) float64, bend, until float64) string {
 	return path + fmt.Sprintf("L%g %g", p.x(until), p.y(at(until)))
 }
 
-func (p axes) interval(f predictor.Forecast) (x, width float64) {
+func (p axes) interval(f forecast.Forecast) (x, width float64) {
 	earliest, e := f.Earliest.Get()
 	latest, l := f.Latest.Get()
 	if loss, ok := f.Loss.Get(); !ok || loss == model.Forever || !e || !l {
@@ -163,7 +163,7 @@ func (p axes) interval(f predictor.Forecast) (x, width float64) {
 	return x, round(p.xAt(latest) - x)
 }
 
-func (r projection) crossing(f predictor.Forecast, p axes) *crossing {
+func (r projection) crossing(f forecast.Forecast, p axes) *crossing {
 	loss, ok := f.Loss.Get()
 	if !ok || loss == model.Forever || loss <= r.now {
 		return nil
@@ -189,7 +189,7 @@ func (p axes) offsetTicks() (out []yLabel) {
 	return out
 }
 
-func projectionLabel(f predictor.Forecast, now model.Instant) string {
+func projectionLabel(f forecast.Forecast, now model.Instant) string {
 	if loss, ok := f.Loss.Get(); ok && loss != model.Forever {
 		return "The log start passes the committed offset in " + human.Duration(loss.Sub(now)) + "."
 	}

@@ -6,7 +6,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 const (
@@ -47,7 +47,7 @@ func (s scale) x(o model.Offset) float64 {
 	return round(chartWidth * float64(min(max(o, s.from), s.to)-s.from) / float64(s.to-s.from))
 }
 
-func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant, topic *row) segmentChart {
+func newSegmentChart(f forecast.Forecast, log forecast.Log, now model.Instant, topic *row) segmentChart {
 	start, end := log.Marks.Start, log.Marks.HighWatermark
 	s := scale{start, end}
 	committed, ok := f.Position.Get()
@@ -78,16 +78,16 @@ func newSegmentChart(f predictor.Forecast, log predictor.Log, now model.Instant,
 }
 
 // segmentRange returns the readable offsets [from, to) of segment i. Its base may be below the log start.
-func segmentRange(log predictor.Log, i int) (from, to model.Offset) {
+func segmentRange(log forecast.Log, i int) (from, to model.Offset) {
 	from = max(log.Marks.Start, log.Segments[i].Base)
 	return from, max(from, model.Upper(log.Segments, i, log.Marks.HighWatermark))
 }
 
-func isDeletedNext(log predictor.Log, i int) bool {
+func isDeletedNext(log forecast.Log, i int) bool {
 	return log.Goes != nil && log.Goes[i] != model.Forever && log.Goes[i] == log.Goes[0]
 }
 
-func segmentClass(log predictor.Log, i int, offset model.Maybe[model.Offset]) string {
+func segmentClass(log forecast.Log, i int, offset model.Maybe[model.Offset]) string {
 	from, to := segmentRange(log, i)
 	committed, known := offset.Get()
 	switch {
@@ -101,7 +101,7 @@ func segmentClass(log predictor.Log, i int, offset model.Maybe[model.Offset]) st
 	return "unread"
 }
 
-func newSegmentRow(log predictor.Log, i int, now model.Instant) segmentRow {
+func newSegmentRow(log forecast.Log, i int, now model.Instant) segmentRow {
 	from, to := segmentRange(log, i)
 	seg := log.Segments[i]
 	l := segmentRow{From: human.Int(from), To: human.Int(to - 1), Size: "unknown", Newest: "unknown", Deletion: "unknown"}

@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -24,8 +24,8 @@ const (
 // withAbandonedGroup adds a group whose offsets the pages offer to delete.
 func withAbandonedGroup(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := withInputs(s, now)
-	old := forecast("zzz", "orders", 0, now, time.Hour)
-	old.Status, old.Unconsumed.Deadline = predictor.StatusAbandoned, old.Loss
+	old := pairForecast("zzz", "orders", 0, now, time.Hour)
+	old.Status, old.Unconsumed.Deadline = forecast.StatusAbandoned, old.Loss
 	report.Pairs = append(report.Pairs, old)
 	return report
 }

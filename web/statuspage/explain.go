@@ -9,18 +9,18 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // ruleText names the retention limit that will delete the next unread record.
-func ruleText(f predictor.Forecast) string {
+func ruleText(f forecast.Forecast) string {
 	rule, ok := f.Rule.Get()
 	switch {
 	case !ok:
 		return ""
-	case rule == predictor.BySize:
+	case rule == forecast.BySize:
 		if limit, ok := f.Inputs.RetentionBytes.Get(); ok {
 			return "by size: retention.bytes is " + human.Bytes(limit)
 		}
@@ -33,7 +33,7 @@ func ruleText(f predictor.Forecast) string {
 }
 
 // explain explains a forecast in a sentence or two.
-func explain(f predictor.Forecast, now model.Instant) string {
+func explain(f forecast.Forecast, now model.Instant) string {
 	note := advice.NoteOn(f).Text
 	if !f.Status.Expected() || note != "" && !view.IsLost(f) {
 		return note
@@ -51,7 +51,7 @@ func explain(f predictor.Forecast, now model.Instant) string {
 }
 
 // explainForecast explains the forecast of a pair whose committed offset is still in the log.
-func explainForecast(f predictor.Forecast, now model.Instant) string {
+func explainForecast(f forecast.Forecast, now model.Instant) string {
 	loss, ok := f.Loss.Get()
 	switch {
 	case !ok:
@@ -69,17 +69,17 @@ func explainForecast(f predictor.Forecast, now model.Instant) string {
 }
 
 // assumesSurge reports whether the loss time of f holds only if the present surge lasts.
-func assumesSurge(f predictor.Forecast) bool {
+func assumesSurge(f forecast.Forecast) bool {
 	return f.LossIfSurgeLasts.IsKnown() && f.Loss == f.LossIfSurgeLasts
 }
 
 // isOverdue reports whether the next unread record only awaits the next retention check. The time of that check may
 // be unknown, and then the time left does not decrease.
-func isOverdue(f predictor.Forecast, now model.Instant) bool {
+func isOverdue(f forecast.Forecast, now model.Instant) bool {
 	return f.Used.Or(0) >= 1 && f.Floor.Or(model.Forever) <= now && f.Loss.Or(model.Forever).Sub(now) <= f.Inputs.CheckInterval.Or(0)
 }
 
-func explainLost(f predictor.Forecast) string {
+func explainLost(f forecast.Forecast) string {
 	committed, p := f.Position.Get()
 	start, s := f.Inputs.LogStart.Get()
 	if !p || !s || committed >= start {
@@ -88,7 +88,7 @@ func explainLost(f predictor.Forecast) string {
 	return fmt.Sprintf("Its committed offset is %s, but the log starts at %s.", human.Int(committed), human.Int(start))
 }
 
-func explainSafe(f predictor.Forecast, now model.Instant) string {
+func explainSafe(f forecast.Forecast, now model.Instant) string {
 	stopped, known := f.Stopped.Get()
 	lag, lagKnown := f.Lag.Get()
 	switch {
@@ -98,13 +98,13 @@ func explainSafe(f predictor.Forecast, now model.Instant) string {
 		return "It has read everything." + ifStoppedText(f, now)
 	}
 	if f.Assess(now).SizeUnknown {
-		return "It stays ahead of retention.ms. " + engine.ReasonText(predictor.SizeUnreadable)
+		return "It stays ahead of retention.ms. " + engine.ReasonText(forecast.SizeUnreadable)
 	}
 	return "It stays ahead of retention." + ifStoppedText(f, now)
 }
 
 // ifStoppedText describes the time left if the group stopped now. A non-empty result starts with a space.
-func ifStoppedText(f predictor.Forecast, now model.Instant) string {
+func ifStoppedText(f forecast.Forecast, now model.Instant) string {
 	loss := verdict.LossIfStopped(&f, now)
 	stopped := loss.At.Or(model.Forever)
 	switch {
@@ -121,8 +121,8 @@ func ifStoppedText(f predictor.Forecast, now model.Instant) string {
 }
 
 // usageText describes how close the next unread record is to the retention limit.
-func usageText(f predictor.Forecast, now model.Instant) string {
-	if rule, ok := f.Rule.Get(); ok && rule == predictor.BySize {
+func usageText(f forecast.Forecast, now model.Instant) string {
+	if rule, ok := f.Rule.Get(); ok && rule == forecast.BySize {
 		unread, known := f.Inputs.BytesUnread.Get()
 		if !known {
 			return "The size of its backlog is unknown."
@@ -143,12 +143,12 @@ func usageText(f predictor.Forecast, now model.Instant) string {
 }
 
 // isPaused reports whether the group's state, rather than a rate, explains its progress.
-func isPaused(f predictor.Forecast) bool {
-	return isStopped(f) || f.State == model.Known(predictor.Rebalancing)
+func isPaused(f forecast.Forecast) bool {
+	return isStopped(f) || f.State == model.Known(forecast.Rebalancing)
 }
 
 // rateText compares the consumption rate with the produce rate of the same period.
-func rateText(f predictor.Forecast) string {
+func rateText(f forecast.Forecast) string {
 	if state, _ := f.State.Get(); isPaused(f) {
 		return "The group " + stateText(state) + "."
 	}
@@ -163,23 +163,23 @@ func rateText(f predictor.Forecast) string {
 	return ""
 }
 
-func stateText(s predictor.State) string {
+func stateText(s forecast.State) string {
 	switch s {
-	case predictor.Lost:
+	case forecast.Lost:
 		return "is behind the log start: its next record was deleted"
-	case predictor.Rewound:
+	case forecast.Rewound:
 		return "was rewound, and its new consumption rate is not known yet"
-	case predictor.Rebalancing:
+	case forecast.Rebalancing:
 		return "is rebalancing"
-	case predictor.Batch:
+	case forecast.Batch:
 		return "consumes in batches and is on schedule"
-	case predictor.Empty:
+	case forecast.Empty:
 		return "has no members"
-	case predictor.CaughtUp:
+	case forecast.CaughtUp:
 		return "is caught up"
-	case predictor.Stalled:
+	case forecast.Stalled:
 		return "is stalled: it has made no progress for longer than usual"
-	case predictor.Progressing:
+	case forecast.Progressing:
 		return "is lagging but making progress"
 	}
 	return "is in an unknown state"

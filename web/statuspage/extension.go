@@ -3,7 +3,7 @@ package statuspage
 import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 )
@@ -55,10 +55,10 @@ func (s scene) extensionText(t *protect.TopicStatus) *extensionText {
 }
 
 // original returns a pair's forecast under the original retention of its extended topic, or one with no known value.
-func (s scene) original(f predictor.Forecast) predictor.Forecast {
+func (s scene) original(f forecast.Forecast) forecast.Forecast {
 	extensions := s.status.Extensions()
 	if extensions[f.Key.Topic].Original == nil || !s.InputsFresh(f) {
-		return predictor.Forecast{}
+		return forecast.Forecast{}
 	}
 	return verdict.Judged(f, extensions)
 }

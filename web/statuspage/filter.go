@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
@@ -100,7 +100,7 @@ func (f filter) search() func(text string) bool {
 }
 
 // selectsPartition takes a partition's forecast, the verdict on its topic, and its own first risk.
-func (f filter) selectsPartition(pair *predictor.Forecast, topic *verdict.Verdict, risk verdict.Risk) bool {
+func (f filter) selectsPartition(pair *forecast.Forecast, topic *verdict.Verdict, risk verdict.Risk) bool {
 	state, known := pair.State.Get()
 	return (f.State == "" || known && f.State == state.String()) && (f.Risk == "" || hasRisk(f.Risk, topic, risk))
 }

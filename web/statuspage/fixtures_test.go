@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -28,11 +28,11 @@ func withStatusPage(t *testing.T, report func(*model.Snapshot, model.Instant) *r
 }
 
 // threeSegments returns a log of "orders" that matches the varied report.
-func threeSegments(topic string, now model.Instant) []predictor.Log {
+func threeSegments(topic string, now model.Instant) []forecast.Log {
 	if topic != "orders" {
 		return nil
 	}
-	return []predictor.Log{{
+	return []forecast.Log{{
 		Key: model.PartitionKey{Topic: "orders"}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true,
 		Marks: model.Marks{Start: 10, HighWatermark: 100, End: 100}, Check: 300_000, NextPass: now + 60_000,
 		Segments: []model.Segment{
@@ -49,7 +49,7 @@ func withInputs(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := exportertest.VariedReport(s, now)
 	for i := range report.Pairs {
 		if report.Pairs[i].Key.Topic == "orders" && report.Pairs[i].Position.IsKnown() {
-			report.Pairs[i].Inputs = predictor.Inputs{
+			report.Pairs[i].Inputs = forecast.Inputs{
 				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
 				BytesUnread: model.Known(model.Bytes(600 << 20)), RetentionMs: model.Known(model.Millis(86_400_000)), RetentionBytes: model.Known(model.Bytes(1 << 30)),
 				CheckInterval: model.Known(model.Millis(300_000)), Pace: model.Known(0.001), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),
@@ -62,7 +62,7 @@ func withInputs(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 }
 
 // withPairs calls check with a function that fetches a relative URL.
-func withPairs(t *testing.T, pairs func(model.Instant) []predictor.Forecast, check func(get func(string) string)) {
+func withPairs(t *testing.T, pairs func(model.Instant) []forecast.Forecast, check func(get func(string) string)) {
 	t.Helper()
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		return &reporttest.Draft{At: now, Pairs: pairs(now)}
@@ -73,11 +73,11 @@ func withPairs(t *testing.T, pairs func(model.Instant) []predictor.Forecast, che
 
 const never = time.Duration(-1)
 
-// forecast returns a progressing pair with the given time left.
-func forecast(group, topic string, partition int, now model.Instant, left time.Duration) predictor.Forecast {
-	f := predictor.Forecast{
+// pairForecast returns a progressing pair with the given time left.
+func pairForecast(group, topic string, partition int, now model.Instant, left time.Duration) forecast.Forecast {
+	f := forecast.Forecast{
 		Key:  model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: topic, Partition: int32(partition)}},
-		Loss: model.Known(model.Forever), State: model.Known(predictor.Progressing), InputsAt: model.Known(now), PositionAt: model.Known(now),
+		Loss: model.Known(model.Forever), State: model.Known(forecast.Progressing), InputsAt: model.Known(now), PositionAt: model.Known(now),
 	}
 	if left != never {
 		f.Loss = model.Known(now.Add(model.Millis(left.Milliseconds())))

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -17,22 +17,22 @@ func withoutTags(html string) string { return regexp.MustCompile(`<[^>]*>`).Repl
 
 func TestBehindBy(t *testing.T) {
 	const m, unknown = time.Minute, -1
-	pairs := func(now model.Instant) (all []predictor.Forecast) {
-		add := func(group, topic string, age, margin time.Duration, status predictor.Status) {
-			f := forecast(group, topic, len(all), now, never)
+	pairs := func(now model.Instant) (all []forecast.Forecast) {
+		add := func(group, topic string, age, margin time.Duration, status forecast.Status) {
+			f := pairForecast(group, topic, len(all), now, never)
 			f.Age, f.AgeMargin, f.Status = model.MaybeOf(model.MillisOf(age), age != unknown), model.MillisOf(margin), status
 			all = append(all, f)
 		}
-		add("by-polls", "orders", 3*m, 0, predictor.StatusActive)
-		add("by-polls", "orders", 8*m, 0, predictor.StatusActive)
-		add("by-timestamps", "orders", 130*m, 4*m+time.Second, predictor.StatusActive)
-		add("idle", "left", 900*m, 0, predictor.StatusLeft)
-		add("idle", "orders", 0, 0, predictor.StatusActive)
-		add("idle", "orders", unknown, 0, predictor.StatusNeverCommitted)
-		add("just-seen", "orders", m, 9*m, predictor.StatusActive)
-		add("partly", "orders", unknown, 0, predictor.StatusActive)
-		add("partly", "orders", 20*m, 0, predictor.StatusActive)
-		add("undated", "orders", unknown, 0, predictor.StatusActive)
+		add("by-polls", "orders", 3*m, 0, forecast.StatusActive)
+		add("by-polls", "orders", 8*m, 0, forecast.StatusActive)
+		add("by-timestamps", "orders", 130*m, 4*m+time.Second, forecast.StatusActive)
+		add("idle", "left", 900*m, 0, forecast.StatusLeft)
+		add("idle", "orders", 0, 0, forecast.StatusActive)
+		add("idle", "orders", unknown, 0, forecast.StatusNeverCommitted)
+		add("just-seen", "orders", m, 9*m, forecast.StatusActive)
+		add("partly", "orders", unknown, 0, forecast.StatusActive)
+		add("partly", "orders", 20*m, 0, forecast.StatusActive)
+		add("undated", "orders", unknown, 0, forecast.StatusActive)
 		return all
 	}
 	withPairs(t, pairs, func(get func(string) string) {
@@ -51,7 +51,7 @@ func TestBehindBy(t *testing.T) {
 func TestTopicViewBeginsWithWhatTheTopicKeeps(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
-		r.Partitions = map[model.PartitionKey]predictor.Outlook{{Topic: "orders"}: {ByteRate: model.Known(1024.0 / 36)}}
+		r.Partitions = map[model.PartitionKey]forecast.Outlook{{Topic: "orders"}: {ByteRate: model.Known(1024.0 / 36)}}
 		return r
 	}
 	withStatusPage(t, report, func(r *exportertest.Rig) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -44,7 +44,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
 	named, _ := splitGroups(filter{Group: q.Group, Topic: q.Topic, Owner: q.Owner}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest. So do those after an expiry.
-	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic, q.owners()...), func(r *predictor.LossRecord) bool {
+	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic, q.owners()...), func(r *losses.Record) bool {
 		return apart[r.Group] || r.OnlyListed() || r.Uncounted > 0
 	})
 	tiles := tilesOf(q, inUse)

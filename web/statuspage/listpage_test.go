@@ -13,7 +13,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -68,13 +69,13 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 			return s
 		})
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			f := forecast(name, name, 0, now, time.Hour)
-			f.Inputs = predictor.Inputs{GroupState: name, RetentionMs: model.Known[model.Millis](86_400_000)}
-			abandoned := forecast(name, "old", 0, now, time.Hour)
-			abandoned.Status = predictor.StatusAbandoned
-			offsets := predictor.OffsetRange{From: 1, To: 5}
-			loss := predictor.LossRecord{Group: name, Topic: name, Skipped: offsets, Readable: offsets}
-			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f, abandoned}, Losses: []predictor.LossRecord{loss}}
+			f := pairForecast(name, name, 0, now, time.Hour)
+			f.Inputs = forecast.Inputs{GroupState: name, RetentionMs: model.Known[model.Millis](86_400_000)}
+			abandoned := pairForecast(name, "old", 0, now, time.Hour)
+			abandoned.Status = forecast.StatusAbandoned
+			offsets := losses.OffsetRange{From: 1, To: 5}
+			loss := losses.Record{Group: name, Topic: name, Skipped: offsets, Readable: offsets}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f, abandoned}, Losses: []losses.Record{loss}}
 		}
 		r.Start()
 		synctest.Wait()
@@ -96,12 +97,12 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 }
 
 func TestTopCardWithoutARisk(t *testing.T) {
-	safe := func(now model.Instant) predictor.Forecast { return forecast("safe", "t", 0, now, never) }
-	unknown := predictor.Forecast{Key: model.PairKey{Group: "unknown"}}
-	for want, pairs := range map[string]func(model.Instant) []predictor.Forecast{
-		"level-none No known risk":              func(now model.Instant) []predictor.Forecast { return []predictor.Forecast{safe(now), unknown} },
-		"level-none Unknown":                    func(model.Instant) []predictor.Forecast { return []predictor.Forecast{unknown} },
-		"level-none No committed offsets found": func(model.Instant) []predictor.Forecast { return nil },
+	safe := func(now model.Instant) forecast.Forecast { return pairForecast("safe", "t", 0, now, never) }
+	unknown := forecast.Forecast{Key: model.PairKey{Group: "unknown"}}
+	for want, pairs := range map[string]func(model.Instant) []forecast.Forecast{
+		"level-none No known risk":              func(now model.Instant) []forecast.Forecast { return []forecast.Forecast{safe(now), unknown} },
+		"level-none Unknown":                    func(model.Instant) []forecast.Forecast { return []forecast.Forecast{unknown} },
+		"level-none No committed offsets found": func(model.Instant) []forecast.Forecast { return nil },
 	} {
 		withPairs(t, pairs, func(get func(string) string) {
 			if got := topCard(get("")); got != want {
@@ -118,7 +119,7 @@ func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := exportertest.NewRig(t, 30*time.Second, time.Now, cluster)
 			r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-				return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{forecast("job", "orders", 0, now, 167*time.Hour)}}
+				return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{pairForecast("job", "orders", 0, now, 167*time.Hour)}}
 			}
 			r.Start()
 			synctest.Wait()
@@ -132,7 +133,7 @@ func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
 // While no broker responds, an alert stays and its time runs out, and nothing passes for safe.
 func TestListDuringAnOutage(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{forecast("late", "t", 0, now, time.Hour), forecast("safe", "t", 0, now, never)}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{pairForecast("late", "t", 0, now, time.Hour), pairForecast("safe", "t", 0, now, never)}}
 	}, func(r *exportertest.Rig) {
 		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			return exportertest.Unreachable(now())
@@ -159,11 +160,11 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 		{4 * hour, 0, "critical"}, {24 * hour, 0, "warning"}, {25 * hour, 0, "none"}, {-hour, 48 * hour, "critical"},
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(c.left)), InputsAt: model.Known(now)}
+			f := forecast.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(c.left)), InputsAt: model.Known(now)}
 			if c.retention > 0 {
 				f.Inputs.Lifetime = model.Known(c.retention)
 			}
-			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
 		}, func(r *exportertest.Rig) {
 			if page := r.Get("/").Body.String(); !strings.Contains(page, `<tr class="level-`+c.want+`">`) {
 				t.Errorf("%d ms left of %d: not %s", c.left, c.retention, c.want)
@@ -175,12 +176,12 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 // An overdue pair shows no past floor, but does show its earlier losses.
 func TestOverduePair(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		f := predictor.Forecast{
+		f := forecast.Forecast{
 			Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(150_000)), Floor: model.Known(now.Add(-1)), Used: model.Known(1.01),
 			InputsAt: model.Known(now), LostOffsets: 1365,
 		}
 		f.Inputs.CheckInterval = model.Known(model.Millis(300_000))
-		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
 	}, func(r *exportertest.Rig) {
 		page := r.Get("/pair?group=g&partition=0").Body.String()
 		for _, words := range []string{"the next retention check deletes it within 5m", "not safe now", "It previously lost 1,365 offsets."} {
@@ -198,8 +199,8 @@ func TestTimeLeftAtUnitBoundaries(t *testing.T) {
 		5 * 86_400_000: "5d", 0: "at any time", 365 * 5 * 86_400_000: "5y",
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(left)), InputsAt: model.Known(now)}
-			return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}}
+			f := forecast.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(left)), InputsAt: model.Known(now)}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
 		}, func(r *exportertest.Rig) {
 			if page := r.Get("/?group=g").Body.String(); !strings.Contains(page, `<p class="left">`+want+`</p>`) {
 				t.Errorf("%d ms: %s", left, regexp.MustCompile(`<p class="left">[^<]*`).FindString(page))

@@ -4,7 +4,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -32,20 +32,20 @@ type lossRange struct {
 	Note             string
 }
 
-func newLossRow(r *predictor.LossRecord, now model.Instant, neverJoined bool) lossRow {
+func newLossRow(r *losses.Record, now model.Instant, neverJoined bool) lossRow {
 	a := r.Account()
 	row := lossRow{
 		At: formatTime(r.At), Evidence: view.Evidence(r),
 		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
 		Readable: readableRange(r, a, now), Doubt: doubtOf(r, a.Doubt, neverJoined), Notes: lossNotes(r, a),
-		TooSlow: a.Doubt == predictor.DoubtReadOrSkipped && r.Skipped.Len() > 0 && !r.MaybeRead,
+		TooSlow: a.Doubt == losses.DoubtReadOrSkipped && r.Skipped.Len() > 0 && !r.MaybeRead,
 	}
 	row.Deleted, row.PerhapsMissed = deletedRanges(a)
 	return row
 }
 
 // deletedRanges splits the offsets that are gone into those that the group has missed and those that it may have read.
-func deletedRanges(a predictor.LossAccount) (missed, inDoubt *lossRange) {
+func deletedRanges(a losses.Account) (missed, inDoubt *lossRange) {
 	rest, from := a.Gone, formatMaybeTime(view.RecordTime(a.FromTime))
 	if a.CertainRecords > 0 {
 		missed = &lossRange{Records: human.Count(a.CertainRecords, "record"), Offsets: rangeText(a.Certain), From: from, To: formatRangeEnd(a.CertainToTime)}
@@ -57,7 +57,7 @@ func deletedRanges(a predictor.LossAccount) (missed, inDoubt *lossRange) {
 	return missed, inDoubt
 }
 
-func readableRange(r *predictor.LossRecord, a predictor.LossAccount, now model.Instant) *lossRange {
+func readableRange(r *losses.Record, a losses.Account, now model.Instant) *lossRange {
 	if a.Readable.Len() == 0 {
 		return nil
 	}
@@ -77,7 +77,7 @@ func readableRange(r *predictor.LossRecord, a predictor.LossAccount, now model.I
 }
 
 // lossNotes returns what the ranges of a loss do not show.
-func lossNotes(r *predictor.LossRecord, a predictor.LossAccount) (notes []string) {
+func lossNotes(r *losses.Record, a losses.Account) (notes []string) {
 	add := func(applies bool, note string) {
 		if applies {
 			notes = append(notes, note)
@@ -93,7 +93,7 @@ func lossNotes(r *predictor.LossRecord, a predictor.LossAccount) (notes []string
 }
 
 // rangeText names the first and the last offset; it is empty for an empty range.
-func rangeText(r predictor.OffsetRange) string {
+func rangeText(r losses.OffsetRange) string {
 	if r.Len() == 0 {
 		return ""
 	}

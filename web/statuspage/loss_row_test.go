@@ -10,17 +10,18 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // pageWithLosses returns the page of a group that has a loss on each of its partitions.
-func pageWithLosses(t *testing.T, records ...predictor.LossRecord) string {
+func pageWithLosses(t *testing.T, records ...losses.Record) string {
 	return pageWithPairsAndLosses(t, nil, records...)
 }
 
-func pageWithPairsAndLosses(t *testing.T, pairs []predictor.Forecast, records ...predictor.LossRecord) (page string) {
+func pageWithPairsAndLosses(t *testing.T, pairs []forecast.Forecast, records ...losses.Record) (page string) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
@@ -52,10 +53,10 @@ func lossCells(page string) (cells []string) {
 }
 
 // jumped is a loss of the offsets 100 to 199, after which the group committed 1,000 and the log start rose to 300.
-func jumped(change func(*predictor.LossRecord)) predictor.LossRecord {
-	r := predictor.LossRecord{
-		Deleted: predictor.OffsetRange{From: 100, To: 200}, Lost: 100, MaybeRead: true,
-		Skipped: predictor.OffsetRange{From: 200, To: 990}, JumpedTo: 1000, Readable: predictor.OffsetRange{From: 300, To: 1000},
+func jumped(change func(*losses.Record)) losses.Record {
+	r := losses.Record{
+		Deleted: losses.OffsetRange{From: 100, To: 200}, Lost: 100, MaybeRead: true,
+		Skipped: losses.OffsetRange{From: 200, To: 990}, JumpedTo: 1000, Readable: losses.OffsetRange{From: 300, To: 1000},
 	}
 	change(&r)
 	return r
@@ -70,35 +71,35 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 		noRewind = readable + "No rewind is advised."
 	)
 	for name, c := range map[string]struct {
-		change func(*predictor.LossRecord)
+		change func(*losses.Record)
 		want   []string
 	}{
-		"deleted": {func(r *predictor.LossRecord) {
-			*r = predictor.LossRecord{Deleted: r.Deleted, Lost: r.Lost}
+		"deleted": {func(r *losses.Record) {
+			*r = losses.Record{Deleted: r.Deleted, Lost: r.Lost}
 		}, []string{deleted, "", "", ""}},
-		"read or skipped": {func(*predictor.LossRecord) {}, []string{deleted, perhaps, rewind, "Read or skipped"}},
+		"read or skipped": {func(*losses.Record) {}, []string{deleted, perhaps, rewind, "Read or skipped"}},
 		"counted": {
-			func(r *predictor.LossRecord) { r.MaybeRead = false },
+			func(r *losses.Record) { r.MaybeRead = false },
 			[]string{deleted, perhaps, rewind, "Possibly skipped The group was probably too slow to have read them."},
 		},
 		"unwatched": {
-			func(r *predictor.LossRecord) { r.Unwatched, r.Lost = true, 0 },
+			func(r *losses.Record) { r.Unwatched, r.Lost = true, 0 },
 			[]string{"", "up to 200 records Offsets 100 to 299", rewind, "Not watched"},
 		},
 		"rewind pending": {
-			func(r *predictor.LossRecord) { r.Rewind.PendingSince = 1 },
+			func(r *losses.Record) { r.Rewind.PendingSince = 1 },
 			[]string{deleted, perhaps, noRewind, "No commit since the rewind"},
 		},
 		"settled by the override": {
-			func(r *predictor.LossRecord) { r.ReadByOverride = true },
+			func(r *losses.Record) { r.ReadByOverride = true },
 			[]string{deleted, perhaps, noRewind, "Read, if the override auto_offset_reset is right"},
 		},
 		"external": {
-			func(r *predictor.LossRecord) { r.External = true },
+			func(r *losses.Record) { r.External = true },
 			[]string{deleted, perhaps, readable + "To read them, move the consumer back where it stores its offsets.", "Offsets stored outside Kafka"},
 		},
-		"merged": {func(r *predictor.LossRecord) {
-			r.Readable, r.Merged = predictor.OffsetRange{}, &predictor.MergedLosses{Certain: 40, InDoubt: 810, InDoubtFrom: 120}
+		"merged": {func(r *losses.Record) {
+			r.Readable, r.Merged = losses.OffsetRange{}, &losses.Merged{Certain: 40, InDoubt: 810, InDoubtFrom: 120}
 		}, []string{"40 records Offsets 100 to 199", "up to 810 records Offsets 200 to 999", "", "Read or skipped"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -115,21 +116,21 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 
 func TestTheOverrideIsSuggestedOnlyWhereItWouldSettleTheDoubt(t *testing.T) {
 	for name, c := range map[string]struct {
-		change            func(*predictor.LossRecord)
+		change            func(*losses.Record)
 		neverJoined, want bool
 	}{
-		"may have read":            {change: func(*predictor.LossRecord) {}, want: true},
-		"in doubt without a skip":  {change: func(r *predictor.LossRecord) { r.Skipped, r.MaybeRead = predictor.OffsetRange{}, false }, want: true},
-		"counted skip":             {change: func(r *predictor.LossRecord) { r.MaybeRead = false }},
-		"from another cluster":     {change: func(r *predictor.LossRecord) { r.BeyondEnd = true }},
-		"deleted offsets in doubt": {change: func(r *predictor.LossRecord) { r.Unwatched, r.Lost = true, 0 }},
-		"external offsets":         {change: func(r *predictor.LossRecord) { r.External = true }},
-		"rewound":                  {change: func(r *predictor.LossRecord) { r.Rewound = true }},
-		"never joins":              {change: func(*predictor.LossRecord) {}, neverJoined: true},
+		"may have read":            {change: func(*losses.Record) {}, want: true},
+		"in doubt without a skip":  {change: func(r *losses.Record) { r.Skipped, r.MaybeRead = losses.OffsetRange{}, false }, want: true},
+		"counted skip":             {change: func(r *losses.Record) { r.MaybeRead = false }},
+		"from another cluster":     {change: func(r *losses.Record) { r.BeyondEnd = true }},
+		"deleted offsets in doubt": {change: func(r *losses.Record) { r.Unwatched, r.Lost = true, 0 }},
+		"external offsets":         {change: func(r *losses.Record) { r.External = true }},
+		"rewound":                  {change: func(r *losses.Record) { r.Rewound = true }},
+		"never joins":              {change: func(*losses.Record) {}, neverJoined: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pair := predictor.Forecast{Key: model.PairKey{Group: "shop", PartitionKey: model.PartitionKey{Topic: "orders"}}, NeverJoined: c.neverJoined}
-			page := pageWithPairsAndLosses(t, []predictor.Forecast{pair}, jumped(c.change))
+			pair := forecast.Forecast{Key: model.PairKey{Group: "shop", PartitionKey: model.PartitionKey{Topic: "orders"}}, NeverJoined: c.neverJoined}
+			page := pageWithPairsAndLosses(t, []forecast.Forecast{pair}, jumped(c.change))
 			if cells := lossCells(page); len(cells) == 0 || cells[len(cells)-1] == "" {
 				t.Fatalf("the loss has no doubt: %q", cells)
 			}
@@ -141,7 +142,7 @@ func TestTheOverrideIsSuggestedOnlyWhereItWouldSettleTheDoubt(t *testing.T) {
 }
 
 func TestEachExplanationStandsOnceAboveTheLosses(t *testing.T) {
-	inDoubt, settled := jumped(func(*predictor.LossRecord) {}), jumped(func(r *predictor.LossRecord) { r.ReadByOverride = true })
+	inDoubt, settled := jumped(func(*losses.Record) {}), jumped(func(r *losses.Record) { r.ReadByOverride = true })
 	page := pageWithLosses(t, inDoubt, inDoubt, settled, settled)
 	above, _, _ := strings.Cut(page, `<table class="losses">`)
 	for _, sentence := range []string{

@@ -3,7 +3,7 @@ package statuspage
 import (
 	"slices"
 
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -18,17 +18,17 @@ var (
 )
 
 // doubtTerms says for each doubt how to tell whether the group has read the records.
-var doubtTerms = map[predictor.LossDoubt]term{
-	predictor.DoubtTopicDeleted: {"Probably read", "The group kept up until the topic was deleted."},
-	predictor.DoubtUnwatched: {"Not watched", "The group may have read them while the exporter could not watch it. " +
+var doubtTerms = map[losses.Doubt]term{
+	losses.DoubtTopicDeleted: {"Probably read", "The group kept up until the topic was deleted."},
+	losses.DoubtUnwatched: {"Not watched", "The group may have read them while the exporter could not watch it. " +
 		"If it did not, its consumers have logged an offset reset."},
-	predictor.DoubtReadOrSkipped: {"Possibly skipped", "Treat them as skipped, unless the consumer's log shows that it resumed early enough to read them."},
-	predictor.DoubtResetUnproven: {"Reset not confirmed", "A tool may have reset the group. A job with its own checkpoint ignores that, " +
+	losses.DoubtReadOrSkipped: {"Possibly skipped", "Treat them as skipped, unless the consumer's log shows that it resumed early enough to read them."},
+	losses.DoubtResetUnproven: {"Reset not confirmed", "A tool may have reset the group. A job with its own checkpoint ignores that, " +
 		"and has skipped them unless its auto.offset.reset is earliest. Any other consumer has read them."},
-	predictor.DoubtRewindPending: {"No commit since the rewind", "The offsets in Kafka were moved back, but the consumer has not committed since. " + wording.CheckpointNote},
-	predictor.DoubtRewindUnproven: {"Rewind not confirmed", "The offsets in Kafka were moved back, but no commit shows that the group read these. " +
+	losses.DoubtRewindPending: {"No commit since the rewind", "The offsets in Kafka were moved back, but the consumer has not committed since. " + wording.CheckpointNote},
+	losses.DoubtRewindUnproven: {"Rewind not confirmed", "The offsets in Kafka were moved back, but no commit shows that the group read these. " +
 		"A job with its own checkpoint ignores a rewind. The consumer's log has the offset at which it started."},
-	predictor.DoubtRewindUnknown: {"Rewound to an unknown offset", "An older exporter saw a rewind, but did not record how far it went. " +
+	losses.DoubtRewindUnknown: {"Rewound to an unknown offset", "An older exporter saw a rewind, but did not record how far it went. " +
 		"The consumer's log shows where it started."},
 }
 
@@ -42,15 +42,15 @@ var (
 )
 
 // doubtOf returns the zero term for a loss without a doubt.
-func doubtOf(r *predictor.LossRecord, doubt predictor.LossDoubt, neverJoined bool) term {
+func doubtOf(r *losses.Record, doubt losses.Doubt, neverJoined bool) term {
 	switch {
-	case doubt == predictor.NoLossDoubt:
+	case doubt == losses.NoDoubt:
 		return term{}
-	case r.External && doubt == predictor.DoubtReadOrSkipped:
+	case r.External && doubt == losses.DoubtReadOrSkipped:
 		return externalTerm
 	case r.ReadByOverride && !r.Rewound:
 		return overrideTerm
-	case doubt == predictor.DoubtReadOrSkipped && overrideWouldSettle(r, neverJoined):
+	case doubt == losses.DoubtReadOrSkipped && overrideWouldSettle(r, neverJoined):
 		return earliestTerm
 	}
 	return doubtTerms[doubt]
@@ -58,7 +58,7 @@ func doubtOf(r *predictor.LossRecord, doubt predictor.LossDoubt, neverJoined boo
 
 // overrideWouldSettle reports whether auto_offset_reset: earliest would give the overrideTerm to a loss that was read or skipped.
 // It follows the predictor's rule for ReadByOverride.
-func overrideWouldSettle(r *predictor.LossRecord, neverJoined bool) bool {
+func overrideWouldSettle(r *losses.Record, neverJoined bool) bool {
 	isExplained := r.Skipped.Len() == 0 || r.MaybeRead && !r.BeyondEnd
 	return isExplained && !neverJoined && !r.Rewound
 }

@@ -7,7 +7,8 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -38,7 +39,7 @@ type rewind struct {
 }
 
 // lossTable formats the first records. It leaves out a rewind command that one of the cards has.
-func (s scene) lossTable(records []*predictor.LossRecord, limit int, cards []card) lossTable {
+func (s scene) lossTable(records []*losses.Record, limit int, cards []card) lossTable {
 	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete("")}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
@@ -74,7 +75,7 @@ type lossHelp struct {
 
 // newLossHelp returns nil unless the pair is in state lost. An external consumer stores its offsets
 // outside Kafka, so auto.offset.reset does not apply to it.
-func newLossHelp(f predictor.Forecast, external bool) *lossHelp {
+func newLossHelp(f forecast.Forecast, external bool) *lossHelp {
 	if !view.IsLost(f) {
 		return nil
 	}

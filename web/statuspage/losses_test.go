@@ -9,7 +9,8 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -23,26 +24,26 @@ func withLosses(t *testing.T, groups []string, test func(get func(path string) s
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := &reporttest.Draft{At: now}
 			for _, group := range groups {
-				f := forecast(group, "orders", 0, now, time.Hour)
+				f := pairForecast(group, "orders", 0, now, time.Hour)
 				if group == "old" {
-					f.Status = predictor.StatusAbandoned
+					f.Status = forecast.StatusAbandoned
 				}
 				report.Pairs = append(report.Pairs, f)
-				record := predictor.LossRecord{Group: group, Topic: "orders", At: now, Updated: now}
+				record := losses.Record{Group: group, Topic: "orders", At: now, Updated: now}
 				if group == "sink" {
-					record.Skipped, record.MaybeRead = predictor.OffsetRange{From: 10, To: 30}, true
+					record.Skipped, record.MaybeRead = losses.OffsetRange{From: 10, To: 30}, true
 				}
 				if group == "scaled" {
-					record.Deleted, record.Skipped = predictor.OffsetRange{From: 5, To: 10}, predictor.OffsetRange{From: 10, To: 30}
+					record.Deleted, record.Skipped = losses.OffsetRange{From: 5, To: 10}, losses.OffsetRange{From: 10, To: 30}
 					record.MaybeRead, record.Unwatched = true, true
 				}
 				if group == "late" || group == "upgraded" {
-					record.Deleted, record.Skipped = predictor.OffsetRange{From: 1092, To: 1179}, predictor.OffsetRange{From: 1179, To: 1994}
-					record.Lost, record.Rewound, record.Readable = 87, true, predictor.OffsetRange{From: 1700, To: 1994}
+					record.Deleted, record.Skipped = losses.OffsetRange{From: 1092, To: 1179}, losses.OffsetRange{From: 1179, To: 1994}
+					record.Lost, record.Rewound, record.Readable = 87, true, losses.OffsetRange{From: 1700, To: 1994}
 					report.Pairs[len(report.Pairs)-1].LastLost = model.Known(now)
 				}
 				if group == "late" {
-					record.JumpedTo, record.Rewind.ReadAgain = 2000, predictor.OffsetRange{From: 1484, To: 2000}
+					record.JumpedTo, record.Rewind.ReadAgain = 2000, losses.OffsetRange{From: 1484, To: 2000}
 				}
 				report.Losses = append(report.Losses, record)
 			}
@@ -142,11 +143,11 @@ func TestTheAccountOfAnExpiredGroup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			report := &reporttest.Draft{At: now, DroppedLosses: []predictor.DroppedLosses{{Topic: "orders", At: now}}}
+			report := &reporttest.Draft{At: now, DroppedLosses: []losses.Dropped{{Topic: "orders", At: now}}}
 			for partition := range int32(2100) {
-				report.Losses = append(report.Losses, predictor.LossRecord{
+				report.Losses = append(report.Losses, losses.Record{
 					Group: "retired", Topic: "orders", Partition: partition, At: now, Updated: now, Unfollowed: true,
-					Deleted: predictor.OffsetRange{From: 10, To: 50}, Lost: 40, Uncounted: 40, FromTime: at(10, 900), ToTime: at(55, 668),
+					Deleted: losses.OffsetRange{From: 10, To: 50}, Lost: 40, Uncounted: 40, FromTime: at(10, 900), ToTime: at(55, 668),
 				})
 			}
 			return report

@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -23,10 +24,10 @@ import (
 func afterALoss(t *testing.T, nextLoss time.Duration, group string, left time.Duration, check func(r *exportertest.Rig)) {
 	t.Helper()
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		lost := forecast("billing", "orders", 0, now, nextLoss)
+		lost := pairForecast("billing", "orders", 0, now, nextLoss)
 		lost.LostOffsets, lost.LastLost = 5, model.Known(now)
-		record := predictor.LossRecord{Group: "billing", Topic: "orders", At: now, Lost: 5, Deleted: predictor.OffsetRange{From: 5, To: 10}}
-		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{lost, forecast(group, "payments", 0, now, left)}, Losses: []predictor.LossRecord{record}}
+		record := losses.Record{Group: "billing", Topic: "orders", At: now, Lost: 5, Deleted: losses.OffsetRange{From: 5, To: 10}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{lost, pairForecast(group, "payments", 0, now, left)}, Losses: []losses.Record{record}}
 	}, check)
 }
 
@@ -64,10 +65,10 @@ func TestWhatCanBeSavedComesBeforeALoss(t *testing.T) {
 }
 
 func TestAGroupThatIsDueSoonComesBeforeOldWarnings(t *testing.T) {
-	withPairs(t, func(now model.Instant) []predictor.Forecast {
-		soon := forecast("soon", "logs", 0, now, 25*time.Minute)
+	withPairs(t, func(now model.Instant) []forecast.Forecast {
+		soon := pairForecast("soon", "logs", 0, now, 25*time.Minute)
 		soon.Inputs.Lifetime = model.Known(model.MillisOf(30 * time.Minute))
-		return []predictor.Forecast{forecast("distant", "t", 0, now, 18*24*time.Hour), forecast("old", "t", 0, now, 20*time.Hour), soon}
+		return []forecast.Forecast{pairForecast("distant", "t", 0, now, 18*24*time.Hour), pairForecast("old", "t", 0, now, 20*time.Hour), soon}
 	}, func(get func(string) string) {
 		page := get("")
 		if got := verdictsOf(page); !slices.Equal(got, []string{"no alert 25m", "warning 20h", "no alert 18d"}) || topCard(page) != "level-soon 25m left" {
@@ -78,10 +79,10 @@ func TestAGroupThatIsDueSoonComesBeforeOldWarnings(t *testing.T) {
 
 func TestOnlyAPageOpensTheCardAndOnlyARiskIsRed(t *testing.T) {
 	for left, want := range map[time.Duration][2]bool{time.Hour: {true, true}, 20 * time.Hour: {false, true}, 18 * 24 * time.Hour: {false, false}} {
-		withPairs(t, func(now model.Instant) []predictor.Forecast {
-			f := forecast("billing", "orders", 0, now, left)
+		withPairs(t, func(now model.Instant) []forecast.Forecast {
+			f := pairForecast("billing", "orders", 0, now, left)
 			f.Position, f.Lag = model.Known[model.Offset](60), model.Known[model.Offset](40)
-			return []predictor.Forecast{f}
+			return []forecast.Forecast{f}
 		}, func(get func(string) string) {
 			isOpen, isRed := strings.Contains(get(""), "<dt>Runbook"), strings.Contains(get("group?name=billing"), `class="s-next"`)
 			if [2]bool{isOpen, isRed} != want {
@@ -119,19 +120,19 @@ func TestThePriorityMetricHasTheOrderOfTheList(t *testing.T) {
 
 const randomGroups = 20
 
-func randomPairs(random *rand.Rand, now model.Instant) (pairs []predictor.Forecast) {
+func randomPairs(random *rand.Rand, now model.Instant) (pairs []forecast.Forecast) {
 	times := []time.Duration{never, never, never, never, time.Hour, 10 * time.Hour, 100 * time.Hour}
 	for group := range randomGroups {
 		for topic := range 1 + random.IntN(3) {
-			f := forecast(fmt.Sprintf("g%02d", group), fmt.Sprint("t", topic), 0, now, times[random.IntN(len(times))])
+			f := pairForecast(fmt.Sprintf("g%02d", group), fmt.Sprint("t", topic), 0, now, times[random.IntN(len(times))])
 			f.Age = model.Known(model.Millis(random.IntN(5)) * 60_000)
 			switch random.IntN(6) {
 			case 0:
-				f.Status = predictor.StatusAbandoned
+				f.Status = forecast.StatusAbandoned
 			case 1:
-				f.Loss, f.Reason = model.Maybe[model.Instant]{}, model.Known(predictor.NotEnoughHistory)
+				f.Loss, f.Reason = model.Maybe[model.Instant]{}, model.Known(forecast.NotEnoughHistory)
 			case 2:
-				f.State = model.Known(predictor.CaughtUp)
+				f.State = model.Known(forecast.CaughtUp)
 			}
 			pairs = append(pairs, f)
 		}

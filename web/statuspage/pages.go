@@ -19,7 +19,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -39,7 +39,7 @@ type Config struct {
 	View func() *view.View
 	Now  func() model.Instant
 	// Logs returns the estimated segments of a topic's partitions.
-	Logs        func(topic string, now model.Instant) []predictor.Log
+	Logs        func(topic string, now model.Instant) []forecast.Log
 	Lags        func() *lag.History
 	MetricsPath string
 	// PollInterval is also how often an open page updates itself.
@@ -78,7 +78,7 @@ type scene struct {
 }
 
 // Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.
-func (s scene) Pair(i int) predictor.Forecast {
+func (s scene) Pair(i int) forecast.Forecast {
 	f := s.View.Pair(i)
 	verdict.AssumeSurgeLasts(&f)
 	return f

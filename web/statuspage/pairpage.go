@@ -12,7 +12,8 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -57,7 +58,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	}
 	sameTopic := func(name string) bool { return name == f.Key.Topic }
 	page.Findings = s.findingList(sameTopic, false, query{filter: filter{Topic: f.Key.Topic}, harmless: true}.url())
-	otherPartition := func(r *predictor.LossRecord) bool { return r.Partition != f.Key.Partition }
+	otherPartition := func(r *losses.Record) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses, page.Cards)
 	log, known := p.logOf(f, v)
 	if known {
@@ -71,7 +72,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 }
 
 // findPair returns the pair and the row of its group and topic.
-func (s scene) findPair(q url.Values) (f predictor.Forecast, topic *row, ok bool) {
+func (s scene) findPair(q url.Values) (f forecast.Forecast, topic *row, ok bool) {
 	partition, err := strconv.ParseInt(q.Get("partition"), 10, 32)
 	if err != nil {
 		return f, topic, false
@@ -88,9 +89,9 @@ func (s scene) findPair(q url.Values) (f predictor.Forecast, topic *row, ok bool
 
 // logOf returns the predictor's estimate of the pair's log, or false if there is none or its inputs
 // are stale.
-func (p *Pages) logOf(f predictor.Forecast, v *view.View) (predictor.Log, bool) {
+func (p *Pages) logOf(f forecast.Forecast, v *view.View) (forecast.Log, bool) {
 	if !v.Current() || !v.InputsFresh(f) {
-		return predictor.Log{}, false
+		return forecast.Log{}, false
 	}
 	for _, l := range p.cfg.Logs(f.Key.Topic, v.Report.At) {
 		if l.Key != f.Key.PartitionKey {
@@ -101,13 +102,13 @@ func (p *Pages) logOf(f predictor.Forecast, v *view.View) (predictor.Log, bool) 
 		}
 		return l, len(l.Segments) > 0
 	}
-	return predictor.Log{}, false
+	return forecast.Log{}, false
 }
 
 // input is a named value, such as an input of a forecast.
 type input struct{ Name, Value string }
 
-func inputsOf(f predictor.Forecast, v *view.View) []input {
+func inputsOf(f forecast.Forecast, v *view.View) []input {
 	in := f.Inputs
 	out := []input{
 		{"Committed offset", orUnknown(f.Position, human.Int)},
@@ -139,7 +140,7 @@ func inputsOf(f predictor.Forecast, v *view.View) []input {
 	return out
 }
 
-func segmentText(in predictor.Inputs) string {
+func segmentText(in forecast.Inputs) string {
 	base, ok := in.SegmentBase.Get()
 	next, closed := in.SegmentEnd.Get()
 	switch {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -104,15 +104,15 @@ func TestExternalConsumerGetsNoResetCommand(t *testing.T) {
 }
 
 func TestPairPageNamesTheStateOnce(t *testing.T) {
-	for state, sentence := range map[predictor.State]string{
-		predictor.Stalled: "has made no progress", predictor.Empty: "has no members",
-		predictor.Rebalancing: "is rebalancing", predictor.Progressing: "is lagging but making progress",
+	for state, sentence := range map[forecast.State]string{
+		forecast.Stalled: "has made no progress", forecast.Empty: "has no members",
+		forecast.Rebalancing: "is rebalancing", forecast.Progressing: "is lagging but making progress",
 	} {
 		for _, left := range []time.Duration{time.Hour, never} {
-			withPairs(t, func(now model.Instant) []predictor.Forecast {
-				f := forecast("g", "t", 0, now, left)
+			withPairs(t, func(now model.Instant) []forecast.Forecast {
+				f := pairForecast("g", "t", 0, now, left)
 				f.State = model.Known(state)
-				return []predictor.Forecast{f}
+				return []forecast.Forecast{f}
 			}, func(get func(string) string) {
 				_, partition, _ := strings.Cut(get("pair?group=g&topic=t&partition=0"), "This partition")
 				if n := strings.Count(partition, sentence); n != 1 {
@@ -127,12 +127,12 @@ func TestPairPageNamesTheStateOnce(t *testing.T) {
 func TestPagesShowTheLossIfASurgeLasts(t *testing.T) {
 	inSurge := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := withInputs(s, now)
-		isOther := func(f predictor.Forecast) bool {
+		isOther := func(f forecast.Forecast) bool {
 			return f.Key != model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}
 		}
 		report.Pairs, report.Losses = slices.DeleteFunc(report.Pairs, isOther), nil
 		f := &report.Pairs[0]
-		f.Status, f.State, f.Used = predictor.StatusActive, model.Known(predictor.Progressing), model.Known(0.36)
+		f.Status, f.State, f.Used = forecast.StatusActive, model.Known(forecast.Progressing), model.Known(0.36)
 		f.Inputs.RetentionBytes, f.Inputs.BytesUnread = model.Known[model.Bytes](1000), model.Known[model.Bytes](360)
 		f.Loss, f.Stopped, f.Floor = model.Known(model.Forever), model.Known(now.Add(200*60_000)), model.Known(now)
 		f.LossIfSurgeLasts = model.Known(now.Add(14 * 60_000))

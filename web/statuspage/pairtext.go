@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -39,7 +39,7 @@ type deadlineText struct {
 }
 
 // pairText formats a pair of the given group and topic.
-func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
+func (s scene) pairText(f forecast.Forecast, topic *row) pairText {
 	amounts := amountsOf(f, topic.Requirement)
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
@@ -69,7 +69,7 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 
 // safeUntil formats the time before which the pair loses nothing, even if its group stops now: the floor, or an
 // earlier deadline of another kind.
-func (s scene) safeUntil(f predictor.Forecast, deadlines []verdict.Deadline) displayTime {
+func (s scene) safeUntil(f forecast.Forecast, deadlines []verdict.Deadline) displayTime {
 	until, known := f.Floor.Get()
 	if !known {
 		return displayTime{Text: "unknown"}

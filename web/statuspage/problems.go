@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 type problemRow struct {
@@ -50,13 +50,13 @@ type unknownRow struct {
 }
 
 func unknownRows(v *view.View) (out []unknownRow) {
-	groups := map[predictor.Reason]int{}
+	groups := map[forecast.Reason]int{}
 	if v.Report != nil {
 		for _, reason := range v.Report.UnknownGroups {
 			groups[reason]++
 		}
 	}
-	for _, reason := range predictor.Reasons() {
+	for _, reason := range forecast.Reasons() {
 		if n := v.Unknown[reason]; n > 0 {
 			out = append(out, unknownRow{reason.String(), engine.ReasonText(reason), unknownCount(n-groups[reason], groups[reason])})
 		}

@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -40,13 +40,13 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	report := exportertest.SimpleReport(snapshot, polledAt)
 	f := &report.Pairs[0]
 	f.Loss, f.Stopped, f.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
-	f.Inputs.RetentionMs, f.Rule = model.Known(36*hour-1), model.Known(predictor.ByTime)
+	f.Inputs.RetentionMs, f.Rule = model.Known(36*hour-1), model.Known(forecast.ByTime)
 	result := *exportertest.Result(engine.Input{Snapshot: snapshot}, report)
 	result.Protection, result.Raises = poll.Protection, poll.Raises
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
 	pages, err := statuspage.New(statuspage.Config{
 		View: func() *view.View { return v }, Now: func() model.Instant { return polledAt.Add(age) },
-		Logs: func(string, model.Instant) []predictor.Log { return nil }, Lags: func() *lag.History { return lag.NewHistory(30_000) },
+		Logs: func(string, model.Instant) []forecast.Log { return nil }, Lags: func() *lag.History { return lag.NewHistory(30_000) },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -26,7 +26,7 @@ type amounts struct {
 	belowLogStart bool
 }
 
-func amountsOf(f predictor.Forecast, requirement verdict.Requirement) amounts {
+func amountsOf(f forecast.Forecast, requirement verdict.Requirement) amounts {
 	return amounts{
 		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Used), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,

@@ -9,18 +9,18 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // grid returns groups that all read the topic "events". Higher numbers lose records earlier, and
 // every 50th group is stalled on partition 0.
-func grid(groups, partitions int) func(model.Instant) []predictor.Forecast {
-	return func(now model.Instant) (out []predictor.Forecast) {
+func grid(groups, partitions int) func(model.Instant) []forecast.Forecast {
+	return func(now model.Instant) (out []forecast.Forecast) {
 		for g := range groups {
 			for p := range partitions {
-				f := forecast(fmt.Sprint("Group-", g), "events", p, now, 100*time.Hour-time.Duration(len(out))*time.Second)
+				f := pairForecast(fmt.Sprint("Group-", g), "events", p, now, 100*time.Hour-time.Duration(len(out))*time.Second)
 				if g%50 == 0 && p == 0 {
-					f.State = model.Known(predictor.Stalled)
+					f.State = model.Known(forecast.Stalled)
 				}
 				out = append(out, f)
 			}
@@ -87,19 +87,19 @@ func TestStatusPageFilters(t *testing.T) {
 }
 
 // mixed has three rows. Partition 2 of a and the only partition of c have no forecast.
-func mixed(now model.Instant) []predictor.Forecast {
-	known := func(f predictor.Forecast, lag model.Offset, used float64) predictor.Forecast {
+func mixed(now model.Instant) []forecast.Forecast {
+	known := func(f forecast.Forecast, lag model.Offset, used float64) forecast.Forecast {
 		f.Lag, f.Used = model.Known(lag), model.Known(used)
 		return f
 	}
-	unknown := func(f predictor.Forecast) predictor.Forecast {
+	unknown := func(f forecast.Forecast) forecast.Forecast {
 		f.Loss = model.Maybe[model.Instant]{}
 		return f
 	}
-	return []predictor.Forecast{
-		known(forecast("a", "y", 0, now, never), 700, 0.4), known(forecast("a", "y", 1, now, 2*time.Hour), 600, 0.3), unknown(forecast("a", "y", 2, now, never)),
-		known(forecast("b", "z", 0, now, time.Hour), 900, 0.9), known(forecast("b", "z", 1, now, never), 0, 0),
-		unknown(forecast("c", "x", 0, now, never)),
+	return []forecast.Forecast{
+		known(pairForecast("a", "y", 0, now, never), 700, 0.4), known(pairForecast("a", "y", 1, now, 2*time.Hour), 600, 0.3), unknown(pairForecast("a", "y", 2, now, never)),
+		known(pairForecast("b", "z", 0, now, time.Hour), 900, 0.9), known(pairForecast("b", "z", 1, now, never), 0, 0),
+		unknown(pairForecast("c", "x", 0, now, never)),
 	}
 }
 
@@ -170,12 +170,12 @@ func TestOpenedRowsStayBounded(t *testing.T) {
 }
 
 func TestAbandonedGroupsAreApart(t *testing.T) {
-	withPairs(t, func(now model.Instant) []predictor.Forecast {
+	withPairs(t, func(now model.Instant) []forecast.Forecast {
 		pairs := grid(26, 2)(now)
 		for i := 1; i < len(pairs); i++ { // Group-0 keeps an active partition
-			pairs[i].Status, pairs[i].Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(now+60_000)
+			pairs[i].Status, pairs[i].Unconsumed.Deadline = forecast.StatusAbandoned, model.Known(now+60_000)
 		}
-		pairs[1].Unconsumed.Deleted, pairs[2].Status = true, predictor.StatusNeverCommitted
+		pairs[1].Unconsumed.Deleted, pairs[2].Status = true, forecast.StatusNeverCommitted
 		return pairs
 	}, func(get func(string) string) {
 		top, apart, _ := strings.Cut(get(""), `<section id="abandoned"`)
@@ -197,10 +197,10 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 }
 
 func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
-	withPairs(t, func(now model.Instant) []predictor.Forecast {
-		recovered := forecast("g", "t", 0, now, never)
+	withPairs(t, func(now model.Instant) []forecast.Forecast {
+		recovered := pairForecast("g", "t", 0, now, never)
 		recovered.LastLost = model.Known(now)
-		return []predictor.Forecast{recovered, forecast("g", "t", 1, now, time.Hour)}
+		return []forecast.Forecast{recovered, pairForecast("g", "t", 1, now, time.Hour)}
 	}, func(get func(string) string) {
 		page := get("")
 		if got := verdictsOf(page); !slices.Equal(got, []string{"critical records lost next loss in 1h"}) || !strings.Contains(page, "Records were deleted before it read them.") {
@@ -210,10 +210,10 @@ func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
 }
 
 func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
-	withPairs(t, func(now model.Instant) (pairs []predictor.Forecast) {
+	withPairs(t, func(now model.Instant) (pairs []forecast.Forecast) {
 		for i := range 25 {
 			for p := range 2 {
-				pairs = append(pairs, forecast("g", fmt.Sprintf("t%02d", i), p, now, time.Duration(26-i)*time.Hour-time.Duration(p)*time.Minute))
+				pairs = append(pairs, pairForecast("g", fmt.Sprintf("t%02d", i), p, now, time.Duration(26-i)*time.Hour-time.Duration(p)*time.Minute))
 			}
 		}
 		return pairs
@@ -238,11 +238,11 @@ func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
 }
 
 func TestNearerDeadlineOnAnotherTopicDoesNotHideALoss(t *testing.T) {
-	withPairs(t, func(now model.Instant) []predictor.Forecast {
-		lost := forecast("g", "b", 0, now, never)
-		lost.State, lost.LostOffsets = model.Known(predictor.Lost), 7
+	withPairs(t, func(now model.Instant) []forecast.Forecast {
+		lost := pairForecast("g", "b", 0, now, never)
+		lost.State, lost.LostOffsets = model.Known(forecast.Lost), 7
 		lost.LastLost = model.Known(now.Add(-20 * 60_000)) // A more recent loss would be the most urgent verdict anyway.
-		return []predictor.Forecast{forecast("g", "a", 0, now, time.Minute), lost}
+		return []forecast.Forecast{pairForecast("g", "a", 0, now, time.Minute), lost}
 	}, func(get func(string) string) {
 		if got := verdictsOf(get("")); !slices.Equal(got, []string{"critical records lost next loss in 1m"}) {
 			t.Errorf("the group's row is %q", got)

@@ -13,7 +13,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -52,9 +52,9 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 // If it stopped now, its offsets would expire before retention deletes anything.
 func TestRunningGroupIsSafeForAtMostTheRetentionOfOffsets(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		f := forecast("g", "t", 0, now, never)
+		f := pairForecast("g", "t", 0, now, never)
 		f.Floor, f.OffsetExpires = model.Known(now.Add(30*86_400_000)), model.Known(model.Forever)
-		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{f}, Groups: map[string]predictor.GroupOutlook{"g": {OffsetsRetention: 86_400_000}}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}, Groups: map[string]forecast.GroupOutlook{"g": {OffsetsRetention: 86_400_000}}}
 	}, func(r *exportertest.Rig) {
 		got := captures(r.Get("/pair?group=g&topic=t&partition=0").Body.String(), `Safe until</dt><dd><time datetime="([^"]*)`)
 		if want := model.InstantOf(time.Now().Add(24 * time.Hour)).String(); !slices.Equal(got, []string{want}) {
@@ -131,13 +131,13 @@ func TestUnknownGroupIsExplained(t *testing.T) {
 }
 
 func TestGroupPageHasEveryCommandOnce(t *testing.T) {
-	withPairs(t, func(now model.Instant) (pairs []predictor.Forecast) {
+	withPairs(t, func(now model.Instant) (pairs []forecast.Forecast) {
 		for _, topic := range []string{"a", "b", "old"} {
 			for p := range 2 {
-				f := forecast("g", topic, p, now, time.Hour)
+				f := pairForecast("g", topic, p, now, time.Hour)
 				f.Inputs.RetentionMs = model.Known[model.Millis](86_400_000)
 				if topic == "old" {
-					f.Status, f.Unconsumed.Deadline = predictor.StatusLeft, f.Loss
+					f.Status, f.Unconsumed.Deadline = forecast.StatusLeft, f.Loss
 				}
 				pairs = append(pairs, f)
 			}
@@ -188,12 +188,12 @@ func TestFindingsAreFoldedAndFollowTheFilter(t *testing.T) {
 
 func TestAVisitorComesLastAndIsAskedWhetherItMustRead(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		peek := forecast("peek", "orders", 0, now, time.Minute)
+		peek := pairForecast("peek", "orders", 0, now, time.Minute)
 		peek.UsedFor = model.Known[model.Millis](1000)
 		peek.Inputs.RetentionMs = model.Known[model.Millis](86_400_000)
-		finished := forecast("shop", "orders", 0, now, never)
+		finished := pairForecast("shop", "orders", 0, now, never)
 		finished.LastLost = model.Known(now)
-		return &reporttest.Draft{At: now, Pairs: []predictor.Forecast{peek, finished, forecast("slow", "refunds", 0, now, 10*time.Hour)}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{peek, finished, pairForecast("slow", "refunds", 0, now, 10*time.Hour)}}
 	}, func(r *exportertest.Rig) {
 		if got, want := groupsOf(r.Get("/").Body.String()), []string{"shop", "slow", "peek"}; !slices.Equal(got, want) {
 			t.Errorf("groups %q, want %q", got, want)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/calibration"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/losstime"
@@ -18,7 +19,7 @@ type Recorder interface {
 	// floorLate is set if the deletion came before the time that the forecast gave as the earliest possible.
 	Scored(miss model.Millis, inInterval, floorLate bool)
 	// Violated reports a deletion that certainly came before the time that was forecast as the earliest possible.
-	Violated(Cause)
+	Violated(forecast.Cause)
 }
 
 // Subject is the partition under audit: the model of its log, its sampled forecasts and its past forecast errors.
@@ -130,7 +131,7 @@ func (a *Auditor) addViolation(p Subject, v violation) {
 		return
 	}
 	// If nothing explains the deletion yet, the log's size is needed, because it may reveal a DeleteRecords call.
-	v.needsSize = p.Samples.events.findingsSoFar().cause(p.State, v) == Unexplained
+	v.needsSize = p.Samples.events.findingsSoFar().cause(p.State, v) == forecast.Unexplained
 	a.pending = append(a.pending, v)
 }
 
@@ -188,7 +189,7 @@ func (a *Auditor) reportViolation(p Subject, v violation) {
 	a.recorder.Violated(cause)
 	// These two kinds of sample have only an earliest possible deletion time, and no predicted time to score.
 	hasForecast := !v.sample.emptyLog && !v.sample.floorOnly
-	if !hasForecast || !cause.foreseeable() {
+	if !hasForecast || !foreseeable(cause) {
 		return
 	}
 	if at, margin, ok := deletionTime(p.State, &v.advance); ok {

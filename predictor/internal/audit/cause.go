@@ -4,26 +4,10 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/retention"
-)
-
-// Cause is why records were deleted before the time that was forecast as the earliest possible. predictor.Cause exports
-// these values.
-type Cause int
-
-// These are the causes of an early deletion.
-const (
-	UncleanElection Cause = iota + 1 // A replica that was out of sync became the leader, or the log was truncated.
-	Failover                         // Another replica, whose segment boundaries differ, became the leader.
-	ConfigChanged                    // retention.ms or retention.bytes changed, or began or ceased to apply.
-	DamagedIndex                     // The deletion followed a broker restart, which suggests a damaged time index.
-	Compaction                       // The topic is compacted.
-	BackDated                        // An empty log received records with old timestamps.
-	ProduceCeiling                   // The log reached retention.bytes faster than was thought possible.
-	RecordsDeleted                   // A client called DeleteRecords.
-	Unexplained                      // None of the other causes fits.
 )
 
 // initialCheckDelay is the time in milliseconds from a broker's start to its first retention check. It is the default
@@ -31,7 +15,9 @@ const (
 const initialCheckDelay = 30_000
 
 // foreseeable reports whether an early deletion with this cause is the fault of the forecast, not of an outside event.
-func (c Cause) foreseeable() bool { return c == Unexplained || c == ProduceCeiling || c == Compaction }
+func foreseeable(c forecast.Cause) bool {
+	return c == forecast.Unexplained || c == forecast.ProduceCeiling || c == forecast.Compaction
+}
 
 // events detects the events that invalidate a log's earlier forecasts: a change of its retention settings, a new leader
 // and a truncation. It keeps the last known leader, high watermark and settings, and compares each poll with them.
@@ -45,9 +31,9 @@ type events struct {
 
 // findings is what polls have shown of a log that may explain an early deletion.
 type findings struct {
-	lastEvent   Cause         // This is the log's latest config change, leader change or truncation.
-	lastEventAt model.Instant // A poll last saw a config change, new leader or truncation then; 0 if never.
-	restartedAt model.Instant // A poll last saw a new epoch of the same leader then, which suggests a restart.
+	lastEvent   forecast.Cause // This is the log's latest config change, leader change or truncation.
+	lastEventAt model.Instant  // A poll last saw a config change, new leader or truncation then; 0 if never.
+	restartedAt model.Instant  // A poll last saw a new epoch of the same leader then, which suggests a restart.
 	purges      purges
 }
 
@@ -69,7 +55,7 @@ func (e *events) editFindings() *findings {
 }
 
 // record notes that a poll at the time now showed a config change, a new leader or a truncation, as c says.
-func (e *events) record(c Cause, now model.Instant) {
+func (e *events) record(c forecast.Cause, now model.Instant) {
 	f := e.editFindings()
 	f.lastEvent, f.lastEventAt = c, now
 }
@@ -79,7 +65,7 @@ func (e *events) record(c Cause, now model.Instant) {
 func (e *events) observe(l *history.Log, f *model.Partition, previous *model.Snapshot, now model.Instant) {
 	if l.HasSettings() {
 		if e.settings != nil && limitsDiffer(e.settings, l.Settings()) {
-			e.record(ConfigChanged, now)
+			e.record(forecast.ConfigChanged, now)
 		}
 		e.settings = l.Settings()
 	}
@@ -87,7 +73,7 @@ func (e *events) observe(l *history.Log, f *model.Partition, previous *model.Sna
 		e.observeLeader(f, previous, now)
 	}
 	if l.End() < e.end { // The log was truncated, as after an unclean election.
-		e.record(UncleanElection, now)
+		e.record(forecast.UncleanElection, now)
 	}
 	e.end = l.End()
 }
@@ -118,9 +104,9 @@ func (e *events) observeLeader(f *model.Partition, previous *model.Snapshot, now
 			e.editFindings().restartedAt = now
 		}
 	case previous != nil && wasOutOfSync(f.Leader, previous.Partitions[f.Key].ISR):
-		e.record(UncleanElection, now)
+		e.record(forecast.UncleanElection, now)
 	default:
-		e.record(Failover, now)
+		e.record(forecast.Failover, now)
 	}
 }
 
@@ -130,7 +116,7 @@ func wasOutOfSync(id model.BrokerID, isr []model.BrokerID) bool {
 
 // cause returns the likeliest reason why records were deleted before the time that was forecast as the earliest
 // possible. v.advance is the rise of the log start offset that showed the deletion.
-func (f findings) cause(p *logstate.Partition, v violation) Cause {
+func (f findings) cause(p *logstate.Partition, v violation) forecast.Cause {
 	sample, advance := v.sample, v.advance
 	// Retention frees the bytes at once, so deleted records that stay on disk point to DeleteRecords.
 	stillOnDisk := f.purges.stillOnDiskAt >= advance.Until
@@ -144,20 +130,20 @@ func (f findings) cause(p *logstate.Partition, v violation) Cause {
 	case f.lastEventAt > sample.madeAt: // A config change, new leader or truncation came after the forecast.
 		return f.lastEvent
 	case p.Log().Settings().Policy.Compacts():
-		return Compaction
+		return forecast.Compaction
 	case advance.AtSizeLimit:
-		return ProduceCeiling // The log reached retention.bytes faster than was thought possible.
+		return forecast.ProduceCeiling // The log reached retention.bytes faster than was thought possible.
 	case v.purged || stillOnDisk:
-		return RecordsDeleted
+		return forecast.RecordsDeleted
 	case sample.emptyLog:
-		return BackDated // The empty log must have received records with old timestamps.
+		return forecast.BackDated // The empty log must have received records with old timestamps.
 	// A restart can leave a damaged time index, which makes segments look older than they are.
 	case followsRestart && wholeSegments:
-		return DamagedIndex
+		return forecast.DamagedIndex
 	case !advance.ByRetention && !atBoundary:
-		return RecordsDeleted
+		return forecast.RecordsDeleted
 	case f.restartedAt > sample.madeAt:
-		return DamagedIndex
+		return forecast.DamagedIndex
 	}
-	return Unexplained
+	return forecast.Unexplained
 }

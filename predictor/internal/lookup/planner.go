@@ -56,7 +56,7 @@ func FineTolerance(set *model.Settings) model.Millis {
 	if !retention.Timed(set) {
 		return minTolerance
 	}
-	return max(minTolerance, set.RetentionMs/FineDivisor)
+	return max(minTolerance, set.RetentionMs/retention.FineDivisor)
 }
 
 // CoarseTolerance returns the precision to which the timestamp at a committed offset must be known in order to report

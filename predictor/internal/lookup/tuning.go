@@ -7,9 +7,6 @@ import "kafka-retention-exporter/model"
 const (
 	// minTolerance is the finest precision of a timestamp. A finer one is of no use to an operator.
 	minTolerance = model.Millis(1000)
-	// FineDivisor divides retention.ms to give the precision of the timestamps at committed offsets and at the ends of
-	// their segments.
-	FineDivisor = 1000
 	// On a partition that no group reads, timestamps are found only to within retention.ms / unreadDivisor.
 	unreadDivisor = 200
 	// A precision of retention.ms / coarseDivisor is enough to report the share of retention that a group has used,

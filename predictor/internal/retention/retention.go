@@ -20,6 +20,9 @@ const (
 const (
 	// Day is one day in milliseconds. Traffic is assumed to repeat with this period.
 	Day = 86_400_000
+	// FineDivisor divides retention.ms to give the precision of the timestamps at committed offsets and at the ends of
+	// their segments.
+	FineDivisor = 1000
 	// MaxSpan caps the windows and timeouts that scale with retention, at 35 years.
 	MaxSpan = model.Millis(1 << 40)
 	// MaxSavedAge (15 minutes) is the greatest age at which a size or rate from the state file is still used. That

@@ -158,3 +158,6 @@ func (c *Coder) Flags(fields ...*bool) {
 	}
 	Int(c, &set)
 }
+
+// WithRoom returns the buffer capacity for rows that took size bytes in the last report. It leaves some room to grow.
+func WithRoom(size int) int { return size + size/16 }

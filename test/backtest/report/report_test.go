@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/report"
 	"kafka-retention-exporter/test/backtest/score"
 	"kafka-retention-exporter/test/backtest/track"
@@ -39,15 +39,15 @@ func stopped(family string, rule track.Rule, tuned bool, off model.Millis) *trac
 	for i := range 22*12 + 2 {
 		at := begin.Add(model.Millis(i) * 300_000)
 		p := track.Poll{
-			At: at, Gone: model.Known(gone), Loss: model.Known(gone), States: []predictor.State{predictor.Stalled},
+			At: at, Gone: model.Known(gone), Loss: model.Known(gone), States: []forecast.State{forecast.Stalled},
 			Seen: track.Seen{At: at, Start: 0, End: model.Offset(1000 + i), Committed: 900, Next: model.Known(begin.Add(-3 * hour)), Oldest: model.Known(begin.Add(-20 * hour))},
 		}
-		forecast := gone.Add(off)
-		p.Said = predictor.Forecast{
-			State: model.Known(predictor.Stalled), Loss: model.Known(forecast), Stopped: model.Known(forecast),
-			Earliest: model.Known(forecast.Add(-hour)), Latest: model.Known(forecast.Add(hour)), Floor: model.Known(begin.Add(21 * hour)),
+		predicted := gone.Add(off)
+		p.Said = forecast.Forecast{
+			State: model.Known(forecast.Stalled), Loss: model.Known(predicted), Stopped: model.Known(predicted),
+			Earliest: model.Known(predicted.Add(-hour)), Latest: model.Known(predicted.Add(hour)), Floor: model.Known(begin.Add(21 * hour)),
 		}
-		p.Knowing = predictor.Forecast{Loss: model.Known(gone), Stopped: model.Known(gone), Floor: p.Said.Floor}
+		p.Knowing = forecast.Forecast{Loss: model.Known(gone), Stopped: model.Known(gone), Floor: p.Said.Floor}
 		t.Polls = append(t.Polls, p)
 	}
 	return t
@@ -130,7 +130,7 @@ func TestTargetRows(t *testing.T) {
 func TestTargetFallsBackToOtherSet(t *testing.T) {
 	skipped := stopped("a run is skipped", track.ByTime, true, 0)
 	skipped.Onset = model.Known(begin.Add(hour))
-	skipped.Polls[0].States = []predictor.State{predictor.Batch}
+	skipped.Polls[0].States = []forecast.State{forecast.Batch}
 	s := score.New(1)
 	s.Add(skipped)
 	s.Add(stopped("punctual", track.ByTime, false, 0))

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
 )
 
@@ -40,7 +40,7 @@ func (f *floorTally) add(g *floorTally) {
 // is in the log, except on a tiered topic with retention.bytes.
 func (tr *trackScorer) floor(i int) {
 	p := &tr.t.Polls[i]
-	lost := isLost(p) || slices.Contains(p.States, predictor.Lost)
+	lost := isLost(p) || slices.Contains(p.States, forecast.Lost)
 	offsetInLog := !lost && p.Seen.Committed >= 0
 	expected := i > 0 && offsetInLog && !remoteBytes(tr.t)
 	gone, labelled := p.Gone.Get()

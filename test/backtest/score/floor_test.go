@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
 )
 
@@ -35,7 +35,7 @@ func TestFloor(t *testing.T) {
 		{"an infinite floor", with(floorAt(0), func(p *track.Poll) { p.Said.Floor = never }), nothing, 1, 1, 0, math.Inf(1), -1},
 		{"in the past", floorAt(-hour), nothing, 1, 0, 0, 0, 0},
 		{"truth unknown", with(floorAt(9*hour), func(p *track.Poll) { p.Gone = maybe{} }), nothing, 0, 0, 0, 0, -1},
-		{"lost", with(floorAt(9*hour), func(p *track.Poll) { p.States = []predictor.State{predictor.Lost} }), nothing, 0, 0, 0, 0, -1},
+		{"lost", with(floorAt(9*hour), func(p *track.Poll) { p.States = []forecast.State{forecast.Lost} }), nothing, 0, 0, 0, 0, -1},
 
 		{"late by a change of settings", floorAt(16 * hour), event(track.ConfigChanged, hour), 1, 0, track.ConfigChanged, 0, -1},
 		{"late by DeleteRecords", floorAt(16 * hour), event(track.RecordsDeleted, hour), 1, 0, track.RecordsDeleted, 0, -1},
@@ -107,7 +107,7 @@ func TestFloorPresence(t *testing.T) {
 		case 1:
 			p.Seen.Committed = -1
 		case 2:
-			p.States = []predictor.State{predictor.Lost}
+			p.States = []forecast.State{forecast.Lost}
 		case 3:
 			p.Said.Floor = in(hour)
 		}

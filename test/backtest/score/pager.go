@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/internal/scaled"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -80,11 +80,11 @@ type judgement struct {
 
 // judgeAlone returns a function that makes the verdicts on the successive forecasts of one pair. It serves the oracle,
 // whose forecasts the engine never sees.
-func judgeAlone(retention model.Millis) func(model.Instant, predictor.Forecast) judgement {
+func judgeAlone(retention model.Millis) func(model.Instant, forecast.Forecast) judgement {
 	var judge verdict.Judge
 	settings := scaled.Settings(retention)
-	return func(now model.Instant, f predictor.Forecast) judgement {
-		report := predictor.Report{At: now}.With([]predictor.Forecast{f}, nil)
+	return func(now model.Instant, f forecast.Forecast) judgement {
+		report := forecast.Report{At: now}.With([]forecast.Forecast{f}, nil)
 		v := judge.Evaluate(verdict.Input{Report: report, Settings: settings})[0]
 		return judgement{v.Severity, v.Deadline}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
 )
 
@@ -99,7 +99,7 @@ func firstLoss(t *track.Track) (at model.Instant, found bool) {
 // wasBatchBefore reports whether the group counted as a batch job at some poll before the given time.
 func wasBatchBefore(t *track.Track, before model.Instant) bool {
 	for i := range t.Polls {
-		if p := &t.Polls[i]; p.At < before && slices.Contains(p.States, predictor.Batch) {
+		if p := &t.Polls[i]; p.At < before && slices.Contains(p.States, forecast.Batch) {
 			return true
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/score"
 	"kafka-retention-exporter/test/backtest/track"
 )
@@ -223,13 +223,13 @@ func TestBatches(t *testing.T) {
 
 	// A run is skipped at 4, which costs data at 20; the page comes at 8: three quarters are left.
 	skipped := onset(4, pagedTrack(20, 20, from(8)))
-	skipped.Polls[0].States = []predictor.State{predictor.Batch}
+	skipped.Polls[0].States = []forecast.State{forecast.Batch}
 	is(t, "slack", pagesOf(skipped).SlackLeft, 0.75)
 	silent := onset(4, pagedTrack(20, 20, noPages))
-	silent.Polls[0].States = []predictor.State{predictor.Batch}
+	silent.Polls[0].States = []forecast.State{forecast.Batch}
 	is(t, "slack of silence", pagesOf(silent).SlackLeft, 0)
 	before := onset(20, pagedTrack(24, 10, noPages))
-	before.Polls[0].States = []predictor.State{predictor.Batch}
+	before.Polls[0].States = []forecast.State{forecast.Batch}
 	isUnknown(t, "slack with a loss before a run was skipped", pagesOf(before).SlackLeft)
 	isUnknown(t, "slack of another fault", pagesOf(onset(4, pagedTrack(20, 20, from(8)))).SlackLeft)
 

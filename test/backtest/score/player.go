@@ -2,7 +2,7 @@ package score
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/baseline"
 	"kafka-retention-exporter/test/backtest/track"
 	"kafka-retention-exporter/verdict"
@@ -99,9 +99,9 @@ func oracle(t *track.Track) estimator {
 }
 
 // newForecaster returns a function that turns each forecast and its verdict into a prediction.
-func newForecaster(t *track.Track) func(model.Instant, *predictor.Forecast, judgement) prediction {
+func newForecaster(t *track.Track) func(model.Instant, *forecast.Forecast, judgement) prediction {
 	page, warn := newPager(t.Retention, pageWait), newPager(t.Retention, warnWait)
-	return func(now model.Instant, f *predictor.Forecast, j judgement) prediction {
+	return func(now model.Instant, f *forecast.Forecast, j judgement) prediction {
 		return prediction{
 			loss: f.Loss, earliest: f.Earliest, latest: f.Latest, stopped: f.Stopped, floor: f.Floor,
 			page: page.pageAt(now, j), warn: warn.at(now, j.severity != ""),

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/score"
 	"kafka-retention-exporter/test/backtest/track"
 )
@@ -13,13 +13,13 @@ func TestStates(t *testing.T) {
 	s := sheetOf(newTrack(every(4, func(i int, p *track.Poll) {
 		switch i {
 		case 0:
-			p.States, p.Said.State = []predictor.State{predictor.Stalled, predictor.CaughtUp}, state(predictor.CaughtUp)
+			p.States, p.Said.State = []forecast.State{forecast.Stalled, forecast.CaughtUp}, state(forecast.CaughtUp)
 		case 1:
-			p.States, p.Said.State = []predictor.State{predictor.Stalled}, state(predictor.CaughtUp)
+			p.States, p.Said.State = []forecast.State{forecast.Stalled}, state(forecast.CaughtUp)
 		case 2:
-			p.States = []predictor.State{predictor.Stalled}
+			p.States = []forecast.State{forecast.Stalled}
 		case 3:
-			p.Said.State = state(predictor.CaughtUp) // no correct state is listed, so it is not scored
+			p.Said.State = state(forecast.CaughtUp) // no correct state is listed, so it is not scored
 		}
 	})...))
 	is(t, "states", s.States, 1.0/3)
@@ -89,9 +89,9 @@ func TestEvents(t *testing.T) {
 		if i <= 1 || i == 3 {
 			p.Said.Floor = in(11 * hour)
 		}
-		p.States, p.Said.State = []predictor.State{predictor.Stalled}, state(predictor.Stalled)
+		p.States, p.Said.State = []forecast.State{forecast.Stalled}, state(forecast.Stalled)
 		if i == 2 {
-			p.Said.State = state(predictor.CaughtUp)
+			p.Said.State = state(forecast.CaughtUp)
 		}
 	})...)
 	one.Events = []track.Event{{At: begin.Add(9 * minute), Cause: track.ConfigChanged}}

@@ -2,7 +2,7 @@ package score_test
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/score"
 	"kafka-retention-exporter/test/backtest/track"
 )
@@ -81,4 +81,4 @@ func result(tracks ...*track.Track) score.Result {
 	return s.Result()
 }
 
-func state(s predictor.State) model.Maybe[predictor.State] { return model.Known(s) }
+func state(s forecast.State) model.Maybe[forecast.State] { return model.Known(s) }

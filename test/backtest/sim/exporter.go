@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/internal/scaled"
 	"kafka-retention-exporter/test/backtest/track"
 	"kafka-retention-exporter/verdict"
@@ -194,7 +195,7 @@ type timedPredictor struct {
 	took *[]time.Duration
 }
 
-func (p timedPredictor) Report(now model.Instant) *predictor.Report {
+func (p timedPredictor) Report(now model.Instant) *forecast.Report {
 	began := time.Now()
 	report := p.Predictor.Report(now)
 	*p.took = append(*p.took, time.Since(began))

@@ -4,7 +4,7 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
 )
 
@@ -144,42 +144,42 @@ func (m truth) asRead(before truth, read bool) truth {
 
 // states returns the states that count as correct at the poll m, or none if the state cannot be scored. Near a
 // threshold or timeout, the states on both sides of it are correct.
-func (w *world) states(m truth) []predictor.State {
+func (w *world) states(m truth) []forecast.State {
 	gap := w.commitInterval()
 	switch {
 	case !m.hasOffset || m.stale:
 		return nil
 	case m.lost:
-		return []predictor.State{predictor.Lost}
+		return []forecast.State{forecast.Lost}
 	}
-	var correct []predictor.State
-	add := func(s predictor.State) { correct = append(correct, s) }
+	var correct []forecast.State
+	add := func(s forecast.State) { correct = append(correct, s) }
 	if _, ok := m.rewound.Get(); ok && m.advances < 4 {
-		add(predictor.Rewound)
+		add(forecast.Rewound)
 	}
 	if g := (model.Group{State: m.groupState}); g.Rebalancing() {
-		add(predictor.Rebalancing)
+		add(forecast.Rebalancing)
 	}
 	batch := len(w.group.Runs) > 0
 	if batch {
-		add(predictor.Batch)
+		add(forecast.Batch)
 	}
 	if m.groupState == "Empty" && w.group.Protocol != "" {
-		return append(correct, predictor.Empty)
+		return append(correct, forecast.Empty)
 	}
 	lag := float64(m.end - m.committed)
 	// A group is caught up if its lag was produced in two commit intervals. A factor of 2 either way is tolerated.
 	const caughtUpIntervals, tolerance = 2.0, 2.0
 	if lag <= caughtUpIntervals*tolerance*m.maxRate*float64(gap) || lag == 0 {
-		add(predictor.CaughtUp)
+		add(forecast.CaughtUp)
 	}
 	missedCommit := m.idle > gap && lag > 0
 	longIdle := m.idle > 3*gap+6*w.plan.Exporter.Poll && lag > 0
 	if missedCommit && (m.paused || longIdle) {
-		add(predictor.Stalled)
+		add(forecast.Stalled)
 	}
 	if !longIdle && lag > caughtUpIntervals/tolerance*m.minRate*float64(gap) {
-		add(predictor.Progressing)
+		add(forecast.Progressing)
 	}
 	return correct
 }

@@ -4,7 +4,7 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // byteForecast estimates when a number of additional bytes will have been produced.
@@ -35,11 +35,11 @@ func (c byteForecast) within(now model.Instant, span model.Millis, most model.By
 // oracle forecasts from the leader's true segments, the true times of retention checks and a batch
 // job's past runs. It takes the consumption rate and future traffic from the exporter's forecast,
 // so it has no knowledge of the future.
-func (w *world) oracle(forecast predictor.Forecast, c byteForecast) predictor.Forecast {
-	out := predictor.Forecast{Key: forecast.Key, State: forecast.State, Position: forecast.Position, Floor: forecast.Floor}
-	committed, ok := forecast.Position.Get()
+func (w *world) oracle(predicted forecast.Forecast, c byteForecast) forecast.Forecast {
+	out := forecast.Forecast{Key: predicted.Key, State: predicted.State, Position: predicted.Position, Floor: predicted.Floor}
+	committed, ok := predicted.Position.Get()
 	if !ok || committed < w.log.Start() {
-		out.Loss, out.Stopped = forecast.Loss, forecast.Stopped
+		out.Loss, out.Stopped = predicted.Loss, predicted.Stopped
 		return out
 	}
 	due := w.deletions(c)
@@ -47,15 +47,15 @@ func (w *world) oracle(forecast predictor.Forecast, c byteForecast) predictor.Fo
 	if floor, ok := w.floor(committed); ok {
 		out.Floor = model.Known(floor)
 	}
-	if !forecast.Loss.IsKnown() {
+	if !predicted.Loss.IsKnown() {
 		return out
 	}
 	out.Loss = model.Known(model.Forever)
 	if next, ok := w.group.nextRun(w.now); ok && next < due.of(committed) {
 		return out
 	}
-	if state, _ := forecast.State.Get(); state != predictor.CaughtUp {
-		perSecond, _ := forecast.Inputs.Pace.Get()
+	if state, _ := predicted.State.Get(); state != forecast.CaughtUp {
+		perSecond, _ := predicted.Inputs.Pace.Get()
 		out.Loss = model.Known(due.overtake(w.now, committed, perSecond/1000, w.log.End(), w.rate()))
 	}
 	return out

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/backtest/track"
 )
 
@@ -121,9 +121,9 @@ func TestLabelsOfAGroupThatStops(t *testing.T) {
 		if gone != loss {
 			t.Fatalf("at %v: deleted at %v, lost at %v", at.Duration(), gone, loss)
 		}
-		want := predictor.Stalled
+		want := forecast.Stalled
 		if poll.At >= loss {
-			want = predictor.Lost
+			want = forecast.Lost
 		}
 		if at > after+3*minute && (len(poll.States) != 1 || poll.States[0] != want) {
 			t.Errorf("at %v: states %v", at.Duration(), poll.States)
@@ -147,7 +147,7 @@ func TestLabelsOfAHealthyGroup(t *testing.T) {
 		if left := gone.Sub(poll.At); !ok || left < hour || left > 72*minute {
 			t.Errorf("the log end offset is deleted after %v", left.Duration())
 		}
-		if len(poll.States) != 1 || poll.States[0] != predictor.CaughtUp {
+		if len(poll.States) != 1 || poll.States[0] != forecast.CaughtUp {
 			t.Errorf("states %v", poll.States)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Track records one pair (group and partition) through one episode.
@@ -53,7 +53,7 @@ type Poll struct {
 	Seen  Seen
 	// Said is the exporter's forecast. Knowing is the forecast of an oracle that knows the segments' base offsets
 	// and the times of retention checks, but not the future.
-	Said, Knowing predictor.Forecast
+	Said, Knowing forecast.Forecast
 	// Severity is the severity of the exporter's verdict: "critical", "warning" or "". If it is unknown, the scorer
 	// makes a verdict from Said alone.
 	Severity model.Maybe[string]
@@ -66,7 +66,7 @@ type Poll struct {
 	// unknown if the episode ended first.
 	Loss model.Maybe[model.Instant]
 	// States lists the states that count as correct at this poll.
-	States []predictor.State
+	States []forecast.State
 	// Surge says how much traffic rose, and is set only if the floor was later than Gone. It is the ratio of two byte
 	// rates: the highest in any poll interval until Gone, and the highest that the exporter could have known. The
 	// exporter knows rates from its polls and, for the time before its start, from the time index at a resolution of

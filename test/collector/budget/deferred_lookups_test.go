@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -129,7 +130,7 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 }
 
 // checkAgainstLog checks the floor and the used ratio against the timestamp of the pair's next record.
-func (c *scripted) checkAgainstLog(f *predictor.Forecast, now model.Instant) {
+func (c *scripted) checkAgainstLog(f *forecast.Forecast, now model.Instant) {
 	c.t.Helper()
 	o, committed := f.Position.Get()
 	if !committed {
@@ -146,7 +147,7 @@ func (c *scripted) checkAgainstLog(f *predictor.Forecast, now model.Instant) {
 }
 
 // compare checks that f has the verdict and the known values of a forecast made without deferral.
-func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
+func (c *scripted) compare(f, want *forecast.Forecast, now model.Instant) {
 	c.t.Helper()
 	got, expected := min(nearness.Of(*f, now), nearness.Unknown), min(nearness.Of(*want, now), nearness.Unknown) // the last two raise no alert
 	// With deferral, committed offsets are looked up first, so a lag may show sooner.
@@ -155,7 +156,7 @@ func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
 	borderline := min(got, expected) == nearness.Warning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
 		max(f.Used.Or(0), want.Used.Or(0)) > 0.5 && f.Used.Or(1) <= 0.501
 	// A member has five minutes for its first commit. Polls show that these have not passed, where lookups date the records too early.
-	awaitsCommit := expected == nearness.Later && f.Status == predictor.StatusNeverCommitted && f.UsedFor.Or(hour) <= hour/12+pollInterval
+	awaitsCommit := expected == nearness.Later && f.Status == forecast.StatusNeverCommitted && f.UsedFor.Or(hour) <= hour/12+pollInterval
 	if got != expected && !sooner && !borderline && !awaitsCommit {
 		c.t.Errorf("poll %d, %v: level %v, want %v", c.polls, f.Key, got, expected)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -53,7 +54,7 @@ func (c *scripted) moveBack(speed model.Millis) {
 // firstVerdict holds the first poll of an incident, from 1, that showed each value of a pair; 0 if none did.
 type firstVerdict struct{ used, timestamp, stopped, loss, warning int }
 
-func (v *firstVerdict) observe(f *predictor.Forecast, now model.Instant, poll int) {
+func (v *firstVerdict) observe(f *forecast.Forecast, now model.Instant, poll int) {
 	for first, shown := range map[*int]bool{
 		&v.used: f.Used.IsKnown(), &v.timestamp: f.NextStamp.IsKnown(), &v.stopped: f.Stopped.IsKnown(), &v.loss: f.Loss.IsKnown(),
 		&v.warning: nearness.Of(*f, now) <= nearness.Warning,

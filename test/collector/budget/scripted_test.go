@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 const (
@@ -65,7 +66,7 @@ func (c *scripted) offsetAt(t model.Instant) model.Offset {
 func (c *scripted) elapsed() model.Millis { return c.now.Sub(firstPoll) }
 
 // run polls n times and returns the last report.
-func (c *scripted) run(n int) (r *predictor.Report) {
+func (c *scripted) run(n int) (r *forecast.Report) {
 	e := engine.New(engine.Config{Predictor: c.predictor, Lookup: c.lookUp, Now: func() model.Instant { return c.now }})
 	for range n {
 		r = e.Step(c.t.Context(), engine.Input{Snapshot: c.snapshot(), Searches: e.SearchesForPoll(c.polls, c.partitions)}).Report

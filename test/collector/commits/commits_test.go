@@ -12,7 +12,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -188,7 +188,7 @@ func TestConsumptionRateIsKnownAtFirstPoll(t *testing.T) {
 	}
 	first := watch.NewAs(t, c.Addresses(), time.Second, func(config *collector.Config) { config.OffsetsTopic = true }).Poll(ctx)
 	f, _ := first.Pair("reader", "kept")
-	if state, ok := f.State.Get(); !ok || state != predictor.Progressing {
+	if state, ok := f.State.Get(); !ok || state != forecast.Progressing {
 		t.Errorf("state is %v (known %v), want progressing", state, ok)
 	}
 	if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 0.7*step || rate > 1.2*step {

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -71,14 +71,14 @@ func (e *expiries) poll(ctx context.Context, length time.Duration) {
 			if at, ok := e.last.Report.Groups[group].OffsetsExpire.Get(); ok && at != model.Forever {
 				e.predicted[group] = at
 			}
-			if _, seen := e.expired[group]; !seen && e.reason(group) == predictor.ExpiredPosition {
+			if _, seen := e.expired[group]; !seen && e.reason(group) == forecast.ExpiredPosition {
 				e.expired[group] = e.last.Snapshot.At
 			}
 		}
 	}
 }
 
-func (e *expiries) reason(group string) predictor.Reason {
+func (e *expiries) reason(group string) forecast.Reason {
 	f, ok := e.last.Pair(group, "kept")
 	if !ok {
 		return 0
@@ -102,7 +102,7 @@ func (e *expiries) check(groups ...string) {
 			e.t.Errorf("%s: offsets expired %d ms before the predicted time", group, predicted.Sub(expired))
 		case expired.Sub(predicted) > slack:
 			e.t.Errorf("%s: offsets expired %d ms after the predicted time", group, expired.Sub(predicted))
-		case e.reason(group) != predictor.ExpiredPosition:
+		case e.reason(group) != forecast.ExpiredPosition:
 			e.t.Errorf("%s: reason is %v after its offsets expired", group, e.reason(group))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -54,11 +54,11 @@ func atTheStart(t *testing.T, c *kafkatest.Cluster) {
 		start   int64
 		fetched error
 		lost    int64
-		reason  predictor.Reason
+		reason  forecast.Reason
 	}{
-		{9, nil, 0, predictor.NotEnoughHistory},
-		{10, nil, 0, predictor.NotEnoughHistory},
-		{11, kerr.OffsetOutOfRange, 0, predictor.SingleOffsetGap},
+		{9, nil, 0, forecast.NotEnoughHistory},
+		{10, nil, 0, forecast.NotEnoughHistory},
+		{11, kerr.OffsetOutOfRange, 0, forecast.SingleOffsetGap},
 		{12, kerr.OffsetOutOfRange, 2, 0},
 	} {
 		c.Must(c.DeleteRecords(ctx, topic, 0, step.start))
@@ -68,14 +68,14 @@ func atTheStart(t *testing.T, c *kafkatest.Cluster) {
 		f := pair(ctx, t, w, topic, topic)
 		state, _ := f.State.Get()
 		reason, _ := f.Reason.Get()
-		if f.LostOffsets != step.lost || (state == predictor.Lost) != (step.lost > 0) || reason != step.reason {
+		if f.LostOffsets != step.lost || (state == forecast.Lost) != (step.lost > 0) || reason != step.reason {
 			t.Errorf("log start %d: %d offsets lost, state %v, reason %v", step.start, f.LostOffsets, state, reason)
 		}
 	}
 }
 
 // pair polls once and returns a group's forecast.
-func pair(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) predictor.Forecast {
+func pair(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Forecast {
 	t.Helper()
 	f, ok := w.Poll(ctx).Pair(group, topic)
 	if !ok {
@@ -102,7 +102,7 @@ func atTheEnd(t *testing.T, c *kafkatest.Cluster) {
 	}
 	f := pair(ctx, t, w, topic, topic)
 	loss, ok := f.Loss.Get()
-	if state, _ := f.State.Get(); state != predictor.CaughtUp || f.LostOffsets != 0 || !ok || loss != model.Forever {
+	if state, _ := f.State.Get(); state != forecast.CaughtUp || f.LostOffsets != 0 || !ok || loss != model.Forever {
 		t.Errorf("state %v, %d offsets lost, loss %v (%t)", state, f.LostOffsets, loss, ok)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/kinds"
 	"kafka-retention-exporter/test/helpers/watch"
@@ -73,7 +73,7 @@ func TestEachKindOfGroup(t *testing.T) {
 	c.Must(c.DeleteRecords(ctx, done, 0, kindLogStart))
 	lost := awaitAll(ctx, t, w, all, func(s watch.Sight, k kind) bool {
 		f, _ := s.Pair(k.name, k.name)
-		return f.State == model.Known(predictor.Lost)
+		return f.State == model.Known(forecast.Lost)
 	})
 	for i, k := range all {
 		t.Run(allKinds()[i].name+" loses", func(t *testing.T) { checkLost(t, lost, k) })

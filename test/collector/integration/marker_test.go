@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -35,7 +35,7 @@ func TestMarkerIsNoLoss(t *testing.T) {
 	remote.Poll(ctx)
 	c.Must(c.DeleteRecords(ctx, within, 0, 2))
 	notLost(ctx, t, withFiles, onMarker, within)
-	if reason := reasonOf(ctx, t, remote, onMarker, within); reason != predictor.SingleOffsetGap {
+	if reason := reasonOf(ctx, t, remote, onMarker, within); reason != forecast.SingleOffsetGap {
 		t.Errorf("without files the gap at a marker is %v", reason)
 	}
 	c.Must(c.DeleteRecords(ctx, within, 0, 3))
@@ -66,13 +66,13 @@ func transactions(ctx context.Context, c *kafkatest.Cluster, topic string, n int
 }
 
 // settledForecast polls twice, so that the files and the API show the same log start.
-func settledForecast(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) predictor.Forecast {
+func settledForecast(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Forecast {
 	t.Helper()
 	w.Poll(ctx)
 	return pair(ctx, t, w, group, topic)
 }
 
-func reasonOf(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) predictor.Reason {
+func reasonOf(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Reason {
 	t.Helper()
 	reason, _ := settledForecast(ctx, t, w, group, topic).Reason.Get()
 	return reason
@@ -82,7 +82,7 @@ func notLost(ctx context.Context, t *testing.T, w *watch.Watch, group, topic str
 	t.Helper()
 	f := settledForecast(ctx, t, w, group, topic)
 	state, _ := f.State.Get()
-	if reason, _ := f.Reason.Get(); f.LostOffsets != 0 || state == predictor.Lost || reason == predictor.SingleOffsetGap || !f.Stopped.IsKnown() {
+	if reason, _ := f.Reason.Get(); f.LostOffsets != 0 || state == forecast.Lost || reason == forecast.SingleOffsetGap || !f.Stopped.IsKnown() {
 		t.Errorf("%s on %s: %d lost, state %v, reason %v, loss time if stopped %v", group, topic, f.LostOffsets, state, reason, f.Stopped)
 	}
 }

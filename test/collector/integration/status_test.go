@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query/answers"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/nearness"
@@ -28,7 +28,7 @@ func joinAndCommit(ctx context.Context, c *kafkatest.Cluster, group, topic strin
 	}
 }
 
-func awaitStatus(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string, want predictor.Status) {
+func awaitStatus(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string, want forecast.Status) {
 	t.Helper()
 	for {
 		f, _ := w.Poll(ctx).Pair(group, topic)
@@ -76,7 +76,7 @@ func TestAbortedTransactionAtTheEndOfALogIsNoLoss(t *testing.T) {
 				dirs = []string{c.Broker(1).LogDir()}
 			}
 			w := newWatch(t, c, dirs...)
-			awaitStatus(ctx, t, w, group, topic, predictor.StatusRemainder)
+			awaitStatus(ctx, t, w, group, topic, forecast.StatusRemainder)
 			member.Close()
 			c.Must(c.DeleteRecords(ctx, topic, 0, end))
 			if f := settledForecast(ctx, t, w, group, topic); f.LostOffsets != 0 || nearness.Of(f, watch.Now()) != tc.want {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -134,7 +134,7 @@ func (s *recording) loss(t *testing.T, topic string, offset int64) kafkatest.Cha
 }
 
 // pair is the forecast for a group that has committed.
-func (s observation) pair(t *testing.T, group, topic string) predictor.Forecast {
+func (s observation) pair(t *testing.T, group, topic string) forecast.Forecast {
 	t.Helper()
 	f, ok := s.Pair(group, topic)
 	if !ok {

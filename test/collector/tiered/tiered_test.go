@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
@@ -65,7 +65,7 @@ func lostByLogStart(t *testing.T, s *recording) {
 	for _, one := range s.polls {
 		f := one.pair(t, "early", "aged")
 		state, _ := f.State.Get()
-		lost := state == predictor.Lost
+		lost := state == forecast.Lost
 		switch {
 		case one.done.Before(loss.After):
 			if one.tiers["aged"].local > early {
@@ -141,7 +141,7 @@ func sizesUnreadable(t *testing.T, s *recording) {
 			}
 			f := one.pair(t, "early", topic)
 			lag, _ := f.Lag.Get()
-			if reason, ok := f.Reason.Get(); !ok || reason != predictor.SizeUnreadable {
+			if reason, ok := f.Reason.Get(); !ok || reason != forecast.SizeUnreadable {
 				t.Errorf("%s: reason %v (%t)", topic, reason, ok)
 			}
 			if f.Loss.IsKnown() || f.Stopped.IsKnown() || f.Floor.IsKnown() || lag > 0 && f.Used.IsKnown() {

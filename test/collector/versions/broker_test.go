@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/watch"
 )
@@ -85,7 +85,7 @@ func consumeAndStop(ctx context.Context, c *kafkatest.Cluster, truth *kafkatest.
 type observation struct {
 	at      model.Instant
 	release string
-	predictor.Forecast
+	forecast.Forecast
 }
 
 // watchUntilLost polls until the group's state is lost.
@@ -102,7 +102,7 @@ func watchUntilLost(ctx context.Context, t *testing.T, w *watch.Watch, topic str
 		}
 		release, _ := polled.Snapshot.Brokers[1].Version.Get()
 		observed = append(observed, observation{polled.Report.At, release, f})
-		if state, _ := f.State.Get(); state == predictor.Lost {
+		if state, _ := f.State.Get(); state == forecast.Lost {
 			return observed
 		}
 	}

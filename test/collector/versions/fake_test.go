@@ -17,7 +17,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/kfaketest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -61,7 +61,7 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 	}
 	now := func() model.Instant { return model.InstantOf(time.Now()) }
 	source, pred := core.Collector, core.Predictor
-	var report *predictor.Report
+	var report *forecast.Report
 	e := engine.New(engine.Config{Predictor: pred, Lookup: source.RecordTimes, Now: now})
 	for i := range int64(20) {
 		for _, name := range []string{"timed", "sized"} {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -102,7 +102,7 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 	}
 	for ctx.Err() == nil {
 		f := forecastOf(t, w.Poll(ctx), "slow", key)
-		if state, _ := f.State.Get(); state == predictor.Lost {
+		if state, _ := f.State.Get(); state == forecast.Lost {
 			if f.LostOffsets != int64(exposed) {
 				t.Errorf("%d records lost, predicted %d", f.LostOffsets, exposed)
 			}
@@ -113,7 +113,7 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 	t.Error("the loss was never noticed")
 }
 
-func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKey) predictor.Forecast {
+func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKey) forecast.Forecast {
 	t.Helper()
 	for _, f := range reporttest.Pairs(s.Report) {
 		if f.Key.Group == group && f.Key.PartitionKey == key {
@@ -121,7 +121,7 @@ func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKe
 		}
 	}
 	t.Fatalf("no forecast for %s on %v; problems: %+v", group, key, s.Snapshot.Problems)
-	return predictor.Forecast{}
+	return forecast.Forecast{}
 }
 
 // awaitLine scrapes until /metrics contains line.

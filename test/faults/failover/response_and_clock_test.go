@@ -12,7 +12,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/test/helpers/watch"
@@ -102,7 +102,7 @@ func clockJumps(ctx context.Context, t *testing.T, c *kafkatest.Cluster) {
 	}
 }
 
-func ordersForecast(s watch.Sight, group string) predictor.Forecast {
+func ordersForecast(s watch.Sight, group string) forecast.Forecast {
 	f, _ := s.Pair(group, "orders")
 	return f
 }
@@ -115,7 +115,7 @@ func checkUnchanged(t *testing.T, before, now watch.Sight, group string) {
 		t.Errorf("%s was at %v with floor %v and %d lost; now at %v with %v and %d", group,
 			was.Position, was.Floor, was.LostOffsets, is.Position, is.Floor, is.LostOffsets)
 	}
-	if !slices.ContainsFunc(reporttest.Pairs(now.Report), func(f predictor.Forecast) bool { return f.Key.Group == group }) {
+	if !slices.ContainsFunc(reporttest.Pairs(now.Report), func(f forecast.Forecast) bool { return f.Key.Group == group }) {
 		t.Errorf("no forecast for %s", group)
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -70,7 +72,7 @@ func (s *Source) Requests() map[string]int64 { return maps.Clone(s.RequestCounts
 type Predictor struct {
 	ReportFunc  func(s *model.Snapshot, now model.Instant) *reporttest.Draft
 	LookupsFunc func() []model.TimeQuestion
-	LogsFunc    func(topic string, now model.Instant) []predictor.Log
+	LogsFunc    func(topic string, now model.Instant) []forecast.Log
 	last        *model.Snapshot
 	State       predictor.Saved
 	Restored    []predictor.Saved
@@ -104,7 +106,7 @@ func (p *Predictor) Save() predictor.Saved { return p.State }
 func (p *Predictor) Restore(m predictor.Saved) { p.Restored = append(p.Restored, m) }
 
 // Logs implements engine.Predictor.
-func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {
+func (p *Predictor) Logs(topic string, now model.Instant) []forecast.Log {
 	if p.LogsFunc == nil {
 		return nil
 	}
@@ -112,7 +114,7 @@ func (p *Predictor) Logs(topic string, now model.Instant) []predictor.Log {
 }
 
 // LogsWithoutReaders implements engine.Predictor.
-func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []forecast.Log {
 	return p.Logs(topic, now)
 }
 
@@ -120,20 +122,20 @@ func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []predic
 func (p *Predictor) ObserveSamples([]model.OffsetSample) (lost bool) { return false }
 
 // Revise implements engine.Predictor.
-func (p *Predictor) Revise(predictor.Rules, []predictor.LossRecord) {}
+func (p *Predictor) Revise(predictor.Rules, []losses.Record) {}
 
 // CatchUp implements engine.Predictor.
 func (p *Predictor) CatchUp(int) []model.TimeQuestion { return nil }
 
 // ReportUnder implements engine.Predictor.
-func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *predictor.TopicReport {
-	return &predictor.TopicReport{At: now}
+func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *forecast.TopicReport {
+	return &forecast.TopicReport{At: now}
 }
 
 // Learn implements engine.Predictor.
 func (p *Predictor) Learn(a []model.TimeAnswer) { p.Learned.Add(int64(len(a))) }
 
 // Report implements engine.Predictor.
-func (p *Predictor) Report(now model.Instant) *predictor.Report {
+func (p *Predictor) Report(now model.Instant) *forecast.Report {
 	return p.ReportFunc(p.last, now).Pack()
 }

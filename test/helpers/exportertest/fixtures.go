@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -48,25 +48,25 @@ func SimpleReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report.Pairs = append(report.Pairs, simpleForecast(s, name, key, commit, now))
 		}
 	}
-	slices.SortFunc(report.Pairs, func(a, b predictor.Forecast) int {
+	slices.SortFunc(report.Pairs, func(a, b forecast.Forecast) int {
 		return cmp.Or(strings.Compare(a.Key.Group, b.Key.Group), a.Key.PartitionKey.Compare(b.Key.PartitionKey))
 	})
 	return report
 }
 
-func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, commit model.Read[model.Commit], now model.Instant) predictor.Forecast {
+func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, commit model.Read[model.Commit], now model.Instant) forecast.Forecast {
 	p := s.Partitions[key]
 	committed, _ := commit.Get()
 	positionAt, _ := commit.At()
 	end, _ := p.End.Get()
 	endAt, _ := p.End.At()
 	loss := now + 3_600_000
-	return predictor.Forecast{
-		Key: model.PairKey{Group: group, PartitionKey: key}, State: model.Known(predictor.Progressing),
+	return forecast.Forecast{
+		Key: model.PairKey{Group: group, PartitionKey: key}, State: model.Known(forecast.Progressing),
 		Position: model.Known(committed.Offset), Lag: model.Known(end - committed.Offset),
 		NextStamp: model.Known(now - 60_000), Used: model.Known(0.25),
 		Loss: model.Known(loss), Earliest: model.Known(loss - 60_000), Latest: model.Known(loss + 60_000),
-		Stopped: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(predictor.ByTime),
+		Stopped: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(forecast.ByTime),
 		PositionAt: model.Known(positionAt), InputsAt: model.Known(min(endAt, positionAt)),
 	}
 }
@@ -128,7 +128,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	atRisk := simpleForecast(s, "billing", key, s.Groups["billing"].Offsets[key], now)
 	atRisk.FailoverExposed = model.Known(model.Offset(7))
 	caughtUp := atRisk
-	caughtUp.Key.Group, caughtUp.State = "archive", model.Known(predictor.CaughtUp)
+	caughtUp.Key.Group, caughtUp.State = "archive", model.Known(forecast.CaughtUp)
 	caughtUp.Position, caughtUp.Lag, caughtUp.Used = model.Known(model.Offset(100)), model.Known(model.Offset(0)), model.Known(0.0)
 	caughtUp.FailoverExposed = model.Known(model.Offset(0))
 	caughtUp.NextStamp = model.Maybe[model.Instant]{}
@@ -137,7 +137,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	caughtUp.Loss, caughtUp.Earliest, caughtUp.Latest, caughtUp.Stopped = never, never, never, never
 	caughtUp.Closest = model.Known(model.Millis(7_200_000))
 	lost := atRisk
-	lost.Key.Group, lost.State = "reports", model.Known(predictor.Lost)
+	lost.Key.Group, lost.State = "reports", model.Known(forecast.Lost)
 	lost.Position, lost.Lag, lost.Used, lost.LostOffsets = model.Known(model.Offset(4)), model.Known(model.Offset(90)), model.Known(1.25), 6
 	lost.SkippedOffsets = 20
 	lost.LastLost = model.Known(now - 500)
@@ -145,32 +145,32 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	lost.Loss, lost.Earliest, lost.Latest, lost.Stopped, lost.Floor = gone, gone, gone, gone, gone
 	moved := lost
 	moved.Key.Group, moved.Unsubscribed = "moved", true
-	moved.Status, moved.Unconsumed = predictor.StatusLeft, predictor.Unconsumed{Offsets: lost.Lag, Deadline: gone, Deleted: true}
+	moved.Status, moved.Unconsumed = forecast.StatusLeft, forecast.Unconsumed{Offsets: lost.Lag, Deadline: gone, Deleted: true}
 	lost.StaleAge = model.Known(model.Millis(600_000))
-	none := predictor.Forecast{Key: model.PairKey{Group: "fresh", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)}
-	expired := predictor.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(predictor.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40)), LooksUnused: true}
+	none := forecast.Forecast{Key: model.PairKey{Group: "fresh", PartitionKey: key}, Reason: model.Known(forecast.NoCommit)}
+	expired := forecast.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(forecast.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40)), LooksUnused: true}
 	silent := atRisk
 	silent.Key = model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "secret"}}
 	silent.InputsAt = model.Known(now - 90_001)
 	return &reporttest.Draft{
-		At: now, Pairs: []predictor.Forecast{caughtUp, atRisk, silent, none, moved, lost, expired},
-		Audit: predictor.Audit{
-			Deadlines: 12, BandHits: 11, Violations: map[predictor.Cause]int64{predictor.ConfigChanged: 3},
-			Errors: predictor.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
-			Recent: predictor.Recent{Scored: 12, Median: model.Known(model.Millis(21_000))},
+		At: now, Pairs: []forecast.Forecast{caughtUp, atRisk, silent, none, moved, lost, expired},
+		Audit: forecast.Audit{
+			Deadlines: 12, BandHits: 11, Violations: map[forecast.Cause]int64{forecast.ConfigChanged: 3},
+			Errors: forecast.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
+			Recent: forecast.Recent{Scored: 12, Median: model.Known(model.Millis(21_000))},
 		},
-		UnknownGroups: map[string]predictor.Reason{"shared": predictor.UnsupportedGroup},
-		Groups: map[string]predictor.GroupOutlook{
+		UnknownGroups: map[string]forecast.Reason{"shared": forecast.UnsupportedGroup},
+		Groups: map[string]forecast.GroupOutlook{
 			"billing": {OffsetsExpire: model.Known(model.Forever)},
 			"archive": {OffsetsExpire: model.Known(now + 86_400_000)}, // not in the snapshot, so it gets no series
 		},
-		Replicas: map[model.PartitionKey]predictor.ReplicaOutlook{{Topic: "orders"}: {
+		Replicas: map[model.PartitionKey]forecast.ReplicaOutlook{{Topic: "orders"}: {
 			Next: model.Known(now + 90_500), Segments: 2, Bytes: 4096, Offsets: 40,
 			Blocker: model.Known(model.Offset(10)), Newest: model.Known(now - 10),
 		}},
-		Partitions: map[model.PartitionKey]predictor.Outlook{
+		Partitions: map[model.PartitionKey]forecast.Outlook{
 			{Topic: "orders"}: {
-				Basis:        predictor.TimeOnly | predictor.Arrival,
+				Basis:        forecast.TimeOnly | forecast.Arrival,
 				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0), WriteRate: model.Known(10.0),
 				FailoverLogStart: model.Known(model.Offset(67)), Lifetime: model.Known(model.Millis(10_800_500)),
 				Blocker: model.Known(model.Stamped{Offset: 33, Stamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),
@@ -184,13 +184,13 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 // CatchingUp is a report in which each group reads 3 offsets a second of 1 that is written, with a backlog of 7,200.
 func CatchingUp(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := SimpleReport(s, now)
-	report.Partitions = map[model.PartitionKey]predictor.Outlook{}
+	report.Partitions = map[model.PartitionKey]forecast.Outlook{}
 	for i := range report.Pairs {
 		f := &report.Pairs[i]
 		f.Lag, f.Age, f.Loss = model.Known[model.Offset](7200), model.Known[model.Millis](7_200_000), model.Known(model.Forever)
 		f.Earliest, f.Latest, f.Stopped = f.Loss, f.Loss, model.Known(now+22*3_600_000)
 		f.Inputs.RecentRead, f.Inputs.RecentWritten = model.Known(3.0), model.Known(1.0)
-		report.Partitions[f.Key.PartitionKey] = predictor.Outlook{WriteRate: f.Inputs.RecentWritten}
+		report.Partitions[f.Key.PartitionKey] = forecast.Outlook{WriteRate: f.Inputs.RecentWritten}
 	}
 	return report
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -19,17 +19,17 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 	clear(s.Topics)
 	clear(s.Partitions)
 	clear(s.Groups)
-	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{}, Groups: map[string]predictor.GroupOutlook{}}
+	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{}, Groups: map[string]forecast.GroupOutlook{}}
 	for i := range 1000 {
 		topic.Name, topic.Partitions = fmt.Sprintf("topic-%03d", i), partitions
 		group.Name, group.Offsets = fmt.Sprintf("group-%03d", i), map[model.PartitionKey]model.Read[model.Commit]{}
 		s.Topics[topic.Name], s.Groups[group.Name] = topic, group
-		report.Groups[group.Name] = predictor.GroupOutlook{OffsetsExpire: model.Known(model.Forever)}
+		report.Groups[group.Name] = forecast.GroupOutlook{OffsetsExpire: model.Known(model.Forever)}
 		for n := range partitions {
 			key := model.PartitionKey{Topic: topic.Name, Partition: n}
 			partition.Key, pair.Key = key, model.PairKey{Group: group.Name, PartitionKey: key}
 			s.Partitions[key], group.Offsets[key] = partition, commit
-			report.Partitions[key] = predictor.Outlook{NextDeletion: pair.Loss, Lifetime: model.Known[model.Millis](86_400_000)}
+			report.Partitions[key] = forecast.Outlook{NextDeletion: pair.Loss, Lifetime: model.Known[model.Millis](86_400_000)}
 			report.Pairs = append(report.Pairs, pair)
 		}
 	}

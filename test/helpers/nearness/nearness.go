@@ -5,7 +5,7 @@ package nearness
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // Level is smaller for a nearer loss.
@@ -26,7 +26,7 @@ func (l Level) String() string {
 }
 
 // Of returns the level of f at now.
-func Of(f predictor.Forecast, now model.Instant) Level {
+func Of(f forecast.Forecast, now model.Instant) Level {
 	a := f.Assess(now)
 	deadline, known := a.Deadline.Get()
 	horizon := min(model.MillisOf(threshold.PageHorizon), f.Inputs.Lifetime.Or(model.UnlimitedAge)/threshold.PageDivisor)

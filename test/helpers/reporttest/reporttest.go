@@ -3,34 +3,35 @@ package reporttest
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
 )
 
-// Draft is a report that a test can still change. Its fields mean what those of predictor.Report do.
+// Draft is a report that a test can still change. Its fields mean what those of forecast.Report do.
 type Draft struct {
 	At            model.Instant
-	Pairs         []predictor.Forecast
-	Partitions    map[model.PartitionKey]predictor.Outlook
-	Replicas      map[model.PartitionKey]predictor.ReplicaOutlook
-	Groups        map[string]predictor.GroupOutlook
-	UnknownGroups map[string]predictor.Reason
-	Audit         predictor.Audit
+	Pairs         []forecast.Forecast
+	Partitions    map[model.PartitionKey]forecast.Outlook
+	Replicas      map[model.PartitionKey]forecast.ReplicaOutlook
+	Groups        map[string]forecast.GroupOutlook
+	UnknownGroups map[string]forecast.Reason
+	Audit         forecast.Audit
 	Attention     model.Attention
 	Sample        []model.PairKey
-	Losses        []predictor.LossRecord
-	DroppedLosses []predictor.DroppedLosses
+	Losses        []losses.Record
+	DroppedLosses []losses.Dropped
 }
 
 // Pack returns the report that the draft describes.
-func (d Draft) Pack() *predictor.Report {
-	return predictor.Report{
+func (d Draft) Pack() *forecast.Report {
+	return forecast.Report{
 		At: d.At, Replicas: d.Replicas, Groups: d.Groups, UnknownGroups: d.UnknownGroups, Audit: d.Audit,
 		Attention: d.Attention, Sample: d.Sample, Losses: d.Losses, DroppedLosses: d.DroppedLosses,
 	}.With(d.Pairs, d.Partitions)
 }
 
 // Pairs returns all forecasts of a report, in order.
-func Pairs(r *predictor.Report) (all []predictor.Forecast) {
+func Pairs(r *forecast.Report) (all []forecast.Forecast) {
 	for _, f := range r.All() {
 		all = append(all, *f)
 	}
@@ -38,7 +39,7 @@ func Pairs(r *predictor.Report) (all []predictor.Forecast) {
 }
 
 // Outlook returns the outlook of a partition, which is empty if the report has none.
-func Outlook(r *predictor.Report, key model.PartitionKey) predictor.Outlook {
+func Outlook(r *forecast.Report, key model.PartitionKey) forecast.Outlook {
 	o, _ := r.Outlook(key)
 	return o
 }

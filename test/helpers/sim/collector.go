@@ -36,7 +36,7 @@ type Collector struct {
 	Large bool
 	// ReadsFiles is set if it reads the segment files of the first broker, as a sidecar does.
 	ReadsFiles bool
-	// LossRecords, if positive, replaces predictor.MaxLossRecords.
+	// LossRecords, if positive, replaces losses.MaxRecords.
 	LossRecords int
 
 	last model.Snapshot

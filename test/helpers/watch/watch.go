@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -27,7 +27,7 @@ type Watch struct {
 // Sight is one poll's snapshot and report.
 type Sight struct {
 	Snapshot *model.Snapshot
-	Report   *predictor.Report
+	Report   *forecast.Report
 }
 
 // New returns a Watch that expects a poll every interval and refreshes all data each time,
@@ -71,17 +71,17 @@ const rounds = 60
 func (w *Watch) Poll(ctx context.Context) Sight {
 	s := w.source.Poll(ctx, w.now)
 	result := w.engine.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{w.engine.ForecastSearch(rounds)}})
-	return Sight{Snapshot: s, Report: cmp.Or(result.Report, &predictor.Report{At: w.now()})}
+	return Sight{Snapshot: s, Report: cmp.Or(result.Report, &forecast.Report{At: w.now()})}
 }
 
 // Pair returns a group's forecast on partition 0 of a topic; ok is false if there is none.
-func (s Sight) Pair(group, topic string) (f predictor.Forecast, ok bool) {
+func (s Sight) Pair(group, topic string) (f forecast.Forecast, ok bool) {
 	for _, f := range reporttest.Pairs(s.Report) {
 		if f.Key.Group == group && f.Key.Topic == topic && f.Key.Partition == 0 {
 			return f, true
 		}
 	}
-	return predictor.Forecast{}, false
+	return forecast.Forecast{}, false
 }
 
 // Partition returns the snapshot of partition 0 of a topic.

@@ -19,6 +19,7 @@ import (
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/invariants"
 	"kafka-retention-exporter/test/helpers/locked"
@@ -36,7 +37,7 @@ var orders = model.PartitionKey{Topic: "orders"}
 // observation is a forecast and the broker time at which it was made.
 type observation struct {
 	at model.Instant
-	predictor.Forecast
+	forecast.Forecast
 }
 
 // week is a cluster and an exporter that watches it.
@@ -52,7 +53,7 @@ type week struct {
 	end       model.Offset
 	committed map[string]model.Offset
 	observed  map[string][]observation
-	audits    []predictor.Audit // the last audit of each exporter run
+	audits    []forecast.Audit // the last audit of each exporter run
 	restarts  int
 }
 
@@ -62,7 +63,7 @@ type recorder struct {
 	week *week
 }
 
-func (e recorder) Report(now model.Instant) *predictor.Report {
+func (e recorder) Report(now model.Instant) *forecast.Report {
 	r := e.Predictor.Report(now)
 	for _, f := range r.All() {
 		name := f.Key.Group
@@ -76,7 +77,7 @@ func (e recorder) Report(now model.Instant) *predictor.Report {
 func (w *week) watch(ctx context.Context) {
 	config := collector.Default()
 	config.Brokers, config.Dial = w.cluster.Addresses(), w.cluster.Dial
-	w.audits = append(w.audits, predictor.Audit{})
+	w.audits = append(w.audits, forecast.Audit{})
 	logger := slog.New(slog.NewTextHandler(&w.log, nil))
 	r, err := app.NewWithHooks(exporter.Config{Cluster: config, PollInterval: w.poll, ClockTolerance: clockSkew, StateFile: w.file}, logger, app.Hooks{
 		Clock:         func() time.Time { return time.Now().Add(clockSkew) },
@@ -259,9 +260,9 @@ func (w *week) checkFloors() {
 	}
 }
 
-func isLost(f predictor.Forecast) bool {
+func isLost(f forecast.Forecast) bool {
 	s, _ := f.State.Get()
-	return s == predictor.Lost
+	return s == forecast.Lost
 }
 
 // checkLive requires that no loss is ever forecast for the group that keeps up.
@@ -292,7 +293,7 @@ func (w *week) checkStopped() {
 			continue
 		}
 		state, _ := f.State.Get()
-		if !ok || state != predictor.Stalled {
+		if !ok || state != forecast.Stalled {
 			w.t.Errorf("at %v, %v after it stopped: state %v, loss time if stopped %v", f.at, f.at.Sub(stopped).Duration(), f.State, f.Stopped)
 			return
 		}
@@ -326,7 +327,7 @@ func (w *week) checkNightly() {
 		finite = finite && at < f.at.Add(model.MillisOf(retention)) // during a run, the current rate may imply a loss days ahead
 		if f.at > known && f.at < due {
 			committed, _ = f.Position.Get()
-			if state, _ := f.State.Get(); state != predictor.Batch || finite {
+			if state, _ := f.State.Get(); state != forecast.Batch || finite {
 				w.t.Fatalf("at %v, on time, the job is %v and loses records at %v", f.at, f.State, f.Loss)
 			}
 		}

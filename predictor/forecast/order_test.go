@@ -1,4 +1,4 @@
-package predictor
+package forecast
 
 import (
 	"slices"
@@ -9,11 +9,7 @@ import (
 
 // A sidecar watches only the partitions that its broker leads.
 func TestRankFindsEachWatchedPartition(t *testing.T) {
-	var x index
-	for _, key := range []model.PartitionKey{{Topic: "a"}, {Topic: "a", Partition: 2}, {Topic: "b", Partition: 1}, {Topic: "c"}, {Topic: "c", Partition: 1}} {
-		x.sorted = append(x.sorted, &partition{key: key})
-	}
-	order := x.order()
+	order := NewPartitionOrder([]model.PartitionKey{{Topic: "a"}, {Topic: "a", Partition: 2}, {Topic: "b", Partition: 1}, {Topic: "c"}, {Topic: "c", Partition: 1}})
 	for _, topic := range []string{"a", "b", "c", "other"} {
 		for n := int32(-1); n < 7; n++ {
 			key := model.PartitionKey{Topic: topic, Partition: n}

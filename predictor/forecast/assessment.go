@@ -1,10 +1,11 @@
-package predictor
+package forecast
 
 import (
 	"slices"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
+	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // Assessment says when a group loses records on a partition.
@@ -29,7 +30,7 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 		// without a Status. Assess it as a group that has left the topic.
 		left := *f
 		left.Status = StatusLeft
-		left.Unconsumed = f.unconsumed()
+		left.Unconsumed = f.AsUnconsumed()
 		return left.Assess(now)
 	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
@@ -39,15 +40,15 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 	case !expected:
 		a.Deadline = f.Unconsumed.Deadline
 		a.Deleted = f.Unconsumed.Deleted
-	case rateUnknown && (f.Stopped == never() || f.barelyBehind(now)):
-		a.Deadline = never()
+	case rateUnknown && (f.Stopped == Never() || f.BarelyBehind(now)):
+		a.Deadline = Never()
 	case rateUnknown:
 		a.Deadline = f.Stopped
 		a.IfStopped = true
 	}
 	// TimeOnly means that retention.bytes is set but was ignored, because the log's size is unknown.
 	if expected && f.Basis.Has(TimeOnly) {
-		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
+		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.BarelyBehind(now)
 	}
 	return a
 }
@@ -73,10 +74,10 @@ func (f *Forecast) LostRecently(now model.Instant) bool {
 	return hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired()
 }
 
-// barelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
+// BarelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
 // of retention that the lag takes up, and f.NextStamp dates the next unread record.
-func (f *Forecast) barelyBehind(now model.Instant) bool {
-	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextStamp.Or(now)) <= commitLagAge
+func (f *Forecast) BarelyBehind(now model.Instant) bool {
+	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextStamp.Or(now)) <= CommitLagAge
 }
 
 // Missing returns why there is no forecast for a group that may have unread records, like WhyNoForecast. In addition,
@@ -128,3 +129,30 @@ func (r *Report) UnreadableGroups() (names []string) {
 	slices.Sort(names)
 	return names
 }
+
+// Never returns the known time model.Forever, which says that an event will not happen.
+func Never() model.Maybe[model.Instant] { return model.Known(model.Forever) }
+
+// RetentionNeeded returns the least retention.ms and retention.bytes that would keep all that the group has not read, including
+// what is deleted already. Each is 0 if it is unknown.
+func (f *Forecast) RetentionNeeded(now model.Instant) (age model.Millis, bytes model.Bytes) {
+	age, bytes = max(0, f.Age.Or(0)-f.AgeMargin), f.Inputs.BytesUnread.Or(0)
+	// Polls date a record more closely than lookups, so its timestamp counts only if that is clearly older.
+	precision := f.Inputs.RetentionMs.Or(0) / retention.FineDivisor
+	if byTimestamp, dated := model.RecordAge(f.NextStamp.Or(now), now); dated && byTimestamp > f.Age.Or(0)+f.AgeMargin+precision {
+		age = byTimestamp
+	}
+	deleted := f.Inputs.LogStart.Or(0) - f.Position.Or(0)
+	if f.State == model.Known(Lost) && deleted > 0 {
+		age = max(age, now.Sub(f.ProgressAt.Or(now)))
+		bytes = model.Saturate[model.Bytes](float64(bytes) * (1 + float64(deleted)/float64(max(1, f.Lag.Or(0)))))
+	}
+	return age, bytes
+}
+
+// CommitLagAge is the age that unread records may reach between two commits of a healthy consumer. It is the
+// default of max.poll.interval.ms.
+const CommitLagAge = model.Millis(5 * 60_000)
+
+// commitLagRatio is the share of retention that the lag of a healthy consumer may take up between two commits.
+const commitLagRatio = 0.1

@@ -1,4 +1,4 @@
-package predictor
+package forecast
 
 import (
 	"math"

@@ -1,4 +1,4 @@
-package predictor
+package forecast
 
 import (
 	"bytes"
@@ -14,7 +14,7 @@ import (
 type packedReport struct {
 	at         model.Instant
 	groups     []packedGroup
-	partitions partitionOrder
+	partitions PartitionOrder
 
 	pairs     []packedPair
 	forecasts []byte
@@ -121,7 +121,7 @@ func pack(at model.Instant, pairs []Forecast, outlooks map[model.PartitionKey]Ou
 		keys = append(keys, pairs[i].Key.PartitionKey)
 	}
 	slices.SortFunc(keys, model.PartitionKey.Compare)
-	p := packedReport{at: at, partitions: partitionOrder{keys: slices.Compact(keys)}}
+	p := packedReport{at: at, partitions: PartitionOrder{keys: slices.Compact(keys)}}
 
 	forecasts := newForecastRows(at, len(p.partitions.keys), 0)
 	for i := range pairs {
@@ -148,57 +148,63 @@ func pack(at model.Instant, pairs []Forecast, outlooks map[model.PartitionKey]Ou
 	return p
 }
 
-// packer stores the forecasts and outlooks of an index as rows of bytes, in the order in which they are computed.
-type packer struct {
+// PackedSizes are the bytes that the rows of a packed report take.
+type PackedSizes struct{ forecasts, outlooks int }
+
+// Packer writes the rows of a packed report.
+type Packer struct {
 	report    *packedReport
-	index     *index
+	sizes     *PackedSizes
+	lastGroup *model.Group
 	forecasts *forecastRows
 	outlooks  rows.Coder
 }
 
-// newPacker attaches a packed report for the index's entries to r, and returns the writer that fills in its rows.
-func newPacker(r *Report, x *index) *packer {
-	packed := &r.packed
-	*packed = packedReport{
+// NewPacker attaches packed storage for the given numbers of groups and pairs to r, and returns the writer that fills
+// it. sizes holds those of the last report, and Finish updates it.
+func NewPacker(r *Report, partitions *PartitionOrder, groups, pairs int, sizes *PackedSizes) *Packer {
+	r.packed = packedReport{
 		at:          r.At,
-		partitions:  *x.order(),
-		groups:      make([]packedGroup, 0, len(x.groups)),
-		pairs:       make([]packedPair, len(x.entries)),
-		outlookRows: make([]uint32, len(x.sorted)),
+		partitions:  *partitions,
+		groups:      make([]packedGroup, 0, groups),
+		pairs:       make([]packedPair, 0, pairs),
+		outlookRows: make([]uint32, len(partitions.keys)),
 	}
-	for i, e := range x.entries {
-		startsGroup := i == 0 || e.group != x.entries[i-1].group
-		if startsGroup {
-			packed.groups = append(packed.groups, packedGroup{e.group.Name, e.group.State, e.group.Kind})
-		}
-		packed.pairs[i] = packedPair{group: int32(len(packed.groups) - 1), partition: int32(e.part.rank)}
-	}
-	return &packer{
-		report:    packed,
-		index:     x,
-		forecasts: newForecastRows(r.At, len(x.sorted), withRoom(x.forecastBytes)),
-		outlooks:  rows.Writer(withRoom(x.outlookBytes), r.At),
+	return &Packer{
+		report:    &r.packed,
+		sizes:     sizes,
+		forecasts: newForecastRows(r.At, len(partitions.keys), rows.WithRoom(sizes.forecasts)),
+		outlooks:  rows.Writer(rows.WithRoom(sizes.outlooks), r.At),
 	}
 }
 
-// withRoom returns the buffer capacity for rows that took size bytes in the last report. It leaves some room to grow.
-func withRoom(size int) int { return size + size/16 }
+// AddPair appends the pair of g on the partition with the given rank. Pairs must be added in the report's order.
+func (w *Packer) AddPair(g *model.Group, rank int) {
+	packed := w.report
+	if g != w.lastGroup {
+		packed.groups = append(packed.groups, packedGroup{g.Name, g.State, g.Kind})
+		w.lastGroup = g
+	}
+	packed.pairs = append(packed.pairs, packedPair{group: int32(len(packed.groups) - 1), partition: int32(rank)})
+}
 
-func (w *packer) setPair(i int32, f *Forecast) {
+// SetPair stores the forecast of the pair that was added at position i.
+func (w *Packer) SetPair(i int32, f *Forecast) {
 	pair := &w.report.pairs[i]
 	pair.row = w.forecasts.add(pair.partition, f)
 }
 
-func (w *packer) setOutlook(part *partition, o Outlook) {
-	w.report.outlookRows[part.rank] = w.outlooks.Len()
+// SetOutlook stores the outlook of the partition with the given rank.
+func (w *Packer) SetOutlook(rank int, o Outlook) {
+	w.report.outlookRows[rank] = w.outlooks.Len()
 	o.code(&w.outlooks)
 }
 
-// finish moves the rows into the report, and stores their sizes so that the next report can allocate its buffers once.
-func (w *packer) finish() {
+// Finish moves the rows into the report, and stores their sizes so that the next report can allocate its buffers once.
+func (w *Packer) Finish() {
 	w.report.forecasts = w.forecasts.finish()
 	w.report.outlooks = w.outlooks.Finish()
-	w.index.forecastBytes, w.index.outlookBytes = len(w.report.forecasts), len(w.report.outlooks)
+	*w.sizes = PackedSizes{len(w.report.forecasts), len(w.report.outlooks)}
 }
 
 // code encodes the forecast into c, or decodes it from c if c is a reader. It covers all fields but Key and the group's

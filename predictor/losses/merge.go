@@ -1,17 +1,17 @@
-package predictor
+package losses
 
 import (
 	"cmp"
 	"slices"
 )
 
-// merge adds the loss records of another exporter. If both exporters have recorded the same loss, the record with more
+// Merge adds the loss records of another exporter. If both exporters have recorded the same loss, the record with more
 // offsets is kept, under this exporter's ID and detection time.
-func (l *lossRecords) merge(records []LossRecord) {
+func (l *List) Merge(records []Record) {
 	// A group can lose the same offsets twice, so records are matched one to one, oldest first.
-	matched := map[*LossRecord]bool{}
+	matched := map[*Record]bool{}
 	lastOwnID := l.lastID
-	incoming := slices.SortedFunc(slices.Values(records), func(a, b LossRecord) int {
+	incoming := slices.SortedFunc(slices.Values(records), func(a, b Record) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID))
 	})
 	for _, other := range incoming {
@@ -19,7 +19,7 @@ func (l *lossRecords) merge(records []LossRecord) {
 		if slices.ContainsFunc(list, other.isPartOf) {
 			continue
 		}
-		i := slices.IndexFunc(list, func(own *LossRecord) bool { return own.ID <= lastOwnID && !matched[own] && other.sameLoss(own) })
+		i := slices.IndexFunc(list, func(own *Record) bool { return own.ID <= lastOwnID && !matched[own] && other.sameLoss(own) })
 		if i < 0 {
 			l.adopt(other)
 			continue
@@ -35,11 +35,11 @@ func (l *lossRecords) merge(records []LossRecord) {
 			own.Rewound, own.Rewind, own.DoubtedAt = true, other.Rewind, other.DoubtedAt
 		}
 	}
-	l.deleteFunc(func(r *LossRecord) bool { return slices.ContainsFunc(l.byPair[r.Key()], r.isPartOf) })
+	l.deleteFunc(func(r *Record) bool { return slices.ContainsFunc(l.byPair[r.Key()], r.isPartOf) })
 }
 
 // isPartOf reports whether another record of the same pair has r among its merged losses.
-func (r *LossRecord) isPartOf(other *LossRecord) bool {
+func (r *Record) isPartOf(other *Record) bool {
 	if other.Merged == nil || other == r || r.mergeClass() != other.mergeClass() {
 		return false
 	}
@@ -47,13 +47,13 @@ func (r *LossRecord) isPartOf(other *LossRecord) bool {
 }
 
 // adopt inserts a loss record of another exporter. The record keeps its ID, unless this exporter may have used that ID.
-func (l *lossRecords) adopt(r LossRecord) {
+func (l *List) adopt(r Record) {
 	r.ID = max(r.ID, l.lastID+1)
-	l.insert(r)
+	l.Insert(r)
 }
 
 // sameLoss reports whether two records are of one group and log, and their deleted ranges overlap or begin together.
-func (r *LossRecord) sameLoss(other *LossRecord) bool {
+func (r *Record) sameLoss(other *Record) bool {
 	a, b := r.Deleted, other.Deleted
 	overlap := a.From < b.To && b.From < a.To
 	if !overlap && a.From != b.From {

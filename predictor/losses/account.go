@@ -1,9 +1,9 @@
-package predictor
+package losses
 
 import "kafka-retention-exporter/model"
 
-// LossAccount says what has become of the offsets of one loss. Gone, Readable and ReadAgain follow each other in that order.
-type LossAccount struct {
+// Account says what has become of the offsets of one loss. Gone, Readable and ReadAgain follow each other in that order.
+type Account struct {
 	// Gone are the offsets to backfill. The range may be too wide, but never too narrow.
 	Gone OffsetRange
 	// FromTime and ToTime enclose the timestamps of Gone. Each is 0 if it is unknown.
@@ -22,39 +22,39 @@ type LossAccount struct {
 	ReadAgain OffsetRange
 	// InDoubt are those of Gone and Readable that the consumer may have read after all. Doubt gives the reason.
 	InDoubt OffsetRange
-	Doubt   LossDoubt
+	Doubt   Doubt
 	// Skip says what Readable means for alerts, rewinds and rollbacks.
 	Skip Skip
 }
 
-// LossDoubt is why Kafka cannot show whether a consumer has read some offsets. Its values appear in the JSON field "doubt".
-type LossDoubt string
+// Doubt is why Kafka cannot show whether a consumer has read some offsets. Its values appear in the JSON field "doubt".
+type Doubt string
 
-// These are the values of a LossDoubt.
+// These are the values of a Doubt.
 const (
-	NoLossDoubt         LossDoubt = ""
-	DoubtTopicDeleted   LossDoubt = "topic_deleted"   // The group kept up until its topic was deleted.
-	DoubtUnwatched      LossDoubt = "unwatched"       // The group may have caught up while no exporter watched it.
-	DoubtReadOrSkipped  LossDoubt = "read_or_skipped" // Only the consumer's auto.offset.reset shows which.
-	DoubtResetUnproven  LossDoubt = "reset_unproven"  // The consumer may have ignored a tool's reset to the log start.
-	DoubtRewindPending  LossDoubt = "rewind_pending"  // The consumer has not committed since a tool's rewind.
-	DoubtRewindUnproven LossDoubt = "rewind_unproven" // The consumer may have ignored a rewind, or that fell short.
-	DoubtRewindUnknown  LossDoubt = "rewind_unknown"  // An older state file does not say how far a rewind went.
+	NoDoubt             Doubt = ""
+	DoubtTopicDeleted   Doubt = "topic_deleted"   // The group kept up until its topic was deleted.
+	DoubtUnwatched      Doubt = "unwatched"       // The group may have caught up while no exporter watched it.
+	DoubtReadOrSkipped  Doubt = "read_or_skipped" // Only the consumer's auto.offset.reset shows which.
+	DoubtResetUnproven  Doubt = "reset_unproven"  // The consumer may have ignored a tool's reset to the log start.
+	DoubtRewindPending  Doubt = "rewind_pending"  // The consumer has not committed since a tool's rewind.
+	DoubtRewindUnproven Doubt = "rewind_unproven" // The consumer may have ignored a rewind, or that fell short.
+	DoubtRewindUnknown  Doubt = "rewind_unknown"  // An older state file does not say how far a rewind went.
 )
 
 // Account returns what has become of the offsets of a record in a Report.
-func (r *LossRecord) Account() LossAccount {
-	a := LossAccount{
+func (r *Record) Account() Account {
+	a := Account{
 		Gone: r.Deleted, FromTime: r.FromTime, ToTime: r.ToTime, Growing: r.AtGap, Unfollowed: r.Unfollowed,
 		ReadAgain: r.Rewind.ReadAgain, Skip: r.Skip(),
 	}
-	goneTo, goneToTime := r.unreadTo(), r.UnreadToTime
-	if a.Readable = r.unreadInLog(); a.Readable.Len() > 0 {
+	goneTo, goneToTime := r.UnreadTo(), r.UnreadToTime
+	if a.Readable = r.UnreadInLog(); a.Readable.Len() > 0 {
 		a.Growing = true
 		goneTo, goneToTime = a.Readable.From, r.ReadableFromTime
 	}
-	if goneTo > r.jumpStart() {
-		a.Gone = OffsetRange{min(r.Deleted.From, r.jumpStart()), max(r.Deleted.To, goneTo)}
+	if goneTo > r.JumpStart() {
+		a.Gone = OffsetRange{min(r.Deleted.From, r.JumpStart()), max(r.Deleted.To, goneTo)}
 		a.ToTime = goneToTime
 	}
 	if r.Presumed > 0 {
@@ -62,12 +62,12 @@ func (r *LossRecord) Account() LossAccount {
 		a.FromTime = 0 // The recorded timestamp is that of a later offset.
 	}
 
-	inDoubt := OffsetRange{r.jumpStart(), r.unreadTo()}
+	inDoubt := OffsetRange{r.JumpStart(), r.UnreadTo()}
 	if r.Uncertain() {
 		inDoubt = OffsetRange{a.Gone.From, max(r.Deleted.To, inDoubt.To)}
 	}
 	if inDoubt.Len() > 0 {
-		a.InDoubt, a.Doubt = inDoubt, a.Skip.doubt
+		a.InDoubt, a.Doubt = inDoubt, a.Skip.Doubt
 	}
 	if certain := (OffsetRange{a.Gone.From, min(a.Gone.To, inDoubt.From)}); certain.Len() > 0 {
 		a.Certain, a.CertainToTime = certain, r.ToTime
@@ -80,29 +80,29 @@ func (r *LossRecord) Account() LossAccount {
 	return a
 }
 
-// unreadInLog returns the part of Readable to which the consumer is not known to have gone back.
-func (r *LossRecord) unreadInLog() OffsetRange {
-	if unread := (OffsetRange{r.Readable.From, min(r.Readable.To, r.unreadTo())}); unread.Len() > 0 {
+// UnreadInLog returns the part of Readable to which the consumer is not known to have gone back.
+func (r *Record) UnreadInLog() OffsetRange {
+	if unread := (OffsetRange{r.Readable.From, min(r.Readable.To, r.UnreadTo())}); unread.Len() > 0 {
 		return unread
 	}
 	return OffsetRange{}
 }
 
-// jumpStart returns the first offset that was still in the log when the group moved on.
-func (r *LossRecord) jumpStart() model.Offset {
+// JumpStart returns the first offset that was still in the log when the group moved on.
+func (r *Record) JumpStart() model.Offset {
 	if r.Skipped.Len() > 0 {
 		return r.Skipped.From
 	}
 	return r.Deleted.To
 }
 
-// jumpEnd returns the offset up to which the group can have skipped records, or 0 if it has skipped none.
-func (r *LossRecord) jumpEnd() model.Offset { return max(r.Skipped.To, r.JumpedTo) }
+// JumpEnd returns the offset up to which the group can have skipped records, or 0 if it has skipped none.
+func (r *Record) JumpEnd() model.Offset { return max(r.Skipped.To, r.JumpedTo) }
 
-// unreadTo returns the end of the skipped offsets to which the consumer is not known to have gone back.
-func (r *LossRecord) unreadTo() model.Offset {
+// UnreadTo returns the end of the skipped offsets to which the consumer is not known to have gone back.
+func (r *Record) UnreadTo() model.Offset {
 	if r.Rewind.ReadAgain.Len() > 0 {
 		return r.Rewind.ReadAgain.From
 	}
-	return r.jumpEnd()
+	return r.JumpEnd()
 }

@@ -1,4 +1,4 @@
-package predictor
+package losses
 
 // SkipState says what is known of the offsets that a group has jumped over and that are still in the log.
 type SkipState uint8
@@ -48,14 +48,14 @@ var skipRules = [...]struct {
 	SkipRewoundShort:  {forAll, true, forAll},
 }
 
-// Skip is the part of a LossAccount on which alerts, rewinds, rollbacks and the protect command act.
+// Skip is the part of a Account on which alerts, rewinds, rollbacks and the protect command act.
 type Skip struct {
 	State SkipState
 	// WasSuspected is set if more than a commit at the log end pointed to a skip. It stays set when the skip closes.
 	WasSuspected  bool
 	wasOutOfRange bool
 	wasCounted    bool
-	doubt         LossDoubt // Every jump has one, because Kafka does not show what a consumer has fetched.
+	Doubt         Doubt // Every jump has one, because Kafka does not show what a consumer has fetched.
 }
 
 // IsRisk reports whether an alert can be about the skip.
@@ -88,30 +88,30 @@ func (s Skip) Holds(required bool) bool { return s.HoldsRollback() || required &
 func (s Skip) DoubtsTool() bool { return s.State == SkipResetInDoubt || s.State == SkipRewindInDoubt }
 
 // Skip returns Account().Skip for a record in a Report, without the cost of the ranges.
-func (r *LossRecord) Skip() Skip {
+func (r *Record) Skip() Skip {
 	s := Skip{WasSuspected: r.Skipped.Len() > 0 && !r.Unsuspected && !r.ReadByOverride, wasOutOfRange: r.AutoReset}
-	s.State, s.doubt = r.stateAtJump()
+	s.State, s.Doubt = r.StateAtJump()
 	s.wasCounted = s.State == SkipCounted
 	// What has happened since the jump replaces that state.
 	switch {
 	case r.Rewound && r.JumpedTo == 0:
-		s.State, s.doubt = SkipListed, DoubtRewindUnknown
+		s.State, s.Doubt = SkipListed, DoubtRewindUnknown
 	case r.Rewind.PendingSince != 0:
-		s.State, s.doubt = SkipRewindPending, DoubtRewindPending
+		s.State, s.Doubt = SkipRewindPending, DoubtRewindPending
 	case r.Rewound && r.DoubtedAt != 0:
-		s.State, s.doubt = SkipListed, DoubtRewindUnproven
+		s.State, s.Doubt = SkipListed, DoubtRewindUnproven
 	case r.Rewound:
 		s.State = SkipListed
 	case r.DoubtedAt != 0:
-		s.doubt = DoubtResetUnproven
+		s.Doubt = DoubtResetUnproven
 	}
 	// These states depend on the log start and the time.
 	switch {
-	case r.unreadInLog().Len() == 0:
+	case r.UnreadInLog().Len() == 0:
 		s.State = SkipClosed
 	case r.Skipped.Len() == 0:
 		s.State = SkipListed
-	case r.Rewind.FellShort && r.Readable.From < r.Rewind.target():
+	case r.Rewind.FellShort && r.Readable.From < r.Rewind.Target():
 		s.State = SkipRewoundShort
 	case r.RecentDoubt && r.Rewound:
 		s.State = SkipRewindInDoubt
@@ -121,8 +121,8 @@ func (r *LossRecord) Skip() Skip {
 	return s
 }
 
-// stateAtJump returns the state and the doubt that follow from the jump alone.
-func (r *LossRecord) stateAtJump() (SkipState, LossDoubt) {
+// StateAtJump returns the state and the doubt that follow from the jump alone.
+func (r *Record) StateAtJump() (SkipState, Doubt) {
 	doubt := DoubtReadOrSkipped
 	if r.Unwatched {
 		doubt = DoubtUnwatched

@@ -1,9 +1,9 @@
-package predictor
+package losses
 
 import "kafka-retention-exporter/model"
 
-// MaxLossRecords is the number of loss records above which the closed ones of each pair are merged.
-const MaxLossRecords = 2000
+// MaxRecords is the number of loss records above which the closed ones of each pair are merged.
+const MaxRecords = 2000
 
 // OffsetRange is the half-open range of offsets [From, To).
 type OffsetRange struct {
@@ -14,9 +14,9 @@ type OffsetRange struct {
 // Len is the number of offsets in the range.
 func (r OffsetRange) Len() int64 { return int64(max(0, r.To-r.From)) }
 
-// LossRecord is one gap in what a group read from a partition. It grows with each deletion for as
+// Record is one gap in what a group read from a partition. It grows with each deletion for as
 // long as the group stays below the log start. The JSON tags are those of the state file.
-type LossRecord struct {
+type Record struct {
 	// ID rises with each new record, also across restarts with a state file.
 	ID        int64         `json:"n"`
 	Group     string        `json:"g"`
@@ -82,7 +82,7 @@ type LossRecord struct {
 	// ClosedAt is since when the loss can neither grow nor be read. It is 0 while the record is open.
 	ClosedAt model.Instant `json:"cl,omitempty"`
 	// Merged is set if Deleted also spans earlier losses of the pair. Its value never changes.
-	Merged *MergedLosses `json:"mg,omitempty"`
+	Merged *Merged `json:"mg,omitempty"`
 
 	// Readable is the part of the jump, up to JumpedTo, that is still in the log. ReadableUntil is when retention is expected to
 	// delete the first offset of Readable. These and the following fields are set only in a Report.
@@ -105,17 +105,17 @@ type LossRecord struct {
 }
 
 // Key names the record's group and partition.
-func (r *LossRecord) Key() model.PairKey {
+func (r *Record) Key() model.PairKey {
 	return model.PairKey{Group: r.Group, PartitionKey: model.PartitionKey{Topic: r.Topic, Partition: r.Partition}}
 }
 
 // Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before
 // their topic was deleted, or may have read them while no exporter watched it.
-func (r *LossRecord) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) && r.Lost == 0 }
+func (r *Record) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) && r.Lost == 0 }
 
 // OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
 // a skip, or that were deleted after the expiry of a group that has not returned.
-func (r *LossRecord) OnlyListed() bool {
+func (r *Record) OnlyListed() bool {
 	hasSkip := r.Skipped.Len() > 0 && !r.ReadByOverride
 	return r.Lost == r.Uncounted && !hasSkip && (r.Uncounted > 0 || r.JumpedTo > 0)
 }

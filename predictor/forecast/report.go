@@ -1,0 +1,124 @@
+package forecast
+
+import (
+	"iter"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/losses"
+)
+
+// Report holds the forecasts that follow from one poll. The forecasts, ordered by group, topic and partition, and the
+// outlooks of all polled partitions are stored as encoded bytes, and are read through the methods.
+type Report struct {
+	At model.Instant
+	// Replicas holds an outlook for each replica whose segment files the exporter reads.
+	Replicas map[model.PartitionKey]ReplicaOutlook
+	// Groups holds an outlook for each group whose offsets can expire, by group name.
+	Groups map[string]GroupOutlook
+	// UnknownGroups holds the groups whose partitions cannot be determined.
+	UnknownGroups map[string]Reason
+	// Audit is the accuracy of earlier forecasts.
+	Audit Audit
+	// Attention tells the collector which reads from Kafka the next polls may put off, and until when.
+	Attention model.Attention
+	// Sample lists the groups and partitions where unread records may soon be deleted, or where the group may rewind to
+	// records that it has skipped. Until the next poll, the caller should read their offsets every model.SampleInterval
+	// and pass them to ObserveSamples.
+	Sample []model.PairKey
+	// Losses are the recorded losses, the most recently updated first. Successive reports share the
+	// list while it does not change.
+	Losses []losses.Record
+	// losses.Dropped is empty unless Losses is incomplete, because there were too many.
+	DroppedLosses []losses.Dropped
+
+	packed packedReport
+}
+
+// With returns a copy of the report that has the given forecasts and outlooks in place of its own.
+func (r Report) With(pairs []Forecast, outlooks map[model.PartitionKey]Outlook) *Report {
+	r.packed = pack(r.At, pairs, outlooks)
+	return &r
+}
+
+// Len returns the number of forecasts in the report, which has one per group and partition.
+func (r *Report) Len() int { return len(r.packed.pairs) }
+
+// Key returns the key of the i-th pair. It is much cheaper than Pair.
+func (r *Report) Key(i int) model.PairKey { return r.packed.key(i) }
+
+// Pair returns the forecast of the i-th pair.
+func (r *Report) Pair(i int) (f Forecast) {
+	r.packed.load(i, &f)
+	return f
+}
+
+// All yields the forecasts in order. Callers must not modify a yielded forecast, or keep it beyond its iteration.
+func (r *Report) All() iter.Seq2[int, *Forecast] {
+	return func(yield func(int, *Forecast) bool) {
+		var f Forecast
+		for i := range r.Len() {
+			r.packed.load(i, &f)
+			if !yield(i, &f) {
+				return
+			}
+		}
+	}
+}
+
+// Derive returns a copy of the report with only the forecasts that keep accepts. keep gets a copy of each forecast and
+// may change it, except for the key and the group's state and kind.
+func (r *Report) Derive(keep func(*Forecast) bool) *Report {
+	out := *r
+	var f Forecast
+	out.packed.pairs = nil
+	rows := newForecastRows(r.packed.at, len(r.packed.partitions.keys), 0)
+	for i, pair := range r.packed.pairs {
+		r.packed.load(i, &f)
+		if keep(&f) {
+			pair.row = rows.add(pair.partition, &f)
+			out.packed.pairs = append(out.packed.pairs, pair)
+		}
+	}
+	out.packed.forecasts = rows.finish()
+	return &out
+}
+
+// WriteRate returns that field of a partition's outlook, at a fraction of the cost of Outlook.
+func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
+	if rank, ok := r.packed.outlookRank(key); ok {
+		rate = r.packed.writeRate(rank)
+	}
+	return rate
+}
+
+// Outlook returns the outlook of a partition. ok is false if the partition was not polled.
+func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
+	rank, ok := r.packed.outlookRank(key)
+	if ok {
+		o = r.packed.outlook(rank)
+	}
+	return o, ok
+}
+
+// Outlooks yields the outlook of every polled partition, in no particular order.
+func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
+	return func(yield func(model.PartitionKey, Outlook) bool) {
+		for rank, key := range r.packed.partitions.keys {
+			if r.packed.outlookRows[rank] != noOutlook && !yield(key, r.packed.outlook(int32(rank))) {
+				return
+			}
+		}
+	}
+}
+
+// TopicReport holds the forecasts for one topic under retention limits that it need not have.
+type TopicReport struct {
+	At         model.Instant
+	Pairs      []Forecast // Pairs is ordered by group and partition.
+	Partitions map[model.PartitionKey]Outlook
+}
+
+// Report returns the forecasts in the form that verdicts are made from.
+func (t *TopicReport) Report() *Report {
+	return Report{At: t.At}.With(t.Pairs, t.Partitions)
+}

@@ -1,0 +1,73 @@
+package forecast
+
+import "kafka-retention-exporter/model"
+
+// Status says whether a group is expected to read a partition. docs/reference/verdict.md has the rules.
+type Status uint8
+
+// These are the statuses of a group on a partition. Only an active or stopped group can raise a paging alert before
+// records are lost.
+const (
+	// StatusActive means that the group is reading, or is not known to have stopped.
+	StatusActive Status = iota
+	// StatusStopped means that the group is stalled or has no members.
+	StatusStopped
+	// StatusAbandoned means that the group was below the log start when it was first seen, or was replaced by a group
+	// with a new ID, and has shown no activity since.
+	StatusAbandoned
+	// StatusLeft means that the group is still in use, but no longer consumes this topic.
+	StatusLeft
+	// StatusNeverCommitted means that the group has no committed offset on this partition.
+	StatusNeverCommitted
+	// StatusRemainder means that only a few offsets at the end of an idle log are unread. They are probably transaction
+	// markers or aborted records.
+	StatusRemainder
+)
+
+var statusLabels = [...]string{"active", "stopped", "abandoned", "left", "never_committed", "remainder"}
+
+// String returns the value of the status label and JSON field.
+func (s Status) String() string {
+	if int(s) >= len(statusLabels) {
+		return "invalid"
+	}
+	return statusLabels[s]
+}
+
+// Expected reports whether the group is expected to consume the pair's unread offsets. If not, Forecast.Unconsumed
+// describes them.
+func (s Status) Expected() bool { return s == StatusActive || s == StatusStopped }
+
+// Retired reports whether the group has probably stopped using its committed offset for good. Losses are then counted
+// but raise no paging alert, and the offset may be deleted or expire without any alert.
+func (s Status) Retired() bool { return s == StatusAbandoned || s == StatusLeft }
+
+// Unconsumed describes the unread offsets on a partition that the group is not expected to read, for example because it
+// has left the topic or never committed there.
+type Unconsumed struct {
+	Offsets model.Maybe[model.Offset] // Offsets counts the unconsumed offsets that are still in the log.
+	// Deadline is when retention deletes the first unconsumed offset, or model.Forever if no record is at risk.
+	Deadline model.Maybe[model.Instant]
+	// Deleted is set if some unconsumed offsets are already deleted. Deadline is then the time when that was seen.
+	Deleted bool
+	// Replaced is set if a group with another generated ID has taken over.
+	Replaced bool
+}
+
+// AtRisk reports whether retention is known to delete, or to have deleted, some of the unconsumed offsets.
+func (u *Unconsumed) AtRisk() bool { return u.Deadline.Or(model.Forever) != model.Forever }
+
+// NothingUnconsumed returns the value for a group that has left nothing unread.
+func NothingUnconsumed() Unconsumed {
+	return Unconsumed{Offsets: model.Known[model.Offset](0), Deadline: Never()}
+}
+
+// AsUnconsumed returns the offsets that the group loses if it never reads again, and when (f.Stopped) the first is
+// deleted.
+func (f *Forecast) AsUnconsumed() Unconsumed {
+	lost := f.State == model.Known(Lost)
+	if lag, ok := f.Lag.Get(); ok && lag == 0 && !lost {
+		return NothingUnconsumed()
+	}
+	return Unconsumed{Offsets: f.Lag, Deadline: f.Stopped, Deleted: lost}
+}
