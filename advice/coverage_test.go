@@ -10,7 +10,7 @@ import (
 
 func TestPartialCoverageIsReported(t *testing.T) {
 	shard, sidecar := healthy().snapshot(), healthy().snapshot()
-	shard.Portion = model.PortionOf(50, []int32{1, 2})
+	shard.Shard = model.ShardOf(50, []int32{1, 2})
 	sidecar.Topics["t"] = model.Topic{Name: "t", Partitions: 3}
 	for _, c := range []struct {
 		name string
@@ -69,7 +69,7 @@ func TestOneBatchOnAFollowerFillsNoVolume(t *testing.T) {
 	key, writtenAt := model.PartitionKey{Topic: "t"}, noon.Add(-5*second)
 	c.volume.Replicas[key] = 100 * mib
 	c.files.Replicas = map[model.PartitionKey]*model.LocalReplica{
-		key: {Segments: []model.Segment{{Size: 100 * mib, Largest: writtenAt, Stamped: true}}, First: model.Known(writtenAt)},
+		key: {Segments: []model.Segment{{Size: 100 * mib, Largest: writtenAt, HasTimestamp: true}}, First: model.Known(writtenAt)},
 	}
 	s := c.snapshot()
 	s.Beside = model.Known[model.BrokerID](1)

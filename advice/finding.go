@@ -13,13 +13,13 @@ type Kind int
 const (
 	InertRetention Kind = iota + 1
 	OutlivesRetention
-	FutureStamp
+	FutureTimestamp
 	BrokersDisagree
 	BrokerDefault
 	RetentionShort
 	BytesExceedVolume
 	ActiveExceedsCap
-	OldStamps
+	OldTimestamps
 	ReplicaAhead
 	NotApplied
 	Uncovered
@@ -28,9 +28,9 @@ const (
 )
 
 var kindLabels = [...]string{
-	InertRetention: "inert_retention", OutlivesRetention: "outlives_retention", FutureStamp: "future_stamp",
+	InertRetention: "inert_retention", OutlivesRetention: "outlives_retention", FutureTimestamp: "future_stamp",
 	BrokersDisagree: "brokers_disagree", BrokerDefault: "broker_default", RetentionShort: "retention_short",
-	BytesExceedVolume: "bytes_exceed_volume", ActiveExceedsCap: "active_exceeds_cap", OldStamps: "old_stamps",
+	BytesExceedVolume: "bytes_exceed_volume", ActiveExceedsCap: "active_exceeds_cap", OldTimestamps: "old_stamps",
 	ReplicaAhead: "replica_ahead", NotApplied: "not_applied", Uncovered: "uncovered",
 	BrokerUnverified: "broker_unverified", FilesDisagree: "files_disagree",
 }

@@ -67,7 +67,7 @@ type partition struct {
 func topicsOf(s *model.Snapshot, report *forecast.Report) iter.Seq[*topic] {
 	numbers := make(map[string][]int32, len(s.Topics))
 	for name, t := range s.Topics {
-		if s.Portion.Owns(name) {
+		if s.Shard.Owns(name) {
 			numbers[name] = make([]int32, 0, max(0, t.Partitions))
 		}
 	}

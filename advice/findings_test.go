@@ -22,12 +22,12 @@ func TestFindings(t *testing.T) {
 		{advice.OutlivesRetention, "large segments", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.SegmentMs, s.SegmentBytes = 30*day, 200*mib }) // 200 MiB at 1000 B/s are 58 h
 		}, "'segment.ms=21600000'"},
-		{advice.FutureStamp, "a week ahead", func(c *cluster) {
-			c.outlook.Blocker = model.Known(model.Stamped{Offset: 300, Stamp: noon.Add(7 * day), Found: true})
+		{advice.FutureTimestamp, "a week ahead", func(c *cluster) {
+			c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
 			c.outlook.Behind = model.Known(model.Offset(350))
 		}, `"offset":350`},
-		{advice.FutureStamp, "in the active segment", func(c *cluster) {
-			c.outlook.Blocker = model.Known(model.Stamped{Offset: 300, Stamp: noon.Add(7 * day), Found: true})
+		{advice.FutureTimestamp, "in the active segment", func(c *cluster) {
+			c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
 		}, "'segment.ms=1000,segment.bytes=1048576' #"},
 		{advice.BrokersDisagree, "another default", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionMsSource = model.SourceStatic })
@@ -38,7 +38,7 @@ func TestFindings(t *testing.T) {
 			c.configure(func(s *model.Settings) { s.RetentionBytesSource = model.SourceStatic })
 		}, "retention.bytes=21474836480'"},
 		{advice.BrokerDefault, "a default", func(c *cluster) { c.configure(func(s *model.Settings) { s.RetentionMsSource = model.SourceDefault }) }, "'retention.ms=86400000'"},
-		{advice.RetentionShort, "in time", func(c *cluster) { c.pairs[0].NextStamp = model.Known(noon.Add(-13 * hour)) }, "'retention.ms=140400000'"},
+		{advice.RetentionShort, "in time", func(c *cluster) { c.pairs[0].NextTimestamp = model.Known(noon.Add(-13 * hour)) }, "'retention.ms=140400000'"},
 		{advice.RetentionShort, "in bytes", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionBytes = gib })
 			c.pairs[0].Inputs.BytesUnread = model.Known(700 * mib)
@@ -51,10 +51,10 @@ func TestFindings(t *testing.T) {
 		{advice.ActiveExceedsCap, "before it rolls", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionBytes = 3 * mib }) // 1000 B/s make 3.4 MiB an hour
 		}, "'segment.bytes=1048576'"},
-		{advice.OldStamps, "append observed", func(c *cluster) {
+		{advice.OldTimestamps, "append observed", func(c *cluster) {
 			c.outlook.Rose, c.outlook.Newest = model.Known(noon), model.Known(noon.Add(-2*day))
 		}, "'retention.ms=432000000'"},
-		{advice.OldStamps, "present after a retention check", func(c *cluster) { c.outlook.Newest = model.Known(noon.Add(-2 * day)) }, "'retention.ms="},
+		{advice.OldTimestamps, "present after a retention check", func(c *cluster) { c.outlook.Newest = model.Known(noon.Add(-2 * day)) }, "'retention.ms="},
 		{advice.ReplicaAhead, "follower", func(c *cluster) { c.part.FollowerLogStart[2] = model.ReadAt(model.Offset(500), noon) }, "keep this leader"},
 		{advice.NotApplied, "the default is still in force", func(c *cluster) {
 			c.settings[1].RetentionMs, c.settings[1].RetentionMsSource = hour, model.SourceDefault
@@ -139,9 +139,9 @@ func TestNoFindingWithoutItsInputs(t *testing.T) {
 
 func TestTheLargestLagIsRemembered(t *testing.T) {
 	c := healthy()
-	c.pairs[0].NextStamp = model.Known(noon.Add(-20 * hour))
+	c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour))
 	lags := advice.Lags{}.With(c.snapshot(), c.report())
-	c.pairs[0].NextStamp = model.Maybe[model.Instant]{} // it has caught up
+	c.pairs[0].NextTimestamp = model.Maybe[model.Instant]{} // it has caught up
 	f := c.findings(lags)
 	if len(f) != 1 || f[0].Kind != advice.RetentionShort || !strings.Contains(f[0].Evidence, "20h behind") {
 		t.Errorf("%+v", f)
@@ -150,7 +150,7 @@ func TestTheLargestLagIsRemembered(t *testing.T) {
 
 func TestLagsDropDeletedTopics(t *testing.T) {
 	c := healthy()
-	c.pairs[0].NextStamp = model.Known(noon.Add(-20 * hour))
+	c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour))
 	s, report := c.snapshot(), c.report()
 	lags := advice.Lags{}.With(s, report)
 	if len(lags) != 1 {

@@ -42,7 +42,7 @@ func healthy() *cluster {
 		part: model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1, 2}, ISR: []model.BrokerID{1, 2},
 			LogStart: model.ReadAt(model.Offset(100), noon), End: model.ReadAt(model.Offset(900), noon),
-			Size: model.ReadAt(model.SizeRead{Bytes: 100 * mib}, noon), Oldest: model.ReadAt(model.Stamped{Offset: 100, Stamp: noon.Add(-day), Found: true}, noon),
+			Size: model.ReadAt(model.SizeRead{Bytes: 100 * mib}, noon), Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: 100, Timestamp: noon.Add(-day), Found: true}, noon),
 			FollowerLogStart: map[model.BrokerID]model.Read[model.Offset]{2: model.ReadAt(model.Offset(100), noon)},
 		},
 		outlook: forecast.Outlook{
@@ -50,7 +50,7 @@ func healthy() *cluster {
 		},
 		groups: map[string]model.Group{"g": {Name: "g", Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 800}, noon)}}},
 		pairs: []forecast.Forecast{{
-			Key: model.PairKey{Group: "g", PartitionKey: key}, NextStamp: model.Known(noon.Add(-hour)),
+			Key: model.PairKey{Group: "g", PartitionKey: key}, NextTimestamp: model.Known(noon.Add(-hour)),
 			Inputs: forecast.Inputs{BytesUnread: model.Known(mib)},
 		}},
 		volume: model.Volume{

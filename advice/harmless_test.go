@@ -65,7 +65,7 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 		want   model.Millis
 	}{
 		"nothing lags": {func(*cluster) {}, day},
-		"a group lags": {func(c *cluster) { c.pairs[0].NextStamp = model.Known(noon.Add(-20 * hour)) }, 3 * day},
+		"a group lags": {func(c *cluster) { c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour)) }, 3 * day},
 		"an alert suggests a higher limit": {func(c *cluster) {
 			c.pairs[0].Status, c.pairs[0].Loss = forecast.StatusStopped, model.Known(noon.Add(hour))
 		}, 3 * day},
@@ -94,9 +94,11 @@ func TestATemporaryLimitIsUndoneTheWayItWasSet(t *testing.T) {
 	for source, want := range map[model.ConfigSource]string{model.SourceTopic: "--add-config retention.ms=86400000", model.SourceStatic: "--delete-config retention.ms"} {
 		c := healthy()
 		c.configure(func(s *model.Settings) { s.RetentionMsSource = source })
-		c.part.Oldest = model.ReadAt(model.Stamped{Offset: 100, Found: true}, noon)
+		c.part.Oldest = model.ReadAt(model.OffsetAndTimestamp{Offset: 100, Found: true}, noon)
 		findings := c.findings(nil)
-		if !slices.ContainsFunc(findings, func(f advice.Finding) bool { return f.Kind == advice.OldStamps && strings.HasSuffix(f.Cure[1], want) }) {
+		if !slices.ContainsFunc(findings, func(f advice.Finding) bool {
+			return f.Kind == advice.OldTimestamps && strings.HasSuffix(f.Cure[1], want)
+		}) {
 			t.Errorf("%+v, want %s", findings, want)
 		}
 	}

@@ -45,7 +45,7 @@ func (l Lags) Add(f *forecast.Forecast, now model.Instant) {
 	}
 	before := l[f.Key.Topic]
 	lag := before
-	if timestamp, ok := f.NextStamp.Get(); ok {
+	if timestamp, ok := f.NextTimestamp.Get(); ok {
 		if d, dated := model.RecordAge(timestamp, now); dated && d > lag.Time {
 			lag.Time, lag.Group, lag.Partition = d, f.Key.Group, f.Key.Partition
 		}

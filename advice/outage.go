@@ -111,7 +111,7 @@ type topicPairs struct {
 // how long those have waited.
 func missingOffset(f *forecast.Forecast) string {
 	isAtRisk := f.Lag.Or(0) > 0 || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
-	if f.Position.IsKnown() || !isAtRisk {
+	if f.Committed.IsKnown() || !isAtRisk {
 		return ""
 	}
 	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)

@@ -57,7 +57,7 @@ func simulate(t *testing.T, s model.Settings, batch model.Bytes, every, check mo
 	sum, n := 0.0, 0
 	for d := model.Millis(0); d < hour; d += every {
 		now := noon.Add(d)
-		if err := log.Append(now, model.Batch{Base: log.End(), Last: log.End(), Size: batch, MaxStamp: now, Stamped: true}); err != nil {
+		if err := log.Append(now, model.Batch{Base: log.End(), Last: log.End(), Size: batch, MaxTimestamp: now, HasTimestamp: true}); err != nil {
 			t.Fatal(err)
 		}
 		log.SetHighWatermark(log.End())
@@ -65,7 +65,7 @@ func simulate(t *testing.T, s model.Settings, batch model.Bytes, every, check mo
 			sum, n, most = sum+float64(log.Size()), n+1, max(most, log.Size())
 		}
 		if (d+37*every)%check == 0 {
-			log.Pass(now)
+			log.CheckRetention(now)
 		}
 	}
 	return sum / float64(n), most
@@ -178,7 +178,7 @@ func TestRisks(t *testing.T) {
 	for _, f := range report.All() {
 		switch r, atRisk, unknown := advice.RiskOf(*f, noon, day); {
 		case atRisk:
-			got = append(got, fmt.Sprintf("%s: in %v, lost %t, paced %t", r.Key.Group, r.Deadline.Sub(noon).Duration(), r.Lost, r.Paced))
+			got = append(got, fmt.Sprintf("%s: in %v, lost %t, paced %t", r.Key.Group, r.Deadline.Sub(noon).Duration(), r.Lost, r.RateKnown))
 		case unknown:
 			got = append(got, r.Key.Group+": unknown")
 		}

@@ -12,9 +12,9 @@ type Risk struct {
 	// Deadline is the time of the loss.
 	Deadline model.Instant
 	Lost     bool
-	// Paced is false if the consumption rate is unknown. Deadline then assumes that the group has
+	// RateKnown is false if the consumption rate is unknown. Deadline then assumes that the group has
 	// stopped.
-	Paced bool
+	RateKnown bool
 }
 
 // RiskOf says whether a pair has lost records or will within the horizon. If its forecast is unknown, the result has only

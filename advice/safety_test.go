@@ -82,10 +82,10 @@ func TestSizeLimitThatWouldDelete(t *testing.T) {
 // The first fix deletes a segment, so it must name the groups that have not read it.
 func TestFutureTimestampFixNamesAffectedGroups(t *testing.T) {
 	c := healthy()
-	c.outlook.Blocker = model.Known(model.Stamped{Offset: 300, Stamp: noon.Add(7 * day), Found: true})
+	c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
 	c.outlook.Behind = model.Known(model.Offset(350))
 	c.groups["g"].Offsets[c.part.Key] = model.ReadAt(model.Commit{Offset: 150}, noon)
-	if cure := firstFix(t, c.findings(nil), advice.FutureStamp); !strings.HasSuffix(cure, ", including records that group g has not read") {
+	if cure := firstFix(t, c.findings(nil), advice.FutureTimestamp); !strings.HasSuffix(cure, ", including records that group g has not read") {
 		t.Errorf("cure %q", cure)
 	}
 }
@@ -96,10 +96,10 @@ func TestSmallestSafeRetentionIsSafe(t *testing.T) {
 		l := hourly(reader("g", 950, lag)) // a stopped group
 		l.Segments = nil
 		for i := range 100 {
-			l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: mib, Largest: noon.Add(-model.Millis(99-i) * lag / 5), Stamped: true})
+			l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: mib, Largest: noon.Add(-model.Millis(99-i) * lag / 5), HasTimestamp: true})
 		}
 		ms, _ := advice.WhatIf(propose(t, "retention.ms=604800000"), []forecast.Log{l}, noon).Smallest.RetentionMs.Get()
-		l.NextPass = noon.Add(150 * second) // check timing unknown: half an interval from now
+		l.NextCheck = noon.Add(150 * second) // check timing unknown: half an interval from now
 		if out := advice.WhatIf(propose(t, fmt.Sprintf("retention.ms=%d", ms)), []forecast.Log{l}, noon); len(out.Losing) > 0 {
 			t.Errorf("lag %v: retention.ms=%d was suggested as safe, but loses %+v", lag, ms, out.Losing)
 		}
@@ -110,7 +110,7 @@ func TestSmallestSafeRetentionIsSafe(t *testing.T) {
 // check.
 func TestWhatIfAssumesTheLatestCheckTime(t *testing.T) {
 	l := hourly(reader("g", 850, hour))
-	l.NextPass = noon.Add(150 * second)
+	l.NextCheck = noon.Add(150 * second)
 	if out := advice.WhatIf(propose(t, "retention.ms=3800000"), []forecast.Log{l}, noon); len(out.Losing) != 1 {
 		t.Errorf("the segment is due in 200 s, the check runs within 300 s, want a loss: %+v", out)
 	}
@@ -166,13 +166,13 @@ func TestNoFixSetsAConfigToTheValueThatItHas(t *testing.T) {
 			c.configure(func(s *model.Settings) { s.RetentionBytes, s.SegmentBytes = 100*mib, 25*mib })
 			c.outlook.Active = model.Known(150 * mib)
 		}, "# segment.bytes is small enough already"},
-		"segment.ms and segment.bytes": {advice.FutureStamp, func(c *cluster) {
+		"segment.ms and segment.bytes": {advice.FutureTimestamp, func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.SegmentMs, s.SegmentBytes = second, mib })
-			c.outlook.Blocker = model.Known(model.Stamped{Offset: 300, Stamp: noon.Add(7 * day), Found: true})
+			c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
 		}, "# segment.ms and segment.bytes are small enough already"},
-		"message.timestamp.type": {advice.OldStamps, func(c *cluster) {
+		"message.timestamp.type": {advice.OldTimestamps, func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.TimestampType = model.LogAppendTime })
-			c.part.Oldest = model.ReadAt(model.Stamped{Offset: 100, Stamp: noon / 1000, Found: true}, noon)
+			c.part.Oldest = model.ReadAt(model.OffsetAndTimestamp{Offset: 100, Timestamp: noon / 1000, Found: true}, noon)
 		}, "'retention.ms=-1'"},
 	} {
 		t.Run(name, func(t *testing.T) {

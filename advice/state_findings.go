@@ -194,7 +194,7 @@ func uncovered(t *topic, w clusterView) (Finding, bool) {
 // consumedTopics returns the topics that some group reads. It is unknown if any group could not be
 // read or belongs to another shard.
 func consumedTopics(s *model.Snapshot) (none model.Maybe[map[string]bool]) {
-	if !s.Portion.Whole() {
+	if !s.Shard.Whole() {
 		return none
 	}
 	for _, p := range s.Problems {

@@ -12,8 +12,8 @@ import (
 func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 	for _, p := range t.partitions {
 		oldest, _ := p.Oldest.Get()
-		fault, faulty := model.TimestampFaultOf(oldest.Stamp, w.now)
-		if _, timed := p.settings.TimeLimit(); !p.configKnown || !timed || !oldest.Found || !faulty || oldest.Stamp > w.now {
+		fault, faulty := model.TimestampFaultOf(oldest.Timestamp, w.now)
+		if _, timed := p.settings.TimeLimit(); !p.configKnown || !timed || !oldest.Found || !faulty || oldest.Timestamp > w.now {
 			continue
 		}
 		undo := "--delete-config retention.ms"
@@ -27,7 +27,7 @@ func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 		fixes = append(fixes, t.setLimits(topicconfig.Limits{Age: topicconfig.Unlimited}, topicconfig.RetentionMs).
 			Commented("keeps the existing records; once they are consumed, undo it with "+undo))
 		return Finding{
-			Kind:        OldStamps,
+			Kind:        OldTimestamps,
 			Evidence:    faultEvidence(p, oldest, fault),
 			Consequence: "The broker dates such records to 1970. A segment that holds no others is deleted at the next retention check, read or not.",
 		}.curedBy(fixes...), true
@@ -40,8 +40,8 @@ func useAppendTime(topic string) topicconfig.Command {
 	return topicconfig.Set(topic, topicconfig.Entry{Name: "message.timestamp.type", Value: model.LogAppendTime.String()})
 }
 
-func faultEvidence(p *partition, r model.Stamped, fault model.TimestampFault) string {
-	return fmt.Sprintf("partition %d: the record at offset %d has the timestamp %d: the producer's timestamps are %s", p.Key.Partition, r.Offset, int64(r.Stamp), fault)
+func faultEvidence(p *partition, r model.OffsetAndTimestamp, fault model.TimestampFault) string {
+	return fmt.Sprintf("partition %d: the record at offset %d has the timestamp %d: the producer's timestamps are %s", p.Key.Partition, r.Offset, int64(r.Timestamp), fault)
 }
 
 // allNearEpoch reports whether even the newest timestamp is 0 or in seconds.

@@ -15,8 +15,8 @@ func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
 		"are 0": 0, "in seconds": noon / 1000, "in microseconds": noon * 1000, "in nanoseconds": noon * 1_000_000,
 	} {
 		t.Run(want, func(t *testing.T) {
-			c, record := healthy(), model.Stamped{Offset: 100, Stamp: timestamp, Found: true}
-			c.part.Oldest, c.outlook.Newest, c.pairs[0].NextStamp = model.ReadAt(record, noon), model.Known(timestamp), model.Known(timestamp)
+			c, record := healthy(), model.OffsetAndTimestamp{Offset: 100, Timestamp: timestamp, Found: true}
+			c.part.Oldest, c.outlook.Newest, c.pairs[0].NextTimestamp = model.ReadAt(record, noon), model.Known(timestamp), model.Known(timestamp)
 			if timestamp > noon {
 				c.outlook.Blocker = model.Known(record)
 			}

@@ -20,15 +20,15 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 			continue
 		}
 		f := Finding{
-			Kind:        FutureStamp,
-			Evidence:    fmt.Sprintf("partition %d: the record at offset %d has the timestamp %v", p.Key.Partition, r.Offset, r.Stamp),
-			Consequence: fmt.Sprintf("Neither its segment nor any later one is deleted by age before %v.", r.Stamp.Add(age).Add(1)),
+			Kind:        FutureTimestamp,
+			Evidence:    fmt.Sprintf("partition %d: the record at offset %d has the timestamp %v", p.Key.Partition, r.Offset, r.Timestamp),
+			Consequence: fmt.Sprintf("Neither its segment nor any later one is deleted by age before %v.", r.Timestamp.Add(age).Add(1)),
 		}.curedBy(
 			unblockCommand(t.name, p, w),
 			topicconfig.Set(t.name, topicconfig.Entry{Name: "message.timestamp.after.max.ms", Value: "3600000"}).
 				Commented("rejects new records like it; existing ones stay until they expire"),
 		)
-		if fault, faulty := model.TimestampFaultOf(r.Stamp, w.now); faulty {
+		if fault, faulty := model.TimestampFaultOf(r.Timestamp, w.now); faulty {
 			f.Evidence = faultEvidence(p, r, fault)
 			f.Consequence = "Neither its segment nor any later one is ever deleted by age."
 		}
@@ -89,7 +89,7 @@ func oldTimestamps(t *topic, w clusterView) (Finding, bool) {
 		return oldOnArrival(t)
 	}
 	return Finding{
-		Kind:        OldStamps,
+		Kind:        OldTimestamps,
 		Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", b.partition, b.evidence, human.Duration(b.age), human.Duration(b.limit)),
 		Consequence: fmt.Sprintf("The next retention check deletes all %d offsets, even those just written.", b.offsets),
 	}.curedBy(t.setSuggested(w, topicconfig.RetentionMs), useAppendTime(t.name).Commented("for new records")), true
@@ -108,7 +108,7 @@ func oldOnArrival(t *topic) (Finding, bool) {
 			continue
 		}
 		return Finding{
-			Kind:        OldStamps,
+			Kind:        OldTimestamps,
 			Evidence:    fmt.Sprintf("partition %d: records are %s old when they arrive, and retention.ms is %s", p.Key.Partition, human.Duration(age), human.Duration(limit)),
 			Consequence: fmt.Sprintf("A group that stops has only %s to come back.", human.Duration(limit-age)),
 		}.curedBy(useAppendTime(t.name).Commented("for new records")), true

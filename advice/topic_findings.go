@@ -92,7 +92,7 @@ func outlivesRetention(t *topic, w clusterView) (Finding, bool) {
 		}.curedBy(topicconfig.Set(t.name, topicconfig.Number("segment.ms", max(minSegmentAge, age/4))).
 			Commented("deletes the records older than " + human.Duration(age) + " sooner" + readOrNot))
 		oldest, _ := p.Oldest.Get()
-		if old, dated := model.RecordAge(oldest.Stamp, w.now); oldest.Found && dated && old >= 0 {
+		if old, dated := model.RecordAge(oldest.Timestamp, w.now); oldest.Found && dated && old >= 0 {
 			f.Evidence += fmt.Sprintf("; its oldest record is %s old", human.Duration(old))
 		}
 		return f, true

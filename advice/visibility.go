@@ -21,7 +21,7 @@ const (
 // the exporter is a shard, which may legitimately be empty.
 func NothingWatched(s *model.Snapshot) (why Nothing, ok bool) {
 	switch {
-	case !s.Portion.Whole():
+	case !s.Shard.Whole():
 		return 0, false
 	case len(s.Groups) == 0 && s.GroupsSeen == 0:
 		return NoGroupsVisible, true
@@ -66,7 +66,7 @@ func unnamedGroups(s *model.Snapshot) (out []string) {
 		out = append(out, fmt.Sprintf("stopped groups may be missing, since %v lists only groups with members: name them with --group.name", s.Platform))
 	}
 	for _, name := range s.GroupsNamed {
-		if _, found := s.Groups[name]; !found && s.Portion.Owns(name) {
+		if _, found := s.Groups[name]; !found && s.Shard.Owns(name) {
 			out = append(out, "group "+name+" is named, but no committed offset of it was found on a watched topic")
 		}
 	}

@@ -58,7 +58,7 @@ func logDirsOf(s *model.Snapshot) logDirs {
 	dirs := logDirs{}
 	for id, b := range s.Brokers {
 		for path, v := range b.Dirs {
-			known := v.Replicas != nil && s.Portion.Whole() && b.Unverified == "" && !s.Platform.Lacks.Has(model.LocalStorage)
+			known := v.Replicas != nil && s.Shard.Whole() && b.Unverified == "" && !s.Platform.Lacks.Has(model.LocalStorage)
 			dirs[id] = append(dirs[id], &logDir{v, b, path, make([]growingLog, 0, len(v.Replicas)), known})
 		}
 	}
@@ -125,7 +125,7 @@ func rateOnDisk(s *model.Snapshot, key model.PartitionKey) model.Maybe[float64] 
 	}
 	first, newest := replica.First.Or(s.At), model.Instant(0)
 	for i := range replica.Segments {
-		newest = max(newest, replica.Segments[i].Stamp())
+		newest = max(newest, replica.Segments[i].LargestTimestamp())
 	}
 	if isOneBatch := first <= newest && newest.Sub(first) <= aMinute; isOneBatch {
 		return model.Known(0.0)

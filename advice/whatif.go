@@ -36,7 +36,7 @@ type Question struct {
 type Outcome struct {
 	Topic      string
 	Changes    []Change
-	Partitions []Pass
+	Partitions []RetentionCheck
 	Losing     []Loss   // sorted by group and partition
 	Safe       []string // groups with a committed offset and no predicted loss, sorted
 	// Pending are the losses that follow unless a group reads on, but do not count against the change: they
@@ -51,8 +51,8 @@ type Outcome struct {
 	Notes []string
 }
 
-// Pass is the predicted effect of the next retention check on one partition.
-type Pass struct {
+// RetentionCheck is the predicted effect of the next retention check on one partition.
+type RetentionCheck struct {
 	Key          model.PartitionKey
 	At           model.Instant              // expected time of the check
 	Latest       model.Instant              // latest possible time of the check
@@ -109,7 +109,7 @@ func unknownOffset(f *forecast.Forecast) string {
 	case f.Status == forecast.StatusNeverCommitted:
 	case f.StaleAge.IsKnown():
 		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0)))
-	case unknown && !f.Position.IsKnown():
+	case unknown && !f.Committed.IsKnown():
 		return fmt.Sprintf("group %s: its committed offset on %s/%d is unknown (%s)", f.Key.Group, f.Key.Topic, f.Key.Partition, reason)
 	}
 	return ""

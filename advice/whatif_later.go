@@ -38,7 +38,7 @@ func (c LossCause) String() string {
 type changedLog struct {
 	forecast.Log
 	proposed model.Settings
-	next     Pass
+	next     RetentionCheck
 	now      model.Instant
 }
 
@@ -94,7 +94,7 @@ func (l changedLog) timestampUnknown(r forecast.Reader) bool {
 	_, timed := l.proposed.TimeLimit()
 	for i, segment := range l.Segments {
 		if model.Upper(l.Segments, i, l.Marks.End) > max(r.Position, l.Marks.Start) {
-			return timed && !segment.Stamped
+			return timed && !segment.HasTimestamp
 		}
 	}
 	return false
@@ -118,7 +118,7 @@ func (l changedLog) keepsLess() bool {
 // consumption rate counts as 0.
 func (l changedLog) laterLoss(r forecast.Reader) (Loss, bool) {
 	rate, _ := r.Rate.Get()
-	due, bytesAfter := l.NextPass, model.TotalSize(l.Segments)
+	due, bytesAfter := l.NextCheck, model.TotalSize(l.Segments)
 	for i, segment := range l.Segments {
 		bytesAfter -= segment.Size
 		if due = max(due, l.due(i, bytesAfter)); due == model.Forever {
@@ -153,7 +153,7 @@ func (l changedLog) due(i int, bytesAfter model.Bytes) model.Instant {
 		open := l.untilRoll()
 		segment.Largest, closes = segment.Largest.Add(open), l.now.Add(open)
 	}
-	if age, timed := l.proposed.TimeLimit(); timed && segment.Stamped {
+	if age, timed := l.proposed.TimeLimit(); timed && segment.HasTimestamp {
 		due = segment.Largest.Add(age).Add(1)
 	}
 	limit, sized := l.proposed.SizeLimit()

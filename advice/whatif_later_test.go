@@ -22,7 +22,7 @@ func reading(rate float64) forecast.Progress { return forecast.Progress{Rate: mo
 func oneSegment(lag model.Millis, progress forecast.Progress) forecast.Log {
 	l := hourly(reader("g", 9, lag))
 	l.Readers[0].Progress, l.Settings.SegmentMs = progress, 7*day
-	l.Segments = []model.Segment{{Size: 10 * mib, Largest: noon, Stamped: true}}
+	l.Segments = []model.Segment{{Size: 10 * mib, Largest: noon, HasTimestamp: true}}
 	return l
 }
 

@@ -11,11 +11,11 @@ import (
 
 // nextCheck applies model.Decide to a log with the proposed config, at the expected and at the
 // latest time of the next retention check.
-func (q Question) nextCheck(l forecast.Log, now model.Instant) Pass {
+func (q Question) nextCheck(l forecast.Log, now model.Instant) RetentionCheck {
 	after := applyChanges(l.Settings, q.Changes)
-	p := Pass{
-		Key: l.Key, At: l.NextPass, Latest: now.Add(l.Check), Start: l.Marks.Start, After: l.Marks.Start,
-		DiskBack: l.NextPass.Add(after.FileDeleteDelay),
+	p := RetentionCheck{
+		Key: l.Key, At: l.NextCheck, Latest: now.Add(l.Check), Start: l.Marks.Start, After: l.Marks.Start,
+		DiskBack: l.NextCheck.Add(after.FileDeleteDelay),
 	}
 	segments := segmentsAt(l, p.At, now)
 	leader, _ := l.Leader.Get()
@@ -58,13 +58,13 @@ func segmentsAt(l forecast.Log, check, now model.Instant) []model.Segment {
 	}
 	active := &segments[len(segments)-1]
 	active.Size += model.Bytes(l.Arriving * float64(wait) / 1000)
-	active.Largest, active.Stamped = max(active.Largest, check.Add(-l.Gap)), true // the last record may arrive up to Gap before the check
+	active.Largest, active.HasTimestamp = max(active.Largest, check.Add(-l.Gap)), true // the last record may arrive up to Gap before the check
 	return segments
 }
 
 func newestOf(segments []model.Segment) (newest model.Maybe[model.Instant]) {
 	for i := range segments {
-		if at, ok := newest.Get(); segments[i].Stamped && (!ok || segments[i].Largest > at) {
+		if at, ok := newest.Get(); segments[i].HasTimestamp && (!ok || segments[i].Largest > at) {
 			newest = model.Known(segments[i].Largest)
 		}
 	}
@@ -73,7 +73,7 @@ func newestOf(segments []model.Segment) (newest model.Maybe[model.Instant]) {
 
 // lossOf returns a group's loss if the next retention check runs as late as possible, or false if
 // there is none.
-func lossOf(r forecast.Reader, l forecast.Log, p Pass) (Loss, bool) {
+func lossOf(r forecast.Reader, l forecast.Log, p RetentionCheck) (Loss, bool) {
 	from := max(r.Position, p.Start)
 	if from >= p.Furthest {
 		return Loss{}, false
@@ -104,7 +104,7 @@ func (l changedLog) caveats() (out []string) {
 	if sized && !l.Sized {
 		out = append(out, name+": sizes cannot be read, and retention.bytes is set")
 	}
-	if last := l.Segments[len(l.Segments)-1]; timed && !last.Stamped && l.Marks.Start < l.Marks.End {
+	if last := l.Segments[len(l.Segments)-1]; timed && !last.HasTimestamp && l.Marks.Start < l.Marks.End {
 		out = append(out, name+": its record timestamps are unknown")
 	}
 	return out
@@ -120,11 +120,11 @@ func (l changedLog) dependsOnSegments(r forecast.Reader) bool {
 // Cutoffs returns, for each log, the timestamp lookup that finds the first record to survive the
 // proposed retention.ms. Once the predictor has the results, WhatIf is exact for segments rolled by
 // time.
-func Cutoffs(changes []Change, logs []forecast.Log) []model.TimeQuestion {
-	var out []model.TimeQuestion
+func Cutoffs(changes []Change, logs []forecast.Log) []model.TimestampLookup {
+	var out []model.TimestampLookup
 	for _, l := range logs {
 		if age, ok := applyChanges(l.Settings, changes).TimeLimit(); ok {
-			out = append(out, model.TimeQuestion{Key: l.Key, At: l.NextPass.Add(-age)})
+			out = append(out, model.TimestampLookup{Key: l.Key, At: l.NextCheck.Add(-age)})
 		}
 	}
 	return out

@@ -15,12 +15,12 @@ func hourly(readers ...forecast.Reader) forecast.Log {
 	s.RetentionMs, s.SegmentMs = 7*day, hour
 	l := forecast.Log{
 		Key: model.PartitionKey{Topic: "t"}, Leader: model.Known(model.BrokerID(1)), Settings: s, Sized: true, Laid: true,
-		Marks: model.Marks{Start: 0, HighWatermark: 1000, End: 1000}, Check: 300 * second, NextPass: noon.Add(60 * second),
+		Marks: model.Marks{Start: 0, HighWatermark: 1000, End: 1000}, Check: 300 * second, NextCheck: noon.Add(60 * second),
 		ByteRate: model.Known(float64(mib) / 3600), Readers: readers,
 	}
 	for i := range 10 {
 		l.Segments = append(l.Segments, model.Segment{
-			Base: model.Offset(100 * i), Size: mib, Largest: noon.Add(-model.Millis(9-i) * hour), Stamped: true,
+			Base: model.Offset(100 * i), Size: mib, Largest: noon.Add(-model.Millis(9-i) * hour), HasTimestamp: true,
 		})
 	}
 	return l
@@ -117,7 +117,7 @@ func TestWhatIfReportsMissingInformation(t *testing.T) {
 		"no sizes":         func(l *forecast.Log) { l.Sized = false },
 		"compacted":        func(l *forecast.Log) { l.Settings.Policy = model.PolicyCompactDelete },
 		"tiered":           func(l *forecast.Log) { l.Settings.Tiered = true },
-		"no timestamps":    func(l *forecast.Log) { l.Segments[9].Stamped = false },
+		"no timestamps":    func(l *forecast.Log) { l.Segments[9].HasTimestamp = false },
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := hourly()

@@ -65,7 +65,7 @@ func startClusterWithStoppedGroup(t *testing.T, offsetsRetentionMinutes string) 
 	t.Cleanup(func() { _ = c.Close() })
 	must(t, c.CreateTopic(ctx, "orders", 1, map[string]string{"retention.ms": "1209600000", "segment.ms": "3600000"}))
 	for _, age := range []time.Duration{300 * time.Hour, 300 * time.Hour, time.Minute} {
-		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now().Add(-age))})
+		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Timestamp: model.InstantOf(time.Now().Add(-age))})
 		must(t, err)
 	}
 	member, err := kgo.NewClient(append(c.ClientOptions(), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())...)

@@ -75,7 +75,7 @@ func TestCheckPrintsOneEscapedRowPerGroupAndTopic(t *testing.T) {
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	must(t, c.CreateTopic(t.Context(), "orders", partitions, map[string]string{"retention.ms": "21600000"}))
-	record := fakebroker.Record{Stamp: model.InstantOf(time.Now().Add(-2 * time.Hour))}
+	record := fakebroker.Record{Timestamp: model.InstantOf(time.Now().Add(-2 * time.Hour))}
 	for partition := range int32(partitions) {
 		for range 20 {
 			_, err := c.Produce(t.Context(), "orders", partition, record)

@@ -48,7 +48,7 @@ func startRiskyCluster(t *testing.T, configs map[string]string) riskyCluster {
 	must(t, c.CreateTopic(ctx, "orders", 1, configs))
 	now := model.InstantOf(time.Now())
 	for i := range model.Millis(riskyRecords) {
-		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: now.Add((i + 1 - riskyRecords) * 360_000), Value: make([]byte, 1000)})
+		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Timestamp: now.Add((i + 1 - riskyRecords) * 360_000), Value: make([]byte, 1000)})
 		must(t, err)
 	}
 	must(t, c.Commit(ctx, "billing", "orders", 0, 0))

@@ -51,7 +51,7 @@ func startIdleCluster(t *testing.T) (address string) {
 	for hour := range 6 {
 		for i := range 10 {
 			for _, topic := range []string{"orders", "kept"} {
-				_, err := c.Produce(ctx, topic, 0, fakebroker.Record{Stamp: now.Add(-model.Millis(6-hour)*3_600_000 + model.Millis(i)*1000)})
+				_, err := c.Produce(ctx, topic, 0, fakebroker.Record{Timestamp: now.Add(-model.Millis(6-hour)*3_600_000 + model.Millis(i)*1000)})
 				must(t, err)
 			}
 		}

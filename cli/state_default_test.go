@@ -139,7 +139,7 @@ func startBacklog(t *testing.T) (c *fakebroker.Cluster, brokersFlag string) {
 	t.Cleanup(func() { _ = c.Close() })
 	must(t, c.CreateTopic(ctx, "orders", 1, nil))
 	for range 100 {
-		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("x")})
+		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("x")})
 		must(t, err)
 	}
 	must(t, c.Commit(ctx, "billing", "orders", 0, 10))

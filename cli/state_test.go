@@ -35,7 +35,7 @@ func TestLossesSurviveAKill(t *testing.T) {
 	for range 10 {
 		records := make([]fakebroker.Record, 10)
 		for i := range records {
-			records[i] = fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("x")}
+			records[i] = fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("x")}
 		}
 		_, err := c.Produce(ctx, "orders", 0, records...)
 		must(t, err)

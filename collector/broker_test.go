@@ -67,7 +67,7 @@ func checkRealPartition(t *testing.T, s *model.Snapshot, partition int32, timest
 	p := s.Partitions[key("orders", partition)]
 	want(t, "log start", p.LogStart, start)
 	want(t, "end", p.End, 3)
-	want(t, "oldest", p.Oldest, model.Stamped{Offset: start, Stamp: oldest, Found: true})
+	want(t, "oldest", p.Oldest, model.OffsetAndTimestamp{Offset: start, Timestamp: oldest, Found: true})
 	size := value(t, "size", p.Size)
 	if size.Bytes <= 300 || size.EndBefore != 3 || size.EndAfter != 3 || !size.Still {
 		t.Errorf("size: %+v", size)

@@ -22,7 +22,7 @@ type Collector struct {
 	last      atomic.Pointer[model.Snapshot] // never nil
 
 	polling  sync.Mutex // guards the fields below and what they point to
-	schedule model.Attention
+	schedule model.ReadSchedule
 	sticky   stickyProblems
 	// lastPoll and previousPoll are when the last two polls began.
 	lastPoll, previousPoll time.Time
@@ -112,7 +112,7 @@ func (c *Collector) Requests() map[string]int64 { return c.monitor.Requests() }
 
 // Attend sets the read schedule, which lets later polls defer reads. Without one, every poll reads
 // all log start offsets and the sizes of all partitions with retention.bytes.
-func (c *Collector) Attend(a model.Attention) {
+func (c *Collector) Attend(a model.ReadSchedule) {
 	c.polling.Lock()
 	defer c.polling.Unlock()
 	c.schedule = a

@@ -52,7 +52,7 @@ func TestConcurrentPollsAreSerialized(t *testing.T) {
 	for range 4 {
 		go func() { done <- c.Poll(t.Context(), now) }()
 	}
-	if _, problems := c.RecordTimes(t.Context(), now, []model.TimeQuestion{lookup("a", 0, 0)}); len(problems) > 0 {
+	if _, problems := c.RecordTimes(t.Context(), now, []model.TimestampLookup{lookup("a", 0, 0)}); len(problems) > 0 {
 		t.Errorf("problems: %+v", problems)
 	}
 	_ = c.Requests()

@@ -61,13 +61,13 @@ func (ct *commitTimes) start(p *poll) (wait func() error) {
 }
 
 // offsetsPartitions returns the partitions of __consumer_offsets that may hold commits of the shard's groups.
-func (ct *commitTimes) offsetsPartitions(p *poll) model.Portion {
+func (ct *commitTimes) offsetsPartitions(p *poll) model.Shard {
 	for id := range p.brokers {
 		if ct.brokers.vendor(id).OwnGroupHash {
-			return model.Portion{}
+			return model.Shard{}
 		}
 	}
-	return ct.shard.portion
+	return ct.shard.owned
 }
 
 func isTopicDenied(err error) bool { return errors.Is(err, kerr.TopicAuthorizationFailed) }

@@ -33,7 +33,7 @@ type Config struct {
 	InternalTopics bool
 
 	// DivisionGroup is the consumer group through which exporters shard the cluster (package
-	// division). Empty disables sharding.
+	// shardgroup). Empty disables sharding.
 	DivisionGroup string
 
 	// OffsetsTopic reads commit times from __consumer_offsets, which needs the Read ACL on it.

@@ -68,7 +68,7 @@ type configResponse struct {
 // with a replica, because brokers fill in their own defaults (ConfigHelper.describeConfigs) and
 // each replica deletes by its broker's values. Between full reads it covers only new topics,
 // replicas and brokers, and what recheckConfigs marks.
-func (cr *configReader) start(p *poll, schedule *model.Attention) (await func()) {
+func (cr *configReader) start(p *poll, schedule *model.ReadSchedule) (await func()) {
 	all := due(cr.readAt, cr.config.ConfigsEvery)
 	if all {
 		cr.readAt, cr.polls = time.Now(), 0

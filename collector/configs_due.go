@@ -63,7 +63,7 @@ func configKeys(b *brokerClient, w configWork) []configKey {
 //
 // A group lags if it has not reached the previous poll's high watermark. On a busy topic, every
 // group is behind the current one.
-func (cr *configReader) recheckConfigs(p *poll, schedule *model.Attention) {
+func (cr *configReader) recheckConfigs(p *poll, schedule *model.ReadSchedule) {
 	recheck := func(part *partition) {
 		if a := (configKey{part.Leader, part.Key.Topic}); cr.responded[a] && cr.errors[a] == nil {
 			cr.responded[a] = false

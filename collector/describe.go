@@ -199,7 +199,7 @@ func (mr *memberReader) recordDescribe(g *group, code int16) {
 // noteNewSubscriptions handles subscriptions to topics that the shard did not need so far: it schedules a
 // metadata refresh and a new description of the group.
 func (mr *memberReader) noteNewSubscriptions(g *group, m members) {
-	if mr.shard.portion.Whole() {
+	if mr.shard.owned.Whole() {
 		return
 	}
 	for topic := range m.subscribed {

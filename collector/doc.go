@@ -157,7 +157,7 @@
 //
 // All replicas are queried every ConfigsEvery, and new ones at once. In between, a leader is queried in
 // every poll for the topics on which a group is behind the previous poll's high watermark, and for all its
-// topics every model.Attention.SettingsPolls polls.
+// topics every model.ReadSchedule.SettingsPolls polls.
 // After a change the other replicas are queried in the same poll.
 //
 // # Tiered storage

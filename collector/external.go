@@ -108,7 +108,7 @@ func (ex *externalSources) limit(p *poll, r *positions.Reader) (context.Context,
 // owned returns the sources in this exporter's shard. They are sharded by name, like groups.
 func (ex *externalSources) owned() (owned []*positions.Reader) {
 	for _, r := range ex.readers {
-		if ex.shard.portion.Owns(r.Name) {
+		if ex.shard.owned.Owns(r.Name) {
 			owned = append(owned, r)
 		}
 	}

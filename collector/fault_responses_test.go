@@ -171,7 +171,7 @@ func TestClockSetBackDelaysNoRead(t *testing.T) {
 	const day = model.Millis(86_400_000)
 	s := pollOK(t, c, func() model.Instant { return ahead().Add(day) })
 	deferred := s.At.Add(60_000)
-	c.Attend(model.Attention{LogStarts: map[model.PartitionKey]model.Instant{key("orders", 0): deferred}})
+	c.Attend(model.ReadSchedule{LogStarts: map[model.PartitionKey]model.Instant{key("orders", 0): deferred}})
 
 	s = pollOK(t, c, correct)
 	fresh(t, "log start", s, s.Partitions[key("orders", 0)].LogStart)

@@ -191,7 +191,7 @@ func byCoordinator(listed map[string]listedGroup, names []string) map[model.Brok
 func (gr *groupReader) dropOtherShards() {
 	maps.DeleteFunc(gr.groups, func(name string, g *group) bool {
 		if g.Kind == model.KindExternal { // group filters do not apply to external sources
-			return !gr.shard.portion.Owns(name)
+			return !gr.shard.owned.Owns(name)
 		}
 		return !gr.shard.watchesGroup(name)
 	})

@@ -181,7 +181,7 @@ func TestOlderBrokerVersions(t *testing.T) {
 			requests := f.watch(func() { s = pollOK(t, c, now) })
 
 			want(t, "end", s.Partitions[key("orders", 0)].End, 2)
-			want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.Stamped{Offset: 0, Stamp: 500, Found: true})
+			want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{Offset: 0, Timestamp: 500, Found: true})
 			for i, group := range groups {
 				commit := value(t, "commit", s.Groups[group].Offsets[key("orders", 0)])
 				if commit.Offset != model.Offset(i%3) {

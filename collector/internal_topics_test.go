@@ -81,7 +81,7 @@ func TestInternalTopicsNeedNoMoreRequests(t *testing.T) {
 			config.TopicExclude = pattern(exclude)
 			c, now := newCollector(t, config), clock()
 			s := pollOK(t, c, now)
-			c.Attend(model.Attention{LogStarts: map[model.PartitionKey]model.Instant{
+			c.Attend(model.ReadSchedule{LogStarts: map[model.PartitionKey]model.Instant{
 				key("orders", 0): model.Forever, key("orders", 1): model.Forever, key("orders", 2): model.Forever,
 			}})
 			for range 3 {

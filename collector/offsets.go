@@ -22,7 +22,7 @@ func (off *offsetReader) prune(s *model.Snapshot) { retainKeys(off.followersAt, 
 
 // readLogStarts reads the log start offsets that are due by the read schedule, new, invalidated, or
 // needed for a size.
-func (off *offsetReader) readLogStarts(p *poll, schedule *model.Attention) {
+func (off *offsetReader) readLogStarts(p *poll, schedule *model.ReadSchedule) {
 	var parts []*partition
 	for _, part := range off.topology.parts.All() {
 		part.startDue = logStartDue(part, schedule, p.started)
@@ -59,9 +59,9 @@ func (off *offsetReader) queryLogStarts(p *poll, parts []*partition, extend exte
 }
 
 // logStartDue ignores the schedule if the clock was set back since the last read.
-func logStartDue(part *partition, schedule *model.Attention, now model.Instant) bool {
+func logStartDue(part *partition, schedule *model.ReadSchedule, now model.Instant) bool {
 	at, read := part.LogStart.At()
-	return !read || at > now || part.startDue || !schedule.LogStartRests(part.Key, now)
+	return !read || at > now || part.startDue || !schedule.DefersLogStart(part.Key, now)
 }
 
 // confirmDeferredLogStarts marks deferred log start offsets as current if the leader returned the partition's
@@ -98,7 +98,7 @@ func (off *offsetReader) readEnds(p *poll) {
 // readLastStable reads the last stable offsets that the read schedule asks for. It must follow readEnds, so that only
 // an open transaction puts one below the high watermark. After a failure the previous value stays, and no problem is
 // added: no forecast depends on it.
-func (off *offsetReader) readLastStable(p *poll, schedule *model.Attention) {
+func (off *offsetReader) readLastStable(p *poll, schedule *model.ReadSchedule) {
 	work, _ := p.byLeader(off.topology.partitionsOf(slices.Collect(maps.Keys(schedule.LastStable))), timeLatest)
 	for _, w := range work {
 		w.isolation = readCommitted

@@ -54,7 +54,7 @@ func (p *poll) run(c *Collector) {
 	c.groups.beginPoll()
 	c.times.beginPoll()
 	c.shard.update()
-	if !c.shard.portion.Whole() {
+	if !c.shard.owned.Whole() {
 		c.groups.dropOtherShards()
 		c.topology.dropUnneededTopics()
 	}
@@ -125,7 +125,7 @@ func (p *poll) snapshot(c *Collector) *model.Snapshot {
 		Reached:      c.topology.refreshed(),
 		Brokers:      p.snapshotBrokers(c),
 		TopicsHidden: c.sizes.hiddenTopics,
-		Portion:      c.shard.portion,
+		Shard:        c.shard.owned,
 		Local:        c.local.last,
 		Beside:       c.local.sidecarOf(),
 		Problems:     slices.DeleteFunc(p.listProblems(), c.brokers.isNotOffered),

@@ -88,7 +88,7 @@ func checkOrders(t *testing.T, s *model.Snapshot) {
 	}
 	want(t, "log start", p.LogStart, 1)
 	want(t, "end", p.End, 3)
-	want(t, "oldest", p.Oldest, model.Stamped{Offset: 1, Stamp: 600, Found: true})
+	want(t, "oldest", p.Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
 	size := value(t, "size", p.Size)
 	if size.Bytes <= 0 || size.EndBefore != 3 || size.EndAfter != 3 || size.LogStart != 1 || !size.Still {
 		t.Errorf("size: %+v", size)
@@ -110,7 +110,7 @@ func checkAudit(t *testing.T, s *model.Snapshot) {
 	p := s.Partitions[key("audit", 0)]
 	want(t, "log start", p.LogStart, 0)
 	want(t, "end", p.End, 0)
-	want(t, "oldest of an empty log", p.Oldest, model.Stamped{})
+	want(t, "oldest of an empty log", p.Oldest, model.OffsetAndTimestamp{})
 }
 
 func TestPollReadsLogStartsBeforeCommitsBeforeEnds(t *testing.T) {

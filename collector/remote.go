@@ -14,12 +14,12 @@ import (
 
 // remoteLookup is a timestamp lookup that may read remote storage.
 type remoteLookup struct {
-	model.TimeQuestion
+	model.TimestampLookup
 	log  leaderLog
 	now  func() model.Instant
 	sent bool // from then on the fields above do not change
 
-	result model.Maybe[model.TimeAnswer]
+	result model.Maybe[model.LookupResult]
 }
 
 // leaderLog identifies the log that a lookup targets. Results for another one are discarded.
@@ -143,7 +143,7 @@ func (r *remoteLookups) record(q *remoteQueue, batch []*remoteLookup, results []
 		case results[i].code != 0:
 			r.problems.addCode(model.StageTimes, results[i].code, where)
 		default:
-			l.result = model.Known(model.TimeAnswer{TimeQuestion: l.TimeQuestion, Stamped: recordOf(results[i]), Asked: results[i].read})
+			l.result = model.Known(model.LookupResult{TimestampLookup: l.TimestampLookup, OffsetAndTimestamp: recordOf(results[i]), Asked: results[i].read})
 			delete(r.pauses, l.Key)
 			continue
 		}
@@ -165,11 +165,11 @@ func rejectedBeforeReading(code int16) bool {
 
 // await blocks until ctx ends or none of the partitions has a pending lookup in a queue for which
 // shouldWait is true.
-func (r *remoteLookups) await(ctx context.Context, queries []model.TimeQuestion, shouldWait func(*remoteQueue) bool) {
+func (r *remoteLookups) await(ctx context.Context, queries []model.TimestampLookup, shouldWait func(*remoteQueue) bool) {
 	for ctx.Err() == nil {
 		r.mu.Lock()
 		changed := r.changed
-		expected := slices.ContainsFunc(queries, func(q model.TimeQuestion) bool {
+		expected := slices.ContainsFunc(queries, func(q model.TimestampLookup) bool {
 			l := r.lookups[q.Key]
 			return l != nil && !l.result.IsKnown() && shouldWait(r.queues[l.log.leader])
 		})
@@ -185,7 +185,7 @@ func (r *remoteLookups) await(ctx context.Context, queries []model.TimeQuestion,
 }
 
 // collect removes and returns the finished results for the given partitions, and all problems.
-func (r *remoteLookups) collect(queries []model.TimeQuestion) (results []model.TimeAnswer, found []model.Problem) {
+func (r *remoteLookups) collect(queries []model.TimestampLookup) (results []model.LookupResult, found []model.Problem) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, q := range queries {

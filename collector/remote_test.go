@@ -93,7 +93,7 @@ func (s *slowRemote) checkBudget(latency time.Duration) {
 	}
 }
 
-func allTiered(at model.Instant) (lookups []model.TimeQuestion) {
+func allTiered(at model.Instant) (lookups []model.TimestampLookup) {
 	for p := range int32(tieredPartitions) {
 		lookups = append(lookups, lookup("tiered", p, at))
 	}
@@ -103,7 +103,7 @@ func allTiered(at model.Instant) (lookups []model.TimeQuestion) {
 func TestPollMakesNoTimestampLookupOnTieredTopics(t *testing.T) {
 	withSlowRemote(t, time.Minute, func(t *testing.T, s *slowRemote) {
 		first := pollOK(t, s.collector, wall)
-		want(t, "oldest", first.Partitions[key("plain", 0)].Oldest, model.Stamped{Stamp: 500, Found: true})
+		want(t, "oldest", first.Partitions[key("plain", 0)].Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
 		s.deleteRecords("tiered", 0, 1)
 		pollOK(t, s.collector, wall)
 		if sent := s.sent(); len(sent) > 0 {
@@ -121,7 +121,7 @@ func TestRemoteLookupsAllFinishWithinTheBudget(t *testing.T) {
 				t.Errorf("%d results, problems %v", len(results), problems)
 			}
 			s.checkBudget(latency)
-			want(t, "oldest", pollOK(t, s.collector, wall).Partitions[key("tiered", 0)].Oldest, model.Stamped{Stamp: 500, Found: true})
+			want(t, "oldest", pollOK(t, s.collector, wall).Partitions[key("tiered", 0)].Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
 		})
 	}
 }
@@ -180,7 +180,7 @@ func TestAwaitedLookupFollowsAnEarlierOneOrEndsWithItsContext(t *testing.T) {
 		if results, _ := s.collector.AwaitRecordTimes(ctx, wall, allTiered(1)[:1]); len(results) > 0 {
 			t.Errorf("waited beyond the deadline for %v", results)
 		}
-		if results, _ := s.collector.AwaitRecordTimes(t.Context(), wall, allTiered(550)[:1]); len(results) != 2 || results[1].Stamp != 600 {
+		if results, _ := s.collector.AwaitRecordTimes(t.Context(), wall, allTiered(550)[:1]); len(results) != 2 || results[1].Timestamp != 600 {
 			t.Errorf("results: %v", results)
 		}
 	})
@@ -205,7 +205,7 @@ func TestTopicsWithDeniedConfigsUseTheRemoteBudget(t *testing.T) {
 		s.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		poll(t, s.collector, wall)
 		time.Sleep(time.Minute)
-		want(t, "oldest", poll(t, s.collector, wall).Partitions[key("tiered", 0)].Oldest, model.Stamped{Stamp: 500, Found: true})
+		want(t, "oldest", poll(t, s.collector, wall).Partitions[key("tiered", 0)].Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
 		s.checkBudget(time.Second)
 	})
 }

@@ -127,12 +127,12 @@ func TestRequestTable(t *testing.T) {
 
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetFetch}, Err: kerr.NotCoordinator, Count: 1})
 	seen := map[string]int{"ApiVersions": 1, "SaslHandshake": 1, "SaslAuthenticate": 1} // watch leaves them out; newFake has no login
-	c.Attend(model.Attention{LastStable: map[model.PartitionKey]bool{key("plain", 0): true}})
+	c.Attend(model.ReadSchedule{LastStable: map[model.PartitionKey]bool{key("plain", 0): true}})
 	for _, name := range rowsOf(f.watch(func() { pollOK(t, c, now) })) {
 		seen[name]++
 	}
-	c.Attend(model.Attention{})
-	for _, name := range rowsOf(f.watch(func() { c.RecordTimes(t.Context(), now, []model.TimeQuestion{lookup("plain", 0, 500)}) })) {
+	c.Attend(model.ReadSchedule{})
+	for _, name := range rowsOf(f.watch(func() { c.RecordTimes(t.Context(), now, []model.TimestampLookup{lookup("plain", 0, 500)}) })) {
 		seen[name]++
 	}
 	unscheduled, steady := map[string]int{}, map[string]int{}
@@ -165,8 +165,8 @@ func TestRequestTable(t *testing.T) {
 }
 
 // deferAll returns a read schedule that defers all log start offsets and sizes forever.
-func deferAll(s *model.Snapshot) model.Attention {
-	a := model.Attention{LogStarts: map[model.PartitionKey]model.Instant{}, Sizes: map[model.PartitionKey]model.Instant{}}
+func deferAll(s *model.Snapshot) model.ReadSchedule {
+	a := model.ReadSchedule{LogStarts: map[model.PartitionKey]model.Instant{}, Sizes: map[model.PartitionKey]model.Instant{}}
 	for key := range s.Partitions {
 		a.LogStarts[key], a.Sizes[key] = model.Forever, model.Forever
 	}

@@ -28,7 +28,7 @@ func TestLogStartFollowsReadSchedule(t *testing.T) {
 	c := newCollector(t, f.steady())
 	now := clock()
 	c.Attend(deferAll(pollOK(t, c, now)))
-	deferred := model.Attention{LogStarts: map[model.PartitionKey]model.Instant{key("quiet", 0): model.Forever}}
+	deferred := model.ReadSchedule{LogStarts: map[model.PartitionKey]model.Instant{key("quiet", 0): model.Forever}}
 	c.Attend(deferred)
 
 	s := pollOK(t, c, now)
@@ -150,7 +150,7 @@ func TestLastStableOffsetIsReadOnlyWhereScheduled(t *testing.T) {
 	if got := asked(); got != nil {
 		t.Errorf("without a schedule, read_committed was asked on %v", got)
 	}
-	c.Attend(model.Attention{LastStable: map[model.PartitionKey]bool{key("blocked", 0): true, key("deleted", 0): true}})
+	c.Attend(model.ReadSchedule{LastStable: map[model.PartitionKey]bool{key("blocked", 0): true, key("deleted", 0): true}})
 	if got := asked(); !slices.Equal(got, []string{"blocked"}) {
 		t.Errorf("read_committed was asked on %v, want blocked", got)
 	}

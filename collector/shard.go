@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/collector/division"
+	"kafka-retention-exporter/collector/shardgroup"
 	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 )
@@ -13,12 +13,12 @@ import (
 // sharding knows which groups and topics belong to this exporter: all, unless Config.DivisionGroup is set.
 type sharding struct {
 	config   *Config
-	member   *division.Member // nil without sharding
+	member   *shardgroup.Member // nil without sharding
 	onChange func()
 
 	wasAssigned bool  // The member has had an assignment, which may have been empty.
 	partitions  int32 // of __consumer_offsets, 0 until known
-	portion     model.Portion
+	owned       model.Shard
 	changed     bool // and the topics that the shard needs are not known yet
 }
 
@@ -28,7 +28,7 @@ func (sh *sharding) join(connector *kafkaconn.Connector, monitor *kafkaconn.Moni
 		return nil
 	}
 	// The member has its own connections, so that a hanging poll cannot delay a heartbeat.
-	sh.member, err = division.Join(sh.config.DivisionGroup, append(connector.Options(), kgo.WithHooks(monitor.CountOnly()))...)
+	sh.member, err = shardgroup.Join(sh.config.DivisionGroup, append(connector.Options(), kgo.WithHooks(monitor.CountOnly()))...)
 	return err
 }
 
@@ -54,9 +54,9 @@ func (sh *sharding) update() {
 	if sh.member == nil {
 		return
 	}
-	before := sh.portion
-	sh.portion = sh.member.Portion(sh.partitions)
-	if !sh.portion.Equal(before) {
+	before := sh.owned
+	sh.owned = sh.member.Shard(sh.partitions)
+	if !sh.owned.Equal(before) {
 		sh.changed = true
 		sh.onChange()
 	}
@@ -69,7 +69,7 @@ func (sh *sharding) countPartitions(topics topicList) {
 	if sh.member == nil {
 		return
 	}
-	if n := int32(len(topics.partitions(division.Topic))); n > 0 && n != sh.partitions {
+	if n := int32(len(topics.partitions(shardgroup.Topic))); n > 0 && n != sh.partitions {
 		sh.partitions = n
 		sh.update()
 	}
@@ -77,7 +77,7 @@ func (sh *sharding) countPartitions(topics topicList) {
 
 // watchesGroup applies the group filters and the shard.
 func (sh *sharding) watchesGroup(name string) bool {
-	return sh.config.watchesGroup(name) && sh.portion.Owns(name)
+	return sh.config.watchesGroup(name) && sh.owned.Owns(name)
 }
 
 // reportProblems reports why this exporter cannot determine its shard.
@@ -91,7 +91,7 @@ func (sh *sharding) reportProblems(p *poll) {
 	}
 	switch {
 	case sh.partitions == 0:
-		p.problems.addCause(model.StageGroups, causeShardsUnknown, "metadata does not list "+division.Topic+", which sharding needs: nothing is watched", group)
+		p.problems.addCause(model.StageGroups, causeShardsUnknown, "metadata does not list "+shardgroup.Topic+", which sharding needs: nothing is watched", group)
 	case !sh.wasAssigned && sh.member.Err() == nil:
 		p.problems.addCause(model.StageGroups, kafkaconn.CauseDeadline, "the group of the shards has not assigned any yet: nothing is watched", group)
 	}

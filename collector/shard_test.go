@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/collector/division"
+	"kafka-retention-exporter/collector/shardgroup"
 	"kafka-retention-exporter/model"
 )
 
@@ -24,7 +24,7 @@ const shardGroup = "retention-exporters"
 // consumes the topic of the next partition. It needs a synctest bubble.
 func shardedCluster(t *testing.T) (f *fake, config collector.Config, names []string) {
 	f = newVirtualFake(t)
-	f.topic(division.Topic, nil, 0, 1, 2, 0, 1, 2)
+	f.topic(shardgroup.Topic, nil, 0, 1, 2, 0, 1, 2)
 	names = make([]string, 6)
 	for i := 0; slices.Contains(names, ""); i++ {
 		name := fmt.Sprintf("name-%d", i)
@@ -46,7 +46,7 @@ func shardedCluster(t *testing.T) (f *fake, config collector.Config, names []str
 // owned returns a snapshot's groups and the topics in its shard.
 func owned(s *model.Snapshot) (names []string) {
 	for name := range s.Topics {
-		if s.Portion.Owns(name) {
+		if s.Shard.Owns(name) {
 			names = append(names, "topic "+name)
 		}
 	}
@@ -67,7 +67,7 @@ func TestCollectorsShardACluster(t *testing.T) {
 
 		now := clock()
 		one := newCollector(t, config)
-		if s := pollOK(t, one, now); !s.Portion.Whole() || len(s.Groups) != 6 || s.GroupsSeen != 6 {
+		if s := pollOK(t, one, now); !s.Shard.Whole() || len(s.Groups) != 6 || s.GroupsSeen != 6 {
 			t.Fatalf("a single collector watches %d of %d groups, want 6 of 6", len(s.Groups), s.GroupsSeen)
 		}
 		two := newCollector(t, config)
@@ -123,7 +123,7 @@ func checkShardRequests(t *testing.T, f *fake, c *collector.Collector, now func(
 		}
 	}
 	delete(groups, shardGroup) // kgo fetches these for the member's own assignment
-	delete(topics, division.Topic)
+	delete(topics, shardgroup.Topic)
 	if !maps.Equal(groups, set(maps.Keys(s.Groups))) {
 		t.Errorf("OffsetFetch for %v, want %v", groups, slices.Collect(maps.Keys(s.Groups)))
 	}
@@ -229,8 +229,8 @@ func TestCommitTimesOfAShard(t *testing.T) {
 			}
 		}
 		for i, name := range names {
-			if read[int32(i)] != s.Portion.Owns(name) {
-				t.Errorf("partition %d: read %v, owned %v", i, read[int32(i)], s.Portion.Owns(name))
+			if read[int32(i)] != s.Shard.Owns(name) {
+				t.Errorf("partition %d: read %v, owned %v", i, read[int32(i)], s.Shard.Owns(name))
 			}
 		}
 		two.Close()
@@ -243,7 +243,7 @@ func TestShardsFindCommitTimesInAnyPartitionOnRedpanda(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newVirtualFake(t, kfake.ClusterID("redpanda.0b1c"))
 		f.topic("orders", nil, 0)
-		f.topic(division.Topic, nil, 0, 1, 2, 0)
+		f.topic(shardgroup.Topic, nil, 0, 1, 2, 0)
 		groups := []string{"a", "b", "c", "d"} // one for each partition
 		for _, group := range groups {
 			f.commit(group, "orders", 0, 7)

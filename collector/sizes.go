@@ -52,7 +52,7 @@ type sizePlan struct {
 
 // plan selects all partitions every SizesEvery, new ones at once, and others as the read
 // schedule says. It skips brokers whose DescribeLogDirs failed recently.
-func (sr *sizeReader) plan(p *poll, schedule *model.Attention) sizePlan {
+func (sr *sizeReader) plan(p *poll, schedule *model.ReadSchedule) sizePlan {
 	plan := sizePlan{all: due(sr.readAt, sr.config.SizesEvery)}
 	if plan.all {
 		sr.readAt = time.Now()
@@ -67,7 +67,7 @@ func (sr *sizeReader) plan(p *poll, schedule *model.Attention) sizePlan {
 		}
 		at, sized := part.Size.At()
 		sized = sized && at <= p.started // otherwise the clock was set back
-		needed := sr.sizeLimited(part) && !schedule.SizeRests(part.Key, p.started) || schedule.SizesNow[part.Key]
+		needed := sr.sizeLimited(part) && !schedule.DefersSize(part.Key, p.started) || schedule.SizesNow[part.Key]
 		_, failed := sr.failedAt[part.Leader]
 		if plan.all || !sized || needed || failed {
 			plan.wanted = append(plan.wanted, part.Key)

@@ -15,15 +15,15 @@ type timeReader struct {
 	offsets  *offsetReader
 
 	remote *remoteLookups
-	waited time.Duration                                    // the part of remoteWait that is used up
-	oldest map[model.PartitionKey]model.Read[model.Stamped] // from remote lookups, for the next snapshot
+	waited time.Duration                                               // the part of remoteWait that is used up
+	oldest map[model.PartitionKey]model.Read[model.OffsetAndTimestamp] // from remote lookups, for the next snapshot
 	// series has the broker clients of the last lookups, whose context had seriesDeadline.
 	series         map[model.BrokerID]*brokerClient
 	seriesDeadline time.Time
 }
 
 func newTimeReader(config *Config, top *topology, offsets *offsetReader, client *remoteClient) *timeReader {
-	return &timeReader{config: config, topology: top, offsets: offsets, remote: newRemoteLookups(client), oldest: map[model.PartitionKey]model.Read[model.Stamped]{}}
+	return &timeReader{config: config, topology: top, offsets: offsets, remote: newRemoteLookups(client), oldest: map[model.PartitionKey]model.Read[model.OffsetAndTimestamp]{}}
 }
 
 func (tr *timeReader) beginPoll() { tr.waited = 0 }
@@ -42,7 +42,7 @@ func (tr *timeReader) dropTopics(removed map[string]bool) {
 // Lookups on tiered topics run in the background within a budget per broker, and may call now after
 // RecordTimes has returned. A slow one yields neither a result nor a problem: the next call for
 // that partition returns its result.
-func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, queries []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, queries []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	c.polling.Lock()
 	defer c.polling.Unlock()
 	p := newPoll(ctx, c, now, c.config.waitsOfLookups(ctx, c.previousPoll))
@@ -50,7 +50,7 @@ func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, q
 	if deadline, limited := ctx.Deadline(); limited && c.config.hasLongWait() {
 		c.times.continueSeries(p, deadline)
 	}
-	results := slices.Grow([]model.TimeAnswer(nil), len(queries))
+	results := slices.Grow([]model.LookupResult(nil), len(queries))
 	for _, round := range rounds(queries) {
 		local, remote := c.times.splitRemote(p, round)
 		results = c.times.lookUpLocal(p, results, local)
@@ -70,7 +70,7 @@ func (tr *timeReader) continueSeries(p *poll, deadline time.Time) {
 }
 
 // lookUpLocal sends one round and appends to results.
-func (tr *timeReader) lookUpLocal(p *poll, results []model.TimeAnswer, round []model.TimeQuestion) []model.TimeAnswer {
+func (tr *timeReader) lookUpLocal(p *poll, results []model.LookupResult, round []model.TimestampLookup) []model.LookupResult {
 	for _, o := range fanOut(p, tr.timesWork(p, round), requestOffsets) {
 		if o.err != nil {
 			p.problems.add(model.StageTimes, o.err, scope{broker: o.broker, count: len(o.work.partitions)})
@@ -81,7 +81,7 @@ func (tr *timeReader) lookUpLocal(p *poll, results []model.TimeAnswer, round []m
 			responded++
 			if a.code == 0 {
 				if i, requested := slices.BinarySearchFunc(round, a.key, byPartition); requested {
-					results = append(results, model.TimeAnswer{TimeQuestion: round[i], Stamped: recordOf(a), Asked: a.read})
+					results = append(results, model.LookupResult{TimestampLookup: round[i], OffsetAndTimestamp: recordOf(a), Asked: a.read})
 				}
 				continue
 			}
@@ -97,9 +97,9 @@ func (tr *timeReader) lookUpLocal(p *poll, results []model.TimeAnswer, round []m
 	return results
 }
 
-func byPartition(q model.TimeQuestion, key model.PartitionKey) int { return q.Key.Compare(key) }
+func byPartition(q model.TimestampLookup, key model.PartitionKey) int { return q.Key.Compare(key) }
 
-func (tr *timeReader) timesWork(p *poll, round []model.TimeQuestion) map[model.BrokerID]*offsetWork {
+func (tr *timeReader) timesWork(p *poll, round []model.TimestampLookup) map[model.BrokerID]*offsetWork {
 	work := map[model.BrokerID]*offsetWork{}
 	for _, q := range round {
 		part := tr.topology.parts.Get(q.Key)
@@ -114,11 +114,11 @@ func (tr *timeReader) timesWork(p *poll, round []model.TimeQuestion) map[model.B
 
 // rounds splits lookups into the fewest batches that name each partition at most once, each sorted
 // by partition.
-func rounds(queries []model.TimeQuestion) (out [][]model.TimeQuestion) {
+func rounds(queries []model.TimestampLookup) (out [][]model.TimestampLookup) {
 	rest := slices.Clone(queries)
-	slices.SortStableFunc(rest, func(a, b model.TimeQuestion) int { return a.Key.Compare(b.Key) })
+	slices.SortStableFunc(rest, func(a, b model.TimestampLookup) int { return a.Key.Compare(b.Key) })
 	for len(rest) > 0 {
-		var more []model.TimeQuestion
+		var more []model.TimestampLookup
 		round := rest[:0]
 		for _, q := range rest {
 			if n := len(round); n > 0 && round[n-1].Key == q.Key {
@@ -135,12 +135,12 @@ func rounds(queries []model.TimeQuestion) (out [][]model.TimeQuestion) {
 // AwaitRecordTimes is RecordTimes for callers that can wait for tiered topics. It returns when
 // every lookup has finished or failed, or when ctx ends. It keeps to the same budget and blocks no
 // poll.
-func (c *Collector) AwaitRecordTimes(ctx context.Context, now func() model.Instant, queries []model.TimeQuestion) (results []model.TimeAnswer, found []model.Problem) {
+func (c *Collector) AwaitRecordTimes(ctx context.Context, now func() model.Instant, queries []model.TimestampLookup) (results []model.LookupResult, found []model.Problem) {
 	topics, open := c.last.Load().Topics, slices.Clone(queries)
 	lookUp := func() {
 		got, more := c.RecordTimes(ctx, now, open)
 		results, found = append(results, got...), append(found, more...)
-		open = slices.DeleteFunc(pendingLookups(open, got), func(q model.TimeQuestion) bool { return !mayReadRemote(topics[q.Key.Topic]) })
+		open = slices.DeleteFunc(pendingLookups(open, got), func(q model.TimestampLookup) bool { return !mayReadRemote(topics[q.Key.Topic]) })
 	}
 	// A partition that was busy with an earlier lookup needs another turn.
 	for before := -1; len(results) > before && len(open) > 0 && ctx.Err() == nil; {
@@ -169,20 +169,20 @@ func mayReadRemote(t model.Topic) bool {
 	return len(t.Settings) == 0
 }
 
-func pendingLookups(queries []model.TimeQuestion, results []model.TimeAnswer) []model.TimeQuestion {
-	done := make(map[model.TimeQuestion]bool, len(results))
+func pendingLookups(queries []model.TimestampLookup, results []model.LookupResult) []model.TimestampLookup {
+	done := make(map[model.TimestampLookup]bool, len(results))
 	for _, a := range results {
-		done[a.TimeQuestion] = true
+		done[a.TimestampLookup] = true
 	}
-	return slices.DeleteFunc(queries, func(q model.TimeQuestion) bool { return done[q] })
+	return slices.DeleteFunc(queries, func(q model.TimestampLookup) bool { return done[q] })
 }
 
 // splitRemote separates the lookups that may read remote storage from the others. It overwrites queries.
-func (tr *timeReader) splitRemote(p *poll, queries []model.TimeQuestion) (local []model.TimeQuestion, remote []remoteLookup) {
+func (tr *timeReader) splitRemote(p *poll, queries []model.TimestampLookup) (local []model.TimestampLookup, remote []remoteLookup) {
 	local = queries[:0]
 	for _, q := range queries {
 		if part := tr.topology.parts.Get(q.Key); p.online(part) && mayReadRemote(p.before.Topics[q.Key.Topic]) {
-			remote = append(remote, remoteLookup{TimeQuestion: q, log: leaderLogOf(&part.Partition), now: p.now})
+			remote = append(remote, remoteLookup{TimestampLookup: q, log: leaderLogOf(&part.Partition), now: p.now})
 		} else {
 			local = append(local, q)
 		}
@@ -192,13 +192,13 @@ func (tr *timeReader) splitRemote(p *poll, queries []model.TimeQuestion) (local 
 
 // lookUpRemote submits lookups and returns the results that are ready for their partitions, which may
 // be those of earlier lookups.
-func (tr *timeReader) lookUpRemote(p *poll, lookups []remoteLookup) []model.TimeAnswer {
+func (tr *timeReader) lookUpRemote(p *poll, lookups []remoteLookup) []model.LookupResult {
 	if len(lookups) == 0 {
 		return nil
 	}
-	queries := make([]model.TimeQuestion, len(lookups))
+	queries := make([]model.TimestampLookup, len(lookups))
 	for i, l := range lookups {
-		queries[i] = l.TimeQuestion
+		queries[i] = l.TimestampLookup
 	}
 	tr.remote.submit(lookups)
 
@@ -214,7 +214,7 @@ func (tr *timeReader) lookUpRemote(p *poll, lookups []remoteLookup) []model.Time
 	}
 	for _, a := range results {
 		if a.At == timeOldest {
-			tr.oldest[a.Key] = model.ReadAt(a.Stamped, a.Asked)
+			tr.oldest[a.Key] = model.ReadAt(a.OffsetAndTimestamp, a.Asked)
 		}
 	}
 	return results
@@ -235,7 +235,7 @@ type oldestLookup struct {
 // 0, which needs only the Describe ACL. It is repeated when the log start advances or an empty log
 // gets records. If a non-empty log yields nothing, as with records without timestamps, each attempt
 // costs the broker a segment scan, so it is repeated only every SizesEvery. A log with timestamps
-// yields nothing from DeleteRecords until the next retention check (see model.TimeAnswer), so any log
+// yields nothing from DeleteRecords until the next retention check (see model.LookupResult), so any log
 // is first asked at every poll, for up to SizesEvery.
 //
 // Tiered partitions are skipped: their oldest record is known only if a caller of RecordTimes
@@ -252,7 +252,7 @@ func (tr *timeReader) readOldest(p *poll) {
 		case !mayReadRemote(*topic):
 			local = append(local, part)
 		case topic.Unreadable && len(topic.Settings) == 0 && p.online(part):
-			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
+			remote = append(remote, remoteLookup{TimestampLookup: model.TimestampLookup{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
 		}
 	}
 	tr.offsets.queryLeaders(p, model.StageTimes, local, timeOldest, nil, func(part *partition, a offsetResult) {
@@ -267,7 +267,7 @@ func (tr *timeReader) readOldest(p *poll) {
 	clear(tr.oldest)
 }
 
-func (tr *timeReader) setOldest(part *partition, oldest model.Read[model.Stamped]) {
+func (tr *timeReader) setOldest(part *partition, oldest model.Read[model.OffsetAndTimestamp]) {
 	part.Oldest = oldest
 	record, _ := oldest.Get()
 	start, _ := part.LogStart.Get()
@@ -302,9 +302,9 @@ func (tr *timeReader) oldestDue(p *poll, part *partition) bool {
 }
 
 // recordOf converts the result of a timestamp lookup, in which -1 means no such record.
-func recordOf(a offsetResult) model.Stamped {
+func recordOf(a offsetResult) model.OffsetAndTimestamp {
 	if a.offset < 0 || a.timestamp < 0 {
-		return model.Stamped{}
+		return model.OffsetAndTimestamp{}
 	}
-	return model.Stamped{Offset: model.Offset(a.offset), Stamp: model.Instant(a.timestamp), Found: true}
+	return model.OffsetAndTimestamp{Offset: model.Offset(a.offset), Timestamp: model.Instant(a.timestamp), Found: true}
 }

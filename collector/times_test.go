@@ -11,8 +11,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-func lookup(topic string, partition int32, at model.Instant) model.TimeQuestion {
-	return model.TimeQuestion{Key: key(topic, partition), At: at}
+func lookup(topic string, partition int32, at model.Instant) model.TimestampLookup {
+	return model.TimestampLookup{Key: key(topic, partition), At: at}
 }
 
 func TestRecordTimesSendsOneRequestPerLeaderAndRound(t *testing.T) {
@@ -25,10 +25,10 @@ func TestRecordTimesSendsOneRequestPerLeaderAndRound(t *testing.T) {
 	now := clock()
 	pollOK(t, c, now)
 
-	var results []model.TimeAnswer
+	var results []model.LookupResult
 	requests := f.watch(func() {
 		var problems []model.Problem
-		results, problems = c.RecordTimes(t.Context(), now, []model.TimeQuestion{
+		results, problems = c.RecordTimes(t.Context(), now, []model.TimestampLookup{
 			lookup("orders", 0, 550), lookup("orders", 0, 700), lookup("orders", 0, 701),
 			lookup("orders", 1, 0), lookup("orders", 2, 900),
 		})
@@ -37,19 +37,19 @@ func TestRecordTimesSendsOneRequestPerLeaderAndRound(t *testing.T) {
 		}
 	})
 
-	found := map[model.TimeQuestion]model.Stamped{}
+	found := map[model.TimestampLookup]model.OffsetAndTimestamp{}
 	for _, a := range results {
-		found[a.TimeQuestion] = a.Stamped
+		found[a.TimestampLookup] = a.OffsetAndTimestamp
 		if a.Asked == 0 {
 			t.Errorf("result without a read time: %+v", a)
 		}
 	}
-	for q, expected := range map[model.TimeQuestion]model.Stamped{
-		lookup("orders", 0, 550): {Offset: 1, Stamp: 600, Found: true},
-		lookup("orders", 0, 700): {Offset: 2, Stamp: 700, Found: true},
+	for q, expected := range map[model.TimestampLookup]model.OffsetAndTimestamp{
+		lookup("orders", 0, 550): {Offset: 1, Timestamp: 600, Found: true},
+		lookup("orders", 0, 700): {Offset: 2, Timestamp: 700, Found: true},
 		lookup("orders", 0, 701): {},
-		lookup("orders", 1, 0):   {Offset: 0, Stamp: 800, Found: true},
-		lookup("orders", 2, 900): {Offset: 0, Stamp: 900, Found: true},
+		lookup("orders", 1, 0):   {Offset: 0, Timestamp: 800, Found: true},
+		lookup("orders", 2, 900): {Offset: 0, Timestamp: 900, Found: true},
 	} {
 		if got, completed := found[q]; !completed || got != expected {
 			t.Errorf("%+v: have %+v (completed %v), want %+v", q, got, completed, expected)
@@ -78,7 +78,7 @@ func TestRecordTimesReportsFailedLookups(t *testing.T) {
 	pollOK(t, c, now)
 
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "tiered", Err: kerr.ReplicaNotAvailable, Count: -1})
-	results, problems := c.RecordTimes(t.Context(), now, []model.TimeQuestion{
+	results, problems := c.RecordTimes(t.Context(), now, []model.TimestampLookup{
 		lookup("orders", 0, 0), lookup("tiered", 0, 0), lookup("unheard-of", 0, 0),
 	})
 	if len(results) != 1 || results[0].Key != key("orders", 0) {
@@ -91,7 +91,7 @@ func TestRecordTimesReportsFailedLookups(t *testing.T) {
 
 func TestRecordTimesBeforeTheFirstPollAreProblems(t *testing.T) {
 	c := newCollector(t, newFake(t).config())
-	results, problems := c.RecordTimes(t.Context(), clock(), []model.TimeQuestion{lookup("orders", 0, 0)})
+	results, problems := c.RecordTimes(t.Context(), clock(), []model.TimestampLookup{lookup("orders", 0, 0)})
 	if len(results) != 0 || len(problems) != 1 {
 		t.Errorf("results %+v, problems %+v", results, problems)
 	}
@@ -130,7 +130,7 @@ func TestOldestRecordIsReadOnlyWhenLogStartAdvances(t *testing.T) {
 		}
 	}
 	s := pollOK(t, c, now)
-	want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.Stamped{Offset: 1, Stamp: 600, Found: true})
+	want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
 }
 
 // After DeleteRecords, a broker searches a segment below the log start until a retention check removes it.
@@ -145,8 +145,8 @@ func TestOldestRecordIsAskedForAgainAfterDeleteRecords(t *testing.T) {
 	f.deleteRecords("orders", 0, 1)
 	retentionCheck := f.fixOffsets(map[int64]int64{0: -1})
 	for range 3 {
-		want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.Stamped{})
+		want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{})
 	}
 	retentionCheck()
-	want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.Stamped{Offset: 1, Stamp: 600, Found: true})
+	want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
 }

@@ -178,12 +178,12 @@ func brokerIDs(ids []int32, old []model.BrokerID) []model.BrokerID {
 // neededTopics returns a predicate for the topics to read: those in the shard and those its groups
 // consume. After a shard change all are needed until poll.discoverShardTopics has run.
 func (top *topology) neededTopics() func(topic string) bool {
-	if top.shard.portion.Whole() || top.shard.changed {
+	if top.shard.owned.Whole() || top.shard.changed {
 		return func(string) bool { return true }
 	}
 	read := top.consumed()
 	return func(topic string) bool {
-		return top.shard.portion.Owns(topic) || read[topic] || top.unknown[topic]
+		return top.shard.owned.Owns(topic) || read[topic] || top.unknown[topic]
 	}
 }
 

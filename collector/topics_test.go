@@ -109,7 +109,7 @@ func TestRecreatedTopicLosesItsState(t *testing.T) {
 	}
 	want(t, "log start", p.LogStart, 0)
 	want(t, "end", p.End, 0)
-	want(t, "oldest", p.Oldest, model.Stamped{})
+	want(t, "oldest", p.Oldest, model.OffsetAndTimestamp{})
 	if got := value(t, "settings", s.Topics["orders"].Settings[1]).RetentionMs; got != 2000 {
 		t.Errorf("retention: %d", got)
 	}

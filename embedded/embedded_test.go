@@ -96,7 +96,7 @@ func startCluster(t *testing.T, group string) embedded.Config {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	now := fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("x")}
+	now := fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("x")}
 	if err := c.CreateTopic(ctx, "orders", 1, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -70,8 +70,8 @@ func (r *Result) Coverage() Coverage {
 		coverage.UnknownGroups[reason.String()]++
 	}
 	for _, name := range snap.GroupsNamed {
-		// Portion is this exporter's shard of the cluster. A group in another shard is not expected in the snapshot.
-		if _, found := snap.Groups[name]; !found && snap.Portion.Owns(name) {
+		// Shard is this exporter's shard of the cluster. A group in another shard is not expected in the snapshot.
+		if _, found := snap.Groups[name]; !found && snap.Shard.Owns(name) {
 			coverage.NamedNotFound = append(coverage.NamedNotFound, name)
 		}
 	}

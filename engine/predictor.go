@@ -15,10 +15,10 @@ type Predictor interface {
 	Observe(s *model.Snapshot, rules predictor.Rules)
 	ObserveSamples(samples []model.OffsetSample) (lost bool)
 	Revise(rules predictor.Rules, skips []losses.Record)
-	Questions(limit int) []model.TimeQuestion
-	CatchUp(limit int) []model.TimeQuestion
-	Study(topic string) []model.TimeQuestion
-	Learn(answers []model.TimeAnswer)
+	Lookups(limit int) []model.TimestampLookup
+	CatchUp(limit int) []model.TimestampLookup
+	Study(topic string) []model.TimestampLookup
+	Learn(answers []model.LookupResult)
 	Report(now model.Instant) *forecast.Report
 	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport
 	Logs(topic string, now model.Instant) []forecast.Log
@@ -52,25 +52,25 @@ func (l *lockedPredictor) Revise(rules predictor.Rules, skips []losses.Record) {
 	l.p.Revise(rules, skips)
 }
 
-func (l *lockedPredictor) Questions(limit int) []model.TimeQuestion {
+func (l *lockedPredictor) Lookups(limit int) []model.TimestampLookup {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.p.Questions(limit)
+	return l.p.Lookups(limit)
 }
 
-func (l *lockedPredictor) CatchUp(limit int) []model.TimeQuestion {
+func (l *lockedPredictor) CatchUp(limit int) []model.TimestampLookup {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.CatchUp(limit)
 }
 
-func (l *lockedPredictor) Study(topic string) []model.TimeQuestion {
+func (l *lockedPredictor) Study(topic string) []model.TimestampLookup {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Study(topic)
 }
 
-func (l *lockedPredictor) Learn(answers []model.TimeAnswer) {
+func (l *lockedPredictor) Learn(answers []model.LookupResult) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.p.Learn(answers)

@@ -10,12 +10,12 @@ import (
 
 // LookupFunc asks the brokers for offsets by timestamp. Its second argument is the clock. A lookup that fails has no
 // answer, and one of the returned problems explains why.
-type LookupFunc func(context.Context, func() model.Instant, []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
+type LookupFunc func(context.Context, func() model.Instant, []model.TimestampLookup) ([]model.LookupResult, []model.Problem)
 
 // Search is a series of batches of timestamp lookups. Each batch is chosen from the answers to the earlier batches.
 type Search struct {
 	// Next returns the next batch, or nothing when the search is done.
-	Next       func() []model.TimeQuestion
+	Next       func() []model.TimestampLookup
 	MaxBatches int
 }
 
@@ -37,7 +37,7 @@ const BackgroundLookups = 200
 
 // ForecastSearch returns a search for the timestamp lookups that make the forecasts more precise, most urgent first.
 func (e *Engine) ForecastSearch(maxBatches int) Search {
-	return Search{Next: func() []model.TimeQuestion { return e.predictor.Questions(batchSize) }, MaxBatches: maxBatches}
+	return Search{Next: func() []model.TimestampLookup { return e.predictor.Lookups(batchSize) }, MaxBatches: maxBatches}
 }
 
 // batchesPerPoll returns how many batches of timestamp lookups a running exporter may send in one poll. The first
@@ -58,7 +58,7 @@ func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
 	batches := batchesPerPoll(earlierPolls, partitions)
 	warmupBatches := batchesPerPoll(0, partitions)
 	catchUp := Search{
-		Next:       func() []model.TimeQuestion { return e.predictor.CatchUp(batchSize) },
+		Next:       func() []model.TimestampLookup { return e.predictor.CatchUp(batchSize) },
 		MaxBatches: warmupBatches - batches,
 	}
 	return []Search{e.ForecastSearch(batches), catchUp}
@@ -67,7 +67,7 @@ func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
 // SegmentSearch returns a search for the timestamp lookups that locate all log segments of the topics, whatever their
 // retention. Predictor.Study chooses the lookups.
 func (e *Engine) SegmentSearch(topics ...string) Search {
-	return Search{MaxBatches: Unlimited, Next: func() (batch []model.TimeQuestion) {
+	return Search{MaxBatches: Unlimited, Next: func() (batch []model.TimestampLookup) {
 		for _, topic := range topics {
 			batch = append(batch, e.predictor.Study(topic)...)
 		}
@@ -98,19 +98,19 @@ func (e *Engine) RunSearch(ctx context.Context, lookup LookupFunc, search Search
 }
 
 // lookupHistory has the last answer to each lookup of a search. The predictor asks again if it cannot keep an answer.
-type lookupHistory map[model.TimeQuestion]pastAnswer
+type lookupHistory map[model.TimestampLookup]pastAnswer
 
 type pastAnswer struct {
-	record     model.Stamped
+	record     model.OffsetAndTimestamp
 	isRepeated bool
 }
 
-func (h lookupHistory) add(results []model.TimeAnswer) {
+func (h lookupHistory) add(results []model.LookupResult) {
 	for _, a := range results {
-		last, wasAsked := h[a.TimeQuestion]
-		h[a.TimeQuestion] = pastAnswer{a.Stamped, wasAsked && last.record == a.Stamped}
+		last, wasAsked := h[a.TimestampLookup]
+		h[a.TimestampLookup] = pastAnswer{a.OffsetAndTimestamp, wasAsked && last.record == a.OffsetAndTimestamp}
 	}
 }
 
 // wasInVain reports whether a lookup has told nothing new.
-func (h lookupHistory) wasInVain(q model.TimeQuestion) bool { return h[q].isRepeated }
+func (h lookupHistory) wasInVain(q model.TimestampLookup) bool { return h[q].isRepeated }

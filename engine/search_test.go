@@ -18,11 +18,11 @@ type recorder struct {
 
 func (r *recorder) Observe(*model.Snapshot) { r.calls = append(r.calls, "observe") }
 
-func (r *recorder) Questions(int) []model.TimeQuestion {
-	return make([]model.TimeQuestion, min(r.batches, 1))
+func (r *recorder) Lookups(int) []model.TimestampLookup {
+	return make([]model.TimestampLookup, min(r.batches, 1))
 }
 
-func (r *recorder) Learn([]model.TimeAnswer) {
+func (r *recorder) Learn([]model.LookupResult) {
 	r.batches--
 	r.calls = append(r.calls, "learn")
 }
@@ -50,13 +50,13 @@ func TestStepReportsHoweverTheSearchEnds(t *testing.T) {
 			defer cancel()
 			p := &recorder{batches: 2}
 			var now model.Instant
-			lookup := func(context.Context, func() model.Instant, []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+			lookup := func(context.Context, func() model.Instant, []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 				p.calls = append(p.calls, "lookup")
 				now++
 				if c.cancel {
 					cancel()
 				}
-				return make([]model.TimeAnswer, c.results), make([]model.Problem, c.problems)
+				return make([]model.LookupResult, c.results), make([]model.Problem, c.problems)
 			}
 			e := New(Config{Predictor: p, Lookup: lookup, Now: func() model.Instant { return now }})
 

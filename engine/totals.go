@@ -60,7 +60,7 @@ func (u *totalsUpdate) finish() Totals {
 
 func (t *Totals) add(f *forecast.Forecast, last *Totals, at model.Instant) {
 	t.counters.add(f, last.counters)
-	t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
+	t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.CommittedReadAt.Or(at))
 	t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
 	if reason, unknown := f.Reason.Get(); unknown {
 		t.Reasons[reason]++

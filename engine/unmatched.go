@@ -20,7 +20,7 @@ func (r *Result) UnmatchedOverrides() (sentences []string, known bool) {
 	}
 	check := func(names []alertconfig.Name, mayExist func(alertconfig.Name) bool, format string) {
 		for _, name := range names {
-			isOwn := r.Snapshot.Portion.Whole() || slices.ContainsFunc(input.Literals(name.Pattern), r.Snapshot.Portion.Owns)
+			isOwn := r.Snapshot.Shard.Whole() || slices.ContainsFunc(input.Literals(name.Pattern), r.Snapshot.Shard.Owns)
 			if isOwn && !mayExist(name) {
 				sentences = append(sentences, fmt.Sprintf(format, input.Quote(name.Pattern)))
 			}

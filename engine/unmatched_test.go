@@ -11,10 +11,10 @@ import (
 )
 
 func TestUnmatchedOverrides(t *testing.T) {
-	shard := model.PortionOf(50, []int32{model.OffsetsPartition("biling", 50)})
+	shard := model.ShardOf(50, []int32{model.OffsetsPartition("biling", 50)})
 	for _, c := range []struct {
 		pattern, topic, owned string
-		portion               model.Portion
+		shard                 model.Shard
 		want                  string
 	}{
 		{pattern: "billing|bill.*|filtered|hidden|expired"},
@@ -24,7 +24,7 @@ func TestUnmatchedOverrides(t *testing.T) {
 		{owned: "billing|expired|biling|future-.*", want: "biling"},
 		{owned: "(?i)x|BILLING"},
 		{pattern: "billing|biling|Billing|invoices-.*", want: "Billing biling invoices-.*"},
-		{pattern: "biling|elsewhere|invoices-.*", portion: shard, want: "biling"},
+		{pattern: "biling|elsewhere|invoices-.*", shard: shard, want: "biling"},
 	} {
 		settings, err := alertconfig.NewSettings(alertconfig.Default(), []alertconfig.Override{
 			{Group: c.pattern, Topic: cmp.Or(c.topic, "orders"), Required: new(true)},
@@ -35,7 +35,7 @@ func TestUnmatchedOverrides(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := Result{Settings: settings, Verdicts: []verdict.Verdict{{Group: "expired"}}, Snapshot: &model.Snapshot{
-			Reached: true, Portion: c.portion, Groups: map[string]model.Group{"billing": {}},
+			Reached: true, Shard: c.shard, Groups: map[string]model.Group{"billing": {}},
 			GroupsUnwatched: []string{"filtered"}, GroupsHidden: []string{"hidden"},
 			Topics: map[string]model.Topic{"orders": {}}, TopicsHidden: []string{"denied"},
 		}}

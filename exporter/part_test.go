@@ -23,12 +23,12 @@ func asSidecar(s *model.Snapshot) {
 func TestEveryOutputNamesItsPart(t *testing.T) {
 	const sidecar, shard = "only the 1 of 3 partitions that broker 1 leads", "only a part of the groups"
 	belowLogStart := func(f *forecast.Forecast) {
-		f.State, f.Position, f.LostOffsets, f.LastLost = model.Known(forecast.Lost), model.Known[model.Offset](4), 6, f.PositionAt
+		f.State, f.Committed, f.LostOffsets, f.LastLost = model.Known(forecast.Lost), model.Known[model.Offset](4), 6, f.CommittedReadAt
 	}
 	expired := func(f *forecast.Forecast) {
 		*f = forecast.Forecast{
-			Key: f.Key, Reason: model.Known(forecast.ExpiredPosition), SeenReading: true, OffsetExpires: f.PositionAt,
-			ExpiredOffset: f.Position, ExpiredUnread: f.Lag, ExpiredDeadline: f.Loss,
+			Key: f.Key, Reason: model.Known(forecast.ExpiredPosition), SeenReading: true, OffsetExpires: f.CommittedReadAt,
+			ExpiredOffset: f.Committed, ExpiredUnread: f.Lag, ExpiredDeadline: f.Loss,
 		}
 	}
 	type texts map[string][]string // The key is a path.
@@ -44,7 +44,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 		},
 		"a shard": {
 			cluster: func(s *model.Snapshot) {
-				s.Portion = model.PortionOf(50, []int32{model.OffsetsPartition("billing", 50)})
+				s.Shard = model.ShardOf(50, []int32{model.OffsetsPartition("billing", 50)})
 			}, pair: expired,
 			want: texts{"/": {shard}, "/api/v1/losses": {shard}, "/metrics": {"--to-offset 60"}},
 		},

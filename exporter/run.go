@@ -62,7 +62,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 		return
 	}
 	if snapshot.Reached {
-		r.source.Attend(result.Report.Attention)
+		r.source.Attend(result.Report.ReadSchedule)
 	}
 	r.pollDuration.Observe(r.clock().Sub(start).Seconds())
 

@@ -185,10 +185,10 @@ func TestSourceIsGivenADeadline(t *testing.T) {
 func TestLookupRoundsStayWithinBudget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 10*time.Second, time.Now, exportertest.HealthyCluster)
-		whatIf := model.TimeQuestion{Key: model.PartitionKey{Topic: "orders"}, At: 5}
-		r.Predictor.LookupsFunc = func() []model.TimeQuestion { return []model.TimeQuestion{whatIf} }
-		r.Source.LookupFunc = func(q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
-			return []model.TimeAnswer{{TimeQuestion: q[0]}}, nil
+		whatIf := model.TimestampLookup{Key: model.PartitionKey{Topic: "orders"}, At: 5}
+		r.Predictor.LookupsFunc = func() []model.TimestampLookup { return []model.TimestampLookup{whatIf} }
+		r.Source.LookupFunc = func(q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
+			return []model.LookupResult{{TimestampLookup: q[0]}}, nil
 		}
 		r.Start()
 		synctest.Wait()
@@ -209,8 +209,8 @@ func TestLookupRoundsStayWithinBudget(t *testing.T) {
 func TestFailedLookupsStopAndAreCounted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 10*time.Second, time.Now, exportertest.HealthyCluster)
-		r.Predictor.LookupsFunc = func() []model.TimeQuestion { return make([]model.TimeQuestion, 3) }
-		r.Source.LookupFunc = func([]model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+		r.Predictor.LookupsFunc = func() []model.TimestampLookup { return make([]model.TimestampLookup, 3) }
+		r.Source.LookupFunc = func([]model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 			return nil, []model.Problem{{Stage: model.StageTimes, Class: model.ProblemDeadline, Cause: "deadline", Count: 3}}
 		}
 		r.Start()
@@ -271,12 +271,12 @@ func TestSourceReceivesReadSchedule(t *testing.T) {
 			report.Attention.LogStarts = map[model.PartitionKey]model.Instant{key: now.Add(1)}
 			return report
 		}
-		var schedules []model.Attention
-		r.Source.AttendFunc = func(a model.Attention) { schedules = append(schedules, a) }
+		var schedules []model.ReadSchedule
+		r.Source.AttendFunc = func(a model.ReadSchedule) { schedules = append(schedules, a) }
 		r.Start()
 		time.Sleep(31 * time.Second)
 		synctest.Wait()
-		if len(schedules) != 2 || !schedules[1].LogStartRests(key, model.InstantOf(time.Now().Add(-time.Second))) {
+		if len(schedules) != 2 || !schedules[1].DefersLogStart(key, model.InstantOf(time.Now().Add(-time.Second))) {
 			t.Errorf("after two polls the source has the schedules %v", schedules)
 		}
 	})

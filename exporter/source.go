@@ -12,12 +12,12 @@ type Source interface {
 	// not be read before ctx ended, and Reached is false if no broker responded.
 	Poll(ctx context.Context, now func() model.Instant) *model.Snapshot
 	// Attend sets the read schedule: which reads later polls may defer, and until when.
-	Attend(a model.Attention)
+	Attend(a model.ReadSchedule)
 	// RecordTimes looks up offsets by timestamp on the partition leaders. Failed lookups are omitted
 	// from the results and explained in the problems.
-	RecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
+	RecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem)
 	// AwaitRecordTimes is RecordTimes, but also waits for the background lookups on tiered topics.
-	AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
+	AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem)
 	// SampleOffsets reads the offsets of some pairs between two polls, which shows a loss that a consumer hides by
 	// resetting itself. Pairs that could not be read are left out.
 	SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample

@@ -28,7 +28,7 @@ func auditFamilies() []*family { return []*family{auditDeadlines, auditViolation
 func addAudit(out sampleSet, v *view.View) {
 	a := v.Audit()
 	out.add(auditDeadlines, float64(a.Deadlines), nil)
-	out.add(auditHits, float64(a.BandHits), nil)
+	out.add(auditHits, float64(a.IntervalHits), nil)
 	for _, c := range forecast.Causes() {
 		out.add(auditViolations, float64(a.Violations[c]), out.labels("cause", c.String()))
 	}

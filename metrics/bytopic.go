@@ -83,7 +83,7 @@ func topicRow(pairs []forecast.Forecast, now model.Instant) (all forecast.Foreca
 		all.State = cmp.Or(all.State, f.State)
 		all.Loss, all.Earliest, all.Latest = view.Min(all.Loss, f.Loss), view.Min(all.Earliest, f.Earliest), view.Min(all.Latest, f.Latest)
 		all.Stopped, all.Floor, all.Closest = view.Min(all.Stopped, f.Stopped), view.Min(all.Floor, f.Floor), view.Min(all.Closest, f.Closest)
-		all.NextStamp, all.LastLost, all.StaleAge = view.Min(all.NextStamp, f.NextStamp), view.Max(all.LastLost, f.LastLost), view.Max(all.StaleAge, f.StaleAge)
+		all.NextTimestamp, all.LastLost, all.StaleAge = view.Min(all.NextTimestamp, f.NextTimestamp), view.Max(all.LastLost, f.LastLost), view.Max(all.StaleAge, f.StaleAge)
 		all.FailoverExposed, all.ExpiredUnread = view.Sum(all.FailoverExposed, f.FailoverExposed), view.Sum(all.ExpiredUnread, f.ExpiredUnread)
 		all.Unsubscribed = all.Unsubscribed || f.Unsubscribed // subscriptions cover whole topics
 	}

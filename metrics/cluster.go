@@ -51,7 +51,7 @@ func addCluster(out sampleSet, v *view.View) {
 	out.add(groupCount, float64(v.Snapshot.GroupsSeen), out.labels("kind", "seen"))
 	out.add(groupCount, float64(watchedGroups(v.Snapshot)), out.labels("kind", "watched"))
 	out.add(topicCount, float64(len(v.Snapshot.Topics)+v.Snapshot.TopicsOfOtherShards), nil)
-	if !v.Snapshot.Portion.Whole() {
+	if !v.Snapshot.Shard.Whole() {
 		out.add(shard, 1, nil)
 	}
 	out.add(hiddenCount, float64(len(v.Snapshot.GroupsHidden)), out.labels("kind", "groups"))

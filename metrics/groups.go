@@ -108,9 +108,9 @@ func addGroups(out sampleSet, v *view.View) {
 }
 
 func addPair(out sampleSet, v *view.View, f *forecast.Forecast, labels labelSet) {
-	addInt(out, groupCommitted, f.Position, labels)
+	addInt(out, groupCommitted, f.Committed, labels)
 	addInt(out, groupLag, f.Lag, labels)
-	out.addTime(groupNextTimestamp, f.NextStamp, labels)
+	out.addTime(groupNextTimestamp, f.NextTimestamp, labels)
 	if used, ok := f.Used.Get(); ok {
 		out.add(groupUsed, used, labels)
 	}

@@ -80,7 +80,7 @@ func addKafkaExporter(out sampleSet, v *view.View) {
 		labels := out.labels("topic", view.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
 		start, end := v.Offsets(&p)
 		byTopic[key.Topic] = append(byTopic[key.Topic], labeledPartition{key, labels, end})
-		if !v.Snapshot.Portion.Owns(key.Topic) {
+		if !v.Snapshot.Shard.Owns(key.Topic) {
 			continue
 		}
 		addInt(out, kafkaLogStart, start, labels)
@@ -116,7 +116,7 @@ func addKafkaMetadata(out sampleSet, s *model.Snapshot) {
 	}
 	out.add(kafkaBrokers, float64(listed), nil)
 	for name, t := range sortedByKey(union(s.Topics, s.Internal.Topics)) {
-		if s.Portion.Owns(name) {
+		if s.Shard.Owns(name) {
 			out.add(kafkaPartitions, float64(t.Partitions), out.labels("topic", view.LabelValue(name)))
 		}
 	}

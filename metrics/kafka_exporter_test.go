@@ -177,7 +177,7 @@ func TestKafkaExporterLeavesOutWhatIsUnknown(t *testing.T) {
 		offsetSum = `kafka_consumergroup_current_offset_sum{consumergroup="billing",topic="orders"}`
 		members   = `kafka_consumergroup_members{consumergroup="billing"}`
 	)
-	shardOf := func(name string) model.Portion { return model.PortionOf(50, []int32{model.OffsetsPartition(name, 50)}) }
+	shardOf := func(name string) model.Shard { return model.ShardOf(50, []int32{model.OffsetsPartition(name, 50)}) }
 	for _, c := range []struct {
 		name     string
 		edit     func(*model.Snapshot)
@@ -225,7 +225,7 @@ func TestKafkaExporterLeavesOutWhatIsUnknown(t *testing.T) {
 			[]string{members + " 0"}, []string{"kafka_consumergroup_lag", "kafka_consumergroup_current"},
 		},
 		{
-			"the topic belongs to another shard", func(s *model.Snapshot) { s.Portion = shardOf("billing") },
+			"the topic belongs to another shard", func(s *model.Snapshot) { s.Shard = shardOf("billing") },
 			[]string{lag0 + " 40", "kafka_brokers 2"}, []string{"kafka_topic_"},
 		},
 		{

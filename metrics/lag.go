@@ -126,7 +126,7 @@ func addWriteRates(out sampleSet, v *view.View) {
 		return
 	}
 	for name := range sortedByKey(v.Snapshot.Topics) {
-		if v.Snapshot.Portion.Owns(name) {
+		if v.Snapshot.Shard.Owns(name) {
 			addWriteRate(out, v, name)
 		}
 	}

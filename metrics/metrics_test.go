@@ -75,7 +75,7 @@ func TestAShardCountsTheTopicsOfAllShards(t *testing.T) {
 	exportertest.HasNot(t, page, "kafka_retention_shard")
 	page, _ = scrapeShape(t, summary, func(now model.Instant) *model.Snapshot {
 		s := exportertest.HealthyCluster(now)
-		s.Portion, s.TopicsOfOtherShards = model.PortionOf(50, []int32{0}), 4
+		s.Shard, s.TopicsOfOtherShards = model.ShardOf(50, []int32{0}), 4
 		return s
 	}, exportertest.SimpleReport)
 	exportertest.Has(t, page, "kafka_retention_topics 5", "kafka_retention_shard 1")

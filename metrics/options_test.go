@@ -40,14 +40,14 @@ func TestByTopic(t *testing.T) {
 		soon.LastLost = model.Known(now - 70_000)
 		soon.Loss, soon.Earliest, soon.Latest = model.Known(now+60_000), model.Known(now+50_000), model.Known(now+70_000)
 		soon.Stopped, soon.Floor = model.Known(now+60_000), model.Known(now+50_000)
-		soon.Lag, soon.NextStamp, soon.FailoverExposed = model.Known(model.Offset(40)), model.Known(now-5000), model.Known(model.Offset(2))
+		soon.Lag, soon.NextTimestamp, soon.FailoverExposed = model.Known(model.Offset(40)), model.Known(now-5000), model.Known(model.Offset(2))
 		safe := soon
 		safe.Key.Partition, safe.State, safe.Used, safe.LostOffsets = 1, model.Known(forecast.Progressing), model.Known(0.25), 4
 		safe.LastLost = model.Known(now - 60_000)
 		never := model.Known(model.Forever)
 		safe.Loss, safe.Earliest, safe.Latest, safe.Stopped, safe.Floor = never, never, never, model.Known(now+90_000), model.Known(now+40_000)
 		safe.Closest = model.Known(model.Millis(80_000))
-		safe.Lag, safe.NextStamp, safe.FailoverExposed = model.Known(model.Offset(2)), model.Known(now-1000), model.Maybe[model.Offset]{}
+		safe.Lag, safe.NextTimestamp, safe.FailoverExposed = model.Known(model.Offset(2)), model.Known(now-1000), model.Maybe[model.Offset]{}
 		unknown := forecast.Forecast{Key: safe.Key, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit)}
 		unknown.Key.Partition, unknown.ExpiredUnread = 2, model.Known(model.Offset(9))
 		r.Pairs = []forecast.Forecast{soon, safe, unknown}

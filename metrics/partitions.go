@@ -37,7 +37,7 @@ func addPartitions(out sampleSet, v *view.View) {
 		return
 	}
 	keys := slices.SortedFunc(maps.Keys(v.Snapshot.Partitions), model.PartitionKey.Compare)
-	keys = slices.DeleteFunc(keys, func(k model.PartitionKey) bool { return !v.Snapshot.Portion.Owns(k.Topic) })
+	keys = slices.DeleteFunc(keys, func(k model.PartitionKey) bool { return !v.Snapshot.Shard.Owns(k.Topic) })
 	first := 0 // of the topic's keys
 	for i, key := range keys {
 		switch topic := view.LabelValue(key.Topic); {

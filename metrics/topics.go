@@ -104,7 +104,7 @@ func topicConfigs(v *view.View) map[string]topicConfig {
 	seen := make(map[topicLeader]bool, len(v.Snapshot.Topics))
 	for key, p := range v.Snapshot.Partitions {
 		source := topicLeader{key.Topic, p.Leader}
-		if !p.LeaderKnown || seen[source] || !v.Snapshot.Portion.Owns(key.Topic) {
+		if !p.LeaderKnown || seen[source] || !v.Snapshot.Shard.Owns(key.Topic) {
 			continue
 		}
 		seen[source] = true
@@ -140,7 +140,7 @@ func addBases(out sampleSet, v *view.View) {
 	}
 	byTopic := map[string]forecast.Basis{}
 	for key, outlook := range v.Report.Outlooks() {
-		if outlook.Basis == 0 || !v.Snapshot.Portion.Owns(key.Topic) {
+		if outlook.Basis == 0 || !v.Snapshot.Shard.Owns(key.Topic) {
 			continue
 		}
 		if _, fresh := v.LeaderSettings(v.Snapshot.Partitions[key]); fresh {

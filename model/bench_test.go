@@ -72,7 +72,7 @@ func BenchmarkMillionAppends(b *testing.B) {
 			}
 			log.SetHighWatermark(log.End())
 			if i%100 == 99 {
-				log.Pass(i)
+				log.CheckRetention(i)
 			}
 		}
 	}

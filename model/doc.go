@@ -33,12 +33,5 @@
 // # Terms
 //
 // A pair is one group on one partition. The floor is the lower bound on the time of a pair's first
-// loss. Some exported names differ from the usual terms:
-//
-//	Stamp                     timestamp
-//	Pass, Verdict             retention check, its outcome
-//	TimeQuestion, TimeAnswer  timestamp lookup, its result
-//	Attention, Rests          read schedule, may be deferred
-//	Portion                   shard
-//	Sketch, Resume            checkpoint, restore
+// loss.
 package model

@@ -15,14 +15,14 @@ func ExampleLog() {
 	partition := model.NewLog(settings, start)
 	for offset := range model.Offset(6) { // one record every ten minutes
 		now := start.Add(model.Millis(offset) * 10 * minute)
-		if err := partition.Append(now, model.Batch{Base: offset, Last: offset, Size: 100, MaxStamp: now, Stamped: true}); err != nil {
+		if err := partition.Append(now, model.Batch{Base: offset, Last: offset, Size: 100, MaxTimestamp: now, HasTimestamp: true}); err != nil {
 			log.Fatal(err)
 		}
 	}
 	partition.SetHighWatermark(partition.End())
 
 	for _, minutes := range []model.Millis{61, 81} {
-		partition.Pass(start.Add(minutes * minute)) // a retention check
+		partition.CheckRetention(start.Add(minutes * minute)) // a retention check
 		fmt.Printf("after %d minutes the log starts at offset %d\n", minutes, partition.Start())
 	}
 	// Output:

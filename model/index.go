@@ -44,7 +44,7 @@ func (x *IndexFill) addBatch(segment Segment, size Bytes) {
 // addTimeEntry adds a time entry if the segment's largest timestamp has grown since the last one
 // (TimeIndex.maybeAppend).
 func (x *IndexFill) addTimeEntry(segment Segment) {
-	if !segment.Stamped || x.TimeEntries > 0 && segment.Largest <= x.LastTime {
+	if !segment.HasTimestamp || x.TimeEntries > 0 && segment.Largest <= x.LastTime {
 		return
 	}
 	x.TimeEntries++

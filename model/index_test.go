@@ -63,13 +63,13 @@ func TestRollAcrossAGap(t *testing.T) {
 	if err := log.Append(0, model.Batch{Base: 15, Last: 19, Size: 50}); err != nil {
 		t.Fatal(err)
 	}
-	log.Pass(0)
+	log.CheckRetention(0)
 	expect(t, log, 0, 0, 15)
 	log.SetHighWatermark(14)
-	log.Pass(0)
+	log.CheckRetention(0)
 	expect(t, log, 0, 0, 15)
 	log.SetHighWatermark(15)
-	log.Pass(0)
+	log.CheckRetention(0)
 	expect(t, log, 15, 15)
 }
 
@@ -91,7 +91,7 @@ func TestLargestTimestampOfASegment(t *testing.T) {
 		want      model.Instant
 	}{{500, 500}, {499, 500}, {500, 500}, {501, 501}, {0, 501}} {
 		appendBatch(t, log, 900, batch(log, 10, c.timestamp))
-		if got := log.Segments()[0].Stamp(); got != c.want {
+		if got := log.Segments()[0].LargestTimestamp(); got != c.want {
 			t.Errorf("after batch %d the largest timestamp is %d, want %d", i, got, c.want)
 		}
 	}

@@ -33,7 +33,7 @@ func TestTheBrokersRulesStillApplyAHugeLimit(t *testing.T) {
 	s := model.DefaultSettings()
 	s.RetentionMs = model.UnlimitedAge
 	now := model.Instant(model.UnlimitedAge + 2)
-	local := model.Decide([]model.Segment{{Size: 1, Largest: 1, Stamped: true}}, model.Marks{HighWatermark: 1, End: 1}, s, now, model.Release{})
+	local := model.Decide([]model.Segment{{Size: 1, Largest: 1, HasTimestamp: true}}, model.Marks{HighWatermark: 1, End: 1}, s, now, model.Release{})
 	if local.Deleted != 1 {
 		t.Errorf("the check gives %+v, want one deletion", local)
 	}

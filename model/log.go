@@ -69,11 +69,11 @@ func (l *Log) Append(now Instant, b Batch) error {
 
 // write puts a batch into the active segment (LogSegment.append).
 func (l *Log) write(active *Segment, now Instant, b Batch) {
-	if active.Size == 0 && b.Stamped {
-		l.active.First = Known(b.MaxStamp)
+	if active.Size == 0 && b.HasTimestamp {
+		l.active.First = Known(b.MaxTimestamp)
 	}
-	if b.Stamped && (!active.Stamped || b.MaxStamp > active.Largest) {
-		active.Largest, active.Stamped = b.MaxStamp, true
+	if b.HasTimestamp && (!active.HasTimestamp || b.MaxTimestamp > active.Largest) {
+		active.Largest, active.HasTimestamp = b.MaxTimestamp, true
 	}
 	l.active.Index.addBatch(*active, b.Size)
 	active.Size += b.Size
@@ -105,14 +105,14 @@ func (l *Log) drawJitter() Millis {
 	return l.jitter(bound)
 }
 
-// PassResult is the outcome of Log.Pass.
-type PassResult struct {
+// CheckResult is the outcome of Log.CheckRetention.
+type CheckResult struct {
 	Verdict
 	Freed Bytes // .log bytes of the deleted segments; on disk until file.delete.delay.ms later
 }
 
-// Pass runs one retention check (UnifiedLog.deleteOldSegments).
-func (l *Log) Pass(now Instant) PassResult {
+// CheckRetention runs one retention check (UnifiedLog.deleteOldSegments).
+func (l *Log) CheckRetention(now Instant) CheckResult {
 	verdict := Decide(l.segments, l.at, l.settings, now, l.release)
 	if verdict.Roll {
 		l.roll(now, l.at.End)
@@ -121,7 +121,7 @@ func (l *Log) Pass(now Instant) PassResult {
 	l.drop(verdict.Deleted)
 	l.size -= freed
 	l.at.Start = verdict.Start
-	return PassResult{verdict, freed}
+	return CheckResult{verdict, freed}
 }
 
 // drop removes the first n segments. It frees their memory once they outnumber the live ones, which

@@ -19,7 +19,7 @@ func appendBatch(t *testing.T, log *model.Log, now model.Instant, b model.Batch)
 
 // batch returns a one-record batch at the log end.
 func batch(log *model.Log, size model.Bytes, timestamp model.Instant) model.Batch {
-	return model.Batch{Base: log.End(), Last: log.End(), Size: size, MaxStamp: timestamp, Stamped: true}
+	return model.Batch{Base: log.End(), Last: log.End(), Size: size, MaxTimestamp: timestamp, HasTimestamp: true}
 }
 
 // orderedLog returns a log that holds orderedSegments.
@@ -27,8 +27,8 @@ func orderedLog(t *testing.T, s model.Settings) *model.Log {
 	t.Helper()
 	s.SegmentBytes = 100
 	log := model.NewLog(s, 5000)
-	for _, b := range []model.Batch{{Base: 0, Last: 9, Size: 100, MaxStamp: 5000, Stamped: true}, {Base: 10, Last: 19, Size: 100, MaxStamp: 6000, Stamped: true}, {Base: 20, Last: 24, Size: 50, MaxStamp: 7000, Stamped: true}} {
-		appendBatch(t, log, b.MaxStamp, b)
+	for _, b := range []model.Batch{{Base: 0, Last: 9, Size: 100, MaxTimestamp: 5000, HasTimestamp: true}, {Base: 10, Last: 19, Size: 100, MaxTimestamp: 6000, HasTimestamp: true}, {Base: 20, Last: 24, Size: 50, MaxTimestamp: 7000, HasTimestamp: true}} {
+		appendBatch(t, log, b.MaxTimestamp, b)
 	}
 	return log
 }
@@ -65,7 +65,7 @@ func TestDeleteRecords(t *testing.T) {
 				t.Fatal(err)
 			}
 			expect(t, log, c.start, 0, 10, 20)
-			log.Pass(8000)
+			log.CheckRetention(8000)
 			expect(t, log, c.start, c.keeps...)
 		})
 	}
@@ -102,14 +102,14 @@ func TestDeleteRecords(t *testing.T) {
 func TestLogRetentionCheck(t *testing.T) {
 	t.Run("one empty segment is left", func(t *testing.T) {
 		log := orderedLog(t, with(ms(1000)))
-		if freed := log.Pass(8001).Freed; freed != 250 || log.Size() != 0 {
+		if freed := log.CheckRetention(8001).Freed; freed != 250 || log.Size() != 0 {
 			t.Errorf("freed %d, size %d", freed, log.Size())
 		}
 		expect(t, log, 25, 25)
 	})
 	t.Run("size counts the remaining segments", func(t *testing.T) {
 		log := orderedLog(t, with(ms(1000)))
-		log.Pass(6001)
+		log.CheckRetention(6001)
 		if log.Size() != 150 {
 			t.Errorf("size %d", log.Size())
 		}
@@ -120,13 +120,13 @@ func TestLogRetentionCheck(t *testing.T) {
 		if err := log.RaiseStart(9); err != nil {
 			t.Fatal(err)
 		}
-		log.Pass(8000)
+		log.CheckRetention(8000)
 		expect(t, log, 9, 0, 10, 20)
 	})
 	t.Run("a follower that expires earlier is ahead", func(t *testing.T) {
 		leader, follower := orderedLog(t, with()), orderedLog(t, with(ms(1000)))
-		leader.Pass(6001)
-		follower.Pass(6001)
+		leader.CheckRetention(6001)
+		follower.CheckRetention(6001)
 		const committed = 5
 		if committed < leader.Start() || committed >= follower.Start() {
 			t.Errorf("leader start %d, follower start %d", leader.Start(), follower.Start())
@@ -135,7 +135,7 @@ func TestLogRetentionCheck(t *testing.T) {
 	t.Run("an offset committed at the log end is never lost", func(t *testing.T) {
 		log := orderedLog(t, with(ms(1000)))
 		committed := log.End()
-		log.Pass(8001)
+		log.CheckRetention(8001)
 		if committed != log.Start() {
 			t.Errorf("committed %d, start %d", committed, log.Start())
 		}
@@ -153,7 +153,7 @@ func TestLowTrafficOutlivesRetention(t *testing.T) {
 		if len(log.Segments()) == 2 && rolled == model.Forever {
 			rolled = now
 		}
-		if log.Pass(now).Deleted > 0 {
+		if log.CheckRetention(now).Deleted > 0 {
 			gone = now
 		}
 	}
@@ -167,7 +167,7 @@ func TestLowTrafficOutlivesRetention(t *testing.T) {
 
 func TestRollBySizeAndTime(t *testing.T) {
 	timestamped := func(size model.Bytes, timestamp model.Instant) model.Batch {
-		return model.Batch{Base: 1, Last: 1, Size: size, MaxStamp: timestamp, Stamped: true}
+		return model.Batch{Base: 1, Last: 1, Size: size, MaxTimestamp: timestamp, HasTimestamp: true}
 	}
 	halfSecond := func(s *model.Settings) { s.SegmentMs = 500 }
 	kilobyte := func(s *model.Settings) { s.SegmentBytes = 1000 }

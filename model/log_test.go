@@ -93,8 +93,8 @@ func TestRollCauses(t *testing.T) {
 		in      model.Batch
 		want    string
 	}{
-		{seg(0, gib, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, Stamped: true}, "size"},
-		{seg(0, 1, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, Stamped: true, MaxStamp: far}, "time"},
+		{seg(0, gib, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, HasTimestamp: true}, "size"},
+		{seg(0, 1, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, HasTimestamp: true, MaxTimestamp: far}, "time"},
 		{seg(0, 1, 0), model.Active{Index: model.IndexFill{Limit: 1200, OffsetEntries: 150}, First: first}, model.Batch{Size: 1}, "offset index full"},
 		{seg(0, 1, 0), model.Active{Index: model.IndexFill{Limit: 1200, TimeEntries: 99}, First: first}, model.Batch{Size: 1}, "time index full"},
 		{seg(5, 1, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, Last: 5 + 1<<31}, "relative offset"},
@@ -117,7 +117,7 @@ func TestDeletedSegmentsFreeTheirMemory(t *testing.T) {
 		for range 100 {
 			appendBatch(t, log, 0, batch(log, 100, 0))
 		}
-		log.Pass(0)
+		log.CheckRetention(0)
 	}
 	if kept, room := len(log.Segments()), cap(log.Segments()); kept != 10 || room > 512 {
 		t.Errorf("%d segments with capacity %d", kept, room)

@@ -33,7 +33,7 @@ func (s *Snapshot) PartOf(topic string) Part {
 }
 
 func (s *Snapshot) partWith(watched, partitions int) Part {
-	p := Part{Shard: !s.Portion.Whole(), Watched: watched, Partitions: partitions}
+	p := Part{Shard: !s.Shard.Whole(), Watched: watched, Partitions: partitions}
 	if p.LacksPartitions() {
 		p.LeadersOf = s.Beside
 	}

@@ -1,9 +1,9 @@
 package model
 
-// Attention is the read schedule that the predictor passes to the collector after each poll. It
+// ReadSchedule is the read schedule that the predictor passes to the collector after each poll. It
 // lists the reads that may be deferred, and until when. Unlisted partitions are read at every poll
 // and entries expire, so a missing or stale schedule is safe.
-type Attention struct {
+type ReadSchedule struct {
 	// LogStarts holds partitions on which no group is stopped or close to a loss, with the earliest
 	// time at which retention could advance the log start.
 	LogStarts map[PartitionKey]Instant
@@ -20,13 +20,15 @@ type Attention struct {
 	SettingsPolls int
 }
 
-// LogStartRests reports whether reading the partition's log start may be deferred at now.
-func (a Attention) LogStartRests(key PartitionKey, now Instant) bool {
+// DefersLogStart reports whether reading the partition's log start may be deferred at now.
+func (a ReadSchedule) DefersLogStart(key PartitionKey, now Instant) bool {
 	return deferred(a.LogStarts, key, now)
 }
 
-// SizeRests reports whether reading the partition's size may be deferred at now.
-func (a Attention) SizeRests(key PartitionKey, now Instant) bool { return deferred(a.Sizes, key, now) }
+// DefersSize reports whether reading the partition's size may be deferred at now.
+func (a ReadSchedule) DefersSize(key PartitionKey, now Instant) bool {
+	return deferred(a.Sizes, key, now)
+}
 
 func deferred(until map[PartitionKey]Instant, key PartitionKey, now Instant) bool {
 	at, listed := until[key]

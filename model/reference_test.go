@@ -66,7 +66,7 @@ func (w *reference) timeRule(limit model.Millis, now model.Instant) {
 	}
 	w.walk(func(s model.Segment, _ *model.Segment) bool {
 		timestamp := s.ModTime
-		if s.Stamped {
+		if s.HasTimestamp {
 			timestamp = s.Largest
 		}
 		return int64(now)-int64(timestamp) > int64(limit)
@@ -114,11 +114,11 @@ func randomInput(r *rand.Rand) checkInput {
 	segments := make([]model.Segment, n)
 	for i := range segments {
 		segments[i] = model.Segment{
-			Base:    base,
-			Size:    model.Bytes(r.IntN(4)),
-			Largest: model.Instant(10 + r.IntN(8)),
-			ModTime: model.Instant(10 + r.IntN(8)),
-			Stamped: r.IntN(5) > 0,
+			Base:         base,
+			Size:         model.Bytes(r.IntN(4)),
+			Largest:      model.Instant(10 + r.IntN(8)),
+			ModTime:      model.Instant(10 + r.IntN(8)),
+			HasTimestamp: r.IntN(5) > 0,
 		}
 		base += model.Offset(1 + r.IntN(3))
 	}

@@ -130,7 +130,7 @@ func applyTimeRule(segments []Segment, from, reach int, limit Millis, now Instan
 		return stop
 	}
 	oldest := now.Add(-limit) // the oldest timestamp that is kept
-	for stop < reach && segments[stop].Stamp() < oldest {
+	for stop < reach && segments[stop].LargestTimestamp() < oldest {
 		stop++
 	}
 	return stop

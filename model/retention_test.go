@@ -8,7 +8,7 @@ import (
 )
 
 func seg(base model.Offset, size model.Bytes, largest model.Instant) model.Segment {
-	return model.Segment{Base: base, Size: size, Largest: largest, Stamped: true}
+	return model.Segment{Base: base, Size: size, Largest: largest, HasTimestamp: true}
 }
 
 // withoutTimestamps returns a segment that has only a modification time.

@@ -4,11 +4,11 @@ import "math"
 
 // Batch describes one append: a record batch, or everything a follower got in one fetch.
 type Batch struct {
-	Base     Offset  // first offset
-	Last     Offset  // last offset
-	Size     Bytes   // on disk, compressed as stored
-	MaxStamp Instant // largest record timestamp as stored; valid if Stamped
-	Stamped  bool    // false if the batch has no timestamps (-1 in its header)
+	Base         Offset  // first offset
+	Last         Offset  // last offset
+	Size         Bytes   // on disk, compressed as stored
+	MaxTimestamp Instant // largest record timestamp as stored; valid if HasTimestamp
+	HasTimestamp bool    // false if the batch has no timestamps (-1 in its header)
 }
 
 // Active is the extra state of the active segment that decides when it rolls.
@@ -77,10 +77,10 @@ func rollAge(a Active, in Batch, now Instant) Millis {
 	if !ok {
 		return now.Sub(a.Created)
 	}
-	if !in.Stamped {
+	if !in.HasTimestamp {
 		return Instant(noTimestamp).Sub(first)
 	}
-	return in.MaxStamp.Sub(first)
+	return in.MaxTimestamp.Sub(first)
 }
 
 // noTimestamp is RecordBatch.NO_TIMESTAMP. The broker uses it like any timestamp, which gives a

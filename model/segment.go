@@ -3,17 +3,17 @@ package model
 // Segment is the metadata of a log segment. Slices of segments are in offset order, with the active
 // segment last.
 type Segment struct {
-	Base    Offset  // base offset, as in the file name
-	Size    Bytes   // of the .log file only, as FileRecords.sizeInBytes counts
-	Largest Instant // largest batch maxTimestamp; valid if Stamped
-	ModTime Instant // last write to the .log file
-	Stamped bool    // false if the segment is empty or no batch has a timestamp
+	Base         Offset  // base offset, as in the file name
+	Size         Bytes   // of the .log file only, as FileRecords.sizeInBytes counts
+	Largest      Instant // largest batch maxTimestamp; valid if HasTimestamp
+	ModTime      Instant // last write to the .log file
+	HasTimestamp bool    // false if the segment is empty or no batch has a timestamp
 }
 
-// Stamp returns the timestamp that retention.ms applies to: the largest record timestamp, or else
+// LargestTimestamp returns the timestamp that retention.ms applies to: the largest record timestamp, or else
 // the file's modification time (LogSegment.largestTimestamp).
-func (s *Segment) Stamp() Instant {
-	if s.Stamped {
+func (s *Segment) LargestTimestamp() Instant {
+	if s.HasTimestamp {
 		return s.Largest
 	}
 	return s.ModTime

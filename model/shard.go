@@ -6,17 +6,17 @@ import (
 	"unicode/utf16"
 )
 
-// Portion is one exporter's shard of a cluster: the groups and topics whose names hash to a set of
+// Shard is one exporter's shard of a cluster: the groups and topics whose names hash to a set of
 // __consumer_offsets partitions. It is immutable. The zero value is the whole cluster.
-type Portion struct {
+type Shard struct {
 	total int32 // partitions of __consumer_offsets; 0 for the whole cluster
 	owned map[int32]bool
 }
 
-// PortionOf returns the shard made of the given partitions of __consumer_offsets, which has total
+// ShardOf returns the shard made of the given partitions of __consumer_offsets, which has total
 // partitions. If total is 0 (not known yet) the shard is empty.
-func PortionOf(total int32, partitions []int32) Portion {
-	p := Portion{total: max(total, 1), owned: map[int32]bool{}}
+func ShardOf(total int32, partitions []int32) Shard {
+	p := Shard{total: max(total, 1), owned: map[int32]bool{}}
 	for _, partition := range partitions {
 		if partition >= 0 && partition < total {
 			p.owned[partition] = true
@@ -26,16 +26,16 @@ func PortionOf(total int32, partitions []int32) Portion {
 }
 
 // Whole reports whether the shard is the whole cluster.
-func (p Portion) Whole() bool { return len(p.owned) == int(p.total) }
+func (p Shard) Whole() bool { return len(p.owned) == int(p.total) }
 
 // Owns reports whether the named group or topic is in the shard.
-func (p Portion) Owns(name string) bool { return p.Whole() || p.owned[OffsetsPartition(name, p.total)] }
+func (p Shard) Owns(name string) bool { return p.Whole() || p.owned[OffsetsPartition(name, p.total)] }
 
 // Keeps reports whether a partition of __consumer_offsets is in the shard.
-func (p Portion) Keeps(partition int32) bool { return p.Whole() || p.owned[partition] }
+func (p Shard) Keeps(partition int32) bool { return p.Whole() || p.owned[partition] }
 
 // Equal reports whether two shards are the same.
-func (p Portion) Equal(other Portion) bool {
+func (p Shard) Equal(other Shard) bool {
 	return p.total == other.total && maps.Equal(p.owned, other.owned)
 }
 

@@ -28,7 +28,7 @@ func TestOffsetsPartition(t *testing.T) {
 }
 
 func TestEveryNameHasExactlyOneShard(t *testing.T) {
-	parts := []Portion{PortionOf(10, []int32{0, 1, 2}), PortionOf(10, []int32{3, 4, 5, 6}), PortionOf(10, []int32{7, 8, 9})}
+	parts := []Shard{ShardOf(10, []int32{0, 1, 2}), ShardOf(10, []int32{3, 4, 5, 6}), ShardOf(10, []int32{7, 8, 9})}
 	for i := range 1000 {
 		name, owners := fmt.Sprintf("group-%d", i), 0
 		for _, p := range parts {
@@ -45,20 +45,20 @@ func TestEveryNameHasExactlyOneShard(t *testing.T) {
 func TestShardEdgeCases(t *testing.T) {
 	for _, c := range []struct {
 		name        string
-		portion     Portion
+		shard       Shard
 		whole, owns bool
 	}{
-		{"zero value", Portion{}, true, true},
-		{"every partition", PortionOf(2, []int32{0, 1}), true, true},
-		{"none", PortionOf(2, nil), false, false},
-		{"unknown partition count", PortionOf(0, []int32{0}), false, false},
-		{"partitions out of range", PortionOf(1, []int32{1, 2}), false, false},
+		{"zero value", Shard{}, true, true},
+		{"every partition", ShardOf(2, []int32{0, 1}), true, true},
+		{"none", ShardOf(2, nil), false, false},
+		{"unknown partition count", ShardOf(0, []int32{0}), false, false},
+		{"partitions out of range", ShardOf(1, []int32{1, 2}), false, false},
 	} {
-		if c.portion.Whole() != c.whole || c.portion.Owns("a") != c.owns {
-			t.Errorf("%s: whole %v, owns %v; want %v, %v", c.name, c.portion.Whole(), c.portion.Owns("a"), c.whole, c.owns)
+		if c.shard.Whole() != c.whole || c.shard.Owns("a") != c.owns {
+			t.Errorf("%s: whole %v, owns %v; want %v, %v", c.name, c.shard.Whole(), c.shard.Owns("a"), c.whole, c.owns)
 		}
 	}
-	if !PortionOf(3, []int32{0, 1}).Equal(PortionOf(3, []int32{1, 0})) || PortionOf(3, []int32{0}).Equal(PortionOf(3, []int32{1})) || PortionOf(3, nil).Equal(PortionOf(4, nil)) {
+	if !ShardOf(3, []int32{0, 1}).Equal(ShardOf(3, []int32{1, 0})) || ShardOf(3, []int32{0}).Equal(ShardOf(3, []int32{1})) || ShardOf(3, nil).Equal(ShardOf(4, nil)) {
 		t.Error("Equal must compare the partition count and the owned partitions")
 	}
 }

@@ -93,7 +93,7 @@ type Snapshot struct {
 	// TopicsHidden lists topics that match the filters and appear in log dirs but not in metadata.
 	// GroupsHidden lists watched groups whose offsets the broker refuses to return. Both are sorted.
 	TopicsHidden, GroupsHidden []string
-	Portion                    Portion   // this exporter's shard; Topics also has the topics that its groups read
+	Shard                      Shard     // this exporter's shard; Topics also has the topics that its groups read
 	Problems                   []Problem // what this poll could not read
 	// Local is the content of a local broker's log dirs, if any are configured.
 	Local Read[LocalBroker]
@@ -179,14 +179,14 @@ type Partition struct {
 	LogStartHolds    Maybe[Instant]            // see LogStartAsOf
 	End              Read[Offset]              // high watermark, ListOffsets -1
 	Size             Read[SizeRead]            // leader replica, DescribeLogDirs
-	Oldest           Read[Stamped]             // record at the log start, ListOffsets by time 0; Found false if none
+	Oldest           Read[OffsetAndTimestamp]  // record at the log start, ListOffsets by time 0; Found false if none
 	FollowerLogStart map[BrokerID]Read[Offset] // ListOffsets -2 with replica id -2
 	LocalLogStart    Read[Offset]              // tiered: ListOffsets -4
-	LastStable       Read[Offset]              // ListOffsets -1 with read_committed; see Attention.LastStable
+	LastStable       Read[Offset]              // ListOffsets -1 with read_committed; see ReadSchedule.LastStable
 }
 
 // LogStartAsOf returns the time up to which LogStart counts as current: its read time, or the last
-// poll in which the leader responded and the read was deferred (see Attention). A failed read makes
+// poll in which the leader responded and the read was deferred (see ReadSchedule). A failed read makes
 // the value stale; a deferred one does not.
 func (p Partition) LogStartAsOf() (at Instant, ok bool) {
 	at, ok = p.LogStart.At()
@@ -208,26 +208,26 @@ type SizeRead struct {
 	Remote Maybe[Bytes]
 }
 
-// Stamped is a record's offset and timestamp, as returned by a timestamp lookup.
-type Stamped struct {
-	Offset Offset
-	Stamp  Instant
-	Found  bool // false if the lookup returned no record
+// OffsetAndTimestamp is a record's offset and timestamp, as returned by a timestamp lookup.
+type OffsetAndTimestamp struct {
+	Offset    Offset
+	Timestamp Instant
+	Found     bool // false if the lookup returned no record
 }
 
-// TimeQuestion is a timestamp lookup: a ListOffsets request for the first record with a timestamp
+// TimestampLookup is a timestamp lookup: a ListOffsets request for the first record with a timestamp
 // >= At. It needs only the Describe ACL.
-type TimeQuestion struct {
+type TimestampLookup struct {
 	Key PartitionKey
 	At  Instant
 }
 
-// TimeAnswer is the result of a timestamp lookup. An empty result (Found is false) does not prove
-// that no such record exists. Kafka searches only the first segment whose Segment.Stamp is >= At,
+// LookupResult is the result of a timestamp lookup. An empty result (Found is false) does not prove
+// that no such record exists. Kafka searches only the first segment whose Segment.LargestTimestamp is >= At,
 // and returns nothing if that segment has no match between the log start and the high watermark
 // (UnifiedLog.searchOffsetInLocalLog).
-type TimeAnswer struct {
-	TimeQuestion
-	Stamped
+type LookupResult struct {
+	TimestampLookup
+	OffsetAndTimestamp
 	Asked Instant // time of the request
 }

@@ -45,8 +45,8 @@ func replayFile(t *testing.T, file string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if counts.Passes == 0 {
+	if counts.Checks == 0 {
 		t.Error("no check in the file")
 	}
-	t.Logf("%d logs, %d steps, %d checks", counts.Logs, counts.Steps, counts.Passes)
+	t.Logf("%d logs, %d steps, %d checks", counts.Logs, counts.Steps, counts.Checks)
 }

@@ -19,7 +19,7 @@ func twoConsumers(t *testing.T, ahead func(poll int) model.Offset, from int, che
 		s.end, alone.committed = model.Offset((3*hour+now)/100), model.Offset(now/250)
 		g.committed = min(s.end, alone.committed+ahead(poll))
 		s.pollAt(now)
-		if got := s.forecast("g").Position; got != model.Known(g.committed) {
+		if got := s.forecast("g").Committed; got != model.Known(g.committed) {
 			t.Errorf("committed offset %v, want %d", got, g.committed)
 		}
 		if poll >= from {

@@ -62,10 +62,10 @@ func (s *score) summary() forecast.Audit {
 		return *s.cached
 	}
 	a := forecast.Audit{
-		Deadlines:  s.scored,
-		BandHits:   s.hits,
-		Violations: make(map[forecast.Cause]int64, len(s.violations)),
-		Recent:     forecast.Recent{Scored: len(s.misses)},
+		Deadlines:    s.scored,
+		IntervalHits: s.hits,
+		Violations:   make(map[forecast.Cause]int64, len(s.violations)),
+		Recent:       forecast.Recent{Scored: len(s.misses)},
 		Errors: forecast.Errors{
 			Bounds: slices.Clone(errorBounds[:]), Counts: slices.Clone(s.counts[:]), All: s.scored, Sum: s.sum,
 		},

@@ -30,8 +30,8 @@ func TestAuditAgainstTheModel(t *testing.T) {
 					t.Errorf("%d floors were late: %v", n, cause)
 				}
 			}
-			if a.Deadlines < c.scored || a.BandHits*100 < a.Deadlines*88 {
-				t.Errorf("%d deadlines scored, %d within the interval; want at least %d and 88 %% coverage", a.Deadlines, a.BandHits, c.scored)
+			if a.Deadlines < c.scored || a.IntervalHits*100 < a.Deadlines*88 {
+				t.Errorf("%d deadlines scored, %d within the interval; want at least %d and 88 %% coverage", a.Deadlines, a.IntervalHits, c.scored)
 			}
 			if median, ok := a.Recent.Median.Get(); !ok || median > 500 || a.Recent.Late > 0 || a.Recent.Scored != int(a.Deadlines) {
 				t.Errorf("of the last %d deadlines %d floors were late, median error %v", a.Recent.Scored, a.Recent.Late, a.Recent.Median)
@@ -89,7 +89,7 @@ func TestFloorViolationCauses(t *testing.T) {
 		{"log truncated", hourly, func(s *fixture) { s.end -= 50 }, forecast.UncleanElection},
 		{"leader reloaded its log", hourly, func(s *fixture) { s.editSnapshot = withLeader(1, 2, 1, 2) }, forecast.DamagedIndex},
 		{"compaction", compacted(hourly), func(*fixture) {}, forecast.Compaction},
-		{"byte rate above the assumed peak", settings(-1, 100*3600, 5*minute), func(s *fixture) { s.end += 20_000; s.start = s.end - 3600 }, forecast.ProduceCeiling},
+		{"byte rate above the assumed peak", settings(-1, 100*3600, 5*minute), func(s *fixture) { s.end += 20_000; s.start = s.end - 3600 }, forecast.PeakRateExceeded},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := fastPollFixture(t, c.settings)

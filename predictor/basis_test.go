@@ -55,7 +55,7 @@ func TestUnknownSizeIsSafeOnlyForGroupsThatKeepUp(t *testing.T) {
 func withoutTimestamps(t *testing.T) *fixture {
 	s := newFixture(t, settings(hour, -1, 10*minute))
 	s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
-	s.editPartition(func(p *model.Partition) { p.Oldest = model.ReadAt(model.Stamped{}, s.now) })
+	s.editPartition(func(p *model.Partition) { p.Oldest = model.ReadAt(model.OffsetAndTimestamp{}, s.now) })
 	return s
 }
 
@@ -110,7 +110,7 @@ func TestFailedLookupAfterARestartDoesNotAgeTheBacklog(t *testing.T) {
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
 	s.pred.Restore(saved)
 	s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
-	s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.Stamped]{} })
+	s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.OffsetAndTimestamp]{} })
 	s.pollRange(51*minute, 52*minute, advance)
 	if f := s.forecast("g"); f.Used.Or(0) > 0.52 || f.Loss.Or(model.Forever) != model.Forever {
 		t.Errorf("a group that keeps up at half of the retention has used %v, and a loss at %v", f.Used, f.Loss)

@@ -33,7 +33,7 @@ func clusterSnapshot(partitions, readers int, now model.Instant, produced model.
 		snap.Partitions[k] = model.Partition{Key: k, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true,
 			LogStart: model.ReadAt(model.Offset(0), now), End: model.ReadAt(end, now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(end), EndBefore: end, EndAfter: end, Still: true}, now),
-			Oldest: model.ReadAt(model.Stamped{Stamp: now.Add(-10 * hour), Found: true}, now)}
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: now.Add(-10 * hour), Found: true}, now)}
 		for j := range readers {
 			addCommit(snap, fmt.Sprint("g", i/10, ".", j), k, end-5000, now)
 		}
@@ -59,11 +59,11 @@ func warmPredictor(partitions, readers, polls int) (*predictor.Predictor, model.
 		now = epoch.Add(pollInterval * model.Millis(i))
 		p.Observe(clusterSnapshot(partitions, readers, now, model.Offset(100*i)), predictor.Rules{})
 		for range 6 {
-			var results []model.TimeAnswer
-			for _, q := range p.Questions(partitions) {
+			var results []model.LookupResult
+			for _, q := range p.Lookups(partitions) {
 				o := max(0, model.Offset(q.At.Sub(now.Add(-10*hour))/360))
-				results = append(results, model.TimeAnswer{TimeQuestion: q, Asked: now, Stamped: model.Stamped{
-					Offset: o, Stamp: q.At, Found: o < 100_000}})
+				results = append(results, model.LookupResult{TimestampLookup: q, Asked: now, OffsetAndTimestamp: model.OffsetAndTimestamp{
+					Offset: o, Timestamp: q.At, Found: o < 100_000}})
 			}
 			p.Learn(results)
 		}

@@ -42,8 +42,8 @@ func TestIntervalWidthFollowsForecastError(t *testing.T) {
 			if coverage < 0.88 || mean < c.atLeast || mean > c.atMost {
 				t.Errorf("coverage %.3f, want 0.88; width %.3f, want %.2f to %.2f", coverage, mean, c.atLeast, c.atMost)
 			}
-			if a := w.pred.Report(w.now).Audit; a.BandHits*100 < a.Deadlines*88 {
-				t.Errorf("%d of %d audited deadlines were within their intervals", a.BandHits, a.Deadlines)
+			if a := w.pred.Report(w.now).Audit; a.IntervalHits*100 < a.Deadlines*88 {
+				t.Errorf("%d of %d audited deadlines were within their intervals", a.IntervalHits, a.Deadlines)
 			}
 		})
 	}

@@ -228,7 +228,7 @@ func TestGroupThatMayStillExistIsNotReportedAsExpired(t *testing.T) {
 			s.Problems = []model.Problem{{Stage: model.StageGroups, Class: model.ProblemDeadline, Cause: "deadline"}}
 		},
 		"filtered out":     func(s *model.Snapshot) { s.GroupsUnwatched = []string{"g"} },
-		"in another shard": func(s *model.Snapshot) { s.Portion = model.PortionOf(50, nil) },
+		"in another shard": func(s *model.Snapshot) { s.Shard = model.ShardOf(50, nil) },
 		"offsets not read": func(s *model.Snapshot) { s.Groups["g"] = model.Group{Name: "g", State: "Empty"} },
 	} {
 		t.Run(name, func(t *testing.T) {

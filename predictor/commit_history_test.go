@@ -51,7 +51,7 @@ func TestCommitHistoryGivesARateAtTheFirstPoll(t *testing.T) {
 			f := s.forecast("g")
 			f.wantState(forecast.Progressing)
 			f.wantBetween("loss", f.Loss, day+78_000*second, day+83_000*second)
-			if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 0.45 || rate > 0.55 {
+			if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.45 || rate > 0.55 {
 				t.Errorf("consumption rate is %v/s (known %v), want 0.5", rate, ok)
 			}
 		})

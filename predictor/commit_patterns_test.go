@@ -43,7 +43,7 @@ func TestStalledUntilTheSecondCommit(t *testing.T) {
 		}
 	}), forecast.Progressing, forecast.Stalled, forecast.Progressing)
 	f := s.forecast("g")
-	if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 1.9 || rate > 2.1 {
+	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 1.9 || rate > 2.1 {
 		t.Errorf("consumption rate is %v/s (known %v), want 2, the rate since the stall", rate, ok)
 	}
 	s.follow(g, hour+pollInterval, hour+20*minute, 5000)
@@ -86,7 +86,7 @@ func TestCommitsEveryTenMinutes(t *testing.T) {
 		t.Errorf("states were %v", states)
 	}
 	f := s.forecast("g")
-	if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 0.99 || rate > 1.01 {
+	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.99 || rate > 1.01 {
 		t.Errorf("consumption rate is %v/s (known %v), want 1", rate, ok)
 	}
 }
@@ -153,7 +153,7 @@ func TestConsumptionRateOverMonths(t *testing.T) {
 		g.committed = s.end/2 + 7
 	})
 	f := s.forecast("g")
-	if rate, ok := f.Inputs.Pace.Get(); !ok || rate < 0.0083 || rate > 0.0084 {
+	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.0083 || rate > 0.0084 {
 		t.Errorf("consumption rate is %v/s (known %v), want one in two minutes", rate, ok)
 	}
 	if loss := f.lossInstant(); loss == model.Forever {

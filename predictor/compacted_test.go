@@ -48,8 +48,8 @@ func TestNoFloorForCompactedRecordsOlderThanTheFirstPoll(t *testing.T) {
 	if f := s.forecast("g"); f.Floor.IsKnown() {
 		t.Errorf("floor %v, want unknown", f.Floor)
 	}
-	if f := s.forecast("g"); !f.Stopped.IsKnown() || f.NextStamp != model.Known(s.maxTimestamp(7000)) {
-		t.Errorf("Stopped %v, next timestamp %v", f.Stopped, f.NextStamp)
+	if f := s.forecast("g"); !f.Stopped.IsKnown() || f.NextTimestamp != model.Known(s.maxTimestamp(7000)) {
+		t.Errorf("Stopped %v, next timestamp %v", f.Stopped, f.NextTimestamp)
 	}
 	s = compactedLog(t)
 	s.addGroup("g", 6000)
@@ -105,8 +105,8 @@ func TestLookupsTerminateOnALongLog(t *testing.T) {
 		s.now = epoch.Add(now)
 		s.pred.Observe(s.snapshot(), s.rules)
 		lookups := 0
-		for q := s.pred.Questions(10); len(q) > 0 && lookups <= 100; q = s.pred.Questions(10) {
-			s.pred.Learn([]model.TimeAnswer{s.lookUp(q[0])})
+		for q := s.pred.Lookups(10); len(q) > 0 && lookups <= 100; q = s.pred.Lookups(10) {
+			s.pred.Learn([]model.LookupResult{s.lookUp(q[0])})
 			lookups++
 		}
 		if lookups > 100 {

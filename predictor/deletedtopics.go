@@ -41,7 +41,7 @@ func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, pair *pair
 	if part == nil || removedEarlier(offset, s.At, p.cfg.Poll) {
 		return // The pair had no offset on the log that was deleted.
 	}
-	if !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {
+	if !s.Shard.Owns(key.Group) || p.groups.Deleted(key.Group) {
 		return // Another exporter's shard has this group, or the group was deleted too.
 	}
 	log := part.state.Log()
@@ -192,7 +192,7 @@ func offsetsAreKnown(s *model.Snapshot, group string) bool {
 		_, fresh := g.OffsetsRead.FreshSince(s.Started)
 		return fresh
 	}
-	if _, filtered := slices.BinarySearch(s.GroupsUnwatched, group); filtered || !s.Portion.Owns(group) {
+	if _, filtered := slices.BinarySearch(s.GroupsUnwatched, group); filtered || !s.Shard.Owns(group) {
 		return false
 	}
 	return expiry.ListedAll(s)

@@ -58,8 +58,8 @@ func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis, oth
 	}
 	p.Observe(snap, predictor.Rules{})
 	for range 6 {
-		for _, q := range p.Questions(len(logs)) {
-			p.Learn([]model.TimeAnswer{logs[q.Key.Partition].lookUp(q)})
+		for _, q := range p.Lookups(len(logs)) {
+			p.Learn([]model.LookupResult{logs[q.Key.Partition].lookUp(q)})
 		}
 	}
 	return p.Report(snap.At)

@@ -1,5 +1,5 @@
 // Package predictor forecasts when retention deletes records that a consumer group has not read. It has no clock and
-// does no I/O. For each poll, call Observe, then Questions and Learn until no timestamp lookup is left, then Report.
+// does no I/O. For each poll, call Observe, then Lookups and Learn until no timestamp lookup is left, then Report.
 // Save and Restore keep what cannot be read from Kafka again.
 //
 // A pair is one group on one partition. Its Forecast has three instants:

@@ -11,7 +11,7 @@ import (
 func ExamplePredictor() {
 	const now, hour = model.Instant(1_700_000_000_000), model.Millis(3_600_000)
 	orders := model.PartitionKey{Topic: "orders"}
-	oldest := model.Stamped{Offset: 0, Stamp: now.Add(-20 * hour), Found: true}
+	oldest := model.OffsetAndTimestamp{Offset: 0, Timestamp: now.Add(-20 * hour), Found: true}
 	config := model.DefaultSettings()
 	config.RetentionMs = 24 * hour
 
@@ -35,13 +35,13 @@ func ExamplePredictor() {
 	}, predictor.Rules{})
 
 	// Serve the timestamp lookups as ListOffsets would. Here all records have the same timestamp.
-	for lookups := p.Questions(10); len(lookups) > 0; lookups = p.Questions(10) {
+	for lookups := p.Lookups(10); len(lookups) > 0; lookups = p.Lookups(10) {
 		for _, lookup := range lookups {
-			result := model.TimeAnswer{TimeQuestion: lookup, Asked: now}
-			if lookup.At <= oldest.Stamp {
-				result.Stamped = oldest
+			result := model.LookupResult{TimestampLookup: lookup, Asked: now}
+			if lookup.At <= oldest.Timestamp {
+				result.OffsetAndTimestamp = oldest
 			}
-			p.Learn([]model.TimeAnswer{result})
+			p.Learn([]model.LookupResult{result})
 		}
 	}
 

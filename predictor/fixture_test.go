@@ -110,7 +110,7 @@ func (s *fixture) observe(t model.Millis) (rounds int) {
 	s.now = epoch.Add(t)
 	s.pred.Observe(s.snapshot(), s.rules)
 	for ; ; rounds++ {
-		lookups := s.pred.Questions(10)
+		lookups := s.pred.Lookups(10)
 		if len(lookups) == 0 {
 			return rounds
 		}
@@ -118,7 +118,7 @@ func (s *fixture) observe(t model.Millis) (rounds int) {
 			s.t.Errorf("at %v the lookups do not terminate", t.Duration())
 			return rounds
 		}
-		var results []model.TimeAnswer
+		var results []model.LookupResult
 		for _, q := range lookups {
 			results = append(results, s.lookUp(q))
 		}
@@ -134,12 +134,12 @@ func (s *fixture) pollRange(from, to model.Millis, set func(t model.Millis)) {
 	}
 }
 
-func (s *fixture) lookUp(q model.TimeQuestion) model.TimeAnswer {
-	a := model.TimeAnswer{TimeQuestion: q, Asked: s.now}
+func (s *fixture) lookUp(q model.TimestampLookup) model.LookupResult {
+	a := model.LookupResult{TimestampLookup: q, Asked: s.now}
 	from := s.oldest()
 	n := sort.Search(int(s.end-from), func(i int) bool { return s.maxTimestamp(from+model.Offset(i)) >= q.At })
 	if o := from + model.Offset(n); o < s.end {
-		a.Stamped = model.Stamped{Offset: o, Stamp: s.maxTimestamp(o), Found: true}
+		a.OffsetAndTimestamp = model.OffsetAndTimestamp{Offset: o, Timestamp: s.maxTimestamp(o), Found: true}
 	}
 	return a
 }
@@ -179,7 +179,7 @@ func (s *fixture) partition() model.Partition {
 		p.Size = model.ReadAt(size, s.now)
 	}
 	if o := s.oldest(); o < s.end {
-		p.Oldest = model.ReadAt(model.Stamped{Offset: o, Stamp: s.maxTimestamp(o), Found: true}, s.now)
+		p.Oldest = model.ReadAt(model.OffsetAndTimestamp{Offset: o, Timestamp: s.maxTimestamp(o), Found: true}, s.now)
 	}
 	return p
 }

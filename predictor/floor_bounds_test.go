@@ -57,7 +57,7 @@ func (w *simulation) checkFloors(margin model.Millis) (tight int) {
 		if floor > actual {
 			w.t.Errorf("%+v: at %d the floor of %v is %d, but the offset was deleted at %d", w.settings, f.at.Sub(epoch), f.committed, floor.Sub(epoch), actual.Sub(epoch))
 		}
-		if next, ok := f.NextStamp.Get(); ok && floor.Sub(next) > w.settings.RetentionMs+margin {
+		if next, ok := f.NextTimestamp.Get(); ok && floor.Sub(next) > w.settings.RetentionMs+margin {
 			tight++
 		}
 	}

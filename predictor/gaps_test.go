@@ -189,7 +189,7 @@ func TestTimeWithoutAClusterIsNotSlowReading(t *testing.T) {
 				f := s.forecast("g")
 				f.wantState(forecast.Progressing)
 				f.wantNever("loss", f.Loss)
-				if rate := f.Inputs.Pace.Or(0); math.Abs(rate-6) > 0.1 {
+				if rate := f.Inputs.ConsumptionRate.Or(0); math.Abs(rate-6) > 0.1 {
 					t.Errorf("at %v the rate is %.2f, want 6", at.Duration(), rate)
 				}
 			}
@@ -204,7 +204,7 @@ func TestASlowdownIsNoticedWhileEveryOtherPollFails(t *testing.T) {
 		s.pollAt(at)
 	}
 	if f := s.forecast("g"); nearness.Of(f.Forecast, s.now) != nearness.Critical {
-		t.Errorf("the rate is %v and the level %v, want 1 and critical", f.Inputs.Pace, nearness.Of(f.Forecast, s.now))
+		t.Errorf("the rate is %v and the level %v, want 1 and critical", f.Inputs.ConsumptionRate, nearness.Of(f.Forecast, s.now))
 	}
 }
 

@@ -76,7 +76,7 @@ func TestFailedOffsetFetchKeepsTheLastCommit(t *testing.T) {
 	f := s.forecast("g")
 	f.wantLagAndLost(4, 0)
 	f.wantNotLost()
-	if at, _ := f.PositionAt.Get(); at != epoch {
+	if at, _ := f.CommittedReadAt.Get(); at != epoch {
 		t.Errorf("committed offset was read at %v, want %v", at, epoch)
 	}
 }
@@ -93,8 +93,8 @@ func TestAssignedPartitionWithoutACommit(t *testing.T) {
 	s.pollAt(0)
 	f := s.forecast("g")
 	f.wantUnknown(forecast.NoCommit)
-	if f.Lag.IsKnown() || f.Position.IsKnown() {
-		t.Errorf("lag %v, committed offset %v without a commit", f.Lag, f.Position)
+	if f.Lag.IsKnown() || f.Committed.IsKnown() {
+		t.Errorf("lag %v, committed offset %v without a commit", f.Lag, f.Committed)
 	}
 }
 

@@ -16,7 +16,7 @@ func TestForecastFromLocalSegmentFiles(t *testing.T) {
 	set := settings(100_000, -1, 1<<40)
 	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, HighWatermark: model.Known(model.Offset(45))}
 	for i, age := range []model.Millis{90_000, 50_000, 70_000, 10} {
-		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), Stamped: true})
+		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), HasTimestamp: true})
 	}
 	snap := localSnapshot(set, r, now)
 	p := predictor.New(predictor.Config{Poll: 1000})
@@ -26,7 +26,7 @@ func TestForecastFromLocalSegmentFiles(t *testing.T) {
 	for committed, age := range map[model.Offset]model.Millis{5: 90_000, 15: 50_000, 25: 50_000} {
 		f := report.Pair(0)
 		for _, one := range reporttest.Pairs(report) {
-			if one.Position == model.Known(committed) {
+			if one.Committed == model.Known(committed) {
 				f = one
 			}
 		}
@@ -52,7 +52,7 @@ func TestSegmentThatBlocksDeletion(t *testing.T) {
 	const now = epoch
 	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}}
 	for i, age := range []model.Millis{110_000, 50_000, 105_000, 10} {
-		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), Stamped: true})
+		r.Segments = append(r.Segments, model.Segment{Base: model.Offset(10 * i), Size: 1000, Largest: now.Add(-age), HasTimestamp: true})
 	}
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
@@ -102,7 +102,7 @@ func TestGapOfOneOffset(t *testing.T) {
 		{"files have another log start", model.Known(true), 5, 1, 0, forecast.SingleOffsetGap},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
+			r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Segments: []model.Segment{{Size: 1000, Largest: now - 10, HasTimestamp: true}, {Base: 40, Largest: now, HasTimestamp: true}}}
 			p := predictor.New(predictor.Config{Poll: 1000})
 			p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 			later := *r
@@ -114,7 +114,7 @@ func TestGapOfOneOffset(t *testing.T) {
 			snap.Partitions[key] = part
 			p.Observe(snap, predictor.Rules{})
 			for _, f := range reporttest.Pairs(p.Report(now + 1000)) {
-				if f.Position != model.Known(model.Offset(5)) {
+				if f.Committed != model.Known(model.Offset(5)) {
 					continue
 				}
 				reason, _ := f.Reason.Get()
@@ -131,7 +131,7 @@ func TestGapOfOneOffset(t *testing.T) {
 func TestFilesThatDifferAreNotUsed(t *testing.T) {
 	const now = epoch
 	r := &model.LocalReplica{Key: key, TopicID: model.TopicID{1}, Differs: model.Known(model.Difference{Of: model.DifferingSize, Files: 1, Told: 2}),
-		Segments: []model.Segment{{Size: 1000, Largest: now.Add(-90_000), Stamped: true}, {Base: 40, Largest: now, Stamped: true}}}
+		Segments: []model.Segment{{Size: 1000, Largest: now.Add(-90_000), HasTimestamp: true}, {Base: 40, Largest: now, HasTimestamp: true}}}
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 	for _, f := range reporttest.Pairs(p.Report(now)) {

@@ -55,16 +55,16 @@ func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Ins
 	empty := log.Start() >= log.End()
 	rateWindow := currentRatePolls * log.Poll()
 	out := forecast.Log{
-		Key:      key,
-		Leader:   part.Leader().ID,
-		Settings: *log.Settings(),
-		Marks:    model.Marks{Start: log.Start(), HighWatermark: log.End(), End: log.End()},
-		Sized:    hasSize && (empty || log.Bytes().PerOffset() > 0),
-		Laid:     part.Bases().Complete(log), // Laid says that the segment boundaries are estimated up to the log end.
-		Check:    part.Checks().Interval,
-		NextPass: part.Checks().Next(now),
-		ByteRate: perSecond(history.LongRunByteRate(log)),
-		Arriving: perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0), // Arriving is the present byte rate.
+		Key:       key,
+		Leader:    part.Leader().ID,
+		Settings:  *log.Settings(),
+		Marks:     model.Marks{Start: log.Start(), HighWatermark: log.End(), End: log.End()},
+		Sized:     hasSize && (empty || log.Bytes().PerOffset() > 0),
+		Laid:      part.Bases().Complete(log), // Laid says that the segment boundaries are estimated up to the log end.
+		Check:     part.Checks().Interval,
+		NextCheck: part.Checks().Next(now),
+		ByteRate:  perSecond(history.LongRunByteRate(log)),
+		Arriving:  perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0), // Arriving is the present byte rate.
 	}
 	if offsetsPerMs, ok := log.HighWatermarks().Rate(rateWindow); ok && offsetsPerMs > 0 {
 		out.Gap = model.Millis(1 / offsetsPerMs) // Gap is the mean time between two records.
@@ -94,9 +94,9 @@ func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.
 	for i, end := range ends {
 		segment := model.Segment{Base: bases[i], Size: bytesBetween(log, bases[i], end)}
 		if end > log.Start() && !part.AwaitsLookups(end-1, now) {
-			segment.Largest, segment.Stamped = log.Times().Estimate(end-1, log.End(), newest)
+			segment.Largest, segment.HasTimestamp = log.Times().Estimate(end-1, log.End(), newest)
 		}
-		if end > log.Start() && !segment.Stamped {
+		if end > log.Start() && !segment.HasTimestamp {
 			// The segment's timestamps are unknown or too uncertain. Use an upper bound on them, so that the segment does not
 			// count as expired too early. ModTime dates a segment for which Largest is not set.
 			segment.ModTime = history.TimestampAtMost(log, end-1, now)
@@ -111,11 +111,11 @@ func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.
 func datedOffsets(log *history.Log) []model.Offset {
 	offsets := []model.Offset{log.Start()}
 	record, ok := log.Times().FirstPoint()
-	for ok && record.Offset < log.End() && record.Stamp < model.Forever {
+	for ok && record.Offset < log.End() && record.Timestamp < model.Forever {
 		if record.Offset > log.Start() {
 			offsets = append(offsets, record.Offset)
 		}
-		record, ok = log.Times().FirstSince(record.Stamp + 1)
+		record, ok = log.Times().FirstSince(record.Timestamp + 1)
 	}
 	return offsets
 }
@@ -184,8 +184,8 @@ func (fc *forecaster) progress(e *entry) forecast.Progress {
 		out.KeepsUp = true
 	case state == forecast.Progressing:
 		if trend, ok := e.pair.Consumer().FitTrend(fc.now, fc.log.Poll()); ok {
-			// Prefer the consumption rate that the forecast used (Pace). It used none if retention is unlimited.
-			rate := f.Inputs.Pace.Or(trend.PerMs * 1000)
+			// Prefer the consumption rate that the forecast used (ConsumptionRate). It used none if retention is unlimited.
+			rate := f.Inputs.ConsumptionRate.Or(trend.PerMs * 1000)
 			out.Rate = model.Known(rate)
 			out.FallsBehind = rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
 		}
@@ -194,7 +194,7 @@ func (fc *forecaster) progress(e *entry) forecast.Progress {
 	case !f.BarelyBehind(fc.now): // The group is behind and was not seen to advance.
 		out.Rate = model.Known(0.0)
 	default: // The lag is small. That shows a healthy consumer only if the group has members and records are arriving.
-		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextStamp.IsKnown()
+		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextTimestamp.IsKnown()
 	}
 	return out
 }

@@ -104,7 +104,7 @@ func (q *lookupQueue) add(part *partition) {
 
 // take returns at most limit timestamp lookups that cannot wait, one for each queued partition that include accepts. If
 // it stops at the limit, the next call continues with the following partition.
-func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []model.TimeQuestion) {
+func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []model.TimestampLookup) {
 	if !q.sorted {
 		q.sort(limit)
 	}
@@ -130,7 +130,7 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 			// Double the capacity, up to limit. append would grow a large slice in smaller steps, and allocate more in total.
 			out = slices.Grow(out, min(len(out)+1, limit-len(out)))
 		}
-		out = append(out, model.TimeQuestion{Key: part.key, At: at})
+		out = append(out, model.TimestampLookup{Key: part.key, At: at})
 	}
 	q.next = 0
 	return out
@@ -194,7 +194,7 @@ func (q *lookupQueue) sort(limit int) {
 
 // appendDeferred fills the batch out, up to limit, with low-priority timestamp lookups that were put off earlier, while
 // their budget lasts. The partitions take turns, and a partition gets such a lookup only if it needs no urgent one.
-func (q *lookupQueue) appendDeferred(out []model.TimeQuestion, limit int) []model.TimeQuestion {
+func (q *lookupQueue) appendDeferred(out []model.TimestampLookup, limit int) []model.TimestampLookup {
 	if !q.deferring {
 		return out
 	}
@@ -210,7 +210,7 @@ func (q *lookupQueue) appendDeferred(out []model.TimeQuestion, limit int) []mode
 			continue
 		}
 		if at, ok := state.Lookups().Next(state.Log(), state.Bases(), q.now, 0); ok {
-			out = append(out, model.TimeQuestion{Key: part.key, At: at})
+			out = append(out, model.TimestampLookup{Key: part.key, At: at})
 			q.deferredBudget--
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"kafka-retention-exporter/predictor/losses"
 )
 
-// Questions returns at most max timestamp lookups (ListOffsets by time) that make the forecasts more precise. It
+// Lookups returns at most max timestamp lookups (ListOffsets by time) that make the forecasts more precise. It
 // prefers the most urgent partitions, and returns at most one lookup for each, because a broker rejects duplicates in a
-// request. Pass the results to Learn, and repeat until Questions returns nothing.
-func (p *Predictor) Questions(max int) []model.TimeQuestion {
+// request. Pass the results to Learn, and repeat until Lookups returns nothing.
+func (p *Predictor) Lookups(max int) []model.TimestampLookup {
 	if p.snapshot == nil {
 		return nil
 	}
@@ -22,10 +22,10 @@ func (p *Predictor) Questions(max int) []model.TimeQuestion {
 	return byPartition(p.lookups.appendDeferred(needed, max))
 }
 
-// CatchUp returns at most max timestamp lookups, like Questions, but only for the partitions whose forecasts are
-// waiting for lookups that Config.BackgroundLookups put off. A caller that limits how often it calls Questions per poll
+// CatchUp returns at most max timestamp lookups, like Lookups, but only for the partitions whose forecasts are
+// waiting for lookups that Config.BackgroundLookups put off. A caller that limits how often it calls Lookups per poll
 // should allow extra calls of CatchUp.
-func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
+func (p *Predictor) CatchUp(max int) []model.TimestampLookup {
 	if p.snapshot == nil {
 		return nil
 	}
@@ -39,36 +39,36 @@ func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
 }
 
 // byPartition sorts lookups by topic and partition, in place, and returns them.
-func byPartition(lookups []model.TimeQuestion) []model.TimeQuestion {
-	slices.SortFunc(lookups, func(a, b model.TimeQuestion) int { return a.Key.Compare(b.Key) })
+func byPartition(lookups []model.TimestampLookup) []model.TimestampLookup {
+	slices.SortFunc(lookups, func(a, b model.TimestampLookup) int { return a.Key.Compare(b.Key) })
 	return lookups
 }
 
 // Study returns the next timestamp lookups that find the segment boundaries and past traffic of a topic's logs, even if
 // the present retention limits do not need them. Pass the results to Learn, and repeat. Logs is more exact afterwards.
-func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
+func (p *Predictor) Study(topic string) (out []model.TimestampLookup) {
 	p.planLookups()
 	for _, part := range p.partitions.Topic(topic) {
 		if at, ok := part.state.Lookups().NextForWhatIf(part.state.Log(), part.state.Bases(), p.snapshot.Started); ok {
-			out = append(out, model.TimeQuestion{Key: part.key, At: at})
+			out = append(out, model.TimestampLookup{Key: part.key, At: at})
 		}
 	}
 	return out
 }
 
 // Scan returns the lookups that find records with future timestamps, at most one per partition. It is for callers
-// that poll only once. Over several polls, the lookups from Questions find such records too.
-func (p *Predictor) Scan() (out []model.TimeQuestion) {
+// that poll only once. Over several polls, the lookups from Lookups find such records too.
+func (p *Predictor) Scan() (out []model.TimestampLookup) {
 	for _, part := range p.partitions.All() {
 		if at, ok := lookup.NextForFutureRecord(part.state.Log(), p.snapshot.Started); ok {
-			out = append(out, model.TimeQuestion{Key: part.key, At: at})
+			out = append(out, model.TimestampLookup{Key: part.key, At: at})
 		}
 	}
 	return out
 }
 
 // Learn adds the results of timestamp lookups to their partitions, and lets those partitions ask for further lookups.
-func (p *Predictor) Learn(answers []model.TimeAnswer) {
+func (p *Predictor) Learn(answers []model.LookupResult) {
 	for _, a := range answers {
 		part := p.partitions.Get(a.Key)
 		if part == nil {

@@ -27,7 +27,7 @@ func deferredFixture(t *testing.T, set model.Settings) *fixture {
 func (s *fixture) pollAsExporter(t model.Millis) {
 	s.now = epoch.Add(t)
 	snap := s.snapshot()
-	if p := snap.Partitions[key]; t%(10*minute) != 0 && (!s.report.Pair(0).Inputs.RetentionBytes.IsKnown() || s.report.Attention.SizeRests(key, s.now)) {
+	if p := snap.Partitions[key]; t%(10*minute) != 0 && (!s.report.Pair(0).Inputs.RetentionBytes.IsKnown() || s.report.ReadSchedule.DefersSize(key, s.now)) {
 		p.Size = model.Read[model.SizeRead]{}
 		snap.Partitions[key] = p
 	}
@@ -35,7 +35,7 @@ func (s *fixture) pollAsExporter(t model.Millis) {
 	for _, search := range engine.New(engine.Config{Predictor: s.pred}).SearchesForPoll(int64(t/s.poll), len(snap.Partitions)) {
 		for range search.MaxBatches {
 			for _, q := range search.Next() {
-				s.pred.Learn([]model.TimeAnswer{s.lookUp(q)})
+				s.pred.Learn([]model.LookupResult{s.lookUp(q)})
 			}
 		}
 	}
@@ -54,7 +54,7 @@ func TestProducerClockAheadIsFoundOnAnUnmappedLog(t *testing.T) {
 	}
 	ahead := 15*minute + 5*hour
 	f := s.forecast("g")
-	f.wantBetween("the next timestamp", f.NextStamp, ahead-15*minute, ahead)
+	f.wantBetween("the next timestamp", f.NextTimestamp, ahead-15*minute, ahead)
 }
 
 // The oldest record of a log has usually expired, and on an unmapped one it is the only known record that an advance deletes.
@@ -118,7 +118,7 @@ func TestLogStartBeforeATransactionMarkerIsNotReadAtEveryPoll(t *testing.T) {
 	}
 	s.idleUntil(5 * minute)
 	f := s.forecast("g")
-	if _, missing := f.Missing(s.now); missing || !s.report.Attention.LogStartRests(key, s.now.Add(s.poll)) {
-		t.Errorf("status %v, forecast missing %t, schedule %v", f.Status, missing, s.report.Attention.LogStarts)
+	if _, missing := f.Missing(s.now); missing || !s.report.ReadSchedule.DefersLogStart(key, s.now.Add(s.poll)) {
+		t.Errorf("status %v, forecast missing %t, schedule %v", f.Status, missing, s.report.ReadSchedule.LogStarts)
 	}
 }

@@ -19,8 +19,8 @@ func follow(s *fixture, from, to model.Millis, position func(now model.Millis) m
 		s.pred.Observe(s.snapshot(), s.rules)
 		lookups := 0
 		for range 16 {
-			for _, q := range s.pred.Questions(100) {
-				s.pred.Learn([]model.TimeAnswer{s.lookUp(q)})
+			for _, q := range s.pred.Lookups(100) {
+				s.pred.Learn([]model.LookupResult{s.lookUp(q)})
 				if q.Key == key {
 					lookups++
 				}
@@ -38,7 +38,7 @@ func TestAGroupThatKeepsUpNeedsFewLookups(t *testing.T) {
 		s := deferredFixture(t, settings(retention, -1, 7*day))
 		got := keepUp(s, 5*hour, 5*hour+40*pollInterval, func(now model.Millis, f checkedForecast) {
 			truth := now - 10*second
-			f.wantBetween("the next timestamp", f.NextStamp, truth-retention/1000, truth)
+			f.wantBetween("the next timestamp", f.NextTimestamp, truth-retention/1000, truth)
 			f.wantBetween("the floor", f.Floor, truth+retention-max(10*minute, retention/168)-minute, now+retention)
 			if lag := s.pred.Logs(key.Topic, s.now)[0].Readers[0].Lag; lag.Or(hour) > 10*second+retention/1000 {
 				t.Errorf("whatif gets the lag %v", lag)
@@ -56,8 +56,8 @@ func TestPollsDoNotHideBackdatedRecordsForLong(t *testing.T) {
 	s.maxTimestamp = func(o model.Offset) model.Instant { return epoch.Add(min(model.Millis(o)*second, backdatedFrom)) }
 	keepUp(s, 5*hour, 6*hour, func(now model.Millis, f checkedForecast) {
 		f.wantBetween("the floor", f.Floor, day, backdatedFrom+day)
-		if now > backdatedFrom+11*minute && f.NextStamp.Or(0) > epoch.Add(backdatedFrom) {
-			t.Errorf("at %v the next timestamp is %v", now.Duration(), f.NextStamp)
+		if now > backdatedFrom+11*minute && f.NextTimestamp.Or(0) > epoch.Add(backdatedFrom) {
+			t.Errorf("at %v the next timestamp is %v", now.Duration(), f.NextTimestamp)
 		}
 	})
 }
@@ -76,7 +76,7 @@ func TestAWeeksRetentionNeedsALookupEachHour(t *testing.T) {
 			s := deferredFixture(t, settings(7*day, -1, 7*day))
 			got := follow(s, start+pollInterval, start+hours*hour, c.position, func(now model.Millis, f checkedForecast) {
 				truth := c.position(now)
-				f.wantBetween("the next timestamp", f.NextStamp, truth-7*day/1000, truth)
+				f.wantBetween("the next timestamp", f.NextTimestamp, truth-7*day/1000, truth)
 				f.wantBetween("the floor", f.Floor, truth+7*day-hour-minute, now+7*day)
 			})
 			if got > 1+hours*c.perHour {

@@ -241,8 +241,8 @@ func TestExpiredOffsetIsReported(t *testing.T) {
 	s.pollAt(24 * hour)
 	f := s.forecast("g")
 	f.wantUnknown(forecast.ExpiredPosition)
-	if f.Lag.IsKnown() || f.Position.IsKnown() {
-		t.Errorf("lag %v, committed offset %v after expiry, want both unknown", f.Lag, f.Position)
+	if f.Lag.IsKnown() || f.Committed.IsKnown() {
+		t.Errorf("lag %v, committed offset %v after expiry, want both unknown", f.Lag, f.Committed)
 	}
 	if unread, ok := f.ExpiredUnread.Get(); !ok || unread != 5000 {
 		t.Errorf("ExpiredUnread is %v, want 5000", f.ExpiredUnread)

@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/losses"
 )
 
-func TestRecallAfterAPollMergesLossRecords(t *testing.T) {
+func TestRestoreAfterAPollMergesLossRecords(t *testing.T) {
 	const now = model.Instant(1_700_000_000_000)
 	type records = []losses.Record
 	loss := func(id int64, group string, ago model.Millis, from, to model.Offset) losses.Record {

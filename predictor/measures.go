@@ -65,7 +65,7 @@ func (fc *forecaster) measure(f *forecast.Forecast, from model.Offset) {
 	// InputsAt is the oldest of the times as of which the log start, the log end and the committed offset are known.
 	_, startAt := fc.part.StartUnchanged()
 	endAt, _ := log.EndRead().At()
-	offsetAt := f.PositionAt.Or(fc.now)
+	offsetAt := f.CommittedReadAt.Or(fc.now)
 	if f.Inputs.GroupKind == model.KindExternal {
 		// An offset stored outside Kafka may be old without invalidating the forecast. f.StaleAge reports its age.
 		offsetAt = fc.now
@@ -90,12 +90,12 @@ func (fc *forecaster) measure(f *forecast.Forecast, from model.Offset) {
 		f.ActiveSegmentExpires = model.Known(retention.Expiry(newest, retentionMs))
 	}
 	tolerance := fc.part.Lookups().Tolerance(log, from, fc.now)
-	f.NextStamp = model.MaybeOf(fc.timestamp(from, tolerance))
+	f.NextTimestamp = model.MaybeOf(fc.timestamp(from, tolerance))
 	// The size of the records that arrived since the log's size was last read is estimated from the mean record size.
 	total, hasTotal := log.Bytes().At(log.End())
 	read, hasRead := log.Bytes().At(from)
 	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
-	timestamp := f.NextStamp
+	timestamp := f.NextTimestamp
 	if timed && !timestamp.IsKnown() {
 		timestamp = model.MaybeOf(fc.roughTimestamp(from))
 	}

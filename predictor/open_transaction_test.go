@@ -12,7 +12,7 @@ func transactionalLog(t *testing.T, stable *model.Offset) (*fixture, *fakeGroup)
 	s := longLog(t)
 	g := s.addGroup("g", s.end-10)
 	s.editSnapshot = func(snap *model.Snapshot) {
-		if s.report != nil && s.report.Attention.LastStable[key] && *stable >= 0 {
+		if s.report != nil && s.report.ReadSchedule.LastStable[key] && *stable >= 0 {
 			part := snap.Partitions[key]
 			part.LastStable = model.ReadAt(min(*stable, s.end), s.now)
 			snap.Partitions[key] = part
@@ -21,7 +21,7 @@ func transactionalLog(t *testing.T, stable *model.Offset) (*fixture, *fakeGroup)
 	s.pollAt(0)
 	for range 20 {
 		s.writeAndRead(s.poll, 100)
-		if asked := s.report.Attention.LastStable; len(asked) > 0 {
+		if asked := s.report.ReadSchedule.LastStable; len(asked) > 0 {
 			t.Fatalf("the last stable offset is asked for on a calm cluster: %v", asked)
 		}
 	}
@@ -46,7 +46,7 @@ func TestOpenTransaction(t *testing.T) {
 			s, g := transactionalLog(t, &stable)
 			stable, g.state = g.committed+c.ahead, c.state
 			s.writeAndRead(10*minute, 0)
-			if asked, got := s.report.Attention.LastStable[key], s.forecast("g").OpenTransaction; asked != c.asked || got != c.want {
+			if asked, got := s.report.ReadSchedule.LastStable[key], s.forecast("g").OpenTransaction; asked != c.asked || got != c.want {
 				t.Errorf("asked %v, OpenTransaction %v", asked, got)
 			}
 		})

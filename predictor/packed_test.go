@@ -28,7 +28,7 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 			// ReportUnder computes the pair without packing it. It accepts coarser timestamps, so its times may differ.
 			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), r.At)
 			isSame := func(u forecast.Forecast) bool {
-				return u.Key == f.Key && u.Status == f.Status && u.Position == f.Position && u.Inputs == f.Inputs
+				return u.Key == f.Key && u.Status == f.Status && u.Committed == f.Committed && u.Inputs == f.Inputs
 			}
 			if !slices.ContainsFunc(under.Pairs, isSame) || under.Partitions[f.Key.PartitionKey].Active != outlooks[f.Key.PartitionKey].Active {
 				t.Fatalf("at %v, %v is not as it was computed", at.Duration(), f.Key)

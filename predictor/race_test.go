@@ -27,7 +27,7 @@ type race struct {
 	firstPoll     model.Millis // time of the first poll
 
 	log             *model.Log
-	batches         []model.Stamped // base offset and timestamp of each
+	batches         []model.OffsetAndTimestamp // base offset and timestamp of each
 	now             model.Instant
 	committedOffset model.Offset
 	consumed        float64
@@ -76,7 +76,7 @@ func (r *race) run(t *testing.T, seed int64) {
 		r.arrive(t, since)
 		if since%(300*second) == shift {
 			r.log.SetHighWatermark(r.log.End())
-			r.log.Pass(r.now)
+			r.log.CheckRetention(r.now)
 			r.checks = append(r.checks, raceCheck{r.now, r.log.Start(), r.committedOffset})
 		}
 		r.consume(since)
@@ -94,8 +94,8 @@ func (r *race) arrive(t *testing.T, since model.Millis) {
 	}
 	r.fraction -= float64(n)
 	end := r.log.End()
-	r.batches = append(r.batches, model.Stamped{Offset: end, Stamp: r.now, Found: true})
-	err := r.log.Append(r.now, model.Batch{Base: end, Last: end + n - 1, Size: 1000 * model.Bytes(n), MaxStamp: r.now, Stamped: true})
+	r.batches = append(r.batches, model.OffsetAndTimestamp{Offset: end, Timestamp: r.now, Found: true})
+	err := r.log.Append(r.now, model.Batch{Base: end, Last: end + n - 1, Size: 1000 * model.Bytes(n), MaxTimestamp: r.now, HasTimestamp: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -136,11 +136,11 @@ func (r *race) poll(set model.Settings) {
 		rounds = 200
 	}
 	for range rounds {
-		lookups := r.pred.Questions(10)
+		lookups := r.pred.Lookups(10)
 		if len(lookups) == 0 {
 			break
 		}
-		var results []model.TimeAnswer
+		var results []model.LookupResult
 		for _, q := range lookups {
 			results = append(results, r.lookUp(q))
 		}
@@ -151,20 +151,20 @@ func (r *race) poll(set model.Settings) {
 	}
 }
 
-func (r *race) oldest() model.Read[model.Stamped] {
+func (r *race) oldest() model.Read[model.OffsetAndTimestamp] {
 	i := sort.Search(len(r.batches), func(i int) bool { return r.batches[i].Offset >= r.log.Start() })
 	if i == len(r.batches) {
-		return model.Read[model.Stamped]{}
+		return model.Read[model.OffsetAndTimestamp]{}
 	}
 	return model.ReadAt(r.batches[i], r.now)
 }
 
-func (r *race) lookUp(q model.TimeQuestion) model.TimeAnswer {
-	a := model.TimeAnswer{TimeQuestion: q, Asked: r.now}
+func (r *race) lookUp(q model.TimestampLookup) model.LookupResult {
+	a := model.LookupResult{TimestampLookup: q, Asked: r.now}
 	first := sort.Search(len(r.batches), func(i int) bool { return r.batches[i].Offset >= r.log.Start() })
-	i := first + sort.Search(len(r.batches)-first, func(i int) bool { return r.batches[first+i].Stamp >= q.At })
+	i := first + sort.Search(len(r.batches)-first, func(i int) bool { return r.batches[first+i].Timestamp >= q.At })
 	if i < len(r.batches) {
-		a.Stamped = r.batches[i]
+		a.OffsetAndTimestamp = r.batches[i]
 	}
 	return a
 }

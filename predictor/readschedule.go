@@ -48,7 +48,7 @@ func (plan readPlan) addPair(e *entry, f *forecast.Forecast, now model.Instant) 
 		// The last stable offset shows whether the group is waiting for an open transaction.
 		plan.lastStable[e.part.key] = true
 	}
-	e.hasPosition = f.Position.IsKnown()
+	e.hasPosition = f.Committed.IsKnown()
 	reads := &plan.partitions[e.part.rank]
 	if e.hasPosition && !reads.needsLogStart {
 		reads.needsLogStart = mayLoseSoon(f, e.part.state.Log(), now) || mayHaveStopped(f, e, now)
@@ -65,8 +65,8 @@ func (plan readPlan) addPair(e *entry, f *forecast.Forecast, now model.Instant) 
 //
 // Call it after sampleCandidates.choose, because a group whose offset is read between polls needs the log start offset
 // at every poll.
-func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.Attention {
-	schedule := model.Attention{
+func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.ReadSchedule {
+	schedule := model.ReadSchedule{
 		Sizes:         map[model.PartitionKey]model.Instant{},
 		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
 		LastStable:    plan.lastStable,
@@ -120,7 +120,7 @@ func (p *Predictor) lossCountNeedsLogStart(part *partition, entries []entry) boo
 	return false
 }
 
-// deferredLogStarts caches the map in Attention.LogStarts, which says until when the read of each log start offset is
+// deferredLogStarts caches the map in ReadSchedule.LogStarts, which says until when the read of each log start offset is
 // deferred. Between two retention checks, most reports have the same map.
 type deferredLogStarts struct {
 	// byRank holds, for each partition in key order, until when the read of its log start offset is deferred, or 0.
@@ -152,7 +152,7 @@ func mayLoseSoon(f *forecast.Forecast, log *history.Log, now model.Instant) bool
 	// Floor is a lower bound on the deletion time of the next unread record, and Stopped is the best estimate of that
 	// time. Basis is 0 if no input is missing.
 	earliestLoss := f.Floor
-	if f.Basis == 0 && lookup.SkippedAsRecent(log, f.Position.Or(0)) {
+	if f.Basis == 0 && lookup.SkippedAsRecent(log, f.Committed.Or(0)) {
 		// The timestamp of a recent offset on a tiered topic is not looked up, so the lower bound would be far too early.
 		// Use the best estimate of the deletion time instead.
 		earliestLoss = f.Stopped

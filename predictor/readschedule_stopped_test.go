@@ -12,7 +12,7 @@ func TestLogStartIsReadAtEveryPollOnlyWhileAGroupIsStopped(t *testing.T) {
 		g := s.addGroup("g", 0)
 		s.pollRange(0, hour+10*minute, func(now model.Millis) {
 			if running, stopped := now > 15*minute && now <= hour, now > hour+every+2*s.poll; running || stopped {
-				if _, deferred := s.report.Attention.LogStarts[key]; deferred != running {
+				if _, deferred := s.report.ReadSchedule.LogStarts[key]; deferred != running {
 					t.Fatalf("commits every %v for an hour: at %v deferred is %t", every.Duration(), now.Duration(), deferred)
 				}
 			}

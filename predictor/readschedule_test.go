@@ -15,7 +15,7 @@ import (
 type scheduledReads struct {
 	*simulation
 	scheduled    *predictor.Predictor
-	schedule     model.Attention
+	schedule     model.ReadSchedule
 	start        model.Read[model.Offset]
 	size         model.Read[model.SizeRead]
 	startReads   int // in runningPolls
@@ -30,13 +30,13 @@ func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 	s := *r.snapshot
 	part := s.Partitions[key]
 	_, limited := r.settings.SizeLimit()
-	sized := limited && !r.schedule.SizeRests(key, s.Started)
+	sized := limited && !r.schedule.DefersSize(key, s.Started)
 	n := len(r.forecasts)
 	running := n > 1 && (r.forecasts[n-1].committed > r.forecasts[n-2].committed || r.forecasts[n-1].Lag.Or(1) == 0)
 	if running {
 		r.runningPolls++
 	}
-	if sized || !r.schedule.LogStartRests(key, s.Started) {
+	if sized || !r.schedule.DefersLogStart(key, s.Started) {
 		r.start = part.LogStart
 		if running {
 			r.startReads++
@@ -59,18 +59,18 @@ func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 func (r *scheduledReads) poll() {
 	r.scheduled.Observe(r.takeSnapshot(), predictor.Rules{})
 	for range 12 {
-		lookups := r.scheduled.Questions(100)
+		lookups := r.scheduled.Lookups(100)
 		if len(lookups) == 0 {
 			break
 		}
-		var results []model.TimeAnswer
+		var results []model.LookupResult
 		for _, q := range lookups {
 			results = append(results, r.lookUp(q))
 		}
 		r.scheduled.Learn(results)
 	}
 	report := r.scheduled.Report(r.now)
-	r.schedule = report.Attention
+	r.schedule = report.ReadSchedule
 	everything := r.forecasts[len(r.forecasts)-1]
 	for _, f := range reporttest.Pairs(report) {
 		lost, lostToo := isLost(everything.Forecast), isLost(f)

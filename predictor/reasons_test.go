@@ -39,7 +39,7 @@ func TestReasons(t *testing.T) {
 		}},
 		{"records without timestamps", forecast.NoTimestamps, 2, false, func(s *fixture, _ *fakeGroup) {
 			s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
-			s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.Stamped]{} })
+			s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.OffsetAndTimestamp]{} })
 		}},
 		{"consumption rate unknown", forecast.NotEnoughHistory, 1, true, func(*fixture, *fakeGroup) {}},
 		{"committed offset beyond the end", forecast.BeyondEnd, 2, false, func(_ *fixture, g *fakeGroup) { g.committed = 2000 }},

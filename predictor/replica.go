@@ -80,7 +80,7 @@ func blockingSegment(all []model.Segment, set *model.Settings, now model.Instant
 	if !retention.Timed(set) {
 		return model.Maybe[model.Offset]{}
 	}
-	kept := func(s model.Segment) bool { return retention.Expiry(s.Stamp(), set.RetentionMs) > now }
+	kept := func(s model.Segment) bool { return retention.Expiry(s.LargestTimestamp(), set.RetentionMs) > now }
 	firstKept := slices.IndexFunc(all, kept)
 	hasNext := firstKept >= 0 && firstKept+1 < len(all)
 	if !hasNext || kept(all[firstKept+1]) {

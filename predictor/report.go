@@ -51,7 +51,7 @@ func (p *Predictor) Report(now model.Instant) *forecast.Report {
 	r.Replicas = p.replicaOutlooks(r, now)
 	r.Groups = groupOutlooks(p.groups, &p.index)
 	r.Sample = samples.choose(entries)
-	r.Attention = p.readSchedule(reads, entries, now)
+	r.ReadSchedule = p.readSchedule(reads, entries, now)
 	return r
 }
 

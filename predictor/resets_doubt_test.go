@@ -30,8 +30,8 @@ func TestCommittingALongDeletedOffsetIsNoLoss(t *testing.T) {
 				r.runUntil(10*minute + model.Millis(seed)*4*second)
 				r.afterPoll = func() {
 					r.publish()
-					if f := r.report.Pair(0); f.State == model.Known(forecast.Lost) || f.Position != model.Known(r.simulation.committed) {
-						t.Errorf("the state is %v and the committed offset %v, want %d and no loss", f.State, f.Position, r.simulation.committed)
+					if f := r.report.Pair(0); f.State == model.Known(forecast.Lost) || f.Committed != model.Known(r.simulation.committed) {
+						t.Errorf("the state is %v and the committed offset %v, want %d and no loss", f.State, f.Committed, r.simulation.committed)
 					}
 				}
 				r.commitFor(7, c.wrongFor)

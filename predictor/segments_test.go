@@ -72,7 +72,7 @@ func TestBasesAreRecomputedFromALateOldestTimestamp(t *testing.T) {
 	s.addGroup("g", 3000) // 8h20m after the first record
 	s.editSnapshot = func(snap *model.Snapshot) {
 		if p := snap.Partitions[key]; s.now == epoch.Add(hour) {
-			p.Oldest = model.Read[model.Stamped]{}
+			p.Oldest = model.Read[model.OffsetAndTimestamp]{}
 			snap.Partitions[key] = p
 		}
 	}

@@ -70,7 +70,7 @@ func TestShareGroupLossCount(t *testing.T) {
 				if f.LostOffsets != l.lost {
 					t.Errorf("poll %d: %d lost, want %d", i, f.LostOffsets, l.lost)
 				}
-				if at, ok := f.Position.Get(); !ok || at != l.shareStart {
+				if at, ok := f.Committed.Get(); !ok || at != l.shareStart {
 					t.Errorf("poll %d: committed offset %d, want %d", i, at, l.shareStart)
 				}
 			}

@@ -90,7 +90,7 @@ func (w *simulation) tick() {
 	}
 	if (model.Millis(w.now)-w.checkOffset)%w.checkInterval == 0 {
 		w.log.SetHighWatermark(w.log.End())
-		w.log.Pass(w.now)
+		w.log.CheckRetention(w.now)
 		w.starts = append(w.starts, logStartSample{w.now, w.log.Start()})
 	}
 	w.committed = w.consume(w.now, w.committed, w.log.Start(), w.log.End())
@@ -107,7 +107,7 @@ func (w *simulation) append(batch []model.Instant) {
 	n := model.Offset(len(batch))
 	err := w.log.Append(w.now, model.Batch{
 		Base: w.log.End(), Last: w.log.End() + n - 1,
-		Size: model.Bytes(61 + recordBytes*len(batch)), MaxStamp: newest, Stamped: true,
+		Size: model.Bytes(61 + recordBytes*len(batch)), MaxTimestamp: newest, HasTimestamp: true,
 	})
 	if err != nil {
 		w.t.Fatal(err)
@@ -134,18 +134,18 @@ func (w *simulation) observe() {
 	}
 	w.pred.Observe(w.snapshot, predictor.Rules{})
 	for range 12 {
-		lookups := w.pred.Questions(100)
+		lookups := w.pred.Lookups(100)
 		if len(lookups) == 0 || w.leaderless {
 			break
 		}
-		var results []model.TimeAnswer
+		var results []model.LookupResult
 		for _, q := range lookups {
 			results = append(results, w.lookUp(q))
 		}
 		w.pred.Learn(results)
 	}
 	for _, f := range reporttest.Pairs(w.pred.Report(w.now)) {
-		committed, _ := f.Position.Get()
+		committed, _ := f.Committed.Get()
 		w.forecasts = append(w.forecasts, forecastOf{w.now, committed, f})
 	}
 	if w.afterPoll != nil {
@@ -153,11 +153,11 @@ func (w *simulation) observe() {
 	}
 }
 
-func (w *simulation) lookUp(q model.TimeQuestion) model.TimeAnswer {
-	a := model.TimeAnswer{TimeQuestion: q, Asked: w.now}
+func (w *simulation) lookUp(q model.TimestampLookup) model.LookupResult {
+	a := model.LookupResult{TimestampLookup: q, Asked: w.now}
 	for o := w.log.Start(); o < w.log.End(); o++ {
 		if w.timestamps[o] >= q.At {
-			a.Stamped = model.Stamped{Offset: o, Stamp: w.timestamps[o], Found: true}
+			a.OffsetAndTimestamp = model.OffsetAndTimestamp{Offset: o, Timestamp: w.timestamps[o], Found: true}
 			break
 		}
 	}
@@ -167,9 +167,9 @@ func (w *simulation) lookUp(q model.TimeQuestion) model.TimeAnswer {
 func (w *simulation) takeSnapshot() *model.Snapshot {
 	start, end := w.log.Start(), w.log.End()
 	w.ranges[w.now] = logRange{start, end}
-	oldest := model.Stamped{}
+	oldest := model.OffsetAndTimestamp{}
 	if start < end {
-		oldest = model.Stamped{Offset: start, Stamp: w.timestamps[start], Found: true}
+		oldest = model.OffsetAndTimestamp{Offset: start, Timestamp: w.timestamps[start], Found: true}
 	}
 	if at, ok := w.size.At(); !ok || w.now.Sub(at) >= w.sizeInterval {
 		w.size = model.ReadAt(model.SizeRead{Bytes: w.log.Size(), EndBefore: end, EndAfter: end, LogStart: start, Still: true}, w.now)

@@ -175,7 +175,7 @@ func (sg *stoppedGroups) narrowAll() {
 
 // learn applies the result of a lookup that nextLookup has asked for. The log's known timestamps do not get it: they can
 // prove that an offset was deleted, and a late estimate must not make an expiry count as a deletion.
-func (sg *stoppedGroups) learn(part *partition, a model.TimeAnswer) {
+func (sg *stoppedGroups) learn(part *partition, a model.LookupResult) {
 	delete(sg.asked, part)
 	for _, r := range sg.open[part] {
 		sg.groups.NoteLookup(r, a)

@@ -10,7 +10,7 @@ import (
 // poll, one poll late, like a broker with a long queue.
 type tieredFixture struct {
 	*fixture
-	pending []model.TimeAnswer
+	pending []model.LookupResult
 	lookups int
 }
 
@@ -20,7 +20,7 @@ func newTieredFixture(t *testing.T, segment model.Millis) *tieredFixture {
 	s := newFixture(t, settings(day, -1, segment))
 	s.settings.Tiered, s.maxTimestamp = true, evenTimestamps(-day, second)
 	s.editPartition(func(p *model.Partition) {
-		p.Oldest, p.LocalLogStart = model.Read[model.Stamped]{}, model.ReadAt(s.end-3600, s.now)
+		p.Oldest, p.LocalLogStart = model.Read[model.OffsetAndTimestamp]{}, model.ReadAt(s.end-3600, s.now)
 	})
 	return &tieredFixture{fixture: s}
 }
@@ -31,7 +31,7 @@ func (s *tieredFixture) pollLate(t model.Millis) {
 	s.pred.Observe(s.snapshot(), s.rules)
 	s.pred.Learn(s.pending)
 	s.pending = nil
-	for _, q := range append(s.pred.Questions(1), s.pred.Scan()...) {
+	for _, q := range append(s.pred.Lookups(1), s.pred.Scan()...) {
 		s.pending = append(s.pending, s.lookUp(q))
 		s.lookups++
 	}
@@ -50,7 +50,7 @@ func TestTieredPartitionNeedsNoLookupWhileGroupsKeepUp(t *testing.T) {
 	if used, ok := f.Used.Get(); s.lookups > 0 || !ok || used > 0.01 {
 		t.Errorf("%d lookups, used ratio %v", s.lookups, f.Used)
 	}
-	if _, deferred := s.report.Attention.LogStarts[key]; !deferred {
+	if _, deferred := s.report.ReadSchedule.LogStarts[key]; !deferred {
 		t.Error("the log start is read at every poll")
 	}
 }

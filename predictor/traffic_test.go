@@ -95,7 +95,7 @@ type trafficRun struct {
 
 	t         *testing.T
 	log       *model.Log
-	batches   []model.Stamped
+	batches   []model.OffsetAndTimestamp
 	starts    []logStartSample
 	fraction  float64
 	pred      *predictor.Predictor
@@ -130,7 +130,7 @@ func (d *trafficRun) run(t *testing.T) (lost model.Instant) {
 	for at := -3 * day; at < 5*day; at += pollInterval {
 		now := epoch.Add(at)
 		d.write(now, at)
-		if start := d.log.Start(); at%(5*minute) == 0 && d.log.Pass(now).Deleted > 0 && d.log.Start() > start {
+		if start := d.log.Start(); at%(5*minute) == 0 && d.log.CheckRetention(now).Deleted > 0 && d.log.Start() > start {
 			d.starts = append(d.starts, logStartSample{now, d.log.Start()})
 		}
 		if at < d.stops {
@@ -154,8 +154,8 @@ func (d *trafficRun) write(now model.Instant, at model.Millis) {
 		return
 	}
 	end := d.log.End()
-	d.batches = append(d.batches, model.Stamped{Offset: end, Stamp: now, Found: true})
-	err := d.log.Append(now, model.Batch{Base: end, Last: end + n - 1, Size: model.Bytes(math.Ceil(d.bytes(at) * float64(n))), MaxStamp: now, Stamped: true})
+	d.batches = append(d.batches, model.OffsetAndTimestamp{Offset: end, Timestamp: now, Found: true})
+	err := d.log.Append(now, model.Batch{Base: end, Last: end + n - 1, Size: model.Bytes(math.Ceil(d.bytes(at) * float64(n))), MaxTimestamp: now, HasTimestamp: true})
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -184,11 +184,11 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 			Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)}}},
 	}, predictor.Rules{})
 	for range 10 {
-		var results []model.TimeAnswer
-		for _, q := range d.pred.Questions(10) {
-			a := model.TimeAnswer{TimeQuestion: q, Asked: now}
-			if i := sort.Search(len(alive), func(i int) bool { return alive[i].Stamp >= q.At }); i < len(alive) {
-				a.Stamped = alive[i]
+		var results []model.LookupResult
+		for _, q := range d.pred.Lookups(10) {
+			a := model.LookupResult{TimestampLookup: q, Asked: now}
+			if i := sort.Search(len(alive), func(i int) bool { return alive[i].Timestamp >= q.At }); i < len(alive) {
+				a.OffsetAndTimestamp = alive[i]
 			}
 			results = append(results, a)
 		}
@@ -202,7 +202,7 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 func (d *trafficRun) applyLocalRetention(p *model.Partition, now model.Instant) {
 	size, start := model.Bytes(0), d.log.End()
 	segments := d.log.Segments()
-	for i := len(segments) - 1; i >= 0 && (i == len(segments)-1 || now.Sub(segments[i].Stamp()) < d.settings.LocalRetentionMs); i-- {
+	for i := len(segments) - 1; i >= 0 && (i == len(segments)-1 || now.Sub(segments[i].LargestTimestamp()) < d.settings.LocalRetentionMs); i-- {
 		size, start = size+segments[i].Size, segments[i].Base
 	}
 	read, _ := p.Size.Get()

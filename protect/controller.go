@@ -56,9 +56,9 @@ type Controller struct {
 	// Sleep waits between two reads of a changed config. If it is nil, time.Sleep is used.
 	Sleep func(time.Duration)
 
-	journal journal
-	log     eventLog
-	memory  map[string]Memory // The map has, by topic, what the previous step observed of the topic's extension.
+	journal      journal
+	log          eventLog
+	observations map[string]Observations // The map has, by topic, what the previous step observed of the topic's extension.
 	// predictorOffsets are the saved offsets that the predictor was last given. It is nil before the first time.
 	predictorOffsets savedOffsets
 	acls             commitACLs
@@ -157,7 +157,7 @@ func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *Releas
 		Poll:             p,
 		Policy:           c.Policy,
 		Release:          release,
-		Memory:           c.memory,
+		Observations:     c.observations,
 		Starting:         c.steps < startingPolls,
 		Unattended:       access == readOnly && !c.otherIsActive(),
 		offsetsRetention: OffsetsRetention(p.Snapshot),

@@ -23,8 +23,8 @@ type Input struct {
 	LogDirs []LogDir
 	// LogDirsErr says why some log dirs are missing from LogDirs, or is nil.
 	LogDirsErr error
-	// Memory has, by topic, what the previous step observed of the topic's extension and returned in Decision.Memory.
-	Memory map[string]Memory
+	// Observations has, by topic, what the previous step observed of the topic's extension and returned in Decision.Observations.
+	Observations map[string]Observations
 	// Failures has the errors of this step's config changes, by topic.
 	Failures map[string]error
 	// Unattended is set if no instance of protect can make changes.
@@ -51,13 +51,13 @@ type ReleaseRequest struct {
 	Force bool
 }
 
-// Memory is what a process has observed while a topic's retention is raised. It is not written to the state topic. Each
-// decision receives the topic's Memory from the previous step and returns the next. It is reset while the retention is
+// Observations is what a process has observed while a topic's retention is raised. It is not written to the state topic. Each
+// decision receives the topic's Observations from the previous step and returns the next. It is reset while the retention is
 // not raised.
 //
-// Invariant: losing the Memory, as in a restart, can postpone the return to the original retention but cannot hasten
+// Invariant: losing the Observations, as in a restart, can postpone the return to the original retention but cannot hasten
 // it.
-type Memory struct {
+type Observations struct {
 	// recoveredSince is the time since which all groups have stayed caught up. It is unknown while a group is behind,
 	// and while the topic has no current forecast.
 	recoveredSince model.Maybe[model.Instant]
@@ -87,10 +87,10 @@ type Decision struct {
 	// Why gives the reason for Changes, as a clause that can follow "because".
 	Why string
 
-	Status    TopicStatus
-	Problems  []Problem
-	Extension verdict.Extension
-	Memory    Memory
+	Status       TopicStatus
+	Problems     []Problem
+	Extension    verdict.Extension
+	Observations Observations
 	// Safety says whether going back to the original retention would lose records. It applies only while the retention
 	// is raised.
 	Safety rollback.Safety

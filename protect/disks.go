@@ -81,7 +81,7 @@ func (fs *fileSystem) String() string {
 // second. If that age is unknown, it returns the predictor's produce rate, or 0.
 func (d *disks) meanRate(r replica, shortest model.Millis) float64 {
 	oldest, _ := d.in.Snapshot.Partitions[r.PartitionKey].Oldest.Get()
-	age, hasAge := model.RecordAge(oldest.Stamp, d.in.Now)
+	age, hasAge := model.RecordAge(oldest.Timestamp, d.in.Now)
 	if oldest.Found && hasAge && age > 0 {
 		return float64(r.size) / max(age, shortest).Duration().Seconds()
 	}
@@ -101,16 +101,16 @@ type sustainedRate struct {
 	startLogEnd model.Offset  // The partition had this log end offset at periodStart.
 }
 
-// updateRates updates the highest sustained produce rate of each of the topic's partitions, in t.out.Memory.
+// updateRates updates the highest sustained produce rate of each of the topic's partitions, in t.out.Observations.
 func (d *disks) updateRates(t *topic) {
 	rates := map[int32]sustainedRate{}
-	maps.Copy(rates, t.out.Memory.rates)
+	maps.Copy(rates, t.out.Observations.rates)
 	for _, fs := range d.systems {
 		for _, r := range fs.replicas[t.name] {
 			rates[r.Partition] = d.nextRate(rates[r.Partition], r)
 		}
 	}
-	t.out.Memory.rates = rates
+	t.out.Observations.rates = rates
 }
 
 // nextRate returns a partition's highest sustained produce rate, updated with one more reading of a replica. The peak
@@ -148,7 +148,7 @@ func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 // expectedRate returns the bytes per second by which a log is assumed to grow. A log that is younger than a measuring period may
 // be written faster than its peak shows, so its mean rate counts too, but only while records keep arriving.
 func (d *disks) expectedRate(t *topic, r replica) float64 {
-	peak := t.out.Memory.rates[r.Partition].peak
+	peak := t.out.Observations.rates[r.Partition].peak
 	if isQuiet := d.in.Report.WriteRate(r.PartitionKey) == model.Known(0.0); isQuiet {
 		return peak
 	}

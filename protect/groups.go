@@ -47,7 +47,7 @@ func pairsOf(r *forecast.TopicReport, group string) []forecast.Forecast {
 // retention is raised already, it also updates when that raise ends, and judges whether going back to the original
 // retention would be safe. safety.Unknown collects the reasons why a loss cannot be ruled out.
 func (t *topic) assessGroups() {
-	t.out.Memory = t.in.Memory[t.name]
+	t.out.Observations = t.in.Observations[t.name]
 	safety := &t.out.Safety
 	if !t.hasCurrentForecast() {
 		safety.Unknown = []string{"the topic has no current forecast"}
@@ -132,7 +132,7 @@ func (t *topic) canLeaveRecord(g Group) bool {
 	_, wasSaved := savedOffsets(t.in.State.Offsets).of(g.Name, t.name)
 	_, staysSaved := t.in.saved.of(g.Name, t.name)
 	savedOffsetsDropped := wasSaved && !staysSaved
-	hadOffsets := t.in.Memory[t.name].hadOffsets[g.Name] || savedOffsetsDropped
+	hadOffsets := t.in.Observations[t.name].hadOffsets[g.Name] || savedOffsetsDropped
 	return hadOffsets && t.in.hasNoOffsets(g.Name, t.name)
 }
 
@@ -143,7 +143,7 @@ func (t *topic) isExempt(group string) bool {
 }
 
 // hasOffset reports whether a forecast rests on a committed offset, or on an offset that has expired.
-func hasOffset(f forecast.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
+func hasOffset(f forecast.Forecast) bool { return f.Committed.IsKnown() || f.ExpiredUnread.IsKnown() }
 
 // groupRecovered reports whether a group has caught up enough to do without the raised retention. pairs are its
 // forecasts, one for each partition, under the topic's original retention. For a group that is required to read the
@@ -178,8 +178,8 @@ func (t *topic) updateGroups(record *Record) {
 		}
 	}
 	slices.SortFunc(record.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
-	memory := &t.out.Memory
-	memory.hadOffsets = map[string]bool{}
+	observations := &t.out.Observations
+	observations.hadOffsets = map[string]bool{}
 	for i := range record.Groups {
 		g := &record.Groups[i]
 		pairs := pairsOf(t.reportUnder(t.restoredLimits), g.Name)
@@ -187,7 +187,7 @@ func (t *topic) updateGroups(record *Record) {
 			record.End = max(record.End, record.Start.Add(rule.MaxDuration))
 		}
 		g.updateSkipped(skips[g.Name], pairs)
-		memory.hadOffsets[g.Name] = slices.ContainsFunc(pairs, hasOffset)
+		observations.hadOffsets[g.Name] = slices.ContainsFunc(pairs, hasOffset)
 	}
 }
 

@@ -130,10 +130,10 @@ func (r *raise) selectEligible() (obstacle Problem) {
 // whyUnsupported says in a sentence why protect never raises a topic's retention, whatever the policy. It returns "" if
 // the retention can be raised.
 func whyUnsupported(s *model.Snapshot, topic string) string {
-	// Beside is set if the exporter watches only one broker's partitions. Portion is its shard of the cluster.
+	// Beside is set if the exporter watches only one broker's partitions. Shard is its shard of the cluster.
 	isSidecar := s.Beside.IsKnown()
 	switch settings := settingsOf(s, topic); {
-	case !s.Portion.Whole() || isSidecar:
+	case !s.Shard.Whole() || isSidecar:
 		return "It is not raised, because this exporter does not see all groups and partitions."
 	case settings.Policy.Compacts():
 		return "It is not raised, because it is compacted, and compaction goes on whatever the retention."

@@ -124,8 +124,8 @@ func positionOf(f *forecast.Forecast) (p position, ok bool) {
 		stopped:         f.Status == forecast.StatusStopped,
 	}
 	switch {
-	case f.Position.IsKnown():
-		p.source, p.offset = committed, f.Position.Or(0)
+	case f.Committed.IsKnown():
+		p.source, p.offset = committed, f.Committed.Or(0)
 	case f.ExpiredOffset.IsKnown() && f.ExpiredAssumed:
 		p.source, p.offset = assumed, f.ExpiredOffset.Or(0)
 	case f.ExpiredOffset.IsKnown():

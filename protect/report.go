@@ -46,7 +46,7 @@ func (t *topic) decision() Decision {
 	r.setStatus()
 	r.setExtension()
 	t.out.obstacle = t.obstacle
-	t.out.Memory.refused = errors.As(t.in.Failures[t.name], new(RefusedError))
+	t.out.Observations.refused = errors.As(t.in.Failures[t.name], new(RefusedError))
 	for _, n := range t.needs {
 		t.out.groupsInNeed = append(t.out.groupsInNeed, n.group)
 	}
@@ -176,7 +176,7 @@ func (r report) addMissingOffsets() {
 	}
 	hasVerdict := func(f forecast.Forecast) bool {
 		expiredInUse := f.ExpiredUnread.IsKnown() && !f.LooksUnused
-		return f.Position.IsKnown() || expiredInUse
+		return f.Committed.IsKnown() || expiredInUse
 	}
 	for _, g := range r.record.Groups {
 		if offsetsUnreadable(&r.in.Poll, g.Name) {
@@ -265,14 +265,14 @@ func (r report) setExtension() {
 		}
 	}
 	r.out.Extension = extension
-	r.out.Memory.reportedUntil = reportedUntil
+	r.out.Observations.reportedUntil = reportedUntil
 }
 
 // protectedUntil returns when a group's protection ends: at the end of the extension, or earlier if the group loses
 // records even under the highest limits that protect would set for it. If a loss time is unknown, it repeats the last
 // reported time, and without such a time the result is unknown.
 func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
-	last, hasLast := r.in.Memory[r.name].reportedUntil[group]
+	last, hasLast := r.in.Observations[r.name].reportedUntil[group]
 	forecasts := r.reportUnder(r.dependableLimits(group))
 	until := r.record.End
 	for _, f := range pairsOf(forecasts, group) {

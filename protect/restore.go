@@ -11,7 +11,7 @@ import (
 // low disk space, which disks.restoreForSpace decides for all topics together.
 func (t *topic) considerRestore() {
 	if !t.extended {
-		t.out.Memory = Memory{}
+		t.out.Observations = Observations{}
 		return
 	}
 	whyWait := t.trackRecovery()
@@ -38,15 +38,15 @@ func (t *topic) considerRestore() {
 	}
 }
 
-// trackRecovery updates the topic's memory of how long all its groups have been caught up. It returns a clause that
+// trackRecovery updates for how long all its groups have been caught up. It returns a clause that
 // says why the original retention cannot be restored yet, or "" if it can. The groups must normally stay caught up for
 // release_after, except after a late raise: one that the brokers applied after its extension had ended.
 func (t *topic) trackRecovery() (whyWait string) {
-	memory := &t.out.Memory
+	observations := &t.out.Observations
 	behind, releaseAfter := t.groupStillBehind()
-	recoveredSince := memory.recoveredSince.Or(t.in.Now)
+	recoveredSince := observations.recoveredSince.Or(t.in.Now)
 	allRecovered := behind == "" && t.hasCurrentForecast()
-	memory.recoveredSince = model.MaybeOf(recoveredSince, allRecovered)
+	observations.recoveredSince = model.MaybeOf(recoveredSince, allRecovered)
 	newcomer := t.trackJoiningGroups(releaseAfter)
 
 	switch {
@@ -70,7 +70,7 @@ func (t *topic) trackRecovery() (whyWait string) {
 func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 	joiningSince := map[string]model.Instant{}
 	for _, group := range t.out.Safety.Joining {
-		since, known := t.out.Memory.joiningSince[group]
+		since, known := t.out.Observations.joiningSince[group]
 		if !known {
 			since = t.in.Now
 		}
@@ -79,7 +79,7 @@ func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 			newcomer = group
 		}
 	}
-	t.out.Memory.joiningSince = joiningSince
+	t.out.Observations.joiningSince = joiningSince
 	return newcomer
 }
 

@@ -65,10 +65,10 @@ func (s *step) finish() *Status {
 // remember keeps two things for the next step: what each decision has observed of its topic, and the saved offsets that
 // the predictor is given at the next poll.
 func (s *step) remember() {
-	s.memory = map[string]Memory{}
+	s.observations = map[string]Observations{}
 	for i := range s.decisions {
 		d := &s.decisions[i]
-		s.memory[d.Status.Topic] = d.Memory
+		s.observations[d.Status.Topic] = d.Observations
 	}
 	s.predictorOffsets = s.in.saved
 	if !s.journal.everRead {

@@ -161,7 +161,7 @@ func (t *topic) newIntent(reason Reason, why string) *Record {
 	for i := range intent.Limits {
 		limit := &intent.Limits[i]
 		limit.Previous = t.actualConfig[limit.Key].Setting
-		if !limit.Previous.Same(limit.Next) && !t.in.Memory[t.name].refused {
+		if !limit.Previous.Same(limit.Next) && !t.in.Observations[t.name].refused {
 			limit.stopAwaiting()
 		}
 		limit.Next = limit.Previous

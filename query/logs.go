@@ -39,7 +39,7 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 
 	e := r.Engine()
 	e.RunSearch(segmentsCtx, r.Lookup, e.SegmentSearch(topic))
-	failures := e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
+	failures := e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimestampLookup {
 		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
 	}})
 	for _, p := range failures {

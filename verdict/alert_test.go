@@ -57,7 +57,7 @@ func TestARemedyEndsAPageAtOnce(t *testing.T) {
 		"the retention was raised":    func(c *cluster) { c.stop(30 * hour).Inputs.RetentionMs = model.Known(9 * day) },
 		"a threshold was lowered":     func(c *cluster) { c.configure("[{group: billing, warn: 30m, page: 10m}]") },
 		"the group was deleted":       func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
-		"another shard has the group": func(c *cluster) { c.report.Pairs, c.snapshot.Portion = nil, model.PortionOf(50, nil) },
+		"another shard has the group": func(c *cluster) { c.report.Pairs, c.snapshot.Shard = nil, model.ShardOf(50, nil) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)

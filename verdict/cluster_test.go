@@ -49,7 +49,7 @@ func newCluster(t *testing.T) *cluster {
 func caughtUp(topic string, partition int32) forecast.Forecast {
 	return forecast.Forecast{
 		Key:   model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}},
-		State: model.Known(forecast.CaughtUp), SeenReading: true, Position: offsets(1000), Lag: offsets(0), Used: model.Known(0.0),
+		State: model.Known(forecast.CaughtUp), SeenReading: true, Committed: offsets(1000), Lag: offsets(0), Used: model.Known(0.0),
 		Loss: never(), OffsetExpires: never(), Rule: model.Known(forecast.ByTime),
 		Inputs: forecast.Inputs{
 			RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0), GroupState: "Stable", GroupKind: model.KindClassic,

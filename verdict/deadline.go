@@ -29,12 +29,12 @@ func deletionTime(estimate, aged model.Maybe[model.Instant], floor, now model.In
 	return DeletionTime{At: model.Known(byAge), ByAge: true}
 }
 
-// FirstLoss returns when a group first loses records at its present pace, or when it was seen to. A surge is assumed to last.
+// FirstLoss returns when a group first loses records at its present consumption rate, or when it was seen to. A surge is assumed to last.
 func FirstLoss(f *forecast.Forecast, now model.Instant) DeletionTime {
 	if StatusOf(f).Expected() && surgeHastensLoss(f) {
-		return atItsPace(f, f.LossIfSurgeLasts, now)
+		return atItsRate(f, f.LossIfSurgeLasts, now)
 	}
-	return atItsPace(f, f.Assess(now).Deadline, now)
+	return atItsRate(f, f.Assess(now).Deadline, now)
 }
 
 // NextLoss is FirstLoss, but also covers a group that is below the log start, or whose offset has expired.
@@ -72,7 +72,7 @@ func LossOfSkipped(loss *losses.Record, now model.Instant) DeletionTime {
 	return deletionTime(loss.ReadableUntil, loss.ReadableByAge, now, now)
 }
 
-func atItsPace(f *forecast.Forecast, estimate model.Maybe[model.Instant], now model.Instant) DeletionTime {
+func atItsRate(f *forecast.Forecast, estimate model.Maybe[model.Instant], now model.Instant) DeletionTime {
 	return atAge(f, estimate, agedAt(f), now)
 }
 
@@ -87,10 +87,10 @@ func atAge(f *forecast.Forecast, estimate, aged model.Maybe[model.Instant], now 
 	return deletionTime(estimate, aged, f.Floor.Or(now), now)
 }
 
-// agedAt returns when a group first has an unread record that is as old as retention.ms, at its present pace.
+// agedAt returns when a group first has an unread record that is as old as retention.ms, at its present consumption rate.
 func agedAt(f *forecast.Forecast) model.Maybe[model.Instant] {
 	switch {
-	case f.Inputs.Pace.IsKnown():
+	case f.Inputs.ConsumptionRate.IsKnown():
 		return f.LossByAge
 	case lacksHistory(f):
 		return f.DueByAge // It may be reading, so it counts as stopped only once it has used half of the retention.

@@ -138,7 +138,7 @@ func isOutOfRange(f *forecast.Forecast) bool {
 	if f.State == model.Known(forecast.Lost) {
 		return true
 	}
-	committed, known := f.Position.Get()
+	committed, known := f.Committed.Get()
 	// Unreadable means that the offset was last fetched before the deletion.
 	isCurrent := known && f.Lag.IsKnown() && f.Reason != model.Known(forecast.Unreadable)
 	hasOwnOffsets := f.Inputs.GroupKind == model.KindShare || f.Inputs.GroupKind == model.KindExternal

@@ -99,8 +99,8 @@ type evaluation struct {
 // ownedGroup is a group with the owner of some of its topics.
 type ownedGroup struct{ group, owner string }
 
-// recallGroups fills e.established and e.paged with what the last verdict on any topic says about its whole group.
-func (e *evaluation) recallGroups(last []Verdict) {
+// carryOverGroups fills e.established and e.paged with what the last verdict on any topic says about its whole group.
+func (e *evaluation) carryOverGroups(last []Verdict) {
 	e.established, e.paged = map[string]bool{}, map[ownedGroup]bool{}
 	for i := range last {
 		v := &last[i]
@@ -218,7 +218,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		shared:   newShared(),
 	}
 	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
-	e.recallGroups(j.last)
+	e.carryOverGroups(j.last)
 	e.indexLosses()
 	return e
 }
@@ -282,11 +282,11 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 		}
 	}
 	// A previous alert may have to stay although the report lacks its partitions. That applies only while the group
-	// belongs to this exporter's shard (Portion) and passes the group filters.
+	// belongs to this exporter's shard and passes the group filters.
 	for i := range previous {
 		v := &previous[i]
 		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
-		if alertedOnTopic && e.snapshot.Portion.Owns(v.Group) && !e.groupIsExcluded(v.Group) {
+		if alertedOnTopic && e.snapshot.Shard.Owns(v.Group) && !e.groupIsExcluded(v.Group) {
 			include(v.key())
 		}
 	}

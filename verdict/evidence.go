@@ -108,7 +108,7 @@ func (d *diagnosis) notePartitions(e *Evidence, pairs []*forecast.Forecast) {
 // partitionsUnlessAll returns the partitions of some pairs, or nil if they include all on which the group has an offset.
 func (d *diagnosis) partitionsUnlessAll(pairs []*forecast.Forecast) []int32 {
 	hasOthers := slices.ContainsFunc(d.pairs, func(f *forecast.Forecast) bool {
-		return f.Position.IsKnown() && !slices.Contains(pairs, f)
+		return f.Committed.IsKnown() && !slices.Contains(pairs, f)
 	})
 	if !hasOthers {
 		return nil

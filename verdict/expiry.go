@@ -54,7 +54,7 @@ func (s *situation) hasRecordsAtStake(f *forecast.Forecast) bool {
 	if !MayBeMarker(model.Known(unread)) {
 		return unread > 0
 	}
-	isRecent := s.now.Sub(f.NextStamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
+	isRecent := s.now.Sub(f.NextTimestamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
 	return isRecent || s.required || s.previous.hasID(alertID{name: LossPredicted})
 }
 
@@ -173,7 +173,7 @@ func (s *situation) expiredLately(f *forecast.Forecast) bool {
 }
 
 func (s *situation) hasOrLatelyHadOffset(f *forecast.Forecast) bool {
-	return f.Position.IsKnown() || s.expiredLately(f)
+	return f.Committed.IsKnown() || s.expiredLately(f)
 }
 
 // warnEarlyOfExpiries makes each expiry that will page warn by the share of offsets.retention.minutes that has passed, as

@@ -132,7 +132,7 @@ func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Ass
 	status := StatusOf(f)
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f}.at(rf.lossTime(f, assessment))
 	if !assessment.Deleted && status.Expected() && surgeHastensLoss(f) {
-		c.expected = atItsPace(f, assessment.Deadline, rf.now).At
+		c.expected = atItsRate(f, assessment.Deadline, rf.now).At
 	}
 	// A group that is not expected to read the partition, such as an abandoned one, gets its own alert.
 	if !status.Expected() {

@@ -106,7 +106,7 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *forecast.Forecast) bool {
 // offset that looks unused, or that the group keeps committing unchanged (OffsetRenewed), does not count: its expiry
 // time can be unknown even with all inputs present.
 func lacksExpiryTime(f *forecast.Forecast) bool {
-	mayExpire := f.Position.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed && !f.LooksUnused
+	mayExpire := f.Committed.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed && !f.LooksUnused
 	return mayExpire && !f.OffsetExpires.IsKnown() && !f.OffsetMayExpire.IsKnown()
 }
 

@@ -109,7 +109,7 @@ func (e *evaluation) lagOn(pairs []forecast.Forecast, requirement Requirement) (
 		}
 		lag.Add(own)
 		hasUndated = hasUndated || hasNoPosition(f) && f.Unconsumed.Offsets.Or(0) > 0
-		isCarried = isCarried || f.PositionAt.Or(e.now) < e.snapshot.Started && f.Inputs.GroupKind != model.KindExternal
+		isCarried = isCarried || f.CommittedReadAt.Or(e.now) < e.snapshot.Started && f.Inputs.GroupKind != model.KindExternal
 	}
 	lag.Partial = lag.Partial || hasUndated
 	lag.Carried = isCarried

@@ -70,7 +70,7 @@ func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 		return false
 	}
 	f := s.pairs[i]
-	atGap := f.State == model.Known(forecast.Lost) && f.Position.Or(0) < loss.Deleted.To
+	atGap := f.State == model.Known(forecast.Lost) && f.Committed.Or(0) < loss.Deleted.To
 	expiredAtGap := f.ExpiredUnread.IsKnown() && loss.AtGap
 	return atGap || expiredAtGap || hasUncommittedBacklog(f)
 }

@@ -39,7 +39,7 @@ func (rf *riskFinder) addMissingRates() {
 // mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
 // only seems to be barely behind.
 func (rf *riskFinder) mayStillNeedSize(f *forecast.Forecast) bool {
-	lagIsUndated := f.Basis.Has(forecast.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextStamp.IsKnown()
+	lagIsUndated := f.Basis.Has(forecast.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextTimestamp.IsKnown()
 	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: forecast.SizeUnreadable.String()})
 }
 

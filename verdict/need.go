@@ -53,7 +53,7 @@ func sharesUsed(f *forecast.Forecast, now model.Instant) (age, size float64) {
 	if !sizeKnown {
 		size = used
 	}
-	if timestamp, known := f.NextStamp.Get(); known {
+	if timestamp, known := f.NextTimestamp.Get(); known {
 		return float64(now.Sub(timestamp)) / retentionMs, size
 	}
 	// The timestamp is not looked up while retention.bytes deletes long before retention.ms.

@@ -20,7 +20,7 @@ func (c *cluster) lagUnderBothLimits(ageUsed, sizeUsed float64) *forecast.Foreca
 	}
 	f := c.lag(c.in(hour))
 	f.Used, f.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(forecast.BySize)
-	f.NextStamp = c.in(-model.Millis(ageUsed * float64(7*day)))
+	f.NextTimestamp = c.in(-model.Millis(ageUsed * float64(7*day)))
 	f.Inputs.BytesUnread = model.Known(model.Bytes(sizeUsed * float64(10*gib)))
 	return f
 }

@@ -163,9 +163,9 @@ func (q Requirement) Apply(f *forecast.Forecast) {
 }
 
 // hasUncommittedBacklog reports whether a group that must read the topic has unread records on a partition where it
-// never committed. On a partition that was added while it ran, that is any group. Position is the committed offset.
+// never committed. On a partition that was added while it ran, that is any group. Committed is the committed offset.
 func hasUncommittedBacklog(f *forecast.Forecast) bool {
-	return f.FirstUnread.IsKnown() && !f.Position.IsKnown() && f.Lag.Or(0) > 0
+	return f.FirstUnread.IsKnown() && !f.Committed.IsKnown() && f.Lag.Or(0) > 0
 }
 
 // setStatusStopped marks the group as one that should read the partition but has stopped. It clears the fields that

@@ -118,7 +118,7 @@ func (r Reset) withoutNeedlessShifts() Reset {
 func (r Reset) withShift(topic string, pairs iter.Seq[*forecast.Forecast], partitions int32) Reset {
 	shifted := TopicPartitions{Topic: topic}
 	for f := range pairs {
-		if f.Position.IsKnown() && canReset(f) {
+		if f.Committed.IsKnown() && canReset(f) {
 			shifted.Partitions = append(shifted.Partitions, f.Key.Partition)
 		}
 	}
@@ -187,7 +187,7 @@ func (g *groupResets) addTopic(v *Verdict) {
 		case isBelow:
 			needsShift = true
 			if canReset(&f) {
-				put(&g.last.outOfRange, f.Key.PartitionKey, f.Position.Or(0))
+				put(&g.last.outOfRange, f.Key.PartitionKey, f.Committed.Or(0))
 			}
 		}
 	}

@@ -81,7 +81,7 @@ func (s *situation) hasStopped(f *forecast.Forecast) bool {
 // hasStoppedAtItsOffset reports whether the group has a committed offset on the partition of f, and has stopped reading
 // the records after it.
 func (s *situation) hasStoppedAtItsOffset(f *forecast.Forecast) bool {
-	return f.Position.IsKnown() && s.hasStopped(f)
+	return f.Committed.IsKnown() && s.hasStopped(f)
 }
 
 // commitsElsewhere reports whether a group that never joined has gone on committing since it stopped on the partition of f,

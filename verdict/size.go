@@ -41,7 +41,7 @@ func (t *thresholds) deadlineAtGate(f *forecast.Forecast, deadline model.Instant
 	}
 	// If the record's timestamp is not known exactly, Used still limits its age.
 	oldest := t.now.Add(-model.Saturate[model.Millis](f.Used.Or(1) * float64(retentionMs)))
-	return max(deadline, f.NextStamp.Or(oldest).Add(retentionMs))
+	return max(deadline, f.NextTimestamp.Or(oldest).Add(retentionMs))
 }
 
 // surgeHastensLoss reports whether a pair would lose records earlier than forecast if the present produce rate lasted.

@@ -52,7 +52,7 @@ func TestADeletionBySizeAlertsOnlyPastTheGate(t *testing.T) {
 	} {
 		c := newCluster(t)
 		f := c.stop(hour)
-		f.Used, f.NextStamp = model.Known(0.0), c.in(-test.age)
+		f.Used, f.NextTimestamp = model.Known(0.0), c.in(-test.age)
 		f.Inputs.RetentionBytes = model.Known[model.Bytes](limit)
 		f.Inputs.BytesUnread = model.MaybeOf(test.unread, test.unread != unknown)
 		f.RecoveredFrom = model.MaybeOf(test.recoveredFrom, test.recoveredFrom > 0)

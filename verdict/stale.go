@@ -16,8 +16,8 @@ func InputsAt(f *forecast.Forecast, reportTime model.Instant) model.Instant {
 func ClearStale(f *forecast.Forecast, reportTime, cutoff model.Instant) {
 	var unknownOffset model.Maybe[model.Offset]
 	var unknownTime model.Maybe[model.Instant]
-	if f.PositionAt.Or(cutoff) < cutoff {
-		f.Position = unknownOffset
+	if f.CommittedReadAt.Or(cutoff) < cutoff {
+		f.Committed = unknownOffset
 	}
 	if InputsAt(f, reportTime) >= cutoff {
 		return
@@ -27,7 +27,7 @@ func ClearStale(f *forecast.Forecast, reportTime, cutoff model.Instant) {
 	f.FailoverExposed = unknownOffset
 	f.ExpiredUnread = unknownOffset
 	f.ExpiredOffset = unknownOffset
-	f.NextStamp = unknownTime
+	f.NextTimestamp = unknownTime
 	f.StoppedByAge, f.DueByAge, f.LossByAge = unknownTime, unknownTime, unknownTime
 	f.ActiveSegmentExpires = unknownTime
 	f.ExpiredDeadline = unknownTime

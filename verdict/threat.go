@@ -142,8 +142,8 @@ func threatOf(r *risks, c *condition) Threat {
 		t.Jump = jumpOf(r.situation)
 		t.Jump.Warns = slices.ContainsFunc(r.conditions, func(c condition) bool { return c.id == skippedWarning() })
 	case Lost:
-		// FirstUnread is known only for a group that must read the topic, and Position is the committed offset.
-		if c.pair.FirstUnread.IsKnown() && !c.pair.Position.IsKnown() {
+		// FirstUnread is known only for a group that must read the topic, and Committed is the committed offset.
+		if c.pair.FirstUnread.IsKnown() && !c.pair.Committed.IsKnown() {
 			t.Uncommitted = []int32{c.pair.Key.Partition}
 		}
 	default: // The other risks have no figures.
@@ -213,7 +213,7 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	case StatusOf(f).Expected() && f.Assess(s.now).IfStopped:
 		d.Premise = IfStopped
 	}
-	d.TimestampFault, _ = model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now)
+	d.TimestampFault, _ = model.TimestampFaultOf(f.NextTimestamp.Or(s.now), s.now)
 	return d
 }
 

@@ -26,7 +26,7 @@ func (c backlogCourse) shrinks() bool { return c.shrinksSince != 0 }
 func (c backlogCourse) next(s *situation) backlogCourse {
 	var committed, unread model.Offset
 	for _, f := range s.pairs {
-		committed += f.Position.Or(0)
+		committed += f.Committed.Or(0)
 		unread += f.Lag.Or(0)
 	}
 	if committed == c.committed {

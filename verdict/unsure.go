@@ -87,6 +87,6 @@ func (s *situation) mayHaveStoppedLongAgo(f *forecast.Forecast) bool {
 	if !hasNoDate || !f.Unmoved {
 		return false
 	}
-	hasOldRecords := s.hasRecordsAtStake(f) && s.now.Sub(f.NextStamp.Or(s.now)).Duration() >= threshold.FirstCommitWait
+	hasOldRecords := s.hasRecordsAtStake(f) && s.now.Sub(f.NextTimestamp.Or(s.now)).Duration() >= threshold.FirstCommitWait
 	return hasOldRecords && StatusOf(f).Expected() && !s.pager.holdsForVisitor()
 }

@@ -38,7 +38,7 @@ func (w *watch) see(lags ...model.Millis) readers.Topic {
 		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, poll)
 		for i := range max(1, w.groups) {
 			key := model.PairKey{Group: fmt.Sprintf("g%03d", i), PartitionKey: model.PartitionKey{Topic: "t"}}
-			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []forecast.Forecast{{Key: key, Position: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)}})
+			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []forecast.Forecast{{Key: key, Committed: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)}})
 		}
 		w.History = update.Finish(func(string, string) verdict.Requirement { return w.requirement })
 	}
@@ -115,7 +115,7 @@ func TestAPeriodCountsOnlyIfRecordsHaveWaitedThatLong(t *testing.T) {
 		w := watch{now: model.Instant(hour)}
 		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, 30_000)
 		update.Add(&verdict.Verdict{Group: "job", Topic: "t"}, []forecast.Forecast{{
-			Position: model.Known[model.Offset](1), Age: model.Known[model.Millis](waited),
+			Committed: model.Known[model.Offset](1), Age: model.Known[model.Millis](waited),
 			ProgressAt: model.Known(w.now), RunDueBy: model.Known(w.now.Add(period)),
 		}})
 		w.History = update.Finish(nil)

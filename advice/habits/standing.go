@@ -77,13 +77,13 @@ func (u *Update) isStopped(g *model.Group, pairs []forecast.Forecast) bool {
 // catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
 func (u *Update) catchesUp(f forecast.Forecast) bool {
 	const clearlyFaster = 1.5
-	return u.hasOldBacklog(&f) && f.Inputs.Pace.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
+	return u.hasOldBacklog(&f) && f.Inputs.ConsumptionRate.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
 }
 
 // hasOldBacklog reports whether the next unread record is older than a running consumer lets one get.
 func (u *Update) hasOldBacklog(f *forecast.Forecast) bool {
 	hasUnread := f.Lag.Or(0) > 0 && f.Status != forecast.StatusRemainder
-	age := max(f.Age.Or(0), u.now.Sub(f.NextStamp.Or(u.now)))
+	age := max(f.Age.Or(0), u.now.Sub(f.NextTimestamp.Or(u.now)))
 	return hasUnread && age.Duration() >= threshold.FirstCommitWait
 }
 

@@ -126,7 +126,7 @@ func (u *Update) addBacklog(p *presence, f *forecast.Forecast) {
 	}
 	if f.State == model.Known(forecast.Lost) {
 		inLog := *f
-		inLog.Position = f.Inputs.LogStart
+		inLog.Committed = f.Inputs.LogStart
 		f = &inLog
 	}
 	age, bytes := f.RetentionNeeded(u.now)
@@ -140,7 +140,7 @@ func (u *Update) addBacklog(p *presence, f *forecast.Forecast) {
 
 // addLag adds a pair's lag, including what retention has deleted of it.
 func (u *Update) addLag(lag *groupLag, f *forecast.Forecast, t *topic) {
-	if f.Reason == model.Known(forecast.Stale) || !f.Position.IsKnown() {
+	if f.Reason == model.Known(forecast.Stale) || !f.Committed.IsKnown() {
 		lag.partialTime, lag.partialBytes = true, true
 		if last := u.last[f.Key.Topic]; last != nil && !f.ExpiredUnread.IsKnown() {
 			t.Watched = min(t.Watched, last.Watched)

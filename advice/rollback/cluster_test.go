@@ -99,7 +99,7 @@ func (c *cluster) snapshot() *model.Snapshot {
 	s.Topics = map[string]model.Topic{orders.Topic: topic}
 	s.Partitions = map[model.PartitionKey]model.Partition{orders: {
 		Key: orders, TopicID: c.id, LeaderKnown: true, Replicas: []model.BrokerID{0, 1}, ISR: []model.BrokerID{0, 1},
-		LogStart: model.ReadAt[model.Offset](0, c.now), End: model.ReadAt(c.end(), c.now), Oldest: model.ReadAt(model.Stamped{Stamp: epoch, Found: true}, c.now),
+		LogStart: model.ReadAt[model.Offset](0, c.now), End: model.ReadAt(c.end(), c.now), Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: epoch, Found: true}, c.now),
 		Size: model.ReadAt(model.SizeRead{Bytes: recordSize * model.Bytes(c.end()), EndBefore: c.end(), EndAfter: c.end(), Still: true}, c.now),
 	}}
 	offsets := map[string]model.Offset{"billing": c.end()}
@@ -123,11 +123,11 @@ func (c *cluster) poll() {
 	s := c.snapshot()
 	c.predictor.Observe(s, predictor.Rules{})
 	for range 50 {
-		var answers []model.TimeAnswer
-		for _, q := range c.predictor.Questions(10) {
+		var answers []model.LookupResult
+		for _, q := range c.predictor.Lookups(10) {
 			offset := model.Offset(max(0, (q.At.Sub(epoch)+minute-1)/minute))
-			found := model.Stamped{Offset: offset, Stamp: epoch.Add(model.Millis(offset) * minute), Found: offset < c.end()}
-			answers = append(answers, model.TimeAnswer{TimeQuestion: q, Stamped: found, Asked: c.now})
+			found := model.OffsetAndTimestamp{Offset: offset, Timestamp: epoch.Add(model.Millis(offset) * minute), Found: offset < c.end()}
+			answers = append(answers, model.LookupResult{TimestampLookup: q, OffsetAndTimestamp: found, Asked: c.now})
 		}
 		if answers == nil {
 			break

@@ -202,7 +202,7 @@ func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Reader
 	// that are at risk in this poll are added after the loop.
 	for i := range lower.Pairs {
 		f := &lower.Pairs[i]
-		if f.Position.IsKnown() || readers.IsExempt(f.Key.Group, r.Topic) {
+		if f.Committed.IsKnown() || readers.IsExempt(f.Key.Group, r.Topic) {
 			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
 		}
 	}

@@ -39,7 +39,7 @@ func newProtectSetup(t *testing.T, options fakebroker.Options) *protectSetup {
 	must(t, err)
 	s.create("state", "cleanup.policy", "compact")
 	s.create("orders", "retention.ms", "600000")
-	_, err = cluster.Produce(t.Context(), "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now())})
+	_, err = cluster.Produce(t.Context(), "orders", 0, fakebroker.Record{Timestamp: model.InstantOf(time.Now())})
 	must(t, err)
 	must(t, cluster.Commit(t.Context(), "billing", "orders", 0, 1))
 	return s

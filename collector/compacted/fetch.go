@@ -150,7 +150,7 @@ func (t *Topic) consume(p *cursor, part *kmsg.FetchResponseTopicPartition, sink 
 		Offset: p.next, IsolationLevel: kgo.ReadCommitted(), Topic: t.name, Partition: part.Partition,
 	}, part, kgo.DefaultDecompressor(), nil)
 	for _, r := range read.Records {
-		sink.Take(Record{Partition: part.Partition, Key: r.Key, Value: r.Value, Stamp: model.InstantOf(r.Timestamp)})
+		sink.Take(Record{Partition: part.Partition, Key: r.Key, Value: r.Value, Timestamp: model.InstantOf(r.Timestamp)})
 	}
 	p.next = max(p.next, next)
 	switch {

@@ -37,7 +37,7 @@ type cursor struct {
 type Record struct {
 	Partition  int32
 	Key, Value []byte
-	Stamp      model.Instant
+	Timestamp  model.Instant
 }
 
 // Sink receives the records.

@@ -53,7 +53,7 @@ func (s *segment) seekToLastIndexed(f *dirReader, log file) error {
 		return nil // scan from the beginning
 	}
 	if err == nil && near > 0 {
-		s.scanned, s.Largest, s.Stamped = near, last.timestamp, true
+		s.scanned, s.Largest, s.HasTimestamp = near, last.timestamp, true
 	}
 	return err
 }

@@ -57,7 +57,7 @@ func TestDamageIsNoticed(t *testing.T) {
 		if r == nil && len(problems) == 0 {
 			t.Fatalf("%d: no replica and no problem", i)
 		}
-		if r == nil || r.Segments[0].Largest == newest && r.Segments[0].Stamped {
+		if r == nil || r.Segments[0].Largest == newest && r.Segments[0].HasTimestamp {
 			continue
 		}
 		// A restarted broker would also accept an index that is truncated between entries or ends in
@@ -111,7 +111,7 @@ func TestConcurrentSegmentDeletion(t *testing.T) {
 		replica := got.Replicas[key]
 		successes++
 		for i, s := range replica.Segments {
-			if s.Largest != 1000+model.Instant(s.Base) || !s.Stamped || i > 0 && s.Base != replica.Segments[i-1].Base+1 {
+			if s.Largest != 1000+model.Instant(s.Base) || !s.HasTimestamp || i > 0 && s.Base != replica.Segments[i-1].Base+1 {
 				t.Fatalf("segments %v", formatSegments(replica))
 			}
 		}

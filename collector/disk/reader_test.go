@@ -17,7 +17,7 @@ var key = model.PartitionKey{Topic: "or-ders", Partition: 3}
 // formatSegments formats one line per segment.
 func formatSegments(r *model.LocalReplica) (lines []string) {
 	for _, s := range r.Segments {
-		lines = append(lines, fmt.Sprintf("%d: %d bytes, %d %t", s.Base, s.Size, s.Largest, s.Stamped))
+		lines = append(lines, fmt.Sprintf("%d: %d bytes, %d %t", s.Base, s.Size, s.Largest, s.HasTimestamp))
 	}
 	return lines
 }
@@ -126,7 +126,7 @@ func TestSegmentWithoutTimestampsUsesModTime(t *testing.T) {
 	}
 	r := d.read(d.reader()).Replicas[key]
 	want(t, r, "0: 100 bytes, 0 false", "1: 100 bytes, 5 true")
-	if got := r.Segments[0].Stamp(); got != model.InstantOf(at) {
+	if got := r.Segments[0].LargestTimestamp(); got != model.InstantOf(at) {
 		t.Errorf("timestamp %d", got)
 	}
 }

@@ -72,7 +72,7 @@ func (t *reference) matchesTruncatedIndex(index []byte, base model.Offset, got m
 			return false
 		}
 		newest = e.timestamp
-		if got.Stamped && e.timestamp == got.Largest {
+		if got.HasTimestamp && e.timestamp == got.Largest {
 			return t.has(base+e.offset, e.timestamp) && t.last <= e.timestamp
 		}
 	}
@@ -94,7 +94,7 @@ func (t *reference) check(log, index []byte, got model.Segment, active bool) err
 	switch {
 	case !active && got.Size != model.Bytes(len(log)):
 		return fmt.Errorf("size %d of %d", got.Size, len(log))
-	case got.Stamped && !containsTimestamp(log, got.Largest):
+	case got.HasTimestamp && !containsTimestamp(log, got.Largest):
 		return fmt.Errorf("timestamp %d is nowhere in the log", got.Largest)
 	case !t.increasing || !t.complete && !active:
 		return nil // the reference stops at the damage
@@ -102,10 +102,10 @@ func (t *reference) check(log, index []byte, got model.Segment, active bool) err
 		return nil // the indexes let the reader skip the damage
 	case active && got.Size != model.Bytes(t.size):
 		return fmt.Errorf("read up to %d of %d", got.Size, t.size)
-	case got.Stamped == t.hasTimestamp && (!t.hasTimestamp || got.Largest == t.largest), t.matchesTruncatedIndex(index, got.Base, got):
+	case got.HasTimestamp == t.hasTimestamp && (!t.hasTimestamp || got.Largest == t.largest), t.matchesTruncatedIndex(index, got.Base, got):
 		return nil
 	}
-	return fmt.Errorf("timestamp %d (%t), by its batches %d (%t)", got.Largest, got.Stamped, t.largest, t.hasTimestamp)
+	return fmt.Errorf("timestamp %d (%t), by its batches %d (%t)", got.Largest, got.HasTimestamp, t.largest, t.hasTimestamp)
 }
 
 // containsTimestamp reports whether the encoded timestamp occurs anywhere in the log.
@@ -150,7 +150,7 @@ func TestReference(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	wrong := referenceOf(log, 5)
-	if wrong.check(log, nil, model.Segment{Base: 5, Size: 300, Largest: 200, Stamped: true}, false) == nil {
+	if wrong.check(log, nil, model.Segment{Base: 5, Size: 300, Largest: 200, HasTimestamp: true}, false) == nil {
 		t.Error("a timestamp that is too old was accepted")
 	}
 	if offset, ok := referenceCheckpoint([]byte("0\n1\nor-ders 3 77\n")); offset != 77 || !ok {

@@ -56,7 +56,7 @@ func readClosed(f *dirReader, base model.Offset) (segment, error) {
 	}
 	switch {
 	case err == nil:
-		s.Largest, s.Stamped = last.timestamp, ok
+		s.Largest, s.HasTimestamp = last.timestamp, ok
 		return s, nil
 	case !errors.Is(err, errDamaged) && !errors.Is(err, fs.ErrNotExist):
 		return s, err
@@ -171,8 +171,8 @@ func (s *segment) verifyBatch(f *dirReader, log *window, at int64, entry timeEnt
 // scanRest reads the batch headers that have not been scanned yet.
 func (s *segment) scanRest(log *window) (err error) {
 	s.scanned, err = scan(log, s.scanned, s.nextOffset, func(b batch) {
-		if b.hasTimestamp && (!s.Stamped || b.maxTimestamp > s.Largest) {
-			s.Largest, s.Stamped = b.maxTimestamp, true
+		if b.hasTimestamp && (!s.HasTimestamp || b.maxTimestamp > s.Largest) {
+			s.Largest, s.HasTimestamp = b.maxTimestamp, true
 		}
 		s.nextOffset, s.lastBatch = b.last+1, lastBatchOf(b)
 	})

@@ -69,7 +69,7 @@ type connectOffset struct {
 
 // take applies one record.
 func (l *connectLog) take(r compacted.Record) {
-	l.written = max(l.written, r.Stamp)
+	l.written = max(l.written, r.Timestamp)
 	id, key, ok := l.parseKey(r.Key)
 	switch {
 	case !ok:
@@ -78,7 +78,7 @@ func (l *connectLog) take(r compacted.Record) {
 	case len(l.offsets) < maxConnectOffsets || l.offsets[id].key == key:
 		next, err := l.parseValue(r.Value)
 		l.offsets[id] = connectOffset{r.Partition, key, next, err}
-		l.stored = max(l.stored, r.Stamp)
+		l.stored = max(l.stored, r.Timestamp)
 	}
 }
 

@@ -48,15 +48,15 @@ func TestOldestRecordIsDroppedOnceDeleted(t *testing.T) {
 	const series = "kafka_retention_partition_oldest_record_timestamp_seconds"
 	for name, c := range map[string]struct {
 		start, end model.Offset
-		oldest     model.Stamped
+		oldest     model.OffsetAndTimestamp
 		shown      bool
 	}{
-		"at the log start":            {10, 100, model.Stamped{Offset: 10, Stamp: 5000, Found: true}, true},
-		"first record after a gap":    {10, 100, model.Stamped{Offset: 12, Stamp: 5000, Found: true}, true},
-		"log start has moved past it": {11, 100, model.Stamped{Offset: 10, Stamp: 5000, Found: true}, false},
-		"no record has a timestamp":   {10, 100, model.Stamped{}, false},
-		"log has become empty since":  {100, 100, model.Stamped{Offset: 100, Stamp: 5000, Found: true}, false},
-		"timestamp 0":                 {10, 100, model.Stamped{Offset: 10, Stamp: 0, Found: true}, true},
+		"at the log start":            {10, 100, model.OffsetAndTimestamp{Offset: 10, Timestamp: 5000, Found: true}, true},
+		"first record after a gap":    {10, 100, model.OffsetAndTimestamp{Offset: 12, Timestamp: 5000, Found: true}, true},
+		"log start has moved past it": {11, 100, model.OffsetAndTimestamp{Offset: 10, Timestamp: 5000, Found: true}, false},
+		"no record has a timestamp":   {10, 100, model.OffsetAndTimestamp{}, false},
+		"log has become empty since":  {100, 100, model.OffsetAndTimestamp{Offset: 100, Timestamp: 5000, Found: true}, false},
+		"timestamp 0":                 {10, 100, model.OffsetAndTimestamp{Offset: 10, Timestamp: 0, Found: true}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			page := exportertest.ScrapeOnce(t, func(now model.Instant) *model.Snapshot {

@@ -60,7 +60,7 @@ func (v *View) oldestTimestamp(p model.Partition) (none model.Maybe[model.Instan
 	if !ok || !first.Found || first.Offset < start {
 		return none
 	}
-	return model.Known(first.Stamp)
+	return model.Known(first.Timestamp)
 }
 
 // logDirFailures returns the brokers for which DescribeLogDirs failed, wholly or partly, in the last

@@ -55,7 +55,7 @@ func (v *View) countDropped() {
 	h.add(v.Report.At)
 	for i := range v.Report.Len() {
 		f := v.Report.Pair(i)
-		h.addMaybe(f.PositionAt)
+		h.addMaybe(f.CommittedReadAt)
 		h.addMaybe(f.InputsAt)
 		if reason, unknown := f.Reason.Get(); unknown {
 			v.Unknown[reason]--

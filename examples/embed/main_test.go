@@ -20,7 +20,7 @@ func TestHostRegistryServesForecasts(t *testing.T) {
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	must(t, c.CreateTopic(ctx, "orders", 1, map[string]string{"retention.ms": "3600000"}))
-	_, err = c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("x")})
+	_, err = c.Produce(ctx, "orders", 0, fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("x")})
 	must(t, err)
 	must(t, c.Commit(ctx, "billing", "orders", 0, 0))
 

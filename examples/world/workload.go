@@ -76,7 +76,7 @@ func (w *workload) produce(ctx context.Context) error {
 func (w *workload) produceBatch(ctx context.Context) error {
 	records := make([]fakebroker.Record, batchSize)
 	for i := range records {
-		records[i] = fakebroker.Record{Stamp: model.InstantOf(w.next), Value: make([]byte, recordSize)}
+		records[i] = fakebroker.Record{Timestamp: model.InstantOf(w.next), Value: make([]byte, recordSize)}
 	}
 	w.next = w.next.Add(batchInterval)
 	_, err := w.cluster.Produce(ctx, Topic, 0, records...)

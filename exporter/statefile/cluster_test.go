@@ -412,7 +412,7 @@ func startCluster(t *testing.T, id string, names ...string) *fakebroker.Cluster 
 	t.Cleanup(func() { c.Close() })
 	for _, name := range names {
 		must(t, c.CreateTopic(t.Context(), name, 1, nil))
-		_, err := c.Produce(t.Context(), name, 0, slices.Repeat([]fakebroker.Record{{Stamp: model.InstantOf(time.Now())}}, 100)...)
+		_, err := c.Produce(t.Context(), name, 0, slices.Repeat([]fakebroker.Record{{Timestamp: model.InstantOf(time.Now())}}, 100)...)
 		must(t, errors.Join(err, c.Commit(t.Context(), name, name, 0, 10)))
 	}
 	return c

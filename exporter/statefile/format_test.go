@@ -333,7 +333,7 @@ func poll(m engine.State, at model.Instant, more model.Offset) *model.Snapshot {
 		s.Partitions[key] = model.Partition{Key: key, TopicID: f.ID, Leader: f.Leader, LeaderKnown: true, LeaderEpoch: f.Epoch,
 			LogStart: model.ReadAt(start, at), End: model.ReadAt(end, at),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100, EndBefore: end, EndAfter: end, LogStart: start, Still: true}, at),
-			Oldest: model.ReadAt(model.Stamped{Offset: start, Stamp: at.Add(-3_600_000), Found: true}, at)}
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: start, Timestamp: at.Add(-3_600_000), Found: true}, at)}
 	}
 	for _, q := range m.Predictor.Pairs {
 		g, ok := s.Groups[q.Group]

@@ -75,9 +75,9 @@ func (f *Forecast) LostRecently(now model.Instant) bool {
 }
 
 // BarelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
-// of retention that the lag takes up, and f.NextStamp dates the next unread record.
+// of retention that the lag takes up, and f.NextTimestamp dates the next unread record.
 func (f *Forecast) BarelyBehind(now model.Instant) bool {
-	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextStamp.Or(now)) <= CommitLagAge
+	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextTimestamp.Or(now)) <= CommitLagAge
 }
 
 // Missing returns why there is no forecast for a group that may have unread records, like WhyNoForecast. In addition,
@@ -139,10 +139,10 @@ func (f *Forecast) RetentionNeeded(now model.Instant) (age model.Millis, bytes m
 	age, bytes = max(0, f.Age.Or(0)-f.AgeMargin), f.Inputs.BytesUnread.Or(0)
 	// Polls date a record more closely than lookups, so its timestamp counts only if that is clearly older.
 	precision := f.Inputs.RetentionMs.Or(0) / retention.FineDivisor
-	if byTimestamp, dated := model.RecordAge(f.NextStamp.Or(now), now); dated && byTimestamp > f.Age.Or(0)+f.AgeMargin+precision {
+	if byTimestamp, dated := model.RecordAge(f.NextTimestamp.Or(now), now); dated && byTimestamp > f.Age.Or(0)+f.AgeMargin+precision {
 		age = byTimestamp
 	}
-	deleted := f.Inputs.LogStart.Or(0) - f.Position.Or(0)
+	deleted := f.Inputs.LogStart.Or(0) - f.Committed.Or(0)
 	if f.State == model.Known(Lost) && deleted > 0 {
 		age = max(age, now.Sub(f.ProgressAt.Or(now)))
 		bytes = model.Saturate[model.Bytes](float64(bytes) * (1 + float64(deleted)/float64(max(1, f.Lag.Or(0)))))

@@ -1,16 +1,14 @@
 package forecast
 
-import (
-	"kafka-retention-exporter/model"
-)
+import "kafka-retention-exporter/model"
 
 // Audit compares sampled forecasts with the deletions that followed. A forecast is scored, which means that its error
 // is recorded, unless an unforeseeable event such as a config change came in between. A deletion before Forecast.Floor,
 // the promised lower bound on its time, is counted even after such an event.
 type Audit struct {
-	Deadlines int64 // Deadlines counts the forecasts that were compared with the actual deletion.
-	BandHits  int64 // BandHits counts the forecasts whose 90 % prediction interval contained the actual deletion time.
-	Errors    Errors
+	Deadlines    int64 // Deadlines counts the forecasts that were compared with the actual deletion.
+	IntervalHits int64 // IntervalHits counts the forecasts whose 90 % prediction interval contained the actual deletion time.
+	Errors       Errors
 	// Violations counts, by cause, the deletions that came before Forecast.Floor, the promised lower bound on their time.
 	// Every cause has an entry.
 	Violations map[Cause]int64
@@ -39,21 +37,21 @@ type Cause int
 
 // These are the causes of an early deletion.
 const (
-	UncleanElection Cause = iota + 1 // A replica that was out of sync became the leader, or the log was truncated.
-	Failover                         // Another replica, whose segment boundaries differ, became the leader.
-	ConfigChanged                    // retention.ms or retention.bytes changed, or began or ceased to apply.
-	DamagedIndex                     // The deletion followed a broker restart, which suggests a damaged time index.
-	Compaction                       // The topic is compacted.
-	BackDated                        // An empty log received records with old timestamps.
-	ProduceCeiling                   // The log reached retention.bytes faster than was thought possible.
-	RecordsDeleted                   // A client called DeleteRecords.
-	Unexplained                      // None of the other causes fits.
+	UncleanElection  Cause = iota + 1 // A replica that was out of sync became the leader, or the log was truncated.
+	Failover                          // Another replica, whose segment boundaries differ, became the leader.
+	ConfigChanged                     // retention.ms or retention.bytes changed, or began or ceased to apply.
+	DamagedIndex                      // The deletion followed a broker restart, which suggests a damaged time index.
+	Compaction                        // The topic is compacted.
+	BackDated                         // An empty log received records with old timestamps.
+	PeakRateExceeded                  // The log reached retention.bytes faster than was thought possible.
+	RecordsDeleted                    // A client called DeleteRecords.
+	Unexplained                       // None of the other causes fits.
 )
 
 var causeLabels = [...]string{
 	UncleanElection: "unclean_election", Failover: "failover", ConfigChanged: "config_changed",
 	DamagedIndex: "index", Compaction: "compaction", BackDated: "back_dated",
-	ProduceCeiling: "produce_ceiling", RecordsDeleted: "records_deleted", Unexplained: "unexplained",
+	PeakRateExceeded: "produce_ceiling", RecordsDeleted: "records_deleted", Unexplained: "unexplained",
 }
 
 // String returns the cause's name as it appears in metric labels.

@@ -68,10 +68,10 @@ type Forecast struct {
 	// RunDueBy is when the next run of a batch job with unread records is overdue.
 	RunDueBy model.Maybe[model.Instant]
 
-	Position model.Maybe[model.Offset] // Position is the committed offset.
-	Lag      model.Maybe[model.Offset] // Lag counts the unread offsets that are still in the log.
-	// NextStamp is the largest record timestamp in the log up to and including the next unread record.
-	NextStamp model.Maybe[model.Instant]
+	Committed model.Maybe[model.Offset] // Committed is the committed offset.
+	Lag       model.Maybe[model.Offset] // Lag counts the unread offsets that are still in the log.
+	// NextTimestamp is the largest record timestamp in the log up to and including the next unread record.
+	NextTimestamp model.Maybe[model.Instant]
 	// Waited is a lower bound on how long the oldest unread record has been in the log, whatever its timestamp says. It is
 	// known only for groups that Predictor.LimitWaits gives a limit, and after an expiry.
 	Waited model.Maybe[model.Millis]
@@ -111,7 +111,7 @@ type Forecast struct {
 	// DueByAge is StoppedByAge, but is known only once that record is half as old.
 	DueByAge model.Maybe[model.Instant]
 	// LossByAge is when a group that reads too slowly first has an unread record that is as old as retention.ms. It is known
-	// only if Inputs.Pace is, and a loss is forecast at that rate.
+	// only if Inputs.ConsumptionRate is, and a loss is forecast at that rate.
 	LossByAge model.Maybe[model.Instant]
 	// LossIfSurgeLasts is the loss time if producers keep their present rate. It is known only if retention.bytes
 	// applies, the present rate is far above the usual one, and the group would lose records at that rate.
@@ -157,8 +157,8 @@ type Forecast struct {
 	SkippedOffsets int64
 	LastLost       model.Maybe[model.Instant] // LastLost is when the last loss was counted.
 
-	// PositionAt is when the exporter last fetched the committed offset.
-	PositionAt model.Maybe[model.Instant]
+	// CommittedReadAt is when the exporter last fetched the committed offset.
+	CommittedReadAt model.Maybe[model.Instant]
 	// InputsAt is the oldest read time of the log start offset, the high watermark and the committed offset. Callers use
 	// it to detect a stale forecast. An offset that is stored outside Kafka does not count here; see StaleAge.
 	InputsAt model.Maybe[model.Instant]
@@ -182,9 +182,9 @@ type Inputs struct {
 	CheckInterval model.Maybe[model.Millis]
 	// DeleteRetention is delete.retention.ms. It is known only if the topic is compacted.
 	DeleteRetention model.Maybe[model.Millis]
-	Pace            model.Maybe[float64] // Pace is the consumption rate, in offsets per second.
+	ConsumptionRate model.Maybe[float64] // ConsumptionRate is the consumption rate, in offsets per second.
 	ProduceRate     model.Maybe[float64] // ProduceRate is in offsets per second.
-	// RecentRead and RecentWritten are the offsets consumed and appended per second over the same recent period. Pace and
+	// RecentRead and RecentWritten are the offsets consumed and appended per second over the same recent period. ConsumptionRate and
 	// ProduceRate cover different periods, so compare these instead.
 	RecentRead, RecentWritten model.Maybe[float64]
 	// RunPeriod is the time from one run of a batch job to the next.

@@ -1,8 +1,6 @@
 package forecast
 
-import (
-	"kafka-retention-exporter/model"
-)
+import "kafka-retention-exporter/model"
 
 // Log is the estimated layout of a partition on its leader. Callers can pass it to model.Decide to see what other
 // retention settings would delete.
@@ -20,13 +18,13 @@ type Log struct {
 	Goes []model.Instant
 	// Laid is set if Segments has one element for every segment of the log. If it is false, the later segment boundaries
 	// are unknown, and the last element may cover several segments.
-	Laid     bool
-	Check    model.Millis         // Check is the interval between retention checks.
-	NextPass model.Instant        // NextPass is the time of the next retention check.
-	ByteRate model.Maybe[float64] // ByteRate is the long-run produce rate, in bytes per second.
-	Arriving float64              // Arriving is the present produce rate, in bytes per second.
-	Gap      model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
-	Readers  []Reader             // Readers is sorted by group.
+	Laid      bool
+	Check     model.Millis         // Check is the interval between retention checks.
+	NextCheck model.Instant        // NextCheck is the time of the next retention check.
+	ByteRate  model.Maybe[float64] // ByteRate is the long-run produce rate, in bytes per second.
+	Arriving  float64              // Arriving is the present produce rate, in bytes per second.
+	Gap       model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
+	Readers   []Reader             // Readers is sorted by group.
 	// ActiveSince is the timestamp of the first record in the active segment. It is unknown while no records arrive.
 	ActiveSince model.Maybe[model.Instant]
 }

@@ -1,8 +1,6 @@
 package forecast
 
-import (
-	"kafka-retention-exporter/model"
-)
+import "kafka-retention-exporter/model"
 
 // Outlook is the forecast for a partition regardless of who reads it: what the broker is expected to delete next, and
 // how the log grows.
@@ -22,7 +20,7 @@ type Outlook struct {
 	// future timestamp has been found, Newest is that record's timestamp.
 	Newest model.Maybe[model.Instant]
 	// Blocker is the first record whose timestamp is so far in the future that it blocks deletion by retention.ms.
-	Blocker model.Maybe[model.Stamped]
+	Blocker model.Maybe[model.OffsetAndTimestamp]
 	// Behind is the base offset of the segment after the one that holds Blocker, a record with a far-future timestamp. It
 	// is unknown if that record is in the active segment.
 	Behind model.Maybe[model.Offset]

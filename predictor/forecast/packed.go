@@ -223,15 +223,15 @@ func (f *Forecast) code(c *rows.Coder) {
 	rows.Maybe(c, &f.Rule)
 	in := &f.Inputs
 	rows.Maybe(c, &in.Leader)
-	rows.Maybe(c, &f.Position, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
+	rows.Maybe(c, &f.Committed, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
 		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd, &f.FirstUnread)
 	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.UsualLifetime,
 		&in.CheckInterval, &in.DeleteRetention, &in.RunPeriod, &f.UsedFor, &f.Waited, &f.Age)
 	rows.Int(c, &f.AgeMargin)
 	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes, &f.RecoveredFrom)
-	c.Floats(&f.Used, &in.Pace, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)
-	c.Instants(&f.NextStamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.Unconsumed.Deadline,
-		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt,
+	c.Floats(&f.Used, &in.ConsumptionRate, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)
+	c.Instants(&f.NextTimestamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.Unconsumed.Deadline,
+		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.CommittedReadAt, &f.InputsAt,
 		&f.ProgressAt, &f.LossIfSurgeLasts, &f.OffsetMayExpire, &f.RunDueBy, &f.StoppedByAge, &f.DueByAge, &f.LossByAge,
 		&f.ActiveSegmentExpires)
 }
@@ -249,7 +249,7 @@ func (o *Outlook) code(c *rows.Coder) {
 	c.Flags(&blocked, &blocker.Found)
 	if blocked {
 		rows.Int(c, &blocker.Offset)
-		rows.Int(c, &blocker.Stamp)
+		rows.Int(c, &blocker.Timestamp)
 	}
 	o.Blocker = model.MaybeOf(blocker, blocked)
 	surge, surges := o.Surge.Get()

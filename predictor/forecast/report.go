@@ -19,8 +19,8 @@ type Report struct {
 	UnknownGroups map[string]Reason
 	// Audit is the accuracy of earlier forecasts.
 	Audit Audit
-	// Attention tells the collector which reads from Kafka the next polls may put off, and until when.
-	Attention model.Attention
+	// ReadSchedule tells the collector which reads from Kafka the next polls may put off, and until when.
+	ReadSchedule model.ReadSchedule
 	// Sample lists the groups and partitions where unread records may soon be deleted, or where the group may rewind to
 	// records that it has skipped. Until the next poll, the caller should read their offsets every model.SampleInterval
 	// and pass them to ObserveSamples.

@@ -87,7 +87,7 @@ func outcome() advice.Outcome {
 	}
 	return advice.Outcome{
 		Topic: "orders", Changes: []advice.Change{change},
-		Partitions: []advice.Pass{{Key: key, At: noon, Latest: noon.Add(1000), Segments: 2, Start: 10, After: 50, Bytes: 4000, AllReplicas: 12_000, DiskBack: noon.Add(60_000), Rules: []model.Rule{model.RuleSize, model.RuleTime}}},
+		Partitions: []advice.RetentionCheck{{Key: key, At: noon, Latest: noon.Add(1000), Segments: 2, Start: 10, After: 50, Bytes: 4000, AllReplicas: 12_000, DiskBack: noon.Add(60_000), Rules: []model.Rule{model.RuleSize, model.RuleTime}}},
 		Losing:     []advice.Loss{{Group: "late", Key: key, From: 20, To: 50, Bytes: 3000, UpTo: model.Known(noon)}},
 		Safe:       []string{"healthy"},
 		Smallest:   advice.Smallest{RetentionMs: model.Known(model.Millis(7200)), Lag: advice.Lag{Time: 3600, Group: "late"}},
@@ -97,7 +97,7 @@ func outcome() advice.Outcome {
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
 	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureStamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))

@@ -120,7 +120,7 @@ func riskOf(r advice.Risk) Risk {
 	switch {
 	case r.Lost:
 		out.State = stateLost
-	case !r.Paced:
+	case !r.RateKnown:
 		out.State = stateAtRiskIfStopped
 	}
 	return out

@@ -116,7 +116,7 @@ func TestADeadlineThatHasComeIsDue(t *testing.T) {
 func TestWhatIfSummary(t *testing.T) {
 	wantSummary(t, answers.WhatIf{Exit: answers.ExitRisk, Topics: []answers.Outcome{
 		{Topic: "calm", Safe: []string{"a", "b", "c", "d"}, Pending: []answers.Loss{{Group: "d", At: inMinutes(2880)}}},
-		{Topic: "busy", Partitions: []answers.Pass{{}, {Segments: 2, At: inMinutes(2), BytesUnknown: true}}, Losing: []answers.Loss{
+		{Topic: "busy", Partitions: []answers.RetentionCheck{{}, {Segments: 2, At: inMinutes(2), BytesUnknown: true}}, Losing: []answers.Loss{
 			{Group: "a", Cause: "compaction", From: 5, To: 9},
 			{Group: "b", At: inMinutes(70), Records: 10, Bytes: 1024},
 			{Group: "b", At: inMinutes(2), Records: 20, Bytes: 2048, Partition: 1},

@@ -15,21 +15,21 @@ type WhatIf struct {
 
 // Outcome is the predicted effect of config changes on one topic.
 type Outcome struct {
-	Topic      string     `json:"topic"`
-	Changes    []string   `json:"changes"`
-	Partitions []Pass     `json:"partitions"`
-	Losing     []Loss     `json:"losing"`
-	Safe       []string   `json:"safe"`
-	Pending    []Loss     `json:"pending,omitempty"` // see advice.Outcome
-	Smallest   Smallest   `json:"smallest_safe"`
-	Unsure     []string   `json:"unsure"`
-	Disk       DiskReturn `json:"disk"`
-	Empties    bool       `json:"empties_topic,omitempty"` // see advice.Outcome
-	Notes      []string   `json:"notes,omitempty"`         // see advice.Outcome
+	Topic      string           `json:"topic"`
+	Changes    []string         `json:"changes"`
+	Partitions []RetentionCheck `json:"partitions"`
+	Losing     []Loss           `json:"losing"`
+	Safe       []string         `json:"safe"`
+	Pending    []Loss           `json:"pending,omitempty"` // see advice.Outcome
+	Smallest   Smallest         `json:"smallest_safe"`
+	Unsure     []string         `json:"unsure"`
+	Disk       DiskReturn       `json:"disk"`
+	Empties    bool             `json:"empties_topic,omitempty"` // see advice.Outcome
+	Notes      []string         `json:"notes,omitempty"`         // see advice.Outcome
 }
 
-// Pass is the predicted effect of the next retention check on one partition.
-type Pass struct {
+// RetentionCheck is the predicted effect of the next retention check on one partition.
+type RetentionCheck struct {
 	Partition    int32    `json:"partition"`
 	At           When     `json:"next_pass"`
 	Latest       When     `json:"next_pass_latest"`
@@ -92,7 +92,7 @@ func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 
 func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	out := Outcome{
-		Topic: o.Topic, Empties: o.Empties, Notes: o.Notes, Changes: []string{}, Partitions: []Pass{}, Losing: []Loss{},
+		Topic: o.Topic, Empties: o.Empties, Notes: o.Notes, Changes: []string{}, Partitions: []RetentionCheck{}, Losing: []Loss{},
 		Safe: append([]string{}, o.Safe...), Unsure: append([]string{}, o.Unsure...),
 		Smallest: Smallest{
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),
@@ -130,8 +130,8 @@ func lossOf(l advice.Loss) Loss {
 	return out
 }
 
-func retentionCheckOf(p advice.Pass) Pass {
-	out := Pass{
+func retentionCheckOf(p advice.RetentionCheck) RetentionCheck {
+	out := RetentionCheck{
 		Partition: p.Key.Partition, At: at(p.At), Latest: at(p.Latest), Start: int64(p.Start), After: int64(p.After),
 		Segments: p.Segments, Bytes: int64(p.Bytes), BytesAnyway: int64(p.BytesAnyway), UpTo: When{p.UpTo}, Rules: []string{},
 		BytesUnknown: p.BytesUnknown,
@@ -142,7 +142,7 @@ func retentionCheckOf(p advice.Pass) Pass {
 	return out
 }
 
-func (d *DiskReturn) add(p advice.Pass) {
+func (d *DiskReturn) add(p advice.RetentionCheck) {
 	if p.Segments == 0 {
 		return
 	}

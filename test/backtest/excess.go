@@ -72,7 +72,7 @@ func excessAt(t *track.Track, p *track.Poll) (excess float64, ok bool) {
 }
 
 func hasFutureTimestamp(t *track.Track) bool {
-	return slices.ContainsFunc(t.Events, func(e track.Event) bool { return e.Cause == track.FutureStamp })
+	return slices.ContainsFunc(t.Events, func(e track.Event) bool { return e.Cause == track.FutureTimestamp })
 }
 
 // distance returns |a-b| as a fraction of the episode's retention, capped at 10.

@@ -101,6 +101,6 @@ func offset(m model.Maybe[model.Offset]) string {
 
 // consumptionRate returns the forecast's consumption rate in records per second, or 0 if it is unknown.
 func consumptionRate(f forecast.Forecast) float64 {
-	p, _ := f.Inputs.Pace.Get()
+	p, _ := f.Inputs.ConsumptionRate.Get()
 	return p
 }

@@ -16,20 +16,20 @@ type Report struct {
 		Reason string `json:"reason"`
 	} `json:"unknown_groups"`
 	Pairs []struct {
-		Group    string          `json:"consumergroup"`
-		Topic    string          `json:"topic"`
-		Number   int32           `json:"partition"`
-		State    string          `json:"state"`
-		Reason   string          `json:"reason"`
-		Position *int64          `json:"committed_offset"`
-		Loss     json.RawMessage `json:"loss"`
-		Earliest json.RawMessage `json:"loss_earliest"`
-		Latest   json.RawMessage `json:"loss_latest"`
-		Stopped  json.RawMessage `json:"stopped_loss"`
-		Floor    json.RawMessage `json:"stopped_loss_floor"`
-		Lost     int64           `json:"lost_records_total"`
-		InputsAt *Instant        `json:"inputs_read"`
-		Inputs   struct {
+		Group     string          `json:"consumergroup"`
+		Topic     string          `json:"topic"`
+		Number    int32           `json:"partition"`
+		State     string          `json:"state"`
+		Reason    string          `json:"reason"`
+		Committed *int64          `json:"committed_offset"`
+		Loss      json.RawMessage `json:"loss"`
+		Earliest  json.RawMessage `json:"loss_earliest"`
+		Latest    json.RawMessage `json:"loss_latest"`
+		Stopped   json.RawMessage `json:"stopped_loss"`
+		Floor     json.RawMessage `json:"stopped_loss_floor"`
+		Lost      int64           `json:"lost_records_total"`
+		InputsAt  *Instant        `json:"inputs_read"`
+		Inputs    struct {
 			Leader        *int32 `json:"leader"`
 			CheckInterval *int64 `json:"check_interval_ms"`
 		} `json:"inputs"`
@@ -61,8 +61,8 @@ func (p *Program) Forecasts() []scenario.Forecast {
 			Loss: p.when(pair.Loss), Earliest: p.when(pair.Earliest), Latest: p.when(pair.Latest),
 			Stopped: p.when(pair.Stopped), Floor: p.when(pair.Floor),
 		}
-		if pair.Position != nil {
-			f.Position, f.HasPosition = *pair.Position, true
+		if pair.Committed != nil {
+			f.Committed, f.HasPosition = *pair.Committed, true
 		}
 		out = append(out, f)
 	}

@@ -91,7 +91,7 @@ func (t *truthCheck) deadlineFactsOf(f forecast.Forecast, topic *sim.Topic) dead
 	hasJustArrived := f.Age.Or(0).Duration() < threshold.TimeToRestart
 	return deadlineFacts{
 		logStart: f.Inputs.LogStart, segment: f.Inputs.SegmentBase, floor: f.Floor.Or(0), segmentsKnown: f.SegmentsKnown,
-		stoppedAt:    model.MaybeOf(f.Position.Or(0), f.Status == forecast.StatusStopped),
+		stoppedAt:    model.MaybeOf(f.Committed.Or(0), f.Status == forecast.StatusStopped),
 		racesCheck:   f.State == model.Known(forecast.Progressing) && f.Stopped.Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
 		hasException: f.Replaying || topic.Delay > 0 && hasJustArrived,
 	}

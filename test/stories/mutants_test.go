@@ -48,7 +48,7 @@ var missingRules = []missingRule{
 	{"a resume at the log end is silent", "TestQuietTopics",
 		mutant.Replace(pairStatePackage+"/judge.go", " && !q.noteSkip(&c)", "")},
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
-		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
+		mutant.Replace("predictor/lastoffsets.go", "pair.Consumer().MarkReading()", "")},
 
 	{"a visitor pages", "TestOrdinaryCompany SEED=38",
 		mutant.Replace(verdictPackage+"/pager.go", "visitor.when(s.isVisitor())", "0")},

@@ -24,7 +24,7 @@ func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
 	s.out.fail(err)
 	e := s.exporter
 	batches := 0
-	lookup := func(ctx context.Context, now func() model.Instant, batch []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+	lookup := func(ctx context.Context, now func() model.Instant, batch []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 		if batches++; batches > 100_000 {
 			s.out.fail(errors.New("the lookups of whatif do not end"))
 			return nil, nil

@@ -192,7 +192,7 @@ func (t *transcript) noteFloors(r *engine.Result) {
 	}
 	for _, f := range r.Report.All() {
 		topic := t.cluster.Topic(f.Key.Topic)
-		offset, committed := cmp.Or(f.Position, f.FirstUnread).Get()
+		offset, committed := cmp.Or(f.Committed, f.FirstUnread).Get()
 		log := topic.Partitions[f.Key.Partition].Log
 		// The collector reads a changed config up to a minute later.
 		current := f.Inputs.RetentionMs.Or(topicconfig.Unlimited) == log.Settings().RetentionMs && f.Inputs.RetentionBytes.Or(topicconfig.Unlimited) == log.Settings().RetentionBytes

@@ -196,13 +196,13 @@ func pairJSON(f forecast.Forecast, polled model.Instant) jsonPair {
 		Group: view.LabelValue(f.Key.Group), Topic: view.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
 		Status: f.Status.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
 		State: enumJSON(f.State), Reason: enumJSON(f.Reason), Basis: f.Basis.Names(), Rule: enumJSON(f.Rule),
-		Committed: valueJSON(f.Position), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
-		NextTimestamp: maybeInstantJSON(f.NextStamp), Loss: maybeInstantJSON(f.Loss),
+		Committed: valueJSON(f.Committed), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
+		NextTimestamp: maybeInstantJSON(f.NextTimestamp), Loss: maybeInstantJSON(f.Loss),
 		Earliest: maybeInstantJSON(f.Earliest), Latest: maybeInstantJSON(f.Latest),
 		Stopped: maybeInstantJSON(f.Stopped), Floor: maybeInstantJSON(f.Floor),
 		LostRecords: f.LostOffsets, SkippedRecords: f.SkippedOffsets, LastLost: maybeInstantJSON(f.LastLost),
 		Exposed: valueJSON(f.FailoverExposed), Expired: valueJSON(f.ExpiredUnread), Unsubscribed: f.Unsubscribed,
-		CommittedAt: maybeInstantJSON(f.PositionAt), InputsAt: maybeInstantJSON(f.InputsAt),
+		CommittedAt: maybeInstantJSON(f.CommittedReadAt), InputsAt: maybeInstantJSON(f.InputsAt),
 		Inputs: inputsJSON(f.Inputs),
 	}
 	if left, ok := view.TimeToLoss(f, polled); ok {
@@ -216,7 +216,7 @@ func inputsJSON(in forecast.Inputs) jsonInputs {
 		LogStart: valueJSON(in.LogStart), End: valueJSON(in.End), Size: valueJSON(in.Size),
 		BytesUnread: valueJSON(in.BytesUnread), RetentionMs: valueJSON(in.RetentionMs),
 		RetentionBytes: valueJSON(in.RetentionBytes), Lifetime: valueJSON(in.Lifetime), CheckInterval: valueJSON(in.CheckInterval),
-		ConsumeRate: numberJSON(in.Pace), ProduceRate: numberJSON(in.ProduceRate), ByteRate: numberJSON(in.ByteRate),
+		ConsumeRate: numberJSON(in.ConsumptionRate), ProduceRate: numberJSON(in.ProduceRate), ByteRate: numberJSON(in.ByteRate),
 		SegmentBase: valueJSON(in.SegmentBase), SegmentEnd: valueJSON(in.SegmentEnd),
 		GroupState: in.GroupState, Leader: valueJSON(in.Leader),
 	}

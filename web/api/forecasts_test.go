@@ -25,7 +25,7 @@ func TestForecastsAsJSON(t *testing.T) {
 			report := exportertest.VariedReport(s, now)
 			report.Pairs[1].Inputs = forecast.Inputs{
 				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
-				RetentionMs: model.Known(model.Millis(86_400_000)), Pace: model.Known(1.5), RecentRead: model.Known(1.5), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
+				RetentionMs: model.Known(model.Millis(86_400_000)), ConsumptionRate: model.Known(1.5), RecentRead: model.Known(1.5), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
 			}
 			return report
 		}

@@ -22,12 +22,12 @@ func hourlyLog(topic string, now model.Instant) []forecast.Log {
 		return nil
 	}
 	l := forecast.Log{
-		Key: model.PartitionKey{Topic: topic}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true, NextPass: now,
+		Key: model.PartitionKey{Topic: topic}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true, NextCheck: now,
 		Marks:   model.Marks{HighWatermark: 100, End: 100},
 		Readers: []forecast.Reader{{Group: "billing", Position: 60, Before: 600, Lag: model.Known(model.Millis(4 * 3_600_000))}},
 	}
 	for i := range 10 {
-		l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: 100, Largest: now.Add(-model.Millis(9-i) * 3_600_000), Stamped: true})
+		l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: 100, Largest: now.Add(-model.Millis(9-i) * 3_600_000), HasTimestamp: true})
 	}
 	return []forecast.Log{l}
 }
@@ -76,8 +76,8 @@ func TestCheckListsRisksAndFindings(t *testing.T) {
 
 func TestWhatIfAppliesRetentionRules(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
-		var lookups []model.TimeQuestion
-		r.Source.LookupFunc = func(q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+		var lookups []model.TimestampLookup
+		r.Source.LookupFunc = func(q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 			lookups = append(lookups, q...)
 			return nil, nil
 		}

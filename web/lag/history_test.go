@@ -47,7 +47,7 @@ func TestATimeThatNoPollSawIsAGap(t *testing.T) {
 		"a failed poll":      func(w *watch) { w.record(false) },
 		"a suspended host":   func(w *watch) { w.now = w.now.Add(hour) },
 		"a missing group":    func(w *watch) { w.record(true) },
-		"unreadable offsets": func(w *watch) { w.pair.PositionAt = model.Known(w.now); w.run(poll, 0) },
+		"unreadable offsets": func(w *watch) { w.pair.CommittedReadAt = model.Known(w.now); w.run(poll, 0) },
 	} {
 		w := newWatch(hour)
 		w.run(hour, poll)

@@ -25,8 +25,8 @@ func assumptions(f forecast.Forecast, log forecast.Log, known bool, now model.In
 	out = append(out, segmentAssumption(log))
 	if log.Check > 0 {
 		check := fmt.Sprintf("The broker runs a retention check every %s", human.Duration(log.Check))
-		if log.NextPass > now {
-			check += ", next in about " + human.Duration(log.NextPass.Sub(now))
+		if log.NextCheck > now {
+			check += ", next in about " + human.Duration(log.NextCheck.Sub(now))
 		}
 		out = append(out, check+".")
 	}

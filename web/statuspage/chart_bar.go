@@ -22,7 +22,7 @@ type bar struct {
 func barOf(f forecast.Forecast) bar {
 	start, s := f.Inputs.LogStart.Get()
 	end, e := f.Inputs.End.Get()
-	committed, p := f.Position.Get()
+	committed, p := f.Committed.Get()
 	if !s || !e || !p || start > end {
 		return bar{}
 	}

@@ -43,13 +43,13 @@ type projection struct {
 }
 
 func newProjectionChart(f forecast.Forecast, log forecast.Log, now model.Instant) projectionChart {
-	committed, ok := f.Position.Get()
+	committed, ok := f.Committed.Get()
 	span, finite := timeSpan(f, now)
 	if !ok || !finite || view.IsLost(f) || log.Goes == nil {
 		return projectionChart{}
 	}
 	r := projection{log: log, now: now, committed: float64(committed), end: float64(log.Marks.HighWatermark)}
-	if rate, ok := f.Inputs.Pace.Get(); ok && !isStopped(f) {
+	if rate, ok := f.Inputs.ConsumptionRate.Get(); ok && !isStopped(f) {
 		r.consumeRate = rate / 1000
 	}
 	if rate, ok := f.Inputs.ProduceRate.Get(); ok {

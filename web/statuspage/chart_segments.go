@@ -50,7 +50,7 @@ func (s scale) x(o model.Offset) float64 {
 func newSegmentChart(f forecast.Forecast, log forecast.Log, now model.Instant, topic *row) segmentChart {
 	start, end := log.Marks.Start, log.Marks.HighWatermark
 	s := scale{start, end}
-	committed, ok := f.Position.Get()
+	committed, ok := f.Committed.Get()
 	if ok {
 		s = scale{min(start, committed), max(end, committed)}
 	}
@@ -61,7 +61,7 @@ func newSegmentChart(f forecast.Forecast, log forecast.Log, now model.Instant, t
 	}
 	for i := range log.Segments {
 		from, to := segmentRange(log, i)
-		class := segmentClass(log, i, f.Position)
+		class := segmentClass(log, i, f.Committed)
 		if p.AtRisk && isDeletedNext(log, i) {
 			class = "next"
 		}
@@ -73,7 +73,7 @@ func newSegmentChart(f forecast.Forecast, log forecast.Log, now model.Instant, t
 	p.More = len(log.Segments) - len(p.Rows)
 	p.Boxes = mergeBoxes(p.Boxes)
 	p.Label = fmt.Sprintf("%s from offset %s to %s; the committed offset is %s.",
-		human.Count(len(log.Segments), "segment"), human.Int(start), human.Int(end), orUnknown(f.Position, human.Int))
+		human.Count(len(log.Segments), "segment"), human.Int(start), human.Int(end), orUnknown(f.Committed, human.Int))
 	return p
 }
 
@@ -111,7 +111,7 @@ func newSegmentRow(log forecast.Log, i int, now model.Instant) segmentRow {
 	if log.Sized {
 		l.Size = human.Bytes(seg.Size)
 	}
-	if seg.Stamped {
+	if seg.HasTimestamp {
 		l.Newest = formatTime(seg.Largest).Text
 	}
 	if log.Goes != nil {

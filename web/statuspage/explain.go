@@ -80,7 +80,7 @@ func isOverdue(f forecast.Forecast, now model.Instant) bool {
 }
 
 func explainLost(f forecast.Forecast) string {
-	committed, p := f.Position.Get()
+	committed, p := f.Committed.Get()
 	start, s := f.Inputs.LogStart.Get()
 	if !p || !s || committed >= start {
 		return "It has not committed an offset above the log start since the loss."
@@ -129,7 +129,7 @@ func usageText(f forecast.Forecast, now model.Instant) string {
 		}
 		return "Its backlog is " + human.Bytes(unread) + "."
 	}
-	timestamp, known := f.NextStamp.Get()
+	timestamp, known := f.NextTimestamp.Get()
 	fault, faulty := model.TimestampFaultOf(timestamp, now)
 	switch {
 	case !known:
@@ -157,8 +157,8 @@ func rateText(f forecast.Forecast) string {
 	if readKnown && writtenKnown {
 		return "The group reads " + formatRate(read) + "; producers write " + formatRate(written) + "."
 	}
-	if pace, known := f.Inputs.Pace.Get(); known {
-		return "The group reads " + formatRate(pace) + "."
+	if readRate, known := f.Inputs.ConsumptionRate.Get(); known {
+		return "The group reads " + formatRate(readRate) + "."
 	}
 	return ""
 }

@@ -34,11 +34,11 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 	}
 	return []forecast.Log{{
 		Key: model.PartitionKey{Topic: "orders"}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true,
-		Marks: model.Marks{Start: 10, HighWatermark: 100, End: 100}, Check: 300_000, NextPass: now + 60_000,
+		Marks: model.Marks{Start: 10, HighWatermark: 100, End: 100}, Check: 300_000, NextCheck: now + 60_000,
 		Segments: []model.Segment{
-			{Base: 10, Size: 3000, Largest: now - 3_000_000, Stamped: true},
-			{Base: 40, Size: 3000, Largest: now - 2_000_000, Stamped: true},
-			{Base: 70, Size: 3000, Largest: now - 1_000_000, Stamped: true},
+			{Base: 10, Size: 3000, Largest: now - 3_000_000, HasTimestamp: true},
+			{Base: 40, Size: 3000, Largest: now - 2_000_000, HasTimestamp: true},
+			{Base: 70, Size: 3000, Largest: now - 1_000_000, HasTimestamp: true},
 		},
 		Goes: []model.Instant{now + 900_000, now + 3_600_000, model.Forever},
 	}}
@@ -48,11 +48,11 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 func withInputs(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := exportertest.VariedReport(s, now)
 	for i := range report.Pairs {
-		if report.Pairs[i].Key.Topic == "orders" && report.Pairs[i].Position.IsKnown() {
+		if report.Pairs[i].Key.Topic == "orders" && report.Pairs[i].Committed.IsKnown() {
 			report.Pairs[i].Inputs = forecast.Inputs{
 				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
 				BytesUnread: model.Known(model.Bytes(600 << 20)), RetentionMs: model.Known(model.Millis(86_400_000)), RetentionBytes: model.Known(model.Bytes(1 << 30)),
-				CheckInterval: model.Known(model.Millis(300_000)), Pace: model.Known(0.001), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),
+				CheckInterval: model.Known(model.Millis(300_000)), ConsumptionRate: model.Known(0.001), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),
 				RecentRead: model.Known(0.001), RecentWritten: model.Known(0.01),
 				SegmentBase: model.Known(model.Offset(40)), SegmentEnd: model.Known(model.Offset(70)), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
 			}
@@ -77,7 +77,7 @@ const never = time.Duration(-1)
 func pairForecast(group, topic string, partition int, now model.Instant, left time.Duration) forecast.Forecast {
 	f := forecast.Forecast{
 		Key:  model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: topic, Partition: int32(partition)}},
-		Loss: model.Known(model.Forever), State: model.Known(forecast.Progressing), InputsAt: model.Known(now), PositionAt: model.Known(now),
+		Loss: model.Known(model.Forever), State: model.Known(forecast.Progressing), InputsAt: model.Known(now), CommittedReadAt: model.Known(now),
 	}
 	if left != never {
 		f.Loss = model.Known(now.Add(model.Millis(left.Milliseconds())))

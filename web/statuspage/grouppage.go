@@ -115,7 +115,7 @@ func (s scene) whyMissing(name string) string {
 		return "No poll has reached a broker yet, so no group is known."
 	case slices.ContainsFunc(s.Snapshot.GroupsHidden, isIt):
 		return "The exporter lacks the Describe ACL on this group."
-	case !s.Snapshot.Portion.Owns(name):
+	case !s.Snapshot.Shard.Owns(name):
 		return "This exporter is one of several shards, and the group belongs to another. Open the same address on the other exporters."
 	case slices.ContainsFunc(s.Snapshot.GroupsUnwatched, isIt):
 		return "The group is not watched: this exporter's filters exclude it."

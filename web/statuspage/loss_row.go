@@ -19,7 +19,7 @@ type lossRow struct {
 	Deleted, PerhapsMissed, Readable *lossRange
 	// Doubt says why the group may have read PerhapsMissed and Readable.
 	Doubt term
-	// TooSlow is set if the group's pace suggests that it has skipped them.
+	// TooSlow is set if the group's consumption rate suggests that it has skipped them.
 	TooSlow bool
 	Notes   []string
 }

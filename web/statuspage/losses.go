@@ -80,7 +80,7 @@ func newLossHelp(f forecast.Forecast, external bool) *lossHelp {
 		return nil
 	}
 	s := &lossHelp{When: formatMaybeTime(f.Loss)}
-	committed, p := f.Position.Get()
+	committed, p := f.Committed.Get()
 	start, st := f.Inputs.LogStart.Get()
 	if !p || !st || committed >= start {
 		s.Summary = "Records were deleted before the group read them."

@@ -81,7 +81,7 @@ func TestOnlyAPageOpensTheCardAndOnlyARiskIsRed(t *testing.T) {
 	for left, want := range map[time.Duration][2]bool{time.Hour: {true, true}, 20 * time.Hour: {false, true}, 18 * 24 * time.Hour: {false, false}} {
 		withPairs(t, func(now model.Instant) []forecast.Forecast {
 			f := pairForecast("billing", "orders", 0, now, left)
-			f.Position, f.Lag = model.Known[model.Offset](60), model.Known[model.Offset](40)
+			f.Committed, f.Lag = model.Known[model.Offset](60), model.Known[model.Offset](40)
 			return []forecast.Forecast{f}
 		}, func(get func(string) string) {
 			isOpen, isRed := strings.Contains(get(""), "<dt>Runbook"), strings.Contains(get("group?name=billing"), `class="s-next"`)

@@ -111,10 +111,10 @@ type input struct{ Name, Value string }
 func inputsOf(f forecast.Forecast, v *view.View) []input {
 	in := f.Inputs
 	out := []input{
-		{"Committed offset", orUnknown(f.Position, human.Int)},
+		{"Committed offset", orUnknown(f.Committed, human.Int)},
 		{"Unread offsets", orUnknown(f.Lag, human.Int)},
 		{"Unread bytes", orUnknown(in.BytesUnread, human.Bytes)},
-		{"Largest timestamp up to the next unread record", formatMaybeTime(f.NextStamp).Text},
+		{"Largest timestamp up to the next unread record", formatMaybeTime(f.NextTimestamp).Text},
 		{"Retention used", orUnknown(f.Used, func(u float64) string { return fmt.Sprintf("%.1f%%", u*100) })},
 		{"Log start offset", orUnknown(in.LogStart, human.Int)},
 		{"High watermark", orUnknown(in.End, human.Int)},
@@ -123,7 +123,7 @@ func inputsOf(f forecast.Forecast, v *view.View) []input {
 		{"Effective retention.ms", limitText(in.RetentionMs, topicconfig.RetentionText)},
 		{"Effective retention.bytes", limitText(in.RetentionBytes, human.Bytes)},
 		{"Retention check interval", orUnknown(in.CheckInterval, human.Duration)},
-		{"Consumption rate", orUnknown(in.Pace, formatRate)},
+		{"Consumption rate", orUnknown(in.ConsumptionRate, formatRate)},
 		{"Produce rate", orUnknown(in.ProduceRate, formatRate)},
 		{"Produce rate (bytes)", orUnknown(in.ByteRate, func(r float64) string { return human.Bytes(r) + "/s" })},
 		{"Group state at the coordinator", cmp.Or(nameText(in.GroupState), "unknown")},
@@ -131,7 +131,7 @@ func inputsOf(f forecast.Forecast, v *view.View) []input {
 		{"Estimated deletion if stopped now", formatMaybeTime(f.Stopped).Text},
 		{"Unread offsets at risk in a failover", orUnknown(f.FailoverExposed, human.Int)},
 		{"Offsets lost so far", human.Int(f.LostOffsets)},
-		{"Committed offset read at", formatMaybeTime(f.PositionAt).Text},
+		{"Committed offset read at", formatMaybeTime(f.CommittedReadAt).Text},
 		{"Oldest other input read at", formatMaybeTime(f.InputsAt).Text},
 	}
 	if expire, ok := v.Report.Groups[f.Key.Group]; ok {

@@ -16,7 +16,7 @@ const initialCheckDelay = 30_000
 
 // foreseeable reports whether an early deletion with this cause is the fault of the forecast, not of an outside event.
 func foreseeable(c forecast.Cause) bool {
-	return c == forecast.Unexplained || c == forecast.ProduceCeiling || c == forecast.Compaction
+	return c == forecast.Unexplained || c == forecast.PeakRateExceeded || c == forecast.Compaction
 }
 
 // events detects the events that invalidate a log's earlier forecasts: a change of its retention settings, a new leader
@@ -132,7 +132,7 @@ func (f findings) cause(p *logstate.Partition, v violation) forecast.Cause {
 	case p.Log().Settings().Policy.Compacts():
 		return forecast.Compaction
 	case advance.AtSizeLimit:
-		return forecast.ProduceCeiling // The log reached retention.bytes faster than was thought possible.
+		return forecast.PeakRateExceeded // The log reached retention.bytes faster than was thought possible.
 	case v.purged || stillOnDisk:
 		return forecast.RecordsDeleted
 	case sample.emptyLog:

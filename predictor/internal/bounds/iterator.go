@@ -75,7 +75,7 @@ func (it *Iterator) start(l *history.Log, est *segments.Estimator, e *Evidence, 
 	exactly := baseBounds{lo: base, hi: base}
 	*it = Iterator{log: l, bases: est.Bases(), evidence: e, all: append(it.all, exactly), offset: exactly}
 	it.minBytes, it.maxBytes = l.Bytes().Least(base), model.MaybeOf(l.Bytes().Most(base))
-	it.minTime, it.maxTime = first.Stamp, it.maxBatchTimestamp(base)
+	it.minTime, it.maxTime = first.Timestamp, it.maxBatchTimestamp(base)
 }
 
 // extendPast derives bounds until a segment base is certainly above o, or no more can be derived. It returns the bounds
@@ -114,7 +114,7 @@ func (it *Iterator) next() {
 	beforeSizeRoll, _ := it.log.Times().Protector(loBySize) // This is the last known record at or before loBySize.
 	// This is a lower bound on the first timestamp of a segment that a roll by size begins. Timestamps may be out of
 	// order, so a part of segment.ms is subtracted from the timestamp of the earlier record.
-	sizeRollTime := beforeSizeRoll.Stamp.Add(-it.log.Settings().SegmentMs / disorderDivisor)
+	sizeRollTime := beforeSizeRoll.Timestamp.Add(-it.log.Settings().SegmentMs / disorderDivisor)
 	lo := min(loBySize, loByTime)
 	switch {
 	case lo > hi: // The lower bound exceeds the upper bound, so the lower bounds of the previous base are kept.
@@ -178,7 +178,7 @@ func (it *Iterator) earliestTimeRoll() (model.Offset, model.Instant) {
 		firstTooNew = record.Offset
 		// The record is certainly in this segment or later, so its timestamp is a bound.
 		if record.Offset >= it.offset.hi {
-			rollTime = record.Stamp
+			rollTime = record.Timestamp
 		}
 	}
 	// The new segment begins with the whole batch that holds the first record past the segment.ms limit.
@@ -188,10 +188,10 @@ func (it *Iterator) earliestTimeRoll() (model.Offset, model.Instant) {
 
 // latestTimeRoll returns a record that is certainly too new for the current segment under segment.ms, so that the next
 // segment begins at or before that record. It returns false if no such record is known.
-func (it *Iterator) latestTimeRoll() (model.Stamped, bool) {
+func (it *Iterator) latestTimeRoll() (model.OffsetAndTimestamp, bool) {
 	firstTimestamp, ok := it.maxTime.Get()
 	if !ok || it.log.Settings().SegmentMs <= 0 {
-		return model.Stamped{}, false
+		return model.OffsetAndTimestamp{}, false
 	}
 	rollTime := firstTimestamp.Add(it.log.Settings().SegmentMs).Add(1)
 	if record, ok := it.bases.RollAt(rollTime); ok {

@@ -33,9 +33,9 @@ func (c Checks) Next(t model.Instant) model.Instant {
 	if !agreed.usable {
 		return t.Add(c.Interval / 2)
 	}
-	checkPhase := agreed.from + agreed.width/2
-	phase := wrap(model.Millis(t), c.Interval)
-	return t.Add(wrap(checkPhase-phase, c.Interval))
+	checkTiming := agreed.from + agreed.width/2
+	intoInterval := wrap(model.Millis(t), c.Interval)
+	return t.Add(wrap(checkTiming-intoInterval, c.Interval))
 }
 
 // KnownWithin returns how precisely the time of a retention check is known: the width of the window, within each check
@@ -68,12 +68,12 @@ func (c Checks) OnlyCheckBetween(after, until model.Instant) model.Maybe[model.I
 // our clock. Without a reliable timing it returns the next multiple of the interval, so that all partitions of a
 // broker are read together.
 func (c Checks) NextFinished(t model.Instant) model.Instant {
-	var finishPhase model.Millis
+	var finishTiming model.Millis
 	if agreed := c.Timing.consensus(c.Interval); agreed.reliable {
 		ahead, margin := c.Timing.skew.estimate()
-		finishPhase = agreed.from + agreed.width + ahead + margin + c.Interval/slackDivisor
+		finishTiming = agreed.from + agreed.width + ahead + margin + c.Interval/slackDivisor
 	}
-	phase := wrap(model.Millis(t), c.Interval)
-	wait := 1 + wrap(finishPhase-phase-1, c.Interval) // The wait is at least 1 ms and at most one interval.
+	intoInterval := wrap(model.Millis(t), c.Interval)
+	wait := 1 + wrap(finishTiming-intoInterval-1, c.Interval) // The wait is at least 1 ms and at most one interval.
 	return t.Add(wait)
 }

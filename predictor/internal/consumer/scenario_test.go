@@ -161,7 +161,7 @@ func retentionIs(retention model.Millis) step {
 // unreadRecordsAreOld dates the first unread record at the given time before the next poll.
 func unreadRecordsAreOld(age model.Millis) step {
 	return func(w *world) {
-		w.log.Times().LearnOldest(model.Stamped{Offset: w.offset, Stamp: w.now.Add(pollInterval - age), Found: true})
+		w.log.Times().LearnOldest(model.OffsetAndTimestamp{Offset: w.offset, Timestamp: w.now.Add(pollInterval - age), Found: true})
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// ByteSketch is the checkpoint of a ByteCurve. A curve restored from it has fewer points.
-type ByteSketch struct {
+// ByteCheckpoint is the checkpoint of a ByteCurve. A curve restored from it has fewer points.
+type ByteCheckpoint struct {
 	// End, Size and Start are the log end, size and log start at the last read.
 	End   model.Offset `json:"e"`
 	Size  model.Bytes  `json:"s"`
@@ -25,22 +25,22 @@ type ByteSketch struct {
 	Points [][4]int64 `json:"p"`
 }
 
-// maxSketchPoints bounds the size of a checkpoint.
-const maxSketchPoints = 24
+// maxSavedPoints bounds the size of a checkpoint.
+const maxSavedPoints = 24
 
-// Sketch returns a checkpoint of the curve, or nil if it has no read of the current replica.
-func (c *ByteCurve) Sketch() *ByteSketch {
+// Checkpoint returns a checkpoint of the curve, or nil if it has no read of the current replica.
+func (c *ByteCurve) Checkpoint() *ByteCheckpoint {
 	last, ok := c.Size()
 	if !ok || len(c.points) < 2 {
 		return nil
 	}
-	s := &ByteSketch{
+	s := &ByteCheckpoint{
 		End: last.EndAfter, Size: last.Bytes, Start: last.LogStart, Based: c.startsAtBase, Back: last.EndAfter - c.points[0].at,
 		Watched: last.EndAfter - c.observedFrom, Even: c.variation.reads, Uneven: int64(c.variation.deviation * 1e6),
 	}
 	var scratch [maxBytePoints]bytePoint
 	points := append(scratch[:0], c.points...)
-	for len(points) > maxSketchPoints {
+	for len(points) > maxSavedPoints {
 		i := narrowest(len(points), func(i int) int64 { return int64(points[i+1].total - points[i-1].total) }, nonePinned)
 		points = slices.Delete(points, i, i+1)
 	}
@@ -55,8 +55,8 @@ func (c *ByteCurve) Sketch() *ByteSketch {
 	return s
 }
 
-// Resume restores the curve from a checkpoint. It ignores a nil or invalid one.
-func (c *ByteCurve) Resume(s *ByteSketch) {
+// Restore restores the curve from a checkpoint. It ignores a nil or invalid one.
+func (c *ByteCurve) Restore(s *ByteCheckpoint) {
 	if s == nil || len(s.Points) < 2 || len(s.Points) > maxBytePoints || s.Size < 0 || s.Start > s.End || s.Even < 0 || s.Uneven < 0 {
 		return
 	}

@@ -56,15 +56,15 @@ func TestByteCurveCheckpointRoundTrip(t *testing.T) {
 	for end := model.Offset(100); end < 20_000; end += 100 {
 		observe(&c, end)
 	}
-	text, err := json.Marshal(c.Sketch())
+	text, err := json.Marshal(c.Checkpoint())
 	if err != nil {
 		t.Fatal(err)
 	}
-	var s curve.ByteSketch
+	var s curve.ByteCheckpoint
 	if err := json.Unmarshal(text, &s); err != nil {
 		t.Fatal(err)
 	}
-	d.Resume(&s)
+	d.Restore(&s)
 	observe(&c, 20_500)
 	observe(&d, 20_500)
 	for o := model.Offset(12_500); o < 20_500; o += 500 {
@@ -82,12 +82,12 @@ func TestByteCurveCheckpointRoundTrip(t *testing.T) {
 func TestByteCurveIgnoresInvalidCheckpoints(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	for range 20_000 {
-		s := curve.ByteSketch{End: model.Offset(random.Intn(100)), Size: model.Bytes(random.Intn(100)), Back: model.Offset(random.Intn(200) - 50)}
+		s := curve.ByteCheckpoint{End: model.Offset(random.Intn(100)), Size: model.Bytes(random.Intn(100)), Back: model.Offset(random.Intn(200) - 50)}
 		for range random.Intn(4) {
 			s.Points = append(s.Points, [4]int64{random.Int63n(40) - 5, random.Int63n(40) - 5, random.Int63n(9) - 1, random.Int63n(9) - 3})
 		}
 		var c curve.ByteCurve
-		c.Resume(&s)
+		c.Restore(&s)
 		before := model.Bytes(-1 << 60)
 		for o := range model.Offset(100) {
 			at, _ := c.At(o)

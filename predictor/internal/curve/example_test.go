@@ -11,13 +11,13 @@ import (
 func ExampleTimeCurve() {
 	const highWatermark = 500
 	var times curve.TimeCurve
-	times.Learn(model.TimeAnswer{
-		TimeQuestion: model.TimeQuestion{At: 1000},
-		Stamped:      model.Stamped{Offset: 100, Stamp: 1010, Found: true},
+	times.Learn(model.LookupResult{
+		TimestampLookup:    model.TimestampLookup{At: 1000},
+		OffsetAndTimestamp: model.OffsetAndTimestamp{Offset: 100, Timestamp: 1010, Found: true},
 	}, highWatermark)
-	times.Learn(model.TimeAnswer{
-		TimeQuestion: model.TimeQuestion{At: 2000},
-		Stamped:      model.Stamped{Offset: 200, Stamp: 2010, Found: true},
+	times.Learn(model.LookupResult{
+		TimestampLookup:    model.TimestampLookup{At: 2000},
+		OffsetAndTimestamp: model.OffsetAndTimestamp{Offset: 200, Timestamp: 2010, Found: true},
 	}, highWatermark)
 
 	at, below := times.Newest(150)

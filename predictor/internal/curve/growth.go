@@ -251,9 +251,9 @@ func (g *Growth) At(t model.Instant) float64 {
 	return float64(a.value) + fraction*float64(b.value-a.value)
 }
 
-// Sketch returns a checkpoint: samples at exponentially growing distances from the newest, oldest
+// Checkpoint returns a checkpoint: samples at exponentially growing distances from the newest, oldest
 // first. Adding them to an empty Growth reproduces the rates approximately.
-func (g *Growth) Sketch() (at []model.Instant, values []int64) {
+func (g *Growth) Checkpoint() (at []model.Instant, values []int64) {
 	for i := range g.len() {
 		left := g.len() - 1 - i
 		if left&(left+1) == 0 || i == 0 {

@@ -49,13 +49,13 @@ type timePoint struct {
 	timestamp model.Instant
 }
 
-func (k timePoint) record() model.Stamped {
-	return model.Stamped{Offset: k.offset, Stamp: k.timestamp, Found: true}
+func (k timePoint) record() model.OffsetAndTimestamp {
+	return model.OffsetAndTimestamp{Offset: k.offset, Timestamp: k.timestamp, Found: true}
 }
 
 // limit states that every record before an offset is older than below. To save memory, packed holds
 // the offset shifted left by one; its low bit marks a limit from an empty lookup result, which is
-// not proof (see TimeAnswer).
+// not proof (see LookupResult).
 type limit struct {
 	packed uint64
 	below  model.Instant
@@ -74,22 +74,22 @@ func (l limit) offset() model.Offset { return model.Offset(l.packed >> 1) }
 func (l limit) unproven() bool { return l.packed&1 != 0 }
 
 // Learn adds a lookup result. end is a high watermark read before the lookup. An empty result
-// usually means that all records before end are older, but not always (see TimeAnswer), so it is
+// usually means that all records before end are older, but not always (see LookupResult), so it is
 // used for estimates and never for the floor.
-func (c *TimeCurve) Learn(a model.TimeAnswer, end model.Offset) {
+func (c *TimeCurve) Learn(a model.LookupResult, end model.Offset) {
 	if !a.Found {
 		c.recent.add(end)
 		c.addLimit(limitAt(end, a.At, true))
 		return
 	}
 	c.recent.add(a.Offset)
-	c.addPoint(timePoint{a.Offset, a.Stamp})
+	c.addPoint(timePoint{a.Offset, a.Timestamp})
 	c.addLimit(limitAt(a.Offset, a.At, false))
 }
 
 // LearnOldest adds the record at the log start.
-func (c *TimeCurve) LearnOldest(r model.Stamped) {
-	if k := (timePoint{r.Offset, r.Stamp}); r.Found && (len(c.points) == 0 || c.points[0] != k) {
+func (c *TimeCurve) LearnOldest(r model.OffsetAndTimestamp) {
+	if k := (timePoint{r.Offset, r.Timestamp}); r.Found && (len(c.points) == 0 || c.points[0] != k) {
 		c.addPoint(k)
 	}
 }
@@ -122,26 +122,26 @@ func (c *TimeCurve) Newest(o model.Offset) (at, below model.Maybe[model.Instant]
 
 // Protector returns the last point at or before o. While that record is in the log and unexpired,
 // time retention cannot delete o.
-func (c *TimeCurve) Protector(o model.Offset) (r model.Stamped, ok bool) {
+func (c *TimeCurve) Protector(o model.Offset) (r model.OffsetAndTimestamp, ok bool) {
 	i := c.lastPoint(o)
 	if i < 0 {
-		return model.Stamped{}, false
+		return model.OffsetAndTimestamp{}, false
 	}
 	return c.points[i].record(), true
 }
 
 // FirstPoint returns the point with the lowest offset.
-func (c *TimeCurve) FirstPoint() (r model.Stamped, ok bool) {
+func (c *TimeCurve) FirstPoint() (r model.OffsetAndTimestamp, ok bool) {
 	if len(c.points) == 0 {
-		return model.Stamped{}, false
+		return model.OffsetAndTimestamp{}, false
 	}
 	return c.points[0].record(), true
 }
 
 // Head returns the point with the highest offset.
-func (c *TimeCurve) Head() (r model.Stamped, ok bool) {
+func (c *TimeCurve) Head() (r model.OffsetAndTimestamp, ok bool) {
 	if len(c.points) == 0 {
-		return model.Stamped{}, false
+		return model.OffsetAndTimestamp{}, false
 	}
 	return c.points[len(c.points)-1].record(), true
 }
@@ -267,10 +267,10 @@ func (c *TimeCurve) addLimit(l limit) {
 
 // FirstSince returns the first known record with a timestamp >= t. If ok is false the log may still
 // hold one.
-func (c *TimeCurve) FirstSince(t model.Instant) (r model.Stamped, ok bool) {
+func (c *TimeCurve) FirstSince(t model.Instant) (r model.OffsetAndTimestamp, ok bool) {
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp >= t })
 	if i == len(c.points) {
-		return model.Stamped{}, false
+		return model.OffsetAndTimestamp{}, false
 	}
 	return c.points[i].record(), true
 }

@@ -21,7 +21,7 @@ func (c *locator) locateMerged(seg *segment) {
 		return
 	}
 	span := c.part.Compacted().Span(age)
-	final := first.Stamp.Add(span)
+	final := first.Timestamp.Add(span)
 	if timestamp > final {
 		final = timestamp.Add(span / 2)
 	}
@@ -50,9 +50,9 @@ func (c *locator) mergeLimit(o model.Offset) model.Instant {
 	active, found := l.Times().FirstSince(c.newest.Add(-set.SegmentMs))
 	lo, hi := l.Times().Newest(active.Offset - 1) // The largest timestamp before that segment is between lo and hi.
 	bracketed := found && lo.IsKnown() && hi.IsKnown()
-	followsGap := bracketed && active.Stamp.Sub(hi.Or(0)) > set.SegmentMs
+	followsGap := bracketed && active.Timestamp.Sub(hi.Or(0)) > set.SegmentMs
 	if followsGap && o < active.Offset {
-		expiresBeforeRoll := retention.Expiry(lo.Or(0), set.RetentionMs) < active.Stamp.Add(set.SegmentMs)
+		expiresBeforeRoll := retention.Expiry(lo.Or(0), set.RetentionMs) < active.Timestamp.Add(set.SegmentMs)
 		if idle || expiresBeforeRoll {
 			limit = lo.Or(0)
 		}

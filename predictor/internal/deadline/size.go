@@ -69,7 +69,7 @@ func (s *Schedule) BytesUntilDue(o model.Offset, perMs float64) float64 {
 // the log's size is unknown.
 func (r *sizeRule) unblockedAt(c *locator, o model.Offset, age model.Millis) (model.Instant, bool) {
 	blocker, ok := c.log.Times().Protector(o) // This record has the largest known timestamp at or before o.
-	if !ok || !retention.Blocks(blocker.Stamp, age, c.now) || c.index(o) <= c.index(blocker.Offset) {
+	if !ok || !retention.Blocks(blocker.Timestamp, age, c.now) || c.index(o) <= c.index(blocker.Offset) {
 		return 0, false
 	}
 	at, ok := r.due(c, c.locate(blocker.Offset))

@@ -10,7 +10,7 @@ import (
 // There is one for each such pair, so the rare fields of a commit are behind a pointer.
 //
 // The zero value knows no commit. RestoreCommit gives a commit from before a restart, which is not Seen yet.
-// Observe, Resume and Infer store a commit that a poll has read, and make it Seen.
+// Observe, Restore and Infer store a commit that a poll has read, and make it Seen.
 //
 // The field named after is a lower bound on the commit time, so an expiry computed from it can be early but not late.
 type LastCommit struct {
@@ -38,9 +38,9 @@ func (c *LastCommit) differsFrom(commit *model.Commit) bool {
 	return commit.Offset != c.offset || commit.LeaderEpoch != c.epoch || commit.Unfinished != c.Unfinished()
 }
 
-// Resume records the first commit that is read after a restart of the exporter. An unchanged offset keeps its saved
+// Restore records the first commit that is read after a restart of the exporter. An unchanged offset keeps its saved
 // commit time. A changed offset was committed after savedAt, the time at which the saved offset was read.
-func (c *LastCommit) Resume(commit model.Commit, savedAt, now model.Instant) {
+func (c *LastCommit) Restore(commit model.Commit, savedAt, now model.Instant) {
 	if commit.Offset != c.offset {
 		c.Infer(commit, savedAt, now)
 		return

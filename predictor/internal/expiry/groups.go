@@ -31,7 +31,7 @@ type Groups struct {
 	listedAt        model.Instant               // All groups of the shard were last listed at this time; 0 if never.
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
 	previousListing model.Instant               // This is when all groups were last listed before the current poll.
-	shard           model.Portion
+	shard           model.Shard
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
@@ -88,9 +88,9 @@ func ListedAll(s *model.Snapshot) bool {
 // commits must return, by group name, the last commits of the groups that its argument selects.
 func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(selected func(group string) bool) map[string][]Commit) {
 	gs.policy = policyOf(s)
-	// s.Portion is the shard of the cluster's groups that this exporter monitors.
-	if !s.Portion.Equal(gs.shard) {
-		gs.shard = s.Portion
+	// s.Shard is the shard of the cluster's groups that this exporter monitors.
+	if !s.Shard.Equal(gs.shard) {
+		gs.shard = s.Shard
 		gs.listedAt = 0 // This exporter now monitors other groups, so it has no complete list of them yet.
 	}
 	gs.previousListing = gs.listedAt
@@ -224,7 +224,7 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 			continue
 		}
 		switch {
-		case !s.Portion.Owns(name):
+		case !s.Shard.Owns(name):
 			delete(gs.all, name)
 		case g.expiredAt != 0 && s.At.Sub(g.expiredAt) > reportFor:
 			gs.saved[name] = checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Gone: g.expiredAt}

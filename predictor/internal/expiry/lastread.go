@@ -65,9 +65,9 @@ func (gs *Groups) Narrow(r *LastRead, times *curve.TimeCurve, logStart model.Off
 }
 
 // NoteLookup tightens the bounds of r with the result of a timestamp lookup.
-func (gs *Groups) NoteLookup(r *LastRead, a model.TimeAnswer) {
+func (gs *Groups) NoteLookup(r *LastRead, a model.LookupResult) {
 	if a.Found && a.Offset < r.Committed {
-		gs.NoteRead(r, a.Stamp)
+		gs.NoteRead(r, a.Timestamp)
 	} else {
 		r.Below = min(r.Below, a.At)
 	}

@@ -61,10 +61,10 @@ func (c *Calculator) Of(o model.Offset) (floor model.Instant, ok bool) {
 	set := c.in.Log.Settings()
 	floor, ok = model.Forever, c.in.Log.HasSettings()
 	if retention.Timed(set) {
-		var protector model.Stamped
+		var protector model.OffsetAndTimestamp
 		protector, ok = c.protectingRecord(o)
 		o = protector.Offset
-		floor = retention.Expiry(protector.Stamp, set.RetentionMs)
+		floor = retention.Expiry(protector.Timestamp, set.RetentionMs)
 	}
 	if ok && retention.Sized(set) {
 		bySize, known := c.bySize(o, set.RetentionBytes)
@@ -76,23 +76,23 @@ func (c *Calculator) Of(o model.Offset) (floor model.Instant, ok bool) {
 
 // protectingRecord returns the newest known record that is certainly in o's segment or an earlier one. retention.ms
 // cannot delete o before that record expires. For an empty log it returns a record that arrives now.
-func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
+func (c *Calculator) protectingRecord(o model.Offset) (model.OffsetAndTimestamp, bool) {
 	l := c.in.Log
 	atEndOfEmptyLog := l.Start() >= l.End() && o >= l.End()
 	if !l.HasOffsets() || atEndOfEmptyLog {
 		endReadAt, _ := l.EndRead().At()
-		return model.Stamped{Offset: o, Stamp: min(endReadAt, c.now)}, l.HasOffsets()
+		return model.OffsetAndTimestamp{Offset: o, Timestamp: min(endReadAt, c.now)}, l.HasOffsets()
 	}
 	o = min(max(o, l.Start()), l.End()-1)
 	if i, ok := c.files.ClosedIndex(o); ok {
-		return model.Stamped{Offset: c.files[i+1].Base - 1, Stamp: c.files[i].Newest}, true
+		return model.OffsetAndTimestamp{Offset: c.files[i+1].Base - 1, Timestamp: c.files[i].Newest}, true
 	}
 	// If compaction has removed o, its segment either holds the log's first remaining record or is empty. An empty
 	// segment expires by its modification time (LogSegment.largestTimestamp), which is no earlier than o's arrival. The
 	// earlier of that record's timestamp and o's arrival is therefore a safe bound.
 	if firstTimestamp, ok := c.in.Compacted.FirstSurvivorTimestamp(l, o); ok {
 		if arrived, seen := l.HighWatermarks().Before(int64(o) + 1); seen {
-			return model.Stamped{Offset: o, Stamp: min(firstTimestamp, arrived.Add(-l.Poll()))}, true
+			return model.OffsetAndTimestamp{Offset: o, Timestamp: min(firstTimestamp, arrived.Add(-l.Poll()))}, true
 		}
 	}
 	atOrBefore, ok := l.Times().Protector(o) // This is the last known record at or before o.
@@ -105,9 +105,9 @@ func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
 		// it.
 		last, _ := l.Times().Protector(max(o, end-1))
 		if !l.SawArrive(end) { // Batches from before the first poll have unknown lengths, so a margin is subtracted.
-			last.Stamp = last.Stamp.Add(-bounds.BatchSpan(l))
+			last.Timestamp = last.Timestamp.Add(-bounds.BatchSpan(l))
 		}
-		if last.Stamp > atOrBefore.Stamp {
+		if last.Timestamp > atOrBefore.Timestamp {
 			return last, true
 		}
 	}

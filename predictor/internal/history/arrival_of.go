@@ -22,15 +22,15 @@ func (l *Log) ArrivalOf(o model.Offset) (_ Arrival, ok bool) {
 	if watched && polled.Margin <= negligible+l.endAt.Sub(polled.At)/backlogAgeDivisor {
 		return Arrival{At: polled.At}, true
 	}
-	stamped, dated := l.arrivalByTimestamps(o)
-	refinesPolls := dated && stamped.Margin < polled.Margin && distance(stamped.At, polled.At) <= polled.Margin
+	byTimestamp, dated := l.arrivalByTimestamps(o)
+	refinesPolls := dated && byTimestamp.Margin < polled.Margin && distance(byTimestamp.At, polled.At) <= polled.Margin
 	if watched && !refinesPolls {
 		return polled, true
 	}
-	if stamped.Margin <= negligible {
-		stamped.Margin = 0
+	if byTimestamp.Margin <= negligible {
+		byTimestamp.Margin = 0
 	}
-	return stamped, dated
+	return byTimestamp, dated
 }
 
 // ArrivalByPolls estimates when an offset was appended, if that was between the first poll and the last.

@@ -33,7 +33,7 @@ func ArrivalResolution(l *Log) model.Millis { return l.Settings().RetentionMs / 
 // Update records when the offsets that the latest poll of l has shown arrived. The caller must replace the receiver,
 // which may be nil, with the result. The result is nil unless retention can delete from the log and its records seem to
 // have no timestamps. oldest is the result of the lookup of the oldest record's timestamp.
-func (a *Arrivals) Update(l *Log, oldest model.Read[model.Stamped]) *Arrivals {
+func (a *Arrivals) Update(l *Log, oldest model.Read[model.OffsetAndTimestamp]) *Arrivals {
 	record, lookedUp := oldest.Get()
 	if record.Found {
 		return nil

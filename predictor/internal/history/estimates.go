@@ -101,9 +101,9 @@ func TimestampAtMost(l *Log, o model.Offset, now model.Instant) model.Instant {
 
 // OldestDated returns the oldest record whose timestamp is known. It returns false unless that timestamp is a
 // plausible time before now.
-func OldestDated(l *Log, now model.Instant) (model.Stamped, bool) {
+func OldestDated(l *Log, now model.Instant) (model.OffsetAndTimestamp, bool) {
 	first, known := l.times.FirstPoint()
-	age, dated := model.RecordAge(first.Stamp, now)
+	age, dated := model.RecordAge(first.Timestamp, now)
 	return first, known && dated && age > 0
 }
 
@@ -119,7 +119,7 @@ func Lookback(l *Log) model.Millis {
 	}
 	newest, _ := l.times.Head()
 	firstPollAt, _, _ := l.ends.First()
-	return max(newest.Stamp, firstPollAt).Sub(oldest.Stamp)
+	return max(newest.Timestamp, firstPollAt).Sub(oldest.Timestamp)
 }
 
 // RateWindow returns the window over which a log's usual produce rate is measured: a fraction of retention.ms or,
@@ -168,7 +168,7 @@ func PriorByteRate(l *Log, now model.Instant) model.Maybe[float64] {
 		size.Bytes, sized = l.BytesFrom(first.Offset)
 	}
 	size.Bytes += l.bytesSinceSizeRead()
-	return model.MaybeOf(float64(size.Bytes)/float64(now.Sub(first.Stamp)), sized && dated && size.Bytes > 0)
+	return model.MaybeOf(float64(size.Bytes)/float64(now.Sub(first.Timestamp)), sized && dated && size.Bytes > 0)
 }
 
 // PriorOffsetRate estimates the offsets per millisecond at which the log was written, as its number of offsets
@@ -176,7 +176,7 @@ func PriorByteRate(l *Log, now model.Instant) model.Maybe[float64] {
 func PriorOffsetRate(l *Log, now model.Instant) model.Maybe[float64] {
 	offsets := l.Unread(0).Or(0)
 	oldest, dated := OldestDated(l, now)
-	return model.MaybeOf(float64(offsets)/float64(now.Sub(oldest.Stamp)), dated && offsets > 0)
+	return model.MaybeOf(float64(offsets)/float64(now.Sub(oldest.Timestamp)), dated && offsets > 0)
 }
 
 // rateWithoutDelay returns the rate of bytes whose oldest timestamp is span ago. Records that arrive with old timestamps took
@@ -214,7 +214,7 @@ func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 	oldest, dated := OldestDated(l, sizeReadAt)
 	if hasSize && dated {
 		bytes, known := l.BytesFrom(oldest.Offset)
-		span := sizeReadAt.Sub(oldest.Stamp)
+		span := sizeReadAt.Sub(oldest.Timestamp)
 		if known && bytes > 0 && span > max(l.volume.Span(), l.Poll()) {
 			return l.rateWithoutDelay(l.withoutPurgedBytes(bytes, oldest.Offset, span), span), true
 		}
@@ -252,6 +252,6 @@ func (l *Log) WrittenBefore(o model.Offset) model.Maybe[model.Instant] {
 	if !grew {
 		grewAt, _, _ = l.ends.First()
 	}
-	ahead := max(0, newest.Stamp.Sub(grewAt))
-	return model.MaybeOf(r.Stamp.Add(-ahead), ok && r.Offset < o)
+	ahead := max(0, newest.Timestamp.Sub(grewAt))
+	return model.MaybeOf(r.Timestamp.Add(-ahead), ok && r.Offset < o)
 }

@@ -158,8 +158,8 @@ func (l *Log) Save(c *checkpoint.Partition) {
 	c.At = l.startAt
 	c.Start, c.End = l.Start(), l.End()
 	c.Poll = l.poll
-	c.Bytes = l.bytes.Sketch()
-	times, ends := l.ends.Sketch()
+	c.Bytes = l.bytes.Checkpoint()
+	times, ends := l.ends.Checkpoint()
 	for i := range times {
 		msBefore := int64(c.At.Sub(times[i]))
 		offsetsBefore := int64(c.End) - ends[i]
@@ -175,7 +175,7 @@ func (l *Log) Restore(c *checkpoint.Partition) {
 	}
 	l.end, l.endAt = c.End, c.At
 	l.hasEnd = true
-	l.bytes.Resume(c.Bytes)
+	l.bytes.Restore(c.Bytes)
 }
 
 // KeepSavedSize starts the time series of appended bytes (l.volume) with the total from the restored checkpoint, unless

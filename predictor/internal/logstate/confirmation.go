@@ -30,7 +30,7 @@ func (p *Partition) NewestIfActive(o model.Offset) (newest model.Instant, isActi
 		return 0, false
 	}
 	for i := range p.files.Segments { // A retention check stops at the first segment that it must keep.
-		newest = max(newest, p.files.Segments[i].Stamp())
+		newest = max(newest, p.files.Segments[i].LargestTimestamp())
 	}
 	return newest, true
 }

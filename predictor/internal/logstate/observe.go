@@ -115,7 +115,7 @@ func (p *Partition) observeOffsets(s *model.Snapshot, f *model.Partition) (advan
 }
 
 // Learn adds the result of a timestamp lookup that was made after poll s, and updates the estimates that depend on it.
-func (p *Partition) Learn(s *model.Snapshot, a model.TimeAnswer) {
+func (p *Partition) Learn(s *model.Snapshot, a model.LookupResult) {
 	usable := p.lookups.Learn(&p.log, &p.segments, a, s.Started)
 	if !usable {
 		return
@@ -311,7 +311,7 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 }
 
 // observeOldest records the offset and timestamp of the log's oldest record, unless that record has since been deleted.
-func (p *Partition) observeOldest(r model.Read[model.Stamped]) {
+func (p *Partition) observeOldest(r model.Read[model.OffsetAndTimestamp]) {
 	oldest, ok := r.Get()
 	if start, known := p.log.StartRead().Get(); !ok || !known || oldest.Offset < start {
 		return

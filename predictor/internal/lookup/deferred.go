@@ -303,7 +303,7 @@ func nextForOldestSegment(l *history.Log, b *segments.Bases, now model.Instant) 
 		return 0, false
 	}
 	oldest, dated := l.Times().FirstPoint()
-	return t, dated && retention.Expiry(oldest.Stamp, l.Settings().RetentionMs) <= now
+	return t, dated && retention.Expiry(oldest.Timestamp, l.Settings().RetentionMs) <= now
 }
 
 // guessRecent returns a timestamp to look up on the assumption that the record at goal.offset has just been written.
@@ -330,5 +330,5 @@ func postdated(l *history.Log) bool {
 	if firstPollAt, firstEnd, _ := l.HighWatermarks().First(); int64(newest.Offset) < firstEnd {
 		arrivedBy, arrivalKnown = firstPollAt, true
 	}
-	return dated && arrivalKnown && newest.Stamp > arrivedBy.Add(l.Poll())
+	return dated && arrivalKnown && newest.Timestamp > arrivedBy.Add(l.Poll())
 }

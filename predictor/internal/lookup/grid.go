@@ -30,7 +30,7 @@ func nextGridPoint(l *history.Log) (model.Instant, bool) {
 func gridStep(l *history.Log) model.Millis {
 	oldest, _ := l.Times().FirstPoint()
 	newest, _ := l.Times().Head()
-	span := max(history.Lookback(l), newest.Stamp.Sub(oldest.Stamp))
+	span := max(history.Lookback(l), newest.Timestamp.Sub(oldest.Timestamp))
 	return max(span/gridDivisor, minGapPolls*l.Poll())
 }
 
@@ -50,8 +50,8 @@ func widestGap(l *history.Log) (from model.Instant, width model.Millis) {
 		// below is an upper bound on the timestamps of the records that existed at the first poll.
 		_, below := l.Times().Newest(model.Offset(firstEnd - 1))
 		gapEnd := min(firstPollAt, below.Or(firstPollAt))
-		if gap := gapEnd.Sub(newest.Stamp); gap > width {
-			return newest.Stamp, gap
+		if gap := gapEnd.Sub(newest.Timestamp); gap > width {
+			return newest.Timestamp, gap
 		}
 	}
 	return from, width

@@ -22,11 +22,11 @@ func (p *Planner) DateByPolls(l *history.Log, now model.Instant) {
 	newest, dated := l.Times().Head()
 	p.newestIsCurrent = dated && (p.newestIsCurrent || hadCurrentTime(l, newest))
 	trusted := max(trustedPolls*l.Poll(), set.RetentionMs/trustedDivisor)
-	p.byPolls = p.newestIsCurrent && now.Sub(newest.Stamp) <= trusted && !p.SlowestLags(l, now)
+	p.byPolls = p.newestIsCurrent && now.Sub(newest.Timestamp) <= trusted && !p.SlowestLags(l, now)
 }
 
 // hadCurrentTime reports whether a record's timestamp is close to the poll that first found it.
-func hadCurrentTime(l *history.Log, record model.Stamped) bool {
+func hadCurrentTime(l *history.Log, record model.OffsetAndTimestamp) bool {
 	seenAt, seen := l.SeenAt(record.Offset)
 	slack := l.Poll() / 2
 	recent := currentPolls*l.Poll() + slack
@@ -36,7 +36,7 @@ func hadCurrentTime(l *history.Log, record model.Stamped) bool {
 		perMs, _ := l.HighWatermarks().Rate(recent)
 		seen = seen && float64(firstEnd-int64(record.Offset)) <= perMs*float64(recent)
 	}
-	return seen && seenAt.Add(-recent) <= record.Stamp && record.Stamp <= seenAt.Add(slack)
+	return seen && seenAt.Add(-recent) <= record.Timestamp && record.Timestamp <= seenAt.Add(slack)
 }
 
 // TimestampByPolls returns a time shortly before an offset arrived, or a later known timestamp. It fails unless DateByPolls

@@ -171,9 +171,9 @@ func NextForFutureRecord(l *history.Log, now model.Instant) (model.Instant, bool
 
 // Learn adds a lookup result to the log's known timestamps, and reports whether it was usable. polled is when the
 // last poll began.
-func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAnswer, polled model.Instant) bool {
+func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.LookupResult, polled model.Instant) bool {
 	if p.tiered != nil && a.Found && a.Offset <= l.Start() {
-		p.tiered.startTime = model.Known(a.Stamp)
+		p.tiered.startTime = model.Known(a.Timestamp)
 	}
 	if !l.HasOffsets() {
 		return false
@@ -221,10 +221,10 @@ func (p *Planner) keepTargets(l *history.Log, b *segments.Bases, now model.Insta
 // followsDeletion reports whether a lookup of the timestamp a.At has skipped a known record that it should have
 // returned. That record must have been deleted since the log start offset was read, and the result would be mistaken
 // for a segment roll. In a compacted log such gaps are normal, and the function returns false.
-func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
+func followsDeletion(l *history.Log, a model.LookupResult) bool {
 	// Protector returns the last record at or before the given offset whose timestamp is known.
 	before, ok := l.Times().Protector(a.Offset - 1)
-	return ok && before.Stamp >= a.At && !l.Settings().Policy.Compacts()
+	return ok && before.Timestamp >= a.At && !l.Settings().Policy.Compacts()
 }
 
 // targets returns an iterator over the offsets whose timestamps a forecast needs. yieldTargets lists them.

@@ -115,11 +115,11 @@ func (t *tiered) guessLowerBound(l *history.Log, o model.Offset, now model.Insta
 
 // learn adds the result of a timestamp lookup on a tiered log to the log's known timestamps. The result may be several
 // polls old. a.At is the timestamp that was looked up, and a.Asked is when the request was sent.
-func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnswer) {
+func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.LookupResult) {
 	t.results++
 	if a.At == oldestRecord {
 		t.oldestAt = model.Known(l.Start())
-		l.Times().LearnOldest(a.Stamped)
+		l.Times().LearnOldest(a.OffsetAndTimestamp)
 		est.ObserveOldest(l)
 		return
 	}

@@ -185,7 +185,7 @@ func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant)
 	case q.commit.Seen(): // This process fetched the previous offset itself, at q.readAt.
 		q.commit.Observe(commit, isNew, q.readAt, readAt)
 	default: // The previous offset comes from a checkpoint.
-		q.commit.Resume(commit, q.readAt, readAt)
+		q.commit.Restore(commit, q.readAt, readAt)
 	}
 }
 

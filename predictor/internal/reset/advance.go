@@ -72,9 +72,9 @@ func (a *advance) explainedBySpeedUp(progress Step, r Reading) bool {
 	// A group that has read its old backlog, and at least half of what was produced since the jump, may be limited by
 	// the producers. Its true speed may then be higher than progress shows.
 	hasReadBacklog := r.Committed >= a.before.End
-	keepsPace := hasReadBacklog && progress.Offsets >= (r.End-a.after.End)/2
+	keepsUp := hasReadBacklog && progress.Offsets >= (r.End-a.after.End)/2
 	readableAtNewRate := inferredJumpFactor * progress.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
-	return keepsPace || float64(a.after.Committed-a.from) <= readableAtNewRate
+	return keepsUp || float64(a.after.Committed-a.from) <= readableAtNewRate
 }
 
 // spedUp reports whether the group's progress since the advance is clearly faster than it was before.

@@ -16,11 +16,11 @@ import (
 // later bases are only interpolated, until a ListOffsets lookup of the timestamp pendingAt locates the next one. If the
 // list is not empty, its first base is settled and is at or below the log start offset.
 type Bases struct {
-	offsets             []model.Offset // offsets are the bases, ascending.
-	rolls               []roll         // rolls are the records that rolled a segment by segment.ms, ascending.
-	oldest              model.Stamped  // oldest is the first segment's first record, even if it has been deleted.
-	pendingAt           model.Instant  // If pending, looking up this timestamp locates the next segment base.
-	settled             int32          // The first settled bases need no further timestamp lookup.
+	offsets             []model.Offset           // offsets are the bases, ascending.
+	rolls               []roll                   // rolls are the records that rolled a segment by segment.ms, ascending.
+	oldest              model.OffsetAndTimestamp // oldest is the first segment's first record, even if it has been deleted.
+	pendingAt           model.Instant            // If pending, looking up this timestamp locates the next segment base.
+	settled             int32                    // The first settled bases need no further timestamp lookup.
 	pending             bool
 	fromFiles           bool // All bases were read from the leader's segment files.
 	exact               bool // A segment certainly begins at the first base.
@@ -105,11 +105,11 @@ func (b *Bases) NearBase(o model.Offset) bool {
 
 // RollAt returns the first record with a timestamp at or after threshold, if a lookup of exactly that timestamp has
 // found a record that began a new segment because of segment.ms. Otherwise it returns false.
-func (b *Bases) RollAt(threshold model.Instant) (model.Stamped, bool) {
+func (b *Bases) RollAt(threshold model.Instant) (model.OffsetAndTimestamp, bool) {
 	if i, found := b.findRoll(threshold); found {
-		return model.Stamped{Offset: b.rolls[i].offset, Stamp: b.rolls[i].timestamp, Found: true}, true
+		return model.OffsetAndTimestamp{Offset: b.rolls[i].offset, Timestamp: b.rolls[i].timestamp, Found: true}, true
 	}
-	return model.Stamped{}, false
+	return model.OffsetAndTimestamp{}, false
 }
 
 // findRoll searches the records that began a segment because of segment.ms for the one that a lookup of the timestamp
@@ -147,7 +147,7 @@ func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
 // order. If that record was deleted before it was looked up, the timestamp of the oldest known record is returned.
 func (b *Bases) FirstTimestamp(times *curve.TimeCurve, base model.Offset) (model.Instant, bool) {
 	if b.oldest.Found && b.oldest.Offset == base { // b.oldest stays known even after that record is deleted.
-		return b.oldest.Stamp, true
+		return b.oldest.Timestamp, true
 	}
 	if at, ok := b.rollTimestamp(base); ok {
 		return at, true
@@ -156,7 +156,7 @@ func (b *Bases) FirstTimestamp(times *curve.TimeCurve, base model.Offset) (model
 	if !ok {
 		record, ok = times.FirstPoint()
 	}
-	return record.Stamp, ok
+	return record.Timestamp, ok
 }
 
 // restart replaces all bases with the given base.
@@ -216,7 +216,7 @@ func (b *Bases) rememberFirstRecord(times *curve.TimeCurve) {
 		if !found {
 			return
 		}
-		first = model.Stamped{Offset: base, Stamp: timestamp, Found: true}
+		first = model.OffsetAndTimestamp{Offset: base, Timestamp: timestamp, Found: true}
 	}
 	if b.lacksFirstTimestamp && !b.fromFiles {
 		b.truncate(1)

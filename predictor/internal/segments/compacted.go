@@ -12,13 +12,13 @@ import (
 //
 // A partition's Compacted is nil until WithOldest has recorded the log's first record. All methods accept nil.
 type Compacted struct {
-	span    model.Millis  // span is a moving average of the time that a deleted segment covered.
-	samples int           // samples counts the deletions in that average, up to maxMergedSamples.
-	oldest  model.Stamped // oldest is the first record that the log cleaner has left.
+	span    model.Millis             // span is a moving average of the time that a deleted segment covered.
+	samples int                      // samples counts the deletions in that average, up to maxMergedSamples.
+	oldest  model.OffsetAndTimestamp // oldest is the first record that the log cleaner has left.
 }
 
 // WithOldest records r as the first record that the log cleaner has left. It returns c, or a new Compacted if c is nil.
-func (c *Compacted) WithOldest(r model.Stamped) *Compacted {
+func (c *Compacted) WithOldest(r model.OffsetAndTimestamp) *Compacted {
 	if c == nil {
 		c = &Compacted{}
 	}
@@ -35,9 +35,9 @@ func (c *Compacted) ObserveAdvance(l *history.Log, now model.Instant) {
 	newest, _ := history.LargestTimestamp(l, now)
 	firstDeleted, hasFirst := l.Times().FirstPoint()
 	lastDeletedAt, hasLast := l.Times().Estimate(l.Start()-1, l.End(), newest)
-	if hasFirst && hasLast && lastDeletedAt > firstDeleted.Stamp {
+	if hasFirst && hasLast && lastDeletedAt > firstDeleted.Timestamp {
 		c.samples = min(c.samples+1, maxMergedSamples)
-		c.span += (lastDeletedAt.Sub(firstDeleted.Stamp) - c.span) / model.Millis(c.samples)
+		c.span += (lastDeletedAt.Sub(firstDeleted.Timestamp) - c.span) / model.Millis(c.samples)
 	}
 }
 
@@ -60,5 +60,5 @@ func (c *Compacted) FirstSurvivorTimestamp(l *history.Log, o model.Offset) (mode
 	if deletedSince || o >= c.oldest.Offset {
 		return 0, false
 	}
-	return c.oldest.Stamp, true
+	return c.oldest.Timestamp, true
 }

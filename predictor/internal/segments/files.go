@@ -30,7 +30,7 @@ func (f Files) Load(r *model.LocalReplica) Files {
 	newest := model.Instant(math.MinInt64)
 	for _, segment := range r.Segments {
 		after -= segment.Size
-		newest = max(newest, segment.Stamp())
+		newest = max(newest, segment.LargestTimestamp())
 		f = append(f, File{Base: segment.Base, Size: segment.Size, After: after, Newest: newest})
 	}
 	return f

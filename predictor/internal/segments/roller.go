@@ -104,7 +104,7 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 		return 0, false
 	default: // Timestamp lookups have found the exact offset at which the next segment begins.
 		if record, ok := times.FirstSince(threshold); ok && record.Offset == next {
-			r.bases.addRoll(roll{threshold: threshold, offset: next, timestamp: record.Stamp})
+			r.bases.addRoll(roll{threshold: threshold, offset: next, timestamp: record.Timestamp})
 		}
 	}
 	if full {
@@ -117,8 +117,8 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 // it assumes that records arrived evenly until the log reached offset end at r.now.
 func (r *roller) offsetAt(t model.Instant, end model.Offset) model.Offset {
 	o, interpolated := r.log.Times().Reached(t)
-	if head, known := r.log.Times().Head(); !interpolated && known && r.now > head.Stamp {
-		share := float64(t.Sub(head.Stamp)) / float64(r.now.Sub(head.Stamp))
+	if head, known := r.log.Times().Head(); !interpolated && known && r.now > head.Timestamp {
+		share := float64(t.Sub(head.Timestamp)) / float64(r.now.Sub(head.Timestamp))
 		o = float64(head.Offset) + share*float64(end-head.Offset)
 	}
 	return model.Offset(math.Ceil(o))

@@ -11,9 +11,9 @@ import (
 // like retention. The next size read shows whether they were DeleteRecords instead, which does not shrink the log on
 // disk at once.
 type unverifiedAdvance struct {
-	base   model.Offset  // base is the estimated base of the segment in which the first such deletion ended.
-	exact  bool          // A segment certainly began at base.
-	oldest model.Stamped // oldest is the first segment's first record, as known before the deletions.
+	base   model.Offset             // base is the estimated base of the segment in which the first such deletion ended.
+	exact  bool                     // A segment certainly began at base.
+	oldest model.OffsetAndTimestamp // oldest is the first segment's first record, as known before the deletions.
 	// expired says that all deleted records were certainly older than retention.ms. The deletion was then most likely
 	// made by retention and not by DeleteRecords.
 	expired bool
@@ -159,7 +159,7 @@ func (e *Estimator) findFirstBase(l *history.Log, size model.SizeRead) {
 	startReadAt, _ := l.StartRead().At()
 	mirroredOffset := 2*size.LogStart - first.Offset
 	if mirrored, ok := l.Times().Estimate(mirroredOffset, size.EndAfter, startReadAt); ok {
-		first.Stamp = first.Stamp.Add(-max(0, mirrored.Sub(first.Stamp)))
+		first.Timestamp = first.Timestamp.Add(-max(0, mirrored.Sub(first.Timestamp)))
 	}
 	b.restart(first.Offset)
 	b.exact = false

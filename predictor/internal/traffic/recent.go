@@ -87,7 +87,7 @@ func datedPeriods(l *history.Log, add func(period)) {
 	if !dated || !sized {
 		return
 	}
-	from := oldest.Stamp
+	from := oldest.Timestamp
 	for i := range model.Offset(datedPieces) {
 		offset := oldest.Offset + (end-oldest.Offset)*i/datedPieces
 		at, _ := l.Times().Estimate(offset, end, firstReadAt)

@@ -27,7 +27,7 @@ func newSeries(l *history.Log) series {
 	firstReadAt, firstTotal, _ := l.AppendedBytes().First()
 	from := firstReadAt
 	if oldest, ok := history.OldestDated(l, firstReadAt); ok {
-		from = oldest.Stamp
+		from = oldest.Timestamp
 	}
 	span := max(history.Lookback(l), firstReadAt.Sub(from))
 	s := series{step: min(max(span/minSteps, l.Poll()), baseStep), totals: make([]float32, 0, maxSteps)}

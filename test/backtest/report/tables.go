@@ -222,6 +222,6 @@ func (p *document) breaks(h *score.Half) {
 func causeName(c track.Cause) string {
 	return map[track.Cause]string{
 		track.ConfigChanged: "settings changed", track.RecordsDeleted: "DeleteRecords", track.Recreated: "re-created", track.Failover: "failover",
-		track.ProducerStopped: "producer stopped", track.Backfill: "backfill", track.FutureStamp: "future timestamp", track.Reset: "reset",
+		track.ProducerStopped: "producer stopped", track.Backfill: "backfill", track.FutureTimestamp: "future timestamp", track.Reset: "reset",
 	}[c]
 }

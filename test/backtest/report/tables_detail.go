@@ -34,8 +34,8 @@ func intervalRow(name string, s *score.Sheet) []string {
 		return nil
 	}
 	row, measured := []string{name}, false
-	for when := range s.Bands {
-		b := s.Bands[when][ours]
+	for when := range s.Intervals {
+		b := s.Intervals[when][ours]
 		measured = measured || b.Coverage.Known()
 		row = append(row, format(percent).limits(b.Coverage), format(percent).value(b.Width), format(percent).value(b.Unlimited))
 	}
@@ -107,7 +107,7 @@ func (p *document) exporterOnly(h *score.Half) {
 	for _, rule := range rules(h) {
 		s := &h.ByRule[rule]
 		rows = append(rows, []string{
-			ruleName(rule), strconv.Itoa(s.Episodes), format(number).limits(s.Cold.Sound), format(number).limits(s.Cold.Estimate), format(number).limits(s.Cold.Phaseless), format(percent).value(s.Cold.Failed),
+			ruleName(rule), strconv.Itoa(s.Episodes), format(number).limits(s.Cold.Sound), format(number).limits(s.Cold.Estimate), format(number).limits(s.Cold.WithoutTiming), format(percent).value(s.Cold.Failed),
 			format(percent).limits(s.States), format(percent).limits(s.Lost.Exact), format(percent).limits(s.Lost.Off), format(micros).value(s.Cost),
 		})
 	}

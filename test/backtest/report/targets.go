@@ -127,10 +127,10 @@ func lossP90(when int) score.Of {
 }
 
 func coverage(when int) score.Of {
-	return func(s *score.Sheet, player int) score.Figure { return s.Bands[when][player].Coverage }
+	return func(s *score.Sheet, player int) score.Figure { return s.Intervals[when][player].Coverage }
 }
 
-func width(s *score.Sheet, player int) score.Figure         { return s.Bands[score.Mid][player].Width }
+func width(s *score.Sheet, player int) score.Figure         { return s.Intervals[score.Mid][player].Width }
 func tightOnceWarm(s *score.Sheet, player int) score.Figure { return s.Floors[player].Warm }
 
 // skill returns a target for the exporter's Brier skill over the baseline named over. A family in which the two tie is

@@ -17,7 +17,7 @@ type floorTally struct {
 	labelled     int64         // The floors whose true deletion time is known.
 	late         int64         // The late floors that nothing excuses.
 	excused      [causes]int64 // The late floors that an unpredictable event excuses, by its cause.
-	surged       int64         // The floors that were late because traffic exceeded Ceiling.
+	surged       int64         // The floors that were late because traffic exceeded AssumedPeakFactor.
 	worst        float64       // The largest unexcused lateness, as a fraction of the retention.
 	at           model.Instant // The time of the poll with the worst floor.
 }
@@ -121,22 +121,22 @@ func (tr *trackScorer) excuse(from, until model.Instant) (track.Cause, bool) {
 			if tr.t.Rule != track.ByTime {
 				return e.Cause, true
 			}
-		case track.ProducerStopped, track.FutureStamp, track.Reset:
+		case track.ProducerStopped, track.FutureTimestamp, track.Reset:
 			// These cannot bring a deletion forward.
 		}
 	}
 	return 0, false
 }
 
-// Ceiling is what the floor assumes under retention.bytes: no poll interval brings more than this multiple of the
+// AssumedPeakFactor is what the floor assumes under retention.bytes: no poll interval brings more than this multiple of the
 // previous peak of traffic.
-const Ceiling = 1.5
+const AssumedPeakFactor = 1.5
 
-// surged reports whether the topic has retention.bytes, and its traffic exceeded Ceiling between the poll and the
+// surged reports whether the topic has retention.bytes, and its traffic exceeded AssumedPeakFactor between the poll and the
 // deletion.
 func (tr *trackScorer) surged(p *track.Poll) bool {
 	surge, ok := p.Surge.Get()
-	return ok && surge > Ceiling && tr.t.Rule != track.ByTime
+	return ok && surge > AssumedPeakFactor && tr.t.Rule != track.ByTime
 }
 
 // readAt returns when the oldest input of a player's floor at poll i was read. The player could not know of any event

@@ -48,7 +48,7 @@ func TestFloor(t *testing.T) {
 		{"a change after", floorAt(16 * hour), event(track.ConfigChanged, 10*hour+1), 1, 1, 0, 0.25, -1},
 		{"a failover after the inputs were read", with(floorAt(16*hour), func(p *track.Poll) { p.Said.InputsAt = in(-minute) }), event(track.Failover, 0), 1, 0, track.Failover, 0, -1},
 		{"a producer that stops is no excuse", floorAt(16 * hour), event(track.ProducerStopped, hour), 1, 1, 0, 0.25, -1},
-		{"a future timestamp is no excuse", floorAt(16 * hour), event(track.FutureStamp, hour), 1, 1, 0, 0.25, -1},
+		{"a future timestamp is no excuse", floorAt(16 * hour), event(track.FutureTimestamp, hour), 1, 1, 0, 0.25, -1},
 		{"a reset is no excuse", floorAt(16 * hour), event(track.Reset, hour), 1, 1, 0, 0.25, -1},
 		{"a backfill is no excuse by time", floorAt(16 * hour), event(track.Backfill, hour), 1, 1, 0, 0.25, -1},
 		{"a backfill is an excuse by size", floorAt(16 * hour), func(t *track.Track) { event(track.Backfill, hour)(t); t.Rule = track.BySize }, 1, 0, track.Backfill, 0, -1},

@@ -11,13 +11,13 @@ type Sheet struct {
 	Never []Figure
 	Brier [horizons][]Figure
 	// Skill is 1 minus the ratio of the exporter's Brier score to the player's.
-	Skill  [horizons][]Figure
-	Bands  [Far + 1][]Band
-	Floors []Floor
-	Pages  []Pages
-	States Figure // The fraction of polls at which the exporter's state was correct.
-	Lost   LostCount
-	Cold   ColdStart
+	Skill     [horizons][]Figure
+	Intervals [Far + 1][]Interval
+	Floors    []Floor
+	Pages     []Pages
+	States    Figure // The fraction of polls at which the exporter's state was correct.
+	Lost      LostCount
+	Cold      ColdStart
 	// Cost is the time per forecast in milliseconds.
 	Cost Figure
 }
@@ -29,8 +29,8 @@ type Errors struct {
 	Mean, P99   Figure // These are in intervals of the retention check, and are known only in Sheet.Deadline.
 }
 
-// Band scores the 90% prediction interval.
-type Band struct {
+// Interval scores the 90% prediction interval.
+type Interval struct {
 	Coverage  Figure // The fraction of intervals that contain the true loss time.
 	Unlimited Figure // The fraction of intervals without an upper bound.
 	Width     Figure // The median width of the intervals, relative to the true time left.
@@ -49,9 +49,9 @@ type ColdStart struct {
 	// Estimate is the median number of polls until the error of the deletion time is at most twice the mean error in
 	// the Warm bucket.
 	Estimate Figure
-	// Phaseless is the median number of polls until that error is at most half an interval of the retention check.
+	// WithoutTiming is the median number of polls until that error is at most half an interval of the retention check.
 	// That is twice the mean error that remains until a deletion reveals the timing of the checks.
-	Phaseless Figure
+	WithoutTiming Figure
 	// Failed is the fraction of starts whose first 40 polls have no correct floor, or no deletion time that is good
 	// enough for Estimate.
 	Failed Figure
@@ -75,7 +75,7 @@ func fill(j job, players []Player, seed int64) Sheet {
 		sheet.Brier[i], sheet.Skill[i] = make([]Figure, len(players)), make([]Figure, len(players))
 	}
 	for w := range sheet.Loss {
-		sheet.Loss[w], sheet.Bands[w] = make([]Errors, len(players)), make([]Band, len(players))
+		sheet.Loss[w], sheet.Intervals[w] = make([]Errors, len(players)), make([]Interval, len(players))
 	}
 	sheet.Never, sheet.Pages = make([]Figure, len(players)), make([]Pages, len(players))
 	for i := range players {
@@ -97,7 +97,7 @@ func (sheet *Sheet) player(s *sample, i int, p *Player) {
 	if p.Estimates {
 		for w := range sheet.Loss {
 			sheet.Loss[w][i] = s.errors(loss, w, i)
-			sheet.Bands[w][i] = s.interval(w, i)
+			sheet.Intervals[w][i] = s.interval(w, i)
 		}
 		sheet.Never[i] = s.share(func(e *episode) fraction { return e.never[i] })
 		for h := range sheet.Brier {
@@ -160,9 +160,9 @@ func total(values []float32) fraction {
 	return p
 }
 
-func (s *sample) interval(bucket, player int) Band {
+func (s *sample) interval(bucket, player int) Interval {
 	of := func(e *episode) *cell { return e.cell(interval, bucket, player) }
-	return Band{
+	return Interval{
 		Coverage: s.share(func(e *episode) fraction { return total(of(e).a) }),
 		Unlimited: s.share(func(e *episode) fraction {
 			p := fraction{}
@@ -187,7 +187,7 @@ func (s *sample) cold(good float64) ColdStart {
 	if good > 0 {
 		c.Estimate = within(good)
 	}
-	c.Phaseless = within(0.5)
+	c.WithoutTiming = within(0.5)
 	c.Failed = s.share(func(e *episode) fraction {
 		if !e.cold.scored {
 			return fraction{}

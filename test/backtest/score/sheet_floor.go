@@ -16,7 +16,7 @@ type Floor struct {
 	Worst    float64 // The largest unexcused lateness, as a fraction of the retention.
 	// Excused counts the late floors that an unpredictable event excuses, by its cause.
 	Excused [causes]int64
-	Surged  int64 // The floors that were late because traffic exceeded Ceiling.
+	Surged  int64 // The floors that were late because traffic exceeded AssumedPeakFactor.
 	// Limit is the 95% upper confidence limit of the fraction of Broken episodes.
 	Limit float64
 	Tight Figure // The median tightness.
@@ -32,7 +32,7 @@ type Floor struct {
 func Causes() []track.Cause {
 	return []track.Cause{
 		track.ConfigChanged, track.RecordsDeleted, track.Recreated, track.Failover,
-		track.ProducerStopped, track.Backfill, track.FutureStamp, track.Reset,
+		track.ProducerStopped, track.Backfill, track.FutureTimestamp, track.Reset,
 	}
 }
 

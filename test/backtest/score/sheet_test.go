@@ -57,7 +57,7 @@ func TestColdStart(t *testing.T) {
 	is(t, "sound", s.Cold.Sound, 2)
 	is(t, "estimate", s.Cold.Estimate, 3)
 	is(t, "failed", s.Cold.Failed, 0)
-	is(t, "within half a check", sheetOf(begins(-1, 30, 12, 0.5, 0.6)).Cold.Phaseless, 4)
+	is(t, "within half a check", sheetOf(begins(-1, 30, 12, 0.5, 0.6)).Cold.WithoutTiming, 4)
 	is(t, "estimate within twice", sheetOf(begins(-1, 24, 12, 12, 12)).Cold.Estimate, 2)
 	is(t, "neither", sheetOf(begins(-1, 30, 0, 0, 30), begins(-1, -1, -1, -1, -1)).Cold.Failed, 0.5)
 

@@ -2,7 +2,7 @@ package sim
 
 import "kafka-retention-exporter/model"
 
-// This file mirrors how the collector defers reads of log starts and sizes (model.Attention).
+// This file mirrors how the collector defers reads of log starts and sizes (model.ReadSchedule).
 
 // sizeDue reports whether this poll reads the log's size. The size is read periodically, and under retention.bytes
 // whenever the predictor needs it.
@@ -10,7 +10,7 @@ func (e *exporter) sizeDue(w *world) bool {
 	if e.sizedAt == 0 || w.now.Sub(e.sizedAt) >= sizesEvery {
 		return true
 	}
-	return sizeLimited(w) && !e.readSchedule.SizeRests(key, e.clock(w))
+	return sizeLimited(w) && !e.readSchedule.DefersSize(key, e.clock(w))
 }
 
 func sizeLimited(w *world) bool {
@@ -29,7 +29,7 @@ func (e *exporter) sizeAfterMove(w *world, start model.Offset) bool {
 func (e *exporter) readStart(w *world, part *model.Partition, sizing bool) bool {
 	_, readBefore := part.LogStart.Get()
 	needed := !readBefore || sizing || e.rereadStart
-	if !needed && e.readSchedule.LogStartRests(key, e.clock(w)) {
+	if !needed && e.readSchedule.DefersLogStart(key, e.clock(w)) {
 		return false
 	}
 	if !e.succeeds() {

@@ -68,7 +68,7 @@ type exporter struct {
 	onOffsetFetch func(read bool)          // Each attempt to read the committed offsets calls this with its success.
 	sized         model.Maybe[model.Bytes] // The bytes ever produced; known only if this poll read the size.
 	seen          track.Seen               // What this poll gives the baseline rules.
-	readSchedule  model.Attention          // The reads that the predictor allows to be deferred.
+	readSchedule  model.ReadSchedule       // The reads that the predictor allows to be deferred.
 	rereadStart   bool                     // The log start must not be deferred until a read of it succeeds.
 }
 
@@ -103,7 +103,7 @@ func (e *exporter) start(w *world) {
 	e.configAt = 0
 	e.metaAt = 0
 	e.oldestOf = -1
-	e.readSchedule = model.Attention{}
+	e.readSchedule = model.ReadSchedule{}
 	e.rereadStart = false
 }
 
@@ -163,7 +163,7 @@ func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	}
 	result := e.engine.Step(context.Background(), engine.Input{Snapshot: e.read(w, wait), Settings: scaled.Settings(e.plan.Retention)})
 	report := result.Report
-	e.readSchedule = report.Attention
+	e.readSchedule = report.ReadSchedule
 	p = track.Poll{At: started, Fresh: e.coldStart(), Seen: e.baselineInputs(w)}
 	p.Severity = model.Known(string(verdict.SeverityOf(result.Verdicts, groupName, topicName)))
 	p.Deadline = deadlineOf(result.Verdicts)
@@ -203,11 +203,11 @@ func (p timedPredictor) Report(now model.Instant) *forecast.Report {
 }
 
 // lookup is a [engine.LookupFunc] that never fails.
-func (w *world) lookup(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
-	results := make([]model.TimeAnswer, 0, len(batch))
+func (w *world) lookup(_ context.Context, now func() model.Instant, batch []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
+	results := make([]model.LookupResult, 0, len(batch))
 	for _, q := range batch {
 		records, start := w.recordsOf(q.Key)
-		results = append(results, model.TimeAnswer{TimeQuestion: q, Stamped: records.firstSince(q.At, start), Asked: now()})
+		results = append(results, model.LookupResult{TimestampLookup: q, OffsetAndTimestamp: records.firstSince(q.At, start), Asked: now()})
 	}
 	return results, nil
 }

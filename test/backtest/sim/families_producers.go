@@ -130,7 +130,7 @@ func futureTimestamp(d *draw) {
 		ahead = d.duration(0.2, 3)
 	}
 	d.Producer.Extras = []Extra{{At: at, Records: 1, First: at.Add(ahead), Newest: at.Add(ahead)}}
-	d.event(at, track.FutureStamp)
+	d.event(at, track.FutureTimestamp)
 }
 
 // sizeStep makes the records four times larger or smaller from a random time on.

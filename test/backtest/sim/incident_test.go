@@ -33,7 +33,7 @@ func TestIncidentDeletesImmediately(t *testing.T) {
 func TestFailoverAdoptsFollowerLogStart(t *testing.T) {
 	p := plain(reader())
 	p.Check = 30 * minute
-	p.Replicated, p.Phase, p.FollowerPhase = true, minute, 16*minute
+	p.Replicated, p.CheckTiming, p.FollowerCheckTiming = true, minute, 16*minute
 	p.Incidents = []Incident{{At: p.Start.Add(7 * minute), Kind: LeaderChanges}} // after the follower's retention check, before the leader's
 	w := newWorld(p)
 	w.advance(p.Incidents[0].At - 1)

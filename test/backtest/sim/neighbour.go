@@ -68,9 +68,9 @@ func (w *world) checkNeighbours(broker model.BrokerID) {
 func (n *neighbour) check(now model.Instant, since model.Millis) {
 	o := n.log.End()
 	timestamp := now.Add(-model.Millis(n.random.Int63n(int64(since))))
-	write(n.log, now, model.Batch{Base: o, Last: o, Size: neighbourBatch, MaxStamp: timestamp, Stamped: true})
+	write(n.log, now, model.Batch{Base: o, Last: o, Size: neighbourBatch, MaxTimestamp: timestamp, HasTimestamp: true})
 	n.records.add(batch{base: o, last: o, first: timestamp, newest: timestamp, arrived: now}, neighbourBatch)
-	n.log.Pass(now)
+	n.log.CheckRetention(now)
 	n.records.trim(n.log.Start())
 }
 
@@ -78,7 +78,7 @@ func (n *neighbour) check(now model.Instant, since model.Millis) {
 func (e *exporter) readNeighbours(w *world, to map[model.PartitionKey]model.Partition) {
 	now := e.clock(w)
 	for _, n := range w.neighbours {
-		deferred := e.readSchedule.LogStartRests(n.key, now)
+		deferred := e.readSchedule.DefersLogStart(n.key, now)
 		to[n.key] = n.read(e.lastPartitions[n.key], now, e.sized.IsKnown(), deferred)
 	}
 	e.lastPartitions = to

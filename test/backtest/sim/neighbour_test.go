@@ -79,14 +79,14 @@ func TestClockSkewIsLearned(t *testing.T) {
 func (w *world) overlapsCheck(vote [2]model.Millis) bool {
 	check := w.plan.Check
 	begins := model.Millis(w.nextCheck[leaderID]) % check
-	return (begins-vote[0]+check)%check <= vote[1] || (vote[0]-begins+check)%check <= w.plan.PassTakes
+	return (begins-vote[0]+check)%check <= vote[1] || (vote[0]-begins+check)%check <= w.plan.CheckTakes
 }
 
 // votesOf returns the predictor's bounds on the timing of the leader's checks, oldest first.
 func votesOf(e *exporter) [][2]model.Millis {
-	for _, phase := range e.pred.Save().Timings {
-		if phase.Broker == leaderID {
-			return phase.Votes
+	for _, timing := range e.pred.Save().Timings {
+		if timing.Broker == leaderID {
+			return timing.Votes
 		}
 	}
 	return nil

@@ -36,8 +36,8 @@ func (c byteForecast) within(now model.Instant, span model.Millis, most model.By
 // job's past runs. It takes the consumption rate and future traffic from the exporter's forecast,
 // so it has no knowledge of the future.
 func (w *world) oracle(predicted forecast.Forecast, c byteForecast) forecast.Forecast {
-	out := forecast.Forecast{Key: predicted.Key, State: predicted.State, Position: predicted.Position, Floor: predicted.Floor}
-	committed, ok := predicted.Position.Get()
+	out := forecast.Forecast{Key: predicted.Key, State: predicted.State, Committed: predicted.Committed, Floor: predicted.Floor}
+	committed, ok := predicted.Committed.Get()
 	if !ok || committed < w.log.Start() {
 		out.Loss, out.Stopped = predicted.Loss, predicted.Stopped
 		return out
@@ -55,7 +55,7 @@ func (w *world) oracle(predicted forecast.Forecast, c byteForecast) forecast.For
 		return out
 	}
 	if state, _ := predicted.State.Get(); state != forecast.CaughtUp {
-		perSecond, _ := predicted.Inputs.Pace.Get()
+		perSecond, _ := predicted.Inputs.ConsumptionRate.Get()
 		out.Loss = model.Known(due.overtake(w.now, committed, perSecond/1000, w.log.End(), w.rate()))
 	}
 	return out
@@ -74,7 +74,7 @@ func (w *world) floor(committed model.Offset) (at model.Instant, ok bool) {
 	}
 	newest := model.Instant(0)
 	for i, segment := range w.log.Segments() {
-		newest = max(newest, segment.Stamp())
+		newest = max(newest, segment.LargestTimestamp())
 		if model.Upper(w.log.Segments(), i, w.log.End()) > committed {
 			break
 		}
@@ -103,7 +103,7 @@ func (w *world) rate() float64 {
 	if !first.Found {
 		return 0
 	}
-	return float64(end-first.Offset) / float64(max(1, w.now.Sub(max(first.Stamp, w.now.Add(-span)))))
+	return float64(end-first.Offset) / float64(max(1, w.now.Sub(max(first.Timestamp, w.now.Add(-span)))))
 }
 
 // deletions returns when each of the leader's true segments will be deleted, given the traffic forecast c.
@@ -121,7 +121,7 @@ func (w *world) deletions(c byteForecast) deletions {
 	for i := range segments {
 		bytesAfter -= segments[i].Size
 		upper := model.Upper(segments, i, w.log.End())
-		newest := segments[i].Stamp()
+		newest := segments[i].LargestTimestamp()
 		missing := limit - bytesAfter // retention.bytes deletes the segment once this many more bytes have arrived.
 		if i == len(segments)-1 && rate > 0 {
 			// The active segment goes on growing until it rolls.

@@ -32,11 +32,11 @@ type Plan struct {
 	Exporter  Exporter
 	// Replicated adds a follower that runs its own retention checks.
 	Replicated bool
-	// Phase and FollowerPhase are the times from Begin to the first retention check of the leader and the follower.
-	Phase, FollowerPhase model.Millis
-	// PassTakes is the duration of a retention check over all logs. The check reaches this log at a random point.
-	PassTakes model.Millis
-	Tiered    bool
+	// CheckTiming and FollowerCheckTiming are the times from Begin to the first retention check of the leader and the follower.
+	CheckTiming, FollowerCheckTiming model.Millis
+	// CheckTakes is the duration of a retention check over all logs. The check reaches this log at a random point.
+	CheckTakes model.Millis
+	Tiered     bool
 
 	// Begin is when the log is created, Start when the exporter starts, and Watch how long the exporter runs.
 	Begin, Start model.Instant
@@ -116,9 +116,9 @@ func Draw(f Family, o Options, episode int) *Plan {
 func (d *draw) scale(short bool) {
 	d.Retention = []model.Millis{6 * hour, 12 * hour, day, day, day, 2 * day, 3 * day}[d.Intn(7)]
 	d.Check, d.Backoff = 300*second, 15*second
-	d.Phase = model.Millis(d.Int63n(int64(d.Check)))
-	d.FollowerPhase = model.Millis(d.Int63n(int64(d.Check)))
-	d.PassTakes = model.Millis(d.logBetween(20, 2000))
+	d.CheckTiming = model.Millis(d.Int63n(int64(d.Check)))
+	d.FollowerCheckTiming = model.Millis(d.Int63n(int64(d.Check)))
+	d.CheckTakes = model.Millis(d.logBetween(20, 2000))
 	d.Regime = Regime(d.Episode%3 + 1)
 	d.Watch = 3 * d.Retention
 	pollsPerRetention := 2880.0 // That is one poll every 30 s if the retention is a day.

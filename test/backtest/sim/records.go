@@ -113,17 +113,17 @@ func (r *records) trim(start model.Offset) {
 }
 
 // firstSince returns the first record at or after the offset start whose timestamp is at least t, as ListOffsets does.
-func (r *records) firstSince(t model.Instant, start model.Offset) model.Stamped {
+func (r *records) firstSince(t model.Instant, start model.Offset) model.OffsetAndTimestamp {
 	live := r.running[r.from:]
 	i := r.from + sort.Search(len(live), func(i int) bool { return live[i] >= t })
 	if i == len(r.batches) {
-		return model.Stamped{}
+		return model.OffsetAndTimestamp{}
 	}
 	b := r.batches[i]
 	low := max(b.base, start)
 	n := sort.Search(int(b.last-low), func(k int) bool { return b.at(low+model.Offset(k)) >= t })
 	o := low + model.Offset(n)
-	return model.Stamped{Offset: o, Stamp: b.at(o), Found: true}
+	return model.OffsetAndTimestamp{Offset: o, Timestamp: b.at(o), Found: true}
 }
 
 // timestampOf returns the timestamp of the record at an offset. It is unknown if no such record was written.

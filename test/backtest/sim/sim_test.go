@@ -92,7 +92,7 @@ func plain(group Reader) *Plan {
 	const begin = model.Instant(1_700_000_000_000)
 	group.Born, group.Expires = begin, model.Forever
 	return &Plan{
-		Family: "by hand", Retention: hour, Check: minute, Phase: 30 * second, Regime: RolledByTime, Rule: track.ByTime, Settings: s,
+		Family: "by hand", Retention: hour, Check: minute, CheckTiming: 30 * second, Regime: RolledByTime, Rule: track.ByTime, Settings: s,
 		Producer: Producer{Shape: Flat, PerMs: 0.001, Every: 10 * second, Record: 100, Stop: model.Forever},
 		Reader:   group,
 		Exporter: Exporter{Poll: 10 * second},
@@ -212,10 +212,10 @@ func TestFirstSinceMatchesLinearSearch(t *testing.T) {
 	start, end := w.log.Start(), w.log.End()
 	for i := range 50 {
 		at := w.now.Add(-p.Retention / 40 * model.Millis(i))
-		want := model.Stamped{}
+		want := model.OffsetAndTimestamp{}
 		for o := start; o < end; o++ {
 			if timestamp, _ := w.records.timestampOf(o).Get(); timestamp >= at {
-				want = model.Stamped{Offset: o, Stamp: timestamp, Found: true}
+				want = model.OffsetAndTimestamp{Offset: o, Timestamp: timestamp, Found: true}
 				break
 			}
 		}

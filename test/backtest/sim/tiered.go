@@ -15,7 +15,7 @@ func expireRemote(log *model.Log, now model.Instant) {
 	var copies []remote.Segment
 	for i := range segments[:len(segments)-1] {
 		s := segments[i]
-		copies = append(copies, remote.Segment{Base: s.Base, Last: segments[i+1].Base - 1, Size: s.Size, Largest: s.Stamp()})
+		copies = append(copies, remote.Segment{Base: s.Base, Last: segments[i+1].Base - 1, Size: s.Size, Largest: s.LargestTimestamp()})
 	}
 	uploaded := model.Maybe[model.Offset]{}
 	if n := len(copies); n > 0 {
@@ -35,6 +35,6 @@ func dropBelowStart(log *model.Log, now model.Instant) {
 	unlimited := original
 	unlimited.RetentionMs, unlimited.RetentionBytes = -1, -1
 	log.Configure(unlimited)
-	log.Pass(now)
+	log.CheckRetention(now)
 	log.Configure(original)
 }

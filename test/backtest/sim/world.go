@@ -66,10 +66,10 @@ func newWorld(p *Plan) *world {
 		nextCheck: map[model.BrokerID]model.Instant{},
 	}
 	w.log = w.newLog(p.seed(4))
-	w.nextCheck[leaderID] = begin.Add(p.Phase)
+	w.nextCheck[leaderID] = begin.Add(p.CheckTiming)
 	if p.Replicated {
 		w.follower = w.newLog(p.seed(5))
-		w.nextCheck[followerID] = begin.Add(p.FollowerPhase)
+		w.nextCheck[followerID] = begin.Add(p.FollowerCheckTiming)
 	}
 	w.addNeighbours()
 	return w
@@ -139,7 +139,7 @@ func (w *world) produce() {
 // append writes one batch, whose timestamps run from first to newest, to the leader and passes it to the follower.
 func (w *world) append(records model.Offset, bytes model.Bytes, first, newest model.Instant) {
 	base := w.log.End()
-	b := model.Batch{Base: base, Last: base + records - 1, Size: bytes, MaxStamp: newest, Stamped: true}
+	b := model.Batch{Base: base, Last: base + records - 1, Size: bytes, MaxTimestamp: newest, HasTimestamp: true}
 	write(w.log, w.now, b)
 	if w.follower != nil {
 		w.fetch(b)
@@ -161,7 +161,7 @@ func (w *world) fetch(b model.Batch) {
 	if w.unfetched.Size > 0 {
 		b = model.Batch{
 			Base: w.unfetched.Base, Last: b.Last, Size: w.unfetched.Size + b.Size,
-			MaxStamp: max(w.unfetched.MaxStamp, b.MaxStamp), Stamped: true,
+			MaxTimestamp: max(w.unfetched.MaxTimestamp, b.MaxTimestamp), HasTimestamp: true,
 		}
 	}
 	w.unfetched = b
@@ -198,7 +198,7 @@ func (w *world) check() {
 	case w.plan.Settings.Policy.Compacts():
 		w.cleaner.clean(w.log, w.now)
 	default:
-		w.log.Pass(w.now)
+		w.log.CheckRetention(w.now)
 		w.checkNeighbours(w.leader)
 	}
 	w.recordAdvance()
@@ -208,15 +208,15 @@ func (w *world) check() {
 // drawCheckDelay draws when the next check reaches this log. Brokers visit logs in no fixed order,
 // and each deletion takes time.
 func (w *world) drawCheckDelay() {
-	if w.plan.PassTakes > 0 {
-		w.checkDelay = model.Millis(w.random.Int63n(int64(w.plan.PassTakes)))
+	if w.plan.CheckTakes > 0 {
+		w.checkDelay = model.Millis(w.random.Int63n(int64(w.plan.CheckTakes)))
 	}
 }
 
 // checkFollower runs a retention check on the follower and schedules the next.
 func (w *world) checkFollower() {
 	w.nextCheck[w.other()] = w.nextCheck[w.other()].Add(w.plan.Check)
-	w.follower.Pass(w.now)
+	w.follower.CheckRetention(w.now)
 	w.checkNeighbours(w.other())
 }
 

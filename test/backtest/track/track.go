@@ -142,6 +142,6 @@ const (
 	Failover
 	ProducerStopped
 	Backfill
-	FutureStamp
+	FutureTimestamp
 	Reset
 )

@@ -63,7 +63,7 @@ func TestUrgentPartitionsComeFirstAndNoneStarves(t *testing.T) {
 	c.predictor.Observe(c.snapshot(), predictor.Rules{})
 	var got []int32
 	for range 4 {
-		for _, q := range c.predictor.Questions(2) {
+		for _, q := range c.predictor.Lookups(2) {
 			got = append(got, q.Key.Partition)
 		}
 	}
@@ -132,7 +132,7 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 // checkAgainstLog checks the floor and the used ratio against the timestamp of the pair's next record.
 func (c *scripted) checkAgainstLog(f *forecast.Forecast, now model.Instant) {
 	c.t.Helper()
-	o, committed := f.Position.Get()
+	o, committed := f.Committed.Get()
 	if !committed {
 		return
 	}
@@ -151,7 +151,7 @@ func (c *scripted) compare(f, want *forecast.Forecast, now model.Instant) {
 	c.t.Helper()
 	got, expected := min(nearness.Of(*f, now), nearness.Unknown), min(nearness.Of(*want, now), nearness.Unknown) // the last two raise no alert
 	// With deferral, committed offsets are looked up first, so a lag may show sooner.
-	sooner := got < expected && f.Used.IsKnown() && !want.NextStamp.IsKnown()
+	sooner := got < expected && f.Used.IsKnown() && !want.NextTimestamp.IsKnown()
 	// A used ratio is an upper bound, to within a thousandth near the threshold.
 	borderline := min(got, expected) == nearness.Warning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
 		max(f.Used.Or(0), want.Used.Or(0)) > 0.5 && f.Used.Or(1) <= 0.501

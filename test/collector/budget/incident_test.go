@@ -56,7 +56,7 @@ type firstVerdict struct{ used, timestamp, stopped, loss, warning int }
 
 func (v *firstVerdict) observe(f *forecast.Forecast, now model.Instant, poll int) {
 	for first, shown := range map[*int]bool{
-		&v.used: f.Used.IsKnown(), &v.timestamp: f.NextStamp.IsKnown(), &v.stopped: f.Stopped.IsKnown(), &v.loss: f.Loss.IsKnown(),
+		&v.used: f.Used.IsKnown(), &v.timestamp: f.NextTimestamp.IsKnown(), &v.stopped: f.Stopped.IsKnown(), &v.loss: f.Loss.IsKnown(),
 		&v.warning: nearness.Of(*f, now) <= nearness.Warning,
 	} {
 		if shown && *first == 0 {
@@ -164,7 +164,7 @@ func TestLogsNearestToALossAreMappedFirst(t *testing.T) {
 	got := c.run(400)
 	for i := range got.Len() {
 		f := new(got.Pair(i))
-		if off := c.timestampOf(f.Position.Or(0)).Sub(f.NextStamp.Or(0)); off > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
+		if off := c.timestampOf(f.Committed.Or(0)).Sub(f.NextTimestamp.Or(0)); off > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
 			t.Errorf("%v is not mapped after %d lookups: its timestamp is %v early", f.Key, c.lookups[i], off.Duration())
 		}
 	}
@@ -210,8 +210,8 @@ func TestLogsAreMappedBeforeAnyPageIsDue(t *testing.T) {
 	}
 }
 
-// BenchmarkCalmQuestions measures the planning of a poll in which hardly a lookup is due.
-func BenchmarkCalmQuestions(b *testing.B) {
+// BenchmarkCalmLookups measures the planning of a poll in which hardly a lookup is due.
+func BenchmarkCalmLookups(b *testing.B) {
 	c := newBench(b, 10_000, 200)
 	c.run(calmPolls/2 + 1)
 	s := c.snapshot()
@@ -219,7 +219,7 @@ func BenchmarkCalmQuestions(b *testing.B) {
 		b.StopTimer()
 		c.predictor.Observe(s, predictor.Rules{})
 		b.StartTimer()
-		c.predictor.Questions(10_000)
+		c.predictor.Lookups(10_000)
 		c.predictor.CatchUp(10_000)
 	}
 }

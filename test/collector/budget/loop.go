@@ -37,7 +37,7 @@ type lookupRound struct {
 }
 
 // RecordTimes looks up timestamps and records the requests sent.
-func (m *Metered) RecordTimes(ctx context.Context, now func() model.Instant, lookups []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (m *Metered) RecordTimes(ctx context.Context, now func() model.Instant, lookups []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	before := m.Requests()["ListOffsets"]
 	results, problems := m.Collector.RecordTimes(ctx, now, lookups)
 	m.lookupRounds = append(m.lookupRounds, lookupRound{len(m.snapshots), len(lookups), m.Requests()["ListOffsets"] - before})

@@ -82,16 +82,16 @@ func (c *scripted) count(n int) int {
 	return c.total - before
 }
 
-func (c *scripted) lookUp(_ context.Context, _ func() model.Instant, batch []model.TimeQuestion) (results []model.TimeAnswer, _ []model.Problem) {
+func (c *scripted) lookUp(_ context.Context, _ func() model.Instant, batch []model.TimestampLookup) (results []model.LookupResult, _ []model.Problem) {
 	for i, q := range batch {
 		if i > 0 && batch[i-1].Key == q.Key {
 			c.t.Fatalf("%v is in a batch twice", q.Key)
 		}
 		c.lookups[q.Key.Partition]++
 		c.total++
-		result := model.TimeAnswer{TimeQuestion: q, Asked: c.now}
+		result := model.LookupResult{TimestampLookup: q, Asked: c.now}
 		if o := c.offsetAt(q.At); c.timestampOf(o) < c.now {
-			result.Stamped = model.Stamped{Offset: o, Stamp: c.timestampOf(o), Found: true}
+			result.OffsetAndTimestamp = model.OffsetAndTimestamp{Offset: o, Timestamp: c.timestampOf(o), Found: true}
 		}
 		results = append(results, result)
 	}
@@ -111,7 +111,7 @@ func (c *scripted) snapshot() *model.Snapshot {
 		key := model.PartitionKey{Topic: "t", Partition: int32(i)}
 		s.Partitions[key] = model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, LogStart: model.ReadAt[model.Offset](0, c.now), End: model.ReadAt(end, c.now),
-			Oldest: model.ReadAt(model.Stamped{Stamp: c.timestampOf(0), Found: true}, c.now),
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: c.timestampOf(0), Found: true}, c.now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(end), EndBefore: end, EndAfter: end, Still: true}, c.now),
 		}
 	}

@@ -62,7 +62,7 @@ func TestEachKindOfGroup(t *testing.T) {
 	standing := awaitAll(ctx, t, w, all, func(s watch.Sight, k kind) bool {
 		f, ok := s.Pair(k.name, k.name)
 		g := s.Snapshot.Groups[k.name]
-		return ok && f.Position.IsKnown() && f.Floor.IsKnown() && g.HasMembers() == k.members && (g.Assigned != nil) == k.assigned
+		return ok && f.Committed.IsKnown() && f.Floor.IsKnown() && g.HasMembers() == k.members && (g.Assigned != nil) == k.assigned
 	})
 	for i, k := range all {
 		t.Run(allKinds()[i].name, func(t *testing.T) { checkStalled(t, standing, k) })
@@ -83,7 +83,7 @@ func TestEachKindOfGroup(t *testing.T) {
 
 func checkStalled(t *testing.T, s watch.Sight, k kind) {
 	f, _ := s.Pair(k.name, k.name)
-	if at, _ := f.Position.Get(); at != kindCommitted {
+	if at, _ := f.Committed.Get(); at != kindCommitted {
 		t.Errorf("committed offset %d", at)
 	}
 	if lag, _ := f.Lag.Get(); lag != kindRecords-kindCommitted {
@@ -100,7 +100,7 @@ func checkStalled(t *testing.T, s watch.Sight, k kind) {
 
 func checkLost(t *testing.T, s watch.Sight, k kind) {
 	f, _ := s.Pair(k.name, k.name)
-	if at, _ := f.Position.Get(); at != kindCommitted || f.LostOffsets != kindLogStart-kindCommitted {
+	if at, _ := f.Committed.Get(); at != kindCommitted || f.LostOffsets != kindLogStart-kindCommitted {
 		t.Errorf("committed offset %d, %d lost", at, f.LostOffsets)
 	}
 }
@@ -113,7 +113,7 @@ func checkFinished(t *testing.T, s watch.Sight, name string) {
 	if lag, _ := f.Lag.Get(); !ok || !known || loss != model.Forever || lag != 0 || f.LostOffsets != 0 {
 		t.Errorf("%+v", f)
 	}
-	start, _ := f.Position.Get()
+	start, _ := f.Committed.Get()
 	t.Logf("reported share start offset %d, log start %d", start, kindLogStart)
 }
 

@@ -159,7 +159,7 @@ func observations(s, files watch.Sight) (out []observation) {
 	local, _ := files.Snapshot.Local.Get()
 	for _, f := range reporttest.Pairs(s.Report) {
 		r := local.Replicas[f.Key.PartitionKey]
-		committed, ok := f.Position.Get()
+		committed, ok := f.Committed.Get()
 		if !ok || r == nil || len(r.Segments) == 0 || committed < r.Segments[0].Base || committed >= r.Segments[len(r.Segments)-1].Base {
 			continue
 		}

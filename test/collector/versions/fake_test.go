@@ -81,7 +81,7 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 			t.Fatalf("problems: %+v", result.Snapshot.Problems)
 		}
 		report = result.Report
-		source.Attend(report.Attention)
+		source.Attend(report.ReadSchedule)
 		time.Sleep(30 * time.Second)
 	}
 	if report.Len() != 4 {

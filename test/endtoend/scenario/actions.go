@@ -20,15 +20,15 @@ type Action struct {
 // Accident is the kind of an event.
 type Accident int
 
-// The kinds of events. PaceChanged and later ones affect a single group.
+// The kinds of events. ConsumptionRateChanged and later ones affect a single group.
 const (
 	RecordsDeleted Accident = iota + 1
 	TopicRecreated
 	TopicConfigured
 	ProducerStopped
 	Backfilled
-	StampedAhead
-	PaceChanged
+	TimestampsMovedAhead
+	ConsumptionRateChanged
 	MembersChanged
 	PositionReset
 )
@@ -96,9 +96,9 @@ func Backfill(records int, oldest, newest time.Duration) Action {
 	}}
 }
 
-// StampAhead appends a record with a future timestamp.
-func StampAhead(by time.Duration) Action {
-	return Action{name: "append a future timestamp", kind: StampedAhead, do: func(ctx context.Context, p *runner) error {
+// TimestampsAhead appends a record with a future timestamp.
+func TimestampsAhead(by time.Duration) Action {
+	return Action{name: "append a future timestamp", kind: TimestampsMovedAhead, do: func(ctx context.Context, p *runner) error {
 		return p.append(ctx, time.Now().Add(by))
 	}}
 }

@@ -19,9 +19,9 @@ func groupAction(name string, a Action, do func(context.Context, *group) error) 
 	return a
 }
 
-// Pace sets a group's consumption rate in records per second. At 0 it stalls but keeps its members.
-func Pace(name string, rate float64) Action {
-	return groupAction(name, Action{name: "set rate of " + name, kind: PaceChanged, resumes: rate > 0}, func(_ context.Context, g *group) error {
+// ConsumeAt sets a group's consumption rate in records per second. At 0 it stalls but keeps its members.
+func ConsumeAt(name string, rate float64) Action {
+	return groupAction(name, Action{name: "set rate of " + name, kind: ConsumptionRateChanged, resumes: rate > 0}, func(_ context.Context, g *group) error {
 		g.setRate(rate)
 		return nil
 	})

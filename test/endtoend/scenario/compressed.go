@@ -45,7 +45,7 @@ func (c randomBuilder) withStoppingGroup(s Scenario, behind, every float64) Scen
 	every = c.jitter(every)
 	for i := range rounds {
 		at := every*float64(i+1) - 0.1
-		s.Events = append(s.Events, Event{c.of(at), Reset(g.Name, true)}, Event{c.of(at), Pace(g.Name, Keep)}, Event{c.of(at + 0.25), Pace(g.Name, 0)})
+		s.Events = append(s.Events, Event{c.of(at), Reset(g.Name, true)}, Event{c.of(at), ConsumeAt(g.Name, Keep)}, Event{c.of(at + 0.25), ConsumeAt(g.Name, 0)})
 	}
 	s.Events = sorted(s.Events)
 	return s
@@ -54,7 +54,7 @@ func (c randomBuilder) withStoppingGroup(s Scenario, behind, every float64) Scen
 // withSlowGroup adds a group that consumes at a fraction of the mean produce rate and resets to the
 // log end after a loss. behind is its initial lag in retentions.
 func (c randomBuilder) withSlowGroup(s Scenario, name string, rate, behind float64) Scenario {
-	return c.with(s, Group{Name: name, Pace: c.rate(c.jitter(rate)), Behind: c.of(c.jitter(behind)), ToEnd: true, Stuck: c.of(1.0 / 15), Loses: true})
+	return c.with(s, Group{Name: name, ConsumptionRate: c.rate(c.jitter(rate)), Behind: c.of(c.jitter(behind)), ToEnd: true, Stuck: c.of(1.0 / 15), Loses: true})
 }
 
 func (c randomBuilder) slowConsumers() []Scenario {
@@ -67,7 +67,7 @@ func (c randomBuilder) slowConsumers() []Scenario {
 	coarse.Configs["internal.segment.bytes"] = strconv.Itoa(int(float64(c.retention/c.every) * recordBytes / 4))
 	fine, coarse = c.withSlowGroup(c.withStoppingGroup(fine, 0.4, 1.4), "slow", 0.6, 0.4), c.withSlowGroup(c.withStoppingGroup(coarse, 0.3, 1.6), "slow", 0.7, 0.3)
 	members := c.with(c.sized("members-size", 0.85), keepingUp(Classic), keepingUp(Consumer),
-		Group{Name: "slow", Kind: Consumer, Pace: c.rate(0.7), Behind: c.of(0.5), Loses: true})
+		Group{Name: "slow", Kind: Consumer, ConsumptionRate: c.rate(0.7), Behind: c.of(0.5), Loses: true})
 	return []Scenario{half, four, most, size, fine, coarse, members}
 }
 
@@ -132,7 +132,7 @@ func (c randomBuilder) transactions() Scenario {
 	s.Producer.Transactional, s.Producer.Every = true, 2*c.every
 	s.Groups = nil
 	s = c.withStoppingGroup(c.with(s, keepingUp(Memberless), keepingUp(Classic)), 0.4, 1.45)
-	return c.with(s, Group{Name: "slow", Pace: c.rate(0.7), Behind: c.of(0.3), ToEnd: true, Loses: true})
+	return c.with(s, Group{Name: "slow", ConsumptionRate: c.rate(0.7), Behind: c.of(0.3), ToEnd: true, Loses: true})
 }
 
 func (c randomBuilder) segments() []Scenario {
@@ -153,7 +153,7 @@ func (c randomBuilder) segments() []Scenario {
 
 func (c randomBuilder) settings() []Scenario {
 	future := c.withStoppingGroup(c.with(c.timed("future"), keepingUp(Memberless)), 0.5, 1.5)
-	future.Events = sorted(append(future.Events, Event{c.of(0.4), StampAhead(c.of(0.4))}))
+	future.Events = sorted(append(future.Events, Event{c.of(0.4), TimestampsAhead(c.of(0.4))}))
 	raised := c.withSlowGroup(c.withStoppingGroup(c.timed("raised"), 0.4, 1.9), "slow", 0.6, 0.4)
 	raised.Events = sorted(append(raised.Events, Event{c.of(0.45), Configure(map[string]string{"retention.ms": millis(c.of(1.4))})}))
 	lowered := c.withSlowGroup(c.withStoppingGroup(c.timed("lowered"), 0.3, 1.4), "slow", 0.6, 0.4)
@@ -167,7 +167,7 @@ func (c randomBuilder) consumerPatterns() []Scenario {
 
 // member returns a healthy group with the given number of members.
 func member(name string, kind Kind, clients int, cooperative bool) Group {
-	return Group{Name: name, Kind: kind, Pace: Keep, Members: clients, Cooperative: cooperative, Healthy: true}
+	return Group{Name: name, Kind: kind, ConsumptionRate: Keep, Members: clients, Cooperative: cooperative, Healthy: true}
 }
 
 func (c randomBuilder) rolling() Scenario {
@@ -196,19 +196,19 @@ func (c randomBuilder) killed() Scenario {
 func (c randomBuilder) stalls() Scenario {
 	quick := c.rate(2.5)
 	s := c.with(c.timed("stalls"),
-		Group{Name: "makes-it", Pace: quick, Healthy: true}, Group{Name: "fails", Pace: quick, Loses: true, ToEnd: true})
+		Group{Name: "makes-it", ConsumptionRate: quick, Healthy: true}, Group{Name: "fails", ConsumptionRate: quick, Loses: true, ToEnd: true})
 	for i := range rounds {
 		at := 0.1 + 1.9*float64(i)
 		s.Events = append(s.Events,
-			Event{c.of(at), Pace("makes-it", 0)}, Event{c.of(at + 0.05), Pace("fails", 0)},
-			Event{c.of(at + 0.65), Pace("makes-it", quick)}, Event{c.of(at + 1.25), Pace("fails", quick)})
+			Event{c.of(at), ConsumeAt("makes-it", 0)}, Event{c.of(at + 0.05), ConsumeAt("fails", 0)},
+			Event{c.of(at + 0.65), ConsumeAt("makes-it", quick)}, Event{c.of(at + 1.25), ConsumeAt("fails", quick)})
 	}
 	return s
 }
 
 // resets has groups that are reset to the log start or end. One of them never consumes.
 func (c randomBuilder) resets() Scenario {
-	s := c.with(c.timed("resets"), Group{Name: "earliest", Pace: c.rate(3), Behind: c.of(0.02)}, Group{Name: "latest", Pace: c.rate(0.4), Behind: c.of(0.2)}, Group{Name: "jumps", Behind: c.of(0.3), Loses: true})
+	s := c.with(c.timed("resets"), Group{Name: "earliest", ConsumptionRate: c.rate(3), Behind: c.of(0.02)}, Group{Name: "latest", ConsumptionRate: c.rate(0.4), Behind: c.of(0.2)}, Group{Name: "jumps", Behind: c.of(0.3), Loses: true})
 	for i := range rounds {
 		at := 0.5 + 1.1*float64(i)
 		s.Events = append(s.Events, Event{c.of(at), Reset("earliest", false)}, Event{c.of(at + 0.1), Reset("latest", true)}, Event{c.of(1.35 * float64(i+1)), Reset("jumps", true)})
@@ -219,10 +219,10 @@ func (c randomBuilder) resets() Scenario {
 
 func (c randomBuilder) longCommits() Scenario {
 	s := c.with(c.timed("long-commits"),
-		Group{Name: "keeps", Pace: Keep, Every: c.of(1.0 / 12)},
-		Group{Name: "slow", Pace: c.rate(c.jitter(0.5)), Every: c.of(1.0 / 20), Behind: c.of(0.4), ToEnd: true, Loses: true},
-		Group{Name: "stalls", Pace: Keep, Every: c.of(1.0 / 20), Loses: true})
-	s.Events = []Event{{c.of(0.25), Pace("stalls", 0)}}
+		Group{Name: "keeps", ConsumptionRate: Keep, Every: c.of(1.0 / 12)},
+		Group{Name: "slow", ConsumptionRate: c.rate(c.jitter(0.5)), Every: c.of(1.0 / 20), Behind: c.of(0.4), ToEnd: true, Loses: true},
+		Group{Name: "stalls", ConsumptionRate: Keep, Every: c.of(1.0 / 20), Loses: true})
+	s.Events = []Event{{c.of(0.25), ConsumeAt("stalls", 0)}}
 	return s
 }
 
@@ -237,8 +237,8 @@ func (c randomBuilder) batches() Scenario {
 		}
 	}
 	return c.with(c.timed("batches"),
-		Group{Name: "on-time", Pace: c.rate(8), Behind: c.of(0.1), Runs: runs(period, 0), Healthy: true},
-		Group{Name: "skips", Pace: c.rate(8), Behind: c.of(0.1), Runs: runs(skipped, 5), ToEnd: true, Loses: true})
+		Group{Name: "on-time", ConsumptionRate: c.rate(8), Behind: c.of(0.1), Runs: runs(period, 0), Healthy: true},
+		Group{Name: "skips", ConsumptionRate: c.rate(8), Behind: c.of(0.1), Runs: runs(skipped, 5), ToEnd: true, Loses: true})
 }
 
 // sorted sorts events by time.

@@ -28,7 +28,7 @@ func (w When) Time() (t time.Time, ok bool) { return w.at, w.known && !w.never }
 type Forecast struct {
 	Pair        Pair
 	MadeAt      time.Time
-	Position    int64 // the committed offset it is based on
+	Committed   int64 // the committed offset it is based on
 	HasPosition bool
 	Floor       When
 	Stopped     When

@@ -23,7 +23,7 @@ type group struct {
 }
 
 func newGroup(p *runner, spec Group, from int64) *group {
-	return &group{runner: p, spec: spec, pair: pairOf(p.spec, spec), rate: spec.Pace, offset: float64(from), received: map[int64]bool{}}
+	return &group{runner: p, spec: spec, pair: pairOf(p.spec, spec), rate: spec.ConsumptionRate, offset: float64(from), received: map[int64]bool{}}
 }
 
 func (g *group) setRate(rate float64) {

@@ -71,7 +71,7 @@ func ScoreOf(r *Record) Score {
 // be the start or the end of its poll.
 func (s *Score) scoreOffset(f *Forecast) {
 	r := s.Record
-	if f.HasPosition && !r.committedAt(f.Position, f.MadeAt.Add(-2*r.PollEvery), f.MadeAt.Add(r.PollEvery)) {
+	if f.HasPosition && !r.committedAt(f.Committed, f.MadeAt.Add(-2*r.PollEvery), f.MadeAt.Add(r.PollEvery)) {
 		s.WrongPosition++
 	}
 }

@@ -13,7 +13,7 @@ func (s *Score) scoreFloors(forecasts []*Forecast) {
 		if !f.HasPosition || !f.Floor.Known() {
 			continue
 		}
-		l := s.Record.deletionOf(f.Position, f.MadeAt)
+		l := s.Record.deletionOf(f.Committed, f.MadeAt)
 		if !l.ok || l.disrupted {
 			continue
 		}
@@ -44,7 +44,7 @@ func (s *Score) scoreStopped(forecasts []*Forecast) {
 	var errors []float64
 	var worst time.Duration
 	for i, f := range forecasts {
-		l := r.deletionOf(f.Position, f.MadeAt)
+		l := r.deletionOf(f.Committed, f.MadeAt)
 		// The first poll may lack an estimate: retention.bytes needs two size reads.
 		if !f.HasPosition || !l.ok || l.disrupted || i == 0 && !f.Stopped.Known() {
 			continue
@@ -66,7 +66,7 @@ func (s *Score) scoreStopped(forecasts []*Forecast) {
 			s.StoppedWrong++
 			if off > worst {
 				worst = off
-				s.StoppedWorst = fmt.Sprintf(": %s at offset %d, %v before its loss, forecast %v", f.State, f.Position, left.Round(time.Millisecond), at.Sub(f.MadeAt).Round(time.Millisecond))
+				s.StoppedWorst = fmt.Sprintf(": %s at offset %d, %v before its loss, forecast %v", f.State, f.Committed, left.Round(time.Millisecond), at.Sub(f.MadeAt).Round(time.Millisecond))
 			}
 		}
 	}
@@ -80,9 +80,9 @@ const baseTolerance = 3
 // accurate reports whether an estimate matches the deletion of the committed offset. Under the size
 // rule, an offset within baseTolerance of a real segment base may be placed on either side of it.
 func (r *Record) accurate(f *Forecast, estimate time.Time) bool {
-	fraction, offsets := stoppedErrorTime, []int64{f.Position}
+	fraction, offsets := stoppedErrorTime, []int64{f.Committed}
 	if r.Scenario.Rule != ByTime {
-		fraction, offsets = stoppedErrorSize, append(offsets, f.Position-baseTolerance, f.Position+baseTolerance)
+		fraction, offsets = stoppedErrorSize, append(offsets, f.Committed-baseTolerance, f.Committed+baseTolerance)
 	}
 	return slices.ContainsFunc(offsets, func(offset int64) bool {
 		l := r.deletionOf(offset, f.MadeAt)

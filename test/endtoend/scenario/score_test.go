@@ -31,7 +31,7 @@ func recordOf(until int, f func(second float64, f *Forecast)) *Record {
 		Check:     time.Second,
 	}
 	for s := range until {
-		one := &Forecast{Pair: r.Pair, MadeAt: at(float64(s)), Position: 10, HasPosition: true}
+		one := &Forecast{Pair: r.Pair, MadeAt: at(float64(s)), Committed: 10, HasPosition: true}
 		if s > 100 {
 			one.State, one.Lost = "lost", 10
 		}
@@ -72,7 +72,7 @@ func TestScore(t *testing.T) {
 		"a loss must be reported":           {recordOf(110, with(func(_ float64, f *Forecast) { f.State = "" })), true, "state lost in 0 of 7"},
 		"a loss must not be reported early": {recordOf(90, with(func(s float64, f *Forecast) { f.State = map[bool]string{true: "lost"}[s > 80] })), false, "state lost in 9 though"},
 		"the count must be right":           {recordOf(110, with(func(s float64, f *Forecast) { f.Lost = 11 })), true, "11 lost, want 10 to 10"},
-		"an uncommitted offset is wrong":    {recordOf(90, with(func(s float64, f *Forecast) { f.Position = 9 })), false, "not committed then"},
+		"an uncommitted offset is wrong":    {recordOf(90, with(func(s float64, f *Forecast) { f.Committed = 9 })), false, "not committed then"},
 		"a pair without forecasts fails":    {&Record{Scenario: Scenario{Rule: ByTime}}, false, "no forecast at all"},
 		"a missing scripted loss fails":     {recordOf(90, perfect), true, "should have made it lose"},
 		"an unscripted loss fails":          {recordOf(110, perfect), false, "should not have made it lose"},

@@ -63,12 +63,12 @@ const (
 
 // Group is a consumer group on the scenario's topic. Its name in the cluster is unique to the scenario.
 type Group struct {
-	Name   string
-	Kind   Kind
-	Behind time.Duration // initial lag in time
-	Pace   float64       // records per second; 0 is stopped, Keep is unlimited
-	Every  time.Duration // commit interval
-	Silent bool          // never commits
+	Name            string
+	Kind            Kind
+	Behind          time.Duration // initial lag in time
+	ConsumptionRate float64       // records per second; 0 is stopped, Keep is unlimited
+	Every           time.Duration // commit interval
+	Silent          bool          // never commits
 	// Members is the number of clients (default 1); one of them owns the partition. Cooperative
 	// selects cooperative rebalancing for a classic group.
 	Members     int

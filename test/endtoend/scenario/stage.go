@@ -160,9 +160,9 @@ func (st *Stage) fill(records []*Record) {
 	}
 }
 
-// Stamp returns the producer's timestamp of a record, which differs from the log's under
+// Timestamp returns the producer's timestamp of a record, which differs from the log's under
 // LogAppendTime. ok is false for an unknown topic or an offset not yet produced.
-func (st *Stage) Stamp(topic string, offset int64) (timestamp time.Time, ok bool) {
+func (st *Stage) Timestamp(topic string, offset int64) (timestamp time.Time, ok bool) {
 	for _, p := range st.runners {
 		if p.spec.Name == topic {
 			return p.history.at(offset)

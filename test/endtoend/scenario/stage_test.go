@@ -93,7 +93,7 @@ func (p *naiveForecaster) one(f scenario.Forecast, s scenario.Scenario, start, o
 		f.Reason = "no_commit"
 		return f
 	}
-	f.Position, f.HasPosition = offset, true
+	f.Committed, f.HasPosition = offset, true
 	if offset < start {
 		f.State = "lost"
 		p.lost[f.Pair] += max(0, start-max(offset, p.counted[s.Name]))
@@ -103,10 +103,10 @@ func (p *naiveForecaster) one(f scenario.Forecast, s scenario.Scenario, start, o
 		f.Floor, f.Stopped, f.Loss = scenario.Never(), scenario.Never(), scenario.Never()
 		return f
 	}
-	timestamp, ok := p.stage.Stamp(s.Name, offset)
+	timestamp, ok := p.stage.Timestamp(s.Name, offset)
 	if !ok {
 		timestamp = f.MadeAt // no lag: assume a record appended now
-		if last, ok := p.stage.Stamp(s.Name, offset-1); ok {
+		if last, ok := p.stage.Timestamp(s.Name, offset-1); ok {
 			timestamp = last
 		}
 	}

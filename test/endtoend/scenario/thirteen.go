@@ -67,7 +67,7 @@ func (b builder) with(s Scenario, groups ...Group) Scenario {
 
 // keepingUp returns a group that consumes everything.
 func keepingUp(kind Kind) Group {
-	return Group{Name: "follower-" + map[Kind]string{Memberless: "memberless", Classic: "classic", Consumer: "consumer"}[kind], Kind: kind, Pace: Keep}
+	return Group{Name: "follower-" + map[Kind]string{Memberless: "memberless", Classic: "classic", Consumer: "consumer"}[kind], Kind: kind, ConsumptionRate: Keep}
 }
 
 // frozen returns a group that never advances.
@@ -77,21 +77,21 @@ func (b builder) frozen(behind float64) Group {
 
 // half returns a group that consumes at half the produce rate and pauses after each loss.
 func (b builder) half(behind float64) Group {
-	return Group{Name: "half", Behind: b.of(behind), Pace: b.rate(0.5), Stuck: b.of(1.0 / 15), Loses: true}
+	return Group{Name: "half", Behind: b.of(behind), ConsumptionRate: b.rate(0.5), Stuck: b.of(1.0 / 15), Loses: true}
 }
 
 func (b builder) stopped() Scenario {
 	left, stalled := keepingUp(Consumer), keepingUp(Classic)
 	left.Name, stalled.Name, left.Loses, stalled.Loses = "left", "stalled", true, true
 	s := b.with(b.timed("stopped"), b.frozen(0.5), left, stalled)
-	s.Events = []Event{{b.of(0.5), Leave("left")}, {b.of(0.7), Pace("stalled", 0)}}
+	s.Events = []Event{{b.of(0.5), Leave("left")}, {b.of(0.7), ConsumeAt("stalled", 0)}}
 	return s
 }
 
 func (b builder) slow() Scenario {
 	return b.with(b.timed("slow"),
 		b.half(0.3),
-		Group{Name: "member", Kind: Classic, Behind: b.of(0.4), Pace: b.rate(0.6), Loses: true})
+		Group{Name: "member", Kind: Classic, Behind: b.of(0.4), ConsumptionRate: b.rate(0.6), Loses: true})
 }
 
 func (b builder) healthy() Scenario {
@@ -142,7 +142,7 @@ func (b builder) appendTime() Scenario {
 	stops := keepingUp(Memberless)
 	stops.Name, stops.Loses = "stops", true
 	s = b.with(s, stops, b.half(0), keepingUp(Consumer))
-	s.Events = []Event{{b.of(0.3), Pace("stops", 0)}}
+	s.Events = []Event{{b.of(0.3), ConsumeAt("stops", 0)}}
 	return s
 }
 
@@ -153,7 +153,7 @@ func (b builder) backfill() Scenario {
 	stops := keepingUp(Memberless)
 	stops.Name, stops.Loses = "stops", true
 	s = b.with(s, b.frozen(0.2), stops, keepingUp(Classic))
-	s.Events = []Event{{b.of(0.5), Backfill(300, b.of(1.5), b.of(0.5))}, {b.of(0.6), Pace("stops", 0)}}
+	s.Events = []Event{{b.of(0.5), Backfill(300, b.of(1.5), b.of(0.5))}, {b.of(0.6), ConsumeAt("stops", 0)}}
 	return s
 }
 

@@ -58,8 +58,8 @@ func oversizedResponse(ctx context.Context, t *testing.T, c *kafkatest.Cluster) 
 			t.Errorf("problems %+v, want one too_large at the offsets stage", p)
 		}
 		checkUnchanged(t, before, s, "reader")
-		if f, _ := s.Pair("reader", "orders"); f.PositionAt != ordersForecast(before, "reader").PositionAt {
-			t.Errorf("the committed offset was not read, but its read time changed to %v", f.PositionAt)
+		if f, _ := s.Pair("reader", "orders"); f.CommittedReadAt != ordersForecast(before, "reader").CommittedReadAt {
+			t.Errorf("the committed offset was not read, but its read time changed to %v", f.CommittedReadAt)
 		}
 		if end, fresh := s.Partition("orders").End.FreshSince(s.Snapshot.Started); !fresh || end != 11 {
 			t.Errorf("end offset is %v (fresh: %t), want a fresh 11", end, fresh)
@@ -69,8 +69,8 @@ func oversizedResponse(ctx context.Context, t *testing.T, c *kafkatest.Cluster) 
 	c.Must(err)
 	c.Must(c.Commit(ctx, "reader", "orders", 0, 6))
 	s := w.Poll(ctx)
-	if f := ordersForecast(s, "reader"); len(s.Snapshot.Problems) > 0 || f.Position != model.Known(model.Offset(6)) {
-		t.Errorf("not recovered: committed offset %v, problems %+v", f.Position, s.Snapshot.Problems)
+	if f := ordersForecast(s, "reader"); len(s.Snapshot.Problems) > 0 || f.Committed != model.Known(model.Offset(6)) {
+		t.Errorf("not recovered: committed offset %v, problems %+v", f.Committed, s.Snapshot.Problems)
 	}
 }
 
@@ -111,9 +111,9 @@ func ordersForecast(s watch.Sight, group string) forecast.Forecast {
 func checkUnchanged(t *testing.T, before, now watch.Sight, group string) {
 	t.Helper()
 	was, is := ordersForecast(before, group), ordersForecast(now, group)
-	if is.Position != was.Position || is.Floor != was.Floor || is.LostOffsets != was.LostOffsets {
+	if is.Committed != was.Committed || is.Floor != was.Floor || is.LostOffsets != was.LostOffsets {
 		t.Errorf("%s was at %v with floor %v and %d lost; now at %v with %v and %d", group,
-			was.Position, was.Floor, was.LostOffsets, is.Position, is.Floor, is.LostOffsets)
+			was.Committed, was.Floor, was.LostOffsets, is.Committed, is.Floor, is.LostOffsets)
 	}
 	if !slices.ContainsFunc(reporttest.Pairs(now.Report), func(f forecast.Forecast) bool { return f.Key.Group == group }) {
 		t.Errorf("no forecast for %s", group)

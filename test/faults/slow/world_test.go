@@ -280,7 +280,7 @@ func (w *world) runUntil(until time.Duration) {
 func (w *world) produce(topic string) {
 	records := make([]fakebroker.Record, recordsPerStep)
 	for i := range records {
-		records[i] = fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: make([]byte, recordBytes)}
+		records[i] = fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: make([]byte, recordBytes)}
 	}
 	first, err := w.cluster.Produce(w.t.Context(), topic, 0, records...)
 	w.must(err)

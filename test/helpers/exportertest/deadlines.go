@@ -16,9 +16,9 @@ func DeadlinesReport(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		return forecast.Forecast{
 			Key:    model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: "orders"}},
 			Status: forecast.StatusStopped, State: model.Known(forecast.Empty), SeenReading: true,
-			Position: model.Known[model.Offset](60), Lag: model.Known[model.Offset](40), Used: model.Known(0.25),
+			Committed: model.Known[model.Offset](60), Lag: model.Known[model.Offset](40), Used: model.Known(0.25),
 			Loss: in(72 * hour), Stopped: in(72 * hour), Floor: in(71 * hour), Rule: model.Known(forecast.ByTime),
-			OffsetExpires: model.Known(model.Forever), PositionAt: in(0), InputsAt: in(0),
+			OffsetExpires: model.Known(model.Forever), CommittedReadAt: in(0), InputsAt: in(0),
 			Inputs: forecast.Inputs{RetentionMs: model.Known(96 * hour), Lifetime: model.Known(96 * hour), DeleteRetention: model.Known(24 * hour)},
 		}
 	}

@@ -16,8 +16,8 @@ import (
 // Source is an exporter.Source scripted by functions.
 type Source struct {
 	PollFunc      func(ctx context.Context, now func() model.Instant) *model.Snapshot
-	LookupFunc    func([]model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
-	AttendFunc    func(model.Attention)
+	LookupFunc    func([]model.TimestampLookup) ([]model.LookupResult, []model.Problem)
+	AttendFunc    func(model.ReadSchedule)
 	RequestCounts map[string]int64
 	mu            sync.Mutex // guards PollFunc
 }
@@ -38,14 +38,14 @@ func (s *Source) Poll(ctx context.Context, now func() model.Instant) *model.Snap
 }
 
 // Attend implements exporter.Source.
-func (s *Source) Attend(a model.Attention) {
+func (s *Source) Attend(a model.ReadSchedule) {
 	if s.AttendFunc != nil {
 		s.AttendFunc(a)
 	}
 }
 
 // RecordTimes implements exporter.Source.
-func (s *Source) RecordTimes(_ context.Context, _ func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (s *Source) RecordTimes(_ context.Context, _ func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	if s.LookupFunc == nil {
 		return nil, nil
 	}
@@ -53,7 +53,7 @@ func (s *Source) RecordTimes(_ context.Context, _ func() model.Instant, q []mode
 }
 
 // AwaitRecordTimes implements exporter.Source.
-func (s *Source) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (s *Source) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return s.RecordTimes(ctx, now, q)
 }
 
@@ -71,7 +71,7 @@ func (s *Source) Requests() map[string]int64 { return maps.Clone(s.RequestCounts
 // Predictor is an engine.Predictor scripted by functions.
 type Predictor struct {
 	ReportFunc  func(s *model.Snapshot, now model.Instant) *reporttest.Draft
-	LookupsFunc func() []model.TimeQuestion
+	LookupsFunc func() []model.TimestampLookup
 	LogsFunc    func(topic string, now model.Instant) []forecast.Log
 	last        *model.Snapshot
 	State       predictor.Saved
@@ -87,8 +87,8 @@ func (p *Predictor) Observe(s *model.Snapshot, _ predictor.Rules) {
 	p.Observed.Add(1)
 }
 
-// Questions implements engine.Predictor.
-func (p *Predictor) Questions(int) []model.TimeQuestion {
+// Lookups implements engine.Predictor.
+func (p *Predictor) Lookups(int) []model.TimestampLookup {
 	p.Rounds.Add(1)
 	if p.LookupsFunc == nil {
 		return nil
@@ -97,7 +97,7 @@ func (p *Predictor) Questions(int) []model.TimeQuestion {
 }
 
 // Study implements engine.Predictor.
-func (p *Predictor) Study(string) []model.TimeQuestion { return nil }
+func (p *Predictor) Study(string) []model.TimestampLookup { return nil }
 
 // Save implements engine.Predictor.
 func (p *Predictor) Save() predictor.Saved { return p.State }
@@ -125,7 +125,7 @@ func (p *Predictor) ObserveSamples([]model.OffsetSample) (lost bool) { return fa
 func (p *Predictor) Revise(predictor.Rules, []losses.Record) {}
 
 // CatchUp implements engine.Predictor.
-func (p *Predictor) CatchUp(int) []model.TimeQuestion { return nil }
+func (p *Predictor) CatchUp(int) []model.TimestampLookup { return nil }
 
 // ReportUnder implements engine.Predictor.
 func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *forecast.TopicReport {
@@ -133,7 +133,7 @@ func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now mod
 }
 
 // Learn implements engine.Predictor.
-func (p *Predictor) Learn(a []model.TimeAnswer) { p.Learned.Add(int64(len(a))) }
+func (p *Predictor) Learn(a []model.LookupResult) { p.Learned.Add(int64(len(a))) }
 
 // Report implements engine.Predictor.
 func (p *Predictor) Report(now model.Instant) *forecast.Report {

@@ -25,7 +25,7 @@ func HealthyCluster(now model.Instant) *model.Snapshot {
 			Key: key, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}, ISR: []model.BrokerID{1},
 			LogStart: model.ReadAt(model.Offset(10), now), End: model.ReadAt(model.Offset(100), now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 9000, Still: true}, now),
-			Oldest: model.ReadAt(model.Stamped{Offset: 10, Stamp: now - 3_600_000, Found: true}, now),
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: 10, Timestamp: now - 3_600_000, Found: true}, now),
 		}},
 		Groups: map[string]model.Group{"billing": {
 			Name: "billing", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
@@ -57,17 +57,17 @@ func SimpleReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, commit model.Read[model.Commit], now model.Instant) forecast.Forecast {
 	p := s.Partitions[key]
 	committed, _ := commit.Get()
-	positionAt, _ := commit.At()
+	readAt, _ := commit.At()
 	end, _ := p.End.Get()
 	endAt, _ := p.End.At()
 	loss := now + 3_600_000
 	return forecast.Forecast{
 		Key: model.PairKey{Group: group, PartitionKey: key}, State: model.Known(forecast.Progressing),
-		Position: model.Known(committed.Offset), Lag: model.Known(end - committed.Offset),
-		NextStamp: model.Known(now - 60_000), Used: model.Known(0.25),
+		Committed: model.Known(committed.Offset), Lag: model.Known(end - committed.Offset),
+		NextTimestamp: model.Known(now - 60_000), Used: model.Known(0.25),
 		Loss: model.Known(loss), Earliest: model.Known(loss - 60_000), Latest: model.Known(loss + 60_000),
 		Stopped: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(forecast.ByTime),
-		PositionAt: model.Known(positionAt), InputsAt: model.Known(min(endAt, positionAt)),
+		CommittedReadAt: model.Known(readAt), InputsAt: model.Known(min(endAt, readAt)),
 	}
 }
 
@@ -129,16 +129,16 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	atRisk.FailoverExposed = model.Known(model.Offset(7))
 	caughtUp := atRisk
 	caughtUp.Key.Group, caughtUp.State = "archive", model.Known(forecast.CaughtUp)
-	caughtUp.Position, caughtUp.Lag, caughtUp.Used = model.Known(model.Offset(100)), model.Known(model.Offset(0)), model.Known(0.0)
+	caughtUp.Committed, caughtUp.Lag, caughtUp.Used = model.Known(model.Offset(100)), model.Known(model.Offset(0)), model.Known(0.0)
 	caughtUp.FailoverExposed = model.Known(model.Offset(0))
-	caughtUp.NextStamp = model.Maybe[model.Instant]{}
+	caughtUp.NextTimestamp = model.Maybe[model.Instant]{}
 	caughtUp.Age = model.Known[model.Millis](0)
 	never := model.Known(model.Forever)
 	caughtUp.Loss, caughtUp.Earliest, caughtUp.Latest, caughtUp.Stopped = never, never, never, never
 	caughtUp.Closest = model.Known(model.Millis(7_200_000))
 	lost := atRisk
 	lost.Key.Group, lost.State = "reports", model.Known(forecast.Lost)
-	lost.Position, lost.Lag, lost.Used, lost.LostOffsets = model.Known(model.Offset(4)), model.Known(model.Offset(90)), model.Known(1.25), 6
+	lost.Committed, lost.Lag, lost.Used, lost.LostOffsets = model.Known(model.Offset(4)), model.Known(model.Offset(90)), model.Known(1.25), 6
 	lost.SkippedOffsets = 20
 	lost.LastLost = model.Known(now - 500)
 	gone := model.Known(now - 500)
@@ -155,7 +155,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	return &reporttest.Draft{
 		At: now, Pairs: []forecast.Forecast{caughtUp, atRisk, silent, none, moved, lost, expired},
 		Audit: forecast.Audit{
-			Deadlines: 12, BandHits: 11, Violations: map[forecast.Cause]int64{forecast.ConfigChanged: 3},
+			Deadlines: 12, IntervalHits: 11, Violations: map[forecast.Cause]int64{forecast.ConfigChanged: 3},
 			Errors: forecast.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
 			Recent: forecast.Recent{Scored: 12, Median: model.Known(model.Millis(21_000))},
 		},
@@ -173,7 +173,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 				Basis:        forecast.TimeOnly | forecast.Arrival,
 				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0), WriteRate: model.Known(10.0),
 				FailoverLogStart: model.Known(model.Offset(67)), Lifetime: model.Known(model.Millis(10_800_500)),
-				Blocker: model.Known(model.Stamped{Offset: 33, Stamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),
+				Blocker: model.Known(model.OffsetAndTimestamp{Offset: 33, Timestamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),
 			},
 			{Topic: "changes", Partition: 7}: {NextDeletion: model.Known(model.Forever)},
 			{Topic: "secret"}:                {NextDeletion: model.Known(now + 1000), FailoverLogStart: model.Known(model.Offset(5))}, // stale

@@ -15,7 +15,7 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 	topic, group, partition := one.Topics["orders"], one.Groups["billing"], one.Partitions[model.PartitionKey{Topic: "orders"}]
 	commit, pair := group.Offsets[partition.Key], SimpleReport(one, now).Pairs[0]
 	pair.LostOffsets, pair.SkippedOffsets, pair.LastLost = 5, 7, model.Known(now-1234)
-	pair.NextStamp, pair.Used, pair.FailoverExposed = model.Known(now-82_800_123), model.Known(23.0/24), model.Known[model.Offset](0)
+	pair.NextTimestamp, pair.Used, pair.FailoverExposed = model.Known(now-82_800_123), model.Known(23.0/24), model.Known[model.Offset](0)
 	clear(s.Topics)
 	clear(s.Partitions)
 	clear(s.Groups)

@@ -11,7 +11,7 @@ import (
 
 // Record is one record to produce.
 type Record struct {
-	Stamp      model.Instant
+	Timestamp  model.Instant
 	Key, Value []byte
 }
 
@@ -25,12 +25,12 @@ const (
 // encode builds one uncompressed batch. A producer client would choose its own batch boundaries,
 // and those decide where segments roll.
 func encode(records []Record) []byte {
-	first, newest := records[0].Stamp, records[0].Stamp
+	first, newest := records[0].Timestamp, records[0].Timestamp
 	var body []byte
 	for i, r := range records {
-		newest = max(newest, r.Stamp)
+		newest = max(newest, r.Timestamp)
 		one := kmsg.NewRecord()
-		one.OffsetDelta, one.TimestampDelta64 = int32(i), int64(r.Stamp-first)
+		one.OffsetDelta, one.TimestampDelta64 = int32(i), int64(r.Timestamp-first)
 		one.Key, one.Value = r.Key, r.Value
 		one.Length = int32(len(one.AppendTo(nil)) - 1) // the length itself, 0 so far, is one byte
 		body = one.AppendTo(body)
@@ -57,7 +57,7 @@ func decode(raw []byte) (batches []model.Batch) {
 		size := batchPrefix + int(b.Length)
 		batches = append(batches, model.Batch{
 			Base: model.Offset(b.FirstOffset), Last: model.Offset(b.FirstOffset + int64(b.LastOffsetDelta)),
-			Size: model.Bytes(size), MaxStamp: model.Instant(b.MaxTimestamp), Stamped: b.MaxTimestamp >= 0,
+			Size: model.Bytes(size), MaxTimestamp: model.Instant(b.MaxTimestamp), HasTimestamp: b.MaxTimestamp >= 0,
 		})
 		raw = raw[size:]
 	}

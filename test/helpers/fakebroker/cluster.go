@@ -26,8 +26,8 @@ type Options struct {
 	Brokers int // default 1; IDs start at 0
 
 	// CheckInterval is log.retention.check.interval.ms (default five minutes). Retention checks run
-	// when Unix time modulo CheckInterval equals Phase.
-	CheckInterval, Phase time.Duration
+	// when Unix time modulo CheckInterval equals CheckTiming.
+	CheckInterval, CheckTiming time.Duration
 
 	// Configs are every broker's server.properties, including topic defaults such as
 	// log.retention.ms.

@@ -43,7 +43,7 @@ func produce(t *testing.T, c *fakebroker.Cluster, timestamps ...model.Instant) {
 	t.Helper()
 	records := make([]fakebroker.Record, len(timestamps))
 	for i, s := range timestamps {
-		records[i] = fakebroker.Record{Stamp: s, Value: make([]byte, 100)}
+		records[i] = fakebroker.Record{Timestamp: s, Value: make([]byte, 100)}
 	}
 	_, err := c.Produce(t.Context(), orders.Topic, 0, records...)
 	must(t, err)
@@ -69,7 +69,7 @@ func client(t *testing.T, c *fakebroker.Cluster, more ...kgo.Opt) *kgo.Client {
 }
 
 func TestOldestRecordAgeFollowsSawtooth(t *testing.T) {
-	o := fakebroker.Options{Brokers: 3, CheckInterval: 5 * time.Minute, Phase: 77 * time.Second}
+	o := fakebroker.Options{Brokers: 3, CheckInterval: 5 * time.Minute, CheckTiming: 77 * time.Second}
 	inBubble(t, o, func(t *testing.T, c *fakebroker.Cluster) {
 		must(t, c.CreateTopic(t.Context(), "orders", 1, map[string]string{"retention.ms": "21600000", "segment.ms": "3600000"}))
 		admin := kadm.NewClient(client(t, c))
@@ -96,7 +96,7 @@ func TestOldestRecordAgeFollowsSawtooth(t *testing.T) {
 }
 
 func TestLogStartMatchesModel(t *testing.T) {
-	o := fakebroker.Options{CheckInterval: time.Second, Phase: 300 * time.Millisecond}
+	o := fakebroker.Options{CheckInterval: time.Second, CheckTiming: 300 * time.Millisecond}
 	configs := map[string]string{"retention.ms": "20000", "retention.bytes": "9000", "segment.ms": "3000", "internal.segment.bytes": "2000"}
 	inBubble(t, o, func(t *testing.T, c *fakebroker.Cluster) {
 		must(t, c.CreateTopic(t.Context(), "orders", 1, configs))
@@ -114,7 +114,7 @@ func TestLogStartMatchesModel(t *testing.T) {
 				base := reference.End()
 				must(t, reference.Append(now(), model.Batch{
 					Base: base, Last: base + model.Offset(records) - 1, Size: batchSize(records),
-					MaxStamp: now(), Stamped: true,
+					MaxTimestamp: now(), HasTimestamp: true,
 				}))
 				reference.SetHighWatermark(reference.End())
 			}
@@ -122,7 +122,7 @@ func TestLogStartMatchesModel(t *testing.T) {
 			synctest.Wait()
 			if time.Now().UnixMilli()%1000 == 300 {
 				from := reference.Start()
-				if reference.Pass(now()); reference.Start() != from {
+				if reference.CheckRetention(now()); reference.Start() != from {
 					want = append(want, fakebroker.Change{From: from, To: reference.Start(), At: now()})
 				}
 			}

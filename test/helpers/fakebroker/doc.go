@@ -5,7 +5,7 @@
 //	c, err := fakebroker.Start(ctx, fakebroker.Options{Brokers: 3, CheckInterval: time.Second})
 //	defer c.Close()
 //	err = c.CreateTopic(ctx, "orders", 1, map[string]string{"retention.ms": "60000", "segment.ms": "6000"})
-//	first, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now())})
+//	first, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Timestamp: model.InstantOf(time.Now())})
 //	err = c.Commit(ctx, "billing", "orders", 0, first)
 //	change, lost := c.Passed(model.PartitionKey{Topic: "orders"}, first)
 //

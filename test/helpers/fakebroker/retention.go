@@ -17,14 +17,14 @@ func (c *Cluster) startRetention(ctx context.Context) {
 	if err != nil || backoff <= 0 {
 		backoff = defaultBackoff.Milliseconds()
 	}
-	c.stopped.Go(func() { c.retentionLoop(ctx, c.options.CheckInterval, c.options.Phase, deletes) })
+	c.stopped.Go(func() { c.retentionLoop(ctx, c.options.CheckInterval, c.options.CheckTiming, deletes) })
 	c.stopped.Go(func() { c.retentionLoop(ctx, model.Millis(backoff).Duration(), 0, model.Policy.Compacts) })
 }
 
 // retentionLoop runs checks at a fixed rate until ctx ends. Missed checks are skipped.
-func (c *Cluster) retentionLoop(ctx context.Context, every, phase time.Duration, matches func(model.Policy) bool) {
+func (c *Cluster) retentionLoop(ctx context.Context, every, timing time.Duration, matches func(model.Policy) bool) {
 	for {
-		wait := time.NewTimer(untilNext(time.Now(), every, phase))
+		wait := time.NewTimer(untilNext(time.Now(), every, timing))
 		select {
 		case <-ctx.Done():
 			wait.Stop()
@@ -38,8 +38,8 @@ func (c *Cluster) retentionLoop(ctx context.Context, every, phase time.Duration,
 }
 
 // untilNext returns the time until the next t > now with t % every == phase.
-func untilNext(now time.Time, every, phase time.Duration) time.Duration {
-	into := (time.Duration(now.UnixNano()) - phase) % every
+func untilNext(now time.Time, every, timing time.Duration) time.Duration {
+	into := (time.Duration(now.UnixNano()) - timing) % every
 	if into < 0 {
 		into += every
 	}
@@ -70,7 +70,7 @@ func (c *Cluster) checkRetention(ctx context.Context, matches func(model.Policy)
 			continue
 		}
 		from, now := r.log.Start(), model.InstantOf(time.Now())
-		r.log.Pass(now)
+		r.log.CheckRetention(now)
 		if to := r.log.Start(); to != from {
 			failures = append(failures, c.advanceStart(key, r, Change{From: from, To: to, At: now}))
 		}

@@ -16,7 +16,7 @@ type Draft struct {
 	Groups        map[string]forecast.GroupOutlook
 	UnknownGroups map[string]forecast.Reason
 	Audit         forecast.Audit
-	Attention     model.Attention
+	Attention     model.ReadSchedule
 	Sample        []model.PairKey
 	Losses        []losses.Record
 	DroppedLosses []losses.Dropped
@@ -26,7 +26,7 @@ type Draft struct {
 func (d Draft) Pack() *forecast.Report {
 	return forecast.Report{
 		At: d.At, Replicas: d.Replicas, Groups: d.Groups, UnknownGroups: d.UnknownGroups, Audit: d.Audit,
-		Attention: d.Attention, Sample: d.Sample, Losses: d.Losses, DroppedLosses: d.DroppedLosses,
+		ReadSchedule: d.Attention, Sample: d.Sample, Losses: d.Losses, DroppedLosses: d.DroppedLosses,
 	}.With(d.Pairs, d.Partitions)
 }
 

@@ -105,7 +105,7 @@ type Partition struct {
 
 // batch is the base offset and the timestamp of some records, or of a transaction marker.
 type batch struct {
-	model.Stamped
+	model.OffsetAndTimestamp
 	newest  model.Instant // This is the largest timestamp up to and including this batch.
 	arrived model.Instant
 	records model.Offset
@@ -257,7 +257,7 @@ func (c *Cluster) appendBatch(p *Partition, n model.Offset, recordSize model.Byt
 	if len(p.batches) > 0 {
 		newest = max(newest, p.batches[len(p.batches)-1].newest)
 	}
-	b := batch{model.Stamped{Offset: base, Stamp: timestamp, Found: true}, newest, c.Now, n, model.Bytes(n) * recordSize}
+	b := batch{model.OffsetAndTimestamp{Offset: base, Timestamp: timestamp, Found: true}, newest, c.Now, n, model.Bytes(n) * recordSize}
 	p.batches = append(p.batches, b)
 	p.smallestRecord = min(cmp.Or(p.smallestRecord, recordSize), recordSize)
 	p.largestRecord = max(p.largestRecord, recordSize)
@@ -269,18 +269,18 @@ func (c *Cluster) appendBatch(p *Partition, n model.Offset, recordSize model.Byt
 }
 
 // firstSince is a timestamp lookup.
-func (p *Partition) firstSince(log *model.Log, at model.Instant) model.Stamped {
+func (p *Partition) firstSince(log *model.Log, at model.Instant) model.OffsetAndTimestamp {
 	first := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= log.Start() })
 	inLog := p.batches[first:]
 	i := sort.Search(len(inLog), func(i int) bool { return inLog[i].newest >= at })
 	// A deleted batch may have had a later timestamp than those that follow it.
-	for i < len(inLog) && inLog[i].Stamp < at {
+	for i < len(inLog) && inLog[i].Timestamp < at {
 		i++
 	}
 	if i == len(inLog) {
-		return model.Stamped{}
+		return model.OffsetAndTimestamp{}
 	}
-	return inLog[i].Stamped
+	return inLog[i].OffsetAndTimestamp
 }
 
 // deleteSegments is a retention check of all brokers.
@@ -290,8 +290,8 @@ func (c *Cluster) deleteSegments() {
 	}
 	for _, t := range c.Topics {
 		for _, p := range t.Partitions {
-			p.Plain.Pass(c.Now)
-			freed := p.Log.Pass(c.Now).Freed
+			p.Plain.CheckRetention(c.Now)
+			freed := p.Log.CheckRetention(c.Now).Freed
 			if p.follower != nil {
 				p.checkRetentionOf(p.follower, c.Now)
 			}

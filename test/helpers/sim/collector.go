@@ -65,13 +65,13 @@ func (c *Collector) logOf(p *Partition) *model.Log {
 }
 
 // LookUp answers timestamp lookups.
-func (c *Collector) LookUp(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
+func (c *Collector) LookUp(_ context.Context, now func() model.Instant, batch []model.TimestampLookup) (out []model.LookupResult, _ []model.Problem) {
 	if c.unreachable {
 		return nil, nil
 	}
 	for _, q := range batch {
 		p := c.Cluster.Topic(q.Key.Topic).Partitions[q.Key.Partition]
-		out = append(out, model.TimeAnswer{TimeQuestion: q, Stamped: p.firstSince(c.logOf(p), q.At), Asked: now()})
+		out = append(out, model.LookupResult{TimestampLookup: q, OffsetAndTimestamp: p.firstSince(c.logOf(p), q.At), Asked: now()})
 	}
 	return out, nil
 }

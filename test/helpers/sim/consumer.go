@@ -335,7 +335,7 @@ func (c *Cluster) RetentionUsedFrom(p *Partition, next model.Offset) (age, size 
 	settings := p.Plain.Settings()
 	if limit, timed := settings.TimeLimit(); timed {
 		batch := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > next }) - 1
-		age = float64(c.Now.Sub(p.batches[batch].Stamp)) / float64(limit)
+		age = float64(c.Now.Sub(p.batches[batch].Timestamp)) / float64(limit)
 	}
 	if limit, sized := settings.SizeLimit(); sized {
 		size = float64(p.Log.End()-next) * RecordBytes / float64(limit)

@@ -36,13 +36,13 @@ func (c *Consumer) noteGap(partition int, to model.Offset, now model.Instant) {
 // Timestamp returns the timestamp at an offset, even if Kafka has deleted it.
 func (p *Partition) Timestamp(offset model.Offset) model.Instant {
 	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > offset })
-	return p.batches[next-1].Stamp
+	return p.batches[next-1].Timestamp
 }
 
 // InOrder reports whether the offsets [from, to) have no marker, and the timestamps up to them never fall.
 func (p *Partition) InOrder(from, to model.Offset) bool {
 	for i := 1; i < len(p.batches) && p.batches[i].Offset < to; i++ {
-		if p.batches[i].Stamp < p.batches[i-1].Stamp {
+		if p.batches[i].Timestamp < p.batches[i-1].Timestamp {
 			return false
 		}
 	}

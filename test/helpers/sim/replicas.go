@@ -73,7 +73,7 @@ func (p *Partition) fetches() (all []fetch) {
 		last := &all[len(all)-1]
 		last.batches = append(last.batches, b)
 		last.size += b.size
-		last.newest = max(last.newest, b.Stamp)
+		last.newest = max(last.newest, b.Timestamp)
 	}
 	return all
 }
@@ -95,7 +95,7 @@ func (p *Partition) replicate(now model.Instant) *model.Log {
 			log.Configure(alwaysRolls)
 			activeSize = 0
 			jitter := p.drawJitter(min(settings.SegmentJitterMs, settings.SegmentMs))
-			rollAt = f.batches[0].Stamp.Add(settings.SegmentMs - jitter)
+			rollAt = f.batches[0].Timestamp.Add(settings.SegmentMs - jitter)
 		}
 		for _, b := range f.batches {
 			b.appendTo(log, now)
@@ -116,11 +116,11 @@ func (p *Partition) checkRetentionOf(follower *model.Log, now model.Instant) {
 	if err := follower.RaiseStart(p.Log.Start()); err != nil {
 		panic(err) // The follower has all records of the leader.
 	}
-	follower.Pass(now)
+	follower.CheckRetention(now)
 }
 
 func (b batch) appendTo(log *model.Log, now model.Instant) {
-	err := log.Append(now, model.Batch{Base: b.Offset, Last: b.Offset + b.records - 1, Size: b.size, MaxStamp: b.Stamp, Stamped: true})
+	err := log.Append(now, model.Batch{Base: b.Offset, Last: b.Offset + b.records - 1, Size: b.size, MaxTimestamp: b.Timestamp, HasTimestamp: true})
 	if err != nil {
 		panic(err) // The batch follows the log end.
 	}

@@ -8,7 +8,7 @@ type Segment struct {
 	Base    model.Offset
 	Last    model.Offset // last offset, inclusive
 	Size    model.Bytes
-	Largest model.Instant // model.Segment.Stamp at the time of the upload
+	Largest model.Instant // model.Segment.LargestTimestamp at the time of the upload
 }
 
 // Verdict is the outcome of one run of the remote expiration task.

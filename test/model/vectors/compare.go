@@ -59,9 +59,9 @@ func (o options) compareBatch(ctx context.Context, r *result, seed int64, logs i
 	if got := r.compared.Logs - before.Logs; got != recorded.logs {
 		return fmt.Errorf("compare with Kafka %s, seed %d: %d logs in the files, the oracle recorded %d", r.jar.version, seed, got, recorded.logs)
 	}
-	if r.differences == 0 && (r.compared.Steps != r.oracle.steps || r.compared.Passes != r.oracle.checks) {
+	if r.differences == 0 && (r.compared.Steps != r.oracle.steps || r.compared.Checks != r.oracle.checks) {
 		return fmt.Errorf("compare with Kafka %s, seed %d: replayed %d steps and %d retention checks, the oracle recorded %d and %d",
-			r.jar.version, seed, r.compared.Steps, r.compared.Passes, r.oracle.steps, r.oracle.checks)
+			r.jar.version, seed, r.compared.Steps, r.compared.Checks, r.oracle.steps, r.oracle.checks)
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func TestReportWritesOnlyTheTablesItHas(t *testing.T) {
 	}
 	r := newReport([]string{"-jar", "4.4.0"})
 	r.results = []result{{
-		jar: jar{"4.4.0", 1000}, compared: replay.Counts{Logs: 1001, Steps: 40000, Passes: 7000},
+		jar: jar{"4.4.0", 1000}, compared: replay.Counts{Logs: 1001, Steps: 40000, Checks: 7000},
 		differences: 2, recording: 1500 * time.Millisecond, replaying: 300 * time.Millisecond,
 	}}
 	if err := r.write(path); err != nil {

@@ -37,7 +37,7 @@ func (r *report) logs() string {
 	var rows, coverage [][]string
 	for _, x := range r.results {
 		rows = append(rows, []string{
-			"kafka-storage " + x.jar.version, withCommas(x.compared.Logs), withCommas(x.compared.Steps), withCommas(x.compared.Passes),
+			"kafka-storage " + x.jar.version, withCommas(x.compared.Logs), withCommas(x.compared.Steps), withCommas(x.compared.Checks),
 			withCommas(x.oracle.edgeChecks), withCommas(x.differences), seconds(x.recording), seconds(x.replaying),
 		})
 		coverage = append(coverage, []string{x.jar.version, x.oracle.edges.String(), x.oracle.rolls.String()})

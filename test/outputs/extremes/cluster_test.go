@@ -49,27 +49,27 @@ func (t *topic) configs(own config) []config {
 func (t *topic) advance(to model.Instant) error {
 	for ; t.now <= to; t.now = t.now.Add(t.every) {
 		if end := t.log.End(); t.now.Sub(t.begin) < t.writes {
-			if err := t.log.Append(t.now, model.Batch{Base: end, Last: end + t.records - 1, Size: t.size, MaxStamp: t.now.Add(t.skew), Stamped: true}); err != nil {
+			if err := t.log.Append(t.now, model.Batch{Base: end, Last: end + t.records - 1, Size: t.size, MaxTimestamp: t.now.Add(t.skew), HasTimestamp: true}); err != nil {
 				return err
 			}
 			t.log.SetHighWatermark(t.log.End())
 		}
 		if t.now.Sub(t.begin)%checkInterval == 0 {
-			t.log.Pass(t.now)
+			t.log.CheckRetention(t.now)
 		}
 	}
 	return nil
 }
 
 // firstSince answers a timestamp lookup.
-func (t *topic) firstSince(at model.Instant) model.Stamped {
+func (t *topic) firstSince(at model.Instant) model.OffsetAndTimestamp {
 	first := t.begin.Add(t.skew)
 	batch := model.Offset((min(max(0, at.Sub(first)), 2*history) + t.every - 1) / t.every)
 	batch = max(batch, t.log.Start()/t.records)
 	if batch*t.records >= t.log.End() {
-		return model.Stamped{}
+		return model.OffsetAndTimestamp{}
 	}
-	return model.Stamped{Offset: batch * t.records, Stamp: first.Add(model.Millis(batch) * t.every), Found: true}
+	return model.OffsetAndTimestamp{Offset: batch * t.records, Timestamp: first.Add(model.Millis(batch) * t.every), Found: true}
 }
 
 // cluster is an exporter.Source with one topic per scenario and producer.
@@ -143,14 +143,14 @@ func group(name string, key model.PartitionKey, committed model.Offset, now mode
 	}
 }
 
-func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, questions []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
-	for _, q := range questions {
-		out = append(out, model.TimeAnswer{TimeQuestion: q, Asked: now(), Stamped: c.topics[q.Key.Topic].firstSince(q.At)})
+func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, lookups []model.TimestampLookup) (out []model.LookupResult, _ []model.Problem) {
+	for _, q := range lookups {
+		out = append(out, model.LookupResult{TimestampLookup: q, Asked: now(), OffsetAndTimestamp: c.topics[q.Key.Topic].firstSince(q.At)})
 	}
 	return out, nil
 }
 
-func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return c.RecordTimes(ctx, now, q)
 }
 
@@ -160,6 +160,6 @@ func (cluster) SampleOffsets(context.Context, func() model.Instant, []model.Pair
 
 func (cluster) RestoreGroups([]string) {}
 
-func (cluster) Attend(model.Attention) {}
+func (cluster) Attend(model.ReadSchedule) {}
 
 func (cluster) Requests() map[string]int64 { return nil }

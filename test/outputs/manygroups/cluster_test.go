@@ -30,8 +30,8 @@ type cluster struct {
 
 func groupName(i int) string { return fmt.Sprintf("console-reader-%05d", i) }
 
-func (c cluster) stamped(offset model.Offset) model.Stamped {
-	return model.Stamped{Offset: offset, Stamp: c.started.Add(model.Millis(offset-logEnd) * 1000), Found: true}
+func (c cluster) recordAt(offset model.Offset) model.OffsetAndTimestamp {
+	return model.OffsetAndTimestamp{Offset: offset, Timestamp: c.started.Add(model.Millis(offset-logEnd) * 1000), Found: true}
 }
 
 func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snapshot {
@@ -53,7 +53,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		s.Partitions[key] = model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}, ISR: []model.BrokerID{1},
 			LogStart: model.ReadAt[model.Offset](logStart, now), End: model.ReadAt[model.Offset](logEnd, now),
-			Size: model.ReadAt(model.SizeRead{Bytes: 100 * (logEnd - logStart), Still: true}, now), Oldest: model.ReadAt(c.stamped(logStart), now),
+			Size: model.ReadAt(model.SizeRead{Bytes: 100 * (logEnd - logStart), Still: true}, now), Oldest: model.ReadAt(c.recordAt(logStart), now),
 		}
 	}
 	for i := range c.groups {
@@ -66,18 +66,18 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 	return s
 }
 
-func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, lookups []model.TimeQuestion) (results []model.TimeAnswer, _ []model.Problem) {
+func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, lookups []model.TimestampLookup) (results []model.LookupResult, _ []model.Problem) {
 	for _, q := range lookups {
-		result := model.TimeAnswer{TimeQuestion: q, Asked: now()}
+		result := model.LookupResult{TimestampLookup: q, Asked: now()}
 		if offset := max(logStart, logEnd-model.Offset(c.started.Sub(q.At)/1000)); q.At < c.started && offset < logEnd {
-			result.Stamped = c.stamped(offset)
+			result.OffsetAndTimestamp = c.recordAt(offset)
 		}
 		results = append(results, result)
 	}
 	return results, nil
 }
 
-func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return c.RecordTimes(ctx, now, q)
 }
 
@@ -87,7 +87,7 @@ func (cluster) SampleOffsets(context.Context, func() model.Instant, []model.Pair
 
 func (cluster) RestoreGroups([]string) {}
 
-func (cluster) Attend(model.Attention) {}
+func (cluster) Attend(model.ReadSchedule) {}
 
 func (cluster) Requests() map[string]int64 { return nil }
 

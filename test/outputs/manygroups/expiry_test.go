@@ -29,10 +29,10 @@ func (r runs) endOfRun(i int) model.Instant {
 	return r.started.Add(-week * model.Millis(r.count-1-i) / model.Millis(r.count))
 }
 
-func (r runs) firstSince(at model.Instant) model.Stamped {
+func (r runs) firstSince(at model.Instant) model.OffsetAndTimestamp {
 	first := r.started.Add(-week)
 	offset := max(0, (at.Sub(first)+999)/1000)
-	return model.Stamped{Offset: model.Offset(offset), Stamp: first.Add(offset * 1000), Found: true}
+	return model.OffsetAndTimestamp{Offset: model.Offset(offset), Timestamp: first.Add(offset * 1000), Found: true}
 }
 
 // poll returns the groups whose offsets have not expired by now.
@@ -65,11 +65,11 @@ func TestOnlyTheLastOfManyGeneratedGroupsPagesForItsExpiry(t *testing.T) {
 		r.count = 65_000
 	}
 	now := r.started.Add(hour)
-	lookUp := func(_ context.Context, _ func() model.Instant, batch []model.TimeQuestion) (answers []model.TimeAnswer, _ []model.Problem) {
+	lookUp := func(_ context.Context, _ func() model.Instant, batch []model.TimestampLookup) (answers []model.LookupResult, _ []model.Problem) {
 		for _, q := range batch {
-			answer := model.TimeAnswer{TimeQuestion: q, Asked: now}
-			if found := r.firstSince(q.At); found.Stamp < now {
-				answer.Stamped = found
+			answer := model.LookupResult{TimestampLookup: q, Asked: now}
+			if found := r.firstSince(q.At); found.Timestamp < now {
+				answer.OffsetAndTimestamp = found
 			}
 			answers = append(answers, answer)
 		}

@@ -130,7 +130,7 @@ func (c *cluster) addTopic(s *model.Snapshot, name string, t topic) {
 		s.Partitions[key] = model.Partition{
 			Key: key, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}, ISR: []model.BrokerID{1},
 			LogStart: model.ReadAt(start, c.now), End: model.ReadAt(end, c.now), Size: model.ReadAt(size, c.now),
-			Oldest: model.ReadAt(model.Stamped{Offset: start, Stamp: t.timestampOf(start), Found: true}, c.now),
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: start, Timestamp: t.timestampOf(start), Found: true}, c.now),
 		}
 	}
 }
@@ -175,24 +175,24 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 }
 
 // Attend ends the poll loop after this poll. Every poll reads everything.
-func (c *cluster) Attend(model.Attention) { c.stop() }
+func (c *cluster) Attend(model.ReadSchedule) { c.stop() }
 
 // RecordTimes computes offsets from the constant produce rate.
-func (c *cluster) RecordTimes(_ context.Context, _ func() model.Instant, lookups []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
+func (c *cluster) RecordTimes(_ context.Context, _ func() model.Instant, lookups []model.TimestampLookup) (out []model.LookupResult, _ []model.Problem) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, q := range lookups {
 		t := c.topics[q.Key.Topic]
-		a := model.TimeAnswer{TimeQuestion: q, Asked: c.now}
+		a := model.LookupResult{TimestampLookup: q, Asked: c.now}
 		if o := max(t.offsetAt(q.At), t.logStart(c.now)); o < t.offsetAt(c.now) {
-			a.Stamped = model.Stamped{Offset: o, Stamp: t.timestampOf(o), Found: true}
+			a.OffsetAndTimestamp = model.OffsetAndTimestamp{Offset: o, Timestamp: t.timestampOf(o), Found: true}
 		}
 		out = append(out, a)
 	}
 	return out, nil
 }
 
-func (c *cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (c *cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return c.RecordTimes(ctx, now, q)
 }
 

@@ -67,15 +67,15 @@ func (c cluster) facts(name string, now model.Instant) facts {
 }
 
 // firstSince answers a timestamp lookup.
-func (c cluster) firstSince(f facts, at model.Instant) model.Stamped {
+func (c cluster) firstSince(f facts, at model.Instant) model.OffsetAndTimestamp {
 	old, recent := c.begin.Add((deletion-1)*minute-retention), c.begin.Add(model.Millis(f.written)*minute)
 	switch {
 	case f.start < min(f.end, 1000) && at <= old:
-		return model.Stamped{Offset: f.start, Stamp: old, Found: true}
+		return model.OffsetAndTimestamp{Offset: f.start, Timestamp: old, Found: true}
 	case f.end > 1000 && at <= recent:
-		return model.Stamped{Offset: 1000, Stamp: recent, Found: true}
+		return model.OffsetAndTimestamp{Offset: 1000, Timestamp: recent, Found: true}
 	}
-	return model.Stamped{}
+	return model.OffsetAndTimestamp{}
 }
 
 func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snapshot {
@@ -123,18 +123,18 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 	return s
 }
 
-func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, questions []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
-	for _, q := range questions {
-		a := model.TimeAnswer{TimeQuestion: q, Asked: now()}
+func (c cluster) RecordTimes(_ context.Context, now func() model.Instant, lookups []model.TimestampLookup) (out []model.LookupResult, _ []model.Problem) {
+	for _, q := range lookups {
+		a := model.LookupResult{TimestampLookup: q, Asked: now()}
 		if q.Key.Partition == 1 {
-			a.Stamped = c.firstSince(c.facts(q.Key.Topic, now()), q.At)
+			a.OffsetAndTimestamp = c.firstSince(c.facts(q.Key.Topic, now()), q.At)
 		}
 		out = append(out, a)
 	}
 	return out, nil
 }
 
-func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (c cluster) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return c.RecordTimes(ctx, now, q)
 }
 
@@ -144,6 +144,6 @@ func (cluster) SampleOffsets(context.Context, func() model.Instant, []model.Pair
 
 func (cluster) RestoreGroups([]string) {}
 
-func (cluster) Attend(model.Attention) {}
+func (cluster) Attend(model.ReadSchedule) {}
 
 func (cluster) Requests() map[string]int64 { return nil }

@@ -86,7 +86,7 @@ func startCluster(t *testing.T) *fakebroker.Cluster {
 		must(t, c.CreateTopic(t.Context(), topic, partitions, configs))
 		for p := range int32(partitions) {
 			for age := records / 2 * time.Hour; age > 0; age -= time.Hour {
-				record := fakebroker.Record{Stamp: model.InstantOf(time.Now().Add(-age))}
+				record := fakebroker.Record{Timestamp: model.InstantOf(time.Now().Add(-age))}
 				_, err := c.Produce(t.Context(), topic, p, record, record)
 				must(t, err)
 			}

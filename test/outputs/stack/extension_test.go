@@ -19,7 +19,7 @@ const extensionsPanel = "Extensions"
 func payments() scenario.Scenario {
 	s := orders()
 	s.Name = "payments"
-	s.Groups = []scenario.Group{{Name: "ledger", Kind: scenario.Memberless, Behind: 35 * time.Second, Pace: 1, Every: time.Second}}
+	s.Groups = []scenario.Group{{Name: "ledger", Kind: scenario.Memberless, Behind: 35 * time.Second, ConsumptionRate: 1, Every: time.Second}}
 	return s
 }
 

@@ -93,7 +93,7 @@ type incident struct {
 func recordIncident(t *testing.T) *incident {
 	var in incident
 	synctest.Test(t, func(t *testing.T) {
-		cluster, err := fakebroker.Start(t.Context(), fakebroker.Options{Phase: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
+		cluster, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckTiming: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
 		noError(t, err)
 		defer func() { noError(t, cluster.Close()) }()
 		for name, topic := range incidentTopics {
@@ -217,7 +217,7 @@ func produceEverywhere(t *testing.T, cluster *fakebroker.Cluster, at time.Time) 
 	noError(t, err)
 	for name, topic := range incidentTopics {
 		for partition := range topic.partitions {
-			_, err := cluster.Produce(t.Context(), name, partition, fakebroker.Record{Stamp: model.InstantOf(at), Value: value})
+			_, err := cluster.Produce(t.Context(), name, partition, fakebroker.Record{Timestamp: model.InstantOf(at), Value: value})
 			noError(t, err)
 		}
 	}

@@ -56,7 +56,7 @@ func recordOutage(t *testing.T) *outage {
 	var out outage
 	synctest.Test(t, func(t *testing.T) {
 		cluster, err := fakebroker.Start(t.Context(), fakebroker.Options{
-			Phase: 77 * time.Second, Network: &kfake.VirtualNetwork{},
+			CheckTiming: 77 * time.Second, Network: &kfake.VirtualNetwork{},
 			Configs: map[string]string{"offsets.retention.minutes": fmt.Sprint(offsetsRetention.Minutes())},
 		})
 		noError(t, err)
@@ -83,7 +83,7 @@ func recordOutage(t *testing.T) *outage {
 
 func produceOnEdge(t *testing.T, cluster *fakebroker.Cluster, at time.Time) {
 	for _, topic := range []string{"events", "jobs"} {
-		_, err := cluster.Produce(t.Context(), topic, 0, fakebroker.Record{Stamp: model.InstantOf(at)})
+		_, err := cluster.Produce(t.Context(), topic, 0, fakebroker.Record{Timestamp: model.InstantOf(at)})
 		noError(t, err)
 	}
 }

@@ -94,7 +94,7 @@ func recordRecovery(t *testing.T) *recovery {
 	r := recovery{listed: map[time.Time][]string{}}
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(recoveryStart))
-		cluster, err := fakebroker.Start(t.Context(), fakebroker.Options{Phase: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
+		cluster, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckTiming: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
 		noError(t, err)
 		defer func() { noError(t, cluster.Close()) }()
 		for topic, retention := range recoveryRetentions {
@@ -112,7 +112,7 @@ func recordRecovery(t *testing.T) *recovery {
 
 func produceForRecovery(t *testing.T, cluster *fakebroker.Cluster, at time.Time) {
 	for topic := range recoveryRetentions {
-		_, err := cluster.Produce(t.Context(), topic, 0, fakebroker.Record{Stamp: model.InstantOf(at)})
+		_, err := cluster.Produce(t.Context(), topic, 0, fakebroker.Record{Timestamp: model.InstantOf(at)})
 		noError(t, err)
 	}
 }

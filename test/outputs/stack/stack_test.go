@@ -29,8 +29,8 @@ func orders() scenario.Scenario {
 		Configs:  map[string]string{"retention.ms": "60000", "segment.ms": "6000", "retention.bytes": "10000000"},
 		Producer: scenario.Producer{Every: every, Size: 200},
 		Groups: []scenario.Group{
-			{Name: "billing", Kind: scenario.Classic, Pace: scenario.Keep, Every: time.Second},
-			{Name: "analytics", Kind: scenario.Memberless, Behind: 25 * time.Second, Pace: 2, Every: time.Second},
+			{Name: "billing", Kind: scenario.Classic, ConsumptionRate: scenario.Keep, Every: time.Second},
+			{Name: "analytics", Kind: scenario.Memberless, Behind: 25 * time.Second, ConsumptionRate: 2, Every: time.Second},
 			{Name: "exports", Kind: scenario.Memberless, Behind: 50 * time.Second, Every: time.Second},
 		},
 	}

@@ -119,7 +119,7 @@ func newScenario(t *testing.T, seed uint64) *scenario {
 	var err error
 	s.cluster, err = fakebroker.Start(t.Context(), fakebroker.Options{
 		Brokers: brokers, Network: &kfake.VirtualNetwork{},
-		CheckInterval: checkInterval, Phase: time.Duration(random.Int64N(int64(checkInterval))).Truncate(time.Second) + 600*time.Millisecond,
+		CheckInterval: checkInterval, CheckTiming: time.Duration(random.Int64N(int64(checkInterval))).Truncate(time.Second) + 600*time.Millisecond,
 	})
 	s.must(err)
 	segment := strconv.FormatInt(segmentTime.Milliseconds(), 10)
@@ -145,7 +145,7 @@ const batchBytes = 61 + 7*perStep
 func (s *scenario) produce(topic string, at time.Time) {
 	records := make([]fakebroker.Record, perStep)
 	for i := range records {
-		records[i].Stamp = model.InstantOf(at)
+		records[i].Timestamp = model.InstantOf(at)
 	}
 	first, err := s.cluster.Produce(s.t.Context(), topic, 0, records...)
 	s.must(err)

@@ -160,7 +160,7 @@ func (w *world) grow(topic string) {
 	for p := range int32(partitions) {
 		var records []fakebroker.Record
 		for range batch {
-			records = append(records, fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: make([]byte, 100)})
+			records = append(records, fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: make([]byte, 100)})
 		}
 		_, err := w.cluster.Produce(ctx, topic, p, records...)
 		w.must(err)

@@ -81,7 +81,7 @@ func (s *resetFixture) consume(d time.Duration, perSecond model.Offset) {
 		time.Sleep(5*time.Second + time.Millisecond)
 		records := make([]fakebroker.Record, 100)
 		for i := range records {
-			records[i].Stamp = model.InstantOf(time.Now())
+			records[i].Timestamp = model.InstantOf(time.Now())
 		}
 		first, err := s.cluster.Produce(s.t.Context(), orders.Topic, 0, records...)
 		s.must(err)

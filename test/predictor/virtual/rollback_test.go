@@ -75,7 +75,7 @@ func (b *backlog) start(stateFile string, rules *policy.Policy) (stop func()) {
 
 func (b *backlog) run(minutes int) {
 	for range minutes {
-		now := fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("text")}
+		now := fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("text")}
 		first, err := b.cluster.Produce(b.t.Context(), orders.Topic, 0, now, now)
 		harness.Must(b.t, err)
 		if b.reading {

@@ -127,7 +127,7 @@ func (w *week) produce() {
 	}
 	records := make([]fakebroker.Record, n)
 	for i := range records {
-		records[i] = fakebroker.Record{Stamp: model.InstantOf(now), Value: []byte("twenty bytes of text")}
+		records[i] = fakebroker.Record{Timestamp: model.InstantOf(now), Value: []byte("twenty bytes of text")}
 	}
 	first, err := w.cluster.Produce(w.t.Context(), orders.Topic, 0, records...)
 	if err != nil {
@@ -200,7 +200,7 @@ func TestWeekWithRestartsAndClockSkew(t *testing.T) {
 	tier.Full(t)
 	poll, tick := 30*time.Second, time.Minute
 	synctest.Test(t, func(t *testing.T) {
-		c, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckInterval: check, Phase: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
+		c, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckInterval: check, CheckTiming: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -241,7 +241,7 @@ func (w *week) checkFloors() {
 	floors, late := 0, 0
 	for name, all := range w.observed {
 		for _, f := range all {
-			committed, p := f.Position.Get()
+			committed, p := f.Committed.Get()
 			floor, ok := f.Floor.Get()
 			truth, passed := w.truth(committed)
 			if !p || !ok || !passed || isLost(f.Forecast) {
@@ -326,7 +326,7 @@ func (w *week) checkNightly() {
 		at, finite := f.Loss.Get()
 		finite = finite && at < f.at.Add(model.MillisOf(retention)) // during a run, the current rate may imply a loss days ahead
 		if f.at > known && f.at < due {
-			committed, _ = f.Position.Get()
+			committed, _ = f.Committed.Get()
 			if state, _ := f.State.Get(); state != forecast.Batch || finite {
 				w.t.Fatalf("at %v, on time, the job is %v and loses records at %v", f.at, f.State, f.Loss)
 			}
@@ -351,7 +351,7 @@ func (w *week) checkNightly() {
 func (w *week) checkAudit() {
 	var scored, hits int64
 	for i, a := range w.audits {
-		scored, hits = scored+a.Deadlines, hits+a.BandHits
+		scored, hits = scored+a.Deadlines, hits+a.IntervalHits
 		for cause, n := range a.Violations {
 			if n > 0 {
 				w.t.Errorf("exporter %d counts %d late floors: %v", i, n, cause)

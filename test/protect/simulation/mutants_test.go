@@ -69,7 +69,7 @@ var readerMutants = []missingCheck{
 	{10, "a partition without an offset is left out", []edit{replace("../verdict/required.go", "if hasUncommittedBacklog(f) {", "if false {")}},
 	{10, "a few unread records are a remainder", []edit{replace(pairState+"remainder.go", "r != nil && r.NoRecordsBelow < r.End", "false")}},
 	{5, "the end follows the groups that are left", []edit{
-		replace("groups.go", "memory.hadOffsets = map[string]bool{}", "memory.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
+		replace("groups.go", "observations.hadOffsets = map[string]bool{}", "observations.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
 	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"judge.go", "return wasDue || ", "return wasDue && false || ")}},
 	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"vanished.go", "deletedGroups[key.Group] = true", "")}},

@@ -251,7 +251,7 @@ func (in *incident) runUntil(minute int) {
 		for topic, rate := range in.rates {
 			records := make([]fakebroker.Record, rate)
 			for i := range records {
-				records[i] = fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("a short message")}
+				records[i] = fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("a short message")}
 			}
 			first, err := in.cluster.Produce(ctx, topic, 0, records...)
 			must(in.t, err)

@@ -69,7 +69,7 @@ func laggingCluster(t *testing.T) []string {
 	t.Cleanup(func() { c.Close() })
 	must(t, c.CreateTopic(ctx, "orders", 1, nil))
 	for range 10 {
-		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("x")})
+		_, err := c.Produce(ctx, "orders", 0, fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("x")})
 		must(t, err)
 	}
 	must(t, c.Commit(ctx, "billing", "orders", 0, 3))

@@ -110,7 +110,7 @@ func playLosses(t *testing.T, c *fakebroker.Cluster) {
 	for second := 0; second < 600; second += 5 {
 		records := make([]fakebroker.Record, 20)
 		for i := range records {
-			records[i].Stamp = model.InstantOf(time.Now())
+			records[i].Timestamp = model.InstantOf(time.Now())
 		}
 		first, err := c.Produce(ctx, "orders", 0, records...)
 		must(t, err)

@@ -96,14 +96,14 @@ func (u unlisted) Poll(_ context.Context, now func() model.Instant) *model.Snaps
 	}
 }
 
-func (unlisted) Attend(model.Attention)     {}
+func (unlisted) Attend(model.ReadSchedule)  {}
 func (unlisted) Requests() map[string]int64 { return nil }
 
-func (unlisted) RecordTimes(context.Context, func() model.Instant, []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (unlisted) RecordTimes(context.Context, func() model.Instant, []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return nil, nil
 }
 
-func (u unlisted) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+func (u unlisted) AwaitRecordTimes(ctx context.Context, now func() model.Instant, q []model.TimestampLookup) ([]model.LookupResult, []model.Problem) {
 	return u.RecordTimes(ctx, now, q)
 }
 

@@ -84,7 +84,7 @@ func reportLoad(b *testing.B, release, present result) {
 
 // sideBySide runs the released binary and the present one at the same time, so that a change of the machine's speed affects both.
 func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (release, present result) {
-	together := newPace()
+	together := newLockstep()
 	run := func(side int, binary string) result {
 		defer together.leave(side)
 		j := newJob()

@@ -12,17 +12,17 @@ func All() []Mistake {
 func timeRule() []Mistake {
 	in := inFile("time", "retention.go")
 	return []Mistake{
-		in("deletes 1 ms early, at exactly retention.ms", "Stamp() < oldest {", "Stamp() <= oldest {"),
-		in("deletes 1 ms late", "Stamp() < oldest {", "Stamp() < oldest-1 {"),
-		in("continues past an unexpired segment", "for stop < reach && segments[stop].Stamp() < oldest {\n\t\tstop++\n\t}",
-			"for i := from; i < reach; i++ {\n\t\tif segments[i].Stamp() < oldest {\n\t\t\tstop = i + 1\n\t\t}\n\t}"),
+		in("deletes 1 ms early, at exactly retention.ms", "LargestTimestamp() < oldest {", "LargestTimestamp() <= oldest {"),
+		in("deletes 1 ms late", "LargestTimestamp() < oldest {", "LargestTimestamp() < oldest-1 {"),
+		in("continues past an unexpired segment", "for stop < reach && segments[stop].LargestTimestamp() < oldest {\n\t\tstop++\n\t}",
+			"for i := from; i < reach; i++ {\n\t\tif segments[i].LargestTimestamp() < oldest {\n\t\t\tstop = i + 1\n\t\t}\n\t}"),
 		in("retention.ms 0 means no limit", "if limit < 0 {\n\t\treturn stop\n\t}\n\toldest", "if limit <= 0 {\n\t\treturn stop\n\t}\n\toldest"),
 		in("retention.ms -1 is a limit", "if limit < 0 {\n\t\treturn stop\n\t}\n\toldest", "if limit < -1 {\n\t\treturn stop\n\t}\n\toldest"),
 		in("runs before the size rule", "for i, rule := range release.ruleOrder() {", "for i, rule := range [3]Rule{RuleTime, RuleSize, RuleStart} {"),
 		in("runs under compact as well", "case !release.runs(rule, s.Policy):", "case rule != RuleTime && !release.runs(rule, s.Policy):"),
 		inFile("time", "segment.go")("uses the file's modification time", "return s.Largest", "return s.ModTime"),
 		inFile("time", "log.go")("uses the last batch, not the largest timestamp",
-			"if b.Stamped && (!active.Stamped || b.MaxStamp > active.Largest) {", "if b.Stamped {"),
+			"if b.HasTimestamp && (!active.HasTimestamp || b.MaxTimestamp > active.Largest) {", "if b.HasTimestamp {"),
 	}
 }
 

@@ -23,12 +23,12 @@ func rollByTime() []Mistake {
 		in("1 ms early, at exactly segment.ms", "rollAge(a, in, now) > s.RollAfter()", "rollAge(a, in, now) >= s.RollAfter()"),
 		in("1 ms late", "rollAge(a, in, now) > s.RollAfter()", "rollAge(a, in, now)-1 > s.RollAfter()"),
 		in("an empty segment is rolled too", "case segment.Size > 0 && rollAge(a, in, now)", "case rollAge(a, in, now)"),
-		in("by the broker's clock, not by timestamps", "return in.MaxStamp.Sub(first)", "return now.Sub(first)"),
-		in("by the segment's age, not by timestamps", "return in.MaxStamp.Sub(first)", "return now.Sub(a.Created)"),
+		in("by the broker's clock, not by timestamps", "return in.MaxTimestamp.Sub(first)", "return now.Sub(first)"),
+		in("by the segment's age, not by timestamps", "return in.MaxTimestamp.Sub(first)", "return now.Sub(a.Created)"),
 		in("without timestamps 1 ms late", "return now.Sub(a.Created)", "return now.Sub(a.Created) - 1"),
 		in("a batch without timestamps counts as now", "return Instant(noTimestamp).Sub(first)", "return now.Sub(first)"),
-		inLog("from the last batch, not the first", "if active.Size == 0 && b.Stamped {", "if b.Stamped {"),
-		inLog("from the first batch with a timestamp, not the first", "if active.Size == 0 && b.Stamped {", "if !active.Stamped && b.Stamped {"),
+		inLog("from the last batch, not the first", "if active.Size == 0 && b.HasTimestamp {", "if b.HasTimestamp {"),
+		inLog("from the first batch with a timestamp, not the first", "if active.Size == 0 && b.HasTimestamp {", "if !active.HasTimestamp && b.HasTimestamp {"),
 	}
 }
 

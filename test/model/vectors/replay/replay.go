@@ -8,13 +8,13 @@ import (
 )
 
 // Counts holds the number of logs, steps and retention checks (Passes) compared.
-type Counts struct{ Logs, Steps, Passes int }
+type Counts struct{ Logs, Steps, Checks int }
 
 // Add adds o to c.
 func (c *Counts) Add(o Counts) {
 	c.Logs += o.Logs
 	c.Steps += o.Steps
-	c.Passes += o.Passes
+	c.Checks += o.Checks
 }
 
 // Line replays one vector and stops at the first difference. The error names the vector, the step
@@ -38,7 +38,7 @@ func Line(line []byte) (Counts, error) {
 		}
 		counts.Steps++
 		if s.Op == "pass" {
-			counts.Passes++
+			counts.Checks++
 		}
 	}
 	return counts, nil
@@ -104,7 +104,7 @@ func (p *player) apply(s step) error {
 	case "reload":
 		p.log.Reload(s.Now)
 	case "pass":
-		if result := p.log.Pass(s.Now); result.Deleted != s.Deleted {
+		if result := p.log.CheckRetention(s.Now); result.Deleted != s.Deleted {
 			return fmt.Errorf("model deleted %d segments, kafka %d", result.Deleted, s.Deleted)
 		}
 	default:
@@ -114,7 +114,7 @@ func (p *player) apply(s step) error {
 }
 
 func (p *player) append(s step) error {
-	batch := model.Batch{Base: s.Base, Last: s.Last, Size: s.Bytes, MaxStamp: s.MaxTs, Stamped: s.MaxTs >= 0}
+	batch := model.Batch{Base: s.Base, Last: s.Last, Size: s.Bytes, MaxTimestamp: s.MaxTs, HasTimestamp: s.MaxTs >= 0}
 	if err := p.log.Append(s.Now, batch); err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func TestLineAcceptsAMatchingVector(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := (replay.Counts{Logs: 1, Steps: 3, Passes: 1}); counts != want {
+	if want := (replay.Counts{Logs: 1, Steps: 3, Checks: 1}); counts != want {
 		t.Errorf("counts %+v, want %+v", counts, want)
 	}
 }
@@ -80,8 +80,8 @@ func TestFileReadsPlainAndCompressedLines(t *testing.T) {
 			stopAt, differences int
 			want                replay.Counts
 		}{
-			{3, 2, replay.Counts{Logs: 5, Steps: 13, Passes: 3}},
-			{1, 1, replay.Counts{Logs: 2, Steps: 5, Passes: 1}},
+			{3, 2, replay.Counts{Logs: 5, Steps: 13, Checks: 3}},
+			{1, 1, replay.Counts{Logs: 2, Steps: 5, Checks: 1}},
 		} {
 			differences := 0
 			counts, err := replay.File(file, func(error) bool { differences++; return differences < c.stopAt })

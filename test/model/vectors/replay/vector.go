@@ -45,7 +45,7 @@ func stateOf(log *model.Log) (state, error) {
 	s := state{Start: log.Start(), End: log.End(), HW: log.HighWatermark()}
 	for _, segment := range log.Segments() {
 		timestamp := int64(-1)
-		if segment.Stamped {
+		if segment.HasTimestamp {
 			timestamp = int64(segment.Largest)
 		}
 		s.Segments = append(s.Segments, [3]int64{int64(segment.Base), int64(segment.Size), timestamp})

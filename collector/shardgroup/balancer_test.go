@@ -1,4 +1,4 @@
-package division
+package shardgroup
 
 import (
 	"maps"

@@ -1,4 +1,4 @@
-package division
+package sharding
 
 import (
 	"slices"

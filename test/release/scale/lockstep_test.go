@@ -5,17 +5,17 @@ import (
 	"sync"
 )
 
-// pace keeps two exporters at the same virtual time. Otherwise the faster one would get ahead by hours, and the two would
+// lockstep keeps two exporters at the same virtual time. Otherwise the faster one would get ahead by hours, and the two would
 // run the same polls at different speeds of the machine.
-type pace struct {
+type lockstep struct {
 	moved   *sync.Cond
 	reached [2]int64 // by exporter, in Unix seconds
 }
 
-func newPace() *pace { return &pace{moved: sync.NewCond(new(sync.Mutex))} }
+func newLockstep() *lockstep { return &lockstep{moved: sync.NewCond(new(sync.Mutex))} }
 
 // await returns when the other exporter has reached the same time.
-func (p *pace) await(exporter int, now int64) {
+func (p *lockstep) await(exporter int, now int64) {
 	p.moved.L.Lock()
 	defer p.moved.L.Unlock()
 	p.reached[exporter] = max(p.reached[exporter], now)
@@ -26,7 +26,7 @@ func (p *pace) await(exporter int, now int64) {
 }
 
 // leave lets the other exporter go on alone.
-func (p *pace) leave(exporter int) {
+func (p *lockstep) leave(exporter int) {
 	p.moved.L.Lock()
 	defer p.moved.L.Unlock()
 	p.reached[exporter] = math.MaxInt64

@@ -1,4 +1,4 @@
-package division
+package sharding
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
-	"kafka-retention-exporter/collector/division"
+	"kafka-retention-exporter/collector/shardgroup"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/endtoend/scenario"
@@ -25,7 +25,7 @@ const (
 	// margin allows for slow heartbeats, polls and scrapes on a loaded machine.
 	margin = 8 * time.Second
 	// maxGap is how long a series may be missing after its owner dies.
-	maxGap = division.SessionTimeout + pollEvery + margin
+	maxGap = shardgroup.SessionTimeout + pollEvery + margin
 	// stableFor is how long ownership must be stable before the next step.
 	stableFor = 3 * time.Second
 
@@ -41,7 +41,7 @@ func race() scenario.Scenario {
 		Configs:  map[string]string{"retention.ms": "60000", "segment.ms": "6000"},
 		Producer: scenario.Producer{Every: every, Size: 200},
 		Groups: []scenario.Group{
-			{Name: "half", Kind: scenario.Memberless, Behind: retention - 18*time.Second, Pace: 0.5 / every.Seconds(), Every: time.Second, Loses: true},
+			{Name: "half", Kind: scenario.Memberless, Behind: retention - 18*time.Second, ConsumptionRate: 0.5 / every.Seconds(), Every: time.Second, Loses: true},
 		},
 	}
 }

@@ -1,4 +1,4 @@
-package division
+package sharding
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/collector/division"
+	"kafka-retention-exporter/collector/shardgroup"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -61,7 +61,7 @@ func TestShardsAndCountersSurviveAFreeze(t *testing.T) {
 			}
 			return err == nil
 		})
-		exporters.members[0].AwaitPolls(t, float64(2*division.SessionTimeout/pollEvery)) // any rebalance happens by then
+		exporters.members[0].AwaitPolls(t, float64(2*shardgroup.SessionTimeout/pollEvery)) // any rebalance happens by then
 		if got := owners(float64(logStart)); !slices.Equal(got, want) {
 			t.Fatalf("owners %v, want %v", got, want)
 		}

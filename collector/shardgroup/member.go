@@ -1,4 +1,4 @@
-// Package division shards a cluster across several exporters. They join one consumer group that
+// Package shardgroup shards a cluster across several exporters. They join one consumer group that
 // subscribes to __consumer_offsets but fetches nothing. The owner of a partition watches the groups
 // stored in it, and the topics whose names hash to it. The group coordinator handles membership,
 // failure detection and rebalancing.
@@ -9,7 +9,7 @@
 // the same shard, so an outage resets no counters.
 //
 // The only additional ACL is Read on that group. Nothing is committed.
-package division
+package shardgroup
 
 import (
 	"context"
@@ -75,11 +75,11 @@ func Join(group string, connection ...kgo.Opt) (*Member, error) {
 	return m, nil
 }
 
-// Portion returns the member's current shard, given the partition count of Topic.
-func (m *Member) Portion(of int32) model.Portion {
+// Shard returns the member's current shard, given the partition count of Topic.
+func (m *Member) Shard(of int32) model.Shard {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return model.PortionOf(of, slices.Collect(maps.Keys(m.ownedSince)))
+	return model.ShardOf(of, slices.Collect(maps.Keys(m.ownedSince)))
 }
 
 func (m *Member) claims() claims {

@@ -1,10 +1,10 @@
-package division
+package sharding
 
 import (
 	"context"
 	"testing"
 
-	"kafka-retention-exporter/collector/division"
+	"kafka-retention-exporter/collector/shardgroup"
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
@@ -26,10 +26,10 @@ func checkGroupHash(t *testing.T, c *kafkatest.Cluster) {
 }
 
 func offsetsEnds(ctx context.Context, c *kafkatest.Cluster) map[int32]int64 {
-	listed, err := c.Admin().ListEndOffsets(ctx, division.Topic)
+	listed, err := c.Admin().ListEndOffsets(ctx, shardgroup.Topic)
 	c.Must(err)
 	ends := map[int32]int64{}
-	for partition, o := range listed[division.Topic] {
+	for partition, o := range listed[shardgroup.Topic] {
 		ends[partition] = o.Offset
 	}
 	return ends
