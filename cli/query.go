@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // Command names. The default is serve.
@@ -147,7 +148,7 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 	if err != nil {
 		return nil, nil, err
 	}
-	var alerts command.AlertSettings
+	var alerts alertconfig.Settings
 	if s.command == checkCommand || s.query.outage > 0 {
 		if alerts, err = s.readAlerts(config); err != nil {
 			return nil, nil, err

@@ -52,8 +52,8 @@ func (s *settings) ignoredWithFrom() (notes []string) {
 }
 
 // checkFilter returns the filter of check --from. As in a poll, the group filters do not apply to external offsets.
-func (s *settings) checkFilter() command.Filter {
-	f := command.Filter{
+func (s *settings) checkFilter() query.Filter {
+	f := query.Filter{
 		Topics:     query.Patterns{Include: s.topics.include, Exclude: s.topics.exclude},
 		Groups:     query.Patterns{Include: s.groups.include, Exclude: s.groups.exclude},
 		GroupNames: slices.Clone(s.groupNames),

@@ -33,7 +33,7 @@ const (
 type Cluster struct {
 	core   app.Core
 	engine *engine.Engine
-	alerts *AlertSettings
+	alerts *alertconfig.Settings
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
 }
@@ -61,7 +61,7 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{core: core, alerts: &AlertSettings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
+	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
 	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
 	if err := c.warmUp(ctx, topics, polled); err != nil {
 		core.Close()
@@ -126,18 +126,15 @@ func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
 // needsHistory reports whether some pair needs more polls for a forecast.
 func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[forecast.NotEnoughHistory] > 0 }
 
-// AlertSettings are the thresholds and overrides of the verdicts. The zero value is the defaults.
-type AlertSettings = alertconfig.Settings
-
 // SetAlerts sets what later calls of Check and PlanOutage use.
-func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
+func (c *Cluster) SetAlerts(settings alertconfig.Settings) { c.alerts = &settings }
 
 // NoHorizon makes a check look 24 hours ahead. A critical verdict then counts as a risk even beyond them.
 const NoHorizon = query.NoHorizon
 
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
-	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, Filter{}).Collect(), nil
+	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, query.Filter{}).Collect(), nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector/address"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -24,7 +25,7 @@ const maxMessage = 1000
 // Running is a client of a running exporter's HTTP API.
 type Running struct {
 	base   *url.URL
-	filter Filter // of Check
+	filter query.Filter // of Check
 }
 
 // Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme, http is assumed;

@@ -12,11 +12,8 @@ import (
 	"kafka-retention-exporter/query/answers"
 )
 
-// Filter limits a check to some of the groups and topics that an exporter watches.
-type Filter = query.Filter
-
 // Only returns a client whose Check applies a filter.
-func (r Running) Only(filter Filter) Running {
+func (r Running) Only(filter query.Filter) Running {
 	r.filter = filter
 	return r
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -65,7 +66,7 @@ func TestAnExporterThatRejectsAParameterIsTooOld(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := running.Only(Filter{GroupNames: []string{"billing"}}).Check(t.Context(), time.Hour)
+	got, err := running.Only(query.Filter{GroupNames: []string{"billing"}}).Check(t.Context(), time.Hour)
 	if got.Exit != answers.ExitUnsure || !strings.Contains(fmt.Sprint(err), "the exporter is too old") {
 		t.Errorf("exit %d, %v", got.Exit, err)
 	}
