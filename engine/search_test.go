@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 )
 
@@ -16,7 +17,7 @@ type recorder struct {
 	calls   []string
 }
 
-func (r *recorder) Observe(*model.Snapshot) { r.calls = append(r.calls, "observe") }
+func (r *recorder) Observe(*model.Snapshot, predictor.Rules) { r.calls = append(r.calls, "observe") }
 
 func (r *recorder) Lookups(int) []model.TimestampLookup {
 	return make([]model.TimestampLookup, min(r.batches, 1))
