@@ -71,7 +71,7 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 		e.timeLeft = risks[0].timeLeft(now)
 	}
 	if r := risks[0]; r.Command != "" && r.Preview == v.Command { // there may be no group's page to refer to
-		e.Why, e.Advice, e.Command = r.Note, "", ""
+		e.Explanation = Explanation{Why: r.Note, What: v.What}
 		e.review, e.deletion = r.Preview, r.Command
 	}
 	if risks[0].Nominal {

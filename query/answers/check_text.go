@@ -108,8 +108,8 @@ func writeNote(p *printer, risks []Risk) {
 
 func writeDeletion(p *printer, review, deletion string) {
 	if deletion != "" {
-		p.linef("  review: %s", review)
-		p.linef("  delete: %s", deletion)
+		p.linef("  review: %s", p.login.AddTo(review))
+		p.linef("  delete: %s", p.login.AddTo(deletion))
 	}
 }
 
@@ -117,7 +117,7 @@ func (f Finding) writeAdvice(p *printer) {
 	p.linef("  %s", f.consequenceWithoutNotes())
 	label := "fix:"
 	for _, fix := range f.withNotes(f.Cure) {
-		p.linef("  %-4s %s", label, fix)
+		p.linef("  %-4s %s", label, p.login.AddTo(fix))
 		label = "or:"
 	}
 	p.strimzi(f.withNotes(f.Strimzi)...)

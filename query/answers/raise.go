@@ -27,7 +27,7 @@ func writeRaises(p *printer, raises []Raise) {
 		p.linef("%s: retention raised", r.Topic)
 		p.linef("  %s", r.Message)
 		if r.Command != "" {
-			p.linef("    %s", r.Command)
+			p.linef("    %s", p.login.AddTo(r.Command))
 			p.strimzi(r.Strimzi)
 		}
 	}

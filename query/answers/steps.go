@@ -40,7 +40,7 @@ func writeSteps(p *printer, steps []Step) {
 	for _, step := range steps {
 		all = append(all, wording.NewStep(step.Command, step.Note))
 	}
-	all = all.Listed()
+	all = all.WithLogin(p.login).Listed()
 	for i, step := range all {
 		label := "  "
 		if len(all) > 1 {

@@ -25,7 +25,7 @@ type printer struct {
 	out          *bufio.Writer // keeps the first error until Flush
 	started, gap bool
 	brief        bool            // it leaves out the Strimzi patches
-	login        wording.Login   // for the commands in a line
+	login        wording.Login   // for the commands
 	patches      map[string]bool // the Strimzi patches written so far
 }
 
@@ -45,7 +45,7 @@ func (p *printer) begin() {
 
 func (p *printer) linef(format string, args ...any) {
 	p.begin()
-	fmt.Fprintln(p.out, human.Escape(p.login.AddTo(fmt.Sprintf(format, args...))))
+	fmt.Fprintln(p.out, human.Escape(fmt.Sprintf(format, args...)))
 }
 
 func (p *printer) lines(prefix string, lines []string) {

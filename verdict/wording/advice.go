@@ -68,7 +68,7 @@ func (m *draft) adviseOnOffsets(d *verdict.Decision) (cure string) {
 	case plan.Offsets == verdict.RestoreOffsets:
 		return "Restore its offsets before it starts."
 	case plan.Offsets == verdict.SaveOffsets:
-		m.further = Steps{saveOffsetsStep(d)}
+		m.further = Steps{SaveOffsetsStep(plan.Group, d.Evidence.HasMembers)}
 	}
 	m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
 	return m.addReset(d, cureOf(d))

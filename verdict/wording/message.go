@@ -22,7 +22,7 @@ func Message(d *verdict.Decision, login Login) string {
 		}
 		m.coversAllSidecars = true
 	}
-	commands := func(least importance) string { return login.AddTo(m.steps(least).MessageSuffix()) }
+	commands := func(least importance) string { return m.steps(least).WithLogin(login).MessageSuffix() }
 	if message, fits := fit(prose, commands); fits {
 		return message
 	}

@@ -117,6 +117,10 @@ func resetSteps(r verdict.Reset, ifStuck string, isShort bool) (steps Steps) {
 	return append(steps, Step{Command: consumerGroupsCommand(r.Group) + " --reset-offsets --from-file reset.csv --dry-run", Note: note})
 }
 
+func consumerGroupsCommand(group string) string {
+	return Tool(consumerGroupsTool).Group(group).Line(NoLogin)
+}
+
 // stopAnd returns the note of the first reset. condition may be "".
 func stopAnd(condition, action string) string {
 	if condition == "" {

@@ -21,31 +21,32 @@ type StatusNote struct {
 // NoteOn returns a note that explains why a group is not expected to read a partition, and how to delete its offsets.
 // For an active or stopped group, the note is empty, unless its offsets are stored outside Kafka and are out of date.
 func NoteOn(s verdict.Standing) StatusNote {
-	tool, topicOption := "kafka-consumer-groups.sh", "--topic "
+	tool, topicOption := Tool(consumerGroupsTool), "--topic"
 	switch s.Kind {
 	case model.KindShare:
-		tool = "kafka-share-groups.sh"
+		tool = Tool("kafka-share-groups.sh")
 	case model.KindStreams:
-		tool, topicOption = "kafka-streams-groups.sh", "--input-topic "
+		tool, topicOption = Tool("kafka-streams-groups.sh"), "--input-topic"
 	default: // Every other kind of group uses the consumer groups tool.
 	}
-	command := func(action string) string {
-		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(s.Group)
+	preview := tool.With("--describe").Group(s.Group)
+	if s.Kind == model.KindStreams && s.Status == forecast.StatusAbandoned {
+		preview = exportOffsets(s.Group) // The tool for streams groups describes only the partitions of members.
 	}
 	switch s.Status {
 	case forecast.StatusAbandoned:
 		return StatusNote{
 			Text:      "The group is probably abandoned. " + abandonedText + " Delete it only if it is retired.",
 			Condition: "If it is retired",
-			Command:   command("--delete"),
-			Preview:   command("--describe"),
+			Command:   tool.With("--delete").Group(s.Group).Line(NoLogin),
+			Preview:   preview.Line(NoLogin),
 		}
 	case forecast.StatusLeft:
 		return StatusNote{
 			Text:      leftText,
 			Condition: "Find that consumer, and only if it is retired",
-			Command:   command("--delete-offsets " + topicOption + human.ShellWord(s.Topic)),
-			Preview:   command("--describe"),
+			Command:   tool.With("--delete-offsets", topicOption, s.Topic).Group(s.Group).Line(NoLogin),
+			Preview:   preview.Line(NoLogin),
 		}
 	case forecast.StatusNeverCommitted:
 		return StatusNote{Text: "The group has never committed an offset on this partition."}

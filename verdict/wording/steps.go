@@ -62,6 +62,15 @@ func (s Steps) followedBy(next ...string) Steps {
 	return s
 }
 
+// WithLogin returns a copy of s whose commands log in as login says.
+func (s Steps) WithLogin(login Login) Steps {
+	s = slices.Clone(s)
+	for i := range s {
+		s[i].Command = login.AddTo(s[i].Command)
+	}
+	return s
+}
+
 // Commands returns the commands, one on each line.
 func (s Steps) Commands() string { return s.join("\n", func(step Step) string { return step.Command }) }
 
