@@ -46,6 +46,7 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		printDefaultRestores(stdout, rules)
 		return nil
 	}
+	config.LocalURL = localURL(s.web, s.mount)
 	if _, set := env("GOGC"); !set {
 		config.TuneGC = true
 	}

@@ -23,6 +23,8 @@ type Config struct {
 	Interval model.Millis
 	// MaxAge is the age at which the inputs of a forecast become stale; see [MaxAge]. 0 means that they never do.
 	MaxAge model.Millis
+	// Address is the URL at which the command recover reaches this exporter. It is empty if there is none.
+	Address string
 }
 
 // MaxAge returns how long data read from Kafka stays usable before it counts as stale: three poll intervals, and at
@@ -92,6 +94,7 @@ type Input struct {
 func (e *Engine) Step(ctx context.Context, in Input) *Result {
 	last := e.Last()
 	r := last.copyForPoll(in)
+	r.Address = e.config.Address
 	if in.Snapshot.Reached {
 		r.cluster = model.Known(last.cluster.Or(in.Snapshot.ClusterID))
 		e.forecast(ctx, r, in.Searches)
@@ -212,7 +215,7 @@ func (e *Engine) makeVerdicts(r *Result) {
 	totals := r.updateTotals(e.config.Interval)
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: e.raises.Lowered(),
-		Poll: e.config.Interval, MaxAge: e.config.MaxAge,
+		Poll: e.config.Interval, MaxAge: e.config.MaxAge, Address: e.config.Address,
 		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
 		Judged: totals.add,

@@ -25,6 +25,8 @@ type Result struct {
 	// Obstacle is the problem that has left the poll without any group's offsets or any log end, although it reached a broker.
 	Obstacle model.Maybe[model.Problem]
 	Settings alertconfig.Settings
+	// Address is that of [Config].
+	Address string
 	// SaveNow asks for the state file to be written soon, because a critical alert or a person's raise of a retention
 	// has begun or ended. After a crash, neither fact could be recovered from Kafka.
 	SaveNow bool

@@ -2,6 +2,8 @@ package exporter
 
 import (
 	"fmt"
+	"net/url"
+	"strings"
 	"time"
 
 	"kafka-retention-exporter/collector"
@@ -23,8 +25,11 @@ type Config struct {
 	Metrics Shape
 	// Alerts are the thresholds of the verdicts. The zero value has the defaults.
 	Alerts Alerts
-	// ExternalURL is where people reach the exporter, for the links in the log. If it is empty, they have only a path.
+	// ExternalURL is where people reach the exporter, for the links in the log and the recover command in messages. If it is
+	// empty, the links have only a path.
 	ExternalURL string
+	// LocalURL is where the exporter listens. The recover command in messages has it if ExternalURL names no host.
+	LocalURL string
 
 	// StateFile keeps losses, open pages and history across restarts. Empty disables it.
 	StateFile string
@@ -74,6 +79,17 @@ func (c Config) CollectorConfig() collector.Config {
 	cluster.BrokerDeadline = collector.Patience(cluster.BrokerDeadline, c.PollInterval)
 	cluster.SlowBrokerDeadline = max(cluster.SlowBrokerDeadline, min(c.PollInterval*2/3, longestWait))
 	return cluster
+}
+
+// address returns the value for the option --from of recover, or "" if none is known. It never has a user or a password.
+func (c Config) address() string {
+	for _, text := range []string{c.ExternalURL, c.LocalURL} {
+		if u, err := url.Parse(text); err == nil && u.Host != "" {
+			public := url.URL{Scheme: u.Scheme, Host: u.Host, Path: strings.TrimSuffix(u.Path, "/")}
+			return public.String()
+		}
+	}
+	return ""
 }
 
 // minPollTimeout applies at very short poll intervals.

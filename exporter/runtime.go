@@ -84,6 +84,7 @@ func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock 
 	r.setup = setup.Notes{Logger: logger, Scrapes: r.scrapes}
 	r.use(engine.New(engine.Config{
 		Predictor: newPredictor(), Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
+		Address: cfg.address(),
 	}))
 	r.logs = newLogReader(source, r.engine)
 	state := view.NewState(cfg.Metrics.MaxPairs)

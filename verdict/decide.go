@@ -145,6 +145,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 	decision := &Decision{
 		Alert: lead.id.name, Risk: next.Risk, Cause: next.Cause, HasDeadline: deadline.Or(model.Forever) != model.Forever,
 		Evidence: diagnosis.evidence(lead, next),
+		Address:  r.address,
 		Threat:   threatOf(r, lead),
 		Plan:     planFor(r, lead, next),
 	}

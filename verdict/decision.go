@@ -20,6 +20,8 @@ type Decision struct {
 	Paging   Paging
 	// Part is the part of the topic that the figures cover. It is set only on a sidecar that leaves partitions to others.
 	Part model.Part
+	// Address is the URL at which the command recover reaches the exporter, or "".
+	Address string
 
 	// Saved is set for an alert from the state file that no report has updated yet. The file has the message in place of
 	// its figures.

@@ -33,6 +33,8 @@ type Input struct {
 	MaxAge model.Millis
 	// Poll is the poll interval.
 	Poll model.Millis
+	// Address is the URL of the exporter, or "".
+	Address string
 	// Extensions are the topics whose retention protect has raised.
 	Extensions map[string]Extension
 	// Lowered has, by topic, the retention limits that were lowered lately.
@@ -84,6 +86,7 @@ type evaluation struct {
 	now      model.Instant // now is the time of the report.
 	started  model.Instant // started is the time of the first report since the exporter started.
 	poll     model.Millis
+	address  string
 	maxAge   model.Millis // maxAge is a copy of Input.MaxAge.
 
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
@@ -214,6 +217,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		started:  j.started,
 		poll:     in.Poll,
 		maxAge:   in.MaxAge,
+		address:  in.Address,
 		lowered:  in.Lowered,
 		shared:   newShared(),
 	}
