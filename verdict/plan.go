@@ -19,7 +19,9 @@ type Plan struct {
 	Offsets OffsetsStep
 	// Reset says where to move the offsets for ResetOffsets and Rewind. It is empty if no command can.
 	Reset Reset
-	// Group is the group whose offsets are to be saved. It is set only for SaveOffsets.
+	// InGroup has the kinds of step in the group's plan that the message lacks.
+	InGroup StepKinds
+	// Group is the name of the group. It is set only for SaveOffsets and Rewind, and if InGroup has a step.
 	Group string
 	// Standing is set for DeleteOffsets.
 	Standing *Standing
@@ -35,6 +37,25 @@ type Plan struct {
 	// ForVisitor is set if the group is a visitor, for which the first question is whether it must read at all.
 	ForVisitor bool
 }
+
+// StepKinds says which kinds of step a [GroupPlan] has, apart from the raise for the topic of a message.
+type StepKinds struct {
+	// OtherRaises is set if the plan raises another topic.
+	OtherRaises bool
+	// Commits is set if the plan has offsets: some must move, can be rewound or are due to expire.
+	Commits bool
+	// Moves is set if an offset must move before the consumers start. A rewind does not count.
+	Moves bool
+	// OnlyBelowLogStart is set if all those offsets are below the log start. A consumer that runs moves past them by itself.
+	OnlyBelowLogStart bool
+	// Rewinds is set if a commit can lead the group back to records that it may have skipped.
+	Rewinds bool
+	// OnSidecars is set beside any other kind if each sidecar has only its own part of the plan.
+	OnSidecars bool
+}
+
+// Any reports whether the plan has a raise or an offset that the message lacks.
+func (k StepKinds) Any() bool { return k.OtherRaises || k.Commits }
 
 // OffsetsStep is what an operator should do with a group's committed offsets.
 type OffsetsStep uint8

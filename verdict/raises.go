@@ -11,9 +11,12 @@ import (
 // Raise is a suggestion to keep a topic's records for longer.
 type Raise struct {
 	Change topicconfig.Change
-	// Limits are the suggested limits, with 0 for one that stays. from are the topic's present limits.
-	Limits, from topicconfig.Limits
+	// Limits are the suggested limits, with 0 for one that stays. From are the topic's present limits.
+	Limits, From topicconfig.Limits
 	ExtraDisk    model.Bytes // ExtraDisk is what all replicas then need in addition, or 0 if that is unknown.
+	// DiskKnown is set if all brokers with a replica report their free space. Shrunk is set if the limits are lower than the
+	// topic needs, because no more fits there.
+	DiskKnown, Shrunk bool
 	// UndoesLowering is set if the limits are those from before they were lowered.
 	UndoesLowering bool
 	// BuysInSurge is how much time the limits buy at least if the present surge lasts, or 0 if that is little.
@@ -86,7 +89,7 @@ func (r *retentionRaises) forTopic(name string) *Raise {
 func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 	topic := r.snapshot.Topics[name]
 	previous := r.previous[name]
-	if previous == nil || previous.from != need.limits {
+	if previous == nil || previous.From != need.limits {
 		previous = &Raise{}
 	}
 	// A limit may have been lowered to free a disk. If its earlier value does not fit, only a smaller raise is suggested.
@@ -114,7 +117,7 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 	if limits == previous.Limits && math.Abs(float64(extra-previous.ExtraDisk)) <= diskTolerance*float64(previous.ExtraDisk) {
 		extra = previous.ExtraDisk
 	}
-	raise := &Raise{Change: topicconfig.LimitsChange(name, topic, limits.Entries()...), Limits: limits, from: need.limits, ExtraDisk: extra, UndoesLowering: undoes}
+	raise := &Raise{Change: topicconfig.LimitsChange(name, topic, limits.Entries()...), Limits: limits, From: need.limits, ExtraDisk: extra, UndoesLowering: undoes}
 	if need.surgeFitsInto(limits) {
 		raise.BuysInSurge = surgeReserve
 	}

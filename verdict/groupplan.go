@@ -1,0 +1,228 @@
+package verdict
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// GroupPlan has the steps after which a group reads every unread record that is still in the log. Their order is: the raises,
+// the offsets, the causes and the start, and the backfill. A [Planner] computes it on request, and nothing keeps it.
+type GroupPlan struct {
+	Group string
+	Kind  model.GroupKind
+	At    model.Instant // At is the time of the forecasts.
+
+	HasMembers bool
+	// NeverJoined is set if the group only stores commits, as with assign(). A consumer that still runs then ignores new offsets,
+	// and so does one that has its own checkpoint.
+	NeverJoined bool
+	// SeemsAbandoned is set if the group seems abandoned on every topic that the plan covers. The plan is that for a return.
+	SeemsAbandoned bool
+
+	// Raises is sorted by topic.
+	Raises []PlannedRaise
+	// LeftToProtect has the topics that need a higher retention, and get it from protect. It is sorted.
+	LeftToProtect []string
+	// NoRoom has the topics that need a higher retention, and have no room for any on the disks. It is sorted.
+	NoRoom []string
+
+	// Offsets is empty unless some offset must move, can be rewound or is due to expire. It then has all offsets of the group,
+	// sorted by topic and partition.
+	Offsets []PlannedOffset
+	// ByHand has the offsets that only the operator can move. They belong to a share group or are stored outside Kafka. Or the
+	// group never joins, and is not expected to read their partitions: a commit there would page later.
+	ByHand []PlannedOffset
+	// SaveOffsets is set if an alert warns that the offsets will expire unless the group runs.
+	SaveOffsets bool
+
+	// Causes has each cause of the group's alerts once, the most urgent first.
+	Causes []PlannedCause
+	Start  Start
+
+	// Backfill is sorted by topic, partition and offset.
+	Backfill []Backfill
+
+	// LeftOut has the topics that the group has left or need not read. They are neither raised nor reset. It is sorted.
+	LeftOut []string
+	// Gaps says why the plan is partial, and is empty if it is whole.
+	Gaps []Gap
+}
+
+// PlannedRaise is the raise of one topic in a plan.
+type PlannedRaise struct {
+	Raise
+	// EndsProtection is set if protect has raised the topic, and will leave it alone after this change.
+	EndsProtection bool
+}
+
+// Topic returns the name of the raised topic.
+func (r *Raise) Topic() string { return r.Change.Topic }
+
+// OffsetReason says why a plan commits an offset. Its values appear in the JSON field "reason".
+type OffsetReason string
+
+// These are the values of an OffsetReason.
+const (
+	BelowLogStart OffsetReason = "below_log_start"
+	OffsetExpired OffsetReason = "expired"
+	NoCommitYet   OffsetReason = "never_committed"
+	OffsetSkipped OffsetReason = "skipped"       // The offset moves only in a rewind.
+	DueToExpire   OffsetReason = "due_to_expire" // The offset stays. A new commit postpones its expiry under KIP-848.
+	OffsetKept    OffsetReason = "kept"          // The offset stays, unless the log start passes it before the commit.
+)
+
+// Moves reports whether a consumer that starts before the commit would apply auto.offset.reset.
+func (r OffsetReason) Moves() bool {
+	return r == BelowLogStart || r == OffsetExpired || r == NoCommitYet
+}
+
+// PlannedOffset says where a group must resume on one partition. The log start may rise before someone commits the offset,
+// and then takes the place of any lower target.
+type PlannedOffset struct {
+	model.PartitionKey
+	Reason    OffsetReason
+	Committed model.Maybe[model.Offset] // Committed is unknown if the group has no offset on the partition.
+	LogStart  model.Offset
+	// Target is the first unread offset in the log. It is Committed for an offset that stays.
+	Target model.Offset
+	// DependsOnReset is set if the partition has no commit, holds records before Target, and no override gives the group's
+	// auto.offset.reset. With earliest, the offset goes to the log start instead.
+	DependsOnReset bool
+	// Rewind is the first skipped offset in the log, which a rewind commits in place of Target. It can be known for any Reason.
+	Rewind model.Maybe[model.Offset]
+	// Rereads is how many offsets the group reads twice after that rewind, if it has really skipped the others.
+	Rereads int64
+	// RewindUntil is when retention may delete the offset Rewind.
+	RewindUntil model.Maybe[model.Instant]
+}
+
+// These are the values of auto.offset.reset that a [Choice] takes.
+const (
+	Earliest = "earliest"
+	Latest   = "latest"
+)
+
+// Choice is what only the operator can decide about a plan.
+type Choice struct {
+	Rewind          bool
+	AutoOffsetReset string // AutoOffsetReset is Earliest, Latest or empty.
+}
+
+// Commit is an offset of a plan, and where it goes under some Choice.
+type Commit struct {
+	PlannedOffset
+	To model.Offset
+}
+
+// Commits returns what to commit under a choice, which is nothing if no offset needs a commit under it. undecided has the
+// partitions that are left out, because their offset depends on auto.offset.reset.
+func (p *GroupPlan) Commits(c Choice) (commits []Commit, undecided []model.PartitionKey) {
+	rewinds := c.Rewind && p.CanRewind()
+	if rewinds && c.AutoOffsetReset == "" {
+		c.AutoOffsetReset = Latest // A consumer that has skipped records does not start at the earliest.
+	}
+	isNeeded := rewinds
+	for _, o := range p.Offsets {
+		to := o.Target
+		switch {
+		case !o.Committed.IsKnown() && p.HasGap(NoHistory):
+			continue // The offset may have expired, and only a running exporter knows what it was.
+		case o.DependsOnReset && c.AutoOffsetReset == "":
+			undecided = append(undecided, o.PartitionKey)
+			continue
+		case o.DependsOnReset && c.AutoOffsetReset == Earliest:
+			to = o.LogStart
+		}
+		if rewinds {
+			to = min(to, o.Rewind.Or(to))
+		}
+		isNeeded = isNeeded || o.Reason.Moves() || o.Reason == DueToExpire
+		commits = append(commits, Commit{o, to})
+	}
+	if !isNeeded {
+		return nil, undecided
+	}
+	return commits, undecided
+}
+
+// Moves reports whether some offset must move before the consumers start. A rewind does not count.
+func (p *GroupPlan) Moves() bool {
+	return slices.ContainsFunc(p.Offsets, func(o PlannedOffset) bool { return o.Reason.Moves() })
+}
+
+// CanRewind reports whether a commit can lead the group back to records that it may have skipped.
+func (p *GroupPlan) CanRewind() bool {
+	return slices.ContainsFunc(p.Offsets, func(o PlannedOffset) bool { return o.Rewind.IsKnown() })
+}
+
+// PlannedCause is a cause that the operator must remove.
+type PlannedCause struct {
+	Cause Cause
+	// Topics are those whose alerts have this cause, sorted.
+	Topics []string
+	// Decision is that of the most urgent of those alerts. It is nil in a plan that was read from JSON.
+	Decision *Decision
+}
+
+// Start says whether the group's consumers can be started.
+type Start struct {
+	// Safe is set if the plan is whole, and a consumer resumes at the first unread record on every partition. A rewind and a raise
+	// that are still open do not count.
+	Safe bool
+	// Until is the time by which the consumers must run, after the plan's offsets are committed and under the present limits. It
+	// may have passed, and it is unknown if the offsets may expire or the records may be deleted at any time.
+	Until model.Maybe[model.Instant]
+	// UntilRaised is Until once the plan's raises are in force.
+	UntilRaised model.Maybe[model.Instant]
+}
+
+// Backfill is a range of deleted offsets that the group has not read. It includes From and excludes To.
+type Backfill struct {
+	model.PartitionKey
+	From, To model.Offset
+	Records  int64
+	// FromTime and ToTime enclose the timestamps of the records. Each is 0 if it is unknown.
+	FromTime, ToTime model.Instant
+	Growing          bool // Growing is set while a further deletion can add to the range.
+	InDoubt          bool // InDoubt is set if the group may have read some of it.
+}
+
+// Gap is a reason why a plan is partial.
+type Gap struct {
+	Reason GapReason
+	// Topics are those that the gap concerns, sorted. It is empty for a gap of the whole plan.
+	Topics []string
+}
+
+// GapReason is the kind of a Gap. Its values appear in the JSON field "reason".
+type GapReason string
+
+// These are the values of a GapReason.
+const (
+	OtherSidecars  GapReason = "sidecar"         // Other sidecars watch the partitions that other brokers lead.
+	TopicsExcluded GapReason = "topics_excluded" // The topic filters exclude the group's topics.
+	ReadFailed     GapReason = "unreadable"      // An offset, a log start or a config could not be read.
+	StalePoll      GapReason = "stale"           // The last poll has failed, or is too old.
+	NoHistory      GapReason = "no_history"      // The plan is from a short watch, which lacks skips, expiries, overrides and protect.
+)
+
+// HasGap reports whether the plan is partial for that reason.
+func (p *GroupPlan) HasGap(reason GapReason) bool {
+	return slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Reason == reason })
+}
+
+// AddGap makes the plan partial, so that it no longer calls a start safe.
+func (p *GroupPlan) AddGap(reason GapReason, topics ...string) {
+	if !p.HasGap(reason) {
+		p.Gaps = append(p.Gaps, Gap{reason, topics})
+	}
+	p.Start.Safe = false
+}
+
+// NewRaise returns the raise of a topic from its present limits to others, of which 0 means that the limit stays.
+func NewRaise(topic string, from, to topicconfig.Limits, resetLocalRetention bool) Raise {
+	change := topicconfig.Change{Topic: topic, Set: to.Entries(), ResetLocalRetention: resetLocalRetention}
+	return Raise{Change: change, From: from, Limits: to}
+}
