@@ -172,8 +172,7 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	first := box.await(t, "/page", "shop")
 	wantMessage(t, decodeNotification(t, first), "shop has LossPredicted on a in 2h +1 more", `Raise a.
 
-shop has LossPredicted on b in 2h.
-Raise b.
+- shop has LossPredicted on b in 2h
 http://exporter/group?name=shop
 Runbook: http://exporter/runbooks/LossPredicted`)
 	chat := decodeNotification(t, box.await(t, "/chat", "lagging"))
@@ -187,8 +186,7 @@ Runbook: http://exporter/runbooks/LossPredicted`)
 	second := box.await(t, "/page", "RecordsLost")
 	wantMessage(t, decodeNotification(t, second), "shop has RecordsLost on b in 2h +1 more", `Reset it.
 
-shop has LossPredicted on a in 2h.
-Raise a.
+- shop has LossPredicted on a in 2h
 http://exporter/group?name=shop
 Runbook: http://exporter/runbooks/RecordsLost`)
 	if key := decodeJSON[webhook](t, second).GroupKey; key != decodeJSON[webhook](t, first).GroupKey {
@@ -308,7 +306,7 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 		labels       func(i int) (group, topic string)
 	}{
 		"groups":   {"firing", "Groups not shown: 980.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
-		"topics":   {"firing", "Alerts not shown: 994.", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
+		"topics":   {"firing", "Alerts not shown: 979.", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
 		"resolved": {"resolved", "resolved: alerts about g0, g1, g2 and 997 more", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
 	} {
 		var all []map[string]any

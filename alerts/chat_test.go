@@ -118,7 +118,7 @@ func TestTheListedGroupsAndTheOthersAddUpToTheTitle(t *testing.T) {
 	}
 }
 
-func TestAMessageHasLossesThenPredictionsThenTheRest(t *testing.T) {
+func TestEqualDeadlinesHaveLossesThenPredictionsThenTheRest(t *testing.T) {
 	t.Parallel()
 	m := chatAbout(t,
 		verdictAlert("HalfUsed", "warning", "app", "a", "Third."),
@@ -127,11 +127,8 @@ func TestAMessageHasLossesThenPredictionsThenTheRest(t *testing.T) {
 		verdictAlert("RecordsLost", "warning", "app", "c", "First."))
 	wantMessage(t, m, "app has RecordsLost on c in 2h +2 more", `First.
 
-app has LossPredicted on b in 2h.
-Second.
-
-app has HalfUsed on a in 2h.
-Third.
+- app has LossPredicted on b in 2h
+- app has HalfUsed on a in 2h
 http://exporter/group?name=app
 Runbook: http://exporter/runbooks/RecordsLost`)
 }

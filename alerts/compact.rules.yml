@@ -213,8 +213,9 @@ groups:
       # This records each alert once, however many exporters report it, with the message of its earliest deadline.
       # An exporter that records 0 covers for its replicas, unless several Kafka clusters have their labels.
       # If your pods differ by another label, add it to this list. The range bridges a failed scrape.
-      # When the verdict of a warning ends and no page replaces it, the last operand repeats it once without its
-      # message. The alert then gives no advice for the minutes in which it still fires.
+      # The last two operands repeat a verdict that has ended without its message, so that its alert gives no advice
+      # for the minutes in which it still fires. They repeat a warning once, unless a page replaces it, and a page for
+      # the first fifth of those minutes.
       - record: kafka_retention:alert:min
         expr: |
           bottomk without (message) (1,
@@ -237,6 +238,13 @@ groups:
             group without (message) (kafka_retention:alert:min{severity!="critical", message!=""})
             and ignoring (message, alertname, alertstate, alertgroup) ALERTS{alert!="", alertstate="firing"}
           )
+          or ignoring (message) (
+            group without (message) (
+              kafka_retention:alert:min{severity="critical", message!=""}
+              or last_over_time(kafka_retention:alert:min{severity="critical", message!=""}[1m1s])
+            )
+            and ignoring (message, alertname, alertstate, alertgroup) ALERTS{alert!="", alertstate="firing"}
+          )
 
       # The alerts about consumer groups take their severity from the exporter. Their value is the time left in
       # seconds, which is infinite without a deadline. They choose one message again, because the series of an old
@@ -245,7 +253,7 @@ groups:
 
       - alert: KafkaRetentionRecordsLost
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="RecordsLost"}) - time(), 0)
-        keep_firing_for: 5m
+        keep_firing_for: 4m
         labels:
           message: ""
         annotations:
@@ -260,7 +268,8 @@ groups:
               {{ $topic := or $labels.topic "its topics" -}}
               {{ $parts := `(?s)^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?.*` -}}
               {{ $headline := reReplaceAll $parts "$2" (or $labels.message "") -}}
-              {{ if not $labels.message }}{{ $group }}: a warning about {{ $topic }} is ending
+              {{ if not $labels.message }}{{ $group }}: a
+                {{- if eq $labels.severity "critical" }} page{{ else }} warning{{ end }} about {{ $topic }} is ending
               {{- else if $headline }}{{ $group }}{{ reReplaceAll "this topic" $topic $headline }}
                 {{- $left := humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
                 {{- if lt $value 60.0 }} at any time{{ else if lt $value 1e9 }} in {{ $left }}{{ end }}
@@ -306,7 +315,7 @@ groups:
             )
             or ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"}
           )
-        keep_firing_for: 5m
+        keep_firing_for: 4m
         labels:
           severity: critical
           message: ""
@@ -321,7 +330,8 @@ groups:
           clamp_min(bottomk without (message) (1,
             kafka_retention:alert:min{alert="LossPredicted", severity!="critical"}
           ) - time(), 0)
-          unless ignoring (severity, message) kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
+          unless ignoring (severity, message)
+            kafka_retention:alert:min{alert="LossPredicted", severity="critical", message!=""}
         for: 10m
         keep_firing_for: 4m
         labels:
@@ -378,7 +388,7 @@ groups:
       - alert: KafkaRetentionProtectFailing
         expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="ProtectFailing"}) - time(), 0)
         for: 2m
-        keep_firing_for: 5m
+        keep_firing_for: 4m
         labels:
           message: ""
         annotations:
@@ -409,6 +419,8 @@ groups:
             {{ with $labels.topic }}Topic {{ . }}
             {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
             {{ or $labels.message "The exporter no longer reports this." }}
+          link: |-
+            http://localhost:10059/#restore
 
       # The remaining alerts are about the exporter and the brokers.
 

@@ -53,11 +53,12 @@ func TestAQuickCureLeadsToADigestWithItsRollback(t *testing.T) {
 				return strings.Contains(string(body), unsafe)
 			})
 
-			const title, runbook = "A topic's retention was raised. (cluster main)", "\nRunbook: http://localhost:10059/runbooks/KafkaRetentionRaised.md"
+			const title = "A topic's retention was raised. (cluster main)"
+			const links = "\nhttp://localhost:10059/#restore\nRunbook: http://localhost:10059/runbooks/KafkaRetentionRaised.md"
 			report("safe", rollback)
-			wantMessage(t, decodeNotification(t, box.await(t, "/digest", "")), title, "Topic orders. "+rollback+runbook)
+			wantMessage(t, decodeNotification(t, box.await(t, "/digest", "")), title, "Topic orders. "+rollback+links)
 			report("unsafe", unsafe)
-			wantMessage(t, decodeNotification(t, box.await(t, "/digest", unsafe)), title, "Topic orders. "+unsafe+runbook)
+			wantMessage(t, decodeNotification(t, box.await(t, "/digest", unsafe)), title, "Topic orders. "+unsafe+links)
 		})
 	}
 }

@@ -30,7 +30,7 @@ func TestRulesAreReadable(t *testing.T) {
 			a := r.Annotations
 			timesItself := o.Portable || r.waitsUnlessUrgent() || r.Alert == "KafkaRetentionRaised"
 			mergesReplicas := r.Alert == "KafkaRetentionTopicFinding"
-			tooLong := !timesItself && !mergesReplicas && strings.Count(r.Expr, "\n") > 4
+			tooLong := !timesItself && !mergesReplicas && strings.Count(r.Expr, "\n") > 5
 			if o.Portable && r.KeepFiringFor != "" || tooLong || queries(a["description"]+a["title"]) > 0 ||
 				queries(a["text"]) > 1 || o.Portable && queries(a["text"]) > 0 ||
 				a["summary"] == "" || strings.Contains(a["summary"], "{{") || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {

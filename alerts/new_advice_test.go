@@ -22,9 +22,9 @@ func TestNewAdviceIsSentWithinTheOpenIncident(t *testing.T) {
 		t.Errorf("want no earlier advice: %s", body)
 	}
 	end(start)
-	am.alerts = append(am.alerts, ownedPage(pagerDutyOwner, "LossPredicted", "shop", "b", "This forces a message."))
+	am.alerts = append(am.alerts, ownedPage(pagerDutyOwner, "NotConsumed", "shop", "forces-a-message", "Why."))
 	am.postAll()
-	if body := box.await(t, "/pagerduty", "This forces"); strings.Contains(body, "Start it.") || !strings.Contains(body, "Reset it.") {
+	if body := box.await(t, "/pagerduty", "forces-a-message"); strings.Contains(body, "Start it.") || !strings.Contains(body, "Reset it.") {
 		t.Errorf("want the new advice alone: %s", body)
 	}
 	type event struct {

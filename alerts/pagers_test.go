@@ -57,7 +57,7 @@ func TestPagerDutyGetsTheTemplateAndNoAdviceThatHasEnded(t *testing.T) {
 	am.postAll()
 	first := decodeJSON[event](t, box.await(t, "/pagerduty", "Raise a."))
 	if p := first.Payload; p.Summary != "shop has LossPredicted on a in 2h (cluster main) +1 more" || p.Severity != "critical" ||
-		!strings.HasPrefix(p.Details["firing"], "http://exporter/group?name=shop has the current steps.") || !strings.Contains(p.Details["firing"], "Raise b.") {
+		!strings.HasPrefix(p.Details["firing"], "http://exporter/group?name=shop has the current steps.") || !strings.Contains(p.Details["firing"], "- shop has LossPredicted on b") {
 		t.Errorf("PagerDuty got %+v", p)
 	}
 

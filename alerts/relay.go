@@ -17,8 +17,8 @@ type relay struct {
 	Replacing string
 	// WaitsUnlessUrgent is set if the expression holds the wait of a page, which it skips when little time is left.
 	WaitsUnlessUrgent bool
-	// lateBy is by how many evaluations the rule's series may outlast that of a page which ends at the same time.
-	lateBy int
+	// inOtherGroup is set if the rule's group does not record its series, and may see it one evaluation later.
+	inOtherGroup bool
 }
 
 func newRelay(name, wait, summary string) relay {
@@ -34,13 +34,8 @@ func (r relay) Pages() relay {
 
 // Warnings returns the rule for the alerts that Pages leaves out.
 func (r relay) Warnings() relay {
-	r.Series, r.Unless = mergedAlerts(r.Name, `, severity!="critical"`), r.Pages().Series
-	return r.NeverPages()
-}
-
-// NeverPages returns the rule for an alert that is at most a warning. Its series lasts one evaluation longer than its verdict.
-func (r relay) NeverPages() relay {
-	r.lateBy++
+	r.Series = mergedAlerts(r.Name, `, severity!="critical"`)
+	r.Unless = mergedAlerts(r.Name, `, severity="critical", message!=""`)
 	return r
 }
 
@@ -50,17 +45,27 @@ func (r relay) EndsWithItsReason() relay {
 	return r
 }
 
-// InOtherGroup returns the rule for a group that does not record its series, and may see it one evaluation later.
+// InOtherGroup returns the rule for a group that does not record its series.
 func (r relay) InOtherGroup() relay {
-	r.lateBy++
+	r.inOtherGroup = true
 	return r
 }
 
-// hold returns how long the rule's alerts outlast their series. That is a fifth less for each evaluation by which the series
-// is late, or a warning would outlast the page that inhibits it.
+// hold returns how long the rule's alerts outlast their series. The series takes up to a fifth of threshold.Hold to say
+// that its verdict has ended. Another group needs a fifth more, or a warning would outlast the page that inhibits it.
 func (r relay) hold(scale timeScale) time.Duration {
-	hold := scale.window(threshold.Hold)
-	return hold - time.Duration(r.lateBy)*hold/5
+	fifth := scale.window(threshold.Hold) / 5
+	if r.inOtherGroup {
+		return 3 * fifth
+	}
+	return 4 * fifth
+}
+
+// endedWindow returns how long the series of a page outlasts its verdict. It is a little over a fifth of threshold.Hold,
+// because a range in Prometheus 3 leaves out the sample at its start.
+func endedWindow(scale timeScale) time.Duration {
+	fifth := scale.window(threshold.Hold) / 5
+	return fifth + fifth/60
 }
 
 func mergedAlerts(name, matchers string) string {

@@ -44,6 +44,7 @@ func (o Options) groups() (string, error) {
 		"keep":            duration(scale.scaled, o.keepFiringFor),
 		"holdOf":          func(r relay) string { return promDuration(r.hold(scale)) },
 		"holdRange":       func(r relay) string { return promRange(r.hold(scale)) },
+		"endedRange":      func() string { return promRange(endedWindow(scale)) },
 		"pageWait":        threshold.PageWait.String,
 		"pageWaitOffsets": func() []string { return pageWaitOffsets(scale) },
 		"urgentWithin":    threshold.UrgentWithin.String,

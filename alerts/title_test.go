@@ -29,7 +29,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		{"billing", "", "It has no forecast on this topic. Why.", "Inf", "billing has no forecast on its topics", "", "Why."},
 		{"$1 this topic\n", "a.b", stopped + "Why.", "Inf", "$1 this topic? has stopped, and will lose records of a.b", "", "Why."},
 		{"billing", "orders", "It has stopped. " + steps, "Inf", "", "", "It has stopped. " + steps}, // This message has no headline.
-		{"billing", "orders", "", "1", "billing: a warning about orders is ending", "", ""},
+		{"billing", "orders", "", "1", "billing: a page about orders is ending", "", ""},
 	}
 	for form, o := range forms() {
 		t.Run(form, func(t *testing.T) {

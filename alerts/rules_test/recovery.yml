@@ -1,4 +1,4 @@
-# A warning outlasts its verdict, but its advice does not.
+# An alert outlasts its verdict, but its advice does not.
 evaluation_interval: 1m
 tests:
   - name: a group that has recovered gets no advice, and one that has not keeps it

@@ -26,7 +26,7 @@ func readTheTitle(t *testing.T, start startFunc, f form) {
 	exporter, pager, began := startStubExporter(t), startPager(t), time.Now()
 	exporter.set(
 		verdict{"RecordsLost", "billing", "critical", "It has lost records of this topic, and will lose more. Why.", left},
-		verdict{"RecordsLost", "silent", "critical", "", left}, // A warning that is ending has no message either.
+		verdict{"RecordsLost", "silent", "critical", "", left}, // A page that is ending has no message either.
 	)
 	start(t, exporter.scrapes(), renderAt(t, f, moveScale), pager.alertmanager)
 	paged := pager.await(t, "billing", "firing")
@@ -43,7 +43,7 @@ func readTheTitle(t *testing.T, start startFunc, f form) {
 		t.Errorf("the annotations are %q, want the title %q and one of the texts %q", have, title, texts)
 	}
 	pager.await(t, "silent", "firing")
-	if have := pager.about("silent")[0].Annotations; have["title"] != "silent: a warning about orders is ending" || have["text"] != "" {
+	if have := pager.about("silent")[0].Annotations; have["title"] != "silent: a page about orders is ending" || have["text"] != "" {
 		t.Errorf("without a message, the annotations are %q", have)
 	}
 }
