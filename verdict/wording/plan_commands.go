@@ -1,0 +1,178 @@
+package wording
+
+// This file has Kafka's own commands for a group's plan.
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+)
+
+// These are sizes in bytes.
+const (
+	// blockWidth is where a long command continues on the next line. A terminal cuts a pasted line at 4,096.
+	blockWidth = 160
+	// maxTopicOption limits one value of --topic, so that a topic with thousands of partitions fits on such lines too.
+	maxTopicOption = 1000
+	// maxTopicOptions limits those of one command. Linux allows a command at least 128 KiB, with its environment, and
+	// Kafka's scripts add their class path.
+	maxTopicOptions = 60_000
+)
+
+// resetFile is the file that a reset writes and then reads.
+const resetFile = "reset.csv"
+
+// raiseCommands returns the commands for the raises of a plan, and their Strimzi patches. Kafka's tool changes one topic at a
+// time, so those that are losing records come first.
+func raiseCommands(p *verdict.GroupPlan) (commands, patches string) {
+	isLosing := map[string]bool{}
+	for _, o := range p.Offsets {
+		if o.Reason.Moves() || o.Rewind.IsKnown() {
+			isLosing[o.Topic] = true
+		}
+	}
+	var first, rest []verdict.PlannedRaise
+	for _, r := range p.Raises {
+		if isLosing[r.Topic()] {
+			first = append(first, r)
+		} else {
+			rest = append(rest, r)
+		}
+	}
+	var shell, strimzi []string
+	for _, r := range slices.Concat(first, rest) {
+		command := r.Change.Command()
+		shell = append(shell, command.Shell)
+		if command.Strimzi != "" {
+			strimzi = append(strimzi, command.Strimzi)
+		}
+	}
+	return strings.Join(shell, "\n"), strings.Join(strimzi, "\n")
+}
+
+// shiftByZero returns the dry runs that shift some committed offsets by 0. That moves an offset below the log start up to
+// it, commits any other again, and fails if one has expired. So it is right at any time.
+func shiftByZero(group string, offsets []verdict.PlannedOffset) (commands []Command) {
+	start := Tool(consumerGroupsTool).Group(group)
+	values := topicOptions(offsets)
+	for len(values) > 0 {
+		var options []string
+		for size := 0; len(values) > 0 && size < maxTopicOptions; values = values[1:] {
+			options = append(options, "--topic", values[0])
+			size += len("--topic  ") + len(values[0])
+		}
+		commands = append(commands, start.With(options...).With("--reset-offsets", "--shift-by", "0", "--dry-run"))
+	}
+	return commands
+}
+
+// topicOptions returns values of --topic, such as "orders:0,1", for offsets that are sorted by topic.
+func topicOptions(offsets []verdict.PlannedOffset) (values []string) {
+	for i, o := range offsets {
+		partition, last := strconv.Itoa(int(o.Partition)), len(values)-1
+		if continuesTopic := i > 0 && offsets[i-1].Topic == o.Topic; continuesTopic && len(values[last]) < maxTopicOption {
+			values[last] += "," + partition
+		} else {
+			values = append(values, o.Topic+":"+partition)
+		}
+	}
+	return values
+}
+
+// setCommands returns a command that writes the targets of some offsets to a file, and the dry run that commits those. Kafka's
+// tool takes the log start for any lower offset.
+func setCommands(group string, offsets []verdict.PlannedOffset) []Command {
+	set := Tool(consumerGroupsTool).Group(group).With("--reset-offsets", "--from-file", resetFile, "--dry-run")
+	return []Command{append(printTargets(offsets), ">"+resetFile), set}
+}
+
+// printTargets returns a command that prints the targets of some offsets in the format of --from-file. printf is built into the
+// shell, so it takes any number of arguments.
+func printTargets(offsets []verdict.PlannedOffset) Command {
+	rows := make([]string, len(offsets))
+	for i, o := range offsets {
+		rows[i] = fmt.Sprintf("%s,%d,%d", o.Topic, o.Partition, o.Target)
+	}
+	return Command{"printf"}.With(`%s\n`).With(rows...)
+}
+
+// rewound returns the offsets that a rewind sets, each with its target in that case. It includes those below the log start,
+// because a consumer that still runs may skip there too before it is stopped.
+func rewound(p *verdict.GroupPlan) (offsets []verdict.PlannedOffset) {
+	for _, o := range p.Offsets {
+		if o.Rewind.IsKnown() || o.Reason == verdict.BelowLogStart {
+			o.Target = min(o.Target, o.Rewind.Or(o.Target))
+			offsets = append(offsets, o)
+		}
+	}
+	return offsets
+}
+
+// offsetsWhere returns the offsets that pass a test.
+func offsetsWhere(offsets []verdict.PlannedOffset, test func(verdict.PlannedOffset) bool) []verdict.PlannedOffset {
+	return slices.DeleteFunc(slices.Clone(offsets), func(o verdict.PlannedOffset) bool { return !test(o) })
+}
+
+func hasCommit(o verdict.PlannedOffset) bool { return o.Committed.IsKnown() }
+
+// RewindCommand returns the dry run of a plan's rewind as one line for a script, or "" if the plan has no rewind. It also sets
+// the offsets that the group lacks.
+func RewindCommand(p verdict.GroupPlan) string {
+	if !p.CanRewind() {
+		return ""
+	}
+	missing := offsetsWhere(p.Offsets, func(o verdict.PlannedOffset) bool { return !hasCommit(o) && !o.Rewind.IsKnown() })
+	offsets := append(rewound(&p), missing...)
+	slices.SortFunc(offsets, func(a, b verdict.PlannedOffset) int { return a.Compare(b.PartitionKey) })
+	if len(offsets) == 1 {
+		target := strconv.FormatInt(int64(offsets[0].Target), 10)
+		command := Tool(consumerGroupsTool).Group(p.Group).With("--topic", topicOptions(offsets)[0])
+		return command.With("--reset-offsets", "--to-offset", target, "--dry-run").Line(NoLogin)
+	}
+	commands := setCommands(p.Group, offsets)
+	return commands[0].Line(NoLogin) + " && " + commands[1].Line(NoLogin)
+}
+
+// RestoreSteps returns the dry run that gives a group without a plan the offsets that it had, or nil if there are none.
+func RestoreSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps {
+	if len(offsets) == 0 {
+		return nil
+	}
+	var sorted []verdict.PlannedOffset
+	for partition, offset := range offsets {
+		sorted = append(sorted, verdict.PlannedOffset{PartitionKey: partition, Target: offset})
+	}
+	slices.SortFunc(sorted, func(a, b verdict.PlannedOffset) int { return a.Compare(b.PartitionKey) })
+	commands := setCommands(group, sorted)
+	return Steps{
+		{Command: commands[0].Line(NoLogin), Note: "Write the offsets to a file."},
+		{
+			Command: commands[1].Line(NoLogin),
+			Note:    "Unless it has read any of these partitions since, stop the group and set its offsets. " + useExecute,
+			Next:    "Wait a minute, and only then start the group.",
+		},
+	}
+}
+
+// block returns commands for a person to paste. Each begins on a line of its own, and a long one continues on further lines.
+func block(commands []Command) string {
+	var lines []string
+	for _, words := range commands {
+		lines = append(lines, words[0])
+		for i, word := range words[1:] {
+			line := &lines[len(lines)-1]
+			isValue := strings.HasPrefix(words[i], "--") && !strings.HasPrefix(word, "--")
+			if isValue || len(*line)+len(word) < blockWidth {
+				*line += " " + word
+				continue
+			}
+			*line += ` \`
+			lines = append(lines, "  "+word)
+		}
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,287 @@
+package wording
+
+// This file turns a group's plan into the steps of its status page. Someone may run a step much later, so each is either right
+// at any time or begins with its condition.
+
+import (
+	"fmt"
+	"slices"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+)
+
+// PlanStep is one numbered step of a group's plan.
+type PlanStep struct {
+	Kind StepKind
+	// Note says under which condition to do what, in whole sentences.
+	Note string
+	// Commands is a block for the shell, without the login option. It covers all topics of the step, and may be empty.
+	Commands string
+	// Strimzi is a block that makes the same config changes on KafkaTopic resources, or is empty.
+	Strimzi string
+}
+
+// StepKind says what a PlanStep does.
+type StepKind string
+
+// These are the kinds of step, in their order.
+const (
+	StepRaise             StepKind = "raise"
+	StepShift             StepKind = "shift"
+	StepSet               StepKind = "set"
+	StepSetUnlessEarliest StepKind = "set-unless-earliest"
+	StepRewind            StepKind = "rewind"
+	StepByHand            StepKind = "by-hand"
+	StepNote              StepKind = "note" // The step has only words, and may stand anywhere.
+	StepStart             StepKind = "start"
+	StepSave              StepKind = "save"
+	StepBackfill          StepKind = "backfill"
+)
+
+const (
+	useExecute = "Use --execute in place of --dry-run."
+	// Kafka's tool exits with 0 when it refuses a reset, so only its output shows that.
+	reloadOnError  = "If it prints an error, reload this page."
+	unlessReadNow  = "Unless it has read any of these partitions since you loaded this page, "
+	skipIfEarliest = "Skip this step if its auto.offset.reset is earliest."
+)
+
+// namedTopics is how many topics a step names.
+const namedTopics = 3
+
+// PlanSteps returns the steps of a plan for someone who uses Kafka's own tools.
+func PlanSteps(p verdict.GroupPlan) []PlanStep {
+	steps := slices.Concat(raiseSteps(&p), offsetSteps(&p), byHandSteps(&p), causeSteps(&p))
+	if note := startNote(&p, len(steps) > 0); note != "" {
+		steps = append(steps, PlanStep{Kind: StepStart, Note: note})
+	}
+	if p.SaveOffsets {
+		save := SaveOffsetsStep(p.Group, p.HasMembers)
+		steps = append(steps, PlanStep{Kind: StepSave, Note: sentences(save.Note, save.Next), Commands: save.Command})
+	}
+	if len(p.Backfill) > 0 {
+		steps = append(steps, PlanStep{Kind: StepBackfill, Note: backfillNote(p.Backfill)})
+	}
+	return steps
+}
+
+// PlanCautions returns what the reader must know before any step of a plan.
+func PlanCautions(p verdict.GroupPlan) (cautions []string) {
+	for _, gap := range p.Gaps {
+		cautions = append(cautions, "This plan is partial. "+GapText(gap))
+	}
+	if p.SeemsAbandoned {
+		return append(cautions, "The group seems abandoned. Follow these steps only if it must read again.")
+	}
+	if len(p.Causes) > 0 && p.Causes[0].Decision != nil && p.Causes[0].Decision.Plan.ForVisitor {
+		return append(cautions, visitorAdvice(p.Causes[0].Decision.Plan.Retirement))
+	}
+	return cautions
+}
+
+func raiseSteps(p *verdict.GroupPlan) (steps []PlanStep) {
+	if len(p.Raises) > 0 {
+		commands, patches := raiseCommands(p)
+		steps = append(steps, PlanStep{StepRaise, raisesNote(p.Raises), commands, patches})
+	}
+	if len(p.NoRoom) > 0 {
+		note := "The disks have no room for a higher retention of " + topicList(p.NoRoom) + ". Free or add disk space, or act before the deadline."
+		steps = append(steps, PlanStep{Kind: StepNote, Note: note})
+	}
+	if len(p.LeftToProtect) > 0 {
+		note := "Leave the retention of " + topicList(p.LeftToProtect) + " to protect, which raises it as needed."
+		steps = append(steps, PlanStep{Kind: StepNote, Note: note})
+	}
+	return steps
+}
+
+func raisesNote(raises []verdict.PlannedRaise) string {
+	var extraDisk model.Bytes
+	var shrunk, protected []string
+	knowsDisks := true
+	for _, r := range raises {
+		extraDisk = model.Sum(extraDisk, r.ExtraDisk)
+		knowsDisks = knowsDisks && r.DiskKnown
+		if r.Shrunk {
+			shrunk = append(shrunk, r.Topic())
+		}
+		if r.EndsProtection {
+			protected = append(protected, r.Topic())
+		}
+	}
+	what := human.Count(len(raises), "topic")
+	switch {
+	case len(raises) == 1:
+		what = human.Escape(raises[0].Topic()) + " to " + raises[0].Limits.Words(extraDisk)
+	case extraDisk > 0:
+		what += " (about " + human.RoughBytes(extraDisk) + " more disk)"
+	}
+	note := "Unless a value is already higher, raise the retention of " + what + "."
+	if len(shrunk) > 0 {
+		note += " The disks have room for only a part of what is needed on " + topicList(shrunk) + "."
+	}
+	if !knowsDisks {
+		note += " The free disk space is unknown, so check that first."
+	}
+	if len(protected) > 0 {
+		note += " This ends the extension of " + topicList(protected) + ": protect neither raises nor restores a limit that someone else has changed."
+	}
+	return note
+}
+
+// offsetSteps returns the resets. The shift comes first, because old commits may expire as soon as the members have stopped.
+func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
+	add := func(kind StepKind, note string, commands []Command) {
+		steps = append(steps, PlanStep{Kind: kind, Note: sentences(note, useExecute, reloadOnError), Commands: block(commands)})
+	}
+	if committed := offsetsWhere(p.Offsets, hasCommit); len(committed) > 0 && !rewindCoversAll(p) {
+		add(StepShift, shiftNote(p), shiftByZero(p.Group, committed))
+	}
+	const stopAndSet = unlessReadNow + "stop its consumers and set its offsets on "
+	if missing := offsetsWhere(p.Offsets, mustBeSet); len(missing) > 0 {
+		add(StepSet, stopAndSet+partitionCount(missing)+" without one, so that it skips and repeats nothing.", setCommands(p.Group, missing))
+	}
+	if inDoubt := offsetsWhere(p.Offsets, dependsOnReset); len(inDoubt) > 0 {
+		note := sentences(skipIfEarliest, stopAndSet+partitionCount(inDoubt)+" where it has never committed, so that it skips no new record.")
+		add(StepSetUnlessEarliest, note, setCommands(p.Group, inDoubt))
+	}
+	if p.CanRewind() {
+		add(StepRewind, rewindNote(p), setCommands(p.Group, rewound(p)))
+	}
+	if len(steps) > 0 && p.NeverJoined {
+		steps[0].Note = sentences(steps[0].Note, "A process that still runs ignores the new offsets, and must be restarted.", CheckpointNote)
+	}
+	return steps
+}
+
+func mustBeSet(o verdict.PlannedOffset) bool {
+	return !hasCommit(o) && o.Reason.Moves() && !o.DependsOnReset
+}
+
+func dependsOnReset(o verdict.PlannedOffset) bool { return o.DependsOnReset }
+
+func isBelowLogStart(o verdict.PlannedOffset) bool { return o.Reason == verdict.BelowLogStart }
+
+func isDueToExpire(o verdict.PlannedOffset) bool { return o.Reason == verdict.DueToExpire }
+
+// mustMove reports whether a start would skip or repeat records, whatever the operator knows about the group.
+func mustMove(p *verdict.GroupPlan) bool {
+	return slices.ContainsFunc(p.Offsets, isBelowLogStart) || slices.ContainsFunc(p.Offsets, mustBeSet)
+}
+
+// rewindCoversAll reports whether a rewind is the plan's only reset, and sets all the group's offsets.
+func rewindCoversAll(p *verdict.GroupPlan) bool {
+	needsMore := func(o verdict.PlannedOffset) bool { return !o.Rewind.IsKnown() || o.Reason.Moves() || isDueToExpire(o) }
+	return !slices.ContainsFunc(p.Offsets, needsMore)
+}
+
+// shiftNote returns the condition and the purpose of the shift. Where it only goes with another reset, it has that one's condition.
+func shiftNote(p *verdict.GroupPlan) string {
+	const (
+		moveUp = " its consumers, and move any offset below the log start to the log start, so that it skips nothing more."
+		renew  = " its consumers, and commit its offsets again, so that none expires or stays below the log start."
+	)
+	isBelow, lacksOffsets := slices.ContainsFunc(p.Offsets, isBelowLogStart), slices.ContainsFunc(p.Offsets, mustBeSet)
+	switch {
+	case isBelow && p.HasMembers && !lacksOffsets: // A consumer that runs moves past a deleted offset by itself.
+		return "If it is still stuck, stop" + moveUp
+	case isBelow:
+		return "Stop" + moveUp
+	case lacksOffsets, slices.ContainsFunc(p.Offsets, isDueToExpire), p.Moves() && p.CanRewind():
+		return "Stop" + renew
+	case p.CanRewind():
+		return "Unless it has read its backlog, stop" + renew
+	}
+	return sentences(skipIfEarliest, "Stop"+renew)
+}
+
+func rewindNote(p *verdict.GroupPlan) string {
+	var rereads int64
+	until := model.Forever
+	skipped := offsetsWhere(p.Offsets, func(o verdict.PlannedOffset) bool { return o.Rewind.IsKnown() })
+	for _, o := range skipped {
+		rereads += o.Rereads
+		until = min(until, o.RewindUntil.Or(model.Forever))
+	}
+	note := "Skip this step if it has read its backlog, or if you have rewound it since you loaded this page. " +
+		"Stop its consumers, and rewind it on " + partitionCount(skipped) + ", so that it reads the skipped records."
+	if rereads > 0 {
+		note += " It then reads " + human.Count(rereads, "offset") + " twice."
+	}
+	if until != model.Forever && until > p.At {
+		note += " Without a raise, retention may delete skipped records from " + Timestamp(until) + "."
+	}
+	return note
+}
+
+// byHandSteps returns the step for the offsets that recover leaves to the operator.
+func byHandSteps(p *verdict.GroupPlan) []PlanStep {
+	if len(p.ByHand) == 0 {
+		return nil
+	}
+	where := partitionCount(p.ByHand)
+	step := PlanStep{Kind: StepByHand}
+	switch p.Kind {
+	case model.KindExternal:
+		step.Note = unlessReadNow + "stop it, and set the offsets that it stores outside Kafka on " + where + ". This lists them by topic and partition."
+		step.Commands = block([]Command{printTargets(p.ByHand)})
+	case model.KindShare:
+		step.Note = "If its members do not move on by themselves, stop them, and reset " + where + " of " + topicList(topicsOf(p.ByHand)) +
+			" with kafka-share-groups.sh --reset-offsets --to-earliest."
+	default:
+		step.Note = sentences("Skip this step unless it should read "+where+" of "+topicList(topicsOf(p.ByHand))+" where it has never committed.",
+			unlessReadNow+"stop its consumers and set its offsets there.", useExecute, reloadOnError, CheckpointNote)
+		step.Commands = block(setCommands(p.Group, p.ByHand))
+	}
+	return []PlanStep{step}
+}
+
+// causeSteps returns a step for each cause that a start does not remove.
+func causeSteps(p *verdict.GroupPlan) (steps []PlanStep) {
+	for _, c := range p.Causes {
+		if c.Decision == nil {
+			continue
+		}
+		why, cure := CauseText(c.Decision)
+		if cure = cureBeforeStart(cure); cure == "" {
+			continue
+		}
+		note := sentences(why, cure)
+		if len(p.Causes) > 1 {
+			note = fmt.Sprintf("On %s: %s", topicList(c.Topics), note)
+		}
+		steps = append(steps, PlanStep{Kind: StepNote, Note: note})
+	}
+	return steps
+}
+
+func backfillNote(ranges []verdict.Backfill) string {
+	var records int64
+	upTo, soFar := "", ""
+	for _, r := range ranges {
+		records += r.Records
+		if r.InDoubt {
+			upTo = "up to "
+		}
+		if r.Growing {
+			soFar = " so far"
+		}
+	}
+	return "Backfill the deleted offsets, which are " + upTo + human.Int(records) + soFar + "."
+}
+
+func partitionCount(offsets []verdict.PlannedOffset) string {
+	return human.Count(len(offsets), "partition")
+}
+
+// topicsOf returns the topics of some offsets that are sorted by topic.
+func topicsOf(offsets []verdict.PlannedOffset) (topics []string) {
+	for _, o := range offsets {
+		topics = append(topics, o.Topic)
+	}
+	return slices.Compact(topics)
+}
+
+func topicList(topics []string) string { return human.Escape(human.List(topics, namedTopics)) }
