@@ -281,7 +281,9 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 			continue
 		}
 		loss, known := verdict.NextLoss(&f, forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()
-		if !known && !hasLast { // The group's rate may be unknown so far, so use the loss time if it stopped now.
+		// The forecast of a batch job counts on its next run, which may not come. A new group's rate is unknown so far.
+		isBatchJob := f.State == model.Known(forecast.Batch)
+		if isBatchJob || !known && !hasLast {
 			loss, known = verdict.LossIfStopped(&f, forecasts.At).At.Get()
 		}
 		if !known {
