@@ -39,29 +39,29 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 	}{
 		"the sidecar of the only broker": {
 			cluster: func(s *model.Snapshot) { s.Beside = model.Known[model.BrokerID](1) }, pair: belowLogStart,
-			want:     texts{"/metrics": {"--topic orders --reset-offsets"}},
-			unwanted: texts{"/": {"sidecar"}, "/api/v1/losses": {`"part"`}, "/metrics": {"--all-topics", "All figures"}},
+			want:     texts{"/metrics": {"recover 'billing'"}},
+			unwanted: texts{"/": {"sidecar"}, "/api/v1/losses": {`"part"`}, "/metrics": {"each sidecar", "All figures"}},
 		},
 		"a shard": {
 			cluster: func(s *model.Snapshot) {
 				s.Shard = model.ShardOf(50, []int32{model.OffsetsPartition("billing", 50)})
 			}, pair: expired,
-			want: texts{"/": {shard}, "/api/v1/losses": {shard}, "/metrics": {"--to-offset 60"}},
+			want: texts{"/": {shard}, "/api/v1/losses": {shard}, "/metrics": {"recover 'billing'"}, "/group?name=billing": {"--to-offset 60"}},
 		},
 		"a reset": {
 			cluster: asSidecar, pair: belowLogStart,
 			want: texts{
-				"/metrics": {"All figures are for the 1 of 3 partitions", "--topic orders --reset-offsets --shift-by 0", "--all-topics --reset-offsets --shift-by 0"},
+				"/metrics": {"All figures are for the 1 of 3 partitions", "Do that at each sidecar.", "recover 'billing'"},
 				"/":        {sidecar}, "/group?name=billing": {sidecar}, "/api/v1/losses": {sidecar},
 			},
-			unwanted: texts{"/metrics": {"orders:0"}},
+			unwanted: texts{"/metrics": {"--reset-offsets"}},
 		},
 		"a restore": {
 			cluster: asSidecar, pair: expired,
 			want: texts{
-				"/metrics":            {"run those of all sidecars. Wait a minute, and only then start the group."},
+				"/metrics":            {"Do not start or restart it", "Do that at each sidecar."},
 				"/group?name=billing": {"--to-offset 60", "only the partitions of one sidecar"},
-				"/api/v1/forecasts":   {sidecar, "--to-offset 60", "only the partitions of one sidecar"},
+				"/api/v1/forecasts":   {sidecar, "Do that at each sidecar."},
 			},
 			unwanted: texts{"/metrics": {"--to-offset"}},
 		},

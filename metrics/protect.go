@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 var (
@@ -96,7 +97,18 @@ func addProtectProblems(out sampleSet, problems []protect.Problem, v *view.View)
 			}
 			seen[id] = true
 			severity, owner := p.Routing(v.Settings)
-			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), v.Login().AddTo(p.Message)}.addTo(out)
+			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), problemMessage(p, v.Login())}.addTo(out)
 		}
 	}
+}
+
+// problemMessage returns the message of a problem's alert. It leaves the commands that move offsets to the status page.
+func problemMessage(p protect.Problem, login wording.Login) string {
+	switch {
+	case p.Command != "":
+		return p.Message + " " + wording.StepsAreOnPage
+	case p.Topic == "": // A problem with the state topic may end with the command that fixes it.
+		return login.AddTo(p.Message)
+	}
+	return p.Message
 }

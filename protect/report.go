@@ -168,7 +168,7 @@ func (r report) addExtensionProblems() {
 }
 
 // addMissingOffsets reports a critical problem for each group of the topic's Record whose offsets the predictor does
-// not know. Such a group has no forecast, so no other alert would fire for it. The message gives the commands that
+// not know. Such a group has no forecast, so no other alert would fire for it. The problem has the commands that
 // reset the group to its saved offsets.
 func (r report) addMissingOffsets() {
 	if !r.hasCurrentForecast() {
@@ -194,12 +194,11 @@ func (r report) addMissingOffsets() {
 		if len(steps) == 0 {
 			steps = wording.Steps{{Command: "kafka-consumer-groups.sh --reset-offsets"}}
 		}
-		text := wording.Text{
-			What:    "Its committed offsets have expired or were deleted. If it is retired, run protect release --force.",
-			Advice:  "Otherwise restore them before it starts:",
-			Command: steps.Commands(), Notes: steps.Notes(),
+		p := Problem{
+			Reason: OffsetsExpired, Critical: true, Command: steps.Commands(), Notes: steps.Notes(),
+			Message: "Its committed offsets have expired or were deleted. If it is retired, run protect release --force. " +
+				"Otherwise restore them before it starts.",
 		}
-		p := Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message(), Command: text.Command, Notes: text.Notes}
 		r.addProblem(p, g.Name)
 	}
 }

@@ -148,7 +148,7 @@ type Problem struct {
 	Critical bool
 	// Message gives the cause and the cure in whole sentences. It changes only when the facts do.
 	Message string
-	// Command has the shell commands that Message ends with or refers to, and Notes has the remarks that go with them,
+	// Command has the shell commands that go with Message, and Notes has the remarks on them,
 	// as in [wording.Text]. Both may be empty.
 	Command, Notes string
 }

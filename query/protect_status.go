@@ -84,6 +84,9 @@ type Problem struct {
 	Reason   protect.ProblemReason `json:"reason"`
 	Severity string                `json:"severity"`
 	Message  string                `json:"message"`
+
+	ownMessage string // Message without the steps
+	steps      wording.Steps
 }
 
 // NewProtectStatus converts the result of [protect.Controller.Inspect].
@@ -104,7 +107,8 @@ func NewProtectStatus(s *protect.Status) ProtectStatus {
 		if p.Critical {
 			severity = "critical"
 		}
-		o.Problems = append(o.Problems, Problem{p.Topic, p.Group, p.Reason, severity, p.Message})
+		steps := wording.StepsOf(p.Command, p.Notes)
+		o.Problems = append(o.Problems, Problem{p.Topic, p.Group, p.Reason, severity, p.Message + steps.MessageSuffix(), p.Message, steps})
 	}
 	switch {
 	case !s.StateKnown:

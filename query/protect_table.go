@@ -9,7 +9,6 @@ import (
 	"text/tabwriter"
 
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -18,7 +17,7 @@ const groupsShown = 3
 // Table writes the overview for people. It gives each reason once.
 func (o ProtectStatus) Table(w io.Writer) error {
 	sections := slices.DeleteFunc([]string{o.coverage(), o.extensions(), o.remarks(), o.summary()}, func(s string) bool { return s == "" })
-	_, err := io.WriteString(w, o.login.AddTo(strings.Join(sections, "\n")))
+	_, err := io.WriteString(w, strings.Join(sections, "\n"))
 	return err
 }
 
@@ -90,7 +89,7 @@ func (c Coverage) name() string {
 func (o ProtectStatus) referringToRemarks(detail string) string {
 	var remarks []string
 	for _, p := range o.Problems {
-		remarks = append(remarks, p.Message)
+		remarks = append(remarks, p.ownMessage)
 	}
 	for _, n := range o.Notes {
 		remarks = append(remarks, n.ownNote)
@@ -141,7 +140,7 @@ func (o ProtectStatus) remarks() string {
 		if p.Topic != "" && p.Group != "" {
 			group = "group " + p.Group
 		}
-		lines.add(p.Severity+": "+cmp.Or(p.Topic, "state topic"), group, p.indentedMessage())
+		lines.add(p.Severity+": "+cmp.Or(p.Topic, "state topic"), group, p.indentedMessage(o.login))
 	}
 	note := func(topic, text string) {
 		if text != "" {
@@ -157,16 +156,12 @@ func (o ProtectStatus) remarks() string {
 	return lines.String()
 }
 
-// indentedMessage returns the escaped message. Only that of expired offsets may end with steps, on lines of their own.
-func (p Problem) indentedMessage() string {
-	if p.Reason != protect.OffsetsExpired {
-		return human.Escape(p.Message)
+// indentedMessage returns the escaped message, and its steps on lines of their own.
+func (p Problem) indentedMessage(login wording.Login) string {
+	if p.Topic == "" { // A problem with the state topic may end with the command that fixes it.
+		return human.Escape(login.AddTo(p.ownMessage))
 	}
-	var lines []string
-	for line := range strings.SplitSeq(p.Message, "\n") {
-		lines = append(lines, human.Escape(line))
-	}
-	return strings.Join(lines, "\n  ")
+	return human.Escape(p.ownMessage) + strings.ReplaceAll(p.steps.WithLogin(login).MessageSuffix(), "\n", "\n  ")
 }
 
 func (o ProtectStatus) summary() string {
@@ -175,7 +170,7 @@ func (o ProtectStatus) summary() string {
 		text += " and is a dry run"
 	}
 	if o.StateError != "" {
-		return text + ". Extensions are unknown, because the state topic cannot be read: " + o.StateError + "\n"
+		return text + ". Extensions are unknown, because the state topic cannot be read: " + o.login.AddTo(o.StateError) + "\n"
 	}
 	text += ". " + human.Count(len(o.Extensions), "extension") + ", " + human.Count(len(o.Problems), "problem") + "."
 	if o.uncovered() > 0 {

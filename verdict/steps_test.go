@@ -12,8 +12,7 @@ import (
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	const (
 		raise    = `1\. Raise the retention to 21 days, unless it is already higher\.\nkafka-configs\.sh .* --add-config 'retention.ms=1814400000'`
-		stop     = `\. Unless you have run this command before, stop the group and rewind it, .* --execute in place of --dry-run\.\nkafka-consumer-groups\.sh .*`
-		start    = `\. Wait a minute, and only then start the group\.`
+		rewind   = `2\. Follow the plan .*\nkafka-retention-exporter recover 'billing' --rewind --kafka.brokers="\$BOOTSTRAP"`
 		backfill = `\. Backfill the deleted offsets, which its status page lists\.`
 	)
 	for name, test := range map[string]struct {
@@ -22,7 +21,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	}{
 		"a reset": {
 			func(c *cluster) { c.skip(c.pair(), 707, 5*minute) },
-			[]string{raise, `2` + stop + ` --to-offset 2000 --dry-run`, `3` + start, `4` + backfill},
+			[]string{raise, rewind, `3` + backfill},
 		},
 		"a reset on two partitions": {
 			func(c *cluster) {
@@ -31,20 +30,14 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 					c.skip(&c.report.Pairs[i], 0, 5*minute)
 				}
 			},
-			[]string{
-				raise,
-				`2\. Write the offsets to a file\.\nprintf '%s\\n' orders,0,2000 orders,1,2000 >reset\.csv`,
-				`3` + stop + ` --from-file reset\.csv --dry-run`,
-				`4` + start,
-			},
+			[]string{raise, rewind},
 		},
 		"offsets expire just before the records": {
 			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
 			[]string{
 				raise,
 				`2\. If the deadline has passed, use the steps on its status page\. Otherwise, start its consumers\.`,
-				`3\. If it cannot run in time, save its offsets\.\nkafka-consumer-groups\.sh .* --export >billing-offsets-\$\(date \+%s\)\.csv`,
-				`4\. After an expiry, first restore .*`,
+				`3\. If it cannot run in time, save its offsets with the command on its status page\.`,
 			},
 		},
 	} {
@@ -56,12 +49,6 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			want := `^.*\n` + strings.Join(test.steps, `\n`) + `$`
 			if !regexp.MustCompile(want).MatchString(message) || strings.Contains(message, "&&") {
 				t.Errorf("got  %s\nwant %s", message, want)
-			}
-			if page := wording.Of(v.Decision).OnStatusPage(); strings.Contains(page.Advice+page.Notes, "status page") {
-				t.Errorf("the status page refers to itself: %+v", page)
-			}
-			if strings.Contains(wording.Of(v.Decision).Strimzi, "--dry-run") {
-				t.Errorf("the patch is joined to a dry run: %s", wording.Of(v.Decision).Strimzi)
 			}
 			restored := new(verdict.Judge).Restore(verdict.Save(c.last, wording.ToSave))
 			got, want := wording.Message(restored[0].Alerts[0].Decision, wording.NoLogin), wording.Message(v.Alerts[0].Decision, wording.NoLogin)

@@ -82,7 +82,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"offsets expire before the records": {
 			arrange: func(c *cluster) { c.stop(2 * day).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"whatever the topic's retention", "start its consumers.", "save its offsets", "--to-current --dry-run --export"},
+			says: []string{"whatever the topic's retention", "start its consumers.", "save its offsets with the command on its status page"},
 		},
 		"offsets expire just before the records": {
 			arrange: func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
@@ -98,7 +98,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"retention reaches expired offsets": {
 			arrange: func(c *cluster) { c.expire(c.stop(0)); c.pair().ExpiredDeadline = c.in(hour) }, want: "critical offsets_expired no_members 1h0m LossPredicted", expiry: true,
-			says: []string{"'retention.ms=1814400000'\n2. ", "--to-offset 1000 --dry-run"},
+			says: []string{"'retention.ms=1814400000'\n2. ", "Do not start or restart it", "recover 'billing'"},
 		},
 		"an idle offset of a running group expires": {
 			arrange: func(c *cluster) { c.pair().OffsetExpires = c.in(hour) }, want: "warning offsets_expire 1h0m LossPredicted",
@@ -162,11 +162,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a reset to latest": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute) }, want: "critical skipped_records reset 5m RecordsLost LossPredicted",
-			says: []string{"About 710 offsets were deleted", "past about 65,000 records", "retention.ms=1814400000'\n2. ", "--topic orders:0 --reset-offsets --to-offset 2000 --dry-run"},
+			says: []string{"About 710 offsets were deleted", "past about 65,000 records", "retention.ms=1814400000'\n2. ", "recover 'billing' --rewind"},
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
-			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise:\n1. Unless you have run"},
+			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise, do not start or restart it", "--rewind"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
@@ -176,11 +176,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a group that keeps losing": {
 			arrange: func(c *cluster) { c.fallBehind(4 * minute).LastLost = c.in(-hour) }, want: "critical next_deletion no_members 4m RecordsLost HalfUsed",
-			says: []string{"--topic orders:0,1 --reset-offsets --shift-by 0 --dry-run"},
+			says: []string{"Do not start or restart it", "recover 'billing'"},
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "so that it skips nothing more", "--shift-by 0"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Do not start or restart it", "recover 'billing'"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {
@@ -188,7 +188,7 @@ func TestVerdicts(t *testing.T) {
 				f.LastLost, f.OffsetExpires = c.in(-hour), c.in(6*day)
 				clear(c.report.Partitions)
 			},
-			want: "critical next_deletion no_members unknown RecordsLost HalfUsed", expiry: true, says: []string{"--shift-by 0"},
+			want: "critical next_deletion no_members unknown RecordsLost HalfUsed", expiry: true, says: []string{"recover 'billing'"},
 		},
 		"a losing group loses another partition first": {
 			arrange: func(c *cluster) {

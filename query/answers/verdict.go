@@ -51,7 +51,7 @@ type Explanation struct {
 	What string `json:"what"`
 	// Advice ends with Notes, so that a client which shows only Advice and Command leaves nothing out.
 	Advice string `json:"advice"`
-	// Command is one line for a shell. It runs the steps in order, and stops at one that fails.
+	// Command is one line for a shell. It has the commands of the message, in their order.
 	Command string `json:"command"`
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
 	// Notes has the notes of all steps on one line. Notes and Steps are empty for a single command that needs no note.

@@ -4,68 +4,44 @@ import (
 	"fmt"
 	"strings"
 
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// longName is the length of the names with which a page must still have its commands, and usualName that with which
-// a message must have all its advice.
-const longName, usualName = 40, 30
+// longName is the length of the names with which a message must still have all its advice.
+const longName = 40
 
-// checkFitsWithLongNames requires that a page keeps its commands on a cluster with a login, whose group and topics have
-// long names. That cannot hold for a reset that repeats the topic for many offsets, or has both a file and a shift.
+// checkFitsWithLongNames requires that a message keeps its advice and each step and command on a cluster with a login, whose
+// group, topic and exporter have long names. The answers go before the cause and the loss do, so it then has those too.
 func checkFitsWithLongNames(a *verdict.Alert) error {
-	d := withNamesOf(longName, *a.Decision)
-	message, reset := wording.Message(d, wording.NeedsLogin), &d.Plan.Reset
-	if reset.OnlyRenews {
-		reset.Shifted = nil // This step may be left out.
+	d := withLongNames(*a.Decision)
+	message, whole := wording.Message(d, wording.NeedsLogin), wording.Of(d)
+	wanted := []string{whole.Advice}
+	for _, step := range whole.Steps().WithLogin(wording.NeedsLogin).Listed() {
+		if isRaise := strings.Contains(step.Command, "--add-config"); !isRaise { // A raise has a shorter note too.
+			wanted = append(wanted, step.Note)
+		}
+		wanted = append(wanted, step.Command)
 	}
-	offsets := len(reset.Offsets)
-	cannotFit := offsets > 4 || offsets > 1 && len(reset.Shifted) > 0
-	if a.Severity != alertconfig.Critical || cannotFit {
-		return nil
-	}
-	for _, step := range wording.Of(d).Steps() {
-		// A long message writes the file of offsets with a shorter command.
-		command, _, _ := strings.Cut(wording.NeedsLogin.AddTo(step.Command), `'%s\n'`)
-		if !strings.Contains(message, command) {
-			return fmt.Errorf("with long names and a login, this page has no commands: %s", message)
+	for _, part := range wanted {
+		if !strings.Contains(message, part) {
+			return fmt.Errorf("with long names and a login, %q is missing from: %s", part, message)
 		}
 	}
 	return nil
 }
 
-// checkKeepsItsAdvice requires that a message with one command for the offsets keeps all its advice on a cluster with a login
-// and names of usual length. The answers go before the cause and the loss do, so it then has those too.
-func checkKeepsItsAdvice(a *verdict.Alert) error {
-	d := withNamesOf(usualName, *wording.Brief(a.Decision))
-	if len(wording.ResetSteps(d.Plan.Reset)) > 1 {
-		return nil
-	}
-	if message := wording.Message(d, wording.NeedsLogin); !strings.Contains(message, wording.Of(d).Advice) {
-		return fmt.Errorf("with names of %d characters and a login, this message lacks some advice: %s", usualName, message)
-	}
-	return nil
-}
-
-// withNamesOf returns a decision whose commands have names of at least some length.
-func withNamesOf(length int, d verdict.Decision) *verdict.Decision {
-	long := func(name string) string { return name + strings.Repeat("-", max(0, length-len(name))) }
-	plan, reset := &d.Plan, d.Plan.Reset
+func withLongNames(d verdict.Decision) *verdict.Decision {
+	long := func(name string) string { return name + strings.Repeat("-", max(0, longName-len(name))) }
+	d.Address = long("https://retention.example.com/")
+	plan := &d.Plan
 	plan.Group = long(plan.Group)
-	plan.Reset = verdict.Reset{
-		Group: long(reset.Group), IsRewind: reset.IsRewind, OnlyRenews: reset.OnlyRenews,
-		Offsets: map[model.PartitionKey]model.Offset{}, PassesOlder: map[model.PartitionKey]bool{},
+	if plan.HeldTopic != "" {
+		plan.HeldTopic = long(plan.HeldTopic)
 	}
-	for partition, offset := range reset.Offsets {
-		renamed := model.PartitionKey{Topic: long(partition.Topic), Partition: partition.Partition}
-		plan.Reset.Offsets[renamed], plan.Reset.PassesOlder[renamed] = offset, reset.PassesOlder[partition]
-	}
-	for _, shifted := range reset.Shifted {
-		shifted.Topic = long(shifted.Topic)
-		plan.Reset.Shifted = append(plan.Reset.Shifted, shifted)
+	if plan.Standing != nil {
+		plan.Standing = new(*plan.Standing)
+		plan.Standing.Group, plan.Standing.Topic = long(plan.Standing.Group), long(plan.Standing.Topic)
 	}
 	if plan.Raise != nil {
 		plan.Raise = new(*plan.Raise)

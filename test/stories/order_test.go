@@ -7,25 +7,34 @@ import (
 	"strings"
 )
 
+var startAdvice = regexp.MustCompile(`(?i)start (its consumer|its Spark|the group)`)
+
+// movingCommand matches a command that moves or saves offsets. An export that is only printed does neither.
+var movingCommand = regexp.MustCompile(`--bootstrap-server .*(--shift-by|--to-offset|--to-earliest|--from-file|--execute|\.csv)`)
+
 // inOrder has the parts of a message in the order in which they are needed. None may follow a later one.
 var inOrder = []*regexp.Regexp{
-	regexp.MustCompile(`If it has read its backlog|If it need not read`),
+	regexp.MustCompile(`If it has read its backlog|If it need not read|not start or restart`),
 	regexp.MustCompile(`--add-config`),
-	regexp.MustCompile(`If the deadline has passed, [^.]*\. (Skip|Unless|Write)`),
-	regexp.MustCompile(`[Ss]top the group`),
-	regexp.MustCompile(`--dry-run\n`),
-	regexp.MustCompile(`Wait a minute|status page\. Otherwise,`),
-	regexp.MustCompile(`(?i)start (its consumer|the group)`),
+	regexp.MustCompile(`kafka-retention-exporter recover `),
+	regexp.MustCompile(`status page\. Otherwise,`),
+	startAdvice,
+	regexp.MustCompile(`save its offsets`),
 	regexp.MustCompile(`Backfill `),
 	regexp.MustCompile(`If it is retired`),
 }
 
-// checkReadsInOrder requires that a message can be obeyed from top to bottom, and has no sentence twice.
+// checkReadsInOrder requires that a message can be obeyed from top to bottom, leaves the offsets to the plan, and has no
+// sentence twice.
 func checkReadsInOrder(message string) error {
-	const reset = "--execute in place of --dry-run"
-	stops, waits := strings.Count(message, reset), strings.Count(message, "Wait a minute")
-	if stops > 1 || stops != waits {
-		return fmt.Errorf("want one stop before the resets and one wait after them: %s", message)
+	waits := strings.Contains(message, "not start or restart")
+	switch {
+	case movingCommand.MatchString(message):
+		return fmt.Errorf("a message moves or saves offsets: %s", message)
+	case waits && startAdvice.MatchString(message):
+		return fmt.Errorf("a message says both to wait and to start: %s", message)
+	case waits && !strings.Contains(message, "kafka-retention-exporter recover "):
+		return fmt.Errorf("a message says to wait for recover, but lacks that command: %s", message)
 	}
 	lastEnd := 0
 	for _, part := range inOrder {

@@ -63,7 +63,8 @@ func (t *transcript) addf(format string, args ...any) {
 }
 
 // shorten drops from a message the parts of its commands that never change, and indents its numbered steps.
-var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...", "\n", nextLine)
+var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...",
+	`--kafka.brokers="$BOOTSTRAP"`, "...", "\n", nextLine)
 
 // nextLine continues a message in a story file.
 const nextLine = "\n>     "
@@ -89,7 +90,6 @@ func (t *transcript) addResult(r *engine.Result) {
 			s := statement{string(a.Severity), wording.Message(a.Decision, wording.NoLogin)}
 			if s != t.said[subject] {
 				t.fail(checkFitsWithLongNames(&a))
-				t.fail(checkKeepsItsAdvice(&a))
 				t.fail(checkReadsInOrder(s.message))
 			}
 			say(subject, s, func() string { return timeLeft(a, t.cluster.Now) })

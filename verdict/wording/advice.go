@@ -1,38 +1,53 @@
 package wording
 
 import (
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
 )
 
-// advise sets the advice and the commands from the plan of a decision. They stand in the order of doing them: whether anything
-// is needed, the raise that buys time, the offsets, what removes the cause, and the backfill. What may be done instead comes last.
+// advise sets the advice and the steps from the plan of a decision. They stand in the order of doing them: whether anything
+// is needed, the raise that buys time, the group's plan, what removes the cause, and the backfill. What may be done instead
+// comes last.
 func (m *draft) advise(d *verdict.Decision) {
 	plan := &d.Plan
 	if plan.ProtectRaises {
 		m.advice = append(m.advice, sentence{essential, "protect will raise the retention to buy time."})
 	}
 	m.instead = sentence{answer, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
+	m.adviseOnGroup(d)
+	if plan.InGroup.Moves && d.Risk != verdict.Skipped {
+		m.advice = append(m.advice, sentence{essential, doNotStart})
+	}
+	if needsRecover(plan) {
+		m.commands = append(m.commands, recoverStep(d))
+	}
 	if hasDeletedRecords(d) {
-		m.backfill = sentence{caution, backfill}
+		m.afterwards = append(m.afterwards, backfill)
 	}
-	cure := m.adviseOnOffsets(d)
+	m.afterwards = slices.DeleteFunc(m.afterwards, func(step string) bool { return step == "" })
 
-	hasCommands := !m.reset.IsEmpty() || len(m.further) > 0
-	if plan.Raise == nil {
-		m.advice = append(m.advice, sentence{essential, cure})
-		if !hasCommands {
-			m.advice = append(m.advice, m.backfill, m.instead)
-		}
-		return
+	raise, hasCommands := messageRaise(plan), len(m.commands) > 0
+	switch isOnlyStep := !hasCommands && len(m.afterwards) == 0 && m.instead.text == ""; {
+	case raise != nil && isOnlyStep:
+		m.advice = append(m.advice, sentence{essential, raiseNote(d) + ":"})
+		m.raise = Step{Command: raise.Change.Shell()}
+	case raise != nil:
+		m.raise = Step{Command: raise.Change.Shell(), Note: raiseNote(d) + "."}
+	case !hasCommands:
+		m.advice = append(m.advice, sentence{essential, sentences(m.afterwards...)}, m.instead)
 	}
-	note := raiseNote(d)
-	m.raise = Step{Command: plan.Raise.Change.Shell(), Note: note + ".", Next: cure}
-	if isOnlyStep := cure == "" && !hasCommands && m.backfill.text == "" && m.instead.text == ""; isOnlyStep {
-		m.advice, m.raise.Note = append(m.advice, sentence{essential, note + ":"}), ""
+}
+
+// messageRaise returns the raise that a message has, or nil. That for a visitor is left to its plan, because the first
+// question is whether it must read at all.
+func messageRaise(plan *verdict.Plan) *verdict.Raise {
+	if plan.ForVisitor {
+		return nil
 	}
+	return plan.Raise
 }
 
 // hasDeletedRecords reports whether a message is about deleted records that the group was expected to read.
@@ -42,64 +57,46 @@ func hasDeletedRecords(d *verdict.Decision) bool {
 
 func raiseWords(raise *verdict.Raise) string { return raise.Limits.Words(raise.ExtraDisk) }
 
-// adviseOnOffsets adds what stands before a raise, and the steps for the offsets. It returns the cure, unless that follows a reset.
-func (m *draft) adviseOnOffsets(d *verdict.Decision) (cure string) {
+// adviseOnGroup adds the cautions that stand before all steps, and the cure.
+func (m *draft) adviseOnGroup(d *verdict.Decision) {
 	plan := &d.Plan
 	switch {
 	case d.Risk == verdict.Unknown:
-		return "The runbook of KafkaRetentionForecastMissing has the fix for each reason."
+		m.afterwards = []string{"The runbook of KafkaRetentionForecastMissing has the fix for each reason."}
 	case d.Risk == verdict.Failover:
-		m.instead = sentence{}
-		return "Do not move leaders or restart the leader until it has read past them."
+		m.afterwards, m.instead = []string{"Do not move leaders or restart the leader until it has read past them."}, sentence{}
 	case plan.Offsets == verdict.DeleteOffsets:
 		// The command that deletes them is left out, because Kafka has no dry run for it.
 		note := NoteOn(*plan.Standing)
-		m.further = Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: deleteOnPage}}
+		m.commands = Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: deleteOnPage}}
 		m.instead = sentence{}
-		return ""
-	case plan.Offsets == verdict.Rewind:
-		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
-		m.advice = append(m.advice, rewindAdvice(d)...)
-		return m.addReset(d, "")
+	case d.Risk == verdict.Skipped:
+		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)}, sentence{essential, rewindAdvice(d)})
 	case plan.ForVisitor && d.Alert != verdict.NotConsumed:
-		m.advice = append(m.advice, sentence{essential, visitorAdvice(plan.Retirement)})
-		m.instead = sentence{}
-		return m.addReset(d, startConsumers)
+		m.advice, m.instead = append(m.advice, sentence{essential, visitorAdvice(plan.Retirement)}), sentence{}
+		m.addCure(d, startConsumers)
 	case plan.Offsets == verdict.RestoreOffsets:
-		return "Restore its offsets before it starts."
-	case plan.Offsets == verdict.SaveOffsets:
-		m.further = Steps{SaveOffsetsStep(plan.Group, d.Evidence.HasMembers)}
+		m.afterwards = []string{"Restore its offsets before it starts."}
+	default:
+		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
+		m.addCure(d, cureOf(d))
+		if plan.Offsets == verdict.SaveOffsets {
+			m.afterwards = append(m.afterwards, saveOnPage)
+		}
 	}
-	m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
-	return m.addReset(d, cureOf(d))
 }
 
-// addReset adds the plan's reset, and the cure after it. If there is no reset, it returns the cure instead.
-func (m *draft) addReset(d *verdict.Decision, cure string) string {
-	whom, saysToStart := strings.CutPrefix(cure, "Start ")
-	m.reset = d.Plan.Reset
-	switch {
-	case m.reset.IsEmpty() && saysToStart && d.Threat.Expiry.IsUndated:
-		return startUnlessExpired + whom
-	case m.reset.IsEmpty() && saysToStart && mayNeedResetLater(d):
-		return startUnlessLate + whom
-	case m.reset.IsEmpty():
-		return cure
-	case saysToStart:
-		m.start = waitToStart + whom
-	default:
-		m.start, m.cure = startGroup, sentence{cause, cure}
+// addCure adds the step that removes the cause. A start gets its condition, or is left to the plan if that moves offsets.
+func (m *draft) addCure(d *verdict.Decision, cure string) {
+	switch whom, saysToStart := strings.CutPrefix(cure, "Start "); {
+	case saysToStart && d.Plan.InGroup.Moves:
+		_, cure, _ = strings.Cut(cure, ". ")
+	case saysToStart && d.Threat.Expiry.IsUndated:
+		cure = startUnlessExpired + whom
+	case saysToStart && mayNeedResetLater(d):
+		cure = startUnlessLate + whom
 	}
-	// The offsets that the reset leaves alone may expire, or fall below the log start. A shift would notice that.
-	leavesOffsets := len(m.reset.Shifted) == 0 && !m.reset.IsRewind && d.Risk != verdict.OffsetsExpired
-	if leavesOffsets && d.HasDeadline && d.Alert != verdict.NotConsumed {
-		m.ifLate = sentence{caution, ifLate}
-	}
-	// A consumer that runs moves past a deleted offset by itself.
-	if d.Evidence.HasMembers && len(m.reset.Offsets) == 0 {
-		m.ifStuck = "If it is still stuck"
-	}
-	return ""
+	m.afterwards = append(m.afterwards, cure)
 }
 
 // cureOf returns the advice that removes the cause, and that of a surge.
@@ -152,7 +149,8 @@ func mayNeedResetLater(d *verdict.Decision) bool {
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
 func checkpointAdvice(d *verdict.Decision) string {
-	if d.Evidence.ResetUnproven || d.Evidence.NeverJoined && !d.Plan.Reset.IsEmpty() {
+	movesOffsets := d.Plan.InGroup.Moves || advisesRewind(d)
+	if d.Evidence.ResetUnproven || d.Evidence.NeverJoined && movesOffsets {
 		return CheckpointNote
 	}
 	return ""
@@ -177,20 +175,27 @@ func raiseNote(d *verdict.Decision) string {
 
 // rewindAdvice says how to end the alert of a group that has read the records that it may have skipped, and introduces the
 // steps for one that has not.
-func rewindAdvice(d *verdict.Decision) []sentence {
+func rewindAdvice(d *verdict.Decision) string {
 	end := "silence this alert."
 	if topic := d.Plan.HeldTopic; topic != "" {
 		end = "run protect release --force --topic=" + human.ShellWord(topic) + " and " + end
 	}
-	onlyBackfill := ""
 	if hasDeletedRecords(d) {
-		onlyBackfill = "only backfill, and"
+		end = "only backfill, and " + end
 	}
-	otherwise := "Otherwise:"
-	if d.Plan.Reset.IsEmpty() {
+	var before, otherwise string
+	if d.Plan.InGroup.Moves {
+		before = doNotStart
+	}
+	switch {
+	case !advisesRewind(d):
 		otherwise = "Otherwise see the runbook."
+	case d.Plan.InGroup.Moves:
+		otherwise = "Otherwise:"
+	default:
+		otherwise = "Otherwise, do" + strings.TrimPrefix(doNotStart, "Do")
 	}
-	return []sentence{{essential, "If it has read its backlog,"}, {caution, onlyBackfill}, {essential, end}, {essential, otherwise}}
+	return sentences(before, "If it has read its backlog,", end, otherwise)
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {

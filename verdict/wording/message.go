@@ -6,77 +6,33 @@ import "kafka-retention-exporter/verdict"
 const MaxMessage = 1000
 
 // Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
-// the commands stay and sentences go, in the order of their importance. The group's page has them all.
+// the steps stay and sentences go, in the order of their importance. The group's page has them all.
 func Message(d *verdict.Decision, login Login) string {
-	m := draftOf(Brief(d))
+	m := draftOf(d)
 	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
 	for _, part := range [][]sentence{{{essential, headline(d)}}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
 		prose = append(prose, part...)
 	}
-	// Only one sidecar's message is delivered, so its commands must cover the partitions of all.
-	reset := d.Plan.Reset
-	resetsPart := reset.IsPart && !reset.IsEmpty()
-	if resetsPart {
-		if len(reset.Offsets) > 0 {
-			return withReferral(prose, sidecarsReferral)
-		}
-		m.coversAllSidecars = true
-	}
-	commands := func(least importance) string { return m.steps(least).WithLogin(login).MessageSuffix() }
-	if message, fits := fit(prose, commands); fits {
+	ending := func(least importance) string { return m.steps(least).WithLogin(login).MessageSuffix() }
+	if message, fits := fit(prose, ending); fits {
 		return message
 	}
-	if resetsPart {
-		return withReferral(prose, sidecarsReferral)
-	}
-	return withReferral(prose, m.steps(essential).referral())
-}
-
-// withReferral returns a message that says where its commands are.
-func withReferral(prose []sentence, referral string) string {
-	message, _ := fit(prose, func(importance) string { return " " + referral })
+	message, _ := fit(prose, func(importance) string { return " " + StepsAreOnPage })
 	return message
 }
 
 // fit leaves out the least important sentences until they and an ending fit into a message. The ending is slow to write,
-// so it is written only where it can fit. It must be the same for the importances from background to cost.
+// and must be the same for the importances from background to cost.
 func fit(prose []sentence, ending func(least importance) string) (message string, fits bool) {
-	whole := ending(cost)
-	for least := background; least <= cost; least++ {
-		if text := join(prose, least); len(text)+len(whole) <= MaxMessage {
-			return text + whole, true
+	end := ending(background)
+	for least := background; least <= essential && !fits; least++ {
+		if least > cost {
+			end = ending(least)
 		}
+		message = join(prose, least) + end
+		fits = len(message) <= MaxMessage
 	}
-	shortest := ending(essential)
-	for least := answer; least < essential; least++ {
-		text := join(prose, least)
-		if cannotFit := len(text)+len(shortest) > MaxMessage; cannotFit {
-			continue
-		}
-		if message = text + ending(least); len(message) <= MaxMessage {
-			return message, true
-		}
-	}
-	message = join(prose, essential) + shortest
-	return message, len(message) <= MaxMessage
-}
-
-// Message returns a text as one string, with the commands last. If that is longer than MaxMessage, it refers to the
-// group's page for the commands.
-func (t Text) Message() string {
-	prose := sentences(t.Why, t.What, t.Advice)
-	if whole := prose + t.Steps().MessageSuffix(); len(whole) <= MaxMessage {
-		return whole
-	}
-	return sentences(prose, t.Steps().referral())
-}
-
-// referral stands in for commands that do not fit into a message.
-func (s Steps) referral() string {
-	if len(s.Listed()) > 1 {
-		return "The steps are on its status page."
-	}
-	return "The command is on its status page."
+	return message, fits
 }
 
 // headline returns the first sentence of a message, from which the Prometheus rules make the title of a notification. They put

@@ -36,12 +36,11 @@ func TestOnlyAMessageLogsIn(t *testing.T) {
 		Alert: verdict.RecordsLost, Risk: verdict.Losing, Cause: verdict.NoMembers,
 		Threat: verdict.Threat{NoLossExpected: true},
 		Plan: verdict.Plan{
-			Raise:   &verdict.Raise{Change: topicconfig.Change{Topic: "orders", Set: []topicconfig.Entry{{Name: "retention.ms", Value: "1"}}}},
-			Offsets: verdict.ResetOffsets,
-			Reset:   verdict.Reset{Group: "billing", Shifted: []verdict.TopicPartitions{{Topic: "orders", AreAll: true}}},
+			Raise: &verdict.Raise{Change: topicconfig.Change{Topic: "orders", Set: []topicconfig.Entry{{Name: "retention.ms", Value: "1"}}}},
+			Group: "billing", InGroup: movesAnOffset,
 		},
 	}
-	const option = `"$BOOTSTRAP" --command-config admin.properties --`
+	const option = `"$BOOTSTRAP" --command-config admin.properties`
 	if message := Message(d, NeedsLogin); strings.Count(message, option) != 2 {
 		t.Errorf("want both commands to log in: %s", message)
 	}
@@ -57,8 +56,7 @@ func TestShortenedPageKeepsTheEndOfAProtection(t *testing.T) {
 			Alert: verdict.LossPredicted, Risk: verdict.Retention, Cause: verdict.NoMembers, HasDeadline: true,
 			Threat: verdict.Threat{Deletion: &verdict.Deletion{}, Extended: true, ProtectedUntil: model.Known(model.Instant(1))},
 			Plan: verdict.Plan{
-				Offsets: verdict.ResetOffsets,
-				Reset:   verdict.Reset{Group: strings.Repeat("g", length), Shifted: []verdict.TopicPartitions{{Topic: "orders", AreAll: true}}},
+				Group: strings.Repeat("g", length), InGroup: movesAnOffset,
 			},
 		}
 		message := Message(d, NoLogin)

@@ -21,12 +21,9 @@ const (
 	shiftOptions = " --reset-offsets --shift-by 0 --dry-run"
 )
 
-// CheckpointNote goes with each reset of a group that never joined.
-const CheckpointNote = "A job with its own checkpoint ignores a reset: see the runbook."
-
 // These are the conditions and the actions of the steps of a reset.
 const (
-	ifNotRead     = "Unless it has read any of these partitions " + sinceMessage
+	ifNotRead     = "Unless it has read any of these partitions since you loaded this page"
 	ifNotRewound  = "Unless you have run this command before"
 	ifNotEarliest = "Skip this step if its auto.offset.reset is earliest."
 
@@ -40,52 +37,20 @@ const (
 	executeAgain = ". Use --execute here too."
 )
 
-// inShort has the phrases for a message whose commands leave no room for the full ones. No condition is left out.
-var inShort = strings.NewReplacer(
-	appendToFile, "Unless auto.offset.reset is earliest, add these.",
-	ifNotEarliest+" "+ifNotRead, ifNotReadInShort+" or uses earliest",
-	ifNotRead, ifNotReadInShort,
-	ifNotRewound, "Only once",
-	shiftOffsets, shiftInShort,
-	renewOffsets, "renew its offsets",
-	setOffsets, "set its offsets",
-	rewindGroup, "rewind it",
-	writeFile, "Write the offsets.",
-	executeAgain, " with --execute.",
-	ifShiftFails, "If it fails, see its status page.",
-	ifLate, "If the deadline has passed, see its status page.",
-	waitToStart, "Wait a minute, then start ",
-	backfill, "Backfill what its page lists.",
-	"required: false instead.", "required: false.",
-)
-
-const (
-	shiftInShort     = "move offsets up to the log start"
-	ifNotReadInShort = "Unless it has read these partitions since"
-)
-
-// inShortest shortens the phrases of inShort further, as the last resort before a message loses its commands.
-var inShortest = strings.NewReplacer(
-	shiftInShort, "shift it",
-	ifNotReadInShort, "Unless it has read there since",
-	"set its offsets", "reset it",
-)
-
 // ResetSteps returns the dry runs of a reset, or nil if it is empty. Someone may run them much later, so each is either right at
 // any time or says when it no longer is.
 func ResetSteps(r verdict.Reset) Steps {
-	return resetSteps(r, "", false).followedBy(sentences(partialResetText(r), startGroup))
+	return resetSteps(r).followedBy(sentences(partialResetText(r), startGroup))
 }
 
-// resetSteps returns the commands of a reset. The shift comes first, because it is right at any time. ifStuck is its condition,
-// or "". isShort is passed on to printRows.
-func resetSteps(r verdict.Reset, ifStuck string, isShort bool) (steps Steps) {
+// resetSteps returns the commands of a reset. The shift comes first, because it is right at any time.
+func resetSteps(r verdict.Reset) (steps Steps) {
 	if len(r.Shifted) > 0 {
 		action := shiftOffsets
 		if r.OnlyRenews {
 			action = renewOffsets
 		}
-		steps = Steps{{Command: shiftCommand(r), Note: sentences(stopAnd(ifStuck, action), ifShiftFails)}}
+		steps = Steps{{Command: shiftCommand(r), Note: sentences(stopAnd("", action), "If that fails, reload this page.")}}
 	}
 	partitions := slices.SortedFunc(maps.Keys(r.Offsets), model.PartitionKey.Compare)
 	if len(partitions) == 0 {
@@ -110,9 +75,9 @@ func resetSteps(r verdict.Reset, ifStuck string, isShort bool) (steps Steps) {
 		options := fmt.Sprintf(" --topic %s:%d --reset-offsets --to-offset %d --dry-run", human.ShellWord(p.Topic), p.Partition, r.Offsets[p])
 		return append(steps, Step{Command: consumerGroupsCommand(r.Group) + options, Note: note})
 	}
-	steps = append(steps, Step{Command: printRows(r, always, isShort) + " >reset.csv", Note: writeFile})
+	steps = append(steps, Step{Command: printRows(r, always) + " >reset.csv", Note: writeFile})
 	if len(unlessEarliest) > 0 {
-		steps = append(steps, Step{Command: printRows(r, unlessEarliest, isShort) + " >>reset.csv", Note: appendToFile})
+		steps = append(steps, Step{Command: printRows(r, unlessEarliest) + " >>reset.csv", Note: appendToFile})
 	}
 	return append(steps, Step{Command: consumerGroupsCommand(r.Group) + " --reset-offsets --from-file reset.csv --dry-run", Note: note})
 }
@@ -130,23 +95,20 @@ func stopAnd(condition, action string) string {
 }
 
 // printRows returns a command that prints the offsets of some partitions, which must be sorted, in the format of --from-file.
-// If isShort is set, it names a common topic only once.
-func printRows(r verdict.Reset, partitions []model.PartitionKey, isShort bool) string {
-	topic := partitions[0].Topic
-	isPlain := human.ShellWord(topic) == topic && !strings.ContainsAny(topic, `%\`) && !strings.HasPrefix(topic, "-")
-	isShared := isShort && isPlain && topic == partitions[len(partitions)-1].Topic
+func printRows(r verdict.Reset, partitions []model.PartitionKey) string {
 	words := []string{`printf '%s\n'`}
-	if isShared {
-		words[0] = "printf '" + topic + `,%s\n'`
-	}
 	for _, p := range partitions {
-		row := fmt.Sprintf("%d,%d", p.Partition, r.Offsets[p])
-		if !isShared {
-			row = human.ShellWord(p.Topic) + "," + row
-		}
-		words = append(words, row)
+		words = append(words, fmt.Sprintf("%s,%d,%d", human.ShellWord(p.Topic), p.Partition, r.Offsets[p]))
 	}
 	return strings.Join(words, " ")
+}
+
+// partialResetText qualifies a reset that leaves out the partitions of other sidecars, and is otherwise "".
+func partialResetText(r verdict.Reset) string {
+	if !r.IsPart {
+		return ""
+	}
+	return "These steps cover only the partitions of one sidecar, so also run those that each other sidecar shows for the group."
 }
 
 // shiftCommand returns the dry run for r.Shifted. A shift by 0 moves an offset that is below the log start to the log start,

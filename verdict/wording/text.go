@@ -3,7 +3,7 @@
 //
 //   - causes.go has the name, the sentence and the remedy of each cause.
 //   - threat.go says what will happen to the records, and losses.go what has happened.
-//   - advice.go says what to do. reset.go has the steps of a reset, and commands.go the other commands.
+//   - advice.go says what to do, and recover.go when that is to follow the group's plan. command.go builds the commands.
 //   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
 //   - statuspage.go has the sentences that the status page words differently.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
@@ -23,7 +23,7 @@ type Text struct {
 	Why    string // Why gives any loss so far and then the cause, such as "It has no members."
 	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
 	Advice string // Advice says what to do or know before the Command. It ends with a colon if there are no Notes for that.
-	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
+	// Command has a shell command on each line, or is empty. None moves or saves offsets.
 	Command string
 	// Notes has the [Step.WholeNote] of each line of Command. It is empty if Advice explains the only command.
 	Notes string
@@ -84,7 +84,7 @@ func ToSave(d *verdict.Decision) verdict.Text {
 	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: join(m.advice, background)}
 	steps := m.steps(background)
 	t.Command, t.Notes = steps.Commands(), steps.Notes()
-	if raise := d.Plan.Raise; raise != nil {
+	if raise := messageRaise(&d.Plan); raise != nil {
 		t.Strimzi, t.Raise, t.RaiseWords = raise.Change.Command().Strimzi, raise.Limits, raiseWords(raise)
 	}
 	return t

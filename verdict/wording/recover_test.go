@@ -1,0 +1,66 @@
+package wording
+
+import (
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/verdict"
+)
+
+func TestMessageFollowsTheKindsOfStepInThePlan(t *testing.T) {
+	const start, wait, command, rewind = "start its consumers.", "not start or restart it", "exporter recover '", "--rewind"
+	rewinds := verdict.StepKinds{Commits: true, Rewinds: true}
+	for name, c := range map[string]struct {
+		risk           verdict.Risk
+		kinds          verdict.StepKinds
+		hasMembers     bool
+		want, unwanted []string
+	}{
+		"only its own raise":        {risk: verdict.Retention, want: []string{start}, unwanted: []string{command, wait}},
+		"a raise for another topic": {verdict.Retention, verdict.StepKinds{OtherRaises: true}, false, []string{command, start}, []string{wait}},
+		"an offset to move":         {verdict.Retention, movesAnOffset, false, []string{command, wait}, []string{start, stopIfStuck}},
+		"a running group":           {verdict.Losing, movesAnOffset, true, []string{command, wait, stopIfStuck}, nil},
+		"a skip on another topic":   {verdict.Retention, rewinds, false, []string{command, start}, []string{wait, rewind}},
+		"a skip":                    {verdict.Skipped, rewinds, true, []string{"Otherwise, do " + wait, rewind}, []string{start}},
+		"a skip that is too old":    {verdict.Skipped, verdict.StepKinds{}, true, []string{"see the runbook"}, []string{wait, command}},
+		"a skip and an offset to move": {
+			verdict.Skipped, verdict.StepKinds{Commits: true, Rewinds: true, Moves: true}, true, []string{doNotStart + " If it has read", rewind}, nil,
+		},
+	} {
+		d := lossAfterLowering()
+		d.Risk, d.Plan.InGroup, d.Evidence.HasMembers, d.Threat.Jump = c.risk, c.kinds, c.hasMembers, &verdict.Jump{}
+		message := Message(d, NoLogin)
+		for _, phrase := range c.want {
+			if !strings.Contains(message, phrase) {
+				t.Errorf("%s: want %q in %s", name, phrase, message)
+			}
+		}
+		for _, phrase := range c.unwanted {
+			if strings.Contains(message, phrase) {
+				t.Errorf("%s: want no %q in %s", name, phrase, message)
+			}
+		}
+	}
+}
+
+// TestLongNamesCostNoStep tries each cause with all the steps and cautions that can stand beside it.
+func TestLongNamesCostNoStep(t *testing.T) {
+	for _, cause := range Causes() {
+		for _, risk := range []verdict.Risk{verdict.Retention, verdict.OffsetsExpire, verdict.Losing, verdict.Skipped} {
+			for _, moves := range []bool{false, true} {
+				d := lossAfterLowering()
+				d.Cause, d.Risk, d.Threat.Jump, d.Evidence.HasMembers = cause, risk, &verdict.Jump{}, true
+				d.Plan.InGroup = verdict.StepKinds{Commits: true, Rewinds: true, Moves: moves, OnlyBelowLogStart: moves, OnSidecars: true}
+				d.Plan.Retirement, d.Plan.HeldTopic = verdict.NotRetired, longTopic
+				if risk == verdict.OffsetsExpire && !moves {
+					d.Plan.Offsets = verdict.SaveOffsets
+				}
+				steps := Of(d).Steps().WithLogin(NeedsLogin).Listed()
+				wantInMessage(t, d, steps[0].Command) // The note of the raise has a shorter form.
+				for _, step := range steps[1:] {
+					wantInMessage(t, d, step.Note, step.Command)
+				}
+			}
+		}
+	}
+}
