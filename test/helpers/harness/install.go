@@ -31,9 +31,14 @@ func JavaCommand(t *testing.T) *exec.Cmd {
 		"-Djava.io.tmpdir="+t.TempDir(), "-cp", classPath, programFile(t, "Consumers.java"))
 }
 
-// PythonCommand returns the command that runs the librdkafka clients. The first use creates a virtual
-// environment, as does a change of the requirements or of the interpreter.
+// PythonCommand returns the command that runs the librdkafka clients.
 func PythonCommand(t *testing.T) *exec.Cmd {
+	return exec.Command(Python(t), programFile(t, "consumers.py"))
+}
+
+// Python returns the path of an interpreter that has librdkafka. The first use creates a virtual environment, as does a change
+// of the requirements or of the interpreter.
+func Python(t *testing.T) string {
 	requirements := programFile(t, "requirements.txt")
 	pinned, err := os.ReadFile(requirements)
 	Must(t, err)
@@ -51,7 +56,7 @@ func PythonCommand(t *testing.T) *exec.Cmd {
 			Must(t, err)
 		}
 	}
-	return exec.Command(filepath.Join(venv, "bin", "python"), programFile(t, "consumers.py"))
+	return filepath.Join(venv, "bin", "python")
 }
 
 // nodeCommand installs the pinned KafkaJS, and returns the command that runs its clients. Only the first use downloads it.
