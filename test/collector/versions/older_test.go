@@ -27,6 +27,7 @@ func TestIncidentsWithZooKeeper(t *testing.T) {
 			harness.Scenarios{
 				"raise":     func(t *testing.T) { retentionIsRaised(newScene(t, c, p, "raise", nearDeletion, time.Second)) },
 				"reset":     func(t *testing.T) { groupIsReset(newScene(t, c, p, "reset", nearDeletion, time.Second)) },
+				"recover":   func(t *testing.T) { groupIsRecovered(newScene(t, c, p, "recover", nearDeletion, time.Second)) },
 				"skip":      func(t *testing.T) { consumerSkips(newScene(t, c, p, "skip", nearDeletion, time.Second)) },
 				"recreated": func(t *testing.T) { topicIsRecreated(newScene(t, c, p, "recreated", time.Hour, 5*time.Second)) },
 				"expiry": func(t *testing.T) {
@@ -84,7 +85,13 @@ func (s *scene) wantLost(want float64) {
 }
 
 func groupIsReset(s *scene) {
-	s.paste(s.loseOldSegment())
+	s.loseOldSegment()
+	s.followStatusPage()
+	s.wantCommitted(oldEnd)
+}
+
+func groupIsRecovered(s *scene) {
+	s.paste(harness.RecoverCommand(s.t, s.loseOldSegment()))
 	s.wantCommitted(oldEnd)
 }
 
@@ -92,24 +99,25 @@ func consumerSkips(s *scene) {
 	s.loseOldSegment()
 	s.paste(`kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --timeout-ms 20000 --topic ` + s.name + " --group " + s.name)
 	s.wantCommitted(newEnd)
-	s.paste(s.awaitPage("skipped_records").Command)
+	s.awaitPage("skipped_records")
+	s.followStatusPage()
 	s.wantCommitted(oldEnd)
 }
 
 func offsetsExpire(s *scene) {
 	harness.Await(s.t, "the expiry warns", func() bool { return s.verdict().Severity != "none" })
-	s.paste(s.verdict().Command)
+	s.run(harness.SaveCommand(s.t, s.exporter, s.name))
 	saved, _ := filepath.Glob(filepath.Join(s.dir, "*"))
 	if text, err := os.ReadFile(strings.Join(saved, "")); !strings.Contains(string(text), "expiry,0,10") {
 		s.t.Errorf("the saved offsets are %q: %v", text, err)
 	}
 	forecast := time.UnixMilli(int64(s.awaitPage("offsets_expire").Deadline.Or(0)))
-	expired := s.awaitPage("offsets_expired")
+	s.awaitPage("offsets_expired")
 	// The forecast may be a poll early. Then come the broker's check, and two polls that miss the group.
 	if late := time.Since(forecast); late < 0 || late > 6*time.Second {
 		s.t.Errorf("the expiry was reported %v after its forecast", late)
 	}
-	s.paste(expired.Command)
+	s.followStatusPage()
 	s.wantCommitted(firstUnread)
 }
 

@@ -3,10 +3,7 @@ package versions
 import (
 	"encoding/json"
 	"fmt"
-	"os"
-	"os/exec"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/helpers/harness"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/wait"
 )
@@ -88,16 +86,29 @@ func (s *scene) awaitPage(risk string) answers.Verdict {
 	return v
 }
 
-// paste runs a command with the broker's own tools, and with --execute in place of --dry-run. Older tools may exit with 0
-// after an error, so the caller must check the effect.
+// run runs a command with the broker's own tools. Older tools may exit with 0 after an error, so the caller must check the effect.
+func (s *scene) run(command string) {
+	s.t.Helper()
+	shell := harness.Shell{Dir: s.dir, Tools: s.programs.tools, Exporter: s.programs.exporter, Bootstrap: s.Addresses()[0]}
+	out, exit := shell.Run(s.t, command)
+	s.t.Logf("%s\n%s", command, out)
+	if exit != 0 {
+		s.t.Fatalf("the exit code is %d", exit)
+	}
+}
+
+// paste runs a command with --execute.
 func (s *scene) paste(command string) {
 	s.t.Helper()
-	shell := exec.CommandContext(s.t.Context(), "bash", "-euc", strings.ReplaceAll(command, "--dry-run", "--execute"))
-	shell.Dir = s.dir
-	shell.Env = append(os.Environ(), "PATH="+s.programs.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+s.Addresses()[0])
-	out, err := shell.CombinedOutput()
-	s.t.Logf("%s\n%s", command, out)
-	s.Must(err)
+	s.run(harness.Executing(command))
+}
+
+// followStatusPage pastes the commands of the group's plan.
+func (s *scene) followStatusPage() {
+	s.t.Helper()
+	for _, command := range harness.PlanCommands(s.t, s.exporter, s.name) {
+		s.paste(command)
+	}
 }
 
 func (s *scene) wantCommitted(want int64) {

@@ -54,7 +54,7 @@ func defaultCommitLacksACL(s *stage) {
 		s.t.Errorf("doctor has exit code %d:\n%s", exit, report)
 	}
 	s.await("the offsets expire", billing.expired)
-	s.awaitAlert(match{severity: "critical", topic: orders.name, saying: billing.resetFlags()})
+	s.awaitAlert(orders.recoverPage())
 	s.sleepUntil(120)
 	s.wantNoAlert(match{name: "ProtectFailing", severity: "critical"})
 

@@ -3,14 +3,12 @@ package brokers
 import (
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
-	"regexp"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/test/helpers/harness"
 )
 
 func offsetsExpire(s *stage) {
@@ -25,7 +23,7 @@ func offsetsExpireBeforeRestart(s *stage) {
 	controller.kill()
 	restarted := s.startController(nil)
 	restarted.awaitPolls(3)
-	s.wantText("the critical verdicts", restarted.get("/api/v1/forecasts?severity=critical"), `"risk":"offsets_expired"`, billing.resetFlags())
+	s.wantText("the critical verdicts", restarted.get("/api/v1/forecasts?severity=critical"), `"risk":"offsets_expired"`, harness.Recover)
 	s.sleepUntil(120)
 	s.wantFiring(pageBy, 115, billing.l.lossPage())
 	resetAsPaged(billing)
@@ -49,26 +47,23 @@ func expireDuringExtension(s *stage) (*instance, *consumer) {
 	return controller, billing
 }
 
-// resetFlags are those of kafka-consumer-groups.sh that return the group to where it stopped.
-func (c *consumer) resetFlags() string {
-	return fmt.Sprintf("--topic %s:0 --reset-offsets --to-offset %d ", c.l.name, c.next())
+// recoverPage is the page that says not to start the group before recover has run.
+func (l *topic) recoverPage() match {
+	return match{severity: "critical", topic: l.name, saying: harness.DoNotStart}
 }
 
-var resetCommand = regexp.MustCompile(`kafka-consumer-groups\.sh .*--to-offset \d+ --dry-run`)
-
-// resetAsPaged runs the command of the page. Without it, the consumer would resume at the log end.
+// resetAsPaged runs the page's recover command. Without it, the consumer would resume at the log end.
 func resetAsPaged(billing *consumer) {
 	orders, s := billing.l, billing.l.s
-	page := match{severity: "critical", topic: orders.name, saying: billing.resetFlags()}
+	page := orders.recoverPage()
 	s.awaitAlert(page)
 	if len(orders.restores()) > 0 || orders.setting() == orders.original() {
 		s.t.Fatal("the extension has ended")
 	}
-	command := resetCommand.FindString(s.fired(page)[0].text)
-	shell := exec.CommandContext(s.t.Context(), "bash", "-euc", strings.Replace(command, "--dry-run", "--execute", 1))
-	shell.Dir, shell.Env = s.dir, append(os.Environ(), "PATH="+s.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+s.kafka.Addresses()[0])
-	if out, err := shell.CombinedOutput(); err != nil || command == "" {
-		s.t.Fatalf("the page's command %q: %v\n%s", command, err, out)
+	shell := harness.Shell{Dir: s.dir, Tools: s.tools, Exporter: s.suite.binary, Bootstrap: s.kafka.Addresses()[0]}
+	harness.WantStart(s.t, shell.Paste(s.t, harness.RecoverCommand(s.t, s.fired(page)[0].text)))
+	if got := billing.committed()[0].At; got != billing.next() {
+		s.t.Fatalf("recover has committed %d, and the group stopped at %d", got, billing.next())
 	}
 	billing.rate.Store(fullSpeed)
 	billing.joinOr(kgo.NewOffset().AtEnd())

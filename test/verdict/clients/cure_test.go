@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	commandLine    = regexp.MustCompile(`(?m)^(kafka-[a-z-]+\.sh|printf) .*$`)
+	commandLine    = regexp.MustCompile(`(?m)^(kafka-[a-z-]+\.sh |` + harness.Recover + `).*$`)
 	endsInBackfill = regexp.MustCompile(`\n\d\. Backfill the deleted offsets, which its status page lists\..*$`)
 )
 
@@ -38,11 +38,11 @@ func (sc *scene) awaitMessage(alert, text string) string {
 	return ""
 }
 
-// obey pastes every command of a message about a stopped group, and lets the exporter see the result, as the message says.
+// obey pastes every command of a message about a stopped group. It tells recover that the consumer uses latest.
 func (sc *scene) obey(message string) {
 	sc.t.Helper()
-	sc.paste(kafkatest.DefaultVersion, strings.Join(commandLine.FindAllString(message, -1), "\n"))
-	sc.exporter.AwaitPolls(sc.t, 2)
+	message = strings.Replace(message, harness.Recover, harness.Recover+"--auto-offset-reset=latest ", 1)
+	sc.paste(kafkatest.DefaultVersion, commandLine.FindAllString(message, -1)...)
 }
 
 // requireReadsAllOf starts the consumer, and requires that it reads some partitions from their first record to their last.
@@ -76,7 +76,7 @@ func resetCoversBothPartitions(sc *twoPartitions) {
 	sc.writeTo(added, smallBacklog, time.Now())
 	sc.exporter.AwaitPolls(sc.t, settlePolls)
 
-	sc.obey(sc.awaitMessage("NotConsumed", "--reset-offsets"))
+	sc.obey(sc.awaitMessage("NotConsumed", harness.Recover))
 	sc.requireReadsAllOf(quiet, added)
 }
 

@@ -42,7 +42,7 @@
 //
 // TestPartitionsWithoutACommit has such scenes on two partitions, of which the group has never committed on one or on any.
 // They use librdkafka or KafkaJS. Those in which offsets expire are in TestRestartAfterExpiry, for its broker.
-// Two paste the commands of a message into Kafka's own tool. The consumer must then read the older records of a partition as
+// Two run the commands of a message, which end in recover. The consumer must then read the older records of a partition as
 // well as the newer ones, and those of a third partition that the alert is not about.
 //
 // TestRestartAfterManyLosses lets one deletion pass 2,100 pairs, and compares the list of losses with what

@@ -25,14 +25,14 @@ func expiresWithQuietBacklog(sc *twoPartitions, flags ...string) {
 	if sc.committed(busy) != sc.ends[busy] || page.Risk != "offsets_expire" {
 		sc.t.Fatalf("want a page before the offsets expire, got %v", page)
 	}
-	if rewind := fmt.Sprintf("--topic %s:1 --reset-offsets --to-offset 0 ", sc.consumer.Topic); !strings.Contains(page.Command, rewind) {
-		sc.t.Errorf("want a page with %q, got %v", rewind, page)
+	if !saysResetFirst(page) || !sc.plans(quiet, 0) {
+		sc.t.Errorf("want a page that leads to the first record of the quiet partition, got %v", page)
 	}
 
 	harness.Await(sc.t, "the offsets expire", func() bool { return !sc.hasOffset() })
 	sc.exporter.AwaitPolls(sc.t, quietPolls)
 	sc.awaitVerdict("says that the offsets have expired, with a reset to the unread records", func(v verdict) bool {
-		return v.Risk == "offsets_expired" && saysResetFirst(v) && strings.Contains(v.Command, sc.consumer.Topic+",1,0 ")
+		return v.Risk == "offsets_expired" && saysResetFirst(v) && sc.plans(quiet, 0)
 	})
 	sc.requireUnbrokenPage(page.seen)
 }
@@ -49,7 +49,7 @@ func stopsBesideOlderRecords(sc *twoPartitions) {
 	sc.writeOlderRecords()
 	sc.commitAndStop(sc.override("required: true"))
 	sc.requireOlderRecordsWarn()
-	sc.obey(sc.awaitMessage("HalfUsed", "--reset-offsets"))
+	sc.obey(sc.awaitMessage("HalfUsed", harness.Recover))
 	sc.requireReadsAllOf(quiet)
 }
 
@@ -137,7 +137,7 @@ func workerSkipsAtWake(sc *twoPartitions) {
 	sc.commitAndStop()
 	sc.writeTo(quiet, smallBacklog, time.Now())
 	sc.restartAndSkip()
-	sc.awaitRewind("--topic worker-skips:1 --reset-offsets --to-offset 0 ")
+	sc.awaitRewind(quiet, 0)
 	sc.exporter.AwaitPolls(sc.t, settlePolls)
 	sc.awaitVerdict("still warns of the skip", func(v verdict) bool { return v.Severity == "warning" && slices.ContainsFunc(v.Alerts, isSkip) })
 	sc.requireListed(quiet, span{0, smallBacklog})

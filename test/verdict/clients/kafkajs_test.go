@@ -37,7 +37,6 @@ func kafkaJSSkips(sc *scene) {
 
 	sc.Stop(sc.t, sc.consumer)
 	sc.paste(kafkatest.DefaultVersion, page.Command)
-	sc.exporter.AwaitPolls(sc.t, 2)
 	sc.write(1, time.Now()) // This record would show a second gap.
 	sc.host().Start(sc.consumer.Expecting(sc.firstKept))
 	sc.awaitCommitAtEnd()

@@ -43,7 +43,7 @@ func TestRestartAfterDeletion(t *testing.T) {
 		sc.loseToRetention(smallBacklog, smallBacklog, smallBacklog)
 		sc.resetAndRead()
 	}
-	s.play(t, []script{
+	s.play(t, append(streamsScripts(kafkatest.DefaultVersion), []script{
 		{"one-record-auto", autoCommit, oneThenAll},
 		{"one-record-manual", manualCommit, oneThenAll},
 		{"just-started-auto", autoCommit, justStarted},
@@ -52,8 +52,7 @@ func TestRestartAfterDeletion(t *testing.T) {
 		{"backfill", autoCommit, backfillIsWhatItMissed},
 		{"kafkajs-latest", manualCommit, kafkaJSSkips},
 		{"kafkajs-earliest", manualCommit, kafkaJSReadsFromBeginning},
-		{"streams", autoCommit, streamsGroupIsReset(kafkatest.DefaultVersion)},
-	})
+	}...))
 }
 
 func TestRestartAfterExpiry(t *testing.T) {

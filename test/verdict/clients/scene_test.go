@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -63,9 +62,7 @@ func (v verdict) String() string {
 	return text
 }
 
-var resetThenStart = regexp.MustCompile(`(move any offset below the log start|set its offsets).* only then start `)
-
-func saysResetFirst(v verdict) bool { return resetThenStart.MatchString(v.Advice) }
+func saysResetFirst(v verdict) bool { return strings.Contains(v.Advice, harness.DoNotStart) }
 
 func isSkip(a answers.Alert) bool { return a.Reason == "skipped" }
 
@@ -103,10 +100,13 @@ func (sc *scene) use(client harness.Client, reset harness.ResetPolicy) {
 	sc.consumer = sc.Reader(sc.consumer.Topic, client, string(reset)).Resetting(reset)
 }
 
-// paste runs the commands of a verdict with the tools of a Kafka version.
-func (sc *scene) paste(version, command string) {
+// paste runs commands with the exporter and the tools of a Kafka version.
+func (sc *scene) paste(version string, commands ...string) {
 	sc.t.Helper()
-	harness.Shell{Dir: sc.t.TempDir(), Tools: kafkatest.ToolsOf(sc.t, version), Bootstrap: sc.Kafka.Addresses()[0]}.Paste(sc.t, command)
+	shell := harness.Shell{Dir: sc.t.TempDir(), Tools: kafkatest.ToolsOf(sc.t, version), Exporter: sc.binary, Bootstrap: sc.Kafka.Addresses()[0]}
+	for _, command := range commands {
+		shell.Paste(sc.t, command)
+	}
 }
 
 func (sc *scene) write(count int64, timestamp time.Time) {
@@ -175,7 +175,7 @@ func (sc *scene) restartAndSkip() verdict {
 	return sc.awaitVerdict("still reports the skip", reportsSkip)
 }
 
-// resetAndRead resets the group as the verdict says, and then starts the consumer.
+// resetAndRead moves the group to its first unread record, and then starts the consumer.
 func (sc *scene) resetAndRead() {
 	sc.CommitFirst(sc.t, sc.consumer.Expecting(sc.firstKept))
 	sc.readAfterReset()
@@ -184,7 +184,7 @@ func (sc *scene) resetAndRead() {
 // readAfterReset starts the consumer. It requires that the consumer receives every record that is left, and that no alert
 // ever reports a skip.
 func (sc *scene) readAfterReset() {
-	sc.exporter.AwaitPolls(sc.t, 2) // The verdict says to wait after the reset.
+	sc.exporter.AwaitPolls(sc.t, 2) // The exporter must see the reset before the start.
 	sc.host().Start(sc.consumer.Expecting(sc.firstKept))
 	sc.awaitCommitAtEnd()
 	sc.write(1, time.Now()) // This record would show a gap.
@@ -200,9 +200,15 @@ func (sc *scene) readAfterReset() {
 	}
 }
 
-// rewinds reports whether a text has the command that moves the group to its first unread record.
+// rewinds reports whether a text has the recover command, and the plan moves the group to its first unread record.
 func (sc *scene) rewinds(e answers.Explanation) bool {
-	return strings.Contains(e.Command, fmt.Sprintf("--topic %s:0 --reset-offsets --to-offset %d ", sc.consumer.Topic, sc.firstKept))
+	return strings.Contains(e.Command, harness.Recover) && sc.plans(0, sc.firstKept)
+}
+
+// plans reports whether the group's plan moves a partition to an offset.
+func (sc *scene) plans(partition int32, offset int64) bool {
+	targets := harness.Targets(sc.t, sc.exporter.Program, sc.consumer.Group)
+	return targets.Has(harness.Partition{Topic: sc.consumer.Topic, Number: partition}, offset)
 }
 
 func (sc *scene) requirePage(v verdict) {

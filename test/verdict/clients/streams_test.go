@@ -1,7 +1,6 @@
 package clients
 
 import (
-	"strings"
 	"testing"
 
 	"kafka-retention-exporter/test/helpers/harness"
@@ -14,12 +13,24 @@ func TestRestartOnOlderKafka(t *testing.T) {
 	t.Parallel()
 	const version = "4.2.2"
 	s := newSuite(t, kafkatest.Start(t, kafkatest.Options{Version: version}), autoCommit)
-	s.play(t, []script{{"streams", autoCommit, streamsGroupIsReset(version)}})
+	s.play(t, streamsScripts(version))
 }
 
-// streamsGroupIsReset returns a scene in which a stopped group with group.protocol=streams loses records. After the page's
-// commands, which run with the tools of a Kafka version, it must miss no others.
-func streamsGroupIsReset(version string) func(*scene) {
+// streamsScripts reset a streams group with recover, and with the commands of its status page and the tools of a Kafka version.
+func streamsScripts(version string) []script {
+	byRecover := func(sc *scene, page verdict) { sc.paste(version, page.Command) }
+	byStatusPage := func(sc *scene, _ verdict) {
+		sc.paste(version, harness.PlanCommands(sc.t, sc.exporter.Program, sc.consumer.Group)...)
+	}
+	return []script{
+		{"streams-recover", autoCommit, streamsGroupIsReset(byRecover)},
+		{"streams-page", autoCommit, streamsGroupIsReset(byStatusPage)},
+	}
+}
+
+// streamsGroupIsReset returns a scene in which a stopped group with group.protocol=streams loses records. After the reset,
+// it must miss no others.
+func streamsGroupIsReset(reset func(*scene, verdict)) func(*scene) {
 	return func(sc *scene) {
 		sc.use(harness.StreamsKIP1071, harness.Latest)
 		harness.Must(sc.t, sc.Kafka.CreateTopic(sc.t.Context(), kafkatest.Topic{Name: sc.consumer.Group + "-output"}))
@@ -29,8 +40,7 @@ func streamsGroupIsReset(version string) func(*scene) {
 		if _, listed := groups[sc.consumer.Group]; !listed {
 			sc.t.Fatal("invalid scenario: the group does not use the streams protocol")
 		}
-		page := sc.awaitVerdict("has a reset", func(v verdict) bool { return strings.Contains(v.Command, "--reset-offsets") })
-		sc.paste(version, page.Command)
+		reset(sc, sc.awaitVerdict("leads to a reset", func(v verdict) bool { return sc.rewinds(v.Explanation) }))
 		sc.readAfterReset()
 		sc.requireBackfill(span{sc.next, sc.firstKept})
 	}

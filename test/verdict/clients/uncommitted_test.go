@@ -152,13 +152,12 @@ func (sc *twoPartitions) requireListed(partition int32, missed span) {
 	}
 }
 
-// awaitRewind waits for an alert about a skip whose command has all these texts.
-func (sc *twoPartitions) awaitRewind(texts ...string) {
+// awaitRewind waits for an alert about a skip whose command rewinds a partition to an offset.
+func (sc *twoPartitions) awaitRewind(partition int32, offset int64) {
 	sc.t.Helper()
-	sc.awaitVerdict(fmt.Sprintf("reports a skip, with %q", texts), func(v verdict) bool {
-		return slices.ContainsFunc(v.Alerts, func(a answers.Alert) bool {
-			return isSkip(a) && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(a.Command, text) })
-		})
+	offersRewind := func(a answers.Alert) bool { return isSkip(a) && strings.Contains(a.Command, "--rewind") }
+	sc.awaitVerdict(fmt.Sprintf("reports a skip, with a rewind of partition %d to %d", partition, offset), func(v verdict) bool {
+		return slices.ContainsFunc(v.Alerts, offersRewind) && sc.plans(partition, offset)
 	})
 }
 
@@ -197,7 +196,7 @@ func skipsQuietPartition(sc *twoPartitions) {
 	sc.stopWhileWatched()
 	sc.writeTo(quiet, largeBacklog, time.Now())
 	sc.restartAndSkip()
-	sc.awaitRewind("--topic skipped:1 --reset-offsets --to-offset 0 ")
+	sc.awaitRewind(quiet, 0)
 	sc.requireListed(quiet, span{0, largeBacklog})
 }
 
@@ -219,8 +218,8 @@ func losesOnBothPartitions(sc *twoPartitions) {
 		return starts["deleted"][busy].Offset == firstKept[busy] && starts["deleted"][quiet].Offset == firstKept[quiet]
 	})
 	sc.restartAndSkip()
-	sc.awaitRewind(fmt.Sprintf("deleted,0,%d", firstKept[busy]), fmt.Sprintf("deleted,1,%d", firstKept[quiet]))
 	for _, partition := range []int32{busy, quiet} {
+		sc.awaitRewind(partition, firstKept[partition])
 		sc.requireListed(partition, span{firstUnread[partition], backlogEnds[partition]})
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/test/helpers/harness"
 )
 
-// A group loses records and skips the rest. Retention deletes some of those before the operator pastes the rewind.
+// A group loses records and skips the rest. Retention deletes some of those before the operator rewinds it.
 func skippedRecordsAreDeleted(s *scene) {
 	s.runConsole(harness.Earliest)
 	backlog := s.writeBacklog(100, 300, 1000, 1000)
@@ -22,7 +22,7 @@ func skippedRecordsAreDeleted(s *scene) {
 
 	s.runConsole(harness.Latest)
 	s.awaitLosses("the skip", func(l loss) bool { return l.Skipped.From == lost.To })
-	page := s.awaitAlert("critical", eitherReadOrSkipped, "--reset-offsets")
+	page := s.awaitAlert("critical", eitherReadOrSkipped, "--rewind")
 	s.expire(deletedAfterSkip)
 	gone := span{lost.From, deletedAfterSkip.To}
 	s.awaitLosses("a larger backfill", func(l loss) bool { return l.Backfill.span == gone && l.Backfill.Growing })

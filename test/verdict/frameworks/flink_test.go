@@ -23,7 +23,7 @@ func flinkIgnoresTools(s *scene) {
 	job := s.startFlink(harness.Latest, originalUID)
 	job.commitAtEnd()
 	s.wantBacklogInDoubt("reset_unproven")
-	warning := s.awaitAlert("warning", eitherReadOrSkipped, "--reset-offsets")
+	warning := s.awaitAlert("warning", eitherReadOrSkipped, "--rewind")
 	s.awaitRaiseNotice(rollbackHeldUp)
 	s.wantNoPageForSkip()
 	job.Kill()
@@ -35,7 +35,7 @@ func flinkIgnoresTools(s *scene) {
 	job.commitAtEnd()
 	s.wantBacklogInDoubt("rewind_unproven")
 	s.awaitAlert("warning", eitherReadOrSkipped, "ignores a rewind")
-	s.wantNoAlertSaying("--reset-offsets")
+	s.wantNoAlertSaying("--rewind")
 	s.awaitRaiseNotice(rollbackHeldUp)
 	s.wantNoPageForSkip()
 	job.Kill()
@@ -62,7 +62,7 @@ func flinkCommitsOldOffsets(s *scene) {
 	job.commitAtEnd()
 	job.commitAtEnd() // The exporter may need a further commit to tell a jump from faster reading.
 	s.awaitLosses("the skip", func(l loss) bool { return l.Skipped.From == lost.To && l.Backfill.span == lost })
-	s.awaitAlert("warning", eitherReadOrSkipped, "--reset-offsets")
+	s.awaitAlert("warning", eitherReadOrSkipped, "--rewind")
 	s.awaitRaiseNotice(rollbackHeldUp)
 	s.wantCountedAsLost(lost)
 }
@@ -93,9 +93,9 @@ func (s *scene) loseRecordsOfFlink() (lost span) {
 	return lost
 }
 
-// obeyPage runs the raise and the reset from the page for a loss.
+// obeyPage runs the raise and recover from the page for a loss.
 func (s *scene) obeyPage(lost span) {
-	page := s.awaitAlert("critical", deletedText(lost), wording.CheckpointNote, "kafka-configs.sh", "--shift-by 0")
+	page := s.awaitAlert("critical", deletedText(lost), wording.CheckpointNote, "kafka-configs.sh", harness.Recover)
 	s.paste(page.Command)
 	s.awaitCommit(lost.To)
 	s.awaitAlert("critical", wording.CheckpointNote)

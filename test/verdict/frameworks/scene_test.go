@@ -3,7 +3,6 @@ package frameworks
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -133,20 +132,16 @@ func (s *scene) awaitOnAllPartitions(value int64, series func(partition int) str
 	}
 }
 
-// paste runs a command in a shell, with --execute in place of --dry-run.
+// paste runs a command in a shell, with --execute.
 func (s *scene) paste(command string, variables ...string) {
 	s.t.Helper()
-	harness.Shell{Dir: s.dir, Tools: s.programs.tools, Bootstrap: s.kafka.Addresses()[0]}.Paste(s.t, command, variables...)
+	harness.Shell{Dir: s.dir, Tools: s.programs.tools, Exporter: s.programs.exporter, Bootstrap: s.kafka.Addresses()[0]}.Paste(s.t, command, variables...)
 }
 
-// pasteReset runs the steps of an alert, except for a raise of the retention.
+// pasteReset runs the recover command of an alert.
 func (s *scene) pasteReset(alert answers.Alert) {
 	s.t.Helper()
-	for _, step := range alert.Steps {
-		if !strings.HasPrefix(step.Command, "kafka-configs.sh") {
-			s.paste(step.Command)
-		}
-	}
+	s.paste(harness.RecoverCommand(s.t, alert.Command))
 }
 
 func (s *scene) path(name string) string { return filepath.Join(s.dir, name) }

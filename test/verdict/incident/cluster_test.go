@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -50,22 +49,43 @@ func (in *incident) monitor(more ...string) *monitor {
 	return m
 }
 
-// run runs a command as a person would paste it, and requires that it works. kafka-consumer-groups.sh may report an error
-// only in its output.
-func (in *incident) run(command string) {
-	in.t.Helper()
-	if out, err := in.paste(command); err != nil || strings.Contains(out, "Error: ") {
-		in.t.Fatalf("%s: %v\n%s", command, err, out)
-	}
+// shell has Kafka's tools and the exporter.
+func (in *incident) shell() harness.Shell {
+	return harness.Shell{Dir: in.workDir, Tools: in.programs.tools, Exporter: in.programs.exporter, Bootstrap: in.bootstrap}
 }
 
-// paste runs a command in a shell, and returns its output.
-func (in *incident) paste(command string) (string, error) {
-	shell := exec.CommandContext(in.t.Context(), "bash", "-euc", command)
-	shell.Dir = in.workDir
-	shell.Env = append(os.Environ(), "PATH="+in.programs.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+in.bootstrap)
-	out, err := shell.CombinedOutput()
-	return string(out), err
+// run runs a command as it is, and requires that it works. kafka-consumer-groups.sh may report an error only in its output.
+func (in *incident) run(command string) (output string) {
+	in.t.Helper()
+	if isBare := !strings.Contains(command, loginOption); isBare && len(in.loginFlags) > 0 {
+		in.t.Fatalf("this command does not log in: %s", command)
+	}
+	output, exit := in.shell().Run(in.t, command)
+	if exit != 0 || strings.Contains(output, "Error: ") {
+		in.t.Fatalf("%s: exit code %d\n%s", command, exit, output)
+	}
+	return output
+}
+
+// obey pastes each command of a notification, and adds --execute to recover.
+func (in *incident) obey(n notification) (lastOutput string) {
+	in.t.Helper()
+	commands := n.commands()
+	if len(commands) == 0 {
+		in.t.Fatalf("no command in:\n%s", n.whole())
+	}
+	for _, command := range commands {
+		lastOutput = in.run(harness.Executing(command))
+	}
+	return lastOutput
+}
+
+// obeyUntilStart obeys a notification that ends in recover, and requires that recover then says to start the consumers.
+func (in *incident) obeyUntilStart(n notification) {
+	in.t.Helper()
+	output := in.obey(n)
+	in.t.Logf("recover printed:\n%s", output)
+	harness.WantStart(in.t, output)
 }
 
 // wantSaved checks that the commands have saved one file of offsets, and that it has these rows in any order. It returns

@@ -51,7 +51,7 @@ func (m *monitor) wantNoDigestAbout(until time.Time, groups ...string) {
 
 var (
 	allClear     = regexp.MustCompile(`^(resolved|ending): `)
-	endedAlert   = regexp.MustCompile(`no longer reports this|a warning about .* is ending|alerts that have ended`)
+	endedAlert   = regexp.MustCompile(`no longer reports this|a (warning|page) about .* is ending|alerts that have ended`)
 	titleGroups  = regexp.MustCompile(`^(\d+) consumer groups have alerts`)
 	otherAlerts  = regexp.MustCompile(`\+(\d+) more$`)
 	hiddenAlerts = regexp.MustCompile(`Alerts not shown: (\d+)`)

@@ -57,7 +57,7 @@ func podMoves(t *testing.T, p programs) {
 	}
 	d.wantFiring(map[string]string{stopped: "critical"})
 	// The advice has changed from a start to a reset, which is notified within three minutes.
-	d.expect(pager, due, 13*time.Minute+30*time.Second, stopped, "has lost its offsets on orders", "stop the group and set its offsets", "--to-offset")
+	d.expect(pager, due, 13*time.Minute+30*time.Second, stopped, "has lost its offsets on orders", harness.DoNotStart, harness.Recover)
 	if pages := d.sent(pager); len(pages) != 2 {
 		t.Errorf("the pager got %d notifications, want one before the expiry and one after it", len(pages))
 	}

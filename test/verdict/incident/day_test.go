@@ -68,11 +68,10 @@ func ordinaryDay(t *testing.T, p programs) {
 	// The group moves past its loss now. What it skips is a problem until it is rewound.
 	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
-	d.expect(pager, resumed, 4*time.Minute, losing, "can still be read", "rewind it", "Backfill")
-	d.statusPageOf(losing).wantSaying(t, "turns into a warning") // The steps leave no room for this in the message.
+	d.expect(pager, resumed, 4*time.Minute, losing, "can still be read", harness.Recover, "--rewind", "Backfill")
+	d.statusPageOf(losing).wantSaying(t, "turns into a warning") // The message may have no room for this.
 	d.expect(chat, d.began, 14*time.Minute, slow, "lags, and may lose records of clicks")
-	slowWarning := d.statusPageOf(slow) // The message is about two groups, so it has no steps.
-	slowWarning.wantSaying(t, "written each second")
+	d.statusPageOf(slow).wantSaying(t, "written each second")
 	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "has stalled, and may lose records of payments in 2h")
 
 	raise := func(group, topic string, n notification) {
@@ -81,7 +80,12 @@ func ordinaryDay(t *testing.T, p programs) {
 	}
 	raise(stopped, "orders", stoppedPage)
 	raise(stalled, "payments", stalledPage)
-	raise(slow, "clicks", slowWarning)
+	ended[problem{group: slow}] = time.Now()
+	onStatusPage := harness.PlanCommands(t, d.exporter, slow) // Its message is about two groups, so it has no steps.
+	if len(onStatusPage) != 1 || !strings.Contains(onStatusPage[0], "--entity-name clicks") {
+		t.Fatalf("the status page of %s has the commands %q, want a raise", slow, onStatusPage)
+	}
+	d.run(onStatusPage[0])
 	ended[problem{group: retired}] = time.Now()
 	d.run(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group ` + retired)
 	cured := time.Now()
@@ -93,18 +97,19 @@ func ordinaryDay(t *testing.T, p programs) {
 	lossResolved.wantSaying(t, "The deleted records remain lost. Its status page lists any offsets to backfill.")
 	skipped := d.expect(chat, lossResolved.At, 11*time.Minute, losing, "can still be read")
 	leave()
-	d.run(skipped.commandFor(t, "--entity-name shipments"))
-	ended[problem{group: losing, skipped: true}] = time.Now()
-	d.run(strings.Replace(skipped.commandFor(t, "--reset-offsets"), "--dry-run", "--execute", 1))
+	skipped.wantSaying(t, "--entity-name shipments", "--rewind")
+	rewound := time.Now()
+	ended[problem{group: losing, skipped: true}] = rewound
+	d.obeyUntilStart(skipped)
 	d.losses.join(losing, latest(), 0)
-	d.expect(chat, time.Now(), 11*time.Minute, "", "resolved: ") // all warnings have ended; the message names only some
+	d.expect(chat, rewound, 11*time.Minute, "", "resolved: ") // all warnings have ended; the message names only some
 	d.wantQuiet(cured.Add(8 * time.Minute))
 	d.wantNoDigestAbout(cured.Add(4*time.Minute), stopped, retired) // A page outlasts its verdict by five minutes.
 }
 
 // statusPageOf returns the text of a group's status page, as if it had been sent.
-func (d *firstDay) statusPageOf(group string) (n notification) {
-	page, _ := d.monitor.exporter.Get("/group?name=" + group)
+func (m *monitor) statusPageOf(group string) (n notification) {
+	page, _ := m.exporter.Get("/group?name=" + group)
 	n.Text = html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(page), ""))
 	return n
 }

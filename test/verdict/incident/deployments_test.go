@@ -3,10 +3,7 @@ package incident
 import (
 	"encoding/json"
 	"fmt"
-	"html"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,7 +32,6 @@ func TestEveryDeployment(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
 	f := &fleet{programs: programs{exporter: endtoend.Build(t), tools: kafkatest.Tools(t)}}
-	t.Setenv("PATH", filepath.Dir(f.programs.exporter)+":"+os.Getenv("PATH"))
 	f.kafka = kafkatest.Start(t, kafkatest.Options{Brokers: 3, Properties: map[string]string{
 		"offsets.retention.minutes": "3", "offsets.retention.check.interval.ms": "1000",
 	}})
@@ -101,7 +97,7 @@ func raiseAndRollBack(v *victim) {
 	deadline := time.Now().Add(3 * time.Minute)
 	v.writeBacklog(deletedUnread, deadline)
 	v.awaitPage("lose records")
-	v.paste(v.page.commands()...)
+	v.paste(configCommand.FindString(v.page.Text))
 	harness.SleepUntil(deadline.Add(5 * time.Second))
 	v.stop()
 	v.wantResumesAt(readAtFirst)
@@ -110,10 +106,7 @@ func raiseAndRollBack(v *victim) {
 	if v.deployment.seesPart {
 		_, whatIf, _ := strings.Cut(v.awaitMessage("Raised", "ask the whole cluster: "), "ask the whole cluster: ")
 		v.awaitRead(v.name)
-		out, err := v.in.paste(whatIf)
-		if err != nil {
-			v.t.Fatalf("%s: %v\n%s", whatIf, err, out)
-		}
+		v.in.shell().Paste(v.t, whatIf)
 		_, entry, _ := strings.Cut(whatIf, "--set=")
 		command = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --topic ` + v.name + " --add-config " + entry
 	} else {
@@ -182,9 +175,8 @@ func resetAfterRoll(v *victim) {
 }
 
 func restoreAfterRoll(v *victim) {
-	if strings.Contains(v.page.Text, "If a leader has moved since") {
-		option := v.page.find(v.t, `reset the topic with (\S+) instead`)
-		v.paste(fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic %[1]s --reset-offsets %s --execute`, v.name, option))
+	if v.watchesOnlyLeaders() { // These sidecars have lost the expired offsets with their pods.
+		v.paste(fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic %[1]s --reset-offsets --to-earliest --execute`, v.name))
 	} else {
 		v.obey()
 	}
@@ -270,22 +262,20 @@ func (v *victim) groupPage(p *pod) string {
 	return string(page)
 }
 
-var resetOnPage = regexp.MustCompile(`<code class="command">((?:printf|kafka-consumer-groups)[^<]*)`)
-
-// obey stops the group and runs the commands of v.page, or those at each sidecar if it says so.
+// obey stops the group and runs recover as v.page says. Where each exporter sees only a part, it follows all their status pages.
 func (v *victim) obey() {
 	v.t.Helper()
+	command := harness.RecoverCommand(v.t, v.page.Text)
 	if !v.deployment.seesPart {
 		v.wantNoFurtherPage()
-	}
-	v.stop()
-	v.paste(v.page.commands()...)
-	if !strings.Contains(v.page.Text, "The steps are on its status page at each sidecar") {
+		v.stop()
+		harness.WantStart(v.t, v.in.shell().Paste(v.t, command))
 		return
 	}
+	v.stop()
 	for _, p := range v.deployment.pods {
-		for _, match := range resetOnPage.FindAllStringSubmatch(v.groupPage(p), -1) {
-			v.paste(html.UnescapeString(match[1]))
+		if p.Status(harness.PlanPath(v.name)) == http.StatusOK { // Only one shard watches the group.
+			v.paste(harness.PlanCommands(v.t, p.Program, v.name)...)
 		}
 	}
 }
@@ -298,7 +288,7 @@ func (v *victim) paste(commands ...string) {
 	oneTool.Lock()
 	defer oneTool.Unlock()
 	for _, command := range commands {
-		harness.Shell{Dir: v.in.workDir, Tools: v.in.programs.tools, Bootstrap: v.in.bootstrap}.Paste(v.t, command)
+		v.in.shell().Paste(v.t, command)
 	}
 }
 

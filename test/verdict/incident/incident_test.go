@@ -77,13 +77,10 @@ func serviceStops(in *incident) {
 	m.await(pager, "the first page", anything).wantSaying(t, group+" has stopped, and will lose records of service-", " in 4m",
 		"Deadline: ", "It has no members", "/group?name="+group)
 	page := m.await(pager, "a page about all topics", func(n notification) bool { return len(n.Alerts.Firing()) >= len(topics) })
-	commands := page.commands()
-	if len(commands) != len(topics) {
-		t.Fatalf("the page has the commands %q, want one for each topic", commands)
+	if commands := page.commands(); len(commands) != 2 {
+		t.Fatalf("the page has the commands %q, want the raise of one topic, and recover", commands)
 	}
-	for _, command := range commands {
-		in.run(command)
-	}
+	in.obeyUntilStart(page)
 	raised := time.Now()
 	m.await(pager, "the page is resolved", resolved)
 	harness.SleepUntil(raised.Add(settled))
@@ -157,55 +154,20 @@ func groupIsReset(in *incident) {
 
 	c := in.consume(group, latest(), l)
 	page := wantSkipped(t, m, readable, c.awaitRecords(l), readableUntil)
-	page.wantSaying(t, "200 offsets were deleted", "--reset-offsets")
+	page.wantSaying(t, "200 offsets were deleted", "--rewind")
 	if strings.Contains(page.Text, "below the log start") {
 		t.Errorf("the page also describes the group as it was before the reset:\n%s", page.Text)
 	}
 
-	c = in.followSteps(page, c, func() *consumer { return in.consume(group, latest(), l) })
-	if c == nil {
-		t.Fatalf("the group does not run after the steps of:\n%s", page.Text)
-	}
-	if got := c.awaitRecords(l); !maps.Equal(got, readable) {
-		t.Errorf("after the steps the group reads from %v, want %v", got, readable)
-	}
+	c.stop()
+	in.obeyUntilStart(page)
+	l.wantResumesAt(group, readable)
 	l.awaitRead(group)
 	m.wantOneIncident()
 }
 
-const useExecute = "Use --execute in place of --dry-run."
-
-// These patterns match the steps that must come before a start, in their full words and in those of a long message.
-const (
-	shiftThenStart = `Stop the group and move (any offset below|offsets up to) the log start.*\n.* --shift-by 0 .*` + thenStart
-	setThenStart   = `stop the group and (set its offsets|reset it).*\n.* --reset-offsets .*` + thenStart
-	thenStart      = `\n\d\. Wait a minute, (and only )?then start its consumers`
-)
-
-// followSteps does what each line of a page says, from top to bottom, and nothing else. It returns the consumer that then
-// runs, or nil.
-func (in *incident) followSteps(page notification, running *consumer, start func() *consumer) *consumer {
-	dryRun := "--dry-run"
-	for line := range strings.SplitSeq(page.Text, "\n") {
-		if strings.Contains(strings.ToLower(line), "stop the group") {
-			running.stop()
-			running = nil
-		}
-		if strings.Contains(line, useExecute) {
-			dryRun = "--execute"
-		}
-		if match := commandAtLineEnd.FindStringSubmatch(line); match != nil {
-			in.run(strings.Replace(match[1], "--dry-run", dryRun, 1))
-		}
-		if strings.Contains(line, "Wait a minute") {
-			time.Sleep(time.Minute)
-		}
-		if strings.Contains(line, "start the group") {
-			running = start()
-		}
-	}
-	return running
-}
+// saveOnPage is what a message says before an expiry.
+const saveOnPage = "save its offsets with the command on its status page"
 
 // wantSkipped checks that a page gives the records between two sets of offsets, and their deadline. The exporter cannot
 // tell which records the group read between its reset and its first commit.
@@ -270,8 +232,8 @@ func offsetsExpire(in *incident) {
 	if !maps.Equal(l.committed(group), stoppedAt) {
 		t.Error("the page came after the expiry")
 	}
-	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "offsets will expire", "whatever the topic's retention")
-	in.run(onlyCommand(t, page))
+	page.wantSaying(t, "will lose its offsets on "+l.name, "It has no members", "offsets will expire", "whatever the topic's retention", saveOnPage)
+	in.run(harness.SaveCommand(t, m.exporter, group))
 	in.wantSaved(group, l.name+",0,10", l.name+",1,10", l.name+",2,10")
 	harness.Await(t, "the exporter reports the expiry", func() bool {
 		return len(m.query(`kafka_retention_verdict_severity{risk="offsets_expired"} == 3`)) > 0
@@ -286,26 +248,19 @@ func offsetsExpire(in *incident) {
 		t.Error("the skipped records are not counted")
 	}
 
-	steps := page.commands()
-	if len(steps) < 2 {
-		t.Fatalf("want a step that writes the offsets to a file, and the dry run, in:\n%s", page.Text)
+	if output, exit := in.shell().Run(t, harness.RecoverCommand(t, page.Text)); exit != 1 {
+		t.Errorf("the dry run has exit code %d:\n%s", exit, output)
 	}
-	for _, step := range steps {
-		in.run(step)
-	}
-	rewind := steps[len(steps)-1]
 	if got := l.committed(group); !maps.Equal(got, l.ends()) {
 		t.Errorf("the dry run moved the group to %v", got)
 	}
-	in.run(strings.Replace(rewind, "--dry-run", "--execute", 1))
-	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, stoppedAt) {
-		t.Errorf("after the rewind the group reads from %v, want %v", got, stoppedAt)
-	}
+	in.obeyUntilStart(page)
+	l.wantResumesAt(group, stoppedAt)
 	m.wantOneIncident()
 }
 
 // A stopped group is below the log start. After the first step of its page, the raise, its offsets expire before the next
-// deletion. The page must still say to reset it before it starts.
+// deletion. The page must still say not to start it before recover has run.
 func raiseFollowsLoss(in *incident) {
 	t, group := in.t, "raised"
 	l := in.createTopic("orders", 2)
@@ -317,19 +272,17 @@ func raiseFollowsLoss(in *incident) {
 	for p, offset := range readable {
 		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
 	}
-	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantMatching(t, shiftThenStart)
+	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantSaying(t, harness.DoNotStart, harness.Recover)
 
 	// The raise joins the message once a lookup has dated the new log start, which may be a poll after the page was sent.
 	withRaise := m.awaitLossMessage("the page suggests a raise", `message=~"(?s).*kafka-configs.*"`)
-	withRaise.wantMatching(t, shiftThenStart)
+	withRaise.wantSaying(t, harness.DoNotStart, harness.Recover)
 	in.run(withRaise.commands()[0])
 
 	next := m.awaitLossMessage("the page is about the expiry", `message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"`)
-	next.wantMatching(t, shiftThenStart)
-	in.run(strings.Replace(onlyCommand(t, next), "--dry-run", "--execute", 1))
-	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, readable) {
-		t.Errorf("after the steps the group reads from %v, want %v", got, readable)
-	}
+	next.wantSaying(t, harness.DoNotStart, harness.Recover)
+	in.obeyUntilStart(next)
+	l.wantResumesAt(group, readable)
 	m.wantOneIncident()
 }
 
@@ -358,20 +311,7 @@ func topicIsLeft(in *incident) {
 	in.consume(group, earliest(), kept)
 	left.write(100, time.Now())
 
-	var alerts []stack.Series
-	harness.Await(t, "an alert has a command for a group with members", func() bool {
-		alerts = m.query(`kafka_retention_verdict_alert{message=~"(?s).*save its offsets.*--describe.*"}`)
-		return len(alerts) > 0
-	})
-	in.run(onlyCommand(t, notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}))
+	m.awaitSeries(`kafka_retention_verdict_alert{message=~"(?s).*` + saveOnPage + `.*"}`)
+	in.run(harness.SaveCommand(t, m.exporter, group))
 	in.wantSaved("left_behind", kept.name+",0,10", left.name+",0,10", left.name+",1,10")
-}
-
-func onlyCommand(t *testing.T, n notification) string {
-	t.Helper()
-	commands := n.commands()
-	if len(commands) != 1 {
-		t.Fatalf("want one command in:\n%s", n.Text)
-	}
-	return commands[0]
 }

@@ -12,11 +12,15 @@ import (
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 )
 
-// wantWarningOfSkip starts a consumer with latest, and requires a warning with the rewind to an offset, and no page.
-func (m *monitor) wantWarningOfSkip(l topic, group string, rewindTo int) {
+// wantWarningOfSkip starts a consumer with latest, and requires a warning with a rewind of the last partition to an offset, and no page.
+func (m *monitor) wantWarningOfSkip(l topic, group string, rewindTo int64) {
 	l.in.consume(group, latest(), l).awaitRecords(l)
 	aboutSkip := func(n notification) bool { return strings.Contains(n.whole(), "can still be read") }
-	m.await(chat, "a warning about the skip", aboutSkip).wantSaying(m.t, fmt.Sprintf("--to-offset %d ", rewindTo))
+	m.await(chat, "a warning about the skip", aboutSkip).wantSaying(m.t, harness.Recover, "--rewind")
+	last := harness.Partition{Topic: l.name, Number: l.partitions - 1}
+	if targets := harness.Targets(m.t, m.exporter, group); !targets.Has(last, rewindTo) {
+		m.t.Errorf("the plan has the targets %v, want %d on %v", targets, rewindTo, last)
+	}
 	for _, n := range m.sent(pager) {
 		if strings.Contains(n.whole(), "skipped") {
 			m.t.Errorf("a range in doubt has paged:\n%s", n.whole())

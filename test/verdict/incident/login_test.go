@@ -56,24 +56,6 @@ func TestIncidentsWithLogin(t *testing.T) {
 	}.Run(t)
 }
 
-// obey pastes each command of a notification. It repeats a dry run with --execute if the notification says so.
-func (in *incident) obey(n notification) {
-	in.t.Helper()
-	commands := n.commands()
-	if len(commands) == 0 {
-		in.t.Fatalf("no command in:\n%s", n.whole())
-	}
-	for _, command := range commands {
-		if strings.HasPrefix(command, "kafka-") && !strings.Contains(command, loginOption) {
-			in.t.Fatalf("this command does not log in: %s", command)
-		}
-		in.run(command)
-		if before, _, _ := strings.Cut(n.Text, command); strings.Contains(before, useExecute) {
-			in.run(strings.Replace(command, "--dry-run", "--execute", 1))
-		}
-	}
-}
-
 // wantResumesAt starts a consumer with auto.offset.reset=latest, and checks its first records.
 func (l topic) wantResumesAt(group string, want offsets) {
 	l.in.t.Helper()
@@ -98,14 +80,14 @@ func oneOffsetIsBelowLogStart(in *incident) {
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
 	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
 	page.wantSaying(t, group+" has lost records of "+l.name)
-	page.wantMatching(t, shiftThenStart)
+	page.wantSaying(t, harness.DoNotStart)
 	m.wantLoginOnlyForPeople(group)
-	in.obey(page)
+	in.obeyUntilStart(page)
 	l.wantResumesAt(group, offsets{0: 110, 1: 10})
 	m.wantOneIncident()
 }
 
-// wantLoginOnlyForPeople checks that the reset of a group logs in on the group's page, and does not in JSON.
+// wantLoginOnlyForPeople checks that the commands log in on the group's page, and do not in JSON.
 func (m *monitor) wantLoginOnlyForPeople(group string) {
 	m.t.Helper()
 	if page, _ := m.exporter.Get("/group?name=" + group); !strings.Contains(string(page), loginOption) {
@@ -114,8 +96,8 @@ func (m *monitor) wantLoginOnlyForPeople(group string) {
 	body, _ := m.exporter.Get("/api/v1/forecasts")
 	var answer struct{ Verdicts []struct{ Command string } }
 	harness.Must(m.t, json.Unmarshal(body, &answer))
-	if len(answer.Verdicts) != 1 || !strings.Contains(answer.Verdicts[0].Command, "--shift-by 0") || strings.Contains(string(body), "--command-config") {
-		m.t.Errorf("want one verdict, whose command is a reset without a login, in:\n%s", body)
+	if len(answer.Verdicts) != 1 || !strings.Contains(answer.Verdicts[0].Command, harness.Recover) || strings.Contains(string(body), "--command-config") {
+		m.t.Errorf("want one verdict, whose command is recover without a login, in:\n%s", body)
 	}
 }
 
@@ -130,7 +112,7 @@ func groupResetsItself(in *incident) {
 	harness.Await(t, "the exporter sees the backlog, and so the member", func() bool { return len(m.query("kafka_retention_group_lag_records >= 500")) > 0 })
 	in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, 0, 110))
 	page := m.await(pager, "a page for the loss", saying("100 offsets were deleted"))
-	page.wantSaying(t, "If it is still stuck, stop the group and move any offset below the log start")
+	page.wantSaying(t, "If it is still stuck, stop its consumers first")
 
 	leave()
 	c := in.consume(group, earliest(), l)
@@ -142,7 +124,7 @@ func groupResetsItself(in *incident) {
 	firstUnread := l.ends()
 	l.write(100, time.Now())
 
-	in.obey(page)
+	in.obeyUntilStart(page)
 	l.wantResumesAt(group, firstUnread)
 	m.wantOneIncident()
 }
@@ -154,7 +136,7 @@ func (in *incident) stopUntilExpiryPages(group string) (topic, *monitor, notific
 	m := in.readAndStop(group, l)
 	l.write(300, time.Now())
 	page := m.await(pager, "a page before the expiry", anything)
-	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Otherwise, start its consumers", "save its offsets")
+	page.wantSaying(in.t, group+" has stopped, and will lose its offsets on "+l.name, "Otherwise, start its consumers", saveOnPage)
 	return l, m, page
 }
 
@@ -178,8 +160,8 @@ func offsetsExpireUnderPage(in *incident) {
 		t.Errorf("the last page has the alerts %v, want only that with the reason offsets_expired", last.Alerts)
 	}
 	last.wantSaying(t, group+" has lost its offsets on "+l.name)
-	last.wantMatching(t, setThenStart)
-	in.obey(last)
+	last.wantSaying(t, harness.DoNotStart)
+	in.obeyUntilStart(last)
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 	m.wantOneIncident()
 }
@@ -187,8 +169,10 @@ func offsetsExpireUnderPage(in *incident) {
 // The offsets are saved before they expire, and once more afterwards, when there is nothing to save.
 func savedOffsetsAreRestored(in *incident) {
 	t, group := in.t, in.prefix
-	l, _, page := in.stopUntilExpiryPages(group)
-	in.obey(page)
+	l, m, _ := in.stopUntilExpiryPages(group)
+	save := harness.SaveCommand(t, m.exporter, group)
+	statusPage := m.statusPageOf(group)
+	in.run(save)
 	rows := []string{l.name + ",0,10", l.name + ",1,10"}
 	file := in.wantSaved(group, rows...)
 
@@ -196,14 +180,13 @@ func savedOffsetsAreRestored(in *incident) {
 		fetched, err := in.kafka.Admin().FetchOffsets(t.Context(), group)
 		return err == nil && len(fetched.Offsets()) == 0
 	})
-	save := onlyCommand(t, page)
-	out, err := in.paste(save) // It may fail, because the group is gone.
-	t.Logf("the second save ended with the error %v, and printed:\n%s", err, out)
+	out, exit := in.shell().Run(t, save) // It may fail, because the group is gone.
+	t.Logf("the second save had exit code %d, and printed:\n%s", exit, out)
 	in.wantRows(file, rows...)
 
 	// The note has only the options of the restore. They replace those of the save.
 	tool, _, _ := strings.Cut(save, " --all-topics")
-	options := page.find(t, `first restore the last non-empty file with (.+?)\.`)
+	options := statusPage.find(t, `(--reset-offsets --from-file FILE --execute)`)
 	in.run(tool + " " + strings.Replace(options, "FILE", filepath.Base(file), 1))
 	l.wantResumesAt(group, offsets{0: 10, 1: 10})
 }

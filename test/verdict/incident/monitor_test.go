@@ -200,7 +200,7 @@ func (n notification) deadline(t *testing.T) time.Time {
 	return deadline
 }
 
-var commandAtLineEnd = regexp.MustCompile(`(?m)(?:^|[:.] )((?:kafka-[a-z-]+\.sh --|printf ).*)$`)
+var commandAtLineEnd = regexp.MustCompile(`(?m)(?:^|[:.] )((?:kafka-[a-z-]+\.sh --|` + harness.Recover + `).*)$`)
 
 // commands returns the shell commands in the text, each with its comment.
 func (n notification) commands() (all []string) {
