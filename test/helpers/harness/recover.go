@@ -16,7 +16,7 @@ const (
 	// Recover begins the command that carries out a group's plan.
 	Recover = "kafka-retention-exporter recover "
 	// DoNotStart is part of each message about a group whose offsets must move. It leaves out the first letter, which may be a capital.
-	DoNotStart = "o not start or restart its consumers until recover or its status page says so."
+	DoNotStart = "o not start or restart it until recover or its status page says so."
 )
 
 var recoverCommand = regexp.MustCompile(Recover + `.*`)
