@@ -119,6 +119,12 @@ func TestProtectionIsAbsentWhenUnknown(t *testing.T) {
 	exportertest.HasNot(t, page, "kafka_retention_protect_extensions")
 }
 
+func TestProblemLeavesItsResetToTheStatusPage(t *testing.T) {
+	expired := protect.Problem{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Restore them.", Command: "kafka-consumer-groups.sh --reset-offsets"}
+	page := encode(t, protectedView(t, &protect.Status{Problems: []protect.Problem{expired}}, 0), metrics.Options{})
+	exportertest.Has(t, page, alertSeries("ProtectFailing", "", "Restore them. The steps are on its status page.", "", "offsets_expired", "warning", "orders"))
+}
+
 func TestRaisedEndsWithItsWholeCommand(t *testing.T) {
 	v := protectedView(t, nil, 0)
 	v.Raises = []rollback.Raise{

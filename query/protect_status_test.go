@@ -107,6 +107,16 @@ func TestOnlyTheTableLogsIn(t *testing.T) {
 	}
 }
 
+func TestTableHasTheStepsOfAProblem(t *testing.T) {
+	const tool = `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP"`
+	expired := protect.Problem{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Restore them.", Command: tool, Notes: "Stop it. Afterwards: Start it."}
+	var out strings.Builder
+	err := query.NewProtectStatus(&protect.Status{Problems: []protect.Problem{expired}}).WithLogin(wording.NeedsLogin).Table(&out)
+	if want := "Restore them.\n  1. Stop it.\n  " + tool + " --command-config admin.properties\n  2. Start it.\n"; err != nil || !strings.Contains(out.String(), want) {
+		t.Errorf("%v: %s", err, &out)
+	}
+}
+
 func TestJSON(t *testing.T) {
 	const want = `{"exit":1,"dry_run":false,"named_topics":2,"extensions":[{"topic":"orders","consumergroups":["bill\ning"],` +
 		`"limits":[{"key":"retention.ms","value":7199999,"original":3600000,"original_inherited":true}],"extra_bytes":null,` +
