@@ -213,13 +213,10 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 // also sets r.Totals.
 func (e *Engine) makeVerdicts(r *Result) {
 	totals := r.updateTotals(e.config.Interval)
-	r.Verdicts = e.judge.Evaluate(verdict.Input{
-		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: e.raises.Lowered(),
-		Poll: e.config.Interval, MaxAge: e.config.MaxAge, Address: e.config.Address,
-		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
-		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
-		Judged: totals.add,
-	})
+	r.Interval, r.MaxAge, r.lowered = e.config.Interval, e.config.MaxAge, e.raises.Lowered()
+	in := r.verdictInput()
+	in.Address, in.Judged = e.config.Address, totals.add
+	r.Verdicts = e.judge.Evaluate(in)
 	r.Totals = totals.finish()
 }
 

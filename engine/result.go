@@ -45,6 +45,9 @@ type Result struct {
 	Report *forecast.Report
 	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
 	Protection *protect.Status
+	// Interval and MaxAge are as in the Config under which the verdicts were made, and lowered as in their input.
+	Interval, MaxAge model.Millis
+	lowered          map[string][]verdict.Lowering
 	// Verdicts are sorted by group and topic.
 	Verdicts []verdict.Verdict
 	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.

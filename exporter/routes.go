@@ -50,6 +50,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	routes := map[string]http.Handler{
 		"/api/v1/forecasts": pages.limit(v1.ServeForecasts),
 		"/api/v1/losses":    pages.limit(v1.ServeLosses),
+		"/api/v1/recovery":  queries.limit(v1.ServeRecovery),
 		"/api/v1/check":     queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":    queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":      queries.limit(v1.ServePlan),
@@ -83,7 +84,7 @@ func CheckTelemetryPath(path string) error {
 		return fmt.Errorf("must be a plain path that starts with / (got %q)", path)
 	}
 	switch path {
-	case "/", "/group", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
+	case "/", "/group", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/api/v1/recovery", "/-/healthy", "/-/ready":
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil

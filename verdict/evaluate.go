@@ -39,8 +39,10 @@ type Input struct {
 	Extensions map[string]Extension
 	// Lowered has, by topic, the retention limits that were lowered lately.
 	Lowered map[string][]Lowering
+	// Raised lists the topics whose retention a person has raised for a group at risk. Their logs may still grow.
+	Raised []string
 	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
-	// them again. It must keep neither. The function may be nil.
+	// them again. It must keep neither, and the verdict lacks its raise and its kinds of step. The function may be nil.
 	Judged func(*Verdict, []forecast.Forecast)
 }
 
@@ -95,8 +97,16 @@ type evaluation struct {
 	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
 	lowered     map[string][]Lowering
 	resets      groupResets
-	raises      retentionRaises
+	raised      []string
+	extensions  map[string]Extension
+	cover       func(group, topic string) Cover // cover is Input.Cover, and may be nil.
 	shared      shared
+
+	// verdicts are those of the report, sorted by key. During an evaluation, the later ones are not judged yet.
+	verdicts []Verdict
+	// rewindable has, by group, the skips for which a rewind is advised.
+	rewindable map[string]lossList
+	lastStart  groupStart
 }
 
 // ownedGroup is a group with the owner of some of its topics.
@@ -153,6 +163,11 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	e := j.beginEvaluation(&in)
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
 	verdicts := e.blankVerdicts(j.last)
+	for i := range verdicts {
+		v := &verdicts[i]
+		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
+	}
+	e.verdicts = verdicts
 	e.resets = groupResets{evaluation: e, verdicts: verdicts, cover: in.Cover}
 
 	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
@@ -161,7 +176,6 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	var forecasts []forecast.Forecast
 	for i := range verdicts {
 		v := &verdicts[i]
-		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
 		forecasts = e.appendPairs(forecasts[:0], v)
 		v.lag = e.lagOn(forecasts, v.Requirement)
 		v.use = useOf(forecasts)
@@ -177,7 +191,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		}
 	}
 
-	j.suggested = e.raises.suggested
+	j.suggested = e.completePlans(j.suggested)
 	// From == To means that the report has no partition for the verdict.
 	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
 	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)
@@ -192,9 +206,7 @@ func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict
 		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
 		adjusted: s.adjusted[:0], pairs: s.pairs[:0], inferred: s.inferred[:0],
 	}
-	if in.Cover != nil {
-		s.cover = in.Cover(v.Group, v.Topic)
-	}
+	s.cover = e.coverOf(v.Group, v.Topic)
 	last := find(j.last, s.key)
 	if last != nil {
 		s.previous, v.course = last.Alerts, last.course
@@ -207,24 +219,40 @@ func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict
 // beginEvaluation returns the shared state for judging one report. The first call also sets j.started.
 func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	j.started = cmp.Or(j.started, in.Report.At)
-	e := &evaluation{
-		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}),
-		report:   in.Report,
-		settings: in.Settings,
-		part:     in.Part,
-		readers:  Readers{Settings: in.Settings, Protected: in.Protected},
-		now:      in.Report.At,
-		started:  j.started,
-		poll:     in.Poll,
-		maxAge:   in.MaxAge,
-		address:  in.Address,
-		lowered:  in.Lowered,
-		shared:   newShared(),
-	}
-	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
+	e := newEvaluation(in)
+	e.started = j.started
 	e.carryOverGroups(j.last)
+	return e
+}
+
+// newEvaluation returns the part of an evaluation that does not depend on earlier reports.
+func newEvaluation(in *Input) *evaluation {
+	e := &evaluation{
+		snapshot:   cmp.Or(in.Snapshot, &model.Snapshot{}),
+		report:     in.Report,
+		settings:   in.Settings,
+		part:       in.Part,
+		readers:    Readers{Settings: in.Settings, Protected: in.Protected},
+		now:        in.Report.At,
+		poll:       in.Poll,
+		maxAge:     in.MaxAge,
+		address:    in.Address,
+		lowered:    in.Lowered,
+		raised:     in.Raised,
+		extensions: in.Extensions,
+		cover:      in.Cover,
+		shared:     newShared(),
+	}
 	e.indexLosses()
 	return e
+}
+
+// coverOf returns what protect will do for a group on a topic.
+func (e *evaluation) coverOf(group, topic string) Cover {
+	if e.cover == nil {
+		return Cover{}
+	}
+	return e.cover(group, topic)
 }
 
 // appendPairs appends copies of the forecasts for the partitions of v.

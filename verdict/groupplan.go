@@ -204,6 +204,7 @@ const (
 	OtherSidecars  GapReason = "sidecar"         // Other sidecars watch the partitions that other brokers lead.
 	TopicsExcluded GapReason = "topics_excluded" // The topic filters exclude the group's topics.
 	ReadFailed     GapReason = "unreadable"      // An offset, a log start or a config could not be read.
+	BeyondLogEnd   GapReason = "beyond_log_end"  // An offset is beyond the log end, so only the operator knows where to resume.
 	StalePoll      GapReason = "stale"           // The last poll has failed, or is too old.
 	NoHistory      GapReason = "no_history"      // The plan is from a short watch, which lacks skips, expiries, overrides and protect.
 )

@@ -16,20 +16,25 @@ import (
 type lossList []*losses.Record
 
 // indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those can still grow, have
-// grown within threshold.UnresolvedLoss, or have a skip that goes on warning.
+// grown within threshold.UnresolvedLoss, or have a skip that goes on warning. It also fills e.rewindable.
 func (e *evaluation) indexLosses() {
-	e.groupLosses = map[string]lossList{}
+	e.groupLosses, e.rewindable = map[string]lossList{}, map[string]lossList{}
 	for i := range e.report.Losses {
 		loss := &e.report.Losses[i]
 		isUnresolved := loss.AtGap || e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
 		if isUnresolved && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss) {
 			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
 		}
+		if loss.Skip().OffersRewind() {
+			e.rewindable[loss.Group] = append(e.rewindable[loss.Group], loss)
+		}
 	}
-	for _, list := range e.groupLosses {
-		slices.SortFunc(list, func(a, b *losses.Record) int {
-			return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-		})
+	for _, byGroup := range []map[string]lossList{e.groupLosses, e.rewindable} {
+		for _, list := range byGroup {
+			slices.SortFunc(list, func(a, b *losses.Record) int {
+				return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+			})
+		}
 	}
 }
 

@@ -21,15 +21,63 @@ type topicNeed struct {
 	logAge, logSize float64
 	// surgeGrowth is how fast a backlog grows at most in a surge, in bytes per second. It is 0 without a surge.
 	surgeGrowth float64
+	// byteRate is how fast a partition grows at most, in bytes per second.
+	byteRate float64
 }
 
-// topicNeeds returns how much retention each topic of the report needs.
-func (e *evaluation) topicNeeds() map[string]topicNeed {
+// backlog is the age of the oldest record that a group has yet to read on a partition, and the size of all those.
+type backlog struct {
+	age  model.Millis
+	size model.Bytes
+}
+
+func (b backlog) largest(other backlog) backlog {
+	return backlog{max(b.age, other.age), max(b.size, other.size)}
+}
+
+// backlogOf returns what a group has to read from a planned offset on. skips are those to which it can be rewound. Each age follows
+// from the deadline that it causes, so that a raise which covers the age also postpones that deadline.
+func backlogOf(f *forecast.Forecast, o PlannedOffset, skips lossList, now model.Instant) (b backlog) {
+	retention, hasAgeLimit := f.Inputs.RetentionMs.Get()
+	addDeadline := func(byAge model.Maybe[model.Instant]) {
+		if at := byAge.Or(model.Forever); hasAgeLimit && at != model.Forever {
+			b.age = max(b.age, retention-at.Sub(now))
+		}
+	}
+	if mayHaveLag(f) && f.Rule != model.Known(forecast.BySize) {
+		addDeadline(f.StoppedByAge)
+	}
+	if o.Reason == NoCommitYet && !f.Inputs.RetentionBytes.IsKnown() {
+		addDeadline(f.Unconsumed.Deadline)
+	}
+	b.size = f.Inputs.BytesUnread.Or(0)
+	if o.Rewind.IsKnown() || o.Reason.Moves() && !f.Inputs.BytesUnread.IsKnown() {
+		b.size = f.Inputs.Size.Or(0)
+	}
+	for _, skip := range skips {
+		addDeadline(skip.ReadableByAge)
+		if age, isValid := model.RecordAge(skip.ReadableFromTime, now); isValid && skip.ReadableFromTime != 0 {
+			b.age = max(b.age, age)
+		}
+	}
+	return b
+}
+
+// topicNeeds returns how much retention each topic in demand needs. A topic is missing if the report has none of its pairs.
+func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 	needs := map[string]topicNeed{}
-	for _, f := range e.report.All() {
+	f := new(forecast.Forecast) // A forecast is large, so all pairs share this one.
+	for i := range e.report.Len() {
+		demand, isWanted := wanted[e.report.Key(i).Topic]
+		if !isWanted {
+			continue
+		}
+		*f = e.report.Pair(i)
 		need, seen := needs[f.Key.Topic]
 		if !seen {
 			need.limits = limitsOf(f)
+			need.ageUsed = float64(demand.backlog.age) / float64(max(1, need.limits.Age))
+			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, f.Inputs.RetentionBytes.Or(math.MaxInt64)))
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
 		logAge, logSize := sharesOfLog(f)
@@ -116,56 +164,81 @@ func (n topicNeed) shareOf(k topicconfig.Key) float64 {
 	return n.sizeUsed
 }
 
-// limitsBefore returns the values that the lowered limits had before. ok is false if none was lowered, if one was
-// unlimited, or if a lag has nearly outgrown those values too.
-func (n topicNeed) limitsBefore(lowered []Lowering) (limits topicconfig.Limits, ok bool) {
+// lagIn returns the largest lag in the unit of one limit.
+func (n topicNeed) lagIn(k topicconfig.Key) float64 { return n.shareOf(k) * float64(n.limits.Get(k)) }
+
+// limitFor returns the value of one limit that leaves some time to every group, even if it reads nothing.
+func (n topicNeed) limitFor(k topicconfig.Key, time model.Millis) float64 {
+	if k == topicconfig.RetentionMs {
+		return n.lagIn(k) + float64(time)
+	}
+	return n.lagIn(k) + n.byteRate*time.Duration().Seconds()
+}
+
+// suffices reports whether the topic needs no further raise of one limit once that has some value.
+func (n topicNeed) suffices(k topicconfig.Key, value int64) bool {
+	return value == topicconfig.Unlimited || float64(value) >= max(n.limitFor(k, leastReserve), n.lagIn(k)/mostUsedAfterRaise)
+}
+
+// timeLeftUnder returns how long a raise leaves at least to a group that reads nothing.
+func (n topicNeed) timeLeftUnder(raised topicconfig.Limits) model.Millis {
+	limits, left := n.limits.After(raised), math.Inf(1)
+	if limits.Age >= 0 {
+		left = float64(limits.Age) - n.lagIn(topicconfig.RetentionMs)
+	}
+	if limits.Size >= 0 && n.byteRate > 0 {
+		left = min(left, 1000*(float64(limits.Size)-n.lagIn(topicconfig.RetentionBytes))/n.byteRate)
+	}
+	return model.Saturate[model.Millis](max(0, left))
+}
+
+// limitsBefore returns the values that the lowered limits had before. ok is false if none was lowered, or if one was unlimited. If
+// mustSuffice is set, it is also false if the topic would then need a further raise.
+func (n topicNeed) limitsBefore(lowered []Lowering, mustSuffice bool) (limits topicconfig.Limits, ok bool) {
 	for _, l := range lowered {
-		lag := n.shareOf(l.Key) * float64(n.limits.Get(l.Key))
-		pagesWithin := l.From / threshold.PageDivisor
-		if l.Key == topicconfig.RetentionMs {
-			pagesWithin = int64(threshold.PageLead(model.Millis(l.From)))
-		}
-		wouldStillPage := float64(l.From)-lag < float64(pagesWithin)
-		if l.From == topicconfig.Unlimited || wouldStillPage {
+		if l.From == topicconfig.Unlimited {
 			return topicconfig.Limits{}, false
 		}
 		limits = limits.With(l.Key, l.From)
+	}
+	for _, k := range topicconfig.Keys() {
+		if mustSuffice && !n.suffices(k, n.limits.After(limits).Get(k)) {
+			return topicconfig.Limits{}, false
+		}
 	}
 	return limits, len(lowered) > 0
 }
 
 // raisedLimits returns higher values for the limits that bind, and 0 for any other. A limit binds if the lag would reach
-// it before the raised value of the other. room is how many bytes each replica can grow, which limits the raise in a surge.
-func (n topicNeed) raisedLimits(room model.Maybe[model.Bytes]) (raised topicconfig.Limits) {
+// it before the raised value of the other, or if it would need a raise of its own.
+func (n topicNeed) raisedLimits() (raised topicconfig.Limits) {
 	age, size := n.shareOf(topicconfig.RetentionMs), n.shareOf(topicconfig.RetentionBytes)
-	if topicconfig.LagFactor*age >= size {
-		raised.Age = n.limits.Raised(age, topicconfig.Limits{}).Age
+	ageBinds := topicconfig.LagFactor*age >= size || !n.suffices(topicconfig.RetentionMs, int64(n.limits.Age))
+	if ageBinds {
+		atLeast := topicconfig.RoundAge(model.Saturate[model.Millis](n.limitFor(topicconfig.RetentionMs, raiseReserve)))
+		raised.Age = n.limits.Raised(age, topicconfig.Limits{Age: atLeast}).Age
 	}
-	sizeBinds := topicconfig.LagFactor*size >= age || n.surgeGrowth > 0
+	sizeBinds := topicconfig.LagFactor*size >= age || n.surgeGrowth > 0 || !n.suffices(topicconfig.RetentionBytes, int64(n.limits.Size))
 	if !sizeBinds || n.limits.Size < 0 {
 		return raised
 	}
+	limit := float64(max(1, n.limits.Size))
+	// The margin lets the value stay while the measured rate varies.
+	forSurge := 1 + (1+rateTolerance)*n.surgeBytes()/limit
 	// A whole multiple of the present limit does not follow the size of the log.
-	multiple := math.Ceil(topicconfig.LagFactor * max(1, size))
-	if n.surgeGrowth > 0 {
-		limit := float64(max(1, n.limits.Size))
-		// The margin lets the value stay while the measured rate varies.
-		wanted := math.Ceil(1 + (1+rateTolerance)*n.surgeBytes()/limit)
-		fits := math.Floor(1 + float64(room.Or(math.MaxInt64))/limit)
-		multiple = max(multiple, min(wanted, fits))
-	}
-	raised.Size = topicconfig.RoundSize(model.Saturate[model.Bytes](multiple * float64(n.limits.Size)))
+	multiple := math.Ceil(max(topicconfig.LagFactor*max(1, size), forSurge, n.limitFor(topicconfig.RetentionBytes, raiseReserve)/limit))
+	raised.Size = topicconfig.RoundSize(model.Saturate[model.Bytes](multiple * limit))
 	return raised
 }
 
-// keepIfEnough returns the fresh suggestion, but with each previous limit that is not much lower. That keeps a suggestion
+// keepIfEnough returns the fresh suggestion, but with each previous limit that suffices and is not much lower. That keeps a suggestion
 // from following a lag that rises and falls with each segment. A limit that is far from binding is not kept.
 func (n topicNeed) keepIfEnough(previous, fresh topicconfig.Limits) topicconfig.Limits {
 	kept := fresh
 	largestShare := max(n.shareOf(topicconfig.RetentionMs), n.shareOf(topicconfig.RetentionBytes))
 	for _, k := range topicconfig.Keys() {
 		old, needed := previous.Get(k), fresh.Get(k)
-		isEnough := needed != topicconfig.Unlimited && float64(old) >= keptShare*float64(needed)
+		isEnough := needed != topicconfig.Unlimited && float64(old) >= keptShare*float64(needed) && n.suffices(k, old)
 		mayBind := needed != 0 || topicconfig.LagFactor*n.shareOf(k) >= keptShare*largestShare
 		if isEnough && mayBind {
 			kept = kept.With(k, old)

@@ -21,7 +21,7 @@ type Plan struct {
 	Reset Reset
 	// InGroup has the kinds of step in the group's plan that the message lacks.
 	InGroup StepKinds
-	// Group is the name of the group. It is set only for SaveOffsets and Rewind, and if InGroup has a step.
+	// Group is the name of the group. It is set only for SaveOffsets, Rewind and the raise of a visitor, and if InGroup has a step.
 	Group string
 	// Standing is set for DeleteOffsets.
 	Standing *Standing
@@ -36,6 +36,10 @@ type Plan struct {
 	Retirement   Retirement
 	// ForVisitor is set if the group is a visitor, for which the first question is whether it must read at all.
 	ForVisitor bool
+
+	// advises says whether the alert asks for a raise. isDraft is set until completePlans has added that raise, InGroup and Group.
+	advises raiseNeed
+	isDraft bool
 }
 
 // StepKinds says which kinds of step a [GroupPlan] has, apart from the raise for the topic of a message.
@@ -98,7 +102,9 @@ func planFor(r *risks, lead *condition, a state) Plan {
 		p.planForUnconsumed(&plan)
 	case lead.risk == Late: // A raise does not help, but the group may need a reset before it starts.
 		p.planOffsets(&plan)
+		plan.isDraft = true
 	default:
+		plan.isDraft = true
 		p.planRaise(&plan)
 		p.planOffsets(&plan)
 		plan.MayBeStopped = lead.risk == Lost && lead.pair.Inputs.GroupState == emptyState && !keepsUp(lead.pair)
@@ -119,16 +125,20 @@ func (p *planner) offsetsMayExpireUnannounced() bool {
 	return p.lead.id.name == NotConsumed
 }
 
-// planRaise adds a higher retention to the plan, if that helps. It adds none while protect covers the group, because protect
-// stops managing a topic whose retention someone has changed by hand.
+// planRaise notes whether a higher retention helps. It asks for none while protect covers the group, because protect stops managing
+// a topic whose retention someone has changed by hand.
 func (p *planner) planRaise(plan *Plan) {
+	c := p.lead
 	switch {
-	case !p.raiseHelps():
-		return
-	case p.isCovered():
-		plan.ProtectRaises = !p.extended
+	case p.raiseHelps():
+		plan.advises = needsRaise
+	case len(p.lowered[p.topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
+		plan.advises = undoLowering
 	default:
-		plan.Raise = p.raises.forTopic(p.topic)
+		return
+	}
+	if p.isCovered() {
+		plan.advises, plan.ProtectRaises = leftToProtect, !p.extended
 	}
 }
 
@@ -136,12 +146,12 @@ func (p *planner) planRaise(plan *Plan) {
 func (p *planner) raiseHelps() bool {
 	c := p.lead
 	lagIsLarge := c.risk == RetentionUsed && c.pair.State != model.Known(forecast.Lost)
+	// The alert for a past loss outlasts a raise, and is then about a deletion that is too far off to warn.
+	deletionAlerts := c.risk == Retention && c.id.name != RecordsLost && (p.alert.Severity == "" || p.thresholds.supportsAlert(c))
 	switch {
-	case len(p.lowered[p.topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
-		return true
 	case lagIsLarge && c.deadline == never():
 		return p.alert.Rates.CatchUp == 0
-	case (lagIsLarge || c.risk == Retention) && !p.risks.expiresFirst(c):
+	case (lagIsLarge || deletionAlerts) && !p.risks.expiresFirst(c):
 		return true
 	}
 	return slices.ContainsFunc(p.risks.conditions, func(other condition) bool { return p.risks.deletionIsNear(&other) })
@@ -150,10 +160,26 @@ func (p *planner) raiseHelps() bool {
 // isCovered reports whether protect takes care of the group's records. If protect has raised the retention for the
 // group, the end of that protection must be too far off to page. Otherwise protect must be going to raise it in time.
 func (p *planner) isCovered() bool {
-	if !p.protection.Until.IsKnown() {
+	until, isExtended := p.protection.Until.Get()
+	switch {
+	case !isExtended:
 		return p.cover.Raises
+	case !p.cover.Raises && min(until, p.nextLossBelowLogStart()) <= p.now.Add(planHorizon):
+		return false // protect is at its cap, or is failing.
 	}
 	return p.thresholds.severityOfDeadline(p.protection.Until, p.lead.pair) != alertconfig.Critical
+}
+
+// nextLossBelowLogStart returns when retention next deletes records of a partition on which the group is below the log start. The
+// end of a protection leaves those partitions out.
+func (p *planner) nextLossBelowLogStart() model.Instant {
+	next := model.Forever
+	for _, c := range p.risks.conditions {
+		if c.risk == Losing {
+			next = min(next, c.deadline.Or(p.now))
+		}
+	}
+	return next
 }
 
 // planOffsets adds the step that keeps the group from skipping records when it starts, or that undoes a skip.
@@ -163,6 +189,7 @@ func (p *planner) planOffsets(plan *Plan) {
 	if c.risk == Losing { // A page may have stayed for an offset that looks harmless by itself.
 		reset = reset.withShift(p.topic, slices.Values(p.pairs), p.snapshot.Topics[p.topic].Partitions)
 	}
+	mustMove := func(f *forecast.Forecast) bool { return !StatusOf(f).Retired() && p.mustMove(f, true) }
 	switch {
 	case c.risk == Skipped:
 		plan.Offsets, plan.Reset = Rewind, reset.withRewind(p.groupLosses[p.group])
@@ -170,12 +197,12 @@ func (p *planner) planOffsets(plan *Plan) {
 		if p.extended && p.required && slices.ContainsFunc(p.losses, p.readers.WarnsOfSkip) {
 			plan.HeldTopic = p.topic
 		}
-	case !reset.IsEmpty():
+	case p.startWouldSkip(p.group), c.risk == Losing && slices.ContainsFunc(p.pairs, mustMove):
 		plan.Offsets, plan.Reset = ResetOffsets, reset
 	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
 		plan.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
-		plan.Offsets, plan.Group = SaveOffsets, p.group
+		plan.Offsets = SaveOffsets
 		mayPage := p.pager.decide(*c, toRaise).why == PageFollows || p.alert.Cause == Batch
 		plan.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.group].HasMembers()
 	}
@@ -188,6 +215,7 @@ func (p *planner) planForUnconsumed(plan *Plan) {
 		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
 	case f.Status == forecast.StatusNeverCommitted:
 		plan.Offsets, plan.Reset = ResetOffsets, p.resets.withUnconsumed(p.pairs, p.alert.Partitions)
+		plan.isDraft = true
 	}
 }
 

@@ -1,7 +1,11 @@
 package verdict
 
 import (
+	"cmp"
+	"maps"
 	"math"
+	"slices"
+	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -21,6 +25,9 @@ type Raise struct {
 	UndoesLowering bool
 	// BuysInSurge is how much time the limits buy at least if the present surge lasts, or 0 if that is little.
 	BuysInSurge model.Millis
+
+	needed topicconfig.Limits // needed are the limits before they were fitted onto the disks.
+	lasts  model.Millis       // lasts is the least time that the limits leave to a group that reads nothing.
 }
 
 // Lowering says that a retention limit of a topic was lowered from some value, and when a poll first showed that.
@@ -58,51 +65,120 @@ func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
 	return byTopic
 }
 
-// retentionRaises suggests a single higher retention for each topic in one report, so that the command in one group's
-// alert does not undo the command in another's. Its maps are nil until an alert first asks for a suggestion.
-type retentionRaises struct {
-	*evaluation
-	needs map[string]topicNeed // needs has an entry for each topic in the report.
-	// suggested has the results of forTopic, and previous those for the report before.
-	suggested, previous map[string]*Raise
+// demand is what the plans of all groups ask of one topic.
+type demand struct {
+	need    raiseNeed
+	backlog backlog
 }
 
-// forTopic returns the suggested raise for a topic. It returns nil if the topic has no known limit.
-func (r *retentionRaises) forTopic(name string) *Raise {
-	if r.needs == nil {
-		r.needs, r.suggested = r.topicNeeds(), map[string]*Raise{}
+// demands has a demand for each topic that is to be raised.
+type demands map[string]demand
+
+func (all demands) add(t *topicSurvey, need raiseNeed) {
+	if need > leftToProtect {
+		d := all[t.verdict.Topic]
+		all[t.verdict.Topic] = demand{max(d.need, need), d.backlog.largest(t.backlog)}
 	}
-	if suggestion, cached := r.suggested[name]; cached {
-		return suggestion
-	}
-	need, inReport := r.needs[name]
-	if !inReport {
+}
+
+// proposal is the raise that a topic needs, before it has been fitted onto the disks.
+type proposal struct {
+	topic    string
+	need     topicNeed
+	logs     topicLogs
+	previous *Raise // previous is the raise of the last report for the same present limits, or a zero one.
+
+	limits topicconfig.Limits
+	undoes bool
+	cost   cost
+}
+
+// raisesFor returns one raise for each topic in demand, so that the command for one group does not undo that for another. A topic is
+// missing if it has no limit, or no raise fits. given has the raises that already take some of the disks. The values of previous, the
+// raises of the last report, are repeated while they are close, so that the messages do not change.
+func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise) map[string]*Raise {
+	if len(wanted) == 0 {
 		return nil
 	}
-	suggestion := r.raiseToMeet(name, need)
-	r.suggested[name] = suggestion
-	return suggestion
+	dirs := logDirsOf(e.snapshot)
+	e.reserveForEarlierRaises(dirs, wanted, given)
+	var proposals []*proposal
+	for topic, need := range e.topicNeeds(wanted) {
+		p := &proposal{topic: topic, need: need, logs: e.logsOf(topic, need.limits, dirs), previous: previous[topic]}
+		if p.previous == nil || p.previous.From != need.limits {
+			p.previous = &Raise{}
+		}
+		p.need.byteRate = p.logs.highestRate()
+		p.logs.reserve(topicconfig.Limits{})
+		proposals = append(proposals, p)
+	}
+	for _, p := range proposals {
+		p.chooseLimits(wanted[p.topic].need, e.lowered[p.topic])
+		p.cost = p.logs.costOf(p.limits)
+		p.cost.request()
+	}
+	// The cheapest raises come first, so that what they leave of their share goes to the others.
+	slices.SortFunc(proposals, func(a, b *proposal) int {
+		return cmp.Or(cmp.Compare(a.cost.total(), b.cost.total()), strings.Compare(a.topic, b.topic))
+	})
+	raises := map[string]*Raise{}
+	for _, p := range proposals {
+		limits := p.fittingLimits()
+		p.cost.settle(p.logs.costOf(limits))
+		if !limits.IsZero() {
+			raises[p.topic] = p.raiseTo(limits, e.snapshot.Topics[p.topic])
+		}
+	}
+	return raises
 }
 
-// raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or nil if there
-// is no limit to raise. It repeats the last report's values while they are close, so that the message does not change.
-func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
-	topic := r.snapshot.Topics[name]
-	previous := r.previous[name]
-	if previous == nil || previous.From != need.limits {
-		previous = &Raise{}
+// reserveForEarlierRaises takes from the disks what other topics will grow by: those with a given raise, and those that a person or
+// protect has raised already.
+func (e *evaluation) reserveForEarlierRaises(dirs []logDir, wanted demands, given map[string]*Raise) {
+	for topic, raise := range given {
+		e.logsOf(topic, raise.From, dirs).reserve(raise.Limits)
 	}
+	raised := slices.AppendSeq(slices.Clone(e.raised), maps.Keys(e.extensions))
+	slices.Sort(raised)
+	for _, topic := range slices.Compact(raised) {
+		_, isWanted := wanted[topic]
+		if limits, known := topicconfig.LongestOf(e.snapshot.Topics[topic]); known && !isWanted && given[topic] == nil {
+			e.logsOf(topic, limits, dirs).reserve(topicconfig.Limits{})
+		}
+	}
+}
+
+// chooseLimits sets the limits that are enough for the groups that must read the topic. They stay zero if there is none to raise.
+func (p *proposal) chooseLimits(need raiseNeed, lowered []Lowering) {
 	// A limit may have been lowered to free a disk. If its earlier value does not fit, only a smaller raise is suggested.
-	earlier, earlierSuffices := need.limitsBefore(r.lowered[name])
-	limits, undoes := earlier, earlierSuffices && r.fitsOnDisk(name, earlier)
-	if !undoes {
-		need = need.withLogForSmallLag()
-		limits = need.keepIfEnough(previous.Limits, need.raisedLimits(r.roomPerReplica(name)))
+	earlier, suffices := p.need.limitsBefore(lowered, need == needsRaise)
+	switch {
+	case suffices && p.logs.costOf(earlier).fits(func(d *disk) float64 { return d.room }):
+		p.limits, p.undoes = earlier, true
+	case need == needsRaise:
+		p.need = p.need.withLogForSmallLag()
+		p.limits = p.need.keepIfEnough(p.previous.needed, p.need.raisedLimits())
 	}
-	fillsDisk := earlierSuffices && !undoes && !r.fitsOnDisk(name, limits)
-	if fillsDisk || limits == (topicconfig.Limits{}) {
-		return nil
+}
+
+// fittingLimits returns the limits of the proposal, or lower ones if they exceed its share of a disk.
+func (p *proposal) fittingLimits() topicconfig.Limits {
+	share := func(d *disk) float64 { return d.share(p.cost[d]) }
+	if p.cost.fits(share) {
+		return p.limits
 	}
+	shrunk := p.logs.shrink(p.limits, share)
+	ofPrevious := p.logs.costOf(p.previous.Limits)
+	isClose := ofPrevious.total() >= (1-diskTolerance)*p.logs.costOf(shrunk).total()
+	if p.previous.Shrunk && isClose && ofPrevious.fits(share) {
+		return p.previous.Limits
+	}
+	return shrunk
+}
+
+// raiseTo returns the raise of the proposal's topic to limits that fit.
+func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise {
+	isShrunk := limits != p.limits
 	// Brokers may have different defaults. The suggestion must not be below the limits of any of them.
 	longest, _ := topicconfig.LongestOf(topic)
 	for _, k := range topicconfig.Keys() {
@@ -110,80 +186,19 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 			limits = limits.With(k, topicconfig.Longest(limits.Get(k), longest.Get(k)))
 		}
 	}
-	var extra model.Bytes
-	if needsRate := limits.Age != 0; !needsRate || r.hasSeenTraffic(name) {
-		extra = r.extraDisk(name, limits)
+	raise := NewRaise(p.topic, p.need.limits, limits, topicconfig.LocalRetentionBlocksChange(topic))
+	raise.DiskKnown, raise.Shrunk, raise.UndoesLowering = p.logs.disksAreKnown(), isShrunk, p.undoes && !isShrunk
+	raise.needed, raise.lasts = p.limits, p.need.timeLeftUnder(limits)
+
+	raise.ExtraDisk = model.Saturate[model.Bytes](p.logs.costOf(limits).total())
+	stated := p.previous.ExtraDisk
+	if limits == p.previous.Limits && math.Abs(float64(raise.ExtraDisk-stated)) <= diskTolerance*float64(stated) {
+		raise.ExtraDisk = stated
 	}
-	if limits == previous.Limits && math.Abs(float64(extra-previous.ExtraDisk)) <= diskTolerance*float64(previous.ExtraDisk) {
-		extra = previous.ExtraDisk
-	}
-	raise := &Raise{Change: topicconfig.LimitsChange(name, topic, limits.Entries()...), Limits: limits, From: need.limits, ExtraDisk: extra, UndoesLowering: undoes}
-	if need.surgeFitsInto(limits) {
+	if p.need.surgeFitsInto(limits) {
 		raise.BuysInSurge = surgeReserve
 	}
-	return raise
-}
-
-// hasSeenTraffic reports whether polls have seen records arrive on a topic. Until then its rate is only a guess, which old
-// timestamps or a purge can make wrong a hundredfold.
-func (r *retentionRaises) hasSeenTraffic(topic string) bool {
-	for n := range r.snapshot.Topics[topic].Partitions {
-		if outlook, _ := r.report.Outlook(model.PartitionKey{Topic: topic, Partition: n}); outlook.Rose.IsKnown() {
-			return true
-		}
-	}
-	return false
-}
-
-// fitsOnDisk reports whether the brokers have room for a topic under raised limits, or do not say how much they have.
-func (r *retentionRaises) fitsOnDisk(topic string, raised topicconfig.Limits) bool {
-	var replicas int
-	for n := range r.snapshot.Topics[topic].Partitions {
-		replicas += len(r.snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: n}].Replicas)
-	}
-	room, known := r.roomPerReplica(topic).Get()
-	return !known || r.extraDisk(topic, raised)/model.Bytes(max(1, replicas)) <= room
-}
-
-// roomPerReplica returns by how many bytes each replica of a topic can grow before a log dir runs short of space. It is
-// unknown if no broker reports its free space.
-func (r *retentionRaises) roomPerReplica(topic string) (room model.Maybe[model.Bytes]) {
-	if r.needs[topic].surgeGrowth == 0 && len(r.lowered[topic]) == 0 {
-		return room // Only a surge and a lowered limit need the answer.
-	}
-	for _, broker := range r.snapshot.Brokers {
-		for _, dir := range broker.Dirs {
-			var replicas float64
-			for n := range r.snapshot.Topics[topic].Partitions {
-				if _, hosted := dir.Replicas[model.PartitionKey{Topic: topic, Partition: n}]; hosted {
-					replicas++
-				}
-			}
-			if usable, known := dir.Usable.Get(); known && replicas > 0 {
-				each := model.Bytes(diskShare * float64(usable) / replicas)
-				room = model.Known(min(each, room.Or(each)))
-			}
-		}
-	}
-	return room
-}
-
-// extraDisk estimates how many more bytes all replicas of a topic hold once a raise has taken its full effect. It
-// returns 0 if that is unknown.
-func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (extra model.Bytes) {
-	for n := range r.snapshot.Topics[topic].Partitions {
-		key := model.PartitionKey{Topic: topic, Partition: n}
-		p := r.snapshot.Partitions[key]
-		outlook, _ := r.report.Outlook(key)
-		byteRate := outlook.ByteRate
-		if surge, surges := outlook.Surge.Get(); surges {
-			byteRate = model.Known(surge.ByteRate)
-		}
-		if settings, known := r.snapshot.Topics[topic].Settings[p.Leader].Get(); known {
-			extra = model.Sum(extra, raised.ExtraDisk(&p, settings, byteRate))
-		}
-	}
-	return extra
+	return &raise
 }
 
 // limitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.

@@ -261,10 +261,3 @@ func put[V any](m *map[model.PartitionKey]V, partition model.PartitionKey, value
 	}
 	(*m)[partition] = value
 }
-
-// canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
-// outside Kafka, nor for share groups, which have their own tool.
-func canReset(f *forecast.Forecast) bool {
-	kind := f.Inputs.GroupKind
-	return kind != model.KindExternal && kind != model.KindShare
-}

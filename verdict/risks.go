@@ -195,7 +195,10 @@ func (r *risks) deletionIsNear(c *condition) bool {
 	if !c.deadline.IsKnown() {
 		return !r.lostBeforeDue() // A loss suggests that the next deletion is near only if the retention caused it.
 	}
-	return r.thresholds.severityOfDeadline(c.deadline, c.pair) != ""
+	// The margin that keeps an alert from flapping would ask for a second raise soon after the first.
+	deletion := condition{deadline: c.deadline}
+	deletion.alertForDeletion(c.pair)
+	return r.thresholds.severity(&deletion, toRaise) != ""
 }
 
 // expiresFirst reports whether committed offsets expire, with records unread, before the known deadline of c.

@@ -40,6 +40,9 @@ func (s shared) copyOf(alerts []Alert) []Alert {
 	if len(alerts) == 0 {
 		return nil
 	}
+	if slices.ContainsFunc(alerts, func(a Alert) bool { return a.Decision.Plan.isDraft }) {
+		return slices.Clip(slices.Clone(alerts)) // Their decisions will depend on the plan of their group.
+	}
 	first := &alerts[0]
 	k := alertsKey{first.id(), first.state.Cause, first.Decision.Plan.Retirement, first.Deadline.Or(0), first.state.Partition}
 	if stored := s.alerts[k]; stored != nil && reflect.DeepEqual(stored, alerts) {

@@ -65,11 +65,29 @@ const keptShare = 0.5
 // A lag below smallLag, as a share of the retention, does not show which limit binds.
 const smallLag = 0.25
 
-// In a surge, a suggested retention buys at least surgeReserve, as far as it fits into diskShare of the free space.
+// A plan raises each topic on which retention may delete unread records within planHorizon. A raise leaves raiseReserve to a
+// group that reads nothing, so that the topic then needs none. It stays while it leaves leastReserve, and while no lag takes up more
+// than mostUsedAfterRaise of it, which is well below the share that warns.
 const (
-	surgeReserve = 12 * 60 * minute
-	diskShare    = 0.8
+	planHorizon        = 4 * 60 * minute
+	leastReserve       = 5 * 60 * minute
+	raiseReserve       = 6 * 60 * minute
+	mostUsedAfterRaise = 0.4
 )
+
+// In a surge, a suggested retention buys at least surgeReserve.
+const surgeReserve = 12 * 60 * minute
+
+// All raises together take at most diskShare of a disk's free space. A raise that must shrink is found in shrinkSteps bisections,
+// and is dropped unless it multiplies a limit by leastGain.
+const (
+	diskShare   = 0.8
+	shrinkSteps = 40
+	leastGain   = 1.1
+)
+
+// freeSpaceTolerance is the share of their size by which the free space of two log dirs on one file system may differ.
+const freeSpaceTolerance = 1e-4
 
 // noisePolls is how many poll intervals of lag the timing of polls and commits can explain.
 const noisePolls = 2

@@ -56,7 +56,15 @@ type Verdict struct {
 	departures  *departures // departures counts how often the group has lost its last member on the topic.
 	hasPaged    bool        // hasPaged is set once a critical verdict has lasted for as long as the rule of a page waits.
 	established bool        // established is set for a new group that can no longer be a visitor.
+
+	// The next fields are set only if the group has an alert on some topic. inPlan is set if its plan raises this topic or moves
+	// an offset there, and needsRaise if it asks for a raise. raise is that of the topic, if one fits.
+	inPlan, needsRaise bool
+	raise              *Raise
 }
+
+// InPlan reports whether the group has an alert, and its plan raises the verdict's topic or moves an offset there.
+func (v *Verdict) InPlan() bool { return v.inPlan }
 
 // MayPage reports whether a risk of a verdict's group on its topic can page at all.
 func MayPage(v *Verdict) bool { return v.mayPage }

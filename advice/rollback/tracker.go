@@ -163,15 +163,15 @@ func (r *record) isReported() bool {
 	return r.raised() && !r.Extended && r.missingSince == 0
 }
 
-// NoteRisks starts to track each topic on which a group has a retention alert, and notes the time of that risk. This
-// saves the topic's present retention, in case a person raises it in response to the alert. Call it after Update, with
+// NoteRisks starts to track each topic on which a group has a retention alert, or that is in the plan of a group with an alert,
+// and notes the time of that risk. This saves the topic's present retention, in case a person raises it in response to the alert. Call it after Update, with
 // the verdicts of the same poll.
 func (t *Tracker) NoteRisks(p *Poll, verdicts []verdict.Verdict) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i := range verdicts {
 		v := &verdicts[i]
-		if !v.RetentionAlerts() {
+		if !v.RetentionAlerts() && !v.InPlan() {
 			continue
 		}
 		if r := t.findOrAdd(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {

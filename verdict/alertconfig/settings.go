@@ -114,14 +114,19 @@ func (s Settings) MaxLag(group, topic string) model.Millis {
 	return 0
 }
 
-// StartsAtEarliest reports whether the first matching entry that sets "auto_offset_reset" says earliest.
-func (s Settings) StartsAtEarliest(group, topic string) bool {
+// AutoOffsetReset returns the value of the first matching entry that sets "auto_offset_reset", or "" if there is none.
+func (s Settings) AutoOffsetReset(group, topic string) string {
 	for i := range s.entries {
 		if e := &s.entries[i]; e.AutoOffsetReset != "" && e.matches(group, topic) {
-			return e.AutoOffsetReset == earliest
+			return e.AutoOffsetReset
 		}
 	}
-	return false
+	return ""
+}
+
+// StartsAtEarliest reports whether AutoOffsetReset is earliest.
+func (s Settings) StartsAtEarliest(group, topic string) bool {
+	return s.AutoOffsetReset(group, topic) == earliest
 }
 
 // For returns the thresholds, the severity limit and the owner of a group on a topic. They come from the first

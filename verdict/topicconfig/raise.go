@@ -38,6 +38,46 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	return raised
 }
 
+// IsZero reports whether the suggested limits l leave both unchanged.
+func (l Limits) IsZero() bool { return l == Limits{} }
+
+// After returns the limits that a topic with the limits l has after a raise, in which 0 means "unchanged".
+func (l Limits) After(raised Limits) Limits {
+	return Limits{cmp.Or(raised.Age, l.Age), cmp.Or(raised.Size, l.Size)}
+}
+
+// AreAbove reports whether the suggested limits l would keep more of a topic than some broker does.
+func (l Limits) AreAbove(t model.Topic) bool {
+	isKnown := false
+	for _, read := range t.Settings {
+		s, known := read.Get()
+		isKnown = isKnown || known
+		for _, k := range Keys() {
+			if known && l.Get(k) != 0 && k.KeepsLess(LimitsOf(s).Get(k), l.Get(k)) {
+				return true
+			}
+		}
+	}
+	return !isKnown
+}
+
+// PartOfRaise returns the round limits that lie at most some share of the way from the present limits l to raised ones. A limit
+// that gains nothing is 0. One that is raised to unlimited stays so.
+func (l Limits) PartOfRaise(raised Limits, share float64) Limits {
+	return Limits{partOfRaise(l.Age, raised.Age, share, ageUnits()), partOfRaise(l.Size, raised.Size, share, sizeUnits())}
+}
+
+func partOfRaise[T ~int64](from, to T, share float64, units []T) T {
+	if to <= 0 {
+		return to
+	}
+	value := from + T(share*float64(to-from))
+	if value -= value % unitFor(value, units); value > from {
+		return value
+	}
+	return 0
+}
+
 // Entries returns the config entries that set the suggested limits l. It omits a limit of 0, which means "leave
 // unchanged".
 func (l Limits) Entries() (entries []Entry) {
@@ -90,8 +130,7 @@ func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate m
 		}
 		return most
 	}
-	raised := Limits{cmp.Or(l.Age, old.Age), cmp.Or(l.Size, old.Size)}
-	extra := bytesKept(raised) - bytesKept(old)
+	extra := bytesKept(old.After(l)) - bytesKept(old)
 	grows := extra > 0 // If both sizes are infinite, extra is NaN and grows is false.
 	if !grows || math.IsInf(extra, 0) || present.Tiered {
 		return 0
@@ -112,25 +151,32 @@ func withHeadroom[T ~int64](limit T, used float64) T {
 }
 
 // RoundAge rounds a duration up to whole minutes, to whole hours from 2 hours on, or to whole days from 2 days on.
-func RoundAge(age model.Millis) model.Millis {
-	return roundUp(age, threshold.MinSuggestedMs, 3_600_000, 86_400_000)
-}
+func RoundAge(age model.Millis) model.Millis { return roundUp(age, ageUnits()) }
 
 // RoundSize rounds a size up to whole MiB or, from 2 GiB on, to whole GiB.
-func RoundSize(size model.Bytes) model.Bytes {
-	return roundUp(size, threshold.MinSuggestedBytes, 1<<30)
+func RoundSize(size model.Bytes) model.Bytes { return roundUp(size, sizeUnits()) }
+
+func ageUnits() []model.Millis {
+	return []model.Millis{threshold.MinSuggestedMs, 3_600_000, 86_400_000}
 }
 
-// roundUp rounds n up to a multiple of one of the units, which must be in ascending order. It uses the largest unit
-// that fits into n twice, so that rounding adds less than half of n. If no unit does, it uses the first. The result is
-// at least one unit.
-func roundUp[T ~int64](n T, units ...T) T {
+func sizeUnits() []model.Bytes { return []model.Bytes{threshold.MinSuggestedBytes, 1 << 30} }
+
+// roundUp rounds n up to a multiple of one of the units. The result is at least one unit.
+func roundUp[T ~int64](n T, units []T) T {
+	unit := unitFor(n, units)
+	toNextMultiple := (unit - n%unit) % unit
+	return max(unit, model.Sum(n, toNextMultiple))
+}
+
+// unitFor returns the largest unit that fits into n twice, so that rounding changes n by less than half. If none does, it returns
+// the first. The units must be in ascending order.
+func unitFor[T ~int64](n T, units []T) T {
 	unit := units[0]
 	for _, larger := range units[1:] {
 		if n >= 2*larger {
 			unit = larger
 		}
 	}
-	toNextMultiple := (unit - n%unit) % unit
-	return max(unit, model.Sum(n, toNextMultiple))
+	return unit
 }

@@ -19,6 +19,8 @@ func GapText(g verdict.Gap) string {
 		return "This sidecar watches only the partitions that its broker leads. Each other sidecar has the plan for its own."
 	case verdict.TopicsExcluded:
 		return "The topic filters exclude the topics of this group."
+	case verdict.BeyondLogEnd:
+		return "The group has offsets beyond the log end of " + human.List(g.Topics, maxGapTopics) + ", so a start applies auto.offset.reset there."
 	case verdict.StalePoll:
 		return "The exporter's last poll has failed or is too old, so offsets may have changed since."
 	case verdict.NoHistory:

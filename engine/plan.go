@@ -1,0 +1,45 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/verdict"
+)
+
+// ErrNoPoll means that there is no plan, because no poll has reached a broker yet.
+var ErrNoPoll = errors.New("no poll has reached a broker yet")
+
+// GroupPlan returns the plan for a group as of the last poll that reached a broker. Any error but ErrNoPoll means that the
+// exporter does not watch the group.
+func (r *Result) GroupPlan(group string) (verdict.GroupPlan, error) {
+	if r.Report == nil {
+		return verdict.GroupPlan{}, ErrNoPoll
+	}
+	plan, err := r.Planner().Plan(group)
+	if err != nil {
+		return plan, fmt.Errorf("no plan for the group %s: %w", human.ShellQuote(human.Escape(group)), err)
+	}
+	if !r.Snapshot.Reached || r.Obstacle.IsKnown() {
+		plan.AddGap(verdict.StalePoll)
+	}
+	return plan, nil
+}
+
+// Planner returns the planner for r's verdicts. r.Report must not be nil.
+func (r *Result) Planner() verdict.Planner { return verdict.NewPlanner(r.verdictInput(), r.Verdicts) }
+
+// verdictInput returns what r's verdicts are made from.
+func (r *Result) verdictInput() verdict.Input {
+	raised := make([]string, len(r.Raises))
+	for i := range r.Raises {
+		raised[i] = r.Raises[i].Topic
+	}
+	return verdict.Input{
+		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: r.lowered, Raised: raised,
+		Poll: r.Interval, MaxAge: r.MaxAge,
+		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
+		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
+	}
+}

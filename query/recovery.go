@@ -1,0 +1,24 @@
+package query
+
+import (
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict"
+)
+
+// Recovery returns the plan for a group, with the errors of [engine.Result.GroupPlan]. gaps are the reasons for a partial plan that
+// only the caller knows, such as [verdict.NoHistory].
+func Recovery(r *engine.Result, now model.Instant, group string, gaps ...verdict.GapReason) (answers.Recovery, error) {
+	plan, err := r.GroupPlan(group)
+	if err != nil {
+		return answers.Recovery{}, err
+	}
+	if polled, _ := r.LastSuccess.At(); r.MaxAge > 0 && now.Sub(polled) > r.MaxAge {
+		plan.AddGap(verdict.StalePoll)
+	}
+	for _, gap := range gaps {
+		plan.AddGap(gap)
+	}
+	return answers.NewRecovery(&plan, r.Snapshot, r.Interval, now), nil
+}

@@ -1,0 +1,117 @@
+package verdict
+
+// This file chooses the offset from which a group must resume on one partition.
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/losses"
+)
+
+// offsetOf returns where a group must resume on the partition of f, without a rewind. The Reason is empty if the group has no
+// offset there and needs none. isLosing is set if an alert says that the group is below a log start of the topic: a page may
+// have stayed for an offset that looks harmless by itself.
+func (e *evaluation) offsetOf(f *forecast.Forecast, isLosing bool) PlannedOffset {
+	start := f.Inputs.LogStart.Or(0)
+	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Committed, LogStart: start, Target: max(start, f.Committed.Or(0))}
+	switch {
+	case f.ExpiredAssumed, hasUncommittedBacklog(f):
+		return e.firstOffsetOf(f)
+	case f.ExpiredOffset.IsKnown():
+		o.Reason, o.Target = OffsetExpired, max(start, f.ExpiredOffset.Or(0))
+	case !f.Committed.IsKnown():
+	case f.State == model.Known(forecast.Lost), hasStoppedOutOfRange(f), isLosing && isOutOfRange(f):
+		o.Reason = BelowLogStart
+	case e.isDueToExpire(f):
+		o.Reason = DueToExpire
+	default:
+		o.Reason = OffsetKept
+	}
+	return o
+}
+
+// firstOffsetOf returns the first unread offset on a partition where the group has never committed.
+func (e *evaluation) firstOffsetOf(f *forecast.Forecast) PlannedOffset {
+	start, end := f.Inputs.LogStart.Or(0), f.Inputs.End.Or(0)
+	first := max(start, min(end-f.Unconsumed.Offsets.Or(0), f.FirstUnread.Or(end), f.ExpiredOffset.Or(end)))
+	reset := e.settings.AutoOffsetReset(f.Key.Group, f.Key.Topic)
+	if reset == Earliest {
+		first = start
+	}
+	return PlannedOffset{
+		PartitionKey: f.Key.PartitionKey, Reason: NoCommitYet, LogStart: start, Target: first, DependsOnReset: reset == "" && first > start,
+	}
+}
+
+// isDueToExpire reports whether an offset may expire within planHorizon, and a new commit would prevent that.
+func (e *evaluation) isDueToExpire(f *forecast.Forecast) bool {
+	group := e.snapshot.Groups[f.Key.Group]
+	usesKIP848 := group.Kind == model.KindConsumer || group.Kind == model.KindStreams
+	return usesKIP848 && !group.HasMembers() && expiryOf(f).Or(e.now) <= e.now.Add(planHorizon)
+}
+
+// withRewind returns o with the rewind to the first offset that the group has skipped on its partition, if that is before its target.
+func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffset {
+	if len(skips) == 0 {
+		return o
+	}
+	first := slices.MinFunc(skips, func(a, b *losses.Record) int { return cmp.Compare(a.Skipped.From, b.Skipped.From) })
+	to := max(o.LogStart, first.Skipped.From)
+	if o.Reason == "" || to >= o.Target {
+		return o
+	}
+	o.Rewind, o.RewindUntil = model.Known(to), LossOfSkipped(first, now).At
+	rereads := o.Target - to
+	for _, skip := range skips {
+		rereads -= max(0, min(skip.Skipped.To, o.Target)-max(skip.Skipped.From, to))
+	}
+	o.Rereads = int64(max(0, rereads))
+	if o.Reason == OffsetKept {
+		o.Reason = OffsetSkipped
+	}
+	return o
+}
+
+// startWouldSkip reports whether a consumer of the group would apply auto.offset.reset on a partition that it must read. It looks
+// at all topics, because a group starts on all of them at once. The verdicts of a group follow each other, so it remembers only
+// the answer for the last group.
+func (e *evaluation) startWouldSkip(group string) bool {
+	if e.lastStart.group != model.Known(group) {
+		e.lastStart = groupStart{model.Known(group), slices.ContainsFunc(verdictsOf(e.verdicts, group), e.mustMoveOn)}
+	}
+	return e.lastStart.wouldSkip
+}
+
+// groupStart is an answer of startWouldSkip.
+type groupStart struct {
+	group     model.Maybe[string]
+	wouldSkip bool
+}
+
+// mustMoveOn reports whether the operator must move an offset on the topic of a verdict, which need not be judged yet.
+func (e *evaluation) mustMoveOn(v Verdict) bool {
+	var f forecast.Forecast
+	for i := v.From; i < v.To; i++ {
+		f = e.report.Pair(i)
+		if coverInPlan(&f, v.Requirement) && e.mustMove(&f, false) {
+			return true
+		}
+	}
+	return false
+}
+
+// mustMove reports whether the operator must move the offset of a pair before the group starts. isLosing is as for offsetOf.
+func (e *evaluation) mustMove(f *forecast.Forecast, isLosing bool) bool {
+	reason := e.offsetOf(f, isLosing).Reason
+	return reason.Moves() && canReset(f) && !e.protectRestores(f.Key, reason)
+}
+
+// canReset reports whether a commit can set the group's offset. It cannot for offsets that are stored outside Kafka, nor for
+// share groups, which have their own tool.
+func canReset(f *forecast.Forecast) bool {
+	kind := f.Inputs.GroupKind
+	return kind != model.KindExternal && kind != model.KindShare
+}

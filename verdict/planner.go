@@ -1,0 +1,236 @@
+package verdict
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
+
+// These errors say why a group has no plan.
+var (
+	ErrOtherShard    = errors.New("another shard watches it")
+	ErrGroupExcluded = errors.New("the group filters exclude it")
+	ErrNoSuchGroup   = errors.New("the exporter sees no group of that name")
+)
+
+// Planner computes the plans of groups from one report. It is not safe for concurrent use.
+type Planner struct{ e *evaluation }
+
+// NewPlanner returns a planner for the verdicts that [Judge.Evaluate] has made from an input, which must have a report.
+func NewPlanner(in Input, verdicts []Verdict) Planner {
+	e := newEvaluation(&in)
+	e.verdicts = verdicts
+	return Planner{e}
+}
+
+// Plan returns the plan of a group, or an error if the exporter does not watch it.
+func (p Planner) Plan(group string) (GroupPlan, error) {
+	verdicts := verdictsOf(p.e.verdicts, group)
+	if err := p.whyNotWatched(group); err != nil && len(verdicts) == 0 {
+		return GroupPlan{}, err
+	}
+	var s survey
+	plan := p.withOffsets(&s, group)
+	p.addRaises(&plan, &s)
+	addAlerts(&plan, verdicts)
+	plan.Start = p.startOf(&plan, &s)
+	p.addGaps(&plan, &s)
+	plan.Backfill = p.backfillOf(&plan)
+	return plan, nil
+}
+
+// Offsets returns a plan that has no step but the offsets. Unlike Plan, it reads only the forecasts of that group.
+func (p Planner) Offsets(group string) GroupPlan {
+	var s survey
+	plan := p.withOffsets(&s, group)
+	p.addGaps(&plan, &s)
+	return plan
+}
+
+// whyNotWatched returns nil for a group that the snapshot has.
+func (p Planner) whyNotWatched(group string) error {
+	_, isListed := p.e.snapshot.Groups[group]
+	switch {
+	case isListed:
+		return nil
+	case p.e.groupIsExcluded(group):
+		return ErrGroupExcluded
+	case !p.e.snapshot.Shard.Owns(group):
+		return ErrOtherShard
+	}
+	return ErrNoSuchGroup
+}
+
+// withOffsets surveys a group into s, and begins its plan with the offsets and the topics that are left out.
+func (p Planner) withOffsets(s *survey, name string) GroupPlan {
+	p.e.survey(s, verdictsOf(p.e.verdicts, name))
+	group := p.e.snapshot.Groups[name]
+	plan := GroupPlan{Group: name, Kind: group.Kind, At: p.e.now, HasMembers: group.HasMembers(), NeverJoined: s.neverJoined, ByHand: s.byHand}
+	if s.commits {
+		plan.Offsets = s.offsets
+	}
+	isCovered, isInUse := false, false
+	for _, t := range s.topics {
+		isCovered, isInUse = isCovered || t.isCovered, isInUse || t.isInUse
+		if hasPairs := t.verdict.From < t.verdict.To; hasPairs && !t.isCovered {
+			plan.LeftOut = append(plan.LeftOut, t.verdict.Topic)
+		}
+	}
+	plan.SeemsAbandoned = isCovered && !isInUse
+	return plan
+}
+
+// addRaises adds the raises that the group needs. A topic keeps the raise that the poll has given it for any group, and the others
+// share the disk space that those raises leave.
+func (p Planner) addRaises(plan *GroupPlan, s *survey) {
+	raises := map[string]*Raise{}
+	for i := range p.e.verdicts {
+		if v := &p.e.verdicts[i]; v.raise != nil {
+			raises[v.Topic] = v.raise
+		}
+	}
+	needs := make([]raiseNeed, len(s.topics))
+	further := demands{}
+	for i := range s.topics {
+		t := &s.topics[i]
+		needs[i] = p.e.raiseNeeded(s, t)
+		if raises[t.verdict.Topic] == nil && !t.verdict.needsRaise {
+			further.add(t, needs[i])
+		}
+	}
+	maps.Copy(raises, p.e.raisesFor(further, raises, nil))
+	for i, t := range s.topics {
+		topic := t.verdict.Topic
+		switch need := needs[i]; {
+		case need == leftToProtect:
+			plan.LeftToProtect = append(plan.LeftToProtect, topic)
+		case need != noRaise && raises[topic] != nil:
+			plan.Raises = append(plan.Raises, PlannedRaise{*raises[topic], p.e.extensions[topic].Original != nil})
+		case need == needsRaise && p.hasLimit(t.verdict):
+			plan.NoRoom = append(plan.NoRoom, topic)
+		}
+	}
+}
+
+// hasLimit reports whether the topic of a verdict, which must have pairs, is known to have a retention limit.
+func (p Planner) hasLimit(v *Verdict) bool {
+	inputs := p.e.report.Pair(v.From).Inputs
+	return inputs.RetentionMs.IsKnown() || inputs.RetentionBytes.IsKnown()
+}
+
+// addAlerts adds the causes of the group's alerts, and whether its offsets should be saved.
+func addAlerts(plan *GroupPlan, verdicts []Verdict) {
+	type topicAlert struct {
+		Alert
+		topic string
+	}
+	var all []topicAlert
+	for i := range verdicts {
+		v := &verdicts[i]
+		for _, a := range v.Alerts {
+			plan.SaveOffsets = plan.SaveOffsets || a.Decision.Plan.Offsets == SaveOffsets
+			if a.state.Cause != NoCause && !slices.Contains(plan.LeftOut, v.Topic) {
+				all = append(all, topicAlert{a, v.Topic})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b topicAlert) int { return compareAlerts(a.Alert, b.Alert) })
+	for _, a := range all {
+		i := slices.IndexFunc(plan.Causes, func(c PlannedCause) bool { return c.Cause == a.state.Cause })
+		if i < 0 {
+			i, plan.Causes = len(plan.Causes), append(plan.Causes, PlannedCause{Cause: a.state.Cause, Decision: a.Decision})
+		}
+		plan.Causes[i].Topics = append(plan.Causes[i].Topics, a.topic)
+	}
+	for i := range plan.Causes {
+		slices.Sort(plan.Causes[i].Topics)
+		plan.Causes[i].Topics = slices.Compact(plan.Causes[i].Topics)
+	}
+}
+
+// startOf returns whether and until when the group can be started, if the plan has no gap. The plan must have its raises.
+func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
+	lasts := map[string]model.Millis{}
+	for _, r := range plan.Raises {
+		lasts[r.Topic()] = r.lasts
+	}
+	start, expiry := Start{Until: never(), UntilRaised: never()}, never()
+	for _, t := range s.topics {
+		ifRaised := t.resumeBy
+		if time, isRaised := lasts[t.verdict.Topic]; isRaised && t.resumeBy.IsKnown() {
+			ifRaised = model.Known(max(t.resumeBy.Or(0), p.e.now.Add(time)))
+		}
+		start.Until, start.UntilRaised = earlierOrUnknown(start.Until, t.resumeBy), earlierOrUnknown(start.UntilRaised, ifRaised)
+		expiry = earlierOrUnknown(expiry, t.expiry)
+	}
+	expiry = p.expiryAfterCommits(plan, expiry)
+	start.Until, start.UntilRaised = earlierOrUnknown(start.Until, expiry), earlierOrUnknown(start.UntilRaised, expiry)
+	// A share group resumes at the log start by itself.
+	isOutOfRange := func(o PlannedOffset) bool { return o.Reason == BelowLogStart && plan.Kind != model.KindShare }
+	start.Safe = !plan.Moves() && !slices.ContainsFunc(plan.ByHand, isOutOfRange)
+	return start
+}
+
+// expiryAfterCommits returns when offsets may expire once those of the plan are committed. expiry is that time before. The offsets
+// of a classic group expire after its last member has left, whatever is committed later.
+func (p Planner) expiryAfterCommits(plan *GroupPlan, expiry model.Maybe[model.Instant]) model.Maybe[model.Instant] {
+	commits, _ := plan.Commits(Choice{AutoOffsetReset: Latest})
+	retention := p.e.report.Groups[plan.Group].OffsetsRetention
+	if len(commits) == 0 || retention <= 0 {
+		return expiry
+	}
+	renewed := model.Known(p.e.now.Add(retention))
+	if group := p.e.snapshot.Groups[plan.Group]; group.Kind == model.KindClassic && group.ProtocolType != "" {
+		return earlierOrUnknown(expiry, renewed)
+	}
+	return renewed
+}
+
+// addGaps adds each reason why the plan is partial.
+func (p Planner) addGaps(plan *GroupPlan, s *survey) {
+	if p.e.part.LeadersOf.IsKnown() {
+		plan.AddGap(OtherSidecars)
+	}
+	group := p.e.snapshot.Groups[plan.Group]
+	if group.Elsewhere {
+		plan.AddGap(TopicsExcluded)
+	}
+	var unreadable, beyondEnd []string
+	for _, t := range s.topics {
+		v := t.verdict
+		if lacksPairs := v.From == v.To && v.Topic != ""; t.isUnreadable || lacksPairs {
+			unreadable = append(unreadable, v.Topic)
+		}
+		if t.isBeyondEnd {
+			beyondEnd = append(beyondEnd, v.Topic)
+		}
+	}
+	if len(unreadable) > 0 || p.e.groupIsUnreadable(plan.Group) {
+		plan.AddGap(ReadFailed, unreadable...)
+	}
+	if len(beyondEnd) > 0 {
+		plan.AddGap(BeyondLogEnd, beyondEnd...)
+	}
+}
+
+// backfillOf returns the deleted offsets that the group of a plan has not read.
+func (p Planner) backfillOf(plan *GroupPlan) (ranges []Backfill) {
+	for i := range p.e.report.Losses {
+		loss := &p.e.report.Losses[i]
+		if loss.Group != plan.Group {
+			continue
+		}
+		_, isLeftOut := slices.BinarySearch(plan.LeftOut, loss.Topic)
+		if a := loss.Account(); a.Gone.Len() > 0 && !isLeftOut {
+			ranges = append(ranges, Backfill{
+				PartitionKey: loss.Key().PartitionKey, From: a.Gone.From, To: a.Gone.To, Records: a.GoneRecords,
+				FromTime: a.FromTime, ToTime: a.ToTime, Growing: a.Growing, InDoubt: a.CertainRecords < a.GoneRecords,
+			})
+		}
+	}
+	slices.SortFunc(ranges, func(a, b Backfill) int { return cmp.Or(a.Compare(b.PartitionKey), cmp.Compare(a.From, b.From)) })
+	return ranges
+}

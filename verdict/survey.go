@@ -1,0 +1,205 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+)
+
+// survey is what one pass over all pairs of a group shows. A poll takes the raises and the kinds of step from it, and a
+// [Planner] the whole plan.
+type survey struct {
+	topics []topicSurvey
+	// offsets has every offset of the group that a commit can set, and byHand those that only the operator can move.
+	offsets, byHand []PlannedOffset
+	// kinds leaves out the partitions that the group is not expected to read, and unexpected is set if a plan has any.
+	kinds       StepKinds
+	unexpected  bool
+	commits     bool // commits is set if some offset needs a commit, for which the consumers must be stopped.
+	neverJoined bool
+}
+
+// topicSurvey is the part of a survey for one topic.
+type topicSurvey struct {
+	verdict *Verdict
+	// isCovered is set if the plan covers some partition, and isInUse if the group does not seem to have abandoned all those.
+	isCovered, isInUse bool
+	// moves is set if an offset must move or can be rewound.
+	moves bool
+	// nextLoss is when retention may delete unread or skipped records at the group's present rate, and lossIfStopped is that time
+	// if it reads no more. Both leave out the times that are unknown.
+	nextLoss, lossIfStopped model.Instant
+	// resumeBy is when retention may delete the record at which the group resumes, and expiry when an offset may expire.
+	resumeBy, expiry model.Maybe[model.Instant]
+	backlog          backlog
+
+	isUnreadable, isBeyondEnd bool
+}
+
+// verdictsOf returns the verdicts of one group. The verdicts must be sorted by key.
+func verdictsOf(verdicts []Verdict, group string) []Verdict {
+	from := sort.Search(len(verdicts), func(i int) bool { return verdicts[i].Group >= group })
+	to := sort.Search(len(verdicts), func(i int) bool { return verdicts[i].Group > group })
+	return verdicts[from:to]
+}
+
+// survey overwrites s with the survey of one group, whose verdicts are given. It reuses the lists of s.
+func (e *evaluation) survey(s *survey, verdicts []Verdict) {
+	*s = survey{topics: s.topics[:0], offsets: s.offsets[:0], byHand: s.byHand[:0]}
+	var f forecast.Forecast // A forecast is large, so all pairs share this one.
+	for n := range verdicts {
+		v := &verdicts[n]
+		t := topicSurvey{verdict: v, nextLoss: model.Forever, lossIfStopped: model.Forever, resumeBy: never(), expiry: never()}
+		for i := v.From; i < v.To; i++ {
+			f = e.report.Pair(i)
+			wasAbandoned := f.Status == forecast.StatusAbandoned && !v.Requirement.Required()
+			if coverInPlan(&f, v.Requirement) {
+				t.isCovered, t.isInUse = true, t.isInUse || !wasAbandoned
+				e.surveyPair(s, &t, &f)
+			}
+		}
+		s.topics = append(s.topics, t)
+	}
+}
+
+// coverInPlan reports whether a plan covers the pair f, and gives f the status with which it does. A group that seems abandoned
+// counts as stopped, because someone who asks for its plan means to start it.
+func coverInPlan(f *forecast.Forecast, requirement Requirement) bool {
+	if requirement.Exempt() {
+		return false
+	}
+	requirement.Apply(f)
+	if f.Status == forecast.StatusAbandoned && !f.Unsubscribed {
+		setStatusStopped(f)
+	}
+	return !StatusOf(f).Retired()
+}
+
+// surveyPair adds the offset and the deadlines of one pair.
+func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast) {
+	s.neverJoined = s.neverJoined || f.NeverJoined
+	t.isUnreadable = t.isUnreadable || e.restsOnFailedRead(f)
+	t.isBeyondEnd = t.isBeyondEnd || f.Reason == model.Known(forecast.BeyondEnd)
+
+	o := e.offsetOf(f, t.verdict.hasRisk(Losing))
+	isUnexpected := o.Reason == "" && t.verdict.warnsOfUncommitted(f)
+	if isUnexpected {
+		o = e.firstOffsetOf(f)
+		s.unexpected = true
+	}
+	skips := e.rewindable[f.Key.Group].onTopic(f.Key.Topic).onPartition(f.Key.Partition)
+	o = o.withRewind(skips, e.now)
+	switch {
+	case o.Reason == "":
+		return
+	case isUnexpected && f.NeverJoined:
+		s.byHand = append(s.byHand, o)
+		return
+	case canReset(f):
+		s.offsets = append(s.offsets, o)
+		s.commits = s.commits || o.Reason != OffsetKept
+		if !isUnexpected && !e.protectRestores(f.Key, o.Reason) {
+			s.kinds.add(o)
+		}
+	case o.Reason != OffsetKept:
+		s.byHand = append(s.byHand, o)
+	}
+	t.moves = t.moves || o.Reason.Moves() || o.Rewind.IsKnown()
+	t.backlog = t.backlog.largest(backlogOf(f, o, skips, e.now))
+	e.addDeadlines(t, f, o)
+}
+
+// protectRestores reports whether protect commits an offset again, so that no message has to ask for that.
+func (e *evaluation) protectRestores(pair model.PairKey, reason OffsetReason) bool {
+	return reason == OffsetExpired && e.coverOf(pair.Group, pair.Topic).RestoresOffsets
+}
+
+// add notes the kind of step that an offset needs.
+func (k *StepKinds) add(o PlannedOffset) {
+	k.Commits = k.Commits || o.Reason != OffsetKept
+	k.Rewinds = k.Rewinds || o.Rewind.IsKnown()
+	if o.Reason.Moves() {
+		k.OnlyBelowLogStart = o.Reason == BelowLogStart && (k.OnlyBelowLogStart || !k.Moves)
+		k.Moves = true
+	}
+}
+
+// addDeadlines adds when retention may delete the records from a pair's planned offset on, and when that offset may expire.
+func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o PlannedOffset) {
+	if until, known := o.RewindUntil.Get(); known {
+		t.nextLoss, t.lossIfStopped = min(t.nextLoss, until), min(t.lossIfStopped, until)
+	}
+	if f.Committed.IsKnown() && canReset(f) {
+		t.expiry = earlierOrUnknown(t.expiry, expiryOf(f))
+	}
+	next, ifStopped := e.lossTimes(f, o)
+	t.resumeBy = earlierOrUnknown(t.resumeBy, ifStopped)
+	hasUnread := o.Reason.Moves() || StatusOf(f).Expected() && mayHaveLag(f)
+	if hasUnread || f.Inputs.ProduceRate.Or(0) > 0 {
+		t.nextLoss, t.lossIfStopped = min(t.nextLoss, next.Or(model.Forever)), min(t.lossIfStopped, ifStopped.Or(model.Forever))
+	}
+}
+
+// lossTimes returns when retention may delete a record from the offset's target on, at the group's present rate and if it reads
+// no more.
+func (e *evaluation) lossTimes(f *forecast.Forecast, o PlannedOffset) (next, ifStopped model.Maybe[model.Instant]) {
+	outlook, _ := e.report.Outlook(f.Key.PartitionKey)
+	switch {
+	case o.Reason == NoCommitYet && f.Unconsumed.Offsets.Or(0) > 0:
+		at := f.Unconsumed.Deadline
+		if hasUncommittedBacklog(f) {
+			at = earlierOrUnknown(at, LossIfStopped(f, e.now).At)
+		}
+		return at, at
+	case o.Reason == BelowLogStart, f.ExpiredUnread.IsKnown():
+		at := FurtherLoss(f, outlook, e.now).At
+		return at, at
+	case !StatusOf(f).Expected():
+		return never(), never() // Only transaction markers are unread.
+	}
+	ifStopped = cmp.Or(LossIfStopped(f, e.now).At, f.Floor)
+	hasNoConsumer := f.Inputs.GroupState == emptyState && !f.NeverJoined
+	if mayKeepUp := lacksHistory(f) && !hasNoConsumer && !f.DueByAge.IsKnown(); mayKeepUp {
+		return never(), ifStopped
+	}
+	return NextLoss(f, outlook, e.now).At, ifStopped
+}
+
+// expiryOf returns from when a committed offset may expire.
+func expiryOf(f *forecast.Forecast) model.Maybe[model.Instant] {
+	return cmp.Or(f.OffsetExpires, f.OffsetMayExpire)
+}
+
+// earlierOrUnknown returns the earlier of two times. That is unknown if either is.
+func earlierOrUnknown(a, b model.Maybe[model.Instant]) model.Maybe[model.Instant] {
+	return model.MaybeOf(min(a.Or(0), b.Or(0)), a.IsKnown() && b.IsKnown())
+}
+
+// restsOnFailedRead reports whether the last poll could not read a pair's offsets or its topic's config.
+func (e *evaluation) restsOnFailedRead(f *forecast.Forecast) bool {
+	failures := []forecast.Reason{forecast.Stale, forecast.Unreadable, forecast.ConfigUnreadable}
+	isOwnSource := f.Inputs.GroupKind == model.KindExternal
+	isFromEarlierPoll := !isOwnSource && InputsAt(f, e.now) < e.snapshot.Started
+	lacksExpiredOffset := f.Reason == model.Known(forecast.ExpiredPosition) && !f.ExpiredOffset.IsKnown()
+	return slices.Contains(failures, f.Reason.Or(0)) || isFromEarlierPoll || lacksExpiredOffset || e.isStale(f)
+}
+
+// hasRisk reports whether the message of some alert is about that risk.
+func (v *Verdict) hasRisk(risk Risk) bool {
+	return slices.ContainsFunc(v.Alerts, func(a Alert) bool { return a.state.Risk == risk })
+}
+
+// warnsOfUncommitted reports whether NotConsumed warns of the records of a partition on which the group has never committed.
+func (v *Verdict) warnsOfUncommitted(f *forecast.Forecast) bool {
+	return f.Unconsumed.Offsets.IsKnown() && slices.ContainsFunc(v.Alerts, func(a Alert) bool {
+		return a.isAboutUncommitted() && slices.Contains(a.state.Partitions, f.Key.Partition)
+	})
+}
+
+// isAboutUncommitted reports whether an alert is NotConsumed for partitions on which the group has never committed.
+func (a *Alert) isAboutUncommitted() bool {
+	return a.Name == NotConsumed && a.Status == forecast.StatusNeverCommitted.String()
+}
