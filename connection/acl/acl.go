@@ -68,7 +68,15 @@ var (
 	CommitTopics      = ACL{"Read on a topic with restore_offsets", Read, Topic, "ReadData", offsetsStayExpired}
 )
 
+// The ACLs that recover --execute needs, besides TopicConfigs on the topics that it raises.
+var (
+	RaiseTopics   = ACL{"AlterConfigs on a topic to raise", AlterConfigs, Topic, "AlterTopicDynamicConfiguration", "the retention of these topics is not raised"}
+	RecoverGroup  = ACL{"Read on the group to recover", Read, Group, "AlterGroup", noOffsetMoves}
+	RecoverTopics = ACL{"Read on each topic of that group", Read, Topic, "ReadData", noOffsetMoves}
+)
+
 const (
+	noOffsetMoves      = "recover moves no offset"
 	protectStops       = "protect changes nothing"
 	offsetsStayExpired = "expired offsets are not committed again"
 )

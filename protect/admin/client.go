@@ -1,5 +1,5 @@
-// Package admin sends the Kafka requests of the protect command: it implements [protect.Cluster] and [protect.Store].
-// It is the only package that writes to Kafka.
+// Package admin sends the Kafka requests of protect and of recover --execute. It implements [protect.Cluster],
+// [protect.Store] and the Kafka side of package recovery. It is the only package that writes to Kafka.
 package admin
 
 import (
@@ -95,8 +95,9 @@ func (c *Client) connect() (err error) {
 
 // metadata holds the brokers of a Metadata response by ID, and its topics by name.
 type metadata struct {
-	brokers map[int32]kmsg.MetadataResponseBroker
-	topics  map[string]kmsg.MetadataResponseTopic
+	clusterID string
+	brokers   map[int32]kmsg.MetadataResponseBroker
+	topics    map[string]kmsg.MetadataResponseTopic
 }
 
 // metadata requests fresh metadata for the topics: for all topics if the list is nil, and for none if it is empty.
@@ -152,6 +153,9 @@ func metadataRequest(topics []string) *kmsg.MetadataRequest {
 // indexMetadata indexes the brokers of a response by ID, and its topics by name.
 func indexMetadata(response *kmsg.MetadataResponse) metadata {
 	m := metadata{brokers: map[int32]kmsg.MetadataResponseBroker{}, topics: map[string]kmsg.MetadataResponseTopic{}}
+	if response.ClusterID != nil {
+		m.clusterID = *response.ClusterID
+	}
 	for _, broker := range response.Brokers {
 		m.brokers[broker.NodeID] = broker
 	}

@@ -105,7 +105,7 @@ func TestRefusedAlterNamesTheCause(t *testing.T) {
 }
 
 // A request per topic would not fit in the time that a change may take.
-func TestEqualChangesShareARequest(t *testing.T) {
+func TestAllChangesShareARequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k, ctx := newVirtualFake(t, kfake.SeedTopics(1, "a", "b", "c", "d")), within(t, time.Minute)
 		var requests atomic.Int32
@@ -120,8 +120,8 @@ func TestEqualChangesShareARequest(t *testing.T) {
 			changes[topic] = map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: override(value)}
 		}
 		c := k.client(t, "state")
-		if errs := c.Alter(ctx, changes); len(errs) != 1 || !errors.Is(errs["absent"], protect.ErrNoTopic) || requests.Load() != 2 {
-			t.Errorf("%d requests, want 2; %v", requests.Load(), errs)
+		if errs := c.Alter(ctx, changes); len(errs) != 1 || !errors.Is(errs["absent"], protect.ErrNoTopic) || requests.Load() != 1 {
+			t.Errorf("%d requests, want 1; %v", requests.Load(), errs)
 		}
 		for topic, d := range c.Describe(ctx, []string{"a", "b", "c", "d"}) {
 			if got := d.Replicas[0][topicconfig.RetentionMs].Setting; got != override(want[topic]) {

@@ -81,6 +81,17 @@ func (c *Client) Describe(ctx context.Context, topics []string) map[string]prote
 
 // checkTopicID returns nil if the metadata has the ID of the named topic, and otherwise the reason why it does not.
 func (m metadata) checkTopicID(name string) error {
+	if err := m.checkTopic(name); err != nil {
+		return err
+	}
+	if m.topics[name].TopicID == (model.TopicID{}) {
+		return errors.New("the brokers report no topic IDs, which need Kafka 2.8 and an inter.broker.protocol.version of at least 2.8")
+	}
+	return nil
+}
+
+// checkTopic returns nil if the metadata describes the named topic, and otherwise the reason why it does not.
+func (m metadata) checkTopic(name string) error {
 	switch topic, listed := m.topics[name]; {
 	case !listed:
 		return errIncomplete
@@ -88,8 +99,6 @@ func (m metadata) checkTopicID(name string) error {
 		return protect.ErrNoTopic
 	case topic.ErrorCode != 0:
 		return explain(kerr.ErrorForCode(topic.ErrorCode), acl.DescribeTopics, name)
-	case topic.TopicID == model.TopicID{}:
-		return errors.New("the brokers report no topic IDs, which need Kafka 2.8 and an inter.broker.protocol.version of at least 2.8")
 	}
 	return nil
 }
@@ -100,20 +109,29 @@ func (m metadata) checkTopicID(name string) error {
 // broker for a topic's configs.
 func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
 	brokerResource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
-	var keys []string
 	for _, key := range topicconfig.Keys() {
-		keys = append(keys, string(key))
 		for _, d := range brokerDefaults[key] {
 			brokerResource.ConfigNames = append(brokerResource.ConfigNames, d.name)
 		}
 	}
-	request := &kmsg.DescribeConfigsRequest{IncludeSynonyms: true, Resources: []kmsg.DescribeConfigsRequestResource{brokerResource}}
+	return &kmsg.DescribeConfigsRequest{IncludeSynonyms: true, Resources: slices.Insert(limitResources(partitions), 0, brokerResource)}
+}
+
+// topicConfigsRequest returns a DescribeConfigs request for only the retention limits of the topics in partitions. It
+// ignores the broker ID.
+func topicConfigsRequest(_ int32, partitions map[string][]int32) kmsg.Request {
+	return &kmsg.DescribeConfigsRequest{Resources: limitResources(partitions)}
+}
+
+// limitResources names the retention limits of each topic in partitions.
+func limitResources(partitions map[string][]int32) (resources []kmsg.DescribeConfigsRequestResource) {
+	keys := []string{string(topicconfig.RetentionMs), string(topicconfig.RetentionBytes)}
 	for topic := range partitions {
-		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{
+		resources = append(resources, kmsg.DescribeConfigsRequestResource{
 			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: keys,
 		})
 	}
-	return request
+	return resources
 }
 
 // configs holds the configs of one topic or broker by name. A config without a value is left out.

@@ -79,7 +79,7 @@ func TestOnlyOnePackageWritesToKafka(t *testing.T) {
 		}
 	}
 	found := writesOf(t, writer)
-	if !slices.Contains(found, "AlterTopicConfigs") || !slices.Contains(found, "ProduceRequest") {
+	if !slices.Contains(found, "IncrementalAlterConfigsRequest") || !slices.Contains(found, "ProduceRequest") {
 		t.Errorf("the search misses the writes of %s: it finds %v", writer, found)
 	}
 	if slices.Contains(found, "AlterTopicConfigsState") {

@@ -1,0 +1,8 @@
+// Package recovery carries out a group's plan for the recover command. It raises retention limits, and then commits the
+// group's offsets. It has no I/O of its own: [Kafka], [Plans] and [Clock] supply the cluster, the plans and the time.
+//
+// A plan can come from another host, so it is only data. Whatever it says, no limit is lowered or made unlimited, no other
+// group is touched, and a committed offset moves only up to the log start or, in a rewind, back.
+//
+// A run remembers nothing. It compares each step with what Kafka has, so it can be repeated after it was killed.
+package recovery

@@ -1,0 +1,99 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// Kafka reads and changes a cluster. It caches nothing, and each call handles all its topics or partitions at once.
+type Kafka interface {
+	// ClusterID returns "" if the brokers report no ID.
+	ClusterID(ctx context.Context) (string, error)
+	// Limits reads the retention limits. The result has an entry for each topic.
+	Limits(ctx context.Context, topics []string) map[string]TopicLimits
+	// Alter sets retention limits, and returns the errors by topic.
+	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
+	// HasMembers reports false for a group that does not exist.
+	HasMembers(ctx context.Context, group string) (bool, error)
+	// Commits returns all committed offsets of a group.
+	Commits(ctx context.Context, group string) (map[model.PartitionKey]protect.Commit, error)
+	// Logs reads where the logs start and end. The result has an entry for each partition.
+	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]Log
+	// Commit commits offsets for a group without members, and returns the errors by partition.
+	Commit(ctx context.Context, group string, commits map[model.PartitionKey]protect.Commit) map[model.PartitionKey]error
+}
+
+// TopicLimits are a topic's retention limits. Brokers can differ, because of their defaults or because a change has not
+// reached all of them.
+type TopicLimits struct {
+	// OnLeaders has the lowest values of the leaders that answered.
+	OnLeaders topicconfig.Limits
+	// Highest has the highest values of the replicas that answered.
+	Highest topicconfig.Limits
+	// Unanswered is the reason why one of the leaders did not answer.
+	Unanswered error
+	// Err is set if no leader answered. The other fields then mean nothing.
+	Err error
+}
+
+// Log has a partition's log start offset and high watermark, or the reason why they are unknown.
+type Log struct {
+	Start, End model.Offset
+	Err        error
+}
+
+// These errors of a [Kafka] have a meaning for the executor.
+var (
+	// ErrHasMembers says that the coordinator has refused a commit because the group has members.
+	ErrHasMembers = errors.New("the group has members now, so Kafka refused the commit")
+	// ErrDenied matches the errors that name a missing ACL.
+	ErrDenied = errors.New("an ACL is missing")
+	// ErrNotSent says that an offset was not committed because another one could not have been.
+	ErrNotSent = errors.New("it was not sent, because an ACL is missing on another topic")
+)
+
+// Plans is the source of one group's plans.
+type Plans interface {
+	// Latest returns the plan from the latest poll.
+	Latest(ctx context.Context) (Answer, error)
+}
+
+// Answer is a plan with the poll from which it was made. It may come from another host, so none of it is trusted.
+type Answer struct {
+	Plan      verdict.GroupPlan
+	ClusterID string
+	// PollStarted is when that poll began, and Now is when the answer was given. Both are by the exporter's clock.
+	PollStarted, Now model.Instant
+	// Interval is the time between polls.
+	Interval time.Duration
+	Stale    bool
+}
+
+// Clock tells the time and waits.
+type Clock interface {
+	Now() model.Instant
+	// Sleep waits for d. An error ends the run.
+	Sleep(ctx context.Context, d time.Duration) error
+}
+
+// SystemClock is the [Clock] of this host.
+type SystemClock struct{}
+
+// Now returns the present time.
+func (SystemClock) Now() model.Instant { return model.InstantOf(time.Now()) }
+
+// Sleep waits for d, or until ctx ends.
+func (SystemClock) Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
