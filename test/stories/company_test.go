@@ -219,7 +219,7 @@ func (g *watchedGroup) noteWarning(v verdict.Verdict, now model.Millis) {
 		g.sent = alertLabels{}
 		return
 	}
-	labels := alertLabels{v.Alerts[0].Name, v.Severity, v.Alerts[0].Reason}
+	labels := alertLabels{v.Alerts[0].Name, v.Severity, v.Topic, v.Alerts[0].Reason}
 	if labels != g.sent && (now-g.warnsSince).Duration() >= threshold.WarningWait {
 		g.sent = labels
 		g.warnings++

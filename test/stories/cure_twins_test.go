@@ -3,229 +3,226 @@ package stories
 import (
 	"errors"
 	"fmt"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/wording"
 )
 
-// TestCureTwins requires that following any message, or the status page, is never worse than only starting the group. Both
-// twins start it at the same moment.
+// way is how an operator begins.
+type way string
+
+const (
+	byNotification way = "notification"
+	byStatusPage   way = "page"
+	byRecover      way = "recover"
+)
+
+// TestCureTwins compares a group whose operator follows our steps with a twin that is only started, at the moment at which the
+// operator begins. That is up to hours after a notification, and each step takes up to five minutes.
+//
+// The group must read all that the twin reads. If the operator has used the plan, it must also read every other unread record,
+// even one that it had skipped. It reads none twice, except by a rewind. The one exception is what retention deletes
+// before the operator has run the plan's first command: no step can act before it is taken.
 func TestCureTwins(t *testing.T) {
-	judgeSeeds(t, quarterOf(200, 8), func(seed uint64) judgement {
-		script := newCureScript(seed)
-		plain := script.play(nil)
-		for plain.err == nil && len(plain.choices()) == 0 {
-			script = newCureScript(script.random.Uint64())
-			plain = script.play(nil)
+	for _, w := range []way{byNotification, byStatusPage, byRecover} {
+		t.Run(string(w), func(t *testing.T) {
+			judgeSeeds(t, quarterOf(200, 5), func(seed uint64) judgement { return judgeCure(seed, w) })
+		})
+	}
+}
+
+// judgeCure draws stories until one has a notification, and judges its cure.
+func judgeCure(seed uint64, w way) judgement {
+	// Each way has its own stories.
+	script := newCureScript(seed<<8|uint64(w[0]), topicsFor(seed))
+	for {
+		r := newCureRun(script)
+		if _, err := r.story.play(script.text()); err != nil {
+			return judgement{script.kind, script.text(), err}
 		}
-		if plain.err != nil {
-			return judgement{"no operator", plain.story, plain.err}
+		if r.hasAlert {
+			err := r.cure(w)
+			return judgement{script.kind, strings.Join(r.story.out.lines, "\n"), errors.Join(r.story.out.err, err)}
 		}
-		choices := plain.choices()
-		followed := choices[script.random.IntN(len(choices))]
-		obeyed := script.play(followed)
-		story := fmt.Sprintf("%s\n# The operator has followed this, from %s:\n%s", obeyed.story, clock(followed.at), followed.text)
-		return judgement{followed.kind(), story, errors.Join(obeyed.err, obeyed.checkAgainst(plain, followed))}
-	})
-}
-
-// cureScript is a sparse story in which someone starts billing again.
-type cureScript struct {
-	*sparseScript
-
-	// actsAt is when the operator begins. The group starts a few minutes later.
-	actsAt model.Millis
-	// policy is the auto.offset.reset with which it then starts.
-	policy string
-}
-
-func newCureScript(seed uint64) *cureScript {
-	s := &cureScript{sparseScript: newFailureScript(seed)}
-	s.policy = s.oneOf("earliest", "latest")
-	switch s.random.IntN(4) {
-	case 0:
-		s.describe("overrides [{group: billing, auto_offset_reset: %s}]", s.policy)
-	case 1:
-		s.describe("overrides [{group: billing, auto_offset_reset: %s, required: true}]", s.policy)
+		script = newCureScript(script.random.Uint64(), topicsFor(seed))
 	}
-	s.drawRestart()
-	s.actsAt = s.moment(s.failsAt+min(s.retention, s.offsetsRetention)/2, s.end)
-	s.end = s.actsAt + 10*sim.Minute
-	s.commands = slices.DeleteFunc(s.commands, func(c timedCommand) bool { return c.at >= s.actsAt })
-	return s
 }
 
-// instruction is a message or a status page that has a reset, or says to start the group.
-type instruction struct {
-	notification
-
-	isPage   bool
-	deadline model.Instant
-	// unreadFrom has, by partition, the first offset that it calls unread.
-	unreadFrom map[int]model.Offset
+// cureRun is one play of a cureScript.
+type cureRun struct {
+	*cureScript
+	story    *story
+	operator *operator
+	// hasAlert is set if the last poll had an alert about billing.
+	hasAlert   bool
+	partitions []*curedPartition
+	// firstEnds has the log ends at the exporter's first poll.
+	firstEnds map[*sim.Partition]model.Offset
+	// hasUsedPlan is set from the first command of the status page or the first run of recover --execute on.
+	hasUsedPlan bool
+	err         error
 }
 
-var hasResetOrStart = regexp.MustCompile(`--reset-offsets --(from-file|to-offset|shift-by)|(?i)start its consumers|steps are on its status page`)
-
-func (in *instruction) kind() string {
-	source, cure := "a message", "a start"
-	if in.isPage {
-		source = "a status page"
-	}
-	if strings.Contains(in.text, "--execute in place of") {
-		cure = "a reset"
-	}
-	return source + " with " + cure
+// curedPartition is what held on a partition when the operator began.
+type curedPartition struct {
+	*sim.Partition
+	consumer *sim.Consumer
+	// twinFrom is the first offset that the twin reads, and unreadFrom the first that billing has yet to read.
+	twinFrom, unreadFrom model.Offset
+	// keptFrom is the log start, which is noted again at the plan's first command.
+	keptFrom model.Offset
+	reread   model.Offset
 }
 
-// curePlay is one play of a cureScript.
-type curePlay struct {
-	story string
-	err   error
-	// messages has each distinct one before the operator began, as it was first shown. page is the status page at that time.
-	messages []*instruction
-	page     *instruction
-	// These have an offset for each partition: what billing had committed after reading, the log start, and where it resumed.
-	committed, logStart, resumed []model.Offset
-}
-
-// play starts billing, after an operator has followed an instruction if there is one.
-func (c *cureScript) play(followed *instruction) *curePlay {
-	s, p := newStory(), &curePlay{}
-	// The other twins judge the alerts of these stories. That judge takes no change of auto.offset.reset into account.
-	s.exporter.figuresUnchecked, s.out.check.fail = true, func(error) {}
-	var disagreement error
-	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
-		if v := verdictOf(r, "billing"); s.Elapsed() >= c.failsAt && s.Elapsed() < c.actsAt {
-			p.noteInstructions(s, r, &v)
-			if disagreement == nil {
-				disagreement = checkResetsAgree(&v)
-			}
+func newCureRun(script *cureScript) *cureRun {
+	s := newStory()
+	r := &cureRun{cureScript: script, story: s, firstEnds: map[*sim.Partition]model.Offset{}}
+	r.operator = &operator{story: s, curedSpeed: 1e6, rewinds: 1, readsRunbook: true, onStep: func() {}, onPlan: r.notePlan, onStart: r.checkStart}
+	r.operator.prefersPage = r.oneIn(2)
+	r.operator.stepTime = func() model.Millis { return r.moment(10*sim.Second, 5*sim.Minute) }
+	// The other tests judge the alerts. Their judge takes no change of auto.offset.reset into account.
+	s.exporter.alertsUnchecked, s.out.omitsMessages = true, true
+	s.exporter.polled = append(s.exporter.polled, func(result *engine.Result) {
+		r.operator.phone.watch(s, result)
+		r.hasAlert = len(notifiedAlerts(result)) > 0
+		if len(r.firstEnds) == 0 {
+			r.noteFirstEnds()
 		}
 	})
-	s.After(c.actsAt-s.Elapsed(), func() {
-		billing := s.Consumer("billing", "orders")
-		billing.Latest = c.policy == "latest"
-		s.Stop(billing)
-		for i := range billing.Topic.Partitions {
-			p.committed = append(p.committed, billing.CommittedOffset(i)*min(1, billing.RecordsRead(i)))
+	return r
+}
+
+func (r *cureRun) noteFirstEnds() {
+	for _, t := range r.story.Topics {
+		for _, p := range t.Partitions {
+			r.firstEnds[p] = p.Log.End()
 		}
-		if followed != nil {
-			p.follow(s, followed)
+	}
+}
+
+// cure lets the operator work, and judges what billing has read afterwards.
+func (r *cureRun) cure(w way) error {
+	s, o := r.story, r.operator
+	s.Until(s.Elapsed() + 2*sim.Second) // The operator's steps then coincide with no commit and no poll.
+	r.noteBeginning()
+	o.work(func() {
+		o.obeyed = o.phone.last()
+		switch w {
+		case byNotification:
+			o.follow(r.drawNotification())
+		case byStatusPage:
+			o.followPage()
+		case byRecover:
+			o.runRecover(recovery.Options{Group: "billing"}, false)
 		}
-		s.After(3*sim.Minute, func() { p.start(s, billing) })
+		if !o.hasStarted && !o.isHeld { // No text has said anything about a start, so it does what the twin does.
+			o.start()
+		}
+		r.awaitLateSkips()
 	})
-	p.story, p.err = s.play(c.text())
-	p.err = errors.Join(p.err, disagreement)
-	return p
+	s.finishTasks()
+	return errors.Join(r.err, r.checkReads())
 }
 
-func (p *curePlay) noteInstructions(s *story, r *engine.Result, v *verdict.Verdict) {
-	for _, a := range v.Alerts {
-		text := wording.Message(a.Decision, wording.NoLogin)
-		if !slices.ContainsFunc(p.messages, func(old *instruction) bool { return old.text == text }) {
-			p.messages = append(p.messages, &instruction{newNotification(s, text), false, a.Deadline.Or(model.Forever), unreadFrom(r, v, a.Decision)})
+// drawNotification returns the last notification. In a third of the stories, that is the last that reached the operator, who
+// has missed those of up to six hours.
+func (r *cureRun) drawNotification() *notification {
+	followed := r.operator.phone.last()
+	if !r.oneIn(3) {
+		return followed
+	}
+	missedFrom := r.story.Elapsed() - r.duration(10*sim.Minute, 6*sim.Hour)
+	for _, n := range r.operator.phone.notifications {
+		if n.at <= missedFrom {
+			followed = n
 		}
 	}
-	text := wording.Of(v.Decision).OnStatusPage()
-	p.page = &instruction{newNotification(s, text.Advice+text.Steps().MessageSuffix()), true, model.Forever, unreadFrom(r, v, v.Decision)}
+	return followed
 }
 
-// choices returns what the operator may follow. That is nothing once the group counts as retired, and its page has no advice.
-func (p *curePlay) choices() []*instruction {
-	if p.page.text == "" {
-		return nil
-	}
-	all := append(slices.Clone(p.messages), p.page)
-	return slices.DeleteFunc(all, func(in *instruction) bool { return !hasResetOrStart.MatchString(in.text) })
-}
-
-// unreadFrom returns, by partition, the first offset that a decision calls unread. Only NotConsumed is about the records that the
-// group is not expected to read.
-func unreadFrom(r *engine.Result, v *verdict.Verdict, d *verdict.Decision) map[int]model.Offset {
-	from := map[int]model.Offset{}
-	for i := v.From; i < v.To && d != nil; i++ {
-		f := r.Report.Pair(i)
-		unread := max(f.Lag.Or(0), f.ExpiredUnread.Or(0))
-		if d.Alert == verdict.NotConsumed && slices.Contains(d.Evidence.Partitions, f.Key.Partition) {
-			unread = max(unread, f.Unconsumed.Offsets.Or(0))
-		}
-		if unread > 0 {
-			from[int(f.Key.Partition)] = f.Inputs.End.Or(0) - unread
+// awaitLateSkips keeps the operator at the phone for a while if billing has skipped records by itself, as a slow group may do
+// between the poll that a text is from and the step that stops it.
+func (r *cureRun) awaitLateSkips() {
+	o := r.operator
+	o.wait(2 * r.story.Tick)
+	for minutes := 0; minutes < 20 && o.hasSkipped(); minutes++ {
+		o.wait(sim.Minute)
+		if o.phone.last() != o.obeyed {
+			o.obeyed = o.phone.last()
+			o.follow(o.obeyed)
+			o.wait(2 * r.story.Tick)
 		}
 	}
-	return from
 }
 
-// checkResetsAgree requires that the resets of a group lead to the same offset on each partition that they share.
-func checkResetsAgree(v *verdict.Verdict) error {
-	seen := map[model.PartitionKey]model.Offset{}
-	for _, a := range v.Alerts {
-		reset := a.Decision.Plan.Reset
-		for partition, offset := range reset.Offsets {
-			if other, shared := seen[partition]; shared && other != offset && !reset.IsRewind {
-				return fmt.Errorf("one reset leads to offset %d of partition %d, and another to %d", other, partition.Partition, offset)
-			}
-			if !reset.IsRewind {
-				seen[partition] = offset
-			}
+func (r *cureRun) noteBeginning() {
+	for _, c := range r.story.consumersOf("billing") {
+		c.Latest = r.policy == "latest"
+		twin := r.story.StartedTwin(c)
+		for i, p := range c.Topic.Partitions {
+			r.partitions = append(r.partitions, &curedPartition{p, c, twin.FirstRead(i), r.firstUnread(c, i), p.Log.Start(), c.Reread(i)})
+		}
+	}
+}
+
+// firstUnread returns the first offset that a consumer has yet to read, or has skipped. Where it has never committed, no
+// poll can tell that of the records from before the exporter's start, or of a consumer that does not join its group.
+func (r *cureRun) firstUnread(c *sim.Consumer, partition int) model.Offset {
+	p, first := c.Topic.Partitions[partition], c.FirstUnread(partition)
+	switch {
+	case c.HasOffset(partition) || c.HasExpired(partition):
+		return first
+	case c.Assigns:
+		return model.Offset(1 << 62)
+	}
+	return max(first, r.firstEnds[p])
+}
+
+func (r *cureRun) notePlan() {
+	if r.hasUsedPlan {
+		return
+	}
+	r.hasUsedPlan = true
+	for _, p := range r.partitions {
+		p.keptFrom = p.Log.Start()
+	}
+}
+
+// owedFrom returns the offset from which billing must read every record.
+func (r *cureRun) owedFrom(p *curedPartition) model.Offset {
+	if r.hasUsedPlan {
+		return max(p.keptFrom, min(p.twinFrom, p.unreadFrom))
+	}
+	return max(p.keptFrom, p.twinFrom)
+}
+
+// checkStart requires that the start which follows makes billing skip nothing, even if a later rewind would undo that.
+func (r *cureRun) checkStart() {
+	for _, p := range r.partitions {
+		c, i := p.consumer, int(p.Key.Partition)
+		if isReading := c.Running && c.Speed > 0; isReading || r.err != nil {
+			continue
+		}
+		from := max(p.keptFrom, p.Log.Start(), c.Offsets[i], min(p.twinFrom, p.unreadFrom))
+		if skipped := c.NeverRead(i, from, r.story.StartedTwin(c).FirstRead(i)); skipped > 0 {
+			r.err = fmt.Errorf("the start at %s skips %d records of %v", clock(r.story.Elapsed()), skipped, p.Key)
+		}
+	}
+}
+
+func (r *cureRun) checkReads() error {
+	for _, p := range r.partitions {
+		c, i := p.consumer, int(p.Key.Partition)
+		if missed := c.NeverRead(i, r.owedFrom(p), p.Log.End()); missed > 0 {
+			return fmt.Errorf("billing misses %d records of %v from offset %d on; the twin reads from %d", missed, p.Key, r.owedFrom(p), p.twinFrom)
+		}
+		if reread := c.Reread(i) - p.reread; reread > 0 && !r.operator.hasRewound {
+			return fmt.Errorf("billing reads %d records of %v twice", reread, p.Key)
 		}
 	}
 	return nil
-}
-
-// follow takes the steps of an instruction, or those of the status page if it says so.
-func (p *curePlay) follow(s *story, in *instruction) {
-	isLate := strings.Contains(in.text, "If the deadline has passed") && s.Now >= in.deadline
-	if isLate || strings.Contains(in.text, "steps are on its status page") {
-		in = p.page
-	}
-	o := operator{story: s, obeyed: &in.notification, phone: phone{present: &p.page.notification}, rewinds: 1}
-	for _, step := range o.stepsOf(in.text) {
-		if step.Command != mend && o.applies(step) {
-			o.take(step)
-		}
-		if hasFailed := o.phone.last != nil; hasFailed && in != p.page {
-			p.follow(s, p.page)
-			return
-		}
-	}
-}
-
-// start makes billing read all that it can at once, and notes where it has resumed.
-func (p *curePlay) start(s *story, billing *sim.Consumer) {
-	var readBefore []model.Offset
-	for i := range billing.Topic.Partitions {
-		readBefore = append(readBefore, billing.RecordsRead(i))
-	}
-	clear(billing.Paused)
-	s.Read(billing, 1e6)
-	s.After(s.Tick, func() {
-		for i, partition := range billing.Topic.Partitions {
-			p.logStart = append(p.logStart, partition.Log.Start())
-			p.resumed = append(p.resumed, billing.Offsets[i]-(billing.RecordsRead(i)-readBefore[i]))
-		}
-	})
-}
-
-func (p *curePlay) checkAgainst(plain *curePlay, followed *instruction) (err error) {
-	for i, resumed := range p.resumed {
-		unread, isNamed := followed.unreadFrom[i]
-		switch {
-		case resumed > max(plain.resumed[i], p.committed[i]):
-			err = errors.Join(err, fmt.Errorf("partition %d resumes at %d, but after a plain start at %d", i, resumed, plain.resumed[i]))
-		case isNamed && resumed > max(unread, p.logStart[i]):
-			err = errors.Join(err, fmt.Errorf("partition %d resumes at %d, but was called unread from %d", i, resumed, unread))
-		case resumed < p.committed[i]:
-			err = errors.Join(err, fmt.Errorf("partition %d resumes at %d, but was read and committed up to %d", i, resumed, p.committed[i]))
-		}
-	}
-	return err
 }

@@ -41,6 +41,8 @@ type exporter struct {
 
 	// figuresUnchecked is set if the figures in messages are not compared with the truth. The floors always are.
 	figuresUnchecked bool
+	// alertsUnchecked is set if a story has its own judge of the alerts. Of the truth check, only that of the floors remains.
+	alertsUnchecked bool
 
 	// large, readsFiles and lossRecords are passed on to sim.Collector.
 	large       bool
@@ -136,11 +138,12 @@ func (e *exporter) poll() {
 	result := e.engine.Step(context.Background(), in)
 	e.out.addResult(result)
 	mayKeepOldMessage := e.gaps != (sim.Gaps{})
-	if !mayKeepOldMessage {
+	checksAlerts := !mayKeepOldMessage && !e.alertsUnchecked
+	if checksAlerts {
 		e.out.check.checkEnds(result)
 		e.out.check.checkPages(result)
 	}
-	if !mayKeepOldMessage && !e.figuresUnchecked {
+	if checksAlerts && !e.figuresUnchecked {
 		e.out.check.checkPoll(result)
 	}
 	for _, notify := range e.polled {

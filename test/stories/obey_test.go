@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
 )
@@ -40,7 +42,7 @@ func TestOperatorWhoObeys(t *testing.T) {
 			return judgement{promise: "not obeyed in full"}
 		case run.kind == downBriefly:
 			return judgement{promise: downBriefly}
-		case len(run.operator.done) == 0:
+		case run.operator.steps == 0:
 			return judgement{}
 		}
 		return judgement{run.kind, story, run.checkNothingMoreLost()}
@@ -59,12 +61,15 @@ type obeyedRun struct {
 
 	// goneAtFirstStep counts the records that Kafka had deleted unread when the operator took the first step.
 	goneAtFirstStep model.Offset
+	// goneOnOthers has the same count for billing's further topics, at the first command of the plan if there was one.
+	goneOnOthers map[*sim.Consumer]model.Offset
+	hasUsedPlan  bool
 	// repeatedBefore is the result of repeated at the first step.
 	repeatedBefore model.Offset
 	// invalid is the result of invalidOffsets at the last tick, and changedAt is when that last grew.
 	invalid   int
 	changedAt model.Millis
-	// mayRepeat is set after a rewind, and after a start that the promise excepts.
+	// mayRepeat is set after a start that the promise excepts.
 	mayRepeat bool
 	err       error
 }
@@ -88,6 +93,8 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 	if seed%3 == 0 {
 		r.drawSmallCap()
 	}
+	r.operator.prefersPage = r.oneIn(2) || r.operator.rewinds < 1
+	r.operator.stepTime = func() model.Millis { return r.moment(10*sim.Second, 5*sim.Minute) }
 	return r, nil
 }
 
@@ -138,7 +145,21 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 		return r, nil
 	}
 	r.end = max(lostAt, r.operator.awayUntil) + 14*sim.Hour
+	if isShort := r.end < 5*sim.Day; isShort && seed%2 == 1 && failing.failure != slowsDown {
+		r.drawFurtherTopics(failing)
+	}
 	return r, nil
+}
+
+// drawFurtherTopics makes billing read a few more topics, whose retentions are up to twice as long. TestCureTwins has the groups
+// on many topics, because its stories are shorter.
+func (r *obeyedRun) drawFurtherTopics(failing *restartScript) {
+	group := r.cluster[slices.IndexFunc(r.cluster, func(line string) bool { return strings.HasPrefix(line, "group billing") })]
+	for i := range 1 + r.random.IntN(3) {
+		name, retention := fmt.Sprint("orders", i+2), r.moment(failing.retention, 2*failing.retention)
+		r.describe("topic %s retention.ms=%s segment.ms=%s", name, clock(retention), clock(r.duration(retention/30, retention/2)))
+		r.describe("%s", strings.Replace(group, "orders", name, 1))
+	}
 }
 
 // drawUnattended lets nobody answer the first pages. The consumer is started without a reset, either after its offsets and
@@ -205,20 +226,42 @@ func (r *obeyedRun) play() (string, error) {
 		}
 		r.invalid = invalid
 	})
-	r.operator.onStep = r.beforeStep
-	s.exporter.polled = append(s.exporter.polled, r.operator.watch)
-	return s.play(r.text())
+	r.operator.onStep, r.operator.onPlan, r.operator.onStart = r.noteFirstStep, r.notePlan, r.checkStart
+	s.exporter.polled = append(s.exporter.polled, func(result *engine.Result) {
+		r.operator.phone.watch(s, result)
+		r.operator.watch()
+	})
+	story, err := s.play(r.text())
+	r.operator.awayUntil = model.Millis(math.MaxInt64)
+	s.finishTasks()
+	return story, err
 }
 
-// beforeStep notes what the promise allows from a step on, and checks that the consumer is not started without a valid offset.
-func (r *obeyedRun) beforeStep(command string) {
-	s := r.operator.story
-	if len(r.operator.done) == 0 {
+func (r *obeyedRun) noteFirstStep() {
+	if r.operator.steps == 0 {
 		r.goneAtFirstStep, r.repeatedBefore = recordsGone(r.billing), r.repeated()
+		r.noteGoneOnOthers()
 	}
-	isRewind := len(r.billing.Skipped) > 0 && len(r.operator.offsetsIn(command)) > 0
-	r.mayRepeat = r.mayRepeat || isRewind
-	if command != mend || r.invalid == 0 || r.billing.Checkpoints || r.billing.Running && r.billing.Speed > 0 {
+}
+
+func (r *obeyedRun) notePlan() {
+	if !r.hasUsedPlan {
+		r.hasUsedPlan = true
+		r.noteGoneOnOthers()
+	}
+}
+
+func (r *obeyedRun) noteGoneOnOthers() {
+	r.goneOnOthers = map[*sim.Consumer]model.Offset{}
+	for _, c := range r.operator.billing()[1:] {
+		r.goneOnOthers[c] = recordsGone(c)
+	}
+}
+
+// checkStart requires that the consumer is not started without a valid offset.
+func (r *obeyedRun) checkStart() {
+	s := r.operator.story
+	if r.invalidOffsets() == 0 || r.billing.Checkpoints || r.billing.Running && r.billing.Speed > 0 {
 		return
 	}
 	if s.Elapsed()-r.changedAt <= 5*sim.Minute {
@@ -261,10 +304,15 @@ func (r *obeyedRun) checkNothingMoreLost() error {
 	if missed := r.billing.Missed + deletedAhead; missed > r.goneAtFirstStep {
 		return fmt.Errorf("billing misses %d records, of which only %d were deleted before the first step", missed, r.goneAtFirstStep)
 	}
-	if repeated := r.repeated() - r.repeatedBefore; repeated > 0 && !r.mayRepeat {
+	for c, gone := range r.goneOnOthers {
+		if _, deletedAhead := c.Unread(); c.Missed+deletedAhead > gone {
+			return fmt.Errorf("billing misses %d records of %s, of which only %d were deleted before the plan", c.Missed+deletedAhead, c.Topic.Name, gone)
+		}
+	}
+	if repeated := r.repeated() - r.repeatedBefore; repeated > 0 && !r.mayRepeat && !r.operator.hasRewound {
 		return fmt.Errorf("billing reads %d records twice", repeated)
 	}
-	if !r.billing.Running && !r.operator.busy && r.kind != "surge" {
+	if !r.billing.Running && r.kind != "surge" {
 		return errors.New("no page has said to start billing")
 	}
 	return nil

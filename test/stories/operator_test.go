@@ -2,227 +2,269 @@ package stories
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/test/helpers/sim"
-	"kafka-retention-exporter/verdict/topicconfig"
-	"kafka-retention-exporter/verdict/wording"
+	"kafka-retention-exporter/verdict"
 )
 
-// operator does what the last notification about the group billing says, and nothing else. It heeds only the conditions
-// that the text states, and can tell from the consumer's logs whether they hold.
+// operator does what a notification, the status page or recover says about the group billing, and nothing else. It heeds only
+// the conditions that the text states, and can tell from the consumers' logs whether they hold.
 type operator struct {
 	story *story
 	phone phone
-	// awayUntil is the time before which it takes no step.
-	awayUntil model.Millis
-	// delay is how long it takes to begin, and to go on after a raise.
-	delay model.Millis
+	// awayUntil is the time before which it does not look at the phone, and delay is how long it then takes to begin.
+	awayUntil, delay model.Millis
+	// stepTime draws the time that it needs before a step takes effect.
+	stepTime func() model.Millis
 	// curedSpeed is how many records the consumer reads each second once its fault is mended.
 	curedSpeed float64
-	// rewinds is the share of the way to the offsets in the message by which it rewinds the group. With 0, it leaves that step out.
+	// rewinds is the share of the way to the offsets of a rewind by which it moves the group. With 0, it leaves that step out.
 	rewinds float64
-	// readsRunbook is set if it follows the runbook's steps for a job with a checkpoint when a message says so.
+	// readsRunbook is set if it follows the runbook's steps for a job with a checkpoint when a text says so.
 	readsRunbook bool
+	// prefersPage is set if it opens the status page where a message offers both that and recover.
+	prefersPage bool
+	// These are called before each step, before each command of a plan, and before it starts or mends the consumers.
+	onStep, onPlan, onStart func()
 
-	// obeyed is the notification from which todo has the remaining steps. done has the commands that it has run.
+	// obeyed is the last notification that it has read.
 	obeyed *notification
-	todo   []wording.Step
-	done   []string
+	steps  int
 	busy   bool
-	// onStep is called before each step.
-	onStep func(command string)
+	// isHeld is set while the last word was not to start the consumers.
+	isHeld                 bool
+	hasStarted, hasRewound bool
+	// wait lets time pass, and folder has the files of its commands. Both are valid while it is busy.
+	wait   func(model.Millis)
+	folder string
 }
 
-// mend is the step that starts, repairs or speeds up the consumer.
-const mend = "mend the consumer"
+// patience is how often the operator loads the page or runs recover before giving up.
+const patience = 8
 
 var (
-	asksToMend     = regexp.MustCompile(`(?i)start its consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
-	noteAndCommand = regexp.MustCompile(`(?m)^(.*)\s((?:kafka-[\w-]+\.sh --|printf ).*)$`)
-	addedConfig    = regexp.MustCompile(`(retention\.\w+)=(-?\d+)`)
-	resetTarget    = regexp.MustCompile(`--topic orders(?::([\d,]+))? --reset-offsets --(to-earliest|shift-by 0|to-offset (\d+))`)
-	resetRow       = regexp.MustCompile(`(?:orders,| )(\d+),(\d+)`)
-	unlessRead     = regexp.MustCompile(`Unless it has read ((any of )?these partitions|there) since`)
-	unlessEarliest = regexp.MustCompile(`(is|uses) earliest`)
-	ifShiftFails   = regexp.MustCompile(`If (that|it) fails, (use the steps on|see) its status page|If that fails, reload`)
+	asksToMend = regexp.MustCompile(`(?i)start (its|the) consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
+	asksToStop = regexp.MustCompile(`(?i)\bstop (its|the) (consumers|group)`)
+	stepNumber = regexp.MustCompile(`\n\d+\. `)
+	firstTool  = regexp.MustCompile(`kafka-[\w-]+\.sh --|kafka-retention-exporter recover `)
+	sendsOn    = regexp.MustCompile(`(steps are|command is) on its status page|If its status page says|so see its status page`)
 )
 
 // watch takes in a poll, and begins to work if there is a new notification. Only a page makes it look at the phone.
-func (o *operator) watch(result *engine.Result) {
-	o.phone.watch(o.story, result)
-	hasNews := o.phone.hasPaged && o.phone.last != o.obeyed
-	if hasNews && !o.busy && o.story.Elapsed() >= o.awayUntil {
-		o.busy = true
-		o.story.After(o.delay, o.work)
-	}
-}
-
-// work takes the next step of the last notification.
-func (o *operator) work() {
-	if o.phone.last != o.obeyed {
-		o.obeyed = o.phone.last
-		o.todo = o.stepsOf(o.obeyed.text)
-	}
-	if len(o.todo) == 0 {
-		o.busy = false
+func (o *operator) watch() {
+	hasNews := o.phone.hasPaged && o.phone.last() != o.obeyed
+	if !hasNews || o.busy || o.story.Elapsed() < o.awayUntil {
 		return
 	}
-	step := o.todo[0]
-	o.todo = o.todo[1:]
-	if o.applies(step) {
-		o.onStep(step.Command)
-		o.take(step)
-	}
-	pause := sim.Minute
-	if addedConfig.MatchString(step.Command) {
-		pause = o.delay
-	}
-	o.story.After(pause, o.work)
+	o.work(func() {
+		o.wait(o.delay + sim.Second) // Its steps then coincide with no poll.
+		o.obeyed = o.phone.last()
+		o.follow(o.obeyed)
+	})
 }
 
-// stepsOf returns the steps of a message. Writing the offsets to a file and reading that are one step.
-func (o *operator) stepsOf(message string) (steps []wording.Step) {
-	if strings.Contains(message, "If it has read its backlog") && len(o.billing().Skipped) == 0 {
-		return nil
+// work begins a task of the operator.
+func (o *operator) work(task func()) {
+	o.busy = true
+	o.story.begin(func(wait func(model.Millis)) {
+		folder, err := os.MkdirTemp("", "operator")
+		o.story.out.fail(err)
+		defer os.RemoveAll(folder)
+		o.wait, o.folder = wait, folder
+		task()
+		o.busy = false
+	})
+}
+
+func (o *operator) billing() []*sim.Consumer { return o.story.consumersOf("billing") }
+
+func (o *operator) hasSkipped() bool {
+	return slices.ContainsFunc(o.billing(), func(c *sim.Consumer) bool { return len(c.Skipped) > 0 })
+}
+
+// isStuck reports whether a consumer has yet to move past records that Kafka has deleted.
+func (o *operator) isStuck() bool {
+	return slices.ContainsFunc(o.billing(), (*sim.Consumer).IsOutOfRange)
+}
+
+// autoOffsetReset returns what the consumers' config says.
+func (o *operator) autoOffsetReset() string {
+	if c := o.billing()[0]; c.Latest || c.Fails || c.ByDuration > 0 {
+		return verdict.Latest
 	}
-	for _, match := range noteAndCommand.FindAllStringSubmatch(message, -1) {
-		note, command := match[1], match[2]
+	return verdict.Earliest
+}
+
+// logStep notes a step that takes effect now.
+func (o *operator) logStep(text string) {
+	o.onStep()
+	o.steps++
+	o.story.out.addf("the operator: %.300s", shorten.Replace(text))
+	o.story.out.check.forgetForecasts()
+}
+
+// follow takes the steps of a notification.
+func (o *operator) follow(n *notification) {
+	o.story.out.addf("the operator reads the notification of %s about %s: %s", clock(n.at), n.topic, shorten.Replace(n.text))
+	if strings.Contains(n.text, "If it has read its backlog") && (!o.hasSkipped() || o.rewinds == 0) {
+		return
+	}
+	o.hasStarted = false
+	o.isHeld = strings.Contains(strings.ToLower(n.text), "do not start")
+	for _, step := range stepNumber.Split(n.text, -1) {
+		note, command := step, ""
+		if at := firstTool.FindStringIndex(step); at != nil {
+			note, command = step[:at[0]], step[at[0]:]
+		}
 		switch {
-		case strings.HasSuffix(command, ">>reset.csv"):
-			if !o.isRuledOutByPolicy(note) {
-				steps[len(steps)-1].Command += " && " + command
-			}
-		case strings.Contains(command, "--from-file"):
-			steps[len(steps)-1].Note = note
-		default:
-			steps = append(steps, wording.Step{Command: command, Note: note})
+		case strings.HasPrefix(command, "kafka-retention-exporter"):
+			o.followPlan(note, command)
+		case command != "":
+			o.wait(o.stepTime())
+			o.run(note, command)
+		case sendsOn.MatchString(note):
+			o.followPage()
+		case asksToMend.MatchString(note) && !o.hasStarted:
+			o.mend(note, n.deadline)
 		}
 	}
-	if asksToMend.MatchString(message) {
-		steps = append(steps, wording.Step{Command: mend})
-	}
-	return steps
 }
 
-func (o *operator) billing() *sim.Consumer { return o.story.Consumer("billing", "orders") }
+// mend takes the step of a message that removes the cause.
+func (o *operator) mend(note string, deadline model.Instant) {
+	o.wait(o.stepTime())
+	if isLate := strings.Contains(note, "If the deadline has passed") && o.story.Now >= deadline; isLate {
+		o.followPage()
+	} else if !o.isHeld {
+		o.start()
+	}
+}
 
-// applies reports whether a step is still to be taken.
-func (o *operator) applies(step wording.Step) bool {
-	if slices.Contains(o.done, step.Command) && !strings.Contains(step.Command, "--shift-by") {
-		return false
+// start starts, repairs or speeds up the consumers.
+func (o *operator) start() {
+	o.logStep("starts or mends the consumers")
+	o.onStart()
+	o.hasStarted, o.isHeld = true, false
+	for _, c := range o.billing() {
+		clear(c.Paused)
+		o.story.batches[c]++
+		o.story.Read(c, o.curedSpeed)
 	}
-	if isRewind(step) && o.rewinds == 0 || o.isAlreadyHigher(step) || o.isRuledOutByPolicy(step.Note) {
-		return false
+}
+
+func (o *operator) stop() {
+	for _, c := range o.billing() {
+		o.story.batches[c]++
+		o.story.Stop(c)
 	}
-	if !unlessRead.MatchString(step.Note) {
-		return true
+}
+
+// followPlan takes the step of a message that offers the status page and recover.
+func (o *operator) followPlan(note, command string) {
+	if o.prefersPage {
+		o.followPage()
+		return
 	}
-	for partition := range o.offsetsIn(step.Command) {
-		if o.billing().RecordsRead(partition) > o.obeyed.recordsRead[partition] {
-			return false
+	calls, err := paste(command, o.folder)
+	if err != nil {
+		o.story.out.fail(err)
+		return
+	}
+	options, err := recoverOptions(calls[0][2:])
+	o.story.out.fail(err)
+	o.wait(o.stepTime()) // It reads the dry run first.
+	o.runRecover(options, strings.Contains(note, "If it is still stuck"))
+}
+
+// runRecover runs recover --execute until that has nothing more to ask, and then starts the consumers if it says so.
+func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
+	o.isHeld = true
+	stops := false
+	for range patience {
+		o.wait(o.stepTime())
+		if stops || stopsIfStuck && o.isStuck() {
+			o.stop()
 		}
-	}
-	return true
-}
-
-func isRewind(step wording.Step) bool { return strings.Contains(step.Note, "rewind it") }
-
-// isRuledOutByPolicy reports whether a note says to skip its step with the auto.offset.reset that billing has.
-func (o *operator) isRuledOutByPolicy(note string) bool {
-	c := o.billing()
-	return unlessEarliest.MatchString(note) && !c.Latest && !c.Fails && c.ByDuration == 0
-}
-
-// isAlreadyHigher reports whether a step would lower a limit, and its message warns of that.
-func (o *operator) isAlreadyHigher(step wording.Step) bool {
-	lowers := func(entry []string) bool {
-		return float64(o.billing().Topic.Config().Overrides[topicconfig.Key(entry[1])]) > number(entry[2])
-	}
-	warns := strings.Contains(step.Note, "already higher") || strings.Contains(step.Note, "if it is lower")
-	return warns && slices.ContainsFunc(addedConfig.FindAllStringSubmatch(step.Command, -1), lowers)
-}
-
-// take carries out one step, as Kafka's tools would.
-func (o *operator) take(step wording.Step) {
-	s, c := o.story, o.billing()
-	s.out.addf("the operator: %s", shorten.Replace(step.Command))
-	s.out.check.forgetForecasts()
-	o.done = append(o.done, step.Command)
-	switch offsets := o.offsetsIn(step.Command); {
-	case step.Command == mend:
-		s.batches[c]++
-		s.Read(c, o.curedSpeed)
-	case strings.Contains(step.Command, "--add-config"):
-		for _, entry := range addedConfig.FindAllStringSubmatch(step.Command, -1) {
-			value, _ := strconv.ParseInt(entry[2], 10, 64)
-			s.Set(c.Topic, topicconfig.Key(entry[1]), sim.Override(value))
+		o.logStep(fmt.Sprintf("recover %+v", options))
+		o.onPlan()
+		result := o.story.recover(options, o.wait)
+		o.hasRewound = o.hasRewound || options.Rewind
+		if result.Answer.Plan.NeverJoined && len(result.Offsets) > 0 {
+			o.followRunbook(options.Rewind)
 		}
-	case len(offsets) > 0:
-		o.reset(step, offsets)
-	case !strings.Contains(step.Command, "-offsets"): // Saving the offsets changes nothing.
-		s.out.fail(fmt.Errorf("the operator does not understand %q", step.Command))
-	}
-}
 
-// reset moves the group to some offsets. The tool refuses to shift an offset that does not exist.
-func (o *operator) reset(step wording.Step, offsets map[int]model.Offset) {
-	s, c := o.story, o.billing()
-	for partition := range offsets {
-		if strings.Contains(step.Command, "--shift-by") && !c.HasOffset(partition) {
-			s.out.addf("the step fails")
-			if ifShiftFails.MatchString(step.Note) {
-				o.phone.last = o.phone.present
-			}
+		asked, before := "", options
+		for _, step := range result.Remaining {
+			asked += step.Text + " "
+		}
+		stops = asksToStop.MatchString(asked)
+		options.Rewind = options.Rewind || strings.Contains(asked, "--rewind") && o.hasSkipped() && o.rewinds > 0
+		if strings.Contains(asked, "--auto-offset-reset") {
+			options.AutoOffsetReset = o.autoOffsetReset()
+		}
+		if options != before || strings.Contains(asked, "Run this command again") || !result.Start.Safe {
+			continue
+		}
+		if now := o.story.Now; o.startBy(max(now, result.Start.Until.Or(now))) {
 			return
 		}
 	}
-	wasRunning := c.Running
-	for partition, p := range c.Topic.Partitions {
-		to, listed := offsets[partition]
-		if !listed {
+	o.story.out.fail(fmt.Errorf("after %d runs, recover has not said to start billing", patience))
+}
+
+// startBy starts the consumers, unless a deadline passes during that step. An operator who has little time left hurries.
+func (o *operator) startBy(deadline model.Instant) bool {
+	o.wait(min(o.stepTime(), max(0, deadline.Sub(o.story.Now)/2/sim.Second*sim.Second)))
+	if o.story.Now > deadline {
+		return false
+	}
+	o.start()
+	return true
+}
+
+// followRunbook prepares the start of a job with a checkpoint.
+func (o *operator) followRunbook(isRewind bool) {
+	for _, c := range o.billing() {
+		if !c.Checkpoints || !o.readsRunbook {
 			continue
 		}
-		to = max(to, p.Log.Start())
-		if isRewind(step) {
-			to += model.Offset((1 - o.rewinds) * float64(max(0, c.CommittedOffset(partition)-to)))
-		}
-		s.Reset(c, partition, to)
-	}
-	if c.Checkpoints && o.readsRunbook && strings.Contains(o.obeyed.text, wording.CheckpointNote) {
 		c.Latest, c.Fails = false, false
-		if isRewind(step) {
-			s.DropCheckpoint(c)
+		if isRewind {
+			o.story.DropCheckpoint(c)
 		}
-	}
-	if wasRunning {
-		s.After(s.Poll, func() { s.Read(c, c.Speed) })
 	}
 }
 
-// offsetsIn returns, by partition, the offsets to which a command resets the group. The log start is 0.
-func (o *operator) offsetsIn(command string) map[int]model.Offset {
-	offsets := map[int]model.Offset{}
-	for _, row := range resetRow.FindAllStringSubmatch(command, -1) {
-		offsets[int(number(row[1]))] = model.Offset(number(row[2]))
+// run pastes the commands of a step, with --execute if its note says so. It returns the refusal of a tool.
+func (o *operator) run(note, commands string) (refusal error) {
+	s := o.story
+	if strings.Contains(note, "Use --execute in place of --dry-run") {
+		commands = strings.ReplaceAll(commands, "--dry-run", "--execute")
 	}
-	target := resetTarget.FindStringSubmatch(command)
-	if target == nil {
-		return offsets
-	}
-	for partition := range o.billing().Topic.Partitions {
-		isNamed := target[1] == "" || slices.Contains(strings.Split(target[1], ","), strconv.Itoa(partition))
+	o.logStep(commands)
+	calls, err := paste(commands, o.folder)
+	s.out.fail(err)
+	for _, c := range calls {
 		switch {
-		case isNamed && target[2] == "shift-by 0":
-			offsets[partition] = o.billing().CommittedOffset(partition)
-		case isNamed:
-			offsets[partition] = model.Offset(number(target[3]))
+		case c.has("--add-config"):
+			if !s.lowersLimit(c) || !strings.Contains(note, "already higher") {
+				s.alterConfigs(c)
+			}
+		case c.has("--to-current"): // This only lists the offsets.
+		case c.has("--reset-offsets"):
+			if err := s.resetOffsets(c); err != nil {
+				s.out.addf("the tool refuses: %v", err)
+				refusal = err
+			}
+		default:
+			s.out.fail(fmt.Errorf("the operator does not understand %q", c))
 		}
 	}
-	return offsets
+	return refusal
 }

@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/engine"
@@ -12,59 +13,96 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// phone has what Alertmanager has sent about the group billing: a message when an alert with new labels begins, and a
-// repeat of a page each hour. A change of the text alone is not sent.
+// phone has what Alertmanager has sent about the group billing: a notification when an alert with new labels begins, and a
+// repeat of a page each hour. A change of the text alone is not sent. A page inhibits the group's warnings.
 type phone struct {
-	// last is the last notification that had a text. present is what the group's page has shown last.
-	last, present *notification
+	notifications []*notification
 	hasPaged      bool
 	// seenAt has, by its labels, when each alert was last reported.
 	seenAt map[alertLabels]model.Millis
 }
 
 type alertLabels struct {
-	name     verdict.AlertName
-	severity verdict.Severity
-	reason   string
+	name          verdict.AlertName
+	severity      verdict.Severity
+	topic, reason string
 }
 
+// notification has the message of the most urgent alert, which alone is shown in full.
 type notification struct {
-	at   model.Millis
-	text string
-	// recordsRead has, by partition, how many records the group had read by then.
-	recordsRead []model.Offset
+	at       model.Millis
+	topic    string
+	text     string
+	deadline model.Instant
 }
 
-func newNotification(s *story, text string) notification {
-	n := notification{at: s.Elapsed(), text: text}
-	billing := s.Consumer("billing", "orders")
-	for partition := range billing.Topic.Partitions {
-		n.recordsRead = append(n.recordsRead, billing.RecordsRead(partition))
+// last returns the latest notification, or nil.
+func (p *phone) last() *notification {
+	if len(p.notifications) == 0 {
+		return nil
 	}
-	return n
+	return p.notifications[len(p.notifications)-1]
+}
+
+// topicAlert is an alert with its topic.
+type topicAlert struct {
+	*verdict.Alert
+	topic string
 }
 
 func (p *phone) watch(s *story, result *engine.Result) {
-	i := slices.IndexFunc(result.Verdicts, func(v verdict.Verdict) bool { return v.Group == "billing" })
-	if i < 0 || len(result.Verdicts[i].Alerts) == 0 {
+	alerts := notifiedAlerts(result)
+	if len(alerts) == 0 {
 		return
 	}
-	a := result.Verdicts[i].Alerts[0]
-	p.present = new(newNotification(s, wording.Message(a.Decision, wording.NoLogin)))
-	if a.Severity == alertconfig.Info || a.Name == verdict.ForecastMissing {
-		return
-	}
-	isPage := a.Severity == alertconfig.Critical
-	p.hasPaged = p.hasPaged || isPage
 	if p.seenAt == nil {
 		p.seenAt = map[alertLabels]model.Millis{}
 	}
-	labels := alertLabels{a.Name, a.Severity, a.Reason}
-	seenAt, seen := p.seenAt[labels]
-	isFiring := seen && (s.Elapsed()-seenAt).Duration() <= threshold.Hold
-	if !isFiring || isPage && s.Elapsed()-p.last.at >= sim.Hour {
-		p.last = p.present
-		s.out.addf("the phone rings")
+	hasNewAlert := false
+	for _, a := range alerts {
+		labels := alertLabels{a.Name, a.Severity, a.topic, a.Reason}
+		seenAt, seen := p.seenAt[labels]
+		hasNewAlert = hasNewAlert || !seen || (s.Elapsed()-seenAt).Duration() > threshold.Hold
+		p.seenAt[labels] = s.Elapsed()
 	}
-	p.seenAt[labels] = s.Elapsed()
+	first := slices.MinFunc(alerts, byUrgency)
+	isPage := first.Severity == alertconfig.Critical
+	p.hasPaged = p.hasPaged || isPage
+	if hasNewAlert || isPage && s.Elapsed()-p.last().at >= sim.Hour {
+		text := wording.Message(first.Decision, wording.NoLogin)
+		p.notifications = append(p.notifications, &notification{s.Elapsed(), first.topic, text, first.Deadline.Or(model.Forever)})
+		s.out.addf("the phone rings: %s %s on %s", first.Name, first.Reason, first.topic)
+	}
+}
+
+// notifiedAlerts returns the pages about billing, or else its warnings.
+func notifiedAlerts(result *engine.Result) []topicAlert {
+	var pages, warnings []topicAlert
+	for i := range result.Verdicts {
+		v := &result.Verdicts[i]
+		for j := range v.Alerts {
+			switch a := (topicAlert{&v.Alerts[j], v.Topic}); {
+			case v.Group != "billing", a.Name == verdict.ForecastMissing:
+			case a.Severity == alertconfig.Critical:
+				pages = append(pages, a)
+			case a.Severity == alertconfig.Warning:
+				warnings = append(warnings, a)
+			}
+		}
+	}
+	if len(pages) > 0 {
+		return pages
+	}
+	return warnings
+}
+
+// byUrgency puts a skip that can be undone first, and then the earliest deadline.
+func byUrgency(a, b topicAlert) int {
+	rank := func(a topicAlert) int {
+		if a.Reason == "skipped" {
+			return 0
+		}
+		return 1
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Deadline.Or(model.Forever), b.Deadline.Or(model.Forever)))
 }

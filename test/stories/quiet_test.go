@@ -3,9 +3,7 @@ package stories
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
 
@@ -15,7 +13,6 @@ import (
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // TestQuietTopics holds random stories on quiet topics to these promises:
@@ -214,30 +211,12 @@ func (r *quietRun) hasLost() bool {
 	return false
 }
 
-var (
-	rewindOfOne     = regexp.MustCompile(`--topic orders:(\d) --reset-offsets --to-offset (\d+)`)
-	rewindOfSeveral = regexp.MustCompile(`orders,(\d),(\d+)`)
-)
-
-// rewindsIn returns, by partition, the lowest offset to which an alert about a skip would reset its group.
-func rewindsIn(v verdict.Verdict) map[int]model.Offset {
-	rewinds := map[int]model.Offset{}
-	for _, a := range v.Alerts {
-		if a.Reason != "skipped" {
-			continue
-		}
-		matches := append(rewindOfOne.FindAllStringSubmatch(wording.Of(a.Decision).Command, -1), rewindOfSeveral.FindAllStringSubmatch(wording.Of(a.Decision).Command, -1)...)
-		for _, match := range matches {
-			partition, _ := strconv.Atoi(match[1])
-			rewinds[partition] = model.Offset(number(match[2]))
-		}
-	}
-	return rewinds
-}
-
 // judgeReturn checks billing's verdict after it has come back.
 func (r *quietRun) judgeReturn(v verdict.Verdict) {
-	rewinds := rewindsIn(v)
+	var rewinds map[int]model.Offset
+	if slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return a.Reason == "skipped" }) {
+		rewinds = r.story.exporter.rewindsOf(r.billing)
+	}
 	// Kafka cannot show whether a consumer that never joins has followed a reset.
 	resetIsProven := r.resetsFirst && !r.billing.Assigns
 	if resetIsProven && len(r.billing.Skipped) == 0 && len(rewinds) > 0 {
@@ -255,7 +234,7 @@ func (r *quietRun) judgeReturn(v verdict.Verdict) {
 		}
 		r.rewindsOwed[i] = skip
 		if to, offered := rewinds[i]; !offered || p.Records(from, to) > 0 {
-			r.failf("no alert has the rewind to offset %d of partition %d, which billing has skipped", from, i)
+			r.failf("no alert leads to the rewind to offset %d of partition %d, which billing has skipped", from, i)
 		}
 	}
 }

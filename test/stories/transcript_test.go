@@ -21,6 +21,8 @@ type transcript struct {
 	cluster *sim.Cluster
 	lines   []string
 	err     error // the first
+	// omitsMessages is set if it has no lines for what the exporter says, which is much for a group on many topics.
+	omitsMessages bool
 
 	said   map[string]statement // by subject
 	truth  map[*sim.Consumer]truth
@@ -71,6 +73,10 @@ const nextLine = "\n>     "
 
 // addResult adds what has changed since the last result.
 func (t *transcript) addResult(r *engine.Result) {
+	t.noteFloors(r)
+	if t.omitsMessages {
+		return
+	}
 	said := map[string]statement{}
 	say := func(subject string, s statement, timeLeft func() string) {
 		last := t.said[subject]
@@ -110,7 +116,6 @@ func (t *transcript) addResult(r *engine.Result) {
 		}
 	}
 	t.said = said
-	t.noteFloors(r)
 }
 
 func timeLeft(a verdict.Alert, now model.Instant) string {

@@ -90,6 +90,7 @@ type partitionState struct {
 	// foreign is set while ignoredCommit is the offset of another cluster.
 	foreign bool
 	gaps    []Gap
+	read    []span
 }
 
 // Unread returns how many records it has yet to read, and how many of those Kafka has deleted.
@@ -119,18 +120,26 @@ func (c *Cluster) AddConsumer(group string, t *Topic) *Consumer {
 // Read makes a consumer read at a multiple of the cluster's Rate. With 0 it stays a member and commits nothing.
 func (c *Cluster) Read(consumer *Consumer, factor float64) {
 	c.Logf("%s reads %s at %g times the rate", consumer.Group, consumer.Topic.Name, factor)
-	if !consumer.Running && !consumer.Checkpoints {
-		for i := range consumer.partitions {
-			state := &consumer.partitions[i]
-			if !state.foreign {
-				consumer.Offsets[i] = consumer.CommittedOffset(i)
-			}
-			state.resets, state.pastMarker = !state.committed, false
-		}
+	if !consumer.Running {
+		consumer.resume()
 	}
 	consumer.Running, consumer.Speed = true, factor*c.Rate
 	if !consumer.Assigns {
 		c.setRecommitted(consumer.Group, false)
+	}
+}
+
+// resume puts a consumer that starts at its committed offsets, unless it has its own.
+func (c *Consumer) resume() {
+	if c.Checkpoints {
+		return
+	}
+	for i := range c.partitions {
+		state := &c.partitions[i]
+		if !state.foreign {
+			c.Offsets[i] = c.CommittedOffset(i)
+		}
+		state.resets, state.pastMarker = !state.committed, false
 	}
 }
 
@@ -228,6 +237,7 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	read := min(n, log.End()-c.Offsets[i])
 	records := partition.Records(c.Offsets[i], c.Offsets[i]+read)
 	if read > 0 {
+		state.noteRead(c.Offsets[i], c.Offsets[i]+read)
 		c.Offsets[i] += read
 		state.pastMarker = c.Lazy && partition.Records(c.Offsets[i]-1, c.Offsets[i]) == 0
 	}

@@ -62,6 +62,11 @@ func (c *Cluster) setRecommitted(group string, recommitted bool) {
 // Reset stops a consumer and commits an offset for it, as an operator does.
 func (c *Cluster) Reset(consumer *Consumer, partition int, to model.Offset) {
 	c.Stop(consumer)
+	c.SetOffset(consumer, partition, to)
+}
+
+// SetOffset commits an offset for a consumer that has run before, and does not stop it.
+func (c *Cluster) SetOffset(consumer *Consumer, partition int, to model.Offset) {
 	c.Logf("%s is reset to %d of %s/%d", consumer.Group, to, consumer.Topic.Name, partition)
 	consumer.partitions[partition].readTo = to
 	c.commitAsTool(consumer, partition, to)

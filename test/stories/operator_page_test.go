@@ -1,0 +1,183 @@
+package stories
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+var laterThan = regexp.MustCompile(`later than (\S+ \S+) UTC`)
+
+// followPage takes the steps of the group's status page, and loads it again when it says so.
+func (o *operator) followPage() {
+	o.isHeld = true
+	last := &pageVisit{}
+	for range patience {
+		v := o.newPageVisit()
+		v.hasRewoundFully, v.wasToldToHurry = last.hasRewoundFully, last.wasToldToHurry
+		if reloads := v.takeSteps(); !reloads {
+			return
+		}
+		last = v
+		o.wait(o.stepTime())
+	}
+	o.story.out.fail(fmt.Errorf("after %d loads, the status page has not said to start billing", patience))
+}
+
+// pageVisit is one load of the status page.
+type pageVisit struct {
+	*operator
+	steps []wording.PlanStep
+	// recordsRead has how many records billing had read by then.
+	recordsRead map[model.PartitionKey]model.Offset
+	hasStopped  bool
+	// These also hold if they did at an earlier load.
+	hasRewoundFully, wasToldToHurry bool
+}
+
+func (o *operator) newPageVisit() *pageVisit {
+	v := &pageVisit{operator: o, recordsRead: o.countReads()}
+	plan, err := o.story.exporter.groupPlan("billing")
+	if err != nil {
+		o.story.out.addf("the status page says: %v", err)
+		return v
+	}
+	v.steps = wording.PlanSteps(plan)
+	o.story.out.addf("the operator loads the status page")
+	for _, step := range v.steps {
+		o.story.out.addf("  %.400s", step.Note)
+	}
+	return v
+}
+
+func (o *operator) countReads() map[model.PartitionKey]model.Offset {
+	reads := map[model.PartitionKey]model.Offset{}
+	for _, c := range o.billing() {
+		for i, p := range c.Topic.Partitions {
+			reads[p.Key] = c.RecordsRead(i)
+		}
+	}
+	return reads
+}
+
+// takeSteps reports whether the page must be loaded again.
+func (v *pageVisit) takeSteps() (reloads bool) {
+	for _, step := range v.steps {
+		if step.Commands != "" {
+			if refusal := v.runStep(step); refusal != nil && strings.Contains(step.Note, "reload this page") {
+				return true
+			}
+			continue
+		}
+		if step.Kind == wording.StepStart {
+			return v.takeStartStep(step.Note)
+		}
+	}
+	v.isHeld = false
+	return false
+}
+
+// takeStartStep starts or mends the consumers, or reports that the page must be loaded again first.
+func (v *pageVisit) takeStartStep(note string) (reloads bool) {
+	says := func(words string) bool { return strings.Contains(note, words) }
+	switch {
+	case strings.HasPrefix(note, "Do not start"), says("Otherwise: Do not start"), says("Unless you cannot raise"), says("cannot tell"),
+		says("Unless its auto.offset.reset is earliest, do not start") && v.autoOffsetReset() != verdict.Earliest,
+		says("If you have rewound it, reload") && v.hasRewoundFully,
+		says("Reload this page between any stop and start") && v.hasStopped:
+		return true
+	case says("if it still says so") && !v.wasToldToHurry:
+		v.wasToldToHurry = true
+		return true
+	case says("at once"):
+		v.start()
+		return false
+	}
+	return !v.startBy(deadlineIn(note))
+}
+
+// deadlineIn returns the time after which a step of the page no longer holds.
+func deadlineIn(note string) model.Instant {
+	match := laterThan.FindStringSubmatch(note)
+	if match == nil {
+		return model.Forever
+	}
+	at, _ := time.Parse(time.DateTime, match[1])
+	return model.InstantOf(at)
+}
+
+// runStep runs the commands of a step if its conditions hold.
+func (v *pageVisit) runStep(step wording.PlanStep) (refusal error) {
+	note := step.Note
+	onlyIfSkipped := strings.Contains(note, "has read its backlog")
+	switch {
+	case strings.Contains(note, "save its offsets"),
+		strings.Contains(note, "Skip this step unless it should read") && v.readsOnlySomePartitions(),
+		strings.Contains(note, "auto.offset.reset is earliest") && v.autoOffsetReset() == verdict.Earliest,
+		onlyIfSkipped && (!v.hasSkipped() || v.rewinds == 0):
+		return nil
+	}
+	v.wait(v.stepTime())
+	switch {
+	case strings.Contains(note, "If it is still stuck") && !v.isStuck(),
+		strings.Contains(note, "Unless it has read any of these partitions") && v.hasReadAnyOf(step.Commands):
+		return nil
+	case asksToStop.MatchString(note):
+		v.stop()
+		v.hasStopped = true
+	}
+	v.onPlan()
+	committed := v.story.commitsOf("billing")
+	refusal = v.run(note, step.Commands)
+	if refusal != nil || !strings.Contains(step.Commands, "--reset-offsets") {
+		return refusal
+	}
+	isRewind := strings.Contains(note, "rewound")
+	if isRewind {
+		v.hasRewound, v.hasRewoundFully = true, v.rewinds == 1
+		v.undoPartOfRewind(committed)
+	}
+	if slices.ContainsFunc(v.steps, func(other wording.PlanStep) bool { return strings.Contains(other.Note, "checkpoint") }) {
+		v.followRunbook(isRewind)
+	}
+	return nil
+}
+
+func (o *operator) readsOnlySomePartitions() bool {
+	return slices.ContainsFunc(o.billing(), func(c *sim.Consumer) bool { return len(c.Ignored) > 0 })
+}
+
+// hasReadAnyOf reports whether billing has read a partition of some commands since the page was loaded.
+func (v *pageVisit) hasReadAnyOf(commands string) bool {
+	calls, err := paste(commands, v.folder)
+	v.story.out.fail(err)
+	reads := v.countReads()
+	for _, c := range calls {
+		targets, _ := v.story.resetTargets(c)
+		for key := range targets {
+			if reads[key] > v.recordsRead[key] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// undoPartOfRewind leaves the group at its share of the way from the commits before a rewind.
+func (o *operator) undoPartOfRewind(before map[model.PartitionKey]model.Offset) {
+	for _, c := range o.billing() {
+		for i, p := range c.Topic.Partitions {
+			to := c.CommittedOffset(i)
+			if left := model.Offset((1 - o.rewinds) * float64(before[p.Key]-to)); left > 0 {
+				o.story.SetOffset(c, i, to+left)
+			}
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package stories
+
+import (
+	"errors"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+var errExporterIsDown = errors.New("the exporter does not run")
+
+// groupPlan returns the plan that the status page shows.
+func (e *exporter) groupPlan(group string) (verdict.GroupPlan, error) {
+	if e.engine == nil {
+		return verdict.GroupPlan{}, errExporterIsDown
+	}
+	return e.engine.Last().GroupPlan(group)
+}
+
+// rewindsOf returns, by partition, where a rewind by its group's plan puts a consumer. It is empty if the plan has no rewind.
+func (e *exporter) rewindsOf(c *sim.Consumer) map[int]model.Offset {
+	plan, err := e.groupPlan(c.Group)
+	if err != nil || !plan.CanRewind() {
+		return nil
+	}
+	rewinds := map[int]model.Offset{}
+	commits, _ := plan.Commits(verdict.Choice{Rewind: true})
+	for _, commit := range commits {
+		if commit.Topic == c.Topic.Name && (commit.Rewind.IsKnown() || commit.Reason.Moves()) {
+			rewinds[int(commit.Partition)] = commit.To
+		}
+	}
+	return rewinds
+}
+
+// printSteps prints the steps of a group's status page.
+func (s *story) printSteps(args []string) error {
+	plan, err := s.exporter.groupPlan(args[0])
+	if err != nil {
+		return err
+	}
+	for i, step := range wording.PlanSteps(plan) {
+		text := step.Note
+		if step.Commands != "" {
+			text += "\n" + step.Commands
+		}
+		s.out.addf("step %d: %s", i+1, shorten.Replace(text))
+	}
+	return nil
+}
