@@ -57,6 +57,7 @@ func newSparseCure(seed uint64) *cureScript {
 	sparse := newFailureScript(seed)
 	s := &cureScript{script: &sparse.script, kind: "partitions without a commit", failsAt: sparse.failsAt}
 	s.policy = s.oneOf("earliest", "latest")
+	s.describe("disks")
 	s.drawOverride()
 	sparse.drawRestart()
 	s.end = s.moment(s.failsAt+min(sparse.retention, sparse.offsetsRetention)/2, s.end)
@@ -89,6 +90,7 @@ func (s *topicsScript) draw(topics int) {
 		s.end += s.duration(sim.Hour, 3*sim.Hour)
 	}
 	s.policy = s.oneOf("latest", "latest", "earliest")
+	s.describe("disks")
 	s.drawOverride()
 	options := s.drawKind()
 	for i := range topics {

@@ -44,9 +44,10 @@ type exporter struct {
 	// alertsUnchecked is set if a story has its own judge of the alerts. Of the truth check, only that of the floors remains.
 	alertsUnchecked bool
 
-	// large, readsFiles and lossRecords are passed on to sim.Collector.
+	// large, readsFiles, readsDisks and lossRecords are passed on to sim.Collector.
 	large       bool
 	readsFiles  bool
+	readsDisks  bool
 	lossRecords int
 
 	startsLater bool
@@ -93,7 +94,7 @@ func (e *exporter) control(action string) error {
 
 func (e *exporter) start() {
 	e.starts++
-	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, LossRecords: e.lossRecords}
+	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, ReadsDisks: e.readsDisks, LossRecords: e.lossRecords}
 	e.engine = e.collector.NewEngine()
 	if e.stateFile.Len() > 0 {
 		saved, _, err := statefile.Decode(bytes.NewReader(e.stateFile.Bytes()))

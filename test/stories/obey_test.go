@@ -87,6 +87,7 @@ func newObeyedRun(seed uint64) (r *obeyedRun, err error) {
 		return nil, err
 	}
 	r.operator.delay = r.duration(sim.Minute, 15*sim.Minute)
+	r.describe("disks")
 	if seed%8 < 4 {
 		r.describe("large")
 	}

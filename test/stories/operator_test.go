@@ -205,6 +205,7 @@ func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
 		}
 		stops = asksToStop.MatchString(asked)
 		options.Rewind = options.Rewind || strings.Contains(asked, "--rewind") && o.hasSkipped() && o.rewinds > 0
+		options.IgnoreDisk = options.IgnoreDisk || strings.Contains(asked, "--ignore-disk")
 		if strings.Contains(asked, "--auto-offset-reset") {
 			options.AutoOffsetReset = o.autoOffsetReset()
 		}

@@ -22,6 +22,8 @@ func recoverOptions(args []string) (options recovery.Options, _ error) {
 		switch flag, value, _ := strings.Cut(arg, "="); {
 		case flag == "--rewind":
 			options.Rewind = true
+		case flag == "--ignore-disk":
+			options.IgnoreDisk = true
 		case flag == "--auto-offset-reset":
 			options.AutoOffsetReset = value
 		case flag == "--from", flag == "--kafka.brokers":

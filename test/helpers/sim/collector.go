@@ -36,6 +36,8 @@ type Collector struct {
 	Large bool
 	// ReadsFiles is set if it reads the segment files of the first broker, as a sidecar does.
 	ReadsFiles bool
+	// ReadsDisks is set if the brokers report their free disk space.
+	ReadsDisks bool
 	// LossRecords, if positive, replaces losses.MaxRecords.
 	LossRecords int
 
@@ -106,10 +108,9 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
 	}
 	settings := model.BrokerSettings{CheckInterval: cluster.Check, OffsetsRetention: cluster.OffsetsRetention, OffsetsCheck: cluster.Tick}
-	dirs := map[string]model.Volume{"/data": {}}
 	for _, b := range cluster.Brokers {
 		if !b.Down {
-			s.Brokers[b.ID] = model.Broker{ID: b.ID, Up: true, LastAnswer: model.ReadAt(struct{}{}, now), Settings: model.ReadAt(settings, now), Dirs: dirs}
+			s.Brokers[b.ID] = model.Broker{ID: b.ID, Up: true, LastAnswer: model.ReadAt(struct{}{}, now), Settings: model.ReadAt(settings, now), Dirs: c.readDirs(b)}
 			if missing.Sizes {
 				s.Problems = append(s.Problems, model.Problem{
 					Stage: model.StageLogDirs, Class: model.ProblemClusterDenied, Cause: "CLUSTER_AUTHORIZATION_FAILED", Broker: b.ID, HasBroker: true,
@@ -140,6 +141,17 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	c.last = *s
 	return s
 }
+
+func (c *Collector) readDirs(b *Broker) map[string]model.Volume {
+	if !c.ReadsDisks {
+		return unknownDirs
+	}
+	dir := c.Cluster.LogDir(b)
+	return map[string]model.Volume{dir.Path: {Total: model.ReadAt(dir.Total, c.Now()), Usable: model.ReadAt(dir.Usable, c.Now()), Replicas: dir.Sizes}}
+}
+
+// unknownDirs are those of a broker that does not report its free disk space.
+var unknownDirs = map[string]model.Volume{"/data": {}}
 
 func (c *Collector) readTopic(t *Topic) model.Topic {
 	v, last := t.Config(), c.last.Topics[t.Name]
