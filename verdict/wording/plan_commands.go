@@ -102,15 +102,20 @@ func printTargets(offsets []verdict.PlannedOffset) Command {
 
 // rewound returns the offsets that a rewind sets, each with its target in that case. It includes those below the log start,
 // because a consumer that still runs may skip there too before it is stopped.
-func rewound(p *verdict.GroupPlan) (offsets []verdict.PlannedOffset) {
-	for _, o := range p.Offsets {
-		if o.Rewind.IsKnown() || o.Reason == verdict.BelowLogStart {
-			o.Target = min(o.Target, o.Rewind.Or(o.Target))
-			offsets = append(offsets, o)
-		}
+func rewound(p *verdict.GroupPlan) []verdict.PlannedOffset {
+	return withRewinds(offsetsWhere(p.Offsets, func(o verdict.PlannedOffset) bool { return canRewind(o) || isBelowLogStart(o) }))
+}
+
+// withRewinds returns a copy of offsets in which each target is the first skipped offset, if there is one.
+func withRewinds(offsets []verdict.PlannedOffset) []verdict.PlannedOffset {
+	offsets = slices.Clone(offsets)
+	for i, o := range offsets {
+		offsets[i].Target = o.Rewind.Or(o.Target)
 	}
 	return offsets
 }
+
+func canRewind(o verdict.PlannedOffset) bool { return o.Rewind.IsKnown() }
 
 // offsetsWhere returns the offsets that pass a test.
 func offsetsWhere(offsets []verdict.PlannedOffset, test func(verdict.PlannedOffset) bool) []verdict.PlannedOffset {

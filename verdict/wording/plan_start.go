@@ -45,7 +45,7 @@ func deadlineOfStart(p *verdict.GroupPlan) string {
 	case len(p.Gaps) > 0:
 		return unknownStart(p)
 	case !p.Start.Safe && len(p.Offsets) == 0:
-		return "Do not start or restart its consumers before you have set the offsets that it lacks, or it may skip records."
+		return "Do not start or restart its consumers before you have set its offsets, or it may skip records."
 	case p.HasMembers && until == model.Forever:
 		return "A restart of its consumers skips no record."
 	case p.HasMembers && hasTime:
@@ -73,19 +73,15 @@ func unknownStart(p *verdict.GroupPlan) string {
 	if p.HasGap(verdict.OtherSidecars) {
 		return unknown + "Follow the plan at each sidecar, and start its consumers when none says to wait."
 	}
-	return unknown + "Before you start or restart its consumers, check that each partition has an offset at or above its log start."
+	return unknown + "Before you start or restart its consumers, check that each partition has an offset between its log start and its end."
 }
 
-// cureBeforeStart returns a cure without its advice to start the consumers, because only the step for the start says when.
-func cureBeforeStart(cure string) string {
-	first, rest, _ := strings.Cut(cure, ". ")
-	switch {
-	case strings.HasPrefix(first, "Start its Spark query"):
-		return strings.Replace(cure, "Start its Spark query with", "When you start its Spark query, set", 1)
-	case strings.HasPrefix(first, "Start its consumers, or find"):
-		return sentences("If its consumers run, find out why they hang.", rest)
-	case strings.HasPrefix(first, "Start "):
-		return rest
-	}
-	return cure
-}
+// withoutStart rewords the cures that say to start the consumers, because only the step for the start says when to do that.
+var withoutStart = strings.NewReplacer(
+	"Start its Spark query with", "When you start its Spark query, set",
+	"Start its consumers, or find", "If its consumers run, find",
+	"Start its consumers if they do not run.", "",
+	"Start its consumer of this topic.", "When you start its consumers, include that of this topic.",
+	startConsumers, "",
+	"Run it sooner.", "Do not wait for its next scheduled run.",
+)

@@ -6,6 +6,7 @@ package wording
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -200,7 +201,7 @@ func shiftNote(p *verdict.GroupPlan) string {
 func rewindNote(p *verdict.GroupPlan) string {
 	var rereads int64
 	until := model.Forever
-	skipped := offsetsWhere(p.Offsets, func(o verdict.PlannedOffset) bool { return o.Rewind.IsKnown() })
+	skipped := offsetsWhere(p.Offsets, canRewind)
 	for _, o := range skipped {
 		rereads += o.Rereads
 		until = min(until, o.RewindUntil.Or(model.Forever))
@@ -226,7 +227,10 @@ func byHandSteps(p *verdict.GroupPlan) []PlanStep {
 	switch p.Kind {
 	case model.KindExternal:
 		step.Note = unlessReadNow + "stop it, and set the offsets that it stores outside Kafka on " + where + ". This lists them by topic and partition."
-		step.Commands = block([]Command{printTargets(p.ByHand)})
+		if slices.ContainsFunc(p.ByHand, canRewind) {
+			step.Note = "If it has read its backlog, move no offset back. " + step.Note
+		}
+		step.Commands = block([]Command{printTargets(withRewinds(p.ByHand))})
 	case model.KindShare:
 		step.Note = "If its members do not move on by themselves, stop them, and reset " + where + " of " + topicList(topicsOf(p.ByHand)) +
 			" with kafka-share-groups.sh --reset-offsets --to-earliest."
@@ -245,7 +249,7 @@ func causeSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 			continue
 		}
 		why, cure := CauseText(c.Decision)
-		if cure = cureBeforeStart(cure); cure == "" {
+		if cure = strings.TrimSpace(withoutStart.Replace(cure)); cure == "" {
 			continue
 		}
 		note := sentences(why, cure)
@@ -285,3 +289,22 @@ func topicsOf(offsets []verdict.PlannedOffset) (topics []string) {
 }
 
 func topicList(topics []string) string { return human.Escape(human.List(topics, namedTopics)) }
+
+// BesidesPlan returns the advice of a decision that no step of the group's plan has: what to do instead, and how to end the alert.
+func BesidesPlan(d *verdict.Decision) string {
+	plan := &d.Plan
+	switch {
+	case d.Saved != nil:
+		return ""
+	case d.Risk == verdict.Unknown, d.Risk == verdict.Failover:
+		return Of(d).Advice
+	case plan.Offsets == verdict.DeleteOffsets:
+		return NoteOn(*plan.Standing).Condition + `, delete its offsets with the commands under "Unused offsets".`
+	case plan.Offsets == verdict.RestoreOffsets:
+		return sentences("The exporter does not know which offsets it had, so restore them before it starts.", retirementAdvice(plan.Retirement))
+	case d.Risk == verdict.Skipped:
+		endOfAlert, _, _ := strings.Cut(rewindAdvice(d), " Otherwise")
+		return sentences(checkpointAdvice(d), endOfAlert)
+	}
+	return sentences(checkpointAdvice(d), weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))
+}
