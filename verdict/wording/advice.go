@@ -110,16 +110,6 @@ func visitorAdvice(r verdict.Retirement) string {
 	return "If it need not read, " + retire + " If it must, set required: true and go on."
 }
 
-// Brief returns a decision as a message or a list shows it. Those leave the raise for a visitor to its own page.
-func Brief(d *verdict.Decision) *verdict.Decision {
-	if !d.Plan.ForVisitor {
-		return d
-	}
-	brief := *d
-	brief.Plan.Raise = nil
-	return &brief
-}
-
 // remedy returns the advice that removes the cause, or "" if the group needs none.
 func remedy(d *verdict.Decision) string {
 	ofCause := wordsFor(d.Cause).remedy(d)

@@ -22,6 +22,7 @@ var onStatusPage = strings.NewReplacer(
 	startUnlessExpired, "Start ",
 	backfill, "Backfill the deleted offsets in the list of recent losses.",
 	mayStillLose, "It may still lose records.",
+	"its status page", "the group's page",
 	deleteOnPage, `If you are sure, delete them with the group's command under "Unused offsets".`,
 )
 

@@ -5,13 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// card explains the verdicts of one group that differ only in topic, deadline, command and the size of a raise.
+// card explains the verdicts of one group that differ only in topic, deadline and steps.
 type card struct {
 	line                  // of the most urgent
 	Left, Caption  string // the time until Deadline, and the words that continue it
@@ -20,21 +19,10 @@ type card struct {
 	Topics         []link
 	More           int // topics that are left out
 	Deadline       displayTime
-	Text           explanation // with a line of Command for each topic that needs its own
+	Text           explanation // of the most urgent
 	Alerts         []link      // to their runbooks
 	OtherSentences []string    // what the other alerts add
-
-	commands []string // the lines of Text.Command
-	raises   []string // the words for each topic's raise, with its name
-
-	// The steps of all topics are one for all raises, and then each distinct sequence of the other steps.
-	raiseCommands []string
-	raiseStep     wording.Steps
-	otherSteps    []wording.Steps
 }
-
-const outputTopicsNote = "If the job writes records with the timestamps of its input, as Kafka Streams does, raise its output " +
-	"topics too before it starts. Otherwise Kafka may delete its output at the next retention check."
 
 type link struct{ Text, URL string }
 
@@ -42,11 +30,11 @@ type link struct{ Text, URL string }
 // at most maxTopics.
 func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	type likeness struct {
-		severity verdict.Severity
-		risk     verdict.Risk
-		loss     verdict.Loss
-		owner    string
-		text     wording.Text
+		severity  verdict.Severity
+		risk      verdict.Risk
+		loss      verdict.Loss
+		owner     string
+		why, what string
 	}
 	index := map[likeness]int{}
 	order := func(a, b *row) int { return cmp.Or(actionFirst(a, b), lossFirst(a, b)) }
@@ -54,11 +42,11 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 		if r.Decision == nil {
 			continue
 		}
-		text := s.textOf(r.Decision)
-		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, wording.Text{Why: text.Why, What: text.What, Advice: withRaise(text.Advice, text, "")}}
+		text := wording.Of(r.Decision)
+		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, text.Why, text.What}
 		if _, seen := index[key]; !seen {
 			index[key] = len(out)
-			out = append(out, s.newCard(r, text))
+			out = append(out, s.newCard(r))
 		}
 		c := &out[index[key]]
 		if len(c.Topics) < maxTopics {
@@ -70,17 +58,11 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	return out
 }
 
-// textOf returns the text of a decision for the page that is being served.
-func (s scene) textOf(d *verdict.Decision) wording.Text {
-	if s.isList {
-		d = wording.Brief(d)
+func (s scene) newCard(r *row) card {
+	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: groupURL(r.Group), Text: s.explain("card", r.Verdict)}
+	if s.hasPlan {
+		c.Text = explanation{Text: wording.Text{Why: c.Text.Why, What: c.Text.What, Advice: wording.BesidesPlan(r.Decision)}}
 	}
-	return wording.Of(d).OnStatusPage()
-}
-
-func (s scene) newCard(r *row, t wording.Text) card {
-	text := wording.Text{Why: t.Why, What: t.What, Advice: t.Advice}
-	c := card{line: s.line(r), Finished: r.lossIsFinished(), Group: nameText(r.Group), URL: groupURL(r.Group), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Verdict, s.now)
 		c.Left = wording.TimeUntil(r.Risk, r.Deadline, s.now)
@@ -90,20 +72,8 @@ func (s scene) newCard(r *row, t wording.Text) card {
 
 func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	c.Topics = append(c.Topics, link{topicName(v.Topic), listURL(filter{Group: v.Group, Topic: v.Topic})})
-	if text.RaiseWords != "" {
-		c.raises = append(c.raises, text.RaiseWords+" on "+topicName(v.Topic))
-	}
-	if command := text.Command; command != "" && !slices.Contains(c.commands, command) {
-		c.commands = append(c.commands, command)
-		c.Text.Command = strings.Join(c.commands, "\n")
-		c.Text.Change.join(s.verdictChange("card", v, text))
-		c.addSteps(text)
-	}
-	if hasRaise := text.RaiseWords != "" || s.extensions[v.Topic] != nil; hasRaise && !s.isList {
+	if hasRaise := text.RaiseWords != "" || s.extensions[v.Topic] != nil; hasRaise && !s.isList && !s.hasPlan {
 		c.OtherSentences = appendNew(c.OtherSentences, outputTopicsNote)
-	}
-	if text.Advice != c.Text.Advice {
-		c.Text.Advice = withRaise(text.Advice, text, human.List(c.raises, topTopics))
 	}
 	if note := s.estimateNote(v); note != "" {
 		c.OtherSentences = appendNew(c.OtherSentences, note)
@@ -136,35 +106,6 @@ func (s scene) estimateNote(v *verdict.Verdict) string {
 		}
 	}
 	return ""
-}
-
-// addSteps adds the steps of one more topic. A rewind covers all topics of the group, so it is listed once.
-func (c *card) addSteps(t wording.Text) {
-	steps := explainedSteps(t)
-	if len(steps) == 0 {
-		return
-	}
-	if t.RaiseWords != "" {
-		c.raiseCommands = append(c.raiseCommands, steps[0].Command)
-		c.raiseStep = wording.Steps{{Command: strings.Join(c.raiseCommands, "\n"), Note: steps[0].Note}}
-		if len(c.raises) > 1 {
-			c.raiseStep[0].Note = withRaise(steps[0].Note, t, human.List(c.raises, topTopics))
-		}
-		steps = steps[1:]
-	}
-	listed := slices.ContainsFunc(c.otherSteps, func(other wording.Steps) bool { return slices.Equal(other, steps) })
-	if !listed {
-		c.otherSteps = append(c.otherSteps, steps)
-	}
-	c.Text.Explained = slices.Concat(c.raiseStep, slices.Concat(c.otherSteps...))
-}
-
-// withRaise returns some sentences of a text with other words for its raise, if it has one.
-func withRaise(sentences string, t wording.Text, raise string) string {
-	if t.RaiseWords == "" {
-		return sentences
-	}
-	return strings.Replace(sentences, t.RaiseWords, raise, 1)
 }
 
 func appendNew[T comparable](list []T, item T) []T {

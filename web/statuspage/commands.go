@@ -3,6 +3,7 @@ package statuspage
 import (
 	"slices"
 
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -22,14 +23,18 @@ func (s scene) changeOf(id, topic string, changesLimit bool, patches ...string) 
 	if len(patches) == 0 {
 		return configChange{}
 	}
+	for i, patch := range patches {
+		patches[i] = human.Escape(patch)
+	}
 	return configChange{id, patches, changesLimit && s.extensions[topic] != nil}
 }
 
-func (c *configChange) join(other configChange) {
-	if c.ID == "" {
-		c.ID = other.ID
+// patchesOf returns the change that has one block of Strimzi patches, or the zero value if that is empty.
+func patchesOf(id, patches string) configChange {
+	if patches == "" {
+		return configChange{}
 	}
-	c.Patches, c.EndsExtension = append(c.Patches, other.Patches...), c.EndsExtension || other.EndsExtension
+	return configChange{ID: id, Patches: []string{patches}}
 }
 
 // explanation is the data of the template "text".
@@ -40,15 +45,13 @@ type explanation struct {
 	Change    configChange
 }
 
-// explainedSteps returns the steps of a text if they have notes, and nil if its advice explains the only command.
-func explainedSteps(t wording.Text) wording.Steps {
-	if t.Notes == "" {
-		return nil
+// explain returns the text of a verdict with the steps of its message. place tells the card from the table.
+func (s scene) explain(place string, v *verdict.Verdict) explanation {
+	text := wording.Of(v.Decision).OnStatusPage()
+	id, changesLimit := place+"-"+topicID(v.Group, v.Topic).String(), text.Raise != topicconfig.Limits{}
+	e := explanation{Text: text, Change: s.changeOf(id, v.Topic, changesLimit, text.Strimzi)}
+	if text.Notes != "" { // Otherwise its advice explains the only command.
+		e.Explained = text.Steps().Listed()
 	}
-	return t.Steps().Listed()
-}
-
-// verdictChange returns the change that a verdict suggests. place tells the card from the table.
-func (s scene) verdictChange(place string, v *verdict.Verdict, t wording.Text) configChange {
-	return s.changeOf(place+"-"+topicID(v.Group, v.Topic).String(), v.Topic, t.Raise != topicconfig.Limits{}, t.Strimzi)
+	return e
 }

@@ -67,9 +67,9 @@ func TestEveryCommandLogsInIfTheExporterDoes(t *testing.T) {
 				}
 				want := 0
 				if secured {
-					want = strings.Count(pages, ".sh --bootstrap-server")
+					want = strings.Count(pages, ".sh --bootstrap-server") + strings.Count(pages, "--kafka.brokers=")
 				}
-				if got := strings.Count(pages, withLogin); got != want || strings.Count(pages, "--command-config") != want {
+				if got := strings.Count(pages, `"$BOOTSTRAP" --command-config admin.properties`); got != want || strings.Count(pages, "--command-config") != want {
 					t.Errorf("secured %t: %d commands log in, want %d", secured, got, want)
 				}
 				for _, route := range []string{"forecasts", "check", "losses"} {

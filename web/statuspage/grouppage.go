@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// Limits on a group's page. Each card may have a command that names every partition of the group.
+// Limits on a group's page.
 const (
 	maxMembers = 200
 	maxCards   = 20
@@ -27,7 +27,8 @@ type groupPage struct {
 	Name       string
 	Missing    string // why the group is not known; empty if it is
 	SearchURL  string
-	Summary    line // of all its topics
+	Summary    line      // of all its topics
+	Plan       *planText // nil if the group needs no step
 	Cards      []card
 	MoreCards  int
 	Progress   []progress
@@ -45,6 +46,7 @@ type groupPage struct {
 // ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
 func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	s, params := p.scene(), req.URL.Query()
+	s.hasPlan = true
 	name := resolveGroup(s.topics, params.Get("name"))
 	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name)), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
 	topics := ofGroup(s.topics, name)
@@ -79,8 +81,9 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		page.Summary = s.line(groups[0])
 	}
 	if name != "" { // an empty name would match all
-		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses, page.Cards)
-		page.Losses.AllURL += "?group=" + url.QueryEscape(name)
+		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)
+		page.Losses.AllURL = lossesURL(name)
+		page.Plan = s.planOf(name, page.Summary)
 	}
 	if watched && group.Kind != model.KindExternal {
 		page.Members = memberListOf(group)

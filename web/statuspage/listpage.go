@@ -61,7 +61,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		TopicFacts:      s.topicSummary(q.Topic),
 		SetupNotes:      s.SetupNotes,
 		Top:             top,
-		Losses:          s.lossTable(losses, listLosses, top.cards()),
+		Losses:          s.lossTable(losses, listLosses),
 		Protection:      s.protection(q.Group, q.Topic),
 		Tiles:           tiles,
 		Main:            s.mainTable(q, inUse),
@@ -120,13 +120,6 @@ type topCard struct {
 	OtherTopics     int   // of that group, with an alert that Card does not describe
 	FreshLoss       bool  // of any group
 	Groups, Unknown int   // Unknown counts the groups that lack a forecast
-}
-
-func (t topCard) cards() []card {
-	if !t.Open {
-		return nil
-	}
-	return []card{*t.Card}
 }
 
 // topTopics is how many topics the top card covers. The group's page has all.

@@ -103,11 +103,13 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 		}, []string{"40 records Offsets 100 to 199", "up to 810 records Offsets 200 to 999", "", "Read or skipped"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			page := pageWithLosses(t, jumped(c.change))
+			pair := pairForecast("shop", "orders", 0, 0, never)
+			pair.Committed = model.Known[model.Offset](1_000_000)
+			page := pageWithPairsAndLosses(t, []forecast.Forecast{pair}, jumped(c.change))
 			if got := lossCells(page); !slices.Equal(got, c.want) {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
-			if has, want := strings.Contains(page, "--to-offset"), c.want[2] == rewind; has != want {
+			if has, want := strings.Contains(page, "--from-file"), c.want[2] == rewind; has != want {
 				t.Errorf("the page has a command to rewind: %v, want %v", has, want)
 			}
 		})

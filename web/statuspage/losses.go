@@ -2,14 +2,13 @@ package statuspage
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict/wording"
 )
 
 // Limits on the losses that a page shows. The API returns all.
@@ -29,17 +28,15 @@ type lossTable struct {
 	MoreGone   string
 	AllURL     string
 	Incomplete bool
-	Rewinds    []rewind
+	// Rewinds links to the plan of each group that can be rewound.
+	Rewinds []link
 }
 
-// rewind is the command that moves a group back on all its topics.
-type rewind struct {
-	Group string
-	Steps wording.Steps
-}
+// lossesURL returns the relative URL of all losses of a group.
+func lossesURL(group string) string { return "api/v1/losses?group=" + url.QueryEscape(group) }
 
-// lossTable formats the first records. It leaves out a rewind command that one of the cards has.
-func (s scene) lossTable(records []*losses.Record, limit int, cards []card) lossTable {
+// lossTable formats the first records.
+func (s scene) lossTable(records []*losses.Record, limit int) lossTable {
 	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete("")}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
@@ -51,11 +48,9 @@ func (s scene) lossTable(records []*losses.Record, limit int, cards []card) loss
 		moreGone += r.Account().GoneRecords
 	}
 	table.MoreGone = human.Count(moreGone, "offset")
-	for _, reset := range s.Rewinds(shown) {
-		steps := wording.ResetSteps(reset)
-		command := steps.Commands()
-		if !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
-			table.Rewinds = append(table.Rewinds, rewind{nameText(reset.Group), steps.Listed()})
+	for _, r := range shown {
+		if r.Skip().OffersRewind() && !r.External && !s.hasPlan {
+			table.Rewinds = appendNew(table.Rewinds, link{nameText(r.Group), groupURL(r.Group)})
 		}
 	}
 	return table

@@ -71,10 +71,11 @@ type scene struct {
 	*view.View
 	rows
 	// now is where the time left counts from: the last poll, unless that is stale.
-	now    model.Instant
-	poll   model.Millis
-	lags   *lag.History
-	isList bool // The page lists many groups.
+	now     model.Instant
+	poll    model.Millis
+	lags    *lag.History
+	isList  bool // The page lists many groups.
+	hasPlan bool // The page begins with a group's plan, so nothing else on it has steps.
 }
 
 // Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.
@@ -127,13 +128,13 @@ func New(cfg Config) (*Pages, error) {
 	return p, nil
 }
 
-// templateFuncs returns the functions of the templates. Each text that may hold a command passes through "escape", or
-// through "withLogin" if its names are quoted for a shell and it may have several lines. Both add the login option.
+// templateFuncs returns the functions of the templates. Commands pass through "withLogin", which adds the login option.
+// Their names are quoted for a shell. Other text that may hold a name passes through "escape".
 func templateFuncs(login wording.Login) template.FuncMap {
 	return template.FuncMap{
 		"across":      across,
 		"count":       human.Count[int],
-		"escape":      func(text string) string { return human.Escape(login.AddTo(text)) },
+		"escape":      human.Escape,
 		"withLogin":   login.AddTo,
 		"nameParts":   nameParts,
 		"strimziNote": func() string { return topicconfig.StrimziNote },

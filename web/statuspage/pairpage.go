@@ -59,7 +59,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	sameTopic := func(name string) bool { return name == f.Key.Topic }
 	page.Findings = s.findingList(sameTopic, false, query{filter: filter{Topic: f.Key.Topic}, harmless: true}.url())
 	otherPartition := func(r *losses.Record) bool { return r.Partition != f.Key.Partition }
-	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses, page.Cards)
+	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses)
 	log, known := p.logOf(f, v)
 	if known {
 		page.Projection = newProjectionChart(f, log, v.Report.At)

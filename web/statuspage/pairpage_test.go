@@ -29,7 +29,8 @@ func TestLostPairShowsDeletedRange(t *testing.T) {
 			"Offsets 4 to 9, 6 offsets, were deleted before the group read them",
 			"with auto.offset.reset=earliest, it resumes at offset 10",
 			"Otherwise it also skips up to 90 offsets",
-			"--group &#39;reports&#39; --topic orders --reset-offsets --shift-by 0 --dry-run",
+			"kafka-retention-exporter recover &#39;reports&#39;",
+			`<a href="./group?name=reports">All steps for this group</a>`,
 		} {
 			if !strings.Contains(strings.ToLower(page), strings.ToLower(want)) {
 				t.Errorf("the page lacks %q", want)
@@ -54,9 +55,11 @@ func TestCommandsQuoteGroupIDs(t *testing.T) {
 		return report
 	}
 	withStatusPage(t, named, func(r *exportertest.Rig) {
-		page := html.UnescapeString(r.Get("/pair?topic=orders&partition=0&group=" + url.QueryEscape(name)).Body.String())
-		if want := `--group 'it'\''s; rm -r /' --topic orders --reset-offsets`; !strings.Contains(page, want) {
-			t.Errorf("the page lacks %s:\n%s", want, page)
+		page := html.UnescapeString(r.Get("/group?name=" + url.QueryEscape(name)).Body.String())
+		for _, want := range []string{`--group 'it'\''s; rm -r /' --topic orders:0 --reset-offsets`, `recover 'it'\''s; rm -r /' `} {
+			if !strings.Contains(page, want) {
+				t.Errorf("the page lacks %s:\n%s", want, page)
+			}
 		}
 	})
 }

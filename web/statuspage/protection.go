@@ -26,6 +26,7 @@ const (
 type protection struct {
 	Mode      *protectMode // nil unless the command is protect
 	Problems  []protectProblem
+	Restore   *restoreText // nil unless some topic can be restored
 	Topics    []raisedTopic
 	More      int
 	Notes     []topicNote
@@ -48,7 +49,7 @@ type raisedTopic struct {
 	Problems         []protectProblem
 	MoreProblems     int
 	Note             string
-	Raise            *raiseText
+	Raise            *rollback.Raise
 }
 
 // protectProblem folds the problems that differ only in their group.
@@ -58,9 +59,12 @@ type protectProblem struct {
 	Steps           wording.Steps
 }
 
-type raiseText struct {
-	rollback.Raise
-	Change configChange
+// restoreText has one block that restores all topics for which that is safe.
+type restoreText struct {
+	// Messages say what each command deletes, and what that leaves out.
+	Messages []topicNote
+	Block    commandBlock
+	Change   configChange
 }
 
 // topicNote folds the topics that have the same note and nothing else.
@@ -83,8 +87,6 @@ func (t *topicFacts) rank() int {
 		return 3
 	case t.raise == nil:
 		return 0
-	case t.raise.Safe:
-		return 2
 	}
 	return 1
 }
@@ -113,6 +115,8 @@ func (s scene) protection(group, topic string) protection {
 			out.Noted++
 		}
 	}
+	out.Restore = restoreOf(raised)
+	raised = slices.DeleteFunc(raised, func(t *topicFacts) bool { return t.rank() == 1 && t.raise.Safe }) // Restore has those.
 	slices.SortStableFunc(raised, func(a, b *topicFacts) int { return cmp.Or(b.rank()-a.rank(), cmp.Compare(a.End, b.End)) })
 	for _, t := range raised[:min(len(raised), shownRaised)] {
 		out.Topics = append(out.Topics, s.raisedTopic(t))
@@ -125,7 +129,7 @@ func (s scene) protection(group, topic string) protection {
 
 // protectionOf is for the pages of a group and of a pair, which leave out a section that says nothing about them.
 func (s scene) protectionOf(group, topic string) protection {
-	if p := s.protection(group, topic); group != "" && (len(p.Topics) > 0 || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
+	if p := s.protection(group, topic); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
 		return p
 	}
 	return protection{}
@@ -178,18 +182,34 @@ func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	problems := s.protectProblems(t.problems)
 	out := raisedTopic{
 		Name: nameText(t.Topic), URL: listURL(filter{Topic: t.Topic}), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
-		Problems: problems[:min(len(problems), shownProblems)], MoreProblems: max(0, len(problems)-shownProblems),
+		Problems: problems[:min(len(problems), shownProblems)], MoreProblems: max(0, len(problems)-shownProblems), Raise: t.raise,
 	}
 	if t.Extended {
 		out.Extension = s.extensionText(&t.TopicStatus)
 	}
-	if t.raise != nil {
-		out.Raise = &raiseText{Raise: *t.raise}
+	return out
+}
+
+// restoreOf returns the rollbacks that are safe, however many topics the section leaves out.
+func restoreOf(topics []*topicFacts) *restoreText {
+	var restore restoreText
+	var commands, patches []string
+	for _, t := range topics {
+		if t.raise == nil || !t.raise.Safe {
+			continue
+		}
+		restore.Messages = append(restore.Messages, topicNote{t.Topic, strings.TrimSuffix(t.raise.Message, ":") + "."})
+		commands = append(commands, human.Escape(t.raise.Command))
 		if t.raise.Strimzi != "" {
-			out.Raise.Change = configChange{ID: "raise-" + topicID("", t.Topic).String(), Patches: []string{t.raise.Strimzi}}
+			patches = append(patches, human.Escape(t.raise.Strimzi))
 		}
 	}
-	return out
+	if len(commands) == 0 {
+		return nil
+	}
+	restore.Block = commandBlock{"restore-commands", strings.Join(commands, "\n")}
+	restore.Change = patchesOf("restore", strings.Join(patches, "\n"))
+	return &restore
 }
 
 // protectProblems returns the most severe first.
@@ -216,10 +236,13 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 	}
 	slices.SortStableFunc(all, func(a, b *folded) int { return b.severity.Rank() - a.severity.Rank() })
 	for _, f := range all {
-		steps := wording.StepsOf(f.Command, f.Notes)
+		message := f.Message
+		if f.Topic == "" { // A problem with the state topic may end with the command that fixes it.
+			message = s.Login().AddTo(message)
+		}
 		out = append(out, protectProblem{
 			line:   line{Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity)},
-			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.MessageSuffix()), Steps: steps.Listed(),
+			Groups: human.List(f.groups, shownNames), Message: message, Steps: wording.StepsOf(f.Command, f.Notes).Listed(),
 		})
 	}
 	return out

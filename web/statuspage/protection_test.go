@@ -100,7 +100,7 @@ func TestPlainExporterOffersTheStrimziPatchAndNothingOfProtect(t *testing.T) {
 			url += "?open=" + captures(get(url), `id="row-([^"]*)"`)[0]
 		}
 		page := get(url)
-		command := captures(page, `class="command">([^<]*)`)[0]
+		command := captures(page, `class="command[^"]*">(kafka-configs[^<]*)`)[0]
 		raise := topicconfig.Set("orders", topicconfig.Entry{Name: "retention.ms", Value: captures(command, `retention\.ms=(\d+)`)[0]})
 		says(t, page, places, raise.Shell, topicconfig.StrimziNote+" "+raise.Strimzi)
 		says(t, page, 0, "protect", "Raised retention", "extended")
@@ -117,7 +117,10 @@ func TestExtensionIsOnEveryPageOfItsTopic(t *testing.T) {
 	}, clicks, orders), 0)
 	for _, url := range []string{"/", "/?topic=orders", billingPage, billingPair} {
 		page := get(url)
-		says(t, page, 1, capped, "The restore waits.", endsIt, "Topic orders retention.ms 1d 12h (originally 1d, inherited) Extended for billing, audit "+
+		if url != billingPage { // Its plan asks the real protect, as in the browser test TestExtensions.
+			says(t, page, 1, endsIt)
+		}
+		says(t, page, 1, capped, "The restore waits.", "Topic orders retention.ms 1d 12h (originally 1d, inherited) Extended for billing, audit "+
 			"Extra on all replicas, estimated unknown Ends at the latest 2027-01-18 08:00:00 UTC (in 3d) critical")
 		if shown := strings.Contains(words(page), "estimated 3 GiB"); shown != (url == "/") {
 			t.Errorf("%s shows the other topic: %t", url, shown)
@@ -133,13 +136,11 @@ func TestExtensionIsOnEveryPageOfItsTopic(t *testing.T) {
 
 func TestProblemShowsItsCommandOnce(t *testing.T) {
 	const command = "reset the offsets"
-	for _, message := range []string{"Restore them: " + command, "The command is on its status page."} {
-		problems := []protect.Problem{{Topic: "clicks", Group: "gone", Reason: protect.OffsetsExpired, Message: message, Command: command}}
-		page := pagesAfter(t, protecting(problems, extension("clicks", "gone")), 0)("/group?name=gone")
-		says(t, page, 1, command)
-		if got := captures(page, `class="command">([^<]*)`); !slices.Equal(got, []string{command}) {
-			t.Errorf("commands %q", got)
-		}
+	problems := []protect.Problem{{Topic: "clicks", Group: "gone", Reason: protect.OffsetsExpired, Message: "Restore them.", Command: command}}
+	page := pagesAfter(t, protecting(problems, extension("clicks", "gone")), 0)("/group?name=gone")
+	says(t, page, 1, command)
+	if got := captures(page, `class="command">([^<]*)`); !slices.Equal(got, []string{command}) {
+		t.Errorf("commands %q", got)
 	}
 }
 
@@ -170,7 +171,7 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)
-	safe := "Topic orders Rollback safe Restore it: restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders Argo CD and Flux undo a patch too. With those, make the change in Git, or suspend the sync first."
+	safe := "The old retention of 1 topic is safe again. Restoring it deletes the records beyond it. orders: Restore it. restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders Argo CD and Flux undo a patch too. With those, make the change in Git, or suspend the sync first."
 	for url, want := range map[string]string{"/": safe + " Topic clicks Rollback not safe yet It would lose records.", billingPage: safe, billingPair: safe} {
 		if got := words(protectionSection(get(url))); got != "Raised retention "+want {
 			t.Errorf("%s: %s", url, got)
@@ -210,10 +211,10 @@ func TestProtectionEscapesNamesAndMessages(t *testing.T) {
 	extended := extension(markup, markup)
 	extended.Note = markup + "!"
 	poll := protecting([]protect.Problem{{Topic: markup, Group: markup, Message: markup + "?"}}, extended, protect.TopicStatus{Topic: "a" + markup, Note: markup})
-	poll.Protection.StateErr, poll.Raises = markup, []rollback.Raise{{Topic: markup, Message: markup, Command: markup, Strimzi: markup}}
+	poll.Protection.StateErr, poll.Raises = markup, []rollback.Raise{{Topic: markup, Safe: true, Message: markup, Command: markup, Strimzi: markup}}
 	page := pagesAfter(t, poll, 0)("/")
 	if strings.Contains(page, "<img") || strings.Contains(page, "\u202e") || strings.Contains(page, "\xff") {
 		t.Errorf("unescaped text:\n%s", page)
 	}
-	says(t, page, 11, `<img src=x>\u202e`)
+	says(t, page, 13, `<img src=x>\u202e`)
 }

@@ -150,8 +150,7 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 		text.Toggle = toggle{ID: id, URL: q.toggled(id).url(), Open: q.isOpen(id)}
 	}
 	if topic.Decision != nil && (text.Toggle.Open || topic.Verdict == group.Verdict) {
-		words := s.textOf(topic.Decision)
-		text.Text = &explanation{words, explainedSteps(words), s.verdictChange("row", topic.Verdict, words)}
+		text.Text = new(s.explain("row", topic.Verdict))
 	}
 	if !text.Toggle.Open {
 		return text

@@ -25,21 +25,24 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 			t.Errorf("groups %q under the card %q, want %q", got, topCard(list), want)
 		}
 		for group, c := range map[string]struct {
-			card, command string
+			card, step string
 			safeFor       time.Duration
 		}{
-			"skipped":    {"level-critical records may be lost", "orders,0,10 payments,0,10", time.Hour},
+			"skipped":    {"level-critical records may be lost", "orders,0,10 >reset.csv", time.Hour},
 			"expiring":   {"level-critical 2h", "--to-current", 2 * time.Hour},
 			"unseen":     {"level-warning 30m", "--to-current", 30 * time.Minute},
 			"tombstones": {"level-warning 3h", "A higher delete.retention.ms does not keep", 3 * time.Hour},
-			"retention":  {"level-none 3d", "'retention.ms=", 71 * time.Hour},
+			"retention":  {"level-none 3d", "start its consumers", 71 * time.Hour},
 		} {
 			pair := "/pair?topic=orders&partition=0&group=" + group
 			for _, path := range []string{"/?group=" + group, "/group?name=" + group, pair} {
 				page := html.UnescapeString(r.Get(path).Body.String())
-				if topCard(page) != c.card || !strings.Contains(page, c.command) {
-					t.Errorf("%s: card %q, want %q with %q:\n%s", path, topCard(page), c.card, c.command, page)
+				if topCard(page) != c.card {
+					t.Errorf("%s: card %q, want %q:\n%s", path, topCard(page), c.card, page)
 				}
+			}
+			if page := words(r.Get("/group?name=" + group).Body.String()); !strings.Contains(page, c.step) {
+				t.Errorf("the page of %s lacks %q:\n%s", group, c.step, page)
 			}
 			got := captures(r.Get(pair).Body.String(), `Safe until</dt><dd><time datetime="([^"]*)`)
 			if want := model.InstantOf(time.Now().Add(c.safeFor)).String(); !slices.Equal(got, []string{want}) {
@@ -202,8 +205,9 @@ func TestAVisitorComesLastAndIsAskedWhetherItMustRead(t *testing.T) {
 			t.Errorf("the first card is %q, want the finished loss", card)
 		}
 		for path, wantRaise := range map[string]bool{"/?group=peek": false, "/group?name=peek": true} {
-			page := r.Get(path).Body.String()
-			if !strings.Contains(page, "<p>If it need not read,") || strings.Contains(page, "Raise the retention") != wantRaise {
+			page := words(r.Get(path).Body.String())
+			_, afterQuestion, asks := strings.Cut(page, "If it need not read,")
+			if !asks || strings.Contains(afterQuestion, "--add-config") != wantRaise {
 				t.Errorf("%s: want the question first, and a raise is %t:\n%s", path, wantRaise, page)
 			}
 		}

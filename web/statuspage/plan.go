@@ -1,0 +1,78 @@
+package statuspage
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// A block of commands with more lines or bytes than this is folded.
+const (
+	maxOpenLines = 5
+	maxOpenBytes = 800
+)
+
+// planText is the data of plan.html.
+type planText struct {
+	Summary  line
+	Cautions []string
+	// Recover is the command that carries out the plan. It is empty if it would have nothing to do.
+	Recover   string
+	CanRewind bool
+	Steps     []planStep
+	// OutputTopics is the caution that goes with a raise, or is empty.
+	OutputTopics string
+	LossesURL    string
+}
+
+type planStep struct {
+	Kind   wording.StepKind
+	Note   string
+	Block  commandBlock
+	Change configChange
+}
+
+// commandBlock is the data of the template "block": commands that are pasted at once.
+type commandBlock struct {
+	ID, Text string // ID is unique on the page.
+}
+
+// Lines returns how many lines the block has.
+func (b commandBlock) Lines() int { return strings.Count(b.Text, "\n") + 1 }
+
+// IsLong reports whether the block is folded.
+func (b commandBlock) IsLong() bool { return b.Lines() > maxOpenLines || len(b.Text) > maxOpenBytes }
+
+const outputTopicsNote = "If the job writes records with the timestamps of its input, as Kafka Streams does, raise its output " +
+	"topics too before it starts. Otherwise Kafka may delete its output at the next retention check."
+
+// planOf returns the steps for a group on all its topics, or nil if it needs none or is not watched.
+func (s scene) planOf(group string, summary line) *planText {
+	plan, err := s.GroupPlan(group)
+	if err != nil {
+		return nil // The page says why it does not know the group.
+	}
+	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), CanRewind: plan.CanRewind(), LossesURL: lossesURL(group)}
+	for _, step := range wording.PlanSteps(plan) {
+		id := string(step.Kind)
+		text.Steps = append(text.Steps, planStep{step.Kind, step.Note, commandBlock{"step-" + id, step.Commands}, patchesOf(id, step.Strimzi)})
+	}
+	if len(text.Steps) == 0 {
+		return nil
+	}
+	if len(plan.Raises) > 0 || len(plan.Offsets) > 0 || len(plan.Causes) > 0 {
+		text.Recover = wording.RecoverCommand(group, s.Address).Line(wording.NoLogin)
+	}
+	if len(plan.Raises) > 0 || s.hasExtendedTopic(plan) {
+		text.OutputTopics = outputTopicsNote
+	}
+	return text
+}
+
+// hasExtendedTopic reports whether protect has raised a topic on which the group has an alert.
+func (s scene) hasExtendedTopic(plan verdict.GroupPlan) bool {
+	isExtended := func(topic string) bool { return s.extensions[topic] != nil }
+	return slices.ContainsFunc(plan.Causes, func(c verdict.PlannedCause) bool { return slices.ContainsFunc(c.Topics, isExtended) })
+}
