@@ -1,11 +1,14 @@
 package page
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"kafka-retention-exporter/model"
 )
+
+const recoverCommand = "kafka-retention-exporter recover 'billing'"
 
 // The first screen says what will happen, when, why, and what to run, on a desk and on a phone.
 func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
@@ -24,22 +27,37 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 	for name, c := range map[string]struct {
 		cluster *cluster
 		polls   int
-		want    []string
+		// Every page has facts. The group's page has plan, and the others have message.
+		facts, message, plan []string
 	}{
-		"healthy": {shop(), 12, []string{"All is well"}},
-		"retention": {shopWith(stopped, "orders", "payments", "refunds", "shipments"), 20, []string{
-			"critical", "until retention may delete unread records", "no members", "--entity-name orders --add-config", "--entity-name shipments --add-config",
-			"more disk) on orders, 3 days (about",
-		}},
-		"expiry":     {expiring, 42, []string{"critical", "until its committed offsets expire", "no members", "--to-current"}},
-		"losing":     {shopWith(overtaken, "orders"), 14, []string{"critical records lost", "at any time retention may delete more unread records", "--shift-by 0"}},
-		"skipped":    {shopWith(reset, "orders", "payments"), 16, []string{"critical records lost", "at any time retention may delete the records that it skipped", "--from-file"}},
-		"tombstones": {compacted, 42, []string{"warning", "until compaction may remove unread tombstones", "stalled", "A higher delete.retention.ms does not keep"}},
+		"healthy": {shop(), 12, []string{"All is well"}, nil, nil},
+		"retention": {
+			shopWith(stopped, "orders", "payments", "refunds", "shipments"), 20,
+			[]string{"critical", "until retention may delete unread records", "no members"},
+			[]string{"--entity-name orders --add-config", recoverCommand},
+			[]string{recoverCommand, "--entity-name orders --add-config", "--entity-name shipments --add-config", "start its consumers"},
+		},
+		"expiry": {
+			expiring, 42, []string{"critical", "until its committed offsets expire", "no members"},
+			[]string{"save its offsets"}, []string{"--to-current"},
+		},
+		"losing": {
+			shopWith(overtaken, "orders"), 14, []string{"critical records lost", "at any time retention may delete more unread records"},
+			[]string{"Do not start or restart", recoverCommand}, []string{recoverCommand, "--shift-by 0", "Do not start or restart"},
+		},
+		"skipped": {
+			shopWith(reset, "orders", "payments"), 16, []string{"critical records lost", "at any time retention may delete the records that it skipped"},
+			[]string{recoverCommand + " --rewind"}, []string{recoverCommand, "--rewind", "--from-file"},
+		},
+		"tombstones": {
+			compacted, 42, []string{"warning", "until compaction may remove unread tombstones", "stalled", "A higher delete.retention.ms does not keep"},
+			nil, []string{"Find out why"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, b := serve(t, c.cluster, c.polls), openTab(t)
 			pages := map[string]string{"list": "/"}
-			if c.want[0] == "warning" { // The list of all groups has only a line for it.
+			if c.facts[0] == "warning" { // The list of all groups has only a line for it.
 				pages["list"] = "/?group=billing"
 			}
 			if name != "healthy" {
@@ -48,11 +66,15 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 			}
 			for page, path := range pages {
 				b.size(1280, 800)
+				wanted := slices.Concat(c.facts, c.message)
+				if page == "group" {
+					expectText(b, s.url+path, ".card", c.facts[1:]...)
+					wanted = append(slices.Clone(c.plan), c.facts[0])
+				}
 				b.open(s.url + path)
 				screen := eval[string](b, visibleTextJS)
-				for _, want := range c.want {
-					aboutOtherTopics := strings.Contains(want, "shipments") || strings.Contains(want, "on orders, ")
-					if !strings.Contains(screen, want) && (page != "pair" || !aboutOtherTopics) {
+				for _, want := range wanted {
+					if !strings.Contains(screen, want) {
 						t.Errorf("the first screen of %s lacks %q; it has:\n%s", path, want, screen)
 					}
 				}

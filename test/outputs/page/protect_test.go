@@ -86,13 +86,13 @@ func TestExtensions(t *testing.T) {
 		t.Errorf("the section has %d bytes", bytes)
 	}
 	card := expectText(b, s.url+"/group?name=billing", ".card", "critical", "the original retention.ms (1d)", "protected until")
-	if strings.Contains(card, "kafka-configs.sh") {
-		t.Errorf("the card of a protected group has a command:\n%s", card)
+	if plan := b.text("#plan"); strings.Contains(card+plan, "kafka-configs.sh") {
+		t.Errorf("the page of a protected group has a raise:\n%s\n%s", plan, card)
 	}
 	if section := b.text("#protection"); !strings.Contains(section, "orders") || strings.Contains(section, "payments") {
 		t.Errorf("the group's page has the section:\n%s", section)
 	}
-	expectText(b, s.url+"/group?name=ledger", ".card", "critical", "kafka-configs.sh", "This ends the extension")
+	expectText(b, s.url+"/group?name=ledger", "#plan", "critical", "kafka-configs.sh", "This ends the extension")
 	cure := eval[string](b, `document.querySelector("#finding-retention_short").textContent`)
 	if !strings.Contains(cure, "This ends the extension") || !strings.Contains(cure, "kubectl patch kafkatopic") {
 		t.Errorf("the finding lacks the warning or the patch:\n%s", cure)

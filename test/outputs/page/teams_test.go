@@ -222,7 +222,7 @@ func checkCommandsWrap(b *tab, s *testServer) {
 		b.t.Error("the command does not wrap")
 	}
 	selected := eval[string](b, `getSelection().selectAllChildren(document.querySelector(".command")), getSelection().toString()`)
-	if want := s.mostUrgent().Steps[0].Command; selected != want {
+	if want := s.mostUrgent().Steps[1].Command; selected != want {
 		b.t.Errorf("selecting the command gives %q, want %q", selected, want)
 	}
 }
