@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 )
 
 // maxArgumentFiles stops argument files that include each other.
@@ -17,13 +18,15 @@ var errUnknownFlag = errors.New("unknown flag")
 
 // arguments is a command line, split into words and flags.
 type arguments struct {
-	words       []string // the command, which may follow "help"
+	words       []string            // the command, which may follow "help"
+	group       model.Maybe[string] // the argument of recover
 	assignments []assignment
 }
 
 // readArguments accepts more than kingpin does: a value for a switch, a value that starts with a
 // dash, a single dash before a name, and a command's flags before the command. It reports all unknown flags at once.
 func readArguments(flags catalog, args []string) (a arguments, err error) {
+	args, a.group = cutLiteralGroup(args)
 	if args, err = expandArgumentFiles(args); err != nil {
 		return a, err
 	}
@@ -55,6 +58,15 @@ func readArguments(flags catalog, args []string) (a arguments, err error) {
 	return a, a.bindToCommand(flags)
 }
 
+// cutLiteralGroup removes "-- GROUP" from the end of the arguments of recover. Such a name may begin with "-" or "@".
+func cutLiteralGroup(args []string) (rest []string, group model.Maybe[string]) {
+	dashes := len(args) - 2
+	if dashes < 1 || args[dashes] != "--" || !slices.Contains(args[:dashes], recoverCommand) {
+		return args, group
+	}
+	return args[:dashes], model.Known(args[dashes+1])
+}
+
 // spanOfUnknownFlag returns 2 if the argument after an unknown flag may be its value, which must not be printed.
 func spanOfUnknownFlag(args, commands []string) int {
 	if len(args) == 1 || strings.Contains(args[0], "=") {
@@ -72,6 +84,11 @@ func (a *arguments) addWord(commands []string, word string) error {
 	case slices.Contains(commands, both):
 		a.words[len(a.words)-1] = both
 		return nil
+	case a.command() == recoverCommand && !a.group.IsKnown():
+		a.group = model.Known(word)
+		return nil
+	case a.command() == recoverCommand:
+		return fmt.Errorf("unexpected argument %s; recover takes one group, and a name with spaces needs quotes", input.Quote(word))
 	case a.command() == protectCommand:
 		return fmt.Errorf("unexpected argument %s; want protect, protect status or protect release, and --policy=FILE", input.Quote(word))
 	case len(a.words) > 0 && a.command() != "help":

@@ -32,6 +32,8 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		}
 	case isQuery(s.command):
 		code, err = runQuery(ctx, s, env, stdout, stderr)
+	case s.command == recoverCommand:
+		code, err = runRecover(ctx, s, env, stdout, stderr)
 	case s.command == doctorCommand:
 		code, err = runDoctor(ctx, s, env, stdout, stderr)
 	case s.command == statusCommand:
@@ -55,5 +57,5 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 
 // givesVerdict reports whether word ends the name of a command whose exit code is a verdict.
 func givesVerdict(word string) bool {
-	return isQuery(word) || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
+	return isQuery(word) || word == recoverCommand || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
 }

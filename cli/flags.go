@@ -63,6 +63,7 @@ func newCommandLine(out io.Writer) *commandLine {
 	c.app.GetFlag(logflag.LevelFlagName).SetValue(oneOf(c.log.Level.Set, promslog.LevelFlagOptions...))
 	c.app.GetFlag(logflag.FormatFlagName).SetValue(oneOf(c.log.Format.Set, promslog.FormatFlagOptions...))
 	c.subcommands()
+	c.recoverFlags()
 	c.doctorFlags()
 	c.protectFlags()
 	c.rulesFlags()

@@ -66,7 +66,7 @@ func load(args []string, env login.Lookup, out io.Writer) (s *settings, done boo
 		}
 		c.positions = file.positions
 	}
-	c.origin = m.origin
+	c.origin, c.typed = m.origin, typed
 	c.command, err = c.app.Parse(m.args)
 	return &c.settings, c.done, err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/prometheus/common/promslog"
@@ -27,10 +28,12 @@ type settings struct {
 	command     string // name of the command
 	query       querySettings
 	protect     protectSettings
+	recover     recoverSettings
 	rules       alerts.Command
 	configFile  string
 	configCheck bool
 	origin      map[string]origin // by flag name
+	typed       arguments         // the command line alone
 	warnings    []string
 
 	connection     clientconfig.Flags
@@ -99,7 +102,7 @@ func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err erro
 	c.LogDirs, c.AllLeaders = s.logDirs, s.allLeaders
 	c.GroupInclude, c.GroupExclude, c.Groups = s.groups.include, s.groups.exclude, s.groupNames
 	c.AssumeApache, c.Positions = s.assumeApache, s.positions
-	if isQuery(s.command) || s.command == statusCommand || s.command == releaseCommand {
+	if isQuery(s.command) || slices.Contains([]string{recoverCommand, statusCommand, releaseCommand}, s.command) {
 		c.AllLeaders = true // a query covers the whole cluster, even with a sidecar's or shard's configuration
 	} else {
 		c.DivisionGroup, c.OffsetsTopic = s.shardGroup, s.offsetsTopic

@@ -36,6 +36,8 @@ type Cluster struct {
 	alerts *alertconfig.Settings
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
+	// hasPlanned is set once Recovery has used the last poll.
+	hasPlanned bool
 }
 
 // Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics

@@ -1,5 +1,5 @@
-// Package command runs check, whatif and plan once, against a cluster ([Look]) or a running
-// exporter ([Ask]). It parses no flags and prints nothing.
+// Package command gets the answers of check, whatif, plan and recover from a cluster ([Look]) or a running
+// exporter ([Ask]). It parses no flags, prints nothing and changes nothing.
 //
 // Look polls once a second: at least three times, because rates need several samples, and up to six
 // times while a group's consumption rate is unknown. Only a running exporter knows what takes

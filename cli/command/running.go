@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -144,10 +145,10 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 // explainStatus returns one line on a failed response. It quotes only what looks like the exporter's
 // own message, because the error page of a proxy may repeat the request's credentials.
 func explainStatus(res *http.Response, endpoint *url.URL) string {
-	switch res.StatusCode {
-	case http.StatusUnauthorized, http.StatusForbidden:
+	switch code := res.StatusCode; {
+	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return "check the credentials, given as --from=https://USER:PASSWORD@HOST:PORT"
-	case http.StatusBadRequest, http.StatusServiceUnavailable:
+	case code == http.StatusBadRequest, code == http.StatusServiceUnavailable, code == http.StatusNotFound && path.Base(endpoint.Path) == recoveryRoute:
 		body, _ := io.ReadAll(io.LimitReader(res.Body, maxMessage)) // best effort: the status is the error
 		line := strings.TrimSpace(string(body))
 		password, _ := endpoint.User.Password()

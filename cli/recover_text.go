@@ -1,0 +1,308 @@
+package cli
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// namedTopics is how many topics a sentence names.
+const namedTopics = 3
+
+// recoverReport is the output of recover.
+type recoverReport struct {
+	recovery.Result
+	group          string
+	plan           answers.Recovery
+	executeCommand string
+}
+
+// print writes the report for a terminal. The errors come before the last lines, which say what to do.
+func (r recoverReport) print(stdout, stderr io.Writer) error {
+	if !r.HasPlan {
+		printError(stderr, errorList(r.Errors))
+		return nil
+	}
+	w := &terminalText{out: bufio.NewWriter(stdout)}
+	w.paragraph(r.cautions()...)
+	w.table([]string{"TOPIC", "LIMIT", "FROM", "TO", "EXTRA DISK", "STATUS"}, r.raiseRows())
+	w.paragraph(r.raiseNotes()...)
+	w.table([]string{"TOPIC", "PARTITION", "FROM", "TO", "REASON", "READ TWICE", "STATUS"}, r.offsetRows())
+	w.paragraph(r.offsetNotes()...)
+	w.paragraph(r.causes()...)
+	if len(r.Answer.Plan.Backfill) > 0 {
+		w.paragraph("Retention has deleted these unread offsets. Backfill them from their source.")
+		w.table([]string{"TOPIC", "PARTITION", "FIRST", "LAST", "RECORDS", "WRITTEN"}, r.backfillRows())
+	}
+	if err := w.out.Flush(); err != nil {
+		return err
+	}
+	printError(stderr, errorList(r.Errors))
+	w.paragraph(r.lastLines()...)
+	return w.out.Flush()
+}
+
+func (r recoverReport) cautions() (lines []string) {
+	plan := &r.Answer.Plan
+	if !r.Executed {
+		lines = append(lines, fmt.Sprintf("This is the plan for the group %s, from the poll at %s.", r.group, wording.Timestamp(plan.At)))
+	}
+	return append(lines, wording.PlanCautions(*plan)...)
+}
+
+func statusText(status recovery.Status, detail string) string {
+	if detail == "" {
+		return string(status)
+	}
+	return string(status) + ": " + detail
+}
+
+// raiseRows returns a row for each limit to raise, or one for a topic on which there is none.
+func (r recoverReport) raiseRows() (rows [][]string) {
+	for _, raise := range r.Raises {
+		status, disk := statusText(raise.Status, raise.Detail), "unknown"
+		if raise.ExtraDisk > 0 {
+			disk = human.RoughBytes(raise.ExtraDisk)
+		}
+		if raise.To == (topicconfig.Limits{}) {
+			rows = append(rows, []string{raise.Topic, "-", "-", "-", "-", status})
+		}
+		for _, key := range topicconfig.Keys() {
+			if to := raise.To.Get(key); to != 0 {
+				rows = append(rows, []string{raise.Topic, string(key), key.Format(raise.From.Get(key)), key.Format(to), disk, status})
+				disk = "" // The first row has that of both limits.
+			}
+		}
+	}
+	return rows
+}
+
+func (r recoverReport) raiseNotes() (lines []string) {
+	var extraDisk model.Bytes
+	var shrunk, protected []string
+	for _, raise := range r.Raises {
+		if raise.Status == recovery.Planned || raise.Status == recovery.Done {
+			extraDisk = model.Sum(extraDisk, raise.ExtraDisk)
+		}
+		if raise.Shrunk {
+			shrunk = append(shrunk, raise.Topic)
+		}
+	}
+	for _, planned := range r.Answer.Plan.Raises {
+		if planned.EndsProtection {
+			protected = append(protected, planned.Topic())
+		}
+	}
+	if extraDisk > 0 {
+		lines = append(lines, "The raises need about "+human.RoughBytes(extraDisk)+" more disk space on all replicas together.")
+	}
+	lines = appendAbout(lines, "The raise of %s is smaller than the group needs, because no more fits on the disks.", shrunk)
+	lines = appendAbout(lines, "After the raise, protect no longer raises or restores %s.", protected)
+	lines = appendAbout(lines, "The retention of %s is left to protect.", r.Answer.Plan.LeftToProtect)
+	lines = appendAbout(lines, "The plan leaves out %s, which the group has left or need not read.", r.Answer.Plan.LeftOut)
+	if len(r.Raises) > 0 {
+		lines = append(lines, "Strimzi and Terraform undo a direct change. If one of them manages these topics, set the new limits there too; the status page has the Strimzi patches.")
+	}
+	return lines
+}
+
+// appendAbout adds a sentence that names the topics, if there are any.
+func appendAbout(lines []string, format string, topics []string) []string {
+	if len(topics) == 0 {
+		return lines
+	}
+	return append(lines, fmt.Sprintf(format, human.List(topics, namedTopics)))
+}
+
+// isOnlyCommittedAgain reports whether an offset keeps its value, and nothing has gone wrong with it alone.
+func isOnlyCommittedAgain(o recovery.Offset) bool {
+	return o.From.IsKnown() && o.From == o.To && o.Reason == verdict.OffsetKept && o.Detail == ""
+}
+
+func (r recoverReport) offsetRows() (rows [][]string) {
+	text := func(offset model.Maybe[model.Offset], ifUnknown string) string {
+		if value, isKnown := offset.Get(); isKnown {
+			return strconv.FormatInt(int64(value), 10)
+		}
+		return ifUnknown
+	}
+	for _, o := range r.Offsets {
+		if !isOnlyCommittedAgain(o) {
+			reason := strings.ReplaceAll(string(o.Reason), "_", " ")
+			rows = append(rows, []string{
+				o.Topic, fmt.Sprint(o.Partition), text(o.From, "none"), text(o.To, "unknown"), reason, human.Int(o.Rereads), statusText(o.Status, o.Detail),
+			})
+		}
+	}
+	return rows
+}
+
+func (r recoverReport) offsetNotes() (lines []string) {
+	var rereads int64
+	kept := 0
+	for _, o := range r.Offsets {
+		rereads = model.Sum(rereads, o.Rereads)
+		if isOnlyCommittedAgain(o) && o.Status != recovery.Remains {
+			kept++
+		}
+	}
+	plan := &r.Answer.Plan
+	if kept > 0 {
+		lines = append(lines, "On "+human.Count(kept, "other partition")+", the same offset is committed again.")
+	}
+	if rereads > 0 {
+		lines = append(lines, "After the rewind, the group reads "+human.Count(rereads, "record")+" twice.")
+	}
+	if plan.NeverJoined && len(r.Offsets) > 0 {
+		lines = append(lines, "The group never joins, so a process that still runs ignores the new offsets and must be restarted. "+wording.CheckpointNote)
+	}
+	var byHand []string
+	for _, o := range plan.ByHand {
+		byHand = append(byHand, fmt.Sprintf("%s-%d", o.Topic, o.Partition))
+	}
+	lines = appendAbout(lines, "This command sets no offset on %s. The group's status page says whether and how to do that.", byHand)
+	if plan.SaveOffsets {
+		lines = append(lines, "The offsets will expire unless the group runs. Its status page has the command that saves them.")
+	}
+	return lines
+}
+
+// causes returns the sentences about what must be mended besides the plan's raises and offsets.
+func (r recoverReport) causes() (lines []string) {
+	for _, c := range r.plan.Causes {
+		if text := strings.TrimSpace(c.Why + " " + c.Remedy); text != "" {
+			lines = append(lines, fmt.Sprintf("Cause on %s: %s", human.List(c.Topics, namedTopics), text))
+		}
+	}
+	return lines
+}
+
+func (r recoverReport) backfillRows() (rows [][]string) {
+	timestamp := func(t model.Instant) string {
+		if t == 0 {
+			return "unknown"
+		}
+		return wording.Timestamp(t)
+	}
+	for _, b := range r.Answer.Plan.Backfill {
+		records := human.Int(b.Records)
+		if b.InDoubt {
+			records = "up to " + records
+		}
+		if b.Growing {
+			records += " so far"
+		}
+		rows = append(rows, []string{
+			b.Topic, fmt.Sprint(b.Partition), fmt.Sprintf("%d", b.From), fmt.Sprintf("%d", b.To-1), records, timestamp(b.FromTime) + " to " + timestamp(b.ToTime),
+		})
+	}
+	return rows
+}
+
+// lastLines returns the remaining steps, and then one line about the start.
+func (r recoverReport) lastLines() (lines []string) {
+	for _, step := range r.Remaining {
+		lines = append(lines, step.Text)
+	}
+	isRaised := func(raise recovery.Raise) bool {
+		return raise.Status == recovery.Done || raise.Status == recovery.Unchanged
+	}
+	switch {
+	case !r.Executed && r.HasPlannedSteps():
+		return append(lines, "Nothing was changed. "+r.startText()+" To carry out this plan, run: "+r.executeCommand)
+	case !r.Executed:
+		return append(lines, "Nothing was changed, and this command has no step to carry out. "+r.startText())
+	case slices.ContainsFunc(r.Raises, isRaised):
+		lines = append(lines, `Once the group has caught up, undo the raises. The status page says under "Raised retention" when that is safe, and has the commands.`)
+	case len(r.Raises)+len(r.Offsets) == 0 && len(r.Errors) == 0:
+		lines = append(lines, "Nothing was changed, because the plan has no step to carry out.")
+	}
+	return append(lines, r.startText())
+}
+
+// startText says whether to start the consumers, and by when.
+func (r recoverReport) startText() string {
+	until, isDated := r.Start.Until.Get()
+	hasTime := isDated && r.Answer.Now.Before(until)
+	start := "Start the consumers"
+	if !r.Executed {
+		start = "You can start the consumers"
+	}
+	var deadline string
+	switch {
+	case !hasTime:
+		deadline = " Unread records or offsets can be deleted at any time."
+	case until != model.Forever:
+		deadline = " Unread records or offsets can be deleted from " + wording.Timestamp(until) + "."
+	}
+	switch {
+	case r.Start.Wait && !r.Executed:
+		return "Do not start the consumers yet."
+	case r.Start.Wait:
+		return "Do not start the consumers yet." + deadline
+	case !r.Start.Safe:
+		return "This run cannot tell whether a start is safe." + deadline
+	case r.Answer.Plan.HasMembers:
+		return "The consumers can keep running." + deadline
+	case r.Needs(recovery.NeedsRewind):
+		return "Unless you want the rewind, start the consumers." + deadline
+	case !hasTime:
+		return start + " at once." + deadline
+	case until == model.Forever:
+		return start + " now."
+	}
+	return start + " before " + wording.Timestamp(until) + "."
+}
+
+// terminalText writes paragraphs and tables with a blank line between them. It escapes all text, which may come from
+// another host.
+type terminalText struct {
+	out     *bufio.Writer // It keeps the first error until Flush.
+	started bool
+}
+
+func (w *terminalText) separate() {
+	if w.started {
+		fmt.Fprintln(w.out)
+	}
+	w.started = true
+}
+
+func (w *terminalText) paragraph(lines ...string) {
+	if len(lines) == 0 {
+		return
+	}
+	w.separate()
+	for _, line := range lines {
+		fmt.Fprintln(w.out, human.Escape(line))
+	}
+}
+
+// table writes rows in aligned columns, or nothing if there are none.
+func (w *terminalText) table(head []string, rows [][]string) {
+	if len(rows) == 0 {
+		return
+	}
+	w.separate()
+	columns := tabwriter.NewWriter(w.out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(columns, strings.Join(head, "\t"))
+	for _, row := range rows {
+		for i, cell := range row {
+			row[i] = human.Escape(cell)
+		}
+		fmt.Fprintln(columns, strings.Join(row, "\t"))
+	}
+	_ = columns.Flush() // w.out keeps the error.
+}
