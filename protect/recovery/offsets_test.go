@@ -1,0 +1,232 @@
+package recovery
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// skippedOnClicks says that the group has skipped from offset 120 on clicks0, until it is back there.
+func skippedOnClicks(a *Answer) {
+	if o := offsetIn(a, clicks0); o.Target > 120 {
+		o.Reason, o.Rewind, o.Rereads = verdict.OffsetSkipped, model.Known[model.Offset](120), 30
+	}
+}
+
+func TestGroupWithMembersGetsOnlyItsRaises(t *testing.T) {
+	w := newWorld()
+	w.hasMembers = true
+	r := w.run(billing)
+	wantOutcome(t, r, ExitRemaining, false, "has members. Stop its consumers, and run this command again.")
+	if w.count("Commit") > 0 || w.limits["orders"].Age != neededAge || !r.Needs(NeedsStop) || !r.Start.Wait {
+		t.Errorf("%+v after %v", r, w.calls)
+	}
+}
+
+func TestConsumerWithoutMembershipIsNoticedByItsCommits(t *testing.T) {
+	w := newWorld()
+	w.poll()
+	w.nextPoll = w.now.Add(100) // The poll comes long before the consumer's next commit.
+	commitAt := w.now.Add(5000)
+	w.eachSecond = func() {
+		if w.now == commitAt {
+			w.commits[clicks0] = protect.Commit{Offset: 210}
+		}
+	}
+	wantOutcome(t, w.run(billing), ExitRemaining, false, "commits still change. Stop its consumers")
+	w.wantOffsets(t, 40, 150, 210)
+}
+
+func TestConsumerThatHasJustStoppedIsNoObstacle(t *testing.T) {
+	w := newWorld()
+	w.hasMembers = true
+	w.poll()
+	w.hasMembers, w.commits[clicks0] = false, protect.Commit{Offset: 210}
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	w.wantOffsets(t, 100, 150, 210)
+}
+
+// The plan for a KIP-848 group has its offsets only once the members have stopped.
+func TestOffsetsThatAreDueToExpireAreCommittedAgain(t *testing.T) {
+	w := newWorld()
+	w.limits, w.commits[orders0], w.hasMembers = map[string]topicconfig.Limits{}, protect.Commit{Offset: 110, Metadata: "a"}, true
+	w.edit = func(a *Answer) {
+		if !a.Plan.HasMembers {
+			offsetIn(a, orders0).Reason = verdict.DueToExpire
+		}
+	}
+	w.poll()
+	w.hasMembers = false
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	if w.writes != 3 || w.commits[orders0] != (protect.Commit{Offset: 110, Metadata: "a"}) {
+		t.Errorf("%v after %d writes", w.commits, w.writes)
+	}
+}
+
+func TestMembersThatStartMeanwhileAreReported(t *testing.T) {
+	w := newWorld()
+	w.before = func(call string) { w.hasMembers = w.hasMembers || call == "Commit" }
+	r := w.run(billing)
+	wantOutcome(t, r, ExitUnsure, false, "has members now")
+	w.wantOffsets(t, 40, 150, 200)
+	if !r.Needs(NeedsStop) || r.Offsets[1].Status != Failed {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestCommitThatChangedSinceThePollRemains(t *testing.T) {
+	w := newWorld()
+	w.before = func(call string) {
+		if call == "Commits" && w.count("Commits") == 1 {
+			delete(w.commits, orders1)
+		}
+	}
+	wantOutcome(t, w.run(billing), ExitRemaining, false, "The commit on orders-1 has changed since")
+	w.wantOffsets(t, 100, -1, 200)
+}
+
+func TestOverwrittenCommitIsReported(t *testing.T) {
+	w := newWorld()
+	w.eachSecond = func() { w.commits[orders0] = protect.Commit{Offset: 40, Metadata: "a"} }
+	r := w.run(billing)
+	wantOutcome(t, r, ExitUnsure, false, "orders-0: another client has replaced the new offset")
+	if !r.Needs(NeedsStop) || w.count("Commit") != 1 {
+		t.Errorf("%+v after %v", r.Remaining, w.calls)
+	}
+}
+
+func TestMembersThatResumeDuringTheLastWaitAreNoFault(t *testing.T) {
+	w := newWorld()
+	w.eachSecond = func() {
+		if w.count("Commit") > 0 {
+			w.hasMembers, w.commits[orders0] = true, protect.Commit{Offset: 130}
+		}
+	}
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+}
+
+func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
+	moveOnCommits := func(w *world, times int) {
+		w.before = func(call string) {
+			if call == "Commit" && w.count("Commit") < times {
+				w.logStarts[orders0] += 10
+				w.logStarts[orders1] += 30
+			}
+		}
+	}
+	t.Run("since the poll", func(t *testing.T) {
+		w := newWorld()
+		w.before = func(call string) {
+			if call == "Logs" {
+				w.logStarts[orders1] = 160
+			}
+		}
+		wantOutcome(t, w.run(billing), ExitDone, true, "")
+		if w.commits[orders1] != (protect.Commit{Offset: 160}) || w.count("Commit") != 1 {
+			t.Errorf("%v after %v", w.commits, w.calls)
+		}
+	})
+	t.Run("during two commits", func(t *testing.T) {
+		w := newWorld()
+		moveOnCommits(w, 2)
+		wantOutcome(t, w.run(billing), ExitDone, true, "")
+		w.wantOffsets(t, 120, 160, 200)
+	})
+	t.Run("during every commit", func(t *testing.T) {
+		w := newWorld()
+		moveOnCommits(w, 100)
+		wantOutcome(t, w.run(billing), ExitUnsure, false, "keeps moving the log start")
+		if n := w.count("Commit"); n != 1+maxFollowUps {
+			t.Errorf("%d commits", n)
+		}
+	})
+	t.Run("during the last wait", func(t *testing.T) {
+		w := newWorld()
+		w.eachSecond = func() { w.logStarts[orders0]++ }
+		wantOutcome(t, w.run(billing), ExitDone, true, "")
+		w.wantOffsets(t, w.logStarts[orders0], 150, 200)
+	})
+}
+
+func TestRewindNeedsItsFlag(t *testing.T) {
+	w := newWorld()
+	w.edit = skippedOnClicks
+	wantOutcome(t, w.run(billing), ExitRemaining, true, "read 30 other records twice, run this command again with --rewind")
+	w.wantOffsets(t, 100, 150, 200)
+
+	r := w.run(Options{Group: "billing", Rewind: true})
+	wantOutcome(t, r, ExitDone, true, "")
+	if w.commits[clicks0] != (protect.Commit{Offset: 120}) || r.Offsets[0].Rereads != 30 {
+		t.Errorf("%v and %+v", w.commits, r.Offsets[0])
+	}
+}
+
+func TestAutoOffsetResetIsAskedFor(t *testing.T) {
+	for choice, want := range map[string]model.Offset{"": -1, verdict.Earliest: 100, verdict.Latest: 300} {
+		w := newWorld()
+		delete(w.commits, orders1)
+		w.edit = func(a *Answer) {
+			if o := offsetIn(a, orders1); !o.Committed.IsKnown() {
+				o.Reason, o.DependsOnReset = verdict.NoCommitYet, true
+			}
+		}
+		r := w.run(Options{Group: "billing", AutoOffsetReset: choice})
+		w.wantOffsets(t, 100, want, 200)
+		if choice == "" {
+			wantOutcome(t, r, ExitRemaining, false, "--auto-offset-reset=earliest or --auto-offset-reset=latest")
+		} else {
+			wantOutcome(t, r, ExitDone, true, "")
+		}
+	}
+}
+
+func TestPlanCannotMakeTheGroupSkipOrRepeat(t *testing.T) {
+	w := newWorld()
+	w.edit = func(a *Answer) {
+		offsetIn(a, orders0).Target = 900
+		offsetIn(a, orders1).Target = 0
+		offsetIn(a, clicks0).Target, offsetIn(a, clicks0).Rewind = 900, model.Known[model.Offset](800)
+	}
+	w.run(Options{Group: "billing", Rewind: true})
+	w.wantOffsets(t, 100, 150, 200)
+}
+
+func TestTargetBeyondTheLogEndIsRefused(t *testing.T) {
+	w := newWorld()
+	delete(w.commits, orders1)
+	w.edit = func(a *Answer) { offsetIn(a, orders1).Target = logEnd + 1 }
+	wantOutcome(t, w.run(billing), ExitUnsure, false, "orders-1: the planned offset is beyond the end")
+	w.wantOffsets(t, 100, -1, 200)
+}
+
+func TestUnreadableLog(t *testing.T) {
+	t.Run("costs only its partition", func(t *testing.T) {
+		w := newWorld()
+		w.logErrs = map[model.PartitionKey]error{clicks0: errors.New("no leader")}
+		wantOutcome(t, w.run(billing), ExitUnsure, false, "clicks-0: no leader")
+		w.wantOffsets(t, 100, 150, 200)
+	})
+	t.Run("moves nothing if an ACL is missing", func(t *testing.T) {
+		w := newWorld()
+		w.logErrs = map[model.PartitionKey]error{clicks0: fmt.Errorf("cannot describe: %w", ErrDenied)}
+		wantOutcome(t, w.run(billing), ExitUnsure, false, "clicks-0: cannot describe")
+		w.wantOffsets(t, 40, 150, 200)
+	})
+}
+
+func TestRefusedCommitHasAnErrorForEachPartition(t *testing.T) {
+	w := newWorld()
+	w.commitErr = errors.New("no ACL")
+	r := w.run(billing)
+	wantOutcome(t, r, ExitUnsure, false, "cannot set the offset on clicks-0, orders-0, orders-1: no ACL")
+	for _, o := range r.Offsets {
+		if o.Status != Failed || o.Detail != "no ACL" {
+			t.Errorf("%+v", o)
+		}
+	}
+}

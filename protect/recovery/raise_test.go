@@ -1,0 +1,156 @@
+package recovery
+
+import (
+	"errors"
+	"math"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+func TestRaiseOnlyMakesAFiniteLimitHigher(t *testing.T) {
+	type limits = topicconfig.Limits
+	old := limits{Age: 10, Size: 10}
+	for name, c := range map[string]struct {
+		wanted, onLeaders, highest limits
+		want                       limits
+		status                     Status
+	}{
+		"both":                     {limits{Age: 30, Size: 40}, old, old, limits{Age: 30, Size: 40}, Planned},
+		"lower":                    {limits{Age: 1, Size: 1}, old, old, limits{}, Unchanged},
+		"already higher":           {limits{Age: 30}, limits{Age: 50, Size: 10}, limits{Age: 50, Size: 10}, limits{}, Unchanged},
+		"already unlimited":        {limits{Age: 30, Size: 40}, limits{Age: -1, Size: -1}, limits{Age: -1, Size: -1}, limits{}, Unchanged},
+		"lowered since":            {limits{Age: 30}, limits{Age: 5, Size: 10}, limits{Age: 5, Size: 10}, limits{Age: 30}, Planned},
+		"to unlimited":             {limits{Age: -1}, old, old, limits{}, Remains},
+		"to another negative":      {limits{Size: -7}, old, old, limits{}, Remains},
+		"to a value never reached": {limits{Age: math.MaxInt64}, old, old, limits{}, Remains},
+		"one to unlimited":         {limits{Age: -1, Size: 40}, old, old, limits{Size: 40}, Planned},
+		"higher on a follower":     {limits{Age: 30}, old, limits{Age: 50, Size: 10}, limits{Age: 50}, Planned},
+		"unlimited on a follower":  {limits{Age: 30}, old, limits{Age: -1, Size: 10}, limits{}, Remains},
+	} {
+		got := decideRaise(plannedRaise("orders", old, c.wanted), TopicLimits{OnLeaders: c.onLeaders, Highest: c.highest}, billing)
+		if got.To != c.want || got.Status != c.status {
+			t.Errorf("%s: %+v, want %+v and %s", name, got, c.want, c.status)
+		}
+	}
+}
+
+func TestPlanThatMisstatesTheOldLimitCannotLowerIt(t *testing.T) {
+	w := newWorld()
+	w.edit = func(a *Answer) {
+		a.Plan.Raises = []verdict.PlannedRaise{plannedRaise("orders", topicconfig.Limits{}, topicconfig.Limits{Age: 1, Size: 1})}
+	}
+	w.run(billing)
+	if want := (topicconfig.Limits{Age: hour, Size: topicconfig.Unlimited}); w.limits["orders"] != want || w.count("Alter") > 0 {
+		t.Errorf("%+v after %v", w.limits["orders"], w.calls)
+	}
+}
+
+func TestOffsetsWaitUntilTheLeadersReportTheRaise(t *testing.T) {
+	w := newWorld()
+	inForceAt := w.now.Add(4000)
+	w.reportLimits = func(_ string, l *TopicLimits) {
+		if w.now.Before(inForceAt) {
+			l.OnLeaders.Age = hour
+		}
+	}
+	w.poll()
+	w.nextPoll = w.now.Add(2000)
+	w.before = func(call string) {
+		if call == "Commit" && !inForceAt.Add(-exporterSkew).Before(w.answer.PollStarted) {
+			t.Error("it took the offsets from a poll before the raise was in force")
+		}
+	}
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+}
+
+func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
+	for _, c := range []struct {
+		want  string
+		exit  int
+		fault func(*world)
+	}{
+		{"cannot raise orders: no ACL", ExitUnsure, func(w *world) { w.alterErrs = map[string]error{"orders": errors.New("no ACL")} }},
+		{"cannot raise clicks, orders: down", ExitUnsure, func(w *world) {
+			w.reportLimits = func(_ string, l *TopicLimits) { l.Err = errors.New("down") }
+		}},
+		{"--ignore-disk", ExitRemaining, func(w *world) { w.edit = withoutDisks }},
+	} {
+		w := newWorld()
+		c.fault(w)
+		r := w.run(billing)
+		wantOutcome(t, r, c.exit, true, c.want)
+		w.wantOffsets(t, 100, 150, 200)
+		if r.Start.Until != model.Known(w.exporterTime().Add(hour)) || w.limits["orders"].Age != hour {
+			t.Errorf("%s: %+v with %v, want the deadline under the old limit", c.want, r.Start, w.limits)
+		}
+	}
+}
+
+func TestRaiseThatIsNotReadBackHasFailed(t *testing.T) {
+	for want, fault := range map[string]func(string, *TopicLimits){
+		"still reports the old limit": func(_ string, l *TopicLimits) { l.OnLeaders.Age = hour },
+		"broker 2 is offline":         func(_ string, l *TopicLimits) { l.Unanswered = errors.New("broker 2 is offline") },
+	} {
+		w := newWorld()
+		w.reportLimits = fault
+		wantOutcome(t, w.run(billing), ExitUnsure, true, want)
+		w.wantOffsets(t, 100, 150, 200)
+	}
+}
+
+func withoutDisks(a *Answer) {
+	for i := range a.Plan.Raises {
+		a.Plan.Raises[i].DiskKnown = false
+	}
+}
+
+func TestIgnoreDisk(t *testing.T) {
+	w := newWorld()
+	w.edit = withoutDisks
+	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), ExitDone, true, "")
+	if w.limits["orders"].Age != neededAge {
+		t.Errorf("%v", w.limits)
+	}
+}
+
+func TestTopicThatEntersThePlanIsRaisedBeforeTheOffsets(t *testing.T) {
+	for call, exit := range map[string]int{"Alter": ExitDone, "Commit": ExitRemaining} {
+		w := newWorld()
+		w.before = func(name string) {
+			if _, exists := w.limits["late"]; name == call && !exists {
+				w.limits["late"] = topicconfig.Limits{Age: hour}
+			}
+		}
+		wantOutcome(t, w.run(billing), exit, true, "")
+		if isRaised := w.limits["late"].Age == neededAge; isRaised != (exit == ExitDone) {
+			t.Errorf("after %s: %v", call, w.limits)
+		}
+	}
+}
+
+func TestTooSmallRaiseBySomeoneElseIsFinishedFromANewPlan(t *testing.T) {
+	w := newWorld()
+	w.poll()
+	w.limits["orders"] = topicconfig.Limits{Age: 2 * hour, Size: topicconfig.Unlimited}
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	if w.limits["orders"].Age != neededAge {
+		t.Errorf("%v", w.limits)
+	}
+}
+
+func TestDeadlineCountsARaiseThatTheExporterHasYetToRead(t *testing.T) {
+	w := newWorld()
+	w.poll()
+	old := w.answer.Plan
+	w.edit = func(a *Answer) {
+		a.Plan.Raises, a.Plan.Start.Until = old.Raises, old.Start.Until
+	}
+	r := w.run(billing)
+	wantOutcome(t, r, ExitDone, true, "")
+	if r.Start.Until != w.answer.Plan.Start.UntilRaised || w.count("Alter") != 1 {
+		t.Errorf("%+v after %v", r.Start, w.calls)
+	}
+}
