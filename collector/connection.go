@@ -33,7 +33,7 @@ func (c Config) connection() kafkaconn.Config {
 }
 
 // NewConnector returns a maker of clients that connect as a collector with this configuration would. It serves the
-// protect command.
+// commands protect and recover.
 func NewConnector(c Config) (*kafkaconn.Connector, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
