@@ -23,7 +23,13 @@ func pageWithLosses(t *testing.T, records ...losses.Record) string {
 
 func pageWithPairsAndLosses(t *testing.T, pairs []forecast.Forecast, records ...losses.Record) (page string) {
 	synctest.Test(t, func(t *testing.T) {
-		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+		r := exportertest.NewRig(t, 30*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
+			s := exportertest.HealthyCluster(now)
+			for _, f := range pairs {
+				s.Groups[f.Key.Group] = model.Group{Name: f.Key.Group, Kind: f.Inputs.GroupKind}
+			}
+			return s
+		})
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := &reporttest.Draft{At: now, Pairs: pairs}
 			for i, record := range records {
@@ -105,7 +111,11 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pair := pairForecast("shop", "orders", 0, 0, never)
 			pair.Committed = model.Known[model.Offset](1_000_000)
-			page := pageWithPairsAndLosses(t, []forecast.Forecast{pair}, jumped(c.change))
+			record := jumped(c.change)
+			if record.External {
+				pair.Inputs.GroupKind = model.KindExternal
+			}
+			page := pageWithPairsAndLosses(t, []forecast.Forecast{pair}, record)
 			if got := lossCells(page); !slices.Equal(got, c.want) {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
