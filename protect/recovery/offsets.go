@@ -73,7 +73,7 @@ func (r *run) moveOffsets(ctx context.Context) error {
 	for _, c := range planned {
 		r.result.Offsets = append(r.result.Offsets, newOffset(c, destination(c, c.LogStart, r.Options), Remains))
 	}
-	present, isStopped, err := r.awaitQuiet(ctx)
+	present, isStopped, err := r.checkStopped(ctx)
 	if err != nil {
 		return fmt.Errorf("no offset was moved: %w", err)
 	}
@@ -105,18 +105,26 @@ func (r *run) moveOffsets(ctx context.Context) error {
 	return nil
 }
 
-// awaitQuiet returns the group's commits if no consumer seems to run. A consumer with assign() is no member, so only its
+// awaitQuietTime lets quietTime pass since the first reading of the commits, if the plan has offsets for a group without
+// members. It then asks for the plan again, because offsets may have expired meanwhile.
+func (r *run) awaitQuietTime(ctx context.Context) error {
+	planned, _ := r.plan().Commits(r.choice())
+	rest := r.watchedSince.Add(model.MillisOf(quietTime)).Sub(r.Clock.Now()).Duration()
+	if rest <= 0 || len(planned) == 0 || r.plan().HasMembers || r.watchErr != nil {
+		return nil
+	}
+	r.report("Checking that no consumer still commits.")
+	if err := r.sleep(ctx, rest); err != nil {
+		return err
+	}
+	return r.askForPlan(ctx)
+}
+
+// checkStopped returns the group's commits if no consumer seems to run. A consumer with assign() is no member, so only its
 // commits show it.
-func (r *run) awaitQuiet(ctx context.Context) (present map[model.PartitionKey]protect.Commit, isStopped bool, err error) {
+func (r *run) checkStopped(ctx context.Context) (present map[model.PartitionKey]protect.Commit, isStopped bool, err error) {
 	if r.watchErr != nil {
 		return nil, false, r.watchErr
-	}
-	rest := r.watchedSince.Add(model.MillisOf(quietTime)).Sub(r.Clock.Now()).Duration()
-	if rest > 0 && !r.plan().HasMembers {
-		r.report("Checking that no consumer still commits.")
-		if err := r.sleep(ctx, rest); err != nil {
-			return nil, false, err
-		}
 	}
 	hasMembers, err := r.Kafka.HasMembers(ctx, r.Group)
 	if err != nil {

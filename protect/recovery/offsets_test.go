@@ -90,6 +90,20 @@ func TestCommitThatChangedSinceThePollRemains(t *testing.T) {
 	w.wantOffsets(t, 100, -1, 200)
 }
 
+func TestOffsetThatExpiresWhileTheCommitsAreWatchedIsRestored(t *testing.T) {
+	w := newWorld()
+	expiry := w.now.Add(3000)
+	w.poll()
+	w.eachSecond = func() {
+		if w.now == expiry {
+			delete(w.commits, orders1)
+		}
+		w.poll()
+	}
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	w.wantOffsets(t, 100, 300, 200)
+}
+
 func TestOverwrittenCommitIsReported(t *testing.T) {
 	w := newWorld()
 	w.eachSecond = func() { w.commits[orders0] = protect.Commit{Offset: 40, Metadata: "a"} }

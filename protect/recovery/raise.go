@@ -23,10 +23,11 @@ const (
 
 // These are the reasons why a raise remains.
 const (
-	diskUnknown    = "the free disk space is unknown"
-	needsUnlimited = "a limit would have to be unlimited"
-	limitChanged   = "a limit has changed since the exporter read it"
-	raiseIsNew     = "it came into the plan during this run"
+	diskUnknown     = "the free disk space is unknown"
+	needsUnlimited  = "a limit would have to be unlimited"
+	needsLocalLimit = "local.retention.* would have to change too"
+	limitChanged    = "a limit has changed since the exporter read it"
+	raiseIsNew      = "it came into the plan during this run"
 )
 
 var errNotInForce = errors.New("the raise was accepted, but a leader still reports the old limit")
@@ -61,6 +62,8 @@ func decideRaise(planned verdict.PlannedRaise, present TopicLimits, o Options) R
 		raise.Status = Remains
 	case hasRisen: // An earlier run may have made this raise, with the values of its own time.
 		raise.Status, raise.Detail = Remains, limitChanged
+	case planned.Change.ResetLocalRetention:
+		raise.Status, raise.Detail = Remains, needsLocalLimit
 	case !planned.DiskKnown && !o.IgnoreDisk:
 		raise.Status, raise.Detail = Remains, diskUnknown
 	default:
@@ -245,6 +248,9 @@ func (r *Result) leaveRaises() {
 	}
 	if names := topics[needsUnlimited]; names != nil {
 		r.leave(NeedsOperator, "A limit of %s would have to be unlimited, which this command never sets. Check the disks, and use the command on the group's status page.", list(names))
+	}
+	if names := topics[needsLocalLimit]; names != nil {
+		r.leave(NeedsOperator, "The brokers accept a raise of %s only with a change of local.retention.*, which this command does not make. Use the command on the group's status page.", list(names))
 	}
 	if names := slices.Concat(topics[limitChanged], topics[raiseIsNew]); names != nil {
 		r.leave(NeedsAnotherRun, "The latest plan still raises %s. Run this command again after the exporter's next poll.", list(names))

@@ -76,6 +76,9 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 		{"cannot raise clicks, orders: down", ExitUnsure, func(w *world) {
 			w.reportLimits = func(_ string, l *TopicLimits) { l.Err = errors.New("down") }
 		}},
+		{"local.retention.*", ExitRemaining, func(w *world) {
+			w.edit = func(a *Answer) { a.Plan.Raises[len(a.Plan.Raises)-1].Change.ResetLocalRetention = true }
+		}},
 		{"--ignore-disk", ExitRemaining, func(w *world) { w.edit = withoutDisks }},
 	} {
 		w := newWorld()

@@ -90,7 +90,10 @@ func (r *run) raiseUntilPlanIsCurrent(ctx context.Context) error {
 		if !limitsAreNewer && !needsPoll {
 			return nil
 		}
-		if err := r.awaitPoll(ctx, func() bool { return true }); err != nil {
+		if err = r.awaitPoll(ctx, func() bool { return true }); err == nil {
+			err = r.awaitQuietTime(ctx)
+		}
+		if err != nil {
 			return fmt.Errorf("no offset was moved: %w", err)
 		}
 		needsPoll = false
