@@ -117,7 +117,7 @@ func TestRecoverRefusals(t *testing.T) {
 	c, writes := startLosingGroup(t)
 	from := watchedFrom(t, c)
 	expect(t, 2, "biling", "recover", "biling", from)
-	expect(t, 2, "Give --from the address of the status page", "recover", "billing", from+"/metrics", c.brokers, "--execute")
+	expect(t, 2, "too old for this command, or --from is not its base URL. Give --from the address of the status page", "recover", "billing", from+"/metrics", c.brokers, "--execute")
 	expect(t, 2, "leave out --from", "recover", "billing", "--from="+freeAddress(t))
 	expect(t, 2, "kafka.brokers", "recover", "billing", from, "--execute")
 	expect(t, 0, configIsValid, "recover", "billing", from, c.brokers, "--execute", "--config.check")

@@ -35,7 +35,7 @@ func (r recoverReport) print(stdout, stderr io.Writer) error {
 		printError(stderr, errorList(r.Errors))
 		return nil
 	}
-	w := &terminalText{out: bufio.NewWriter(stdout)}
+	w := &terminalText{out: bufio.NewWriter(stdout), started: r.Executed} // A run has written its progress.
 	w.paragraph(r.cautions()...)
 	w.table([]string{"TOPIC", "LIMIT", "FROM", "TO", "EXTRA DISK", "STATUS"}, r.raiseRows())
 	w.paragraph(r.raiseNotes()...)

@@ -145,18 +145,23 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 // explainStatus returns one line on a failed response. It quotes only what looks like the exporter's
 // own message, because the error page of a proxy may repeat the request's credentials.
 func explainStatus(res *http.Response, endpoint *url.URL) string {
+	lacksPlan := res.StatusCode == http.StatusNotFound && path.Base(endpoint.Path) == recoveryRoute
 	switch code := res.StatusCode; {
 	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return "check the credentials, given as --from=https://USER:PASSWORD@HOST:PORT"
-	case code == http.StatusBadRequest, code == http.StatusServiceUnavailable, code == http.StatusNotFound && path.Base(endpoint.Path) == recoveryRoute:
+	case code == http.StatusBadRequest, code == http.StatusServiceUnavailable, lacksPlan:
 		body, _ := io.ReadAll(io.LimitReader(res.Body, maxMessage)) // best effort: the status is the error
 		line := strings.TrimSpace(string(body))
 		password, _ := endpoint.User.Password()
 		token := strings.TrimPrefix(res.Request.Header.Get("Authorization"), "Basic ")
 		echoes := slices.ContainsFunc([]string{password, token, "api/v1"}, func(s string) bool { return s != "" && strings.Contains(line, s) })
-		if line != "" && line[0] != '<' && !echoes && !strings.ContainsFunc(line, unicode.IsControl) {
+		isUnknownRoute := lacksPlan && !strings.Contains(line, "group")
+		if line != "" && line[0] != '<' && !echoes && !isUnknownRoute && !strings.ContainsFunc(line, unicode.IsControl) {
 			return line
 		}
+	}
+	if lacksPlan {
+		return "the exporter is too old for this command, or --from is not its base URL"
 	}
 	return "check that the exporter is running and that --from is its base URL, without /metrics or /api/v1"
 }
