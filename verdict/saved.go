@@ -3,6 +3,7 @@ package verdict
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -105,6 +106,7 @@ func (saved *savedAlert) toAlert() Alert {
 		Why: saved.Text[0], What: saved.Text[1], Advice: saved.Text[2], Command: saved.Text[3],
 		Notes: saved.Notes, Strimzi: saved.Strimzi, Raise: saved.Raise, RaiseWords: saved.RaiseWords,
 	}
+	text.dropOffsetCommands()
 	decision := &Decision{Alert: saved.Name, Risk: saved.Risk, Cause: saved.Cause, Saved: text}
 	a := Alert{Name: saved.Name, Reason: saved.Reason, Decision: decision, state: saved.state}
 	a.state.Restored = true
@@ -113,4 +115,23 @@ func (saved *savedAlert) toAlert() Alert {
 		decision.HasDeadline = *saved.Deadline != model.Forever
 	}
 	return a
+}
+
+// referralForOffsets stands in for the commands that dropOffsetCommands drops.
+const referralForOffsets = "Follow the steps on its status page before you start or restart its consumers."
+
+// dropOffsetCommands removes the commands that move or save offsets, which older state files have. Their offsets may be wrong by
+// now. Only a raise stays.
+func (t *Text) dropOffsetCommands() {
+	all := t.Advice + t.Command + t.Notes
+	if !strings.Contains(all, "--reset-offsets") {
+		return
+	}
+	first, _, _ := strings.Cut(t.Command, "\n")
+	first, _, _ = strings.Cut(first, " && ")
+	t.Advice, t.Command, t.Notes = referralForOffsets, "", ""
+	t.Strimzi, _, _ = strings.Cut(t.Strimzi, " && ")
+	if strings.HasPrefix(first, topicconfig.AlterTopic) {
+		t.Command, t.Notes = strings.Clone(first), "Raise the retention, unless it is already higher."
+	}
 }
