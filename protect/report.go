@@ -190,7 +190,7 @@ func (r report) addMissingOffsets() {
 		for partition, offset := range saved.Offsets {
 			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = offset.Offset
 		}
-		steps := wording.ResetSteps(verdict.Reset{Group: g.Name, Offsets: offsets})
+		steps := wording.RestoreSteps(g.Name, offsets)
 		if len(steps) == 0 {
 			steps = wording.Steps{{Command: "kafka-consumer-groups.sh --reset-offsets"}}
 		}

@@ -26,7 +26,7 @@ type jsonLosses struct {
 type jsonRewind struct {
 	Group   string `json:"consumergroup"`
 	Command string `json:"command"`
-	Partial bool   `json:"partial,omitempty"` // Partial is set if other sidecars have the rest.
+	Partial bool   `json:"partial,omitempty"` // Partial is set if the group's plan is.
 }
 
 type jsonLoss struct {
@@ -93,8 +93,8 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	v := s.View()
 	losses := v.Losses(params.Get("group"), params.Get("topic"), ownersIn(params)...)
 	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(params.Get("topic"))}
-	for _, rewind := range v.Rewinds(losses) {
-		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(rewind.Group), wording.ResetSteps(rewind).OneLine(), rewind.IsPart})
+	for _, plan := range v.RewindPlans(losses) {
+		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(plan.Group), wording.RewindCommand(plan), len(plan.Gaps) > 0})
 	}
 	lists := jsonstream.Lists{"losses": jsonstream.Items(func(yield func(jsonLoss) bool) {
 		for _, r := range losses {
