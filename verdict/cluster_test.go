@@ -32,6 +32,8 @@ type cluster struct {
 	settings alertconfig.Settings
 	judge    verdict.Judge
 	last     []verdict.Verdict
+	// input has the fields of the next input that the others do not give.
+	input verdict.Input
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -101,7 +103,8 @@ func (c *cluster) configure(overrides string) {
 func (c *cluster) after(d model.Millis) verdict.Verdict {
 	c.now = c.now.Add(d)
 	c.report.At = c.now
-	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: c.report.Pack(), Settings: c.settings, MaxAge: 90_000})
+	c.input.Snapshot, c.input.Report, c.input.Settings, c.input.MaxAge = &c.snapshot, c.report.Pack(), c.settings, 90_000
+	c.last = c.judge.Evaluate(c.input)
 	if len(c.last) == 0 {
 		return verdict.Verdict{}
 	}
@@ -124,7 +127,7 @@ func (c *cluster) restart() {
 
 // skip records that the group has jumped over 64,851 offsets of a pair.
 func (c *cluster) skip(f *forecast.Forecast, lost int64, readableFor model.Millis) *losses.Record {
-	f.LastLost = c.in(0)
+	f.LastLost, f.Committed = c.in(0), offsets(70_000)
 	skipped := losses.OffsetRange{From: 2000, To: 66_851}
 	c.report.Losses = append(c.report.Losses, losses.Record{
 		Group: f.Key.Group, Topic: f.Key.Topic, Partition: f.Key.Partition, At: c.now, Updated: c.now, Lost: lost,

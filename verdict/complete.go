@@ -19,7 +19,8 @@ func (e *evaluation) completePlans(previous map[string]*Raise) map[string]*Raise
 	for rest := e.verdicts; len(rest) > 0; {
 		verdicts := verdictsOf(rest, rest[0].Group)
 		rest = rest[len(verdicts):]
-		if !slices.ContainsFunc(verdicts, hasAlertWithPlan) {
+		hasAlert := slices.ContainsFunc(verdicts, hasAlertWithPlan)
+		if !hasAlert && !slices.ContainsFunc(verdicts, advisesCommit) {
 			continue
 		}
 		e.survey(&s, verdicts)
@@ -28,7 +29,7 @@ func (e *evaluation) completePlans(previous map[string]*Raise) map[string]*Raise
 			need := e.raiseNeeded(&s, t)
 			demands.add(t, need)
 			t.verdict.needsRaise = need > leftToProtect
-			t.verdict.inPlan = need != noRaise || t.moves
+			t.verdict.inPlan = hasAlert && (need != noRaise || t.moves)
 		}
 		groups = append(groups, plannedGroup{verdicts, s.kinds, s.unexpected})
 	}
@@ -47,6 +48,11 @@ func hasAlertWithPlan(v Verdict) bool {
 		}
 		return a.state.Risk != Unknown && a.state.Risk != Failover
 	})
+}
+
+// advisesCommit reports whether the decision of a verdict, which need not have an alert, is to move an offset.
+func advisesCommit(v Verdict) bool {
+	return v.Decision != nil && (v.Decision.Plan.Offsets == ResetOffsets || v.Decision.Plan.Offsets == Rewind)
 }
 
 // completeGroup completes the new decisions of one group. kinds and unexpected are as in its survey.
@@ -83,6 +89,10 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		complete(v, v.Decision)
 		for _, a := range v.Alerts {
 			complete(v, a.Decision)
+		}
+		shown := slices.IndexFunc(v.Alerts, func(a Alert) bool { return a.Decision == v.Decision })
+		if v.Alerts = e.shared.copyOf(v.Alerts); shown >= 0 {
+			v.Decision = v.Alerts[shown].Decision
 		}
 	}
 }

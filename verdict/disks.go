@@ -116,7 +116,7 @@ func (e *evaluation) logsOf(name string, limits topicconfig.Limits, dirs []logDi
 		partition := e.snapshot.Partitions[key]
 		outlook, _ := e.report.Outlook(key)
 		add := func(d *disk, size model.Bytes) {
-			rate := byteRateOf(outlook, &partition, size, limits.Age, e.now)
+			rate := byteRateOf(outlook, &partition, size, limits, e.now)
 			logs.replicas = append(logs.replicas, replica{d, size, rate, outlook.Delay.Or(0), localLimits(topic, partition.Leader)})
 		}
 		unlisted := slices.Clone(partition.Replicas)
@@ -154,8 +154,8 @@ func localLimits(topic model.Topic, leader model.BrokerID) topicconfig.Limits {
 }
 
 // byteRateOf returns how many bytes a log of some size gets each second. Until a poll has seen records arrive, that is its size
-// over the age of its oldest record, or else over its retention.ms.
-func byteRateOf(outlook forecast.Outlook, p *model.Partition, size model.Bytes, retention model.Millis, now model.Instant) model.Maybe[float64] {
+// over the age of its oldest record, or else over a retention.ms that is its only limit.
+func byteRateOf(outlook forecast.Outlook, p *model.Partition, size model.Bytes, limits topicconfig.Limits, now model.Instant) model.Maybe[float64] {
 	if surge, surges := outlook.Surge.Get(); surges {
 		return model.Known(surge.ByteRate)
 	}
@@ -167,7 +167,7 @@ func byteRateOf(outlook forecast.Outlook, p *model.Partition, size model.Bytes, 
 	if oldest.Found && hasAge && age > 0 {
 		return model.Known(float64(size) / age.Duration().Seconds())
 	}
-	return cmp.Or(outlook.ByteRate, model.MaybeOf(float64(size)/retention.Duration().Seconds(), retention > 0))
+	return cmp.Or(outlook.ByteRate, model.MaybeOf(float64(size)/limits.Age.Duration().Seconds(), limits.Age > 0 && limits.Size < 0))
 }
 
 // highestRate returns the bytes per second of the replica that grows fastest.

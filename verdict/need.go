@@ -180,18 +180,6 @@ func (n topicNeed) suffices(k topicconfig.Key, value int64) bool {
 	return value == topicconfig.Unlimited || float64(value) >= max(n.limitFor(k, leastReserve), n.lagIn(k)/mostUsedAfterRaise)
 }
 
-// timeLeftUnder returns how long a raise leaves at least to a group that reads nothing.
-func (n topicNeed) timeLeftUnder(raised topicconfig.Limits) model.Millis {
-	limits, left := n.limits.After(raised), math.Inf(1)
-	if limits.Age >= 0 {
-		left = float64(limits.Age) - n.lagIn(topicconfig.RetentionMs)
-	}
-	if limits.Size >= 0 && n.byteRate > 0 {
-		left = min(left, 1000*(float64(limits.Size)-n.lagIn(topicconfig.RetentionBytes))/n.byteRate)
-	}
-	return model.Saturate[model.Millis](max(0, left))
-}
-
 // limitsBefore returns the values that the lowered limits had before. ok is false if none was lowered, or if one was unlimited. If
 // mustSuffice is set, it is also false if the topic would then need a further raise.
 func (n topicNeed) limitsBefore(lowered []Lowering, mustSuffice bool) (limits topicconfig.Limits, ok bool) {

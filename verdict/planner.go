@@ -153,16 +153,13 @@ func addAlerts(plan *GroupPlan, verdicts []Verdict) {
 
 // startOf returns whether and until when the group can be started, if the plan has no gap. The plan must have its raises.
 func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
-	lasts := map[string]model.Millis{}
-	for _, r := range plan.Raises {
-		lasts[r.Topic()] = r.lasts
+	raises := map[string]*Raise{}
+	for i := range plan.Raises {
+		raises[plan.Raises[i].Topic()] = &plan.Raises[i].Raise
 	}
 	start, expiry := Start{Until: never(), UntilRaised: never()}, never()
 	for _, t := range s.topics {
-		ifRaised := t.resumeBy
-		if time, isRaised := lasts[t.verdict.Topic]; isRaised && t.resumeBy.IsKnown() {
-			ifRaised = model.Known(max(t.resumeBy.Or(0), p.e.now.Add(time)))
-		}
+		ifRaised := t.resumeAfter(raises[t.verdict.Topic], p.e.now)
 		start.Until, start.UntilRaised = earlierOrUnknown(start.Until, t.resumeBy), earlierOrUnknown(start.UntilRaised, ifRaised)
 		expiry = earlierOrUnknown(expiry, t.expiry)
 	}
@@ -172,6 +169,20 @@ func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
 	isOutOfRange := func(o PlannedOffset) bool { return o.Reason == BelowLogStart && plan.Kind != model.KindShare }
 	start.Safe = !plan.Moves() && !slices.ContainsFunc(plan.ByHand, isOutOfRange)
 	return start
+}
+
+// resumeAfter returns t.resumeBy once a raise is in force, which may be nil. Under retention.bytes it is a lower bound.
+func (t *topicSurvey) resumeAfter(r *Raise, now model.Instant) model.Maybe[model.Instant] {
+	at, known := t.resumeBy.Get()
+	switch {
+	case r == nil || !known || at == model.Forever:
+	case r.From.Size < 0 && r.Limits.Age > 0:
+		age := max(t.backlog.age, r.From.Age-at.Sub(now))
+		at = max(at, now.Add(r.Limits.Age-age))
+	case !r.Shrunk:
+		at = max(at, now.Add(planHorizon))
+	}
+	return model.MaybeOf(at, known)
 }
 
 // expiryAfterCommits returns when offsets may expire once those of the plan are committed. expiry is that time before. The offsets

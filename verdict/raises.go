@@ -27,7 +27,6 @@ type Raise struct {
 	BuysInSurge model.Millis
 
 	needed topicconfig.Limits // needed are the limits before they were fitted onto the disks.
-	lasts  model.Millis       // lasts is the least time that the limits leave to a group that reads nothing.
 }
 
 // Lowering says that a retention limit of a topic was lowered from some value, and when a poll first showed that.
@@ -188,7 +187,7 @@ func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise 
 	}
 	raise := NewRaise(p.topic, p.need.limits, limits, topicconfig.LocalRetentionBlocksChange(topic))
 	raise.DiskKnown, raise.Shrunk, raise.UndoesLowering = p.logs.disksAreKnown(), isShrunk, p.undoes && !isShrunk
-	raise.needed, raise.lasts = p.limits, p.need.timeLeftUnder(limits)
+	raise.needed = p.limits
 
 	raise.ExtraDisk = model.Saturate[model.Bytes](p.logs.costOf(limits).total())
 	stated := p.previous.ExtraDisk

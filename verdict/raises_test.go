@@ -51,19 +51,21 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		// The backlog grows by 4 MiB a second, which is 169 GiB in 12 hours.
 		"there is room":       {1000 * gib, 220 * gib, "To buy at least 12 hours"},
 		"there is some room":  {100 * gib, 50 * gib, "Raise the retention"},
-		"the disks are tight": {10 * gib, 30 * gib, "Raise the retention"},
+		"the disks are tight": {10 * gib, 14 * gib, "Raise the retention"},
 	} {
 		c := newCluster(t)
 		f := c.lagUnderBothLimits(0.01, 0.6)
 		f.Inputs.ByteRate = model.Known(5.0 * (1 << 20))
-		c.report.Partitions[f.Key.PartitionKey] = forecast.Outlook{Surge: model.Known(forecast.Surge{ByteRate: 5 << 20})}
-		replicas := map[model.PartitionKey]model.Bytes{{Topic: "orders"}: 0, {Topic: "orders", Partition: 1}: 0}
+		for _, pair := range c.report.Pairs {
+			c.report.Partitions[pair.Key.PartitionKey] = forecast.Outlook{Surge: model.Known(forecast.Surge{ByteRate: 5 << 20})}
+		}
+		replicas := map[model.PartitionKey]model.Bytes{{Topic: "orders"}: 10 * gib, {Topic: "orders", Partition: 1}: 10 * gib}
 		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 2}}
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{
 			"/data": {Usable: model.ReadAt(test.free, c.now), Replicas: replicas},
 		}}}
 		if text := wording.Of(c.expect(0, critical).Decision); text.Raise.Size != test.want || !strings.Contains(text.Notes, test.says) {
-			t.Errorf("%s: %s", name, text.Message())
+			t.Errorf("%s: %+v", name, text)
 		}
 	}
 }
@@ -74,7 +76,8 @@ func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
 		"it fits":                     {100 * gib, 1000 * gib, 100 * gib},
 		"it was unlimited":            {topicconfig.Unlimited, 1000 * gib, 30 * gib},
 		"only a smaller raise fits":   {100 * gib, 50 * gib, 30 * gib},
-		"not even a small raise fits": {100 * gib, 5 * gib, 0},
+		"only a part of that fits":    {100 * gib, 5 * gib, 14 * gib},
+		"not even a small raise fits": {100 * gib, gib, 0},
 	} {
 		c := newCluster(t)
 		partition := c.lagUnderBothLimits(0.01, 0.9).Key.PartitionKey

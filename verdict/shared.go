@@ -41,7 +41,7 @@ func (s shared) copyOf(alerts []Alert) []Alert {
 		return nil
 	}
 	if slices.ContainsFunc(alerts, func(a Alert) bool { return a.Decision.Plan.isDraft }) {
-		return slices.Clip(slices.Clone(alerts)) // Their decisions will depend on the plan of their group.
+		return slices.Clip(slices.Clone(alerts)) // They are shared once their decisions are complete.
 	}
 	first := &alerts[0]
 	k := alertsKey{first.id(), first.state.Cause, first.Decision.Plan.Retirement, first.Deadline.Or(0), first.state.Partition}

@@ -138,7 +138,7 @@ func TestVerdicts(t *testing.T) {
 		"a reading group that only commits": {arrange: func(c *cluster) { c.lag(never()).OffsetExpires = c.in(7 * day) }, want: "never"},
 		"expired offsets": {
 			arrange: func(c *cluster) { c.expire(c.stop(0)); c.expire(&c.report.Pairs[1]) }, want: "critical offsets_expired no_members 72h0m LossPredicted", expiry: true,
-			says: []string{`printf '%s\n' orders,0,1000 orders,1,1000 >reset.csv`},
+			says: []string{"Do not start or restart it", "recover 'billing'"},
 		},
 		"unread tombstones": {
 			arrange: func(c *cluster) {
@@ -285,7 +285,11 @@ func TestTheSuggestedRetentionEndsEveryAlert(t *testing.T) {
 				keep(retention)
 				c.after(0)
 				keep(retention)
-				_, value, _ := strings.Cut(wording.Of(c.after(20*minute).Decision).Command, "retention.ms=")
+				before := c.after(20 * minute)
+				if len(before.Alerts) == 0 {
+					continue
+				}
+				_, value, _ := strings.Cut(wording.Of(before.Decision).Command, "retention.ms=")
 				var raised model.Millis
 				if _, err := fmt.Sscanf(value, "%d'", &raised); err != nil || raised%minute != 0 {
 					t.Fatalf("%q is no round value: %v", value, err)
@@ -306,11 +310,13 @@ func TestRewindCoversTheWholeGroup(t *testing.T) {
 		c.skip(&c.report.Pairs[i], 1, 3*day)
 	}
 	c.report.Losses[1].Rewound = true
-	c.after(0)
-	const want = `printf '%s\n' orders,0,2000 refunds,3,2000 >reset.csv` + "\n" +
+	const want = `printf '%s\n' orders,0,2000 refunds,3,2000 >reset.csv && ` +
 		`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'billing' --reset-offsets --from-file reset.csv --dry-run`
-	if len(c.last) != 2 || slices.ContainsFunc(c.last, func(v verdict.Verdict) bool { return wording.Of(v.Decision).Command != want }) {
-		t.Errorf("%+v", wording.Of(c.last[0].Decision))
+	if got := wording.RewindCommand(c.plan()); got != want {
+		t.Error(got)
+	}
+	if len(c.last) != 2 || slices.ContainsFunc(c.last, func(v verdict.Verdict) bool { return !v.Decision.Plan.InGroup.Rewinds }) {
+		t.Errorf("%+v", c.last)
 	}
 }
 
@@ -321,8 +327,9 @@ func TestALongCommandStaysOutOfTheMessage(t *testing.T) {
 		c.report.Pairs = append(c.report.Pairs, caughtUp("orders", partition))
 		c.skip(&c.report.Pairs[partition], 1, hour)
 	}
-	text := wording.Of(c.after(0).Decision)
-	if message := text.Message(); len(message) > 1000 || strings.Contains(message, "printf") || !strings.Contains(text.Command, "orders,199,2000") {
+	command := wording.RewindCommand(c.plan())
+	message := wording.Message(c.last[0].Decision, wording.NoLogin)
+	if len(message) > 1000 || strings.Contains(message, "printf") || !strings.Contains(command, "orders,199,2000") {
 		t.Error(message)
 	}
 }
