@@ -151,7 +151,6 @@ func describe(r *risks, lead *condition, next state) Alert {
 	}
 	if r.part.LeadersOf.IsKnown() {
 		decision.Part = r.snapshot.PartOf(r.topic)
-		decision.Plan.Reset.IsPart = true
 	}
 	return Alert{
 		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,

@@ -11,5 +11,8 @@
 //   - The thresholds give a condition its severity. size.go has those for retention.bytes.
 //   - The pager decides whether a condition pages, from the operator's word, an open page (ending.go) and doubtTable.
 //   - The lifecycle decides when an alert starts and ends. keep.go says whether it stays while an input is missing.
-//   - A diagnosis finds the cause, and a planner the steps against it. With the threat, these are the [Decision].
+//   - A diagnosis finds the cause, and an alertPlanner the steps against it. With the threat, these are the [Decision].
+//   - completePlans then surveys each group with an alert, and gives each topic in need its one raise.
+//
+// A [Planner] makes a [GroupPlan] from the same survey, when someone asks for it.
 package verdict

@@ -96,7 +96,6 @@ type evaluation struct {
 	established map[string]bool     // established has the new groups that can no longer be visitors.
 	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
 	lowered     map[string][]Lowering
-	resets      groupResets
 	raised      []string
 	extensions  map[string]Extension
 	cover       func(group, topic string) Cover // cover is Input.Cover, and may be nil.
@@ -168,7 +167,6 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
 	}
 	e.verdicts = verdicts
-	e.resets = groupResets{evaluation: e, verdicts: verdicts, cover: in.Cover}
 
 	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
 	var s situation

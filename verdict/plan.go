@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
-// Plan has the steps that an operator should take. They follow from all risks of the group, so that no step against one
-// risk brings on another. Their order is: raise the retention, reset or save the offsets, and remove the cause.
+// Plan has the steps that a message advises: the raise of its own topic, and what the offsets need. It never holds an offset. The
+// [GroupPlan] has those, and the raises of the group's other topics.
 type Plan struct {
 	// Raise is nil if no higher retention is needed, or if protect sees to that.
 	Raise *Raise
@@ -17,8 +17,6 @@ type Plan struct {
 	ProtectRaises bool
 
 	Offsets OffsetsStep
-	// Reset says where to move the offsets for ResetOffsets and Rewind. It is empty if no command can.
-	Reset Reset
 	// InGroup has the kinds of step in the group's plan that the message lacks.
 	InGroup StepKinds
 	// Group is the name of the group. It is set only for SaveOffsets, Rewind and the raise of a visitor, and if InGroup has a step.
@@ -84,8 +82,8 @@ const (
 	RetireByEither                     // The operator can delete the group, or set required: false.
 )
 
-// planner chooses the steps for one alert.
-type planner struct {
+// alertPlanner chooses the steps for one alert.
+type alertPlanner struct {
 	*situation
 	risks *risks
 	lead  *condition // lead is the condition that the alert's message is about.
@@ -94,7 +92,7 @@ type planner struct {
 
 // planFor returns the steps for an alert with the state a, whose message is about lead.
 func planFor(r *risks, lead *condition, a state) Plan {
-	p := planner{r.situation, r, lead, a}
+	p := alertPlanner{r.situation, r, lead, a}
 	plan := Plan{Retirement: p.retirement(), ForVisitor: p.pager.holdsForVisitor()}
 	switch {
 	case lead.risk == Unknown, lead.risk == Failover: // Neither a raise nor a reset helps against these.
@@ -109,25 +107,12 @@ func planFor(r *risks, lead *condition, a state) Plan {
 		p.planOffsets(&plan)
 		plan.MayBeStopped = lead.risk == Lost && lead.pair.Inputs.GroupState == emptyState && !keepsUp(lead.pair)
 	}
-	if plan.Offsets == ResetOffsets && p.offsetsMayExpireUnannounced() {
-		plan.Reset = p.resets.withRenewal(plan.Reset)
-	}
 	return plan
-}
-
-// offsetsMayExpireUnannounced reports whether offsets may expire before the group starts, although the message's deadline has
-// not passed. Under the consumer protocol of KIP-848, old commits expire as soon as the members have been stopped.
-func (p *planner) offsetsMayExpireUnannounced() bool {
-	group := p.snapshot.Groups[p.group]
-	if group.HasMembers() {
-		return group.Kind == model.KindConsumer
-	}
-	return p.lead.id.name == NotConsumed
 }
 
 // planRaise notes whether a higher retention helps. It asks for none while protect covers the group, because protect stops managing
 // a topic whose retention someone has changed by hand.
-func (p *planner) planRaise(plan *Plan) {
+func (p *alertPlanner) planRaise(plan *Plan) {
 	c := p.lead
 	switch {
 	case p.raiseHelps():
@@ -143,7 +128,7 @@ func (p *planner) planRaise(plan *Plan) {
 }
 
 // raiseHelps reports whether a higher retention would buy the group time that it needs.
-func (p *planner) raiseHelps() bool {
+func (p *alertPlanner) raiseHelps() bool {
 	c := p.lead
 	lagIsLarge := c.risk == RetentionUsed && c.pair.State != model.Known(forecast.Lost)
 	// The alert for a past loss outlasts a raise, and is then about a deletion that is too far off to warn.
@@ -159,7 +144,7 @@ func (p *planner) raiseHelps() bool {
 
 // isCovered reports whether protect takes care of the group's records. If protect has raised the retention for the
 // group, the end of that protection must be too far off to page. Otherwise protect must be going to raise it in time.
-func (p *planner) isCovered() bool {
+func (p *alertPlanner) isCovered() bool {
 	until, isExtended := p.protection.Until.Get()
 	switch {
 	case !isExtended:
@@ -172,7 +157,7 @@ func (p *planner) isCovered() bool {
 
 // nextLossBelowLogStart returns when retention next deletes records of a partition on which the group is below the log start. The
 // end of a protection leaves those partitions out.
-func (p *planner) nextLossBelowLogStart() model.Instant {
+func (p *alertPlanner) nextLossBelowLogStart() model.Instant {
 	next := model.Forever
 	for _, c := range p.risks.conditions {
 		if c.risk == Losing {
@@ -183,22 +168,19 @@ func (p *planner) nextLossBelowLogStart() model.Instant {
 }
 
 // planOffsets adds the step that keeps the group from skipping records when it starts, or that undoes a skip.
-func (p *planner) planOffsets(plan *Plan) {
+func (p *alertPlanner) planOffsets(plan *Plan) {
 	c := p.lead
-	reset := p.resets.of(p.group)
-	if c.risk == Losing { // A page may have stayed for an offset that looks harmless by itself.
-		reset = reset.withShift(p.topic, slices.Values(p.pairs), p.snapshot.Topics[p.topic].Partitions)
-	}
+	// A page may have stayed for an offset that looks harmless by itself.
 	mustMove := func(f *forecast.Forecast) bool { return !StatusOf(f).Retired() && p.mustMove(f, true) }
 	switch {
 	case c.risk == Skipped:
-		plan.Offsets, plan.Reset = Rewind, reset.withRewind(p.groupLosses[p.group])
+		plan.Offsets = Rewind
 		// protect keeps a raised retention while a required group can still read skipped records.
 		if p.extended && p.required && slices.ContainsFunc(p.losses, p.readers.WarnsOfSkip) {
 			plan.HeldTopic = p.topic
 		}
 	case p.startWouldSkip(p.group), c.risk == Losing && slices.ContainsFunc(p.pairs, mustMove):
-		plan.Offsets, plan.Reset = ResetOffsets, reset
+		plan.Offsets = ResetOffsets
 	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
 		plan.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
@@ -209,19 +191,18 @@ func (p *planner) planOffsets(plan *Plan) {
 }
 
 // planForUnconsumed adds the step for a NotConsumed alert, which is about records that the group is not expected to read.
-func (p *planner) planForUnconsumed(plan *Plan) {
+func (p *alertPlanner) planForUnconsumed(plan *Plan) {
 	switch f := p.lead.pair; {
 	case StatusOf(f).Retired():
 		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
 	case f.Status == forecast.StatusNeverCommitted:
-		plan.Offsets, plan.Reset = ResetOffsets, p.resets.withUnconsumed(p.pairs, p.alert.Partitions)
-		plan.isDraft = true
+		plan.Offsets, plan.isDraft = ResetOffsets, true
 	}
 }
 
 // retirement returns how to end the alerts of a group without members, in case it is no longer in use; a crashed group
 // looks the same. A group is in use if it keeps joining and leaving, or commits without joining.
-func (p *planner) retirement() Retirement {
+func (p *alertPlanner) retirement() Retirement {
 	f := p.lead.pair
 	if p.required || f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
 		return NotRetired

@@ -86,22 +86,6 @@ func (v *View) LossesIncomplete(topic string) bool {
 	return v.Report != nil && slices.ContainsFunc(v.Report.DroppedLosses, isOfTopic)
 }
 
-// Rewinds returns the rewind of each group that has one of these losses and can still read what it skipped, in their order.
-func (v *View) Rewinds(losses []*losses.Record) (out []verdict.Reset) {
-	if len(losses) == 0 {
-		return nil
-	}
-	unlisted := verdict.Rewinds(v.Verdicts, v.Report.Losses)
-	for _, r := range losses {
-		if rewind, found := unlisted[r.Group]; found {
-			rewind.IsPart = v.Part.LeadersOf.IsKnown()
-			out = append(out, rewind)
-			delete(unlisted, r.Group)
-		}
-	}
-	return out
-}
-
 // Audit returns the scores of past forecasts, or zeros before the first report.
 func (v *View) Audit() forecast.Audit {
 	if v.Report == nil {
