@@ -238,7 +238,7 @@ groups:
             group without (message) (kafka_retention:alert:min{severity!="critical", message!=""})
             and ignoring (message, alertname, alertstate, alertgroup) ALERTS{alert!="", alertstate="firing"}
           )
-          or ignoring (message) (
+          or on (job, kafka_cluster, alert, consumergroup, topic, status, reason, severity) (
             group without (message) (
               kafka_retention:alert:min{severity="critical", message!=""}
               or last_over_time(kafka_retention:alert:min{severity="critical", message!=""}[1m1s])

@@ -24,3 +24,12 @@ tests:
           - {labels: '{alertname="KafkaRetentionLossPredicted", consumergroup="late"}', value: 1}
           - {labels: '{alertname="KafkaRetentionHalfUsed", consumergroup="slow"}', value: 1}
           - {labels: '{alertname="KafkaRetentionExporterDown"}', value: 1}
+
+  - name: a page is said to have ended only when its verdict has
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a"}', values: 1x10}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000x5 stale}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'count_over_time(kafka_retention:alert:min{alert="RecordsLost", message=""}[1h])', exp_samples: []}
+      - {eval_time: 6m, expr: 'count(kafka_retention:alert:min{alert="RecordsLost", message=""})', exp_samples: [{labels: '{}', value: 1}]}
