@@ -31,6 +31,4 @@
 //
 // Of these routes, only whatif sends requests to Kafka. At most 8 queries (check, whatif, plan) and 64 other
 // requests run at once; further ones get 503. Probes are not limited. There is no pprof endpoint.
-//
-// docs/development/architecture.md lists the internal packages.
 package exporter

@@ -1,5 +1,7 @@
-// Package predictor forecasts when retention deletes records that a consumer group has not read. It has no clock and
-// does no I/O. For each poll, call Observe, then Lookups and Learn until no timestamp lookup is left, then Report.
+// Package predictor forecasts when retention deletes records that a consumer group has not read, and detects losses. It
+// takes snapshots and gives a report. It has no clock and does no I/O.
+//
+// For each poll, call Observe, then Lookups and Learn until no timestamp lookup is left, then Report.
 // Save and Restore keep what cannot be read from Kafka again.
 //
 // A pair is one group on one partition. Its Forecast has three instants:
@@ -11,6 +13,7 @@
 // A value that cannot be computed is an unknown model.Maybe, and Forecast.Reason says why. The predictor raises no
 // alerts: package verdict decides them from the forecasts.
 //
-// This package holds the API, routes each poll and assembles the Report. docs/development/architecture.md lists the internal
-// packages, each of which keeps its tuned constants in tuning.go. docs/design/forecast.md has the conditions of the floor.
+// Package forecast has the result types, and package losses the list of losses. This package routes each poll to the
+// internal packages, each of which keeps its tuned constants in tuning.go. docs/design/forecast.md has the conditions of
+// the floor.
 package predictor
