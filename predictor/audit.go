@@ -21,11 +21,7 @@ type score struct {
 	violations   [forecast.Unexplained + 1]int64
 	counts       [len(errorBounds)]int64
 	sum          model.Millis
-	// misses and late are ring buffers of the last maxRecent forecasts. misses holds each absolute error, and late says
-	// whether the deletion came before the forecast's lower bound.
-	misses []model.Millis
-	late   []bool
-	cached *forecast.Audit
+	cached       *forecast.Audit
 }
 
 // Violated counts, under cause c, a deletion that came before the forecast's lower bound on its time.
@@ -35,15 +31,8 @@ func (s *score) Violated(c forecast.Cause) {
 }
 
 // Scored adds the result of comparing one forecast with the actual deletion. miss is the absolute error. inInterval is
-// set if the deletion fell within the prediction interval, and floorLate if it came before the forecast's lower bound.
-func (s *score) Scored(miss model.Millis, inInterval, floorLate bool) {
-	if s.scored < maxRecent {
-		s.misses = append(s.misses, 0)
-		s.late = append(s.late, false)
-	}
-	slot := s.scored % maxRecent
-	s.misses[slot] = miss
-	s.late[slot] = floorLate
+// set if the deletion fell within the prediction interval.
+func (s *score) Scored(miss model.Millis, inInterval bool) {
 	s.scored++
 	s.sum += miss
 	s.cached = nil
@@ -65,22 +54,12 @@ func (s *score) summary() forecast.Audit {
 		Deadlines:    s.scored,
 		IntervalHits: s.hits,
 		Violations:   make(map[forecast.Cause]int64, len(s.violations)),
-		Recent:       forecast.Recent{Scored: len(s.misses)},
 		Errors: forecast.Errors{
 			Bounds: slices.Clone(errorBounds[:]), Counts: slices.Clone(s.counts[:]), All: s.scored, Sum: s.sum,
 		},
 	}
 	for _, c := range forecast.Causes() {
 		a.Violations[c] = s.violations[c]
-	}
-	for _, late := range s.late {
-		if late {
-			a.Recent.Late++
-		}
-	}
-	if sorted := slices.Clone(s.misses); len(sorted) > 0 {
-		slices.Sort(sorted)
-		a.Recent.Median = model.Known(sorted[len(sorted)/2])
 	}
 	s.cached = &a
 	return a

@@ -1,6 +1,7 @@
 package predictor_test
 
 import (
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/model"
@@ -33,8 +34,8 @@ func TestAuditAgainstTheModel(t *testing.T) {
 			if a.Deadlines < c.scored || a.IntervalHits*100 < a.Deadlines*88 {
 				t.Errorf("%d deadlines scored, %d within the interval; want at least %d and 88 %% coverage", a.Deadlines, a.IntervalHits, c.scored)
 			}
-			if median, ok := a.Recent.Median.Get(); !ok || median > 500 || a.Recent.Late > 0 || a.Recent.Scored != int(a.Deadlines) {
-				t.Errorf("of the last %d deadlines %d floors were late, median error %v", a.Recent.Scored, a.Recent.Late, a.Recent.Median)
+			if within := a.Errors.Counts[slices.Index(a.Errors.Bounds, 500)]; within*2 <= a.Deadlines {
+				t.Errorf("only %d of %d errors are within 500 ms; want more than half", within, a.Deadlines)
 			}
 			if n := a.Errors.Counts[len(a.Errors.Counts)-1]; a.Errors.All != a.Deadlines || n != a.Deadlines {
 				t.Errorf("%d errors, %d of them in buckets, of %d deadlines", a.Errors.All, n, a.Deadlines)

@@ -60,8 +60,6 @@ const (
 	// expiryHorizon limits which expiry times of committed offsets are remembered between polls: only those at most this
 	// far ahead. Leaving out the later ones saves memory for most offsets.
 	expiryHorizon = model.Millis(retention.Day)
-	// maxRecent is the number of latest forecasts whose accuracy Audit.Recent sums up.
-	maxRecent = 1000
 
 	// deletedTopicAge is how long the groups' state on a deleted topic is kept in case the topic is re-created. A loss
 	// through re-creation is reported for equally long.

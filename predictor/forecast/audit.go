@@ -12,7 +12,6 @@ type Audit struct {
 	// Violations counts, by cause, the deletions that came before Forecast.Floor, the promised lower bound on their time.
 	// Every cause has an entry.
 	Violations map[Cause]int64
-	Recent     Recent
 }
 
 // Errors is a cumulative histogram of absolute forecast errors.
@@ -21,14 +20,6 @@ type Errors struct {
 	Counts []int64        // Counts[i] is the number of errors at or below Bounds[i].
 	All    int64
 	Sum    model.Millis
-}
-
-// Recent sums up the last forecasts that were scored, which means compared with the deletion that followed.
-type Recent struct {
-	Scored int
-	// Late counts the forecasts whose lower bound on the deletion time (Forecast.Floor) was after the actual deletion.
-	Late   int
-	Median model.Maybe[model.Millis] // Median is the median absolute error of the forecasts.
 }
 
 // Cause is why records were deleted before Forecast.Floor, the promised lower bound on their deletion time. Each cause

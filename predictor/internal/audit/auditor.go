@@ -16,8 +16,7 @@ import (
 // Recorder receives the results of the audit.
 type Recorder interface {
 	// Scored reports a forecast's absolute error, and whether the deletion fell within the prediction interval.
-	// floorLate is set if the deletion came before the time that the forecast gave as the earliest possible.
-	Scored(miss model.Millis, inInterval, floorLate bool)
+	Scored(miss model.Millis, inInterval bool)
 	// Violated reports a deletion that certainly came before the time that was forecast as the earliest possible.
 	Violated(forecast.Cause)
 }
@@ -146,10 +145,7 @@ func (a *Auditor) score(p Subject, m sample, at model.Instant, margin model.Mill
 	// looked. m.loss is the predicted time until the deletion.
 	class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
 	p.Errors.Add(class, float64(m.loss), float64(m.msUntil(at)-m.loss), losstime.CheckError(p.State)+margin)
-	miss, inInterval := m.compare(at, margin)
-	// The deletion did not come before the forecast's earliest possible time.
-	const floorLate = false
-	a.recorder.Scored(miss, inInterval, floorLate)
+	a.recorder.Scored(m.compare(at, margin))
 }
 
 // SizesWanted returns the partitions whose size should be read at once: the poll at the given time found an unexplained
@@ -193,10 +189,7 @@ func (a *Auditor) reportViolation(p Subject, v violation) {
 		return
 	}
 	if at, margin, ok := deletionTime(p.State, &v.advance); ok {
-		miss, inInterval := v.sample.compare(at, margin)
-		// The deletion came before the forecast's earliest possible time.
-		const floorLate = true
-		a.recorder.Scored(miss, inInterval, floorLate)
+		a.recorder.Scored(v.sample.compare(at, margin))
 	}
 }
 

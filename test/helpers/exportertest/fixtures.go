@@ -157,7 +157,6 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		Audit: forecast.Audit{
 			Deadlines: 12, IntervalHits: 11, Violations: map[forecast.Cause]int64{forecast.ConfigChanged: 3},
 			Errors: forecast.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
-			Recent: forecast.Recent{Scored: 12, Median: model.Known(model.Millis(21_000))},
 		},
 		UnknownGroups: map[string]forecast.Reason{"shared": forecast.UnsupportedGroup},
 		Groups: map[string]forecast.GroupOutlook{

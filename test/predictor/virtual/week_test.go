@@ -358,8 +358,7 @@ func (w *week) checkAudit() {
 			}
 		}
 	}
-	last := w.audits[len(w.audits)-1].Recent
-	w.t.Logf("%d restarts; %d deadlines scored, %d within their intervals; last run: %+v", w.restarts, scored, hits, last)
+	w.t.Logf("%d restarts; %d deadlines scored, %d within their intervals", w.restarts, scored, hits)
 	if w.restarts != 7 && w.restarts != 8 || scored < 100 || hits*100 < scored*88 {
 		w.t.Errorf("%d restarts; %d deadlines scored, %d within their intervals", w.restarts, scored, hits)
 	}
