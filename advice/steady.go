@@ -10,7 +10,6 @@ import (
 type Steady struct {
 	Least, Mean, Most, OnDisk model.Bytes
 	Rule                      model.Rule // the limit that applies first: RuleTime or RuleSize
-	Segment                   model.Bytes
 }
 
 // SteadyState returns a log's size at rate bytes per second, where check is the interval between
@@ -35,7 +34,7 @@ func SteadyState(s model.Settings, rate float64, check model.Millis) (Steady, bo
 		most := kept + segment + between
 		out = Steady{
 			Least: bytes(kept), Mean: bytes(mean), Most: bytes(most),
-			OnDisk: bytes(most + delayed), Rule: rule, Segment: bytes(segment),
+			OnDisk: bytes(most + delayed), Rule: rule,
 		}
 	}
 	if age, ok := s.TimeLimit(); ok {

@@ -12,18 +12,10 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/metrics"
-	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/web/api"
 	"kafka-retention-exporter/web/httpcache"
 	"kafka-retention-exporter/web/manual"
 	"kafka-retention-exporter/web/statuspage"
-)
-
-// Defaults of the API's parameters. A loss within DefaultHorizon counts as a risk in check. whatif
-// considers a retention safe if it is DefaultFactor times the largest lag.
-const (
-	DefaultHorizon = query.DefaultHorizon
-	DefaultFactor  = query.DefaultFactor
 )
 
 // KafkaExporterPath is where Handler serves the metrics of danielqsj/kafka_exporter.

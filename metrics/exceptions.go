@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict"
 )
 
 var (
@@ -78,7 +79,7 @@ func (e *exceptions) addUnknownPairs() {
 	}
 	for name, g := range groupsWhere(v.Snapshot, func(g model.Group) bool { return len(g.UnknownPartitions) > 0 }) {
 		for _, key := range g.UnknownPartitions {
-			e.add(model.PairKey{Group: name, PartitionKey: key}, exception{forecastMissing, "reason", view.UnknownPartition, 1})
+			e.add(model.PairKey{Group: name, PartitionKey: key}, exception{forecastMissing, "reason", verdict.UnknownPartition, 1})
 		}
 	}
 }

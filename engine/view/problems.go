@@ -20,9 +20,6 @@ const (
 // PairLimit means that some pairs exceed --metrics.max-pairs.
 const PairLimit = "pair_limit"
 
-// UnknownPartition means that an external offset source lists a partition that the cluster does not.
-const UnknownPartition = verdict.UnknownPartition
-
 // maxExamples limits the topics that a summary names.
 const maxExamples = 5
 
@@ -55,7 +52,7 @@ func (s *State) ProblemsByCause() map[string]ProblemSummary {
 		found[cause] = ProblemSummary{Count: s.Snapshot.GroupsSeen, text: text}
 	}
 	if topics := advice.UnknownPartitions(s.Snapshot); len(topics) > 0 {
-		found[UnknownPartition] = ProblemSummary{
+		found[verdict.UnknownPartition] = ProblemSummary{
 			Stages: []string{string(model.StageOffsets)}, Count: len(topics),
 			Detail: strings.Join(topics[:min(len(topics), maxExamples)], "; "), text: "External offsets list unknown partitions",
 		}

@@ -15,10 +15,9 @@ type ByteCurve struct {
 	variation sizeVariation
 	// observedFrom is the log end at the first read. Of earlier records only the total size is known.
 	observedFrom model.Offset
-	skipped      uint8        // consecutive reads that Observe skipped
-	startsAtBase bool         // the first point is a segment base
-	lastDeleted  logRange     // the most recently deleted range
-	deletedBytes byteEstimate // see Gone
+	skipped      uint8    // consecutive reads that Observe skipped
+	startsAtBase bool     // the first point is a segment base
+	lastDeleted  logRange // the most recently deleted range
 }
 
 // logRange is the length of a part of the log.

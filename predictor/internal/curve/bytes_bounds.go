@@ -79,15 +79,6 @@ func (c *ByteCurve) slope(i int) (perOffset float64, off model.Bytes, ok bool) {
 	return size / float64(b.at-a.at), model.Bytes(math.Ceil(size * max(3*c.variation.deviation, 1.0/64))), true
 }
 
-// Base returns the total at the log start. ok is false unless a deletion showed that the log start
-// is a segment base.
-func (c *ByteCurve) Base() (model.Bytes, bool) {
-	if !c.startsAtBase || len(c.points) == 0 {
-		return 0, false
-	}
-	return c.points[0].total, true
-}
-
 // totalError is the possible error of point i's total relative to the newest point.
 func (c *ByteCurve) totalError(i int) model.Bytes {
 	return model.Bytes(math.Ceil(float64(c.points[len(c.points)-1].slack - c.points[i].slack)))

@@ -10,15 +10,6 @@ import (
 // varies (Off). Bytes is 0 if segments roll for another or an unknown reason.
 type Filled struct{ Bytes, Off model.Bytes }
 
-// byteEstimate is a byte count and its possible error.
-type byteEstimate struct{ bytes, maxError model.Bytes }
-
-// Gone estimates the bytes deleted between the last two size reads; off is the possible error. Both
-// are 0 unless the log start moved from one segment base to another.
-func (c *ByteCurve) Gone() (gone, off model.Bytes) {
-	return c.deletedBytes.bytes, c.deletedBytes.maxError
-}
-
 // correctForDeletion corrects a total inferred across a deletion with the size of the deleted
 // range. That size was either observed as the range was appended, or is a multiple of the segment
 // size. The error of an inferred total grows with the bytes appended meanwhile; uncorrected, it
@@ -27,7 +18,6 @@ func (c *ByteCurve) correctForDeletion(next bytePoint, r model.SizeRead, full Fi
 	tip, base := c.points[len(c.points)-1], c.points[0].total
 	off := float64(next.slack-tip.slack) / 3 // slack is a bound; the typical error is smaller
 	off += c.PerOffset() * float64(c.settled().uncertainty()+next.uncertainty())
-	c.deletedBytes = byteEstimate{next.total - r.Bytes - base, model.Bytes(off)}
 	if r.LogStart >= c.observedFrom { // the deleted range ends in observed appends
 		upTo, _ := c.At(r.LogStart)
 		return next.shifted(max(tip.total, upTo+r.Bytes) - next.total)
@@ -35,7 +25,7 @@ func (c *ByteCurve) correctForDeletion(next bytePoint, r model.SizeRead, full Fi
 	if full.Bytes <= 0 {
 		return next
 	}
-	n, ok := c.deletedSegments(r.LogStart, float64(full.Bytes))
+	n, ok := c.deletedSegments(r.LogStart, next.total-r.Bytes-base, float64(full.Bytes))
 	if !ok {
 		return next
 	}
@@ -53,9 +43,9 @@ func (p bytePoint) shifted(by model.Bytes) bytePoint {
 
 // deletedSegments returns the number of segments deleted up to start. It tries the earlier size
 // reads first, then the inferred bytes. ok is false if neither is close to a whole number.
-func (c *ByteCurve) deletedSegments(start model.Offset, segmentBytes float64) (n float64, ok bool) {
+func (c *ByteCurve) deletedSegments(start model.Offset, inferred model.Bytes, segmentBytes float64) (n float64, ok bool) {
 	upTo, _ := c.At(start)
-	for _, deleted := range [...]model.Bytes{upTo - c.points[0].total, c.deletedBytes.bytes} {
+	for _, deleted := range [...]model.Bytes{upTo - c.points[0].total, inferred} {
 		n = math.Round(float64(deleted) / segmentBytes)
 		if n >= 1 && math.Abs(float64(deleted)-n*segmentBytes) < segmentBytes/5 {
 			return n, true

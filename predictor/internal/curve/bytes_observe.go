@@ -40,7 +40,6 @@ func (c *ByteCurve) Observe(r model.SizeRead, base bool, full Filled) bool {
 	}
 	c.last, c.skipped = r, 0
 	next := c.nextPoint(r, prev, deleted)
-	c.deletedBytes = byteEstimate{}
 	if deleted && base && c.startsAtBase {
 		next = c.correctForDeletion(next, r, full)
 	}

@@ -200,12 +200,6 @@ func (c *TimeCurve) NotBefore(t model.Instant) (lo model.Offset) {
 	return lo
 }
 
-// NotAfter returns an upper bound on the first offset with a timestamp >= t.
-func (c *TimeCurve) NotAfter(t model.Instant) (o model.Offset, ok bool) {
-	r, ok := c.FirstSince(t)
-	return r.Offset, ok
-}
-
 // Below returns a proven exclusive upper bound on the timestamps before o. ok is false if none is
 // known.
 func (c *TimeCurve) Below(o model.Offset) (t model.Instant, ok bool) {
