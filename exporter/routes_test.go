@@ -2,6 +2,7 @@ package exporter_test
 
 import (
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -167,7 +168,7 @@ func TestTheTelemetryPathTakesPrecedenceOverThatOfKafkaExporter(t *testing.T) {
 
 func TestTheTelemetryPathTakesPrecedenceOverTheLossesRoute(t *testing.T) {
 	var neverPolled struct{ exporter.Source }
-	r, err := exporter.New(exporter.Config{PollInterval: time.Minute}, neverPolled, func() engine.Predictor { return predictor.New(predictor.Config{}) }, nil, nil)
+	r, err := exporter.New(exporter.Config{PollInterval: time.Minute}, neverPolled, func() engine.Predictor { return predictor.New(predictor.Config{}) }, nil, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

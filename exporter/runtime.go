@@ -1,7 +1,6 @@
 package exporter
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -55,19 +54,13 @@ type Runtime struct {
 }
 
 // New returns a Runtime that has not polled yet. It calls newPredictor once for each cluster that the polls reach.
-// A nil clock is time.Now, a nil logger slog.Default().
+// A nil clock is time.Now.
 func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
 	if err := checkPollInterval(cfg.PollInterval); err != nil {
 		return nil, fmt.Errorf("check poll interval: %w", err)
 	}
-	if source == nil || newPredictor == nil {
-		return nil, errors.New("source and predictor must not be nil")
-	}
 	if clock == nil {
 		clock = time.Now
-	}
-	if logger == nil {
-		logger = slog.Default()
 	}
 	alerts, err := cfg.Alerts.Open()
 	if err != nil {

@@ -7,36 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/engine"
-	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
-
-func TestNilClockAndLoggerAreDefaults(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := exportertest.NewRig(t, time.Second, time.Now, exportertest.HealthyCluster)
-		var err error
-		cfg := exporter.Config{PollInterval: time.Second, StateFile: t.TempDir()} // a directory causes a warning
-		if r.Runtime, err = exporter.New(cfg, r.Source, func() engine.Predictor { return r.Predictor }, nil, nil); err != nil {
-			t.Fatal(err)
-		}
-		r.Start()
-		synctest.Wait()
-		if !r.Runtime.Ready() {
-			t.Error("no poll was published")
-		}
-	})
-}
-
-func TestNilSourceOrPredictorIsAnError(t *testing.T) {
-	cfg := exporter.Config{PollInterval: time.Second}
-	if _, err := exporter.New(cfg, nil, func() engine.Predictor { return &exportertest.Predictor{} }, nil, nil); err == nil {
-		t.Error("a nil source was accepted")
-	}
-	if _, err := exporter.New(cfg, &exportertest.Source{}, nil, nil, nil); err == nil {
-		t.Error("a nil predictor was accepted")
-	}
-}
 
 // The wall clock jumps when a virtual machine resumes, for example.
 func TestHealthyAfterClockJump(t *testing.T) {
