@@ -2,7 +2,6 @@ package exporter_test
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"regexp"
@@ -71,21 +70,6 @@ func TestLinksOfTheManualWorkBehindAProxy(t *testing.T) {
 	for _, file := range files {
 		if pages["/runbooks/"+filepath.Base(file)] == "" {
 			t.Errorf("no link leads to %s", file)
-		}
-	}
-}
-
-func TestTheTelemetryPathTakesPrecedenceOverTheManual(t *testing.T) {
-	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
-	for _, path := range []string{"/runbooks", "/runbooks/", "/runbooks/README.md", "/docs", "/docs/", "/docs/metrics"} {
-		handler, err := r.Runtime.Handler(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		page := httptest.NewRecorder()
-		handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, path, nil))
-		if !strings.Contains(page.Body.String(), "\nkafka_retention_up 0") {
-			t.Errorf("no metrics at %s: status %d", path, page.Code)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	pathpkg "path"
 	"strings"
 
@@ -37,8 +38,16 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	if err != nil {
 		return nil, err
 	}
+	pages := make(limiter, maxPageRequests)
+	mux := r.fixedRoutes(status, pages)
+	mux.Handle("GET "+telemetryPath, pages.limit(r.metricsHandler(encoder, &r.responses)))
+	return withSecurityHeaders(mux), nil
+}
+
+// fixedRoutes returns every route but the telemetry path. It only makes the handlers, and calls none.
+func (r *Runtime) fixedRoutes(status *statuspage.Pages, pages limiter) *http.ServeMux {
 	v1 := &api.Server{View: r.view, Now: r.now, Logs: r.logs}
-	pages, queries := make(limiter, maxPageRequests), make(limiter, maxQueryRequests)
+	queries := make(limiter, maxQueryRequests)
 	routes := map[string]http.Handler{
 		"/api/v1/forecasts": pages.limit(v1.ServeForecasts),
 		"/api/v1/losses":    pages.limit(v1.ServeLosses),
@@ -57,15 +66,13 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, handler := range manual.Routes() {
 		routes[path] = pages.limit(handler)
 	}
-	// The metrics take precedence over a route that CheckTelemetryPath does not reserve.
-	routes[telemetryPath] = pages.limit(r.metricsHandler(encoder, &r.responses))
 	mux := http.NewServeMux()
 	for path, handler := range routes {
 		mux.Handle("GET "+path, handler)
 	}
 	mux.HandleFunc("GET /-/healthy", probe(r.Healthy, "Healthy.", "The poll loop has made no progress for too long."))
 	mux.HandleFunc("GET /-/ready", probe(r.Ready, "Ready.", "No poll has reached a broker yet."))
-	return withSecurityHeaders(mux), nil
+	return mux
 }
 
 // CheckTelemetryPath rejects a path that another route uses or that http.ServeMux would treat as a
@@ -74,8 +81,8 @@ func CheckTelemetryPath(path string) error {
 	if !strings.HasPrefix(path, "/") || strings.ContainsAny(path, "{} ?#%") || strings.TrimSuffix(pathpkg.Clean(path), "/") != strings.TrimSuffix(path, "/") {
 		return fmt.Errorf("must be a plain path that starts with / (got %q)", path)
 	}
-	switch path {
-	case "/", "/group", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
+	routes := new(Runtime).fixedRoutes(nil, nil)
+	if _, pattern := routes.Handler(&http.Request{Method: http.MethodGet, URL: &url.URL{Path: path}}); pattern != "" {
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil

@@ -2,7 +2,6 @@ package exporter_test
 
 import (
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -16,9 +15,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
-	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
 
@@ -150,39 +147,22 @@ func TestTelemetryPath(t *testing.T) {
 	}
 }
 
+func TestTheTelemetryPathCannotHideARoute(t *testing.T) {
+	for _, path := range []string{
+		exporter.KafkaExporterPath, "/api/v1/losses", "/topics", "/status.js", "/-/healthy",
+		"/runbooks", "/runbooks/", "/runbooks/README.md", "/docs", "/docs/", "/docs/metrics",
+	} {
+		if got, want := errorText(exporter.CheckTelemetryPath(path)), path+" is taken by another page"; got != want {
+			t.Errorf("error %q, want %q", got, want)
+		}
+	}
+}
+
 func errorText(err error) string {
 	if err == nil {
 		return ""
 	}
 	return err.Error()
-}
-
-func TestTheTelemetryPathTakesPrecedenceOverThatOfKafkaExporter(t *testing.T) {
-	r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
-	var err error
-	if r.Handler, err = r.Runtime.Handler(exporter.KafkaExporterPath); err != nil {
-		t.Fatal(err)
-	}
-	exportertest.Has(t, r.Get(exporter.KafkaExporterPath).Body.String(), "kafka_retention_up 0")
-}
-
-func TestTheTelemetryPathTakesPrecedenceOverTheLossesRoute(t *testing.T) {
-	var neverPolled struct{ exporter.Source }
-	r, err := exporter.New(exporter.Config{PollInterval: time.Minute}, neverPolled, func() engine.Predictor { return predictor.New(predictor.Config{}) }, nil, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for telemetryPath, want := range map[string]string{"/metrics": `{"losses":[]}`, "/api/v1/losses": "kafka_retention_up 0"} {
-		handler, err := r.Handler(telemetryPath)
-		if err != nil {
-			t.Fatal(err)
-		}
-		page := httptest.NewRecorder()
-		handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/api/v1/losses", nil))
-		if !strings.Contains(page.Body.String(), want) {
-			t.Errorf("with metrics at %s the page lacks %q:\n%s", telemetryPath, want, page.Body)
-		}
-	}
 }
 
 func TestNoProfilesAreServed(t *testing.T) {
