@@ -82,7 +82,7 @@ func TestFindings(t *testing.T) {
 			broken := healthy()
 			c.mutate(broken)
 			found := false
-			for _, f := range broken.findings(nil) {
+			for _, f := range broken.findings() {
 				if f.Kind != c.kind {
 					if c.kind != advice.RetentionShort && c.kind != advice.BytesExceedVolume && c.kind != advice.BrokersDisagree && c.kind != advice.ActiveExceedsCap && c.kind != advice.InertRetention {
 						t.Errorf("unexpected finding %+v", f)
@@ -95,7 +95,7 @@ func TestFindings(t *testing.T) {
 				}
 			}
 			if !found {
-				t.Errorf("not found in %+v", broken.findings(nil))
+				t.Errorf("not found in %+v", broken.findings())
 			}
 		})
 	}
@@ -137,12 +137,10 @@ func TestNoFindingWithoutItsInputs(t *testing.T) {
 	}
 }
 
-func TestTheLargestLagIsRemembered(t *testing.T) {
+func TestARememberedLagCountsAfterTheGroupHasCaughtUp(t *testing.T) {
 	c := healthy()
-	c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour))
-	lags := advice.Lags{}.With(c.snapshot(), c.report())
 	c.pairs[0].NextTimestamp = model.Maybe[model.Instant]{} // it has caught up
-	f := c.findings(lags)
+	f := reviewedFindings(c.snapshot(), c.report(), advice.Lags{"t": {Time: 20 * hour, Group: "g"}}, noon)
 	if len(f) != 1 || f[0].Kind != advice.RetentionShort || !strings.Contains(f[0].Evidence, "20h behind") {
 		t.Errorf("%+v", f)
 	}
@@ -152,13 +150,14 @@ func TestLagsDropDeletedTopics(t *testing.T) {
 	c := healthy()
 	c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour))
 	s, report := c.snapshot(), c.report()
-	lags := advice.Lags{}.With(s, report)
-	if len(lags) != 1 {
+	history := habitsAfterPoll(nil, s, report)
+	if lags := history.CountedLags(); lags["t"].Time != 20*hour {
 		t.Fatalf("%+v", lags)
 	}
 	delete(s.Topics, "t")
 	report = report.With(nil, nil)
-	if after := lags.With(s, report); len(after) != 0 {
+	report.At = noon.Add(day) // An unlisted topic is kept for a day.
+	if after := habitsAfterPoll(history, s, report).CountedLags(); len(after) != 0 {
 		t.Errorf("kept %+v", after)
 	}
 }
@@ -178,7 +177,7 @@ func TestEveryKindHasALabel(t *testing.T) {
 func TestTheEmptyPolicyIsNotInertOnATieredTopic(t *testing.T) {
 	c := healthy()
 	c.configure(func(s *model.Settings) { s.Policy, s.Tiered = model.PolicyNone, true })
-	for _, f := range c.findings(nil) {
+	for _, f := range c.findings() {
 		if f.Kind == advice.InertRetention {
 			t.Errorf("found %+v", f)
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/habits"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -96,13 +97,20 @@ func (c *cluster) report() *forecast.Report {
 	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook}}.Pack()
 }
 
-func (c *cluster) findings(lags advice.Lags) []advice.Finding {
+// findings reviews the cluster with the lags that an exporter has after its first poll.
+func (c *cluster) findings() []advice.Finding {
 	s, report := c.snapshot(), c.report()
-	return reviewedFindings(s, report, lags.With(s, report), noon)
+	return reviewedFindings(s, report, habitsAfterPoll(nil, s, report).CountedLags(), noon)
+}
+
+func habitsAfterPoll(before habits.History, s *model.Snapshot, report *forecast.Report) habits.History {
+	update := before.Update(s, report, 30*second)
+	new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report, Judged: update.Add})
+	return update.Finish(func(string, string) (byDefault verdict.Requirement) { return byDefault })
 }
 
 func TestHealthyClusterHasNoFindings(t *testing.T) {
-	for _, f := range healthy().findings(nil) {
+	for _, f := range healthy().findings() {
 		t.Errorf("%+v", f)
 	}
 }

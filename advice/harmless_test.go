@@ -33,7 +33,7 @@ func TestATieredTopicIsMeasuredByItsLocalLimit(t *testing.T) {
 				s.Tiered, s.RetentionBytes = true, 10e12
 				s.LocalRetentionMs, s.LocalRetentionBytes, s.RemoteCopyDisabled = c.localAge, c.localSize, c.copyDisabled
 			})
-			findings := w.findings(nil)
+			findings := w.findings()
 			if c.fix == "" && len(findings) > 0 || c.fix != "" && !strings.Contains(firstFix(t, findings, advice.BytesExceedVolume), c.fix) {
 				t.Errorf("%+v, want a fix with %q", findings, c.fix)
 			}
@@ -45,7 +45,7 @@ func TestNoSizeLimitIsSuggestedForALogOfUnknownSize(t *testing.T) {
 	c := healthy()
 	c.configure(func(s *model.Settings) { s.RetentionBytes = 200 * gib })
 	c.part.Size = model.Read[model.SizeRead]{}
-	if fix := firstFix(t, c.findings(nil), advice.BytesExceedVolume); !strings.HasPrefix(fix, "# ") {
+	if fix := firstFix(t, c.findings(), advice.BytesExceedVolume); !strings.HasPrefix(fix, "# ") {
 		t.Errorf("fix %q", fix)
 	}
 }
@@ -53,7 +53,7 @@ func TestNoSizeLimitIsSuggestedForALogOfUnknownSize(t *testing.T) {
 func TestBrokersWithTwoSpellingsOfNoLimitAgree(t *testing.T) {
 	c := healthy()
 	c.settings[1].RetentionBytes = math.MaxInt64
-	if findings := c.findings(nil); len(findings) > 0 {
+	if findings := c.findings(); len(findings) > 0 {
 		t.Errorf("%+v", findings)
 	}
 }
@@ -76,7 +76,7 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 			w.configure(func(s *model.Settings) { s.RetentionMsSource = model.SourceDefault })
 			w.part.FollowerLogStart[2] = model.ReadAt(model.Offset(500), noon)
 			c.mutate(w)
-			findings := w.findings(nil)
+			findings := w.findings()
 			firstFix(t, findings, advice.BrokerDefault)
 			for _, f := range findings {
 				if f.Kind == advice.ReplicaAhead && c.want == day {
@@ -95,7 +95,7 @@ func TestATemporaryLimitIsUndoneTheWayItWasSet(t *testing.T) {
 		c := healthy()
 		c.configure(func(s *model.Settings) { s.RetentionMsSource = source })
 		c.part.Oldest = model.ReadAt(model.OffsetAndTimestamp{Offset: 100, Found: true}, noon)
-		findings := c.findings(nil)
+		findings := c.findings()
 		if !slices.ContainsFunc(findings, func(f advice.Finding) bool {
 			return f.Kind == advice.OldTimestamps && strings.HasSuffix(f.Cure[1], want)
 		}) {

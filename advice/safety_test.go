@@ -74,7 +74,7 @@ func TestSizeLimitThatWouldDelete(t *testing.T) {
 	c := healthy()
 	c.configure(func(s *model.Settings) { s.RetentionBytes = 200 * gib })
 	c.part.Size = model.ReadAt(model.SizeRead{Bytes: 95 * gib}, noon)
-	if cure := firstFix(t, c.findings(nil), advice.BytesExceedVolume); !strings.HasPrefix(cure, "# more disk") {
+	if cure := firstFix(t, c.findings(), advice.BytesExceedVolume); !strings.HasPrefix(cure, "# more disk") {
 		t.Errorf("cure %q", cure)
 	}
 }
@@ -85,7 +85,7 @@ func TestFutureTimestampFixNamesAffectedGroups(t *testing.T) {
 	c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
 	c.outlook.Behind = model.Known(model.Offset(350))
 	c.groups["g"].Offsets[c.part.Key] = model.ReadAt(model.Commit{Offset: 150}, noon)
-	if cure := firstFix(t, c.findings(nil), advice.FutureTimestamp); !strings.HasSuffix(cure, ", including records that group g has not read") {
+	if cure := firstFix(t, c.findings(), advice.FutureTimestamp); !strings.HasSuffix(cure, ", including records that group g has not read") {
 		t.Errorf("cure %q", cure)
 	}
 }
@@ -178,7 +178,7 @@ func TestNoFixSetsAConfigToTheValueThatItHas(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			broken := healthy()
 			c.mutate(broken)
-			if fix := firstFix(t, broken.findings(nil), c.kind); !strings.Contains(fix, c.want) {
+			if fix := firstFix(t, broken.findings(), c.kind); !strings.Contains(fix, c.want) {
 				t.Errorf("the fix is %q, want %q", fix, c.want)
 			}
 		})

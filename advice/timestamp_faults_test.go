@@ -20,7 +20,7 @@ func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
 			if timestamp > noon {
 				c.outlook.Blocker = model.Known(record)
 			}
-			found := c.findings(nil)
+			found := c.findings()
 			if len(found) != 1 || !strings.Contains(found[0].Evidence, want) || absurd.MatchString(fmt.Sprint(found)) {
 				t.Errorf("%+v", found)
 			}
