@@ -173,9 +173,12 @@ func (c Config) watchesTopic(name string, internal bool) bool {
 	return (c.InternalTopics || !platform.IsInternalTopic(name, internal)) && matchesFilters(name, c.TopicInclude, c.TopicExclude)
 }
 
+// namesGroup reports whether the operator has listed a group by its name.
+func (c Config) namesGroup(group string) bool { return slices.Contains(c.Groups, group) }
+
 // watchesGroup applies the group filters.
 func (c Config) watchesGroup(name string) bool {
-	return !c.isShardGroup(name) && (matchesFilters(name, c.GroupInclude, c.GroupExclude) || slices.Contains(c.Groups, name))
+	return !c.isShardGroup(name) && (matchesFilters(name, c.GroupInclude, c.GroupExclude) || c.namesGroup(name))
 }
 
 // isShardGroup reports whether group is the exporters' own, which is never watched.

@@ -1,8 +1,6 @@
 package collector
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kafka-retention-exporter/model"
@@ -40,20 +38,20 @@ func (gr *groupReader) routeUnlisted(p *poll, names []string, listed map[string]
 
 // forgetIfDenied stops looking for a restored group that is unauthorized, unless the configuration names it.
 func (gr *groupReader) forgetIfDenied(c groupCoordinator) {
-	if c.code == kerr.GroupAuthorizationFailed.Code && !gr.isNamed(c.group) {
+	if c.code == kerr.GroupAuthorizationFailed.Code && !gr.config.namesGroup(c.group) {
 		delete(gr.restored, c.group)
 	}
 }
 
-func (gr *groupReader) isNamed(group string) bool { return slices.Contains(gr.config.Groups, group) }
-
 // isExpected reports whether the configuration or an earlier run says that a group should exist.
-func (gr *groupReader) isExpected(group string) bool { return gr.isNamed(group) || gr.restored[group] }
+func (gr *groupReader) isExpected(group string) bool {
+	return gr.config.namesGroup(group) || gr.restored[group]
+}
 
 // mayAddUnlisted reports whether to fetch the offsets of a group that is not watched yet. A restored
 // one waits until its coordinator's list has omitted it.
 func (gr *groupReader) mayAddUnlisted(group string, omitted bool) bool {
-	return gr.isNamed(group) || gr.restored[group] && omitted
+	return gr.config.namesGroup(group) || gr.restored[group] && omitted
 }
 
 // unlistedCoordinators is findCoordinators without a lookup for groups that had offsets in the last poll.
