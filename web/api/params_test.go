@@ -50,7 +50,7 @@ func TestRejectedParametersAreNamed(t *testing.T) {
 			"plan?topic=orders;rate=1":   "separate parameters with &",
 			"losses?consumergroup=a":     "this route takes group, topic",
 			"forecasts?urgency=lost":     "use severity",
-			"forecasts?severty=critical":      "unknown parameter severty",
+			"forecasts?severty=critical": "unknown parameter severty",
 			"forecasts?consumergroup=a":  "unknown parameter consumergroup",
 			"forecasts?group.include=*a": `group.include: "*a" is a glob`,
 		} {

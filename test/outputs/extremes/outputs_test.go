@@ -308,9 +308,7 @@ func (t *topic) severities(stopped bool) []string {
 		return []string{"critical"}
 	case c.tiered() && size < noSize: // the size of remote segments is unknown
 		return nil
-	case !stopped, age >= noAge && size >= 1e16:
-		return []string{"none"}
-	case age == noAge-1 && size >= 1e16:
+	case !stopped, age >= noAge-1 && size >= 1e16:
 		return []string{"none"}
 	}
 	return nil
@@ -319,7 +317,7 @@ func (t *topic) severities(stopped bool) []string {
 func (s served) checkForecasts() {
 	var body struct {
 		Pairs    []json.RawMessage
-		Verdicts []struct{ Consumergroup, Topic, Severity string }
+		Verdicts []struct{ Consumergroup, Topic, Severity, Risk string }
 	}
 	s.query("/api/v1/forecasts", &body)
 	forecasts := map[string]string{}
@@ -329,8 +327,11 @@ func (s served) checkForecasts() {
 		forecasts[pair.Topic] += string(raw) + "\n"
 	}
 	for _, v := range body.Verdicts {
-		t := s.topics[v.Topic]
-		if want := t.severities(strings.HasPrefix(v.Consumergroup, "stopped")); want != nil && !slices.Contains(want, v.Severity) {
+		isStopped := strings.HasPrefix(v.Consumergroup, "stopped")
+		want := s.topics[v.Topic].severities(isStopped)
+		// A stopped group's offsets expire under any retention.
+		onlyExpires := isStopped && slices.Contains(want, "none") && v.Risk == "offsets_expire" && v.Severity == "warning"
+		if want != nil && !slices.Contains(want, v.Severity) && !onlyExpires {
 			s.fail("%s is %s, want one of %v", v.Consumergroup, v.Severity, want)
 		}
 	}

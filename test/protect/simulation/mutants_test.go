@@ -60,7 +60,7 @@ var mutants = []missingCheck{
 }
 
 const (
-	predictorDir = "../../../predictor/"
+	predictorDir = "../predictor/"
 	pairState    = predictorDir + "internal/pairstate/"
 )
 
