@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	pathpkg "path"
 	"strings"
 
@@ -12,18 +13,10 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/metrics"
-	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/web/api"
 	"kafka-retention-exporter/web/httpcache"
 	"kafka-retention-exporter/web/manual"
 	"kafka-retention-exporter/web/statuspage"
-)
-
-// Defaults of the API's parameters. A loss within DefaultHorizon counts as a risk in check. whatif
-// considers a retention safe if it is DefaultFactor times the largest lag.
-const (
-	DefaultHorizon = query.DefaultHorizon
-	DefaultFactor  = query.DefaultFactor
 )
 
 // KafkaExporterPath is where Handler serves the metrics of danielqsj/kafka_exporter.
@@ -45,8 +38,16 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	if err != nil {
 		return nil, err
 	}
+	pages := make(limiter, maxPageRequests)
+	mux := r.fixedRoutes(status, pages)
+	mux.Handle("GET "+telemetryPath, pages.limit(r.metricsHandler(encoder, &r.responses)))
+	return withSecurityHeaders(mux), nil
+}
+
+// fixedRoutes returns every route but the telemetry path. It only makes the handlers, and calls none.
+func (r *Runtime) fixedRoutes(status *statuspage.Pages, pages limiter) *http.ServeMux {
 	v1 := &api.Server{View: r.view, Now: r.now, Logs: r.logs}
-	pages, queries := make(limiter, maxPageRequests), make(limiter, maxQueryRequests)
+	queries := make(limiter, maxQueryRequests)
 	routes := map[string]http.Handler{
 		"/api/v1/forecasts": pages.limit(v1.ServeForecasts),
 		"/api/v1/losses":    pages.limit(v1.ServeLosses),
@@ -66,15 +67,13 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, handler := range manual.Routes() {
 		routes[path] = pages.limit(handler)
 	}
-	// The metrics take precedence over a route that CheckTelemetryPath does not reserve.
-	routes[telemetryPath] = pages.limit(r.metricsHandler(encoder, &r.responses))
 	mux := http.NewServeMux()
 	for path, handler := range routes {
 		mux.Handle("GET "+path, handler)
 	}
 	mux.HandleFunc("GET /-/healthy", probe(r.Healthy, "Healthy.", "The poll loop has made no progress for too long."))
 	mux.HandleFunc("GET /-/ready", probe(r.Ready, "Ready.", "No poll has reached a broker yet."))
-	return withSecurityHeaders(mux), nil
+	return mux
 }
 
 // CheckTelemetryPath rejects a path that another route uses or that http.ServeMux would treat as a
@@ -83,8 +82,8 @@ func CheckTelemetryPath(path string) error {
 	if !strings.HasPrefix(path, "/") || strings.ContainsAny(path, "{} ?#%") || strings.TrimSuffix(pathpkg.Clean(path), "/") != strings.TrimSuffix(path, "/") {
 		return fmt.Errorf("must be a plain path that starts with / (got %q)", path)
 	}
-	switch path {
-	case "/", "/group", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/api/v1/recovery", "/-/healthy", "/-/ready":
+	routes := new(Runtime).fixedRoutes(nil, nil)
+	if _, pattern := routes.Handler(&http.Request{Method: http.MethodGet, URL: &url.URL{Path: path}}); pattern != "" {
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil
