@@ -129,6 +129,8 @@ func (p *GroupPlan) Commits(c Choice) (commits []Commit, undecided []model.Parti
 		switch {
 		case !o.Committed.IsKnown() && p.HasGap(NoHistory):
 			continue // The offset may have expired, and only a running exporter knows what it was.
+		case !o.Committed.IsKnown() && o.Reason == OffsetSkipped && !rewinds:
+			continue // The exporter does not see this commit.
 		case o.DependsOnReset && c.AutoOffsetReset == "":
 			undecided = append(undecided, o.PartitionKey)
 			continue

@@ -117,6 +117,18 @@ func TestARewindCountsTheOffsetsThatAreReadTwice(t *testing.T) {
 	}
 }
 
+func TestOnlyARewindSetsAnOffsetThatTheExporterNoLongerSees(t *testing.T) {
+	c := newCluster(t)
+	c.fallBehind(hour).Inputs.LogStart = offsets(1500)
+	c.skip(&c.report.Pairs[1], 0, hour)
+	c.report.Pairs = c.report.Pairs[:1]
+	plan := c.plan()
+	without, with := commitsOf(plan, verdict.Choice{}), commitsOf(plan, verdict.Choice{Rewind: true})
+	if without != "0:below_log_start>1500" || with != without+" 1:skipped>2000" {
+		t.Errorf("without a rewind %q, and with one %q", without, with)
+	}
+}
+
 func TestOnlyTheOperatorMovesTheOffsetsOfAShareGroupOrAnExternalStore(t *testing.T) {
 	for kind, isSafe := range map[model.GroupKind]bool{model.KindShare: true, model.KindExternal: false} {
 		c := newCluster(t)

@@ -25,15 +25,15 @@ func TestCommandInJSONIsOneLineBesideItsSteps(t *testing.T) {
 	v, _ := skippedGroup(t)
 	for name, e := range map[string]answers.Explanation{"verdict": v.Explanation, "alert": v.Alerts[0].Explanation} {
 		steps := e.Steps
-		if len(steps) != 3 {
-			t.Fatalf("the %s has the steps %+v, want a raise, a file and a preview", name, steps)
+		if len(steps) != 2 {
+			t.Fatalf("the %s has the steps %+v, want a raise and recover", name, steps)
 		}
-		raise, file, preview := steps[0], steps[1], steps[2]
-		rest := " && " + file.Command + " && " + preview.Command
+		raise, preview := steps[0], steps[1]
+		rest := " && " + preview.Command
 		if e.Command != raise.Command+rest || e.Strimzi != raise.Strimzi+rest {
 			t.Errorf("the commands of the %s do not join its steps: %+v", name, e)
 		}
-		if e.Notes != raise.Note+" "+file.Note+" "+preview.Note {
+		if e.Notes != raise.Note+" "+preview.Note {
 			t.Errorf("the notes of the %s do not join those of its steps: %+v", name, e)
 		}
 		if strings.Contains(e.Advice+e.Command+e.Strimzi+e.Notes, "\n") {
@@ -47,7 +47,7 @@ func TestCommandInJSONIsOneLineBesideItsSteps(t *testing.T) {
 
 func TestCommandInJSONStopsAtAFailedStep(t *testing.T) {
 	v, rewind := skippedGroup(t)
-	tools := []string{"kafka-configs.sh", "kubectl", "printf", "kafka-consumer-groups.sh"}
+	tools := []string{"kafka-configs.sh", "kubectl", "printf", "kafka-consumer-groups.sh", "kafka-retention-exporter"}
 	for _, c := range []struct{ command, first string }{{v.Command, "kafka-configs.sh"}, {v.Strimzi, "kubectl"}, {rewind, "printf"}} {
 		for _, failing := range []string{"", c.first} {
 			// Functions stand in for the tools, and the appended flag must reach the last one.
@@ -60,7 +60,8 @@ func TestCommandInJSONStopsAtAFailedStep(t *testing.T) {
 			shell.Dir = t.TempDir()
 			out, err := shell.CombinedOutput()
 			previewed := slices.ContainsFunc(strings.Split(string(out), "\n"), func(line string) bool {
-				return strings.HasPrefix(line, "kafka-consumer-groups.sh") && strings.HasSuffix(line, "--dry-run --appended")
+				isRewind := strings.HasPrefix(line, "kafka-consumer-groups.sh") && strings.HasSuffix(line, "--dry-run --appended")
+				return isRewind || strings.HasPrefix(line, "kafka-retention-exporter recover") && strings.HasSuffix(line, " --appended")
 			})
 			if succeeds := failing == ""; previewed != succeeds || (err == nil) != succeeds {
 				t.Errorf("%s\nwith %q failing: %v\n%s", c.command, failing, err, out)
