@@ -24,6 +24,9 @@ type card struct {
 	OtherSentences []string    // what the other alerts add
 }
 
+// maxEstimates is for how many of its topics a card gives an estimate beside the deadline.
+const maxEstimates = 3
+
 type link struct{ Text, URL string }
 
 // cards returns the cards for topic rows of one group, in the order of actionFirst and then of lossFirst. A card covers
@@ -75,7 +78,7 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	if hasRaise := text.RaiseWords != "" || s.extensions[v.Topic] != nil; hasRaise && !s.isList && !s.hasPlan {
 		c.OtherSentences = appendNew(c.OtherSentences, outputTopicsNote)
 	}
-	if note := s.estimateNote(v); note != "" {
+	if note := s.estimateNote(v); note != "" && len(c.Topics) <= maxEstimates {
 		c.OtherSentences = appendNew(c.OtherSentences, note)
 	}
 	for _, a := range v.Alerts {

@@ -22,9 +22,7 @@ type planText struct {
 	Recover   string
 	CanRewind bool
 	Steps     []planStep
-	// OutputTopics is the caution that goes with a raise, or is empty.
-	OutputTopics string
-	LossesURL    string
+	LossesURL string
 }
 
 type planStep struct {
@@ -32,6 +30,7 @@ type planStep struct {
 	Note   string
 	Block  commandBlock
 	Change configChange
+	Remark string
 }
 
 // commandBlock is the data of the template "block": commands that are pasted at once.
@@ -57,7 +56,9 @@ func (s scene) planOf(group string, summary line) *planText {
 	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), CanRewind: plan.CanRewind(), LossesURL: lossesURL(group)}
 	for _, step := range wording.PlanSteps(plan) {
 		id := string(step.Kind)
-		text.Steps = append(text.Steps, planStep{step.Kind, step.Note, commandBlock{"step-" + id, step.Commands}, patchesOf(id, step.Strimzi)})
+		text.Steps = append(text.Steps, planStep{
+			Kind: step.Kind, Note: step.Note, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
+		})
 	}
 	if len(text.Steps) == 0 {
 		return nil
@@ -66,7 +67,7 @@ func (s scene) planOf(group string, summary line) *planText {
 		text.Recover = wording.RecoverCommand(group, s.Address).Line(wording.NoLogin)
 	}
 	if len(plan.Raises) > 0 || s.hasExtendedTopic(plan) {
-		text.OutputTopics = outputTopicsNote
+		text.Steps[0].Remark = outputTopicsNote
 	}
 	return text
 }

@@ -26,7 +26,7 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 		}
 		for group, c := range map[string]struct {
 			card, step string
-			safeFor       time.Duration
+			safeFor    time.Duration
 		}{
 			"skipped":    {"level-critical records may be lost", "orders,0,10 >reset.csv", time.Hour},
 			"expiring":   {"level-critical 2h", "--to-current", 2 * time.Hour},

@@ -224,7 +224,7 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 	t.Helper()
 	c.now = begin
 	forecasts := predictor.New(predictor.Config{Poll: pollEvery, ClockTolerance: 1000})
-	cfg := exporter.Config{PollInterval: pollEvery.Duration()}
+	cfg := exporter.Config{PollInterval: pollEvery.Duration(), LocalURL: "http://localhost:10059"}
 	cfg.Cluster.SizesEvery = time.Minute
 	if c.overrides != "" {
 		cfg.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")

@@ -34,7 +34,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		"retention": {
 			shopWith(stopped, "orders", "payments", "refunds", "shipments"), 20,
 			[]string{"critical", "until retention may delete unread records", "no members"},
-			[]string{"--entity-name orders --add-config", recoverCommand},
+			[]string{"--add-config", recoverCommand},
 			[]string{recoverCommand, "--entity-name orders --add-config", "--entity-name shipments --add-config", "start its consumers"},
 		},
 		"expiry": {
