@@ -240,12 +240,15 @@ func (s served) command(path string, result printable) {
 
 var (
 	tag         = regexp.MustCompile(`<[^>]*>`)
-	pageCommand = regexp.MustCompile(`<code class="command">([^<]*)</code>`)
+	planSection = regexp.MustCompile(`(?s)<section id="plan".*?</section>`)
+	pageCommand = regexp.MustCompile(`<code class="command[^"]*">([^<]*)</code>`)
 )
 
 // page checks a status page and returns its text.
-func (s served) page(path string) string {
-	source := s.get(path)
+func (s served) page(path string) string { return s.checkHTML(path, s.get(path)) }
+
+// checkHTML checks the words and the commands in a part of a page, and returns its text.
+func (s served) checkHTML(path, source string) string {
 	if strings.Contains(source, "NaN") || strings.Contains(source, "Inf") {
 		s.fail("%s has a coordinate that is no number", path)
 	}
@@ -284,15 +287,21 @@ func TestAPIPagesAndCommands(t *testing.T) {
 			"retention.ms=7", "retention.bytes=0", "cleanup.policy=delete", fmt.Sprint("retention.ms=", noAge-1), fmt.Sprint("retention.bytes=", noSize-1),
 			fmt.Sprint("retention.ms=", largest), fmt.Sprint("segment.ms=", largest-1), fmt.Sprint("retention.ms=1&set=file.delete.delay.ms=", largest-1),
 		}
-		pages := map[string]string{}
+		pages, plans := map[string]string{}, map[string]string{}
 		for i, name := range slices.Sorted(maps.Keys(s.topics)) {
 			pages[name] = s.page("/pair?partition=0&topic=" + name + "&group=stopped-" + name)
 			if i%5 == 0 {
 				s.page("/pair?partition=0&topic=" + name + "&group=healthy-" + name)
 			}
+			plans[name] = planSection.FindString(s.get("/group?name=stopped-" + name))
+			s.checkHTML("the plan of "+name, plans[name])
 			s.command("whatif?topic="+name+"&set="+changes[i%len(changes)], new(answers.WhatIf))
 		}
 		s.compareWithUnlimited("the page", pages)
+		s.compareWithUnlimited("the plan", plans)
+		if all := fmt.Sprint(plans); !strings.Contains(all, "--add-config") || !strings.Contains(all, "--shift-by") {
+			t.Error("no plan has a raise, or none a reset")
+		}
 	})
 }
 
