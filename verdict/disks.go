@@ -106,6 +106,8 @@ func growth(from, to float64) float64 {
 type topicLogs struct {
 	limits   topicconfig.Limits
 	replicas []replica
+	// hasGrown is set once a poll has seen records arrive on some partition.
+	hasGrown bool
 }
 
 // logsOf returns the replicas of a topic that has some limits.
@@ -115,6 +117,7 @@ func (e *evaluation) logsOf(name string, limits topicconfig.Limits, dirs []logDi
 		key := model.PartitionKey{Topic: name, Partition: n}
 		partition := e.snapshot.Partitions[key]
 		outlook, _ := e.report.Outlook(key)
+		logs.hasGrown = logs.hasGrown || outlook.Rose.IsKnown()
 		add := func(d *disk, size model.Bytes) {
 			rate := byteRateOf(outlook, &partition, size, limits, e.now)
 			logs.replicas = append(logs.replicas, replica{d, size, rate, outlook.Delay.Or(0), localLimits(topic, partition.Leader)})

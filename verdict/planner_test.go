@@ -332,12 +332,6 @@ func TestTheDiskSpaceOfARaise(t *testing.T) {
 		"an observed rate":               {func(*cluster) {}, twoDays},
 		"a local log with its own limit": {tier(hour), 0},
 		"a local log that follows":       {tier(model.SameAsTotal), twoDays},
-		"the size and the age of the log": {func(c *cluster) {
-			key := c.pair().Key.PartitionKey
-			oldest := model.OffsetAndTimestamp{Found: true, Timestamp: c.now.Add(-2 * day)}
-			c.report.Partitions[key] = forecast.Outlook{}
-			c.snapshot.Partitions[key] = model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)}
-		}, twoDays / 2},
 	} {
 		c := newCluster(t)
 		c.addTopic("billing", "orders", byAge(day), 23*hour)
@@ -345,6 +339,20 @@ func TestTheDiskSpaceOfARaise(t *testing.T) {
 		if r := c.plan().Raises[0]; r.Limits.Age != 3*day || r.ExtraDisk != test.want || r.DiskKnown {
 			t.Errorf("%s: %+v", name, r)
 		}
+	}
+}
+
+func TestAGrowthThatWasNotObservedFollowsFromTheSizeAndAgeOfTheLog(t *testing.T) {
+	c := newCluster(t)
+	c.addTopic("billing", "orders", byAge(day), 23*hour)
+	key := c.pair().Key.PartitionKey
+	oldest := model.OffsetAndTimestamp{Found: true, Timestamp: c.now.Add(-2 * day)}
+	c.report.Partitions[key] = forecast.Outlook{}
+	c.snapshot.Partitions[key] = model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)}
+	// The log gets 1.76 GiB in an hour, so that 18 hours more fit.
+	c.setFreeSpace(40 * gib)
+	if r := c.plan().Raises[0]; r.Limits.Age != 42*hour || !r.Shrunk || r.ExtraDisk != 0 {
+		t.Errorf("%+v", r)
 	}
 }
 
