@@ -83,6 +83,8 @@ func (s *topicsScript) draw(topics int) {
 	s.shortest = s.duration(sim.Hour, 8*sim.Hour)
 	if topics > 10 {
 		s.shortest = s.duration(40*sim.Minute, 2*sim.Hour)
+		// Polls take most of the time of a large story. Fewer make every text and plan older.
+		s.describe("poll %s", clock(min(2, model.Millis(1+topics/100))*sim.Minute))
 	}
 	s.failsAt = 40*sim.Minute + s.moment(0, s.shortest*3/2)
 	s.end = s.failsAt + s.moment(s.shortest*6/10, s.shortest*3/2)

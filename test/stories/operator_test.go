@@ -49,11 +49,12 @@ type operator struct {
 const patience = 8
 
 var (
-	asksToMend = regexp.MustCompile(`(?i)start (its|the) consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
-	asksToStop = regexp.MustCompile(`(?i)\bstop (its|the) (consumers|group)`)
-	stepNumber = regexp.MustCompile(`\n\d+\. `)
-	firstTool  = regexp.MustCompile(`kafka-[\w-]+\.sh --|kafka-retention-exporter recover `)
-	sendsOn    = regexp.MustCompile(`(steps are|command is) on its status page|If its status page says|so see its status page`)
+	asksToMend    = regexp.MustCompile(`(?i)start (its|the) consumer|find out why|speed up|check that its consumers|run it sooner|let each run`)
+	asksToStop    = regexp.MustCompile(`(?i)\bstop (its|the) (consumers|group)`)
+	stepNumber    = regexp.MustCompile(`\n\d+\. `)
+	warnsOfHigher = regexp.MustCompile(`already higher|if it is lower`)
+	firstTool     = regexp.MustCompile(`kafka-[\w-]+\.sh --|kafka-retention-exporter recover `)
+	sendsOn       = regexp.MustCompile(`(steps are|command is) on its status page|If its status page says|so see its status page`)
 )
 
 // watch takes in a poll, and begins to work if there is a new notification. Only a page makes it look at the phone.
@@ -254,7 +255,7 @@ func (o *operator) run(note, commands string) (refusal error) {
 	for _, c := range calls {
 		switch {
 		case c.has("--add-config"):
-			if !s.lowersLimit(c) || !strings.Contains(note, "already higher") {
+			if !s.lowersLimit(c) || !warnsOfHigher.MatchString(note) {
 				s.alterConfigs(c)
 			}
 		case c.has("--to-current"): // This only lists the offsets.

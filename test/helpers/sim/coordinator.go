@@ -148,7 +148,9 @@ func (c *Cluster) expire(consumer *Consumer) {
 		return
 	}
 	for i := range consumer.partitions {
-		if state := &consumer.partitions[i]; state.committed && c.Now >= c.ExpiryOf(consumer, i) {
+		state := &consumer.partitions[i]
+		mayBeDue := c.Now >= min(state.committedAt, consumer.stoppedAt).Add(c.OffsetsRetention) // ExpiryOf looks at all consumers.
+		if state.committed && mayBeDue && c.Now >= c.ExpiryOf(consumer, i) {
 			c.Logf("the offset of %s on %s/%d expires", consumer.Group, consumer.Topic.Name, i)
 			state.committed, state.expired = false, true
 		}
