@@ -16,6 +16,8 @@ const notYet = "not start or restart its consumers yet. Reload this page until i
 // startNote says whether and until when the consumers can be started. It is empty for a group that runs and has no other step.
 func startNote(p *verdict.GroupPlan, followsSteps bool) string {
 	switch {
+	case mustMove(p) && len(p.NoRoom) > 0: // The log start may pass the new offsets before any poll has seen them.
+		return "Do " + notYet + " If deletions keep undoing the reset, set auto.offset.reset to earliest, and then start them."
 	case mustMove(p):
 		return "Do " + notYet
 	case p.HasMembers && !followsSteps:

@@ -137,6 +137,12 @@ func TestWhenAPlanSaysToStart(t *testing.T) {
 		"partial":         {edited(func(p *verdict.GroupPlan) { p.AddGap(verdict.ReadFailed) }), "This page cannot tell", ""},
 		"unknown offsets": {edited(func(p *verdict.GroupPlan) { p.Start.Safe = false }), "Do not start", ""},
 		"overdue":         {edited(func(p *verdict.GroupPlan) { p.Start.Until = overdue }), "Reload this page, and if it still says so, start", ""},
+		"no room for a raise": {
+			edited(func(p *verdict.GroupPlan) {
+				p.Offsets, p.NoRoom = planWith(verdict.BelowLogStart).Offsets, []string{"orders"}
+			}),
+			"Do not start", "set auto.offset.reset to earliest, and then start them.",
+		},
 		"overdue before a raise": {
 			edited(func(p *verdict.GroupPlan) { p.Start.Until, p.Raises = overdue, make([]verdict.PlannedRaise, 1) }),
 			"Unless you cannot raise the retention, do not start", "",
