@@ -372,6 +372,17 @@ func TestATopicIsLeftToProtectUnlessThatCannotRaiseIt(t *testing.T) {
 	}
 }
 
+func TestAStartIsSafeNoLongerThanTheProtectionLasts(t *testing.T) {
+	c := newCluster(t)
+	c.addTopic("billing", "orders", byAge(7*day), day)
+	c.input.Extensions = map[string]verdict.Extension{"orders": {
+		Original: &forecast.TopicReport{}, Groups: map[string]verdict.Protection{"billing": {Until: c.in(day)}},
+	}}
+	if start := c.plan().Start; start.Until != c.in(day) {
+		t.Errorf("%+v", start)
+	}
+}
+
 func TestAPartialPlanCallsNoStartSafe(t *testing.T) {
 	for want, arrange := range map[verdict.GapReason]func(*cluster){
 		verdict.OtherSidecars:  func(c *cluster) { c.input.Part.LeadersOf = model.Known[model.BrokerID](1) },

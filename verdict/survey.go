@@ -61,6 +61,9 @@ func (e *evaluation) survey(s *survey, verdicts []Verdict) {
 				e.surveyPair(s, &t, &f)
 			}
 		}
+		if until, isProtected := e.extensions[v.Topic].Groups[v.Group].Until.Get(); isProtected && t.isCovered {
+			t.resumeBy = earlierOrUnknown(t.resumeBy, model.Known(until)) // protect may restore the retention then.
+		}
 		s.topics = append(s.topics, t)
 	}
 }
