@@ -179,6 +179,9 @@ func TestLossComesWhenItWasForecast(t *testing.T) {
 	if off, err := strconv.ParseFloat(line[1], 64); err != nil || off > world.CheckInterval.Seconds() {
 		t.Errorf("unexpected output %q (%v)", line[0], err)
 	}
+	d.await(5*time.Second, regexp.MustCompile(`^\$ kafka-retention-exporter recover exports --from=`))
+	d.await(5*time.Second, regexp.MustCompile(`^orders +0 +\d+ +\d+ +below log start `))
+	d.await(5*time.Second, regexp.MustCompile(`^Nothing was changed\. Do not start the consumers yet\.`))
 	d.stop()
 }
 

@@ -5,7 +5,7 @@
 // is already stuck and loses records in the first minute. This repeats until Ctrl-C or --duration.
 //
 // The table comes from /api/v1/forecasts. Each loss is compared with the forecast from 30 seconds
-// earlier.
+// earlier. While a group is below the log start, the demo also shows the dry run of the command recover for it.
 //
 // With --protect there are two groups. One stalls for longer than the retention and loses nothing, because protect
 // raises the retention until it has caught up.

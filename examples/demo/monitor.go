@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/examples/world"
@@ -19,6 +20,7 @@ type monitor struct {
 	out      *screen
 	history  map[string][]sample
 	lost     map[string]bool
+	planned  string // the group whose plan is shown, or ""
 }
 
 // sample is a group's forecast loss time as of one moment.
@@ -41,6 +43,7 @@ func (w *monitor) run(ctx context.Context) error {
 		for _, p := range pairs {
 			w.record(p, model.InstantOf(now))
 		}
+		w.updatePlan(ctx, pairs)
 		if next := retention(pairs); next != kept {
 			w.out.event(fmt.Sprintf("protect changed the retention from %s to %s; seen at %s", kept, next, formatTime(model.InstantOf(now))))
 			kept = next
@@ -52,6 +55,21 @@ func (w *monitor) run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// updatePlan shows the plan for one group that is below the log start, until that group reads again.
+func (w *monitor) updatePlan(ctx context.Context, pairs []pair) {
+	if w.lost[w.planned] {
+		return
+	}
+	i := slices.IndexFunc(pairs, pair.lost)
+	if i < 0 {
+		w.planned = ""
+		w.out.setPlan("")
+		return
+	}
+	w.planned = pairs[i].Group
+	w.out.setPlan(dryRun(ctx, w.planned, w.url))
 }
 
 // record keeps a group's forecast and announces a new loss.

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	maxEvents   = 8                // below the table
+	maxEvents   = 4                // below the table
 	appendEvery = 10 * time.Second // between tables, if the output is not a terminal
 )
 
@@ -19,6 +19,7 @@ type screen struct {
 	out      *os.File
 	terminal bool
 	events   []string
+	plan     string
 	appended time.Time
 }
 
@@ -40,7 +41,19 @@ func (s *screen) event(line string) {
 	s.events = s.events[max(0, len(s.events)-maxEvents):]
 }
 
-// show draws the table, the recent events and the exporter's URLs.
+// setPlan replaces the output of recover below the events. An empty text removes it.
+func (s *screen) setPlan(text string) {
+	if text != "" {
+		text += "\n"
+	}
+	if !s.terminal {
+		fmt.Fprint(s.out, text)
+		return
+	}
+	s.plan = text
+}
+
+// show draws the table, the recent events, the plan and the exporter's URLs.
 func (s *screen) show(now time.Time, pairs []pair, url string) {
 	if !s.terminal {
 		if len(pairs) == 0 || now.Sub(s.appended) < appendEvery {
@@ -55,7 +68,7 @@ func (s *screen) show(now time.Time, pairs []pair, url string) {
 	for _, e := range s.events {
 		events.WriteString(e + "\n")
 	}
-	fmt.Fprint(s.out, home+clear+table(now, pairs)+"\n"+events.String()+"\n"+links(url)+"\n")
+	fmt.Fprint(s.out, home+clear+table(now, pairs)+"\n"+events.String()+"\n"+s.plan+links(url)+"\n")
 }
 
 // table formats one row per group.

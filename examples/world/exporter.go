@@ -27,6 +27,7 @@ func newExporter(brokers []string, listener net.Listener, logger *slog.Logger, r
 	config.ClockTolerance = 0                                       // the brokers share this process's clock
 	config.Alerts.Warn, config.Alerts.Page = Retention, Retention/6 // the defaults, for a retention of a day
 	e = &exporterServer{listener: listener}
+	config.LocalURL = e.url()
 	if rules == nil {
 		e.app, err = app.New(config, logger)
 	} else {
