@@ -41,6 +41,10 @@ func catchUpAfterAPage(t *testing.T, start startFunc, f form) {
 	time.Sleep(2 * minute)
 	exporter.set(noted, bystander)
 	pager.await(t, "cured", "resolved")
+	pages := pager.about("cured")
+	if last := pages[len(pages)-1].Annotations["description"]; strings.Contains(last, page.message) {
+		t.Errorf("the page has kept its message until it resolved: %s", last)
+	}
 	time.Sleep(longEnough)
 	must(t, api.fires(t, []verdict{noted}))
 	if texts := pager.chatTexts(); strings.Contains(strings.Join(texts, "\n"), lag.message) {

@@ -69,7 +69,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	}
 	await(t, subjects, func() expected { // To the exporter, the commit of lost is a reset that skips records.
 		e := findings()
-		e.add("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindAndBackfill)
+		e.add("lost", "", "RecordsLost", "critical", ` Time left: .*\nIt may have skipped records .*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps+backfillStep)
 		e.add("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It jumped to the log end, past about 88 records.*`+rewindSteps)
 		return e
 	})
@@ -139,11 +139,11 @@ func (a alert) identity() identity {
 	return identity{strings.TrimPrefix(l["alertname"], "KafkaRetention"), l["severity"], l["owner"], l["kafka_cluster"], l["consumergroup"], l["topic"], l["partition"]}
 }
 
-// rewindSteps matches the end of a message with numbered steps, of which the last previews a reset.
-const rewindSteps = `(\n.*)+ --from-file .*\n\d\. Wait a minute, and only then start the group\.`
+// recoverStep matches the step that shows the plan for the group lost, up to the options of its command.
+const recoverStep = `\n\d\. Follow the plan on its status page.*\nkafka-retention-exporter recover '?lost'?`
 
-// rewindAndBackfill matches such a message about deleted records. It is too long for the full phrases, so it has the short ones.
-const rewindAndBackfill = `(\n.*)+ --from-file .*\n\d\. Wait a minute, then start the group\.\n\d\. Backfill what its page lists\.`
+// rewindSteps matches the end of a message about a skip, which advises a rewind.
+const rewindSteps = `do not start or restart it until recover .*(\n.*)*` + recoverStep + ` --rewind .*`
 
 // backfillStep matches the last step of a message about deleted records.
 const backfillStep = `\n\d\. Backfill the deleted offsets, which its status page lists\..*`
@@ -163,14 +163,14 @@ func (e expected) add(group, owner, name, severity, text string) {
 func incident(used string) expected {
 	const twoHours = ` Time left: (1h 5\dm|2h|2h \dm)\.\nIt has st.* `
 	const fix = `.*\n1\. Raise the retention to .*\nkafka-configs.sh .* orders --add-config 'retention.ms=\d+'\n2\. .*Otherwise, start its consumers.*`
-	const reset = `.*\n1\. .*\nkafka-configs.sh .*\n2\. Stop the group.*\n.*--shift-by 0 --dry-run\n3\. Wait a minute.*`
+	const reset = `.*Do not start or restart it until recover .*\n1\. .*\nkafka-configs.sh .*` + recoverStep + ` --from=http://\S+ --kafka.brokers=.*`
 	e := findings()
 	for _, g := range []struct{ name, owner, highest, lag string }{{"stopped", "", "critical", "info"}, {"muted", "team-orders", "warning", "warning"}} {
 		e.add(g.name, g.owner, "HalfUsed", g.lag, twoHours+"Its lag has used over "+used+fix)
 		e.add(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will reach retention.ms \(1d\), and may be deleted`+fix)
 	}
 	// Its first sentences change with the time for which it has stalled, so only its steps are fixed.
-	e.add("lost", "", "HalfUsed", "info", ".*\n"+reset)
+	e.add("lost", "", "HalfUsed", "info", ".*\n"+reset+`\n3\. If it is retired.*`)
 	e.add("lost", "", "RecordsLost", "critical", ".*\nIt has lost records of this topic.* 4 offsets were deleted before it read them \\(so far\\)"+reset+backfillStep)
 	return e
 }
