@@ -4,6 +4,8 @@
 (() => {
   const refreshMs = Number(document.body.dataset.refresh) * 1000;
   const connection = document.getElementById("connection");
+  // A block with more characters scrolls, because marking its thousands of words would slow down each refresh.
+  const longestWrapped = 2000;
   let loading = null;
   let timer = 0;
 
@@ -65,7 +67,9 @@
   // keepWordsWhole marks each word of a command, and each flag and date in a sentence, because browsers break a line
   // after any hyphen. Without this, a long command scrolls sideways.
   function keepWordsWhole(page) {
-    for (const code of page.querySelectorAll("code.command")) markWords(code, /(\S+)/);
+    for (const code of page.querySelectorAll("code.command")) {
+      if (code.textContent.length <= longestWrapped) markWords(code, /(\S+)/);
+    }
     for (const sentence of page.querySelectorAll(".live p, .live strong")) markWords(sentence, /(\B--\S+|\d{4}-\d\d-\d\d)/);
   }
   function markWords(element, pattern) {
