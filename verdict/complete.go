@@ -3,7 +3,11 @@ package verdict
 // A message depends on the plan of its whole group, and a raise on the raises of all other topics that share its disks. So
 // this last step of a poll adds both, once every alert is known.
 
-import "slices"
+import (
+	"slices"
+
+	"kafka-retention-exporter/predictor/losses"
+)
 
 // completePlans gives each topic that a group with an alert needs raised its one raise, and completes the new decisions of those
 // groups. previous has the raises of the last report. It returns those of this one.
@@ -79,6 +83,10 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		if d.Alert == NotConsumed && unexpected {
 			plan.InGroup.add(PlannedOffset{Reason: NoCommitYet})
 		}
+		// A sample between two polls shows a skip before a poll has read the commit that the plan would rewind.
+		if plan.Offsets == Rewind && slices.ContainsFunc(e.rewindable[v.Group].onTopic(v.Topic), isInKafka) {
+			plan.InGroup.Commits, plan.InGroup.Rewinds = true, true
+		}
 		leavesRaiseToPlan := plan.ForVisitor && plan.Raise != nil
 		if plan.InGroup.Any() || leavesRaiseToPlan || plan.Offsets == SaveOffsets || plan.Offsets == Rewind {
 			plan.Group, plan.InGroup.OnSidecars = v.Group, e.part.LeadersOf.IsKnown()
@@ -96,6 +104,9 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		}
 	}
 }
+
+// isInKafka reports whether a loss is that of a group whose offsets Kafka stores.
+func isInKafka(loss *losses.Record) bool { return !loss.External }
 
 // raiseNeed says whether a group needs a higher retention on a topic. A higher value asks for more.
 type raiseNeed uint8
