@@ -12,7 +12,7 @@ import (
 const longName = 40
 
 // checkFitsWithLongNames requires that a message keeps its advice and each step and command on a cluster with a login, whose
-// group, topic and exporter have long names. The answers go before the cause and the loss do, so it then has those too.
+// group, topic and exporter have long names.
 func checkFitsWithLongNames(a *verdict.Alert) error {
 	d := withLongNames(*a.Decision)
 	message, whole := wording.Message(d, wording.NeedsLogin), wording.Of(d)

@@ -16,7 +16,7 @@ func (m *draft) advise(d *verdict.Decision) {
 	if plan.ProtectRaises {
 		m.advice = append(m.advice, sentence{essential, "protect will raise the retention to buy time."})
 	}
-	m.instead = sentence{answer, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
+	m.instead = sentence{loss, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
 	m.adviseOnGroup(d)
 	if plan.InGroup.Moves && d.Risk != verdict.Skipped {
 		m.advice = append(m.advice, sentence{essential, doNotStart})

@@ -13,9 +13,9 @@ const (
 	background importance = iota // The sentence adds to what the headline says will happen.
 	figure                       // It gives a time, a rate or an observation behind the cause.
 	cost                         // It says how much a raise keeps, and how much disk space that takes.
-	answer                       // It says whether a page follows, or how to end an alert that is not needed.
+	answer                       // It says whether a page follows.
 	cause                        // It gives the cause.
-	loss                         // It says what is lost, or may be lost despite the commands.
+	loss                         // It says what is lost, or what to do instead of the steps.
 	caution                      // It says that a consumer may ignore the new offsets.
 	essential                    // It makes the commands safe, and stays for as long as they do.
 )

@@ -12,8 +12,8 @@ const belowLogStartText = "Its committed offset is below the log start"
 func why(d *verdict.Decision) []sentence {
 	lost, e := sentence{loss, lostText(d.Threat.Lost)}, &d.Evidence
 	switch d.Risk {
-	case verdict.Skipped:
-		return []sentence{lost, {figure, jumpCauseText(d.Threat.Jump)}}
+	case verdict.Skipped: // The records that can still be read matter more than those that are gone.
+		return []sentence{{cause, lost.text}, {figure, jumpCauseText(d.Threat.Jump)}}
 	case verdict.Lost: // The group's present state follows under what.
 		return []sentence{lost}
 	default:
