@@ -56,9 +56,9 @@ var missingRules = []missingRule{
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 
 	{"the nearest risk alone gives the steps", "TestStories/raised-after-loss",
-		mutant.Replace(verdictPackage+"/plan.go", "case !reset.IsEmpty():", "case !reset.IsEmpty() && c.risk != OffsetsExpire:")},
+		mutant.Replace(verdictPackage+"/complete.go", "others := raised", "others := raised; plan.InGroup.Moves = kinds.Moves && d.Risk != OffsetsExpire")},
 	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=137",
-		mutant.Replace(verdictPackage+"/wording/reset.go", "--reset-offsets --shift-by 0", "--reset-offsets --to-earliest")},
+		mutant.Replace(verdictPackage+"/wording/plan_commands.go", `"--shift-by", "0"`, `"--to-earliest"`)},
 	{"an expiry under an open page is not sent", "TestOperatorWhoObeys SEED=31",
 		mutant.Replace(verdictPackage+"/decide.go", "l.markNeededReset()", "")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
