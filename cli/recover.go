@@ -72,7 +72,7 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		result = execute(ctx, config, plans, options, stdout)
 	}
 
-	report := recoverReport{Result: result, group: options.Group, plan: plans.last, executeCommand: s.executeCommand(options.Group)}
+	report := recoverReport{Result: result, group: options.Group, plan: plans.last, firstCauses: plans.causes, executeCommand: s.executeCommand(options.Group)}
 	if wantsJSON {
 		printError(stderr, errorList(result.Errors))
 		err = printJSON(stdout, report.json())
@@ -109,14 +109,18 @@ func execute(ctx context.Context, config exporter.Config, plans recovery.Plans, 
 type groupPlans struct {
 	ask   func(context.Context) (answers.Recovery, error)
 	close func()
-	// last is the last answer. Only it has the sentences about the causes.
-	last answers.Recovery
+	last  answers.Recovery
+	// causes are those of the first answer. Later ones may describe the effects of the run itself.
+	causes []answers.RecoveryCause
 }
 
 func (p *groupPlans) Latest(ctx context.Context) (recovery.Answer, error) {
 	a, err := p.ask(ctx)
 	if err != nil {
 		return recovery.Answer{}, err
+	}
+	if !p.last.Now.IsKnown() {
+		p.causes = a.Causes
 	}
 	p.last = a
 	return recovery.Answer{

@@ -26,6 +26,7 @@ type recoverReport struct {
 	recovery.Result
 	group          string
 	plan           answers.Recovery
+	firstCauses    []answers.RecoveryCause
 	executeCommand string
 }
 
@@ -69,14 +70,14 @@ func statusText(status recovery.Status, detail string) string {
 	return string(status) + ": " + detail
 }
 
-// raiseRows returns a row for each limit to raise, or one for a topic on which there is none.
+// raiseRows returns a row for each limit to raise, or one for a topic whose raise cannot be made.
 func (r recoverReport) raiseRows() (rows [][]string) {
 	for _, raise := range r.Raises {
 		status, disk := statusText(raise.Status, raise.Detail), "unknown"
 		if raise.ExtraDisk > 0 {
 			disk = human.RoughBytes(raise.ExtraDisk)
 		}
-		if raise.To == (topicconfig.Limits{}) {
+		if raise.To == (topicconfig.Limits{}) && raise.Status != recovery.Unchanged {
 			rows = append(rows, []string{raise.Topic, "-", "-", "-", "-", status})
 		}
 		for _, key := range topicconfig.Keys() {
@@ -181,7 +182,7 @@ func (r recoverReport) offsetNotes() (lines []string) {
 
 // causes returns the sentences about what must be mended besides the plan's raises and offsets.
 func (r recoverReport) causes() (lines []string) {
-	for _, c := range r.plan.Causes {
+	for _, c := range r.firstCauses {
 		if text := strings.TrimSpace(c.Why + " " + c.Remedy); text != "" {
 			lines = append(lines, fmt.Sprintf("Cause on %s: %s", human.List(c.Topics, namedTopics), text))
 		}

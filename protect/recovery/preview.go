@@ -91,8 +91,11 @@ func (r *Result) leaveForOperator(plan *verdict.GroupPlan, o Options) {
 		for _, planned := range plan.Offsets {
 			rereads = model.Sum(rereads, planned.Rereads)
 		}
-		r.leave(NeedsRewind, "The group may have skipped records that are still in Kafka. "+
-			"To go back to them, and read %s twice, run this command again with --rewind.", human.Count(rereads, "other record"))
+		cost := ""
+		if rereads > 0 {
+			cost = " and read " + human.Count(rereads, "other record") + " twice,"
+		}
+		r.leave(NeedsRewind, "The group may have skipped records that are still in Kafka. To go back to them,%s run this command again with --rewind.", cost)
 	}
 	if len(plan.NoRoom) > 0 {
 		r.leave(NeedsOperator, "The disks have no room for a higher retention of %s. Add or free disk space, and run this command again.", list(plan.NoRoom))
