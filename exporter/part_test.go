@@ -46,7 +46,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 			cluster: func(s *model.Snapshot) {
 				s.Shard = model.ShardOf(50, []int32{model.OffsetsPartition("billing", 50)})
 			}, pair: expired,
-			want: texts{"/": {shard}, "/api/v1/losses": {shard}, "/metrics": {"recover 'billing'"}, "/group?name=billing": {"--to-offset 60"}},
+			want: texts{"/": {shard}, "/api/v1/losses": {shard}, "/metrics": {"recover 'billing'"}, "/group?name=billing": {"orders,0,60"}},
 		},
 		"a reset": {
 			cluster: asSidecar, pair: belowLogStart,
@@ -60,7 +60,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 			cluster: asSidecar, pair: expired,
 			want: texts{
 				"/metrics":            {"Do not start or restart it", "Do that at each sidecar."},
-				"/group?name=billing": {"--to-offset 60", "only the partitions of one sidecar"},
+				"/group?name=billing": {"orders,0,60", "Each other sidecar has the plan"},
 				"/api/v1/forecasts":   {sidecar, "Do that at each sidecar."},
 			},
 			unwanted: texts{"/metrics": {"--to-offset"}},
