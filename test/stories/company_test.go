@@ -265,7 +265,7 @@ func (r *companyRun) answer(g *watchedGroup, advice string) {
 		command = "offsets.retention " + clock(2*s.OffsetsRetention)
 	case waitsForItsRun && raise != "":
 		command = "topic orders " + raise
-	case waitsForItsRun || !asksToMend.MatchString(advice):
+	case waitsForItsRun || !asksToMend.MatchString(advice) && !strings.Contains(advice, "until recover or its status page says so"):
 		return
 	case g.period > 0:
 		command = "batch " + g.name + " " + clock(g.period)
