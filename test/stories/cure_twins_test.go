@@ -164,7 +164,11 @@ func (r *cureRun) noteBeginning() {
 		c.Latest = r.policy == "latest"
 		twin := r.story.StartedTwin(c)
 		for i, p := range c.Topic.Partitions {
-			r.partitions = append(r.partitions, &curedPartition{p, c, twin.FirstRead(i), r.firstUnread(c, i), p.Log.Start(), c.Reread(i)})
+			twinFrom := twin.FirstRead(i)
+			if c.HasExpired(i) { // With earliest, the twin goes back even to records from before the group began.
+				twinFrom = max(twinFrom, c.CommittedOffset(i))
+			}
+			r.partitions = append(r.partitions, &curedPartition{p, c, twinFrom, r.firstUnread(c, i), p.Log.Start(), c.Reread(i)})
 		}
 	}
 }
