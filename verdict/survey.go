@@ -139,11 +139,24 @@ func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o Planne
 		t.expiry = earlierOrUnknown(t.expiry, expiryOf(f))
 	}
 	next, ifStopped := e.lossTimes(f, o)
-	t.resumeBy = earlierOrUnknown(t.resumeBy, ifStopped)
+	t.resumeBy = earlierOrUnknown(t.resumeBy, e.withSizeMargin(ifStopped, f))
 	hasUnread := o.Reason.Moves() || StatusOf(f).Expected() && mayHaveLag(f)
 	if hasUnread || f.Inputs.ProduceRate.Or(0) > 0 {
 		t.nextLoss, t.lossIfStopped = min(t.nextLoss, next.Or(model.Forever)), min(t.lossIfStopped, ifStopped.Or(model.Forever))
 	}
+}
+
+// sizeMargin is Kafka's default time between two retention checks.
+const sizeMargin = model.Millis(300_000)
+
+// withSizeMargin moves a deadline forward if the pair's topic has retention.bytes. The time of such a deletion is an estimate,
+// and a consumer that starts a second after it applies auto.offset.reset. The margin is a tenth of the time left, or sizeMargin.
+func (e *evaluation) withSizeMargin(deadline model.Maybe[model.Instant], f *forecast.Forecast) model.Maybe[model.Instant] {
+	at, known := deadline.Get()
+	if !known || at == model.Forever || f.Inputs.RetentionBytes.Or(-1) < 0 {
+		return deadline
+	}
+	return model.Known(at.Add(-max(sizeMargin, at.Sub(e.now)/10)))
 }
 
 // lossTimes returns when retention may delete a record from the offset's target on, at the group's present rate and if it reads
