@@ -53,6 +53,7 @@ const (
 	idle      workload = "idle"      // each has one old offset on the same partition, and never commits
 	expiring  workload = "expiring"  // they are idle, until their offsets expire and their records are deleted
 	stopped   workload = "stopped"   // they stay at the first log start
+	spread    workload = "spread"    // one group reads all topics, and stays at the first log start
 	overtaken workload = "overtaken" // they read from the log start at half the produce rate
 
 	// These groups read one wide topic, and have members until the onset. Until then, only its partition 0 has records.
@@ -84,7 +85,7 @@ func (c cluster) hasExpired(now int64) bool {
 }
 
 func (c cluster) groups() int {
-	if c.workload == idle || c.workload == expiring {
+	if c.workload == idle || c.workload == expiring || c.workload == spread {
 		return c.readers
 	}
 	if c.isWide() {
@@ -227,6 +228,8 @@ func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchRespo
 		topicCount, partitions = 1, 1
 	case committed:
 		topicCount = 1
+	case spread:
+		topicCount = c.topics
 	default:
 	}
 	for i := range topicCount {
@@ -248,7 +251,7 @@ func (c cluster) offset(group int, l log, now int64) int64 {
 		return l.end(epoch - idleFor - int64(group)%hour)
 	case quiet, arrived, committed:
 		return l.end(min(now, epoch+c.onset))
-	case stopped:
+	case stopped, spread:
 		return l.start(epoch)
 	case overtaken:
 		return l.start(now) + now%checkInterval/2

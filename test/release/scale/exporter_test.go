@@ -43,6 +43,7 @@ type job struct {
 	Detail             exporter.Detail
 	KafkaExporter      bool          // The metrics of kafka_exporter are scraped too.
 	Lists              int           // This many further polls are each followed by a request for the status page.
+	Paths              []string      // These are requested after the last poll, and count for the peak memory.
 	Interval           time.Duration // It is the default poll interval if 0.
 	// With a StateFile, the result also counts the losses.
 	StateFile string
@@ -60,7 +61,8 @@ type result struct {
 	Requests, Lookups      int64   // to the broker, since the start; a lookup asks for a timestamp on one partition
 	// KafkaExporterSeconds is the time of the first scrape of those metrics, which no poll has prepared.
 	KafkaExporterSeconds float64
-	ListSeconds          float64 // the mean time of the status page after a poll
+	ListSeconds          float64        // the mean time of the status page after a poll
+	AnswerBytes          map[string]int // by the job's Paths
 	// These are set only with a state file. Half is the result after half of the polls.
 	PairsWithLoss, LossRecords int
 	StateMB                    float64
@@ -187,7 +189,9 @@ func (j job) run(t *testing.T) {
 			firstScrape = cmp.Or(firstScrape, timeRequest(t, handler, exporter.KafkaExporterPath))
 		}
 	}
+	sizes := answerSizes(t, handler, j.Paths)
 	r, last := usage(before, j.Polls), httptest.NewRecorder()
+	r.AnswerBytes = sizes
 	if j.HeapProfile != "" {
 		writeHeapProfile(t, j.HeapProfile)
 	}
@@ -219,6 +223,32 @@ func timeRequest(t *testing.T, handler http.Handler, path string) time.Duration 
 	}
 	return time.Duration(ended.Nano() - began.Nano())
 }
+
+// answerSizes returns the length of the uncompressed answer at each path.
+func answerSizes(t *testing.T, handler http.Handler, paths []string) map[string]int {
+	sizes := map[string]int{}
+	for _, path := range paths {
+		w := &countingWriter{}
+		if scrape(handler, path, w, "identity"); w.Code != http.StatusOK {
+			t.Fatalf("%s has the status %d", path, w.Code)
+		}
+		sizes[path] = w.bytes
+	}
+	return sizes
+}
+
+// countingWriter keeps no body, which would add to the memory that is measured.
+type countingWriter struct {
+	httptest.ResponseRecorder
+	bytes int
+}
+
+func (w *countingWriter) Write(part []byte) (int, error) {
+	w.bytes += len(part)
+	return w.ResponseRecorder.Write(part)
+}
+
+func (w *countingWriter) WriteString(part string) (int, error) { return w.Write([]byte(part)) }
 
 func scrape(handler http.Handler, path string, w http.ResponseWriter, encoding string) {
 	request := httptest.NewRequest(http.MethodGet, path, nil)
