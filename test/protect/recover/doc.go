@@ -1,0 +1,8 @@
+// Package recover runs the recover command and the commands of the status page against real brokers, which check the retention
+// every second. The consumers use librdkafka with auto.offset.reset=latest, and a scene is judged by the records that they get.
+//
+// The scenes run in parallel, each with its own topics, group and exporter. recover reaches Kafka through a proxy that records
+// its writes. To run some of them:
+//
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -run 'TestRecover/refusal' ./test/protect/recover
+package recover

@@ -1,0 +1,113 @@
+package recover
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"kafka-retention-exporter/test/helpers/harness"
+)
+
+// These are the exit codes of recover.
+const (
+	done        = 0
+	stepsRemain = 1
+	failed      = 2
+)
+
+// These are the names of the requests with which recover writes.
+const (
+	raise  = "IncrementalAlterConfigs"
+	commit = "OffsetCommit"
+)
+
+func (s *scene) shell(bootstrap string) harness.Shell {
+	return harness.Shell{Dir: s.dir, Tools: s.tools, Exporter: s.binary, Bootstrap: bootstrap}
+}
+
+// run is a command that has ended.
+type run struct {
+	s       *scene
+	command string
+	output  string
+	exit    int
+	writes  []string // These are the requests that the proxy has seen.
+}
+
+// run pastes a command as it is. It reaches Kafka through the proxy.
+func (s *scene) run(command string) run { return s.runAt(s.proxy.address, command) }
+
+func (s *scene) runAt(bootstrap, command string) run {
+	output, exit := s.shell(bootstrap).Run(s.t, command)
+	s.t.Logf("%s\nexit code %d\n%s", command, exit, abridged(output))
+	return run{s, command, output, exit, s.proxy.takeWrites()}
+}
+
+// abridged leaves out the middle of a long output.
+func abridged(output string) string {
+	const keptAtEachEnd = 20
+	lines := strings.Split(output, "\n")
+	if len(lines) > 2*keptAtEachEnd {
+		lines = slices.Replace(lines, keptAtEachEnd, len(lines)-keptAtEachEnd, "...")
+	}
+	return strings.Join(lines, "\n")
+}
+
+// execute runs a recover command with --execute.
+func (s *scene) execute(command string) run { return s.run(harness.Executing(command)) }
+
+// want requires an exit code and some texts.
+func (r run) want(exit int, texts ...string) run {
+	r.s.t.Helper()
+	if missing := missingIn(r.output, texts); r.exit != exit || len(missing) > 0 {
+		r.s.t.Errorf("%s has exit code %d and lacks %q, want exit code %d", r.command, r.exit, missing, exit)
+	}
+	return r
+}
+
+// wantStart requires that the run has left no step, and says to start the consumers.
+func (r run) wantStart() run {
+	r.s.t.Helper()
+	harness.WantStart(r.s.t, r.output)
+	return r.want(done)
+}
+
+// wantNoStart requires that the run says to wait with the start.
+func (r run) wantNoStart() run {
+	r.s.t.Helper()
+	if harness.SaysStart(r.output) || strings.Contains(r.output, "can start the consumers") {
+		r.s.t.Errorf("%s says to start the consumers", r.command)
+	}
+	return r
+}
+
+// wantWrites requires that the run has sent these writes, and no others.
+func (r run) wantWrites(want ...string) {
+	r.s.t.Helper()
+	if !slices.Equal(r.writes, want) {
+		r.s.t.Errorf("%s has sent %q, want %q", r.command, r.writes, want)
+	}
+}
+
+// oneTool lets one of Kafka's tools run at a time, because several would starve the brokers.
+var oneTool sync.Mutex
+
+// followStatusPage pastes the commands of the group's status page, and reloads that until it says to start the consumers.
+func (s *scene) followStatusPage() {
+	s.t.Helper()
+	for _, block := range harness.PlanCommands(s.t, s.exporter, s.group) {
+		s.pasteBlock(block)
+	}
+	s.await("the status page says to start the consumers", func() bool {
+		return slices.ContainsFunc(harness.Steps(s.t, s.exporter, s.group), func(step harness.Step) bool {
+			return step.Kind == "start" && !strings.HasPrefix(step.Note, "Do not") && strings.Contains(step.Note, "tart its consumers.")
+		})
+	})
+}
+
+func (s *scene) pasteBlock(block string) {
+	s.t.Helper()
+	oneTool.Lock()
+	defer oneTool.Unlock()
+	s.t.Logf("%s\n%s", block, s.shell(s.kafka.Addresses()[0]).Paste(s.t, block))
+}

@@ -1,0 +1,140 @@
+package recover
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/helpers/harness"
+	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/wait"
+)
+
+const (
+	pollInterval = 3 * time.Second
+	// settlePolls is how many polls the exporter needs to draw its conclusions from a change.
+	settlePolls = 4
+	patience    = 3 * time.Minute
+)
+
+// scene has one group, its topics, and an exporter that watches only those.
+type scene struct {
+	*suite
+	t     *testing.T
+	kafka *kafkatest.Cluster
+	id    string
+	group string
+	dir   string
+
+	topics    []topic
+	consumers []*consumer
+
+	exporter *endtoend.Program
+	// exporterBrokers and exporterFlags apply when the exporter starts.
+	exporterBrokers, exporterFlags []string
+	proxy                          *proxy
+}
+
+func newScene(t *testing.T, all *suite, cluster *kafkatest.Cluster, id string) *scene {
+	return &scene{
+		suite: all, t: t, kafka: cluster.For(t), id: id, group: id + "-billing", dir: t.TempDir(),
+		exporterBrokers: cluster.Addresses(), proxy: startProxy(t, cluster.Addresses()),
+	}
+}
+
+func (s *scene) await(what string, done func() bool) {
+	s.t.Helper()
+	wait.Until(s.t, patience, what, done)
+}
+
+// watch starts the exporter, and waits until it has polled a few times.
+func (s *scene) watch() {
+	own := "^" + s.id + "-"
+	flags := slices.Concat(s.exporterFlags, []string{"--poll.interval=" + pollInterval.String(), "--group.include=" + own, "--topic.include=" + own})
+	s.exporter = endtoend.RunAt(s.t, s.binary, freeAddress(s.t), s.exporterBrokers, nil, flags...)
+	s.awaitPolls(2)
+	s.t.Cleanup(func() {
+		if s.t.Failed() {
+			plan, _ := s.exporter.Fetch(harness.PlanPath(s.group))
+			s.t.Logf("the last plan:\n%.6000s", plan)
+		}
+	})
+}
+
+// awaitPolls waits until n more polls have ended, of which the first may be under way.
+func (s *scene) awaitPolls(n int) {
+	s.t.Helper()
+	last := harness.Plan(s.t, s.exporter, s.group).Polled
+	for range n {
+		s.await("the exporter polls", func() bool {
+			time.Sleep(pollInterval / 6) // A plan for many topics is costly.
+			polled := harness.Plan(s.t, s.exporter, s.group).Polled
+			isNew := polled.IsKnown() && polled != last
+			if isNew {
+				last = polled
+			}
+			return isNew
+		})
+	}
+}
+
+// alert is a series of the metric from which the rules make notifications.
+type alert struct{ labels, message string }
+
+var alertSeries = regexp.MustCompile(`(?m)^kafka_retention_verdict_alert\{(.*)\bmessage=("(?:[^"\\]|\\.)*")(.*)\}`)
+
+func (s *scene) alerts() (all []alert) {
+	metrics, _ := s.exporter.Get("/metrics")
+	for _, found := range alertSeries.FindAllStringSubmatch(string(metrics), -1) {
+		message, err := strconv.Unquote(found[2])
+		harness.Must(s.t, err)
+		all = append(all, alert{found[1] + found[3], message})
+	}
+	return all
+}
+
+func (a alert) isAboutSkip() bool { return strings.Contains(a.labels, `reason="skipped"`) }
+
+// awaitMessage returns the first message of an alert that has all the texts.
+func (s *scene) awaitMessage(texts ...string) (message string) {
+	s.t.Helper()
+	wait.NoError(s.t, patience, func() error {
+		time.Sleep(pollInterval / 3) // A scrape for many topics is costly.
+		all := s.alerts()
+		for _, a := range all {
+			if len(missingIn(a.message, texts)) == 0 {
+				message = a.message
+				return nil
+			}
+		}
+		return fmt.Errorf("no message has %q: %.3000v", texts, all)
+	})
+	return message
+}
+
+// awaitRecoverCommand returns the recover command of a message that says not to start the group, and has all the texts.
+func (s *scene) awaitRecoverCommand(texts ...string) string {
+	s.t.Helper()
+	return harness.RecoverCommand(s.t, s.awaitMessage(append(texts, harness.DoNotStart, harness.Recover)...))
+}
+
+// wantNoSkip lets the exporter settle, and requires that it has no alert about a skip.
+func (s *scene) wantNoSkip() {
+	s.t.Helper()
+	for range settlePolls {
+		s.awaitPolls(1)
+		alerts := s.alerts()
+		if i := slices.IndexFunc(alerts, alert.isAboutSkip); i >= 0 {
+			s.t.Fatalf("the group has read its backlog, but there is the alert %v", alerts[i])
+		}
+	}
+}
+
+func missingIn(text string, parts []string) []string {
+	return slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return strings.Contains(text, part) })
+}
