@@ -106,6 +106,7 @@ func (s *scene) writeUntilCommitted() {
 // No alert about a skip may follow.
 func (s *scene) wantReadsFrom(first harness.Offsets, options ...string) {
 	s.t.Helper()
+	skipsBefore := s.loggedSkips()
 	c := s.start(options...)
 	s.writeUntilCommitted()
 	received := c.received()
@@ -122,4 +123,7 @@ func (s *scene) wantReadsFrom(first harness.Offsets, options ...string) {
 		s.t.Error("the consumer must get each unread record once, and no other")
 	}
 	s.wantNoSkip()
+	if s.loggedSkips() > skipsBefore {
+		s.t.Error("the exporter has logged a skip after the start")
+	}
 }

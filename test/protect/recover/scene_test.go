@@ -83,32 +83,27 @@ func (s *scene) awaitPolls(n int) {
 	}
 }
 
-// alert is a series of the metric from which the rules make notifications.
-type alert struct{ labels, message string }
+var alertMessage = regexp.MustCompile(`(?m)^kafka_retention_verdict_alert\{.*\bmessage=("(?:[^"\\]|\\.)*")`)
 
-var alertSeries = regexp.MustCompile(`(?m)^kafka_retention_verdict_alert\{(.*)\bmessage=("(?:[^"\\]|\\.)*")(.*)\}`)
-
-func (s *scene) alerts() (all []alert) {
+// messages returns those of the metric from which the rules make notifications.
+func (s *scene) messages() (all []string) {
 	metrics, _ := s.exporter.Get("/metrics")
-	for _, found := range alertSeries.FindAllStringSubmatch(string(metrics), -1) {
-		message, err := strconv.Unquote(found[2])
+	for _, found := range alertMessage.FindAllStringSubmatch(string(metrics), -1) {
+		message, err := strconv.Unquote(found[1])
 		harness.Must(s.t, err)
-		all = append(all, alert{found[1] + found[3], message})
+		all = append(all, message)
 	}
 	return all
 }
-
-func (a alert) isAboutSkip() bool { return strings.Contains(a.labels, `reason="skipped"`) }
 
 // awaitMessage returns the first message of an alert that has all the texts.
 func (s *scene) awaitMessage(texts ...string) (message string) {
 	s.t.Helper()
 	wait.NoError(s.t, patience, func() error {
 		time.Sleep(pollInterval / 3) // A scrape for many topics is costly.
-		all := s.alerts()
-		for _, a := range all {
-			if len(missingIn(a.message, texts)) == 0 {
-				message = a.message
+		all := s.messages()
+		for _, message = range all {
+			if len(missingIn(message, texts)) == 0 {
 				return nil
 			}
 		}
@@ -128,9 +123,10 @@ func (s *scene) wantNoSkip() {
 	s.t.Helper()
 	for range settlePolls {
 		s.awaitPolls(1)
-		alerts := s.alerts()
-		if i := slices.IndexFunc(alerts, alert.isAboutSkip); i >= 0 {
-			s.t.Fatalf("the group has read its backlog, but there is the alert %v", alerts[i])
+		for _, message := range s.messages() {
+			if strings.Contains(message, "may have skipped") {
+				s.t.Fatalf("the group has read its backlog, but an alert says: %s", message)
+			}
 		}
 	}
 }
@@ -138,3 +134,6 @@ func (s *scene) wantNoSkip() {
 func missingIn(text string, parts []string) []string {
 	return slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return strings.Contains(text, part) })
 }
+
+// loggedSkips counts the lines about a skip in the exporter's log, which also has those of an alert between two scrapes.
+func (s *scene) loggedSkips() int { return strings.Count(s.exporter.Log(), "may have skipped") }
