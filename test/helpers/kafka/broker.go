@@ -22,18 +22,19 @@ import (
 // lost quorum.
 const stopTimeout = 10 * time.Second
 
-// clusterID is passed to StorageTool: any 16 bytes in base64.
-const clusterID = "a3JlLXRlc3QtY2x1c3Rlcg"
+// defaultClusterID is passed to StorageTool: any 16 bytes in base64.
+const defaultClusterID = "a3JlLXRlc3QtY2x1c3Rlcg"
 
 // Broker is one Kafka process of a Cluster. It is safe for concurrent use.
 type Broker struct {
-	id    int
-	port  int
-	dir   string
-	java  []string // arguments before the main class
-	mu    sync.Mutex
-	proc  *process.Process // nil before the first start
-	ready func(context.Context, *Broker) error
+	id        int
+	port      int
+	dir       string
+	clusterID string
+	java      []string // arguments before the main class
+	mu        sync.Mutex
+	proc      *process.Process // nil before the first start
+	ready     func(context.Context, *Broker) error
 }
 
 // ID returns node.id, counted from 1.
@@ -123,7 +124,7 @@ func (b *Broker) launch() error {
 
 // format writes the metadata that a log directory needs before the first start.
 func (b *Broker) format() error {
-	p, err := process.Start(b.command("kafka.tools.StorageTool", "format", "-t", clusterID, "-c", b.properties()), b.console())
+	p, err := process.Start(b.command("kafka.tools.StorageTool", "format", "-t", b.clusterID, "-c", b.properties()), b.console())
 	if err != nil {
 		return fmt.Errorf("format broker %d: %w", b.id, err)
 	}

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,7 @@ const startTimeout = 3 * time.Minute
 type Options struct {
 	Brokers    int                       // 1 to 3; default 1
 	Version    string                    // such as "3.9.2"; default DefaultVersion
+	ClusterID  string                    // 16 bytes in base64, for KRaft; by default all clusters have the same
 	Properties map[string]string         // overrides for every broker's server.properties
 	PerBroker  map[int]map[string]string // overrides of Properties, by broker ID
 	JVM        []string                  // extra JVM flags, such as "-Xmx1g"
@@ -117,6 +119,7 @@ func (c *Cluster) prepare(root string, o Options, classPath string, free func() 
 	java = append(java, "-cp", classPath)
 	for i := range o.Brokers {
 		b := &Broker{id: i + 1, port: ports[i], dir: filepath.Join(root, strconv.Itoa(i+1)), java: java, ready: c.awaitBroker}
+		b.clusterID = cmp.Or(o.ClusterID, defaultClusterID)
 		n := node{id: b.id, port: b.port, controlPort: controllerPorts[i], data: b.LogDir(), brokers: o.Brokers, voters: quorum, isController: i < voting}
 		if err := os.MkdirAll(b.dir, 0o755); err != nil {
 			return err
