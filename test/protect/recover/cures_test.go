@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/test/helpers/harness"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/wait"
 )
 
 // Some topics have lost records when recover runs, others lose their first while it runs, and the rest are about to.
@@ -39,7 +40,9 @@ func offsetsHaveExpired(s *scene) {
 func atOnce(*scene) {}
 
 func afterTheExpiry(s *scene) {
-	s.await("the offsets expire", func() bool { return len(s.commits()) == 0 })
+	if !wait.Holds(offsetsRetention/2, func() bool { return len(s.commits()) == 0 }) {
+		s.t.Fatal("invalid scene: the offsets did not expire when the members stopped")
+	}
 	s.awaitPolls(settlePolls)
 }
 

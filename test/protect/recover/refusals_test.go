@@ -139,11 +139,11 @@ func assignedConsumerRuns(s *scene) {
 // stopBesideOlderRecords stops a group that has never committed on a partition, and has passed over its older records. More
 // records then arrive there, and another partition loses some. It returns the page's command and the partition without a commit.
 func (s *scene) stopBesideOlderRecords() (command string, uncommitted harness.Partition) {
-	s.describeTopics(2, 1)
+	s.describeTopics(1, 2)
 	s.create(s.topics...)
 	s.limit(s.topics...)
 	s.write(s.topics, readAtFirst, func(i int) time.Time { return time.Now().Add(19*time.Minute - s.topics[i].retention) })
-	s.kafka.Must(s.kafka.Commit(s.t.Context(), s.group, s.topics[0].name, 0, readAtFirst))
+	s.kafka.Must(s.kafka.Commit(s.t.Context(), s.group, s.topics[0].name, 1, readAtFirst))
 	c := s.start()
 	s.awaitMember()
 	s.watch()
@@ -154,14 +154,14 @@ func (s *scene) stopBesideOlderRecords() (command string, uncommitted harness.Pa
 	s.losePartOfBacklog()
 	command = s.awaitRecoverCommand("offsets were deleted")
 	s.awaitPolls(settlePolls)
-	return command, harness.Partition{Topic: s.topics[1].name}
+	return command, harness.Partition{Topic: s.topics[0].name}
 }
 
 // wantOnlyTheLossMoved requires that the one commit of stopBesideOlderRecords is at the log start, and that there is no other.
 func (s *scene) wantOnlyTheLossMoved() {
 	s.t.Helper()
-	if got := s.commits().offsets(); len(got) != 1 || !got.Has(harness.Partition{Topic: s.topics[0].name}, readAtFirst+deletedUnread) {
-		s.t.Errorf("the offsets are %v, want only the first topic's, at its log start", got)
+	if got := s.commits().offsets(); len(got) != 1 || !got.Has(harness.Partition{Topic: s.topics[0].name, Number: 1}, readAtFirst+deletedUnread) {
+		s.t.Errorf("the offsets are %v, want only that of partition 1, at its log start", got)
 	}
 }
 

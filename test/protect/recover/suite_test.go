@@ -3,6 +3,7 @@ package recover
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -12,13 +13,15 @@ import (
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
+const offsetsRetention = time.Minute
+
 // suite is what the scenes share.
 type suite struct {
 	binary, tools, python string
 	// usual keeps offsets for a week. It enforces ACLs on the listener at saslAddress.
 	usual       *kafkatest.Cluster
 	saslAddress string
-	forgetful   *kafkatest.Cluster // It keeps offsets for a minute.
+	forgetful   *kafkatest.Cluster // It keeps offsets for offsetsRetention.
 }
 
 // script describes a scene. The names of its group and topics begin with id.
@@ -33,8 +36,8 @@ func TestRecover(t *testing.T) {
 	kafkatest.Require(t)
 	s := &suite{binary: endtoend.Build(t), tools: kafkatest.Tools(t), python: harness.Python(t), saslAddress: freeAddress(t)}
 	s.usual = kafkatest.Start(t, kafkatest.Options{Properties: withLogins(s.saslAddress)})
-	s.forgetful = kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
-		"offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "1000",
+	s.forgetful = kafkatest.Start(t, kafkatest.Options{ClusterID: "a3JlLW90aGVyLWthZmthcw", Properties: map[string]string{
+		"offsets.retention.minutes": fmt.Sprint(offsetsRetention.Minutes()), "offsets.retention.check.interval.ms": "1000",
 	}})
 
 	// The second round waits for the first, because the deletions of the first need a machine that keeps up.

@@ -11,14 +11,17 @@ def parse_arguments():
     parser = argparse.ArgumentParser()
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE")
     parser.add_argument("--assign", type=int, metavar="PARTITION", help="read this partition, and join no group")
-    parser.add_argument("--stuck-after", type=int, metavar="RECORDS", help="then stay in the group, and read no more")
+    parser.add_argument("--stuck-after", type=int, metavar="RECORDS", help="then commit once, and stay in the group without reading")
     parser.add_argument("topics", nargs="+")
     return parser.parse_args()
 
 
 def main():
     arguments = parse_arguments()
-    consumer = Consumer(dict(setting.split("=", 1) for setting in arguments.set))
+    config = dict(setting.split("=", 1) for setting in arguments.set)
+    if arguments.stuck_after is not None:
+        config["enable.auto.commit"] = False  # It would commit again when it closes.
+    consumer = Consumer(config)
     received = 0
 
     def on_assign(_, partitions):
@@ -42,6 +45,7 @@ def main():
         print("record", message.topic(), message.partition(), message.offset(), flush=True)
         received += 1
         if received == arguments.stuck_after:
+            consumer.commit(asynchronous=False)
             consumer.pause(consumer.assignment())
     consumer.close()
 
