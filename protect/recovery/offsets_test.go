@@ -51,6 +51,23 @@ func TestConsumerThatHasJustStoppedIsNoObstacle(t *testing.T) {
 	w.wantOffsets(t, 100, 150, 210)
 }
 
+func TestGroupThatVanishesWithItsMembersIsRestored(t *testing.T) {
+	w := newWorld()
+	w.hasMembers = true
+	w.poll()
+	last := w.answer.Plan
+	w.hasMembers, w.commits = false, map[model.PartitionKey]protect.Commit{}
+	polls := 0
+	w.edit = func(a *Answer) {
+		if polls++; polls == 1 { // The exporter does not yet believe that the group is gone.
+			a.Plan.HasMembers, a.Plan.Offsets = true, last.Offsets
+			a.Plan.AddGap(verdict.ReadFailed)
+		}
+	}
+	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	w.wantOffsets(t, 300, 300, 300)
+}
+
 // The plan for a KIP-848 group has its offsets only once the members have stopped.
 func TestOffsetsThatAreDueToExpireAreCommittedAgain(t *testing.T) {
 	w := newWorld()

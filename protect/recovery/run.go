@@ -90,7 +90,7 @@ func (r *run) raiseUntilPlanIsCurrent(ctx context.Context) error {
 		if !limitsAreNewer && !needsPoll {
 			return nil
 		}
-		if err = r.awaitPoll(ctx, func() bool { return true }); err == nil {
+		if err = r.awaitGroupRead(ctx); err == nil {
 			err = r.awaitQuietTime(ctx)
 		}
 		if err != nil {

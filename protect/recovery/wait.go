@@ -21,7 +21,10 @@ const (
 	longestPause  = time.Second
 )
 
-var errNoPoll = errors.New("the exporter has not finished a new poll in the time of three")
+var (
+	errNoPoll   = errors.New("the exporter has not finished a new poll in the time of three")
+	errNotShown = errors.New("the exporter does not show them within three polls")
+)
 
 // awaitPoll waits for the plan of a poll that began after this call, and for which isShown holds. It compares only times
 // of the exporter's clock. A request that fails is repeated until the wait ends, and its error is then the result.
@@ -48,7 +51,7 @@ func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
 					return nil
 				}
 				newPolls[answer.PollStarted] = true
-				err = errors.New("the exporter does not show them within three polls")
+				err = errNotShown
 			}
 		}
 		if len(newPolls) >= maxPolls || deadline.Before(r.Clock.Now().Add(model.MillisOf(pause))) {
@@ -58,6 +61,17 @@ func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
 			return err
 		}
 	}
+}
+
+// awaitGroupRead waits for a new poll that has read the group. The exporter keeps the last members and offsets of a group that
+// has vanished until a second poll confirms that, and a KIP-848 group with old commits vanishes when its members stop. If no
+// poll reads the group, the run goes on with a plan that says so.
+func (r *run) awaitGroupRead(ctx context.Context) error {
+	isRead := func() bool { return r.hasMembers || !r.plan().HasGap(verdict.ReadFailed) }
+	if err := r.awaitPoll(ctx, isRead); !errors.Is(err, errNotShown) {
+		return err
+	}
+	return nil
 }
 
 // errInterrupted marks the error of a [Clock].
