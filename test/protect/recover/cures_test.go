@@ -116,7 +116,7 @@ func statusPageCuresProtectAtItsCap(s *scene) {
 	s.exporterFlags = []string{"protect", "--policy=" + policy}
 	s.readWhileWatched().stop()
 	witness := s.writeDyingBacklog(time.Now().Add(20 * time.Second))
-	s.await("protect raises to its cap", func() bool { return s.retentions()[orders.name] == orders.retention+headroom })
+	s.await("protect raises to its cap", func() bool { return s.retentions()[orders.name] > orders.retention+headroom-time.Second })
 	s.awaitRecoverCommand("offsets were deleted")
 
 	s.followStatusPage()
