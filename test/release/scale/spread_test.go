@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // The large group reads ten times as many topics as the small one.
@@ -26,6 +27,7 @@ func measureOneGroup(tb testing.TB, topics int) result {
 }
 
 func TestStateAndAnswersGrowWithTheTopicsOfAGroup(t *testing.T) {
+	tier.Run(t)
 	const maxGrowth = 10.5 // Linear growth is 10, and larger counts have more digits.
 	small, large := measureOneGroup(t, smallGroupTopics), measureOneGroup(t, largeGroupTopics)
 	compare := func(what string, smallMB, largeMB float64) {
