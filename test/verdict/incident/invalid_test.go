@@ -39,7 +39,8 @@ func partitionIsAdded(in *incident) {
 		// A client that knows the topic would not read its metadata again for minutes.
 		producer, err := kafkatest.NewOps([]string{in.bootstrap})
 		harness.Must(in.t, err)
-		defer producer.Close()
+		in.t.Cleanup(producer.Close)
+		in.kafka.Ops = producer // The later writes need the partition too.
 		_, err = producer.Produce(in.t.Context(), l.name, 1, 50, slices.Repeat([]time.Time{time.Now()}, 500)...)
 		return err == nil
 	})
