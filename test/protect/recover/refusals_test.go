@@ -143,10 +143,10 @@ func (s *scene) stopBesideOlderRecords() (command string, uncommitted harness.Pa
 	s.create(s.topics...)
 	s.limit(s.topics...)
 	s.write(s.topics, readAtFirst, func(i int) time.Time { return time.Now().Add(19*time.Minute - s.topics[i].retention) })
+	s.watch() // Only for a group that the exporter sees appear are the older records in doubt.
 	s.kafka.Must(s.kafka.Commit(s.t.Context(), s.group, s.topics[0].name, 1, readAtFirst))
 	c := s.start()
 	s.awaitMember()
-	s.watch()
 	s.awaitPolls(settlePolls)
 	c.stop()
 	s.awaitPolls(2)

@@ -57,7 +57,7 @@ func (s *scene) watch() {
 	own := "^" + s.id + "-"
 	flags := slices.Concat(s.exporterFlags, []string{"--poll.interval=" + pollInterval.String(), "--group.include=" + own, "--topic.include=" + own})
 	s.exporter = endtoend.RunAt(s.t, s.binary, freeAddress(s.t), s.exporterBrokers, nil, flags...)
-	s.awaitPolls(2)
+	s.exporter.AwaitPolls(s.t, 2)
 	s.t.Cleanup(func() {
 		if s.t.Failed() {
 			plan, _ := s.exporter.Fetch(harness.PlanPath(s.group))
