@@ -57,6 +57,7 @@ func (fc *forecaster) classify(f *forecast.Forecast, e *entry, position model.Of
 			f.Unconsumed = forecast.NothingUnconsumed()
 		case !g.Lapsed(fc.now):
 			setUnconsumed(f, g, fc.neverRead(g))
+			f.Unconsumed.SeenArriving = pair != nil && pair.SawArrival() && position < fc.log.End()
 		}
 		if e.retiredAs != forecast.StatusActive { // A group that has given up the topic needs no offset here either.
 			f.Status, f.Unconsumed.Replaced = e.retiredAs, e.replaced

@@ -162,6 +162,39 @@ func TestAPartitionThatAGroupIsNotExpectedToReadIsSetOnlyIfTheGroupJoins(t *test
 	}
 }
 
+// leaveUnconsumed removes the offset of a pair whose log has the offsets from 100 to 900. The group is not expected to read them.
+func leaveUnconsumed(f *forecast.Forecast, u forecast.Unconsumed) {
+	*f = forecast.Forecast{Key: f.Key, Inputs: f.Inputs, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit), Unconsumed: u}
+	f.Inputs.LogStart, f.Inputs.End = offsets(100), offsets(900)
+}
+
+func TestAPlanSetsAPartitionWithoutACommitWhetherOrNotAnAlertWarnsOfIt(t *testing.T) {
+	const set = "0:kept>1000 1:never_committed>891"
+	for name, test := range map[string]struct {
+		arrange func(*forecast.Forecast)
+		want    string
+	}{
+		"the deletion is far off":   {func(*forecast.Forecast) {}, set},
+		"the group seems abandoned": {func(f *forecast.Forecast) { f.Status = forecast.StatusAbandoned }, set},
+		"a commit may be on its way": {
+			func(f *forecast.Forecast) { f.Unconsumed.Deadline, f.Unconsumed.SeenArriving = never(), true }, set,
+		},
+		"old records that are kept forever": {func(f *forecast.Forecast) { f.Unconsumed.Deadline = never() }, ""},
+		"nothing is unread":                 {func(f *forecast.Forecast) { f.Unconsumed = forecast.NothingUnconsumed() }, ""},
+		"the group never joins":             {func(f *forecast.Forecast) { f.NeverJoined = true }, ""},
+		"no member subscribes":              {func(f *forecast.Forecast) { f.Unsubscribed = true }, ""},
+	} {
+		c := newCluster(t)
+		leaveUnconsumed(&c.report.Pairs[1], forecast.Unconsumed{Offsets: offsets(9), Deadline: c.in(7 * day)})
+		test.arrange(&c.report.Pairs[1])
+		plan := c.plan()
+		got := commitsOf(plan, verdict.Choice{AutoOffsetReset: verdict.Latest})
+		if got != test.want || plan.Start.Safe != (test.want == "") || len(c.last[0].Alerts) > 0 {
+			t.Errorf("%s: got %q, %+v and the alerts %+v, want %q", name, got, plan.Start, c.last[0].Alerts, test.want)
+		}
+	}
+}
+
 // mib is what each partition of addTopic gets in a second.
 const mib = model.Bytes(1 << 20)
 

@@ -75,7 +75,11 @@ func coverInPlan(f *forecast.Forecast, requirement Requirement) bool {
 		return false
 	}
 	requirement.Apply(f)
-	if f.Status == forecast.StatusAbandoned && !f.Unsubscribed {
+	switch {
+	case f.Status != forecast.StatusAbandoned || f.Unsubscribed:
+	case f.Reason == model.Known(forecast.NoCommit):
+		f.Status = forecast.StatusNeverCommitted
+	default:
 		setStatusStopped(f)
 	}
 	return !StatusOf(f).Retired()
@@ -88,7 +92,7 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 	t.isBeyondEnd = t.isBeyondEnd || f.Reason == model.Known(forecast.BeyondEnd)
 
 	o := e.offsetOf(f, t.verdict.hasRisk(Losing))
-	isUnexpected := o.Reason == "" && t.verdict.warnsOfUncommitted(f)
+	isUnexpected := o.Reason == "" && (startMaySkipUnconsumed(f) || t.verdict.warnsOfUncommitted(f))
 	if isUnexpected {
 		o = e.firstOffsetOf(f)
 		s.unexpected = true
@@ -206,6 +210,15 @@ func (e *evaluation) restsOnFailedRead(f *forecast.Forecast) bool {
 // hasRisk reports whether the message of some alert is about that risk.
 func (v *Verdict) hasRisk(risk Risk) bool {
 	return slices.ContainsFunc(v.Alerts, func(a Alert) bool { return a.state.Risk == risk })
+}
+
+// startMaySkipUnconsumed reports whether a group that joins has no commit on a partition, and unread offsets there of which no
+// alert needs to warn yet. They count even if they look like markers, or if a commit seems to be on its way. Old records that
+// retention never deletes do not count, because the group may have begun after them on purpose.
+func startMaySkipUnconsumed(f *forecast.Forecast) bool {
+	getsPartition := canReset(f) && !f.NeverJoined && !f.Unsubscribed
+	hasUnread := f.Unconsumed.Offsets.Or(0) > 0 && (f.Unconsumed.SeenArriving || f.Unconsumed.Deadline != never())
+	return f.Status == forecast.StatusNeverCommitted && getsPartition && hasUnread
 }
 
 // warnsOfUncommitted reports whether NotConsumed warns of the records of a partition on which the group has never committed.

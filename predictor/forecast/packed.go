@@ -213,6 +213,7 @@ func (f *Forecast) code(c *rows.Coder) {
 	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed,
 		&f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated, &f.LooksUnused, &f.DeletionLooksLikeExpiry,
 		&f.NeverJoined, &f.ResetUnproven, &f.CommitsElsewhere, &f.SegmentsKnown, &f.ExpiredAssumed, &f.Replaying, &f.Unconsumed.Replaced,
+		&f.Unconsumed.SeenArriving,
 		&f.ExpiryUndated, &f.WasNearLoss)
 	rows.Int(c, &f.Status)
 	rows.Int(c, &f.Basis)

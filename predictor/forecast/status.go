@@ -52,6 +52,8 @@ type Unconsumed struct {
 	Deleted bool
 	// Replaced is set if a group with another generated ID has taken over.
 	Replaced bool
+	// SeenArriving is set if polls saw some of the offsets arrive while the group read the topic, and it has no commit here.
+	SeenArriving bool
 }
 
 // AtRisk reports whether retention is known to delete, or to have deleted, some of the unconsumed offsets.
