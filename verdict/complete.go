@@ -3,11 +3,7 @@ package verdict
 // A message depends on the plan of its whole group, and a raise on the raises of all other topics that share its disks. So
 // this last step of a poll adds both, once every alert is known.
 
-import (
-	"slices"
-
-	"kafka-retention-exporter/predictor/losses"
-)
+import "slices"
 
 // completePlans gives each topic that a group with an alert needs raised its one raise, and completes the new decisions of those
 // groups. previous has the raises of the last report. It returns those of this one.
@@ -27,7 +23,7 @@ func (e *evaluation) completePlans(previous map[string]*Raise) map[string]*Raise
 		if !hasAlert && !slices.ContainsFunc(verdicts, advisesCommit) {
 			continue
 		}
-		e.survey(&s, verdicts)
+		e.survey(&s, verdicts[0].Group)
 		for i := range s.topics {
 			t := &s.topics[i]
 			need := e.raiseNeeded(&s, t)
@@ -81,11 +77,7 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		}
 		plan.InGroup.OtherRaises = others > 0
 		if d.Alert == NotConsumed && unexpected {
-			plan.InGroup.add(PlannedOffset{Reason: NoCommitYet})
-		}
-		// A sample between two polls shows a skip before a poll has read the commit that the plan would rewind.
-		if plan.Offsets == Rewind && slices.ContainsFunc(e.rewindable[v.Group].onTopic(v.Topic), isInKafka) {
-			plan.InGroup.Commits, plan.InGroup.Rewinds = true, true
+			plan.InGroup.add(NoCommitYet)
 		}
 		leavesRaiseToPlan := plan.ForVisitor && plan.Raise != nil
 		if plan.InGroup.Any() || leavesRaiseToPlan || plan.Offsets == SaveOffsets || plan.Offsets == Rewind {
@@ -104,9 +96,6 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		}
 	}
 }
-
-// isInKafka reports whether a loss is that of a group whose offsets Kafka stores.
-func isInKafka(loss *losses.Record) bool { return !loss.External }
 
 // raiseNeed says whether a group needs a higher retention on a topic. A higher value asks for more.
 type raiseNeed uint8

@@ -53,6 +53,23 @@ func (e *evaluation) isDueToExpire(f *forecast.Forecast) bool {
 	return usesKIP848 && !group.HasMembers() && expiryOf(f).Or(e.now) <= e.now.Add(planHorizon)
 }
 
+// afterSkips returns o as the skips on its partition have left it. A sample between two polls shows a skip before a poll has read
+// the commit that made it. And a group that has no offset any longer was still past its skips.
+func (o PlannedOffset) afterSkips(skips lossList, now model.Instant) PlannedOffset {
+	for _, skip := range skips {
+		end := skip.JumpEnd()
+		switch {
+		case skip.Updated > now && o.Committed.Or(0) < end:
+			o.Reason, o.Committed, o.Target, o.DependsOnReset = OffsetKept, model.Known(end), max(o.LogStart, end), false
+		case o.Reason == "", o.Reason == OffsetSkipped:
+			o.Reason, o.Target = OffsetSkipped, max(o.Target, end)
+		case o.Reason == NoCommitYet && o.Target < end: // The skip shows that it had an offset, which someone has deleted.
+			o.Target, o.DependsOnReset = end, false
+		}
+	}
+	return o
+}
+
 // withRewind returns o with the rewind to the first offset that the group has skipped on its partition, if that is before its target.
 func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffset {
 	if len(skips) == 0 {
@@ -60,7 +77,7 @@ func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffs
 	}
 	first := slices.MinFunc(skips, func(a, b *losses.Record) int { return cmp.Compare(a.Skipped.From, b.Skipped.From) })
 	to := max(o.LogStart, first.Skipped.From)
-	if o.Reason == "" || to >= o.Target {
+	if to >= o.Target {
 		return o
 	}
 	o.Rewind, o.RewindUntil = model.Known(to), LossOfSkipped(first, now).At

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"sort"
 
 	"kafka-retention-exporter/model"
 )
@@ -67,8 +66,7 @@ func (p Planner) whyNotWatched(group string) error {
 
 // withOffsets surveys a group into s, and begins its plan with the offsets and the topics that are left out.
 func (p Planner) withOffsets(s *survey, name string) GroupPlan {
-	p.e.survey(s, verdictsOf(p.e.verdicts, name))
-	p.addUnseenSkips(s, name)
+	p.e.survey(s, name)
 	group := p.e.snapshot.Groups[name]
 	plan := GroupPlan{Group: name, Kind: group.Kind, At: p.e.now, HasMembers: group.HasMembers(), NeverJoined: s.neverJoined, ByHand: s.byHand}
 	if s.commits {
@@ -83,32 +81,6 @@ func (p Planner) withOffsets(s *survey, name string) GroupPlan {
 	}
 	plan.SeemsAbandoned = isCovered && !isInUse
 	return plan
-}
-
-// addUnseenSkips adds the rewinds on partitions for which the report has no forecast of the group, as after a leader has moved away
-// from a sidecar. The commit there is unknown, so nothing but a rewind sets it.
-func (p Planner) addUnseenSkips(s *survey, group string) {
-	skips := p.e.rewindable[group]
-	for _, skip := range skips {
-		key := skip.Key().PartitionKey
-		isListed := len(s.offsets) > 0 && s.offsets[len(s.offsets)-1].PartitionKey == key
-		if isListed || skip.External || p.hasPair(group, key) || p.e.readers.Of(p.e.snapshot, group, key.Topic).Exempt() {
-			continue
-		}
-		o := PlannedOffset{PartitionKey: key, Reason: OffsetSkipped, Target: skip.Skipped.To}
-		s.offsets, s.commits = append(s.offsets, o.withRewind(skips.onTopic(key.Topic).onPartition(key.Partition), p.e.now)), true
-	}
-	slices.SortFunc(s.offsets, func(a, b PlannedOffset) int { return a.Compare(b.PartitionKey) })
-}
-
-// hasPair reports whether the report has a forecast for a group on a partition.
-func (p Planner) hasPair(group string, partition model.PartitionKey) bool {
-	v := find(p.e.verdicts, key{group, partition.Topic})
-	if v == nil {
-		return false
-	}
-	_, found := sort.Find(v.To-v.From, func(i int) int { return cmp.Compare(partition.Partition, p.e.report.Key(v.From+i).Partition) })
-	return found
 }
 
 // addRaises adds the raises that the group needs. A topic keeps the raise that the poll has given it for any group, and the others

@@ -129,6 +129,49 @@ func TestOnlyARewindSetsAnOffsetThatTheExporterNoLongerSees(t *testing.T) {
 	}
 }
 
+func TestAPlanRewindsASkipWhereTheGroupNoLongerHasAnOffset(t *testing.T) {
+	for name, test := range map[string]struct {
+		unconsumed    forecast.Unconsumed
+		without, with string
+	}{
+		"nothing counts as unread": {forecast.NothingUnconsumed(), "", "0:kept>1000 1:skipped>2000"},
+		"the whole log counts as unread": {
+			forecast.Unconsumed{Offsets: offsets(79_900), Deadline: model.Known(start.Add(7 * day))},
+			"0:kept>1000 1:never_committed>66851", "0:kept>1000 1:never_committed>2000",
+		},
+	} {
+		c := newCluster(t)
+		f := &c.report.Pairs[1]
+		c.skip(f, 0, hour)
+		leaveUnconsumed(f, test.unconsumed)
+		f.Inputs.End = offsets(80_000)
+		plan := c.plan()
+		if without, with := commitsOf(plan, verdict.Choice{}), commitsOf(plan, verdict.Choice{Rewind: true}); without != test.without || with != test.with {
+			t.Errorf("%s: without a rewind %q, and with one %q", name, without, with)
+		}
+	}
+}
+
+func TestAPlanRewindsASkipThatOnlyASampleHasShown(t *testing.T) {
+	for _, polledStart := range []model.Offset{500, 2000} {
+		c := newCluster(t)
+		f := c.pair()
+		if polledStart > 1000 {
+			c.fallBehind(hour)
+		}
+		skip := c.skip(f, 1000, hour)
+		skip.Updated, skip.JumpedTo = c.now.Add(5000), 70_000
+		f.Committed, f.Inputs.LogStart = offsets(1000), offsets(polledStart)
+		plan := c.plan()
+		if got := commitsOf(plan, verdict.Choice{Rewind: true}); got != "0:skipped>2000 1:kept>1000" {
+			t.Fatalf("with the log start %d, a rewind commits %q", polledStart, got)
+		}
+		if o := plan.Offsets[0]; o.Committed != offsets(70_000) || o.Rereads != 70_000-66_851 || !c.last[0].Decision.Plan.InGroup.Rewinds {
+			t.Errorf("with the log start %d: %+v and %+v", polledStart, o, c.last[0].Decision.Plan)
+		}
+	}
+}
+
 func TestOnlyTheOperatorMovesTheOffsetsOfAShareGroupOrAnExternalStore(t *testing.T) {
 	for kind, isSafe := range map[model.GroupKind]bool{model.KindShare: true, model.KindExternal: false} {
 		c := newCluster(t)

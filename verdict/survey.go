@@ -46,8 +46,9 @@ func verdictsOf(verdicts []Verdict, group string) []Verdict {
 	return verdicts[from:to]
 }
 
-// survey overwrites s with the survey of one group, whose verdicts are given. It reuses the lists of s.
-func (e *evaluation) survey(s *survey, verdicts []Verdict) {
+// survey overwrites s with the survey of one group. It reuses the lists of s.
+func (e *evaluation) survey(s *survey, group string) {
+	verdicts := verdictsOf(e.verdicts, group)
 	*s = survey{topics: s.topics[:0], offsets: s.offsets[:0], byHand: s.byHand[:0]}
 	var f forecast.Forecast // A forecast is large, so all pairs share this one.
 	for n := range verdicts {
@@ -66,6 +67,37 @@ func (e *evaluation) survey(s *survey, verdicts []Verdict) {
 		}
 		s.topics = append(s.topics, t)
 	}
+	e.addUnseenSkips(s, group)
+}
+
+// addUnseenSkips adds the rewinds on partitions for which the report has no forecast of the group, as after a leader has moved away
+// from a sidecar. The commit there is unknown, so nothing but a rewind sets it.
+func (e *evaluation) addUnseenSkips(s *survey, group string) {
+	skips := e.rewindable[group]
+	if len(skips) == 0 {
+		return
+	}
+	for _, skip := range skips {
+		key := skip.Key().PartitionKey
+		isListed := len(s.offsets) > 0 && s.offsets[len(s.offsets)-1].PartitionKey == key
+		if isListed || skip.External || e.hasPair(group, key) || e.readers.Of(e.snapshot, group, key.Topic).Exempt() {
+			continue
+		}
+		o := PlannedOffset{PartitionKey: key, Reason: OffsetSkipped, Target: skip.Skipped.To}
+		s.offsets, s.commits = append(s.offsets, o.withRewind(skips.onTopic(key.Topic).onPartition(key.Partition), e.now)), true
+		s.kinds.Commits, s.kinds.Rewinds = true, true
+	}
+	slices.SortFunc(s.offsets, func(a, b PlannedOffset) int { return a.Compare(b.PartitionKey) })
+}
+
+// hasPair reports whether the report has a forecast for a group on a partition.
+func (e *evaluation) hasPair(group string, partition model.PartitionKey) bool {
+	v := find(e.verdicts, key{group, partition.Topic})
+	if v == nil {
+		return false
+	}
+	_, found := sort.Find(v.To-v.From, func(i int) int { return cmp.Compare(partition.Partition, e.report.Key(v.From+i).Partition) })
+	return found
 }
 
 // coverInPlan reports whether a plan covers the pair f, and gives f the status with which it does. A group that seems abandoned
@@ -98,18 +130,23 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 		s.unexpected = true
 	}
 	skips := e.rewindable[f.Key.Group].onTopic(f.Key.Topic).onPartition(f.Key.Partition)
-	o = o.withRewind(skips, e.now)
+	polled := o.Reason
+	o = o.afterSkips(skips, e.now).withRewind(skips, e.now)
 	switch {
 	case o.Reason == "":
 		return
-	case isUnexpected && f.NeverJoined:
+	case isUnexpected && f.NeverJoined && !o.Rewind.IsKnown():
 		s.byHand = append(s.byHand, o)
 		return
 	case canReset(f):
 		s.offsets = append(s.offsets, o)
 		s.commits = s.commits || o.Reason != OffsetKept
-		if !isUnexpected && !e.protectRestores(f.Key, o.Reason) {
-			s.kinds.add(o)
+		// An alert's reason follows the polls, and so does what its message says about a start.
+		if !isUnexpected && !e.protectRestores(f.Key, polled) {
+			s.kinds.add(polled)
+		}
+		if o.Rewind.IsKnown() {
+			s.kinds.Commits, s.kinds.Rewinds = true, true
 		}
 	case o.Reason != OffsetKept:
 		s.byHand = append(s.byHand, o)
@@ -124,12 +161,11 @@ func (e *evaluation) protectRestores(pair model.PairKey, reason OffsetReason) bo
 	return reason == OffsetExpired && e.coverOf(pair.Group, pair.Topic).RestoresOffsets
 }
 
-// add notes the kind of step that an offset needs.
-func (k *StepKinds) add(o PlannedOffset) {
-	k.Commits = k.Commits || o.Reason != OffsetKept
-	k.Rewinds = k.Rewinds || o.Rewind.IsKnown()
-	if o.Reason.Moves() {
-		k.OnlyBelowLogStart = o.Reason == BelowLogStart && (k.OnlyBelowLogStart || !k.Moves)
+// add notes the kind of step that an offset needs, apart from a rewind.
+func (k *StepKinds) add(reason OffsetReason) {
+	k.Commits = k.Commits || reason.Moves() || reason == DueToExpire
+	if reason.Moves() {
+		k.OnlyBelowLogStart = reason == BelowLogStart && (k.OnlyBelowLogStart || !k.Moves)
 		k.Moves = true
 	}
 }
