@@ -159,6 +159,7 @@ func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
 	}
 	start, expiry := Start{Until: never(), UntilRaised: never()}, never()
 	for _, t := range s.topics {
+		t.endByDeadline(p.e.now)
 		ifRaised := t.resumeAfter(raises[t.verdict.Topic], p.e.now)
 		start.Until, start.UntilRaised = earlierOrUnknown(start.Until, t.resumeBy), earlierOrUnknown(start.UntilRaised, ifRaised)
 		expiry = earlierOrUnknown(expiry, t.expiry)
@@ -169,6 +170,19 @@ func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
 	isOutOfRange := func(o PlannedOffset) bool { return o.Reason == BelowLogStart && plan.Kind != model.KindShare }
 	start.Safe = !plan.Moves() && !slices.ContainsFunc(plan.ByHand, isOutOfRange)
 	return start
+}
+
+// endByDeadline moves t.resumeBy or t.expiry forward to the deadline of the topic's verdict. That can be earlier, as when it
+// goes by the limits from before an extension. A deadline in the past is that of records which are deleted already.
+func (t *topicSurvey) endByDeadline(now model.Instant) {
+	deadline := t.verdict.Deadline
+	switch at, known := deadline.Get(); {
+	case !t.isCovered || !known || at < now:
+	case t.verdict.Risk == OffsetsExpire:
+		t.expiry = earlierOrUnknown(t.expiry, deadline)
+	default:
+		t.resumeBy = earlierOrUnknown(t.resumeBy, deadline)
+	}
 }
 
 // resumeAfter returns t.resumeBy once a raise is in force, which may be nil. Under retention.bytes it is a lower bound.

@@ -459,6 +459,25 @@ func TestAStartIsSafeNoLongerThanTheProtectionLasts(t *testing.T) {
 	}
 }
 
+func TestASafeStartEndsNoLaterThanTheDeadlineOfTheVerdict(t *testing.T) {
+	for name, arrange := range map[string]func(*cluster){
+		"the end of a protection is unknown": func(c *cluster) {
+			original := *c.stop(hour)
+			c.stop(3 * day)
+			c.input.Extensions = map[string]verdict.Extension{"orders": {Original: &forecast.TopicReport{Pairs: []forecast.Forecast{original}}}}
+		},
+		"skipped records are deleted first": func(c *cluster) { c.skip(c.pair(), 0, hour) },
+		"the offsets expire first":          func(c *cluster) { c.stop(3 * day).OffsetExpires = c.in(hour) },
+	} {
+		c := newCluster(t)
+		c.report.Pairs[0].Stopped, c.report.Pairs[1].Stopped = c.in(7*day), c.in(7*day)
+		arrange(c)
+		if start := c.plan().Start; !start.Safe || start.Until != c.in(hour) || c.last[0].Deadline != c.in(hour) {
+			t.Errorf("%s: the start is %+v, and the deadline %v", name, start, c.last[0].Deadline)
+		}
+	}
+}
+
 func TestAPartialPlanCallsNoStartSafe(t *testing.T) {
 	for want, arrange := range map[verdict.GapReason]func(*cluster){
 		verdict.OtherSidecars:  func(c *cluster) { c.input.Part.LeadersOf = model.Known[model.BrokerID](1) },
