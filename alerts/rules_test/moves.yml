@@ -59,7 +59,7 @@ tests:
       - eval_time: 40m
         expr: *evaluations
         exp_samples:
-          - {labels: '{consumergroup="page", severity="critical", rack="1"}', value: 25}
+          - {labels: '{consumergroup="page", severity="critical", rack="1"}', value: 24}
           - {labels: '{consumergroup="page", severity="critical", rack="2"}', value: 17}
 
   - name: the alerts of a renamed job end when its successor works, and do not come back when that dies

@@ -15,7 +15,7 @@ import (
 const (
 	pageWait     = model.Millis(threshold.PageWait / time.Millisecond)
 	warnWait     = model.Millis(threshold.WarningWait / time.Millisecond)
-	keepFiring   = model.Millis(threshold.Hold / time.Millisecond) // This is the rule's keep_firing_for.
+	keepFiring   = model.Millis(threshold.Hold / time.Millisecond) // A page outlasts its verdict by this much.
 	urgentWithin = model.Millis(threshold.UrgentWithin / time.Millisecond)
 )
 

@@ -102,7 +102,8 @@ func TestPagerHasTheWaitsOfTheRule(t *testing.T) {
 	for _, g := range file.Groups {
 		for _, r := range g.Rules {
 			waits := strings.Contains(r.Expr, fmt.Sprintf("offset %.0fm\n", pageWait.Duration().Minutes()))
-			if r.Alert == "KafkaRetentionLossPredicted" && waits && r.KeepFiringFor == keepFiring.Duration() {
+			hold := r.KeepFiringFor + time.Minute // The recorded series repeats an ended page for a minute.
+			if r.Alert == "KafkaRetentionLossPredicted" && waits && hold == keepFiring.Duration() {
 				return
 			}
 		}

@@ -154,8 +154,9 @@ func TestAResetIsServedAtOnceLoggedOnceAndKept(t *testing.T) {
 		}
 		for path, want := range map[string]string{
 			"/metrics": fmt.Sprintf(`skipped_records_total{consumergroup="bill's",partition="0",topic="orders"} %d`, loss.Skipped.Records),
-			"/":        fmt.Sprint("--to-offset ", loss.Skipped.From),
-			"/pair?group=bill's&topic=orders&partition=0": fmt.Sprint("--to-offset ", loss.Skipped.From),
+			"/":        "--rewind",
+			"/pair?group=bill's&topic=orders&partition=0": "--rewind",
+			"/group?name=bill's":                          fmt.Sprint("orders,0,", loss.Skipped.From),
 			"/api/v1/losses?group=other":                  `{"losses":[]}`,
 		} {
 			if page := s.get(path); !strings.Contains(page, want) {

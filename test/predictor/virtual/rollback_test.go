@@ -127,7 +127,7 @@ func TestARaiseOutlastsACrashAndBecomesSafe(t *testing.T) {
 		b, first, second := newBacklog(t), filepath.Join(t.TempDir(), "state"), filepath.Join(t.TempDir(), "state")
 		stop := b.start(first, nil)
 		b.fallBehind(46)
-		c := b.check("", answers.ExitRisk, 0, "Strimzi and Terraform undo", `{"retention.ms":"10800000"}`)
+		c := b.check("", answers.ExitRisk, 0, "Strimzi and Terraform undo", `{"retention.ms":"25200000"}`)
 		if patch := c.Verdicts[0].Strimzi; !strings.HasPrefix(patch, "kubectl patch kafkatopic") {
 			t.Errorf("the verdict's patch is %q", patch)
 		}

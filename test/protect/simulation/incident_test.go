@@ -25,6 +25,7 @@ type shown struct {
 	at       model.Millis
 	verdicts []verdict.Verdict
 	status   *protect.Status
+	plan     func(group string) (verdict.GroupPlan, error)
 }
 
 var (
@@ -41,7 +42,8 @@ func newIncident(t *testing.T, s sim.Scale, overrides sim.Overrides) *incident {
 	st.Every(s.Poll, func() {
 		for _, p := range slices.Backward(st.processes) {
 			if !p.ended && p.status != nil {
-				st.shown = append(st.shown, shown{st.Elapsed(), p.exporter.Last().Verdicts, p.status})
+				last := p.exporter.Last()
+				st.shown = append(st.shown, shown{st.Elapsed(), last.Verdicts, p.status, last.GroupPlan})
 				return
 			}
 		}

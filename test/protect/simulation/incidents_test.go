@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -259,17 +260,17 @@ func TestOffsetsExpire(t *testing.T) {
 			start := s.orders.Partitions[0].Log.Start()
 			s.expect(start <= s.billing.Offsets[0], "the log starts at %d, after %d", start, s.billing.Offsets[0])
 			s.expect(s.always(135*second, never, func(t shown) bool {
-				text := ""
-				if pages(s.billing)(t) {
-					text = wording.Message(t.of(s.billing).Decision, wording.NoLogin)
+				hasCommand := func(p protect.Problem) bool {
+					return p.Critical && strings.Contains(p.Command, fmt.Sprint(s.billing.Offsets[0]))
 				}
-				for _, p := range t.status.Problems {
-					if p.Critical {
-						text += p.Message
-					}
+				if slices.ContainsFunc(t.status.Problems, hasCommand) {
+					return true
 				}
-				return strings.Contains(text, fmt.Sprint(s.billing.Offsets[0]))
-			}), "no page names the offset")
+				plan, err := t.plan("billing")
+				restores := err == nil && len(plan.Offsets) == 1 && plan.Offsets[0].Target == s.billing.Offsets[0]
+				return restores && pages(s.billing)(t) &&
+					strings.Contains(wording.Message(t.of(s.billing).Decision, wording.NoLogin), "Do not start or restart it")
+			}), "no page leads to the offset")
 		})
 	}
 }

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,11 +54,33 @@ func checkStateFile(t *testing.T, fixture string) {
 		for _, key := range unusedKeys[want.Kind] {
 			delete(want.Value.(map[string]any), key)
 		}
+		if want.Kind == "verdict" {
+			dropStoredResets(want.Value.(map[string]any))
+		}
 		if !slices.ContainsFunc(kept, func(got entry) bool { return got.Kind == want.Kind && includes(got.Value, want.Value) }) {
 			t.Errorf("lost or changed: %v", want)
 		}
 	}
 }
+
+// dropStoredResets removes the advice and the commands of each alert that moves or saves offsets. Those offsets may be wrong by
+// now, so a restored alert refers to the status page instead. Its cause and its threat must stay.
+func dropStoredResets(saved map[string]any) {
+	alerts, _ := saved["as"].([]any)
+	for _, item := range alerts {
+		alert := item.(map[string]any)
+		if !strings.Contains(fmt.Sprint(alert["x"], alert["xn"]), "--reset-offsets") {
+			continue
+		}
+		text := alert["x"].([]any)
+		text[2], text[3] = anything{}, anything{}
+		delete(alert, "xn")
+		delete(alert, "xs")
+	}
+}
+
+// anything stands for a value that may have changed.
+type anything struct{}
 
 // TestSavedPageAndRaiseAreServed starts an exporter with a released state file while the groups cannot be listed.
 func TestSavedPageAndRaiseAreServed(t *testing.T) {
@@ -132,6 +156,9 @@ func entries(t *testing.T, file []byte) []entry {
 
 // includes reports whether two JSON values are equal, apart from additional keys in got.
 func includes(got, want any) bool {
+	if _, isAnything := want.(anything); isAnything {
+		return true
+	}
 	if wantList, ok := want.([]any); ok {
 		gotList, _ := got.([]any)
 		return slices.EqualFunc(gotList, wantList, includes)
