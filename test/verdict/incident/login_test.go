@@ -124,7 +124,13 @@ func groupResetsItself(in *incident) {
 	firstUnread := l.ends()
 	l.write(100, time.Now())
 
-	in.obeyUntilStart(page)
+	// The group has read its backlog between two polls, which can look like a skip. recover may then offer a rewind, but makes none.
+	output, exit := in.shell().Run(t, harness.Executing(harness.RecoverCommand(t, page.Text)))
+	saysStart := exit == 0 && harness.SaysStart(output)
+	offersRewind := exit == 1 && strings.Contains(output, "Unless you want the rewind, start the consumers.")
+	if !saysStart && !offersRewind {
+		t.Errorf("recover has exit code %d, and does not say to start the consumers:\n%s", exit, output)
+	}
 	l.wantResumesAt(group, firstUnread)
 	m.wantOneIncident()
 }

@@ -174,14 +174,6 @@ func (n notification) wantSaying(t *testing.T, texts ...string) {
 	}
 }
 
-// wantMatching checks that the text matches a pattern.
-func (n notification) wantMatching(t *testing.T, pattern string) {
-	t.Helper()
-	if !regexp.MustCompile(pattern).MatchString(n.Text) {
-		t.Errorf("no %s in:\n%s", pattern, n.Text)
-	}
-}
-
 // find returns the first submatch of a pattern in the text.
 func (n notification) find(t *testing.T, pattern string) string {
 	t.Helper()
