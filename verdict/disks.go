@@ -157,7 +157,7 @@ func localLimits(topic model.Topic, leader model.BrokerID) topicconfig.Limits {
 }
 
 // byteRateOf returns how many bytes a log of some size gets each second. Until a poll has seen records arrive, that is its size
-// over the age of its oldest record, or else over a retention.ms that is its only limit.
+// over the age of its oldest record if that is old enough, or else over a retention.ms that is its only limit.
 func byteRateOf(outlook forecast.Outlook, p *model.Partition, size model.Bytes, limits topicconfig.Limits, now model.Instant) model.Maybe[float64] {
 	if surge, surges := outlook.Surge.Get(); surges {
 		return model.Known(surge.ByteRate)
@@ -167,7 +167,7 @@ func byteRateOf(outlook forecast.Outlook, p *model.Partition, size model.Bytes, 
 	}
 	oldest, _ := p.Oldest.Get()
 	age, hasAge := model.RecordAge(oldest.Timestamp, now)
-	if oldest.Found && hasAge && age > 0 {
+	if oldest.Found && hasAge && age >= minAgeForRate {
 		return model.Known(float64(size) / age.Duration().Seconds())
 	}
 	return cmp.Or(outlook.ByteRate, model.MaybeOf(float64(size)/limits.Age.Duration().Seconds(), limits.Age > 0 && limits.Size < 0))

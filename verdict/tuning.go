@@ -91,3 +91,7 @@ const freeSpaceTolerance = 1e-4
 
 // noisePolls is how many poll intervals of lag the timing of polls and commits can explain.
 const noisePolls = 2
+
+// minAgeForRate is how old a log must be for its size and age to give its byte rate. The first batch on a new partition is only
+// seconds old, and would give many times the true rate.
+const minAgeForRate = 10 * minute
