@@ -126,7 +126,6 @@ func TestRaiseByHand(t *testing.T) {
 	if strings.Count(section, "kafka-configs.sh") != 1 || strings.Contains(section, "policy") {
 		t.Errorf("want one command, and nothing about protect:\n%s", section)
 	}
-	b.follow("#protection a")
 	eval[bool](b, `document.querySelector("#protection .patch").open = true`)
 	before := b.text("#status time")
 	s.poll(2)
