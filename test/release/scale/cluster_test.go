@@ -1,8 +1,10 @@
 package scale
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -41,13 +43,18 @@ type cluster struct {
 	readers  int   // groups on each topic
 	onset    int64 // seconds for which an incident's groups are still calm
 	uneven   bool  // a lagging group has not committed its last seconds at every second poll
+
+	partitionsOfTopic int32 // It is partitionsPerTopic if 0.
+	topicsOfGroup     int   // It is topicsPerGroup if 0.
+	idleReaders       int   // This many of each topic's readers have old offsets, and never commit.
+	withMembers       bool  // Each group that commits has a member.
 }
 
 // workload is what the groups do. None has members, unless it says so.
 type workload string
 
 const (
-	calm      workload = "calm"      // each reads topicsPerGroup topics and is seconds behind
+	calm      workload = "calm"      // each is seconds behind
 	incident  workload = "incident"  // they move past half of the retention and read at half the produce rate
 	slowing   workload = "slowing"   // they begin at the log end and read at half the produce rate
 	idle      workload = "idle"      // each has one old offset on the same partition, and never commits
@@ -72,10 +79,19 @@ func (c cluster) partitions() int32 {
 	if c.isWide() {
 		return partitionsPerWideTopic
 	}
-	return partitionsPerTopic
+	return cmp.Or(c.partitionsOfTopic, partitionsPerTopic)
 }
 
-func (c cluster) hasMembers(now int64) bool { return c.isWide() && now < epoch+c.onset }
+func (c cluster) isIdle(group int) bool {
+	return c.workload == idle || group%c.readers < c.idleReaders
+}
+
+func (c cluster) hasMembers(group int, now int64) bool {
+	if c.isWide() {
+		return now < epoch+c.onset
+	}
+	return c.withMembers && !c.isIdle(group)
+}
 
 // The expiring groups have stopped idleFor before the epoch, and their offsets are kept for expireAfter.
 const idleFor, expireAfter = 2 * hour, 16 * hour
@@ -84,14 +100,24 @@ func (c cluster) hasExpired(now int64) bool {
 	return c.workload == expiring && now > epoch-idleFor+expireAfter
 }
 
-func (c cluster) groups() int {
-	if c.workload == idle || c.workload == expiring || c.workload == spread {
-		return c.readers
+func (c cluster) groups() int { return c.topics / c.topicCount() * c.readers }
+
+// topicCount returns how many topics a group reads.
+func (c cluster) topicCount() int {
+	switch {
+	case c.workload == spread:
+		return c.topics
+	case c.workload == idle || c.workload == expiring || c.isWide():
+		return 1
 	}
-	if c.isWide() {
-		return c.topics * c.readers
+	return cmp.Or(c.topicsOfGroup, topicsPerGroup)
+}
+
+func (c cluster) topicsOf(group int) (topics []string) {
+	for i := range c.topicCount() {
+		topics = append(topics, topicName(group/c.readers*c.topicCount()+i))
 	}
-	return c.topics / topicsPerGroup * c.readers
+	return topics
 }
 
 // number returns the number at the end of a topic's or group's name.
@@ -147,9 +173,9 @@ func (c cluster) lag(group int, now int64) int64 {
 		return fallenBehind
 	}
 	if c.workload == incident && now >= epoch+c.onset {
-		return c.retention*55/100 + reader*hour + fallenBehind
+		return c.retention*55/100 + reader%5*hour + reader/5*60 + fallenBehind
 	}
-	return 5 + reader
+	return 5 + reader%20
 }
 
 func (c cluster) metadata(port int) kmsg.Response {
@@ -172,8 +198,8 @@ func (c cluster) listGroups(now int64) kmsg.Response {
 		return out
 	}
 	for i := range c.groups() {
-		g := kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: c.groupState(now), GroupType: "classic"}
-		if c.isWide() {
+		g := kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: c.groupState(i, now), GroupType: "classic"}
+		if c.isWide() || c.withMembers {
 			g.ProtocolType = "consumer"
 		}
 		out.Groups = append(out.Groups, g)
@@ -181,14 +207,14 @@ func (c cluster) listGroups(now int64) kmsg.Response {
 	return out
 }
 
-func (c cluster) groupState(now int64) string {
-	if c.hasMembers(now) {
+func (c cluster) groupState(group int, now int64) string {
+	if c.hasMembers(group, now) {
 		return "Stable"
 	}
 	return "Empty"
 }
 
-// describeGroups gives a running group one member, which has all partitions of its topic.
+// describeGroups gives a running group one member, which has all partitions of its topics.
 func (c cluster) describeGroups(r *kmsg.DescribeGroupsRequest, now int64) kmsg.Response {
 	out := &kmsg.DescribeGroupsResponse{}
 	var partitions []int32
@@ -196,11 +222,14 @@ func (c cluster) describeGroups(r *kmsg.DescribeGroupsRequest, now int64) kmsg.R
 		partitions = append(partitions, p)
 	}
 	for _, name := range r.Groups {
-		g := kmsg.DescribeGroupsResponseGroup{Group: name, State: c.groupState(now), ProtocolType: "consumer"}
-		if c.hasMembers(now) {
-			topic := topicName(number(name) / c.readers)
-			subscription := kmsg.ConsumerMemberMetadata{Topics: []string{topic}}
-			assignment := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: topic, Partitions: partitions}}}
+		group := number(name)
+		g := kmsg.DescribeGroupsResponseGroup{Group: name, State: c.groupState(group, now), ProtocolType: "consumer"}
+		if c.hasMembers(group, now) {
+			subscription := kmsg.ConsumerMemberMetadata{Topics: c.topicsOf(group)}
+			var assignment kmsg.ConsumerMemberAssignment
+			for _, topic := range subscription.Topics {
+				assignment.Topics = append(assignment.Topics, kmsg.ConsumerMemberAssignmentTopic{Topic: topic, Partitions: partitions})
+			}
 			g.Members = []kmsg.DescribeGroupsResponseGroupMember{
 				{MemberID: name, ProtocolMetadata: subscription.AppendTo(nil), MemberAssignment: assignment.AppendTo(nil)},
 			}
@@ -222,18 +251,12 @@ func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchRespo
 	if c.hasExpired(now) {
 		return nil
 	}
-	topicCount, partitions := topicsPerGroup, c.partitions()
-	switch c.workload {
-	case idle, expiring, quiet, arrived:
-		topicCount, partitions = 1, 1
-	case committed:
-		topicCount = 1
-	case spread:
-		topicCount = c.topics
-	default:
+	partitions := c.partitions()
+	if slices.Contains([]workload{idle, expiring, quiet, arrived}, c.workload) {
+		partitions = 1
 	}
-	for i := range topicCount {
-		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(group/c.readers*topicCount + i)}
+	for _, topic := range c.topicsOf(group) {
+		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topic}
 		for p := range partitions {
 			offset := c.offset(group, c.logOf(t.Topic, p), now)
 			t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: offset, Metadata: new("")})
@@ -244,9 +267,10 @@ func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchRespo
 }
 
 func (c cluster) offset(group int, l log, now int64) int64 {
-	switch c.workload {
-	case idle:
+	if c.isIdle(group) {
 		return l.end(epoch - day - int64(group))
+	}
+	switch c.workload {
 	case expiring:
 		return l.end(epoch - idleFor - int64(group)%hour)
 	case quiet, arrived, committed:

@@ -111,9 +111,9 @@ func measureJob(tb testing.TB, c cluster, j job) (r result) {
 		tb.Fatal(err)
 	}
 	r.Requests, r.Lookups = requests.Load(), lookups.Load()
-	want := c.topics * c.readers
+	want := c.topics * (c.readers - c.idleReaders)
 	if j.Detail != exporter.Summary {
-		want *= partitionsPerTopic
+		want *= int(c.partitions())
 	}
 	if r.Marked != want && j.Mark != "" {
 		tb.Fatalf("%+v: %d series have %s, want %d", c, r.Marked, j.Mark, want)

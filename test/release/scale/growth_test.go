@@ -22,18 +22,13 @@ func (r result) report(b *testing.B) {
 	b.ReportMetric(float64(r.Series), "series")
 }
 
-// BenchmarkWorkload runs the phases of test/bench at its size, for profiling. The incident's figures
-// leave out the five calm minutes before it, but its profiles include them.
+// BenchmarkWorkload runs each shape alone, for profiling. Its figures leave out the first five minutes, but its
+// profiles include them.
 func BenchmarkWorkload(b *testing.B) {
-	for _, w := range []struct {
-		cluster cluster
-		polls   int
-	}{
-		{cluster{layout: defaultConfigs, workload: calm, topics: 1000, readers: 1}, 20},
-		{cluster{layout: defaultConfigs, workload: incident, topics: 1000, readers: 1, onset: 300}, 10},
-		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 4},
-	} {
-		b.Run(string(w.cluster.workload), func(b *testing.B) { measure(b, w.cluster, w.polls, exporter.Summary).report(b) })
+	for _, s := range shapes {
+		for _, w := range []workload{calm, incident} {
+			b.Run(s.name+"/"+string(w), func(b *testing.B) { measureJob(b, s.under(w), defaultJob(b, 40)).report(b) })
+		}
 	}
 }
 

@@ -3,7 +3,6 @@ package scale
 import (
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 
@@ -37,24 +36,23 @@ func BenchmarkBesideRelease(b *testing.B) {
 	}
 }
 
-// BenchmarkCalmPoll compares a poll and its scrape on 10,000 calm pairs with the latest release's, by the median of three
-// paired runs. The CPU time leaves out the first five minutes.
-func BenchmarkCalmPoll(b *testing.B) {
-	const runs = 3
+// BenchmarkShapes compares a poll and its scrape on each shape with the latest release's. Both leave out the first five
+// minutes from the CPU time.
+func BenchmarkShapes(b *testing.B) {
+	const limit = 1.05
 	released := buildOnRelease(b)
-	c := cluster{layout: defaultConfigs, workload: calm, topics: 1000, readers: 1, onset: 300}
-	var cpu, peak []float64
-	for range runs {
-		release, present := sideBySide(b, released, c, func() job { return job{Polls: 40, Detail: exporter.Summary} })
-		b.Logf("\nrelease %+v\npresent %+v", release, present)
-		reportLoad(b, release, present)
-		cpu, peak = append(cpu, present.CPUMillis/release.CPUMillis), append(peak, present.PeakMB/release.PeakMB)
+	for _, s := range shapes {
+		for _, w := range []workload{calm, incident} {
+			b.Run(s.name+"/"+string(w), func(b *testing.B) {
+				release, present := sideBySide(b, released, s.under(w), func() job { return defaultJob(b, 40) })
+				b.Logf("\nrelease %+v\npresent %+v", release, present)
+				b.ReportMetric(0, "ns/op")
+				reportLoad(b, release, present)
+				reportRatio(b, "cpu-ratio", present.CPUMillis/release.CPUMillis, limit)
+				reportRatio(b, "peak-ratio", present.PeakMB/release.PeakMB, limit)
+			})
+		}
 	}
-	slices.Sort(cpu)
-	slices.Sort(peak)
-	b.ReportMetric(0, "ns/op")
-	reportRatio(b, "cpu-ratio", cpu[runs/2], 1.1)
-	reportRatio(b, "peak-ratio", peak[runs/2], 1.1)
 }
 
 // BenchmarkUptime compares 10,000 pairs with a state file with the latest release's. The groups are calm for 12 hours,
@@ -101,10 +99,10 @@ func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (re
 	return release, present
 }
 
-// buildOnRelease compiles this package's tests with the product code of the latest release.
+// buildOnRelease compiles this package as it was in the latest release. That binary runs the present jobs against the
+// present clusters, and ignores the fields of a job that it does not know.
 func buildOnRelease(b *testing.B) (binary string) {
-	const script = `git -C ../../.. archive "$1" | tar -x -C "$2" && cp ./*.go "$2/test/release/scale" &&
-		go test -C "$2" -vet=off -c -o scale.test ./test/release/scale`
+	const script = `git -C ../../.. archive "$1" | tar -x -C "$2" && go test -C "$2" -vet=off -c -o scale.test ./test/release/scale`
 	dir := b.TempDir()
 	if out, err := exec.CommandContext(b.Context(), "sh", "-c", script, "sh", releases.Latest().Commit, dir).CombinedOutput(); err != nil {
 		b.Fatalf("build the release, which needs the git history: %v\n%s", err, out)
