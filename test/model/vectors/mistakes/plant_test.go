@@ -15,7 +15,7 @@ const root = "../../../.."
 // invalidates go test's cache.
 func readInputs(t *testing.T) {
 	t.Helper()
-	for _, dir := range []string{"/model", "/model/testdata/vectors", "/test/vectors/replay", "/test/vectors/sample"} {
+	for _, dir := range []string{"/model", "/model/testdata/vectors", "/test/model/vectors/replay", "/test/model/vectors/sample"} {
 		if _, err := os.ReadDir(root + dir); err != nil {
 			t.Fatal(err)
 		}
