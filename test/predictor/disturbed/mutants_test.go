@@ -8,21 +8,29 @@ import (
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
+var plantedFaults = map[string][]mutant.Edit{
+	"an empty description subscribes to nothing": {
+		mutant.Replace("collector/describe.go", "m.rebalancing || m.empty", "m.rebalancing"),
+		mutant.Replace("collector/describe.go", "m.opaque || len(m.subscribed) == 0", "m.opaque || false"),
+	},
+	"an old log end is a truncation": {
+		mutant.Replace("predictor/internal/reset/tracker.go", "|| r.Committed < t.last.Committed {", "|| r.Committed < t.last.Committed || r.End < t.last.End {"),
+		mutant.Replace("predictor/internal/pairstate/resets.go", "OldEnd:    !poll.hasFreshEnd()", "OldEnd: false"),
+	},
+	"a new leader starts without sizes": {
+		mutant.Replace("predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.AppendedBytes(), p.traffic = *new(Partition).log.AppendedBytes(), nil"),
+	},
+}
+
+func TestPlantedFaultsApply(t *testing.T) {
+	for _, edits := range plantedFaults {
+		mutant.Apply(t, "../../..", edits)
+	}
+}
+
 func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {
 	tier.Full(t)
-	for name, edits := range map[string][]mutant.Edit{
-		"an empty description subscribes to nothing": {
-			mutant.Replace("collector/describe.go", "m.rebalancing || m.empty", "m.rebalancing"),
-			mutant.Replace("collector/describe.go", "m.opaque || len(m.subscribed) == 0", "m.opaque || false"),
-		},
-		"an old log end is a truncation": {
-			mutant.Replace("predictor/internal/reset/tracker.go", "|| r.Committed < t.last.Committed {", "|| r.Committed < t.last.Committed || r.End < t.last.End {"),
-			mutant.Replace("predictor/internal/pairstate/resets.go", "OldEnd:    !poll.hasFreshEnd()", "OldEnd: false"),
-		},
-		"a new leader starts without sizes": {
-			mutant.Replace("predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.AppendedBytes(), p.traffic = *new(Partition).log.AppendedBytes(), nil"),
-		},
-	} {
+	for name, edits := range plantedFaults {
 		t.Run(name, func(t *testing.T) {
 			out := mutant.Test(t, mutant.Apply(t, "../../..", edits), "^TestGapsOfThreePolls", "KRE_FULL=")
 			if caught := strings.Count(out, "disturbances: ["); caught == 0 {
