@@ -57,8 +57,7 @@ func Join(group string, connection ...kgo.Opt) (*Member, error) {
 		kgo.ConsumeTopics(Topic),
 		kgo.DisableAutoCommit(),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()),
-		// The second is chosen while a member of version 0.1.0 is in the group.
-		kgo.Balancers(balancer{m.claims}, kgo.CooperativeStickyBalancer()),
+		kgo.Balancers(balancer{m.claims}),
 		kgo.SessionTimeout(SessionTimeout),
 		kgo.HeartbeatInterval(heartbeatInterval),
 		kgo.OnPartitionsAssigned(m.onAssigned),

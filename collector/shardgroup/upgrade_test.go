@@ -12,14 +12,19 @@ import (
 	"kafka-retention-exporter/test/helpers/wait"
 )
 
-// Version 0.1.0 offers only the cooperative-sticky protocol.
-func TestRollingUpgradeFromTheStickyAssignor(t *testing.T) {
+// releasedBalancer has the protocol name of release 0.12.0, which also offers cooperative-sticky.
+type releasedBalancer struct{ balancer }
+
+func (releasedBalancer) ProtocolName() string { return "longest-owner" }
+
+func TestRollingUpgradeFindsACommonProtocol(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := kfaketest.NewNetwork(t)
 		cluster := kfaketest.Start(t, kfake.ListenFn(network.Listen), kfake.SeedTopics(6, Topic))
 		seeds, dialer := kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.Dial)
+		released := releasedBalancer{balancer{func() claims { return nil }}}
 		old, err := kgo.NewClient(seeds, dialer, kgo.ConsumerGroup("exporters"), kgo.ConsumeTopics(Topic),
-			kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.HeartbeatInterval(100*time.Millisecond))
+			kgo.Balancers(released, kgo.CooperativeStickyBalancer()), kgo.HeartbeatInterval(100*time.Millisecond))
 		if err != nil {
 			t.Fatal(err)
 		}
