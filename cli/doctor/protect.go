@@ -44,10 +44,6 @@ func checkProtect(ctx context.Context, c Config, to grantee, snap *model.Snapsho
 	}
 	p := &protectCheck{Config: c, client: admin.New(connector, c.Policy.StateTopic), to: to, snap: snap}
 	defer p.client.Close()
-	p.add(diagnosis.Result{
-		Step: diagnosis.Protect, Status: diagnosis.Skipped, Subject: "alert rules", Message: "not tested; those of an earlier release do not alert when protect fails",
-		Fix: "Regenerate them with the rules command and load them first, before you set dry_run: false.",
-	})
 	if c.Policy.DryRun {
 		p.add(passed(diagnosis.Protect, "the policy is a dry run; the checks are those for dry_run: false"))
 	}

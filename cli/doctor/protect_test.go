@@ -186,7 +186,7 @@ func TestPolicy(t *testing.T) {
 		if got := protectFaults(report); got != c.faults {
 			t.Errorf("got %q, want %q in:\n%s", got, c.faults, text)
 		}
-		for _, want := range []string{c.text, "Regenerate them", "a commit, which would fence"} {
+		for _, want := range []string{c.text, "a commit, which would fence"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("no %q in:\n%s", want, text)
 			}
