@@ -7,19 +7,10 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// StatusNote explains why a group is not expected to read a partition.
-type StatusNote struct {
-	Text string
-	// Command removes the obsolete offsets, and Condition says when to run it. Both may be empty.
-	Condition, Command string
-	// Preview is a read-only command that shows the offsets. Kafka has no dry run for Command.
-	Preview string
-}
-
 // NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
 // offsets are stale.
-func NoteOn(f forecast.Forecast) StatusNote {
-	return StatusNote(wording.NoteOn(verdict.StandingOf(&f)))
+func NoteOn(f forecast.Forecast) wording.StatusNote {
+	return wording.NoteOn(verdict.StandingOf(&f))
 }
 
 // Unread returns a pair's lag or, if it never committed, the offsets in the log.

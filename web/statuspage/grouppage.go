@@ -35,7 +35,7 @@ type groupPage struct {
 	Protection protection
 	Extended   bool // one of Topics is
 	Owned      bool // one of Topics has an owner
-	Notes      []advice.StatusNote
+	Notes      []wording.StatusNote
 	Topics     []topicText
 	Pages      pageLinks
 	Losses     lossTable
@@ -128,7 +128,7 @@ func (s scene) whyMissing(name string) string {
 }
 
 // deletionNotes returns the commands that delete offsets which the group no longer uses.
-func (s scene) deletionNotes(topics []*row) (notes []advice.StatusNote) {
+func (s scene) deletionNotes(topics []*row) (notes []wording.StatusNote) {
 	for _, t := range topics {
 		for i := t.From; i < t.To && !t.Requirement.Required(); i++ {
 			if note := advice.NoteOn(s.Report.Pair(i)); note.Command != "" {

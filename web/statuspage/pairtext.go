@@ -30,7 +30,7 @@ type pairText struct {
 	Earliest, Latest displayTime // of that deletion; zero if none is forecast
 	SafeUntil        displayTime
 	ExpiryUnknown    bool // its offset can expire, at a time that SafeUntil leaves out
-	Note             advice.StatusNote
+	Note             wording.StatusNote
 }
 
 type deadlineText struct {
