@@ -19,7 +19,7 @@ const (
 // LoginOption names the file of client properties, for Kafka's tools and for this program.
 const LoginOption = "--command-config admin.properties"
 
-// These words tell a command where the cluster is. The reader sets the variable.
+// These words give a command the address of the cluster. The reader sets the variable.
 const (
 	bootstrap     = `"$BOOTSTRAP"`
 	serverOption  = "--bootstrap-server"

@@ -242,7 +242,7 @@ func expiryEffectText(d *verdict.Decision) string {
 	return sentences("It will then skip "+skipped+", unless auto.offset.reset is earliest, which rereads the whole log.", ofCheckpoint)
 }
 
-// undatedText tells the reader of a warning not to wait for a page.
+// undatedText says that a page may not follow the warning about an expiry.
 func undatedText(e verdict.Expiry) string {
 	if !e.IsUndated || e.Restored {
 		return ""
