@@ -2,6 +2,7 @@ package advice
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -53,11 +54,13 @@ func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig
 	for _, key := range keys {
 		raised = raised.With(key, limits.Get(key))
 	}
-	var extra model.Bytes
+	present := topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}
 	for _, p := range t.partitions {
-		extra = model.Sum(extra, raised.ExtraDisk(&p.Partition, p.settings, p.ByteRate))
+		if p.configKnown {
+			present = present.Shortest(activeLimits(p.settings))
+		}
 	}
 	command := t.setLimits(limits, keys...)
-	command.Shell += " # keeps " + raised.Words(extra)
+	command.Shell += " # keeps " + raised.Words(verdict.ExtraDisk(w.Snapshot, w.report, t.name, present, raised))
 	return command
 }

@@ -1,6 +1,6 @@
 package verdict
 
-// This file keeps all raises together within diskShare of each disk's free space.
+// This file estimates the disk space that a raise takes, and keeps all raises together within diskShare of each disk's free space.
 
 import (
 	"cmp"
@@ -118,8 +118,10 @@ func (e *evaluation) logsOf(name string, limits topicconfig.Limits, dirs []logDi
 		partition := e.snapshot.Partitions[key]
 		outlook, _ := e.report.Outlook(key)
 		logs.hasGrown = logs.hasGrown || outlook.Rose.IsKnown()
+		ofLeader, _ := partition.Size.Get()
 		add := func(d *disk, size model.Bytes) {
-			rate := byteRateOf(outlook, &partition, size, limits, e.now)
+			// A follower that is catching up is smaller than its leader, but grows to the same size.
+			rate := byteRateOf(outlook, &partition, cmp.Or(ofLeader.Bytes, size), limits, e.now)
 			logs.replicas = append(logs.replicas, replica{d, size, rate, outlook.Delay.Or(0), localLimits(topic, partition.Leader)})
 		}
 		unlisted := slices.Clone(partition.Replicas)
@@ -129,7 +131,6 @@ func (e *evaluation) logsOf(name string, limits topicconfig.Limits, dirs []logDi
 				unlisted = slices.DeleteFunc(unlisted, func(id model.BrokerID) bool { return id == dir.broker })
 			}
 		}
-		ofLeader, _ := partition.Size.Get()
 		for _, id := range unlisted {
 			add(fullestDiskOf(id, dirs), ofLeader.Bytes)
 		}
@@ -205,6 +206,25 @@ func (l topicLogs) costOf(raised topicconfig.Limits) cost {
 		c[r.disk] += growth(r.steadySize(l.limits), r.steadySize(l.limits.After(raised)))
 	}
 	return c
+}
+
+// statedCost returns the total cost of a raise for people to read, or 0 if it is unknown. Old timestamps or a purge can make
+// a rate that was not observed wrong a hundredfold. Such a rate limits a raise, but is not stated.
+func (l topicLogs) statedCost(raised topicconfig.Limits) model.Bytes {
+	if needsRate := raised.Age != 0; needsRate && !l.hasGrown {
+		return 0
+	}
+	return model.Saturate[model.Bytes](l.costOf(raised).total())
+}
+
+// ExtraDisk returns what all replicas of a topic need in addition after a raise of its present limits, or 0 if that is unknown.
+// It is the estimate of [Raise.ExtraDisk].
+func ExtraDisk(s *model.Snapshot, report *forecast.Report, topic string, present, raised topicconfig.Limits) model.Bytes {
+	if present.After(raised) == present {
+		return 0
+	}
+	e := evaluation{snapshot: s, report: report, now: report.At}
+	return e.logsOf(topic, present, nil).statedCost(raised)
 }
 
 func (c cost) total() (sum float64) {

@@ -189,10 +189,7 @@ func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise 
 	raise.DiskKnown, raise.Shrunk, raise.UndoesLowering = p.logs.disksAreKnown(), isShrunk, p.undoes && !isShrunk
 	raise.needed = p.limits
 
-	// Old timestamps or a purge can make an estimated rate wrong a hundredfold. It limits a raise, but is not stated.
-	if needsRate := limits.Age != 0; !needsRate || p.logs.hasGrown {
-		raise.ExtraDisk = model.Saturate[model.Bytes](p.logs.costOf(limits).total())
-	}
+	raise.ExtraDisk = p.logs.statedCost(limits)
 	stated := p.previous.ExtraDisk
 	if limits == p.previous.Limits && math.Abs(float64(raise.ExtraDisk-stated)) <= diskTolerance*float64(stated) {
 		raise.ExtraDisk = stated

@@ -110,34 +110,6 @@ func (l Limits) Words(extraDisk model.Bytes) string {
 	return text
 }
 
-// ExtraDisk estimates how many more bytes all replicas of a partition would hold under the suggested limits l than under
-// the present settings. A limit of 0 in l stays unchanged. byteRate is the produce rate in bytes per second. The result
-// is 0 if the growth is unknown or unlimited, or if it goes to remote storage.
-func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate model.Maybe[float64]) model.Bytes {
-	old := LimitsOf(present)
-	size, _ := p.Size.Get()
-	if !byteRate.IsKnown() && old.Age > 0 {
-		// Estimate the produce rate by assuming that the log holds exactly retention.ms worth of records.
-		byteRate = model.Known(float64(size.Bytes) / old.Age.Duration().Seconds())
-	}
-	bytesKept := func(limits Limits) float64 {
-		most := math.Inf(1)
-		if perSecond, known := byteRate.Get(); known && limits.Age >= 0 {
-			most = perSecond * float64(limits.Age) / 1000
-		}
-		if limits.Size >= 0 {
-			most = min(most, float64(limits.Size))
-		}
-		return most
-	}
-	extra := bytesKept(old.After(l)) - bytesKept(old)
-	grows := extra > 0 // If both sizes are infinite, extra is NaN and grows is false.
-	if !grows || math.IsInf(extra, 0) || present.Tiered {
-		return 0
-	}
-	return model.Saturate[model.Bytes](extra * float64(len(p.Replicas)))
-}
-
 // AgeFor suggests a retention.ms for a lag in time: LagFactor times the lag, rounded up.
 func AgeFor(lag model.Millis) model.Millis { return RoundAge(withHeadroom(lag, 1)) }
 
