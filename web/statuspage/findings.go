@@ -2,7 +2,6 @@ package statuspage
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/advice"
@@ -62,8 +61,9 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 			topics[i] = f.Topic
 		}
 		var shown []findingText
-		for i, f := range found[:min(len(found), shownFindings)] {
-			shown = append(shown, findingText{f, s.changeOf(kind.String()+"-"+strconv.Itoa(i), f.Topic, f.ChangesLimit, f.Strimzi...)})
+		for _, f := range found[:min(len(found), shownFindings)] {
+			id := topicID(kind.String(), f.Topic).String()
+			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, f.ChangesLimit, f.Strimzi...)})
 		}
 		list.Kinds = append(list.Kinds, findingKind{kind, len(found), human.List(topics, namedFindings), shown, len(found) - len(shown)})
 	}

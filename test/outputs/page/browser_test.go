@@ -29,6 +29,9 @@ type tab struct {
 	requests []string
 }
 
+// plainHost is another name of the test server. Unlike 127.0.0.1, a browser does not trust it on plain HTTP.
+const plainHost = "exporter.test"
+
 // openTab starts a headless Chromium that runs until the test ends.
 func openTab(t *testing.T) *tab {
 	t.Helper()
@@ -38,7 +41,8 @@ func openTab(t *testing.T) *tab {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	t.Cleanup(cancel)
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(binary), chromedp.Flag("disable-dev-shm-usage", true))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(binary), chromedp.Flag("disable-dev-shm-usage", true),
+		chromedp.Flag("host-resolver-rules", "MAP "+plainHost+" 127.0.0.1"), chromedp.Flag("no-proxy-server", true))
 	allocator, stop := chromedp.NewExecAllocator(ctx, options...)
 	t.Cleanup(stop)
 	browser, end := chromedp.NewContext(allocator)

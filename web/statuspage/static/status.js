@@ -1,68 +1,175 @@
 // Optional enhancements: refresh, sort and open rows in place, filter while typing, wrapped commands and copy buttons.
-// All content is rendered by the server.
+// All content is rendered by the server. The manual uses only the copy buttons.
 "use strict";
 (() => {
   const refreshMs = Number(document.body.dataset.refresh) * 1000;
-  const connection = document.getElementById("connection");
+  const notice = document.getElementById("connection");
   // A block with more characters scrolls, because marking its thousands of words would slow down each refresh.
   const longestWrapped = 2000;
+  // isOpen has the state of each details element that has ever been open, by its ID.
+  const isOpen = new Map();
   let loading = null;
-  let timer = 0;
+  let paused = false;
 
-  // selectorFor returns a selector that finds the element again after a refresh.
-  function selectorFor(element) {
-    if (element.id) return "#" + CSS.escape(element.id);
-    const href = element.getAttribute("href");
-    return href ? `a[href=${CSS.escape(href)}]` : "";
+  // Updating the page. A node that is still wanted stays in the document, and so keeps its focus, selection and
+  // scroll position.
+
+  function targetOf(link) { return link.id || link.getAttribute("href"); }
+
+  // nameOf returns what tells an element from its siblings in every version of the page. Siblings with the same name
+  // are matched in their order.
+  function nameOf(element) {
+    const own = element.id || element.dataset.key || element.getAttribute("href");
+    if (own) return own;
+    if (element.matches("section")) return element.getAttribute("aria-labelledby") ?? element.getAttribute("aria-label");
+    let links = [];
+    if (element.matches("tr")) links = [...element.querySelectorAll("a")];
+    if (element.matches("li, .pairs tbody, .fits tbody")) links = [...element.querySelectorAll("a")].slice(0, 1);
+    return links.map(targetOf).join(" ") || element.classList[0];
   }
 
-  function hasSelection(part) {
+  // keyedChildren returns a key and a node for each child. A text belongs to the element before it.
+  function keyedChildren(parent) {
+    let last = "";
+    return [...parent.childNodes].map((node) => {
+      if (node.nodeType !== Node.ELEMENT_NODE) return [`${node.nodeName} after ${last}`, node];
+      last = `${node.nodeName} ${nameOf(node)}`;
+      return [last, node];
+    });
+  }
+
+  // editsFor yields the edits that make a node equal to fresh. An edit that changes, moves or removes some text names
+  // the node that it disturbs.
+  function* editsFor(node, fresh) {
+    if (node.isEqualNode(fresh)) return;
+    if (node.nodeType !== Node.ELEMENT_NODE) {
+      yield {disturbs: node, apply: () => { node.data = fresh.data; }};
+    } else if (!node.matches("button.copy")) { // The button may say "Copied".
+      yield {apply: () => copyAttributes(node, fresh)};
+      yield* editsForChildren(node, fresh);
+    }
+  }
+
+  function copyAttributes(element, fresh) {
+    for (const name of element.getAttributeNames()) {
+      if (!fresh.hasAttribute(name)) element.removeAttribute(name);
+    }
+    for (const {name, value} of fresh.attributes) {
+      if (element.getAttribute(name) !== value) element.setAttribute(name, value);
+    }
+  }
+
+  function* editsForChildren(parent, fresh) {
+    const unused = Map.groupBy(keyedChildren(parent), ([key]) => key);
+    const wanted = keyedChildren(fresh).map(([key, model]) => ({model, kept: unused.get(key)?.shift()?.[1]}));
+    const unplaced = new Set(parent.childNodes);
+    for (const [, node] of [...unused.values()].flat()) {
+      unplaced.delete(node);
+      yield {disturbs: node, apply: () => node.remove()};
+    }
+    for (const {model, kept} of wanted) {
+      const [next = null] = unplaced;
+      if (kept !== next) yield {disturbs: kept, apply: () => parent.insertBefore(kept ?? model, next)};
+      if (!kept) continue;
+      unplaced.delete(kept);
+      yield* editsFor(kept, model);
+    }
+  }
+
+  function editsForPage(next) {
+    return [...document.querySelectorAll(".live")].flatMap((part) => [...editsFor(part, next.getElementById(part.id) ?? part)]);
+  }
+
+  function disturbsSelection({disturbs}) {
     const selection = document.getSelection();
-    return !selection.isCollapsed && part.contains(selection.anchorNode);
+    return disturbs !== undefined && !selection.isCollapsed && selection.getRangeAt(0).intersectsNode(disturbs);
   }
 
-  function replace(part, fresh) {
-    if (part.innerHTML === fresh.innerHTML || hasSelection(part)) return;
-    const active = document.activeElement;
-    const key = part.contains(active) ? selectorFor(active) : "";
-    const nth = key ? [...part.querySelectorAll(key)].indexOf(active) : 0; // rows share links
-    const open = new Set([...part.querySelectorAll("details[open]")].map((d) => d.id));
-    part.replaceChildren(...fresh.childNodes);
-    for (const details of part.querySelectorAll("details")) details.open = open.has(details.id);
-    if (key) [...part.querySelectorAll(key)].slice(0, nth + 1).pop()?.focus({preventScroll: true});
+  // applyEdits restores the focus and the scroll positions, which an element loses if it moves.
+  function applyEdits(edits) {
+    const focused = document.activeElement;
+    const scrolled = [...document.querySelectorAll(".wide, .command")].map((box) => [box, box.scrollLeft, box.scrollTop]);
+    for (const edit of edits) edit.apply();
+    for (const [box, left, top] of scrolled) {
+      if (left || top) box.scrollTo(left, top);
+    }
+    if (document.activeElement !== focused) successorOf(focused)?.focus({preventScroll: true});
   }
 
-  async function load(address) {
+  // successorOf returns a control itself, or its like if it has been removed, as when a row moves to another table.
+  function successorOf(control) {
+    if (control.isConnected) return control;
+    if (control.matches("summary")) return document.getElementById(control.parentElement?.id)?.querySelector("summary");
+    if (control.matches("button.copy")) {
+      return [...document.querySelectorAll("button.copy")].find((button) => button.nextSibling.isEqualNode(control.nextSibling));
+    }
+    if (!control.matches("a")) return null;
+    const links = [...document.querySelectorAll(".live a")];
+    return links.find((link) => targetOf(link) === targetOf(control)) ?? links.find((link) => link.text === control.text);
+  }
+
+  // keepDetails lets the server open a details element, unless the reader has closed it. Only the reader closes one.
+  function keepDetails(next) {
+    for (const details of document.querySelectorAll("details")) {
+      if (details.open || isOpen.has(details.id)) isOpen.set(details.id, details.open);
+    }
+    for (const details of next.querySelectorAll("details")) details.open = isOpen.get(details.id) ?? details.open;
+  }
+
+  // fetchPage returns null if the exporter does not answer, or a later request has replaced this one.
+  async function fetchPage() {
     loading?.abort();
     const request = loading = new AbortController();
-    const focused = copyButtons().indexOf(document.activeElement);
     try {
-      const response = await fetch(address, {signal: AbortSignal.any([request.signal, AbortSignal.timeout(10000)])});
+      const response = await fetch(location.href, {signal: AbortSignal.any([request.signal, AbortSignal.timeout(10000)])});
       const next = new DOMParser().parseFromString(await response.text(), "text/html");
       if (!next.getElementById("content")) throw new Error("unexpected response");
-      keepWordsWhole(next);
-      for (const part of document.querySelectorAll(".live")) {
-        const fresh = next.getElementById(part.id);
-        removeCopyButtons(part);
-        if (fresh) replace(part, fresh);
-      }
-      connection.textContent = "";
+      return next;
     } catch {
-      if (request !== loading) return;
-      connection.textContent = "The exporter is not responding. This page may be out of date.";
+      if (request === loading) notice.textContent = "The exporter is not responding. This page may be out of date.";
+      return null;
     }
-    addCopyButtons();
-    if (focused >= 0) copyButtons()[focused]?.focus({preventScroll: true});
+  }
+
+  // update changes all of the page or nothing, so that "As of" is the time of what is shown.
+  async function update({sparesSelection}) {
+    const next = await fetchPage();
+    if (!next) return;
+    keepWordsWhole(next);
+    addCopyButtons(next);
+    keepDetails(next);
+    const edits = editsForPage(next);
+    paused = sparesSelection && edits.some(disturbsSelection);
+    notice.textContent = paused ? "This page is out of date. It updates when you clear the selection." : "";
+    if (!paused) applyEdits(edits);
+  }
+
+  async function refresh() {
+    if (!document.hidden) await update({sparesSelection: true});
+  }
+
+  // show displays another state of the list. The URL holds that state, so later refreshes keep it.
+  function show(search) {
+    history.replaceState(null, "", "./" + search);
+    update({sparesSelection: false});
   }
 
   function scheduleRefresh() {
-    clearTimeout(timer);
-    timer = setTimeout(async () => {
-      if (!document.hidden) await load(location.href);
-      scheduleRefresh();
-    }, refreshMs);
+    setTimeout(() => refresh().finally(scheduleRefresh), refreshMs);
   }
-  document.addEventListener("visibilitychange", () => { if (!document.hidden) load(location.href); });
+
+  function startRefreshing() {
+    document.addEventListener("toggle", ({target}) => isOpen.set(target.id, target.open), {capture: true});
+    document.addEventListener("visibilitychange", refresh);
+    document.addEventListener("selectionchange", () => {
+      if (!paused || !document.getSelection().isCollapsed) return;
+      paused = false;
+      refresh();
+    });
+    scheduleRefresh();
+  }
+
+  // Commands.
 
   // keepWordsWhole marks each word of a command, and each flag and date in a sentence, because browsers break a line
   // after any hyphen. Without this, a long command scrolls sideways.
@@ -83,46 +190,50 @@
   }
   function word(textContent) { return Object.assign(document.createElement("span"), {className: "word", textContent}); }
 
-  // Copy buttons are removed before a part is compared with the server's HTML.
-  function copyButtons() { return [...document.querySelectorAll("button.copy")]; }
-  function removeCopyButtons(part) {
-    for (const button of part.querySelectorAll("button.copy")) button.remove();
-  }
-  function addCopyButtons() {
-    if (!navigator.clipboard) return;
-    for (const code of document.querySelectorAll("pre > code.command")) {
-      if (code.parentElement.querySelector("button.copy")) continue;
-      const button = document.createElement("button");
-      button.type = "button";
-      button.className = "copy";
-      button.textContent = "Copy";
-      button.addEventListener("click", async () => {
-        await navigator.clipboard.writeText(code.textContent);
-        button.textContent = "Copied";
-        setTimeout(() => { button.textContent = "Copy"; }, 2000);
-      });
-      code.before(button);
+  function addCopyButtons(page) {
+    for (const code of page.querySelectorAll("pre > code")) {
+      code.before(Object.assign(page.createElement("button"), {type: "button", className: "copy", textContent: "Copy"}));
     }
   }
 
-  // The URL holds the sort order and the opened rows, so later refreshes keep them.
-  document.addEventListener("click", (event) => {
+  // copy reports whether the command is on the clipboard. If not, it is selected.
+  async function copy(code) {
+    try {
+      await navigator.clipboard.writeText(code.textContent);
+      return true;
+    } catch { // A page on plain HTTP has no navigator.clipboard, and a browser may refuse its use.
+      document.getSelection().selectAllChildren(code);
+      return document.execCommand("copy");
+    }
+  }
+
+  async function onCopyClick(event) {
+    const button = event.target.closest("button.copy");
+    if (!button) return;
+    const code = button.nextSibling;
+    const copied = await copy(code);
+    button.textContent = copied ? "Copied" : "Selected";
+    setTimeout(() => {
+      button.textContent = "Copy";
+      const selection = document.getSelection();
+      if (copied && selection.anchorNode === code) selection.removeAllRanges(); // It could hold back the updates.
+    }, 2000);
+  }
+
+  // The list.
+
+  function onInPlaceClick(event) {
     const link = event.target.closest("a.in-place");
     if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
-    document.getSelection().removeAllRanges(); // a selection would hold back the update
-    history.replaceState(null, "", "./" + link.search);
-    load(location.href);
-  });
+    show(link.search);
+  }
 
-  const form = document.getElementById("filter");
-  if (form) {
+  function filterWhileTyping(form) {
     let typing = 0;
     const search = () => {
       const wanted = new URLSearchParams([...new FormData(form)].filter(([, value]) => value));
-      const address = wanted.size ? "./?" + wanted : "./";
-      history.replaceState(null, "", address);
-      load(location.href);
+      show(wanted.size ? "?" + wanted : "");
     };
     form.addEventListener("input", () => {
       clearTimeout(typing);
@@ -140,6 +251,10 @@
   }
 
   keepWordsWhole(document);
-  addCopyButtons();
-  scheduleRefresh();
+  addCopyButtons(document);
+  document.addEventListener("click", onCopyClick);
+  document.addEventListener("click", onInPlaceClick);
+  const form = document.getElementById("filter");
+  if (form) filterWhileTyping(form);
+  if (refreshMs) startRefreshing();
 })();
