@@ -192,6 +192,7 @@
 
   function addCopyButtons(page) {
     for (const code of page.querySelectorAll("pre > code")) {
+      if (code.textContent.startsWith("$ ")) continue; // A transcript has prompts and output.
       code.before(Object.assign(page.createElement("button"), {type: "button", className: "copy", textContent: "Copy"}));
     }
   }
