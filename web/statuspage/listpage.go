@@ -21,6 +21,8 @@ type listPage struct {
 	TopicFacts      []input // of the topic that the URL names
 	SetupNotes      []string
 	Top             topCard
+	IsNarrowed      bool // The filters hide some of the groups that Top sums up.
+	UnknownURL      string
 	Losses          lossTable
 	Protection      protection
 	Tiles           []tile
@@ -37,6 +39,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	s.isList = true
 	q := parseQuery(req.URL.Query())
 	q.Group = resolveGroup(s.topics, q.Group)
+	s.query = q
 	apart := s.abandoned
 	if q.Group != "" { // a group that was asked for by name is not set apart
 		apart = nil
@@ -61,6 +64,8 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		TopicFacts:      s.topicSummary(q.Topic),
 		SetupNotes:      s.SetupNotes,
 		Top:             top,
+		IsNarrowed:      len(inUse) < len(named),
+		UnknownURL:      q.filteredURL(func(f *filter) { f.Risk = "unknown" }),
 		Losses:          s.lossTable(losses, listLosses),
 		Protection:      s.protection(q.Group, q.Topic),
 		Tiles:           tiles,
@@ -74,6 +79,17 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		page.Problems = problemRows(&s.State)
 	}
 	p.render(w, req, s.Login(), http.StatusOK, "list.html", page)
+}
+
+// narrowedURL returns the list with one more condition. It keeps the other filters, unless they would
+// hide all that the link leads to.
+func (s scene) narrowedURL(add func(*filter)) string {
+	narrowed := s.query
+	add(&narrowed.filter)
+	if s.query.Any() && len(narrowed.withSeverity(narrowed.groupsOf(s))) == 0 {
+		narrowed.filter = filter{}
+	}
+	return narrowed.filteredURL(add)
 }
 
 // option is a choice in a menu of the filter.
@@ -114,16 +130,22 @@ func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row)
 
 // topCard sums up the cluster, or the group, topic and owner that the URL names.
 type topCard struct {
-	Card            *card // the most urgent verdict; nil if none is at risk
-	Open            bool  // The card has its advice and commands, and not just one line.
-	IsWhole         bool  // The last poll is recent, and has read the whole cluster.
-	OtherTopics     int   // of that group, with an alert that Card does not describe
-	FreshLoss       bool  // of any group
-	Groups, Unknown int   // Unknown counts the groups that lack a forecast
+	Card            *card  // the most urgent verdict; nil if none is at risk
+	Open            bool   // The card has its advice and commands, and not just one line.
+	IsWhole         bool   // The last poll is recent, and has read the whole cluster.
+	OtherTopics     int    // of that group, with an alert that Card does not describe
+	FreshLoss       bool   // of any group
+	Groups, Unknown int    // Unknown counts the groups that lack a forecast
+	Stopped         int    // counts the groups that are stopped or stalled with unread records
+	FirstStopped    []link // to the first few of them
+	MoreStopped     int
 }
 
 // topTopics is how many topics the top card covers. The group's page has all.
 const topTopics = 5
+
+// namedStopped is how many stopped groups the headline names.
+const namedStopped = 3
 
 func (s scene) topCard(groups []*row, isOfOneGroup bool) topCard {
 	top := topCard{Groups: len(groups), IsWhole: s.Up() && !missesData(s.View) && wording.PartNotice(s.Part) == ""}
@@ -134,6 +156,9 @@ func (s scene) topCard(groups []*row, isOfOneGroup bool) topCard {
 	for _, g := range groups {
 		if slices.ContainsFunc(g.topics, func(t *row) bool { return !t.Deadline.IsKnown() }) {
 			top.Unknown++
+		}
+		if s.Current() && slices.ContainsFunc(g.topics, (*row).hasStopped) {
+			top.addStopped(g.Group)
 		}
 		for _, t := range g.topics {
 			top.FreshLoss = top.FreshLoss || t.FreshLoss
@@ -149,6 +174,15 @@ func (s scene) topCard(groups []*row, isOfOneGroup bool) topCard {
 		top.OtherTopics = max(0, len(alerting)-len(top.Card.Topics)-top.Card.More)
 	}
 	return top
+}
+
+func (top *topCard) addStopped(group string) {
+	top.Stopped++
+	if top.Stopped > namedStopped {
+		top.MoreStopped++
+		return
+	}
+	top.FirstStopped = append(top.FirstStopped, link{nameText(group), groupURL(group)})
 }
 
 // tile toggles the filter for one severity, and counts the groups that it would show.

@@ -74,8 +74,9 @@ type scene struct {
 	now     model.Instant
 	poll    model.Millis
 	lags    *lag.History
-	isList  bool // The page lists many groups.
-	hasPlan bool // The page begins with a group's plan, so nothing else on it has steps.
+	query   query // of the list; empty on the other pages
+	isList  bool  // The page lists many groups.
+	hasPlan bool  // The page begins with a group's plan, so nothing else on it has steps.
 }
 
 // Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.

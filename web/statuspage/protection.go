@@ -181,7 +181,7 @@ func (s scene) higher(severity verdict.Severity, p protect.Problem) verdict.Seve
 func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	problems := s.protectProblems(t.problems)
 	out := raisedTopic{
-		Name: nameText(t.Topic), URL: listURL(filter{Topic: t.Topic}), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
+		Name: nameText(t.Topic), URL: s.narrowedURL(func(f *filter) { f.Topic = t.Topic }), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
 		Problems: problems[:min(len(problems), shownProblems)], MoreProblems: max(0, len(problems)-shownProblems), Raise: t.raise,
 	}
 	if t.Extended {

@@ -24,12 +24,15 @@ type amounts struct {
 	lagTopic   string // the topic of that lag
 	// belowLogStart is set if a partition's next unread record has been deleted.
 	belowLogStart bool
+	// stopped is set if the group is stalled or has no members on a partition with unread records.
+	stopped bool
 }
 
 func amountsOf(f forecast.Forecast, requirement verdict.Requirement) amounts {
 	return amounts{
 		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Used), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,
+		stopped: verdict.StatusOf(&f) == forecast.StatusStopped && f.Lag.Or(0) > 0,
 	}
 }
 
@@ -46,6 +49,7 @@ func (a *amounts) usedText() string {
 
 func (a *amounts) add(b amounts) {
 	a.partitions, a.belowLogStart = a.partitions+b.partitions, a.belowLogStart || b.belowLogStart
+	a.stopped = a.stopped || b.stopped
 	a.unread.add(b.unread, view.Sum)
 	a.used.add(b.used, view.Max)
 	if verdict.CompareLags(b.lag, a.lag) > 0 {
@@ -71,6 +75,12 @@ type row struct {
 
 // isAtRisk reports whether a row has an alert, or will soon have one.
 func (r *row) isAtRisk() bool { return r.Severity != "" || r.DueSoon }
+
+// hasStopped reports whether a topic row has unread records that its group should read, and is not reading. The cause
+// also covers a group whose first commit is overdue.
+func (r *row) hasStopped() bool {
+	return !r.Requirement.Exempt() && (r.stopped || r.Cause == verdict.Stalled && r.unread.Or(0) > 0)
+}
 
 // lossIsFinished reports whether a topic row has lost records, and has none at stake.
 func (r *row) lossIsFinished() bool {
