@@ -57,7 +57,7 @@ inhibit_rules:
   # A loss replaces its prediction, and either replaces the warning about the lag.
   - source_matchers: [alertname = "KafkaRetentionRecordsLost"]
     target_matchers: [alertname =~ "KafkaRetention(LossPredicted|HalfUsed)"]
-    equal: &topic [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
+    equal: &topic [job, namespace, kafka_cluster, env, region, consumergroup, topic]
   - source_matchers: [alertname = "KafkaRetentionLossPredicted", severity = "warning"]
     target_matchers: [alertname =~ "KafkaRetention(HalfUsed|MaxLagExceeded)"]
     equal: *topic
