@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -297,13 +296,5 @@ func (w *terminalText) table(head []string, rows [][]string) {
 		return
 	}
 	w.separate()
-	columns := tabwriter.NewWriter(w.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(columns, strings.Join(head, "\t"))
-	for _, row := range rows {
-		for i, cell := range row {
-			row[i] = human.Escape(cell)
-		}
-		fmt.Fprintln(columns, strings.Join(row, "\t"))
-	}
-	_ = columns.Flush() // w.out keeps the error.
+	_ = human.WriteTable(w.out, head, rows) // w.out keeps the error.
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict/wording"
@@ -106,9 +105,7 @@ func (o ProtectStatus) extensions() string {
 	if len(o.Extensions) == 0 {
 		return ""
 	}
-	var out strings.Builder
-	table := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "TOPIC\tLIMITS\tORIGINAL\tEXTRA\tENDS\tGROUPS")
+	var rows [][]string
 	for _, e := range o.Extensions {
 		var limits, originals []string
 		for _, l := range e.Limits {
@@ -122,10 +119,12 @@ func (o ProtectStatus) extensions() string {
 		if n, known := e.ExtraBytes.Get(); known {
 			extra = human.Bytes(n)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", human.Escape(e.Topic), strings.Join(limits, ", "), strings.Join(originals, ", "),
-			extra, wording.Timestamp(e.End.Or(0)), human.Escape(human.List(e.Groups, groupsShown)))
+		rows = append(rows, []string{
+			e.Topic, strings.Join(limits, ", "), strings.Join(originals, ", "), extra, wording.Timestamp(e.End.Or(0)), human.List(e.Groups, groupsShown),
+		})
 	}
-	_ = table.Flush() // a Builder does not fail
+	var out strings.Builder
+	_ = human.WriteTable(&out, []string{"TOPIC", "LIMITS", "ORIGINAL", "EXTRA", "ENDS", "GROUPS"}, rows) // a Builder does not fail
 	return out.String()
 }
 

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -79,15 +78,7 @@ func (p *printer) table(head []string, rows [][]string) {
 		return
 	}
 	p.begin()
-	t := tabwriter.NewWriter(p.out, 0, 0, 2, ' ', 0)
-	for _, row := range append([][]string{head}, rows...) {
-		cells := make([]string, len(row))
-		for i, cell := range row {
-			cells[i] = human.Escape(cell)
-		}
-		fmt.Fprintln(t, strings.Join(cells, "\t"))
-	}
-	_ = t.Flush() // finish reports the error
+	_ = human.WriteTable(p.out, head, rows) // finish reports the error
 }
 
 // finish writes the summary line and returns the first write error.

@@ -57,6 +57,23 @@ func TestCheckSummaryCountsEachGroupAtItsHighestSeverity(t *testing.T) {
 		"2 of 9 groups at risk within 1d: 1 critical, 1 warning.")
 }
 
+func TestALongGroupNameWidensOnlyItsOwnRowOfCheck(t *testing.T) {
+	long := strings.Repeat("g", 3000)
+	c := answers.Check{Exit: answers.ExitRisk, Groups: 2}
+	for _, group := range []string{"billing", long} {
+		c.Verdicts = append(c.Verdicts, answers.Verdict{Group: group, Topic: "t", Severity: "critical", Risk: "retention", Deadline: inMinutes(90)})
+	}
+	var out strings.Builder
+	if err := errors.Join(c.Summary(&out, noon), c.Table(&out)); err != nil || strings.Count(out.String(), "billing  t") != 2 {
+		t.Fatalf("got %v, and want a row of billing in each table:\n%s", err, &out)
+	}
+	for line := range strings.Lines(out.String()) {
+		if len(line) > 200 && !strings.Contains(line, long) {
+			t.Errorf("a line has %d characters: %.100s", len(line), line)
+		}
+	}
+}
+
 func TestCheckSummaryHasOnlyWhatConcernsAListedGroup(t *testing.T) {
 	c := answers.Check{Exit: answers.ExitRisk}
 	for i := range 6 {
