@@ -29,9 +29,12 @@ type table struct {
 	offsets   offsetSet
 	columns   columns // zero until the header or the first row
 	separator rune
-	group     string
-	sums      sums          // of the rows so far
-	buffer    *bufio.Reader // shared by the CSV readers of all lines
+	tool      *toolHeader // nil unless the header is like that of --describe
+	// endsInText is set if spaces separate the cells and the last column describes a member, so it may have several words.
+	endsInText bool
+	group      string
+	sums       sums          // of the rows so far
+	buffer     *bufio.Reader // shared by the CSV readers of all lines
 }
 
 func parseTable(text string) (offsetSet, error) {
@@ -40,11 +43,21 @@ func parseTable(text string) (offsetSet, error) {
 	title := 0 // the first line that is not a row; an error unless a header follows
 	for line := range strings.Lines(text) {
 		number++
+		tooLong := maxLine.Check(int64(len(line)))
+		if t.tool != nil && tooLong == nil {
+			// An aligned row comes first, because its group or client ID may look like a comment or a header.
+			if cells := t.tool.alignedRow(line); cells != nil {
+				if err := t.addRow(cells); err != nil {
+					return nil, fmt.Errorf("line %d: %w", number, err)
+				}
+				continue
+			}
+		}
 		if isDecoration(line) {
 			continue
 		}
-		if err := maxLine.Check(int64(len(line))); err != nil {
-			return nil, fmt.Errorf("line %d: %w", number, err)
+		if tooLong != nil {
+			return nil, fmt.Errorf("line %d: %w", number, tooLong)
 		}
 		if t.columns.width == 0 {
 			t.separator = separatorOf(line)
@@ -52,6 +65,8 @@ func parseTable(text string) (offsetSet, error) {
 		cells := t.split(line)
 		if named, ok := namedColumns(cells); ok {
 			t.columns, title = named, 0
+			t.tool = newToolHeader(line, t.separator, named)
+			t.endsInText = t.separator == ' ' && memberColumn.MatchString(cells[len(cells)-1])
 			continue
 		}
 		if t.columns = cmp.Or(t.columns, exportColumns(cells)); t.columns.width == 0 {
@@ -63,7 +78,7 @@ func parseTable(text string) (offsetSet, error) {
 		if title != 0 {
 			break
 		}
-		if err := t.addRow(cells); err != nil {
+		if err := t.addLooseRow(cells); err != nil {
 			return nil, fmt.Errorf("line %d: %w", number, err)
 		}
 	}
@@ -76,10 +91,10 @@ func parseTable(text string) (offsetSet, error) {
 	return t.offsets, nil
 }
 
-// isDecoration reports whether line is an empty row, a ruler, a comment or Excel's separator hint.
+// isDecoration reports whether line is an empty row, a ruler, a comment, Excel's separator hint or a notice of --describe.
 func isDecoration(line string) bool {
 	line = strings.TrimSpace(line)
-	return strings.Trim(line, " \t,;|+-\"") == "" || line[0] == '#' || strings.HasPrefix(line, "sep=")
+	return strings.Trim(line, " \t,;|+-\"") == "" || line[0] == '#' || strings.HasPrefix(line, "sep=") || groupNotice.MatchString(line)
 }
 
 // separatorOf returns the separator of a line with at least three cells. A space means any white space.
@@ -146,9 +161,21 @@ func isWhole(cell string) bool {
 	return err == nil
 }
 
+// addLooseRow adds a row whose cells need not stand below their headers.
+func (t *table) addLooseRow(cells []string) (err error) {
+	if t.tool != nil {
+		cells, err = t.tool.looseRow(cells)
+		if err != nil {
+			return err
+		}
+	}
+	return t.addRow(cells)
+}
+
 func (t *table) addRow(cells []string) error {
 	c := t.columns
-	if len(cells) > c.width || len(cells) <= max(c.group, c.topic, c.partition, c.offset) {
+	hasExtraCells := len(cells) > c.width && !t.endsInText
+	if hasExtraCells || len(cells) <= max(c.group, c.topic, c.partition, c.offset) {
 		return fmt.Errorf("want %d fields separated by %q, as in the lines above, with paired quotes, also around a number with thousands separators", c.width, t.separator)
 	}
 	topic, partition, offset := cells[c.topic], cells[c.partition], withoutGrouping(cells[c.offset])
