@@ -20,6 +20,7 @@ func TestUnmatchedOverrides(t *testing.T) {
 		{pattern: "billing|bill.*|filtered|hidden|expired"},
 		{pattern: "(?i)EXPIRED|Billing"},
 		{pattern: ""},
+		{pattern: `bil.ing|bil\.ing`, want: `bil\\.ing`},
 		{topic: "orders|ord.*|oders|denied", want: "oders"},
 		{owned: "billing|expired|biling|future-.*", want: "biling"},
 		{owned: "(?i)x|BILLING"},

@@ -162,20 +162,33 @@ func (c *coverage) covers() map[groupTopic]verdict.Cover {
 	return out
 }
 
+// readersByRule returns the readers that each rule matches, even if an earlier rule takes precedence.
+func (c *coverage) readersByRule() [][]judgedReader {
+	byRule := make([][]judgedReader, len(c.Policy.Rules))
+	for _, r := range c.matched {
+		for _, i := range c.Policy.Matching(r.group, r.topic) {
+			byRule[i] = append(byRule[i], r)
+		}
+	}
+	return byRule
+}
+
 // lines returns the lines of the coverage report: one for each rule, followed by one for each group and topic that the
 // rule lists by its plain name rather than by a pattern.
 func (c *coverage) lines() (lines []Coverage) {
-	for i := range c.Policy.Rules {
+	for i, readers := range c.readersByRule() {
 		rule := &c.Policy.Rules[i]
-		readers := filterReaders(c.matched, func(r judgedReader) bool { return r.rule == rule || rule.Matches(r.group, r.topic) })
+		byGroup, byTopic := map[string][]judgedReader{}, map[string][]judgedReader{}
+		for _, r := range readers {
+			byGroup[r.group] = append(byGroup[r.group], r)
+			byTopic[r.topic] = append(byTopic[r.topic], r)
+		}
 		ruleLines := []Coverage{c.ruleLine(rule, readers)}
 		for _, group := range rule.Groups {
-			ofGroup := filterReaders(readers, func(r judgedReader) bool { return r.group == group })
-			ruleLines = append(ruleLines, c.groupLine(group, ofGroup))
+			ruleLines = append(ruleLines, c.groupLine(group, byGroup[group]))
 		}
 		for _, topic := range rule.Topics {
-			ofTopic := filterReaders(readers, func(r judgedReader) bool { return r.topic == topic })
-			ruleLines = append(ruleLines, c.topicLine(topic, ofTopic))
+			ruleLines = append(ruleLines, c.topicLine(topic, byTopic[topic]))
 		}
 		for _, line := range ruleLines {
 			line.Rule = i + 1

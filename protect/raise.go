@@ -312,14 +312,15 @@ func Obstacle(s *model.Snapshot, rules *policy.Policy, topic string) string {
 	if !settings.Limited() {
 		return ""
 	}
-	for i := range rules.Rules {
-		rule := &rules.Rules[i]
-		if !rule.Topic.MatchString(topic) {
+	limits := topicconfig.LimitsOf(settings)
+	first, why := len(rules.Rules), ""
+	for i := range rules.MatchingTopic(topic) {
+		if i > first {
 			continue
 		}
-		if why := missingCap(topicconfig.LimitsOf(settings), rule); why != "" {
-			return why
+		if missing := missingCap(limits, &rules.Rules[i]); missing != "" {
+			first, why = i, missing
 		}
 	}
-	return ""
+	return why
 }

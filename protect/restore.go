@@ -109,10 +109,8 @@ func (t *topic) groupStillBehind() (behind string, releaseAfter model.Millis) {
 // releaseAfterOfTopic returns the longest release_after of the rules that match the topic, or the default if none does.
 func (t *topic) releaseAfterOfTopic() model.Millis {
 	var longest model.Maybe[model.Millis]
-	for i := range t.in.Policy.Rules {
-		if rule := &t.in.Policy.Rules[i]; rule.Topic.MatchString(t.name) {
-			longest = model.Known(max(longest.Or(0), rule.ReleaseAfter))
-		}
+	for i := range t.in.Policy.MatchingTopic(t.name) {
+		longest = model.Known(max(longest.Or(0), t.in.Policy.Rules[i].ReleaseAfter))
 	}
 	return longest.Or(policy.DefaultReleaseAfter)
 }

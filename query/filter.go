@@ -126,7 +126,7 @@ func ParseFilter(params url.Values) (f Filter, err error) {
 func anyOf(alternatives []string) (*regexp.Regexp, error) {
 	var groups []string
 	for _, text := range alternatives {
-		_, err := input.Pattern(text)
+		_, err := input.PatternSize(text)
 		if err != nil {
 			return nil, err
 		}

@@ -22,7 +22,7 @@ func TestWhoMustRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	settings, err := alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
-	if warnings := alertconfig.Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+	if warnings := settings.Warnings(); err != nil || len(warnings) > 0 {
 		t.Fatal(err, warnings)
 	}
 	readers := verdict.Readers{Settings: settings, Protected: func(group, _ string) bool { return group == "billing" || group == "perf-consumer-2" }}

@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/connection/diagnosis"
+	"kafka-retention-exporter/internal/namematch"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/admin"
@@ -173,8 +174,8 @@ func TestPolicy(t *testing.T) {
 		},
 		"full disk":     {func(s *protectSetup) { s.Policy.MinFree = 1 - 1e-12 }, "warning not_raised", "has 99% of free space, and min_free is 100%"},
 		"unlimited":     {func(s *protectSetup) { s.create("orders2", "retention.ms", "-1") }, "", "orders2: no retention limit"},
-		"no such topic": {func(s *protectSetup) { s.Policy.Rules[0].Topic = regexp.MustCompile("^order$") }, "warning no_match", "rule 1: matches no watched topic"},
-		"no such group": {func(s *protectSetup) { s.Policy.Rules[0].Group = regexp.MustCompile("^bill$") }, "warning no_match", "rule 1: matches no watched group"},
+		"no such topic": {func(s *protectSetup) { s.Policy.Rules[0].Topic = namematch.MustCompile("order") }, "warning no_match", "rule 1: matches no watched topic"},
+		"no such group": {func(s *protectSetup) { s.Policy.Rules[0].Group = namematch.MustCompile("bill") }, "warning no_match", "rule 1: matches no watched group"},
 		"topic filter":  {func(s *protectSetup) { s.Config.Cluster.TopicExclude = regexp.MustCompile("orders") }, "warning filtered", "orders, which the topic filters exclude"},
 		"group filter":  {func(s *protectSetup) { s.Config.Cluster.GroupInclude = regexp.MustCompile("other") }, "warning filtered", "billing, which the group filters exclude"},
 		"shard":         {func(s *protectSetup) { s.Config.Cluster.DivisionGroup = "exporters" }, "failed sharded", "without --cluster.group"},

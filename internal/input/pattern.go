@@ -1,7 +1,6 @@
 package input
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -23,18 +22,25 @@ func Pattern(text string) (*regexp.Regexp, error) {
 	if text == "" {
 		return nil, nil
 	}
-	pattern, err := regexp.Compile(text)
+	if _, err := PatternSize(text); err != nil {
+		return nil, err
+	}
+	return regexp.Compile(text)
+}
+
+// explainPattern turns the parser's error into advice.
+func explainPattern(text string, err error) error {
 	fault, ok := errors.AsType[*syntax.Error](err)
 	if !ok {
-		return pattern, err
+		return err
 	}
 	if hint, ok := GlobHint(text); ok {
-		return nil, invalid(text, "is a glob", "a regular expression: "+hint)
+		return invalid(text, "is a glob", "a regular expression: "+hint)
 	}
 	if lookaround.MatchString(text) {
-		return nil, invalid(text, "uses lookahead or lookbehind", "a regular expression in RE2 syntax, with exceptions in a separate pattern")
+		return invalid(text, "uses lookahead or lookbehind", "a regular expression in RE2 syntax, with exceptions in a separate pattern")
 	}
-	return nil, invalid(text, "is malformed ("+fault.Code.String()+")", `a regular expression such as ^orders-.* or .*\.dlq`)
+	return invalid(text, "is malformed ("+fault.Code.String()+")", `a regular expression such as ^orders-.* or .*\.dlq`)
 }
 
 // GlobHint reports whether text looks like a glob, such as billing-*, and returns the regular
@@ -64,17 +70,14 @@ func PatternHint(pattern string) string {
 	return fmt.Sprintf("%s is read as a regular expression; you may mean '%s'", Quote(pattern), meant)
 }
 
-// WholeName compiles a [Pattern] as Prometheus does in a label matcher: it must match the whole name.
-func WholeName(text string) (*regexp.Regexp, error) {
-	if text == "" {
-		return nil, nil
+// WholeName anchors a valid [Pattern] as Prometheus does in a label matcher, so that it must match the whole name. The
+// result is certain to compile.
+func WholeName(text string) (anchored string, err error) {
+	anchored = "^(?s:" + text + ")$"
+	if _, err := syntax.Parse(anchored, syntax.Perl); err != nil {
+		return "", explainPattern(text, err)
 	}
-	pattern, err := regexp.Compile("^(?s:" + text + ")$")
-	if err != nil {
-		_, explained := Pattern(text)
-		return nil, cmp.Or(explained, err)
-	}
-	return pattern, nil
+	return anchored, nil
 }
 
 // Patterns returns the text of a regular expression, or joins a list of alternatives. It is empty for a blank value.

@@ -3,9 +3,11 @@
 package policy
 
 import (
-	"regexp"
+	"iter"
 	"slices"
+	"sync"
 
+	"kafka-retention-exporter/internal/namematch"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -16,13 +18,28 @@ type Policy struct {
 	DryRun     bool
 	// MinFree is the share of each broker file system, between 0 and 1, that a raised retention must leave free.
 	MinFree float64
-	Rules   []Rule
+	// Rules are in the order of the file. Their number and their patterns must not change after the first lookup.
+	Rules []Rule
+
+	indexOnce sync.Once
+	ruleIndex *namematch.Index
+}
+
+func (p *Policy) index() *namematch.Index {
+	p.indexOnce.Do(func() {
+		entries := make([]namematch.Entry, len(p.Rules))
+		for i := range p.Rules {
+			entries[i] = namematch.Entry{Group: p.Rules[i].Group, Topic: p.Rules[i].Topic}
+		}
+		p.ruleIndex = namematch.NewIndex(entries)
+	})
+	return p.ruleIndex
 }
 
 // Rule lets protect raise the retention of the matching topics when a matching group is about to lose records.
 type Rule struct {
 	// Topic and Group are patterns that must match a whole name.
-	Topic, Group *regexp.Regexp
+	Topic, Group *namematch.Pattern
 	// Topics and Groups list the literal names in the patterns Topic and Group, such as "a" and "b" in "a|b|c.*".
 	Topics, Groups []string
 	// Caps are the highest retention.ms and retention.bytes that protect may write. A cap that the rule omits is 0.
@@ -46,12 +63,7 @@ type Rule struct {
 // them expire. That is so if the rule names the group literally and does not set restore_offsets. A pattern is not
 // enough, because it also matches groups that are retired.
 func (r *Rule) RestoresByDefault(group string) bool {
-	return !r.RestoreOffsets.IsKnown() && slices.Contains(r.Groups, group)
-}
-
-// Matches reports whether the rule's patterns match the group and the topic. An earlier rule may still take precedence.
-func (r *Rule) Matches(group, topic string) bool {
-	return r.Topic.MatchString(topic) && r.Group.MatchString(group)
+	return !r.RestoreOffsets.IsKnown() && r.Group.Spells(group)
 }
 
 // DefaultReleaseAfter is how long protect waits, after the groups have caught up, before it restores the original
@@ -60,13 +72,17 @@ const DefaultReleaseAfter = model.Millis(15 * 60_000)
 
 // RuleFor returns the first rule that matches the group and the topic, or nil if no rule does.
 func (p *Policy) RuleFor(group, topic string) *Rule {
-	for i := range p.Rules {
-		if r := &p.Rules[i]; r.Matches(group, topic) {
-			return r
-		}
+	if i := p.index().First(group, topic, func(int) bool { return true }); i >= 0 {
+		return &p.Rules[i]
 	}
 	return nil
 }
+
+// Matching returns the ascending indexes in Rules of all rules that match the group and the topic.
+func (p *Policy) Matching(group, topic string) []int { return p.index().All(group, topic) }
+
+// MatchingTopic yields the indexes in Rules of the rules that match the topic, in no particular order.
+func (p *Policy) MatchingTopic(topic string) iter.Seq[int] { return p.index().OfTopic(topic) }
 
 // RestoredByDefault returns the sorted names of the groups for which a rule's RestoresByDefault holds.
 func (p *Policy) RestoredByDefault() (groups []string) {
@@ -81,10 +97,8 @@ func (p *Policy) RestoredByDefault() (groups []string) {
 
 // MatchesTopic reports whether any rule matches the topic. It is always false for protect's own state topic.
 func (p *Policy) MatchesTopic(topic string) bool {
-	for i := range p.Rules {
-		if p.Rules[i].Topic.MatchString(topic) {
-			return topic != p.StateTopic
-		}
+	for range p.MatchingTopic(topic) {
+		return topic != p.StateTopic
 	}
 	return false
 }
@@ -92,15 +106,12 @@ func (p *Policy) MatchesTopic(topic string) bool {
 // NamesLiterally reports whether a rule that matches the topic lists the group by its plain name, and not just through
 // a pattern. If topic is empty, a rule for any topic counts. No rule matches protect's own state topic.
 func (p *Policy) NamesLiterally(group, topic string) bool {
-	for i := range p.Rules {
-		rule := &p.Rules[i]
-		if !slices.Contains(rule.Groups, group) {
-			continue
-		}
-		if topic == "" {
-			return true
-		}
-		if topic != p.StateTopic && rule.Topic.MatchString(topic) {
+	spellsGroup := func(i int) bool { return p.Rules[i].Group.Spells(group) }
+	if topic != "" {
+		return topic != p.StateTopic && p.index().First(group, topic, spellsGroup) >= 0
+	}
+	for i := range p.index().OfGroup(group) {
+		if spellsGroup(i) {
 			return true
 		}
 	}

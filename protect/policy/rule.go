@@ -3,12 +3,12 @@ package policy
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/namematch"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -17,8 +17,9 @@ import (
 // rule, because only the first matching rule applies.
 func readRules(entries []*yaml.Node) (rules []Rule, err error) {
 	lines := map[[2]string]int{} // lines maps a topic pattern and a group pattern to the line of their rule.
+	var compiler namematch.Compiler
 	for _, entry := range entries {
-		rule, err := readRule(entry)
+		rule, err := readRule(entry, &compiler)
 		if err != nil {
 			return nil, err
 		}
@@ -33,7 +34,7 @@ func readRules(entries []*yaml.Node) (rules []Rule, err error) {
 }
 
 // readRule reads one rule and applies its defaults. An unknown key or a missing required key is an error.
-func readRule(entry *yaml.Node) (Rule, error) {
+func readRule(entry *yaml.Node, compiler *namematch.Compiler) (Rule, error) {
 	r := Rule{Page: true, ReleaseAfter: DefaultReleaseAfter}
 	fields, err := input.Fields(entry)
 	if err != nil {
@@ -42,9 +43,9 @@ func readRule(entry *yaml.Node) (Rule, error) {
 	for _, f := range fields {
 		switch f.Key {
 		case "topic":
-			r.Topic, r.Topics, err = readPattern(f.Value)
+			r.Topic, r.Topics, err = readPattern(f.Value, compiler)
 		case "group":
-			r.Group, r.Groups, err = readPattern(f.Value)
+			r.Group, r.Groups, err = readPattern(f.Value, compiler)
 		case "max_retention_ms":
 			r.Caps.Age, err = readScalar(f.Value, parseAgeCap)
 		case "max_retention_bytes":
@@ -92,7 +93,7 @@ func (r *Rule) missingKey() string {
 
 // readPattern reads the "topic" or "group" of a rule, which is a regular expression or a list of them. pattern matches
 // whole names. literals are the alternatives in it that are plain names.
-func readPattern(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err error) {
+func readPattern(n *yaml.Node, compiler *namematch.Compiler) (pattern *namematch.Pattern, literals []string, err error) {
 	text, err := input.Patterns(n)
 	if err != nil {
 		return nil, nil, err
@@ -100,16 +101,14 @@ func readPattern(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err e
 	if strings.TrimSpace(text) == "" {
 		return nil, nil, errors.New("is blank; give a name, or '.*' for all")
 	}
-	// Check that the text compiles before it is wrapped in anchors and parentheses below. Otherwise a text such as
-	// "a)|(b" would escape the parentheses, and match a part of a name.
-	if _, err := input.Pattern(text); err != nil {
+	pattern, err = compiler.Compile(text)
+	if err != nil {
 		return nil, nil, err
 	}
 	if hint := input.PatternHint(text); hint != "" { // The text looks like a glob or a comma-separated list.
 		return nil, nil, errors.New(hint)
 	}
-	pattern, err = input.WholeName(text)
-	return pattern, input.Literals(text), err
+	return pattern, input.Literals(text), nil
 }
 
 // parseAgeCap parses max_retention_ms. It rejects 0 and any value that counts as unlimited.

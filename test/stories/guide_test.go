@@ -47,14 +47,16 @@ func TestTheFirstDayFindsEachKindOfDeadGroup(t *testing.T) {
 func TestTheFirstDayLetsOnlyListedGroupsPage(t *testing.T) {
 	examples := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(firstDay(t, "4."), -1)
 	file, err := alertconfig.Decode([]byte(examples[len(examples)-1][1]))
-	if warnings := alertconfig.Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings, err := alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
+	if warnings := settings.Warnings(); err != nil || len(warnings) > 0 {
 		t.Fatal(err, warnings)
 	}
 	for group, want := range map[string]verdict.Severity{"billing": alertconfig.Critical, "reports": alertconfig.Warning} {
 		s := newStory()
-		if s.exporter.settings, err = alertconfig.NewSettings(alertconfig.Default(), file.Overrides); err != nil {
-			t.Fatal(err)
-		}
+		s.exporter.settings = settings
 		story := "topic orders retention.ms=6h segment.ms=10m\ngroup " + group + " orders\n10m stop " + group + "\n6h end\n"
 		if got := lastVerdict(t, s, story, group).Severity; got != want {
 			t.Errorf("%s is %q, want %q", group, got, want)

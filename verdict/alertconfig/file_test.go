@@ -79,7 +79,7 @@ func TestInvalidThresholdsAndEntriesAreNamed(t *testing.T) {
 		`entry 1: severity: "page" is not info, warning or critical`: {{Group: "a", Severity: "page"}},
 		"entry 1: used: 1.5 is not above 0 and at most 1":            {{Group: "a", Used: new(1.5)}},
 	} {
-		if err := Default().Validate(entries); !strings.HasPrefix(fmt.Sprint(err), "overrides: "+want) {
+		if _, err := NewSettings(Default(), entries); !strings.HasPrefix(fmt.Sprint(err), "overrides: "+want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/namematch"
 )
 
 // Override is one entry of the overrides file, and changes the alerts of the groups and topics that it matches. A
@@ -66,26 +67,16 @@ func (v Override) validate() error {
 	if v.AutoOffsetReset != "" && v.AutoOffsetReset != earliest && v.AutoOffsetReset != latest {
 		return fmt.Errorf("auto_offset_reset: want %s or %s, have %q", earliest, latest, v.AutoOffsetReset)
 	}
-	return cmp.Or(validatePattern("group", v.Group), validatePattern("topic", v.Topic), v.Severity.validate())
-}
-
-func validatePattern(key, pattern string) error {
-	if _, err := input.WholeName(pattern); err != nil {
-		return fmt.Errorf("%s: %w", key, err)
-	}
-	return nil
+	return v.Severity.validate()
 }
 
 // Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, an entry that has no effect
 // because an earlier entry always matches first, or a required group that another entry keeps from paging.
-func Warnings(overrides []Override) (warnings []string) {
+func (s Settings) Warnings() (warnings []string) {
 	// Each independent key has its own first entries. Those of the other keys are in settingsEntries.
 	settingsEntries, entriesByKey := firstEntries{}, map[string]firstEntries{}
-	entries := make([]entry, len(overrides))
-	for i, v := range overrides {
-		entries[i] = newEntry(v)
-	}
-	for i, v := range overrides {
+	for i, e := range s.entries {
+		v := e.Override
 		number := i + 1
 		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", number, text)) }
 		if hint := input.PatternHint(v.Group); hint != "" {
@@ -107,7 +98,7 @@ func Warnings(overrides []Override) (warnings []string) {
 				warn(fmt.Sprintf("%s never applies, because entry %d sets it first; merge or reorder them", key, hiddenBy))
 			}
 		}
-		if cappedBy := entryThatStopsPages(v, entries); cappedBy > 0 {
+		if cappedBy := s.entryThatStopsPages(e); cappedBy > 0 {
 			warn(fmt.Sprintf("its required groups do not page, because the severity of entry %d applies to them; "+
 				"give this entry severity: critical, and put it first", cappedBy))
 		}
@@ -127,15 +118,20 @@ func (v Override) effectIfHidden() string {
 	}
 }
 
-// entryThatStopsPages returns the number of an entry whose severity keeps groups from paging that v only marks as required.
+// maxSamples bounds the pairs of names that are tried for one entry, unless it has more groups than that.
+const maxSamples = 10_000
+
+// entryThatStopsPages returns the number of an entry whose severity keeps groups from paging that e only marks as required.
 // It returns 0 if there is none.
-func entryThatStopsPages(v Override, entries []entry) int {
-	if v.HidesLaterEntries() || v.Required == nil || !*v.Required {
+func (s Settings) entryThatStopsPages(e entry) int {
+	if e.HidesLaterEntries() || e.Required == nil || !*e.Required {
 		return 0
 	}
-	for _, group := range sampleNames(v.Group) {
-		for _, topic := range sampleNames(v.Topic) {
-			if i := firstToApply(entries, group, topic); i >= 0 && !entries[i].Severity.AllowsPage() {
+	groups, topics := sampleNames(e.patterns.Group), sampleNames(e.patterns.Topic)
+	topics = topics[:min(len(topics), 1+maxSamples/len(groups))]
+	for _, group := range groups {
+		for _, topic := range topics {
+			if i := s.firstToApply(group, topic); i >= 0 && !s.entries[i].Severity.AllowsPage() {
 				return i + 1
 			}
 		}
@@ -145,11 +141,11 @@ func entryThatStopsPages(v Override, entries []entry) int {
 
 // sampleNames returns the literal names in a pattern. If it has none, its own text stands for the names that it
 // matches, because a wider pattern such as ".*" matches that text too.
-func sampleNames(pattern string) []string {
-	if names := input.Literals(pattern); len(names) > 0 {
+func sampleNames(pattern *namematch.Pattern) []string {
+	if names := pattern.Literals(); len(names) > 0 {
 		return names
 	}
-	return []string{cmp.Or(pattern, ".*")}
+	return []string{pattern.String()}
 }
 
 // patterns are the group pattern and the topic pattern of an entry, as the file has them.

@@ -25,7 +25,7 @@ func TestARequiredGroupThatAnotherEntryKeepsFromPagingIsReported(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := strings.Join(Warnings(file.Overrides), "\n")
+		got := strings.Join(settingsOf(t, file.Overrides...).Warnings(), "\n")
 		warns := strings.HasPrefix(got, "overrides: entry 1: its required groups do not page, because the severity of entry 2")
 		if warns != wantWarning || !warns && got != "" {
 			t.Errorf("%s: the warnings are %q", entries, got)
@@ -43,7 +43,7 @@ func TestMaxLagComesFromTheFirstEntryThatSetsIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := NewSettings(Default(), file.Overrides)
-	if warnings := Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+	if warnings := s.Warnings(); err != nil || len(warnings) > 0 {
 		t.Fatal(err, warnings)
 	}
 	for _, c := range []struct {
@@ -79,7 +79,7 @@ func TestAHiddenMaxLagIsReported(t *testing.T) {
 		"{group: '.*', max_lag: 1h}, {group: nightly, max_lag: 1d}":  "max_lag never applies, because entry 1 sets it first",
 	} {
 		file, err := Decode([]byte("[" + entries + "]"))
-		if got := strings.Join(Warnings(file.Overrides), "\n"); err != nil || !strings.Contains(got, want) {
+		if got := strings.Join(settingsOf(t, file.Overrides...).Warnings(), "\n"); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%s: %v, and the warnings are %q", entries, err, got)
 		}
 	}
@@ -95,7 +95,7 @@ func TestAutoOffsetResetComesFromTheFirstEntryThatSetsItAndHidesNoOther(t *testi
 		t.Fatal(err)
 	}
 	s, err := NewSettings(Default(), file.Overrides)
-	if warnings := Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+	if warnings := s.Warnings(); err != nil || len(warnings) > 0 {
 		t.Fatal(err, warnings)
 	}
 	for _, c := range []struct {

@@ -25,6 +25,8 @@ type Source struct {
 	settings   Settings
 	warnings   []string
 	failure    string // failure is the error of the last Refresh, or empty if that succeeded.
+	refused    []byte // refused is the last invalid content of the file, which is not parsed again at each poll.
+	refusal    error  // refusal says what is wrong with refused.
 }
 
 // Open returns a Source with the thresholds t and the overrides file at path, which may be empty for no file. A
@@ -87,7 +89,7 @@ func (s *Source) LogWarnings(logger *slog.Logger) {
 	}
 }
 
-// read loads the overrides file, and reports whether its content has changed. After an error, s is unchanged.
+// read loads the overrides file, and reports whether its content has changed. An error keeps the settings.
 func (s *Source) read() (changed bool, err error) {
 	text, err := input.ReadFile(s.path, input.MaxSettings)
 	if err != nil {
@@ -100,16 +102,29 @@ func (s *Source) read() (changed bool, err error) {
 	if len(text) == 0 && len(s.settings.entries) > 0 {
 		return false, fmt.Errorf("overrides: %s is empty; to remove all entries, write \"overrides: []\"", s.path)
 	}
+	if s.refusal == nil || !bytes.Equal(text, s.refused) {
+		s.refusal = s.load(text)
+	}
+	if s.refusal != nil {
+		s.refused = text
+		return false, s.refusal
+	}
+	s.refused = nil
+	return true, nil
+}
+
+// load puts the content of the overrides file in force, if it is valid.
+func (s *Source) load(text []byte) error {
 	file, err := Decode(text)
 	if err != nil {
-		return false, fmt.Errorf("overrides: %s: %w", s.path, err)
+		return fmt.Errorf("overrides: %s: %w", s.path, err)
 	}
 	settings, err := NewSettings(s.thresholds, file.Overrides)
 	if err != nil {
-		return false, fmt.Errorf("%w (in %s)", err, s.path)
+		return fmt.Errorf("%w (in %s)", err, s.path)
 	}
 	s.text = text
 	s.settings = settings
-	s.warnings = append(file.Warnings, Warnings(file.Overrides)...)
-	return true, nil
+	s.warnings = append(file.Warnings, settings.Warnings()...)
+	return nil
 }

@@ -21,8 +21,8 @@ func Default() Thresholds {
 	return Thresholds{Warn: threshold.WarnHorizon, Page: threshold.PageHorizon, Used: threshold.WarnUsed}
 }
 
-// Validate checks the thresholds, each override, and the thresholds that result from each override.
-// Errors begin with the name of the setting.
+// Validate checks the thresholds, each override apart from its patterns and its owner, and the thresholds that result
+// from each override. Errors begin with the name of the setting.
 func (t Thresholds) Validate(overrides []Override) error {
 	switch {
 	case t.Page <= 0:

@@ -1,11 +1,11 @@
 package simulation
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/namematch"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -56,7 +56,7 @@ func newWorld(t *testing.T, s sim.Scale) *world {
 // rule has caps of four times the original.
 func (w *world) rule(topic, group string) policy.Rule {
 	return policy.Rule{
-		Topic: regexp.MustCompile("^(" + topic + ")$"), Group: regexp.MustCompile("^(" + group + ")$"),
+		Topic: namematch.MustCompile(topic), Group: namematch.MustCompile(group),
 		Topics: input.Literals(topic), Groups: input.Literals(group),
 		Caps: topicconfig.Limits{Age: 4 * w.Retention, Size: 4 * retentionBytes}, MaxDuration: 10 * w.Retention, Page: true, ReleaseAfter: 10 * w.Poll,
 	}
