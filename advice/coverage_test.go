@@ -23,7 +23,7 @@ func TestPartialCoverageIsReported(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			whatIf := advice.Blind(c.s, healthy().report(), "t")
-			plan := advice.Plan(c.s, healthy().report(), "t", model.Known(1000.0), nil, noon).Unsure
+			plan := advice.Plan(c.s, healthy().report(), model.Select("t"), model.Known(1000.0), nil, noon).Unsure
 			for _, unsure := range [][]string{advice.LeftToOthers(c.s, ""), whatIf, plan} {
 				if got := strings.Join(unsure, "; "); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 					t.Errorf("got %q, want %q", got, c.want)

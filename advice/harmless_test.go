@@ -174,7 +174,7 @@ func TestPlanCountsALogWithoutASteadyStateAtItsPresentSize(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := healthy()
 			c.mutate(w)
-			encoded, err := json.Marshal(answers.NewPlan(advice.Plan(w.snapshot(), w.report(), "", model.Maybe[float64]{}, nil, noon), false))
+			encoded, err := json.Marshal(answers.NewPlan(advice.Plan(w.snapshot(), w.report(), nil, model.Maybe[float64]{}, nil, noon), false))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -16,7 +16,7 @@ import (
 type OutageQuestion struct {
 	Outage model.Millis
 	Factor float64 // Factor is that of Question.
-	Topic  string  // Topic is empty for all topics.
+	Topics model.Selection
 	// Usage returns how a topic was written and read in the last weeks.
 	Usage func(topic string) readers.Topic
 	// Unsettled says, by topic, why it must not be shortened at present.
@@ -45,7 +45,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	if s == nil || report == nil {
 		return OutagePlan{Unsure: []string{"there is no current poll of the cluster"}}
 	}
-	out.Unsure = slices.Concat(LeftToOthers(s, q.Topic), Unlisted(s), ignoredExternalOffsets(s), unreadableGroups(report))
+	out.Unsure = slices.Concat(anyLeftToOthers(s, q.Topics), Unlisted(s), ignoredExternalOffsets(s), unreadableGroups(report))
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
 	pairs, dirs := pairsByTopic(report), logDirsOf(s)
 	var expiring []string
@@ -53,7 +53,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	var watched model.Millis
 	for t := range topicsOf(s, report) {
 		var raises overrides
-		if q.Topic == "" || q.Topic == t.name {
+		if q.Topics.Matches(t.name) {
 			sizing := sizing{OutageQuestion: q, topic: t, known: q.Usage(t.name), pairs: pairs[t.name], seesAllGroups: seesAllGroups}
 			fit := sizing.fit(s)
 			if fit.Fit == TooShort {
@@ -72,9 +72,11 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	}
 	if len(out.Topics) == 0 {
 		out.Unsure = append(out.Unsure, "no such topic is known")
+	} else {
+		out.Unsure = append(out.Unsure, unknownTopics(s, q.Topics)...)
 	}
 	slices.SortStableFunc(out.Topics, compareFits)
-	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, q.Topic)
+	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, q.Topics)
 	out.Notes = []string{watchedNote(watched)}
 	for _, standing := range slices.Sorted(maps.Keys(named)) {
 		out.Notes = append(out.Notes, standing.About(someNames(named[standing])))

@@ -59,35 +59,55 @@ type PartitionNeed struct {
 	Surge model.Maybe[forecast.Surge]
 }
 
-// Plan computes the steady-state disk usage of one topic, or of all watched topics if topic is "",
+// Plan computes the steady-state disk usage of the selected topics
 // after the given changes. If rate (bytes per second and partition) is known, it replaces the
 // observed rate.
-func Plan(s *model.Snapshot, report *forecast.Report, topic string, rate model.Maybe[float64], changes []Change, now model.Instant) Need {
+func Plan(s *model.Snapshot, report *forecast.Report, topics model.Selection, rate model.Maybe[float64], changes []Change, now model.Instant) Need {
 	out := Need{At: now, Within: PlanHorizon}
 	if s == nil || report == nil {
 		return out
 	}
-	assumed, dirs := overrides{topic, rate, changes}, logDirsOf(s)
+	assumed, dirs := overrides{topics, rate, changes}, logDirsOf(s)
 	for t := range topicsOf(s, report) {
 		dirs.add(s, t, assumed)
-		if topic != "" && t.name != topic {
+		if !topics.Matches(t.name) {
 			continue
 		}
 		need, unsure := t.need(s, assumed)
 		out.Topics, out.Unsure = append(out.Topics, need), append(out.Unsure, unsure...)
 		out.Cluster = model.Sum(out.Cluster, need.OnDisk)
 	}
-	if topic != "" && len(out.Topics) == 0 {
-		out.Unsure = append(out.Unsure, "topic "+topic+" is not known")
-	}
-	out.Unsure = append(out.Unsure, LeftToOthers(s, topic)...)
-	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, topic)
+	out.Unsure = append(out.Unsure, unknownTopics(s, topics)...)
+	out.Unsure = append(out.Unsure, anyLeftToOthers(s, topics)...)
+	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, topics)
 	return out
 }
 
-// unreadDirs returns a warning for each broker that hosts the topic and whose log dirs could not
+// unknownTopics returns a warning for each of the topics that is missing from the snapshot, or belongs to another shard.
+func unknownTopics(s *model.Snapshot, topics []string) (out []string) {
+	for _, topic := range topics {
+		if _, exists := s.Topics[topic]; !exists || !s.Shard.Owns(topic) {
+			out = append(out, "topic "+topic+" is not known")
+		}
+	}
+	return out
+}
+
+// anyLeftToOthers returns the distinct results of LeftToOthers for the selected topics.
+func anyLeftToOthers(s *model.Snapshot, topics model.Selection) (out []string) {
+	if len(topics) == 0 {
+		return LeftToOthers(s, "")
+	}
+	for _, topic := range topics {
+		out = append(out, LeftToOthers(s, topic)...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// unreadDirs returns a warning for each broker that hosts a selected topic and whose log dirs could not
 // all be read, because of a missing ACL, a failed disk or an outage.
-func unreadDirs(s *model.Snapshot, topic string) (out []string) {
+func unreadDirs(s *model.Snapshot, topics model.Selection) (out []string) {
 	if s.Platform.Lacks.Has(model.LogSizes) {
 		return []string{vendorName(s) + " does not report log sizes or free space"}
 	}
@@ -105,7 +125,7 @@ func unreadDirs(s *model.Snapshot, topic string) (out []string) {
 	hosts := map[model.BrokerID]bool{}
 	for key, p := range s.Partitions {
 		for _, id := range p.Replicas {
-			hosts[id] = hosts[id] || topic == "" || key.Topic == topic
+			hosts[id] = hosts[id] || topics.Matches(key.Topic)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(why)) {

@@ -25,7 +25,7 @@ func TestPlanFailsOnlyWithinItsHorizon(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := healthy()
 			w.configure(func(s *model.Settings) { s.Policy = model.PolicyCompact })
-			need := advice.Plan(w.snapshot(), w.report(), "", model.Known(c.rate), nil, noon)
+			need := advice.Plan(w.snapshot(), w.report(), nil, model.Known(c.rate), nil, noon)
 			need.Within = cmp.Or(c.within, need.Within)
 			plan := answers.NewPlan(need, false)
 			var text strings.Builder

@@ -91,7 +91,7 @@ func TestEffectiveRetention(t *testing.T) {
 
 func TestPlanCountsReplicas(t *testing.T) {
 	c := healthy()
-	need := advice.Plan(c.snapshot(), c.report(), "t", model.Maybe[float64]{}, nil, noon)
+	need := advice.Plan(c.snapshot(), c.report(), model.Select("t"), model.Maybe[float64]{}, nil, noon)
 	if len(need.Topics) != 1 || len(need.Topics[0].Partitions) != 1 || len(need.Unsure) > 0 {
 		t.Fatalf("%+v", need)
 	}
@@ -99,11 +99,11 @@ func TestPlanCountsReplicas(t *testing.T) {
 	if p.Replicas != 2 || need.Cluster != 2*p.OnDisk || p.Least != 86_400_000 {
 		t.Errorf("%+v, cluster %d", p, need.Cluster)
 	}
-	given := advice.Plan(c.snapshot(), c.report(), "t", model.Known(2000.0), nil, noon)
+	given := advice.Plan(c.snapshot(), c.report(), model.Select("t"), model.Known(2000.0), nil, noon)
 	if got := given.Topics[0].Partitions[0].Least; got != 2*p.Least {
 		t.Errorf("at twice the rate %d, want %d", got, 2*p.Least)
 	}
-	if missing := advice.Plan(c.snapshot(), c.report(), "other", model.Maybe[float64]{}, nil, noon); len(missing.Unsure) != 1 {
+	if missing := advice.Plan(c.snapshot(), c.report(), model.Select("other"), model.Maybe[float64]{}, nil, noon); len(missing.Unsure) != 1 {
 		t.Errorf("no such topic: %+v", missing)
 	}
 }

@@ -134,13 +134,13 @@ func TestPlanWithChangesCountsThemOnTheVolumes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	need := advice.Plan(c.snapshot(), c.report(), "t", model.Maybe[float64]{}, []advice.Change{change}, noon)
+	need := advice.Plan(c.snapshot(), c.report(), model.Select("t"), model.Maybe[float64]{}, []advice.Change{change}, noon)
 	if fits, known := need.Volumes[0].Fits().Get(); !known || fits {
 		t.Errorf("%d GiB fit into %+v", need.Topics[0].OnDisk/gib, need.Volumes[0])
 	}
 	whole := need.Topics[0].OnDisk
 	c.configure(func(s *model.Settings) { s.Tiered, s.LocalRetentionMs = true, hour })
-	if local := advice.Plan(c.snapshot(), c.report(), "t", model.Maybe[float64]{}, []advice.Change{change}, noon).Topics[0].OnDisk; local > whole/20 {
+	if local := advice.Plan(c.snapshot(), c.report(), model.Select("t"), model.Maybe[float64]{}, []advice.Change{change}, noon).Topics[0].OnDisk; local > whole/20 {
 		t.Errorf("a tiered topic needs %d GiB on disk, the whole %d", local/gib, whole/gib)
 	}
 }

@@ -16,7 +16,7 @@ func TestUnverifiedBrokersGetNoPrediction(t *testing.T) {
 	if whatIf := strings.Join(advice.Blind(c.snapshot(), c.report(), "t"), "; "); !strings.Contains(whatIf, "broker 1") || strings.Contains(whatIf, "broker 2") {
 		t.Errorf("whatif says %q", whatIf)
 	}
-	if plan := advice.Plan(c.snapshot(), c.report(), "t", model.Known(1000.0), nil, noon); len(plan.Unsure) != 1 || len(plan.Topics[0].Partitions) > 0 {
+	if plan := advice.Plan(c.snapshot(), c.report(), model.Select("t"), model.Known(1000.0), nil, noon); len(plan.Unsure) != 1 || len(plan.Topics[0].Partitions) > 0 {
 		t.Errorf("plan %+v", plan)
 	}
 	for _, v := range reviewedVolumes(c.snapshot(), c.report(), noon) {

@@ -25,14 +25,14 @@ type Volume struct {
 // overrides holds a plan's assumed rate and config changes for one topic, or for all if topic is
 // "".
 type overrides struct {
-	topic   string
+	topics  model.Selection
 	rate    model.Maybe[float64]
 	changes []Change
 }
 
 // apply returns the config and the rate to plan with.
 func (o overrides) apply(topic string, s model.Settings, rate model.Maybe[float64]) (model.Settings, model.Maybe[float64]) {
-	if o.topic != "" && o.topic != topic {
+	if !o.topics.Matches(topic) {
 		return s, rate
 	}
 	if o.rate.IsKnown() {

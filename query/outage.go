@@ -14,11 +14,11 @@ import (
 // ErrOutageWithAssumptions rejects the parameters of plan that PlanOutage does not take.
 var ErrOutageWithAssumptions = errors.New("outage: cannot be combined with set or rate; try a config with whatif")
 
-// PlanOutage returns the retention that each topic needs for an outage of its readers. An empty topic means all topics.
+// PlanOutage returns the retention that each topic needs for an outage of its readers. It covers the selected topics.
 // within is the horizon for the volumes.
-func PlanOutage(r *engine.Result, now model.Instant, topic string, outage, within time.Duration) answers.OutagePlan {
+func PlanOutage(r *engine.Result, now model.Instant, topics model.Selection, outage, within time.Duration) answers.OutagePlan {
 	q := advice.OutageQuestion{
-		Outage: max(1, model.MillisOf(outage)), Factor: DefaultFactor, Topic: topic,
+		Outage: max(1, model.MillisOf(outage)), Factor: DefaultFactor, Topics: topics,
 		Usage:     func(topic string) readers.Topic { return r.Habits.Readers(topic, r.Snapshot, r.Report) },
 		Unsettled: unsettledTopics(r), Restores: restores(r),
 	}

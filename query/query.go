@@ -90,13 +90,13 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 }
 
 // Plan returns the disk space that logs need, and whether a volume fills up within a horizon.
-// An empty topic means all topics. rate is in bytes per second; 0 means the measured rate.
-func Plan(r *engine.Result, now model.Instant, topic string, rate float64, changes []advice.Change, within time.Duration) answers.Plan {
+// It covers the selected topics. rate is in bytes per second; 0 means the measured rate.
+func Plan(r *engine.Result, now model.Instant, topics model.Selection, rate float64, changes []advice.Change, within time.Duration) answers.Plan {
 	var override model.Maybe[float64]
 	if rate != 0 {
 		override = model.Known(rate)
 	}
-	need := advice.Plan(r.Snapshot, r.Report, topic, override, changes, now)
+	need := advice.Plan(r.Snapshot, r.Report, topics, override, changes, now)
 	need.Within = model.MillisOf(within)
-	return answers.NewPlan(need, topic != "")
+	return answers.NewPlan(need, len(topics) > 0)
 }

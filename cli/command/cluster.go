@@ -157,13 +157,13 @@ func (c *Cluster) Plan(_ context.Context, topic string, rate float64, settings [
 	if err != nil {
 		return answers.Plan{}, err
 	}
-	return query.Plan(c.engine.Last(), now(), topic, rate, changes, within), c.connectionError()
+	return query.Plan(c.engine.Last(), now(), model.Select(topic), rate, changes, within), c.connectionError()
 }
 
 // PlanOutage returns the retention that each topic needs, so that its readers survive an outage. An empty topic means all
 // topics. within is the horizon for the volumes.
 func (c *Cluster) PlanOutage(_ context.Context, topic string, outage, within time.Duration) (answers.OutagePlan, error) {
-	return query.PlanOutage(c.engine.ResultUnder(*c.alerts), now(), topic, outage, within), c.connectionError()
+	return query.PlanOutage(c.engine.ResultUnder(*c.alerts), now(), model.Select(topic), outage, within), c.connectionError()
 }
 
 // connectionError returns the causes if no poll reached a broker, and otherwise nil.

@@ -64,15 +64,19 @@ func (v *View) judgedReport() *forecast.Report {
 	})
 }
 
-// Losses returns the loss records of a group on a topic, newest first. An empty name matches all, and so does an
-// empty list of owners.
-func (v *View) Losses(group, topic string, owners ...string) (out []*losses.Record) {
+// Losses returns the loss records of a group on a topic, newest first. An empty name matches all.
+func (v *View) Losses(group, topic string) []*losses.Record {
+	return v.SelectLosses(model.Select(group), model.Select(topic), nil)
+}
+
+// SelectLosses returns the loss records that match all three selections, newest first. A group may be given by its label value.
+func (v *View) SelectLosses(groups, topics, owners model.Selection) (out []*losses.Record) {
 	if v.Report == nil {
 		return nil
 	}
 	for i := range v.Report.Losses {
 		r := &v.Report.Losses[i]
-		named := (group == "" || r.Group == group || LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic)
+		named := (groups.Matches(r.Group) || groups.Matches(LabelValue(r.Group))) && topics.Matches(r.Topic)
 		if named && v.IsOwnedBy(owners, r.Group, r.Topic) {
 			out = append(out, r)
 		}
@@ -80,9 +84,9 @@ func (v *View) Losses(group, topic string, owners ...string) (out []*losses.Reco
 	return out
 }
 
-// LossesIncomplete reports whether loss records of a topic were dropped, because there were too many. An empty name matches all.
-func (v *View) LossesIncomplete(topic string) bool {
-	isOfTopic := func(d losses.Dropped) bool { return topic == "" || d.Topic == topic }
+// LossesIncomplete reports whether loss records of a selected topic were dropped, because there were too many.
+func (v *View) LossesIncomplete(topics model.Selection) bool {
+	isOfTopic := func(d losses.Dropped) bool { return topics.Matches(d.Topic) }
 	return v.Report != nil && slices.ContainsFunc(v.Report.DroppedLosses, isOfTopic)
 }
 

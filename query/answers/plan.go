@@ -54,12 +54,12 @@ type Volume struct {
 	Full   When   `json:"full"`
 }
 
-// NewPlan converts a plan and sets its exit code. If the plan is for a single topic, any caveat
-// about that topic gives ExitUnsure.
-func NewPlan(need advice.Need, singleTopic bool) Plan {
+// NewPlan converts a plan and sets its exit code. If the plan is for topics that were named, any caveat
+// about them gives ExitUnsure.
+func NewPlan(need advice.Need, namedTopics bool) Plan {
 	out := Plan{Topics: []TopicNeed{}, Cluster: int64(need.Cluster), Volumes: volumesOf(need.Volumes), Unsure: append(append([]string{}, need.Unsure...), need.Unread...)}
 	out.WithinSeconds = float64(need.Within) / 1000
-	if singleTopic && len(need.Unsure) > 0 || len(need.Topics) == 0 || len(need.Unread) > 0 {
+	if namedTopics && len(need.Unsure) > 0 || len(need.Topics) == 0 || len(need.Unread) > 0 {
 		out.Exit = ExitUnsure
 	}
 	for _, t := range need.Topics {

@@ -218,7 +218,7 @@ func (e *exporter) plan() error {
 		return errors.New("the exporter has not polled")
 	}
 	var text strings.Builder
-	err := query.Plan(e.engine.Last(), e.now(), "", 0, nil, 0).Summary(&text, e.now())
+	err := query.Plan(e.engine.Last(), e.now(), nil, 0, nil, 0).Summary(&text, e.now())
 	sections := strings.Split(strings.TrimSpace(text.String()), "\n\n")
 	for line := range strings.Lines(strings.Join(sections[2:], "\n")) {
 		e.out.addf("plan: %s", strings.TrimSpace(line))

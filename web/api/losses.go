@@ -83,16 +83,17 @@ type jsonSkipped struct {
 	Rewind        string     `json:"rewind_command,omitempty"`
 }
 
-// ServeLosses lists the loss records, optionally those of one group or topic, or of some owners.
+// ServeLosses lists the loss records, optionally those of some groups, topics or owners.
 func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
-	params, err := readParams(req, []string{"group", "topic"}, []string{"owner"})
+	params, err := readParams(req, nil, []string{"group", "topic", "owner"})
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	v := s.View()
-	losses := v.Losses(params.Get("group"), params.Get("topic"), ownersIn(params)...)
-	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(params.Get("topic"))}
+	topics := model.Select(params["topic"]...)
+	losses := v.SelectLosses(model.Select(params["group"]...), topics, ownersIn(params))
+	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(topics)}
 	for _, plan := range v.RewindPlans(losses) {
 		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(plan.Group), wording.RewindCommand(plan), len(plan.Gaps) > 0})
 	}

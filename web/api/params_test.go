@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,16 +39,14 @@ func TestHarmlessParametersAreIgnored(t *testing.T) {
 func TestRejectedParametersAreNamed(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
 		for path, want := range map[string]string{
-			"check?within=-1h":          `within: "-1h" is negative`,
-			"check?within=3600":         `within: "3600" has no unit`,
-			"check?within=1h&within=2h": "within: given twice",
-			"check?witin=1h":            "unknown parameter witin; this route takes within",
-			"check?partition=1":         "unknown parameter partition",
-			"plan?retention.ms=1":       "unknown parameter retention.ms",
-			"check?topic.include=*a":    `topic.include: "*a" is a glob`,
-			"check?group.inclde=a":      "unknown parameter group.inclde",
-			"check?group.include=" + strings.Repeat("a{1000}", 60):   "is too large",
-			"check?" + strings.Repeat("topic.exclude=a{1000}b&", 60): "is too large",
+			"check?within=-1h":           `within: "-1h" is negative`,
+			"check?within=3600":          `within: "3600" has no unit`,
+			"check?within=1h&within=2h":  "within: given twice",
+			"check?witin=1h":             "unknown parameter witin; this route takes within",
+			"check?partition=1":          "unknown parameter partition",
+			"plan?retention.ms=1":        "unknown parameter retention.ms",
+			"check?topic.include=*a":     `topic.include: "*a" is a glob`,
+			"check?group.inclde=a":       "unknown parameter group.inclde",
 			"plan?rate=1e30":             "rate: ",
 			"plan?topic=orders;rate=1":   "separate parameters with &",
 			"losses?consumergroup=a":     "this route takes group, topic",
@@ -58,6 +57,32 @@ func TestRejectedParametersAreNamed(t *testing.T) {
 		} {
 			if w := r.Get("/api/v1/" + path); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), want) {
 				t.Errorf("%s: %d %s; want 400 %s", path, w.Code, w.Body, want)
+			}
+		}
+	})
+}
+
+func TestACostlyPatternIsRefused(t *testing.T) {
+	withQueries(t, func(r *exportertest.Rig) {
+		for _, params := range []string{"group.include=" + strings.Repeat("a{1000}", 60), strings.Repeat("topic.exclude=(ab){1000}&", 60)} {
+			if w := r.Get("/api/v1/check?" + params); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "is too large") {
+				t.Errorf("%.40s: %d %s", params, w.Code, w.Body)
+			}
+		}
+	})
+}
+
+func TestPlanTakesSeveralTopics(t *testing.T) {
+	withQueries(t, func(r *exportertest.Rig) {
+		for _, route := range []string{"/api/v1/plan?", "/api/v1/plan?outage=1d&"} {
+			plan := getJSON[struct {
+				Topics namedRows
+				Unsure []string
+			}](r, route+"topic=orders&topic=changes&topic=&topic=odrers")
+			names := strings.Fields(plan.Topics.String())
+			slices.Sort(names)
+			if !slices.Equal(names, []string{"changes", "orders"}) || !slices.Contains(plan.Unsure, "topic odrers is not known") {
+				t.Errorf("%s: %+v", route, plan)
 			}
 		}
 	})

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/web/httpcache"
@@ -33,7 +34,7 @@ func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
 
 // ServePlan reports the disk space that logs need in the steady state, or the retentions that an outage needs.
 func (s *Server) ServePlan(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.plan, []string{"topic", "rate", "within", "outage"}, []string{"set"})
+	s.serveQuery(w, req, s.plan, []string{"rate", "within", "outage"}, []string{"topic", "set"})
 }
 
 // queryFunc computes a response body. An error means that a parameter is invalid.
@@ -108,14 +109,15 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 	if err != nil {
 		return nil, err
 	}
+	topics := model.Select(params["topic"]...)
 	switch outage, err := param(params, "outage", 0, input.PositiveDuration); {
 	case err != nil:
 		return nil, err
 	case outage == 0:
-		return query.Plan(v.Fresh(), s.Now(), params.Get("topic"), rate, changes, within), nil
+		return query.Plan(v.Fresh(), s.Now(), topics, rate, changes, within), nil
 	case len(changes) > 0 || rate != 0:
 		return nil, query.ErrOutageWithAssumptions
 	default:
-		return query.PlanOutage(v.Fresh(), s.Now(), params.Get("topic"), outage, within), nil
+		return query.PlanOutage(v.Fresh(), s.Now(), topics, outage, within), nil
 	}
 }

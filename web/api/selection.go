@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/verdict"
@@ -59,9 +60,7 @@ func choices(params url.Values, name string, options ...string) (chosen []string
 }
 
 // ownersIn returns the owners that the parameters name. Empty values are ignored.
-func ownersIn(params url.Values) []string {
-	return slices.DeleteFunc(slices.Clone(params["owner"]), func(owner string) bool { return owner == "" })
-}
+func ownersIn(params url.Values) model.Selection { return model.Select(params["owner"]...) }
 
 // subject reports whether a group and topic are selected by their names, their owner and the severity of their verdict.
 // Names are matched as the response has them. An empty topic is unknown, and may be any.

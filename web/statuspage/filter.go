@@ -6,41 +6,104 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
-// filter selects groups, topics and partitions. An empty field matches all.
+// filter selects groups, topics and partitions. Any value of a field matches, and an empty field matches all.
 type filter struct {
-	Search       string // words that must each occur in the group or the topic, ignoring case
-	Group, Topic string
-	Owner        string
-	Cause        string
-	Severity     string // of the group; a result of severityName
+	Searches       model.Selection // Each has words that must all occur in the group or the topic, ignoring case.
+	Groups, Topics model.Selection
+	Owners         model.Selection
+	Causes         model.Selection
+	Severities     model.Selection // of the group; results of severityName
 	// These select partitions. The page offers neither, but links and bookmarks have them.
-	State string // a value of the state label
-	Risk  string // see hasRisk
+	States model.Selection // values of the state label
+	Risks  model.Selection // see hasRisk
+}
+
+// byName returns the filter for a group and a topic. An empty name matches all.
+func byName(group, topic string) filter {
+	return filter{Groups: model.Select(group), Topics: model.Select(topic)}
+}
+
+// parameter describes one field of a filter.
+type parameter struct {
+	name, label string
+	values      *model.Selection
+	hasField    bool // The form has a field, which holds the first value.
+}
+
+func (f *filter) parameters() []parameter {
+	return []parameter{
+		{name: "q", label: "Search", values: &f.Searches, hasField: true},
+		{name: "owner", label: "Owner", values: &f.Owners, hasField: true},
+		{name: "cause", label: "Cause", values: &f.Causes, hasField: true},
+		{name: "group", label: "Group", values: &f.Groups},
+		{name: "topic", label: "Topic", values: &f.Topics},
+		{name: "severity", label: "Severity", values: &f.Severities},
+		{name: "state", label: "State", values: &f.States},
+		{name: "risk", label: "Risk", values: &f.Risks},
+	}
 }
 
 // Any reports whether any condition is set.
-func (f filter) Any() bool { return f != filter{} }
-
-// owners returns the selected owner as a list, which is empty if there is none.
-func (f filter) owners() []string {
-	if f.Owner == "" {
-		return nil
-	}
-	return []string{f.Owner}
+func (f filter) Any() bool {
+	return slices.ContainsFunc(f.parameters(), func(p parameter) bool { return len(*p.values) > 0 })
 }
 
-// groupsOf returns the groups that have a matching topic, folded from those topics. It ignores Severity.
+// isOnlyByTopicName reports whether f has no condition but Searches and Topics.
+func (f filter) isOnlyByTopicName() bool {
+	f.Searches, f.Topics = nil, nil
+	return !f.Any()
+}
+
+// isOnlyBySeverity reports whether f has no condition but Severities.
+func (f filter) isOnlyBySeverity() bool {
+	f.Severities = nil
+	return !f.Any()
+}
+
+// Search returns the text of the search field.
+func (f filter) Search() string { return firstOf(f.Searches) }
+
+// Group returns the selected group, or "" unless there is exactly one.
+func (f filter) Group() string { return onlyOf(f.Groups) }
+
+// Topic returns the selected topic, or "" unless there is exactly one.
+func (f filter) Topic() string { return onlyOf(f.Topics) }
+
+// Owner names the selected owners for a sentence.
+func (f filter) Owner() string { return strings.Join(f.Owners, " or ") }
+
+func firstOf(values model.Selection) string {
+	if len(values) == 0 {
+		return ""
+	}
+	return values[0]
+}
+
+func onlyOf(values model.Selection) string {
+	if len(values) > 1 {
+		return ""
+	}
+	return firstOf(values)
+}
+
+// without returns a copy of values that lacks one of them.
+func without(values model.Selection, value string) model.Selection {
+	return slices.DeleteFunc(slices.Clone(values), func(other string) bool { return other == value })
+}
+
+// groupsOf returns the groups that have a matching topic, folded from those topics. It ignores Severities.
 func (f filter) groupsOf(s scene) []*row {
-	if f == (filter{Severity: f.Severity}) {
+	if f.isOnlyBySeverity() {
 		return s.groups
 	}
 	topics := f.topics(s.topics)
-	if len(topics) > 0 && (f.State != "" || f.Risk != "") {
+	if len(topics) > 0 && len(f.States)+len(f.Risks) > 0 {
 		topics = f.withPartitions(s.View, topics)
 	}
 	var groups []*row
@@ -58,9 +121,9 @@ func (f filter) groupsOf(s scene) []*row {
 func (f filter) topics(all []*row) (out []*row) {
 	found := f.search()
 	for _, r := range all {
-		named := matches(f.Group, r.Group) && matches(f.Topic, r.Topic) && found(r.searchText)
-		owned := f.Owner == "" || slices.Contains(r.owners, f.Owner)
-		if named && owned && matches(f.Cause, string(r.Cause)) {
+		named := f.Groups.Matches(r.Group) && f.Topics.Matches(r.Topic) && found(r.searchText)
+		owned := len(f.Owners) == 0 || slices.ContainsFunc(r.owners, f.Owners.Matches)
+		if named && owned && f.Causes.Matches(string(r.Cause)) {
 			out = append(out, r)
 		}
 	}
@@ -86,23 +149,29 @@ func (f filter) withPartitions(v *view.View, topics []*row) (out []*row) {
 	return out
 }
 
-// withSeverity returns the group rows with the wanted severity.
+// withSeverity returns the group rows with a wanted severity.
 func (f filter) withSeverity(all []*row) []*row {
-	return slices.DeleteFunc(slices.Clone(all), func(g *row) bool { return !matches(f.Severity, severityName(g.Severity)) })
+	return slices.DeleteFunc(slices.Clone(all), func(g *row) bool { return !f.Severities.Matches(severityName(g.Severity)) })
 }
 
-// search returns whether a text in lower case has all the words.
+// search returns whether a text in lower case has all the words of one of the searches.
 func (f filter) search() func(text string) bool {
-	words := strings.Fields(strings.ToLower(f.Search))
+	var searches [][]string
+	for _, search := range f.Searches {
+		searches = append(searches, strings.Fields(strings.ToLower(search)))
+	}
 	return func(text string) bool {
-		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) })
+		isMissing := func(word string) bool { return !strings.Contains(text, word) }
+		isFound := func(words []string) bool { return !slices.ContainsFunc(words, isMissing) }
+		return len(searches) == 0 || slices.ContainsFunc(searches, isFound)
 	}
 }
 
 // selectsPartition takes a partition's forecast, the verdict on its topic, and its own first risk.
 func (f filter) selectsPartition(pair *forecast.Forecast, topic *verdict.Verdict, risk verdict.Risk) bool {
 	state, known := pair.State.Get()
-	return (f.State == "" || known && f.State == state.String()) && (f.Risk == "" || hasRisk(f.Risk, topic, risk))
+	hasState := len(f.States) == 0 || known && f.States.Matches(state.String())
+	return hasState && f.Risks.MatchesFunc(func(wanted string) bool { return hasRisk(wanted, topic, risk) })
 }
 
 // hasRisk reports whether a partition matches a value of the risk parameter. One that is at risk counts by the
@@ -122,8 +191,6 @@ func hasRisk(wanted string, topic *verdict.Verdict, risk verdict.Risk) bool {
 	}
 	return wanted == "later"
 }
-
-func matches(wanted, value string) bool { return wanted == "" || wanted == value }
 
 // severityName names a severity in URLs and CSS classes.
 func severityName(s verdict.Severity) string { return cmp.Or(string(s), "none") }

@@ -74,9 +74,9 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 // selects it by name alone.
 func (f filter) findingTopics(groups ...[]*row) func(topic string) bool {
 	read := topicsOf(slices.Concat(groups...))
-	byName, found := f == filter{Search: f.Search, Topic: f.Topic}, f.search()
+	isByName, found := f.isOnlyByTopicName(), f.search()
 	return func(topic string) bool {
-		return read[topic] || byName && matches(f.Topic, topic) && found(strings.ToLower(nameText(topic)))
+		return read[topic] || isByName && f.Topics.Matches(topic) && found(strings.ToLower(nameText(topic)))
 	}
 }
 

@@ -73,7 +73,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 			text.Rates = s.ratesText(topic)
 		}
 		text.ShortPage = s.shortPageText(topic)
-		text.AllURL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), requirementText(topic)
+		text.AllURL, text.Required = listURL(byName(name, topic.Topic)), requirementText(topic)
 		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
 	}
 	groups := groupRows(topics)
@@ -89,7 +89,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		page.Members = memberListOf(group)
 	}
 	read := topicsOf(groups)
-	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: filter{Group: name}, harmless: true}.url())
+	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: byName(name, ""), harmless: true}.url())
 	code := http.StatusOK
 	if page.Missing != "" && len(page.Losses.Rows) == 0 {
 		code = http.StatusNotFound

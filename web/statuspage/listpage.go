@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -38,36 +39,36 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	s := p.scene()
 	s.isList = true
 	q := parseQuery(req.URL.Query())
-	q.Group = resolveGroup(s.topics, q.Group)
+	q.Groups = resolveGroups(s.topics, q.Groups)
 	s.query = q
 	apart := s.abandoned
-	if q.Group != "" { // a group that was asked for by name is not set apart
+	if len(q.Groups) > 0 { // a group that was asked for by name is not set apart
 		apart = nil
 	}
 	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
-	named, _ := splitGroups(filter{Group: q.Group, Topic: q.Topic, Owner: q.Owner}.groupsOf(s), apart)
+	named, _ := splitGroups(filter{Groups: q.Groups, Topics: q.Topics, Owners: q.Owners}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest. So do those after an expiry.
-	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic, q.owners()...), func(r *losses.Record) bool {
+	losses := slices.DeleteFunc(s.SelectLosses(q.Groups, q.Topics, q.Owners), func(r *losses.Record) bool {
 		return apart[r.Group] || r.OnlyListed() || r.Uncounted > 0
 	})
 	tiles := tilesOf(q, inUse)
 	inUse, abandoned = q.withSeverity(inUse), q.withSeverity(abandoned)
 	otherFindings := q
 	otherFindings.harmless = !q.harmless
-	top := s.topCard(named, q.Group != "")
+	top := s.topCard(named, q.Group() != "")
 	page := listPage{
 		frame:           p.frame(s.View, "Kafka retention"),
 		Query:           q,
-		Owners:          s.ownerOptions(q.Owner),
-		Causes:          causeOptions(q.Cause),
+		Owners:          s.ownerOptions(firstOf(q.Owners)),
+		Causes:          causeOptions(firstOf(q.Causes)),
 		HasGroups:       len(s.topics) > 0,
-		TopicFacts:      s.topicSummary(q.Topic),
+		TopicFacts:      s.topicSummary(q.Topic()),
 		SetupNotes:      s.SetupNotes,
 		Top:             top,
 		IsNarrowed:      len(inUse) < len(named),
-		UnknownURL:      q.filteredURL(func(f *filter) { f.Risk = "unknown" }),
+		UnknownURL:      q.filteredURL(func(f *filter) { f.Risks = model.Select("unknown") }),
 		Losses:          s.lossTable(losses, listLosses),
-		Protection:      s.protection(q.Group, q.Topic),
+		Protection:      s.protection(q.Groups, q.Topics),
 		Tiles:           tiles,
 		Main:            s.mainTable(q, inUse),
 		Abandoned:       s.abandonedTable(q, abandoned),
@@ -199,11 +200,12 @@ func tilesOf(q query, groups []*row) (out []tile) {
 	}
 	for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Warning, alertconfig.Info, ""} {
 		name := severityName(severity)
-		t := tile{Level: "level-" + name, Label: wording.Severity(severity), Groups: counts[severity], Selected: q.Severity == name}
+		t := tile{Level: "level-" + name, Label: wording.Severity(severity), Groups: counts[severity], Selected: slices.Contains(q.Severities, name)}
+		wanted := model.Select(name)
 		if t.Selected {
-			name = ""
+			wanted = without(q.Severities, name)
 		}
-		t.URL = q.filteredURL(func(f *filter) { f.Severity = name })
+		t.URL = q.filteredURL(func(f *filter) { f.Severities = wanted })
 		if severity != alertconfig.Info || t.Groups > 0 || t.Selected { // only overrides use info
 			out = append(out, t)
 		}

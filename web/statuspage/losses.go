@@ -37,7 +37,7 @@ func lossesURL(group string) string { return "api/v1/losses?group=" + url.QueryE
 
 // lossTable formats the first records.
 func (s scene) lossTable(records []*losses.Record, limit int) lossTable {
-	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete("")}
+	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete(nil)}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
 		table.Rows = append(table.Rows, newLossRow(r, s.Report.At, s.neverJoined(r.Group)))

@@ -57,7 +57,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 		page.StateText = "The group " + stateText(state) + "."
 	}
 	sameTopic := func(name string) bool { return name == f.Key.Topic }
-	page.Findings = s.findingList(sameTopic, false, query{filter: filter{Topic: f.Key.Topic}, harmless: true}.url())
+	page.Findings = s.findingList(sameTopic, false, query{filter: byName("", f.Key.Topic), harmless: true}.url())
 	otherPartition := func(r *losses.Record) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses)
 	log, known := p.logOf(f, v)

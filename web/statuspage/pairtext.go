@@ -43,8 +43,8 @@ func (s scene) pairText(f forecast.Forecast, topic *row) pairText {
 	amounts := amountsOf(f, topic.Requirement)
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
-		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(filter{Topic: f.Key.Topic}),
-		RowURL: listURL(filter{Group: f.Key.Group, Topic: f.Key.Topic}),
+		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(byName("", f.Key.Topic)),
+		RowURL: listURL(byName(f.Key.Group, f.Key.Topic)),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
 		Lag: orUnknown(advice.Unread(f), human.Int), Used: amounts.usedText(), AwaitsDeletion: amounts.awaitsDeletion(),
 		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",

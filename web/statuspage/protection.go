@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
@@ -91,23 +92,27 @@ func (t *topicFacts) rank() int {
 	return 1
 }
 
-// protection describes what concerns a group and a topic. An empty name matches all.
-func (s scene) protection(group, topic string) protection {
-	facts := s.topicFacts(group)
+// protection describes what concerns the selected groups and topics.
+func (s scene) protection(groups, topics model.Selection) protection {
+	facts := s.topicFacts(groups)
 	out := protection{Mode: s.protectMode()}
 	if general := facts[""]; general != nil && out.Mode != nil {
 		out.Problems = s.protectProblems(general.problems)
 		out.Mode.StateErr = ""
 		delete(facts, "")
 	}
-	read := topicsOf([]*row{{topics: ofGroup(s.topics, group)}})
+	var selected []*row
+	for _, group := range groups {
+		selected = append(selected, &row{topics: ofGroup(s.topics, group)})
+	}
+	read := topicsOf(selected)
 	var raised []*topicFacts
 	noted := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(facts)) {
 		t := facts[name]
-		named := slices.Contains(t.Groups, group) || slices.ContainsFunc(t.problems, func(p protect.Problem) bool { return p.Group == group })
+		named := slices.ContainsFunc(t.Groups, groups.Matches) || slices.ContainsFunc(t.problems, func(p protect.Problem) bool { return groups.Matches(p.Group) })
 		switch {
-		case !matches(topic, name) || group != "" && !read[name] && !named:
+		case !topics.Matches(name) || len(groups) > 0 && !read[name] && !named:
 		case t.rank() > 0:
 			raised = append(raised, t)
 		case t.Note != "":
@@ -123,13 +128,13 @@ func (s scene) protection(group, topic string) protection {
 	}
 	out.More = len(raised) - len(out.Topics)
 	out.Notes, out.MoreNotes = topicNotes(noted)
-	out.OpenNotes = group != "" || topic != "" || out.Mode != nil && out.Mode.DryRun
+	out.OpenNotes = len(groups)+len(topics) > 0 || out.Mode != nil && out.Mode.DryRun
 	return out
 }
 
 // protectionOf is for the pages of a group and of a pair, which leave out a section that says nothing about them.
 func (s scene) protectionOf(group, topic string) protection {
-	if p := s.protection(group, topic); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
+	if p := s.protection(model.Select(group), model.Select(topic)); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
 		return p
 	}
 	return protection{}
@@ -143,8 +148,8 @@ func (s scene) protectMode() *protectMode {
 	return &protectMode{DryRun: status.DryRun, Known: status.StateKnown && s.status != nil, Named: status.Named, Extended: len(s.extensions), StateErr: status.StateErr}
 }
 
-// topicFacts leaves out the problems of other groups, unless group is empty. The state topic's are under "".
-func (s scene) topicFacts(group string) map[string]*topicFacts {
+// topicFacts leaves out the problems of groups that are not selected. The state topic's are under "".
+func (s scene) topicFacts(groups model.Selection) map[string]*topicFacts {
 	facts := map[string]*topicFacts{}
 	of := func(topic string) *topicFacts {
 		if facts[topic] == nil {
@@ -163,7 +168,7 @@ func (s scene) topicFacts(group string) map[string]*topicFacts {
 	}
 	for _, p := range s.status.Problems {
 		t := of(p.Topic)
-		if p.Group == "" || matches(group, p.Group) {
+		if p.Group == "" || groups.Matches(p.Group) {
 			t.problems, t.severity = append(t.problems, p), s.higher(t.severity, p)
 		}
 	}
@@ -181,7 +186,7 @@ func (s scene) higher(severity verdict.Severity, p protect.Problem) verdict.Seve
 func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	problems := s.protectProblems(t.problems)
 	out := raisedTopic{
-		Name: nameText(t.Topic), URL: s.narrowedURL(func(f *filter) { f.Topic = t.Topic }), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
+		Name: nameText(t.Topic), URL: s.narrowedURL(func(f *filter) { f.Topics = model.Select(t.Topic) }), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
 		Problems: problems[:min(len(problems), shownProblems)], MoreProblems: max(0, len(problems)-shownProblems), Raise: t.raise,
 	}
 	if t.Extended {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 )
 
 // Limits that keep the size of the list independent of the cluster and of the URL.
@@ -19,6 +20,7 @@ const (
 	openPartitions = 12  // shown below an opened topic
 	rowOwners      = 2   // named in the row of a group
 	menuOwners     = 200 // offered by the filter; a template can give each topic its own
+	maxChips       = 20  // for one parameter; each repeats the other values in its link
 	maxSearchRunes = 300 // every row repeats the search in a link
 )
 
@@ -34,15 +36,14 @@ type query struct {
 
 // parseQuery ignores an invalid sort order, row ID or page number.
 func parseQuery(v url.Values) query {
-	search := human.Escape(strings.Join(strings.Fields(v.Get("q")), " "))
-	q := query{
-		filter: filter{
-			Search: fmt.Sprintf("%.*s", maxSearchRunes, search),
-			Group:  v.Get("group"), Topic: v.Get("topic"), Cause: v.Get("cause"), Severity: v.Get("severity"),
-			Owner: v.Get("owner"), State: v.Get("state"), Risk: v.Get("risk"),
-		},
-		Sort: parseOrdering(v.Get("sort")), harmless: v.Get("findings") == "all",
+	q := query{Sort: parseOrdering(v.Get("sort")), harmless: v.Get("findings") == "all"}
+	for _, p := range q.parameters() {
+		*p.values = model.Select(v[p.name]...)
 	}
+	for i, search := range q.Searches {
+		q.Searches[i] = fmt.Sprintf("%.*s", maxSearchRunes, human.Escape(strings.Join(strings.Fields(search), " ")))
+	}
+	q.Searches = model.Select(q.Searches...)
 	q.page, _ = strconv.Atoi(v.Get("page"))
 	q.abandonedPage, _ = strconv.Atoi(v.Get("abandoned_page"))
 	for _, text := range v["open"] {
@@ -56,10 +57,12 @@ func parseQuery(v url.Values) query {
 // url returns a relative URL, because a proxy may add a path prefix.
 func (q query) url() string {
 	v := url.Values{}
-	for name, value := range map[string]string{
-		"q": q.Search, "group": q.Group, "topic": q.Topic, "cause": q.Cause, "severity": q.Severity,
-		"owner": q.Owner, "state": q.State, "risk": q.Risk, "sort": q.Sort.String(), "findings": q.Findings(),
-	} {
+	for _, p := range q.parameters() {
+		if len(*p.values) > 0 {
+			v[p.name] = *p.values
+		}
+	}
+	for name, value := range map[string]string{"sort": q.Sort.String(), "findings": q.Findings()} {
 		if value != "" {
 			v.Set(name, value)
 		}
@@ -94,8 +97,8 @@ func (q query) filteredURL(change func(*filter)) string {
 	return query{filter: q.filter, Sort: q.Sort, harmless: q.harmless}.url()
 }
 
-// SingleRow reports whether q names a group and a topic. The list then pages through their partitions.
-func (q query) SingleRow() bool { return q.Group != "" && q.Topic != "" }
+// SingleRow reports whether q names one group and one topic. The list then pages through their partitions.
+func (q query) SingleRow() bool { return q.Group() != "" && q.Topic() != "" }
 
 func (q query) isOpen(id rowID) bool { return slices.Contains(q.open, id) }
 
@@ -109,10 +112,10 @@ func (q query) toggled(id rowID) query {
 	return q
 }
 
-// groupToggle returns the link that opens a group, or closes it with its topics. An open topic opens its group, and a
-// group that q names is always open.
+// groupToggle returns the link that opens a group, or closes it with its topics. An open topic opens its group, and the
+// only group that q names is always open.
 func (q query) groupToggle(g *row) toggle {
-	if q.Group != "" {
+	if q.Group() != "" {
 		return toggle{Open: true}
 	}
 	id, closed := groupID(g.Group), q
@@ -129,19 +132,42 @@ func (q query) groupToggle(g *row) toggle {
 	return toggle{ID: id, URL: q.toggled(id).url()}
 }
 
-type chip struct{ Name, Label, Value, RemoveURL string }
+// valuesWithoutField returns the values that no field of the form holds.
+func (p parameter) valuesWithoutField() model.Selection {
+	if p.hasField && len(*p.values) > 0 {
+		return (*p.values)[1:]
+	}
+	return *p.values
+}
 
-// Chips returns the active conditions that have no form field.
-func (q query) Chips() (out []chip) {
-	add := func(name, label, value string, remove func(*filter)) {
-		if value != "" {
-			out = append(out, chip{name, label, nameText(value), q.filteredURL(remove)})
+type hiddenInput struct{ Name, Value string }
+
+// HiddenInputs returns the conditions that the form must send beside its fields.
+func (q query) HiddenInputs() (out []hiddenInput) {
+	for _, p := range q.parameters() {
+		for _, value := range p.valuesWithoutField() {
+			out = append(out, hiddenInput{p.name, nameText(value)})
 		}
 	}
-	add("group", "Group", q.Group, func(f *filter) { f.Group = "" })
-	add("topic", "Topic", q.Topic, func(f *filter) { f.Topic = "" })
-	add("severity", "Severity", q.Severity, func(f *filter) { f.Severity = "" })
-	add("state", "State", q.State, func(f *filter) { f.State = "" })
-	add("risk", "Risk", q.Risk, func(f *filter) { f.Risk = "" })
+	return out
+}
+
+type chip struct{ Label, Value, RemoveURL string }
+
+// Chips shows the conditions that no field of the form holds. One chip stands for all values beyond maxChips.
+func (q query) Chips() (out []chip) {
+	for i, p := range q.parameters() {
+		urlWith := func(values model.Selection) string {
+			return q.filteredURL(func(f *filter) { *f.parameters()[i].values = values })
+		}
+		all, shown := *p.values, p.valuesWithoutField()
+		more := max(0, len(shown)-maxChips)
+		for _, value := range shown[:len(shown)-more] {
+			out = append(out, chip{p.label, nameText(value), urlWith(without(all, value))})
+		}
+		if more > 0 {
+			out = append(out, chip{p.label, "and " + human.Int(more) + " more", urlWith(all[:len(all)-more])})
+		}
+	}
 	return out
 }

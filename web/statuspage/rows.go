@@ -176,18 +176,36 @@ func ofGroup(topics []*row, group string) []*row {
 	return topics[from:to]
 }
 
-// resolveGroup returns the group ID that name stands for. Links carry the ID itself, alerts and dashboards its
+// resolveGroups returns the group IDs that the names stand for. Links carry the ID itself, alerts and dashboards its
 // label value, and the filter form its displayed name.
-func resolveGroup(topics []*row, name string) string {
-	if name == "" || len(ofGroup(topics, name)) > 0 {
-		return name
-	}
-	for _, r := range topics {
-		if view.LabelValue(r.Group) == name || nameText(r.Group) == name {
-			return r.Group
+func resolveGroups(topics []*row, names model.Selection) model.Selection {
+	var byOtherName map[string]string
+	ids := slices.Clone(names)
+	for i, name := range names {
+		if len(ofGroup(topics, name)) > 0 {
+			continue
 		}
+		if byOtherName == nil {
+			byOtherName = groupsByOtherName(topics)
+		}
+		ids[i] = cmp.Or(byOtherName[name], name)
 	}
-	return name
+	return model.Select(ids...)
+}
+
+// groupsByOtherName maps each label value and displayed name to the first group ID that has it.
+func groupsByOtherName(topics []*row) map[string]string {
+	ids := map[string]string{}
+	for _, r := range slices.Backward(topics) {
+		ids[view.LabelValue(r.Group)] = r.Group
+		ids[nameText(r.Group)] = r.Group
+	}
+	return ids
+}
+
+// resolveGroup is resolveGroups for one name.
+func resolveGroup(topics []*row, name string) string {
+	return firstOf(resolveGroups(topics, model.Select(name)))
 }
 
 // rowID identifies a group, or a group and topic, in URLs and element IDs. It is a hash, because names can be very long.

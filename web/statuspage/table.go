@@ -133,7 +133,7 @@ func (s scene) groupText(g *row) groupText {
 }
 
 func (s scene) topicText(topic *row) topicText {
-	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: s.query.filteredURL(func(f *filter) { f.Topic = topic.Topic })}
+	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: s.query.filteredURL(func(f *filter) { f.Topics = model.Select(topic.Topic) })}
 	text.Lag, text.Tags = s.lagText(topic), pagingTags(topic)
 	if all := topic.To - topic.From; topic.partitions < all {
 		text.Partitions = human.Int(topic.partitions) + " of " + human.Count(all, "partition")
@@ -158,7 +158,7 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 	partitions := q.Sort.sorted(partitionRows(s.View, topic, q.filter))
 	text.Rows = s.partitionTexts(partitions[:min(len(partitions), openPartitions)])
 	if len(partitions) > openPartitions {
-		text.AllURL = s.narrowedURL(func(f *filter) { f.Group, f.Topic = topic.Group, topic.Topic })
+		text.AllURL = s.narrowedURL(func(f *filter) { f.Groups, f.Topics = model.Select(topic.Group), model.Select(topic.Topic) })
 	}
 	return text
 }
@@ -191,7 +191,7 @@ func (s scene) line(r *row) line {
 	l.Counts = strings.IndexFunc(l.TimeLeft, unicode.IsDigit) == 0
 	l.MoreOwners = max(0, len(r.owners)-rowOwners)
 	for _, owner := range r.owners[:len(r.owners)-l.MoreOwners] {
-		l.Owners = append(l.Owners, link{human.Escape(owner), s.query.filteredURL(func(f *filter) { f.Owner = owner })})
+		l.Owners = append(l.Owners, link{human.Escape(owner), s.query.filteredURL(func(f *filter) { f.Owners = model.Select(owner) })})
 	}
 	return l
 }

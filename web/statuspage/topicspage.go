@@ -52,7 +52,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		p.render(w, req, v.Login(), http.StatusBadRequest, "topics.html", page)
 		return
 	}
-	page.Plan = queries.PlanOutage(v.Fresh(), p.cfg.Now(), "", outage, advice.PlanHorizon.Duration())
+	page.Plan = queries.PlanOutage(v.Fresh(), p.cfg.Now(), nil, outage, advice.PlanHorizon.Duration())
 	number, _ := strconv.Atoi(params.Get("page")) // Anything else shows the first page.
 	var shown []answers.TopicFit
 	shown, page.Pages = paginate(page.Plan.Topics, "topic", topicsPerPage, number, func(n int) string {
@@ -62,7 +62,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 	shared := page.noteSharedReasons(shown)
 	for _, t := range shown {
 		row := fitRow{
-			FitCells: t.Cells(), Name: topicName(t.Topic), URL: listURL(filter{Topic: t.Topic}), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
+			FitCells: t.Cells(), Name: topicName(t.Topic), URL: listURL(byName("", t.Topic)), Level: cmp.Or(fitLevels[t.Fit], "level-none"),
 			Readers: human.List(t.Readers, readersShown), Reason: t.Reason, LastWritten: "unknown",
 		}
 		if len(t.Readers) != 1 || t.Readers[0] != t.LargestLagBy {
