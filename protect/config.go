@@ -54,27 +54,27 @@ func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 	for i := range r.Limits {
 		limit := &r.Limits[i]
 		config := actual[limit.Key]
+		switch {
+		case config.Same(limit.Next):
+		case r.Pending && config.Same(limit.Previous):
+			stillPending = true
+		default:
+			wasRaised := r.mayBeRaised(limit)
+			isLate := limit.takeLateWrite(config.Setting)
+			if r.Pending && !limit.Next.Same(limit.Previous) {
+				limit.stopAwaiting()
+			}
+			if isLate {
+				lateRaise = lateRaise || !wasExtended && limit.isOurs(config.Setting)
+			} else if wasRaised || limit.isOurs(config.Setting) {
+				limit.yieldTo(config.Setting)
+				foreignChange = foreignChange || wasRaised
+			}
+			limit.Next = config.Setting
+		}
 		if limit.isOurs(config.Setting) && limit.Original.Inherited() {
 			limit.Original.Value = config.Default // A restore would bring back the brokers' present default.
 		}
-		if config.Same(limit.Next) {
-			continue
-		}
-		if r.Pending && config.Same(limit.Previous) {
-			stillPending = true
-			continue
-		}
-		if late := slices.Index(limit.InFlight, config.Value); late >= 0 && limit.isOurs(config.Setting) {
-			limit.InFlight = slices.Concat(limit.InFlight[:late], limit.InFlight[late+1:])
-			lateRaise = !wasExtended
-			if r.Pending {
-				limit.stopAwaiting()
-			}
-		} else if raised := r.mayBeRaised(limit); raised || limit.isOurs(config.Setting) {
-			limit.Written, limit.InFlight = []int64{}, nil
-			foreignChange = foreignChange || raised
-		}
-		limit.Next = config.Setting
 	}
 	if foreignChange {
 		r.ChangedByOthers = true

@@ -64,12 +64,14 @@ type Limit struct {
 	Previous topicconfig.Setting `json:"previous"`
 	Next     topicconfig.Setting `json:"next"`
 	// Written lists the retention values that protect may have sent to the brokers, so that it can tell its own values
-	// from other people's. The list is emptied when someone else changes the limit, so that none of their later values
-	// is mistaken for protect's.
+	// from other people's. When someone else changes the limit, only the values in InFlight stay, so that no later value
+	// of theirs is mistaken for protect's.
 	Written []int64 `json:"written"`
 	// InFlight has the value of each write that the brokers may still apply: protect has announced another change without
 	// having seen it. Only such a value counts as protect's own if it shows up later, and only once for each write.
 	InFlight []int64 `json:"in_flight,omitempty"`
+	// RestoreInFlight is set if the same holds for a restore. The next return to Original then counts as protect's own.
+	RestoreInFlight bool `json:"restore_in_flight,omitempty"`
 }
 
 // isOurs reports whether a setting is a topic override with a value that protect may have sent.
@@ -77,11 +79,43 @@ func (l *Limit) isOurs(s topicconfig.Setting) bool {
 	return !s.Inherited() && slices.Contains(l.Written, s.Value)
 }
 
-// stopAwaiting notes that the change to Next has not shown up. If it is a raise, it may still do so.
+// stopAwaiting notes that the change to Next has not shown up, and may still do so.
 func (l *Limit) stopAwaiting() {
-	if l.isOurs(l.Next) {
+	switch {
+	case l.isOurs(l.Next):
 		l.InFlight = withLatest(l.InFlight, l.Next.Value)
+	case l.isOurs(l.Previous):
+		l.RestoreInFlight = true
 	}
+}
+
+// takeLateWrite reports whether a new setting is that of a write in flight, and then awaits that write no longer. A late raise
+// that has replaced someone else's setting makes that setting the one to restore.
+func (l *Limit) takeLateWrite(s topicconfig.Setting) bool {
+	if l.RestoreInFlight && s.Same(l.Original) {
+		l.RestoreInFlight = false
+		return true
+	}
+	i := slices.Index(l.InFlight, s.Value)
+	if i < 0 || !l.isOurs(s) || !canBeOriginal(l.Next) {
+		return false
+	}
+	l.InFlight = slices.Concat(l.InFlight[:i], l.InFlight[i+1:])
+	if !l.isOurs(l.Next) {
+		l.Original = l.Next
+	}
+	return true
+}
+
+// yieldTo forgets protect's values after someone else has made a setting. A write in flight can still arrive, so its value stays.
+func (l *Limit) yieldTo(s topicconfig.Setting) {
+	l.InFlight = slices.DeleteFunc(slices.Clone(l.InFlight), func(value int64) bool { return value == s.Value })
+	l.Written = append([]int64{}, l.InFlight...)
+}
+
+// canBeOriginal reports whether protect may restore a setting. It never sets a limit to unlimited.
+func canBeOriginal(s topicconfig.Setting) bool {
+	return s.Source != 0 && (s.Inherited() || s.Value >= 0)
 }
 
 // Group is a consumer group for which a topic's retention was raised.

@@ -66,10 +66,7 @@ func decodeRecord(value []byte) (r Record, err error) {
 	for i := range r.Limits {
 		limit := &r.Limits[i]
 		isRepeated := r.limit(limit.Key) != limit // r.limit returns the first entry with the key.
-		// protect never raises an unlimited retention, so an override of -1 cannot be a true original.
-		isUnlimitedOverride := !limit.Original.Inherited() && limit.Original.Value < 0
-		hasOriginal := limit.Original.Source != 0 && !isUnlimitedOverride
-		if !limit.Key.IsLimit() || isRepeated || !hasOriginal {
+		if !limit.Key.IsLimit() || isRepeated || !canBeOriginal(limit.Original) {
 			return r, errors.New("it has an unknown or repeated key, or no original value")
 		}
 	}

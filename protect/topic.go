@@ -160,11 +160,11 @@ func (t *topic) newIntent(reason Reason, why string) *Record {
 	intent.Freed = 0
 	for i := range intent.Limits {
 		limit := &intent.Limits[i]
-		limit.Previous = t.actualConfig[limit.Key].Setting
-		if !limit.Previous.Same(limit.Next) && !t.in.Observations[t.name].refused {
+		actual := t.actualConfig[limit.Key].Setting
+		if !actual.Same(limit.Next) && !t.in.Observations[t.name].refused {
 			limit.stopAwaiting()
 		}
-		limit.Next = limit.Previous
+		limit.Previous, limit.Next = actual, actual
 	}
 	t.out.Intent = &intent
 	t.out.Changes = map[topicconfig.Key]topicconfig.Setting{}

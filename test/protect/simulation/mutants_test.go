@@ -74,7 +74,7 @@ var readerMutants = []missingCheck{
 	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"judge.go", "return wasDue || ", "return wasDue && false || ")}},
 	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"vanished.go", "deletedGroups[key.Group] = true", "")}},
 	{4, "any earlier value is a late write", []edit{
-		replace("config.go", "if late := slices.Index(limit.InFlight, config.Value)", "limit.InFlight = limit.Written\nif late := slices.Index(limit.InFlight, config.Value)"),
+		replace("record.go", "i := slices.Index(l.InFlight, s.Value)", "l.InFlight = l.Written\ni := slices.Index(l.InFlight, s.Value)"),
 	}},
 	{1, "the first saved offset stays", []edit{
 		replace("offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"),
