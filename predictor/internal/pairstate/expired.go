@@ -139,12 +139,18 @@ func (q *Pair) countReturn(c *nextCommit) []Loss {
 
 	loss := q.deletedWhileAway(poll, previous)
 	restart := q.describeRestart(poll, loss.To, commit)
+	isExpiryGuessed := q.mayHaveBeenDue(poll)
+	// A client might send a leader epoch before it has read a record, so that does not clear a group that must read the topic.
+	trustsEpoch := q.Assumed() || isExpiryGuessed && !q.Required()
 	// After a reset to the log end, the first record read would lie beyond restart.End, the log end before the group started.
-	hasRead := q.Assumed() && c.followsRecord() && restart.Committed <= restart.End
+	hasRead := trustsEpoch && c.followsRecord() && restart.Committed <= restart.End
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
 		// A member that had cleared its offset would have committed long ago, had it read its backlog.
 		loss.MaybeRead = restart.MaybeRead() && !q.Cleared()
+		if isExpiryGuessed { // The offset was probably still there, so only a leader epoch that has vanished proves a skip.
+			loss.MaybeRead = restart.HasEpoch || !restart.HadEpoch
+		}
 		loss.Unwatched = loss.MaybeRead && loss.Lost == 0 && q.isUnwatched(poll)
 	} else if q.HasOffset() {
 		// No poll saw the offset missing and the commit skipped nothing, so there is no sign of a reset.

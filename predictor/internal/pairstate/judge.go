@@ -100,7 +100,7 @@ func (q *Pair) isReturn(c *nextCommit) bool {
 	poll := c.poll
 	switch commitRules[c.why].counts {
 	case ifDue:
-		return !poll.Retired && q.mayHaveExpiredUnseen(poll)
+		return !poll.Retired && q.mayHaveExpiredUnseen(c)
 	case unlessRetired:
 		return !poll.Retired
 	case ifLongRemoved:
@@ -116,12 +116,26 @@ func (q *Pair) isReturn(c *nextCommit) bool {
 }
 
 // mayHaveExpiredUnseen reports whether the offset was due to expire since the last poll.
-func (q *Pair) mayHaveExpiredUnseen(poll *Poll) bool {
+func (q *Pair) mayHaveExpiredUnseen(c *nextCommit) bool {
+	poll := c.poll
 	// The reset detector handles a jump that a read between two polls has seen.
 	wasSeenJumping := q.resets.tracker != nil && q.resets.tracker.JumpedSince(q.readAt)
 	if !q.HasOffset() || !q.canHaveExpired(poll) || wasSeenJumping {
 		return false
 	}
 	wasDue := q.Expiry() != 0 && q.Expiry() <= poll.Snapshot.At
-	return wasDue || q.mayHaveStartedBeforeRestore(poll)
+	return wasDue || q.mayHaveStartedBeforeRestore(poll) || q.mayHaveBeenDue(poll) && !isByOperator(poll, c.Commit)
+}
+
+// mayHaveBeenDue reports whether polls could not date the expiry of a stopped group's offset, and the last record that it read
+// does not rule out that the offset was due. Without such a record, that holds only for a group that must read the topic.
+func (q *Pair) mayHaveBeenDue(poll *Poll) bool {
+	lastRead := q.LastRead()
+	switch {
+	case !q.HasOffset() || q.Expiry() != 0 || lastRead == nil:
+		return false
+	case lastRead.Timestamp == 0:
+		return q.Required()
+	}
+	return lastRead.Timestamp.Add(poll.Absence.Retention) <= poll.Snapshot.At
 }
