@@ -178,7 +178,7 @@ func (c *chance) drawPolicy() {
 			r.Caps.Size = retentionBytes / 2
 		}
 		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.Poll, 10*second)
-		r.RestoreOffsets = model.Known(c.IntN(2) == 0)
+		r.RestoreOffsets = c.drawRestoreOffsets()
 	}
 	c.setRules(rules...)
 }

@@ -66,7 +66,7 @@ func (c *chance) addRebuiltService() {
 		g.ByCommit, g.Assigns, g.NoEpoch = byCommit, assigns && !byCommit, noEpoch
 	}
 	rule := c.rule("events|rates", pick(c, "rebuilt", "rebuilt.*"))
-	rule.RestoreOffsets, rule.Caps.Age = model.Known(true), 2*day
+	rule.RestoreOffsets, rule.Caps.Age = model.MaybeOf(true, c.happens(0.7)), 2*day
 	c.setRules(append(c.policy.Rules, rule)...)
 	c.After(10*second-c.Elapsed(), func() { c.rebuild(consumers) })
 }
