@@ -285,6 +285,9 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		if isBatchJob || !known && !hasLast {
 			loss, known = verdict.LossIfStopped(&f, forecasts.At).At.Get()
 		}
+		if !known && !hasLast { // A new instance has no estimate yet for a position that it has just loaded.
+			loss, known = f.Floor.Get()
+		}
 		if !known {
 			return model.MaybeOf(min(last, r.record.End), hasLast)
 		}

@@ -19,6 +19,12 @@ func TestRandomReaders(t *testing.T) {
 	})
 }
 
+// In this run, a new instance pages at its first poll for a group that has no commit on one partition.
+func TestNewInstanceSaysHowLongAGroupIsProtected(t *testing.T) {
+	t.Parallel()
+	playReaders(t, 1093)
+}
+
 func playReaders(t *testing.T, seed uint64) *world {
 	c := &chance{Rand: rand.New(rand.NewPCG(seed, 1))}
 	s := seconds
