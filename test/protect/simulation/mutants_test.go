@@ -80,7 +80,7 @@ var readerMutants = []missingCheck{
 		replace("offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"),
 		replace("offsets.go", "unchanged && !r.subscribed", "unchanged"),
 	}},
-	{1, "a pattern restores by default", []edit{replace("policy/policy.go", "IsKnown() && slices.Contains(r.Groups, group)", "IsKnown()")}},
+	{1, "a pattern restores by default", []edit{replace("policy/policy.go", "IsKnown() && r.Group.Spells(group)", "IsKnown()")}},
 	{10, "nothing is restored by default", []edit{replace("recommit.go", "r.alwaysRestores() || saved.Watch == Expired", "r.alwaysRestores()")}},
 	{10, "only the first partition is restored", []edit{replace("recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && ")}},
 }
