@@ -108,8 +108,10 @@ func TestEquivalentSpellings(t *testing.T) {
 
 func TestRefusedArguments(t *testing.T) {
 	for line, want := range map[string]string{
-		"check --within=-1h":                    `within: "-1h" is negative`,
-		"--alerts.page=3600":                    `alerts.page: "3600" has no unit; want a duration such as 3600s`,
+		"check --within=-1h": `within: "-1h" is negative`,
+		"--alerts.page=3600": `alerts.page: "3600" has no unit; want a duration such as 3600s`,
+		"--group.exclude=(" + strings.Repeat("a", 60) + "){1000}": "is too large",
+
 		"--topic.include=*.dlq":                 `topic.include: "*.dlq" is a glob; want a regular expression: .*\.dlq`,
 		"--kafka.labels=a=b":                    "target labels in Prometheus",
 		"--kafka.server=a:1":                    "use --kafka.brokers",

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/connection/clientoptions"
+	"kafka-retention-exporter/internal/input"
 )
 
 const kafkaProviders = "org.apache.kafka.common.config.provider."
@@ -105,7 +106,7 @@ func (p provider) allows(name string) (bool, error) {
 	for classUnion.MatchString(flat) {
 		flat = classUnion.ReplaceAllString(flat, "$1$2$3")
 	}
-	if _, err := regexp.Compile(flat); err != nil { // by itself, because a stray ) would end the group below
+	if _, err := input.PatternSize(flat); err != nil { // by itself, because a stray ) would end the group below
 		return false, err
 	}
 	return regexp.MatchString("^(?:"+p.allowedVariables+"|"+flat+")$", name)

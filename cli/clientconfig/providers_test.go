@@ -71,6 +71,7 @@ func TestPlaceholdersResolveAsInKafkaOrAreRefused(t *testing.T) {
 		"empty pattern":             {variable, "allowlist.pattern=", "${p:SECRET}", "", "does not match"},
 		"lookahead":                 {variable, "allowlist.pattern=(?!AWS).*", "${p:SECRET}", "", "allowlist.pattern is invalid"},
 		"intersection":              {variable, "allowlist.pattern=[A-Z&&[^S]]*.*", "${p:SECRET}", "", "allowlist.pattern is invalid"},
+		"too large":                 {variable, "allowlist.pattern=.*" + strings.Repeat("a{1000}", 60), "${p:SECRET}", "", "allowlist.pattern is invalid"},
 		"no class":                  {"", "", "${p:SECRET}", "", "config.providers.p.class is not set"},
 		"Strimzi's variables":       {"io.strimzi.kafka.EnvVarConfigProvider", "", "${p:SECRET}", "hush", ""},
 		"Strimzi's secrets":         {"io.strimzi.kafka.KubernetesSecretConfigProvider", "", "${p:ns/user:password}", "", "KubernetesSecretConfigProvider is not supported; mount the Secret"},
