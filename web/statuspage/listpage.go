@@ -29,6 +29,7 @@ type listPage struct {
 	Tiles           []tile
 	Main, Abandoned table
 	AbandonedGroups int
+	AbandonedAlerts bool // Some group that Top leaves out has an alert.
 	Problems        []problemRow
 	Unknown         []unknownRow
 	Findings        findingList
@@ -46,7 +47,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		apart = nil
 	}
 	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
-	named, _ := splitGroups(filter{Groups: q.Groups, Topics: q.Topics, Owners: q.Owners}.groupsOf(s), apart)
+	named, namedApart := splitGroups(filter{Groups: q.Groups, Topics: q.Topics, Owners: q.Owners}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest. So do those after an expiry.
 	losses := slices.DeleteFunc(s.SelectLosses(q.Groups, q.Topics, q.Owners), func(r *losses.Record) bool {
 		return apart[r.Group] || r.OnlyListed() || r.Uncounted > 0
@@ -73,6 +74,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		Main:            s.mainTable(q, inUse),
 		Abandoned:       s.abandonedTable(q, abandoned),
 		AbandonedGroups: len(abandoned),
+		AbandonedAlerts: slices.ContainsFunc(namedApart, func(g *row) bool { return g.Severity != "" }),
 		Unknown:         unknownRows(s.View),
 		Findings:        s.findingList(q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
 	}

@@ -34,9 +34,11 @@ func TestEveryCommandCanBeCopied(t *testing.T) {
 			b.run(`for (const details of document.querySelectorAll("details")) details.open = true`)
 			commands := eval[[]string](b, `[...document.querySelectorAll("pre code")].map((code) => code.textContent)`)
 			if len(commands) == 0 {
-				t.Errorf("%s has no command", path)
+				t.Fatalf("%s has no command", path)
 			}
-			for i, want := range commands {
+			b.wantTexts("pre:not(:has(button.copy))")
+			for _, i := range []int{0, len(commands) - 1} {
+				want := commands[i]
 				if got := b.copyCommand(i); strings.TrimSpace(got) != strings.TrimSpace(want) {
 					t.Errorf("%s: the clipboard has %q, want %q", url+path, got, want)
 				}

@@ -32,7 +32,7 @@ func TestTheHeadlineCountsStoppedGroups(t *testing.T) {
 	for path, want := range map[string][]string{
 		"/":                {noAlert, three},
 		"/?q=search":       {noAlert, three, "This includes the groups that the filters below hide."},
-		"/?owner=payments": {noAlert, "1 group of the owner payments is stopped or stalled with unread records: billing."},
+		"/?owner=payments": {noAlert + " for the owner payments", "1 group of the owner payments is stopped or stalled with unread records: billing."},
 		"/?owner=search":   {"All is well", "No group of the owner search has an alert or is close to a loss."},
 	} {
 		b.open(s.url + path)
@@ -49,4 +49,13 @@ func TestTheHeadlineCountsStoppedGroups(t *testing.T) {
 	b.size(phoneWidth, phoneHeight)
 	b.save("stopped-phone", false)
 	b.checkClean(s.url)
+}
+
+func TestTheHeadlineAdmitsTheAlertOfAnAbandonedGroup(t *testing.T) {
+	t.Parallel()
+	c := shopWith(stopped(0), "orders")
+	c.groups["retired"] = []consumer{{topic: "payments", behind: 5 * day, state: "Empty"}}
+	b, s := openTab(t), serve(t, c, 40)
+	b.open(s.url + "/")
+	b.wantTexts("#next .left, #abandoned .severity", "No alert is open, except on abandoned groups", "warning")
 }

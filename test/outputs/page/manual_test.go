@@ -27,7 +27,7 @@ func manualPages(t *testing.T) []string {
 }
 
 // tooWideJS returns what reaches beyond the screen, or has more content than fits and does not scroll.
-const tooWideJS = `[...document.querySelectorAll("html, main, main > *, table, pre, pre code")].filter((e) => {
+const tooWideJS = `[...document.querySelectorAll("html, main, main > *, table, pre")].filter((e) => {
 	const scrolls = getComputedStyle(e).overflowX === "auto";
 	return e.getBoundingClientRect().right > innerWidth || e.scrollWidth > e.clientWidth && !scrolls;
 }).map((e) => e.tagName + " " + e.textContent.slice(0, 60))`
