@@ -38,7 +38,7 @@ func TestEveryCommandCanBeCopied(t *testing.T) {
 			}
 			b.wantTexts("pre:not(:has(button.copy))")
 			for _, i := range []int{0, len(commands) - 1} {
-				want := commands[i]
+				want := strings.TrimPrefix(commands[i], "$ ") // A runbook shows a prompt.
 				if got := b.copyCommand(i); strings.TrimSpace(got) != strings.TrimSpace(want) {
 					t.Errorf("%s: the clipboard has %q, want %q", url+path, got, want)
 				}

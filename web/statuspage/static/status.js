@@ -192,20 +192,36 @@
 
   function addCopyButtons(page) {
     for (const code of page.querySelectorAll("pre > code")) {
-      if (code.textContent.startsWith("$ ")) continue; // A transcript has prompts and output.
       code.before(Object.assign(page.createElement("button"), {type: "button", className: "copy", textContent: "Copy"}));
     }
+  }
+
+  // commandsOf returns the text of a block. Of a transcript in the manual, it leaves out the prompts and the output.
+  function commandsOf({textContent}) {
+    if (!textContent.startsWith("$ ")) return textContent;
+    return [...textContent.matchAll(/^\$ ((?:.*\\\n)*.*)/gm)].map(([, command]) => command).join("\n");
   }
 
   // copy reports whether the command is on the clipboard. If not, it is selected.
   async function copy(code) {
     try {
-      await navigator.clipboard.writeText(code.textContent);
+      await navigator.clipboard.writeText(commandsOf(code));
       return true;
     } catch { // A page on plain HTTP has no navigator.clipboard, and a browser may refuse its use.
-      document.getSelection().selectAllChildren(code);
-      return document.execCommand("copy");
+      return copyBySelecting(code);
     }
+  }
+
+  function copyBySelecting(code) {
+    const fillClipboard = (event) => {
+      event.clipboardData.setData("text/plain", commandsOf(code));
+      event.preventDefault();
+    };
+    document.getSelection().selectAllChildren(code);
+    document.addEventListener("copy", fillClipboard);
+    const copied = document.execCommand("copy");
+    document.removeEventListener("copy", fillClipboard);
+    return copied;
   }
 
   async function onCopyClick(event) {
