@@ -1,6 +1,7 @@
 package page
 
 import (
+	"fmt"
 	"maps"
 	"net/url"
 	"slices"
@@ -55,5 +56,29 @@ func TestEachControlKeepsTheOtherFilters(t *testing.T) {
 		b.follow(`#next a[href*="topic="]`)
 		b.wantQuery(want + "group=billing&topic=orders")
 	}
+	b.checkClean(s.url)
+}
+
+func TestTheFormKeepsEveryValueOfAFilter(t *testing.T) {
+	t.Parallel()
+	b, s := openTab(t), serve(t, teams(), 12)
+	chooseOwner := func(owner string, chips int) {
+		b.do(chromedp.SetValue(chromedp.CSS("#owner"), owner))
+		b.run(`document.querySelector("#owner").dispatchEvent(new Event("input", {bubbles: true}))`)
+		b.await(fmt.Sprintf(`(new URL(document.querySelector(".tile").href).searchParams.get("owner") ?? "") === %q`, owner))
+		if got := b.texts(".chip"); len(got) != chips {
+			t.Errorf("with the owner %q, the chips are %q", owner, got)
+		}
+	}
+	b.open(s.url + "/?owner=data-platform&owner=payments")
+	b.search("r")
+	b.wantQuery("q=r&owner=data-platform&owner=payments")
+	chooseOwner("search", 1)
+	b.search("ch")
+	b.wantQuery("q=rch&owner=search&owner=payments")
+	b.follow(".tile[href*='severity=none']")
+	b.wantQuery("q=rch&owner=search&owner=payments&severity=none")
+	chooseOwner("", 1)
+	b.wantQuery("q=rch&severity=none")
 	b.checkClean(s.url)
 }

@@ -249,7 +249,9 @@
   function filterWhileTyping(form) {
     let typing = 0;
     const search = () => {
-      const wanted = new URLSearchParams([...new FormData(form)].filter(([, value]) => value));
+      // A field comes before the further values of its parameter. If it is empty or says "any", they go too.
+      const values = new FormData(form);
+      const wanted = new URLSearchParams([...values].filter(([name]) => values.get(name)));
       show(wanted.size ? "?" + wanted : "");
     };
     form.addEventListener("input", () => {
