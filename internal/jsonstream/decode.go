@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"reflect"
-	"strings"
 
 	"kafka-retention-exporter/internal/input"
 )
@@ -108,48 +107,19 @@ func (d *decoder) value(v reflect.Value) error {
 	return d.explain(err)
 }
 
-// hasList reports whether t is a struct that has a list and can be read field by field.
-func hasList(t reflect.Type) (found bool) {
-	if t.Kind() != reflect.Struct {
-		return false
-	}
-	for field := range t.Fields() {
-		if field.Anonymous {
-			return false
-		}
-		found = found || field.Type.Kind() == reflect.Slice
-	}
-	return found
-}
-
 func (d *decoder) object(v reflect.Value) error {
 	for d.json.More() {
-		name, err := d.json.Token()
+		token, err := d.json.Token()
 		if err != nil {
 			return d.explain(err)
 		}
-		err = d.value(fieldNamed(v, fmt.Sprint(name)))
+		name, _ := token.(string)
+		err = d.value(fieldNamed(v, name))
 		if err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// ignored accepts any JSON value.
-type ignored struct{}
-
-func (*ignored) UnmarshalJSON([]byte) error { return nil }
-
-// fieldNamed returns the field of a struct that has a JSON name or, if there is none, a value that ignores its text.
-func fieldNamed(v reflect.Value, name string) reflect.Value {
-	for field, value := range v.Fields() {
-		tag, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if field.IsExported() && strings.EqualFold(cmp.Or(tag, field.Name), name) {
-			return value
-		}
-	}
-	return reflect.ValueOf(&ignored{}).Elem()
 }
 
 func (d *decoder) list(v reflect.Value) error {
@@ -191,8 +161,8 @@ func (d *decoder) list(v reflect.Value) error {
 func (d *decoder) shareStrings(v reflect.Value) {
 	switch {
 	case v.Kind() == reflect.Struct:
-		for _, field := range v.Fields() {
-			d.shareStrings(field)
+		for i := range v.NumField() { // Value.Fields takes several times as long.
+			d.shareStrings(v.Field(i))
 		}
 	case v.Kind() == reflect.Slice:
 		for i := range v.Len() {

@@ -104,13 +104,16 @@ func withShortLists(v reflect.Value) any {
 
 func hasItems(v reflect.Value) bool { return v.Kind() == reflect.Slice && v.Len() > 0 }
 
-// itemsOf yields pointers to the items of a list or, if these have lists too, their reflect.Value.
+// maxItemsAtOnce is how many items a value may hold in its lists, and still be encoded in one piece. That is several
+// times as fast as field by field, but keeps the whole text in memory.
+const maxItemsAtOnce = 1000
+
+// itemsOf yields pointers to the items of a list or, for an item that has long lists itself, its reflect.Value.
 func itemsOf(list reflect.Value) iter.Seq[any] {
-	nested := hasList(list.Type().Elem())
 	return func(yield func(any) bool) {
 		for _, v := range list.Seq2() {
 			item := v.Addr().Interface()
-			if nested {
+			if countItems(v) > maxItemsAtOnce {
 				item = v
 			}
 			if !yield(item) {
@@ -118,6 +121,21 @@ func itemsOf(list reflect.Value) iter.Seq[any] {
 			}
 		}
 	}
+}
+
+// countItems returns the number of items in the lists of v, and in their lists.
+func countItems(v reflect.Value) (count int) {
+	for _, index := range layoutOf(v.Type()).lists {
+		list := v.Field(index)
+		count += list.Len()
+		if !hasList(list.Type().Elem()) {
+			continue
+		}
+		for i := range list.Len() {
+			count += countItems(list.Index(i))
+		}
+	}
+	return count
 }
 
 func (e *encoder) list(items iter.Seq[any]) (err error) {

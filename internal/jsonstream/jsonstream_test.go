@@ -42,7 +42,7 @@ func example() (d document, text []byte) {
 	for i := range 9000 {
 		d.Items = append(d.Items, item{fmt.Sprintf(`<a> {[,: "\"]} é%d\`, i%7), i})
 	}
-	d.Sections = []section{{d.Items[:100]}, {}}
+	d.Sections = []section{{d.Items[:100]}, {}, {d.Items[:2000]}}
 	var buf bytes.Buffer
 	encoder := json.NewEncoder(&buf)
 	encoder.SetEscapeHTML(false)
@@ -76,6 +76,24 @@ func TestEncodeStopsWhenTheReaderHasGone(t *testing.T) {
 	err := jsonstream.Encode(w, document{}, jsonstream.Lists{"items": endless})
 	if !errors.Is(err, io.ErrClosedPipe) {
 		t.Error(err)
+	}
+}
+
+// longestWrite keeps the length of the longest write.
+type longestWrite int
+
+func (w *longestWrite) Write(p []byte) (int, error) {
+	*w = max(*w, longestWrite(len(p)))
+	return len(p), nil
+}
+
+func TestEncodeNeverHoldsTheTextOfALongInnerList(t *testing.T) {
+	d, _ := example()
+	type library struct{ Documents []document }
+	var longest longestWrite
+	err := jsonstream.Encode(&longest, library{[]document{{Sections: []section{{d.Items}}}}}, nil)
+	if err != nil || longest > 8<<10 {
+		t.Errorf("%v: %d bytes were written at once", err, longest)
 	}
 }
 
