@@ -15,6 +15,9 @@ import (
 // characters and invalid UTF-8 become escapes such as \n and \x1b. Backslashes are kept, so escaping
 // twice, or escaping a shell command, changes nothing.
 func Escape(text string) string {
+	if visible(text) {
+		return text
+	}
 	var out strings.Builder
 	for char := range strings.SplitSeq(text, "") {
 		if !visible(char) {

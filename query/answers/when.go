@@ -11,17 +11,12 @@ import (
 )
 
 // When is an optional time. Its JSON form is {"time", "unix"}, null if unknown, or "+Inf" for
-// never.
+// never. "time" is in RFC 3339, and null outside the years 0 to 9999. "unix" is in seconds.
 type When struct{ model.Maybe[model.Instant] }
 
 func at(t model.Instant) When { return When{model.Known(t)} }
 
-type whenJSON struct {
-	Time any     `json:"time"` // RFC 3339; null outside the years 0 to 9999
-	Unix float64 `json:"unix"` // seconds
-}
-
-// MarshalJSON implements json.Marshaler.
+// MarshalJSON implements json.Marshaler. It avoids reflection, because an answer has about ten times for each pair.
 func (w When) MarshalJSON() ([]byte, error) {
 	t, ok := w.Get()
 	switch {
@@ -30,11 +25,16 @@ func (w When) MarshalJSON() ([]byte, error) {
 	case t == model.Forever:
 		return []byte(`"+Inf"`), nil
 	}
-	out := whenJSON{Unix: float64(t) / 1000}
+	const usualLength = 64
+	text := append(make([]byte, 0, usualLength), `{"time":`...)
 	if u := time.UnixMilli(int64(t)).UTC(); u.Year() >= 0 && u.Year() <= 9999 {
-		out.Time = u.Format("2006-01-02T15:04:05.000Z07:00")
+		text = u.AppendFormat(text, `"2006-01-02T15:04:05.000Z07:00"`)
+	} else {
+		text = append(text, "null"...)
 	}
-	return json.Marshal(out)
+	text = append(text, `,"unix":`...)
+	text = strconv.AppendFloat(text, float64(t)/1000, 'f', -1, 64)
+	return append(text, '}'), nil
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -47,7 +47,9 @@ func (w *When) UnmarshalJSON(text []byte) error {
 		*w = at(model.Forever)
 		return nil
 	}
-	var in whenJSON
+	var in struct {
+		Unix float64 `json:"unix"`
+	}
 	if err := json.Unmarshal(text, &in); err != nil {
 		return fmt.Errorf("parse time: %w", err)
 	}
