@@ -3,6 +3,7 @@ package advice
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 
@@ -17,6 +18,8 @@ type OutageQuestion struct {
 	Outage model.Millis
 	Factor float64 // Factor is that of Question.
 	Topics model.Selection
+	// Pairs yields the forecasts on those topics, ordered by group. Their status says whether the group must read.
+	Pairs iter.Seq[*forecast.Forecast]
 	// Usage returns how a topic was written and read in the last weeks.
 	Usage func(topic string) readers.Topic
 	// Unsettled says, by topic, why it must not be shortened at present.
@@ -40,14 +43,14 @@ type OutagePlan struct {
 	OffsetsExpire bool
 }
 
-// PlanOutage answers q. The groups that must read are those whose status in the report says so.
+// PlanOutage answers q.
 func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, now model.Instant) (out OutagePlan) {
 	if s == nil || report == nil {
 		return OutagePlan{Unsure: []string{"there is no current poll of the cluster"}}
 	}
 	out.Unsure = slices.Concat(anyLeftToOthers(s, q.Topics), Unlisted(s), ignoredExternalOffsets(s), unreadableGroups(report))
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
-	pairs, dirs := pairsByTopic(report), logDirsOf(s)
+	pairs, dirs := pairsByTopic(q.Pairs), logDirsOf(s)
 	var expiring []string
 	named := map[readers.Standing][]string{}
 	var watched model.Millis
@@ -119,9 +122,9 @@ func missingOffset(f *forecast.Forecast) string {
 	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
 }
 
-func pairsByTopic(report *forecast.Report) map[string]topicPairs {
+func pairsByTopic(pairs iter.Seq[*forecast.Forecast]) map[string]topicPairs {
 	all := map[string]topicPairs{}
-	for _, f := range report.All() {
+	for f := range pairs {
 		if f.Status.Retired() {
 			continue
 		}

@@ -67,6 +67,7 @@ func TestPlanOutage(t *testing.T) {
 		s.part.Size = model.ReadAt(model.SizeRead{Bytes: 2500 * mib}, noon)
 		s.limit(30*day, -1)
 		change(s)
+		s.question.Pairs = func(yield func(*forecast.Forecast) bool) { yield(&s.pairs[0]) }
 		snapshot := s.snapshot()
 		s.adjust(snapshot)
 		plan := answers.NewOutagePlan(advice.PlanOutage(s.question, snapshot, s.report(), noon), 3*day, noon.Add(advice.PlanHorizon))

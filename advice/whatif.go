@@ -3,6 +3,7 @@ package advice
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"kafka-retention-exporter/advice/readers"
@@ -89,18 +90,19 @@ func (q Question) inputCaveats(logs []forecast.Log) []string {
 }
 
 // Blind returns the reasons why WhatIf may miss a loss on a topic: parts covered by other
-// exporters, unlisted groups, unverified brokers and unknown committed offsets.
+// exporters, unlisted or unreadable groups, and unverified brokers. UnknownOffsets has the others.
 func Blind(s *model.Snapshot, report *forecast.Report, topic string) []string {
-	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic))
-	for _, f := range report.All() {
-		if f.Key.Topic != topic {
-			continue
-		}
+	return slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic), unreadableGroups(report))
+}
+
+// UnknownOffsets returns a reason for each pair whose committed offset cannot be relied on.
+func UnknownOffsets(pairs iter.Seq[*forecast.Forecast]) (out []string) {
+	for f := range pairs {
 		if why := unknownOffset(f); why != "" {
 			out = append(out, why)
 		}
 	}
-	return append(out, unreadableGroups(report)...)
+	return out
 }
 
 // unknownOffset says why a pair's committed offset cannot be relied on, or returns "".

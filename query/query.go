@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -36,7 +35,7 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	if within == NoHorizon {
 		horizon = DefaultHorizon
 	}
-	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), filter.report(asRequired(r)), findings, model.MillisOf(horizon))
+	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), asRequired(r, filter.report(r.Report)), findings, model.MillisOf(horizon))
 	if within == NoHorizon {
 		c = c.CountingCritical()
 	}
@@ -49,23 +48,6 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 		return c.WithVerdicts(verdicts, func(int) forecast.Forecast { return forecast.Forecast{} }, now)
 	}
 	return c.WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
-}
-
-// asRequired returns the report with the answers of [verdict.Readers] applied.
-func asRequired(r *engine.Result) *forecast.Report {
-	if r.Report == nil {
-		return nil
-	}
-	readers, out := r.Readers(), new(*r.Report)
-	if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement != verdict.ByEvidence }) {
-		out = r.Report.Derive(func(f *forecast.Forecast) bool {
-			readers.ApplyForFirstLoss(r.Snapshot, f)
-			return true
-		})
-	}
-	out.UnknownGroups = maps.Clone(out.UnknownGroups)
-	maps.DeleteFunc(out.UnknownGroups, func(group string, _ forecast.Reason) bool { return readers.Of(r.Snapshot, group, "").Exempt() })
-	return out
 }
 
 // WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.
@@ -85,7 +67,8 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	q.Release = advice.ReleasesOf(r.Snapshot)
 	q.Consumed = advice.Consumed(r.Snapshot, topic) && !onlyLeftOut(q.Usage)
 	topicLogs, failedLookups := logs.read(ctx, topic, changes, now)
-	q.Unsure = append(advice.Blind(r.Snapshot, withOffsetsToRead(r), topic), failedLookups...)
+	unknownOffsets := advice.UnknownOffsets(pairsToRead(r, model.Selection{topic}))
+	q.Unsure = slices.Concat(advice.Blind(r.Snapshot, withoutExemptGroups(r, r.Report), topic), unknownOffsets, failedLookups)
 	return advice.WhatIf(q, topicLogs, now)
 }
 
