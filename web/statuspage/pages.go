@@ -77,6 +77,8 @@ type scene struct {
 	query   query // of the list; empty on the other pages
 	isList  bool  // The page lists many groups.
 	hasPlan bool  // The page begins with a group's plan, so nothing else on it has steps.
+	// partitions needs a report. Its first call indexes all losses, so the rows of a page share the result.
+	partitions func() *verdict.Partitions
 }
 
 // Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.
@@ -89,6 +91,7 @@ func (s scene) Pair(i int) forecast.Forecast {
 func (p *Pages) scene() scene {
 	v := p.cfg.View()
 	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now(), poll: model.MillisOf(p.cfg.PollInterval), lags: p.cfg.Lags()}
+	s.partitions = sync.OnceValue(func() *verdict.Partitions { return verdict.PartitionsOf(v.Report) })
 	if v.Current() {
 		s.now = v.Report.At
 	}

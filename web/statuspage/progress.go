@@ -39,7 +39,7 @@ func (p *Pages) progressOn(s scene, topics []*row) (out []progress) {
 		if !isOfInterest || topic.partitions == 0 || len(out) == maxCards {
 			continue
 		}
-		partitions := ordering{column: byTime}.sorted(partitionRows(s.View, topic, filter{}))
+		partitions := ordering{column: byTime}.sorted(s.partitionRows(topic, filter{}))
 		worst := s.Pair(partitions[0].pair)
 		shown := progress{Topic: topicName(topic.Topic), Lag: s.lagText(topic), Rates: s.ratesText(topic)}
 		shown.Chart = newLagChart(series, s.lagLimits(topic, worst.Inputs.Lifetime), deadline, s.now, s.poll)

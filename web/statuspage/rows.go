@@ -153,8 +153,8 @@ func ownersOf(rows []*row) (owners []string) {
 }
 
 // partitionRows returns the partitions of a topic row that the filter selects.
-func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
-	partitions := verdict.PartitionsOf(v.Report)
+func (s scene) partitionRows(topic *row, only filter) (rows []*row) {
+	v, partitions := s.View, s.partitions()
 	for i := topic.From; i < topic.To; i++ {
 		f := v.Pair(i)
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {

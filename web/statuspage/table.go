@@ -89,7 +89,7 @@ func (s scene) mainTable(q query, groups []*row) table {
 		return s.groupTable(q, groups, "list", pageRows, q.page, pageURL)
 	}
 	topic := groups[0].topics[0]
-	shown, pages := paginate(q.Sort.sorted(partitionRows(s.View, topic, q.filter)), "partition", pageRows, q.page, pageURL)
+	shown, pages := paginate(q.Sort.sorted(s.partitionRows(topic, q.filter)), "partition", pageRows, q.page, pageURL)
 	text := s.topicText(topic)
 	text.Rows = s.partitionTexts(shown)
 	group := s.groupText(groups[0])
@@ -155,7 +155,7 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 	if !text.Toggle.Open {
 		return text
 	}
-	partitions := q.Sort.sorted(partitionRows(s.View, topic, q.filter))
+	partitions := q.Sort.sorted(s.partitionRows(topic, q.filter))
 	text.Rows = s.partitionTexts(partitions[:min(len(partitions), openPartitions)])
 	if len(partitions) > openPartitions {
 		text.AllURL = s.narrowedURL(func(f *filter) { f.Groups, f.Topics = model.Select(topic.Group), model.Select(topic.Topic) })
