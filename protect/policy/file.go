@@ -81,9 +81,11 @@ func readPolicy(document *yaml.Node) (*Policy, error) {
 	if rules.Value == nil || len(input.Items(rules.Value)) == 0 {
 		return nil, fmt.Errorf("line %d: %w", rules.Line, errNoRules)
 	}
-	if p.Rules, err = readRules(input.Items(rules.Value)); err != nil {
+	list, err := readRules(input.Items(rules.Value))
+	if err != nil {
 		return nil, err
 	}
+	p.SetRules(list)
 	return p, nil
 }
 

@@ -31,10 +31,11 @@ func with(old, replacement string) string { return strings.Replace(minimal, old,
 
 func TestDefaults(t *testing.T) {
 	p := decode(t, minimal)
-	want := &policy.Policy{StateTopic: "_retention_protect", DryRun: true, MinFree: 0.2, Rules: []policy.Rule{{
+	want := &policy.Policy{StateTopic: "_retention_protect", DryRun: true, MinFree: 0.2}
+	want.SetRules([]policy.Rule{{
 		Topic: p.Rules[0].Topic, Group: p.Rules[0].Group, Topics: []string{"orders"}, Groups: []string{"billing"},
 		Caps: topicconfig.Limits{Age: 72 * hour}, MaxDuration: 24 * hour, Page: true, ReleaseAfter: hour / 4,
-	}}}
+	}})
 	if !reflect.DeepEqual(p, want) {
 		t.Errorf("got %+v, want %+v", p, want)
 	}

@@ -18,22 +18,37 @@ type Policy struct {
 	DryRun     bool
 	// MinFree is the share of each broker file system, between 0 and 1, that a raised retention must leave free.
 	MinFree float64
-	// Rules are in the order of the file. Their number and their patterns must not change after the first lookup.
-	Rules []Rule
+	// Rules are in the order of the file. SetRules sets them. Their patterns must not change after the first lookup.
+	Rules  []Rule
+	lookup *lookup // Copies of the policy share it.
+}
 
-	indexOnce sync.Once
-	ruleIndex *namematch.Index
+// lookup holds the index of the rules, which the first lookup builds.
+type lookup struct {
+	once  sync.Once
+	index *namematch.Index
+}
+
+// SetRules replaces the rules.
+func (p *Policy) SetRules(rules []Rule) {
+	p.Rules = rules
+	p.lookup = &lookup{}
 }
 
 func (p *Policy) index() *namematch.Index {
-	p.indexOnce.Do(func() {
-		entries := make([]namematch.Entry, len(p.Rules))
-		for i := range p.Rules {
-			entries[i] = namematch.Entry{Group: p.Rules[i].Group, Topic: p.Rules[i].Topic}
-		}
-		p.ruleIndex = namematch.NewIndex(entries)
-	})
-	return p.ruleIndex
+	if p.lookup == nil { // SetRules was never called, as in the zero policy.
+		return indexOf(p.Rules)
+	}
+	p.lookup.once.Do(func() { p.lookup.index = indexOf(p.Rules) })
+	return p.lookup.index
+}
+
+func indexOf(rules []Rule) *namematch.Index {
+	entries := make([]namematch.Entry, len(rules))
+	for i := range rules {
+		entries[i] = namematch.Entry{Group: rules[i].Group, Topic: rules[i].Topic}
+	}
+	return namematch.NewIndex(entries)
 }
 
 // Rule lets protect raise the retention of the matching topics when a matching group is about to lose records.

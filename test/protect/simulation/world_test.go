@@ -71,5 +71,6 @@ func (w *world) Delete(g *sim.Consumer) {
 
 // setRules sets the policy of the processes that start from now on.
 func (w *world) setRules(rules ...policy.Rule) {
-	w.policy = &policy.Policy{StateTopic: "_protect", MinFree: 0.2, Rules: rules}
+	w.policy = &policy.Policy{StateTopic: "_protect", MinFree: 0.2}
+	w.policy.SetRules(rules)
 }
