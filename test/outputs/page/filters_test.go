@@ -63,7 +63,7 @@ func TestTheFormKeepsEveryValueOfAFilter(t *testing.T) {
 	t.Parallel()
 	b, s := openTab(t), serve(t, teams(), 12)
 	chooseOwner := func(owner string, chips int) {
-		b.do(chromedp.SetValue(chromedp.CSS("#owner"), owner))
+		b.run(fmt.Sprintf(`document.querySelector("#owner").value = %q`, owner))
 		b.run(`document.querySelector("#owner").dispatchEvent(new Event("input", {bubbles: true}))`)
 		b.await(fmt.Sprintf(`(new URL(document.querySelector(".tile").href).searchParams.get("owner") ?? "") === %q`, owner))
 		if got := b.texts(".chip"); len(got) != chips {
