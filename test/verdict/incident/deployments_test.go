@@ -274,8 +274,12 @@ func (v *victim) obey() {
 	}
 	v.stop()
 	for _, p := range v.deployment.pods {
-		if p.Status(harness.PlanPath(v.name)) == http.StatusOK { // Only one shard watches the group.
+		switch status := p.Status(harness.PlanPath(v.name)); status {
+		case http.StatusOK:
 			v.paste(harness.PlanCommands(v.t, p.Program, v.name)...)
+		case http.StatusNotFound: // Only one shard watches the group.
+		default:
+			v.t.Fatalf("an exporter answers the request for the plan with the status %d", status)
 		}
 	}
 }
