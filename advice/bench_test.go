@@ -14,7 +14,7 @@ func BenchmarkFindings(b *testing.B) {
 	s := c.snapshot()
 	one := s.Topics["t"]
 	s.Topics, s.Groups = map[string]model.Topic{}, map[string]model.Group{}
-	s.Partitions = map[model.PartitionKey]model.Partition{}
+	s.Partitions = model.Partitions{}
 	outlooks := map[model.PartitionKey]forecast.Outlook{}
 	for i := range 2000 {
 		name := fmt.Sprint("topic-", i)
@@ -22,7 +22,8 @@ func BenchmarkFindings(b *testing.B) {
 		for p := range int32(5) {
 			part := c.part
 			part.Key = model.PartitionKey{Topic: name, Partition: p}
-			s.Partitions[part.Key], outlooks[part.Key] = part, c.outlook
+			s.Partitions.Put(part.Key, part)
+			outlooks[part.Key] = c.outlook
 		}
 	}
 	report := c.report().With(c.pairs, outlooks)

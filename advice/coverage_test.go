@@ -54,7 +54,7 @@ func TestSidecarCountsEveryReplicaOnItsVolume(t *testing.T) {
 		if leadsOne {
 			clear(c.files.Replicas)
 		} else {
-			clear(s.Partitions)
+			s.Partitions = model.Partitions{}
 		}
 		got := reviewedVolumes(s, c.report(), noon)[0].Full.Or(0).Sub(noon)
 		if want := model.Millis(50*gib) * second / (4 * rate); max(got-want, want-got) > second {
@@ -73,7 +73,7 @@ func TestOneBatchOnAFollowerFillsNoVolume(t *testing.T) {
 	}
 	s := c.snapshot()
 	s.Beside = model.Known[model.BrokerID](1)
-	clear(s.Partitions)
+	s.Partitions = model.Partitions{}
 	if full := reviewedVolumes(s, c.report(), noon)[0].Full; full != model.Known(model.Forever) {
 		t.Errorf("the volume is full at %v, want never", full)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Review returns the findings of all topics, ordered by topic and kind, and the forecast for every known log dir, sorted
-// by broker and path. Both are nil before the first report. lags must already include report (see Lags.With).
+// by broker and path. Both are nil before the first report. lags must already include report.
 //
 // A topic has at most one finding of each kind, which names one partition or group as evidence. No fix undoes the command
 // of an alert among the verdicts. Logs of unwatched topics are assumed not to grow.
@@ -66,27 +66,20 @@ type partition struct {
 // topicsOf iterates over this shard's topics by name. A topic is valid only until the next
 // iteration: its partitions are reused, to avoid copying the whole snapshot.
 func topicsOf(s *model.Snapshot, report *forecast.Report) iter.Seq[*topic] {
-	numbers := make(map[string][]int32, len(s.Topics))
-	for name, t := range s.Topics {
-		if s.Shard.Owns(name) {
-			numbers[name] = make([]int32, 0, max(0, t.Partitions))
-		}
-	}
-	for key := range s.Partitions {
-		if own, ok := numbers[key.Topic]; ok {
-			numbers[key.Topic] = append(own, key.Partition)
-		}
-	}
 	return func(yield func(*topic) bool) {
 		var pool []*partition
-		for _, name := range slices.Sorted(maps.Keys(numbers)) {
-			for len(pool) < len(numbers[name]) {
+		for _, name := range slices.Sorted(maps.Keys(s.Topics)) {
+			if !s.Shard.Owns(name) {
+				continue
+			}
+			polled := s.Partitions.Topic(name)
+			for len(pool) < len(polled) {
 				pool = append(pool, new(partition))
 			}
-			t := topic{Topic: s.Topics[name], name: name, partitions: pool[:len(numbers[name])]}
-			slices.Sort(numbers[name])
-			for i, n := range numbers[name] {
-				t.loadPartition(t.partitions[i], s, report, model.PartitionKey{Topic: name, Partition: n})
+			t := topic{Topic: s.Topics[name], name: name, partitions: pool[:len(polled)]}
+			for i, p := range t.partitions {
+				p.Partition = polled[i]
+				t.completePartition(p, s, report)
 			}
 			if !yield(&t) {
 				return
@@ -95,9 +88,9 @@ func topicsOf(s *model.Snapshot, report *forecast.Report) iter.Seq[*topic] {
 	}
 }
 
-func (t *topic) loadPartition(p *partition, s *model.Snapshot, report *forecast.Report, key model.PartitionKey) {
-	p.Partition = s.Partitions[key]
-	p.Outlook, _ = report.Outlook(key)
+// completePartition adds the outlook and the leader's config.
+func (t *topic) completePartition(p *partition, s *model.Snapshot, report *forecast.Report) {
+	p.Outlook, _ = report.Outlook(p.Key)
 	p.settings, p.configKnown = model.Settings{}, false
 	if p.LeaderKnown && !t.Unreadable {
 		p.settings, p.configKnown = t.Settings[p.Leader].Get()

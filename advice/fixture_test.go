@@ -75,7 +75,7 @@ func (c *cluster) snapshot() *model.Snapshot {
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{
 			1: model.ReadAt(c.settings[0], noon), 2: model.ReadAt(c.settings[1], noon),
 		}}},
-		Partitions: map[model.PartitionKey]model.Partition{c.part.Key: c.part},
+		Partitions: model.PartitionsOf(c.part),
 		Local:      model.ReadAt(c.files, noon),
 	}
 }

@@ -123,7 +123,7 @@ func unreadDirs(s *model.Snapshot, topics model.Selection) (out []string) {
 		}
 	}
 	hosts := map[model.BrokerID]bool{}
-	for key, p := range s.Partitions {
+	for key, p := range s.Partitions.All {
 		for _, id := range p.Replicas {
 			hosts[id] = hosts[id] || topics.Matches(key.Topic)
 		}
@@ -197,7 +197,7 @@ func (v Volume) Fits() model.Maybe[bool] {
 // ReplicasOf returns the replica count of each partition of a topic.
 func ReplicasOf(s *model.Snapshot, topic string) map[model.PartitionKey]int {
 	out := map[model.PartitionKey]int{}
-	for key, p := range s.Partitions {
+	for key, p := range s.Partitions.All {
 		if key.Topic == topic {
 			out[key] = len(p.Replicas)
 		}

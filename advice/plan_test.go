@@ -146,7 +146,7 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 	unlimited := c.settings[0]
 	unlimited.RetentionMs = -1
 	s.Topics["u"] = model.Topic{Name: "u", Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(unlimited, noon), 2: model.ReadAt(unlimited, noon)}}
-	s.Partitions[other] = model.Partition{Key: other, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}}
+	s.Partitions.Put(other, model.Partition{Key: other, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}})
 	c.volume.Replicas[other] = 0
 	report := c.report().With(c.pairs, map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
 	first, _ := advice.SteadyState(c.settings[0], 1000, 300*second)

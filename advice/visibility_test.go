@@ -28,7 +28,7 @@ func TestInvisibleGroupsAndTopicsAreReported(t *testing.T) {
 			s.Brokers = map[model.BrokerID]model.Broker{1: {ID: 1}}
 		}, "no group is visible", "no group is visible"},
 		"no group matches the filters":       {func(s *model.Snapshot) { none(s); s.GroupsSeen = 7 }, "none of 7 groups", "none of 7 groups"},
-		"no topic matches the filters":       {func(s *model.Snapshot) { s.Topics, s.Partitions = nil, nil }, "no topic is watched", ""},
+		"no topic matches the filters":       {func(s *model.Snapshot) { s.Topics, s.Partitions = nil, model.Partitions{} }, "no topic is watched", ""},
 		"a topic that we may not describe":   {func(s *model.Snapshot) { s.TopicsHidden = []string{"payments"} }, "topic payments is hidden", ""},
 		"a hidden topic that is now visible": {func(s *model.Snapshot) { s.TopicsHidden = []string{"t"} }, "", ""},
 	} {

@@ -84,7 +84,7 @@ func (dirs logDirs) add(s *model.Snapshot, t *topic, assumed overrides) {
 func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *topic, assumed overrides) {
 	for n := range t.Partitions {
 		key := model.PartitionKey{Topic: t.name, Partition: n}
-		if _, watched := s.Partitions[key]; watched {
+		if _, watched := s.Partitions.Lookup(key); watched {
 			continue
 		}
 		for _, own := range dirs {

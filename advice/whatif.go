@@ -128,7 +128,7 @@ func unreadableGroups(report *forecast.Report) (out []string) {
 // retention rules.
 func unverifiedLeaders(s *model.Snapshot, topic string) (out []string) {
 	const nominalNote = "; records count as deleted as soon as they exceed a limit"
-	for key, p := range s.Partitions {
+	for key, p := range s.Partitions.All {
 		if evidence := s.Brokers[p.Leader].Unverified; key.Topic == topic && evidence != "" {
 			out = append(out, fmt.Sprintf("broker %d: its retention is not known to follow the rules of Apache Kafka (%s)"+nominalNote, p.Leader, evidence))
 		} else if set, _ := s.Topics[topic].Settings[p.Leader].Get(); key.Topic == topic && set.Nominal {

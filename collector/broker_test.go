@@ -64,7 +64,7 @@ func checkRealPartition(t *testing.T, s *model.Snapshot, partition int32, timest
 	if partition == 0 {
 		start, oldest = 2, oldest.Add(2000)
 	}
-	p := s.Partitions[key("orders", partition)]
+	p := s.Partitions.Get(key("orders", partition))
 	want(t, "log start", p.LogStart, start)
 	want(t, "end", p.End, 3)
 	want(t, "oldest", p.Oldest, model.OffsetAndTimestamp{Offset: start, Timestamp: oldest, Found: true})
@@ -94,7 +94,7 @@ func TestRealPausedBrokerAffectsOnlyItsPartitions(t *testing.T) {
 	config.BrokerDeadline = 5 * time.Second // leaves slack for a loaded machine
 	source := newCollector(t, config)
 	before := pollOK(t, source, wall)
-	victim := before.Partitions[key("single", 0)].Leader
+	victim := before.Partitions.Get(key("single", 0)).Leader
 
 	c.Broker(int32(victim)).Pause()
 	started := time.Now()
@@ -102,14 +102,14 @@ func TestRealPausedBrokerAffectsOnlyItsPartitions(t *testing.T) {
 	if took := time.Since(started); took > 2*config.BrokerDeadline {
 		t.Errorf("the poll took %v", took)
 	}
-	for k, p := range s.Partitions {
+	for k, p := range s.Partitions.All {
 		if p.Leader == victim {
 			carried(t, "end of a partition of the paused broker", s, p.End)
 		} else {
 			fresh(t, "end of a partition of the others", s, p.End)
 		}
-		if before.Partitions[k].Leader != p.Leader && k.Topic == "single" {
-			t.Errorf("%v: leader moved from %d to %d", k, before.Partitions[k].Leader, p.Leader)
+		if before.Partitions.Get(k).Leader != p.Leader && k.Topic == "single" {
+			t.Errorf("%v: leader moved from %d to %d", k, before.Partitions.Get(k).Leader, p.Leader)
 		}
 	}
 	pollFor(ctx, t, source, "replicated partitions with new leaders", func(s *model.Snapshot) bool { return allEndsFresh(s, "replicated") })
@@ -118,7 +118,7 @@ func TestRealPausedBrokerAffectsOnlyItsPartitions(t *testing.T) {
 	s = pollFor(ctx, t, source, "all partitions", func(s *model.Snapshot) bool {
 		return allEndsFresh(s, "single") && allEndsFresh(s, "replicated") && s.Brokers[victim].Up
 	})
-	if len(s.Partitions) != 12 {
+	if s.Partitions.Len() != 12 {
 		t.Errorf("partitions: %v", s.Partitions)
 	}
 }
@@ -138,7 +138,7 @@ func pollFor(ctx context.Context, t *testing.T, c *collector.Collector, what str
 
 // allEndsFresh reports whether the poll read all high watermarks of a topic.
 func allEndsFresh(s *model.Snapshot, topic string) bool {
-	for k, p := range s.Partitions {
+	for k, p := range s.Partitions.All {
 		if _, ok := p.End.FreshSince(s.Started); k.Topic == topic && !ok {
 			return false
 		}

@@ -41,9 +41,9 @@ func TestBrokerThatRefusesConnectionsIsDownNotGone(t *testing.T) {
 		if took := time.Since(started); took > f.config().BrokerDeadline {
 			t.Errorf("a refusal took %v", took)
 		}
-		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
-		if _, ok := s.Partitions[key("orders", 1)].End.Get(); ok || s.Brokers[9].Up {
-			t.Errorf("broker: %+v, partition: %+v", s.Brokers[9], s.Partitions[key("orders", 1)])
+		fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
+		if _, ok := s.Partitions.Get(key("orders", 1)).End.Get(); ok || s.Brokers[9].Up {
+			t.Errorf("broker: %+v, partition: %+v", s.Brokers[9], s.Partitions.Get(key("orders", 1)))
 		}
 		if p := problem(t, s, model.StageEnds, "refused"); p.Broker != 9 || p.Count != 1 {
 			t.Errorf("problem: %+v", p)
@@ -51,7 +51,7 @@ func TestBrokerThatRefusesConnectionsIsDownNotGone(t *testing.T) {
 
 		end()
 		s = pollOK(t, c, now)
-		fresh(t, "end on the live leader", s, s.Partitions[key("orders", 1)].End)
+		fresh(t, "end on the live leader", s, s.Partitions.Get(key("orders", 1)).End)
 	})
 }
 
@@ -118,7 +118,7 @@ func TestClusterStartsAfterCollector(t *testing.T) {
 	f := newFake(t, kfake.NumBrokers(1), kfake.Ports(port))
 	f.topic("orders", nil, 0)
 	s := pollOK(t, c, now)
-	if !s.Reached || len(s.Partitions) != 1 {
+	if !s.Reached || s.Partitions.Len() != 1 {
 		t.Errorf("snapshot after the cluster started: %+v", s)
 	}
 
@@ -127,7 +127,7 @@ func TestClusterStartsAfterCollector(t *testing.T) {
 	if s.Reached || s.Brokers[0].Up {
 		t.Error("Reached is set after the cluster stopped")
 	}
-	carried(t, "end", s, s.Partitions[key("orders", 0)].End)
+	carried(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 }
 
 // All brokers get new addresses behind the bootstrap name, and packets to the old ones are dropped.
@@ -163,7 +163,7 @@ func TestReplacedBrokersAreFoundByTheConfiguredAddress(t *testing.T) {
 			t.Fatal("Reached is set after the brokers stopped")
 		}
 		s := poll(t, c, now)
-		fresh(t, "end in the second poll", s, s.Partitions[key("orders", 0)].End)
+		fresh(t, "end in the second poll", s, s.Partitions.Get(key("orders", 0)).End)
 	})
 }
 

@@ -36,7 +36,7 @@ func TestSnapshotsDoNotChangeAfterwards(t *testing.T) {
 	if again, _ := old.Topics["orders"].Settings[0].At(); again != at {
 		t.Errorf("settings of the old snapshot were read again: %v, %v", at, again)
 	}
-	if len(old.Topics) != 2 || len(old.Partitions) != 2 || len(old.Groups["billing"].Offsets) != 2 {
+	if len(old.Topics) != 2 || old.Partitions.Len() != 2 || len(old.Groups["billing"].Offsets) != 2 {
 		t.Errorf("old snapshot: %+v", old)
 	}
 	want(t, "commit in the old snapshot", old.Groups["billing"].Offsets[key("orders", 0)], model.Commit{Offset: 0, LeaderEpoch: -1})
@@ -57,7 +57,7 @@ func TestConcurrentPollsAreSerialized(t *testing.T) {
 	}
 	_ = c.Requests()
 	for range 4 {
-		if s := <-done; len(s.Problems) > 0 || len(s.Partitions) != 3 {
+		if s := <-done; len(s.Problems) > 0 || s.Partitions.Len() != 3 {
 			t.Errorf("snapshot: %+v", s)
 		}
 	}
@@ -78,7 +78,7 @@ func TestPollEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	s := c.Poll(ctx, now)
-	if s.Reached || len(s.Partitions) != 3 || len(s.Groups) != 3 {
+	if s.Reached || s.Partitions.Len() != 3 || len(s.Groups) != 3 {
 		t.Errorf("snapshot: %+v", s)
 	}
 	problem(t, s, model.StageMetadata, "canceled")

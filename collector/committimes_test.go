@@ -219,6 +219,6 @@ func TestOffsetsTopicThatHangs(t *testing.T) {
 		}
 		committedAt(t, s, "g", model.Known(model.Instant(100)))
 		fresh(t, "commit", s, offsetOf(s.Groups["g"], key("orders", 0)))
-		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+		fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 	})
 }

@@ -80,7 +80,7 @@ func (cr *configReader) recheckConfigs(p *poll, schedule *model.ReadSchedule) {
 		for key, read := range g.Offsets {
 			if part := cr.topology.parts.Get(key); part != nil {
 				commit, _ := read.Get()
-				if end, known := p.before.Partitions[key].End.Get(); !known || commit.Offset < end {
+				if end, known := p.before.Partitions.Get(key).End.Get(); !known || commit.Offset < end {
 					recheck(part)
 				}
 			}

@@ -36,14 +36,14 @@ func TestNotLeaderRetriesAreBounded(t *testing.T) {
 	if p := problem(t, s, model.StageEnds, "NOT_LEADER_FOR_PARTITION"); p.Count != 2 {
 		t.Errorf("problem: %+v", p)
 	}
-	carried(t, "end", s, s.Partitions[key("orders", 3)].End)
+	carried(t, "end", s, s.Partitions.Get(key("orders", 3)).End)
 	checkLogStartCurrent(t, s, key("orders", 3), false)
 	fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 
 	storm.Remove()
 	s = pollOK(t, c, now)
-	fresh(t, "end", s, s.Partitions[key("orders", 3)].End)
-	fresh(t, "log start", s, s.Partitions[key("orders", 3)].LogStart)
+	fresh(t, "end", s, s.Partitions.Get(key("orders", 3)).End)
+	fresh(t, "log start", s, s.Partitions.Get(key("orders", 3)).LogStart)
 }
 
 // kgo sends nothing while throttled. That must not be reported as a timeout or affect other
@@ -69,8 +69,8 @@ func TestThrottlingIsReported(t *testing.T) {
 		s := poll(t, c, now)
 		problem(t, s, model.StageGroups, "throttled")
 		end()
-		fresh(t, "end elsewhere", s, s.Partitions[key("a", 0)].End)
-		carried(t, "end", s, s.Partitions[key("b", 0)].End)
+		fresh(t, "end elsewhere", s, s.Partitions.Get(key("a", 0)).End)
+		carried(t, "end", s, s.Partitions.Get(key("b", 0)).End)
 		if s.Brokers[1].Up {
 			t.Error("a throttling broker counts as up")
 		}
@@ -142,10 +142,10 @@ func TestUnrequestedPartitionsAreIgnored(t *testing.T) {
 		return response
 	})()
 	s := poll(t, newCollector(t, f.steady()), clock())
-	if len(s.Partitions) != 1 || len(s.Topics) != 1 {
+	if s.Partitions.Len() != 1 || len(s.Topics) != 1 {
 		t.Errorf("partitions: %v", s.Partitions)
 	}
-	want(t, "end", s.Partitions[key("orders", 0)].End, 7)
+	want(t, "end", s.Partitions.Get(key("orders", 0)).End, 7)
 }
 
 func TestNegativeOffsetIsRejected(t *testing.T) {
@@ -158,8 +158,8 @@ func TestNegativeOffsetIsRejected(t *testing.T) {
 	s := poll(t, c, now)
 	problem(t, s, model.StageEnds, "missing_answer")
 	problem(t, s, model.StageLogStarts, "missing_answer")
-	want(t, "end", s.Partitions[key("orders", 0)].End, 0)
-	want(t, "log start", s.Partitions[key("orders", 0)].LogStart, 0)
+	want(t, "end", s.Partitions.Get(key("orders", 0)).End, 0)
+	want(t, "log start", s.Partitions.Get(key("orders", 0)).LogStart, 0)
 }
 
 // Read times and schedules from a clock that ran ahead are ignored once it is corrected.
@@ -174,8 +174,8 @@ func TestClockSetBackDelaysNoRead(t *testing.T) {
 	c.Attend(model.ReadSchedule{LogStarts: map[model.PartitionKey]model.Instant{key("orders", 0): deferred}})
 
 	s = pollOK(t, c, correct)
-	fresh(t, "log start", s, s.Partitions[key("orders", 0)].LogStart)
-	if at, _ := s.Partitions[key("orders", 0)].LogStartAsOf(); at > s.At {
+	fresh(t, "log start", s, s.Partitions.Get(key("orders", 0)).LogStart)
+	if at, _ := s.Partitions.Get(key("orders", 0)).LogStartAsOf(); at > s.At {
 		t.Errorf("log start is current as of %v, after the poll at %v", at, s.At)
 	}
 }
@@ -206,10 +206,10 @@ func TestEmptyLogDirsResponseIsReported(t *testing.T) {
 	end := f.respond(kmsg.DescribeLogDirs, func(r kmsg.Request) kmsg.Response { return r.ResponseKind() })
 	s := poll(t, c, now)
 	problem(t, s, model.StageLogDirs, "empty_answer")
-	carried(t, "size", s, s.Partitions[key("orders", 0)].Size)
-	fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+	carried(t, "size", s, s.Partitions.Get(key("orders", 0)).Size)
+	fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 	end()
-	fresh(t, "size", pollOK(t, c, now), poll(t, c, now).Partitions[key("orders", 0)].Size)
+	fresh(t, "size", pollOK(t, c, now), poll(t, c, now).Partitions.Get(key("orders", 0)).Size)
 }
 
 func TestDeniedBrokerConfigsDoNotAffectTopics(t *testing.T) {

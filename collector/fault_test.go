@@ -57,7 +57,7 @@ func TestUnresponsiveBrokerAffectsOnlyItsPartitions(t *testing.T) {
 			t.Errorf("the poll took %v with a deadline of %v for one broker", took, config.BrokerDeadline)
 		}
 		for topic, broker := range map[string]model.BrokerID{"a": 0, "b": 1, "c": 2} {
-			p := s.Partitions[key(topic, 0)]
+			p := s.Partitions.Get(key(topic, 0))
 			if broker == 1 {
 				carried(t, "log start of the unresponsive broker", s, p.LogStart)
 				carried(t, "end of the unresponsive broker", s, p.End)
@@ -80,7 +80,7 @@ func TestUnresponsiveBrokerAffectsOnlyItsPartitions(t *testing.T) {
 
 		end()
 		s = pollUntil(t, c, now, "the broker's return", func(s *model.Snapshot) bool { return len(s.Problems) == 0 })
-		fresh(t, "log start after the broker is back", s, s.Partitions[key("b", 0)].LogStart)
+		fresh(t, "log start after the broker is back", s, s.Partitions.Get(key("b", 0)).LogStart)
 		if !s.Brokers[1].Up {
 			t.Error("the recovered broker is not up")
 		}
@@ -99,9 +99,9 @@ func TestDeniedTopicAffectsNoOther(t *testing.T) {
 	s := poll(t, c, now)
 
 	for partition := range int32(3) {
-		fresh(t, "end", s, s.Partitions[key("open", partition)].End)
+		fresh(t, "end", s, s.Partitions.Get(key("open", partition)).End)
 	}
-	carried(t, "end of a forbidden topic", s, s.Partitions[key("closed", 0)].End)
+	carried(t, "end of a forbidden topic", s, s.Partitions.Get(key("closed", 0)).End)
 	p := problem(t, s, model.StageEnds, "TOPIC_AUTHORIZATION_FAILED")
 	if p.Count != 2 || p.Topic != "closed" || p.Broker != 0 || !p.HasBroker {
 		t.Errorf("problem: %+v", p)
@@ -150,7 +150,7 @@ func TestMovedLeaderIsFoundInTheSamePoll(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := pollOK(t, c, now)
-	p := s.Partitions[key("orders", 0)]
+	p := s.Partitions.Get(key("orders", 0))
 	fresh(t, "log start", s, p.LogStart)
 	fresh(t, "end", s, p.End)
 	if p.Leader != 2 {
@@ -175,7 +175,7 @@ func TestUnreadableConfigsAreReported(t *testing.T) {
 		t.Errorf("open: %+v", topic)
 	}
 	fresh(t, "settings", s, s.Topics["open"].Settings[0])
-	fresh(t, "end of a topic without readable settings", s, s.Partitions[key("closed", 0)].End)
+	fresh(t, "end of a topic without readable settings", s, s.Partitions.Get(key("closed", 0)).End)
 	if p := problem(t, s, model.StageConfigs, "TOPIC_AUTHORIZATION_FAILED"); p.Topic != "closed" {
 		t.Errorf("problem: %+v", p)
 	}
@@ -209,10 +209,10 @@ func TestDeniedLogDirsAffectOnlySizes(t *testing.T) {
 	now := clock()
 	for range 2 { // the second poll repeats the problem without a request
 		s := poll(t, c, now)
-		if _, ok := s.Partitions[key("orders", 0)].Size.Get(); ok {
+		if _, ok := s.Partitions.Get(key("orders", 0)).Size.Get(); ok {
 			t.Error("size is known although DescribeLogDirs is denied")
 		}
-		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+		fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 		if p := problem(t, s, model.StageLogDirs, "CLUSTER_AUTHORIZATION_FAILED"); !p.HasBroker {
 			t.Errorf("problem: %+v", p)
 		}
@@ -242,10 +242,10 @@ func TestOffsetNotAvailableIsRetriedOnce(t *testing.T) {
 
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "orders", Err: kerr.OffsetNotAvailable, Count: 1, When: ends})
 	s := pollOK(t, c, now)
-	fresh(t, "end at the second try", s, s.Partitions[key("orders", 0)].End)
+	fresh(t, "end at the second try", s, s.Partitions.Get(key("orders", 0)).End)
 
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "orders", Err: kerr.OffsetNotAvailable, Count: 2, When: ends})
 	s = poll(t, c, now)
-	carried(t, "end", s, s.Partitions[key("orders", 0)].End)
+	carried(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 	problem(t, s, model.StageEnds, "OFFSET_NOT_AVAILABLE")
 }

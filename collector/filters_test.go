@@ -24,8 +24,8 @@ func TestRequestsOmitFilteredNames(t *testing.T) {
 	var s *model.Snapshot
 	requests := f.watch(func() { s = pollOK(t, c, clock()) })
 
-	if len(s.Topics) != 1 || len(s.Partitions) != 1 || len(s.Groups) != 1 || s.GroupsSeen != 2 {
-		t.Errorf("topics %d, partitions %d, groups %d of %d seen", len(s.Topics), len(s.Partitions), len(s.Groups), s.GroupsSeen)
+	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups) != 1 || s.GroupsSeen != 2 {
+		t.Errorf("topics %d, partitions %d, groups %d of %d seen", len(s.Topics), s.Partitions.Len(), len(s.Groups), s.GroupsSeen)
 	}
 	if offsets := s.Groups["billing"].Offsets; len(offsets) != 1 {
 		t.Errorf("offsets: %v", offsets)

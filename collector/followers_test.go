@@ -32,7 +32,7 @@ func TestFollowerLogStarts(t *testing.T) {
 			followers = append(followers, r.node)
 		}
 	}
-	p := s.Partitions[key("orders", 0)]
+	p := s.Partitions.Get(key("orders", 0))
 	if len(followers) != len(p.Replicas)-1 || slices.Contains(followers, int32(p.Leader)) {
 		t.Errorf("requested %v, with leader %d among %v", followers, p.Leader, p.Replicas)
 	}
@@ -41,7 +41,7 @@ func TestFollowerLogStarts(t *testing.T) {
 	}
 
 	s = pollOK(t, c, now)
-	for id, start := range s.Partitions[key("orders", 0)].FollowerLogStart {
+	for id, start := range s.Partitions.Get(key("orders", 0)).FollowerLogStart {
 		carried(t, "log start of follower "+strconv.Itoa(int(id)), s, start)
 	}
 
@@ -49,7 +49,7 @@ func TestFollowerLogStarts(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = pollOK(t, c, now)
-	if _, there := s.Partitions[key("orders", 0)].FollowerLogStart[model.BrokerID(followers[0])]; there {
+	if _, there := s.Partitions.Get(key("orders", 0)).FollowerLogStart[model.BrokerID(followers[0])]; there {
 		t.Error("the new leader has a log start as a follower")
 	}
 }
@@ -60,13 +60,13 @@ func TestLocalLogStartIsReadOfTieredTopicsOnly(t *testing.T) {
 	f.topic("compacted", map[string]string{"remote.storage.enable": "true", "cleanup.policy": "compact"}, 0)
 	f.topic("plain", nil, 0)
 	s := pollOK(t, newCollector(t, f.config()), clock())
-	want(t, "local log start", s.Partitions[key("tiered", 0)].LocalLogStart, 0)
+	want(t, "local log start", s.Partitions.Get(key("tiered", 0)).LocalLogStart, 0)
 	settings := value(t, "settings", s.Topics["tiered"].Settings[0])
 	if !settings.Tiered || settings.LocalRetentionMs != 5000 || !settings.RemoteCopyDisabled {
 		t.Errorf("settings: %+v", settings)
 	}
 	for _, topic := range []string{"compacted", "plain"} {
-		if _, ok := s.Partitions[key(topic, 0)].LocalLogStart.Get(); ok {
+		if _, ok := s.Partitions.Get(key(topic, 0)).LocalLogStart.Get(); ok {
 			t.Errorf("%s has a local log start", topic)
 		}
 	}

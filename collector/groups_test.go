@@ -180,8 +180,8 @@ func TestOlderBrokerVersions(t *testing.T) {
 			var s *model.Snapshot
 			requests := f.watch(func() { s = pollOK(t, c, now) })
 
-			want(t, "end", s.Partitions[key("orders", 0)].End, 2)
-			want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{Offset: 0, Timestamp: 500, Found: true})
+			want(t, "end", s.Partitions.Get(key("orders", 0)).End, 2)
+			want(t, "oldest", s.Partitions.Get(key("orders", 0)).Oldest, model.OffsetAndTimestamp{Offset: 0, Timestamp: 500, Found: true})
 			for i, group := range groups {
 				commit := value(t, "commit", s.Groups[group].Offsets[key("orders", 0)])
 				if commit.Offset != model.Offset(i%3) {

@@ -52,7 +52,7 @@ func TestHangingSecondaryRequestDoesNotAffectOffsets(t *testing.T) {
 						t.Errorf("the ends, request %d, wait for %s, request %d", ended, api.Name(), hung)
 					}
 					problem(t, s, stage, "deadline")
-					part := s.Partitions[key("orders", 0)]
+					part := s.Partitions.Get(key("orders", 0))
 					fresh(t, "log start", s, part.LogStart)
 					fresh(t, "end", s, part.End)
 					fresh(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))

@@ -119,8 +119,7 @@ func (in *internalTopics) copyTo(s *model.Snapshot) {
 		return
 	}
 	s.Internal.Topics = in.topics
-	s.Internal.Partitions = make(map[model.PartitionKey]model.Partition, len(in.parts.All()))
 	for _, part := range in.parts.All() {
-		s.Internal.Partitions[part.Key] = part.Partition
+		s.Internal.Partitions.Put(part.Key, part.Partition)
 	}
 }

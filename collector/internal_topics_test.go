@@ -27,10 +27,10 @@ func TestInternalTopicsAreReadApartFromTheWatchedOnes(t *testing.T) {
 	var s *model.Snapshot
 	requests := f.watch(func() { s = pollOK(t, newCollector(t, f.config()), clock()) })
 
-	if len(s.Topics) != 1 || len(s.Partitions) != 1 || len(s.Groups["auditor"].Offsets) != 0 {
+	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups["auditor"].Offsets) != 0 {
 		t.Errorf("watched are %v, with the offsets %v", s.Topics, s.Groups["auditor"].Offsets)
 	}
-	part := s.Internal.Partitions[key(internalTopic, 1)]
+	part := s.Internal.Partitions.Get(key(internalTopic, 1))
 	if s.Internal.Topics[internalTopic].Partitions != 2 || part.Leader != 1 || len(part.Replicas) != 1 || len(part.ISR) != 1 {
 		t.Errorf("the internal topics are %+v", s.Internal)
 	}
@@ -65,7 +65,7 @@ func TestTopicFiltersApplyToInternalTopics(t *testing.T) {
 		"excluded":     pollOK(t, newCollector(t, excluded), clock()),
 		"watched":      pollOK(t, newCollector(t, watched), clock()),
 	} {
-		if len(s.Internal.Topics) > 0 || len(s.Internal.Partitions) > 0 {
+		if len(s.Internal.Topics) > 0 || s.Internal.Partitions.Len() > 0 {
 			t.Errorf("%s: the internal topics are %+v", name, s.Internal)
 		}
 	}
@@ -97,7 +97,7 @@ func TestInternalTopicsNeedNoMoreRequests(t *testing.T) {
 		if !maps.Equal(with, without) || with["ListOffsets"] == 0 {
 			t.Errorf("the requests are %v with internal topics, and %v without", with, without)
 		}
-		part := s.Internal.Partitions[key(internalTopic, 2)]
+		part := s.Internal.Partitions.Get(key(internalTopic, 2))
 		fresh(t, "high watermark", s, part.End)
 		carried(t, "log start", s, part.LogStart)
 		if at, ok := part.LogStartAsOf(); !ok || at < s.Started {
@@ -112,8 +112,8 @@ func TestAnUnreadableInternalTopicIsNoProblem(t *testing.T) {
 	f.topic(internalTopic, nil, 0, 1)
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: internalTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 	s := pollOK(t, newCollector(t, f.config()), clock())
-	fresh(t, "high watermark of orders", s, s.Partitions[key("orders", 0)].End)
-	part := s.Internal.Partitions[key(internalTopic, 0)]
+	fresh(t, "high watermark of orders", s, s.Partitions.Get(key("orders", 0)).End)
+	part := s.Internal.Partitions.Get(key(internalTopic, 0))
 	if _, hasEnd := part.End.Get(); hasEnd || !part.LeaderKnown {
 		t.Errorf("want a leader and no high watermark: %+v", part)
 	}
@@ -132,6 +132,6 @@ func TestAHangingLeaderOfOnlyInternalTopicsIsReportedWithoutThem(t *testing.T) {
 		if p := problem(t, s, model.StageLogStarts, "deadline"); p.Broker != 1 || p.Topic != "" {
 			t.Errorf("want broker 1 and no topic: %+v", p)
 		}
-		fresh(t, "high watermark of orders", s, s.Partitions[key("orders", 0)].End)
+		fresh(t, "high watermark of orders", s, s.Partitions.Get(key("orders", 0)).End)
 	})
 }

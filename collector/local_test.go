@@ -72,7 +72,7 @@ func logDirOf(t *testing.T, cluster string, broker int) string {
 
 // partitionsOf returns the partitions of a topic whose high watermark was read.
 func partitionsOf(s *model.Snapshot, topic string) (numbers []int32) {
-	for key, p := range s.Partitions {
+	for key, p := range s.Partitions.All {
 		if _, ok := p.End.Get(); ok && key.Topic == topic {
 			numbers = append(numbers, key.Partition)
 		}

@@ -78,10 +78,11 @@ func (top *topology) copyTo(s *model.Snapshot) {
 	for name, t := range top.topics {
 		s.Topics[name] = *t
 	}
-	s.Partitions = make(map[model.PartitionKey]model.Partition, len(top.parts.All()))
-	for _, part := range top.parts.All() {
-		s.Partitions[part.Key] = part.Partition
+	partitions := make([]model.Partition, len(top.parts.All()))
+	for i, part := range top.parts.All() {
+		partitions[i] = part.Partition
 	}
+	s.Partitions = model.PartitionsOf(partitions...)
 	top.internal.copyTo(s)
 }
 

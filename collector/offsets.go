@@ -136,7 +136,7 @@ func (off *offsetReader) validateEnds(p *poll) bool {
 
 // discardOffsets restores a partition's offsets and size from the previous snapshot, and adds a problem.
 func (p *poll) discardOffsets(part *partition) {
-	old, ok := p.before.Partitions[part.Key]
+	old, ok := p.before.Partitions.Lookup(part.Key)
 	if !ok || old.TopicID != part.TopicID {
 		old = model.Partition{}
 	}

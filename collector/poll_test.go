@@ -82,7 +82,7 @@ func checkOrders(t *testing.T, s *model.Snapshot) {
 			RetentionMsSource: model.SourceTopic, RetentionBytesSource: model.SourceTopic,
 		})
 	}
-	p := s.Partitions[key("orders", 0)]
+	p := s.Partitions.Get(key("orders", 0))
 	if p.Key != key("orders", 0) || p.TopicID != topic.ID || !p.LeaderKnown || p.Leader != 0 || !slices.Equal(p.Replicas, []model.BrokerID{0}) || !slices.Equal(p.ISR, p.Replicas) {
 		t.Errorf("partition: %+v", p)
 	}
@@ -107,7 +107,7 @@ func checkAudit(t *testing.T, s *model.Snapshot) {
 	if settings.Policy != model.PolicyCompact || settings.RetentionMsSource != model.SourceDefault {
 		t.Errorf("settings: %+v", settings)
 	}
-	p := s.Partitions[key("audit", 0)]
+	p := s.Partitions.Get(key("audit", 0))
 	want(t, "log start", p.LogStart, 0)
 	want(t, "end", p.End, 0)
 	want(t, "oldest of an empty log", p.Oldest, model.OffsetAndTimestamp{})

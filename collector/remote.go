@@ -205,10 +205,14 @@ func (r *remoteLookups) prune(s *model.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	maps.DeleteFunc(r.lookups, func(key model.PartitionKey, l *remoteLookup) bool {
-		part, ok := s.Partitions[key]
+		part, ok := s.Partitions.Lookup(key)
 		return !ok || leaderLogOf(&part) != l.log
 	})
-	retainKeys(r.pauses, s.Partitions)
+	for key := range r.pauses {
+		if !s.Partitions.Has(key) {
+			delete(r.pauses, key)
+		}
+	}
 	for id, q := range r.queues {
 		q.waiting = slices.DeleteFunc(q.waiting, func(l *remoteLookup) bool { return r.lookups[l.Key] != l })
 		if _, ok := s.Brokers[id]; !ok && !q.served {

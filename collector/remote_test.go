@@ -103,7 +103,7 @@ func allTiered(at model.Instant) (lookups []model.TimestampLookup) {
 func TestPollMakesNoTimestampLookupOnTieredTopics(t *testing.T) {
 	withSlowRemote(t, time.Minute, func(t *testing.T, s *slowRemote) {
 		first := pollOK(t, s.collector, wall)
-		want(t, "oldest", first.Partitions[key("plain", 0)].Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
+		want(t, "oldest", first.Partitions.Get(key("plain", 0)).Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
 		s.deleteRecords("tiered", 0, 1)
 		pollOK(t, s.collector, wall)
 		if sent := s.sent(); len(sent) > 0 {
@@ -121,7 +121,7 @@ func TestRemoteLookupsAllFinishWithinTheBudget(t *testing.T) {
 				t.Errorf("%d results, problems %v", len(results), problems)
 			}
 			s.checkBudget(latency)
-			want(t, "oldest", pollOK(t, s.collector, wall).Partitions[key("tiered", 0)].Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
+			want(t, "oldest", pollOK(t, s.collector, wall).Partitions.Get(key("tiered", 0)).Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
 		})
 	}
 }
@@ -205,7 +205,7 @@ func TestTopicsWithDeniedConfigsUseTheRemoteBudget(t *testing.T) {
 		s.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		poll(t, s.collector, wall)
 		time.Sleep(time.Minute)
-		want(t, "oldest", poll(t, s.collector, wall).Partitions[key("tiered", 0)].Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
+		want(t, "oldest", poll(t, s.collector, wall).Partitions.Get(key("tiered", 0)).Oldest, model.OffsetAndTimestamp{Timestamp: 500, Found: true})
 		s.checkBudget(time.Second)
 	})
 }

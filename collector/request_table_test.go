@@ -167,7 +167,7 @@ func TestRequestTable(t *testing.T) {
 // deferAll returns a read schedule that defers all log start offsets and sizes forever.
 func deferAll(s *model.Snapshot) model.ReadSchedule {
 	a := model.ReadSchedule{LogStarts: map[model.PartitionKey]model.Instant{}, Sizes: map[model.PartitionKey]model.Instant{}}
-	for key := range s.Partitions {
+	for key := range s.Partitions.All {
 		a.LogStarts[key], a.Sizes[key] = model.Forever, model.Forever
 	}
 	return a

@@ -88,13 +88,13 @@ func TestLeaderlessPartitionKeepsOldValues(t *testing.T) {
 	}
 	end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return changed })
 	s := poll(t, c, now)
-	p := s.Partitions[key("orders", 1)]
+	p := s.Partitions.Get(key("orders", 1))
 	if p.LeaderKnown {
 		t.Errorf("leader: %d", p.Leader)
 	}
 	carried(t, "log start", s, p.LogStart)
 	carried(t, "end", s, p.End)
-	fresh(t, "end of the other partition", s, s.Partitions[key("orders", 0)].End)
+	fresh(t, "end of the other partition", s, s.Partitions.Get(key("orders", 0)).End)
 	for _, stage := range []model.Stage{model.StageLogStarts, model.StageEnds} {
 		if found := problem(t, s, stage, "LEADER_NOT_AVAILABLE"); found.Count != 1 || found.HasBroker {
 			t.Errorf("problem: %+v", found)
@@ -103,7 +103,7 @@ func TestLeaderlessPartitionKeepsOldValues(t *testing.T) {
 
 	end()
 	s = pollOK(t, c, now)
-	fresh(t, "end", s, s.Partitions[key("orders", 1)].End)
+	fresh(t, "end", s, s.Partitions.Get(key("orders", 1)).End)
 }
 
 func TestLogStartAboveEndIsDiscarded(t *testing.T) {
@@ -116,7 +116,7 @@ func TestLogStartAboveEndIsDiscarded(t *testing.T) {
 
 	end := f.fixOffsets(map[int64]int64{-2: 120, -1: 110})
 	s := poll(t, c, now)
-	p := s.Partitions[key("orders", 0)]
+	p := s.Partitions.Get(key("orders", 0))
 	want(t, "log start", p.LogStart, 0)
 	want(t, "end", p.End, 3)
 	carried(t, "log start", s, p.LogStart)
@@ -125,7 +125,7 @@ func TestLogStartAboveEndIsDiscarded(t *testing.T) {
 
 	end()
 	s = pollOK(t, c, now)
-	fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+	fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 }
 
 func TestDecreasedEndRefreshesMetadata(t *testing.T) {
@@ -139,7 +139,7 @@ func TestDecreasedEndRefreshesMetadata(t *testing.T) {
 	defer f.fixOffsets(map[int64]int64{-1: 2})()
 	before := c.Requests()["Metadata"]
 	s := pollOK(t, c, now)
-	want(t, "end", s.Partitions[key("orders", 0)].End, 2)
+	want(t, "end", s.Partitions.Get(key("orders", 0)).End, 2)
 	if after := c.Requests()["Metadata"]; after != before+1 {
 		t.Errorf("%d metadata requests, want 1", after-before)
 	}
@@ -155,8 +155,8 @@ func TestPartitionMissingFromResponseKeepsOldValue(t *testing.T) {
 
 	defer f.respond(kmsg.ListOffsets, func(r kmsg.Request) kmsg.Response { return r.ResponseKind() })()
 	s := poll(t, c, now)
-	want(t, "end", s.Partitions[key("orders", 0)].End, 1)
-	carried(t, "end", s, s.Partitions[key("orders", 0)].End)
+	want(t, "end", s.Partitions.Get(key("orders", 0)).End, 1)
+	carried(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 	problem(t, s, model.StageEnds, "missing_answer")
 }
 
@@ -171,7 +171,7 @@ func TestOneEmptyMetadataResponseRemovesNoTopic(t *testing.T) {
 	empty.Topics = nil
 	end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return empty })
 	s := poll(t, c, now)
-	if len(s.Topics) != 1 || len(s.Partitions) != 1 {
+	if len(s.Topics) != 1 || s.Partitions.Len() != 1 {
 		t.Errorf("removed after one empty response: %v", s.Topics)
 	}
 	problem(t, s, model.StageMetadata, "empty_answer")
@@ -197,7 +197,7 @@ func TestFailedMetadataRemovesNoTopic(t *testing.T) {
 	for range 3 {
 		s := poll(t, c, now)
 		problem(t, s, model.StageMetadata, "UNKNOWN_SERVER_ERROR")
-		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+		fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 		if s.MetadataAsOf != first.MetadataAsOf {
 			t.Errorf("metadata that cannot be read counts as current at %v", s.MetadataAsOf)
 		}
@@ -219,14 +219,14 @@ func TestRepeatedEmptyMetadataRemovesNoLiveTopic(t *testing.T) {
 			end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return response })
 			for range 4 {
 				s := poll(t, c, now)
-				if len(s.Topics) != 1 || len(s.Partitions) != 1 || len(s.Groups["billing"].Offsets) != 1 || len(s.Brokers) != 3 {
+				if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups["billing"].Offsets) != 1 || len(s.Brokers) != 3 {
 					t.Errorf("topics %v, groups %v, brokers %v", s.Topics, s.Groups, s.Brokers)
 				}
 				problem(t, s, model.StageMetadata, "empty_answer")
 			}
 			end()
 			s := pollOK(t, c, now)
-			fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+			fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 		})
 	}
 }
@@ -257,7 +257,7 @@ func TestTopicDeniedInMetadataAffectsNoOther(t *testing.T) {
 			t.Errorf("reached %v, problem: %+v", s.Reached, p)
 		}
 		for _, topic := range open {
-			fresh(t, "end", s, s.Partitions[key(topic, 0)].End)
+			fresh(t, "end", s, s.Partitions.Get(key(topic, 0)).End)
 		}
 	}
 }

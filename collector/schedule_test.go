@@ -15,7 +15,7 @@ import (
 // checkLogStartCurrent checks whether a log start offset counts as current in this poll.
 func checkLogStartCurrent(t *testing.T, s *model.Snapshot, k model.PartitionKey, current bool) {
 	t.Helper()
-	at, ok := s.Partitions[k].LogStartAsOf()
+	at, ok := s.Partitions.Get(k).LogStartAsOf()
 	if !ok || at >= s.Started != current {
 		t.Errorf("the log start of %v is current as of %v (%v), in a poll that began at %v", k, at, ok, s.Started)
 	}
@@ -32,14 +32,14 @@ func TestLogStartFollowsReadSchedule(t *testing.T) {
 	c.Attend(deferred)
 
 	s := pollOK(t, c, now)
-	carried(t, "deferred log start", s, s.Partitions[key("quiet", 0)].LogStart)
+	carried(t, "deferred log start", s, s.Partitions.Get(key("quiet", 0)).LogStart)
 	checkLogStartCurrent(t, s, key("quiet", 0), true)
-	fresh(t, "log start that is not deferred", s, s.Partitions[key("near", 0)].LogStart)
+	fresh(t, "log start that is not deferred", s, s.Partitions.Get(key("near", 0)).LogStart)
 	checkLogStartCurrent(t, s, key("near", 0), true)
 
 	deferred.LogStarts[key("quiet", 0)] = s.At // due at the next poll
 	s = pollOK(t, c, now)
-	fresh(t, "log start that became due", s, s.Partitions[key("quiet", 0)].LogStart)
+	fresh(t, "log start that became due", s, s.Partitions.Get(key("quiet", 0)).LogStart)
 }
 
 func TestLogStartIsReadAtOnceUnderANewLeader(t *testing.T) {
@@ -54,9 +54,9 @@ func TestLogStartIsReadAtOnceUnderANewLeader(t *testing.T) {
 	s := pollOK(t, c, now) // discovers the new leader when it reads the high watermark
 	checkLogStartCurrent(t, s, key("orders", 0), false)
 	s = pollOK(t, c, now)
-	fresh(t, "log start of the new leader", s, s.Partitions[key("orders", 0)].LogStart)
+	fresh(t, "log start of the new leader", s, s.Partitions.Get(key("orders", 0)).LogStart)
 	s = pollOK(t, c, now)
-	carried(t, "log start", s, s.Partitions[key("orders", 0)].LogStart)
+	carried(t, "log start", s, s.Partitions.Get(key("orders", 0)).LogStart)
 }
 
 func TestFailedLogStartIsStaleAndRetried(t *testing.T) {
@@ -77,11 +77,11 @@ func TestFailedLogStartIsStaleAndRetried(t *testing.T) {
 	s = poll(t, c, now)
 	problem(t, s, model.StageLogStarts, "TOPIC_AUTHORIZATION_FAILED")
 	checkLogStartCurrent(t, s, key("orders", 0), false)
-	fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+	fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 
 	denial.Remove()
 	s = pollOK(t, c, now)
-	fresh(t, "log start", s, s.Partitions[key("orders", 0)].LogStart)
+	fresh(t, "log start", s, s.Partitions.Get(key("orders", 0)).LogStart)
 }
 
 func TestDeferredLogStartIsStaleWhileLeaderFails(t *testing.T) {
@@ -107,16 +107,16 @@ func TestSizeFollowsReadSchedule(t *testing.T) {
 	now := clock()
 	c.Attend(deferAll(pollOK(t, c, now)))
 	s := pollOK(t, c, now)
-	carried(t, "deferred size", s, s.Partitions[key("limited", 0)].Size)
+	carried(t, "deferred size", s, s.Partitions.Get(key("limited", 0)).Size)
 
 	f.deleteRecords("limited", 0, 1)
 	a := deferAll(s)
 	delete(a.LogStarts, key("limited", 0))
 	c.Attend(a)
 	s = pollOK(t, c, now)
-	fresh(t, "size after the log start moved", s, s.Partitions[key("limited", 0)].Size)
+	fresh(t, "size after the log start moved", s, s.Partitions.Get(key("limited", 0)).Size)
 	s = pollOK(t, c, now)
-	carried(t, "size", s, s.Partitions[key("limited", 0)].Size)
+	carried(t, "size", s, s.Partitions.Get(key("limited", 0)).Size)
 }
 
 func TestLastStableOffsetIsReadOnlyWhereScheduled(t *testing.T) {
@@ -154,10 +154,10 @@ func TestLastStableOffsetIsReadOnlyWhereScheduled(t *testing.T) {
 	if got := asked(); !slices.Equal(got, []string{"blocked"}) {
 		t.Errorf("read_committed was asked on %v, want blocked", got)
 	}
-	want(t, "last stable offset", s.Partitions[key("blocked", 0)].LastStable, 2)
-	want(t, "high watermark", s.Partitions[key("blocked", 0)].End, 3)
+	want(t, "last stable offset", s.Partitions.Get(key("blocked", 0)).LastStable, 2)
+	want(t, "high watermark", s.Partitions.Get(key("blocked", 0)).End, 3)
 
 	f.respond(kmsg.ListOffsets, func(r kmsg.Request) kmsg.Response { return r.ResponseKind() })
 	s = poll(t, c, now)
-	carried(t, "last stable offset after a failure", s, s.Partitions[key("blocked", 0)].LastStable)
+	carried(t, "last stable offset after a failure", s, s.Partitions.Get(key("blocked", 0)).LastStable)
 }

@@ -89,8 +89,8 @@ func TestCollectorsShardACluster(t *testing.T) {
 			}
 			for name, g := range s.Groups {
 				for key := range g.Offsets { // even on a topic of another shard
-					value(t, "log start under "+name, s.Partitions[key].LogStart)
-					value(t, "end under "+name, s.Partitions[key].End)
+					value(t, "log start under "+name, s.Partitions.Get(key).LogStart)
+					value(t, "end under "+name, s.Partitions.Get(key).End)
 				}
 				if len(g.Offsets) != 1 {
 					t.Errorf("%s has %d offsets in the poll that took it over, want 1", name, len(g.Offsets))
@@ -154,7 +154,7 @@ func TestANewTopicOfAGroupIsFollowed(t *testing.T) {
 				f.commit(group, topic, 0, 2)
 				pollUntil(t, one, now, "the offset on the new topic", func(s *model.Snapshot) bool {
 					_, read := s.Groups[group].Offsets[key(topic, 0)].Get()
-					_, known := s.Partitions[key(topic, 0)].End.Get()
+					_, known := s.Partitions.Get(key(topic, 0)).End.Get()
 					return read && known
 				})
 				return

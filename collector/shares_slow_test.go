@@ -41,8 +41,8 @@ func TestSlowShareGroupAffectsNoOther(t *testing.T) {
 		}
 		carried(t, "start of the share group", s, offsetOf(s.Groups["workers"], key("orders", 0)))
 		fresh(t, "commit of the other group", s, offsetOf(s.Groups["billing"], key("orders", 0)))
-		fresh(t, "log start", s, s.Partitions[key("orders", 0)].LogStart)
-		fresh(t, "end", s, s.Partitions[key("orders", 0)].End)
+		fresh(t, "log start", s, s.Partitions.Get(key("orders", 0)).LogStart)
+		fresh(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 		late := 0
 		for _, p := range s.Problems {
 			if p.Cause == "deadline" {

@@ -88,7 +88,7 @@ func (sr *sizeReader) addAdvanced(p *poll, plan sizePlan) sizePlan {
 		if !fresh || !sr.sizeLimited(part) {
 			continue
 		}
-		before, known := p.before.Partitions[part.Key].LogStart.Get()
+		before, known := p.before.Partitions.Get(part.Key).LogStart.Get()
 		if known && start != before && p.online(part) && !sr.dirsPaused(part.Leader) {
 			plan.wanted = append(plan.wanted, part.Key)
 		}

@@ -19,7 +19,7 @@ func TestSizeIsBracketedByTwoEnds(t *testing.T) {
 	f.produce("orders", 0, 500, 600)
 	c := newCollector(t, f.steady())
 	now := clock()
-	first := value(t, "size", pollOK(t, c, now).Partitions[key("orders", 0)].Size)
+	first := value(t, "size", pollOK(t, c, now).Partitions.Get(key("orders", 0)).Size)
 	if first.EndBefore != 2 || first.EndAfter != 2 || !first.Still {
 		t.Errorf("size of an idle log: %+v", first)
 	}
@@ -33,11 +33,11 @@ func TestSizeIsBracketedByTwoEnds(t *testing.T) {
 		return nil, nil, false
 	})
 	s := pollOK(t, c, now)
-	size := value(t, "size", s.Partitions[key("orders", 0)].Size)
+	size := value(t, "size", s.Partitions.Get(key("orders", 0)).Size)
 	if size.EndBefore != 2 || size.EndAfter != 3 || size.LogStart != 0 || size.Still {
 		t.Errorf("size of a log that moves: %+v", size)
 	}
-	want(t, "log start", s.Partitions[key("orders", 0)].LogStart, 0) // as read before the committed offsets
+	want(t, "log start", s.Partitions.Get(key("orders", 0)).LogStart, 0) // as read before the committed offsets
 }
 
 func TestSizesAreReadAtEveryPollOnlyUnderRetentionBytes(t *testing.T) {
@@ -49,13 +49,13 @@ func TestSizesAreReadAtEveryPollOnlyUnderRetentionBytes(t *testing.T) {
 	now := clock()
 	s := pollOK(t, c, now)
 	for _, topic := range []string{"limited", "limited-compact", "unlimited"} {
-		fresh(t, "first size of "+topic, s, s.Partitions[key(topic, 0)].Size)
+		fresh(t, "first size of "+topic, s, s.Partitions.Get(key(topic, 0)).Size)
 	}
 
 	requests := f.watch(func() { s = pollOK(t, c, now) })
-	fresh(t, "size under a limit", s, s.Partitions[key("limited", 0)].Size)
-	carried(t, "size under a limit that is inert", s, s.Partitions[key("limited-compact", 0)].Size)
-	carried(t, "size without a limit", s, s.Partitions[key("unlimited", 0)].Size)
+	fresh(t, "size under a limit", s, s.Partitions.Get(key("limited", 0)).Size)
+	carried(t, "size under a limit that is inert", s, s.Partitions.Get(key("limited-compact", 0)).Size)
+	carried(t, "size without a limit", s, s.Partitions.Get(key("unlimited", 0)).Size)
 	for _, r := range requests {
 		q, ok := r.body.(*kmsg.DescribeLogDirsRequest)
 		if ok && (r.node != 0 || len(q.Topics) != 1 || q.Topics[0].Topic != "limited") {
@@ -79,7 +79,7 @@ func TestOnlyTheLeadersOwnLogCounts(t *testing.T) {
 		return response
 	})()
 	s := pollOK(t, newCollector(t, f.config()), clock())
-	if size := value(t, "size", s.Partitions[key("orders", 0)].Size); size.Bytes != 200 {
+	if size := value(t, "size", s.Partitions.Get(key("orders", 0)).Size); size.Bytes != 200 {
 		t.Errorf("size: %+v", size)
 	}
 	var dirs []string
@@ -118,7 +118,7 @@ func TestOfflineLogDirIsAProblemOfItsOwn(t *testing.T) {
 		return response
 	})()
 	s := poll(t, newCollector(t, f.config()), clock())
-	if size := value(t, "size", s.Partitions[key("orders", 0)].Size); size.Bytes != 100 {
+	if size := value(t, "size", s.Partitions.Get(key("orders", 0)).Size); size.Bytes != 100 {
 		t.Errorf("size: %+v", size)
 	}
 	problem(t, s, model.StageLogDirs, "KAFKA_STORAGE_ERROR")
@@ -181,7 +181,7 @@ func TestTopicUnderRetentionBytesIsDeleted(t *testing.T) {
 	pollOK(t, c, now)
 	f.deleteTopic("limited")
 	s := poll(t, c, now)
-	fresh(t, "end of the other topic", s, s.Partitions[key("other", 0)].End)
+	fresh(t, "end of the other topic", s, s.Partitions.Get(key("other", 0)).End)
 }
 
 // The problem lasts until a retry succeeds, and retries happen even if no size is due.

@@ -130,7 +130,7 @@ func TestOldestRecordIsReadOnlyWhenLogStartAdvances(t *testing.T) {
 		}
 	}
 	s := pollOK(t, c, now)
-	want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
+	want(t, "oldest", s.Partitions.Get(key("orders", 0)).Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
 }
 
 // After DeleteRecords, a broker searches a segment below the log start until a retention check removes it.
@@ -145,8 +145,8 @@ func TestOldestRecordIsAskedForAgainAfterDeleteRecords(t *testing.T) {
 	f.deleteRecords("orders", 0, 1)
 	retentionCheck := f.fixOffsets(map[int64]int64{0: -1})
 	for range 3 {
-		want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{})
+		want(t, "oldest", pollOK(t, c, now).Partitions.Get(key("orders", 0)).Oldest, model.OffsetAndTimestamp{})
 	}
 	retentionCheck()
-	want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
+	want(t, "oldest", pollOK(t, c, now).Partitions.Get(key("orders", 0)).Oldest, model.OffsetAndTimestamp{Offset: 1, Timestamp: 600, Found: true})
 }

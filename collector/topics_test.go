@@ -26,10 +26,10 @@ func TestDeletedTopicIsGoneWithinTwoPolls(t *testing.T) {
 	if _, there := s.Topics["orders"]; there {
 		s = poll(t, c, now)
 	}
-	if len(s.Topics) != 1 || len(s.Partitions) != 1 || len(s.Groups["billing"].Offsets) != 1 {
+	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups["billing"].Offsets) != 1 {
 		t.Errorf("two polls after the deletion: topics %v, offsets %v", s.Topics, s.Groups["billing"].Offsets)
 	}
-	fresh(t, "end of the other topic", s, s.Partitions[key("other", 0)].End)
+	fresh(t, "end of the other topic", s, s.Partitions.Get(key("other", 0)).End)
 	pollOK(t, c, now)
 }
 
@@ -49,7 +49,7 @@ func TestTopicThatIsHiddenIsNotGone(t *testing.T) {
 		if len(s.Topics) != 1 {
 			t.Fatal("an unauthorized topic was removed")
 		}
-		carried(t, "end", s, s.Partitions[key("orders", 0)].End)
+		carried(t, "end", s, s.Partitions.Get(key("orders", 0)).End)
 		problem(t, s, model.StageEnds, "TOPIC_AUTHORIZATION_FAILED")
 	}
 
@@ -83,7 +83,7 @@ func TestTopicDeletedBetweenTwoRequestsOfAPoll(t *testing.T) {
 	if _, there := s.Topics["orders"]; there {
 		t.Error("the topic remains although its leader and metadata confirmed the deletion")
 	}
-	fresh(t, "end of the other topic", s, s.Partitions[key("other", 0)].End)
+	fresh(t, "end of the other topic", s, s.Partitions.Get(key("other", 0)).End)
 }
 
 func TestRecreatedTopicLosesItsState(t *testing.T) {
@@ -103,7 +103,7 @@ func TestRecreatedTopicLosesItsState(t *testing.T) {
 	if s.Topics["orders"].ID == old.Topics["orders"].ID {
 		t.Fatal("the topic has its old id")
 	}
-	p := s.Partitions[key("orders", 0)]
+	p := s.Partitions.Get(key("orders", 0))
 	if p.TopicID != s.Topics["orders"].ID {
 		t.Errorf("partition: %+v", p)
 	}
@@ -132,11 +132,11 @@ func TestRecreatedTopicIsSeenBetweenMetadataReads(t *testing.T) {
 	if s.Topics["orders"].ID == old.Topics["orders"].ID {
 		t.Error("an end that went back did not lead to the new topic id")
 	}
-	if end, ok := s.Partitions[key("orders", 0)].End.Get(); ok && end != 0 {
+	if end, ok := s.Partitions.Get(key("orders", 0)).End.Get(); ok && end != 0 {
 		t.Errorf("end of the old topic: %d", end)
 	}
 	s = pollOK(t, c, now)
-	want(t, "end", s.Partitions[key("orders", 0)].End, 0)
+	want(t, "end", s.Partitions.Get(key("orders", 0)).End, 0)
 }
 
 func TestNewPartitionsAppear(t *testing.T) {
@@ -149,10 +149,10 @@ func TestNewPartitionsAppear(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := pollOK(t, c, now)
-	if s.Topics["orders"].Partitions != 3 || len(s.Partitions) != 3 {
+	if s.Topics["orders"].Partitions != 3 || s.Partitions.Len() != 3 {
 		t.Errorf("topic: %+v", s.Topics["orders"])
 	}
-	fresh(t, "end", s, s.Partitions[key("orders", 2)].End)
+	fresh(t, "end", s, s.Partitions.Get(key("orders", 2)).End)
 }
 
 func TestCommitOnAnUnknownTopicBringsMetadataForward(t *testing.T) {
@@ -211,12 +211,12 @@ func TestMissingTopicIDKeepsTheTopic(t *testing.T) {
 	f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return silent })
 	for range 2 {
 		s := pollOK(t, c, now)
-		if s.Topics["orders"].ID != id || s.Partitions[key("orders", 0)].TopicID != id || len(s.Groups["billing"].Offsets) != 1 {
+		if s.Topics["orders"].ID != id || s.Partitions.Get(key("orders", 0)).TopicID != id || len(s.Groups["billing"].Offsets) != 1 {
 			t.Errorf("topic: %+v, groups: %+v", s.Topics["orders"], s.Groups)
 		}
 	}
 	silent.Topics[0].Partitions = silent.Topics[0].Partitions[:1]
-	if s := pollOK(t, c, now); s.Topics["orders"].ID != (model.TopicID{}) || len(s.Partitions) != 1 {
+	if s := pollOK(t, c, now); s.Topics["orders"].ID != (model.TopicID{}) || s.Partitions.Len() != 1 {
 		t.Errorf("topic with fewer partitions: %+v", s.Topics["orders"])
 	}
 }

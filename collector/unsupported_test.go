@@ -79,7 +79,7 @@ func TestUnsupportedAPIAffectsOnlyItsData(t *testing.T) {
 				if !s.Brokers[0].Up {
 					t.Errorf("the broker is down: %+v", s.Problems)
 				}
-				part, group := s.Partitions[key("orders", 0)], s.Groups["shipping"]
+				part, group := s.Partitions.Get(key("orders", 0)), s.Groups["shipping"]
 				_, settings := s.Topics["orders"].Settings[0].Get()
 				_, sized := part.Size.FreshSince(s.Started)
 				_, ended := part.End.FreshSince(s.Started)

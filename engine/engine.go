@@ -192,7 +192,7 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
 		earlierPolls := r.Polls - 1
-		searches = e.SearchesForPoll(earlierPolls, len(r.Snapshot.Partitions))
+		searches = e.SearchesForPoll(earlierPolls, r.Snapshot.Partitions.Len())
 	}
 	e.predictor.Observe(r.Snapshot, e.rules(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At)))
 	for _, search := range searches {

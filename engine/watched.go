@@ -24,7 +24,7 @@ func (r *Result) noteWatched(now model.Instant) {
 }
 
 func hasReadAnEnd(s *model.Snapshot) bool {
-	for _, p := range s.Partitions {
+	for _, p := range s.Partitions.All {
 		if _, read := p.End.FreshSince(s.Started); read {
 			return true
 		}

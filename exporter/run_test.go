@@ -228,7 +228,7 @@ func TestDeletedGroupsAndTopicsLoseTheirSeries(t *testing.T) {
 		r := exportertest.NewRig(t, 10*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
 			s := exportertest.HealthyCluster(now)
 			if time.Since(begin) > 5*time.Second {
-				s.Topics, s.Partitions, s.Groups = nil, nil, nil
+				s.Topics, s.Partitions, s.Groups = nil, model.Partitions{}, nil
 			}
 			return s
 		})

@@ -26,16 +26,17 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 	clock := time.Now()
 	now := model.InstantOf(clock)
 	s, one := exportertest.HealthyCluster(now), exportertest.HealthyCluster(now)
-	s.Topics, s.Partitions, s.Groups = map[string]model.Topic{}, map[model.PartitionKey]model.Partition{}, map[string]model.Group{}
+	s.Topics, s.Partitions, s.Groups = map[string]model.Topic{}, model.Partitions{}, map[string]model.Group{}
 	outlooks := map[model.PartitionKey]forecast.Outlook{}
 	for i := range n {
 		name, settings := fmt.Sprintf("payments.transactions.eu-%04d", i), model.DefaultSettings()
 		settings.RetentionMs = []model.Millis{day, 4 * day, 30 * day}[i%3]
 		s.Topics[name] = model.Topic{Name: name, Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)}}
-		p, g := one.Partitions[model.PartitionKey{Topic: "orders"}], one.Groups["billing"]
+		p, g := one.Partitions.Get(model.PartitionKey{Topic: "orders"}), one.Groups["billing"]
 		p.Key.Topic, p.Size = name, model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(settings.RetentionMs)}, now)
 		g.Name, g.Offsets = fmt.Sprintf("billing-invoicer-%04d", i), map[model.PartitionKey]model.Read[model.Commit]{p.Key: model.ReadAt(model.Commit{Offset: 99}, now)}
-		s.Partitions[p.Key], s.Groups[g.Name] = p, g
+		s.Partitions.Put(p.Key, p)
+		s.Groups[g.Name] = g
 		outlooks[p.Key] = forecast.Outlook{ByteRate: model.Known(1e5), Rose: model.Known(now - 20_000)}
 	}
 	report := exportertest.SimpleReport(s, now)

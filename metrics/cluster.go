@@ -77,7 +77,7 @@ func knownBrokers(v *view.View) map[model.BrokerID]bool {
 	for id := range v.Snapshot.Brokers {
 		known[id] = true
 	}
-	for _, p := range v.Snapshot.Partitions {
+	for _, p := range v.Snapshot.Partitions.All {
 		for _, id := range p.Replicas {
 			known[id] = true
 		}

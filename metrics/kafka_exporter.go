@@ -74,11 +74,10 @@ func addKafkaExporter(out sampleSet, v *view.View) {
 		addKafkaMetadata(out, v.Snapshot)
 	}
 	byTopic := map[string][]labeledPartition{}
-	partitions := union(v.Snapshot.Partitions, v.Snapshot.Internal.Partitions)
-	for _, key := range slices.SortedFunc(maps.Keys(partitions), model.PartitionKey.Compare) {
-		p := partitions[key]
+	for _, p := range withInternalPartitions(v.Snapshot) {
+		key := p.Key
 		labels := out.labels("topic", view.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
-		start, end := v.Offsets(&p)
+		start, end := v.Offsets(p)
 		byTopic[key.Topic] = append(byTopic[key.Topic], labeledPartition{key, labels, end})
 		if !v.Snapshot.Shard.Owns(key.Topic) {
 			continue
@@ -86,13 +85,27 @@ func addKafkaExporter(out sampleSet, v *view.View) {
 		addInt(out, kafkaLogStart, start, labels)
 		addInt(out, kafkaEnd, end, labels)
 		if v.MetadataIsFresh() {
-			addKafkaReplication(out, &p, labels)
+			addKafkaReplication(out, p, labels)
 		}
 	}
 	for name, g := range sortedByKey(v.Snapshot.Groups) {
 		g.Offsets = union(g.Offsets, v.Snapshot.Internal.Offsets[name])
 		addKafkaGroup(out, v, &g, byTopic)
 	}
+}
+
+// withInternalPartitions returns the watched and the internal partitions, sorted by key.
+func withInternalPartitions(s *model.Snapshot) (all []*model.Partition) {
+	for name := range sortedByKey(union(s.Topics, s.Internal.Topics)) {
+		partitions := s.Partitions.Topic(name)
+		if partitions == nil {
+			partitions = s.Internal.Partitions.Topic(name)
+		}
+		for i := range partitions {
+			all = append(all, &partitions[i])
+		}
+	}
+	return all
 }
 
 // union returns the entries of both maps, and modifies neither.

@@ -32,9 +32,9 @@ func replicatedCluster(now model.Instant) *model.Snapshot {
 	s.MetadataAsOf = model.Known(now)
 	s.Brokers = map[model.BrokerID]model.Broker{1: {ID: 1, Address: "kafka-1:9092"}, 2: {ID: 2, Address: "kafka-2:9092"}, 3: {ID: 3}}
 	s.Topics["orders"] = model.Topic{Name: "orders", Partitions: 3}
-	s.Partitions[orders(0)] = partition(0, []model.BrokerID{1, 2}, []model.BrokerID{1, 2})
-	s.Partitions[orders(1)] = partition(1, []model.BrokerID{2, 3}, []model.BrokerID{2})
-	s.Partitions[orders(2)] = partition(2, []model.BrokerID{3, 1}, []model.BrokerID{1})
+	s.Partitions.Put(orders(0), partition(0, []model.BrokerID{1, 2}, []model.BrokerID{1, 2}))
+	s.Partitions.Put(orders(1), partition(1, []model.BrokerID{2, 3}, []model.BrokerID{2}))
+	s.Partitions.Put(orders(2), partition(2, []model.BrokerID{3, 1}, []model.BrokerID{1}))
 	editGroup(s, func(g *model.Group) {
 		g.Members = make([]model.Member, 2)
 		g.Offsets[orders(1)] = model.ReadAt(model.Commit{Offset: 4}, now)
@@ -49,9 +49,9 @@ func editGroup(s *model.Snapshot, edit func(*model.Group)) {
 }
 
 func editPartition(s *model.Snapshot, number int32, edit func(*model.Partition)) {
-	p := s.Partitions[orders(number)]
+	p := s.Partitions.Get(orders(number))
 	edit(&p)
-	s.Partitions[orders(number)] = p
+	s.Partitions.Put(orders(number), p)
 }
 
 // withKafkaExporter polls a cluster once, with the fewest series on /metrics, and calls check.
@@ -128,11 +128,11 @@ kafka_topic_partitions{topic="orders"} 3`
 func TestOnlyKafkaExporterShowsInternalTopics(t *testing.T) {
 	key := model.PartitionKey{Topic: model.OffsetsTopic}
 	withKafkaExporter(t, func(s *model.Snapshot) {
-		p := s.Partitions[orders(1)]
+		p := s.Partitions.Get(orders(1))
 		p.Key = key
 		s.Internal = model.InternalTopics{
 			Topics:     map[string]model.Topic{key.Topic: {Name: key.Topic, Internal: true, Partitions: 1}},
-			Partitions: map[model.PartitionKey]model.Partition{key: p},
+			Partitions: model.PartitionsOf(p),
 			Offsets:    map[string]map[model.PartitionKey]model.Read[model.Commit]{"billing": {key: model.ReadAt(model.Commit{Offset: 70}, s.At)}},
 		}
 	}, func(r *exportertest.Rig) {
@@ -230,8 +230,7 @@ func TestKafkaExporterLeavesOutWhatIsUnknown(t *testing.T) {
 		},
 		{
 			"a sidecar leads one partition", func(s *model.Snapshot) {
-				delete(s.Partitions, orders(0))
-				delete(s.Partitions, orders(2))
+				s.Partitions = s.Partitions.Filter(func(key model.PartitionKey) bool { return key != orders(0) && key != orders(2) })
 			},
 			[]string{offsetSum + " 4"}, []string{lag0},
 		},

@@ -136,18 +136,14 @@ func addWriteRates(out sampleSet, v *view.View) {
 func addWriteRate(out sampleSet, v *view.View, topic string) {
 	labels := out.labels("topic", view.LabelValue(topic))
 	var sum model.Maybe[float64]
-	for n := range v.Snapshot.Topics[topic].Partitions {
-		p, watched := v.Snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: n}]
-		if !watched {
-			continue
-		}
+	for _, p := range v.Snapshot.Partitions.Topic(topic) {
 		switch rate := v.WriteRate(&p); {
 		case out.opts.ByTopic && !rate.IsKnown():
 			return
 		case out.opts.ByTopic:
 			sum = model.Known(sum.Or(0) + rate.Or(0))
 		case rate.IsKnown():
-			out.add(topicWriteRate, rate.Or(0), out.with(labels, "partition", strconv.Itoa(int(n))))
+			out.add(topicWriteRate, rate.Or(0), out.with(labels, "partition", strconv.Itoa(int(p.Key.Partition))))
 		}
 	}
 	if rate, known := sum.Get(); known {

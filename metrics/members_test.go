@@ -12,11 +12,12 @@ import (
 func withMembers(now model.Instant) *model.Snapshot {
 	s := exportertest.HealthyCluster(now)
 	first := model.PartitionKey{Topic: "orders"}
-	topic, group, partition := s.Topics["orders"], s.Groups["billing"], s.Partitions[first]
+	topic, group, partition := s.Topics["orders"], s.Groups["billing"], s.Partitions.Get(first)
 	topic.Partitions, partition.Replicas = 3, []model.BrokerID{1, 2}
 	for n, host := range []string{"a", "b", "a"} {
 		partition.Key.Partition = int32(n)
-		s.Partitions[partition.Key], group.Offsets[partition.Key] = partition, group.Offsets[first]
+		s.Partitions.Put(partition.Key, partition)
+		group.Offsets[partition.Key] = group.Offsets[first]
 		group.Assignments = append(group.Assignments, model.Assignment{Member: model.Member{Host: host, ClientID: "app"}, Topic: "orders", Partitions: []int32{int32(n)}})
 	}
 	s.Topics["orders"], s.Groups["billing"] = topic, group
@@ -43,7 +44,7 @@ func TestTheSummaryHasMembersOnlyWithAnAlert(t *testing.T) {
 func TestAPartOfAMemberOrTopicHasNoSum(t *testing.T) {
 	page, _ := scrapeShape(t, summary, func(now model.Instant) *model.Snapshot {
 		s, unseen := withMembers(now), model.PartitionKey{Topic: "orders", Partition: 2}
-		delete(s.Partitions, unseen)
+		s.Partitions = s.Partitions.Filter(func(key model.PartitionKey) bool { return key != unseen })
 		delete(s.Groups["billing"].Offsets, unseen)
 		return s
 	}, exportertest.SimpleReport)

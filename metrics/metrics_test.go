@@ -85,7 +85,7 @@ func TestTopicRetentionIsMinimumOverLeaders(t *testing.T) {
 	page := exportertest.ScrapeOnce(t, func(now model.Instant) *model.Snapshot {
 		s := exportertest.HealthyCluster(now)
 		second := model.PartitionKey{Topic: "orders", Partition: 1}
-		s.Partitions[second] = model.Partition{Key: second, Leader: 2, LeaderKnown: true}
+		s.Partitions.Put(second, model.Partition{Key: second, Leader: 2, LeaderKnown: true})
 		tight := exportertest.DayOrGigabyte()
 		tight.RetentionMs, tight.RetentionBytes = 7_200_000, -1
 		bystander := exportertest.DayOrGigabyte()

@@ -59,9 +59,9 @@ func TestByTopic(t *testing.T) {
 	}
 	cluster := func(now model.Instant) *model.Snapshot {
 		s := exportertest.HealthyCluster(now)
-		second := s.Partitions[model.PartitionKey{Topic: "orders"}]
+		second := s.Partitions.Get(model.PartitionKey{Topic: "orders"})
 		second.Key.Partition = 1
-		s.Partitions[second.Key] = second
+		s.Partitions.Put(second.Key, second)
 		return s
 	}
 	page, _ := scrapeShape(t, exporter.Shape{Granularity: exporter.ByTopic}, cluster, report)

@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 
@@ -36,13 +35,13 @@ func addPartitions(out sampleSet, v *view.View) {
 	if v.Snapshot == nil || out.opts.Detail == Summary {
 		return
 	}
-	keys := slices.SortedFunc(maps.Keys(v.Snapshot.Partitions), model.PartitionKey.Compare)
+	keys := v.Snapshot.Partitions.SortedKeys()
 	keys = slices.DeleteFunc(keys, func(k model.PartitionKey) bool { return !v.Snapshot.Shard.Owns(k.Topic) })
 	first := 0 // of the topic's keys
 	for i, key := range keys {
 		switch topic := view.LabelValue(key.Topic); {
 		case !out.opts.ByTopic:
-			addPartition(out, v.Partition(v.Snapshot.Partitions[key]), out.labels("topic", topic, "partition", strconv.Itoa(int(key.Partition))))
+			addPartition(out, v.Partition(v.Snapshot.Partitions.Get(key)), out.labels("topic", topic, "partition", strconv.Itoa(int(key.Partition))))
 		case i+1 == len(keys) || keys[i+1].Topic != key.Topic:
 			addPartition(out, topicStorage(v, keys[first:i+1]), out.labels("topic", topic))
 			first = i + 1
@@ -54,7 +53,7 @@ func addPartitions(out sampleSet, v *view.View) {
 func topicStorage(v *view.View, keys []model.PartitionKey) (all view.Partition) {
 	noForecast := false
 	for _, key := range keys {
-		p := v.Partition(v.Snapshot.Partitions[key])
+		p := v.Partition(v.Snapshot.Partitions.Get(key))
 		all.Size, all.NextDeletionBytes = view.Sum(all.Size, p.Size), view.Sum(all.NextDeletionBytes, p.NextDeletionBytes)
 		all.Oldest, all.NextDeletion = view.Min(all.Oldest, p.Oldest), view.Min(all.NextDeletion, p.NextDeletion)
 		all.EffectiveRetention = view.Max(all.EffectiveRetention, p.EffectiveRetention)

@@ -203,9 +203,9 @@ func TestNoDeletionIsRuledOutWhileAPartitionIsUnknown(t *testing.T) {
 	scrape := func(other model.Maybe[model.Instant]) string {
 		page, _ := scrapeShape(t, exporter.Shape{Granularity: exporter.ByTopic}, func(now model.Instant) *model.Snapshot {
 			s := exportertest.HealthyCluster(now)
-			p := s.Partitions[first]
+			p := s.Partitions.Get(first)
 			p.Key = second
-			s.Partitions[second] = p
+			s.Partitions.Put(second, p)
 			return s
 		}, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			return &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"math"
+	"slices"
 	"strconv"
 
 	"kafka-retention-exporter/advice"
@@ -97,20 +98,22 @@ func topicConfigs(v *view.View) map[string]topicConfig {
 		return nil
 	}
 	byTopic := make(map[string]topicConfig, len(v.Snapshot.Topics))
-	type topicLeader struct {
-		topic  string
-		leader model.BrokerID
-	}
-	seen := make(map[topicLeader]bool, len(v.Snapshot.Topics))
-	for key, p := range v.Snapshot.Partitions {
-		source := topicLeader{key.Topic, p.Leader}
-		if !p.LeaderKnown || seen[source] || !v.Snapshot.Shard.Owns(key.Topic) {
+	var leaders []model.BrokerID // of one topic, so far
+	for topic, partitions := range v.Snapshot.Partitions.Topics {
+		if !v.Snapshot.Shard.Owns(topic) {
 			continue
 		}
-		seen[source] = true
-		if s, ok := v.LeaderSettings(p); ok {
-			before, known := byTopic[key.Topic]
-			byTopic[key.Topic] = before.merge(s, p.Leader, known)
+		leaders = leaders[:0]
+		for i := range partitions {
+			p := &partitions[i]
+			if !p.LeaderKnown || slices.Contains(leaders, p.Leader) {
+				continue
+			}
+			leaders = append(leaders, p.Leader)
+			if s, ok := v.LeaderSettings(*p); ok {
+				before, known := byTopic[topic]
+				byTopic[topic] = before.merge(s, p.Leader, known)
+			}
 		}
 	}
 	return byTopic
@@ -143,7 +146,7 @@ func addBases(out sampleSet, v *view.View) {
 		if outlook.Basis == 0 || !v.Snapshot.Shard.Owns(key.Topic) {
 			continue
 		}
-		if _, fresh := v.LeaderSettings(v.Snapshot.Partitions[key]); fresh {
+		if _, fresh := v.LeaderSettings(v.Snapshot.Partitions.Get(key)); fresh {
 			byTopic[key.Topic] |= outlook.Basis
 		}
 	}

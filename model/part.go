@@ -18,18 +18,12 @@ func (s *Snapshot) Part() Part {
 	for _, t := range s.Topics {
 		partitions += int(t.Partitions)
 	}
-	return s.partWith(len(s.Partitions), partitions)
+	return s.partWith(s.Partitions.Len(), partitions)
 }
 
 // PartOf returns the part of one topic that the snapshot covers.
 func (s *Snapshot) PartOf(topic string) Part {
-	watched, partitions := 0, s.Topics[topic].Partitions
-	for n := range partitions {
-		if _, ok := s.Partitions[PartitionKey{Topic: topic, Partition: n}]; ok {
-			watched++
-		}
-	}
-	return s.partWith(watched, int(partitions))
+	return s.partWith(len(s.Partitions.Topic(topic)), int(s.Topics[topic].Partitions))
 }
 
 func (s *Snapshot) partWith(watched, partitions int) Part {

@@ -83,7 +83,7 @@ type Snapshot struct {
 	ClusterID  string  // empty until known
 	Brokers    map[BrokerID]Broker
 	Topics     map[string]Topic // watched topics that exist
-	Partitions map[PartitionKey]Partition
+	Partitions Partitions
 	Groups     map[string]Group // watched groups that exist
 	GroupsSeen int              // groups listed, watched or not
 	// TopicsOfOtherShards counts the topics that match the filters, and that this shard leaves out of Topics.
@@ -118,7 +118,7 @@ type Snapshot struct {
 // InternalTopics are kept apart from the watched topics, because only the metrics of kafka_exporter show them.
 type InternalTopics struct {
 	Topics     map[string]Topic                         // without settings
-	Partitions map[PartitionKey]Partition               // with their leader, replicas, log start offset and high watermark
+	Partitions Partitions                               // with their leader, replicas, log start offset and high watermark
 	Offsets    map[string]map[PartitionKey]Read[Commit] // by watched group
 }
 

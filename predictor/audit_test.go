@@ -67,9 +67,9 @@ func TestFloorViolationCauses(t *testing.T) {
 	hourly := settings(hour, -1, 5*minute)
 	withLeader := func(leader model.BrokerID, epoch int32, isr ...model.BrokerID) func(*model.Snapshot) {
 		return func(s *model.Snapshot) {
-			p := s.Partitions[key]
+			p := s.Partitions.Get(key)
 			p.Leader, p.LeaderEpoch, p.ISR = leader, epoch, isr
-			s.Partitions[key] = p
+			s.Partitions.Put(key, p)
 			set := s.Topics["t"].Settings
 			set[leader] = set[1]
 			s.Brokers[leader] = model.Broker{ID: leader, Up: true, Settings: s.Brokers[1].Settings}
@@ -171,9 +171,9 @@ func TestEveryEarlyDeletionIsAFloorViolation(t *testing.T) {
 			s.pollRange(0, 4*minute, func(now model.Millis) {
 				if now == 2*minute && c.restart {
 					s.editSnapshot = func(snap *model.Snapshot) {
-						p := snap.Partitions[key]
+						p := snap.Partitions.Get(key)
 						p.LeaderEpoch = 2
-						snap.Partitions[key] = p
+						snap.Partitions.Put(key, p)
 					}
 				}
 				if now == 2*minute+30*second {

@@ -21,7 +21,7 @@ func clusterSnapshot(partitions, readers int, now model.Instant, produced model.
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true,
 			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: 300_000, OffsetsRetention: 7 * day}, now)}},
 		Topics:     map[string]model.Topic{},
-		Partitions: map[model.PartitionKey]model.Partition{},
+		Partitions: model.Partitions{},
 		Groups:     map[string]model.Group{},
 	}
 	for i := range partitions {
@@ -30,10 +30,10 @@ func clusterSnapshot(partitions, readers int, now model.Instant, produced model.
 		end := 100_000 + produced
 		snap.Topics[name] = model.Topic{Name: name, Partitions: 1, ID: model.TopicID{1},
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings(day, gib, hour), now)}}
-		snap.Partitions[k] = model.Partition{Key: k, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true,
+		snap.Partitions.Put(k, model.Partition{Key: k, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true,
 			LogStart: model.ReadAt(model.Offset(0), now), End: model.ReadAt(end, now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(end), EndBefore: end, EndAfter: end, Still: true}, now),
-			Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: now.Add(-10 * hour), Found: true}, now)}
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: now.Add(-10 * hour), Found: true}, now)})
 		for j := range readers {
 			addCommit(snap, fmt.Sprint("g", i/10, ".", j), k, end-5000, now)
 		}

@@ -67,9 +67,9 @@ func TestLogStartAboveTheEndIsIgnored(t *testing.T) {
 	s.addGroup("g", 5)
 	s.pollAt(0)
 	s.editSnapshot = func(snap *model.Snapshot) {
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		p.LogStart = model.ReadAt(model.Offset(120), s.now)
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 	s.pollAt(pollInterval)
 	f := s.forecast("g")
@@ -86,7 +86,7 @@ func TestEachPartitionUsesItsLeadersConfig(t *testing.T) {
 	s.editSnapshot = func(snap *model.Snapshot) {
 		p := s.partition()
 		p.Key, p.Leader = other, 2
-		snap.Partitions[other] = p
+		snap.Partitions.Put(other, p)
 		snap.Topics["t"].Settings[2] = model.ReadAt(length, s.now)
 		snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: 10}, s.now)
 	}

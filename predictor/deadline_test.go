@@ -92,9 +92,9 @@ func TestSegmentsOfANewLeaderAreFoundByItsSize(t *testing.T) {
 	first, leader := func() model.Offset { return s.start }, model.BrokerID(1)
 	s.editSnapshot = func(snap *model.Snapshot) {
 		s.variableSizes(total, first)(snap)
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		p.Leader, p.Replicas, p.ISR = leader, []model.BrokerID{1, 2}, []model.BrokerID{1, 2}
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 		snap.Brokers[2] = snap.Brokers[1]
 		snap.Topics["t"].Settings[2] = snap.Topics["t"].Settings[1]
 	}

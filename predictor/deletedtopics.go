@@ -13,9 +13,9 @@ import (
 // each group's state on it. Deleting a topic counts as a loss only if the topic is re-created, so the state of groups
 // with unread records or past losses is kept in p.saved for that case.
 func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
-	pollLacksSome := len(p.partitions.All()) > len(s.Partitions)
+	pollLacksSome := len(p.partitions.All()) > s.Partitions.Len()
 	p.pairs.deletePartitions(func(list *partitionPairs) bool {
-		polled := p.partitions.Get(list.key) != nil && (!pollLacksSome || has(s.Partitions, list.key))
+		polled := p.partitions.Get(list.key) != nil && (!pollLacksSome || s.Partitions.Has(list.key))
 		// A partition can exist without being polled: an exporter that runs beside one broker polls only those it leads.
 		exists := polled || list.key.Partition < s.Topics[list.key.Topic].Partitions
 		if exists {
@@ -27,7 +27,7 @@ func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 		return true
 	})
 	if pollLacksSome {
-		p.partitions.DeleteFunc(func(part *partition) bool { return !has(s.Partitions, part.key) })
+		p.partitions.DeleteFunc(func(part *partition) bool { return !s.Partitions.Has(part.key) })
 		p.index.stale = true
 	}
 	p.saved.trimDeleted(s.At, p.cfg.Poll)

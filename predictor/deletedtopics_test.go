@@ -26,7 +26,7 @@ func (s *fixture) pollAfter(d model.Millis) { s.pollAt(s.now.Sub(epoch) + d) }
 
 func (s *fixture) pollWithoutTopic(after model.Millis) {
 	s.t.Helper()
-	s.editSnapshot = func(snap *model.Snapshot) { snap.Topics, snap.Partitions = nil, nil }
+	s.editSnapshot = func(snap *model.Snapshot) { snap.Topics, snap.Partitions = nil, model.Partitions{} }
 	s.pollAfter(after)
 	s.editSnapshot = nil
 	s.wantNoPairs()
@@ -110,9 +110,10 @@ func TestTopicThatReturnsWithItsIDKeepsItsCounter(t *testing.T) {
 
 // addPartition adds a copy of the fixture's partition, with the committed offset of "g".
 func addPartition(snap *model.Snapshot, k model.PartitionKey) {
-	topic, part := snap.Topics[key.Topic], snap.Partitions[key]
+	topic, part := snap.Topics[key.Topic], snap.Partitions.Get(key)
 	topic.Name, topic.Partitions, part.Key = k.Topic, k.Partition+1, k
-	snap.Topics[k.Topic], snap.Partitions[k] = topic, part
+	snap.Topics[k.Topic] = topic
+	snap.Partitions.Put(k, part)
 	snap.Groups["g"].Offsets[k] = snap.Groups["g"].Offsets[key]
 }
 

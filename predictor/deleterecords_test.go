@@ -17,14 +17,14 @@ func (s *fixture) fileSizes(base *model.Offset, every model.Millis) {
 func (s *fixture) sizesEvery(every model.Millis, bytes func() model.Bytes) {
 	var size model.Read[model.SizeRead]
 	s.editSnapshot = func(snap *model.Snapshot) {
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		if at, ok := size.At(); !ok || s.now >= at.Add(every) {
 			r, _ := p.Size.Get()
 			r.Bytes = bytes()
 			size = model.ReadAt(r, s.now)
 		}
 		p.Size = size
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 }
 

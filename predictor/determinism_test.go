@@ -50,7 +50,7 @@ func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis, oth
 	for n, s := range logs {
 		part := s.partition()
 		part.Key.Partition = int32(n)
-		snap.Partitions[part.Key] = part
+		snap.Partitions.Put(part.Key, part)
 		addCommit(snap, "g", part.Key, 3500, s.now)
 	}
 	for _, group := range others {

@@ -23,10 +23,10 @@ func ExamplePredictor() {
 			Name: "orders", Partitions: 1,
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(config, now)},
 		}},
-		Partitions: map[model.PartitionKey]model.Partition{orders: {
+		Partitions: model.PartitionsOf(model.Partition{
 			Key: orders, Leader: 1, LeaderKnown: true, Oldest: model.ReadAt(oldest, now),
 			LogStart: model.ReadAt(model.Offset(0), now), End: model.ReadAt(model.Offset(1000), now),
-		}},
+		}),
 		Groups: map[string]model.Group{"billing": {
 			Name: "billing", Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer",
 			OffsetsRead: model.ReadAt(struct{}{}, now),

@@ -40,7 +40,7 @@ func (p *Predictor) restoreSource(g model.Group, s *model.Snapshot) model.Group 
 	g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{}
 	add := func(saved SavedPair, savedAt model.Instant) {
 		key := saved.Key().PartitionKey
-		part, polled := s.Partitions[key]
+		part, polled := s.Partitions.Lookup(key)
 		sameLog := polled && part.TopicID == saved.ID
 		offsetGone := saved.Expired || saved.NoOffset || saved.TopicDeleted != 0
 		if !sameLog || offsetGone {

@@ -19,13 +19,13 @@ func (s *fixture) setReplicas(isr []model.BrokerID, starts map[model.BrokerID]mo
 			}
 			snap.Brokers[id] = b
 		}
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		p.Replicas, p.ISR = []model.BrokerID{1, 2, 3}, isr
 		p.FollowerLogStart = map[model.BrokerID]model.Read[model.Offset]{}
 		for id, start := range starts {
 			p.FollowerLogStart[id] = model.ReadAt(start, s.now)
 		}
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 }
 

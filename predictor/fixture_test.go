@@ -151,7 +151,7 @@ func (s *fixture) snapshot() *model.Snapshot {
 			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: s.checkInterval, OffsetsRetention: 7 * day, OffsetsCheck: s.offsetsCheck}, s.now)}},
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, ID: s.id,
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(s.settings, s.now)}}},
-		Partitions: map[model.PartitionKey]model.Partition{key: s.partition()},
+		Partitions: model.PartitionsOf(s.partition()),
 		Groups:     map[string]model.Group{},
 	}
 	for name, r := range s.groups {

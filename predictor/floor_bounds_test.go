@@ -196,9 +196,9 @@ func TestFloorAfterTheLogStartWasUnreadable(t *testing.T) {
 		s.editSnapshot = nil
 		if now > 20*minute && now < 2*hour-10*minute {
 			s.editSnapshot = func(snap *model.Snapshot) {
-				for key, p := range snap.Partitions {
+				for key, p := range snap.Partitions.All {
 					p.LogStart = model.Read[model.Offset]{}
-					snap.Partitions[key] = p
+					snap.Partitions.Put(key, p)
 				}
 			}
 		}

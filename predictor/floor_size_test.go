@@ -44,9 +44,9 @@ func TestSizeFloorCountsRecordsSinceTheLastSizeRead(t *testing.T) {
 		s.groups["g"].committed = s.end
 	})
 	s.editSnapshot = func(snap *model.Snapshot) {
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		p.Size = model.Read[model.SizeRead]{}
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 	s.groups["g"].committed = s.end
 	s.end += 200_000
@@ -141,12 +141,12 @@ func TestSizeFloorOfAFullLogIsNotAfterTheLogStartRead(t *testing.T) {
 			s.pollRange(0, at-pollInterval, func(model.Millis) { s.end += 3 })
 			s.end += 400_000
 			s.editSnapshot = func(snap *model.Snapshot) {
-				p := snap.Partitions[key]
+				p := snap.Partitions.Get(key)
 				snap.Started, p.LogStart = epoch.Add(at), model.ReadAt(s.start, epoch.Add(at))
 				if !sized {
 					p.Size = model.Read[model.SizeRead]{}
 				}
-				snap.Partitions[key] = p
+				snap.Partitions.Put(key, p)
 			}
 			s.pollAt(at + 5*second)
 			f := s.forecast("g")

@@ -117,12 +117,13 @@ func fullBySize(t *testing.T) (*fixture, func(model.Millis)) {
 // ledBy2 moves the partition to broker 2. Unless sized, its size is the one that was read last.
 func ledBy2(old model.Partition, sized bool) func(*model.Snapshot) {
 	return func(s *model.Snapshot) {
-		p := s.Partitions[key]
+		p := s.Partitions.Get(key)
 		p.Leader, p.LeaderEpoch = 2, 1
 		if !sized {
 			p.Size = old.Size
 		}
-		s.Partitions[key], s.Brokers[2] = p, s.Brokers[1]
+		s.Partitions.Put(key, p)
+		s.Brokers[2] = s.Brokers[1]
 	}
 }
 
@@ -183,7 +184,7 @@ func TestTimeWithoutAClusterIsNotSlowReading(t *testing.T) {
 					continue
 				}
 				if at < up {
-					s.editSnapshot = func(snap *model.Snapshot) { snap.Partitions[key] = last }
+					s.editSnapshot = func(snap *model.Snapshot) { snap.Partitions.Put(key, last) }
 				}
 				s.pollAt(at)
 				f := s.forecast("g")

@@ -42,7 +42,7 @@ func TestSomePartitionsWithoutACommit(t *testing.T) {
 			k := model.PartitionKey{Topic: "t", Partition: i}
 			p := s.partition()
 			p.Key = k
-			snap.Partitions[k] = p
+			snap.Partitions.Put(k, p)
 			if i < 7 {
 				snap.Groups["g"].Offsets[k] = model.ReadAt(model.Commit{Offset: 19}, s.now)
 			}

@@ -76,10 +76,10 @@ func localSnapshot(set model.Settings, r *model.LocalReplica, now model.Instant)
 			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: 1000}, now)}},
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, ID: model.TopicID{1},
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(set, now)}}},
-		Partitions: map[model.PartitionKey]model.Partition{key: {
+		Partitions: model.PartitionsOf(model.Partition{
 			Key: key, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true,
 			LogStart: model.ReadAt(model.Offset(0), now), End: model.ReadAt(model.Offset(45), now),
-		}},
+		}),
 	}
 }
 
@@ -109,9 +109,9 @@ func TestGapOfOneOffset(t *testing.T) {
 			later.Below = model.Below{Start: c.start, Marker: c.marker}
 			snap := localSnapshot(settings(100_000, -1, 1<<40), &later, now+1000)
 			snap.Local = model.ReadAt(model.LocalBroker{ID: c.disk, Replicas: map[model.PartitionKey]*model.LocalReplica{key: &later}}, now+1000)
-			part := snap.Partitions[key]
+			part := snap.Partitions.Get(key)
 			part.LogStart = model.ReadAt(model.Offset(6), now+1000)
-			snap.Partitions[key] = part
+			snap.Partitions.Put(key, part)
 			p.Observe(snap, predictor.Rules{})
 			for _, f := range reporttest.Pairs(p.Report(now + 1000)) {
 				if f.Committed != model.Known(model.Offset(5)) {

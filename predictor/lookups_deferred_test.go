@@ -15,9 +15,9 @@ func deferredFixture(t *testing.T, set model.Settings) *fixture {
 	s.editSnapshot = func(snap *model.Snapshot) {
 		snap.Topics["a"] = model.Topic{Name: "a", Partitions: 70, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(set, s.now)}}
 		for i := range snap.Topics["a"].Partitions {
-			other := snap.Partitions[key]
+			other := snap.Partitions.Get(key)
 			other.Key = model.PartitionKey{Topic: "a", Partition: i}
-			snap.Partitions[other.Key] = other
+			snap.Partitions.Put(other.Key, other)
 		}
 	}
 	return s
@@ -27,12 +27,12 @@ func deferredFixture(t *testing.T, set model.Settings) *fixture {
 func (s *fixture) pollAsExporter(t model.Millis) {
 	s.now = epoch.Add(t)
 	snap := s.snapshot()
-	if p := snap.Partitions[key]; t%(10*minute) != 0 && (!s.report.Pair(0).Inputs.RetentionBytes.IsKnown() || s.report.ReadSchedule.DefersSize(key, s.now)) {
+	if p := snap.Partitions.Get(key); t%(10*minute) != 0 && (!s.report.Pair(0).Inputs.RetentionBytes.IsKnown() || s.report.ReadSchedule.DefersSize(key, s.now)) {
 		p.Size = model.Read[model.SizeRead]{}
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 	s.pred.Observe(snap, s.rules)
-	for _, search := range engine.New(engine.Config{Predictor: s.pred}).SearchesForPoll(int64(t/s.poll), len(snap.Partitions)) {
+	for _, search := range engine.New(engine.Config{Predictor: s.pred}).SearchesForPoll(int64(t/s.poll), snap.Partitions.Len()) {
 		for range search.MaxBatches {
 			for _, q := range search.Next() {
 				s.pred.Learn([]model.LookupResult{s.lookUp(q)})

@@ -13,9 +13,9 @@ func transactionalLog(t *testing.T, stable *model.Offset) (*fixture, *fakeGroup)
 	g := s.addGroup("g", s.end-10)
 	s.editSnapshot = func(snap *model.Snapshot) {
 		if s.report != nil && s.report.ReadSchedule.LastStable[key] && *stable >= 0 {
-			part := snap.Partitions[key]
+			part := snap.Partitions.Get(key)
 			part.LastStable = model.ReadAt(min(*stable, s.end), s.now)
-			snap.Partitions[key] = part
+			snap.Partitions.Put(key, part)
 		}
 	}
 	s.pollAt(0)

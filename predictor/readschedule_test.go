@@ -28,7 +28,7 @@ type scheduledReads struct {
 // takeSnapshot returns the current poll as a collector that follows the read schedule would see it.
 func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 	s := *r.snapshot
-	part := s.Partitions[key]
+	part := s.Partitions.Get(key)
 	_, limited := r.settings.SizeLimit()
 	sized := limited && !r.schedule.DefersSize(key, s.Started)
 	n := len(r.forecasts)
@@ -48,7 +48,7 @@ func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 	}
 	part.LogStart, part.Size = r.start, r.size
 	part.LogStartHolds = model.Known(s.Started)
-	s.Partitions = map[model.PartitionKey]model.Partition{key: part}
+	s.Partitions = model.PartitionsOf(part)
 	at, _ := r.start.At()
 	r.maxStartAge = max(r.maxStartAge, s.Started.Sub(at))
 	r.polls++

@@ -64,9 +64,9 @@ func TestReasons(t *testing.T) {
 // editPartition applies change to the partition in every following snapshot.
 func (s *fixture) editPartition(change func(*model.Partition)) {
 	s.editSnapshot = func(snap *model.Snapshot) {
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		change(&p)
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 }
 

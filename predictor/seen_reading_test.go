@@ -14,9 +14,10 @@ var otherPartition = model.PartitionKey{Topic: "t", Partition: 1}
 
 // addOffset adds a copy of the fixture's partition to a snapshot, with an offset of group g unless that is negative.
 func addOffset(snap *model.Snapshot, k model.PartitionKey, committed model.Offset) {
-	part, topic := snap.Partitions[key], snap.Topics[key.Topic]
+	part, topic := snap.Partitions.Get(key), snap.Topics[key.Topic]
 	part.Key, topic.Name, topic.Partitions = k, k.Topic, k.Partition+1
-	snap.Partitions[k], snap.Topics[k.Topic] = part, topic
+	snap.Partitions.Put(k, part)
+	snap.Topics[k.Topic] = topic
 	if g, listed := snap.Groups["g"]; listed && committed >= 0 {
 		g.Offsets[k] = model.ReadAt(model.Commit{Offset: committed}, snap.At)
 	}

@@ -136,12 +136,12 @@ func TestSegmentsFillBetweenSizeReads(t *testing.T) {
 	g := s.addGroup("g", 5100)
 	var size model.Read[model.SizeRead]
 	s.editSnapshot = func(snap *model.Snapshot) {
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		if read, ok := size.At(); ok && s.now < read.Add(5*hour) {
 			p.Size = size
 		}
 		size = p.Size
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 	s.pollRange(0, hour, func(now model.Millis) { s.advanceLog(now, 0, 500) })
 	for _, o := range []model.Offset{5100, 8300, 10_100} {

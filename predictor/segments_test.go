@@ -38,11 +38,11 @@ func TestShiftedBasesAreInterpolated(t *testing.T) {
 // offset, and first the base of the leader's first segment.
 func (s *fixture) variableSizes(total func(model.Offset) model.Bytes, first func() model.Offset) func(*model.Snapshot) {
 	return func(snap *model.Snapshot) {
-		p := snap.Partitions[key]
+		p := snap.Partitions.Get(key)
 		p.Size = model.ReadAt(model.SizeRead{
 			Bytes: total(s.end) - total(first()), EndBefore: s.end, EndAfter: s.end, LogStart: s.start, Still: true,
 		}, s.now)
-		snap.Partitions[key] = p
+		snap.Partitions.Put(key, p)
 	}
 }
 
@@ -71,9 +71,9 @@ func TestBasesAreRecomputedFromALateOldestTimestamp(t *testing.T) {
 	s.maxTimestamp = evenTimestamps(-24*hour, 10*second)
 	s.addGroup("g", 3000) // 8h20m after the first record
 	s.editSnapshot = func(snap *model.Snapshot) {
-		if p := snap.Partitions[key]; s.now == epoch.Add(hour) {
+		if p := snap.Partitions.Get(key); s.now == epoch.Add(hour) {
 			p.Oldest = model.Read[model.OffsetAndTimestamp]{}
-			snap.Partitions[key] = p
+			snap.Partitions.Put(key, p)
 		}
 	}
 	s.pollRange(0, 2*hour, func(now model.Millis) {

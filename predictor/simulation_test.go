@@ -180,11 +180,11 @@ func (w *simulation) takeSnapshot() *model.Snapshot {
 			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: w.checkInterval}, w.now)}},
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, ID: model.TopicID{1},
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(w.settings, w.now)}}},
-		Partitions: map[model.PartitionKey]model.Partition{key: {
+		Partitions: model.PartitionsOf(model.Partition{
 			Key: key, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true,
 			LogStart: model.ReadAt(start, w.now), End: model.ReadAt(end, w.now),
 			Size: w.size, Oldest: model.ReadAt(oldest, w.now),
-		}},
+		}),
 		Groups: map[string]model.Group{"g": w.group("g", w.committed)},
 	}
 	for i, share := range w.probes {

@@ -114,7 +114,7 @@ func (p *Predictor) Save() Saved {
 // savePartitions returns the checkpoints of the partitions, in key order. A loaded checkpoint that no poll has validated
 // yet is passed on unchanged. A partition whose log start offset was never read is left out.
 func (p *Predictor) savePartitions() (out []checkpoint.Partition) {
-	out = slices.Grow(out, len(p.snapshot.Partitions))
+	out = slices.Grow(out, p.snapshot.Partitions.Len())
 	for _, saved := range p.saved.partitions {
 		out = append(out, saved)
 	}

@@ -112,9 +112,9 @@ func TestAbandonedGroupThatCommitsOnAnotherPartition(t *testing.T) {
 		s.start, g.state, g.proto = 100, "Empty", ""
 		committed := model.Offset(500)
 		s.editSnapshot = func(snap *model.Snapshot) {
-			p := snap.Partitions[key]
+			p := snap.Partitions.Get(key)
 			p.Key = other
-			snap.Partitions[other] = p
+			snap.Partitions.Put(other, p)
 			snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: committed}, s.now)
 		}
 		for _, f := range reporttest.Pairs(s.pollAt(0)) {

@@ -98,7 +98,7 @@ func TestAPartitionThatCannotBeReadDelaysTheEstimateByTenMinutes(t *testing.T) {
 	s, _ := foundStopped(t)
 	s.editSnapshot = func(snap *model.Snapshot) {
 		addOffset(snap, otherPartition, 5)
-		snap.Partitions[otherPartition] = model.Partition{Key: otherPartition, TopicID: s.id}
+		snap.Partitions.Put(otherPartition, model.Partition{Key: otherPartition, TopicID: s.id})
 	}
 	s.pollRange(0, 9*minute, func(model.Millis) {})
 	if estimate := s.forecastOn(key).OffsetMayExpire; estimate.IsKnown() {

@@ -176,7 +176,7 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 		d.applyLocalRetention(&p, now)
 	}
 	d.pred.Observe(&model.Snapshot{
-		Started: now, At: now, Reached: true, Partitions: map[model.PartitionKey]model.Partition{key: p},
+		Started: now, At: now, Reached: true, Partitions: model.PartitionsOf(p),
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true, Settings: model.ReadAt(model.BrokerSettings{CheckInterval: 5 * minute, RemoteTaskMs: 30 * second}, now)}},
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, ID: model.TopicID{1},
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(d.settings, now)}}},

@@ -80,7 +80,7 @@ func (fs *fileSystem) String() string {
 // meanRate returns a replica's size divided by the age of its oldest record, or by shortest if that is longer, in bytes per
 // second. If that age is unknown, it returns the predictor's produce rate, or 0.
 func (d *disks) meanRate(r replica, shortest model.Millis) float64 {
-	oldest, _ := d.in.Snapshot.Partitions[r.PartitionKey].Oldest.Get()
+	oldest, _ := d.in.Snapshot.Partitions.Get(r.PartitionKey).Oldest.Get()
 	age, hasAge := model.RecordAge(oldest.Timestamp, d.in.Now)
 	if oldest.Found && hasAge && age > 0 {
 		return float64(r.size) / max(age, shortest).Duration().Seconds()
@@ -120,7 +120,7 @@ func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
 	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
 	period := d.in.Lead(forecastWithLifetime(outlook.Lifetime), 0)
 	rate.peak = max(rate.peak, d.meanRate(r, period))
-	partition := d.in.Snapshot.Partitions[r.PartitionKey]
+	partition := d.in.Snapshot.Partitions.Get(r.PartitionKey)
 	logStart, _ := partition.LogStart.Get()
 	logEnd, _ := partition.End.Get()
 	if logEnd <= logStart {
@@ -213,7 +213,7 @@ func (d *disks) unmeasuredBroker(t *topic) string {
 	}
 	for i := range d.in.Snapshot.Topics[t.name].Partitions {
 		key := model.PartitionKey{Topic: t.name, Partition: i}
-		brokers := d.in.Snapshot.Partitions[key].Replicas
+		brokers := d.in.Snapshot.Partitions.Get(key).Replicas
 		if len(brokers) == 0 {
 			return "some brokers"
 		}

@@ -161,7 +161,7 @@ func (t *topic) addNeedOfWholeLog(group string) {
 	n.estimatedLoss = n.earliestLoss
 	n.reportOnly = offsetsUnreadable(&t.in.Poll, group)
 	for key, outlook := range t.reportUnder(t.presentLimits).Partitions {
-		if _, fresh := t.in.Snapshot.Partitions[key].End.FreshSince(t.in.Snapshot.Started); !fresh {
+		if _, fresh := t.in.Snapshot.Partitions.Get(key).End.FreshSince(t.in.Snapshot.Started); !fresh {
 			n.reportOnly = true
 		}
 		n.lead = max(n.lead, t.leadTime(forecastWithLifetime(outlook.Lifetime), n.rule))

@@ -126,7 +126,7 @@ func (in *Input) hasNoOffsets(group, topic string) bool {
 func (in *Input) hasLogOffsets(topic string) bool {
 	t := in.Snapshot.Topics[topic]
 	for partition := range t.Partitions {
-		p := in.Snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: partition}]
+		p := in.Snapshot.Partitions.Get(model.PartitionKey{Topic: topic, Partition: partition})
 		_, hasStart := p.LogStart.Get()
 		_, hasEnd := p.End.Get()
 		if !hasStart || !hasEnd {

@@ -165,7 +165,7 @@ func (s *step) recommit(ctx context.Context, r *reader, deadline model.Instant) 
 // asRestored returns a saved offset as it will be once protect has committed it at now. An offset below the log start
 // is moved up to the log start, because a consumer would otherwise apply auto.offset.reset.
 func (s *step) asRestored(r *reader, partition int32, saved SavedOffset, now model.Instant) SavedOffset {
-	logStart, _ := s.in.Snapshot.Partitions[model.PartitionKey{Topic: r.topic, Partition: partition}].LogStart.Get()
+	logStart, _ := s.in.Snapshot.Partitions.Get(model.PartitionKey{Topic: r.topic, Partition: partition}).LogStart.Get()
 	if saved.Offset < logStart {
 		saved.Offset = logStart
 		saved.Markers = 0

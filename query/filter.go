@@ -141,9 +141,9 @@ func (f Filter) snapshot(s *model.Snapshot) *model.Snapshot {
 		return s
 	}
 	out := *s
-	out.Topics, out.Partitions, out.Groups = maps.Clone(s.Topics), maps.Clone(s.Partitions), map[string]model.Group{}
+	out.Topics, out.Groups = maps.Clone(s.Topics), map[string]model.Group{}
 	maps.DeleteFunc(out.Topics, func(name string, _ model.Topic) bool { return !f.Selects("", name) })
-	maps.DeleteFunc(out.Partitions, func(key model.PartitionKey, _ model.Partition) bool { return !f.Selects("", key.Topic) })
+	out.Partitions = s.Partitions.Filter(func(key model.PartitionKey) bool { return f.Selects("", key.Topic) })
 	for name, g := range s.Groups {
 		if f.Selects(name, "") {
 			g.UnknownPartitions = keep(g.UnknownPartitions, func(key *model.PartitionKey) bool { return f.Selects("", key.Topic) })

@@ -115,7 +115,7 @@ func (e *evaluation) logsOf(name string, limits topicconfig.Limits, dirs []logDi
 	topic, logs := e.snapshot.Topics[name], topicLogs{limits: limits}
 	for n := range topic.Partitions {
 		key := model.PartitionKey{Topic: name, Partition: n}
-		partition := e.snapshot.Partitions[key]
+		partition := e.snapshot.Partitions.Get(key)
 		outlook, _ := e.report.Outlook(key)
 		logs.hasGrown = logs.hasGrown || outlook.Rose.IsKnown()
 		ofLeader, _ := partition.Size.Get()

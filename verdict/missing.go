@@ -57,7 +57,7 @@ func (s *situation) sizesFail(f *forecast.Forecast) bool {
 			return false
 		}
 		refuses := p.IsDenied() || p.Class == model.ProblemNothingToRead || p.Class == model.ProblemUnsupported
-		_, hasNewSize := s.snapshot.Partitions[f.Key.PartitionKey].Size.FreshSince(s.snapshot.Started)
+		_, hasNewSize := s.snapshot.Partitions.Get(f.Key.PartitionKey).Size.FreshSince(s.snapshot.Started)
 		return p.IsTimeout() || refuses && !hasNewSize
 	})
 }

@@ -249,12 +249,12 @@ func (c *cluster) addTopic(group, topic string, limits topicconfig.Limits, lag m
 	f.NextTimestamp, f.Inputs.BytesUnread = c.in(-lag), model.Known(model.Bytes(lag/1000)*mib)
 	key := f.Key.PartitionKey
 	if c.snapshot.Topics == nil {
-		c.report.Pairs, c.snapshot.Topics, c.snapshot.Partitions = nil, map[string]model.Topic{}, map[model.PartitionKey]model.Partition{}
+		c.report.Pairs, c.snapshot.Topics, c.snapshot.Partitions = nil, map[string]model.Topic{}, model.Partitions{}
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{"/data": {Replicas: map[model.PartitionKey]model.Bytes{}}}}}
 	}
 	c.report.Pairs = append(c.report.Pairs, f)
 	c.snapshot.Groups[group] = model.Group{Name: group, State: "Empty", ProtocolType: "consumer"}
-	c.snapshot.Partitions[key] = model.Partition{Leader: 1, Replicas: []model.BrokerID{1}}
+	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}})
 	c.report.Partitions[key] = forecast.Outlook{Rose: c.in(0), ByteRate: model.Known(float64(mib))}
 	c.snapshot.Brokers[1].Dirs["/data"].Replicas[key] = model.Bytes(c.setLimits(topic, limits)/1000) * mib
 }
@@ -424,7 +424,7 @@ func TestAGrowthThatWasNotObservedFollowsFromTheSizeAndAgeOfTheLog(t *testing.T)
 	key := c.pair().Key.PartitionKey
 	oldest := model.OffsetAndTimestamp{Found: true, Timestamp: c.now.Add(-2 * day)}
 	c.report.Partitions[key] = forecast.Outlook{}
-	c.snapshot.Partitions[key] = model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)}
+	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)})
 	// The log gets 1.76 GiB in an hour, so that 18 hours more fit.
 	c.setFreeSpace(40 * gib)
 	if r := c.plan().Raises[0]; r.Limits.Age != 42*hour || !r.Shrunk || r.ExtraDisk != 0 {

@@ -83,7 +83,7 @@ func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
 		partition := c.lagUnderBothLimits(0.01, 0.9).Key.PartitionKey
 		settings := model.Settings{RetentionMs: topicconfig.Unlimited, RetentionBytes: 10 * gib}
 		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, c.now)}}}
-		c.snapshot.Partitions = map[model.PartitionKey]model.Partition{partition: {Leader: 1, Replicas: []model.BrokerID{1}}}
+		c.snapshot.Partitions = model.PartitionsOf(model.Partition{Key: partition, Leader: 1, Replicas: []model.BrokerID{1}})
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{
 			"/data": {Usable: model.ReadAt(test.free, c.now), Replicas: map[model.PartitionKey]model.Bytes{partition: 10 * gib}},
 		}}}

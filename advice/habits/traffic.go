@@ -41,7 +41,7 @@ func (t *traffic) add(s *model.Snapshot, topic model.Topic) {
 	t.Partitions = partitions
 	var most model.Bytes
 	for n := range partitions {
-		partitions[n].add(s.Partitions[model.PartitionKey{Topic: topic.Name, Partition: int32(n)}].Size)
+		partitions[n].add(s.Partitions.Get(model.PartitionKey{Topic: topic.Name, Partition: int32(n)}).Size)
 		most = max(most, partitions[n].Bytes)
 	}
 	hours := s.At.Sub(t.Since) / hour

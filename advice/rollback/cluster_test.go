@@ -97,11 +97,11 @@ func (c *cluster) snapshot() *model.Snapshot {
 		topic.Settings[id] = model.ReadAt(c.settings[id], c.now)
 	}
 	s.Topics = map[string]model.Topic{orders.Topic: topic}
-	s.Partitions = map[model.PartitionKey]model.Partition{orders: {
+	s.Partitions = model.PartitionsOf(model.Partition{
 		Key: orders, TopicID: c.id, LeaderKnown: true, Replicas: []model.BrokerID{0, 1}, ISR: []model.BrokerID{0, 1},
 		LogStart: model.ReadAt[model.Offset](0, c.now), End: model.ReadAt(c.end(), c.now), Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: epoch, Found: true}, c.now),
 		Size: model.ReadAt(model.SizeRead{Bytes: recordSize * model.Bytes(c.end()), EndBefore: c.end(), EndAfter: c.end(), Still: true}, c.now),
-	}}
+	})
 	offsets := map[string]model.Offset{"billing": c.end()}
 	maps.Copy(offsets, c.stopped)
 	for name, offset := range offsets {

@@ -69,7 +69,7 @@ func (p *Poll) Fresh(f *forecast.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
 		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the group
 		// still has no committed offset: either it fetched the group's offsets, or the group is gone.
-		_, endRead := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
+		_, endRead := p.Snapshot.Partitions.Get(f.Key.PartitionKey).End.FreshSince(p.Snapshot.Started)
 		group, listed := p.Snapshot.Groups[f.Key.Group]
 		_, offsetsFetched := group.OffsetsRead.FreshSince(p.Snapshot.Started)
 		return endRead && (offsetsFetched || !listed)

@@ -56,9 +56,9 @@ func TestADroppedSkipHoldsTheRollbackUntilRetentionHasPassedIt(t *testing.T) {
 	c.want("", wouldLose)
 	c.recover("", "the list of skipped records is incomplete")
 	c.edit = func(s *model.Snapshot) {
-		p := s.Partitions[orders]
+		p := s.Partitions.Get(orders)
 		p.LogStart = model.ReadAt[model.Offset](20, c.now)
-		s.Partitions[orders] = p
+		s.Partitions.Put(orders, p)
 	}
 	c.recover(inherit, "safe again")
 }
@@ -301,7 +301,7 @@ func TestARaiseIsForgotten(t *testing.T) {
 		c := atRisk(t)
 		c.setAge(2 * day)
 		c.want("")
-		deleted := func(s *model.Snapshot) { s.Topics, s.Partitions = nil, nil }
+		deleted := func(s *model.Snapshot) { s.Topics, s.Partitions = nil, model.Partitions{} }
 		c.edit = deleted
 		c.wantNone()
 		c.edit = nil // the broker had not known the topic yet

@@ -81,7 +81,7 @@ func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progr
 	for polls := 1; ; polls++ {
 		start := time.Now()
 		snapshot := c.poll(ctx, topics).Snapshot
-		polled(Progress{Polls: polls, MaxPolls: maxPolls, Reached: snapshot.Reached, Groups: len(snapshot.Groups), Partitions: len(snapshot.Partitions)})
+		polled(Progress{Polls: polls, MaxPolls: maxPolls, Reached: snapshot.Reached, Groups: len(snapshot.Groups), Partitions: snapshot.Partitions.Len()})
 		if polls >= maxPolls || polls >= minPolls && !c.needsHistory() {
 			return ctx.Err()
 		}

@@ -62,11 +62,11 @@ func (h *expiryScan) addSnapshot(s *model.Snapshot) {
 	h.add(s.At)
 	h.addMaybe(s.MetadataAsOf)
 	addRead(h, s.Local)
-	for _, p := range s.Partitions {
+	for _, p := range s.Partitions.All {
 		h.addOffsets(&p)
 		h.addSize(p.Size, s.Brokers[p.Leader].LastAnswer)
 	}
-	for _, p := range s.Internal.Partitions {
+	for _, p := range s.Internal.Partitions.All {
 		h.addOffsets(&p)
 	}
 	for _, b := range s.Brokers {

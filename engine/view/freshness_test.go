@@ -28,12 +28,12 @@ func TestDeferredLogStartIsFresh(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			page := exportertest.ScrapeOnce(t, func(now model.Instant) *model.Snapshot {
 				s := exportertest.HealthyCluster(now)
-				for key, p := range s.Partitions {
+				for key, p := range s.Partitions.All {
 					p.LogStart = model.ReadAt(model.Offset(1), now.Add(-c.age))
 					if ago, ok := c.holds.Get(); ok {
 						p.LogStartHolds = model.Known(now.Add(-ago))
 					}
-					s.Partitions[key] = p
+					s.Partitions.Put(key, p)
 				}
 				return s
 			})
@@ -61,9 +61,9 @@ func TestOldestRecordIsDroppedOnceDeleted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			page := exportertest.ScrapeOnce(t, func(now model.Instant) *model.Snapshot {
 				s := exportertest.HealthyCluster(now)
-				for key, p := range s.Partitions {
+				for key, p := range s.Partitions.All {
 					p.LogStart, p.End, p.Oldest = model.ReadAt(c.start, now), model.ReadAt(c.end, now), model.ReadAt(c.oldest, now)
-					s.Partitions[key] = p
+					s.Partitions.Put(key, p)
 				}
 				return s
 			})
@@ -93,9 +93,9 @@ func TestSizeIsFreshUntilNextReadIsDue(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			page := exportertest.ScrapeOnce(t, func(now model.Instant) *model.Snapshot {
 				s := exportertest.HealthyCluster(now)
-				for key, p := range s.Partitions {
+				for key, p := range s.Partitions.All {
 					p.Size = model.ReadAt(model.SizeRead{Bytes: 1}, now.Add(-c.age))
-					s.Partitions[key] = p
+					s.Partitions.Put(key, p)
 				}
 				s.Brokers[1] = model.Broker{ID: 1, LastAnswer: model.ReadAt(struct{}{}, now.Add(-c.silence))}
 				s.Problems = c.problems

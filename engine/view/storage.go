@@ -109,14 +109,14 @@ func (v *View) size(p *model.Partition) model.Maybe[model.Bytes] {
 // TopicSize returns the size of all replicas of a topic, if that of every partition is fresh.
 func (v *View) TopicSize(topic string) (none model.Maybe[model.Bytes]) {
 	var sum model.Bytes
-	partitions := v.Snapshot.Topics[topic].Partitions
-	for n := range partitions {
-		p := v.Snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: n}]
+	partitions := v.Snapshot.Partitions.Topic(topic)
+	for _, p := range partitions {
 		size, known := v.size(&p).Get()
 		if !known {
 			return none
 		}
 		sum += size * model.Bytes(max(1, len(p.Replicas)))
 	}
-	return model.MaybeOf(sum, partitions > 0)
+	isWhole := len(partitions) == int(v.Snapshot.Topics[topic].Partitions)
+	return model.MaybeOf(sum, isWhole && len(partitions) > 0)
 }

@@ -72,4 +72,4 @@ func problems(list ...model.Problem) func(*model.Snapshot) {
 	return func(s *model.Snapshot) { s.Problems = list }
 }
 
-func noTopics(s *model.Snapshot) { s.Topics, s.Partitions, s.GroupsSeen = nil, nil, 2 }
+func noTopics(s *model.Snapshot) { s.Topics, s.Partitions, s.GroupsSeen = nil, model.Partitions{}, 2 }

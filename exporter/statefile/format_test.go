@@ -320,7 +320,7 @@ func poll(m engine.State, at model.Instant, more model.Offset) *model.Snapshot {
 	s := &model.Snapshot{
 		Started: at, At: at, Reached: true, ClusterID: m.Cluster,
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true}}, Topics: map[string]model.Topic{},
-		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+		Partitions: model.Partitions{}, Groups: map[string]model.Group{},
 	}
 	set := model.DefaultSettings()
 	set.RetentionMs, set.RetentionBytes = 86_400_000, 1<<30
@@ -330,10 +330,10 @@ func poll(m engine.State, at model.Instant, more model.Offset) *model.Snapshot {
 		start, end := max(0, f.Start), max(0, f.Start, f.End)
 		end = min(end, 1<<50) + more
 		start = min(start, end)
-		s.Partitions[key] = model.Partition{Key: key, TopicID: f.ID, Leader: f.Leader, LeaderKnown: true, LeaderEpoch: f.Epoch,
+		s.Partitions.Put(key, model.Partition{Key: key, TopicID: f.ID, Leader: f.Leader, LeaderKnown: true, LeaderEpoch: f.Epoch,
 			LogStart: model.ReadAt(start, at), End: model.ReadAt(end, at),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100, EndBefore: end, EndAfter: end, LogStart: start, Still: true}, at),
-			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: start, Timestamp: at.Add(-3_600_000), Found: true}, at)}
+			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: start, Timestamp: at.Add(-3_600_000), Found: true}, at)})
 	}
 	for _, q := range m.Predictor.Pairs {
 		g, ok := s.Groups[q.Group]

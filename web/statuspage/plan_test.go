@@ -24,13 +24,14 @@ func planSection(page string) string {
 // onTopics returns an edit after which billing has stopped at offset 4 on that many topics like orders. Their logs start at 10.
 func onTopics(topics int) func(*model.Snapshot) {
 	return func(s *model.Snapshot) {
-		partition, topic, group := s.Partitions[model.PartitionKey{Topic: "orders"}], s.Topics["orders"], s.Groups["billing"]
+		partition, topic, group := s.Partitions.Get(model.PartitionKey{Topic: "orders"}), s.Topics["orders"], s.Groups["billing"]
 		group.State, group.Members = "Empty", []model.Member{}
 		clear(group.Offsets)
 		for i := range topics {
 			topic.Name = fmt.Sprintf("t%03d", i)
 			partition.Key.Topic = topic.Name
-			s.Topics[topic.Name], s.Partitions[partition.Key] = topic, partition
+			s.Topics[topic.Name] = topic
+			s.Partitions.Put(partition.Key, partition)
 			group.Offsets[partition.Key] = model.ReadAt(model.Commit{Offset: 4}, s.At)
 		}
 		s.Groups["billing"] = group

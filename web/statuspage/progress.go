@@ -91,7 +91,7 @@ func (s scene) ratesText(topic *row) string {
 	sum := func(a, b model.Maybe[float64]) model.Maybe[float64] { return model.Known(a.Or(0) + b.Or(0)) }
 	for i := topic.From; i < topic.To; i++ {
 		f := s.Pair(i)
-		partition := s.Snapshot.Partitions[f.Key.PartitionKey]
+		partition := s.Snapshot.Partitions.Get(f.Key.PartitionKey)
 		read.add(totalOf(verdict.ReadRate(s.Report, &f)), sum)
 		written.add(totalOf(s.WriteRate(&partition)), sum)
 	}

@@ -20,7 +20,7 @@ func (s scene) topicSummary(name string) []input {
 	var size, rate total[model.Bytes]
 	var oldest total[model.Millis]
 	for number := range topic.Partitions {
-		p := s.Snapshot.Partitions[model.PartitionKey{Topic: name, Partition: number}]
+		p := s.Snapshot.Partitions.Get(model.PartitionKey{Topic: name, Partition: number})
 		if own, fresh := s.LeaderSettings(p); fresh && !settings.IsKnown() {
 			settings = model.Known(own)
 		}

@@ -163,11 +163,11 @@ func TestFindingsAreFoldedAndFollowTheFilter(t *testing.T) {
 	withCluster(t, func(s *model.Snapshot) {
 		inert := exportertest.DayOrGigabyte()
 		inert.Policy, inert.RetentionMsSource = model.PolicyCompact, model.SourceTopic
-		orders := s.Partitions[model.PartitionKey{Topic: "orders"}]
+		orders := s.Partitions.Get(model.PartitionKey{Topic: "orders"})
 		for i := range 30 {
 			name := fmt.Sprintf("table-%02d", i)
 			orders.Key.Topic = name
-			s.Partitions[orders.Key] = orders
+			s.Partitions.Put(orders.Key, orders)
 			s.Topics[name] = model.Topic{Name: name, Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(inert, s.At)}}
 		}
 	}, func(r *exportertest.Rig) {

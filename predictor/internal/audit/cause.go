@@ -103,7 +103,7 @@ func (e *events) observeLeader(f *model.Partition, previous *model.Snapshot, now
 		if restarted := f.LeaderEpoch != oldEpoch; restarted {
 			e.editFindings().restartedAt = now
 		}
-	case previous != nil && wasOutOfSync(f.Leader, previous.Partitions[f.Key].ISR):
+	case previous != nil && wasOutOfSync(f.Leader, previous.Partitions.Get(f.Key).ISR):
 		e.record(forecast.UncleanElection, now)
 	default:
 		e.record(forecast.Failover, now)

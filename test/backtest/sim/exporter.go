@@ -54,8 +54,8 @@ type exporter struct {
 	counter    int64           // The lost offsets in the last forecast.
 	took       []time.Duration // How long each of the predictor's reports took.
 
-	last           model.Partition                        // The simulated partition in the previous poll.
-	lastPartitions map[model.PartitionKey]model.Partition // All partitions of the previous poll, with the neighbours.
+	last           model.Partition  // The simulated partition in the previous poll.
+	lastPartitions model.Partitions // All partitions of the previous poll, with the neighbours.
 	settings       map[model.BrokerID]model.Read[model.Settings]
 	groups         map[string]model.Group
 	topicID        model.TopicID // The topic id at the last read of the metadata.
@@ -95,7 +95,7 @@ func (e *exporter) start(w *world) {
 		Interval: e.Poll, MaxAge: engine.MaxAge(e.Poll),
 	})
 	e.last = model.Partition{}
-	e.lastPartitions = nil
+	e.lastPartitions = model.Partitions{}
 	e.groups = nil
 	e.settings = map[model.BrokerID]model.Read[model.Settings]{}
 	e.sizedAt = 0

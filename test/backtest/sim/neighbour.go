@@ -75,11 +75,11 @@ func (n *neighbour) check(now model.Instant, since model.Millis) {
 }
 
 // readNeighbours adds the neighbours to a snapshot, deferring log starts as the collector does.
-func (e *exporter) readNeighbours(w *world, to map[model.PartitionKey]model.Partition) {
+func (e *exporter) readNeighbours(w *world, to model.Partitions) {
 	now := e.clock(w)
 	for _, n := range w.neighbours {
 		deferred := e.readSchedule.DefersLogStart(n.key, now)
-		to[n.key] = n.read(e.lastPartitions[n.key], now, e.sized.IsKnown(), deferred)
+		to.Put(n.key, n.read(e.lastPartitions.Get(n.key), now, e.sized.IsKnown(), deferred))
 	}
 	e.lastPartitions = to
 }

@@ -171,13 +171,13 @@ func (e *exporter) readWide(end model.Offset, at model.Instant) {
 
 // partitions returns all partitions of the snapshot: the simulated one, Reader.Width copies of it, and each broker's
 // neighbour.
-func (e *exporter) partitions(w *world, part model.Partition) map[model.PartitionKey]model.Partition {
-	out := map[model.PartitionKey]model.Partition{key: part}
+func (e *exporter) partitions(w *world, part model.Partition) model.Partitions {
+	out := model.PartitionsOf(part)
 	for i := range e.plan.Reader.Width {
 		k := model.PartitionKey{Topic: topicName, Partition: int32(i + 1)}
 		other := part
 		other.Key = k
-		out[k] = other
+		out.Put(k, other)
 	}
 	e.readNeighbours(w, out)
 	return out

@@ -75,8 +75,8 @@ func TestLogStartsAreReadAfterEachRetentionCheck(t *testing.T) {
 			continue
 		}
 		polls++
-		start, _ := s.Partitions[model.PartitionKey{Topic: "moving"}].LogStart.Get()
-		if _, fresh := s.Partitions[model.PartitionKey{Topic: "moving"}].LogStart.FreshSince(s.Started); fresh {
+		start, _ := s.Partitions.Get(model.PartitionKey{Topic: "moving"}).LogStart.Get()
+		if _, fresh := s.Partitions.Get(model.PartitionKey{Topic: "moving"}).LogStart.FreshSince(s.Started); fresh {
 			reads++
 		}
 		for _, change := range changes {

@@ -46,7 +46,7 @@ func (m *Metered) RecordTimes(ctx context.Context, now func() model.Instant, loo
 
 // oldestStart returns the age of the stalest log start offset in a snapshot.
 func oldestStart(s *model.Snapshot) (age model.Millis) {
-	for _, p := range s.Partitions {
+	for _, p := range s.Partitions.All {
 		if at, ok := p.LogStart.At(); ok {
 			age = max(age, s.At.Sub(at))
 		}

@@ -103,24 +103,24 @@ func (c *scripted) snapshot() *model.Snapshot {
 		Started: c.now, At: c.now, Reached: true,
 		Brokers:    map[model.BrokerID]model.Broker{1: {ID: 1, Up: true}},
 		Topics:     map[string]model.Topic{"t": {Name: "t", Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(c.settings, c.now)}}},
-		Partitions: map[model.PartitionKey]model.Partition{},
+		Partitions: model.Partitions{},
 		Groups:     map[string]model.Group{},
 	}
 	end := c.offsetAt(c.now)
 	for i := range c.partitions {
 		key := model.PartitionKey{Topic: "t", Partition: int32(i)}
-		s.Partitions[key] = model.Partition{
+		s.Partitions.Put(key, model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, LogStart: model.ReadAt[model.Offset](0, c.now), End: model.ReadAt(end, c.now),
 			Oldest: model.ReadAt(model.OffsetAndTimestamp{Timestamp: c.timestampOf(0), Found: true}, c.now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(end), EndBefore: end, EndAfter: end, Still: true}, c.now),
-		}
+		})
 	}
 	for i := range c.groups {
 		g := model.Group{
 			Name: fmt.Sprint("group-", i), Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
 			OffsetsRead: model.ReadAt(struct{}{}, c.now), Offsets: map[model.PartitionKey]model.Read[model.Commit]{},
 		}
-		for key := range s.Partitions {
+		for key := range s.Partitions.All {
 			if lag := c.lag(i, int(key.Partition)); lag >= 0 {
 				g.Offsets[key] = model.ReadAt(model.Commit{Offset: c.offsetAt(c.now.Add(-lag))}, c.now)
 			}

@@ -21,12 +21,12 @@ func HealthyCluster(now model.Instant) *model.Snapshot {
 			Name: "orders", Partitions: 1,
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(DayOrGigabyte(), now)},
 		}},
-		Partitions: map[model.PartitionKey]model.Partition{key: {
+		Partitions: model.PartitionsOf(model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}, ISR: []model.BrokerID{1},
 			LogStart: model.ReadAt(model.Offset(10), now), End: model.ReadAt(model.Offset(100), now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 9000, Still: true}, now),
 			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: 10, Timestamp: now - 3_600_000, Found: true}, now),
-		}},
+		}),
 		Groups: map[string]model.Group{"billing": {
 			Name: "billing", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
 			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 60}, now)},
@@ -55,7 +55,7 @@ func SimpleReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 }
 
 func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, commit model.Read[model.Commit], now model.Instant) forecast.Forecast {
-	p := s.Partitions[key]
+	p := s.Partitions.Get(key)
 	committed, _ := commit.Get()
 	readAt, _ := commit.At()
 	end, _ := p.End.Get()
@@ -104,14 +104,14 @@ func VariedCluster(now model.Instant) *model.Snapshot {
 	}}, now)
 	s.Beside = model.Known(model.BrokerID(1))
 	empty := model.PartitionKey{Topic: "changes", Partition: 7}
-	s.Partitions[empty] = model.Partition{
+	s.Partitions.Put(empty, model.Partition{
 		Key: empty, Leader: 1, LeaderKnown: true, LogStart: model.ReadAt(model.Offset(1<<40), now), End: model.ReadAt(model.Offset(1<<40), now),
-	}
+	})
 	silent := model.PartitionKey{Topic: "secret", Partition: 0}
-	s.Partitions[silent] = model.Partition{
+	s.Partitions.Put(silent, model.Partition{
 		Key: silent, Leader: 2, LeaderKnown: true, Replicas: []model.BrokerID{2, 3}, // 3 is listed nowhere else
 		LogStart: model.ReadAt(model.Offset(3), now-91_000), End: model.ReadAt(model.Offset(9), now-90_000),
-	}
+	})
 	s.Groups["stream-job"] = model.Group{Name: "stream-job", Kind: model.KindExternal, OffsetsRead: model.ReadAt(struct{}{}, now), Told: model.Known(now - 45_000)}
 	s.Problems = []model.Problem{
 		{Stage: model.StageConfigs, Class: model.ProblemTopicDenied, Cause: "TOPIC_AUTHORIZATION_FAILED", Topic: "secret", Count: 1},

@@ -12,12 +12,12 @@ import (
 // group, which has lost and skipped records on every partition and is about to lose more.
 func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest.Draft) {
 	one, s := HealthyCluster(now), HealthyCluster(now)
-	topic, group, partition := one.Topics["orders"], one.Groups["billing"], one.Partitions[model.PartitionKey{Topic: "orders"}]
+	topic, group, partition := one.Topics["orders"], one.Groups["billing"], one.Partitions.Get(model.PartitionKey{Topic: "orders"})
 	commit, pair := group.Offsets[partition.Key], SimpleReport(one, now).Pairs[0]
 	pair.LostOffsets, pair.SkippedOffsets, pair.LastLost = 5, 7, model.Known(now-1234)
 	pair.NextTimestamp, pair.Used, pair.FailoverExposed = model.Known(now-82_800_123), model.Known(23.0/24), model.Known[model.Offset](0)
 	clear(s.Topics)
-	clear(s.Partitions)
+	s.Partitions = model.Partitions{}
 	clear(s.Groups)
 	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{}, Groups: map[string]forecast.GroupOutlook{}}
 	for i := range 1000 {
@@ -28,7 +28,8 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 		for n := range partitions {
 			key := model.PartitionKey{Topic: topic.Name, Partition: n}
 			partition.Key, pair.Key = key, model.PairKey{Group: group.Name, PartitionKey: key}
-			s.Partitions[key], group.Offsets[key] = partition, commit
+			s.Partitions.Put(key, partition)
+			group.Offsets[key] = commit
 			report.Partitions[key] = forecast.Outlook{NextDeletion: pair.Loss, Lifetime: model.Known[model.Millis](86_400_000)}
 			report.Pairs = append(report.Pairs, pair)
 		}

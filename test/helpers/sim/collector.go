@@ -105,7 +105,7 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	}
 	s := &model.Snapshot{
 		Started: now, At: now, Reached: true, ClusterID: ClusterID, Brokers: map[model.BrokerID]model.Broker{}, Topics: map[string]model.Topic{},
-		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+		Partitions: model.Partitions{}, Groups: map[string]model.Group{},
 	}
 	settings := model.BrokerSettings{CheckInterval: cluster.Check, OffsetsRetention: cluster.OffsetsRetention, OffsetsCheck: cluster.Tick}
 	for _, b := range cluster.Brokers {
@@ -123,9 +123,9 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 		for _, p := range t.Partitions {
 			read := c.readPartition(t, p, missing.Topic != t)
 			if missing.Sizes {
-				read.Size = c.last.Partitions[p.Key].Size
+				read.Size = c.last.Partitions.Get(p.Key).Size
 			}
-			s.Partitions[p.Key] = read
+			s.Partitions.Put(p.Key, read)
 		}
 	}
 	if c.ReadsFiles {
@@ -167,7 +167,7 @@ func (c *Collector) readTopic(t *Topic) model.Topic {
 }
 
 func (c *Collector) readPartition(t *Topic, p *Partition, readable bool) model.Partition {
-	out, log, now := c.last.Partitions[p.Key], c.logOf(p), c.Now()
+	out, log, now := c.last.Partitions.Get(p.Key), c.logOf(p), c.Now()
 	if out.TopicID != t.Config().ID {
 		out = model.Partition{Key: p.Key, TopicID: t.Config().ID, Replicas: p.Replicas, LeaderKnown: true}
 	}

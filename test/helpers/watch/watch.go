@@ -86,5 +86,5 @@ func (s Sight) Pair(group, topic string) (f forecast.Forecast, ok bool) {
 
 // Partition returns the snapshot of partition 0 of a topic.
 func (s Sight) Partition(topic string) model.Partition {
-	return s.Snapshot.Partitions[model.PartitionKey{Topic: topic}]
+	return s.Snapshot.Partitions.Get(model.PartitionKey{Topic: topic})
 }

@@ -93,7 +93,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 	now := clock()
 	s := &model.Snapshot{
 		Started: now, At: now, Reached: true, ClusterID: "c", Brokers: map[model.BrokerID]model.Broker{},
-		Topics: map[string]model.Topic{}, Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+		Topics: map[string]model.Topic{}, Partitions: model.Partitions{}, Groups: map[string]model.Group{},
 	}
 	volume := model.Volume{Total: model.ReadAt(volumeSize, now), Usable: model.ReadAt(volumeSize/2, now), Replicas: map[model.PartitionKey]model.Bytes{}}
 	for _, t := range c.topics {
@@ -101,7 +101,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 			c.t.Error(err)
 		}
 		p := t.partition(now)
-		s.Partitions[p.Key] = p
+		s.Partitions.Put(p.Key, p)
 		size, _ := p.Size.Get()
 		volume.Replicas[p.Key] = size.Bytes
 		s.Topics[t.name] = model.Topic{Name: t.name, ID: p.TopicID, Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{

@@ -46,15 +46,15 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		Topics: map[string]model.Topic{"orders": {
 			Name: "orders", Partitions: partitions, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)},
 		}},
-		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+		Partitions: model.Partitions{}, Groups: map[string]model.Group{},
 	}
 	for p := range int32(partitions) {
 		key := model.PartitionKey{Topic: "orders", Partition: p}
-		s.Partitions[key] = model.Partition{
+		s.Partitions.Put(key, model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}, ISR: []model.BrokerID{1},
 			LogStart: model.ReadAt[model.Offset](logStart, now), End: model.ReadAt[model.Offset](logEnd, now),
 			Size: model.ReadAt(model.SizeRead{Bytes: 100 * (logEnd - logStart), Still: true}, now), Oldest: model.ReadAt(c.recordAt(logStart), now),
-		}
+		})
 	}
 	for i := range c.groups {
 		commit := model.Commit{Offset: model.Offset(logStart - 500 + i%2*1000)}

@@ -42,10 +42,10 @@ func (r runs) poll(now model.Instant) *model.Snapshot {
 	settings, _ := s.Topics[key.Topic].Settings[1].Get()
 	settings.RetentionMs, settings.SegmentMs = 4*week, week
 	s.Topics[key.Topic] = model.Topic{Name: key.Topic, Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)}}
-	partition := s.Partitions[key]
+	partition := s.Partitions.Get(key)
 	partition.LogStart, partition.End, partition.Oldest = model.ReadAt[model.Offset](0, now), model.ReadAt(end, now), model.ReadAt(r.firstSince(0), now)
 	partition.Size = model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(end), EndBefore: end, EndAfter: end, Still: true}, now)
-	s.Partitions = map[model.PartitionKey]model.Partition{key: partition}
+	s.Partitions = model.PartitionsOf(partition)
 	for i := range r.count {
 		if now.Sub(r.endOfRun(i)) < week {
 			s.Groups[runName(i)] = model.Group{

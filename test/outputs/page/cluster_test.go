@@ -107,7 +107,7 @@ func (c *cluster) Poll(context.Context, func() model.Instant) *model.Snapshot {
 		Started: c.now, At: c.now, Reached: true, ClusterID: "Dv0Wq3mTQ1KpYh7rXs2LbA", GroupsSeen: len(c.groups),
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true, LastAnswer: model.ReadAt(struct{}{}, c.now),
 			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: checkEvery, OffsetsRetention: cmp.Or(c.offsetsRetention, 7*day)}, c.now)}},
-		Topics: map[string]model.Topic{}, Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+		Topics: map[string]model.Topic{}, Groups: map[string]model.Group{},
 	}
 	for name, t := range c.topics {
 		c.addTopic(s, name, t)
@@ -127,11 +127,11 @@ func (c *cluster) addTopic(s *model.Snapshot, name string, t topic) {
 	size := model.SizeRead{Bytes: model.Bytes(float64(end-start) * t.recordSize), EndBefore: end, EndAfter: end, LogStart: start, Still: true}
 	for i := range t.partitions {
 		key := model.PartitionKey{Topic: name, Partition: i}
-		s.Partitions[key] = model.Partition{
+		s.Partitions.Put(key, model.Partition{
 			Key: key, TopicID: model.TopicID{1}, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}, ISR: []model.BrokerID{1},
 			LogStart: model.ReadAt(start, c.now), End: model.ReadAt(end, c.now), Size: model.ReadAt(size, c.now),
 			Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: start, Timestamp: t.timestampOf(start), Found: true}, c.now),
-		}
+		})
 	}
 }
 

@@ -86,7 +86,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		Started: now, At: now, Reached: true, ClusterID: "c",
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true, LastAnswer: model.ReadAt(struct{}{}, now),
 			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: minute, OffsetsRetention: 28 * retention}, now)}},
-		Topics: map[string]model.Topic{}, Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+		Topics: map[string]model.Topic{}, Partitions: model.Partitions{}, Groups: map[string]model.Group{},
 	}
 	for name := range scenarios {
 		f, id := c.facts(name, now), model.TopicID{1}
@@ -97,9 +97,9 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 			Assigned: map[model.PartitionKey]bool{}, Subscribed: map[string]bool{name: !f.unsubscribed}}
 		for i, p := range []facts{{start: 7, end: 7, committed: 7}, f} {
 			key := model.PartitionKey{Topic: name, Partition: int32(i)}
-			s.Partitions[key] = model.Partition{Key: key, TopicID: id, Leader: 1, LeaderKnown: true,
+			s.Partitions.Put(key, model.Partition{Key: key, TopicID: id, Leader: 1, LeaderKnown: true,
 				LogStart: model.ReadAt(p.start, now), End: model.ReadAt(p.end, now), Oldest: model.ReadAt(c.firstSince(p, 0), now),
-				Size: model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(p.end-p.start), EndBefore: p.end, EndAfter: p.end, LogStart: p.start, Still: true}, now)}
+				Size: model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(p.end-p.start), EndBefore: p.end, EndAfter: p.end, LogStart: p.start, Still: true}, now)})
 			if p.committed >= 0 && !f.neverCommits {
 				g.Offsets[key] = model.ReadAt(model.Commit{Offset: p.committed}, now)
 			}
