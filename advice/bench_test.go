@@ -28,10 +28,10 @@ func BenchmarkFindings(b *testing.B) {
 	}
 	report := c.report().With(c.pairs, outlooks)
 	for i := range 500 {
-		g := model.Group{Name: fmt.Sprint("group-", i), Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
+		g := model.Group{Name: fmt.Sprint("group-", i), Offsets: &model.Offsets{}}
 		for j := range 20 {
 			for p := range int32(5) {
-				g.Offsets[model.PartitionKey{Topic: fmt.Sprint("topic-", (i*20+j)%2000), Partition: p}] = model.ReadAt(model.Commit{}, noon)
+				g.Offsets.Put(model.PartitionKey{Topic: fmt.Sprint("topic-", (i*20+j)%2000), Partition: p}, model.ReadAt(model.Commit{}, noon))
 			}
 		}
 		s.Groups[g.Name] = g

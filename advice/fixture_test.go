@@ -49,7 +49,7 @@ func healthy() *cluster {
 		outlook: forecast.Outlook{
 			Newest: model.Known(noon), Active: model.Known(mib), ByteRate: model.Known(1000.0),
 		},
-		groups: map[string]model.Group{"g": {Name: "g", Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 800}, noon)}}},
+		groups: map[string]model.Group{"g": {Name: "g", Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 800}, noon)})}},
 		pairs: []forecast.Forecast{{
 			Key: model.PairKey{Group: "g", PartitionKey: key}, NextTimestamp: model.Known(noon.Add(-hour)),
 			Inputs: forecast.Inputs{BytesUnread: model.Known(mib)},

@@ -84,7 +84,7 @@ func TestFutureTimestampFixNamesAffectedGroups(t *testing.T) {
 	c := healthy()
 	c.outlook.Blocker = model.Known(model.OffsetAndTimestamp{Offset: 300, Timestamp: noon.Add(7 * day), Found: true})
 	c.outlook.Behind = model.Known(model.Offset(350))
-	c.groups["g"].Offsets[c.part.Key] = model.ReadAt(model.Commit{Offset: 150}, noon)
+	c.groups["g"].Offsets.Put(c.part.Key, model.ReadAt(model.Commit{Offset: 150}, noon))
 	if cure := firstFix(t, c.findings(), advice.FutureTimestamp); !strings.HasSuffix(cure, ", including records that group g has not read") {
 		t.Errorf("cure %q", cure)
 	}

@@ -217,8 +217,8 @@ func consumedTopics(s *model.Snapshot) (none model.Maybe[map[string]bool]) {
 
 // addTopicsOf adds the topics that a group reads to a set.
 func addTopicsOf(g model.Group, topics map[string]bool) {
-	for key := range g.Offsets {
-		topics[key.Topic] = true
+	for topic := range g.Offsets.Topics {
+		topics[topic] = true
 	}
 	for key := range g.Assigned {
 		topics[key.Topic] = true

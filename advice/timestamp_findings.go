@@ -64,7 +64,7 @@ func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Comma
 func (w clusterView) unreadBelow(key model.PartitionKey, o model.Offset) string {
 	var names []string
 	for name, g := range w.Groups {
-		if c, ok := g.Offsets[key].Get(); ok && c.Offset < o {
+		if c, ok := g.Offsets.Get(key).Get(); ok && c.Offset < o {
 			names = append(names, name)
 		}
 	}

@@ -80,7 +80,7 @@ func checkRealPartition(t *testing.T, s *model.Snapshot, partition int32, timest
 		settings.RetentionMsSource != model.SourceTopic || settings.MaxCompactionLagMs != 0 {
 		t.Errorf("settings: %+v", settings)
 	}
-	want(t, "commit", s.Groups["billing"].Offsets[key("orders", partition)], model.Commit{Offset: 1, LeaderEpoch: -1})
+	want(t, "commit", s.Groups["billing"].Offsets.Get(key("orders", partition)), model.Commit{Offset: 1, LeaderEpoch: -1})
 }
 
 func TestRealPausedBrokerAffectsOnlyItsPartitions(t *testing.T) {

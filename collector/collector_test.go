@@ -36,10 +36,10 @@ func TestSnapshotsDoNotChangeAfterwards(t *testing.T) {
 	if again, _ := old.Topics["orders"].Settings[0].At(); again != at {
 		t.Errorf("settings of the old snapshot were read again: %v, %v", at, again)
 	}
-	if len(old.Topics) != 2 || old.Partitions.Len() != 2 || len(old.Groups["billing"].Offsets) != 2 {
+	if len(old.Topics) != 2 || old.Partitions.Len() != 2 || old.Groups["billing"].Offsets.Len() != 2 {
 		t.Errorf("old snapshot: %+v", old)
 	}
-	want(t, "commit in the old snapshot", old.Groups["billing"].Offsets[key("orders", 0)], model.Commit{Offset: 0, LeaderEpoch: -1})
+	want(t, "commit in the old snapshot", old.Groups["billing"].Offsets.Get(key("orders", 0)), model.Commit{Offset: 0, LeaderEpoch: -1})
 }
 
 func TestConcurrentPollsAreSerialized(t *testing.T) {

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -93,6 +94,7 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 	}
 	g.Refused = ""
 	g.coordinator = model.Known(b.id)
+	slices.SortStableFunc(response.commits, func(a, b partitionCommit) int { return a.key.Compare(b.key) })
 	g.filter.committed = filterMatch{}
 	for i := range response.commits {
 		g.filter.committed.add(gr.topology.includes(response.commits[i].key.Topic))
@@ -103,8 +105,8 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 		commits = gr.watchedCommits(p, b, g, response)
 	}
 	emptied := g.emptied + 1
-	hadOffsets := len(g.Offsets) > 0 || gr.restored[g.Name]
-	if len(commits) == 0 && hadOffsets && (emptied == 1 || g.HasMembers() && emptied < confirmPolls) {
+	hadOffsets := g.Offsets.Len() > 0 || gr.restored[g.Name]
+	if commits.Len() == 0 && hadOffsets && (emptied == 1 || g.HasMembers() && emptied < confirmPolls) {
 		g.emptied = emptied
 		p.problems.addCause(model.StageOffsets, kafkaconn.CauseEmpty, "all committed offsets of the group have disappeared", scope{broker: b, group: g.Name})
 		return
@@ -126,12 +128,12 @@ func (gr *groupReader) repeatsOffsets(g *group, response *groupCommits) bool {
 		if gr.watchedPartition(c) == nil || c.code == 0 && c.commit.Offset < 0 {
 			continue
 		}
-		if old, had := g.Offsets[c.key].Get(); c.code != 0 || !had || old != gr.commitTimes.addTo(&g.Group, c.key, c.commit) {
+		if old, had := g.Offsets.Get(c.key).Get(); c.code != 0 || !had || old != gr.commitTimes.addTo(&g.Group, c.key, c.commit) {
 			return false
 		}
 		same++
 	}
-	return same > 0 && same == len(g.Offsets)
+	return same > 0 && same == g.Offsets.Len()
 }
 
 // watchedPartition returns the partition of an offset, or nil if it is not watched. An offset on an unknown topic
@@ -145,9 +147,10 @@ func (gr *groupReader) watchedPartition(c partitionCommit) *partition {
 	return part
 }
 
-// watchedCommits returns the committed offsets on watched partitions, and the old ones that could not be read.
-func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, response *groupCommits) map[model.PartitionKey]model.Read[model.Commit] {
-	commits := make(map[model.PartitionKey]model.Read[model.Commit], len(response.commits))
+// watchedCommits returns the committed offsets on watched partitions, and the old ones that could not be read. The
+// response must be sorted.
+func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, response *groupCommits) *model.Offsets {
+	commits := model.NewOffsets(len(response.commits))
 	for _, c := range response.commits {
 		part := gr.watchedPartition(c)
 		if part == nil {
@@ -155,18 +158,23 @@ func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, respon
 		}
 		if c.code != 0 {
 			p.problems.addCode(model.StageOffsets, c.code, scope{broker: b, group: g.Name, topic: c.key.Topic})
-			if old, had := g.Offsets[c.key]; had {
-				commits[c.key] = g.LastRead(old)
+			if old, had := g.Offsets.Lookup(c.key); had {
+				commits.Put(c.key, g.LastRead(old))
 			}
 			continue
 		}
 		if c.commit.Offset >= 0 {
-			commits[part.Key] = model.ReadAt(gr.commitTimes.addTo(&g.Group, c.key, c.commit), response.read)
+			commits.Put(part.Key, model.ReadAt(gr.commitTimes.addTo(&g.Group, c.key, c.commit), response.read))
 		}
 	}
-	for key, old := range g.Offsets {
-		if _, has := commits[key]; !has && gr.topology.isHidden(key.Topic) {
-			commits[key] = g.LastRead(old)
+	for topic, offsets := range g.Offsets.Topics {
+		if !gr.topology.isHidden(topic) {
+			continue
+		}
+		for _, old := range offsets {
+			if !commits.Has(old.Key) {
+				commits.Put(old.Key, g.LastRead(old.Commit))
+			}
 		}
 	}
 	return commits

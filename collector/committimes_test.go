@@ -57,7 +57,7 @@ func (f *fake) offsetsTopicConfig() collector.Config {
 // committedAt checks the commit time of a group on partition 0.
 func committedAt(t *testing.T, s *model.Snapshot, group string, at model.Maybe[model.Instant]) {
 	t.Helper()
-	if c := value(t, "commit of "+group, s.Groups[group].Offsets[key("orders", 0)]); c.At != at {
+	if c := value(t, "commit of "+group, s.Groups[group].Offsets.Get(key("orders", 0))); c.At != at {
 		t.Errorf("%s committed %d at %v, want %v", group, c.Offset, c.At, at)
 	}
 }
@@ -155,7 +155,7 @@ func TestCommitTimesAreReadOverSeveralPolls(t *testing.T) {
 		config.BrokerDeadline = 120 * time.Millisecond // three rounds of fetches
 		c, now := newCollector(t, config), clock()
 		s, polls := poll(t, c, now), 1
-		for ; len(s.Groups) == 0 || !value(t, "commit", s.Groups["g"].Offsets[key("orders", 0)]).At.IsKnown(); s = poll(t, c, now) {
+		for ; len(s.Groups) == 0 || !value(t, "commit", s.Groups["g"].Offsets.Get(key("orders", 0))).At.IsKnown(); s = poll(t, c, now) {
 			if polls++; polls > 100 {
 				t.Fatal("the end is never reached")
 			}

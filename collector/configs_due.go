@@ -77,7 +77,7 @@ func (cr *configReader) recheckConfigs(p *poll, schedule *model.ReadSchedule) {
 		return
 	}
 	for _, g := range cr.groups.groups {
-		for key, read := range g.Offsets {
+		for key, read := range g.Offsets.All {
 			if part := cr.topology.parts.Get(key); part != nil {
 				commit, _ := read.Get()
 				if end, known := p.before.Partitions.Get(key).End.Get(); !known || commit.Offset < end {

@@ -223,21 +223,13 @@ func (mr *memberReader) mayHaveResubscribed(g *group, described time.Time) (susp
 		delete(mr.progress, g.Name)
 		return false
 	}
-	sums, unread := map[string]model.Offset{}, map[string]bool{}
-	for key, r := range g.Offsets {
-		commit, _ := r.Get()
-		sums[key.Topic] += commit.Offset
-		if part := mr.topology.parts.Get(key); part != nil {
-			end, _ := part.End.Get()
-			unread[key.Topic] = unread[key.Topic] || commit.Offset < end
-		}
-	}
 	void := false
-	now, next := time.Now(), make(map[string]topicProgress, len(sums))
-	for topic, sum := range sums {
-		last, known := mr.progress[g.Name][topic]
+	now, previous, next := time.Now(), mr.progress[g.Name], map[string]topicProgress{}
+	for topic, offsets := range g.Offsets.Topics {
+		sum := sumOf(offsets)
+		last, known := previous[topic]
 		moved := known && sum != last.sum
-		if !known || moved || !unread[topic] {
+		if !known || moved || !slices.ContainsFunc(offsets, mr.isBehind) {
 			last = topicProgress{sum, now}
 		}
 		next[topic] = last
@@ -256,13 +248,32 @@ func (mr *memberReader) mayHaveResubscribed(g *group, described time.Time) (susp
 	return suspect || void
 }
 
+func sumOf(offsets []model.PartitionOffset) (sum model.Offset) {
+	for i := range offsets {
+		commit, _ := offsets[i].Commit.Get()
+		sum += commit.Offset
+	}
+	return sum
+}
+
+// isBehind reports whether an offset is below the last high watermark that was read.
+func (mr *memberReader) isBehind(offset model.PartitionOffset) bool {
+	part := mr.topology.parts.Get(offset.Key)
+	if part == nil {
+		return false
+	}
+	commit, _ := offset.Commit.Get()
+	end, _ := part.End.Get()
+	return commit.Offset < end
+}
+
 // readsSeveralTopics is false if the group's subscriptions are unknown.
 func readsSeveralTopics(g *group) bool {
 	if g.Subscribed == nil || len(g.Subscribed) > 1 {
 		return g.Subscribed != nil
 	}
-	for key := range g.Offsets {
-		if !g.Subscribed[key.Topic] {
+	for topic := range g.Offsets.Topics {
+		if !g.Subscribed[topic] {
 			return true
 		}
 	}

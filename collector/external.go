@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -169,13 +170,13 @@ func (ex *externalSources) applySource(a sourceResult) (cause, text string) {
 	if expires < a.readAt {
 		cause, text = causeSourceStale, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge)
 	}
-	offsets := map[model.PartitionKey]model.Read[model.Commit]{}
-	for key, offset := range a.content.Offsets {
+	offsets := model.NewOffsets(len(a.content.Offsets))
+	for _, key := range slices.SortedFunc(maps.Keys(a.content.Offsets), model.PartitionKey.Compare) {
 		if ex.topology.parts.Get(key) == nil {
 			ex.topology.noteUnknownTopic(key.Topic)
 			continue
 		}
-		offsets[key] = model.ReadAt(model.Commit{Offset: offset, LeaderEpoch: -1}, min(a.readAt, expires))
+		offsets.Put(key, model.ReadAt(model.Commit{Offset: a.content.Offsets[key], LeaderEpoch: -1}, min(a.readAt, expires)))
 	}
 	g.UnknownPartitions = ex.unknownPartitions(a.content.Offsets, g.UnknownPartitions)
 	g.Offsets, g.OffsetsRead = offsets, model.ReadAt(struct{}{}, a.readAt)

@@ -56,15 +56,15 @@ func TestExternalOffsets(t *testing.T) {
 	if g.Kind != model.KindExternal || g.Told != model.Known(model.Instant(900)) || g.Lapses != model.Known(model.Instant(1900)) || g.HasMembers() {
 		t.Errorf("group %+v", g)
 	}
-	if len(g.Offsets) != 1 || s.GroupsSeen != 0 {
+	if g.Offsets.Len() != 1 || s.GroupsSeen != 0 {
 		t.Errorf("offsets %v, %d groups seen", g.Offsets, s.GroupsSeen)
 	}
-	want(t, "offset", g.Offsets[key("orders", 0)], model.Commit{Offset: 7, LeaderEpoch: -1})
+	want(t, "offset", g.Offsets.Get(key("orders", 0)), model.Commit{Offset: 7, LeaderEpoch: -1})
 	fresh(t, "offset", s, offsetOf(g, key("orders", 0)))
 
 	file.write(950, 9)
 	s = pollOK(t, c, now)
-	want(t, "offset", s.Groups["job"].Offsets[key("orders", 0)], model.Commit{Offset: 9, LeaderEpoch: -1})
+	want(t, "offset", s.Groups["job"].Offsets.Get(key("orders", 0)), model.Commit{Offset: 9, LeaderEpoch: -1})
 
 	if err := os.Remove(file.path); err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ func TestExternalOffsetsOnUnknownPartitions(t *testing.T) {
 	expect := func(want ...model.PartitionKey) {
 		t.Helper()
 		for range 3 {
-			if g := pollOK(t, c, now).Groups["job"]; !slices.Equal(g.UnknownPartitions, want) || len(g.Offsets) == 0 {
+			if g := pollOK(t, c, now).Groups["job"]; !slices.Equal(g.UnknownPartitions, want) || g.Offsets.Len() == 0 {
 				t.Fatalf("unknown partitions %v, want %v; offsets %v", g.UnknownPartitions, want, g.Offsets)
 			}
 		}

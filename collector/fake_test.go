@@ -256,7 +256,7 @@ func carried[T any](t *testing.T, what string, s *model.Snapshot, r model.Read[T
 
 // offsetOf returns a group's offset with the time at which it was last read.
 func offsetOf(g model.Group, k model.PartitionKey) model.Read[model.Commit] {
-	return g.LastRead(g.Offsets[k])
+	return g.LastRead(g.Offsets.Get(k))
 }
 
 // problem finds the problem of a stage and cause, or fails the test.

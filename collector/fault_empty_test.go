@@ -47,7 +47,7 @@ func TestARunningGroupKeepsItsOffsetsThroughThreeEmptyResponses(t *testing.T) {
 		return &kmsg.OffsetFetchResponse{Groups: []kmsg.OffsetFetchResponseGroup{{Group: "billing"}}}
 	})
 	for i, want := range []int{1, 1, 1, 0} {
-		if got := len(poll(t, c, now).Groups["billing"].Offsets); got != want {
+		if got := poll(t, c, now).Groups["billing"].Offsets.Len(); got != want {
 			t.Errorf("%d offsets after %d empty responses, want %d", got, i+1, want)
 		}
 	}

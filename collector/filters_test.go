@@ -27,7 +27,7 @@ func TestRequestsOmitFilteredNames(t *testing.T) {
 	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups) != 1 || s.GroupsSeen != 2 {
 		t.Errorf("topics %d, partitions %d, groups %d of %d seen", len(s.Topics), s.Partitions.Len(), len(s.Groups), s.GroupsSeen)
 	}
-	if offsets := s.Groups["billing"].Offsets; len(offsets) != 1 {
+	if offsets := s.Groups["billing"].Offsets; offsets.Len() != 1 {
 		t.Errorf("offsets: %v", offsets)
 	}
 	about := map[string]map[string]bool{}

@@ -36,8 +36,8 @@ type groupReader struct {
 // modify them.
 type group struct {
 	model.Group
-	internalOffsets map[model.PartitionKey]model.Read[model.Commit] // on the topics of internalTopics
-	coordinator     model.Maybe[model.BrokerID]                     // as of its last OffsetFetch
+	internalOffsets *model.Offsets              // on the topics of internalTopics
+	coordinator     model.Maybe[model.BrokerID] // as of its last OffsetFetch
 	unlisted        unlistedStatus
 	emptied         uint8 // consecutive responses without any offset
 	filter          groupFilterMatch
@@ -201,7 +201,7 @@ func (gr *groupReader) dropOtherShards() {
 // restores any that are still valid.
 func (gr *groupReader) dropTopics(removed map[string]bool) {
 	for _, g := range gr.groups {
-		g.Offsets = without(g.Offsets, func(k model.PartitionKey) bool { return removed[k.Topic] })
+		g.Offsets = g.Offsets.Without(func(k model.PartitionKey) bool { return removed[k.Topic] })
 	}
 }
 
@@ -209,8 +209,8 @@ func (gr *groupReader) dropTopics(removed map[string]bool) {
 func (gr *groupReader) consumedTopics() map[string]bool {
 	read := map[string]bool{}
 	for _, g := range gr.groups {
-		for key := range g.Offsets {
-			read[key.Topic] = true
+		for topic := range g.Offsets.Topics {
+			read[topic] = true
 		}
 		for key := range g.Assigned {
 			read[key.Topic] = true

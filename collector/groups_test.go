@@ -183,7 +183,7 @@ func TestOlderBrokerVersions(t *testing.T) {
 			want(t, "end", s.Partitions.Get(key("orders", 0)).End, 2)
 			want(t, "oldest", s.Partitions.Get(key("orders", 0)).Oldest, model.OffsetAndTimestamp{Offset: 0, Timestamp: 500, Found: true})
 			for i, group := range groups {
-				commit := value(t, "commit", s.Groups[group].Offsets[key("orders", 0)])
+				commit := value(t, "commit", s.Groups[group].Offsets.Get(key("orders", 0)))
 				if commit.Offset != model.Offset(i%3) {
 					t.Errorf("commit of %s: %+v", group, commit)
 				}
@@ -241,7 +241,7 @@ func TestEmptyOffsetFetchNeedsConfirmation(t *testing.T) {
 	carried(t, "commit", s, offsetOf(s.Groups["billing"], key("orders", 0)))
 	problem(t, s, model.StageOffsets, "empty_answer")
 	s = pollOK(t, c, now)
-	if offsets := s.Groups["billing"].Offsets; len(offsets) != 0 {
+	if offsets := s.Groups["billing"].Offsets; offsets.Len() != 0 {
 		t.Errorf("offsets: %v", offsets)
 	}
 	fresh(t, "all offsets", s, s.Groups["billing"].OffsetsRead)

@@ -1,7 +1,6 @@
 package collector
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -46,7 +45,7 @@ func (gr *groupReader) keepUnlisted(p *poll, b *brokerClient, r *groupCommits) {
 		g.State = stateEmpty
 		g.Assigned, g.Subscribed, g.Members, g.Assignments = nil, nil, nil, nil
 		gr.members.invalidate(r.name)
-		if !maps.EqualFunc(before, g.Offsets, sameOffset) {
+		if !slices.EqualFunc(before.List(), g.Offsets.List(), sameOffset) {
 			g.ProtocolType = ""
 		}
 	}
@@ -55,8 +54,8 @@ func (gr *groupReader) keepUnlisted(p *poll, b *brokerClient, r *groupCommits) {
 
 const stateEmpty = "Empty"
 
-func sameOffset(a, b model.Read[model.Commit]) bool {
-	x, _ := a.Get()
-	y, _ := b.Get()
-	return x.Offset == y.Offset
+func sameOffset(a, b model.PartitionOffset) bool {
+	x, _ := a.Commit.Get()
+	y, _ := b.Commit.Get()
+	return a.Key == b.Key && x.Offset == y.Offset
 }

@@ -145,7 +145,7 @@ func TestCommitsAreReadWhenListGroupsFails(t *testing.T) {
 			for range 3 {
 				s := poll(t, c, now)
 				fresh(t, "commit", s, offsetOf(s.Groups[group], key("orders", 0)))
-				want(t, "commit", s.Groups[group].Offsets[key("orders", 0)], model.Commit{Offset: 2, LeaderEpoch: -1})
+				want(t, "commit", s.Groups[group].Offsets.Get(key("orders", 0)), model.Commit{Offset: 2, LeaderEpoch: -1})
 				problem(t, s, model.StageGroups, "COORDINATOR_LOAD_IN_PROGRESS")
 			}
 		})

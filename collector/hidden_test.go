@@ -41,7 +41,7 @@ func TestCommitsOnHiddenTopicsAreKept(t *testing.T) {
 	end := f.hide("orders")
 	for range 4 {
 		s := poll(t, c, now)
-		if _, has := s.Groups["billing"].Offsets[key("orders", 0)]; !has {
+		if _, has := s.Groups["billing"].Offsets.Lookup(key("orders", 0)); !has {
 			t.Fatal("the committed offset was removed")
 		}
 	}

@@ -101,15 +101,15 @@ func (in *internalTopics) applyOffset(a offsetResult, at int64) (hasMoved bool) 
 }
 
 // commitsIn returns a group's committed offsets on these topics, or nil if it has none.
-func (in *internalTopics) commitsIn(response *groupCommits) (commits map[model.PartitionKey]model.Read[model.Commit]) {
+func (in *internalTopics) commitsIn(response *groupCommits) (commits *model.Offsets) {
 	for _, c := range response.commits {
 		if c.code != 0 || c.commit.Offset < 0 || in.parts.Get(c.key) == nil {
 			continue
 		}
 		if commits == nil {
-			commits = map[model.PartitionKey]model.Read[model.Commit]{}
+			commits = &model.Offsets{}
 		}
-		commits[c.key] = model.ReadAt(c.commit, response.read)
+		commits.Put(c.key, model.ReadAt(c.commit, response.read))
 	}
 	return commits
 }

@@ -27,7 +27,7 @@ func TestInternalTopicsAreReadApartFromTheWatchedOnes(t *testing.T) {
 	var s *model.Snapshot
 	requests := f.watch(func() { s = pollOK(t, newCollector(t, f.config()), clock()) })
 
-	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups["auditor"].Offsets) != 0 {
+	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || s.Groups["auditor"].Offsets.Len() != 0 {
 		t.Errorf("watched are %v, with the offsets %v", s.Topics, s.Groups["auditor"].Offsets)
 	}
 	part := s.Internal.Partitions.Get(key(internalTopic, 1))
@@ -36,7 +36,7 @@ func TestInternalTopicsAreReadApartFromTheWatchedOnes(t *testing.T) {
 	}
 	want(t, "log start", part.LogStart, 1)
 	want(t, "high watermark", part.End, 3)
-	if commit := value(t, "commit", s.Internal.Offsets["auditor"][part.Key]); commit.Offset != 2 {
+	if commit := value(t, "commit", s.Internal.Offsets["auditor"].Get(part.Key)); commit.Offset != 2 {
 		t.Errorf("the committed offset is %d, want 2", commit.Offset)
 	}
 	for _, r := range requests {

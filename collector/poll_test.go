@@ -34,11 +34,11 @@ func TestPollFillsSnapshotOfHealthyCluster(t *testing.T) {
 	checkAudit(t, s)
 
 	group := s.Groups["billing"]
-	if group.Kind != model.KindClassic || group.State != "Empty" || group.ProtocolType != "" || group.Refused != "" || len(group.Offsets) != 2 {
+	if group.Kind != model.KindClassic || group.State != "Empty" || group.ProtocolType != "" || group.Refused != "" || group.Offsets.Len() != 2 {
 		t.Errorf("group: %+v", group)
 	}
-	want(t, "commit", group.Offsets[key("orders", 0)], model.Commit{Offset: 2, LeaderEpoch: -1})
-	want(t, "commit", group.Offsets[key("orders", 1)], model.Commit{Offset: 1, LeaderEpoch: -1})
+	want(t, "commit", group.Offsets.Get(key("orders", 0)), model.Commit{Offset: 2, LeaderEpoch: -1})
+	want(t, "commit", group.Offsets.Get(key("orders", 1)), model.Commit{Offset: 1, LeaderEpoch: -1})
 	fresh(t, "all offsets", s, group.OffsetsRead)
 }
 

@@ -219,7 +219,7 @@ func TestRepeatedEmptyMetadataRemovesNoLiveTopic(t *testing.T) {
 			end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return response })
 			for range 4 {
 				s := poll(t, c, now)
-				if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups["billing"].Offsets) != 1 || len(s.Brokers) != 3 {
+				if len(s.Topics) != 1 || s.Partitions.Len() != 1 || s.Groups["billing"].Offsets.Len() != 1 || len(s.Brokers) != 3 {
 					t.Errorf("topics %v, groups %v, brokers %v", s.Topics, s.Groups, s.Brokers)
 				}
 				problem(t, s, model.StageMetadata, "empty_answer")

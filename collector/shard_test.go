@@ -88,12 +88,12 @@ func TestCollectorsShardACluster(t *testing.T) {
 				t.Errorf("topics of other shards are reported as hidden: %v", s.TopicsHidden)
 			}
 			for name, g := range s.Groups {
-				for key := range g.Offsets { // even on a topic of another shard
+				for key := range g.Offsets.All { // even on a topic of another shard
 					value(t, "log start under "+name, s.Partitions.Get(key).LogStart)
 					value(t, "end under "+name, s.Partitions.Get(key).End)
 				}
-				if len(g.Offsets) != 1 {
-					t.Errorf("%s has %d offsets in the poll that took it over, want 1", name, len(g.Offsets))
+				if g.Offsets.Len() != 1 {
+					t.Errorf("%s has %d offsets in the poll that took it over, want 1", name, g.Offsets.Len())
 				}
 			}
 		}
@@ -153,7 +153,7 @@ func TestANewTopicOfAGroupIsFollowed(t *testing.T) {
 			if _, needed := s.Topics[topic]; !needed {
 				f.commit(group, topic, 0, 2)
 				pollUntil(t, one, now, "the offset on the new topic", func(s *model.Snapshot) bool {
-					_, read := s.Groups[group].Offsets[key(topic, 0)].Get()
+					_, read := s.Groups[group].Offsets.Get(key(topic, 0)).Get()
 					_, known := s.Partitions.Get(key(topic, 0)).End.Get()
 					return read && known
 				})
@@ -209,7 +209,7 @@ func TestCommitTimesOfAShard(t *testing.T) {
 		config.OffsetsTopic = true
 		knownTimes := func(s *model.Snapshot) (n int) {
 			for i, name := range names {
-				c, ok := s.Groups[name].Offsets[key(names[(i+1)%6], 0)].Get()
+				c, ok := s.Groups[name].Offsets.Get(key(names[(i+1)%6], 0)).Get()
 				if at, known := c.At.Get(); ok && known && at == model.Instant(100+i) {
 					n++
 				}

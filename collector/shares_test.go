@@ -94,7 +94,7 @@ func TestStreamsGroupHasOffsetsWithoutDescribeAPI(t *testing.T) {
 	f.listGroups(map[string]string{"flows": "streams"})
 	f.commit("flows", "orders", 0, 0)
 	g := pollOK(t, newCollector(t, f.config()), clock()).Groups["flows"]
-	if _, ok := g.Offsets[key("orders", 0)].Get(); !ok || g.Kind != model.KindStreams || g.Subscribed != nil {
+	if _, ok := g.Offsets.Get(key("orders", 0)).Get(); !ok || g.Kind != model.KindStreams || g.Subscribed != nil {
 		t.Errorf("group: %+v", g)
 	}
 }
@@ -151,11 +151,11 @@ func TestShareGroupOffsetsByVersion(t *testing.T) {
 			if !test.hasStart {
 				return
 			}
-			at := value(t, "start", g.Offsets[key("orders", 0)])
+			at := value(t, "start", g.Offsets.Get(key("orders", 0)))
 			if n, ok := at.Unfinished.Get(); at.Offset != 5 || ok != test.hasLag || ok && n != 3 {
 				t.Errorf("start: %+v", at)
 			}
-			if _, started := g.Offsets[key("orders", 1)]; started || !g.Assigned[key("orders", 1)] || !g.Subscribed["orders"] {
+			if _, started := g.Offsets.Lookup(key("orders", 1)); started || !g.Assigned[key("orders", 1)] || !g.Subscribed["orders"] {
 				t.Errorf("partition without a start offset: %+v", g)
 			}
 		})
@@ -175,7 +175,7 @@ func TestShareGroupHasNoOffsetOnRecreatedTopic(t *testing.T) {
 	for range 2 {
 		poll(t, c, now)
 	}
-	if g := poll(t, c, now).Groups["a"]; len(g.Offsets) > 0 || len(g.Assigned) > 0 {
+	if g := poll(t, c, now).Groups["a"]; g.Offsets.Len() > 0 || len(g.Assigned) > 0 {
 		t.Errorf("group: %+v", g)
 	}
 }

@@ -29,7 +29,7 @@ func TestGroupIsDescribedAgainWhenItsCommitsContradictItsSubscriptions(t *testin
 			g := &group{Group: model.Group{Name: "g", State: stateStable, Subscribed: map[string]bool{"other": true, "orders": c.subscribed}}}
 			var got []int
 			for second := 0; second <= 360; second += 30 {
-				g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: model.Offset(c.committed(second))}, 0)}
+				g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: model.Offset(c.committed(second))}, 0)})
 				if mr.describeDue(&poll{}, g) {
 					mr.recordDescribe(g, 0)
 					got = append(got, second)

@@ -47,7 +47,7 @@ func TestRealBrokerThatThrottles(t *testing.T) {
 		return found
 	}
 	s := pollFor(ctx, t, source, "throttling", func(s *model.Snapshot) bool { return hasCause(s, "throttled") })
-	value(t, "commit", s.Groups["billing"].Offsets[key("orders", 0)])
+	value(t, "commit", s.Groups["billing"].Offsets.Get(key("orders", 0)))
 	value(t, "end", s.Partitions.Get(key("orders", 0)).End)
 	if took := s.At.Sub(s.Started); took > 2*model.MillisOf(config.BrokerDeadline)+5000 {
 		t.Errorf("the poll took %d ms", took)

@@ -26,7 +26,7 @@ func TestDeletedTopicIsGoneWithinTwoPolls(t *testing.T) {
 	if _, there := s.Topics["orders"]; there {
 		s = poll(t, c, now)
 	}
-	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || len(s.Groups["billing"].Offsets) != 1 {
+	if len(s.Topics) != 1 || s.Partitions.Len() != 1 || s.Groups["billing"].Offsets.Len() != 1 {
 		t.Errorf("two polls after the deletion: topics %v, offsets %v", s.Topics, s.Groups["billing"].Offsets)
 	}
 	fresh(t, "end of the other topic", s, s.Partitions.Get(key("other", 0)).End)
@@ -113,7 +113,7 @@ func TestRecreatedTopicLosesItsState(t *testing.T) {
 	if got := value(t, "settings", s.Topics["orders"].Settings[1]).RetentionMs; got != 2000 {
 		t.Errorf("retention: %d", got)
 	}
-	if offsets := s.Groups["billing"].Offsets; len(offsets) != 0 {
+	if offsets := s.Groups["billing"].Offsets; offsets.Len() != 0 {
 		t.Errorf("commits on the old topic: %v", offsets)
 	}
 }
@@ -166,7 +166,7 @@ func TestCommitOnAnUnknownTopicBringsMetadataForward(t *testing.T) {
 	f.commit("billing", "new", 0, 0)
 	pollOK(t, c, now) // sees the unknown topic
 	s := pollOK(t, c, now)
-	want(t, "commit on the new topic", s.Groups["billing"].Offsets[key("new", 0)], model.Commit{Offset: 0, LeaderEpoch: -1})
+	want(t, "commit on the new topic", s.Groups["billing"].Offsets.Get(key("new", 0)), model.Commit{Offset: 0, LeaderEpoch: -1})
 	fresh(t, "settings of the new topic", s, s.Topics["new"].Settings[1])
 }
 
@@ -211,7 +211,7 @@ func TestMissingTopicIDKeepsTheTopic(t *testing.T) {
 	f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return silent })
 	for range 2 {
 		s := pollOK(t, c, now)
-		if s.Topics["orders"].ID != id || s.Partitions.Get(key("orders", 0)).TopicID != id || len(s.Groups["billing"].Offsets) != 1 {
+		if s.Topics["orders"].ID != id || s.Partitions.Get(key("orders", 0)).TopicID != id || s.Groups["billing"].Offsets.Len() != 1 {
 			t.Errorf("topic: %+v, groups: %+v", s.Topics["orders"], s.Groups)
 		}
 	}

@@ -1,7 +1,6 @@
 package collector_test
 
 import (
-	"reflect"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -10,8 +9,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-func sameMap(a, b model.Group) bool {
-	return reflect.ValueOf(a.Offsets).Pointer() == reflect.ValueOf(b.Offsets).Pointer()
+func shareOffsets(a, b model.Group) bool {
+	return a.Offsets == b.Offsets
 }
 
 func TestUnchangedOffsetsAreShared(t *testing.T) {
@@ -25,10 +24,10 @@ func TestUnchangedOffsetsAreShared(t *testing.T) {
 	c, now := newCollector(t, config), clock()
 	first, second := pollOK(t, c, now), pollOK(t, c, now)
 	g := second.Groups["billing"]
-	if shared := sameMap(first.Groups["billing"], g); !shared || !g.OffsetsUnchanged {
+	if shared := shareOffsets(first.Groups["billing"], g); !shared || !g.OffsetsUnchanged {
 		t.Errorf("shared %v, OffsetsUnchanged %v", shared, g.OffsetsUnchanged)
 	}
-	fresh(t, "the offset", second, g.LastRead(g.Offsets[key("orders", 0)]))
+	fresh(t, "the offset", second, g.LastRead(g.Offsets.Get(key("orders", 0))))
 }
 
 func TestChangedOffsetsLeaveEarlierSnapshotsAlone(t *testing.T) {
@@ -39,12 +38,12 @@ func TestChangedOffsetsLeaveEarlierSnapshotsAlone(t *testing.T) {
 	pollOK(t, c, now)
 	for _, partition := range []int32{0, 1} { // an offset moves, then one is added
 		before := pollOK(t, c, now).Groups["billing"]
-		old := before.Offsets[key("orders", partition)]
+		old := before.Offsets.Get(key("orders", partition))
 		f.commit("billing", "orders", partition, 2)
 		s := pollOK(t, c, now)
-		read := s.Groups["billing"].Offsets[key("orders", partition)]
+		read := s.Groups["billing"].Offsets.Get(key("orders", partition))
 		fresh(t, "the new offset", s, read)
-		if got := value(t, "the new offset", read).Offset; got != 2 || before.Offsets[key("orders", partition)] != old {
+		if got := value(t, "the new offset", read).Offset; got != 2 || before.Offsets.Get(key("orders", partition)) != old {
 			t.Errorf("partition %d: offset %d, earlier snapshot %v", partition, got, before.Offsets)
 		}
 	}
@@ -67,7 +66,7 @@ func TestSharedOffsetThatFailsKeepsItsLastReadTime(t *testing.T) {
 	s := poll(t, c, now)
 	problem(t, s, model.StageOffsets, kerr.UnstableOffsetCommit.Message)
 	g, k := s.Groups["billing"], key("orders", 0)
-	if got, want := g.LastRead(g.Offsets[k]), before.LastRead(before.Offsets[k]); got != want {
+	if got, want := g.LastRead(g.Offsets.Get(k)), before.LastRead(before.Offsets.Get(k)); got != want {
 		t.Errorf("offset %v, want %v", got, want)
 	}
 }

@@ -37,7 +37,7 @@ func TestRealUncleanElectionLowersTheEnd(t *testing.T) {
 	c.Must(c.Commit(ctx, "billing", "orders", 0, 5))
 	pollFor(ctx, t, source, "the later records and the commit", func(s *model.Snapshot) bool {
 		end, _ := s.Partitions.Get(at).End.FreshSince(s.Started)
-		_, committed := s.Groups["billing"].Offsets[at].Get()
+		_, committed := s.Groups["billing"].Offsets.Get(at).Get()
 		return end == 5 && committed
 	})
 

@@ -34,7 +34,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		s.Topics[name] = model.Topic{Name: name, Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)}}
 		p, g := one.Partitions.Get(model.PartitionKey{Topic: "orders"}), one.Groups["billing"]
 		p.Key.Topic, p.Size = name, model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(settings.RetentionMs)}, now)
-		g.Name, g.Offsets = fmt.Sprintf("billing-invoicer-%04d", i), map[model.PartitionKey]model.Read[model.Commit]{p.Key: model.ReadAt(model.Commit{Offset: 99}, now)}
+		g.Name, g.Offsets = fmt.Sprintf("billing-invoicer-%04d", i), model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{p.Key: model.ReadAt(model.Commit{Offset: 99}, now)})
 		s.Partitions.Put(p.Key, p)
 		s.Groups[g.Name] = g
 		outlooks[p.Key] = forecast.Outlook{ByteRate: model.Known(1e5), Rose: model.Known(now - 20_000)}

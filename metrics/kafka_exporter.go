@@ -88,8 +88,8 @@ func addKafkaExporter(out sampleSet, v *view.View) {
 			addKafkaReplication(out, p, labels)
 		}
 	}
-	for name, g := range sortedByKey(v.Snapshot.Groups) {
-		g.Offsets = union(g.Offsets, v.Snapshot.Internal.Offsets[name])
+	for _, g := range sortedByKey(v.Snapshot.Groups) {
+		g.Offsets = withInternalOffsets(v.Snapshot, &g)
 		addKafkaGroup(out, v, &g, byTopic)
 	}
 }
@@ -154,15 +154,22 @@ func addKafkaGroup(out sampleSet, v *view.View, g *model.Group, byTopic map[stri
 	if count, known := g.MemberCount().Get(); known {
 		out.add(kafkaMembers, float64(count), group)
 	}
-	topics := map[string]bool{}
-	for key := range g.Offsets {
-		topics[key.Topic] = len(byTopic[key.Topic]) > 0
-	}
-	for topic, isWatched := range sortedByKey(topics) {
-		if isWatched {
-			addKafkaOffsets(out, v, g, group, byTopic[topic])
+	for topic := range g.Offsets.Topics {
+		if partitions := byTopic[topic]; len(partitions) > 0 {
+			addKafkaOffsets(out, v, g, group, partitions)
 		}
 	}
+}
+
+// withInternalOffsets returns a group's offsets on the watched and on the internal topics.
+func withInternalOffsets(s *model.Snapshot, g *model.Group) *model.Offsets {
+	internal := s.Internal.Offsets[g.Name]
+	if internal == nil {
+		return g.Offsets
+	}
+	all := maps.Collect(g.Offsets.All)
+	maps.Insert(all, internal.All)
+	return model.OffsetsOf(all)
 }
 
 // addKafkaOffsets adds the offsets and lags of a group on the partitions of one topic. A sum is absent if a part of it is.
@@ -171,7 +178,7 @@ func addKafkaOffsets(out sampleSet, v *view.View, g *model.Group, group labelSet
 	hasAllOffsets, hasAllLags := true, true
 	for _, p := range partitions {
 		labels := slices.Concat(group, p.labels) // This keeps the order by name.
-		read, hasOffset := g.Offsets[p.key]
+		read, hasOffset := g.Offsets.Lookup(p.key)
 		if !hasOffset {
 			out.add(kafkaCommitted, noOffset, labels)
 			out.add(kafkaLag, noOffset, labels)

@@ -37,7 +37,7 @@ func replicatedCluster(now model.Instant) *model.Snapshot {
 	s.Partitions.Put(orders(2), partition(2, []model.BrokerID{3, 1}, []model.BrokerID{1}))
 	editGroup(s, func(g *model.Group) {
 		g.Members = make([]model.Member, 2)
-		g.Offsets[orders(1)] = model.ReadAt(model.Commit{Offset: 4}, now)
+		g.Offsets.Put(orders(1), model.ReadAt(model.Commit{Offset: 4}, now))
 	})
 	return s
 }
@@ -133,7 +133,7 @@ func TestOnlyKafkaExporterShowsInternalTopics(t *testing.T) {
 		s.Internal = model.InternalTopics{
 			Topics:     map[string]model.Topic{key.Topic: {Name: key.Topic, Internal: true, Partitions: 1}},
 			Partitions: model.PartitionsOf(p),
-			Offsets:    map[string]map[model.PartitionKey]model.Read[model.Commit]{"billing": {key: model.ReadAt(model.Commit{Offset: 70}, s.At)}},
+			Offsets:    map[string]*model.Offsets{"billing": model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 70}, s.At)})},
 		}
 	}, func(r *exportertest.Rig) {
 		const labels = `{partition="0",topic="__consumer_offsets"} `
@@ -196,7 +196,7 @@ func TestKafkaExporterLeavesOutWhatIsUnknown(t *testing.T) {
 		},
 		{
 			"one offset is old", func(s *model.Snapshot) {
-				s.Groups["billing"].Offsets[orders(0)] = model.ReadAt(model.Commit{Offset: 60}, s.At-longAgo)
+				s.Groups["billing"].Offsets.Put(orders(0), model.ReadAt(model.Commit{Offset: 60}, s.At-longAgo))
 			},
 			[]string{lag1 + " 96"}, []string{lag0, offsetSum, "kafka_consumergroup_lag_sum"},
 		},
@@ -208,7 +208,7 @@ func TestKafkaExporterLeavesOutWhatIsUnknown(t *testing.T) {
 		},
 		{
 			"an offset is beyond the log end", func(s *model.Snapshot) {
-				s.Groups["billing"].Offsets[orders(0)] = model.ReadAt(model.Commit{Offset: 500}, s.At)
+				s.Groups["billing"].Offsets.Put(orders(0), model.ReadAt(model.Commit{Offset: 500}, s.At))
 			},
 			[]string{lag0 + " 0"}, nil,
 		},

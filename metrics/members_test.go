@@ -17,7 +17,7 @@ func withMembers(now model.Instant) *model.Snapshot {
 	for n, host := range []string{"a", "b", "a"} {
 		partition.Key.Partition = int32(n)
 		s.Partitions.Put(partition.Key, partition)
-		group.Offsets[partition.Key] = group.Offsets[first]
+		group.Offsets.Put(partition.Key, group.Offsets.Get(first))
 		group.Assignments = append(group.Assignments, model.Assignment{Member: model.Member{Host: host, ClientID: "app"}, Topic: "orders", Partitions: []int32{int32(n)}})
 	}
 	s.Topics["orders"], s.Groups["billing"] = topic, group
@@ -45,7 +45,9 @@ func TestAPartOfAMemberOrTopicHasNoSum(t *testing.T) {
 	page, _ := scrapeShape(t, summary, func(now model.Instant) *model.Snapshot {
 		s, unseen := withMembers(now), model.PartitionKey{Topic: "orders", Partition: 2}
 		s.Partitions = s.Partitions.Filter(func(key model.PartitionKey) bool { return key != unseen })
-		delete(s.Groups["billing"].Offsets, unseen)
+		billing := s.Groups["billing"]
+		billing.Offsets = billing.Offsets.Without(func(key model.PartitionKey) bool { return key == unseen })
+		s.Groups["billing"] = billing
 		return s
 	}, exportertest.SimpleReport)
 	exportertest.Has(t, page, memberSeries("b")+" 40")

@@ -35,14 +35,14 @@ func (k GroupKind) String() string {
 type Group struct {
 	Name         string
 	Kind         GroupKind
-	State        string                        // as listed: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead, ...
-	ProtocolType string                        // empty for groups that only commit
-	Offsets      map[PartitionKey]Read[Commit] // LastRead gives their read times
-	OffsetsRead  Read[struct{}]                // the last time all its offsets were read
-	Assigned     map[PartitionKey]bool         // nil unless the group was described; for a share group, partitions with share state
-	Subscribed   map[string]bool               // topics; nil unless the group was described
-	Members      []Member                      // sorted; nil unless the last attempt described the group
-	Assignments  []Assignment                  // of the members, as of Assigned
+	State        string                // as listed: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead, ...
+	ProtocolType string                // empty for groups that only commit
+	Offsets      *Offsets              // LastRead gives their read times
+	OffsetsRead  Read[struct{}]        // the last time all its offsets were read
+	Assigned     map[PartitionKey]bool // nil unless the group was described; for a share group, partitions with share state
+	Subscribed   map[string]bool       // topics; nil unless the group was described
+	Members      []Member              // sorted; nil unless the last attempt described the group
+	Assignments  []Assignment          // of the members, as of Assigned
 	// Earlier is each pair's commit history from __consumer_offsets, if that topic is read. A pair's
 	// history appears in one snapshot only.
 	Earlier map[PartitionKey][]Passed
@@ -65,8 +65,8 @@ type Group struct {
 	Elsewhere bool
 	// Unsupported is true if the group's coordinator supports no request that returns its offsets.
 	Unsupported bool
-	// OffsetsUnchanged is true if Offsets is the map of an earlier snapshot, with its read times, because the read at
-	// OffsetsRead returned the same offsets. That saves about 1 KB per idle group and poll; see LastRead.
+	// OffsetsUnchanged is true if Offsets is the list of an earlier snapshot, with its read times, because the read at
+	// OffsetsRead returned the same offsets. That saves a copy for each idle group and poll; see LastRead.
 	OffsetsUnchanged bool
 	// Spark is true if the offsets of an external group are from a Spark checkpoint.
 	Spark bool

@@ -117,9 +117,9 @@ type Snapshot struct {
 
 // InternalTopics are kept apart from the watched topics, because only the metrics of kafka_exporter show them.
 type InternalTopics struct {
-	Topics     map[string]Topic                         // without settings
-	Partitions Partitions                               // with their leader, replicas, log start offset and high watermark
-	Offsets    map[string]map[PartitionKey]Read[Commit] // by watched group
+	Topics     map[string]Topic    // without settings
+	Partitions Partitions          // with their leader, replicas, log start offset and high watermark
+	Offsets    map[string]*Offsets // by watched group
 }
 
 // Broker is the state of one broker.

@@ -49,8 +49,8 @@ func (p *Predictor) mayLackOffsets(previous *model.Snapshot) map[groupTopic]bool
 	}
 	if previous != nil && p.hasNewPartitions(previous) {
 		for name, g := range previous.Groups {
-			for key := range g.Offsets {
-				found[groupTopic{name, key.Topic}] = true
+			for topic := range g.Offsets.Topics {
+				found[groupTopic{name, topic}] = true
 			}
 		}
 	}
@@ -184,19 +184,10 @@ func (p *Predictor) readerOf(gt groupTopic, previous *model.Snapshot) (r readerO
 		r.expiredAt = r.readAt
 	}
 	if previous != nil { // A sidecar has no pairs on the partitions of other brokers.
-		offsets = max(offsets, countOffsetsOn(gt, previous))
+		offsets = max(offsets, int32(len(previous.Groups[gt.group].Offsets.Topic(gt.topic))))
 	}
 	r.readsWholeTopic = offsets > 0 && (!neverJoins || offsets >= p.partitionsBefore(gt.topic, previous))
 	return r
-}
-
-func countOffsetsOn(gt groupTopic, s *model.Snapshot) (count int32) {
-	for key := range s.Groups[gt.group].Offsets {
-		if key.Topic == gt.topic {
-			count++
-		}
-	}
-	return count
 }
 
 // pairsOn yields a group's pairs on the present topic of that name. For a saved pair it yields a copy.

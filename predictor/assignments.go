@@ -50,8 +50,8 @@ func countAssigned(g *model.Group, topic string) (count int32) {
 
 // hasAdvanced reports whether a group has a first or a higher offset on a partition, compared with an earlier poll.
 func hasAdvanced(before, now *model.Group, key model.PartitionKey) bool {
-	old, hadOffset := before.Offsets[key].Get()
-	commit, hasOffset := now.Offsets[key].Get()
+	old, hadOffset := before.Offsets.Get(key).Get()
+	commit, hasOffset := now.Offsets.Get(key).Get()
 	_, wasRead := before.OffsetsRead.Get()
 	return wasRead && hasOffset && (!hadOffset || commit.Offset > old.Offset)
 }

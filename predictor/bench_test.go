@@ -45,10 +45,10 @@ func addCommit(snap *model.Snapshot, group string, k model.PartitionKey, committ
 	g, ok := snap.Groups[group]
 	if !ok {
 		g = model.Group{Name: group, Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
-			OffsetsRead: model.ReadAt(struct{}{}, now), Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
+			OffsetsRead: model.ReadAt(struct{}{}, now), Offsets: &model.Offsets{}}
 		snap.Groups[group] = g
 	}
-	g.Offsets[k] = model.ReadAt(model.Commit{Offset: committed}, now)
+	g.Offsets.Put(k, model.ReadAt(model.Commit{Offset: committed}, now))
 }
 
 // warmPredictor returns a predictor after the given number of polls, and the time of the last one.

@@ -88,7 +88,7 @@ func TestEachPartitionUsesItsLeadersConfig(t *testing.T) {
 		p.Key, p.Leader = other, 2
 		snap.Partitions.Put(other, p)
 		snap.Topics["t"].Settings[2] = model.ReadAt(length, s.now)
-		snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: 10}, s.now)
+		snap.Groups["g"].Offsets.Put(other, model.ReadAt(model.Commit{Offset: 10}, s.now))
 	}
 	s.pollAt(0)
 	if s.report.Len() != 2 {

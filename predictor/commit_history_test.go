@@ -167,7 +167,7 @@ func TestExpiryFromTheCommitTime(t *testing.T) {
 	setCommit := func(commit model.Commit) {
 		s.editSnapshot = func(snap *model.Snapshot) {
 			for name, g := range snap.Groups {
-				g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, s.now)}
+				g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, s.now)})
 				snap.Groups[name] = g
 			}
 		}
@@ -197,7 +197,7 @@ func TestExplicitExpiryInAnEmptyGroup(t *testing.T) {
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
 		commit := model.Commit{Offset: 5, At: model.Known(epoch), Expires: model.Known(epoch.Add(2 * day))}
-		g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, s.now)}
+		g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, s.now)})
 		snap.Groups["g"] = g
 	}
 	s.pollAt(0)

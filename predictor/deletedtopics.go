@@ -61,7 +61,7 @@ func (p *Predictor) excuseRecomputed(key model.PairKey, pair *pairstate.Pair, en
 		return
 	}
 	since := pair.Offset().ReadAt.Add(-removedEarlierPolls * p.cfg.Poll)
-	for partition, read := range p.snapshot.Groups[key.Group].Offsets {
+	for partition, read := range p.snapshot.Groups[key.Group].Offsets.All {
 		input := p.pairs.get(model.PairKey{Group: key.Group, PartitionKey: partition})
 		if input == nil || retention.PurgedByStreams(partition.Topic) {
 			continue

@@ -114,7 +114,7 @@ func addPartition(snap *model.Snapshot, k model.PartitionKey) {
 	topic.Name, topic.Partitions, part.Key = k.Topic, k.Partition+1, k
 	snap.Topics[k.Topic] = topic
 	snap.Partitions.Put(k, part)
-	snap.Groups["g"].Offsets[k] = snap.Groups["g"].Offsets[key]
+	snap.Groups["g"].Offsets.Put(k, snap.Groups["g"].Offsets.Get(key))
 }
 
 func TestTopicRecreatedWithFewerPartitionsRecordsEveryLoss(t *testing.T) {

@@ -30,7 +30,7 @@ func ExamplePredictor() {
 		Groups: map[string]model.Group{"billing": {
 			Name: "billing", Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer",
 			OffsetsRead: model.ReadAt(struct{}{}, now),
-			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: 400}, now)},
+			Offsets:     model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: 400}, now)}),
 		}},
 	}, predictor.Rules{})
 

@@ -122,7 +122,7 @@ func TestStaleGroupDataDoesNotPostponeExpiry(t *testing.T) {
 	s.editSnapshot = func(snap *model.Snapshot) {
 		for name, g := range snap.Groups {
 			g.OffsetsRead = model.ReadAt(struct{}{}, epoch.Add(pollInterval))
-			g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 500}, epoch.Add(pollInterval))}
+			g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 500}, epoch.Add(pollInterval))})
 			snap.Groups[name] = g
 		}
 	}

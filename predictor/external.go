@@ -37,7 +37,7 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 // restoreSource returns g with the offsets from the checkpoint, and with Told set to when they were up to date. It is
 // for a group whose offsets are stored outside Kafka and have not been read since the exporter started.
 func (p *Predictor) restoreSource(g model.Group, s *model.Snapshot) model.Group {
-	g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{}
+	offsets := map[model.PartitionKey]model.Read[model.Commit]{}
 	add := func(saved SavedPair, savedAt model.Instant) {
 		key := saved.Key().PartitionKey
 		part, polled := s.Partitions.Lookup(key)
@@ -47,7 +47,7 @@ func (p *Predictor) restoreSource(g model.Group, s *model.Snapshot) model.Group 
 			return
 		}
 		readAt := min(savedAt.Add(-saved.Ago), s.Started-1) // The offset must not look as if this poll had read it.
-		g.Offsets[key] = model.ReadAt(model.Commit{Offset: saved.Position, LeaderEpoch: -1}, readAt)
+		offsets[key] = model.ReadAt(model.Commit{Offset: saved.Position, LeaderEpoch: -1}, readAt)
 		if newest, ok := g.OffsetsRead.At(); !ok || readAt > newest {
 			g.OffsetsRead = model.ReadAt(struct{}{}, readAt)
 			g.Told = model.Known(cmp.Or(saved.SourceAt, readAt))
@@ -64,5 +64,6 @@ func (p *Predictor) restoreSource(g model.Group, s *model.Snapshot) model.Group 
 			add(p.savePair(key, pair, s.At), s.At)
 		}
 	}
+	g.Offsets = model.OffsetsOf(offsets)
 	return g
 }

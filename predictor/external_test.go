@@ -30,7 +30,7 @@ func newSource(t *testing.T) *source {
 		if lapses := epoch.Add(s.at + sourceMaxAge); !s.unreadable {
 			s.last.Told, s.last.Lapses = model.Known(epoch.Add(s.at)), model.Known(lapses)
 			s.last.Written, s.last.OffsetsRead = s.written, model.ReadAt(struct{}{}, s.now)
-			s.last.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: s.offset}, min(s.now, lapses))}
+			s.last.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: s.offset}, min(s.now, lapses))})
 		}
 		snap.Groups["g"] = s.last
 	}

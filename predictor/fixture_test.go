@@ -159,9 +159,9 @@ func (s *fixture) snapshot() *model.Snapshot {
 			continue
 		}
 		g := model.Group{Name: name, Kind: r.kind, State: r.state, ProtocolType: r.proto, Subscribed: r.subscribed,
-			OffsetsRead: model.ReadAt(struct{}{}, s.now), Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
+			OffsetsRead: model.ReadAt(struct{}{}, s.now), Offsets: &model.Offsets{}}
 		if !r.noCommit {
-			g.Offsets[key] = model.ReadAt(model.Commit{Offset: r.committed, LeaderEpoch: r.epoch, Unfinished: r.unfinished}, s.now)
+			g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: r.committed, LeaderEpoch: r.epoch, Unfinished: r.unfinished}, s.now))
 		}
 		snap.Groups[name] = g
 	}

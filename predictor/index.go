@@ -144,7 +144,7 @@ func (p *Predictor) entries(unknown map[string]forecast.Reason) []entry {
 		from := len(x.entries)
 		listed := has(p.snapshot.Groups, g.Name)
 		fetchRejected := g.Unsupported || g.Refused != ""
-		readable := len(g.Offsets) > 0 || !fetchRejected
+		readable := g.Offsets.Len() > 0 || !fetchRejected
 		if listed && readable {
 			p.addPolledEntries(g)
 		}
@@ -169,12 +169,8 @@ func (p *Predictor) entries(unknown map[string]forecast.Reason) []entry {
 // addPolledEntries adds a group's entries on all partitions of the topics where it has an offset, and on the partitions
 // that are assigned to its members.
 func (p *Predictor) addPolledEntries(g *model.Group) {
-	for key := range g.Offsets {
-		parts := p.partitions.Topic(key.Topic)
-		needsTopic := len(parts) > 0 && p.index.lastGroup[parts[0].rank] != g
-		if needsTopic {
-			p.index.add(g, &p.pairs, parts...)
-		}
+	for topic := range g.Offsets.Topics {
+		p.index.add(g, &p.pairs, p.partitions.Topic(topic)...)
 	}
 	for key := range g.Assigned {
 		p.index.add(g, &p.pairs, p.partitions.Get(key))
@@ -185,7 +181,7 @@ func (p *Predictor) addPolledEntries(g *model.Group) {
 // Siblings are instances of one service that commit under separate group IDs, and that never have members.
 func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
 	// There is nothing to mark if g has an offset for every entry, or has ever had members.
-	if len(entries) == len(g.Offsets) || !p.groups.NeverJoined(g.Name) {
+	if len(entries) == g.Offsets.Len() || !p.groups.NeverJoined(g.Name) {
 		return
 	}
 	for i := range entries {
@@ -239,7 +235,7 @@ func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 // needs no forecast: it is empty, reads only unmonitored topics (g.Elsewhere), or does not consume at all, like the
 // workers of Kafka Connect.
 func whyNoPairs(g *model.Group) forecast.Reason {
-	noOffsets := len(g.Offsets) == 0
+	noOffsets := g.Offsets.Len() == 0
 	if noOffsets && g.Unsupported {
 		return forecast.UnsupportedGroup
 	}

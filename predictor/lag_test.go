@@ -44,7 +44,7 @@ func TestSomePartitionsWithoutACommit(t *testing.T) {
 			p.Key = k
 			snap.Partitions.Put(k, p)
 			if i < 7 {
-				snap.Groups["g"].Offsets[k] = model.ReadAt(model.Commit{Offset: 19}, s.now)
+				snap.Groups["g"].Offsets.Put(k, model.ReadAt(model.Commit{Offset: 19}, s.now))
 			}
 		}
 	}
@@ -70,7 +70,7 @@ func TestFailedOffsetFetchKeepsTheLastCommit(t *testing.T) {
 	s.addGroup("g", 1_234_230)
 	s.pollAt(0)
 	s.editSnapshot = func(snap *model.Snapshot) {
-		snap.Groups["g"].Offsets[key] = model.ReadAt(model.Commit{Offset: 1_234_230}, epoch)
+		snap.Groups["g"].Offsets.Put(key, model.ReadAt(model.Commit{Offset: 1_234_230}, epoch))
 	}
 	s.pollAt(pollInterval)
 	f := s.forecast("g")

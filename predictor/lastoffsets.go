@@ -75,7 +75,7 @@ func (p *Predictor) applyLastOffset(lastKnown LastOffset) {
 	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(lastKnown.Key.Group) {
 		return
 	}
-	committed := has(p.snapshot.Groups[lastKnown.Key.Group].Offsets, part.key)
+	committed := p.snapshot.Groups[lastKnown.Key.Group].Offsets.Has(part.key)
 	if !committed {
 		p.groups.KeepExpired(lastKnown.Key.Group, p.snapshot.At)
 	}

@@ -67,7 +67,7 @@ func localSnapshot(set model.Settings, r *model.LocalReplica, now model.Instant)
 	for name, committed := range map[string]model.Offset{"a": 5, "b": 15, "c": 25} {
 		groups[name] = model.Group{Name: name, Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer",
 			OffsetsRead: model.ReadAt(struct{}{}, now),
-			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)}}
+			Offsets:     model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)})}
 	}
 	return &model.Snapshot{
 		Started: now, At: now, Reached: true, Groups: groups,

@@ -128,7 +128,7 @@ func (r *race) poll(set model.Settings) {
 		}),
 		Groups: map[string]model.Group{"g": {Name: "g", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
 			OffsetsRead: model.ReadAt(struct{}{}, r.now),
-			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: r.committedOffset}, r.now)}}},
+			Offsets:     model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: r.committedOffset}, r.now)})}},
 	}
 	r.pred.Observe(snap, predictor.Rules{})
 	rounds := 3

@@ -12,7 +12,7 @@ func (p *Predictor) retireReplacedGroups(s *model.Snapshot) {
 	for _, groups := range p.recentGroupsByPattern(s) {
 		for name, successor := range replacement.Successors(groups) {
 			p.groups.MarkSuccessor(successor)
-			for key := range s.Groups[name].Offsets {
+			for key := range s.Groups[name].Offsets.All {
 				if pair := p.pairs.get(model.PairKey{Group: name, PartitionKey: key}); pair != nil {
 					pair.Retire()
 				}
@@ -64,7 +64,7 @@ func (p *Predictor) lifetimeOf(g *model.Group, s *model.Snapshot) replacement.Gr
 
 // lastAdvance returns when a poll last saw one of a group's committed offsets rise, or 0 if no poll has seen that.
 func (p *Predictor) lastAdvance(g *model.Group) (last model.Instant) {
-	for key := range g.Offsets {
+	for key := range g.Offsets.All {
 		pair := p.pairs.get(model.PairKey{Group: g.Name, PartitionKey: key})
 		if pair == nil {
 			continue

@@ -19,7 +19,7 @@ func addOffset(snap *model.Snapshot, k model.PartitionKey, committed model.Offse
 	snap.Partitions.Put(k, part)
 	snap.Topics[k.Topic] = topic
 	if g, listed := snap.Groups["g"]; listed && committed >= 0 {
-		g.Offsets[k] = model.ReadAt(model.Commit{Offset: committed}, snap.At)
+		g.Offsets.Put(k, model.ReadAt(model.Commit{Offset: committed}, snap.At))
 	}
 }
 

@@ -201,7 +201,7 @@ func (w *simulation) group(name string, committed model.Offset) model.Group {
 	}
 	return model.Group{Name: name, Kind: kind, State: w.state, ProtocolType: w.proto,
 		OffsetsRead: model.ReadAt(struct{}{}, w.now),
-		Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, w.now)}}
+		Offsets:     model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, w.now)})}
 }
 
 // lossOf returns when the log start passed an offset, or false if it never did.

@@ -255,7 +255,7 @@ func TestStaleCommitBelowANewLogStart(t *testing.T) {
 	s.follow(g, 0, 20*minute, 5000)
 	behind := g.committed
 	s.editSnapshot = func(snap *model.Snapshot) {
-		snap.Groups["g"].Offsets[key] = model.ReadAt(model.Commit{Offset: behind}, epoch.Add(20*minute))
+		snap.Groups["g"].Offsets.Put(key, model.ReadAt(model.Commit{Offset: behind}, epoch.Add(20*minute)))
 	}
 	s.start = behind + 500
 	s.pollAt(20*minute + pollInterval)

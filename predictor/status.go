@@ -108,7 +108,7 @@ func committedLately(pair *pairstate.Pair, now model.Instant, poll model.Millis)
 }
 
 // commitsOffsets reports whether a group has any committed offset. Some groups use Kafka only to assign partitions.
-func commitsOffsets(g *model.Group) bool { return len(g.Offsets) > 0 }
+func commitsOffsets(g *model.Group) bool { return g.Offsets.Len() > 0 }
 
 // unread describes the part of a log from some offset to the end, independently of any group.
 type unread struct {

@@ -115,7 +115,7 @@ func TestAbandonedGroupThatCommitsOnAnotherPartition(t *testing.T) {
 			p := snap.Partitions.Get(key)
 			p.Key = other
 			snap.Partitions.Put(other, p)
-			snap.Groups["g"].Offsets[other] = model.ReadAt(model.Commit{Offset: committed}, s.now)
+			snap.Groups["g"].Offsets.Put(other, model.ReadAt(model.Commit{Offset: committed}, s.now))
 		}
 		for _, f := range reporttest.Pairs(s.pollAt(0)) {
 			if f.Status != forecast.StatusAbandoned {

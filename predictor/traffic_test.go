@@ -181,7 +181,7 @@ func (d *trafficRun) poll(now model.Instant, committed model.Offset) {
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, ID: model.TopicID{1},
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(d.settings, now)}}},
 		Groups: map[string]model.Group{"g": {Name: "g", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer", OffsetsRead: model.ReadAt(struct{}{}, now),
-			Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)}}},
+			Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)})}},
 	}, predictor.Rules{})
 	for range 10 {
 		var results []model.LookupResult

@@ -49,7 +49,7 @@ func usesConsumerOffsets(g *model.Group) bool {
 func (p *Predictor) assumeOffsetsOn(gt groupTopic, g *model.Group) {
 	for _, part := range p.partitions.Topic(gt.topic) {
 		key, log := gt.pairKey(part), part.state.Log()
-		if has(g.Offsets, part.key) || !log.HasOffsets() || p.siblingReads(key) {
+		if g.Offsets.Has(part.key) || !log.HasOffsets() || p.siblingReads(key) {
 			continue
 		}
 		pair := p.pairWithoutOffset(key, part)
@@ -171,12 +171,7 @@ func (p *Predictor) wasRestoredSince(gt groupTopic, at model.Instant) bool {
 
 // hasOffsetOn reports whether a group has a committed offset on any partition of a topic.
 func (p *Predictor) hasOffsetOn(gt groupTopic) bool {
-	for key := range p.snapshot.Groups[gt.group].Offsets {
-		if key.Topic == gt.topic {
-			return true
-		}
-	}
-	return false
+	return len(p.snapshot.Groups[gt.group].Offsets.Topic(gt.topic)) > 0
 }
 
 // hasOrHadOffsets reports whether a group has a committed or an expired offset on any partition of a topic.
@@ -192,7 +187,7 @@ func (p *Predictor) hasOrHadOffsets(gt groupTopic) bool {
 // hasOrHadOffset reports whether a group has a committed or an expired offset on one partition of a topic.
 func (p *Predictor) hasOrHadOffset(gt groupTopic, partition int32) bool {
 	key := model.PartitionKey{Topic: gt.topic, Partition: partition}
-	if has(p.snapshot.Groups[gt.group].Offsets, key) {
+	if p.snapshot.Groups[gt.group].Offsets.Has(key) {
 		return true
 	}
 	pair := p.pairs.get(model.PairKey{Group: gt.group, PartitionKey: key})

@@ -17,7 +17,7 @@ func TestAssumedOffsetExpiresBesideAnotherBroker(t *testing.T) {
 			topic.Partitions = 2
 			snap.Topics["t"], snap.Beside = topic, model.Known[model.BrokerID](1)
 			if listed, exists := snap.Groups["billing"]; exists {
-				listed.Offsets[model.PartitionKey{Topic: "t", Partition: 1}] = model.ReadAt(model.Commit{Offset: 7}, s.now)
+				listed.Offsets.Put(model.PartitionKey{Topic: "t", Partition: 1}, model.ReadAt(model.Commit{Offset: 7}, s.now))
 			}
 		}
 		s.stopAll(hour)

@@ -87,7 +87,7 @@ func (p *Predictor) writtenBeforeCommit(key model.PairKey, pair *pairstate.Pair)
 func (p *Predictor) markDeletedTogether() {
 	deletedGroups, deletedTopics := map[string]bool{}, map[groupTopic]bool{}
 	for key, proof := range p.vanished {
-		hasVanished := len(p.snapshot.Groups[key.Group].Offsets) == 0
+		hasVanished := p.snapshot.Groups[key.Group].Offsets.Len() == 0
 		if proof == expiry.GroupProof && hasVanished {
 			deletedGroups[key.Group] = true
 		}

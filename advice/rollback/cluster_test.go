@@ -109,7 +109,7 @@ func (c *cluster) snapshot() *model.Snapshot {
 		if _, stopped := c.stopped[name]; stopped {
 			g.State = "Empty"
 		}
-		g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: offset}, c.now)}
+		g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: offset}, c.now)})
 		s.Groups[name] = g
 	}
 	if c.edit != nil {

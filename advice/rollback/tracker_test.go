@@ -233,7 +233,7 @@ func TestExpiredOffsetsAreNoRecovery(t *testing.T) {
 			}
 			reader := s.Groups["billing"]
 			reader.Name, reader.State = "reader", "Stable"
-			reader.Offsets = map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: c.end()}, c.now)}
+			reader.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: c.end()}, c.now)})
 			if s.Groups["reader"] = reader; expired {
 				delete(s.Groups, "billing")
 			}
@@ -255,7 +255,7 @@ func TestAGroupThatLeftIsNamed(t *testing.T) {
 	c.edit = func(s *model.Snapshot) {
 		g := s.Groups["billing"]
 		g.Name, g.Subscribed = "former", map[string]bool{"other": true}
-		g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{}, c.now)}
+		g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{}, c.now)})
 		g.State, s.Groups["former"] = "Stable", g
 	}
 	c.recover(inherit, "leaves out the unread records of group former")

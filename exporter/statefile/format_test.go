@@ -339,10 +339,10 @@ func poll(m engine.State, at model.Instant, more model.Offset) *model.Snapshot {
 		g, ok := s.Groups[q.Group]
 		if !ok {
 			g = model.Group{Name: q.Group, Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
-				OffsetsRead: model.ReadAt(struct{}{}, at), Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
+				OffsetsRead: model.ReadAt(struct{}{}, at), Offsets: &model.Offsets{}}
 			s.Groups[q.Group] = g
 		}
-		g.Offsets[model.PartitionKey{Topic: q.Topic, Partition: q.Partition}] = model.ReadAt(model.Commit{Offset: max(0, q.Position) + more}, at)
+		g.Offsets.Put(model.PartitionKey{Topic: q.Topic, Partition: q.Partition}, model.ReadAt(model.Commit{Offset: max(0, q.Position) + more}, at))
 	}
 	return s
 }

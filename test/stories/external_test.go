@@ -41,7 +41,7 @@ func (src *source) write(now model.Instant) {
 func (src *source) replaceGroup(s *model.Snapshot) {
 	g := model.Group{
 		Name: src.consumer.Group, Kind: model.KindExternal,
-		Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
+		Offsets: &model.Offsets{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
 	}
 	told := src.writtenAt
 	if src.checkpoint {
@@ -52,7 +52,7 @@ func (src *source) replaceGroup(s *model.Snapshot) {
 	g.Told, g.Lapses = model.Known(told), model.Known(lapses)
 	for i, offset := range src.offsets {
 		key := src.consumer.Topic.Partitions[i].Key
-		g.Offsets[key] = model.ReadAt(model.Commit{Offset: offset, LeaderEpoch: -1}, min(s.At, lapses))
+		g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: offset, LeaderEpoch: -1}, min(s.At, lapses)))
 	}
 	s.Groups[g.Name] = g
 }

@@ -26,13 +26,13 @@ func onTopics(topics int) func(*model.Snapshot) {
 	return func(s *model.Snapshot) {
 		partition, topic, group := s.Partitions.Get(model.PartitionKey{Topic: "orders"}), s.Topics["orders"], s.Groups["billing"]
 		group.State, group.Members = "Empty", []model.Member{}
-		clear(group.Offsets)
+		group.Offsets = &model.Offsets{}
 		for i := range topics {
 			topic.Name = fmt.Sprintf("t%03d", i)
 			partition.Key.Topic = topic.Name
 			s.Topics[topic.Name] = topic
 			s.Partitions.Put(partition.Key, partition)
-			group.Offsets[partition.Key] = model.ReadAt(model.Commit{Offset: 4}, s.At)
+			group.Offsets.Put(partition.Key, model.ReadAt(model.Commit{Offset: 4}, s.At))
 		}
 		s.Groups["billing"] = group
 	}

@@ -247,7 +247,7 @@ func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) 
 	}
 	// The group was last listed without offsets, although it once had a commit that nobody deleted. So its offsets had
 	// already expired, and the coordinator has now removed the group for having none.
-	if len(g.listed.Offsets) == 0 && slices.ContainsFunc(commits, func(c Commit) bool { return !c.Deleted }) {
+	if g.listed.Offsets.Len() == 0 && slices.ContainsFunc(commits, func(c Commit) bool { return !c.Deleted }) {
 		return true
 	}
 	at, known := gs.expiresIfEmpty(g, commits).Get()

@@ -3,7 +3,6 @@ package replacement
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -42,7 +41,7 @@ func cohortsByTopic(groups []Group) map[string][]*cohort {
 			subscribed: strings.Join(subscribedTopics(g.Group), ","),
 		}
 		if assignsItself(g.Group) {
-			id.partitions = fmt.Sprint(slices.SortedFunc(maps.Keys(g.Offsets), model.PartitionKey.Compare))
+			id.partitions = fmt.Sprint(committedPartitions(g.Group))
 		}
 		c := all[id]
 		if c == nil {
@@ -90,11 +89,17 @@ func (c *cohort) compareAsSuccessor(other *cohort, old Group) int {
 }
 
 func committedTopics(g *model.Group) (topics []string) {
-	for key := range g.Offsets {
-		topics = append(topics, key.Topic)
+	for topic := range g.Offsets.Topics {
+		topics = append(topics, topic)
 	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
+	return topics
+}
+
+func committedPartitions(g *model.Group) (keys []model.PartitionKey) {
+	for key := range g.Offsets.All {
+		keys = append(keys, key)
+	}
+	return keys
 }
 
 func subscribedTopics(g *model.Group) (topics []string) {

@@ -86,7 +86,7 @@ func (f *Furthest) positions(g *model.Group, visit func(series, position)) {
 	}
 	sums := map[string]topicSum{}
 	var total model.Offset
-	for key, read := range g.Offsets {
+	for key, read := range g.Offsets.All {
 		commit, _ := read.Get()
 		sum, found := sums[key.Topic]
 		if !found || key.Partition < sum.firstPartition {

@@ -110,8 +110,8 @@ func assignsItself(g *model.Group) bool { return g.Kind == model.KindClassic && 
 // readsOtherPartitions reports whether two groups both use assign() and have offsets on no common partition. They then
 // divide the partitions between them, so neither replaces the other.
 func readsOtherPartitions(next, old *model.Group) bool {
-	for key := range old.Offsets {
-		if _, shared := next.Offsets[key]; shared {
+	for key := range old.Offsets.All {
+		if _, shared := next.Offsets.Lookup(key); shared {
 			return false
 		}
 	}
@@ -122,10 +122,10 @@ func readsOtherPartitions(next, old *model.Group) bool {
 // committed on at least one of these topics. On the others a subscription is enough, because they may be idle.
 func readsTopicsOf(next, old *model.Group) (hasCommitted bool) {
 	committed := map[string]bool{}
-	for key := range next.Offsets {
+	for key := range next.Offsets.All {
 		committed[key.Topic] = true
 	}
-	for key := range old.Offsets {
+	for key := range old.Offsets.All {
 		if !committed[key.Topic] && !next.Subscribed[key.Topic] {
 			return false
 		}

@@ -40,9 +40,9 @@ func TestNamesThatDifferOnlyInAGeneratedPart(t *testing.T) {
 
 func TestASuccessorReadsEveryTopic(t *testing.T) {
 	on := func(topics ...string) *model.Group {
-		g := &model.Group{Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
+		g := &model.Group{Offsets: &model.Offsets{}}
 		for _, topic := range topics {
-			g.Offsets[model.PartitionKey{Topic: topic}] = model.Read[model.Commit]{}
+			g.Offsets.Put(model.PartitionKey{Topic: topic}, model.Read[model.Commit]{})
 		}
 		return g
 	}
@@ -87,7 +87,7 @@ func randomGroups(r *rand.Rand, n, polls int) (groups []Group) {
 	for i := range n {
 		g := &model.Group{
 			Name: fmt.Sprint("g", i), Subscribed: map[string]bool{topic(): r.IntN(2) == 0},
-			Offsets: map[model.PartitionKey]model.Read[model.Commit]{{Topic: topic()}: {}, {Topic: topic(), Partition: 1}: {}},
+			Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{{Topic: topic()}: {}, {Topic: topic(), Partition: 1}: {}}),
 		}
 		began := step * model.Instant(r.IntN(polls))
 		active := began + step*model.Instant(r.IntN(polls))

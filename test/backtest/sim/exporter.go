@@ -216,7 +216,7 @@ func (w *world) lookup(_ context.Context, now func() model.Instant, batch []mode
 func (e *exporter) baselineInputs(w *world) track.Seen {
 	s := e.seen
 	s.Committed = -1
-	if commit, ok := e.groups[groupName].Offsets[key].Get(); ok {
+	if commit, ok := e.groups[groupName].Offsets.Get(key).Get(); ok {
 		s.Committed = commit.Offset
 	}
 	s.Next = w.records.timestampOf(max(s.Committed, s.Start))

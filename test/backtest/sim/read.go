@@ -151,10 +151,10 @@ func (e *exporter) readGroups(w *world) {
 	at := e.clock(w)
 	g := model.Group{
 		Name: groupName, Kind: e.plan.Reader.Kind, State: w.group.groupState(w.now), ProtocolType: e.plan.Reader.Protocol,
-		OffsetsRead: model.ReadAt(struct{}{}, at), Offsets: map[model.PartitionKey]model.Read[model.Commit]{},
+		OffsetsRead: model.ReadAt(struct{}{}, at), Offsets: &model.Offsets{},
 	}
 	if w.group.exists {
-		g.Offsets[key] = model.ReadAt(model.Commit{Offset: w.group.committed, LeaderEpoch: -1}, at)
+		g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: w.group.committed, LeaderEpoch: -1}, at))
 	}
 	e.groups = map[string]model.Group{groupName: g}
 }
@@ -162,10 +162,10 @@ func (e *exporter) readGroups(w *world) {
 // readWide commits the group's Reader.Width further partitions at the log end, so that they have no lag.
 func (e *exporter) readWide(end model.Offset, at model.Instant) {
 	g := e.groups[groupName]
-	g.Offsets = maps.Clone(g.Offsets)
+	g.Offsets = model.OffsetsOf(maps.Collect(g.Offsets.All))
 	e.groups[groupName] = g
 	for i := range e.plan.Reader.Width {
-		g.Offsets[model.PartitionKey{Topic: topicName, Partition: int32(i + 1)}] = model.ReadAt(model.Commit{Offset: end, LeaderEpoch: -1}, at)
+		g.Offsets.Put(model.PartitionKey{Topic: topicName, Partition: int32(i + 1)}, model.ReadAt(model.Commit{Offset: end, LeaderEpoch: -1}, at))
 	}
 }
 

@@ -118,11 +118,11 @@ func (c *scripted) snapshot() *model.Snapshot {
 	for i := range c.groups {
 		g := model.Group{
 			Name: fmt.Sprint("group-", i), Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
-			OffsetsRead: model.ReadAt(struct{}{}, c.now), Offsets: map[model.PartitionKey]model.Read[model.Commit]{},
+			OffsetsRead: model.ReadAt(struct{}{}, c.now), Offsets: &model.Offsets{},
 		}
 		for key := range s.Partitions.All {
 			if lag := c.lag(i, int(key.Partition)); lag >= 0 {
-				g.Offsets[key] = model.ReadAt(model.Commit{Offset: c.offsetAt(c.now.Add(-lag))}, c.now)
+				g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: c.offsetAt(c.now.Add(-lag))}, c.now))
 			}
 		}
 		s.Groups[g.Name] = g

@@ -29,7 +29,7 @@ func HealthyCluster(now model.Instant) *model.Snapshot {
 		}),
 		Groups: map[string]model.Group{"billing": {
 			Name: "billing", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
-			Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 60}, now)},
+			Offsets:     model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 60}, now)}),
 			OffsetsRead: model.ReadAt(struct{}{}, now),
 		}},
 	}
@@ -44,7 +44,7 @@ func DayOrGigabyte() model.Settings {
 func SimpleReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := &reporttest.Draft{At: now}
 	for name, g := range s.Groups {
-		for key, commit := range g.Offsets {
+		for key, commit := range g.Offsets.All {
 			report.Pairs = append(report.Pairs, simpleForecast(s, name, key, commit, now))
 		}
 	}
@@ -125,7 +125,7 @@ func VariedCluster(now model.Instant) *model.Snapshot {
 // lost and expired.
 func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	key := model.PartitionKey{Topic: "orders"}
-	atRisk := simpleForecast(s, "billing", key, s.Groups["billing"].Offsets[key], now)
+	atRisk := simpleForecast(s, "billing", key, s.Groups["billing"].Offsets.Get(key), now)
 	atRisk.FailoverExposed = model.Known(model.Offset(7))
 	caughtUp := atRisk
 	caughtUp.Key.Group, caughtUp.State = "archive", model.Known(forecast.CaughtUp)

@@ -13,7 +13,7 @@ import (
 func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest.Draft) {
 	one, s := HealthyCluster(now), HealthyCluster(now)
 	topic, group, partition := one.Topics["orders"], one.Groups["billing"], one.Partitions.Get(model.PartitionKey{Topic: "orders"})
-	commit, pair := group.Offsets[partition.Key], SimpleReport(one, now).Pairs[0]
+	commit, pair := group.Offsets.Get(partition.Key), SimpleReport(one, now).Pairs[0]
 	pair.LostOffsets, pair.SkippedOffsets, pair.LastLost = 5, 7, model.Known(now-1234)
 	pair.NextTimestamp, pair.Used, pair.FailoverExposed = model.Known(now-82_800_123), model.Known(23.0/24), model.Known[model.Offset](0)
 	clear(s.Topics)
@@ -22,14 +22,14 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{}, Groups: map[string]forecast.GroupOutlook{}}
 	for i := range 1000 {
 		topic.Name, topic.Partitions = fmt.Sprintf("topic-%03d", i), partitions
-		group.Name, group.Offsets = fmt.Sprintf("group-%03d", i), map[model.PartitionKey]model.Read[model.Commit]{}
+		group.Name, group.Offsets = fmt.Sprintf("group-%03d", i), &model.Offsets{}
 		s.Topics[topic.Name], s.Groups[group.Name] = topic, group
 		report.Groups[group.Name] = forecast.GroupOutlook{OffsetsExpire: model.Known(model.Forever)}
 		for n := range partitions {
 			key := model.PartitionKey{Topic: topic.Name, Partition: n}
 			partition.Key, pair.Key = key, model.PairKey{Group: group.Name, PartitionKey: key}
 			s.Partitions.Put(key, partition)
-			group.Offsets[key] = commit
+			group.Offsets.Put(key, commit)
 			report.Partitions[key] = forecast.Outlook{NextDeletion: pair.Loss, Lifetime: model.Known[model.Millis](86_400_000)}
 			report.Pairs = append(report.Pairs, pair)
 		}

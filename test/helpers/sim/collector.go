@@ -203,7 +203,7 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 	if !listed {
 		g = model.Group{
 			Name: consumer.Group, Kind: model.KindClassic, State: "Empty",
-			Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
+			Offsets: &model.Offsets{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
 		}
 	}
 	if !consumer.recommitted && !consumer.Assigns {
@@ -230,7 +230,7 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 			if consumer.NoEpoch || consumer.partitions[i].byTool {
 				commit.LeaderEpoch = -1
 			}
-			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(commit, s.At)
+			g.Offsets.Put(consumer.Topic.Partitions[i].Key, model.ReadAt(commit, s.At))
 		}
 	}
 	s.Groups[g.Name] = g

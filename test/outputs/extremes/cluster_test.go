@@ -139,7 +139,7 @@ func (t *topic) partition(now model.Instant) model.Partition {
 func group(name string, key model.PartitionKey, committed model.Offset, now model.Instant) model.Group {
 	return model.Group{
 		Name: name, Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer", OffsetsRead: model.ReadAt(struct{}{}, now),
-		Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)},
+		Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, now)}),
 	}
 }
 

@@ -60,7 +60,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		commit := model.Commit{Offset: model.Offset(logStart - 500 + i%2*1000)}
 		s.Groups[groupName(i)] = model.Group{
 			Name: groupName(i), Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer", OffsetsRead: read,
-			Offsets: map[model.PartitionKey]model.Read[model.Commit]{{Topic: "orders"}: model.ReadAt(commit, now)},
+			Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{{Topic: "orders"}: model.ReadAt(commit, now)}),
 		}
 	}
 	return s

@@ -50,7 +50,7 @@ func (r runs) poll(now model.Instant) *model.Snapshot {
 		if now.Sub(r.endOfRun(i)) < week {
 			s.Groups[runName(i)] = model.Group{
 				Name: runName(i), Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer", OffsetsRead: model.ReadAt(struct{}{}, now),
-				Offsets: map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: r.firstSince(r.endOfRun(i)).Offset}, now)},
+				Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: r.firstSince(r.endOfRun(i)).Offset}, now)}),
 			}
 		}
 	}

@@ -138,7 +138,7 @@ func (c *cluster) addTopic(s *model.Snapshot, name string, t topic) {
 func (c *cluster) group(name string, consumers []consumer) model.Group {
 	g := model.Group{
 		Name: name, Kind: model.KindConsumer, State: "Stable", ProtocolType: "consumer",
-		Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, c.now),
+		Offsets: &model.Offsets{}, OffsetsRead: model.ReadAt(struct{}{}, c.now),
 	}
 	for _, r := range consumers {
 		g.State = r.state
@@ -160,7 +160,7 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 			late := r.behind + model.Millis(i)*r.spread
 			read := begin.Add(-late).Add(model.Millis(r.speed * float64(running)))
 			key := model.PartitionKey{Topic: r.topic, Partition: i}
-			g.Offsets[key] = model.ReadAt(model.Commit{Offset: min(t.offsetAt(read), t.offsetAt(c.now))}, c.now)
+			g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: min(t.offsetAt(read), t.offsetAt(c.now))}, c.now))
 		}
 	}
 	if g.State == "Stable" {

@@ -47,9 +47,9 @@ func (c cluster) external(g model.Group, kind sourceKind, now model.Instant) mod
 	}
 	out.Told, out.Lapses = model.Known(at), model.Known(at.Add(minute))
 	out.Offsets, out.OffsetsRead = g.Offsets, model.ReadAt(struct{}{}, now)
-	for key, read := range g.Offsets {
+	for key, read := range g.Offsets.All {
 		commit, _ := read.Get()
-		out.Offsets[key] = model.ReadAt(commit, min(now, at.Add(minute)))
+		out.Offsets.Put(key, model.ReadAt(commit, min(now, at.Add(minute))))
 	}
 	return out
 }
@@ -93,7 +93,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		s.Topics[name] = model.Topic{Name: name, ID: id, Partitions: 2, Unreadable: f.configDenied,
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)}}
 		g := model.Group{Name: name, Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
-			OffsetsRead: model.ReadAt(struct{}{}, now), Offsets: map[model.PartitionKey]model.Read[model.Commit]{},
+			OffsetsRead: model.ReadAt(struct{}{}, now), Offsets: &model.Offsets{},
 			Assigned: map[model.PartitionKey]bool{}, Subscribed: map[string]bool{name: !f.unsubscribed}}
 		for i, p := range []facts{{start: 7, end: 7, committed: 7}, f} {
 			key := model.PartitionKey{Topic: name, Partition: int32(i)}
@@ -101,7 +101,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 				LogStart: model.ReadAt(p.start, now), End: model.ReadAt(p.end, now), Oldest: model.ReadAt(c.firstSince(p, 0), now),
 				Size: model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(p.end-p.start), EndBefore: p.end, EndAfter: p.end, LogStart: p.start, Still: true}, now)})
 			if p.committed >= 0 && !f.neverCommits {
-				g.Offsets[key] = model.ReadAt(model.Commit{Offset: p.committed}, now)
+				g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: p.committed}, now))
 			}
 			if !f.unsubscribed {
 				g.Assigned[key] = true
