@@ -21,7 +21,7 @@ func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Repo
 		return nil, nil
 	}
 	var out []Finding
-	w, dirs := clusterView{s, report, lags, now, consumedTopics(s), verdict.SuggestedLimits(verdicts)}, logDirsOf(s)
+	w, dirs := clusterView{s, report, lags, now, unreadTopics(s), verdict.SuggestedLimits(verdicts)}, logDirsOf(s)
 	for t := range topicsOf(s, report) {
 		dirs.add(s, t, overrides{})
 		for _, find := range []func(*topic, clusterView) (Finding, bool){
@@ -40,11 +40,11 @@ func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *forecast.Repo
 // clusterView is the input of a finding besides the topic.
 type clusterView struct {
 	*model.Snapshot
-	report   *forecast.Report
-	lags     Lags
-	now      model.Instant
-	consumed model.Maybe[map[string]bool]
-	raised   map[string]topicconfig.Limits // by the commands of the alerts
+	report *forecast.Report
+	lags   Lags
+	now    model.Instant
+	unread model.Maybe[map[string]bool]
+	raised map[string]topicconfig.Limits // by the commands of the alerts
 }
 
 // topic is a topic with the state of its partitions.

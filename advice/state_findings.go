@@ -176,8 +176,7 @@ func (t *topic) alignRetentionCommand(w clusterView) topicconfig.Command {
 // uncovered finds a topic on which no watched group has a committed offset, assignment or
 // subscription.
 func uncovered(t *topic, w clusterView) (Finding, bool) {
-	topics, known := w.consumed.Get()
-	if t.Internal || !known || topics[t.name] {
+	if t.Internal || !w.unread.Or(nil)[t.name] {
 		return Finding{}, false
 	}
 	return Finding{
@@ -191,9 +190,9 @@ func uncovered(t *topic, w clusterView) (Finding, bool) {
 	}, true
 }
 
-// consumedTopics returns the topics that some group reads. It is unknown if any group could not be
+// unreadTopics returns the topics that no group reads. It is unknown if any group could not be
 // read or belongs to another shard.
-func consumedTopics(s *model.Snapshot) (none model.Maybe[map[string]bool]) {
+func unreadTopics(s *model.Snapshot) (none model.Maybe[map[string]bool]) {
 	if !s.Shard.Whole() {
 		return none
 	}
@@ -205,26 +204,31 @@ func consumedTopics(s *model.Snapshot) (none model.Maybe[map[string]bool]) {
 			return none
 		}
 	}
-	topics := map[string]bool{}
+	unread := make(map[string]bool, len(s.Topics))
+	for name := range s.Topics {
+		unread[name] = true
+	}
 	for _, g := range s.Groups {
 		if _, read := g.OffsetsRead.Get(); g.Refused != "" || g.Kind == model.KindExternal && !read {
 			return none
 		}
-		addTopicsOf(g, topics)
+		if len(unread) > 0 {
+			forEachTopicOf(&g, func(topic string) { delete(unread, topic) })
+		}
 	}
-	return model.Known(topics)
+	return model.Known(unread)
 }
 
-// addTopicsOf adds the topics that a group reads to a set.
-func addTopicsOf(g model.Group, topics map[string]bool) {
+// forEachTopicOf calls visit, at least once, for each topic that a group reads.
+func forEachTopicOf(g *model.Group, visit func(topic string)) {
 	for topic := range g.Offsets.Topics {
-		topics[topic] = true
-	}
-	for key := range g.Assigned {
-		topics[key.Topic] = true
+		visit(topic)
 	}
 	for topic := range g.Subscribed {
-		topics[topic] = true
+		visit(topic)
+	}
+	for key := range g.Assigned {
+		visit(key.Topic)
 	}
 }
 

@@ -235,7 +235,7 @@ func empties(logs []changedLog) bool {
 func Consumed(s *model.Snapshot, topic string) bool {
 	topics := map[string]bool{}
 	for _, g := range s.Groups {
-		addTopicsOf(g, topics)
+		forEachTopicOf(&g, func(topic string) { topics[topic] = true })
 	}
 	return topics[topic]
 }

@@ -32,6 +32,7 @@ func (ps *pairs) anyWithoutOffset() bool { return ps.withOffset < ps.count }
 type partitionPairs struct {
 	key    model.PartitionKey
 	groups []groupPair // groups is sorted by name.
+	next   int         // next is the position after the last group that was found.
 }
 
 // groupPair is one group's state on a partition, with the group's name.
@@ -40,11 +41,18 @@ type groupPair struct {
 	pair *pairstate.Pair
 }
 
-// find returns the position of a group in the sorted list, or the position at which it would be inserted.
+// find returns the position of a group in the sorted list, or the position at which it would be inserted. A poll asks for
+// the groups in order, so find tries the next one first.
 func (list *partitionPairs) find(group string) (i int, found bool) {
-	return slices.BinarySearchFunc(list.groups, group, func(g groupPair, name string) int {
-		return strings.Compare(g.name, name)
-	})
+	i = list.next
+	found = i < len(list.groups) && list.groups[i].name == group
+	if !found {
+		i, found = slices.BinarySearchFunc(list.groups, group, func(g groupPair, name string) int {
+			return strings.Compare(g.name, name)
+		})
+	}
+	list.next = i + 1
+	return i, found
 }
 
 // onPartition returns the pairs of one partition, sorted by group.

@@ -2,6 +2,7 @@ package consumer
 
 import (
 	"math"
+	"sort"
 
 	"kafka-retention-exporter/model"
 )
@@ -97,14 +98,11 @@ func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, o
 // only if there would be fewer than minFitPoints without them.
 func (t *Tracker) firstPointToFit() int {
 	h := &t.offsets
-	for i := range h.len() {
+	return sort.Search(h.len(), func(i int) bool {
 		at := h.at(i)
 		needed := i >= h.len()-minFitPoints
-		if at >= t.rateSince && (at >= t.keptUpAt || needed) {
-			return i
-		}
-	}
-	return h.len()
+		return at >= t.rateSince && (at >= t.keptUpAt || needed)
+	})
 }
 
 // fitter fits straight lines to the newest points of an offset history. Each method with a parameter named first uses
