@@ -1,6 +1,8 @@
 package predictor
 
 import (
+	"cmp"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
@@ -18,6 +20,8 @@ type LastOffset struct {
 	Markers model.Offset
 	// Expires is the earliest time at which the offset may expire, or 0 if that is unknown.
 	Expires model.Instant
+	// MayExpire estimates that time for a group that was found stopped, and is otherwise 0. It proves no deletion.
+	MayExpire model.Instant
 	// Restored is when protect committed the offset again after it had expired, or 0.
 	Restored model.Instant
 	// Assumed is set if the group has never committed on the partition. Offset is then where it should begin to read.
@@ -165,10 +169,7 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown LastOffset, part *partition) {
 		pair.RestoreMarkers(firstRecord, log)
 		return
 	}
-	expires := lastKnown.Expires
-	if expires == 0 {
-		expires = savedAt.Add(p.groups.Retention())
-	}
+	expires := cmp.Or(lastKnown.Expires, lastKnown.MayExpire, savedAt.Add(p.groups.Retention()))
 	mayHaveExpired := expires <= p.firstPoll
 	recordsDeleted := firstRecord < log.Start()
 	mayHaveReset := pair.HasOffset() && (mayHaveExpired || recordsDeleted)

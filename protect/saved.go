@@ -52,6 +52,9 @@ type SavedOffset struct {
 	Markers model.Offset `json:"markers,omitempty"`
 	// Expires is the earliest time at which Kafka may expire the offset, or 0 if that is unknown.
 	Expires model.Instant `json:"expires,omitempty"`
+	// MayExpire estimates that time for a group that was found stopped, and is otherwise 0. A later instance needs it to tell
+	// whether the group may have skipped records while none ran.
+	MayExpire model.Instant `json:"may_expire,omitempty"`
 	// Fetched is set once the offset's metadata has been read, or protect has committed the offset itself.
 	Fetched bool `json:"fetched,omitempty"`
 	// Restored is when protect last committed the offset, or 0 if it never has.
@@ -115,7 +118,7 @@ func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.LastOff
 			}
 			for partition, o := range g.Offsets {
 				last := lastOffset(partition, o.Offset)
-				last.Markers, last.Expires, last.Restored = o.Markers, o.Expires, o.Restored
+				last.Markers, last.Expires, last.MayExpire, last.Restored = o.Markers, o.Expires, o.MayExpire, o.Restored
 				out = append(out, last)
 			}
 			for partition, offset := range g.Assumed {

@@ -21,18 +21,24 @@ func newFoundStopped(t *testing.T) (*incident, *process) {
 
 func TestFoundStoppedGroupSkipsUnseen(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct{ byCommit, assigns, noEpoch bool }{
-		"between two polls":     {},
-		"under KIP-848":         {byCommit: true},
-		"with assign()":         {assigns: true},
-		"without leader epochs": {noEpoch: true},
+	for name, c := range map[string]struct{ byCommit, assigns, noEpoch, isDown bool }{
+		"between two polls":      {},
+		"under KIP-848":          {byCommit: true},
+		"with assign()":          {assigns: true},
+		"without leader epochs":  {noEpoch: true},
+		"while no instance runs": {isDown: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, _ := newFoundStopped(t)
+			s, p := newFoundStopped(t)
 			s.billing.ByCommit, s.billing.Assigns, s.billing.NoEpoch = c.byCommit, c.assigns, c.noEpoch
+			s.Until(150 * second)
+			p.stopping = c.isDown
 			s.Until(161*second + 500) // The polls are just after 160 s and 164 s.
 			s.expect(s.billing.HasExpired(0), "the offset has not expired")
 			s.Read(s.billing, 10)
+			if s.Until(166 * second); c.isDown {
+				s.start()
+			}
 			s.Until(260 * second)
 			s.expect(s.billing.Missed > 0 && s.first(alerts(s.billing, verdict.RecordsLost)) < 180*second, "the skip of %d records has no alert", s.billing.Missed)
 			s.expect(s.always(175*second, never, pages(s.billing)), "the skip does not page")
