@@ -167,7 +167,7 @@ func (p *Predictor) entries(unknown map[string]forecast.Reason) []entry {
 }
 
 // addPolledEntries adds a group's entries on all partitions of the topics where it has an offset, and on the partitions
-// that are assigned to its members.
+// that are assigned to its members. Once those have left, their topics take the place of the assignment.
 func (p *Predictor) addPolledEntries(g *model.Group) {
 	for topic := range g.Offsets.Topics {
 		p.index.add(g, &p.pairs, p.partitions.Topic(topic)...)
@@ -175,6 +175,20 @@ func (p *Predictor) addPolledEntries(g *model.Group) {
 	for key := range g.Assigned {
 		p.index.add(g, &p.pairs, p.partitions.Get(key))
 	}
+	if !g.HasMembers() && commitsOffsets(g) {
+		for topic := range p.groups.LastSubscribed(g.Name) {
+			if !p.hadOffsetOn(groupTopic{g.Name, topic}) {
+				p.index.add(g, &p.pairs, p.partitions.Topic(topic)...)
+			}
+		}
+	}
+}
+
+// hadOffsetOn reports whether a group has an offset on a topic, or had one that has expired or was deleted.
+func (p *Predictor) hadOffsetOn(gt groupTopic) bool {
+	return slices.ContainsFunc(p.partitions.Topic(gt.topic), func(part *partition) bool {
+		return p.pairs.get(gt.pairKey(part)) != nil
+	})
 }
 
 // markReadBySiblings marks those entries of group g where g has no offset and a sibling group reads the partition.

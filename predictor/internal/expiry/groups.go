@@ -6,6 +6,7 @@ package expiry
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -40,6 +41,8 @@ type group struct {
 	listed model.Group
 	// lastMembersAt is the last poll in which the group had members.
 	lastMembersAt model.Maybe[model.Instant]
+	// subscribed has the topics of its last known members. It stays when they leave, and must not be modified.
+	subscribed map[string]bool
 	// emptiedAt is when the group was first seen without members after it last had some.
 	emptiedAt model.Instant
 	// idleAt is the last poll before the current one in which the group was absent or had no members.
@@ -116,6 +119,12 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
 	g.isNew = saved.New && saved.Gone == 0
+	for _, topic := range saved.Uncommitted {
+		if g.subscribed == nil {
+			g.subscribed = map[string]bool{}
+		}
+		g.subscribed[topic] = true
+	}
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
 	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
@@ -144,6 +153,9 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 	}
 	g.isNew = g.isNew && g.isListed()
 	g.listed = *listed
+	if len(listed.Subscribed) > 0 {
+		g.subscribed = listed.Subscribed
+	}
 	g.previousReadAt = g.readAt
 	g.expiredAt, g.deletedAt = 0, 0
 	if _, fresh := listed.OffsetsRead.FreshSince(polledAt); !fresh {
@@ -293,6 +305,18 @@ func (gs *Groups) HasRunSinceLastPoll(name string) bool {
 	return g != nil && g.listed.HasMembers() && g.emptyAt < max(g.previousReadAt, gs.restoredAt)
 }
 
+// LastSubscribed returns the topics to which the last known members of a tracked group subscribed. Do not modify the result.
+func (gs *Groups) LastSubscribed(name string) map[string]bool { return gs.all[name].subscribed }
+
+// uncommittedTopics returns the sorted topics of its last known members on which the group has no offset.
+func (g *group) uncommittedTopics() []string {
+	topics := maps.Clone(g.subscribed)
+	for topic := range g.listed.Offsets.Topics {
+		delete(topics, topic)
+	}
+	return slices.Sorted(maps.Keys(topics))
+}
+
 // MarkJoined records that a group has had members. The group must already be tracked.
 func (gs *Groups) MarkJoined(name string) { gs.all[name].joined = true }
 
@@ -437,7 +461,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
-		c.New = gs.IsNewConsumer(name)
+		c.New, c.Uncommitted = gs.IsNewConsumer(name), g.uncommittedTopics()
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {
@@ -445,7 +469,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 		}
 		out = append(out, c)
 	}
-	hasOnlyName := func(c checkpoint.Group) bool { return c == checkpoint.Group{Group: c.Group} }
+	hasOnlyName := func(c checkpoint.Group) bool { return reflect.DeepEqual(c, checkpoint.Group{Group: c.Group}) }
 	out = slices.DeleteFunc(out, hasOnlyName)
 	slices.SortFunc(out, func(a, b checkpoint.Group) int { return cmp.Compare(a.Group, b.Group) })
 	return out
