@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
 
@@ -43,7 +44,7 @@ func (m *members) addClient(host, clientID string, instanceID *string) (a model.
 
 // addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
 func (m *members) addPattern(text string) {
-	pattern, err := regexp.Compile("^(?:" + text + ")$")
+	pattern, err := input.Pattern("^(?:" + text + ")$")
 	if err != nil {
 		m.opaque = true
 		return
