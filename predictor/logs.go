@@ -38,7 +38,7 @@ func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*parti
 		if log := part.state.Log(); !log.HasSettings() || !log.HasOffsets() {
 			continue
 		}
-		fc := p.forecaster.reset(part, now)
+		fc := p.forecasters[0].reset(part, now)
 		layout := describeLog(part.key, fc.part, now)
 		layout.Goes = deletionTimes(fc.estimator.Schedule(), &layout, now)
 		addReaders(part, fc, &layout)

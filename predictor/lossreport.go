@@ -125,7 +125,7 @@ func (p *Predictor) compareWithLog(r *losses.Record, part *partition, now model.
 		return
 	}
 	r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
-	fc := p.forecaster.reset(part, now)
+	fc := p.forecasters[0].reset(part, now)
 	schedule := fc.estimator.Schedule()
 	if due, ok := schedule.Due(r.Readable.From); ok {
 		r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))

@@ -90,3 +90,6 @@ const (
 
 // writeRatePolls is how many poll intervals Outlook.WriteRate covers at most: five minutes by default, as is usual for a graph.
 const writeRatePolls = 10
+
+// partitionsAtOnce is how many adjacent partitions a report forecasts together. Their schedules fit into the CPU's cache.
+const partitionsAtOnce = 16

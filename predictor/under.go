@@ -38,7 +38,7 @@ func (p *Predictor) reportPartitionUnder(r *forecast.TopicReport, part *partitio
 		log.Configure(new(other.Normalized()))
 		defer log.Configure(actual)
 	}
-	fc := p.forecaster.reset(part, r.At)
+	fc := p.forecasters[0].reset(part, r.At)
 	// Timestamps were looked up only as precisely as the actual limits need, so accept that precision.
 	fc.minTolerance = lookup.CoarseTolerance(actual)
 	for i := p.index.firstEntry[part.rank]; i >= 0; i = p.index.entries[i].next {
