@@ -174,7 +174,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	var forecasts []forecast.Forecast
 	for i := range verdicts {
 		v := &verdicts[i]
-		forecasts = e.appendPairs(forecasts[:0], v)
+		forecasts = e.report.AppendPairs(forecasts[:0], v.From, v.To)
 		v.lag = e.lagOn(forecasts, v.Requirement)
 		v.use = useOf(forecasts)
 		if v.Requirement.Exempt() {
@@ -251,14 +251,6 @@ func (e *evaluation) coverOf(group, topic string) Cover {
 		return Cover{}
 	}
 	return e.cover(group, topic)
-}
-
-// appendPairs appends copies of the forecasts for the partitions of v.
-func (e *evaluation) appendPairs(forecasts []forecast.Forecast, v *Verdict) []forecast.Forecast {
-	for i := v.From; i < v.To; i++ {
-		forecasts = append(forecasts, e.report.Pair(i))
-	}
-	return forecasts
 }
 
 // isStale reports whether the inputs of a forecast are older than e.maxAge.

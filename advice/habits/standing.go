@@ -66,18 +66,28 @@ func (u *Update) isStopped(g *model.Group, pairs []forecast.Forecast) bool {
 	if hasLostMembers := !g.HasMembers() && g.ProtocolType != ""; hasLostMembers {
 		return true
 	}
-	return slices.ContainsFunc(pairs, func(f forecast.Forecast) bool {
-		standsStill := f.Unmoved && u.hasOldBacklog(&f)
+	return anyPair(pairs, func(f *forecast.Forecast) bool {
+		standsStill := f.Unmoved && u.hasOldBacklog(f)
 		hangs := standsStill && u.now.Sub(f.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
 		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(forecast.Batch))
 		return f.Status == forecast.StatusStopped || hangs || isIdle
 	})
 }
 
+// anyPair is slices.ContainsFunc without a copy of each forecast, which is large.
+func anyPair(pairs []forecast.Forecast, matches func(*forecast.Forecast) bool) bool {
+	for i := range pairs {
+		if matches(&pairs[i]) {
+			return true
+		}
+	}
+	return false
+}
+
 // catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
-func (u *Update) catchesUp(f forecast.Forecast) bool {
+func (u *Update) catchesUp(f *forecast.Forecast) bool {
 	const clearlyFaster = 1.5
-	return u.hasOldBacklog(&f) && f.Inputs.ConsumptionRate.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
+	return u.hasOldBacklog(f) && f.Inputs.ConsumptionRate.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
 }
 
 // hasOldBacklog reports whether the next unread record is older than a running consumer lets one get.

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"iter"
+	"slices"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/losses"
@@ -50,6 +51,16 @@ func (r *Report) Key(i int) model.PairKey { return r.packed.key(i) }
 func (r *Report) Pair(i int) (f Forecast) {
 	r.packed.load(i, &f)
 	return f
+}
+
+// AppendPairs appends the forecasts of the pairs in [from, to). It saves the copies that Pair makes.
+func (r *Report) AppendPairs(pairs []Forecast, from, to int) []Forecast {
+	first := len(pairs)
+	pairs = slices.Grow(pairs, to-from)[:first+to-from]
+	for i := from; i < to; i++ {
+		r.packed.load(i, &pairs[first+i-from])
+	}
+	return pairs
 }
 
 // All yields the forecasts in order. Callers must not modify a yielded forecast, or keep it beyond its iteration.
