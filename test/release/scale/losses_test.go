@@ -17,7 +17,7 @@ const claimMB = 256 * 1024 * 1024 / 1e6
 // BenchmarkLosses compares the cost of many losses with that in the latest release. Stopped or running groups lose records at each
 // of four retention checks, or idle groups expire and then lose records for a day. Both exporters run at the same time.
 func BenchmarkLosses(b *testing.B) {
-	released := buildOnRelease(b)
+	programs := buildPrograms(b)
 	for _, w := range []struct {
 		cluster   cluster
 		job       job
@@ -29,7 +29,7 @@ func BenchmarkLosses(b *testing.B) {
 		{cluster{layout: hourlySegments, workload: expiring, topics: 1, readers: 65_000}, job{Polls: 10, Interval: 6 * time.Hour}, 65_000, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
-			release, present := sideBySide(b, released, w.cluster, func() job {
+			release, present := sideBySide(b, programs, w.cluster, func() job {
 				j := w.job
 				j.Detail, j.StateFile = exporter.Summary, filepath.Join(b.TempDir(), "state")
 				return j

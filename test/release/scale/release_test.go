@@ -13,7 +13,7 @@ import (
 // BenchmarkBesideRelease compares the CPU time, the memory, the allocations and the status page with those of the latest
 // release. The groups commit unevenly, and 40 polls then fill the history of their lag.
 func BenchmarkBesideRelease(b *testing.B) {
-	released := buildOnRelease(b)
+	programs := buildPrograms(b)
 	for _, w := range []struct {
 		cluster   cluster
 		polls     int
@@ -24,7 +24,7 @@ func BenchmarkBesideRelease(b *testing.B) {
 		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 14, 1.05},
 	} {
 		b.Run(string(w.cluster.workload), func(b *testing.B) {
-			release, present := sideBySide(b, released, w.cluster, func() job { return job{Polls: w.polls, Detail: exporter.Summary, Lists: 5} })
+			release, present := sideBySide(b, programs, w.cluster, func() job { return job{Polls: w.polls, Detail: exporter.Summary, Lists: 5} })
 			b.Logf("\nrelease %+v\npresent %+v", release, present)
 			b.ReportMetric(0, "ns/op")
 			reportLoad(b, release, present)
@@ -40,11 +40,11 @@ func BenchmarkBesideRelease(b *testing.B) {
 // minutes from the CPU time.
 func BenchmarkShapes(b *testing.B) {
 	const limit = 1.05
-	released := buildOnRelease(b)
+	programs := buildPrograms(b)
 	for _, s := range shapes {
 		for _, w := range []workload{calm, incident} {
 			b.Run(s.name+"/"+string(w), func(b *testing.B) {
-				release, present := sideBySide(b, released, s.under(w), func() job { return defaultJob(b, 40) })
+				release, present := sideBySide(b, programs, s.under(w), func() job { return defaultJob(b, 40) })
 				b.Logf("\nrelease %+v\npresent %+v", release, present)
 				b.ReportMetric(0, "ns/op")
 				reportLoad(b, release, present)
@@ -59,7 +59,7 @@ func BenchmarkShapes(b *testing.B) {
 // which fills the histories, and then all alert.
 func BenchmarkUptime(b *testing.B) {
 	c := cluster{layout: hourlySegments, workload: incident, topics: 1000, readers: 1, onset: 12 * hour}
-	release, present := sideBySide(b, buildOnRelease(b), c, func() job {
+	release, present := sideBySide(b, buildPrograms(b), c, func() job {
 		return job{Polls: 20, Detail: exporter.Summary, StateFile: filepath.Join(b.TempDir(), "state")}
 	})
 	b.Logf("\nrelease %+v\nits last calm hour %+v\npresent %+v\nits last calm hour %+v", release, *release.Calm, present, *present.Calm)
@@ -81,7 +81,7 @@ func reportLoad(b *testing.B, release, present result) {
 }
 
 // sideBySide runs the released binary and the present one at the same time, so that a change of the machine's speed affects both.
-func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (release, present result) {
+func sideBySide(b *testing.B, programs programs, c cluster, newJob func() job) (release, present result) {
 	together := newLockstep()
 	run := func(side int, binary string) result {
 		defer together.leave(side)
@@ -90,8 +90,8 @@ func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (re
 		return measureJob(b, c, j)
 	}
 	var both sync.WaitGroup
-	both.Go(func() { release = run(0, released) })
-	both.Go(func() { present = run(1, "") })
+	both.Go(func() { release = run(0, programs.release) })
+	both.Go(func() { present = run(1, programs.present) })
 	both.Wait()
 	if b.Failed() {
 		b.FailNow()
@@ -99,13 +99,18 @@ func sideBySide(b *testing.B, released string, c cluster, newJob func() job) (re
 	return release, present
 }
 
-// buildOnRelease compiles this package as it was in the latest release. That binary runs the present jobs against the
-// present clusters, and ignores the fields of a job that it does not know.
-func buildOnRelease(b *testing.B) (binary string) {
-	const script = `git -C ../../.. archive "$1" | tar -x -C "$2" && go test -C "$2" -vet=off -c -o scale.test ./test/release/scale`
+// programs are the paths of two test binaries that run jobs.
+type programs struct{ release, present string }
+
+// buildPrograms compiles this package as it was in the latest release, and as it is. The release runs the present jobs
+// against the present clusters. Neither binary links the commands, which would add 8 MB to its resident memory.
+func buildPrograms(b *testing.B) programs {
+	const script = `git -C ../../.. archive "$1" | tar -x -C "$2" || exit
+		build() { go test -vet=off -c -o "$1" $(ls *.go | grep -vx interfaces_test.go); }
+		build "$2/present.test" && cd "$2/test/release/scale" && build "$2/release.test"`
 	dir := b.TempDir()
 	if out, err := exec.CommandContext(b.Context(), "sh", "-c", script, "sh", releases.Latest().Commit, dir).CombinedOutput(); err != nil {
 		b.Fatalf("build the release, which needs the git history: %v\n%s", err, out)
 	}
-	return filepath.Join(dir, "scale.test")
+	return programs{filepath.Join(dir, "release.test"), filepath.Join(dir, "present.test")}
 }

@@ -15,7 +15,7 @@ func BenchmarkUncommitted(b *testing.B) {
 	}
 	b.Run(string(quiet), func(b *testing.B) {
 		c := cluster{layout: defaultConfigs, workload: quiet, topics: 10, readers: 1000, onset: 60}
-		release, present := sideBySide(b, buildOnRelease(b), c, func() job { return jobOf(8) })
+		release, present := sideBySide(b, buildPrograms(b), c, func() job { return jobOf(8) })
 		reportCosts(b, release, present, 1.25)
 	})
 	b.Run(string(arrived), func(b *testing.B) {
