@@ -24,6 +24,15 @@ func (r *Runtime) collectGarbage() {
 	r.tuneGC(int(100 * min(gcHeadroom, stats.HeapAlloc) / stats.HeapAlloc))
 }
 
+// collectGarbageOfWrite frees the copy of the state that was written since the last poll. It is as large as what a poll
+// allocates, and the two together would set the peak memory.
+func (r *Runtime) collectGarbageOfWrite() {
+	if r.hasGarbageOfWrite {
+		r.hasGarbageOfWrite = false
+		r.collectGarbage()
+	}
+}
+
 func (r *Runtime) tuneGC(percent int) {
 	if r.cfg.TuneGC {
 		debug.SetGCPercent(max(leastGCPercent, percent))

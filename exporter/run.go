@@ -34,6 +34,7 @@ func (r *Runtime) Run(ctx context.Context) {
 // poll reads the cluster, runs the engine and publishes its result. It starts again at most once, so that an
 // address which alternates between clusters does not stop all results.
 func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
+	r.collectGarbageOfWrite()
 	start := r.clock()
 	r.markProgress()
 	defer r.markProgress()
@@ -103,6 +104,7 @@ func (r *Runtime) publish(next *view.State) {
 // saveIfDue gives the published state to the state file.
 func (r *Runtime) saveIfDue() {
 	if s := r.current.Load(); s.Snapshot.Reached {
-		r.stateFile.SaveIfDue(r.engine(), &s.Result)
+		isWriting := r.stateFile.SaveIfDue(r.engine(), &s.Result)
+		r.hasGarbageOfWrite = r.hasGarbageOfWrite || isWriting
 	}
 }

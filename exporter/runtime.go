@@ -40,6 +40,8 @@ type Runtime struct {
 	setup      setup.Notes
 	logger     *slog.Logger
 	controller *protect.Controller // nil unless the command is protect
+	// hasGarbageOfWrite is set from the start of a write of the state file until the next poll.
+	hasGarbageOfWrite bool
 
 	// Shared with the HTTP handlers.
 	current      atomic.Pointer[view.State] // never nil

@@ -102,10 +102,10 @@ func (f *File) Restore(e *engine.Engine) {
 }
 
 // SaveIfDue starts a background write if one is due. It never waits for the disk.
-func (f *File) SaveIfDue(e *engine.Engine, result *engine.Result) {
+func (f *File) SaveIfDue(e *engine.Engine, result *engine.Result) (isWriting bool) {
 	report := result.Report
 	if report == nil || !f.active() {
-		return
+		return false
 	}
 	f.changed = f.changed || result.SaveNow
 	lost := lossTotals{result.LostOrSkipped, result.PairsBelowLogStart}
@@ -114,10 +114,12 @@ func (f *File) SaveIfDue(e *engine.Engine, result *engine.Result) {
 		interval = saveIntervalNearLoss
 	}
 	due := f.changed || lost != f.losses || f.savedAt == 0 || report.At.Sub(f.savedAt) >= interval || f.writer.failing()
-	if due && f.writer.start(e) {
-		f.savedAt, f.losses = report.At, lost
-		f.changed = false
+	if !due || !f.writer.start(e) {
+		return false
 	}
+	f.savedAt, f.losses = report.At, lost
+	f.changed = false
+	return true
 }
 
 // Close writes the final state, waits for the write and releases the lock.
