@@ -11,13 +11,19 @@ import (
 // keepArrivals lets each log remember when the records arrived that its groups have yet to read.
 func (p *Predictor) keepArrivals() {
 	var offsets []model.Offset
+	var readers []*pairstate.Pair
 	for _, part := range p.partitions.All() {
 		log := part.state.Log()
-		offsets = offsets[:0]
+		// The pairs are far apart in memory. In a loop this short, the CPU loads several at once.
+		readers = readers[:0]
 		for _, g := range p.pairs.onPartition(part.key) {
 			if needsTimestamps(g.pair) && !retired(g.pair) {
-				offsets = g.pair.AppendOffsetsToDate(offsets, log)
+				readers = append(readers, g.pair)
 			}
+		}
+		offsets = offsets[:0]
+		for _, pair := range readers {
+			offsets = pair.AppendOffsetsToDate(offsets, log)
 		}
 		slices.Sort(offsets)
 		log.KeepArrivals(offsets)

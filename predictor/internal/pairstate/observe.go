@@ -123,7 +123,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	readAt, _ := poll.Commit.At()
 
 	// These steps compare the commit with the pair's previous offset.
-	if Subscribed(poll.Group, poll.Key.Topic) || q.advancedByConsumer(poll.Group, commit) {
+	if q.advancedByConsumer(poll.Group, commit) || Subscribed(poll.Group, poll.Key.Topic) {
 		// A move by a tool does not postpone the expiry of a classic group's offsets, so only a consumer ends a stop.
 		q.SetLastRead(nil)
 		q.consumer.MarkReading()

@@ -34,7 +34,11 @@ func (q *Pair) trailingMarkers(log *history.Log, committed model.Offset) model.O
 		return 0
 	}
 	lastRead, _ := log.ArrivalByPolls(committed - 1)
-	along := model.Offset(sort.Search(maxRemainder+1, func(n int) bool { return !arrivedSoonAfter(log, committed+model.Offset(n), lastRead) }))
+	arrivedLater := func(n int) bool { return !arrivedSoonAfter(log, committed+model.Offset(n), lastRead) }
+	along := min(maxRemainder+1, log.End()-committed)
+	if arrivedLater(int(along) - 1) {
+		along = model.Offset(sort.Search(int(along), arrivedLater))
+	}
 	if along <= maxMarkers || along > maxRemainder {
 		return min(along, maxMarkers)
 	}
@@ -42,9 +46,12 @@ func (q *Pair) trailingMarkers(log *history.Log, committed model.Offset) model.O
 	// Offsets from before the first poll are a backlog, unless a running consumer leaves them unread.
 	isDoubtful := last.Margin > markerDelay || !watched && q.activity.Inactive
 	polledAt, _ := log.EndRead().At()
+	if isDoubtful || polledAt.Sub(last.At) <= markerDelay {
+		return maxMarkers
+	}
 	_, committedAt, _ := q.consumer.OffsetChangesAgo(0)
-	hasPaused := polledAt.Sub(max(last.At, committedAt)) > markerDelay && !arrivedSoonAfter(log, committed+along, last)
-	if isDoubtful || !hasPaused {
+	hasPaused := polledAt.Sub(committedAt) > markerDelay && !arrivedSoonAfter(log, committed+along, last)
+	if !hasPaused {
 		return maxMarkers
 	}
 	return along
