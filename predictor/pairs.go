@@ -6,7 +6,6 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/partmap"
-	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -164,16 +163,4 @@ func (ps *pairs) deletePartitions(del func(*partitionPairs) bool) {
 		}
 		return deleted
 	})
-}
-
-// commits returns, for each selected group, the last commit of each of its pairs. A commit is included even if the
-// coordinator has removed the offset since.
-func (ps *pairs) commits(selected func(group string) bool) map[string][]expiry.Commit {
-	out := map[string][]expiry.Commit{}
-	for key, pair := range ps.all {
-		if selected(key.Group) && pair.LastCommit().Seen() {
-			out[key.Group] = append(out[key.Group], pair.ExpiryFacts(key.Topic))
-		}
-	}
-	return out
 }

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/checktime"
+	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/losses"
 )
@@ -106,7 +107,7 @@ func (p *Predictor) Save() Saved {
 	}
 	state.Errors = p.errors.Save()
 	everyGroup := func(string) bool { return true }
-	state.Groups = p.groups.Save(p.pairs.commits(everyGroup))
+	state.Groups = p.groups.Save(p.commits(everyGroup))
 	state.Partitions = p.savePartitions()
 	return state
 }
@@ -156,5 +157,22 @@ func (p *Predictor) savePairs(now model.Instant) (out []SavedPair) {
 	slices.SortFunc(out, func(a, b SavedPair) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), a.Key().Compare(b.Key().PartitionKey))
 	})
+	return out
+}
+
+// commits returns, for each selected group, the last commit of each of its pairs. A commit is included even if the
+// coordinator has removed the offset since.
+func (p *Predictor) commits(selected func(group string) bool) map[string][]expiry.Commit {
+	out := map[string][]expiry.Commit{}
+	for key, pair := range p.pairs.all {
+		if !selected(key.Group) || !pair.LastCommit().Seen() {
+			continue
+		}
+		list := out[key.Group]
+		if list == nil {
+			list = make([]expiry.Commit, 0, p.snapshot.Groups[key.Group].Offsets.Len())
+		}
+		out[key.Group] = append(list, pair.ExpiryFacts(key.Topic))
+	}
 	return out
 }

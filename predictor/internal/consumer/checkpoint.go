@@ -2,6 +2,7 @@ package consumer
 
 import (
 	"math"
+	"slices"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
@@ -29,6 +30,7 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 	if t.rewoundAt != 0 {
 		c.Rewound = new(t.ageOf(t.rewoundAt))
 	}
+	c.Waits = slices.Grow(c.Waits, int(min(t.intervals.count(), savedIntervals)))
 	for i := max(t.intervals.count()-savedIntervals, 0); i < t.intervals.count(); i++ {
 		c.Waits = append(c.Waits, t.intervals.ring[i%maxIntervals])
 	}
@@ -55,6 +57,7 @@ func (t *Tracker) ageOf(at model.Instant) model.Millis { return max(0, t.seenAt.
 // below the last offset. It picks the oldest point, and the points 1, 3, 7, 15 and 31 places before the last.
 func (t *Tracker) saveOffsets() (points [][2]int64) {
 	h := &t.offsets
+	points = slices.Grow(points, min(max(0, h.len()-1), savedPoints))
 	for i := range h.len() - 1 {
 		placesBack := h.len() - 1 - i
 		belowPowerOfTwo := placesBack&(placesBack+1) == 0
