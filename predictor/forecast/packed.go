@@ -50,6 +50,7 @@ func (p *packedReport) key(i int) model.PairKey {
 func (p *packedReport) load(i int, f *Forecast) {
 	pair := p.pairs[i]
 	reader := rows.Reader(p.forecasts[pair.row:], p.at)
+	*f = Forecast{}
 	f.code(&reader)
 	group := &p.groups[pair.group]
 	f.Key = p.key(i)
@@ -220,21 +221,29 @@ func (f *Forecast) code(c *rows.Coder) {
 	rows.Int(c, &f.LostOffsets)
 	rows.Int(c, &f.SkippedOffsets)
 	rows.Maybe(c, &f.State)
-	rows.Maybe(c, &f.Reason)
 	rows.Maybe(c, &f.Rule)
 	in := &f.Inputs
 	rows.Maybe(c, &in.Leader)
-	rows.Maybe(c, &f.Committed, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
-		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd, &f.FirstUnread)
-	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.UsualLifetime,
-		&in.CheckInterval, &in.DeleteRetention, &in.RunPeriod, &f.UsedFor, &f.Waited, &f.Age)
+	rows.Maybe(c, &f.Committed, &f.Lag, &f.FailoverExposed, &in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd)
+	rows.Maybe(c, &f.Closest, &in.RetentionMs, &in.Lifetime, &in.CheckInterval, &f.Age)
 	rows.Int(c, &f.AgeMargin)
-	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes, &f.RecoveredFrom)
-	c.Floats(&f.Used, &in.ConsumptionRate, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)
-	c.Instants(&f.NextTimestamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.Unconsumed.Deadline,
-		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.CommittedReadAt, &f.InputsAt,
-		&f.ProgressAt, &f.LossIfSurgeLasts, &f.OffsetMayExpire, &f.RunDueBy, &f.StoppedByAge, &f.DueByAge, &f.LossByAge,
-		&f.ActiveSegmentExpires)
+	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes)
+	c.Floats(&f.Used, &in.ConsumptionRate, &in.ProduceRate, &in.ByteRate)
+	c.Instants(&f.NextTimestamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.OffsetExpires,
+		&f.CommittedReadAt, &f.InputsAt, &f.StoppedByAge)
+	c.Rare(func() { f.codeRareFields(c) })
+}
+
+// codeRareFields covers the fields that are unknown for most groups that keep up.
+func (f *Forecast) codeRareFields(c *rows.Coder) {
+	in := &f.Inputs
+	rows.Maybe(c, &f.Reason)
+	rows.Maybe(c, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets, &f.FirstUnread)
+	rows.Maybe(c, &f.StaleAge, &in.UsualLifetime, &in.DeleteRetention, &in.RunPeriod, &f.UsedFor, &f.Waited)
+	rows.Maybe(c, &f.RecoveredFrom)
+	c.Floats(&in.RecentRead, &in.RecentWritten)
+	c.Instants(&f.Unconsumed.Deadline, &f.ExpiredDeadline, &f.TombstonesExpire, &f.LastLost, &f.ProgressAt,
+		&f.LossIfSurgeLasts, &f.OffsetMayExpire, &f.RunDueBy, &f.DueByAge, &f.LossByAge, &f.ActiveSegmentExpires)
 }
 
 // code encodes the outlook into c, or decodes it from c if c is a reader. Blocker and Surge are copied to local

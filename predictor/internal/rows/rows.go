@@ -4,6 +4,7 @@
 package rows
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 	"math/bits"
@@ -137,6 +138,25 @@ func (c *Coder) Floats(fields ...*model.Maybe[float64]) {
 			word, c.next = read(c.data, c.next, 0)
 			*field = model.Known(math.Float64frombits(uint64(word)))
 		}
+	}
+}
+
+// Rare writes or reads the fields that code passes to c, all of which may be unknown. If they all are, they take one
+// byte, and a reader leaves them as they are.
+func (c *Coder) Rare(code func()) {
+	if c.reading {
+		isOmitted := c.data[c.next] == unknown
+		c.next++
+		if !isOmitted {
+			code()
+		}
+		return
+	}
+	marker := len(c.data)
+	c.data = append(c.data, 0)
+	code()
+	if fields := c.data[marker+1:]; bytes.Count(fields, []byte{unknown}) == len(fields) {
+		c.data = append(c.data[:marker], unknown)
 	}
 }
 
