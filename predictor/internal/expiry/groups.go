@@ -33,6 +33,8 @@ type Groups struct {
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
 	previousListing model.Instant               // This is when all groups were last listed before the current poll.
 	shard           model.Shard
+	// subscribed holds LastSubscribed for the groups in all. It is apart from them, because idle groups have none.
+	subscribed map[string]map[string]bool
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
@@ -41,8 +43,6 @@ type group struct {
 	listed model.Group
 	// lastMembersAt is the last poll in which the group had members.
 	lastMembersAt model.Maybe[model.Instant]
-	// subscribed has the topics of its last known members. It stays when they leave, and must not be modified.
-	subscribed map[string]bool
 	// emptiedAt is when the group was first seen without members after it last had some.
 	emptiedAt model.Instant
 	// idleAt is the last poll before the current one in which the group was absent or had no members.
@@ -77,7 +77,7 @@ func (g *group) canExpire() bool {
 
 // NewGroups returns a Groups that knows no group yet.
 func NewGroups() *Groups {
-	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}}
+	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}, subscribed: map[string]map[string]bool{}}
 }
 
 // ListedAll reports whether the poll's list of groups is complete. A problem in the groups stage that names no group
@@ -119,12 +119,7 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
 	g.isNew = saved.New && saved.Gone == 0
-	for _, topic := range saved.Uncommitted {
-		if g.subscribed == nil {
-			g.subscribed = map[string]bool{}
-		}
-		g.subscribed[topic] = true
-	}
+	gs.restoreSubscription(name, saved.Uncommitted)
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
 	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
@@ -154,7 +149,7 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 	g.isNew = g.isNew && g.isListed()
 	g.listed = *listed
 	if len(listed.Subscribed) > 0 {
-		g.subscribed = listed.Subscribed
+		gs.subscribed[listed.Name] = listed.Subscribed
 	}
 	g.previousReadAt = g.readAt
 	g.expiredAt, g.deletedAt = 0, 0
@@ -245,6 +240,7 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 			delete(gs.all, name)
 		}
 	}
+	maps.DeleteFunc(gs.subscribed, func(name string, _ map[string]bool) bool { return gs.all[name] == nil })
 	if len(gs.all) < len(gs.sorted) {
 		gs.sorted = nil
 	}
@@ -303,18 +299,6 @@ func (gs *Groups) SeenWithMembers(name string) bool {
 func (gs *Groups) HasRunSinceLastPoll(name string) bool {
 	g := gs.all[name]
 	return g != nil && g.listed.HasMembers() && g.emptyAt < max(g.previousReadAt, gs.restoredAt)
-}
-
-// LastSubscribed returns the topics to which the last known members of a tracked group subscribed. Do not modify the result.
-func (gs *Groups) LastSubscribed(name string) map[string]bool { return gs.all[name].subscribed }
-
-// uncommittedTopics returns the sorted topics of its last known members on which the group has no offset.
-func (g *group) uncommittedTopics() []string {
-	topics := maps.Clone(g.subscribed)
-	for topic := range g.listed.Offsets.Topics {
-		delete(topics, topic)
-	}
-	return slices.Sorted(maps.Keys(topics))
 }
 
 // MarkJoined records that a group has had members. The group must already be tracked.
@@ -461,7 +445,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
-		c.New, c.Uncommitted = gs.IsNewConsumer(name), g.uncommittedTopics()
+		c.New, c.Uncommitted = gs.IsNewConsumer(name), gs.uncommittedTopics(name)
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {
