@@ -176,19 +176,10 @@ func (p *Predictor) addPolledEntries(g *model.Group) {
 		p.index.add(g, &p.pairs, p.partitions.Get(key))
 	}
 	if !g.HasMembers() && commitsOffsets(g) {
-		for topic := range p.groups.LastSubscribed(g.Name) {
-			if !p.hadOffsetOn(groupTopic{g.Name, topic}) {
-				p.index.add(g, &p.pairs, p.partitions.Topic(topic)...)
-			}
+		for _, topic := range p.groups.Uncommitted(g.Name) {
+			p.index.add(g, &p.pairs, p.partitions.Topic(topic)...)
 		}
 	}
-}
-
-// hadOffsetOn reports whether a group has an offset on a topic, or had one that has expired or was deleted.
-func (p *Predictor) hadOffsetOn(gt groupTopic) bool {
-	return slices.ContainsFunc(p.partitions.Topic(gt.topic), func(part *partition) bool {
-		return p.pairs.get(gt.pairKey(part)) != nil
-	})
 }
 
 // markReadBySiblings marks those entries of group g where g has no offset and a sibling group reads the partition.

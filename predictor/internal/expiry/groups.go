@@ -33,8 +33,8 @@ type Groups struct {
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
 	previousListing model.Instant               // This is when all groups were last listed before the current poll.
 	shard           model.Shard
-	// subscribed holds LastSubscribed for the groups in all. It is apart from them, because idle groups have none.
-	subscribed map[string]map[string]bool
+	// uncommitted holds Uncommitted for the few groups in all that have such topics.
+	uncommitted map[string][]string
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
@@ -77,7 +77,7 @@ func (g *group) canExpire() bool {
 
 // NewGroups returns a Groups that knows no group yet.
 func NewGroups() *Groups {
-	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}, subscribed: map[string]map[string]bool{}}
+	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}, uncommitted: map[string][]string{}}
 }
 
 // ListedAll reports whether the poll's list of groups is complete. A problem in the groups stage that names no group
@@ -119,7 +119,7 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
 	g.isNew = saved.New && saved.Gone == 0
-	gs.restoreSubscription(name, saved.Uncommitted)
+	gs.setUncommitted(name, saved.Uncommitted)
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
 	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
@@ -148,9 +148,7 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 	}
 	g.isNew = g.isNew && g.isListed()
 	g.listed = *listed
-	if len(listed.Subscribed) > 0 {
-		gs.subscribed[listed.Name] = listed.Subscribed
-	}
+	gs.observeSubscription(listed)
 	g.previousReadAt = g.readAt
 	g.expiredAt, g.deletedAt = 0, 0
 	if _, fresh := listed.OffsetsRead.FreshSince(polledAt); !fresh {
@@ -240,7 +238,7 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 			delete(gs.all, name)
 		}
 	}
-	maps.DeleteFunc(gs.subscribed, func(name string, _ map[string]bool) bool { return gs.all[name] == nil })
+	maps.DeleteFunc(gs.uncommitted, func(name string, _ []string) bool { return gs.all[name] == nil })
 	if len(gs.all) < len(gs.sorted) {
 		gs.sorted = nil
 	}
@@ -445,7 +443,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
-		c.New, c.Uncommitted = gs.IsNewConsumer(name), gs.uncommittedTopics(name)
+		c.New, c.Uncommitted = gs.IsNewConsumer(name), gs.uncommitted[name]
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {

@@ -1,30 +1,39 @@
 package expiry
 
 import (
-	"maps"
 	"slices"
+
+	"kafka-retention-exporter/model"
 )
 
-// LastSubscribed returns the topics to which the last known members of a group subscribed. They stay when the members
-// leave. Do not modify the result.
-func (gs *Groups) LastSubscribed(name string) map[string]bool { return gs.subscribed[name] }
+// Uncommitted returns the sorted topics to which the last known members of a group subscribed, and on which it has had
+// no offset since. They stay when the members leave. Do not modify the result.
+func (gs *Groups) Uncommitted(name string) []string { return gs.uncommitted[name] }
 
-// uncommittedTopics returns, sorted, the topics of LastSubscribed on which a tracked group has no offset.
-func (gs *Groups) uncommittedTopics(name string) []string {
-	topics := maps.Clone(gs.subscribed[name])
-	for topic := range gs.all[name].listed.Offsets.Topics {
-		delete(topics, topic)
+func (gs *Groups) observeSubscription(g *model.Group) {
+	var topics []string
+	addIfUncommitted := func(topic string) {
+		if len(g.Offsets.Topic(topic)) == 0 {
+			topics = append(topics, topic)
+		}
 	}
-	return slices.Sorted(maps.Keys(topics))
+	if g.HasMembers() && len(g.Subscribed) > 0 {
+		for topic := range g.Subscribed {
+			addIfUncommitted(topic)
+		}
+	} else {
+		for _, topic := range gs.uncommitted[g.Name] {
+			addIfUncommitted(topic)
+		}
+	}
+	slices.Sort(topics)
+	gs.setUncommitted(g.Name, topics)
 }
 
-// restoreSubscription continues from the result of uncommittedTopics.
-func (gs *Groups) restoreSubscription(name string, topics []string) {
+func (gs *Groups) setUncommitted(name string, topics []string) {
 	if len(topics) == 0 {
-		return
-	}
-	gs.subscribed[name] = make(map[string]bool, len(topics))
-	for _, topic := range topics {
-		gs.subscribed[name][topic] = true
+		delete(gs.uncommitted, name)
+	} else {
+		gs.uncommitted[name] = topics
 	}
 }
