@@ -1,14 +1,14 @@
 package predictor
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"slices"
 )
 
 // Report forecasts every group on each of its partitions as of now, and chooses what to read from Kafka before and
-// during the next poll. All groups on a partition share one calculation
-// of the segments' deletion times.
+// during the next poll. All groups on a partition share one calculation of the segments' deletion times.
 //
 // Report also stores what later polls need from each forecast, such as its offset's expiry.
 func (p *Predictor) Report(now model.Instant) *forecast.Report {

@@ -161,7 +161,7 @@ func (d *decoder) list(v reflect.Value) error {
 func (d *decoder) shareStrings(v reflect.Value) {
 	switch {
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() { // Value.Fields takes several times as long.
+		for i := range v.NumField() { //nolint:modernize // Value.Fields takes several times as long.
 			d.shareStrings(v.Field(i))
 		}
 	case v.Kind() == reflect.Slice:
