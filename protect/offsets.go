@@ -159,7 +159,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		// A saved offset stays saved until it moves, or a subscribed member keeps it from expiring.
 		staysSaved := unchanged && !r.subscribed
 		if staysSaved || r.isIdle(in, p) {
-			next.Offsets[p.partition] = r.watched(in, p, p.refresh(saved, in.Now))
+			next.Offsets[p.partition] = r.watched(in, p, p.refresh(saved))
 		}
 	}
 	if !maps.Equal(next.Offsets, old.Offsets) || !maps.Equal(next.Assumed, old.Assumed) {
@@ -217,11 +217,9 @@ func (p position) isAt(saved model.Offset) bool {
 }
 
 // refresh returns a saved offset with Markers, Expires and MayExpire updated from the position.
-func (p position) refresh(saved SavedOffset, now model.Instant) SavedOffset {
+func (p position) refresh(saved SavedOffset) SavedOffset {
 	saved.Markers = max(0, p.firstUnread.Or(0)-saved.Offset)
-	if saved.MayExpire == 0 && (p.mayExpire.IsKnown() || p.isUndated) {
-		saved.MayExpire = p.mayExpire.Or(now)
-	}
+	saved.MayExpire = cmp.Or(saved.MayExpire, p.mayExpire.Or(0))
 	switch expires, known := p.expires.Get(); {
 	case p.source == expired: // Here expires is when a poll last saw the offset. The earlier time is kept.
 		if saved.Expires == 0 || expires < saved.Expires {

@@ -38,9 +38,8 @@ type position struct {
 	// expires is the earliest time at which a committed offset may expire. For an offset that has expired, it is when
 	// the offset was last seen.
 	expires model.Maybe[model.Instant]
-	// mayExpire estimates that time, if polls cannot date it. It is unknown too if isUndated is set.
+	// mayExpire estimates that time, if polls cannot date it.
 	mayExpire       model.Maybe[model.Instant]
-	isUndated       bool // The group has stopped, and its offset may expire at any time.
 	keepsCommitting bool // The group keeps committing unchanged offsets, so expires is an estimate.
 	hasUnread       bool // The log has records after the position.
 	stopped         bool // The group does not advance on this partition.
@@ -123,7 +122,6 @@ func positionOf(f *forecast.Forecast) (p position, ok bool) {
 		firstUnread:     f.FirstUnread,
 		expires:         f.OffsetExpires,
 		mayExpire:       f.OffsetMayExpire,
-		isUndated:       f.ExpiryUndated,
 		keepsCommitting: f.OffsetRenewed,
 		hasUnread:       f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
 		stopped:         f.Status == forecast.StatusStopped,

@@ -128,14 +128,9 @@ func (q *Pair) mayHaveExpiredUnseen(c *nextCommit) bool {
 }
 
 // mayHaveBeenDue reports whether polls could not date the expiry of a stopped group's offset, and the last record that it read
-// does not rule out that the offset was due. Without such a record, that holds only for a group that must read the topic.
+// is old enough for the offset to be due. Without such a record, an expiry between two polls is too unlikely to count.
 func (q *Pair) mayHaveBeenDue(poll *Poll) bool {
 	lastRead := q.LastRead()
-	switch {
-	case !q.HasOffset() || q.Expiry() != 0 || lastRead == nil:
-		return false
-	case lastRead.Timestamp == 0:
-		return q.Required()
-	}
-	return lastRead.Timestamp.Add(poll.Absence.Retention) <= poll.Snapshot.At
+	isEstimated := q.HasOffset() && q.Expiry() == 0 && lastRead != nil && lastRead.Timestamp != 0
+	return isEstimated && lastRead.Timestamp.Add(poll.Absence.Retention) <= poll.Snapshot.At
 }
