@@ -27,7 +27,7 @@ func TestIncidentsWithZooKeeper(t *testing.T) {
 			harness.Scenarios{
 				"raise":     func(t *testing.T) { retentionIsRaised(newScene(t, c, p, "raise", nearDeletion, time.Second)) },
 				"reset":     func(t *testing.T) { groupIsReset(newScene(t, c, p, "reset", nearDeletion, time.Second)) },
-				"recover":   func(t *testing.T) { groupIsRecovered(newScene(t, c, p, "recover", nearDeletion, time.Second)) },
+				"recover":   func(t *testing.T) { groupIsRecovered(newScene(t, c, p, "recover", nearDeletion, time.Second), version) },
 				"skip":      func(t *testing.T) { consumerSkips(newScene(t, c, p, "skip", nearDeletion, time.Second)) },
 				"recreated": func(t *testing.T) { topicIsRecreated(newScene(t, c, p, "recreated", time.Hour, 5*time.Second)) },
 				"expiry": func(t *testing.T) {
@@ -90,8 +90,12 @@ func groupIsReset(s *scene) {
 	s.wantCommitted(oldEnd)
 }
 
-func groupIsRecovered(s *scene) {
-	s.paste(harness.RecoverCommand(s.t, s.loseOldSegment()))
+func groupIsRecovered(s *scene, version string) {
+	command := harness.RecoverCommand(s.t, s.loseOldSegment())
+	if version == kafkatest.Kafka28 { // It reports no free disk space, so recover raises nothing without this flag.
+		command += " --ignore-disk"
+	}
+	s.paste(command)
 	s.wantCommitted(oldEnd)
 }
 
