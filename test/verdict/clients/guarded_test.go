@@ -49,7 +49,10 @@ func stopsBesideOlderRecords(sc *twoPartitions) {
 	sc.writeOlderRecords()
 	sc.commitAndStop(sc.override("required: true"))
 	sc.requireOlderRecordsWarn()
-	sc.obey(sc.awaitMessage("HalfUsed", harness.Recover))
+	message := sc.awaitMessage("HalfUsed", harness.Recover)
+	sc.override("required: true") // Under the tiny threshold, the older records would ask for a second raise, to months.
+	sc.exporter.AwaitPolls(sc.t, 2)
+	sc.obey(message)
 	sc.requireReadsAllOf(quiet)
 }
 
