@@ -57,9 +57,9 @@ var missingRules = []missingRule{
 
 	{"the nearest risk alone gives the steps", "TestStories/raised-after-loss",
 		mutant.Replace(verdictPackage+"/complete.go", "others := raised", "others := raised; plan.InGroup.Moves = kinds.Moves && d.Risk != OffsetsExpire")},
-	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=137",
+	{"a reset rewinds a group that has moved on", "TestOperatorWhoObeys SEED=97",
 		mutant.Replace(verdictPackage+"/wording/plan_commands.go", `"--shift-by", "0"`, `"--to-earliest"`)},
-	{"an expiry under an open page is not sent", "TestOperatorWhoObeys SEED=31",
+	{"an expiry under an open page is not sent", "TestStories/account-by-duration",
 		mutant.Replace(verdictPackage+"/decide.go", "l.markNeededReset()", "")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
 		mutant.Replace(verdictPackage+"/rates.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
