@@ -39,7 +39,7 @@ type Outcome struct {
 	Changes    []Change
 	Partitions []RetentionCheck
 	Losing     []Loss   // sorted by group and partition
-	Safe       []string // groups with a committed offset and no predicted loss, sorted
+	Safe       []string // groups with a committed offset and no predicted or possible loss, sorted
 	// Pending are the losses that follow unless a group reads on, but do not count against the change: they
 	// lie beyond WhatIfHorizon, or the consumption rate is unknown and the lag is within the limits.
 	Pending  []Loss

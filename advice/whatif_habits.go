@@ -58,17 +58,19 @@ func (out *Outcome) addJudgement(t readers.Topic, logs []changedLog, unsafe map[
 		losing[l.Group] = true
 	}
 	for _, remark := range t.Judge(limits, question) {
+		if remark.LeavesDoubt() {
+			unsafe[remark.Group] = true
+		}
 		hasLoss := losing[remark.Group]
 		switch {
 		case remark.Outcome == readers.MayLose && hasLoss:
 			continue
 		case remark.Outcome == readers.MayLose && question == readers.Cut():
 			out.Unsure = append(out.Unsure, remark.String())
-			unsafe[remark.Group] = true
 			continue
 		case remark.Outcome == readers.Loses && !hasLoss:
 			out.Losing = append(out.Losing, Loss{Group: remark.Group, Key: first.Key, From: first.Marks.End, To: first.Marks.End, Cause: CauseHabit, BytesUnknown: true})
-			losing[remark.Group], unsafe[remark.Group] = true, true
+			losing[remark.Group] = true
 		}
 		out.Notes = append(out.Notes, remark.String())
 	}

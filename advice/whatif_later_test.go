@@ -74,6 +74,14 @@ func TestWhatIfReportsLossesAfterTheNextCheck(t *testing.T) {
 	}
 }
 
+func TestWhatIfDoesNotCallAGroupSafeThatMayLoseRecordsAfterARaise(t *testing.T) {
+	fallsBehind := oneSegment(7*hour, forecast.Progress{Rate: model.Known(1.0), FallsBehind: true})
+	out, exit, text := runWhatIf(t, fallsBehind, "retention.ms=2592000000")
+	if exit != answers.ExitSafe || len(out.Safe) > 0 || !strings.Contains(text, "it falls behind, so it may lose records") {
+		t.Errorf("exit %d, want 0 with a note and no safe group:\n%s", exit, text)
+	}
+}
+
 func TestWhatIfReportsCompactionOfUnreadRecords(t *testing.T) {
 	compacted := oneSegment(hour, stopped)
 	compacted.Settings.Policy = model.PolicyCompactDelete

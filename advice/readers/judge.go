@@ -109,6 +109,9 @@ type Remark struct {
 // IsUnwatched reports whether the remark only says that its group was watched too briefly.
 func (r Remark) IsUnwatched() bool { return r.reason == unwatched }
 
+// LeavesDoubt reports whether the remark says that its group may lose records, even if the question does not count that.
+func (r Remark) LeavesDoubt() bool { return r.reason != replayed && !r.Standing.IsLeftOut() }
+
 // Judgement has all remarks on some limits, by group.
 type Judgement []Remark
 
