@@ -83,7 +83,7 @@ func (c *checker) checkRestored(p *process, g *sim.Consumer, polled truth) {
 		seen, wasSeen := w.seen[int32(i)]
 		return wasSeen && g.HasExpired(i) && seen.Offset == g.Offsets[i]
 	})
-	if polled.hasMembers {
+	if polled.hasMembers && !missing { // Members that come after an expiry do not show that it was one.
 		w.memberSeenAt = c.w.Now
 	}
 	sawStop := w.memberSeenAt > w.since && !g.ByCommit && !c.readsOtherTopics(g) && !slices.Contains(c.w.deniedGroups, g.Group)

@@ -37,7 +37,7 @@ type watch struct {
 	// seen has the last offsets that an active instance has read, and unrestored counts its steps since one expired.
 	seen       map[int32]protect.Commit
 	unrestored int
-	// memberSeenAt is when an active instance last saw a member in its group.
+	// memberSeenAt is when an active instance last saw a member in its group, while it still had its offsets.
 	memberSeenAt model.Instant
 }
 
