@@ -35,7 +35,7 @@ func FuzzValues(f *testing.F) {
 
 // FuzzFiles checks that decoded text is normalized and that no YAML causes a panic.
 func FuzzFiles(f *testing.F) {
-	for _, seed := range []string{"\ufeffa: 1\r\n", "\xff\xfea\x00:\x00", "<<: &x {a: 1}\nb: *x\n---\n- c"} {
+	for _, seed := range []string{"\ufeffa: 1\r\n", "\xff\xfea\x00:\x00", "\xff\xfe\xff\xfea\x00", "<<: &x {a: 1}\nb: *x\n---\n- c"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, data string) {

@@ -38,7 +38,8 @@ func looseText(data []byte) ([]byte, error) {
 	if bytes.Contains(text, []byte{0}) {
 		return nil, notText(text)
 	}
-	return text, nil
+	// A file that already had a mark gets a second one when iconv converts it to UTF-16.
+	return bytes.TrimLeft(text, "\ufeff"), nil
 }
 
 // notText returns the error for data that holds a NUL byte.
