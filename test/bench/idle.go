@@ -84,7 +84,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 		return err
 	}
 	release.stop()
-	problems := []error{checkReleasedIdleSeries(release.last, current.last), current.runCheck(ctx, w.out)}
+	problems := []error{checkReleasedIdleSeries(release.last, current.last), current.runCheck(ctx, s.groups, w.out)}
 	for _, c := range both {
 		if err := checkIdle(c.last, s); err != nil {
 			problems = append(problems, fmt.Errorf("%s: %w", c.name, err))
@@ -176,16 +176,20 @@ func (c *idleContender) measure(ctx context.Context, b *broker, brokerBefore tim
 	return nil
 }
 
-// runCheck requires that check --from gives a verdict on the exporter's groups: safe or at risk.
-func (c *idleContender) runCheck(ctx context.Context, out io.Writer) error {
-	const atRisk = 1 // exit code
+// runCheck requires that check --from answers for all groups. Any exit code will do, because the expiry of a group that was
+// found stopped may be unknown.
+func (c *idleContender) runCheck(ctx context.Context, groups int, out io.Writer) error {
 	var answer, messages bytes.Buffer
 	command := exec.CommandContext(ctx, c.binary, "check", "--from="+c.address, "--output=json")
 	command.Stdout, command.Stderr = &answer, &messages
 	start := time.Now()
 	err := command.Run()
-	if (err != nil && command.ProcessState.ExitCode() != atRisk) || !json.Valid(answer.Bytes()) {
-		return errors.Join(fmt.Errorf("check --from gave no verdict: %.500s%.500s", &messages, &answer), err)
+	var check struct {
+		Groups   int      `json:"groups"`
+		Problems []string `json:"problems"`
+	}
+	if json.Unmarshal(answer.Bytes(), &check) != nil || check.Groups != groups || len(check.Problems) > 0 {
+		return errors.Join(fmt.Errorf("check --from answered with %+v: %.500s%.500s", check, &messages, &answer), err)
 	}
 	peak, err := peakOf(c.PID())
 	fmt.Fprintf(out, "check --from: exit code %d, %.1f MB in %.1f s; the exporter's peak is now %.0f MB\n",
