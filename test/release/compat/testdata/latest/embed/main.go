@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -26,16 +27,34 @@ const listenAddress = "localhost:8080"
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	config := embedded.Default()
-	config.Cluster.Brokers = os.Args[1:]
-	listener, err := net.Listen("tcp", listenAddress)
-	if err == nil {
-		err = run(ctx, config, listener)
-	}
-	if err != nil {
+	if err := listenAndRun(ctx, os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "embed:", err)
 		os.Exit(1)
 	}
+}
+
+func listenAndRun(ctx context.Context, brokers []string) error {
+	config, err := newConfig(brokers)
+	if err != nil {
+		return err
+	}
+	listener, err := net.Listen("tcp", listenAddress)
+	if err != nil {
+		return err
+	}
+	return run(ctx, config, listener)
+}
+
+// newConfig sets a state file, because without one a restart forgets losses and open pages.
+func newConfig(brokers []string) (embedded.Config, error) {
+	config := embedded.Default()
+	config.Cluster.Brokers = brokers
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return config, err
+	}
+	config.StateFile = filepath.Join(home, ".local", "state", "my-program", "retention")
+	return config, os.MkdirAll(filepath.Dir(config.StateFile), 0o700)
 }
 
 // run serves the exporter's metrics and one of the host program's until ctx ends.
