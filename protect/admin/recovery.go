@@ -73,6 +73,7 @@ func (r Recovery) Limits(ctx context.Context, topics []string) map[string]recove
 // combineLimits returns the lowest limits of a topic's leaders and the highest of all its replicas.
 func combineLimits(topic string, partitions []kmsg.MetadataResponseTopicPartition, replies map[int32]*reply[*kmsg.DescribeConfigsResponse]) recovery.TopicLimits {
 	out := recovery.TopicLimits{OnLeaders: topicconfig.Limits{Age: topicconfig.Unlimited, Size: topicconfig.Unlimited}}
+	out.Partitions = int32(len(partitions))
 	leads := map[int32]bool{} // It has an entry for each broker with a replica.
 	for _, p := range partitions {
 		for _, broker := range p.Replicas {

@@ -28,30 +28,31 @@ const (
 // lastCommitVersionByName is the last version of OffsetCommit that names topics. Later ones need their IDs.
 const lastCommitVersionByName = 9
 
-// HasMembers asks the coordinator whether a group has members, under any protocol.
-func (r Recovery) HasMembers(ctx context.Context, group string) (bool, error) {
+// Members asks the coordinator whether a group has members, under any protocol.
+func (r Recovery) Members(ctx context.Context, group string) (members recovery.Members, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
 	if err := r.client.connect(); err != nil {
-		return false, err
+		return members, err
 	}
 	shard := r.client.client.RequestSharded(ctx, &kmsg.DescribeGroupsRequest{Groups: []string{group}})[0]
 	if shard.Err != nil {
-		return false, explainOffsets(shard.Err, acl.DescribeGroups, group, "")
+		return members, explainOffsets(shard.Err, acl.DescribeGroups, group, "")
 	}
 	groups := shard.Resp.(*kmsg.DescribeGroupsResponse).Groups
 	if len(groups) != 1 {
-		return false, errIncomplete
+		return members, errIncomplete
 	}
 	err := kerr.ErrorForCode(groups[0].ErrorCode)
 	isNotClassic := errors.Is(err, kerr.GroupIDNotFound) || err == nil && groups[0].State == deadState
 	switch {
 	case isNotClassic:
-		return r.isListedWithMembers(ctx, shard.Meta.NodeID, group)
+		members.Exist, err = r.isListedWithMembers(ctx, shard.Meta.NodeID, group)
+		return members, err
 	case err != nil:
-		return false, explainOffsets(err, acl.DescribeGroups, group, "")
+		return members, explainOffsets(err, acl.DescribeGroups, group, "")
 	}
-	return groups[0].State != emptyState, nil
+	return recovery.Members{Exist: groups[0].State != emptyState}, nil
 }
 
 // isListedWithMembers looks for the group's state in its coordinator's ListGroups response, which covers all protocols.
@@ -89,6 +90,34 @@ func (r Recovery) Commits(ctx context.Context, group string) (map[model.Partitio
 		}
 	}
 	return commits, nil
+}
+
+// Pending returns the partitions, among those given, on which an open transaction holds an offset of the group.
+func (r Recovery) Pending(ctx context.Context, group string, partitions []model.PartitionKey) (pending []model.PartitionKey, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
+	defer cancel()
+	if err := r.client.connect(); err != nil {
+		return nil, err
+	}
+	request := &kmsg.OffsetFetchRequest{Group: group, RequireStable: true}
+	for topic, numbers := range byTopic(partitions) {
+		request.Topics = append(request.Topics, kmsg.OffsetFetchRequestTopic{Topic: topic, Partitions: numbers})
+	}
+	response, err := request.RequestWith(ctx, r.client.client)
+	if err == nil {
+		err = kerr.ErrorForCode(response.ErrorCode)
+	}
+	if err != nil {
+		return nil, explainOffsets(err, acl.DescribeGroups, group, "")
+	}
+	for _, t := range response.Topics {
+		for _, p := range t.Partitions {
+			if p.ErrorCode == kerr.UnstableOffsetCommit.Code {
+				pending = append(pending, model.PartitionKey{Topic: t.Topic, Partition: p.Partition})
+			}
+		}
+	}
+	return pending, nil
 }
 
 // Commit commits offsets for a group without members, in one request that is never retried, and returns the errors by

@@ -115,8 +115,8 @@ func TestRecoverySeesMembersOfEitherProtocol(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			k := newFake(t, kfake.SeedTopics(1, "orders"))
 			r, ctx := k.recovery(t), t.Context()
-			if has, err := r.HasMembers(ctx, "billing"); has || err != nil {
-				t.Fatalf("%t, %v for a group that does not exist", has, err)
+			if has, err := r.Members(ctx, "billing"); has.Exist || err != nil {
+				t.Fatalf("%+v, %v for a group that does not exist", has, err)
 			}
 			assigned := make(chan struct{})
 			onAssigned := sync.OnceFunc(func() { close(assigned) })
@@ -124,15 +124,15 @@ func TestRecoverySeesMembersOfEitherProtocol(t *testing.T) {
 				kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { onAssigned() }))...)
 			must(t, err)
 			<-assigned
-			if has, err := r.HasMembers(ctx, "billing"); !has || err != nil {
-				t.Errorf("%t, %v with a member", has, err)
+			if has, err := r.Members(ctx, "billing"); !has.Exist || err != nil {
+				t.Errorf("%+v, %v with a member", has, err)
 			}
 			if err := r.Commit(ctx, "billing", map[model.PartitionKey]protect.Commit{firstOfOrders: {}})[firstOfOrders]; !errors.Is(err, recovery.ErrHasMembers) {
 				t.Errorf("the commit gave %v", err)
 			}
 			consumer.Close()
-			if has, err := r.HasMembers(ctx, "billing"); has || err != nil {
-				t.Errorf("%t, %v after the member has left", has, err)
+			if has, err := r.Members(ctx, "billing"); has.Exist || err != nil {
+				t.Errorf("%+v, %v after the member has left", has, err)
 			}
 		})
 	}
@@ -175,7 +175,7 @@ func TestLimitsOfLeadersAndFollowers(t *testing.T) {
 	offline := errors.New("offline")
 	replies := map[int32]*reply[*kmsg.DescribeConfigsResponse]{1: withAge("20"), 2: withAge("30"), 3: withAge("10"), 4: withAge("40"), 5: {err: offline}}
 	partitions := []kmsg.MetadataResponseTopicPartition{{Leader: 1, Replicas: []int32{1, 3, 5}}, {Leader: 2, Replicas: []int32{2, 4}}}
-	want := recovery.TopicLimits{OnLeaders: topicconfig.Limits{Age: 20, Size: -1}, Highest: topicconfig.Limits{Age: 40, Size: -1}}
+	want := recovery.TopicLimits{OnLeaders: topicconfig.Limits{Age: 20, Size: -1}, Highest: topicconfig.Limits{Age: 40, Size: -1}, Partitions: 2}
 	if got := combineLimits("orders", partitions, replies); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}

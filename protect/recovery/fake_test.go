@@ -206,9 +206,13 @@ func (w *world) Alter(_ context.Context, changes map[string]map[topicconfig.Key]
 	return errs
 }
 
-func (w *world) HasMembers(context.Context, string) (bool, error) {
-	err := w.call("HasMembers")
-	return w.hasMembers, err
+func (w *world) Members(context.Context, string) (Members, error) {
+	err := w.call("Members")
+	return Members{Exist: w.hasMembers}, err
+}
+
+func (w *world) Pending(context.Context, string, []model.PartitionKey) ([]model.PartitionKey, error) {
+	return nil, w.call("Pending")
 }
 
 func (w *world) Commits(context.Context, string) (map[model.PartitionKey]protect.Commit, error) {

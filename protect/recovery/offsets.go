@@ -58,7 +58,7 @@ func newOffset(c verdict.Commit, to model.Offset, status Status) Offset {
 
 // beginWatch reads the group for the first time. An error counts only if the plan turns out to have offsets.
 func (r *run) beginWatch(ctx context.Context) {
-	if r.hasMembers, r.watchErr = r.Kafka.HasMembers(ctx, r.Group); r.watchErr == nil {
+	if r.members, r.watchErr = r.Kafka.Members(ctx, r.Group); r.watchErr == nil {
 		r.watched, r.watchErr = r.Kafka.Commits(ctx, r.Group)
 	}
 	r.watchedSince = r.Clock.Now()
@@ -126,11 +126,11 @@ func (r *run) checkStopped(ctx context.Context) (present map[model.PartitionKey]
 	if r.watchErr != nil {
 		return nil, false, r.watchErr
 	}
-	hasMembers, err := r.Kafka.HasMembers(ctx, r.Group)
+	members, err := r.Kafka.Members(ctx, r.Group)
 	if err != nil {
 		return nil, false, err
 	}
-	if hasMembers || r.plan().HasMembers {
+	if members.Exist || r.plan().HasMembers {
 		r.refuse("the group has members", "The group has members. "+stopAndRepeat)
 		return nil, false, nil
 	}
@@ -224,7 +224,7 @@ func (r *run) verify(ctx context.Context) error {
 	for followUps := 0; len(r.written) > 0; followUps++ {
 		present, err := r.Kafka.Commits(ctx, r.Group)
 		if err == nil {
-			r.hasMembers, err = r.Kafka.HasMembers(ctx, r.Group)
+			r.members, err = r.Kafka.Members(ctx, r.Group)
 		}
 		if err != nil {
 			return fmt.Errorf("the offsets were committed, but cannot be read back: %w", err)
@@ -238,7 +238,7 @@ func (r *run) verify(ctx context.Context) error {
 			log := logs[offset.PartitionKey]
 			switch {
 			case !isWritten:
-			case r.hasMembers && hasCommit && now.Offset > written.Offset: // A member has resumed at the new offset.
+			case r.members.Exist && hasCommit && now.Offset > written.Offset: // A member has resumed at the new offset.
 			case !hasCommit || now.Offset != written.Offset:
 				r.failOffset(offset, errOverwritten)
 			case log.Err != nil:

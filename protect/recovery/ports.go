@@ -19,14 +19,25 @@ type Kafka interface {
 	Limits(ctx context.Context, topics []string) map[string]TopicLimits
 	// Alter sets retention limits, and returns the errors by topic.
 	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
-	// HasMembers reports false for a group that does not exist.
-	HasMembers(ctx context.Context, group string) (bool, error)
+	// Members describes the members of a group. A group that does not exist has none.
+	Members(ctx context.Context, group string) (Members, error)
 	// Commits returns all committed offsets of a group.
 	Commits(ctx context.Context, group string) (map[model.PartitionKey]protect.Commit, error)
+	// Pending returns the partitions, among those given, on which an open transaction holds an offset of the group.
+	Pending(ctx context.Context, group string, partitions []model.PartitionKey) ([]model.PartitionKey, error)
 	// Logs reads where the logs start and end. The result has an entry for each partition.
 	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]Log
 	// Commit commits offsets for a group without members, and returns the errors by partition.
 	Commit(ctx context.Context, group string, commits map[model.PartitionKey]protect.Commit) map[model.PartitionKey]error
+}
+
+// Members describes the members of a group.
+type Members struct {
+	Exist bool
+	// Names has the client ID and the host of each member, sorted. It is empty if the coordinator does not describe them.
+	Names []string
+	// SomeAreStatic is set if a member has a group.instance.id.
+	SomeAreStatic bool
 }
 
 // TopicLimits are a topic's retention limits. Brokers can differ, because of their defaults or because a change has not
@@ -36,6 +47,8 @@ type TopicLimits struct {
 	OnLeaders topicconfig.Limits
 	// Highest has the highest values of the replicas that answered.
 	Highest topicconfig.Limits
+	// Partitions is how many partitions the topic has.
+	Partitions int32
 	// Unanswered is the reason why one of the leaders did not answer.
 	Unanswered error
 	// Err is set if no leader answered. The other fields then mean nothing.

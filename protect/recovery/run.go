@@ -36,7 +36,7 @@ type run struct {
 	watched      map[model.PartitionKey]protect.Commit
 	watchedSince model.Instant
 	watchErr     error
-	hasMembers   bool
+	members      Members
 	// written has the commits that Kafka has accepted and is not known to have lost since.
 	written        map[model.PartitionKey]protect.Commit
 	offsetFailures failures
@@ -80,8 +80,8 @@ const maxRaiseRounds = 3
 // raiseUntilPlanIsCurrent makes the raises, and leaves the run with a plan from which it can take the offsets.
 func (r *run) raiseUntilPlanIsCurrent(ctx context.Context) error {
 	plan := r.plan()
-	mayCommit := !r.hasMembers && len(plan.Offsets) > 0
-	needsPoll := mayCommit || r.hasMembers != plan.HasMembers
+	mayCommit := !r.members.Exist && len(plan.Offsets) > 0
+	needsPoll := mayCommit || r.members.Exist != plan.HasMembers
 	for range maxRaiseRounds {
 		limitsAreNewer, err := r.raise(ctx)
 		if err != nil {

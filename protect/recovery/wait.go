@@ -67,7 +67,7 @@ func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
 // has vanished until a second poll confirms that, and a KIP-848 group with old commits vanishes when its members stop. If no
 // poll reads the group, the run goes on with a plan that says so.
 func (r *run) awaitGroupRead(ctx context.Context) error {
-	isRead := func() bool { return r.hasMembers || !r.plan().HasGap(verdict.ReadFailed) }
+	isRead := func() bool { return r.members.Exist || !r.plan().HasGap(verdict.ReadFailed) }
 	if err := r.awaitPoll(ctx, isRead); !errors.Is(err, errNotShown) {
 		return err
 	}

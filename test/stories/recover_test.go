@@ -114,7 +114,7 @@ func (w recoverWorld) Limits(_ context.Context, topics []string) map[string]reco
 	all := map[string]recovery.TopicLimits{}
 	for _, name := range topics {
 		limits := topicconfig.LimitsOf(w.story.Topic(name).Partitions[0].Log.Settings())
-		all[name] = recovery.TopicLimits{OnLeaders: limits, Highest: limits}
+		all[name] = recovery.TopicLimits{OnLeaders: limits, Highest: limits, Partitions: int32(len(w.story.Topic(name).Partitions))}
 	}
 	return all
 }
@@ -130,8 +130,13 @@ func (w recoverWorld) Alter(_ context.Context, changes map[string]map[topicconfi
 	return nil
 }
 
-func (w recoverWorld) HasMembers(_ context.Context, group string) (bool, error) {
-	return w.story.HasMembers(group), nil
+func (w recoverWorld) Members(_ context.Context, group string) (recovery.Members, error) {
+	return recovery.Members{Exist: w.story.HasMembers(group)}, nil
+}
+
+// Pending returns nothing, because no consumer of a story commits in a transaction.
+func (recoverWorld) Pending(context.Context, string, []model.PartitionKey) ([]model.PartitionKey, error) {
+	return nil, nil
 }
 
 func (w recoverWorld) Commits(_ context.Context, group string) (map[model.PartitionKey]protect.Commit, error) {
