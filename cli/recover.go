@@ -72,12 +72,13 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		result = execute(ctx, config, plans, options, stdout)
 	}
 
-	report := recoverReport{Result: result, group: options.Group, plan: plans.last, firstCauses: plans.causes, executeCommand: s.executeCommand(options.Group)}
+	report := answers.RecoverReport{Result: result, Group: options.Group, LastPlan: plans.last, FirstCauses: plans.causes, ExecuteCommand: s.executeCommand(options.Group)}
+	printErrors := func() { printError(stderr, errorList(result.Errors)) }
 	if wantsJSON {
-		printError(stderr, errorList(result.Errors))
-		err = printJSON(stdout, report.json())
+		printErrors()
+		err = printJSON(stdout, report.JSON())
 	} else {
-		err = report.print(stdout, stderr)
+		err = report.Print(stdout, printErrors)
 	}
 	if err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)

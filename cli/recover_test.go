@@ -93,7 +93,7 @@ func TestRecoverWithAnExporter(t *testing.T) {
 		t.Errorf("the home directory has %v, %v", created, err)
 	}
 
-	exit, again := runJSON[recoverJSON](t, "recover", "billing", from, c.brokers, "--execute")
+	exit, again := runJSON[answers.RecoverJSON](t, "recover", "billing", from, c.brokers, "--execute")
 	if exit != 0 || !again.SafeToStart || !again.Executed || writes.Load() != 2 {
 		t.Errorf("a second run exits with %d after %d writes: %+v", exit, writes.Load(), again)
 	}
@@ -103,7 +103,7 @@ func TestRecoverWithAnExporter(t *testing.T) {
 func TestRecoverWithoutAnExporter(t *testing.T) {
 	t.Parallel()
 	c, _ := startLosingGroup(t)
-	exit, out := runJSON[recoverJSON](t, "recover", "billing", c.brokers, "--execute")
+	exit, out := runJSON[answers.RecoverJSON](t, "recover", "billing", c.brokers, "--execute")
 	if exit != 2 || out.SafeToStart || len(out.Errors) > 0 || !strings.Contains(strings.Join(out.Remaining, " "), "--from") {
 		t.Errorf("exit %d: %+v", exit, out)
 	}

@@ -1,4 +1,4 @@
-package cli
+package answers
 
 import (
 	"bufio"
@@ -11,7 +11,6 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
-	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -20,19 +19,19 @@ import (
 // namedTopics is how many topics a sentence names.
 const namedTopics = 3
 
-// recoverReport is the output of recover.
-type recoverReport struct {
+// RecoverReport is the output of recover.
+type RecoverReport struct {
 	recovery.Result
-	group          string
-	plan           answers.Recovery
-	firstCauses    []answers.RecoveryCause
-	executeCommand string
+	Group          string
+	LastPlan       Recovery
+	FirstCauses    []RecoveryCause
+	ExecuteCommand string
 }
 
-// print writes the report for a terminal. The errors come before the last lines, which say what to do.
-func (r recoverReport) print(stdout, stderr io.Writer) error {
+// Print writes the report for a terminal. It calls printErrors before the last lines, which say what to do.
+func (r RecoverReport) Print(stdout io.Writer, printErrors func()) error {
 	if !r.HasPlan {
-		printError(stderr, errorList(r.Errors))
+		printErrors()
 		return nil
 	}
 	w := &terminalText{out: bufio.NewWriter(stdout), started: r.Executed} // A run has written its progress.
@@ -49,15 +48,15 @@ func (r recoverReport) print(stdout, stderr io.Writer) error {
 	if err := w.out.Flush(); err != nil {
 		return err
 	}
-	printError(stderr, errorList(r.Errors))
+	printErrors()
 	w.paragraph(r.lastLines()...)
 	return w.out.Flush()
 }
 
-func (r recoverReport) cautions() (lines []string) {
+func (r RecoverReport) cautions() (lines []string) {
 	plan := &r.Answer.Plan
 	if !r.Executed {
-		lines = append(lines, fmt.Sprintf("This is the plan for the group %s, from the poll at %s.", r.group, wording.Timestamp(plan.At)))
+		lines = append(lines, fmt.Sprintf("This is the plan for the group %s, from the poll at %s.", r.Group, wording.Timestamp(plan.At)))
 	}
 	return append(lines, wording.PlanCautions(*plan)...)
 }
@@ -70,7 +69,7 @@ func statusText(status recovery.Status, detail string) string {
 }
 
 // raiseRows returns a row for each limit to raise, or one for a topic whose raise cannot be made.
-func (r recoverReport) raiseRows() (rows [][]string) {
+func (r RecoverReport) raiseRows() (rows [][]string) {
 	for _, raise := range r.Raises {
 		status, disk := statusText(raise.Status, raise.Detail), "unknown"
 		if raise.ExtraDisk > 0 {
@@ -89,7 +88,7 @@ func (r recoverReport) raiseRows() (rows [][]string) {
 	return rows
 }
 
-func (r recoverReport) raiseNotes() (lines []string) {
+func (r RecoverReport) raiseNotes() (lines []string) {
 	var extraDisk model.Bytes
 	var shrunk, protected []string
 	for _, raise := range r.Raises {
@@ -131,7 +130,7 @@ func isOnlyCommittedAgain(o recovery.Offset) bool {
 	return o.From.IsKnown() && o.From == o.To && o.Reason == verdict.OffsetKept && o.Detail == ""
 }
 
-func (r recoverReport) offsetRows() (rows [][]string) {
+func (r RecoverReport) offsetRows() (rows [][]string) {
 	text := func(offset model.Maybe[model.Offset], ifUnknown string) string {
 		if value, isKnown := offset.Get(); isKnown {
 			return strconv.FormatInt(int64(value), 10)
@@ -149,7 +148,7 @@ func (r recoverReport) offsetRows() (rows [][]string) {
 	return rows
 }
 
-func (r recoverReport) offsetNotes() (lines []string) {
+func (r RecoverReport) offsetNotes() (lines []string) {
 	var rereads int64
 	kept := 0
 	for _, o := range r.Offsets {
@@ -180,8 +179,8 @@ func (r recoverReport) offsetNotes() (lines []string) {
 }
 
 // causes returns the sentences about what must be mended besides the plan's raises and offsets.
-func (r recoverReport) causes() (lines []string) {
-	for _, c := range r.firstCauses {
+func (r RecoverReport) causes() (lines []string) {
+	for _, c := range r.FirstCauses {
 		if text := strings.TrimSpace(c.Why + " " + c.Remedy); text != "" {
 			lines = append(lines, fmt.Sprintf("Cause on %s: %s", human.List(c.Topics, namedTopics), text))
 		}
@@ -189,7 +188,7 @@ func (r recoverReport) causes() (lines []string) {
 	return lines
 }
 
-func (r recoverReport) backfillRows() (rows [][]string) {
+func (r RecoverReport) backfillRows() (rows [][]string) {
 	timestamp := func(t model.Instant) string {
 		if t == 0 {
 			return "unknown"
@@ -212,7 +211,7 @@ func (r recoverReport) backfillRows() (rows [][]string) {
 }
 
 // lastLines returns the remaining steps, and then one line about the start.
-func (r recoverReport) lastLines() (lines []string) {
+func (r RecoverReport) lastLines() (lines []string) {
 	for _, step := range r.Remaining {
 		lines = append(lines, step.Text)
 	}
@@ -221,7 +220,7 @@ func (r recoverReport) lastLines() (lines []string) {
 	}
 	switch {
 	case !r.Executed && r.HasPlannedSteps():
-		return append(lines, "Nothing was changed. "+r.startText()+" To carry out this plan, run: "+r.executeCommand)
+		return append(lines, "Nothing was changed. "+r.startText()+" To carry out this plan, run: "+r.ExecuteCommand)
 	case !r.Executed:
 		return append(lines, "Nothing was changed, and this command has no step to carry out. "+r.startText())
 	case slices.ContainsFunc(r.Raises, isRaised):
@@ -233,7 +232,7 @@ func (r recoverReport) lastLines() (lines []string) {
 }
 
 // startText says whether to start the consumers, and by when.
-func (r recoverReport) startText() string {
+func (r RecoverReport) startText() string {
 	until, isDated := r.Start.Until.Get()
 	hasTime := isDated && r.Answer.Now.Before(until)
 	start := "Start the consumers"
