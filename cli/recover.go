@@ -65,14 +65,14 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 	var result recovery.Result
 	switch {
 	case !s.recover.execute:
-		result = preview(ctx, plans, options)
+		result = recovery.Preview(ctx, plans, options)
 	case wantsJSON:
 		result = execute(ctx, config, plans, options, stderr)
 	default:
 		result = execute(ctx, config, plans, options, stdout)
 	}
 
-	report := answers.RecoverReport{Result: result, Group: options.Group, LastPlan: plans.last, FirstCauses: plans.causes, ExecuteCommand: s.executeCommand(options.Group)}
+	report := answers.RecoverReport{Result: result, Group: options.Group, LastPlan: plans.last, ExecuteCommand: s.executeCommand(options.Group)}
 	printErrors := func() { printError(stderr, errorList(result.Errors)) }
 	if wantsJSON {
 		printErrors()
@@ -86,19 +86,11 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 	return result.Exit(), nil
 }
 
-func preview(ctx context.Context, plans recovery.Plans, options recovery.Options) recovery.Result {
-	answer, err := plans.Latest(ctx)
-	if err != nil {
-		return recovery.Result{Errors: []error{err}}
-	}
-	return recovery.Preview(answer, options)
-}
-
 // execute carries out the plan, and writes a line to progress for each step.
 func execute(ctx context.Context, config exporter.Config, plans recovery.Plans, options recovery.Options, progress io.Writer) recovery.Result {
 	connector, err := collector.NewConnector(config.CollectorConfig())
 	if err != nil {
-		return recovery.Result{Executed: true, Errors: []error{err}}
+		return recovery.WithoutPlan(true, err)
 	}
 	kafka := admin.NewRecovery(connector)
 	defer kafka.Close()
@@ -111,17 +103,12 @@ type groupPlans struct {
 	ask   func(context.Context) (answers.Recovery, error)
 	close func()
 	last  answers.Recovery
-	// causes are those of the first answer. Later ones may describe the effects of the run itself.
-	causes []answers.RecoveryCause
 }
 
 func (p *groupPlans) Latest(ctx context.Context) (recovery.Answer, error) {
 	a, err := p.ask(ctx)
 	if err != nil {
 		return recovery.Answer{}, err
-	}
-	if !p.last.Now.IsKnown() {
-		p.causes = a.Causes
 	}
 	p.last = a
 	return recovery.Answer{

@@ -129,7 +129,7 @@ func TestRecoverRefusals(t *testing.T) {
 
 // answerFor returns a plan without steps from the cluster "other".
 func answerFor(group string) answers.Recovery {
-	plan := verdict.GroupPlan{Group: group, At: 1000, Start: verdict.Start{Safe: true, Until: model.Known(model.Forever)}}
+	plan := verdict.GroupPlan{Group: group, At: 1000, Expiry: model.Known(model.Forever)}
 	return answers.NewRecovery(&plan, &model.Snapshot{ClusterID: "other", Started: 1000}, 30_000, 2000)
 }
 

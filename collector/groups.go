@@ -69,8 +69,10 @@ func (m *filterMatch) add(included bool) {
 // groupFilterMatch holds the filterMatch of a group's latest committed offsets and latest subscriptions.
 type groupFilterMatch struct{ committed, subscribed filterMatch }
 
+func (r groupFilterMatch) anyExcluded() bool { return r.committed.excluded || r.subscribed.excluded }
+
 func (r groupFilterMatch) onlyExcluded() bool {
-	return (r.committed.excluded || r.subscribed.excluded) && !r.committed.included && !r.subscribed.included
+	return r.anyExcluded() && !r.committed.included && !r.subscribed.included
 }
 
 func (gr *groupReader) beginPoll() { gr.seen, gr.unwatched = 0, nil }
@@ -80,7 +82,7 @@ func (gr *groupReader) copyTo(s *model.Snapshot) {
 	s.GroupsSeen, s.GroupsUnwatched, s.GroupsNamed = gr.seen, gr.unwatched, gr.config.Groups
 	s.Groups = make(map[string]model.Group, len(gr.groups))
 	for name, g := range gr.groups {
-		g.Elsewhere = g.filter.onlyExcluded()
+		g.Elsewhere, g.HasExcludedTopics = g.filter.onlyExcluded(), g.filter.anyExcluded()
 		s.Groups[name] = g.Group
 		g.Earlier = nil
 		if g.internalOffsets != nil {

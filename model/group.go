@@ -63,6 +63,8 @@ type Group struct {
 	// Elsewhere is true if the group has commits or subscriptions, but only on topics that the
 	// filters exclude.
 	Elsewhere bool
+	// HasExcludedTopics is true if the group has a commit or a subscription on any such topic.
+	HasExcludedTopics bool
 	// Unsupported is true if the group's coordinator supports no request that returns its offsets.
 	Unsupported bool
 	// OffsetsUnchanged is true if Offsets is the list of an earlier snapshot, with its read times, because the read at

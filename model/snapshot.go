@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -67,6 +68,9 @@ type PartitionKey struct {
 func (k PartitionKey) Compare(other PartitionKey) int {
 	return cmp.Or(strings.Compare(k.Topic, other.Topic), cmp.Compare(k.Partition, other.Partition))
 }
+
+// Name returns Kafka's name for the partition, such as "orders-0".
+func (k PartitionKey) Name() string { return k.Topic + "-" + strconv.Itoa(int(k.Partition)) }
 
 // PairKey names a pair: one group on one partition.
 type PairKey struct {

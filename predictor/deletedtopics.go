@@ -22,7 +22,9 @@ func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 			return false
 		}
 		for _, g := range list.groups {
-			p.saveDeleted(s, model.PairKey{Group: g.name, PartitionKey: list.key}, g.pair)
+			key := model.PairKey{Group: g.name, PartitionKey: list.key}
+			p.rememberTopic(key, g.pair)
+			p.saveDeleted(s, key, g.pair)
 		}
 		return true
 	})
@@ -31,6 +33,13 @@ func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 		p.index.stale = true
 	}
 	p.saved.trimDeleted(s.At, p.cfg.Poll)
+}
+
+// rememberTopic notes that a group has read a topic, when a poll first lacks its offset. The pair may not outlast the offset.
+func (p *Predictor) rememberTopic(key model.PairKey, pair *pairstate.Pair) {
+	if pair.HasOffset() && !pair.Activity().Left {
+		p.groups.AddFormerTopic(key.Group, key.Topic)
+	}
 }
 
 // saveDeleted keeps a group's state on a partition of a just deleted topic in p.saved. It does so only if the group has
@@ -167,6 +176,7 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 			}
 		}
 		pair := p.saved.takePair(key)
+		p.rememberTopic(key, pair)
 		p.observeNoOffset(key, pair)
 		drop := p.countRecreation(key, pair)
 		if !drop {

@@ -3,8 +3,10 @@ package predictor
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/losses"
@@ -126,15 +128,29 @@ func (p *Predictor) compareWithLog(r *losses.Record, part *partition, now model.
 	}
 	r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
 	fc := p.forecasters[0].reset(part, now)
+	r.ReadableUntil, r.ReadableByAge = fc.readableUntil(r.Readable.From)
+	lasts := func(skipped int) bool {
+		estimate, byAge := fc.readableUntil(r.Readable.From + model.Offset(skipped))
+		return min(estimate.Or(model.Forever), byAge.Or(model.Forever)) >= now.Add(model.MillisOf(threshold.TimeToRewind))
+	}
+	r.LastingFrom = r.Readable.From
+	if !lasts(0) {
+		r.LastingFrom += model.Offset(sort.Search(int(r.Readable.Len()), lasts))
+	}
+}
+
+// readableUntil returns the values of ReadableUntil and ReadableByAge for a skipped offset.
+func (fc *forecaster) readableUntil(offset model.Offset) (estimate, byAge model.Maybe[model.Instant]) {
 	schedule := fc.estimator.Schedule()
-	if due, ok := schedule.Due(r.Readable.From); ok {
-		r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
+	if due, ok := schedule.Due(offset); ok {
+		estimate = model.Known(schedule.CheckAfter(due.At))
 	}
-	first := fc.stoppedAt(r.Readable.From)
+	stopped := fc.stoppedAt(offset)
 	// The end of the active segment depends on the producer, and no new notification would say that it has stopped.
-	if isClosed := first.Inputs.SegmentEnd.IsKnown(); !first.SegmentsKnown || !isClosed {
-		r.ReadableByAge = notBefore(first.StoppedByAge, cmp.Or(first.ActiveSegmentExpires, first.Floor))
+	if isClosed := stopped.Inputs.SegmentEnd.IsKnown(); !stopped.SegmentsKnown || !isClosed {
+		byAge = notBefore(stopped.StoppedByAge, cmp.Or(stopped.ActiveSegmentExpires, stopped.Floor))
 	}
+	return estimate, byAge
 }
 
 // setReadable fills in the fields on which the state of a skip depends.

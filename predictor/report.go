@@ -36,6 +36,7 @@ func (p *Predictor) Report(now model.Instant) *forecast.Report {
 	w.out.Finish()
 	r.Replicas = p.replicaOutlooks(r, now)
 	r.Groups = groupOutlooks(p.groups, &p.index)
+	r.FormerTopics = p.groups.FormerTopics()
 	r.Sample = w.samples.choose(entries)
 	r.ReadSchedule = p.readSchedule(w.reads, entries, now)
 	return r

@@ -8,7 +8,7 @@ import (
 )
 
 // GroupPlan has the steps after which a group reads every unread record that is still in the log. Their order is: the raises,
-// the offsets, the causes and the start, and the backfill. A [Planner] computes it on request, and nothing keeps it.
+// the offsets, the causes, the backfill and the [Start]. A [Planner] computes it on request, and nothing keeps it.
 type GroupPlan struct {
 	Group string
 	Kind  model.GroupKind
@@ -28,9 +28,9 @@ type GroupPlan struct {
 	// NoRoom has the topics that need a higher retention, and have no room for any on the disks. It is sorted.
 	NoRoom []string
 
-	// Offsets is empty unless some offset must move, can be rewound or is due to expire. It then has all offsets of the group,
-	// sorted by topic and partition.
-	Offsets []PlannedOffset
+	// Offsets is empty unless some offset needs a commit. It then has all offsets that a commit can set. OtherOffsets has the
+	// group's other partitions, on which the plan has no step. Both are sorted by topic and partition.
+	Offsets, OtherOffsets []PlannedOffset
 	// ByHand has the offsets that only the operator can move. They belong to a share group or are stored outside Kafka. Or the
 	// group never joins, and is not expected to read their partitions: a commit there would page later.
 	ByHand []PlannedOffset
@@ -39,15 +39,36 @@ type GroupPlan struct {
 
 	// Causes has each cause of the group's alerts once, the most urgent first.
 	Causes []PlannedCause
-	Start  Start
+
+	// Topics has the topics that the group is expected to read, sorted.
+	Topics []PlannedTopic
+	// Expiry is when an offset may expire. ExpireOneByOne is set if the group uses KIP-848 or never joins, so that each commit
+	// postpones the expiry of its offset. ExpiryIfRenewed is then the expiry once all offsets are committed again.
+	Expiry, ExpiryIfRenewed model.Maybe[model.Instant]
+	ExpireOneByOne          bool
 
 	// Backfill is sorted by topic, partition and offset.
 	Backfill []Backfill
 
 	// LeftOut has the topics that the group has left or need not read. They are neither raised nor reset. It is sorted.
 	LeftOut []string
+	// Unwatched has the group's topics that the exporter does not watch, sorted. Only recover --execute finds them.
+	Unwatched []string
 	// Gaps says why the plan is partial, and is empty if it is whole.
 	Gaps []Gap
+}
+
+// PlannedTopic says until when a group can resume on a topic.
+type PlannedTopic struct {
+	Topic      string
+	Partitions int32
+	// UsesEarliest is set if an override says that the group has auto.offset.reset=earliest.
+	UsesEarliest bool
+	// Limits are the lowest that the poll has read from a leader.
+	Limits topicconfig.Limits
+	// ResumeBy is when retention may delete the record at which the group resumes under those limits. ResumeByIfRaised is that
+	// time once the plan's raise is in force. Each is unknown if that may happen at any time.
+	ResumeBy, ResumeByIfRaised model.Maybe[model.Instant]
 }
 
 // PlannedRaise is the raise of one topic in a plan.
@@ -60,7 +81,7 @@ type PlannedRaise struct {
 // Topic returns the name of the raised topic.
 func (r *Raise) Topic() string { return r.Change.Topic }
 
-// OffsetReason says why a plan commits an offset. Its values appear in the JSON field "reason".
+// OffsetReason says what a partition needs. Its values appear in the JSON field "reason".
 type OffsetReason string
 
 // These are the values of an OffsetReason.
@@ -71,6 +92,12 @@ const (
 	OffsetSkipped OffsetReason = "skipped"       // The offset moves only in a rewind.
 	DueToExpire   OffsetReason = "due_to_expire" // The offset stays. A new commit postpones its expiry under KIP-848.
 	OffsetKept    OffsetReason = "kept"          // The offset stays, unless the log start passes it before the commit.
+	// NothingUnread is a partition without a commit. A consumer with latest skips what arrives there before its start.
+	NothingUnread OffsetReason = "nothing_unread"
+	// NotExpected is a partition without a commit that a group which never joins is not expected to read.
+	NotExpected OffsetReason = "not_expected"
+	// BeyondEnd is an offset beyond the log end. Only the operator knows where the group must resume.
+	BeyondEnd OffsetReason = "beyond_log_end"
 )
 
 // Moves reports whether a consumer that starts before the commit would apply auto.offset.reset.
@@ -82,9 +109,9 @@ func (r OffsetReason) Moves() bool {
 // and then takes the place of any lower target.
 type PlannedOffset struct {
 	model.PartitionKey
-	Reason    OffsetReason
-	Committed model.Maybe[model.Offset] // Committed is unknown if the group has no offset on the partition.
-	LogStart  model.Offset
+	Reason           OffsetReason
+	Committed        model.Maybe[model.Offset] // Committed is unknown if the group has no offset on the partition.
+	LogStart, LogEnd model.Offset
 	// Target is the first unread offset in the log. It is Committed for an offset that stays.
 	Target model.Offset
 	// DependsOnReset is set if the partition has no commit, holds records before Target, and no override gives the group's
@@ -96,6 +123,8 @@ type PlannedOffset struct {
 	Rereads int64
 	// RewindUntil is when retention may delete the offset Rewind.
 	RewindUntil model.Maybe[model.Instant]
+	// LastingRewind is the first skipped offset that has threshold.TimeToRewind left under the present limits, if there is one.
+	LastingRewind model.Maybe[model.Offset]
 }
 
 // These are the values of auto.offset.reset that a [Choice] takes.
@@ -140,7 +169,7 @@ func (p *GroupPlan) Commits(c Choice) (commits []Commit, undecided []model.Parti
 		if rewinds {
 			to = min(to, o.Rewind.Or(to))
 		}
-		isNeeded = isNeeded || o.Reason.Moves() || o.Reason == DueToExpire
+		isNeeded = isNeeded || o.Reason.Moves() || o.Reason == DueToExpire || o.Reason == NothingUnread
 		commits = append(commits, Commit{o, to})
 	}
 	if !isNeeded {
@@ -168,18 +197,6 @@ type PlannedCause struct {
 	Decision *Decision
 }
 
-// Start says whether the group's consumers can be started.
-type Start struct {
-	// Safe is set if the plan is whole, and a consumer resumes at the first unread record on every partition. A rewind and a raise
-	// that are still open do not count.
-	Safe bool
-	// Until is the time by which the consumers must run, after the plan's offsets are committed and under the present limits. It
-	// may have passed, and it is unknown if the offsets may expire or the records may be deleted at any time.
-	Until model.Maybe[model.Instant]
-	// UntilRaised is Until once the plan's raises are in force.
-	UntilRaised model.Maybe[model.Instant]
-}
-
 // Backfill is a range of deleted offsets that the group has not read. It includes From and excludes To.
 type Backfill struct {
 	model.PartitionKey
@@ -204,11 +221,15 @@ type GapReason string
 // These are the values of a GapReason.
 const (
 	OtherSidecars  GapReason = "sidecar"         // Other sidecars watch the partitions that other brokers lead.
-	TopicsExcluded GapReason = "topics_excluded" // The topic filters exclude the group's topics.
+	TopicsExcluded GapReason = "topics_excluded" // The topic filters exclude some of the group's topics.
 	ReadFailed     GapReason = "unreadable"      // An offset, a log start or a config could not be read.
-	BeyondLogEnd   GapReason = "beyond_log_end"  // An offset is beyond the log end, so only the operator knows where to resume.
+	BeyondLogEnd   GapReason = "beyond_log_end"  // An offset has the reason BeyondEnd.
+	NoOffsets      GapReason = "no_offsets"      // The group has no offset at all, or none left on a topic that it has read.
 	StalePoll      GapReason = "stale"           // The last poll has failed, or is too old.
 	NoHistory      GapReason = "no_history"      // The plan is from a short watch, which lacks skips, expiries, overrides and protect.
+	// Only recover --execute finds these two.
+	UnwatchedOffset GapReason = "unwatched_offset" // An offset is outside its log, on a topic that the exporter does not watch.
+	CommitFailed    GapReason = "commit_failed"    // A partition with NothingUnread has not got its offset.
 )
 
 // HasGap reports whether the plan is partial for that reason.
@@ -216,12 +237,17 @@ func (p *GroupPlan) HasGap(reason GapReason) bool {
 	return slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Reason == reason })
 }
 
-// AddGap makes the plan partial, so that it no longer calls a start safe.
+// AddGap makes the plan partial for a reason, which may concern only some topics.
 func (p *GroupPlan) AddGap(reason GapReason, topics ...string) {
-	if !p.HasGap(reason) {
-		p.Gaps = append(p.Gaps, Gap{reason, topics})
+	i := slices.IndexFunc(p.Gaps, func(g Gap) bool { return g.Reason == reason })
+	if i < 0 {
+		i, p.Gaps = len(p.Gaps), append(p.Gaps, Gap{Reason: reason})
 	}
-	p.Start.Safe = false
+	for _, topic := range topics {
+		if at, isListed := slices.BinarySearch(p.Gaps[i].Topics, topic); !isListed {
+			p.Gaps[i].Topics = slices.Insert(slices.Clip(p.Gaps[i].Topics), at, topic)
+		}
+	}
 }
 
 // NewRaise returns the raise of a topic from its present limits to others, of which 0 means that the limit stays.

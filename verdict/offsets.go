@@ -16,7 +16,8 @@ import (
 // have stayed for an offset that looks harmless by itself.
 func (e *evaluation) offsetOf(f *forecast.Forecast, isLosing bool) PlannedOffset {
 	start := f.Inputs.LogStart.Or(0)
-	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Committed, LogStart: start, Target: max(start, f.Committed.Or(0))}
+	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Committed, LogStart: start, LogEnd: f.Inputs.End.Or(0)}
+	o.Target = max(start, f.Committed.Or(0))
 	switch {
 	case f.ExpiredAssumed, hasUncommittedBacklog(f):
 		return e.firstOffsetOf(f)
@@ -42,8 +43,14 @@ func (e *evaluation) firstOffsetOf(f *forecast.Forecast) PlannedOffset {
 		first = start
 	}
 	return PlannedOffset{
-		PartitionKey: f.Key.PartitionKey, Reason: NoCommitYet, LogStart: start, Target: first, DependsOnReset: reset == "" && first > start,
+		PartitionKey: f.Key.PartitionKey, Reason: NoCommitYet, LogStart: start, LogEnd: end, Target: first,
+		DependsOnReset: reset == "" && first > start,
 	}
+}
+
+// usesEarliest reports whether an override says that a group has auto.offset.reset=earliest on a topic.
+func (e *evaluation) usesEarliest(group, topic string) bool {
+	return e.settings.AutoOffsetReset(group, topic) == Earliest
 }
 
 // isDueToExpire reports whether an offset may expire within planHorizon, and a new commit would prevent that.
@@ -84,6 +91,9 @@ func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffs
 	rereads := o.Target - to
 	for _, skip := range skips {
 		rereads -= max(0, min(skip.Skipped.To, o.Target)-max(skip.Skipped.From, to))
+		if lasting := max(to, skip.Skipped.From, skip.LastingFrom); lasting < min(skip.Skipped.To, o.LastingRewind.Or(o.Target)) {
+			o.LastingRewind = model.Known(lasting)
+		}
 	}
 	o.Rereads = int64(max(0, rereads))
 	if o.Reason == OffsetKept {

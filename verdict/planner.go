@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // These errors say why a group has no plan.
@@ -36,7 +37,7 @@ func (p Planner) Plan(group string) (GroupPlan, error) {
 	plan := p.withOffsets(&s, group)
 	p.addRaises(&plan, &s)
 	addAlerts(&plan, verdicts)
-	plan.Start = p.startOf(&plan, &s)
+	p.addDeadlines(&plan, &s)
 	p.addGaps(&plan, &s)
 	plan.Backfill = p.backfillOf(&plan)
 	return plan, nil
@@ -69,9 +70,13 @@ func (p Planner) withOffsets(s *survey, name string) GroupPlan {
 	p.e.survey(s, name)
 	group := p.e.snapshot.Groups[name]
 	plan := GroupPlan{Group: name, Kind: group.Kind, At: p.e.now, HasMembers: group.HasMembers(), NeverJoined: s.neverJoined, ByHand: s.byHand}
-	if s.commits {
-		plan.Offsets = s.offsets
+	plan.Offsets, plan.OtherOffsets = s.offsets, s.others
+	if !s.commits && !s.setsFirstOffset {
+		plan.Offsets, plan.OtherOffsets = nil, append(s.offsets, s.others...)
 	}
+	byPartition := func(a, b PlannedOffset) int { return a.Compare(b.PartitionKey) }
+	slices.SortFunc(plan.Offsets, byPartition)
+	slices.SortFunc(plan.OtherOffsets, byPartition)
 	isCovered, isInUse := false, false
 	for _, t := range s.topics {
 		isCovered, isInUse = isCovered || t.isCovered, isInUse || t.isInUse
@@ -151,25 +156,38 @@ func addAlerts(plan *GroupPlan, verdicts []Verdict) {
 	}
 }
 
-// startOf returns whether and until when the group can be started, if the plan has no gap. The plan must have its raises.
-func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
+// addDeadlines adds until when the group can resume on each topic, and when its offsets may expire. The plan must have its raises.
+func (p Planner) addDeadlines(plan *GroupPlan, s *survey) {
 	raises := map[string]*Raise{}
 	for i := range plan.Raises {
 		raises[plan.Raises[i].Topic()] = &plan.Raises[i].Raise
 	}
-	start, expiry := Start{Until: never(), UntilRaised: never()}, never()
+	plan.Expiry = never()
 	for _, t := range s.topics {
+		if !t.isCovered {
+			continue
+		}
+		name := t.verdict.Topic
 		t.endByDeadline(p.e.now)
-		ifRaised := t.resumeAfter(raises[t.verdict.Topic], p.e.now)
-		start.Until, start.UntilRaised = earlierOrUnknown(start.Until, t.resumeBy), earlierOrUnknown(start.UntilRaised, ifRaised)
-		expiry = earlierOrUnknown(expiry, t.expiry)
+		plan.Expiry = earlierOrUnknown(plan.Expiry, t.expiry)
+		plan.Topics = append(plan.Topics, PlannedTopic{
+			Topic: name, Partitions: p.e.snapshot.Topics[name].Partitions, UsesEarliest: p.e.usesEarliest(plan.Group, name),
+			Limits: topicconfig.ShortestOf(p.e.snapshot.Topics[name]), ResumeBy: t.resumeBy, ResumeByIfRaised: t.resumeAfter(raises[name], p.e.now),
+		})
 	}
-	expiry = p.expiryAfterCommits(plan, expiry)
-	start.Until, start.UntilRaised = earlierOrUnknown(start.Until, expiry), earlierOrUnknown(start.UntilRaised, expiry)
-	// A share group resumes at the log start by itself.
-	isOutOfRange := func(o PlannedOffset) bool { return o.Reason == BelowLogStart && plan.Kind != model.KindShare }
-	start.Safe = !plan.Moves() && !slices.ContainsFunc(plan.ByHand, isOutOfRange)
-	return start
+	retention := p.e.report.Groups[plan.Group].OffsetsRetention
+	fromNow := model.MaybeOf(p.e.now.Add(retention), retention > 0)
+	group := p.e.snapshot.Groups[plan.Group]
+	plan.ExpireOneByOne = group.Kind != model.KindClassic || group.ProtocolType == ""
+	switch {
+	case !fromNow.IsKnown(): // The offsets do not expire, or no broker says when.
+	case plan.HasMembers && plan.ExpireOneByOne:
+		plan.Expiry = model.Maybe[model.Instant]{} // Old commits expire as soon as the members have stopped.
+	case plan.HasMembers:
+		plan.Expiry = earlierOrUnknown(plan.Expiry, fromNow)
+	case plan.ExpireOneByOne:
+		plan.ExpiryIfRenewed = fromNow
+	}
 }
 
 // endByDeadline moves t.resumeBy or t.expiry forward to the deadline of the topic's verdict. That can be earlier, as when it
@@ -177,7 +195,7 @@ func (p Planner) startOf(plan *GroupPlan, s *survey) Start {
 func (t *topicSurvey) endByDeadline(now model.Instant) {
 	deadline := t.verdict.Deadline
 	switch at, known := deadline.Get(); {
-	case !t.isCovered || !known || at < now:
+	case !known || at < now:
 	case t.verdict.Risk == OffsetsExpire:
 		t.expiry = earlierOrUnknown(t.expiry, deadline)
 	default:
@@ -199,45 +217,37 @@ func (t *topicSurvey) resumeAfter(r *Raise, now model.Instant) model.Maybe[model
 	return model.MaybeOf(at, known)
 }
 
-// expiryAfterCommits returns when offsets may expire once those of the plan are committed. expiry is that time before. The offsets
-// of a classic group expire after its last member has left, whatever is committed later.
-func (p Planner) expiryAfterCommits(plan *GroupPlan, expiry model.Maybe[model.Instant]) model.Maybe[model.Instant] {
-	commits, _ := plan.Commits(Choice{AutoOffsetReset: Latest})
-	retention := p.e.report.Groups[plan.Group].OffsetsRetention
-	if len(commits) == 0 || retention <= 0 {
-		return expiry
-	}
-	renewed := model.Known(p.e.now.Add(retention))
-	if group := p.e.snapshot.Groups[plan.Group]; group.Kind == model.KindClassic && group.ProtocolType != "" {
-		return earlierOrUnknown(expiry, renewed)
-	}
-	return renewed
-}
-
 // addGaps adds each reason why the plan is partial.
 func (p Planner) addGaps(plan *GroupPlan, s *survey) {
 	if p.e.part.LeadersOf.IsKnown() {
 		plan.AddGap(OtherSidecars)
 	}
-	group := p.e.snapshot.Groups[plan.Group]
-	if group.Elsewhere {
+	if p.e.snapshot.Groups[plan.Group].HasExcludedTopics {
 		plan.AddGap(TopicsExcluded)
 	}
-	var unreadable, beyondEnd []string
+	if p.e.groupIsUnreadable(plan.Group) {
+		plan.AddGap(ReadFailed)
+	}
+	isSettled := map[string]bool{}
 	for _, t := range s.topics {
 		v := t.verdict
 		if lacksPairs := v.From == v.To && v.Topic != ""; t.isUnreadable || lacksPairs {
-			unreadable = append(unreadable, v.Topic)
+			plan.AddGap(ReadFailed, v.Topic)
 		}
 		if t.isBeyondEnd {
-			beyondEnd = append(beyondEnd, v.Topic)
+			plan.AddGap(BeyondLogEnd, v.Topic)
+		}
+		isSettled[v.Topic] = t.hasOffset || !t.isCovered && v.From < v.To
+	}
+	for _, topic := range p.e.report.FormerTopics[plan.Group] {
+		_, exists := p.e.snapshot.Topics[topic]
+		needsNone := p.e.usesEarliest(plan.Group, topic) || p.e.readers.Of(p.e.snapshot, plan.Group, topic).Exempt()
+		if exists && !isSettled[topic] && !needsNone && plan.Kind != model.KindShare {
+			plan.AddGap(NoOffsets, topic)
 		}
 	}
-	if len(unreadable) > 0 || p.e.groupIsUnreadable(plan.Group) {
-		plan.AddGap(ReadFailed, unreadable...)
-	}
-	if len(beyondEnd) > 0 {
-		plan.AddGap(BeyondLogEnd, beyondEnd...)
+	if knowsNoTopic := len(isSettled) == 0; knowsNoTopic && len(plan.Gaps) == 0 {
+		plan.AddGap(NoOffsets)
 	}
 }
 

@@ -32,6 +32,10 @@ func (c *cluster) planOf(group string) verdict.GroupPlan {
 	return plan
 }
 
+func startOf(plan verdict.GroupPlan) verdict.Start { return plan.Start(verdict.Choice{}) }
+
+func mayStart(plan verdict.GroupPlan) bool { return startOf(plan).Answer == verdict.StartSafe }
+
 // uncommit removes the offset of a pair whose log has the offsets from 100 to 900. The group must read those from first on.
 func uncommit(f *forecast.Forecast, first model.Offset) {
 	f.Committed, f.Status, f.FirstUnread, f.Lag = model.Maybe[model.Offset]{}, forecast.StatusNeverCommitted, offsets(first), offsets(900-first)
@@ -102,8 +106,8 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 		}
 		test.arrange(c)
 		plan := c.plan()
-		if got := commitsOf(plan, test.choice); got != test.want || plan.Start.Safe != test.isSafe {
-			t.Errorf("%s: got %q and %+v, want %q", name, got, plan.Start, test.want)
+		if got := commitsOf(plan, test.choice); got != test.want || mayStart(plan) != test.isSafe {
+			t.Errorf("%s: got %q and %+v, want %q", name, got, startOf(plan), test.want)
 		}
 	}
 }
@@ -178,7 +182,7 @@ func TestOnlyTheOperatorMovesTheOffsetsOfAShareGroupOrAnExternalStore(t *testing
 		c.fallBehind(hour)
 		c.snapshot.Groups["billing"] = model.Group{Kind: kind}
 		c.report.Pairs[0].Inputs.GroupKind, c.report.Pairs[1].Inputs.GroupKind = kind, kind
-		if plan := c.plan(); len(plan.Offsets) != 0 || len(plan.ByHand) != 1 || len(plan.Raises) != 1 || plan.Start.Safe != isSafe {
+		if plan := c.plan(); len(plan.Offsets) != 0 || len(plan.ByHand) != 1 || len(plan.Raises) != 1 || mayStart(plan) != isSafe {
 			t.Errorf("%s: %+v", kind, plan)
 		}
 	}
@@ -232,8 +236,8 @@ func TestAPlanSetsAPartitionWithoutACommitWhetherOrNotAnAlertWarnsOfIt(t *testin
 		test.arrange(&c.report.Pairs[1])
 		plan := c.plan()
 		got := commitsOf(plan, verdict.Choice{AutoOffsetReset: verdict.Latest})
-		if got != test.want || plan.Start.Safe != (test.want == "") || len(c.last[0].Alerts) > 0 {
-			t.Errorf("%s: got %q, %+v and the alerts %+v, want %q", name, got, plan.Start, c.last[0].Alerts, test.want)
+		if got != test.want || mayStart(plan) != (test.want == "") || len(c.last[0].Alerts) > 0 {
+			t.Errorf("%s: got %q, %+v and the alerts %+v, want %q", name, got, startOf(plan), c.last[0].Alerts, test.want)
 		}
 	}
 }
@@ -317,8 +321,8 @@ func TestAPlanRaisesEachTopicThatAlertsOrLosesWithinFourHours(t *testing.T) {
 	if !slices.Equal(raisedTopics(plan), []string{"alerting", "short"}) || !slices.Equal(plan.LeftOut, []string{"left", "optional"}) || len(plan.Offsets) > 0 {
 		t.Errorf("%+v", plan)
 	}
-	if want := (verdict.Start{Safe: true, Until: c.in(170 * minute), UntilRaised: c.in(9*hour - 10*minute)}); plan.Start != want {
-		t.Errorf("the start is %+v, want %+v", plan.Start, want)
+	if want := (verdict.Start{Answer: verdict.StartSafe, Until: c.in(170 * minute), UntilRaised: c.in(9*hour - 10*minute)}); !reflect.DeepEqual(startOf(plan), want) {
+		t.Errorf("the start is %+v, want %+v", startOf(plan), want)
 	}
 	message := c.last[0].Decision.Plan
 	if !reflect.DeepEqual(*message.Raise, plan.Raises[0].Raise) || message.InGroup != (verdict.StepKinds{OtherRaises: true}) {
@@ -454,7 +458,7 @@ func TestAStartIsSafeNoLongerThanTheProtectionLasts(t *testing.T) {
 	c.input.Extensions = map[string]verdict.Extension{"orders": {
 		Original: &forecast.TopicReport{}, Groups: map[string]verdict.Protection{"billing": {Until: c.in(day)}},
 	}}
-	if start := c.plan().Start; start.Until != c.in(day) {
+	if start := startOf(c.plan()); start.Until != c.in(day) {
 		t.Errorf("%+v", start)
 	}
 }
@@ -472,7 +476,7 @@ func TestASafeStartEndsNoLaterThanTheDeadlineOfTheVerdict(t *testing.T) {
 		c := newCluster(t)
 		c.report.Pairs[0].Stopped, c.report.Pairs[1].Stopped = c.in(7*day), c.in(7*day)
 		arrange(c)
-		if start := c.plan().Start; !start.Safe || start.Until != c.in(hour) || c.last[0].Deadline != c.in(hour) {
+		if start := startOf(c.plan()); start.Answer != verdict.StartSafe || start.Until != c.in(hour) || c.last[0].Deadline != c.in(hour) {
 			t.Errorf("%s: the start is %+v, and the deadline %v", name, start, c.last[0].Deadline)
 		}
 	}
@@ -481,13 +485,13 @@ func TestASafeStartEndsNoLaterThanTheDeadlineOfTheVerdict(t *testing.T) {
 func TestAPartialPlanCallsNoStartSafe(t *testing.T) {
 	for want, arrange := range map[verdict.GapReason]func(*cluster){
 		verdict.OtherSidecars:  func(c *cluster) { c.input.Part.LeadersOf = model.Known[model.BrokerID](1) },
-		verdict.TopicsExcluded: func(c *cluster) { c.snapshot.Groups["billing"] = model.Group{Elsewhere: true} },
+		verdict.TopicsExcluded: func(c *cluster) { c.snapshot.Groups["billing"] = model.Group{HasExcludedTopics: true} },
 		verdict.ReadFailed:     func(c *cluster) { c.hide(forecast.Unreadable) },
 		verdict.BeyondLogEnd:   func(c *cluster) { c.pair().Reason = model.Known(forecast.BeyondEnd) },
 	} {
 		c := newCluster(t)
 		arrange(c)
-		if plan := c.plan(); len(plan.Gaps) != 1 || !plan.HasGap(want) || plan.Start.Safe || wording.GapText(plan.Gaps[0]) == "" {
+		if plan := c.plan(); len(plan.Gaps) != 1 || !plan.HasGap(want) || mayStart(plan) || wording.GapText(&plan, plan.Gaps[0]) == "" {
 			t.Errorf("%s: %+v", want, plan)
 		}
 	}

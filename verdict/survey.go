@@ -13,13 +13,16 @@ import (
 // [Planner] the whole plan.
 type survey struct {
 	topics []topicSurvey
-	// offsets has every offset of the group that a commit can set, and byHand those that only the operator can move.
-	offsets, byHand []PlannedOffset
+	// offsets has every offset of the group that a commit can set, and byHand those that only the operator can move. others has
+	// the partitions that get no commit.
+	offsets, byHand, others []PlannedOffset
 	// kinds leaves out the partitions that the group is not expected to read, and unexpected is set if a plan has any.
-	kinds       StepKinds
-	unexpected  bool
-	commits     bool // commits is set if some offset needs a commit, for which the consumers must be stopped.
-	neverJoined bool
+	kinds      StepKinds
+	unexpected bool
+	commits    bool // commits is set if some offset needs a commit, for which the consumers must be stopped.
+	// setsFirstOffset is set if offsets has a partition with NothingUnread. No message asks for that commit.
+	setsFirstOffset bool
+	neverJoined     bool
 }
 
 // topicSurvey is the part of a survey for one topic.
@@ -29,6 +32,8 @@ type topicSurvey struct {
 	isCovered, isInUse bool
 	// moves is set if an offset must move or can be rewound.
 	moves bool
+	// hasOffset is set if the group has an offset on some partition, or the plan sets one.
+	hasOffset bool
 	// nextLoss is when retention may delete unread or skipped records at the group's present rate, and lossIfStopped is that time
 	// if it reads no more. Both leave out the times that are unknown.
 	nextLoss, lossIfStopped model.Instant
@@ -49,11 +54,12 @@ func verdictsOf(verdicts []Verdict, group string) []Verdict {
 // survey overwrites s with the survey of one group. It reuses the lists of s.
 func (e *evaluation) survey(s *survey, group string) {
 	verdicts := verdictsOf(e.verdicts, group)
-	*s = survey{topics: s.topics[:0], offsets: s.offsets[:0], byHand: s.byHand[:0]}
+	*s = survey{topics: s.topics[:0], offsets: s.offsets[:0], byHand: s.byHand[:0], others: s.others[:0]}
 	var f forecast.Forecast // A forecast is large, so all pairs share this one.
 	for n := range verdicts {
 		v := &verdicts[n]
 		t := topicSurvey{verdict: v, nextLoss: model.Forever, lossIfStopped: model.Forever, resumeBy: never(), expiry: never()}
+		firstOther := len(s.others)
 		for i := v.From; i < v.To; i++ {
 			f = e.report.Pair(i)
 			wasAbandoned := f.Status == forecast.StatusAbandoned && !v.Requirement.Required()
@@ -65,9 +71,26 @@ func (e *evaluation) survey(s *survey, group string) {
 		if until, isProtected := e.extensions[v.Topic].Groups[v.Group].Until.Get(); isProtected && t.isCovered {
 			t.resumeBy = earlierOrUnknown(t.resumeBy, model.Known(until)) // protect may restore the retention then.
 		}
+		isStopped := !s.neverJoined && !e.snapshot.Groups[group].HasMembers()
+		if isStopped && t.hasOffset && !e.usesEarliest(group, v.Topic) {
+			s.planFirstOffsets(firstOther)
+		}
 		s.topics = append(s.topics, t)
 	}
 	e.addUnseenSkips(s, group)
+}
+
+// planFirstOffsets moves the partitions with NothingUnread from s.others[from:] to s.offsets.
+func (s *survey) planFirstOffsets(from int) {
+	rest := s.others[from:]
+	s.others = s.others[:from]
+	for _, o := range rest {
+		if o.Reason == NothingUnread {
+			s.offsets, s.setsFirstOffset = append(s.offsets, o), true
+		} else {
+			s.others = append(s.others, o)
+		}
+	}
 }
 
 // addUnseenSkips adds the rewinds on partitions for which the report has no forecast of the group, as after a leader has moved away
@@ -87,7 +110,6 @@ func (e *evaluation) addUnseenSkips(s *survey, group string) {
 		s.offsets, s.commits = append(s.offsets, o.withRewind(skips.onTopic(key.Topic).onPartition(key.Partition), e.now)), true
 		s.kinds.Commits, s.kinds.Rewinds = true, true
 	}
-	slices.SortFunc(s.offsets, func(a, b PlannedOffset) int { return a.Compare(b.PartitionKey) })
 }
 
 // hasPair reports whether the report has a forecast for a group on a partition.
@@ -121,7 +143,8 @@ func coverInPlan(f *forecast.Forecast, requirement Requirement) bool {
 func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast) {
 	s.neverJoined = s.neverJoined || f.NeverJoined
 	t.isUnreadable = t.isUnreadable || e.restsOnFailedRead(f)
-	t.isBeyondEnd = t.isBeyondEnd || f.Reason == model.Known(forecast.BeyondEnd)
+	isBeyondEnd := f.Reason == model.Known(forecast.BeyondEnd)
+	t.isBeyondEnd = t.isBeyondEnd || isBeyondEnd
 
 	o := e.offsetOf(f, t.verdict.hasRisk(Losing))
 	isUnexpected := o.Reason == "" && (startMaySkipUnconsumed(f) || t.verdict.warnsOfUncommitted(f))
@@ -134,10 +157,15 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 	o = o.afterSkips(skips, e.now).withRewind(skips, e.now)
 	switch {
 	case o.Reason == "":
+		e.surveyUncommitted(s, t, f, o)
 		return
 	case isUnexpected && f.NeverJoined && !o.Rewind.IsKnown():
+		o.Reason = NotExpected
 		s.byHand = append(s.byHand, o)
 		return
+	case isBeyondEnd && !o.Rewind.IsKnown():
+		o.Reason = BeyondEnd
+		s.others = append(s.others, o)
 	case canReset(f):
 		s.offsets = append(s.offsets, o)
 		s.commits = s.commits || o.Reason != OffsetKept
@@ -151,9 +179,28 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 	case o.Reason != OffsetKept:
 		s.byHand = append(s.byHand, o)
 	}
+	t.hasOffset = true
 	t.moves = t.moves || o.Reason.Moves() || o.Rewind.IsKnown()
 	t.backlog = t.backlog.largest(backlogOf(f, o, skips, e.now))
 	e.addDeadlines(t, f, o)
+}
+
+// surveyUncommitted adds a partition on which the group has no offset, and no unread record that it is expected to read.
+func (e *evaluation) surveyUncommitted(s *survey, t *topicSurvey, f *forecast.Forecast, o PlannedOffset) {
+	if !canReset(f) {
+		return
+	}
+	if f.NeverJoined && !f.FirstUnread.IsKnown() {
+		o.Reason = NotExpected
+	} else {
+		o.Reason, o.Target = NothingUnread, o.LogEnd
+		o.DependsOnReset = o.LogStart < o.LogEnd && e.settings.AutoOffsetReset(f.Key.Group, f.Key.Topic) == ""
+		newRecordLasts := model.Known(e.now.Add(f.Inputs.Lifetime.Or(0)))
+		if f.Inputs.RetentionMs.IsKnown() || f.Inputs.RetentionBytes.IsKnown() {
+			t.resumeBy = earlierOrUnknown(t.resumeBy, e.resumeBy(f, o, newRecordLasts))
+		}
+	}
+	s.others = append(s.others, o)
 }
 
 // protectRestores reports whether protect commits an offset again, so that no message has to ask for that.
@@ -179,24 +226,42 @@ func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o Planne
 		t.expiry = earlierOrUnknown(t.expiry, expiryOf(f))
 	}
 	next, ifStopped := e.lossTimes(f, o)
-	t.resumeBy = earlierOrUnknown(t.resumeBy, e.withSizeMargin(ifStopped, f))
+	t.resumeBy = earlierOrUnknown(t.resumeBy, e.resumeBy(f, o, ifStopped))
 	hasUnread := o.Reason.Moves() || StatusOf(f).Expected() && mayHaveLag(f)
 	if hasUnread || f.Inputs.ProduceRate.Or(0) > 0 {
 		t.nextLoss, t.lossIfStopped = min(t.nextLoss, next.Or(model.Forever)), min(t.lossIfStopped, ifStopped.Or(model.Forever))
 	}
 }
 
-// sizeMargin is Kafka's default time between two retention checks.
-const sizeMargin = model.Millis(300_000)
+// leastMargin is Kafka's default time between two retention checks.
+const leastMargin = model.Millis(300_000)
 
-// withSizeMargin moves a deadline forward if the pair's topic has retention.bytes. The time of such a deletion is an estimate,
-// and a consumer that starts a second after it applies auto.offset.reset. The margin is a tenth of the time left, or sizeMargin.
-func (e *evaluation) withSizeMargin(deadline model.Maybe[model.Instant], f *forecast.Forecast) model.Maybe[model.Instant] {
-	at, known := deadline.Get()
-	if !known || at == model.Forever || f.Inputs.RetentionBytes.Or(-1) < 0 {
-		return deadline
+// resumeBy returns until when a group can resume at a planned offset. estimate is when retention deletes that offset. A consumer
+// that starts a second later applies auto.offset.reset, so the result is the floor. An offset without one gets a margin.
+func (e *evaluation) resumeBy(f *forecast.Forecast, o PlannedOffset, estimate model.Maybe[model.Instant]) model.Maybe[model.Instant] {
+	hasSizeLimit := f.Inputs.RetentionBytes.Or(-1) >= 0
+	// Nothing is unread there yet, but a start skips whatever arrives before it.
+	staysOutOfRange := o.Reason == OffsetKept && isOutOfRange(f)
+	at, isKnown := estimate.Get()
+	switch {
+	case staysOutOfRange, hasSizeLimit && !e.knowsSize(f):
+		return model.Maybe[model.Instant]{}
+	case o.Committed == model.Known(o.Target):
+		return earlierOrUnknown(estimate, f.Floor)
+	case !isKnown || at == model.Forever:
+		return estimate
+	case hasSizeLimit:
+		return model.Known(at.Add(-max(leastMargin, at.Sub(e.now)/10)))
 	}
-	return model.Known(at.Add(-max(sizeMargin, at.Sub(e.now)/10)))
+	return model.Known(at.Add(-leastMargin))
+}
+
+// knowsSize reports whether the last poll knows the size of a pair's log.
+func (e *evaluation) knowsSize(f *forecast.Forecast) bool {
+	leaderFails := func(p model.Problem) bool {
+		return p.Stage == model.StageLogDirs && (!p.HasBroker || model.Known(p.Broker) == f.Inputs.Leader)
+	}
+	return f.Inputs.Size.IsKnown() && !f.Basis.Has(forecast.TimeOnly) && !slices.ContainsFunc(e.snapshot.Problems, leaderFails)
 }
 
 // lossTimes returns when retention may delete a record from the offset's target on, at the group's present rate and if it reads

@@ -22,6 +22,9 @@ func (r Running) Recovery(ctx context.Context, group string) (out answers.Recove
 		if !out.PollStarted.IsKnown() || !out.Now.IsKnown() {
 			return errNotAnExporter
 		}
+		if out.Start.Answer == "" {
+			return errTooOld
+		}
 		return nil
 	})
 	return out, err

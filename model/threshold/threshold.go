@@ -23,6 +23,9 @@ const (
 	TimeToRestart = 10 * time.Minute
 )
 
+// TimeToRewind is how long the offset of a rewind must stay in the log, so that the consumers can be started in time.
+const TimeToRewind = 15 * time.Minute
+
 // PageLead returns the time left at which a deletion pages under a retention, unless the operator's threshold is shorter.
 func PageLead(retention model.Millis) model.Millis {
 	atLeast := min(model.MillisOf(TimeToAct), retention-model.MillisOf(TimeToRestart))

@@ -16,6 +16,8 @@ type Report struct {
 	Replicas map[model.PartitionKey]ReplicaOutlook
 	// Groups holds an outlook for each group whose offsets can expire, by group name.
 	Groups map[string]GroupOutlook
+	// FormerTopics has, by group, the sorted topics on which offsets of it have gone, and which it is not known to have left.
+	FormerTopics map[string][]string
 	// UnknownGroups holds the groups whose partitions cannot be determined.
 	UnknownGroups map[string]Reason
 	// Audit is the accuracy of earlier forecasts.

@@ -91,6 +91,8 @@ type Record struct {
 	// ReadableByAge is when that offset is as old as retention.ms, or its floor if that is later. It is unknown if the offset's
 	// segment is known and closed.
 	ReadableByAge model.Maybe[model.Instant] `json:"-"`
+	// LastingFrom is the first offset of Readable that has at least threshold.TimeToRewind left, or else Readable.To.
+	LastingFrom model.Offset `json:"-"`
 	// ReadableFromTime is no earlier than the timestamp at the first offset of Readable, or 0 if unknown.
 	ReadableFromTime model.Instant `json:"-"`
 	// AtGap is true while the group is not known to have read past Deleted, so that the loss can grow.

@@ -37,7 +37,7 @@ type expiredPlans struct {
 func (p expiredPlans) Latest(context.Context) (recovery.Answer, error) {
 	now := model.InstantOf(time.Now())
 	a := recovery.Answer{ClusterID: p.clusterID, PollStarted: now, Now: now, Interval: time.Second}
-	a.Plan = verdict.GroupPlan{Group: "billing", Start: verdict.Start{Safe: p.committed()}}
+	a.Plan = verdict.GroupPlan{Group: "billing"}
 	if p.committed() {
 		return a, nil
 	}

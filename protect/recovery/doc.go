@@ -1,5 +1,6 @@
-// Package recovery carries out a group's plan for the recover command. It raises retention limits, and then commits the
-// group's offsets. It has no I/O of its own: [Kafka], [Plans] and [Clock] supply the cluster, the plans and the time.
+// Package recovery carries out a group's plan for the recover command. It raises retention limits, commits the group's
+// offsets, and ends by reading both from Kafka, so that its answer about the start rests on what Kafka shows. It has no I/O
+// of its own: [Kafka], [Plans] and [Clock] supply the cluster, the plans and the time.
 //
 // A plan can come from another host, so it is only data. Whatever it says, no limit is lowered or made unlimited, no other
 // group is touched, and a committed offset moves only up to the log start or, in a rewind, back.

@@ -41,6 +41,9 @@ type world struct {
 	logStarts  map[model.PartitionKey]model.Offset
 	commits    map[model.PartitionKey]protect.Commit
 	hasMembers bool
+	members    Members
+	logEnd     model.Offset
+	pending    []model.PartitionKey
 
 	// calls has the name of each call to Kafka, and writes counts those that have changed it.
 	calls  []string
@@ -49,11 +52,11 @@ type world struct {
 	before     func(call string)
 	eachSecond func()
 	// killAt is the number of calls after which all calls and waits fail, or 0.
-	killAt       int
-	alterErrs    map[string]error
-	commitErr    error
-	logErrs      map[model.PartitionKey]error
-	reportLimits func(topic string, l *TopicLimits)
+	killAt              int
+	alterErrs           map[string]error
+	commitErr, groupErr error
+	logErrs             map[model.PartitionKey]error
+	reportLimits        func(topic string, l *TopicLimits)
 
 	answer   Answer
 	nextPoll model.Instant
@@ -72,7 +75,7 @@ func newWorld() *world {
 		commits: map[model.PartitionKey]protect.Commit{
 			orders0: {Offset: 40, Metadata: "a"}, orders1: {Offset: 150, Metadata: "b"}, clicks0: {Offset: 200, Metadata: "c"},
 		},
-		before: func(string) {}, eachSecond: func() {}, edit: func(*Answer) {}, reportLimits: func(string, *TopicLimits) {},
+		logEnd: logEnd, before: func(string) {}, eachSecond: func() {}, edit: func(*Answer) {}, reportLimits: func(string, *TopicLimits) {},
 	}
 }
 
@@ -91,17 +94,21 @@ func (w *world) exporterTime() model.Instant { return w.now.Add(-exporterSkew) }
 // poll makes a plan by the rules of the real one: it raises what is too short, and lists all offsets if one must move.
 func (w *world) poll() {
 	at := w.exporterTime()
-	plan := verdict.GroupPlan{Group: "billing", At: at, HasMembers: w.hasMembers}
+	plan := verdict.GroupPlan{Group: "billing", At: at, HasMembers: w.hasMembers, Expiry: model.Known(model.Forever)}
 	for _, topic := range slices.Sorted(maps.Keys(w.limits)) {
 		if present := w.limits[topic]; topicconfig.RetentionMs.KeepsLess(int64(present.Age), int64(neededAge)) {
 			plan.Raises = append(plan.Raises, plannedRaise(topic, present, topicconfig.Limits{Age: neededAge}))
 		}
+		plan.Topics = append(plan.Topics, verdict.PlannedTopic{
+			Topic: topic, Partitions: w.partitionsOf(topic), Limits: w.limits[topic],
+			ResumeBy: model.Known(at.Add(w.limits[topic].Age)), ResumeByIfRaised: model.Known(at.Add(neededAge)),
+		})
 	}
 	for _, key := range []model.PartitionKey{clicks0, orders0, orders1} {
 		commit, hasCommit := w.commits[key]
 		offset := verdict.PlannedOffset{
 			PartitionKey: key, Reason: verdict.OffsetKept, Committed: model.MaybeOf(commit.Offset, hasCommit),
-			LogStart: w.logStarts[key], Target: max(commit.Offset, w.logStarts[key]),
+			LogStart: w.logStarts[key], LogEnd: w.logEnd, Target: max(commit.Offset, w.logStarts[key]),
 		}
 		if !hasCommit {
 			offset.Reason, offset.Target = verdict.OffsetExpired, 300
@@ -110,17 +117,22 @@ func (w *world) poll() {
 		}
 		plan.Offsets = append(plan.Offsets, offset)
 	}
-	plan.Start = verdict.Start{Safe: !plan.Moves(), Until: model.Known(at.Add(neededAge)), UntilRaised: model.Known(at.Add(neededAge))}
-	if len(plan.Raises) > 0 {
-		plan.Start.Until = model.Known(at.Add(hour))
-	}
 	w.answer = Answer{Plan: plan, ClusterID: "c-1", PollStarted: at, Interval: pollInterval}
 	w.edit(&w.answer)
 	isDue := func(o verdict.PlannedOffset) bool { return o.Reason != verdict.OffsetKept }
 	if !slices.ContainsFunc(w.answer.Plan.Offsets, isDue) {
-		w.answer.Plan.Offsets = nil
+		w.answer.Plan.Offsets, w.answer.Plan.OtherOffsets = nil, slices.Concat(w.answer.Plan.Offsets, w.answer.Plan.OtherOffsets)
 	}
 	w.nextPoll = w.now.Add(model.MillisOf(pollInterval))
+}
+
+func (w *world) partitionsOf(topic string) (n int32) {
+	for key := range w.logStarts {
+		if key.Topic == topic {
+			n++
+		}
+	}
+	return n
 }
 
 func plannedRaise(topic string, from, to topicconfig.Limits) verdict.PlannedRaise {
@@ -183,7 +195,7 @@ func (w *world) Limits(_ context.Context, topics []string) map[string]TopicLimit
 	err := w.call("Limits")
 	out := map[string]TopicLimits{}
 	for _, topic := range topics {
-		limits := TopicLimits{OnLeaders: w.limits[topic], Highest: w.limits[topic], Err: err}
+		limits := TopicLimits{OnLeaders: w.limits[topic], Highest: w.limits[topic], Partitions: w.partitionsOf(topic), Err: err}
 		w.reportLimits(topic, &limits)
 		out[topic] = limits
 	}
@@ -208,11 +220,12 @@ func (w *world) Alter(_ context.Context, changes map[string]map[topicconfig.Key]
 
 func (w *world) Members(context.Context, string) (Members, error) {
 	err := w.call("Members")
-	return Members{Exist: w.hasMembers}, err
+	w.members.Exist = w.hasMembers
+	return w.members, errors.Join(err, w.groupErr)
 }
 
 func (w *world) Pending(context.Context, string, []model.PartitionKey) ([]model.PartitionKey, error) {
-	return nil, w.call("Pending")
+	return w.pending, w.call("Pending")
 }
 
 func (w *world) Commits(context.Context, string) (map[model.PartitionKey]protect.Commit, error) {
@@ -263,16 +276,16 @@ func (w *world) wantOffsets(t *testing.T, want ...model.Offset) {
 }
 
 // wantOutcome checks the exit code, the advice about the start, and that the steps or errors contain text.
-func wantOutcome(t *testing.T, r Result, exit int, isSafe bool, text string) {
+func wantOutcome(t *testing.T, r Result, exit int, answer verdict.StartAnswer, text string) {
 	t.Helper()
-	var all []string
+	all := slices.Clone(r.Notes)
 	for _, step := range r.Remaining {
 		all = append(all, step.Text)
 	}
 	for _, err := range r.Errors {
 		all = append(all, err.Error())
 	}
-	if r.Exit() != exit || r.Start.Safe != isSafe || !strings.Contains(strings.Join(all, "\n"), text) {
-		t.Errorf("exit %d and %+v with %q; want exit %d, safe %t and %q", r.Exit(), r.Start, all, exit, isSafe, text)
+	if r.Exit() != exit || r.Start.Answer != answer || !strings.Contains(strings.Join(all, "\n"), text) {
+		t.Errorf("exit %d and %+v with %q; want exit %d, %s and %q", r.Exit(), r.Start, all, exit, answer, text)
 	}
 }

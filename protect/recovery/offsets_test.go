@@ -15,6 +15,7 @@ import (
 func skippedOnClicks(a *Answer) {
 	if o := offsetIn(a, clicks0); o.Target > 120 {
 		o.Reason, o.Rewind, o.Rereads = verdict.OffsetSkipped, model.Known[model.Offset](120), 30
+		o.LastingRewind = o.Rewind
 	}
 }
 
@@ -22,8 +23,8 @@ func TestGroupWithMembersGetsOnlyItsRaises(t *testing.T) {
 	w := newWorld()
 	w.hasMembers = true
 	r := w.run(billing)
-	wantOutcome(t, r, ExitRemaining, false, "has members. Stop its consumers, and run this command again.")
-	if w.count("Commit") > 0 || w.limits["orders"].Age != neededAge || !r.Needs(NeedsStop) || !r.Start.Wait {
+	wantOutcome(t, r, ExitRemaining, verdict.StartWait, "has members. Stop its consumers, and run this command again.")
+	if w.count("Commit") > 0 || w.limits["orders"].Age != neededAge || !r.Needs(NeedsStop) {
 		t.Errorf("%+v after %v", r, w.calls)
 	}
 }
@@ -38,7 +39,7 @@ func TestConsumerWithoutMembershipIsNoticedByItsCommits(t *testing.T) {
 			w.commits[clicks0] = protect.Commit{Offset: 210}
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitRemaining, false, "commits still change. Stop its consumers")
+	wantOutcome(t, w.run(billing), ExitRemaining, verdict.StartWait, "commits still change. Stop its consumers")
 	w.wantOffsets(t, 40, 150, 210)
 }
 
@@ -47,7 +48,7 @@ func TestConsumerThatHasJustStoppedIsNoObstacle(t *testing.T) {
 	w.hasMembers = true
 	w.poll()
 	w.hasMembers, w.commits[clicks0] = false, protect.Commit{Offset: 210}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 	w.wantOffsets(t, 100, 150, 210)
 }
 
@@ -64,7 +65,7 @@ func TestGroupThatVanishesWithItsMembersIsRestored(t *testing.T) {
 			a.Plan.AddGap(verdict.ReadFailed)
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 	w.wantOffsets(t, 300, 300, 300)
 }
 
@@ -74,12 +75,12 @@ func TestOffsetsThatAreDueToExpireAreCommittedAgain(t *testing.T) {
 	w.limits, w.commits[orders0], w.hasMembers = map[string]topicconfig.Limits{}, protect.Commit{Offset: 110, Metadata: "a"}, true
 	w.edit = func(a *Answer) {
 		if !a.Plan.HasMembers {
-			offsetIn(a, orders0).Reason = verdict.DueToExpire
+			offsetIn(a, orders0).Reason, a.Plan.ExpireOneByOne = verdict.DueToExpire, true
 		}
 	}
 	w.poll()
 	w.hasMembers = false
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 	if w.writes != 3 || w.commits[orders0] != (protect.Commit{Offset: 110, Metadata: "a"}) {
 		t.Errorf("%v after %d writes", w.commits, w.writes)
 	}
@@ -89,22 +90,22 @@ func TestMembersThatStartMeanwhileAreReported(t *testing.T) {
 	w := newWorld()
 	w.before = func(call string) { w.hasMembers = w.hasMembers || call == "Commit" }
 	r := w.run(billing)
-	wantOutcome(t, r, ExitUnsure, false, "has members now")
+	wantOutcome(t, r, ExitUnsure, verdict.StartWait, "has members now")
 	w.wantOffsets(t, 40, 150, 200)
 	if !r.Needs(NeedsStop) || r.Offsets[1].Status != Failed {
 		t.Errorf("%+v", r)
 	}
 }
 
-func TestCommitThatChangedSinceThePollRemains(t *testing.T) {
+func TestCommitThatChangedSinceThePollIsTakenFromANewerOne(t *testing.T) {
 	w := newWorld()
 	w.before = func(call string) {
 		if call == "Commits" && w.count("Commits") == 1 {
 			delete(w.commits, orders1)
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitRemaining, false, "The commit on orders-1 has changed since")
-	w.wantOffsets(t, 100, -1, 200)
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	w.wantOffsets(t, 100, 300, 200)
 }
 
 func TestOffsetThatExpiresWhileTheCommitsAreWatchedIsRestored(t *testing.T) {
@@ -117,7 +118,7 @@ func TestOffsetThatExpiresWhileTheCommitsAreWatchedIsRestored(t *testing.T) {
 		}
 		w.poll()
 	}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 	w.wantOffsets(t, 100, 300, 200)
 }
 
@@ -125,7 +126,7 @@ func TestOverwrittenCommitIsReported(t *testing.T) {
 	w := newWorld()
 	w.eachSecond = func() { w.commits[orders0] = protect.Commit{Offset: 40, Metadata: "a"} }
 	r := w.run(billing)
-	wantOutcome(t, r, ExitUnsure, false, "orders-0: another client has replaced the new offset")
+	wantOutcome(t, r, ExitUnsure, verdict.StartWait, "orders-0: another client has replaced the new offset")
 	if !r.Needs(NeedsStop) || w.count("Commit") != 1 {
 		t.Errorf("%+v after %v", r.Remaining, w.calls)
 	}
@@ -138,7 +139,7 @@ func TestMembersThatResumeDuringTheLastWaitAreNoFault(t *testing.T) {
 			w.hasMembers, w.commits[orders0] = true, protect.Commit{Offset: 130}
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 }
 
 func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
@@ -157,7 +158,7 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 				w.logStarts[orders1] = 160
 			}
 		}
-		wantOutcome(t, w.run(billing), ExitDone, true, "")
+		wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 		if w.commits[orders1] != (protect.Commit{Offset: 160}) || w.count("Commit") != 1 {
 			t.Errorf("%v after %v", w.commits, w.calls)
 		}
@@ -165,13 +166,13 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 	t.Run("during two commits", func(t *testing.T) {
 		w := newWorld()
 		moveOnCommits(w, 2)
-		wantOutcome(t, w.run(billing), ExitDone, true, "")
+		wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 		w.wantOffsets(t, 120, 160, 200)
 	})
 	t.Run("during every commit", func(t *testing.T) {
 		w := newWorld()
 		moveOnCommits(w, 100)
-		wantOutcome(t, w.run(billing), ExitUnsure, false, "keeps moving the log start")
+		wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartWait, "keeps moving the log start")
 		if n := w.count("Commit"); n != 1+maxFollowUps {
 			t.Errorf("%d commits", n)
 		}
@@ -179,7 +180,7 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 	t.Run("during the last wait", func(t *testing.T) {
 		w := newWorld()
 		w.eachSecond = func() { w.logStarts[orders0]++ }
-		wantOutcome(t, w.run(billing), ExitDone, true, "")
+		wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 		w.wantOffsets(t, w.logStarts[orders0], 150, 200)
 	})
 }
@@ -187,11 +188,11 @@ func TestOffsetFollowsALogStartThatMoves(t *testing.T) {
 func TestRewindNeedsItsFlag(t *testing.T) {
 	w := newWorld()
 	w.edit = skippedOnClicks
-	wantOutcome(t, w.run(billing), ExitRemaining, true, "read 30 other records twice, run this command again with --rewind")
+	wantOutcome(t, w.run(billing), ExitRemaining, verdict.StartSafe, "read 30 other records twice, run this command again with --rewind")
 	w.wantOffsets(t, 100, 150, 200)
 
 	r := w.run(Options{Group: "billing", Rewind: true})
-	wantOutcome(t, r, ExitDone, true, "")
+	wantOutcome(t, r, ExitDone, verdict.StartSafe, "")
 	if w.commits[clicks0] != (protect.Commit{Offset: 120}) || r.Offsets[0].Rereads != 30 {
 		t.Errorf("%v and %+v", w.commits, r.Offsets[0])
 	}
@@ -209,9 +210,9 @@ func TestAutoOffsetResetIsAskedFor(t *testing.T) {
 		r := w.run(Options{Group: "billing", AutoOffsetReset: choice})
 		w.wantOffsets(t, 100, want, 200)
 		if choice == "" {
-			wantOutcome(t, r, ExitRemaining, false, "--auto-offset-reset=earliest or --auto-offset-reset=latest")
+			wantOutcome(t, r, ExitRemaining, verdict.StartWait, "--auto-offset-reset=earliest or --auto-offset-reset=latest")
 		} else {
-			wantOutcome(t, r, ExitDone, true, "")
+			wantOutcome(t, r, ExitDone, verdict.StartSafe, "")
 		}
 	}
 }
@@ -231,7 +232,7 @@ func TestTargetBeyondTheLogEndIsRefused(t *testing.T) {
 	w := newWorld()
 	delete(w.commits, orders1)
 	w.edit = func(a *Answer) { offsetIn(a, orders1).Target = logEnd + 1 }
-	wantOutcome(t, w.run(billing), ExitUnsure, false, "orders-1: the planned offset is beyond the end")
+	wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartWait, "orders-1: the planned offset is beyond the end")
 	w.wantOffsets(t, 100, -1, 200)
 }
 
@@ -239,24 +240,24 @@ func TestUnreadableLog(t *testing.T) {
 	t.Run("costs only its partition", func(t *testing.T) {
 		w := newWorld()
 		w.logErrs = map[model.PartitionKey]error{clicks0: errors.New("no leader")}
-		wantOutcome(t, w.run(billing), ExitUnsure, false, "clicks-0: no leader")
+		wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartUnknown, "clicks-0: no leader")
 		w.wantOffsets(t, 100, 150, 200)
 	})
 	t.Run("moves nothing if an ACL is missing", func(t *testing.T) {
 		w := newWorld()
 		w.logErrs = map[model.PartitionKey]error{clicks0: fmt.Errorf("cannot describe: %w", ErrDenied)}
-		wantOutcome(t, w.run(billing), ExitUnsure, false, "clicks-0: cannot describe")
+		wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartWait, "clicks-0: cannot describe")
 		w.wantOffsets(t, 40, 150, 200)
 	})
 }
 
 func TestRefusedCommitHasAnErrorForEachPartition(t *testing.T) {
 	w := newWorld()
-	w.commitErr = errors.New("no ACL")
+	w.commitErr, w.edit = ErrDenied, func(a *Answer) { a.Plan.ExpireOneByOne = true }
 	r := w.run(billing)
-	wantOutcome(t, r, ExitUnsure, false, "cannot set the offset on clicks-0, orders-0, orders-1: no ACL")
+	wantOutcome(t, r, ExitUnsure, verdict.StartWait, "cannot set the offset on clicks-0, orders-0, orders-1: an ACL is missing")
 	for _, o := range r.Offsets {
-		if o.Status != Failed || o.Detail != "no ACL" {
+		if o.Status != Failed || !errors.Is(o.Err, ErrDenied) {
 			t.Errorf("%+v", o)
 		}
 	}

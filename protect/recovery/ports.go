@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -54,6 +55,9 @@ type TopicLimits struct {
 	// Err is set if no leader answered. The other fields then mean nothing.
 	Err error
 }
+
+// failure returns why the limits of some leader are unknown, or nil.
+func (l TopicLimits) failure() error { return cmp.Or(l.Err, l.Unanswered) }
 
 // Log has a partition's log start offset and high watermark, or the reason why they are unknown.
 type Log struct {

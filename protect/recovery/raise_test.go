@@ -63,7 +63,7 @@ func TestOffsetsWaitUntilTheLeadersReportTheRaise(t *testing.T) {
 			t.Error("it took the offsets from a poll before the raise was in force")
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 }
 
 func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
@@ -72,10 +72,7 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 		exit  int
 		fault func(*world)
 	}{
-		{"cannot raise orders: no ACL", ExitUnsure, func(w *world) { w.alterErrs = map[string]error{"orders": errors.New("no ACL")} }},
-		{"cannot raise clicks, orders: down", ExitUnsure, func(w *world) {
-			w.reportLimits = func(_ string, l *TopicLimits) { l.Err = errors.New("down") }
-		}},
+		{"cannot raise orders: an ACL is missing", ExitUnsure, func(w *world) { w.alterErrs = map[string]error{"orders": ErrDenied} }},
 		{"local.retention.*", ExitRemaining, func(w *world) {
 			w.edit = func(a *Answer) { a.Plan.Raises[len(a.Plan.Raises)-1].Change.ResetLocalRetention = true }
 		}},
@@ -84,7 +81,7 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 		w := newWorld()
 		c.fault(w)
 		r := w.run(billing)
-		wantOutcome(t, r, c.exit, true, c.want)
+		wantOutcome(t, r, c.exit, verdict.StartSafe, c.want)
 		w.wantOffsets(t, 100, 150, 200)
 		if r.Start.Until != model.Known(w.exporterTime().Add(hour)) || w.limits["orders"].Age != hour {
 			t.Errorf("%s: %+v with %v, want the deadline under the old limit", c.want, r.Start, w.limits)
@@ -93,13 +90,17 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 }
 
 func TestRaiseThatIsNotReadBackHasFailed(t *testing.T) {
-	for want, fault := range map[string]func(string, *TopicLimits){
-		"still reports the old limit": func(_ string, l *TopicLimits) { l.OnLeaders.Age = hour },
-		"broker 2 is offline":         func(_ string, l *TopicLimits) { l.Unanswered = errors.New("broker 2 is offline") },
+	for want, c := range map[string]struct {
+		answer verdict.StartAnswer
+		fault  func(string, *TopicLimits)
+	}{
+		"still reports the old limit":       {verdict.StartSafe, func(_ string, l *TopicLimits) { l.OnLeaders.Age = hour }},
+		"read back: broker 2 is offline":    {verdict.StartUnknown, func(_ string, l *TopicLimits) { l.Unanswered = errors.New("broker 2 is offline") }},
+		"cannot raise clicks, orders: down": {verdict.StartUnknown, func(_ string, l *TopicLimits) { l.Err = errors.New("down") }},
 	} {
 		w := newWorld()
-		w.reportLimits = fault
-		wantOutcome(t, w.run(billing), ExitUnsure, true, want)
+		w.reportLimits = c.fault
+		wantOutcome(t, w.run(billing), ExitUnsure, c.answer, want)
 		w.wantOffsets(t, 100, 150, 200)
 	}
 }
@@ -113,22 +114,22 @@ func withoutDisks(a *Answer) {
 func TestIgnoreDisk(t *testing.T) {
 	w := newWorld()
 	w.edit = withoutDisks
-	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), ExitDone, true, "")
+	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), ExitDone, verdict.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v", w.limits)
 	}
 }
 
-func TestTopicThatEntersThePlanIsRaisedBeforeTheOffsets(t *testing.T) {
-	for call, exit := range map[string]int{"Alter": ExitDone, "Commit": ExitRemaining} {
+func TestTopicThatEntersThePlanIsRaisedToo(t *testing.T) {
+	for _, call := range []string{"Alter", "Commit"} {
 		w := newWorld()
 		w.before = func(name string) {
 			if _, exists := w.limits["late"]; name == call && !exists {
 				w.limits["late"] = topicconfig.Limits{Age: hour}
 			}
 		}
-		wantOutcome(t, w.run(billing), exit, true, "")
-		if isRaised := w.limits["late"].Age == neededAge; isRaised != (exit == ExitDone) {
+		wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+		if w.limits["late"].Age != neededAge {
 			t.Errorf("after %s: %v", call, w.limits)
 		}
 	}
@@ -138,7 +139,7 @@ func TestTooSmallRaiseBySomeoneElseIsFinishedFromANewPlan(t *testing.T) {
 	w := newWorld()
 	w.poll()
 	w.limits["orders"] = topicconfig.Limits{Age: 2 * hour, Size: topicconfig.Unlimited}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v", w.limits)
 	}
@@ -149,11 +150,11 @@ func TestDeadlineCountsARaiseThatTheExporterHasYetToRead(t *testing.T) {
 	w.poll()
 	old := w.answer.Plan
 	w.edit = func(a *Answer) {
-		a.Plan.Raises, a.Plan.Start.Until = old.Raises, old.Start.Until
+		a.Plan.Raises, a.Plan.Topics = old.Raises, old.Topics
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, ExitDone, true, "")
-	if r.Start.Until != w.answer.Plan.Start.UntilRaised || w.count("Alter") != 1 {
+	wantOutcome(t, r, ExitDone, verdict.StartSafe, "")
+	if r.Start.Until != old.Topics[0].ResumeByIfRaised || w.count("Alter") != 1 {
 		t.Errorf("%+v after %v", r.Start, w.calls)
 	}
 }

@@ -13,17 +13,27 @@ import (
 // Result says what a run has done, or what a preview would do. Its texts contain names that are not escaped.
 type Result struct {
 	Executed bool
-	// Answer has the last plan that was accepted. HasPlan is false if there was none.
+	// Answer has the last plan that was accepted. After a run, the plan has the offsets and limits that Kafka showed at its
+	// end. HasPlan is false if there was none.
 	Answer  Answer
 	HasPlan bool
 
+	// Raises is sorted by topic, and Offsets by topic and partition.
 	Raises  []Raise
 	Offsets []Offset
 	// Remaining has what the operator must do or decide before another run can finish the plan.
 	Remaining []Step
+	// Notes has sentences about the run that ask for nothing.
+	Notes []string
 	// Errors has each failure once, with the topics or partitions that it concerns.
 	Errors []error
-	Start  Start
+	// Start is the answer of Answer.Plan. Its times are by the exporter's clock.
+	Start verdict.Start
+}
+
+// WithoutPlan returns the result of a run or a preview that got no plan.
+func WithoutPlan(executed bool, err error) Result {
+	return Result{Executed: executed, Errors: []error{err}, Start: verdict.Start{Answer: verdict.StartUnknown}}
 }
 
 // Status says what has become of a raise or an offset. Its values appear in the JSON field "status".
@@ -36,29 +46,55 @@ const (
 	Unchanged Status = "unchanged" // Kafka already had the value, or a higher limit.
 	Remains   Status = "remains"
 	Failed    Status = "failed"
+	Unclear   Status = "unclear" // The request has failed, but may still take effect.
 )
+
+// Outcome is the status of a raise or an offset, with its reason.
+type Outcome struct {
+	Status Status
+	// Obstacle says why it remains. A raise that is done has one if a further limit stays too low.
+	Obstacle Obstacle
+	// Err is set for Failed and Unclear.
+	Err error
+}
+
+func remains(o Obstacle) Outcome { return Outcome{Status: Remains, Obstacle: o} }
+
+func failed(err error) Outcome { return Outcome{Status: Failed, Err: err} }
+
+// Detail returns the reason for the status in a clause, or "".
+func (o Outcome) Detail() string {
+	if o.Err != nil {
+		return o.Err.Error()
+	}
+	return obstacles[o.Obstacle].detail
+}
 
 // Raise is the outcome of one topic's raise.
 type Raise struct {
+	Outcome
 	Topic string
 	// From are the limits before the raise. To has 0 for a limit that stays.
 	From, To  topicconfig.Limits
 	ExtraDisk model.Bytes // ExtraDisk is for all replicas, and 0 if it is unknown.
 	Shrunk    bool        // Shrunk is set if no higher limits fit on the disks.
-	Status    Status
-	Detail    string // Detail is the reason for Remains and Failed.
+
+	// isTransient is set for a failure after which the run tries again.
+	isTransient bool
 }
 
 // Offset is the outcome on one partition.
 type Offset struct {
+	Outcome
 	model.PartitionKey
 	// From is unknown if the group had no offset, and To if the target cannot be told.
 	From, To model.Maybe[model.Offset]
 	Reason   verdict.OffsetReason
 	Rereads  int64 // Rereads is how many records a rewind makes the group read twice.
-	Status   Status
-	Detail   string // Detail is the reason for Remains and Failed.
 }
+
+// Stays reports whether the offset keeps its value.
+func (o Offset) Stays() bool { return o.From.IsKnown() && o.From == o.To }
 
 // Step is something that is left for the operator.
 type Step struct {
@@ -80,16 +116,6 @@ const (
 	NeedsOperator // No run can take the step.
 )
 
-// Start says whether to start the consumers. If neither Safe nor Wait is set, the run cannot tell.
-type Start struct {
-	Safe bool
-	// Wait is set if an offset has yet to be committed.
-	Wait bool
-	// Until is the time by which the consumers must run, by the exporter's clock. It may have passed, and it is unknown if
-	// records or offsets may be deleted at any time.
-	Until model.Maybe[model.Instant]
-}
-
 // These are the exit codes of the command.
 const (
 	ExitDone      = 0
@@ -99,7 +125,7 @@ const (
 
 // Exit returns the exit code of the command.
 func (r Result) Exit() int {
-	isPartial := len(r.Answer.Plan.Gaps) > 0
+	isPartial := len(r.Start.Gaps) > 0
 	switch {
 	case len(r.Errors) > 0, r.Answer.Stale, isPartial && r.Executed:
 		return ExitUnsure
@@ -107,7 +133,7 @@ func (r Result) Exit() int {
 		return ExitRemaining
 	case isPartial:
 		return ExitUnsure
-	case len(r.Remaining) > 0:
+	case len(r.Remaining) > 0, r.Start.Answer == verdict.StartWait:
 		return ExitRemaining
 	}
 	return ExitDone
@@ -122,8 +148,8 @@ func (r Result) Needs(need Need) bool {
 }
 
 // leave adds a remaining step, unless the result already has it.
-func (r *Result) leave(need Need, format string, args ...any) {
-	if step := (Step{need, fmt.Sprintf(format, args...)}); !slices.Contains(r.Remaining, step) {
+func (r *Result) leave(need Need, text string) {
+	if step := (Step{need, text}); !slices.Contains(r.Remaining, step) {
 		r.Remaining = append(r.Remaining, step)
 	}
 }
@@ -133,17 +159,17 @@ const maxNames = 3
 
 func list(names []string) string { return human.List(names, maxNames) }
 
-func partitionName(key model.PartitionKey) string {
-	return fmt.Sprintf("%s-%d", key.Topic, key.Partition)
-}
-
 // failures groups the names of topics or partitions by the text of their error, in the order in which those were added.
 type failures struct {
 	errs  []error
 	names map[string][]string
 }
 
+// add ignores a nil error.
 func (f *failures) add(name string, err error) {
+	if err == nil {
+		return
+	}
 	if f.names == nil {
 		f.names = map[string][]string{}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -27,68 +28,74 @@ type run struct {
 	Options
 	result    Result
 	clusterID string
+	// firstPlan is from before any change. It has the deadlines for a raise that someone undoes.
+	firstPlan verdict.GroupPlan
 
+	raises map[string]*Raise
 	// inForce has the limits that the leaders last reported, by topic.
-	inForce       map[string]topicconfig.Limits
-	raiseFailures failures
+	inForce map[string]topicconfig.Limits
 
-	// watched has the group's commits at watchedSince, or watchErr says why they are unknown.
-	watched      map[model.PartitionKey]protect.Commit
-	watchedSince model.Instant
-	watchErr     error
-	members      Members
-	// written has the commits that Kafka has accepted and is not known to have lost since.
-	written        map[model.PartitionKey]protect.Commit
-	offsetFailures failures
+	offsets map[model.PartitionKey]*Offset
+	watch   watch
+	// written has the commits that were sent, and are not known to have been refused or replaced.
+	written map[model.PartitionKey]protect.Commit
+	// renewedUntil is a lower bound on the expiry of the offsets, once the run has committed them all.
+	renewedUntil model.Maybe[model.Instant]
 }
+
+// maxFurtherRounds limits how often a run goes back to a newer poll, because Kafka calls for a step that the plan lacked.
+const maxFurtherRounds = 2
+
+var errNotSettled = errors.New("the group's offsets or limits in Kafka still differ from the exporter's plan; run this command again after its next poll")
 
 // Run carries out the group's plan as far as it can. It goes on with the offsets if a raise is not made.
 func (e Executor) Run(ctx context.Context, o Options) Result {
 	r := &run{
 		Executor: e, Options: o, result: Result{Executed: true},
-		inForce: map[string]topicconfig.Limits{}, written: map[model.PartitionKey]protect.Commit{},
+		raises: map[string]*Raise{}, inForce: map[string]topicconfig.Limits{},
+		offsets: map[model.PartitionKey]*Offset{}, written: map[model.PartitionKey]protect.Commit{},
 	}
-	err := r.carryOut(ctx)
-	r.result.Errors = slices.Concat(r.raiseFailures.errors("cannot raise"), r.offsetFailures.errors("cannot set the offset on"))
-	if err != nil {
-		r.result.Errors = append(r.result.Errors, err)
+	if err := r.begin(ctx); err != nil {
+		return WithoutPlan(true, err)
 	}
-	if r.result.HasPlan {
-		r.conclude(err == nil)
+	for round := 0; ; round++ {
+		err := r.takeSteps(ctx, round)
+		seen := r.look(ctx)
+		goesOn := err == nil && !r.result.Needs(NeedsStop) && (seen.differs || r.hasFurtherStep(seen))
+		if !goesOn || round == maxFurtherRounds {
+			return r.finish(seen, err)
+		}
 	}
-	return r.result
 }
 
-// carryOut takes the steps in order. It returns an error that has ended the run.
-func (r *run) carryOut(ctx context.Context) (err error) {
+// begin gets the first plan, and begins to watch the group's commits.
+func (r *run) begin(ctx context.Context) (err error) {
 	if r.clusterID, err = r.Kafka.ClusterID(ctx); err != nil {
 		return fmt.Errorf("cannot reach Kafka: %w", err)
 	}
 	if err := r.askForPlan(ctx); err != nil {
 		return err
 	}
+	r.firstPlan = *r.plan()
 	r.beginWatch(ctx)
-	if err := r.raiseUntilPlanIsCurrent(ctx); err != nil {
-		return err
-	}
-	return r.moveOffsets(ctx)
+	return nil
 }
 
-// maxRaiseRounds limits how often a run raises, if the poll after a raise has put further topics into the plan.
+// maxRaiseRounds limits how often a run raises before it commits, if the poll after a raise has put further topics into the plan.
 const maxRaiseRounds = 3
 
-// raiseUntilPlanIsCurrent makes the raises, and leaves the run with a plan from which it can take the offsets.
-func (r *run) raiseUntilPlanIsCurrent(ctx context.Context) error {
-	plan := r.plan()
-	mayCommit := !r.members.Exist && len(plan.Offsets) > 0
-	needsPoll := mayCommit || r.members.Exist != plan.HasMembers
+// takeSteps makes the raises, and then commits the offsets of a poll after them. Its error ends the run.
+func (r *run) takeSteps(ctx context.Context, round int) error {
+	hasMembers := r.watch.members.Exist
+	mayCommit := !hasMembers && len(r.plan().Offsets) > 0
+	needsPoll := round > 0 || mayCommit || hasMembers != r.plan().HasMembers
 	for range maxRaiseRounds {
 		limitsAreNewer, err := r.raise(ctx)
 		if err != nil {
 			return err
 		}
 		if !limitsAreNewer && !needsPoll {
-			return nil
+			break
 		}
 		if err = r.awaitGroupRead(ctx); err == nil {
 			err = r.awaitQuietTime(ctx)
@@ -98,7 +105,46 @@ func (r *run) raiseUntilPlanIsCurrent(ctx context.Context) error {
 		}
 		needsPoll = false
 	}
-	return nil
+	return r.moveOffsets(ctx)
+}
+
+// hasFurtherStep reports whether the last plan has a raise or an offset that the run can still take.
+func (r *run) hasFurtherStep(seen look) bool {
+	for topic := range r.dueRaises() {
+		if seen.limits[topic].Err == nil {
+			return true
+		}
+	}
+	commits, _ := seen.plan.Commits(r.choice())
+	return slices.ContainsFunc(commits, func(c verdict.Commit) bool { return !r.isSettled(c) && !newOffset(c, c.LogStart, r.Options).Stays() })
+}
+
+// finish returns the result, with the answer about the start that the last look at Kafka gives. err has ended the run, or is nil.
+func (r *run) finish(seen look, err error) Result {
+	result := &r.result
+	switch {
+	case err != nil:
+		seen.plan.AddGap(verdict.StalePoll)
+		result.Errors = append(result.Errors, err)
+	case seen.differs && !result.Needs(NeedsStop):
+		result.Errors = append(result.Errors, errNotSettled)
+	}
+	result.Errors = append(result.Errors, seen.errs...)
+	r.addFurtherRaises()
+	for _, topic := range slices.Sorted(maps.Keys(r.raises)) {
+		result.Raises = append(result.Raises, *r.raises[topic])
+	}
+	for _, offset := range undecidedOffsets(&seen.plan, r.Options) {
+		r.offsets[offset.PartitionKey] = &offset
+	}
+	for _, offset := range r.offsets {
+		result.Offsets = append(result.Offsets, *offset)
+	}
+	slices.SortFunc(result.Offsets, compareOffsets)
+	result.Notes = append(result.Notes, r.renewalNotes()...)
+	result.Answer.Plan = seen.plan
+	result.conclude(r.Options)
+	return *result
 }
 
 // askForPlan replaces the run's plan by the latest one, unless that must be refused.
@@ -125,41 +171,4 @@ func (r *run) report(format string, args ...any) {
 	if r.Progress != nil {
 		r.Progress(fmt.Sprintf(format, args...))
 	}
-}
-
-// conclude adds what remains of the last plan, and says whether to start the consumers. finished is false if an error has
-// ended the run.
-func (r *run) conclude(finished bool) {
-	plan, result := r.plan(), &r.result
-	if finished {
-		r.addFurtherRaises()
-	}
-	result.leaveRaises()
-	hasOpenOffset := slices.ContainsFunc(result.Offsets, func(o Offset) bool { return o.Status != Done })
-	hasFurtherOffset := finished && !hasOpenOffset && r.hasUnwrittenMove()
-	if hasFurtherOffset {
-		result.leave(NeedsAnotherRun, "The latest plan moves further offsets. Run this command again.")
-	}
-	isUndecided := result.leaveUndecided(plan, r.Options)
-	result.leaveForOperator(plan, r.Options)
-
-	result.Start.Until = plan.Start.Until
-	if !slices.ContainsFunc(plan.Raises, r.isOpen) && len(plan.Raises) > 0 {
-		result.Start.Until = plan.Start.UntilRaised // The exporter has yet to read the new limits.
-	}
-	commits, _ := plan.Commits(r.choice())
-	wasCutShort := !finished && len(commits)+len(r.written) > 0
-	result.Start.Wait = hasOpenOffset || hasFurtherOffset || isUndecided || wasCutShort || needsHand(plan)
-	// A plan that still moves offsets here is from before the run's last commit, which has moved them all.
-	planAgrees := plan.Start.Safe || plan.Moves()
-	result.Start.Safe = finished && planAgrees && len(plan.Gaps) == 0 && !result.Start.Wait
-}
-
-// hasUnwrittenMove reports whether the plan moves an offset that this run has not committed.
-func (r *run) hasUnwrittenMove() bool {
-	commits, _ := r.plan().Commits(r.choice())
-	return slices.ContainsFunc(commits, func(c verdict.Commit) bool {
-		_, isWritten := r.written[c.PartitionKey]
-		return !isWritten && (c.Reason.Moves() || isRewind(c, r.Options))
-	})
 }

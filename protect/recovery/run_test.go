@@ -14,7 +14,7 @@ import (
 func TestRunRaisesAndThenMovesTheOffsets(t *testing.T) {
 	w := newWorld()
 	r := w.run(billing)
-	wantOutcome(t, r, ExitDone, true, "")
+	wantOutcome(t, r, ExitDone, verdict.StartSafe, "")
 	want := map[model.PartitionKey]protect.Commit{orders0: {Offset: 100}, orders1: {Offset: 150, Metadata: "b"}, clicks0: {Offset: 200, Metadata: "c"}}
 	if !maps.Equal(w.commits, want) {
 		t.Errorf("the commits are %v, want metadata only where the offset stays", w.commits)
@@ -24,7 +24,7 @@ func TestRunRaisesAndThenMovesTheOffsets(t *testing.T) {
 	}
 	lines := []string{
 		"Raised the retention of 2 topics.", "Waiting for the exporter's next poll.",
-		"Committed 3 offsets.", "Waiting for the exporter's next poll.", "The exporter shows the new offsets.",
+		"Committed 1 offset.", "Waiting for the exporter's next poll.", "The exporter shows the new offsets.",
 	}
 	if !slices.Equal(w.progress, lines) {
 		t.Errorf("the progress is %q", w.progress)
@@ -44,7 +44,7 @@ func TestRefusedExporterLeadsToNoWrite(t *testing.T) {
 	} {
 		w := newWorld()
 		w.edit = edit
-		wantOutcome(t, w.run(billing), ExitUnsure, false, text)
+		wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartUnknown, text)
 		if w.writes > 0 {
 			t.Errorf("%s: %v", text, w.calls)
 		}
@@ -62,7 +62,7 @@ func TestSecondRunChangesNothing(t *testing.T) {
 				w.answer = old
 				w.answer.Plan.Raises[0].Limits.Age += hour // A raise grows with the lag.
 			}
-			wantOutcome(t, w.run(billing), ExitDone, true, "")
+			wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 			if w.writes > 0 {
 				t.Errorf("it wrote in %v", w.calls)
 			}
@@ -85,11 +85,11 @@ func TestKilledRunCanBeRepeated(t *testing.T) {
 		for calls := 1; calls < len(unbroken.calls); calls++ {
 			w := start()
 			w.killAt = calls
-			if r := w.run(options); r.Exit() != ExitUnsure || r.Start.Safe {
+			if r := w.run(options); r.Exit() != ExitUnsure || r.Start.Answer == verdict.StartSafe {
 				t.Errorf("%s: exit %d and %+v after a kill behind %v", name, r.Exit(), r.Start, w.calls)
 			}
 			w.killAt = 0
-			wantOutcome(t, w.run(options), ExitDone, true, "")
+			wantOutcome(t, w.run(options), ExitDone, verdict.StartSafe, "")
 			if !maps.Equal(w.commits, unbroken.commits) || !maps.Equal(w.limits, unbroken.limits) {
 				t.Errorf("%s: %v and %v after a kill behind %v", name, w.commits, w.limits, unbroken.calls[:calls])
 			}
@@ -122,7 +122,8 @@ func TestNoWaitLastsOverThreePolls(t *testing.T) {
 					c.fault(w)
 				}
 			}
-			wantOutcome(t, w.run(billing), ExitUnsure, false, c.want)
+			answer := map[string]verdict.StartAnswer{"Alter": verdict.StartWait, "Commit": verdict.StartUnknown}[c.after]
+			wantOutcome(t, w.run(billing), ExitUnsure, answer, c.want)
 			w.wantOffsets(t, c.offset, 150, 200)
 			if waited := w.now.Sub(began).Duration(); waited > 3*pollInterval || waited < 2*pollInterval {
 				t.Errorf("it waited for %v", waited)
@@ -142,13 +143,13 @@ func TestPollThatBeganBeforeTheRaiseDoesNotCount(t *testing.T) {
 			t.Errorf("it committed after %v", waited)
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, true, "")
+	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
 }
 
 func TestPartialPlanNeverCallsAStartSafe(t *testing.T) {
 	w := newWorld()
 	w.edit = func(a *Answer) { a.Plan.AddGap(verdict.OtherSidecars) }
-	wantOutcome(t, w.run(billing), ExitUnsure, false, "")
+	wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartUnknown, "")
 	w.wantOffsets(t, 100, 150, 200)
 }
 
@@ -157,9 +158,9 @@ func TestWithoutAnExporterNoMissingOffsetIsSet(t *testing.T) {
 	delete(w.commits, orders1)
 	w.edit = func(a *Answer) { a.Plan.AddGap(verdict.NoHistory) }
 	r := w.run(billing)
-	wantOutcome(t, r, ExitUnsure, false, "--from")
+	wantOutcome(t, r, ExitUnsure, verdict.StartWait, "--from")
 	w.wantOffsets(t, 100, -1, 200)
-	if !r.Start.Wait || w.limits["orders"].Age != neededAge {
+	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%+v with %v", r.Start, w.limits)
 	}
 }
@@ -167,32 +168,35 @@ func TestWithoutAnExporterNoMissingOffsetIsSet(t *testing.T) {
 func TestPreview(t *testing.T) {
 	w := newWorld()
 	w.poll()
-	r := Preview(w.answer, billing)
-	wantOutcome(t, r, ExitRemaining, false, "")
-	if len(r.Raises) != 2 || r.Raises[0].Status != Planned || len(r.Offsets) != 3 || r.Offsets[1].To != model.Known[model.Offset](100) || !r.Start.Wait {
+	r := Preview(t.Context(), w, billing)
+	wantOutcome(t, r, ExitRemaining, verdict.StartWait, "")
+	if len(r.Raises) != 2 || r.Raises[0].Status != Planned || len(r.Offsets) != 3 || r.Offsets[1].To != model.Known[model.Offset](100) {
 		t.Errorf("%+v", r)
 	}
-	wantOutcome(t, Preview(w.answer, Options{Group: "other"}), ExitUnsure, false, "billing")
+	wantOutcome(t, Preview(t.Context(), w, Options{Group: "other"}), ExitUnsure, verdict.StartUnknown, "billing")
 
 	w.run(billing)
-	wantOutcome(t, Preview(w.answer, billing), ExitDone, true, "")
+	wantOutcome(t, Preview(t.Context(), w, billing), ExitDone, verdict.StartSafe, "")
 	w.answer.Plan.AddGap(verdict.ReadFailed)
-	wantOutcome(t, Preview(w.answer, billing), ExitUnsure, false, "")
+	wantOutcome(t, Preview(t.Context(), w, billing), ExitUnsure, verdict.StartUnknown, "")
 }
 
 func TestStepsThatNoRunCanTakeRemain(t *testing.T) {
+	byHand := func(kind model.GroupKind) func(*Answer) {
+		return func(a *Answer) { a.Plan.Kind, a.Plan.ByHand, a.Plan.Offsets = kind, a.Plan.Offsets, nil }
+	}
 	for _, c := range []struct {
 		want   string
-		isSafe bool
+		exit   int
+		answer verdict.StartAnswer
 		edit   func(*Answer)
 	}{
-		{"no room for a higher retention of logs", true, func(a *Answer) { a.Plan.NoRoom = []string{"logs"} }},
-		{"share group", false, func(a *Answer) {
-			a.Plan.Kind, a.Plan.ByHand, a.Plan.Offsets = model.KindShare, a.Plan.Offsets, nil
-		}},
+		{"no room for a higher retention of logs", ExitRemaining, verdict.StartSafe, func(a *Answer) { a.Plan.NoRoom = []string{"logs"} }},
+		{"stored outside Kafka", ExitRemaining, verdict.StartWait, byHand(model.KindExternal)},
+		{"", ExitDone, verdict.StartSafe, byHand(model.KindShare)}, // It resumes at the log start by itself.
 	} {
 		w := newWorld()
 		w.edit = c.edit
-		wantOutcome(t, w.run(billing), ExitRemaining, c.isSafe, c.want)
+		wantOutcome(t, w.run(billing), c.exit, c.answer, c.want)
 	}
 }

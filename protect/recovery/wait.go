@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -19,6 +21,9 @@ const (
 	// The pause between two requests for the plan is a tenth of the poll interval, within these bounds.
 	shortestPause = 50 * time.Millisecond
 	longestPause  = time.Second
+	// Kafka gets readLimit to answer or to show a change, and is asked again after each readPause.
+	readLimit = 15 * time.Second
+	readPause = 500 * time.Millisecond
 )
 
 var (
@@ -67,11 +72,29 @@ func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
 // has vanished until a second poll confirms that, and a KIP-848 group with old commits vanishes when its members stop. If no
 // poll reads the group, the run goes on with a plan that says so.
 func (r *run) awaitGroupRead(ctx context.Context) error {
-	isRead := func() bool { return r.members.Exist || !r.plan().HasGap(verdict.ReadFailed) }
+	isRead := func() bool { return r.watch.members.Exist || !r.plan().HasGap(verdict.ReadFailed) }
 	if err := r.awaitPoll(ctx, isRead); !errors.Is(err, errNotShown) {
 		return err
 	}
 	return nil
+}
+
+// awaitKafka calls read until that reports success, or for readLimit. Its error is only that of an interruption.
+func (r *run) awaitKafka(ctx context.Context, read func() (ok bool)) error {
+	deadline := r.Clock.Now().Add(model.MillisOf(readLimit))
+	for !read() && r.Clock.Now().Before(deadline) {
+		if err := r.sleep(ctx, readPause); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isTransient reports whether a request has failed in a way that may pass. A write may then still take effect.
+func isTransient(err error) bool {
+	_, isRefused := errors.AsType[protect.RefusedError](err)
+	isFinal := func(final error) bool { return errors.Is(err, final) }
+	return err != nil && !isRefused && !slices.ContainsFunc([]error{ErrDenied, ErrHasMembers, ErrNotSent, protect.ErrNoTopic}, isFinal)
 }
 
 // errInterrupted marks the error of a [Clock].

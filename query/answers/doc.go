@@ -1,4 +1,4 @@
-// Package answers renders the results of check, whatif and plan as JSON and as text tables. Those results hold
+// Package answers renders the results of check, whatif, plan and recover as JSON and as text tables. Those results hold
 // the calculations of package advice and, for check, the engine's verdicts and raised retentions. The exporter's
 // API serves these types, and the commands print them or, with --from, decode them.
 //

@@ -9,15 +9,18 @@ import (
 
 // RecoverJSON is the output of recover --output=json.
 type RecoverJSON struct {
-	Exit        int          `json:"exit"`
-	Group       string       `json:"group"`
-	Executed    bool         `json:"executed"`
-	Raises      []raiseJSON  `json:"raises"`
-	Offsets     []offsetJSON `json:"offsets"`
-	Remaining   []string     `json:"remaining"`
-	Errors      []string     `json:"errors"`
-	SafeToStart bool         `json:"safe_to_start"`
-	StartBefore When         `json:"start_before"`
+	Exit         int                 `json:"exit"`
+	Group        string              `json:"group"`
+	Executed     bool                `json:"executed"`
+	Raises       []raiseJSON         `json:"raises"`
+	Offsets      []offsetJSON        `json:"offsets"`
+	Remaining    []string            `json:"remaining"`
+	Errors       []string            `json:"errors"`
+	Notes        []string            `json:"notes,omitempty"`
+	Start        verdict.StartAnswer `json:"start"`
+	StartMessage string              `json:"start_message"`
+	SafeToStart  bool                `json:"safe_to_start"`
+	StartBefore  When                `json:"start_before"`
 	// Plan is the last plan. After a run, that is from the poll after its changes.
 	Plan *Recovery `json:"plan"`
 }
@@ -47,7 +50,8 @@ func (r RecoverReport) JSON() RecoverJSON {
 	out := RecoverJSON{
 		Exit: r.Exit(), Group: r.Group, Executed: r.Executed,
 		Raises: []raiseJSON{}, Offsets: []offsetJSON{}, Remaining: []string{}, Errors: []string{},
-		SafeToStart: r.Start.Safe, StartBefore: When{Maybe: r.Start.Until},
+		Notes: r.Notes, Start: r.Start.Answer, StartMessage: r.startText(),
+		SafeToStart: r.Start.Answer == verdict.StartSafe, StartBefore: When{Maybe: r.Start.Until},
 	}
 	if r.HasPlan {
 		out.Plan = &r.LastPlan
@@ -57,11 +61,11 @@ func (r RecoverReport) JSON() RecoverJSON {
 			return RecoveryLimit{From: raise.From.Get(key), To: raise.To.Get(key)}
 		}
 		out.Raises = append(out.Raises, raiseJSON{
-			raise.Topic, limit(topicconfig.RetentionMs), limit(topicconfig.RetentionBytes), raise.ExtraDisk, raise.Status, raise.Detail,
+			raise.Topic, limit(topicconfig.RetentionMs), limit(topicconfig.RetentionBytes), raise.ExtraDisk, raise.Status, raise.Detail(),
 		})
 	}
 	for _, o := range r.Offsets {
-		out.Offsets = append(out.Offsets, offsetJSON{o.Topic, o.Partition, number(o.From), number(o.To), o.Reason, o.Rereads, o.Status, o.Detail})
+		out.Offsets = append(out.Offsets, offsetJSON{o.Topic, o.Partition, number(o.From), number(o.To), o.Reason, o.Rereads, o.Status, o.Detail()})
 	}
 	for _, step := range r.Remaining {
 		out.Remaining = append(out.Remaining, step.Text)

@@ -24,7 +24,6 @@ type RecoverReport struct {
 	recovery.Result
 	Group          string
 	LastPlan       Recovery
-	FirstCauses    []RecoveryCause
 	ExecuteCommand string
 }
 
@@ -61,17 +60,17 @@ func (r RecoverReport) cautions() (lines []string) {
 	return append(lines, wording.PlanCautions(*plan)...)
 }
 
-func statusText(status recovery.Status, detail string) string {
-	if detail == "" {
-		return string(status)
+func statusText(o recovery.Outcome) string {
+	if detail := o.Detail(); detail != "" {
+		return string(o.Status) + ": " + detail
 	}
-	return string(status) + ": " + detail
+	return string(o.Status)
 }
 
 // raiseRows returns a row for each limit to raise, or one for a topic whose raise cannot be made.
 func (r RecoverReport) raiseRows() (rows [][]string) {
 	for _, raise := range r.Raises {
-		status, disk := statusText(raise.Status, raise.Detail), "unknown"
+		status, disk := statusText(raise.Outcome), "unknown"
 		if raise.ExtraDisk > 0 {
 			disk = human.RoughBytes(raise.ExtraDisk)
 		}
@@ -125,9 +124,9 @@ func appendAbout(lines []string, format string, topics []string) []string {
 	return append(lines, fmt.Sprintf(format, human.List(topics, namedTopics)))
 }
 
-// isOnlyCommittedAgain reports whether an offset keeps its value, and nothing has gone wrong with it alone.
-func isOnlyCommittedAgain(o recovery.Offset) bool {
-	return o.From.IsKnown() && o.From == o.To && o.Reason == verdict.OffsetKept && o.Detail == ""
+// needsNoRow reports whether an offset keeps its value, and nothing has gone wrong with it alone.
+func needsNoRow(o recovery.Offset) bool {
+	return o.Stays() && o.Reason == verdict.OffsetKept && o.Detail() == ""
 }
 
 func (r RecoverReport) offsetRows() (rows [][]string) {
@@ -138,10 +137,10 @@ func (r RecoverReport) offsetRows() (rows [][]string) {
 		return ifUnknown
 	}
 	for _, o := range r.Offsets {
-		if !isOnlyCommittedAgain(o) {
+		if !needsNoRow(o) {
 			reason := strings.ReplaceAll(string(o.Reason), "_", " ")
 			rows = append(rows, []string{
-				o.Topic, fmt.Sprint(o.Partition), text(o.From, "none"), text(o.To, "unknown"), reason, human.Int(o.Rereads), statusText(o.Status, o.Detail),
+				o.Topic, fmt.Sprint(o.Partition), text(o.From, "none"), text(o.To, "unknown"), reason, human.Int(o.Rereads), statusText(o.Outcome),
 			})
 		}
 	}
@@ -153,7 +152,7 @@ func (r RecoverReport) offsetNotes() (lines []string) {
 	kept := 0
 	for _, o := range r.Offsets {
 		rereads = model.Sum(rereads, o.Rereads)
-		if isOnlyCommittedAgain(o) && o.Status != recovery.Remains {
+		if needsNoRow(o) && (o.Status == recovery.Planned || o.Status == recovery.Done) {
 			kept++
 		}
 	}
@@ -165,22 +164,22 @@ func (r RecoverReport) offsetNotes() (lines []string) {
 		lines = append(lines, "After the rewind, the group reads "+human.Count(rereads, "record")+" twice.")
 	}
 	if plan.NeverJoined && len(r.Offsets) > 0 {
-		lines = append(lines, "The group never joins, so a process that still runs ignores the new offsets and must be restarted. "+wording.CheckpointNote)
+		lines = append(lines, "The group never joins. "+wording.RestartNote)
 	}
 	var byHand []string
 	for _, o := range plan.ByHand {
-		byHand = append(byHand, fmt.Sprintf("%s-%d", o.Topic, o.Partition))
+		byHand = append(byHand, o.Name())
 	}
 	lines = appendAbout(lines, "This command sets no offset on %s. The group's status page says whether and how to do that.", byHand)
 	if plan.SaveOffsets {
 		lines = append(lines, "The offsets will expire unless the group runs. Its status page has the command that saves them.")
 	}
-	return lines
+	return append(lines, r.Notes...)
 }
 
 // causes returns the sentences about what must be mended besides the plan's raises and offsets.
 func (r RecoverReport) causes() (lines []string) {
-	for _, c := range r.FirstCauses {
+	for _, c := range r.LastPlan.Causes {
 		if text := strings.TrimSpace(c.Why + " " + c.Remedy); text != "" {
 			lines = append(lines, fmt.Sprintf("Cause on %s: %s", human.List(c.Topics, namedTopics), text))
 		}
@@ -219,51 +218,21 @@ func (r RecoverReport) lastLines() (lines []string) {
 		return raise.Status == recovery.Done || raise.Status == recovery.Unchanged
 	}
 	switch {
-	case !r.Executed && r.HasPlannedSteps():
+	case r.HasPlannedSteps():
 		return append(lines, "Nothing was changed. "+r.startText()+" To carry out this plan, run: "+r.ExecuteCommand)
+	case !r.Executed && r.Answer.Plan.HasGap(verdict.TopicsExcluded):
+		return append(lines, "Nothing was changed. "+r.startText()+" The command is: "+r.ExecuteCommand)
 	case !r.Executed:
-		return append(lines, "Nothing was changed, and this command has no step to carry out. "+r.startText())
+		return append(lines, "Nothing was changed. "+r.startText())
 	case slices.ContainsFunc(r.Raises, isRaised):
 		lines = append(lines, `Once the group has caught up, undo the raises. The status page says under "Raised retention" when that is safe, and has the commands.`)
-	case len(r.Raises)+len(r.Offsets) == 0 && len(r.Errors) == 0:
-		lines = append(lines, "Nothing was changed, because the plan has no step to carry out.")
+	case len(r.Raises)+len(r.Offsets) == 0:
+		lines = append(lines, "Nothing was changed.")
 	}
 	return append(lines, r.startText())
 }
 
-// startText says whether to start the consumers, and by when.
-func (r RecoverReport) startText() string {
-	until, isDated := r.Start.Until.Get()
-	hasTime := isDated && r.Answer.Now.Before(until)
-	start := "Start the consumers"
-	if !r.Executed {
-		start = "You can start the consumers"
-	}
-	var deadline string
-	switch {
-	case !hasTime:
-		deadline = " Unread records or offsets can be deleted at any time."
-	case until != model.Forever:
-		deadline = " Unread records or offsets can be deleted from " + wording.Timestamp(until) + "."
-	}
-	switch {
-	case r.Start.Wait && !r.Executed:
-		return "Do not start the consumers yet."
-	case r.Start.Wait:
-		return "Do not start the consumers yet." + deadline
-	case !r.Start.Safe:
-		return "This run cannot tell whether a start is safe." + deadline
-	case r.Answer.Plan.HasMembers:
-		return "The consumers can keep running." + deadline
-	case r.Needs(recovery.NeedsRewind):
-		return "Unless you want the rewind, start the consumers." + deadline
-	case !hasTime:
-		return start + " at once." + deadline
-	case until == model.Forever:
-		return start + " now."
-	}
-	return start + " before " + wording.Timestamp(until) + "."
-}
+func (r RecoverReport) startText() string { return wording.StartText(&r.Answer.Plan, r.Start) }
 
 // terminalText writes paragraphs and tables with a blank line between them. It escapes all text, which may come from
 // another host.

@@ -30,9 +30,12 @@ type Recovery struct {
 	LeftToProtect []string           `json:"left_to_protect,omitempty"`
 	NoRoom        []string           `json:"no_room,omitempty"`
 	Offsets       []RecoveryOffset   `json:"offsets"`
+	OtherOffsets  []RecoveryOffset   `json:"other_offsets"`
 	ByHand        []RecoveryOffset   `json:"offsets_by_hand,omitempty"`
 	SaveOffsets   bool               `json:"save_offsets"`
 	Causes        []RecoveryCause    `json:"causes"`
+	Topics        []RecoveryTopic    `json:"topics"`
+	Expiry        RecoveryExpiry     `json:"expiry"`
 	Start         RecoveryStart      `json:"start"`
 	Backfill      []RecoveryBackfill `json:"backfill"`
 	LeftOut       []string           `json:"left_out,omitempty"`
@@ -65,11 +68,13 @@ type RecoveryOffset struct {
 	Reason         verdict.OffsetReason `json:"reason"`
 	Committed      Number               `json:"committed"`
 	LogStart       model.Offset         `json:"log_start"`
+	LogEnd         model.Offset         `json:"log_end"`
 	Target         model.Offset         `json:"target"`
 	DependsOnReset bool                 `json:"depends_on_auto_offset_reset,omitempty"`
 	Rewind         Number               `json:"rewind,omitzero"`
 	Rereads        int64                `json:"rewind_rereads,omitempty"`
 	RewindUntil    When                 `json:"rewind_until,omitzero"`
+	LastingRewind  Number               `json:"rewind_lasting,omitzero"`
 }
 
 // RecoveryCause is a [verdict.PlannedCause] with its sentences.
@@ -81,11 +86,35 @@ type RecoveryCause struct {
 	Remedy string `json:"remedy"`
 }
 
-// RecoveryStart is a [verdict.Start].
+// RecoveryTopic is a [verdict.PlannedTopic].
+type RecoveryTopic struct {
+	Topic        string       `json:"topic"`
+	Partitions   int32        `json:"partitions"`
+	UsesEarliest bool         `json:"uses_earliest,omitempty"`
+	Age          model.Millis `json:"retention_ms"`
+	Size         model.Bytes  `json:"retention_bytes"`
+	Until        When         `json:"until"`
+	UntilRaised  When         `json:"until_raised"`
+}
+
+// RecoveryExpiry has the fields of a [verdict.GroupPlan] about the expiry of its offsets.
+type RecoveryExpiry struct {
+	At        When `json:"at"`
+	OneByOne  bool `json:"one_by_one"`
+	IfRenewed When `json:"if_renewed"`
+}
+
+// RecoveryStart is a [verdict.Start] with its sentences.
 type RecoveryStart struct {
-	Safe        bool `json:"safe"`
-	Until       When `json:"until"`
-	UntilRaised When `json:"until_raised"`
+	Answer      verdict.StartAnswer `json:"answer"`
+	Safe        bool                `json:"safe"`
+	Until       When                `json:"until"`
+	UntilRaised When                `json:"until_raised"`
+	Message     string              `json:"message"`
+}
+
+func newRecoveryStart(p *verdict.GroupPlan, s verdict.Start) RecoveryStart {
+	return RecoveryStart{s.Answer, s.Answer == verdict.StartSafe, When{s.Until}, When{s.UntilRaised}, wording.StartText(p, s)}
 }
 
 // RecoveryBackfill is a [verdict.Backfill].
@@ -116,10 +145,12 @@ func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis,
 		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
 		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, NoRoom: p.NoRoom,
 		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), SaveOffsets: p.SaveOffsets,
-		Causes:   convert(p.Causes, newRecoveryCause),
-		Start:    RecoveryStart{p.Start.Safe, When{p.Start.Until}, When{p.Start.UntilRaised}},
+		Causes:       convert(p.Causes, newRecoveryCause),
+		OtherOffsets: convert(p.OtherOffsets, newRecoveryOffset), Topics: convert(p.Topics, newRecoveryTopic),
+		Expiry:   RecoveryExpiry{When{p.Expiry}, p.ExpireOneByOne, When{p.ExpiryIfRenewed}},
+		Start:    newRecoveryStart(p, p.Start(verdict.Choice{})),
 		Backfill: convert(p.Backfill, newRecoveryBackfill), LeftOut: p.LeftOut,
-		Partial: convert(p.Gaps, func(g verdict.Gap) RecoveryGap { return RecoveryGap{g.Reason, g.Topics, wording.GapText(g)} }),
+		Partial: convert(p.Gaps, func(g verdict.Gap) RecoveryGap { return RecoveryGap{g.Reason, g.Topics, wording.GapText(p, g)} }),
 	}
 }
 
@@ -133,7 +164,8 @@ func (r *Recovery) Plan() verdict.GroupPlan {
 		Causes: convert(r.Causes, func(c RecoveryCause) verdict.PlannedCause {
 			return verdict.PlannedCause{Cause: c.Cause, Topics: c.Topics}
 		}),
-		Start:    verdict.Start{Safe: r.Start.Safe, Until: r.Start.Until.Maybe, UntilRaised: r.Start.UntilRaised.Maybe},
+		OtherOffsets: convert(r.OtherOffsets, RecoveryOffset.planned), Topics: convert(r.Topics, RecoveryTopic.planned),
+		Expiry: r.Expiry.At.Maybe, ExpireOneByOne: r.Expiry.OneByOne, ExpiryIfRenewed: r.Expiry.IfRenewed.Maybe,
 		Backfill: convert(r.Backfill, RecoveryBackfill.planned), LeftOut: r.LeftOut,
 		Gaps: convert(r.Partial, func(g RecoveryGap) verdict.Gap { return verdict.Gap{Reason: g.Reason, Topics: g.Topics} }),
 	}
@@ -183,6 +215,7 @@ func newRecoveryOffset(o verdict.PlannedOffset) RecoveryOffset {
 	return RecoveryOffset{
 		Topic: o.Topic, Partition: o.Partition, Reason: o.Reason, Committed: number(o.Committed), LogStart: o.LogStart, Target: o.Target,
 		DependsOnReset: o.DependsOnReset, Rewind: number(o.Rewind), Rereads: o.Rereads, RewindUntil: When{o.RewindUntil},
+		LogEnd: o.LogEnd, LastingRewind: number(o.LastingRewind),
 	}
 }
 
@@ -192,6 +225,18 @@ func (o RecoveryOffset) planned() verdict.PlannedOffset {
 		PartitionKey: model.PartitionKey{Topic: o.Topic, Partition: o.Partition},
 		Reason:       o.Reason, Committed: offset(o.Committed), LogStart: o.LogStart, Target: o.Target,
 		DependsOnReset: o.DependsOnReset, Rewind: offset(o.Rewind), Rereads: o.Rereads, RewindUntil: o.RewindUntil.Maybe,
+		LogEnd: o.LogEnd, LastingRewind: offset(o.LastingRewind),
+	}
+}
+
+func newRecoveryTopic(t verdict.PlannedTopic) RecoveryTopic {
+	return RecoveryTopic{t.Topic, t.Partitions, t.UsesEarliest, t.Limits.Age, t.Limits.Size, When{t.ResumeBy}, When{t.ResumeByIfRaised}}
+}
+
+func (t RecoveryTopic) planned() verdict.PlannedTopic {
+	return verdict.PlannedTopic{
+		Topic: t.Topic, Partitions: t.Partitions, UsesEarliest: t.UsesEarliest, Limits: topicconfig.Limits{Age: t.Age, Size: t.Size},
+		ResumeBy: t.Until.Maybe, ResumeByIfRaised: t.UntilRaised.Maybe,
 	}
 }
 

@@ -13,7 +13,11 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-var laterThan = regexp.MustCompile(`later than (\S+ \S+) UTC`)
+var (
+	startBefore   = regexp.MustCompile(`before (\S+ \S+) UTC`)
+	ifNotEarliest = regexp.MustCompile(`auto.offset.reset( is |=)earliest`)
+	ifNotRead     = regexp.MustCompile(`has read any of these partitions|has still not read any of them`)
+)
 
 // followPage takes the steps of the group's status page, and loads it again when it says so.
 func (o *operator) followPage() {
@@ -21,7 +25,7 @@ func (o *operator) followPage() {
 	last := &pageVisit{}
 	for range patience {
 		v := o.newPageVisit()
-		v.hasRewoundFully, v.wasToldToHurry = last.hasRewoundFully, last.wasToldToHurry
+		v.hasRewoundFully = last.hasRewoundFully
 		if reloads := v.takeSteps(); !reloads {
 			return
 		}
@@ -37,9 +41,8 @@ type pageVisit struct {
 	steps []wording.PlanStep
 	// recordsRead has how many records billing had read by then.
 	recordsRead map[model.PartitionKey]model.Offset
-	hasStopped  bool
-	// These also hold if they did at an earlier load.
-	hasRewoundFully, wasToldToHurry bool
+	// hasRewoundFully also holds if it did at an earlier load.
+	hasRewoundFully bool
 }
 
 func (o *operator) newPageVisit() *pageVisit {
@@ -69,15 +72,16 @@ func (o *operator) countReads() map[model.PartitionKey]model.Offset {
 
 // takeSteps reports whether the page must be loaded again.
 func (v *pageVisit) takeSteps() (reloads bool) {
+	loaded := v.story.Now
 	for _, step := range v.steps {
-		if step.Commands != "" {
-			if refusal := v.runStep(step); refusal != nil && strings.Contains(step.Note, "reload this page") {
+		switch {
+		case step.Commands != "":
+			refusal := v.runStep(step)
+			if strings.Contains(step.Note, "until it no longer offers the rewind") && (v.hasRewoundFully || refusal != nil) {
 				return true
 			}
-			continue
-		}
-		if step.Kind == wording.StepStart {
-			return v.takeStartStep(step.Note)
+		case step.Kind == wording.StepStart:
+			return v.takeStartStep(step.Note, v.story.Now > loaded)
 		}
 	}
 	v.isHeld = false
@@ -85,18 +89,13 @@ func (v *pageVisit) takeSteps() (reloads bool) {
 }
 
 // takeStartStep starts or mends the consumers, or reports that the page must be loaded again first.
-func (v *pageVisit) takeStartStep(note string) (reloads bool) {
-	says := func(words string) bool { return strings.Contains(note, words) }
+func (v *pageVisit) takeStartStep(note string, isDelayed bool) (reloads bool) {
 	switch {
-	case strings.HasPrefix(note, "Do not start"), says("Otherwise: Do not start"), says("Unless you cannot raise"), says("cannot tell"),
-		says("Unless its auto.offset.reset is earliest, do not start") && v.autoOffsetReset() != verdict.Earliest,
-		says("If you have rewound it, reload") && v.hasRewoundFully,
-		says("Reload this page between any stop and start") && v.hasStopped:
+	case strings.HasPrefix(note, "Do not"), strings.HasPrefix(note, "It is unknown"):
 		return true
-	case says("if it still says so") && !v.wasToldToHurry:
-		v.wasToldToHurry = true
+	case strings.Contains(note, "After any delay, check the plan again") && isDelayed:
 		return true
-	case says("at once"):
+	case strings.Contains(note, "at once"):
 		v.start()
 		return false
 	}
@@ -105,7 +104,7 @@ func (v *pageVisit) takeStartStep(note string) (reloads bool) {
 
 // deadlineIn returns the time after which a step of the page no longer holds.
 func deadlineIn(note string) model.Instant {
-	match := laterThan.FindStringSubmatch(note)
+	match := startBefore.FindStringSubmatch(note)
 	if match == nil {
 		return model.Forever
 	}
@@ -119,19 +118,18 @@ func (v *pageVisit) runStep(step wording.PlanStep) (refusal error) {
 	onlyIfSkipped := strings.Contains(note, "has read its backlog")
 	switch {
 	case strings.Contains(note, "save its offsets"),
-		strings.Contains(note, "Skip this step unless it should read") && v.readsOnlySomePartitions(),
-		strings.Contains(note, "auto.offset.reset is earliest") && v.autoOffsetReset() == verdict.Earliest,
+		strings.Contains(note, "If it should read") && v.readsOnlySomePartitions(),
+		ifNotEarliest.MatchString(note) && v.autoOffsetReset() == verdict.Earliest,
 		onlyIfSkipped && (!v.hasSkipped() || v.rewinds == 0):
 		return nil
 	}
 	v.wait(v.stepTime())
 	switch {
 	case strings.Contains(note, "If it is still stuck") && !v.isStuck(),
-		strings.Contains(note, "Unless it has read any of these partitions") && v.hasReadAnyOf(step.Commands):
+		ifNotRead.MatchString(note) && v.hasReadAnyOf(step.Commands):
 		return nil
 	case asksToStop.MatchString(note):
 		v.stop()
-		v.hasStopped = true
 	}
 	v.onPlan()
 	committed := v.story.commitsOf("billing")

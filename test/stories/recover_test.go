@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // recoverOptions reads the arguments of recover.
@@ -56,13 +57,10 @@ func (s *story) recover(options recovery.Options, wait func(model.Millis)) recov
 	for _, err := range result.Errors {
 		say(err.Error())
 	}
-	start := "is not safe"
-	if until, ends := result.Start.Until.Get(); result.Start.Safe && ends && until != model.Forever {
-		start = "is safe for " + clock(until.Sub(s.Now)/sim.Minute*sim.Minute)
-	} else if result.Start.Safe {
-		start = "is safe"
+	for _, note := range result.Notes {
+		say(note)
 	}
-	s.out.addf("recover exits with %d, and a start %s", result.Exit(), start)
+	s.out.addf("recover exits with %d: %s", result.Exit(), shorten.Replace(wording.StartText(&result.Answer.Plan, result.Start)))
 	return result
 }
 

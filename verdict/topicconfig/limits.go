@@ -132,6 +132,22 @@ func LongestOf(t model.Topic) (l Limits, ok bool) {
 	return l, ok
 }
 
+// ShortestOf returns the lowest limits that any broker applies to a topic. They are unlimited if no broker returned its config.
+func ShortestOf(t model.Topic) Limits {
+	l := Limits{Unlimited, Unlimited}
+	for _, read := range t.Settings {
+		if s, known := read.Get(); known {
+			l = l.Shortest(LimitsOf(s.Normalized()))
+		}
+	}
+	return l
+}
+
+// KeepsLess reports whether either limit of l keeps fewer records than that of other.
+func (l Limits) KeepsLess(other Limits) bool {
+	return RetentionMs.KeepsLess(int64(l.Age), int64(other.Age)) || RetentionBytes.KeepsLess(int64(l.Size), int64(other.Size))
+}
+
 // Names lists the finite limits for a message, for example "retention.ms (6h) or retention.bytes (1 GiB per
 // partition)". It returns "retention" if both are unlimited.
 func (l Limits) Names() string {

@@ -2,7 +2,6 @@ package wording
 
 import (
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
@@ -19,13 +18,13 @@ func (m *draft) advise(d *verdict.Decision) {
 	m.instead = sentence{loss, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
 	m.adviseOnGroup(d)
 	if plan.InGroup.Moves && d.Risk != verdict.Skipped {
-		m.advice = append(m.advice, sentence{essential, doNotStart})
+		m.advice = append(m.advice, sentence{essential, "Do " + m.notBeforePlan()})
 	}
 	if needsRecover(plan) {
-		m.commands = append(m.commands, recoverStep(d))
+		m.commands = append(m.commands, m.recoverStep(d))
 	}
 	if hasDeletedRecords(d) {
-		m.afterwards = append(m.afterwards, backfill)
+		m.afterwards = append(m.afterwards, m.refer.backfill)
 	}
 	m.afterwards = slices.DeleteFunc(m.afterwards, func(step string) bool { return step == "" })
 
@@ -68,39 +67,23 @@ func (m *draft) adviseOnGroup(d *verdict.Decision) {
 	case plan.Offsets == verdict.DeleteOffsets:
 		// The command that deletes them is left out, because Kafka has no dry run for it.
 		note := NoteOn(*plan.Standing)
-		m.commands = Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: deleteOnPage}}
+		m.commands = Steps{{Command: note.Preview, Note: note.Condition + ", list its offsets.", Next: m.refer.deleteOffsets}}
 		m.instead = sentence{}
 	case d.Risk == verdict.Skipped:
-		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)}, sentence{essential, rewindAdvice(d)})
+		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)}, sentence{essential, m.rewindAdvice(d)})
 	case plan.ForVisitor && d.Alert != verdict.NotConsumed:
 		m.advice, m.instead = append(m.advice, sentence{essential, visitorAdvice(plan.Retirement)}), sentence{}
-		m.addCure(d, startConsumers)
+		m.addCure(d, startConsumers, "")
 	case plan.Offsets == verdict.RestoreOffsets:
 		m.afterwards = []string{"Restore its offsets before it starts."}
 	default:
 		m.advice = append(m.advice, sentence{caution, checkpointAdvice(d)})
-		m.addCure(d, cureOf(d))
+		m.addCure(d, cureOf(d), surgeRemedy(d.Evidence.Surge))
 		if plan.Offsets == verdict.SaveOffsets {
-			m.afterwards = append(m.afterwards, saveOnPage)
+			m.afterwards = append(m.afterwards, "If it cannot run in time, save its offsets with the command on "+m.refer.page+".")
 		}
 	}
 }
-
-// addCure adds the step that removes the cause. A start gets its condition, or is left to the plan if that moves offsets.
-func (m *draft) addCure(d *verdict.Decision, cure string) {
-	switch whom, saysToStart := strings.CutPrefix(cure, "Start "); {
-	case saysToStart && d.Plan.InGroup.Moves:
-		_, cure, _ = strings.Cut(cure, ". ")
-	case saysToStart && d.Threat.Expiry.IsUndated:
-		cure = startUnlessExpired + whom
-	case saysToStart && mayNeedResetLater(d):
-		cure = startUnlessLate + whom
-	}
-	m.afterwards = append(m.afterwards, cure)
-}
-
-// cureOf returns the advice that removes the cause, and that of a surge.
-func cureOf(d *verdict.Decision) string { return sentences(remedy(d), surgeRemedy(d.Evidence.Surge)) }
 
 func visitorAdvice(r verdict.Retirement) string {
 	retire := "set required: false."
@@ -108,33 +91,6 @@ func visitorAdvice(r verdict.Retirement) string {
 		retire = "delete it."
 	}
 	return "If it need not read, " + retire + " If it must, set required: true and go on."
-}
-
-// remedy returns the advice that removes the cause, or "" if the group needs none.
-func remedy(d *verdict.Decision) string {
-	ofCause := wordsFor(d.Cause).remedy(d)
-	switch {
-	case d.Evidence.SparkFails:
-		return "Start its Spark query with failOnDataLoss=false, or it fails at once. Remove that option when it has caught up."
-	case d.Plan.MayBeStopped:
-		return sentences("Start its consumers if they do not run.", ofCause)
-	case mustRunToKeepOffsets(d):
-		return startConsumers
-	}
-	return ofCause
-}
-
-// mustRunToKeepOffsets reports whether the remedy is that for an expiry, whatever the cause is. A stalled group without
-// members has a remedy of its own, which covers that.
-func mustRunToKeepOffsets(d *verdict.Decision) bool {
-	isAboutExpiry := d.Risk == verdict.OffsetsExpire || d.Risk == verdict.OffsetsExpired
-	return isAboutExpiry && (d.Cause != verdict.Stalled || d.Evidence.HasMembers)
-}
-
-// mayNeedResetLater reports whether a group that is down will need a reset before its start, once its deadline has passed.
-func mayNeedResetLater(d *verdict.Decision) bool {
-	isDown := d.Cause == verdict.NoMembers || d.Cause == verdict.Left || d.Cause == verdict.Stalled && mayBeDown(&d.Evidence)
-	return d.HasDeadline && (isDown || mustRunToKeepOffsets(d))
 }
 
 // checkpointAdvice goes with a reset that the consumer may ignore, from the advice to run it until the group's next commit.
@@ -163,9 +119,8 @@ func raiseNote(d *verdict.Decision) string {
 	return note
 }
 
-// rewindAdvice says how to end the alert of a group that has read the records that it may have skipped, and introduces the
-// steps for one that has not.
-func rewindAdvice(d *verdict.Decision) string {
+// endOfSkipAlert says how to end the alert of a group that has read the records that it may have skipped.
+func endOfSkipAlert(d *verdict.Decision) string {
 	end := "silence this alert."
 	if topic := d.Plan.HeldTopic; topic != "" {
 		end = "run protect release --force --topic=" + human.ShellWord(topic) + " and " + end
@@ -173,9 +128,14 @@ func rewindAdvice(d *verdict.Decision) string {
 	if hasDeletedRecords(d) {
 		end = "only backfill, and " + end
 	}
+	return "If it has read its backlog, " + end
+}
+
+// rewindAdvice is endOfSkipAlert, and introduces the steps for a group that has not read those records.
+func (m *draft) rewindAdvice(d *verdict.Decision) string {
 	var before, otherwise string
 	if d.Plan.InGroup.Moves {
-		before = doNotStart
+		before = "Do " + m.notBeforePlan()
 	}
 	switch {
 	case !advisesRewind(d):
@@ -183,9 +143,9 @@ func rewindAdvice(d *verdict.Decision) string {
 	case d.Plan.InGroup.Moves:
 		otherwise = "Otherwise:"
 	default:
-		otherwise = "Otherwise, do" + strings.TrimPrefix(doNotStart, "Do")
+		otherwise = "Otherwise, do " + m.notBeforePlan()
 	}
-	return sentences(before, "If it has read its backlog,", end, otherwise)
+	return sentences(before, endOfSkipAlert(d), otherwise)
 }
 
 func weeklyJobAdvice(plan *verdict.Plan) string {
@@ -204,11 +164,4 @@ func retirementAdvice(r verdict.Retirement) string {
 	default:
 		return ""
 	}
-}
-
-func surgeRemedy(surge verdict.Surge) string {
-	if surge.Bytes == 0 {
-		return ""
-	}
-	return "Find out which producer writes so much."
 }

@@ -19,13 +19,12 @@ type causeWords struct {
 	state string
 	// sentence explains the cause with its evidence.
 	sentence func(*verdict.Evidence) string
-	// remedy says how to remove the cause. It may return "" if the figures show that nothing is needed.
-	remedy func(*verdict.Decision) string
+	// remedy says how to remove the cause. Its result is empty if the figures show that nothing is needed.
+	remedy func(*verdict.Decision) cure
 }
 
 // These sentences serve in several places.
 const (
-	startConsumers  = "Start its consumers."
 	checkConsumers  = "Check that its consumers run and keep up."
 	checkPartitions = "Check that its consumers know all partitions of the topic."
 	leftText        = "The group goes on without this topic: its consumer has died or was removed."
@@ -35,7 +34,7 @@ const (
 )
 
 var causes = []causeWords{
-	{verdict.NoMembers, "no members", "has stopped", says("It has no members."), advises(startConsumers)},
+	{verdict.NoMembers, "no members", "has stopped", says("It has no members."), always(startConsumers)},
 	{verdict.Stalled, "stalled", "has stalled", stalledText, stalledRemedy},
 	{
 		verdict.OpenTransaction, "open transaction", "is blocked",
@@ -52,7 +51,10 @@ var causes = []causeWords{
 	},
 	{verdict.Behind, "lagging at an unknown rate", "lags", behindText, advises(checkConsumers)},
 	{verdict.Abandoned, "abandoned", "seems abandoned", says(abandonedText), advises(checkConsumers)},
-	{verdict.Left, "left the topic", "has unsubscribed", says(leftText), advises("Start its consumer of this topic.")},
+	{
+		verdict.Left, "left the topic", "has unsubscribed", says(leftText),
+		always(cure{toStart: "its consumer of this topic.", inPlan: "When you start its consumers, include that of this topic."}),
+	},
 	{verdict.NeverCommitted, "never committed", "lacks an offset", neverCommittedText, advises(checkPartitions)},
 	{verdict.Remainder, "last offsets unread", "has a few offsets left", says(remainderText), remainderRemedy},
 }
@@ -62,10 +64,13 @@ func says(sentence string) func(*verdict.Evidence) string {
 	return func(*verdict.Evidence) string { return sentence }
 }
 
-// advises returns a remedy that is always the same.
-func advises(remedy string) func(*verdict.Decision) string {
-	return func(*verdict.Decision) string { return remedy }
+// always returns a remedy that is always the same.
+func always(c cure) func(*verdict.Decision) cure {
+	return func(*verdict.Decision) cure { return c }
 }
+
+// advises returns a remedy that is always the same, and starts nothing.
+func advises(text string) func(*verdict.Decision) cure { return always(cure{text: text}) }
 
 // wordsFor returns the words for a cause. A cause that only a newer exporter knows is named after its label value.
 func wordsFor(cause verdict.Cause) causeWords {
@@ -107,14 +112,14 @@ func stalledText(e *verdict.Evidence) string {
 // mayBeDown reports whether nothing shows that a consumer of the group runs.
 func mayBeDown(e *verdict.Evidence) bool { return !e.HasMembers && !e.CommitsElsewhere }
 
-func stalledRemedy(d *verdict.Decision) string {
+func stalledRemedy(d *verdict.Decision) cure {
 	switch e := &d.Evidence; {
 	case mayBeDown(e):
-		return "Start its consumers, or find out why they hang."
+		return cure{toStart: "its consumers, or find out why they hang.", inPlan: "If its consumers run, find out why they hang."}
 	case e.CommitsElsewhere:
-		return "Find out why its running consumer does not commit" + whereText(e) + "."
+		return cure{text: "Find out why its running consumer does not commit" + whereText(e) + "."}
 	}
-	return "Find out why its consumers do not commit."
+	return cure{text: "Find out why its consumers do not commit."}
 }
 
 func slowText(e *verdict.Evidence) string {
@@ -124,19 +129,19 @@ func slowText(e *verdict.Evidence) string {
 	return "It " + ratesClause(e.Rates)
 }
 
-func slowRemedy(d *verdict.Decision) string {
+func slowRemedy(d *verdict.Decision) cure {
 	catchesUp := d.Evidence.Rates.CatchUp > 0
 	switch {
 	case catchesUp && d.Threat.NoLossExpected:
-		return "It needs nothing if that lasts."
+		return cure{text: "It needs nothing if that lasts."}
 	case catchesUp && d.Risk == verdict.Late:
-		return mayStillLose
+		return cure{mayStillLose: true}
 	case catchesUp:
-		return ""
+		return cure{}
 	case d.Evidence.AnotherConsumerHelps:
-		return "Speed up or add consumers."
+		return cure{text: "Speed up or add consumers."}
 	}
-	return "Speed up its consumers. Adding one does not help, because they cannot share a partition."
+	return cure{text: "Speed up its consumers. Adding one does not help, because they cannot share a partition."}
 }
 
 func rebalancingText(e *verdict.Evidence) string {
@@ -146,11 +151,11 @@ func rebalancingText(e *verdict.Evidence) string {
 	return "Its members are joining or leaving."
 }
 
-func rebalancingRemedy(d *verdict.Decision) string {
+func rebalancingRemedy(d *verdict.Decision) cure {
 	if keepsLeaving := d.Evidence.Period.IsKnown(); keepsLeaving {
-		return "Find out why its members keep leaving. If it runs on a schedule, let each run read more."
+		return cure{text: "Find out why its members keep leaving. If it runs on a schedule, let each run read more."}
 	}
-	return "Find out why its members keep joining or leaving."
+	return cure{text: "Find out why its members keep joining or leaving."}
 }
 
 func batchText(e *verdict.Evidence) string {
@@ -164,14 +169,14 @@ func batchText(e *verdict.Evidence) string {
 	return text + "."
 }
 
-func batchRemedy(d *verdict.Decision) string {
+func batchRemedy(d *verdict.Decision) cure {
 	switch {
 	case d.Evidence.Rates.FallsBehind():
-		return "Let each run read more, or run it more often."
+		return cure{text: "Let each run read more, or run it more often."}
 	case len(d.Threat.Lowered) > 0:
-		return "" // Its schedule suited the retention.
+		return cure{} // Its schedule suited the retention.
 	}
-	return "Run it sooner."
+	return cure{text: "Run it sooner.", inPlan: "Do not wait for its next scheduled run."}
 }
 
 func staleOffsetsText(e *verdict.Evidence) string {
@@ -190,11 +195,11 @@ func neverCommittedText(e *verdict.Evidence) string {
 	return "The group has never committed an offset on " + partitionsText(e.Partitions) + "."
 }
 
-func remainderRemedy(d *verdict.Decision) string {
+func remainderRemedy(d *verdict.Decision) cure {
 	if d.Alert == verdict.NotConsumed {
-		return "If the topic has no transactions, find out why its consumer is stuck."
+		return cure{text: "If the topic has no transactions, find out why its consumer is stuck."}
 	}
-	return checkConsumers
+	return cure{text: checkConsumers}
 }
 
 // whereText returns a clause such as " on partition 2, assigned to app-2 at 10.0.0.2", or "" if all partitions are concerned.

@@ -31,7 +31,8 @@ func TestEachCauseHasItsWords(t *testing.T) {
 			t.Fatalf("%s lacks its name, its state, its sentence or its remedy", w.cause)
 		}
 		d := &verdict.Decision{Cause: w.cause, Evidence: verdict.Evidence{Partitions: []int32{0}}}
-		for _, text := range []string{w.sentence(&d.Evidence), w.remedy(d)} {
+		remedy := w.remedy(d)
+		for _, text := range []string{w.sentence(&d.Evidence), sentences(remedy.toStart, remedy.text)} {
 			isLeftToBackfill := text == "" && w.cause == verdict.OffsetReset && w.sentence(&d.Evidence) != ""
 			if !strings.HasSuffix(text, ".") && !isLeftToBackfill {
 				t.Errorf("%s has %q in place of a sentence", w.cause, text)

@@ -35,17 +35,18 @@ type draft struct {
 	commands   Steps
 	afterwards []string
 	instead    sentence
+	refer      *references
 }
 
 // draftOf returns the draft for a decision, without the sentence on whether a page follows.
-func draftOf(d *verdict.Decision) draft {
+func draftOf(d *verdict.Decision, refer *references) draft {
 	if saved := d.Saved; saved != nil {
 		return draft{
 			why: []sentence{{cause, saved.Why}}, what: []sentence{{background, saved.What}}, advice: []sentence{{essential, saved.Advice}},
 			commands: StepsOf(saved.Command, saved.Notes),
 		}
 	}
-	m := draft{why: why(d), what: what(d)}
+	m := draft{why: why(d), what: what(d), refer: refer}
 	if part := partText(d.Part); part != "" {
 		m.what = append(m.what, sentence{essential, part})
 	}

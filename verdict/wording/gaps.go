@@ -1,43 +1,70 @@
 package wording
 
-// This file has the sentences of a group's plan that are no steps: its causes, and why it is partial.
+// This file says why a group's plan is partial, and what to do about that.
 
 import (
-	"strings"
+	"fmt"
+	"slices"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict"
 )
 
-// maxGapTopics is how many topics the sentence of a gap names.
-const maxGapTopics = 3
-
 // GapText says in whole sentences why a plan is partial.
-func GapText(g verdict.Gap) string {
+func GapText(p *verdict.GroupPlan, g verdict.Gap) string {
+	topics := topicList(g.Topics)
 	switch g.Reason {
 	case verdict.OtherSidecars:
-		return "This sidecar watches only the partitions that its broker leads. Each other sidecar has the plan for its own."
+		return "This sidecar watches only the partitions that its broker leads."
 	case verdict.TopicsExcluded:
-		return "The topic filters exclude the topics of this group."
+		return "The topic filters exclude topics of this group."
+	case verdict.UnwatchedOffset:
+		return "The exporter does not watch " + topics + ", where an offset of the group is outside the log."
 	case verdict.BeyondLogEnd:
-		return "The group has offsets beyond the log end of " + human.List(g.Topics, maxGapTopics) + ", so a start applies auto.offset.reset there."
+		return beyondEndText(p)
+	case verdict.NoOffsets:
+		if topics == "" {
+			return "The group has no offsets, so a start applies auto.offset.reset."
+		}
+		return "The group has no offset left on " + topics + ", so a start applies auto.offset.reset there."
+	case verdict.CommitFailed:
+		return "A partition of " + topics + " has no offset, because its commit has failed."
 	case verdict.StalePoll:
 		return "The exporter's last poll has failed or is too old, so offsets may have changed since."
 	case verdict.NoHistory:
 		return "This plan is not from a running exporter, so it lacks skips, expired offsets, overrides and protect."
 	}
-	if len(g.Topics) == 0 {
+	if topics == "" {
 		return "The group's offsets could not be read."
 	}
-	return "The offsets, log starts or configs of " + human.List(g.Topics, maxGapTopics) + " could not all be read."
+	return "The offsets, log starts or configs of " + topics + " could not all be read."
 }
 
-// CauseText returns why a group is at risk, and what removes that cause. The remedy is empty if the group only has to be
-// started, because the plan says when to do that.
-func CauseText(d *verdict.Decision) (why, cure string) {
-	if d.Saved != nil {
-		return d.Saved.Why, ""
+func beyondEndText(p *verdict.GroupPlan) string {
+	var places []string
+	for _, o := range slices.Concat(p.Offsets, p.OtherOffsets) {
+		if committed := o.Committed.Or(0); committed > o.LogEnd {
+			places = append(places, fmt.Sprintf("%s (offset %d, log end %d)", human.Escape(o.Name()), committed, o.LogEnd))
+		}
 	}
-	cure = strings.TrimSpace(strings.TrimPrefix(cureOf(d), startConsumers))
-	return wordsFor(d.Cause).sentence(&d.Evidence), cure
+	return "The group is beyond the end of " + human.List(places, maxNamedInPlan) + ", so a start applies auto.offset.reset there."
+}
+
+// nextStep says how to get an answer about the start in spite of a gap.
+func nextStep(g verdict.Gap) string {
+	switch g.Reason {
+	case verdict.OtherSidecars:
+		return "Follow the plan at each sidecar, and start the consumers when none says to wait."
+	case verdict.TopicsExcluded:
+		return "Run recover with --execute, which checks the offsets there."
+	case verdict.UnwatchedOffset:
+		return "Run recover without --from, and then run this command again."
+	case verdict.BeyondLogEnd:
+		return "Reset it to the time up to which it has read, with --reset-offsets --to-datetime, as the runbook of KafkaRetentionForecastMissing says."
+	case verdict.NoOffsets:
+		return "Set its offsets with --reset-offsets --to-earliest, or set required: false for a topic that it no longer reads."
+	case verdict.NoHistory:
+		return "Once the exporter runs, run recover with --from and the address of its status page."
+	}
+	return "Mend the cause, and check the plan again."
 }

@@ -8,7 +8,7 @@ const MaxMessage = 1000
 // Message returns the message of an alert: its headline, its text, and its commands last. If that is longer than MaxMessage,
 // the steps stay and sentences go, in the order of their importance. The group's page has them all.
 func Message(d *verdict.Decision, login Login) string {
-	m := draftOf(d)
+	m := draftOf(d, &inMessage)
 	prose := make([]sentence, 0, 32) // The constant capacity keeps the slice on the stack.
 	for _, part := range [][]sentence{{{essential, headline(d)}}, m.why, m.what, {{answer, pagingText(d.Paging)}}, m.advice} {
 		prose = append(prose, part...)

@@ -1,7 +1,6 @@
 package wording
 
-// This file has what a group's status page says about starting the consumers. Only a poll shows that a reset has worked, so
-// after one the reader must come back to the page.
+// This file words the answer about a group's start, for the status page, the API and recover.
 
 import (
 	"slices"
@@ -11,79 +10,90 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-const notYet = "not start or restart its consumers yet. Reload this page until it says to start them."
+// StartText says in whole sentences whether to start or restart the consumers of a plan's group. start is the plan's answer.
+func StartText(p *verdict.GroupPlan, start verdict.Start) string {
+	verb := "start"
+	if p.HasMembers {
+		verb = "restart"
+	}
+	switch start.Answer {
+	case verdict.StartWait:
+		return sentences("Do not "+verb+" the consumers yet.", firstStep(p, start.MustMove))
+	case verdict.StartUnknown:
+		text := "It is unknown whether a " + verb + " is safe."
+		for _, gap := range start.Gaps {
+			text = sentences(text, GapText(p, gap), nextStep(gap))
+		}
+		return text
+	}
+	return sentences(safeStart(p, start), noOffsetText(start.Uncommitted), startLimits(p))
+}
 
-// startNote says whether and until when the consumers can be started. It is empty for a group that runs and has no other step.
-func startNote(p *verdict.GroupPlan, followsSteps bool) string {
+// firstStep says what must happen before a start.
+func firstStep(p *verdict.GroupPlan, mustMove []verdict.PlannedOffset) string {
+	step := "First set the group's offsets on " + partitionList(mustMove) + ", and then check the plan again."
+	if len(p.NoRoom) > 0 { // The log start may pass the new offsets before any poll has seen them.
+		return sentences(step, "If deletions keep undoing that, set auto.offset.reset to earliest, and then start them.")
+	}
+	return step
+}
+
+// safeStart says by when the consumers must run, after any step that would buy time.
+func safeStart(p *verdict.GroupPlan, start verdict.Start) string {
+	until, isDated := start.Until.Get()
+	var when, caution string
 	switch {
-	case mustMove(p) && len(p.NoRoom) > 0: // The log start may pass the new offsets before any poll has seen them.
-		return "Do " + notYet + " If deletions keep undoing the reset, set auto.offset.reset to earliest, and then start them."
-	case mustMove(p):
-		return "Do " + notYet
-	case p.HasMembers && !followsSteps:
-		return ""
+	case !isDated || until <= p.At:
+		when, caution = " at once", "After any delay, check the plan again."
+	case until != model.Forever:
+		when, caution = " before "+Timestamp(until), "After that time, check the plan again."
 	}
-	var conditions []string
-	if slices.ContainsFunc(p.Offsets, dependsOnReset) {
-		conditions = append(conditions, "Unless its auto.offset.reset is earliest, do "+notYet)
-	}
-	if p.CanRewind() {
-		conditions = append(conditions, "If you have rewound it, reload this page until it no longer offers the rewind.")
+	var buysTime []string
+	if len(p.Raises) > 0 {
+		buysTime = append(buysTime, "raise the retention")
 	}
 	if slices.ContainsFunc(p.Offsets, isDueToExpire) {
-		conditions = append(conditions, "If the commit of its offsets has printed an error, reload this page.")
+		buysTime = append(buysTime, "commit the offsets again")
 	}
-	if len(conditions) == 0 {
-		return deadlineOfStart(p)
-	}
-	return sentences(sentences(conditions...), "Otherwise:", deadlineOfStart(p))
-}
-
-// deadlineOfStart is startNote for a group whose offsets stay.
-func deadlineOfStart(p *verdict.GroupPlan) string {
-	until, isDated := p.Start.Until.Get()
-	hasTime := isDated && until > p.At
 	switch {
-	case len(p.Gaps) > 0:
-		return unknownStart(p)
-	case !p.Start.Safe && len(p.Offsets) == 0:
-		return "Do not start or restart its consumers before you have set its offsets, or it may skip records."
-	case p.HasMembers && until == model.Forever:
-		return "A restart of its consumers skips no record."
-	case p.HasMembers && hasTime:
-		return "If you restart its consumers later than " + Timestamp(until) + ", reload this page first."
+	case p.HasMembers && when == "":
+		return "A restart of the consumers skips no record."
 	case p.HasMembers:
-		return "Reload this page between any stop and start of its consumers, because it may lose records or offsets at any time."
+		return sentences("A restart of the consumers skips no record if they run again"+when+".", caution)
+	case len(buysTime) > 0:
+		first := strings.Join(buysTime, " and ")
+		return sentences(strings.ToUpper(first[:1])+first[1:]+" first, or start the consumers"+when+".", caution)
 	}
-	whom := "its consumers"
-	if p.NeverJoined || p.Kind == model.KindExternal { // Such a group has no members while it runs.
-		whom += ", unless they run already"
-	}
-	switch {
-	case until == model.Forever:
-		return "Start " + whom + "."
-	case hasTime:
-		return "If it is later than " + Timestamp(until) + ", reload this page. Otherwise, start " + whom + "."
-	case len(p.Raises) > 0:
-		return "Unless you cannot raise the retention, do " + notYet + " Retention may delete its next records at any time."
-	}
-	return "Reload this page, and if it still says so, start " + whom + " at once. It may lose records or offsets at any time."
+	return sentences("Start the consumers"+when+".", caution)
 }
 
-func unknownStart(p *verdict.GroupPlan) string {
-	const unknown = "This page cannot tell whether a start is safe, because its plan is partial. "
-	if p.HasGap(verdict.OtherSidecars) {
-		return unknown + "Follow the plan at each sidecar, and start its consumers when none says to wait."
+func noOffsetText(offsets []verdict.PlannedOffset) string {
+	if len(offsets) == 0 {
+		return ""
 	}
-	return unknown + "Before you start or restart its consumers, check that each partition has an offset between its log start and its end."
+	return "The group has no offset on " + partitionList(offsets) + ", and may skip what arrives there while they are stopped."
 }
 
-// withoutStart rewords the cures that say to start the consumers, because only the step for the start says when to do that.
-var withoutStart = strings.NewReplacer(
-	"Start its Spark query with", "When you start its Spark query, set",
-	"Start its consumers, or find", "If its consumers run, find",
-	"Start its consumers if they do not run.", "",
-	"Start its consumer of this topic.", "When you start its consumers, include that of this topic.",
-	startConsumers, "",
-	"Run it sooner.", "Do not wait for its next scheduled run.",
-)
+// startLimits says what a safe start does not cover.
+func startLimits(p *verdict.GroupPlan) (text string) {
+	isNotExpected := func(o verdict.PlannedOffset) bool { return o.Reason == verdict.NotExpected }
+	if unexpected := offsetsWhere(slices.Concat(p.ByHand, p.OtherOffsets), isNotExpected); len(unexpected) > 0 {
+		text = "This leaves out " + partitionList(unexpected) + ", where the group has never committed."
+	}
+	if len(p.Unwatched) > 0 {
+		text = sentences(text, "The deadline leaves out "+topicList(p.Unwatched)+", which the exporter does not watch.")
+	}
+	if p.NeverJoined {
+		text = sentences(text, "This holds only for the committed offsets, and not for a job's own checkpoint.")
+	}
+	return text
+}
+
+// partitionList names the partitions of some offsets.
+func partitionList(offsets []verdict.PlannedOffset) string {
+	names := make([]string, len(offsets))
+	for i, o := range offsets {
+		names[i] = o.Name()
+	}
+	return topicList(names)
+}

@@ -6,7 +6,6 @@ package wording
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -36,28 +35,28 @@ const (
 	StepRewind            StepKind = "rewind"
 	StepByHand            StepKind = "by-hand"
 	StepNote              StepKind = "note" // The step has only words, and may stand anywhere.
-	StepStart             StepKind = "start"
 	StepSave              StepKind = "save"
 	StepBackfill          StepKind = "backfill"
+	StepStart             StepKind = "start"
 )
 
+// IsTakenByRecover reports whether recover --execute takes steps of that kind. They come before all others.
+func (k StepKind) IsTakenByRecover() bool {
+	return slices.Contains([]StepKind{StepRaise, StepShift, StepSet, StepSetUnlessEarliest, StepRewind}, k)
+}
+
 const (
-	useExecute = "Use --execute in place of --dry-run."
-	// Kafka's tool exits with 0 when it refuses a reset, so only its output shows that.
-	reloadOnError  = "If it prints an error, reload this page."
+	useExecute     = "Use --execute in place of --dry-run."
 	unlessReadNow  = "Unless it has read any of these partitions since you loaded this page, "
 	skipIfEarliest = "Skip this step if its auto.offset.reset is earliest."
 )
 
-// namedTopics is how many topics a step names.
-const namedTopics = 3
+// maxNamedInPlan is how many topics, partitions or members a sentence of a plan names.
+const maxNamedInPlan = 3
 
-// PlanSteps returns the steps of a plan for someone who uses Kafka's own tools.
+// PlanSteps returns the steps of a plan for someone who uses Kafka's own tools. The last says whether to start the consumers.
 func PlanSteps(p verdict.GroupPlan) []PlanStep {
-	steps := slices.Concat(raiseSteps(&p), offsetSteps(&p), byHandSteps(&p), causeSteps(&p))
-	if note := startNote(&p, len(steps) > 0); note != "" {
-		steps = append(steps, PlanStep{Kind: StepStart, Note: note})
-	}
+	steps := slices.Concat(raiseSteps(&p), offsetSteps(&p), byHandSteps(&p), notRaisedSteps(&p), causeSteps(&p))
 	if p.SaveOffsets {
 		save := SaveOffsetsStep(p.Group, p.HasMembers)
 		steps = append(steps, PlanStep{Kind: StepSave, Note: sentences(save.Note, save.Next), Commands: save.Command})
@@ -65,13 +64,13 @@ func PlanSteps(p verdict.GroupPlan) []PlanStep {
 	if len(p.Backfill) > 0 {
 		steps = append(steps, PlanStep{Kind: StepBackfill, Note: backfillNote(p.Backfill)})
 	}
-	return steps
+	return append(steps, PlanStep{Kind: StepStart, Note: StartText(&p, p.Start(verdict.Choice{}))})
 }
 
 // PlanCautions returns what the reader must know before any step of a plan.
 func PlanCautions(p verdict.GroupPlan) (cautions []string) {
 	for _, gap := range p.Gaps {
-		cautions = append(cautions, "This plan is partial. "+GapText(gap))
+		cautions = append(cautions, "This plan is partial. "+GapText(&p, gap))
 	}
 	if p.SeemsAbandoned {
 		return append(cautions, "The group seems abandoned. Follow these steps only if it must read again.")
@@ -82,11 +81,16 @@ func PlanCautions(p verdict.GroupPlan) (cautions []string) {
 	return cautions
 }
 
-func raiseSteps(p *verdict.GroupPlan) (steps []PlanStep) {
-	if len(p.Raises) > 0 {
-		commands, patches := raiseCommands(p)
-		steps = append(steps, PlanStep{StepRaise, raisesNote(p.Raises), commands, patches})
+func raiseSteps(p *verdict.GroupPlan) []PlanStep {
+	if len(p.Raises) == 0 {
+		return nil
 	}
+	commands, patches := raiseCommands(p)
+	return []PlanStep{{StepRaise, raisesNote(p.Raises), commands, patches}}
+}
+
+// notRaisedSteps returns the notes on the topics that need a higher retention, and get none from the plan.
+func notRaisedSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	if len(p.NoRoom) > 0 {
 		note := "The disks have no room for a higher retention of " + topicList(p.NoRoom) + ". Free or add disk space, or act before the deadline."
 		steps = append(steps, PlanStep{Kind: StepNote, Note: note})
@@ -135,30 +139,36 @@ func raisesNote(raises []verdict.PlannedRaise) string {
 // offsetSteps returns the resets. The shift comes first, because old commits may expire as soon as the members have stopped.
 func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	add := func(kind StepKind, note string, commands []Command) {
-		steps = append(steps, PlanStep{Kind: kind, Note: sentences(note, useExecute, reloadOnError), Commands: block(commands)})
+		steps = append(steps, PlanStep{Kind: kind, Note: sentences(note, useExecute), Commands: block(commands)})
 	}
-	if committed := offsetsWhere(p.Offsets, hasCommit); len(committed) > 0 && !rewindCoversAll(p) {
+	if committed := offsetsWhere(p.Offsets, hasCommit); len(committed) > 0 && needsShift(p) {
 		add(StepShift, shiftNote(p), shiftByZero(p.Group, committed))
 	}
-	const stopAndSet = unlessReadNow + "stop its consumers and set its offsets on "
+	const stopAndSet = "stop its consumers and set its offsets on "
 	if missing := offsetsWhere(p.Offsets, mustBeSet); len(missing) > 0 {
-		add(StepSet, stopAndSet+partitionCount(missing)+" without one, so that it skips and repeats nothing.", setCommands(p.Group, missing))
+		add(StepSet, unlessReadNow+stopAndSet+partitionCount(missing)+" without one, so that it skips and repeats nothing.", setCommands(p.Group, missing))
 	}
 	if inDoubt := offsetsWhere(p.Offsets, dependsOnReset); len(inDoubt) > 0 {
-		note := sentences(skipIfEarliest, stopAndSet+partitionCount(inDoubt)+" where it has never committed, so that it skips no new record.")
+		note := "Unless it uses auto.offset.reset=earliest or has read any of these partitions since you loaded this page, " +
+			stopAndSet + partitionCount(inDoubt) + " where it has never committed, so that it skips no new record."
 		add(StepSetUnlessEarliest, note, setCommands(p.Group, inDoubt))
 	}
 	if p.CanRewind() {
 		add(StepRewind, rewindNote(p), setCommands(p.Group, rewound(p)))
+		last := &steps[len(steps)-1] // The deadline of a start is that of the new offsets only after a poll.
+		last.Note += " Then reload this page until it no longer offers the rewind."
+	}
+	if len(steps) > 0 && isConnector(p.Group) {
+		steps[0].Note = sentences(steps[0].Note, connectorNote)
 	}
 	if len(steps) > 0 && p.NeverJoined {
-		steps[0].Note = sentences(steps[0].Note, "A process that still runs ignores the new offsets, and must be restarted.", CheckpointNote)
+		steps[0].Note = sentences(steps[0].Note, RestartNote)
 	}
 	return steps
 }
 
 func mustBeSet(o verdict.PlannedOffset) bool {
-	return !hasCommit(o) && o.Reason.Moves() && !o.DependsOnReset
+	return !hasCommit(o) && (o.Reason.Moves() || o.Reason == verdict.NothingUnread) && !o.DependsOnReset
 }
 
 func dependsOnReset(o verdict.PlannedOffset) bool { return o.DependsOnReset }
@@ -167,15 +177,11 @@ func isBelowLogStart(o verdict.PlannedOffset) bool { return o.Reason == verdict.
 
 func isDueToExpire(o verdict.PlannedOffset) bool { return o.Reason == verdict.DueToExpire }
 
-// mustMove reports whether a start would skip or repeat records, whatever the operator knows about the group.
-func mustMove(p *verdict.GroupPlan) bool {
-	return slices.ContainsFunc(p.Offsets, isBelowLogStart) || slices.ContainsFunc(p.Offsets, mustBeSet)
-}
-
-// rewindCoversAll reports whether a rewind is the plan's only reset, and sets all the group's offsets.
-func rewindCoversAll(p *verdict.GroupPlan) bool {
-	needsMore := func(o verdict.PlannedOffset) bool { return !o.Rewind.IsKnown() || o.Reason.Moves() || isDueToExpire(o) }
-	return !slices.ContainsFunc(p.Offsets, needsMore)
+// needsShift reports whether the plan needs a commit of the offsets that the group has. It does not if it only sets offsets
+// where nothing is unread, or if it only rewinds, and does so on all partitions.
+func needsShift(p *verdict.GroupPlan) bool {
+	isNotRewound := func(o verdict.PlannedOffset) bool { return hasCommit(o) && !canRewind(o) }
+	return p.Moves() || slices.ContainsFunc(p.Offsets, isDueToExpire) || p.CanRewind() && slices.ContainsFunc(p.Offsets, isNotRewound)
 }
 
 // shiftNote returns the condition and the purpose of the shift. Where it only goes with another reset, it has that one's condition.
@@ -206,8 +212,8 @@ func rewindNote(p *verdict.GroupPlan) string {
 		rereads += o.Rereads
 		until = min(until, o.RewindUntil.Or(model.Forever))
 	}
-	note := "Skip this step if it has read its backlog, or if you have rewound it since you loaded this page. " +
-		"Stop its consumers, and rewind it on " + partitionCount(skipped) + ", so that it reads the skipped records."
+	note := "Unless it has read its backlog or you have rewound it since you loaded this page, " +
+		"stop its consumers, and rewind it on " + partitionCount(skipped) + ", so that it reads the skipped records."
 	if rereads > 0 {
 		note += " It then reads " + human.Count(rereads, "offset") + " twice."
 	}
@@ -226,17 +232,18 @@ func byHandSteps(p *verdict.GroupPlan) []PlanStep {
 	step := PlanStep{Kind: StepByHand}
 	switch p.Kind {
 	case model.KindExternal:
-		step.Note = unlessReadNow + "stop it, and set the offsets that it stores outside Kafka on " + where + ". This lists them by topic and partition."
+		condition := unlessReadNow
 		if slices.ContainsFunc(p.ByHand, canRewind) {
-			step.Note = "If it has read its backlog, move no offset back. " + step.Note
+			condition = "Unless it has read its backlog, "
 		}
+		step.Note = condition + "stop it, and set the offsets that it stores outside Kafka on " + where + ". This lists them by topic and partition."
 		step.Commands = block([]Command{printTargets(withRewinds(p.ByHand))})
 	case model.KindShare:
 		step.Note = "If its members do not move on by themselves, stop them, and reset " + where + " of " + topicList(topicsOf(p.ByHand)) +
 			" with kafka-share-groups.sh --reset-offsets --to-earliest."
 	default:
-		step.Note = sentences("Skip this step unless it should read "+where+" of "+topicList(topicsOf(p.ByHand))+" where it has never committed.",
-			unlessReadNow+"stop its consumers and set its offsets there.", useExecute, reloadOnError, CheckpointNote)
+		step.Note = sentences("If it should read "+partitionList(p.ByHand)+" and has still not read any of them, stop its consumers and set its offsets there.",
+			useExecute, CheckpointNote)
 		step.Commands = block(setCommands(p.Group, p.ByHand))
 	}
 	return []PlanStep{step}
@@ -248,11 +255,11 @@ func causeSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 		if c.Decision == nil {
 			continue
 		}
-		why, cure := CauseText(c.Decision)
-		if cure = strings.TrimSpace(withoutStart.Replace(cure)); cure == "" {
+		why, remedy := CauseText(c.Decision)
+		if remedy == "" {
 			continue
 		}
-		note := sentences(why, cure)
+		note := sentences(why, remedy)
 		if len(p.Causes) > 1 {
 			note = fmt.Sprintf("On %s: %s", topicList(c.Topics), note)
 		}
@@ -273,7 +280,7 @@ func backfillNote(ranges []verdict.Backfill) string {
 			soFar = " so far"
 		}
 	}
-	return "Backfill the deleted offsets, which are " + upTo + human.Int(records) + soFar + "."
+	return "Backfill the deleted offsets, which are " + upTo + human.Int(records) + soFar + ". This can wait until the consumers run."
 }
 
 func partitionCount(offsets []verdict.PlannedOffset) string {
@@ -288,7 +295,7 @@ func topicsOf(offsets []verdict.PlannedOffset) (topics []string) {
 	return slices.Compact(topics)
 }
 
-func topicList(topics []string) string { return human.Escape(human.List(topics, namedTopics)) }
+func topicList(topics []string) string { return human.Escape(human.List(topics, maxNamedInPlan)) }
 
 // BesidesPlan returns the advice of a decision that no step of the group's plan has: what to do instead, and how to end the alert.
 func BesidesPlan(d *verdict.Decision) string {
@@ -303,8 +310,7 @@ func BesidesPlan(d *verdict.Decision) string {
 	case plan.Offsets == verdict.RestoreOffsets:
 		return sentences("The exporter does not know which offsets it had, so restore them before it starts.", retirementAdvice(plan.Retirement))
 	case d.Risk == verdict.Skipped:
-		endOfAlert, _, _ := strings.Cut(rewindAdvice(d), " Otherwise")
-		return sentences(checkpointAdvice(d), endOfAlert)
+		return sentences(checkpointAdvice(d), endOfSkipAlert(d))
 	}
 	return sentences(checkpointAdvice(d), weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))
 }

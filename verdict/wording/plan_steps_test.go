@@ -3,6 +3,7 @@ package wording
 import (
 	"fmt"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,7 +36,7 @@ func planWith(reasons ...verdict.OffsetReason) verdict.GroupPlan {
 	for i, reason := range reasons {
 		p.Offsets = append(p.Offsets, plannedOffset("orders", i, reason))
 	}
-	p.Start = verdict.Start{Safe: !p.Moves(), Until: model.Known(planTime + 3_600_000)}
+	p.Expiry = model.Known(planTime + 3_600_000)
 	return p
 }
 
@@ -62,8 +63,8 @@ func TestEachResetOfAPlanHasItsOwnConditionAndPartitions(t *testing.T) {
 	want := []struct{ note, arguments string }{
 		{"Stop its consumers", "--topic orders:0,3,4 --reset-offsets --shift-by 0 --dry-run"},
 		{"Unless it has read any of these partitions", fromFile + "orders,1,500"},
-		{"Skip this step if its auto.offset.reset is earliest.", fromFile + "orders,2,500"},
-		{"Skip this step if it has read its backlog", fromFile + "orders,0,100 orders,3,200"},
+		{"Unless it uses auto.offset.reset=earliest or has read", fromFile + "orders,2,500"},
+		{"Unless it has read its backlog", fromFile + "orders,0,100 orders,3,200"},
 	}
 	steps := PlanSteps(p)
 	if len(steps) != len(want)+1 {
@@ -116,46 +117,80 @@ func TestBlocksOfAHugePlanFitIntoAShell(t *testing.T) {
 	}
 }
 
-func TestWhenAPlanSaysToStart(t *testing.T) {
-	const inTime = "If it is later than 2027-01-15 09:00:00 UTC, reload this page. Otherwise, start its consumers."
-	edited := func(edit func(*verdict.GroupPlan)) verdict.GroupPlan {
-		p := planWith()
-		edit(&p)
-		return p
-	}
-	overdue := model.Known(planTime)
+func TestLastStepIsTheAnswerAboutTheStart(t *testing.T) {
+	const (
+		inTime = "the consumers before 2027-01-15 09:00:00 UTC. After that time, check the plan again."
+		atOnce = "the consumers at once. After any delay, check the plan again."
+		wait   = "Do not start the consumers yet. First set the group's offsets on orders-0, and then check the plan again."
+	)
+	type plan = verdict.GroupPlan
+	overdue, oneRaise := model.Known(planTime), make([]verdict.PlannedRaise, 1)
+	usesEarliest := []verdict.PlannedTopic{{Topic: "orders", UsesEarliest: true, ResumeBy: model.Known(model.Forever)}}
 	for name, c := range map[string]struct {
-		plan       verdict.GroupPlan
-		start, end string
+		reason verdict.OffsetReason
+		edit   func(*plan)
+		want   string
 	}{
-		"nothing moves":   {planWith(), inTime, inTime},
-		"below the start": {planWith(verdict.BelowLogStart), "Do not start", "until it says to start them."},
-		"expired":         {planWith(verdict.OffsetExpired, verdict.OffsetSkipped), "Do not start", "until it says to start them."},
-		"never committed": {planWith(verdict.NoCommitYet), "Unless its auto.offset.reset is earliest, do not start", inTime},
-		"skipped":         {planWith(verdict.OffsetSkipped), "If you have rewound it, reload", inTime},
-		"due to expire":   {planWith(verdict.DueToExpire), "If the commit of its offsets has printed an error", inTime},
-		"partial":         {edited(func(p *verdict.GroupPlan) { p.AddGap(verdict.ReadFailed) }), "This page cannot tell", ""},
-		"unknown offsets": {edited(func(p *verdict.GroupPlan) { p.Start.Safe = false }), "Do not start", ""},
-		"overdue":         {edited(func(p *verdict.GroupPlan) { p.Start.Until = overdue }), "Reload this page, and if it still says so, start", ""},
-		"no room for a raise": {
-			edited(func(p *verdict.GroupPlan) {
-				p.Offsets, p.NoRoom = planWith(verdict.BelowLogStart).Offsets, []string{"orders"}
-			}),
-			"Do not start", "set auto.offset.reset to earliest, and then start them.",
+		"nothing moves":                    {verdict.OffsetKept, nil, "Start " + inTime},
+		"below the start":                  {verdict.BelowLogStart, nil, wait},
+		"expired":                          {verdict.OffsetExpired, nil, wait},
+		"never committed":                  {verdict.NoCommitYet, nil, wait},
+		"earliest":                         {verdict.BelowLogStart, func(p *plan) { p.Topics = usesEarliest }, "Start " + inTime},
+		"skipped":                          {verdict.OffsetSkipped, nil, "Start " + inTime},
+		"due to expire":                    {verdict.DueToExpire, nil, "Commit the offsets again first, or start " + inTime},
+		"no limit":                         {verdict.OffsetKept, func(p *plan) { p.Expiry = model.Known(model.Forever) }, "Start the consumers."},
+		"overdue":                          {verdict.OffsetKept, func(p *plan) { p.Expiry = overdue }, "Start " + atOnce},
+		"before a raise":                   {verdict.OffsetKept, func(p *plan) { p.Expiry, p.Raises = overdue, oneRaise }, "Raise the retention first, or start " + atOnce},
+		"backfill":                         {verdict.OffsetKept, func(p *plan) { p.Backfill, p.SaveOffsets = make([]verdict.Backfill, 1), true }, "Start " + inTime},
+		"partial, but an offset must move": {verdict.BelowLogStart, func(p *plan) { p.AddGap(verdict.ReadFailed) }, wait},
+		"partial": {
+			verdict.OffsetKept, func(p *plan) { p.AddGap(verdict.ReadFailed) },
+			"It is unknown whether a start is safe. The group's offsets could not be read. Mend the cause, and check the plan again.",
 		},
-		"overdue before a raise": {
-			edited(func(p *verdict.GroupPlan) { p.Start.Until, p.Raises = overdue, make([]verdict.PlannedRaise, 1) }),
-			"Unless you cannot raise the retention, do not start", "",
+		"beyond the end": {
+			verdict.OffsetKept, func(p *plan) { p.Offsets[0].LogEnd = 50; p.AddGap(verdict.BeyondLogEnd, "orders") },
+			"It is unknown whether a start is safe. The group is beyond the end of orders-0 (offset 500, log end 50), so a start applies " +
+				"auto.offset.reset there. Reset it to the time up to which it has read, with --reset-offsets --to-datetime, as the runbook " +
+				"of KafkaRetentionForecastMissing says.",
+		},
+		"members": {
+			verdict.OffsetKept, func(p *plan) { p.HasMembers = true },
+			"A restart of the consumers skips no record if they run again before 2027-01-15 09:00:00 UTC. After that time, check the plan again.",
+		},
+		"never joins": {
+			verdict.OffsetKept, func(p *plan) { p.NeverJoined = true },
+			"Start " + inTime + " This holds only for the committed offsets, and not for a job's own checkpoint.",
+		},
+		"no room for a raise": {
+			verdict.BelowLogStart, func(p *plan) { p.NoRoom = []string{"orders"} },
+			wait + " If deletions keep undoing that, set auto.offset.reset to earliest, and then start them.",
 		},
 	} {
-		steps := PlanSteps(c.plan)
-		last := steps[len(steps)-1]
-		if last.Kind != StepStart || !strings.HasPrefix(last.Note, c.start) || !strings.HasSuffix(last.Note, c.end) {
-			t.Errorf("%s: the last step is %+v", name, last)
+		p := planWith(c.reason)
+		if c.edit != nil {
+			c.edit(&p)
+		}
+		steps := PlanSteps(p)
+		if last := steps[len(steps)-1]; last.Kind != StepStart || last.Note != c.want {
+			t.Errorf("%s: the last step is %+v, want %q", name, last, c.want)
+		}
+		for _, step := range steps {
+			if n := len(condition.FindAllString(step.Note, -1)); n > 1 {
+				t.Errorf("%s: %q has %d conditions", name, step.Note, n)
+			}
 		}
 	}
-	if steps := PlanSteps(edited(func(p *verdict.GroupPlan) { p.HasMembers = true })); len(steps) > 0 {
-		t.Errorf("a healthy group has the steps %+v", steps)
+}
+
+var condition = regexp.MustCompile(`(?i)\b(if|unless|otherwise)\b`)
+
+func TestConnectorMustBeStoppedAndNotPaused(t *testing.T) {
+	p := planWith(verdict.BelowLogStart)
+	p.Group = "connect-s3"
+	for _, text := range []string{PlanSteps(p)[0].Note, MembersText(p.Group, nil, false)} {
+		if !strings.Contains(text, "must be stopped, because a paused one stays") {
+			t.Errorf("the text is %q", text)
+		}
 	}
 }
 

@@ -64,3 +64,11 @@ func TestLongNamesCostNoStep(t *testing.T) {
 		}
 	}
 }
+
+// These sentences of a message are essential.
+const (
+	doNotStart = "Do not start or restart it until recover or its status page says so."
+	followPlan = "Follow the plan on its status page, or run this and do what it says."
+	saveOnPage = "If it cannot run in time, save its offsets with the command on its status page."
+	backfill   = "Backfill the deleted offsets, which its status page lists."
+)

@@ -3,9 +3,10 @@
 //
 //   - causes.go has the name, the sentence and the remedy of each cause.
 //   - threat.go says what will happen to the records, and losses.go what has happened.
-//   - advice.go says what to do, and recover.go when that is to follow the group's plan. command.go builds the commands.
+//   - advice.go says what to do, cure.go how to remove the cause, and recover.go when that is to follow the group's plan. command.go builds the commands.
 //   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
 //   - statuspage.go has the sentences that the status page words differently.
+//   - plan_steps.go has the steps of a group's plan, and plan_start.go the answer about its start.
 //   - summary.go has the few words with which the status page and check sum up a verdict.
 package wording
 
@@ -38,11 +39,16 @@ type Text struct {
 }
 
 // Of returns the text of a decision, which may be nil.
-func Of(d *verdict.Decision) Text {
+func Of(d *verdict.Decision) Text { return textWithPaging(d, &inMessage) }
+
+// OnStatusPage is Of without the references to the status page.
+func OnStatusPage(d *verdict.Decision) Text { return textWithPaging(d, &onStatusPage) }
+
+func textWithPaging(d *verdict.Decision, refer *references) Text {
 	if d == nil {
 		return Text{}
 	}
-	t := Text(ToSave(d))
+	t := Text(textOf(d, refer))
 	t.What = sentences(t.What, pagingText(d.Paging))
 	return t
 }
@@ -76,11 +82,13 @@ var whyNoPage = map[verdict.Paging]string{
 
 // ToSave returns the text of a decision for the state file. That leaves out whether a page follows, which can change before a
 // report updates the restored alert.
-func ToSave(d *verdict.Decision) verdict.Text {
+func ToSave(d *verdict.Decision) verdict.Text { return textOf(d, &inMessage) }
+
+func textOf(d *verdict.Decision, refer *references) verdict.Text {
 	if d.Saved != nil {
 		return *d.Saved
 	}
-	m := draftOf(d)
+	m := draftOf(d, refer)
 	t := verdict.Text{Why: join(m.why, background), What: join(m.what, background), Advice: join(m.advice, background)}
 	steps := m.steps(background)
 	t.Command, t.Notes = steps.Commands(), steps.Notes()

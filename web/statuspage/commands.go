@@ -47,7 +47,7 @@ type explanation struct {
 
 // explain returns the text of a verdict with the steps of its message. place tells the card from the table.
 func (s scene) explain(place string, v *verdict.Verdict) explanation {
-	text := wording.Of(v.Decision).OnStatusPage()
+	text := wording.OnStatusPage(v.Decision)
 	id, changesLimit := place+"-"+topicID(v.Group, v.Topic).String(), text.Raise != topicconfig.Limits{}
 	e := explanation{Text: text, Change: s.changeOf(id, v.Topic, changesLimit, text.Strimzi)}
 	if text.Notes != "" { // Otherwise its advice explains the only command.

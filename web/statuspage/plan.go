@@ -18,11 +18,11 @@ const (
 type planText struct {
 	Summary  line
 	Cautions []string
-	// Recover is the command that carries out the plan. It is empty if it would have nothing to do.
-	Recover   string
-	CanRewind bool
-	Steps     []planStep
-	LossesURL string
+	// Recover is the command that takes the first RecoverSteps steps. It is empty if it would have nothing to do.
+	Recover      string
+	RecoverSteps int
+	Steps        []planStep
+	LossesURL    string
 }
 
 type planStep struct {
@@ -53,17 +53,21 @@ func (s scene) planOf(group string, summary line) *planText {
 	if err != nil {
 		return nil // The page says why it does not know the group.
 	}
-	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), CanRewind: plan.CanRewind(), LossesURL: lossesURL(group)}
-	for _, step := range wording.PlanSteps(plan) {
+	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), LossesURL: lossesURL(group)}
+	for i, step := range wording.PlanSteps(plan) {
+		if step.Kind.IsTakenByRecover() {
+			text.RecoverSteps = i + 1
+		}
 		id := string(step.Kind)
 		text.Steps = append(text.Steps, planStep{
 			Kind: step.Kind, Note: step.Note, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
 		})
 	}
-	if len(text.Steps) == 0 {
+	needsNothing := len(text.Steps) == 1 && plan.HasMembers && plan.Start(verdict.Choice{}).Answer == verdict.StartSafe
+	if needsNothing {
 		return nil
 	}
-	if len(plan.Raises) > 0 || len(plan.Offsets) > 0 || len(plan.Causes) > 0 {
+	if text.RecoverSteps > 0 || plan.HasGap(verdict.TopicsExcluded) {
 		text.Recover = wording.RecoverCommand(group, s.Address).Line(wording.NoLogin)
 	}
 	if len(plan.Raises) > 0 || s.hasExtendedTopic(plan) {

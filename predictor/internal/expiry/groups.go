@@ -33,8 +33,8 @@ type Groups struct {
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
 	previousListing model.Instant               // This is when all groups were last listed before the current poll.
 	shard           model.Shard
-	// uncommitted holds Uncommitted for the few groups in all that have such topics.
-	uncommitted map[string][]string
+	// uncommitted and former hold Uncommitted and FormerTopics for the few groups in all that have such topics.
+	uncommitted, former map[string][]string
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
@@ -77,7 +77,9 @@ func (g *group) canExpire() bool {
 
 // NewGroups returns a Groups that knows no group yet.
 func NewGroups() *Groups {
-	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}, uncommitted: map[string][]string{}}
+	return &Groups{
+		all: map[string]*group{}, saved: map[string]checkpoint.Group{}, uncommitted: map[string][]string{}, former: map[string][]string{},
+	}
 }
 
 // ListedAll reports whether the poll's list of groups is complete. A problem in the groups stage that names no group
@@ -119,7 +121,7 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
 	g.isNew = saved.New && saved.Gone == 0
-	gs.setUncommitted(name, saved.Uncommitted)
+	setTopics(gs.uncommitted, name, saved.Uncommitted)
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
 	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
@@ -165,6 +167,7 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 
 // add starts to track a group, and removes the entry that gs.saved may hold for it from a checkpoint or an expiry.
 func (gs *Groups) add(name string, g *group) {
+	setTopics(gs.former, name, gs.saved[name].Former)
 	delete(gs.saved, name)
 	gs.all[name] = g
 	gs.sorted = nil
@@ -238,7 +241,9 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 			delete(gs.all, name)
 		}
 	}
-	maps.DeleteFunc(gs.uncommitted, func(name string, _ []string) bool { return gs.all[name] == nil })
+	isUntracked := func(name string, _ []string) bool { return gs.all[name] == nil }
+	maps.DeleteFunc(gs.uncommitted, isUntracked)
+	maps.DeleteFunc(gs.former, isUntracked)
 	if len(gs.all) < len(gs.sorted) {
 		gs.sorted = nil
 	}
@@ -443,7 +448,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
-		c.New, c.Uncommitted = gs.IsNewConsumer(name), gs.uncommitted[name]
+		c.New, c.Uncommitted, c.Former = gs.IsNewConsumer(name), gs.uncommitted[name], gs.former[name]
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {

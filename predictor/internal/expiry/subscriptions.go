@@ -1,6 +1,7 @@
 package expiry
 
 import (
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -27,13 +28,32 @@ func (gs *Groups) observeSubscription(g *model.Group) {
 		}
 	}
 	slices.Sort(topics)
-	gs.setUncommitted(g.Name, topics)
+	setTopics(gs.uncommitted, g.Name, topics)
+
+	if former := gs.former[g.Name]; former != nil {
+		isSettled := func(topic string) bool {
+			hasLeft := g.HasMembers() && g.Subscribed != nil && !g.Subscribed[topic]
+			return hasLeft || len(g.Offsets.Topic(topic)) > 0
+		}
+		setTopics(gs.former, g.Name, slices.DeleteFunc(slices.Clone(former), isSettled))
+	}
 }
 
-func (gs *Groups) setUncommitted(name string, topics []string) {
+// FormerTopics returns, by group, the sorted topics on which an offset has gone. A topic stays there until a poll shows an
+// offset on it, or members that do not subscribe to it. Do not modify the lists.
+func (gs *Groups) FormerTopics() map[string][]string { return maps.Clone(gs.former) }
+
+// AddFormerTopic notes that an offset of a group on a topic has gone. It ignores a group that is not tracked.
+func (gs *Groups) AddFormerTopic(name, topic string) {
+	if i, isListed := slices.BinarySearch(gs.former[name], topic); !isListed && gs.all[name] != nil {
+		gs.former[name] = slices.Insert(slices.Clip(gs.former[name]), i, topic)
+	}
+}
+
+func setTopics(byGroup map[string][]string, name string, topics []string) {
 	if len(topics) == 0 {
-		delete(gs.uncommitted, name)
+		delete(byGroup, name)
 	} else {
-		gs.uncommitted[name] = topics
+		byGroup[name] = topics
 	}
 }

@@ -22,5 +22,5 @@ func TestPlanHasATopicWithoutAnyCommit(t *testing.T) {
 	setsRefunds := slices.ContainsFunc(plan.Offsets, func(o verdict.PlannedOffset) bool {
 		return o.Topic == "refunds" && o.Reason == verdict.NoCommitYet && o.Target == 0
 	})
-	s.expect(err == nil && setsRefunds && !plan.Start.Safe, "the plan is %+v, with the error %v", plan, err)
+	s.expect(err == nil && setsRefunds && plan.Start(verdict.Choice{}).Answer == verdict.StartWait, "the plan is %+v, with the error %v", plan, err)
 }
