@@ -57,6 +57,9 @@ func (c *Clock) Every(d model.Millis, do func()) {
 	})
 }
 
+// UntilNextEvent returns the time until the next event, of which there must be one.
+func (c *Clock) UntilNextEvent() model.Millis { return c.queue[0].at.Sub(c.Now) }
+
 // Until runs the events up to a time after Epoch.
 func (c *Clock) Until(d model.Millis) {
 	for len(c.queue) > 0 && c.queue[0].at <= Epoch.Add(d) {

@@ -174,7 +174,7 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 			unread, _ := consumer.Unread()
 			consumer.PassedDeleted += unread
 			consumer.LostWithTopic = consumer.PassedDeleted
-			consumer.forget()
+			consumer.loseTopic()
 		}
 	}
 	for _, p := range t.Partitions {

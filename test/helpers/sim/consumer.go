@@ -45,7 +45,7 @@ type Consumer struct {
 	// Unnoticed has the added partitions that it does not know of.
 	Unnoticed []int
 
-	// Offsets are where it stands. They are nil before it first runs and after a deletion, and stay when they expire.
+	// Offsets are where it stands. They are nil before it first runs and after their deletion, and stay when they expire.
 	Offsets []model.Offset
 	// Missed counts the records that it has passed without reading them.
 	Missed model.Offset

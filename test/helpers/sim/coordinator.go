@@ -65,9 +65,10 @@ func (c *Cluster) Reset(consumer *Consumer, partition int, to model.Offset) {
 	c.SetOffset(consumer, partition, to)
 }
 
-// SetOffset commits an offset for a consumer that has run before, and does not stop it.
+// SetOffset commits an offset for a consumer, and does not stop it.
 func (c *Cluster) SetOffset(consumer *Consumer, partition int, to model.Offset) {
 	c.Logf("%s is reset to %d of %s/%d", consumer.Group, to, consumer.Topic.Name, partition)
+	consumer.prepareForTool(map[int32]protect.Commit{int32(partition): {Offset: to}})
 	consumer.partitions[partition].readTo = to
 	c.commitAsTool(consumer, partition, to)
 }
@@ -90,6 +91,34 @@ func (c *Cluster) Delete(consumer *Consumer) {
 
 func (c *Consumer) forget() { c.Offsets, c.partitions, c.Skipped = nil, nil, nil }
 
+// loseTopic removes its offsets on a topic that is created again. If it is stopped, all records of the new topic are
+// unread, and it applies auto.offset.reset when it starts.
+func (c *Consumer) loseTopic() {
+	isAway := c.Offsets != nil && !c.Running
+	c.forget()
+	if isAway {
+		c.standAtZero()
+	}
+}
+
+// standAtZero puts it at offset 0 of each partition, without a commit.
+func (c *Consumer) standAtZero() {
+	n := len(c.Topic.Partitions)
+	c.Offsets, c.partitions = make([]model.Offset, n), slices.Repeat([]partitionState{{resets: true}}, n)
+}
+
+// prepareForTool gives a consumer without Offsets, as after a deletion, a place on each partition: the offset that a tool is
+// about to commit, or else the log start. It has missed nothing up to there.
+func (c *Consumer) prepareForTool(offsets map[int32]protect.Commit) {
+	if c.Offsets != nil {
+		return
+	}
+	c.standAtZero()
+	for i, p := range c.Topic.Partitions {
+		c.Offsets[i] = max(p.Log.Start(), offsets[int32(i)].Offset)
+	}
+}
+
 // FetchOffsets returns what the coordinator has for a group on a topic.
 func (c *Cluster) FetchOffsets(group, topic string) map[int32]protect.Commit {
 	out := map[int32]protect.Commit{}
@@ -110,13 +139,7 @@ func (c *Cluster) CommitOffsets(group, topic string, offsets map[int32]protect.C
 		return errors.New("the group has members")
 	}
 	c.Logf("%v is committed for %s on %s", offsets, group, topic)
-	if consumer.Offsets == nil { // it was deleted
-		n := len(consumer.Topic.Partitions)
-		consumer.Offsets, consumer.partitions = make([]model.Offset, n), make([]partitionState, n)
-		for i, p := range consumer.Topic.Partitions {
-			consumer.Offsets[i] = max(p.Log.Start(), offsets[int32(i)].Offset)
-		}
-	}
+	consumer.prepareForTool(offsets)
 	for _, partition := range slices.Sorted(maps.Keys(offsets)) {
 		i, to := int(partition), offsets[partition].Offset
 		consumer.Repeated += max(0, consumer.partitions[i].readTo-to)
