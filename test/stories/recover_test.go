@@ -49,7 +49,7 @@ func (s *story) beginRecover(args []string) error {
 func (s *story) recover(options recovery.Options, wait func(model.Millis)) recovery.Result {
 	world := recoverWorld{s, options.Group, wait}
 	say := func(line string) { s.out.addf("recover: %.400s", line) }
-	result := recovery.Executor{Kafka: world, Plans: world, Clock: world, Progress: say}.Run(context.Background(), options)
+	result := recovery.Executor{Kafka: s.withFaults(world), Plans: world, Clock: world, Progress: say}.Run(context.Background(), options)
 	for _, step := range result.Remaining {
 		say(step.Text)
 	}
