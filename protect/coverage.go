@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -20,8 +21,21 @@ type Coverage struct {
 	// Group or Topic is set if the coverage is about that name. Both are empty if it is about the whole rule.
 	Group, Topic string
 	Covered      bool
-	// Detail says in whole sentences what is covered, or why it is not.
-	Detail string
+	Detail       CoverageDetail
+}
+
+// CoverageDetail says in whole sentences what is covered, or why it is not. Any part may be empty.
+type CoverageDetail struct {
+	Count  string // Count says how many groups and topics are covered.
+	Remark string
+	// Obstacle says what protect cannot do. Place introduces it, as in "Group billing on topic orders:".
+	Place, Obstacle string
+}
+
+// String joins the parts.
+func (d CoverageDetail) String() string {
+	parts := []string{d.Count, d.Remark, d.Place, d.Obstacle}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " ")
 }
 
 // Subject names what the line is about, such as "rule 2, group billing".
@@ -210,9 +224,14 @@ func filterReaders(readers []judgedReader, keep func(judgedReader) bool) (out []
 
 func isCovered(r judgedReader) bool { return r.whyNot == "" }
 
-// explain names the group and topic, and says why they are not covered.
-func (r judgedReader) explain() string {
-	return "Group " + human.Escape(r.group) + " on topic " + r.topic + ": " + r.whyNot
+// place names the group and topic, to introduce whyNot.
+func (r judgedReader) place() string {
+	return "Group " + human.Escape(r.group) + " on topic " + r.topic + ":"
+}
+
+// notCovered returns a line of the coverage report that only gives an obstacle.
+func notCovered(obstacle string) Coverage {
+	return Coverage{Detail: CoverageDetail{Obstacle: obstacle}}
 }
 
 // ruleLine returns the coverage report's line for a whole rule. readers are the pairs of group and topic that the rule
@@ -222,15 +241,16 @@ func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage 
 	own := filterReaders(readers, func(r judgedReader) bool { return r.rule == rule })
 	switch {
 	case len(readers) == 0:
-		return Coverage{Detail: "No watched group that it matches reads a topic that it matches."}
+		return notCovered("No watched group that it matches reads a topic that it matches.")
 	case len(own) == 0:
-		return Coverage{Detail: "It never applies, because an earlier rule matches all its groups first."}
+		return notCovered("It never applies, because an earlier rule matches all its groups first.")
 	case !slices.ContainsFunc(own, isCovered):
-		return Coverage{Detail: own[0].explain()}
+		return lineOf(own)
 	}
 	line := lineOf(filterReaders(own, isCovered))
 	if uncovered := filterReaders(own, func(r judgedReader) bool { return !isCovered(r) }); len(uncovered) > 0 {
-		line.Detail += " It leaves out " + human.Int(len(uncovered)) + ", such as this. " + uncovered[0].explain()
+		line.Detail.Remark = "It leaves out " + human.Int(len(uncovered)) + ", such as this."
+		line.Detail.Place, line.Detail.Obstacle = uncovered[0].place(), uncovered[0].whyNot
 	}
 	return line
 }
@@ -239,53 +259,54 @@ func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage 
 // of the rule's topics that the group reads. The group counts as covered only if it is protected on all those topics.
 func (c *coverage) groupLine(group string, readers []judgedReader) Coverage {
 	_, watched := c.in.Snapshot.Groups[group]
-	line := Coverage{Detail: "It has no committed offsets on the rule's topics."}
+	line := notCovered("It has no committed offsets on the rule's topics.")
 	switch {
 	case len(readers) > 0:
 		line = lineOf(readers)
 		const onlyLiteralNames = false // With false, an override that matches the group by a pattern is found too.
 		required, isSet := c.in.Readers.Settings.Required(group, readers[0].topic, onlyLiteralNames)
 		if line.Covered && isSet && !required {
-			line.Detail += " required: false in the overrides file has no effect, because that entry does not name the group literally."
+			line.Detail.Remark = "required: false in the overrides file has no effect, because that entry does not name the group literally."
 		}
 		if line.Covered {
-			line.Detail += c.describeDefaultRestore(readers)
+			c.describeDefaultRestore(&line.Detail, readers)
 		}
 	case offsetsUnreadable(&c.in.Poll, group):
-		line.Detail = "Its committed offsets cannot be read."
+		line = notCovered("Its committed offsets cannot be read.")
 	case !watched:
-		line.Detail = "No watched group has this name. Check the spelling and the group filters."
+		line = notCovered("No watched group has this name. Check the spelling and the group filters.")
 	}
 	line.Group = group
 	return line
 }
 
-// describeDefaultRestore says what the default of restore_offsets does for one group, in sentences that begin with a
-// space. It returns "" if that default applies on none of the group's topics.
-func (c *coverage) describeDefaultRestore(readers []judgedReader) string {
+// describeDefaultRestore adds to a detail what the default of restore_offsets does for one group. It adds nothing if
+// that default applies on none of the group's topics.
+func (c *coverage) describeDefaultRestore(detail *CoverageDetail, readers []judgedReader) {
 	readers = filterReaders(readers, func(r judgedReader) bool { return r.cover.ByDefault })
 	hindered := filterReaders(readers, func(r judgedReader) bool { return r.whyNotRestored != "" })
+	promise := "If it sees the offsets expire, protect commits them again."
+	if c.Policy.DryRun {
+		promise = "If it sees the offsets expire, protect would commit them again."
+	}
 	switch {
 	case len(hindered) > 0:
-		return " On topic " + hindered[0].topic + ": " + hindered[0].whyNotRestored
-	case len(readers) == 0:
-		return ""
-	case c.Policy.DryRun:
-		return " If it sees the offsets expire, protect would commit them again."
+		detail.Place, detail.Obstacle = "On topic "+hindered[0].topic+":", hindered[0].whyNotRestored
+	case len(readers) > 0:
+		detail.Remark = strings.TrimSpace(detail.Remark + " " + promise)
 	}
-	return " If it sees the offsets expire, protect commits them again."
 }
 
 // topicLine returns the coverage report's line for a topic that a rule lists by name. readers are the rule's groups on
 // that topic. The topic counts as covered if any of those groups is protected.
 func (c *coverage) topicLine(topic string, readers []judgedReader) Coverage {
 	_, watched := c.in.Snapshot.Topics[topic]
-	line := Coverage{Detail: "None of the rule's groups reads it."}
+	line := notCovered("None of the rule's groups reads it.")
 	switch why := whyUnsupported(c.in.Snapshot, topic); {
 	case !watched:
-		line.Detail = "No watched topic has this name. Check the spelling and the topic filters."
+		line = notCovered("No watched topic has this name. Check the spelling and the topic filters.")
 	case why != "":
-		line.Detail = why
+		line = notCovered(why)
 	case slices.ContainsFunc(readers, isCovered):
 		line = lineOf(filterReaders(readers, isCovered))
 	case len(readers) > 0:
@@ -301,11 +322,11 @@ func lineOf(readers []judgedReader) Coverage {
 	groups, topics := map[string]bool{}, map[string]bool{}
 	for _, r := range readers {
 		if !isCovered(r) {
-			return Coverage{Detail: r.explain()}
+			return Coverage{Detail: CoverageDetail{Place: r.place(), Obstacle: r.whyNot}}
 		}
 		groups[r.group] = true
 		topics[r.topic] = true
 	}
-	detail := "It covers " + human.Count(len(groups), "group") + " on " + human.Count(len(topics), "topic") + "."
-	return Coverage{Covered: true, Detail: detail}
+	count := "It covers " + human.Count(len(groups), "group") + " on " + human.Count(len(topics), "topic") + "."
+	return Coverage{Covered: true, Detail: CoverageDetail{Count: count}}
 }

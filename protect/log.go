@@ -30,8 +30,8 @@ func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision, 
 		}
 	}
 	for _, c := range s.Coverage {
-		if !c.Covered && isNew(Problem{Group: c.Subject(), Message: c.Detail}) {
-			logger.Warn("protect does not cover all that its policy names", "subject", c.Subject(), "detail", c.Detail)
+		if !c.Covered && isNew(Problem{Group: c.Subject(), Message: c.Detail.String()}) {
+			logger.Warn("protect does not cover all that its policy names", "subject", c.Subject(), "detail", c.Detail.String())
 		}
 	}
 	if s.DryRun && s.StateErr != "" && isNew(Problem{Message: s.StateErr}) {

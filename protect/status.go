@@ -117,16 +117,8 @@ type TopicStatus struct {
 func (t *TopicStatus) NoteWith(problems []Problem) string {
 	sentences := []string{t.Note}
 	for _, p := range problems {
-		if p.Topic != t.Topic {
-			continue
-		}
-		message := p.Message
-		// A note is a single line, so it cannot hold a message's numbered steps.
-		if prose, _, hasSteps := strings.Cut(message, "\n1. "); hasSteps {
-			message = prose + " The steps are on the group's status page."
-		}
-		if !slices.Contains(sentences, message) {
-			sentences = append(sentences, message)
+		if p.Topic == t.Topic && !slices.Contains(sentences, p.Message) {
+			sentences = append(sentences, p.Message)
 		}
 	}
 	return strings.TrimSpace(strings.Join(sentences, " "))

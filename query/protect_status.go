@@ -37,6 +37,8 @@ type Coverage struct {
 	Topic   string `json:"topic"`
 	Covered bool   `json:"covered"`
 	Detail  string `json:"detail"`
+
+	parts protect.CoverageDetail
 }
 
 func (o ProtectStatus) uncovered() (lines int) {
@@ -93,7 +95,7 @@ type Problem struct {
 func NewProtectStatus(s *protect.Status) ProtectStatus {
 	o := ProtectStatus{DryRun: s.DryRun, StateError: s.StateErr, NamedTopics: s.Named, Extensions: []Extension{}, Notes: []Note{}, Problems: []Problem{}, Coverage: []Coverage{}}
 	for _, c := range s.Coverage {
-		o.Coverage = append(o.Coverage, Coverage(c))
+		o.Coverage = append(o.Coverage, Coverage{c.Rule, c.Group, c.Topic, c.Covered, c.Detail.String(), c.Detail})
 	}
 	for _, t := range s.Topics {
 		if t.Extended {

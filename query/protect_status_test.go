@@ -53,7 +53,10 @@ The policy names 2 topics. 1 extension, 1 problem.
 }
 
 func TestTableSaysEachSentenceOnce(t *testing.T) {
-	const one, needed, atCap = "It covers 1 group on 1 topic.", "Group billing on topic orders: It needs a raise now.", "It is at the cap."
+	type detail = protect.CoverageDetail
+	const atCap, onClicks = "It is at the cap.", "Group c on topic clicks:"
+	one := detail{Count: "It covers 1 group on 1 topic."}
+	needed := detail{Place: "Group billing on topic orders:", Obstacle: "It needs a raise now."}
 	status := &protect.Status{
 		StateKnown: true, Named: 5,
 		Coverage: []protect.Coverage{
@@ -62,12 +65,12 @@ func TestTableSaysEachSentenceOnce(t *testing.T) {
 			{Rule: 1, Topic: "logins", Covered: true, Detail: one},
 			{Rule: 2, Detail: needed},
 			{Rule: 2, Group: "billing", Detail: needed},
-			{Rule: 2, Group: "biling", Detail: "No watched group has this name."},
+			{Rule: 2, Group: "biling", Detail: detail{Obstacle: "No watched group has this name."}},
 			{Rule: 2, Topic: "orders", Detail: needed},
-			{Rule: 3, Covered: true, Detail: "It covers 2 groups on 1 topic. It leaves out 1, such as this. Group c on topic clicks: " + atCap},
+			{Rule: 3, Covered: true, Detail: detail{Count: "It covers 2 groups on 1 topic.", Remark: "It leaves out 1, such as this.", Place: onClicks, Obstacle: atCap}},
 			{Rule: 3, Group: "a", Covered: true, Detail: one},
-			{Rule: 3, Group: "b", Covered: true, Detail: one + " The override has no effect."},
-			{Rule: 3, Group: "c", Detail: "Group c on topic clicks: " + atCap},
+			{Rule: 3, Group: "b", Covered: true, Detail: detail{Count: one.Count, Remark: "The override has no effect."}},
+			{Rule: 3, Group: "c", Detail: detail{Place: onClicks, Obstacle: atCap}},
 		},
 		Topics: []protect.TopicStatus{{Topic: "keys", Note: "It is compacted."}, {Topic: "users", Note: "It is compacted."}},
 		Problems: []protect.Problem{

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -53,22 +54,26 @@ func (f *foldedLines) String() string {
 // coverage has a line for each rule. The lines of its groups and topics add only what that line does not say.
 func (o ProtectStatus) coverage() string {
 	var lines foldedLines
-	var rule Coverage
+	var rule protect.CoverageDetail
 	for _, c := range o.Coverage {
-		name, detail := c.name(), o.referringToRemarks(c.Detail)
+		name, detail := c.name(), c.parts
+		if o.isInRemarks(detail.Obstacle) {
+			detail.Obstacle = "See below."
+		}
+		isAtSamePlace := c.parts.Place == "" || c.parts.Place == rule.Place
 		switch {
 		case name == "":
-			rule = c
+			rule = c.parts
 		case c.Covered:
-			_, detail, _ = strings.Cut(detail, ". ") // The first sentence only counts groups and topics.
-		case strings.HasSuffix(rule.Detail, c.Detail):
-			detail = "See above."
+			detail.Count = ""
+		case isAtSamePlace && c.parts.Obstacle == rule.Obstacle:
+			detail = protect.CoverageDetail{Obstacle: "See above."}
 		}
 		answer := "covered. "
 		if !c.Covered {
 			answer = "NOT COVERED. "
 		}
-		lines.add(fmt.Sprint("rule ", c.Rule), name, strings.TrimSpace(answer+detail))
+		lines.add(fmt.Sprint("rule ", c.Rule), name, strings.TrimSpace(answer+detail.String()))
 	}
 	return lines.String()
 }
@@ -84,21 +89,11 @@ func (c Coverage) name() string {
 	return ""
 }
 
-// referringToRemarks replaces the end of a detail with a reference, if that end is the message of a problem or a note.
-func (o ProtectStatus) referringToRemarks(detail string) string {
-	var remarks []string
-	for _, p := range o.Problems {
-		remarks = append(remarks, p.ownMessage)
-	}
-	for _, n := range o.Notes {
-		remarks = append(remarks, n.ownNote)
-	}
-	for _, remark := range remarks {
-		if start, found := strings.CutSuffix(detail, remark); found && remark != "" {
-			return start + "See below."
-		}
-	}
-	return detail
+// isInRemarks reports whether a problem or a note gives the same obstacle.
+func (o ProtectStatus) isInRemarks(obstacle string) bool {
+	isProblem := slices.ContainsFunc(o.Problems, func(p Problem) bool { return p.ownMessage == obstacle })
+	isNote := slices.ContainsFunc(o.Notes, func(n Note) bool { return n.ownNote == obstacle })
+	return obstacle != "" && (isProblem || isNote)
 }
 
 func (o ProtectStatus) extensions() string {

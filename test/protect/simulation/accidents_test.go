@@ -319,7 +319,7 @@ func TestCoverage(t *testing.T) {
 			var gaps string
 			for _, line := range p.status.Coverage {
 				if !line.Covered {
-					gaps += line.Subject() + ": " + line.Detail + "\n"
+					gaps += line.Subject() + ": " + line.Detail.String() + "\n"
 				}
 			}
 			exit := query.NewProtectStatus(p.status).Exit

@@ -161,7 +161,7 @@ func TestAGroupThatWasFoundStoppedIsToldWhatItLacks(t *testing.T) {
 	s.start()
 	s.Until(70 * second)
 	line := s.coverageOf(s.billing)
-	s.expect(line.Covered && strings.Contains(line.Detail, "Without restore_offsets: true"), "the status is %+v", line)
+	s.expect(line.Covered && strings.Contains(line.Detail.String(), "Without restore_offsets: true"), "the status is %+v", line)
 	s.expect(!s.lastShown().status.CoverOf("billing", "orders").RestoresOffsets, "its alerts promise a commit")
 }
 
@@ -172,7 +172,7 @@ func TestStatusFindsNoFaultWithARunningConsumerThatAssigns(t *testing.T) {
 	p := s.inspect()
 	s.Until(12 * second)
 	line := p.status.Coverage[1]
-	s.expect(strings.HasSuffix(line.Detail, "protect commits them again."), "the status is %+v", line)
+	s.expect(strings.HasSuffix(line.Detail.String(), "protect commits them again."), "the status is %+v", line)
 }
 
 func TestADryRunSaysWhatItWouldCommit(t *testing.T) {
@@ -183,10 +183,10 @@ func TestADryRunSaysWhatItWouldCommit(t *testing.T) {
 	s.expectCommits(0)
 	s.expect(strings.Count(p.log.String(), "would commit the expired offsets again") == 1, "the log is:\n%s", &p.log)
 	said := func(t shown) bool {
-		return slices.ContainsFunc(t.status.Coverage, func(c protect.Coverage) bool { return strings.Contains(c.Detail, "would commit them again") })
+		return slices.ContainsFunc(t.status.Coverage, func(c protect.Coverage) bool { return strings.Contains(c.Detail.String(), "would commit them again") })
 	}
 	s.expect(s.always(5*second, 60*second, said), "the status does not say so")
-	s.expect(!strings.Contains(s.coverageOf(s.billing).Detail, "Without restore_offsets"), "it has forgotten that it saw the group stop")
+	s.expect(!strings.Contains(s.coverageOf(s.billing).Detail.String(), "Without restore_offsets"), "it has forgotten that it saw the group stop")
 }
 
 func TestAMissingACLOnlyWarnsByDefault(t *testing.T) {
@@ -201,7 +201,7 @@ func TestAMissingACLOnlyWarnsByDefault(t *testing.T) {
 	}
 	s.expect(s.always(30*second, never, namesTheACL), "the problems are %+v", s.lastShown().status.Problems)
 	line := s.coverageOf(s.billing)
-	s.expect(line.Covered && strings.Contains(line.Detail, "Read on group billing"), "the status is %+v", line)
+	s.expect(line.Covered && strings.Contains(line.Detail.String(), "Read on group billing"), "the status is %+v", line)
 	s.expect(s.always(135*second, never, pages(s.billing)), "the expiry does not page")
 	s.expect(s.orders.Partitions[0].Log.Start() <= s.billing.Offsets[0], "its records are not kept")
 
