@@ -61,25 +61,12 @@ type Finding struct {
 	Kind        Kind
 	Evidence    string // what was observed, with numbers
 	Consequence string
-	Cure        []string // alternative fixes, as shell commands or comments
-	// Strimzi has each Cure for a KafkaTopic, or "" if it changes no topic config. It is nil if none does.
-	Strimzi []string
-	// ChangesLimit is set if a Cure changes retention.ms or retention.bytes.
-	ChangesLimit bool
+	// Cure has alternative fixes. The Shell of a fix for which there is no command is a shell comment.
+	Cure []topicconfig.Command
 }
 
-// curedBy returns f with alternative fixes, of which some may change a topic config.
+// curedBy returns f with alternative fixes.
 func (f Finding) curedBy(commands ...topicconfig.Command) Finding {
-	f.Cure = make([]string, len(commands))
-	for i, c := range commands {
-		f.Cure[i], f.ChangesLimit = c.Shell, f.ChangesLimit || c.ChangesLimit
-		if c.Strimzi == "" {
-			continue
-		}
-		if f.Strimzi == nil {
-			f.Strimzi = make([]string, len(commands))
-		}
-		f.Strimzi[i] = c.Strimzi
-	}
+	f.Cure = commands
 	return f
 }

@@ -111,9 +111,10 @@ func notApplied(t *topic, _ clusterView) (Finding, bool) {
 		Kind:        NotApplied,
 		Evidence:    fmt.Sprintf("retention is set on the topic, but %v, %v", a, b),
 		Consequence: "The lagging broker applies the old config, even after it becomes leader.",
-		Cure: []string{
-			fmt.Sprintf("kafka-configs.sh --bootstrap-server HOST_OF_BROKER_%d --describe --all --entity-type topics --entity-name %s # if the old value persists, restart that broker: it is not following the controller", behind, human.ShellWord(t.name)),
-		},
+		Cure: []topicconfig.Command{{
+			Shell:   fmt.Sprintf("kafka-configs.sh --bootstrap-server HOST_OF_BROKER_%d --describe --all --entity-type topics --entity-name %s", behind, human.ShellWord(t.name)),
+			Comment: "if the old value persists, restart that broker: it is not following the controller",
+		}},
 	}, true
 }
 
@@ -130,7 +131,7 @@ func deletionOverdue(t *topic) (Finding, bool) {
 			Kind:        NotApplied,
 			Evidence:    fmt.Sprintf("partition %d: the segment at offset %d should have been deleted by %v, but still exists", p.Key.Partition, start, since),
 			Consequence: fmt.Sprintf("Broker %d has stopped deleting from this partition. The disk fills up, and all overdue segments are deleted at once when it resumes.", p.Leader),
-			Cure:        []string{fmt.Sprintf("# check the log of broker %d for retention or log cleaner errors, then restart it", p.Leader)},
+			Cure:        []topicconfig.Command{{Shell: fmt.Sprintf("# check the log of broker %d for retention or log cleaner errors, then restart it", p.Leader)}},
 		}, true
 	}
 	return Finding{}, false
@@ -183,9 +184,9 @@ func uncovered(t *topic, w clusterView) (Finding, bool) {
 		Kind:        Uncovered,
 		Evidence:    fmt.Sprintf("none of %d watched groups has a committed offset on it", len(w.Groups)),
 		Consequence: "Consumers that do not commit offsets, or have not started yet, get no warning before records are deleted.",
-		Cure: []string{
-			"kafka-consumer-groups.sh --bootstrap-server \"$BOOTSTRAP\" --group GROUP --topic " + human.ShellWord(t.name) + " --reset-offsets --to-earliest --dry-run",
-			"--topic.exclude=" + human.ShellQuote("^"+regexp.QuoteMeta(t.name)+"$") + " # exporter flag, if the topic is not meant to be consumed",
+		Cure: []topicconfig.Command{
+			{Shell: "kafka-consumer-groups.sh --bootstrap-server \"$BOOTSTRAP\" --group GROUP --topic " + human.ShellWord(t.name) + " --reset-offsets --to-earliest --dry-run"},
+			{Shell: "--topic.exclude=" + human.ShellQuote("^"+regexp.QuoteMeta(t.name)+"$"), Comment: "exporter flag, if the topic is not meant to be consumed"},
 		},
 	}, true
 }
@@ -243,7 +244,7 @@ func brokerUnverified(t *topic, w clusterView) (Finding, bool) {
 			Kind:        BrokerUnverified,
 			Evidence:    fmt.Sprintf("partition %d: broker %d is not Apache Kafka (%s)", p.Key.Partition, p.Leader, evidence),
 			Consequence: "The broker may not follow Apache Kafka's retention rules, so forecasts are nominal, and no time is known to be safe.",
-			Cure:        []string{"--assume.apache-retention # exporter flag, if you know that the rules are the same"},
+			Cure:        []topicconfig.Command{{Shell: "--assume.apache-retention", Comment: "exporter flag, if you know that the rules are the same"}},
 		}, true
 	}
 	return Finding{}, false

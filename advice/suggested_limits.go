@@ -61,6 +61,5 @@ func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig
 		}
 	}
 	command := t.setLimits(limits, keys...)
-	command.Shell += " # keeps " + raised.Words(verdict.ExtraDisk(w.Snapshot, w.report, t.name, present, raised))
-	return command
+	return command.Commented("keeps " + raised.Words(verdict.ExtraDisk(w.Snapshot, w.report, t.name, present, raised)))
 }

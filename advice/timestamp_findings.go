@@ -54,10 +54,10 @@ func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Comma
 	}
 	// The deletion is inside the comment, so pasting the line only shows the groups' offsets.
 	offsets := fmt.Sprintf(`{"version":1,"partitions":[{"topic":%q,"partition":%d,"offset":%d}]}`, topic, p.Key.Partition, base)
-	return topicconfig.Command{Shell: `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups | grep -wFe ` + human.ShellWord(topic) +
-		" # read-only. The deletion has no dry run: echo " + human.ShellQuote(offsets) +
+	preview := topicconfig.Command{Shell: `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups | grep -wFe ` + human.ShellWord(topic)}
+	return preview.Commented("read-only. The deletion has no dry run: echo " + human.ShellQuote(offsets) +
 		` | kafka-delete-records.sh --bootstrap-server "$BOOTSTRAP" --offset-json-file /dev/stdin` +
-		" # deletes everything up to the end of its segment" + w.unreadBelow(p.Key, base)}
+		" # deletes everything up to the end of its segment" + w.unreadBelow(p.Key, base))
 }
 
 // unreadBelow returns a clause that names the groups with unread records below an offset, or "".

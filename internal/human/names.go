@@ -63,29 +63,6 @@ func ShellWord(text string) string {
 	return ShellQuote(text)
 }
 
-// CutShellComment splits a line into its command and the comment that follows " # ". It skips text that [ShellQuote]
-// has quoted. A line that begins with "#" has no command to cut, and is returned whole.
-func CutShellComment(line string) (command, comment string) {
-	const separator = " # "
-	if strings.HasPrefix(line, "#") {
-		return line, ""
-	}
-	quoted := false
-	for i := 0; i < len(line); i++ {
-		switch {
-		case line[i] == '\'':
-			quoted = !quoted
-		case quoted:
-			continue // Only a quote ends quoted text.
-		case line[i] == '\\':
-			i++ // The next character is escaped.
-		case strings.HasPrefix(line[i:], separator):
-			return line[:i], line[i+len(separator):]
-		}
-	}
-	return line, ""
-}
-
 // List joins up to limit names and counts the rest, as in "a, b and 3 more".
 func List(names []string, limit int) string {
 	if len(names) <= limit {

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 const noon = model.Instant(1_700_000_000_123)
@@ -97,7 +98,7 @@ func outcome() advice.Outcome {
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
 	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: []string{"x"}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: []topicconfig.Command{{Shell: "x"}}}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
@@ -126,7 +127,7 @@ func TestTables(t *testing.T) {
 	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{
 		pairForecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(forecast.NoCommit)},
 	}}.Pack()
-	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []string{"first", "second"}}}, 60_000)
+	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []topicconfig.Command{{Shell: "first"}, {Shell: "second"}}}}, 60_000)
 	for name, c := range map[string]struct {
 		table func(*strings.Builder) error
 		want  []string

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -82,7 +81,11 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 
 // lossAndTimeLeft returns the cell of the column TIME LEFT, which names a loss first.
 func (e entry) lossAndTimeLeft() string {
-	return strings.Trim(wording.Loss(e.loss)+", "+e.timeLeft, ", ")
+	loss := wording.Loss(e.loss)
+	if loss == "" || e.timeLeft == "" {
+		return loss + e.timeLeft
+	}
+	return loss + ", " + e.timeLeft
 }
 
 func orEmpty(value string) string {
@@ -177,7 +180,7 @@ func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
 		e := same[0].explanation
 		p.section()
 		p.linef("%s:", human.List(distinct(same, func(e entry) string { return e.names.String() }), maxNames))
-		for _, sentence := range []string{e.Why, e.What, e.adviceWithoutNotes()} {
+		for _, sentence := range []string{e.Why, e.What, cmp.Or(e.Intro, e.Advice)} {
 			if sentence != "" {
 				p.linef("  %s", sentence)
 			}

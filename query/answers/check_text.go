@@ -1,6 +1,7 @@
 package answers
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -114,13 +115,13 @@ func writeDeletion(p *printer, review, deletion string) {
 }
 
 func (f Finding) writeAdvice(p *printer) {
-	p.linef("  %s", f.consequenceWithoutNotes())
+	p.linef("  %s", cmp.Or(f.Effect, f.Consequence))
 	label := "fix:"
-	for _, fix := range f.withNotes(f.Cure) {
-		p.linef("  %-4s %s", label, p.login.AddTo(fix))
+	for _, fix := range f.fixes() {
+		p.linef("  %-4s %s", label, p.login.AddTo(fix.ShellLine()))
 		label = "or:"
 	}
-	p.strimzi(f.withNotes(f.Strimzi)...)
+	p.strimzi(f.fixes()...)
 }
 
 // conclusion returns the last line. It counts each group once, at its highest severity.

@@ -3,10 +3,9 @@ package answers
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Finding is the JSON form of advice.Finding. Its commands have no shell comment, so that a script can append flags.
@@ -16,6 +15,8 @@ type Finding struct {
 	Evidence string `json:"evidence"`
 	// Consequence ends with Notes, so that a client which shows only Consequence and Cure still warns of a deletion.
 	Consequence string `json:"consequence"`
+	// Effect is the part of Consequence before the notes. It is empty if there are none.
+	Effect string `json:"effect,omitempty"`
 	// Cure has alternative fixes. A fix for which there is no command is a sentence that begins with "#".
 	Cure []string `json:"cure"`
 	// Strimzi has each Cure for a KafkaTopic, or "" if it changes no topic config. It is nil if none does.
@@ -29,55 +30,43 @@ type Finding struct {
 func Findings(findings []advice.Finding) []Finding {
 	out := []Finding{}
 	for _, f := range findings {
-		cure, notes := cutComments(f.Cure)
-		strimzi, _ := cutComments(f.Strimzi) // A patch has no comment that its command lacks.
-		out = append(out, Finding{
-			Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence + notesSuffix(notes),
-			Cure: cure, Strimzi: strimzi, Notes: notes,
-		})
+		one := Finding{Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence}
+		for i, fix := range f.Cure {
+			one.Cure = append(one.Cure, fix.Shell)
+			if fix.Comment != "" {
+				one.Effect = f.Consequence
+				one.Consequence += fmt.Sprintf(" Note on fix %d: %s.", i+1, fix.Comment)
+			}
+		}
+		one.Strimzi = listIfAny(f.Cure, func(fix topicconfig.Command) string { return fix.Strimzi })
+		one.Notes = listIfAny(f.Cure, func(fix topicconfig.Command) string { return fix.Comment })
+		out = append(out, one)
 	}
 	return out
 }
 
-// notesSuffix returns the end of a finding's Consequence, which has a sentence for each note.
-func notesSuffix(notes []string) string {
-	var out strings.Builder
-	for i, note := range notes {
-		if note != "" {
-			fmt.Fprintf(&out, " Note on fix %d: %s.", i+1, note)
-		}
+// listIfAny returns one field of each fix, or nil if that field is empty in all.
+func listIfAny(fixes []topicconfig.Command, field func(topicconfig.Command) string) (list []string) {
+	for _, fix := range fixes {
+		list = append(list, field(fix))
 	}
-	return out.String()
+	if !slices.ContainsFunc(list, func(value string) bool { return value != "" }) {
+		return nil
+	}
+	return list
 }
 
-// consequenceWithoutNotes returns Consequence for a text that shows each note beside its fix.
-func (f Finding) consequenceWithoutNotes() string {
-	return strings.TrimSuffix(f.Consequence, notesSuffix(f.Notes))
-}
-
-// cutComments splits each line into its command and its shell comment. comments is nil if no line has one.
-func cutComments(lines []string) (commands, comments []string) {
-	commands = slices.Clone(lines)
-	for i, line := range lines {
-		command, comment := human.CutShellComment(line)
-		if comment == "" {
-			continue
+// fixes returns each Cure with its patch and its note.
+func (f Finding) fixes() []topicconfig.Command {
+	fixes := make([]topicconfig.Command, len(f.Cure))
+	for i, shell := range f.Cure {
+		fixes[i].Shell = shell
+		if i < len(f.Strimzi) {
+			fixes[i].Strimzi = f.Strimzi[i]
 		}
-		if comments == nil {
-			comments = make([]string, len(lines))
-		}
-		commands[i], comments[i] = command, comment
-	}
-	return commands, comments
-}
-
-// withNotes returns Cure or Strimzi for a person to read, with each note as a shell comment after its command.
-func (f Finding) withNotes(commands []string) []string {
-	lines := slices.Clone(commands)
-	for i := range min(len(commands), len(f.Notes)) {
-		if commands[i] != "" && f.Notes[i] != "" {
-			lines[i] += " # " + f.Notes[i]
+		if i < len(f.Notes) {
+			fixes[i].Comment = f.Notes[i]
 		}
 	}
-	return lines
+	return fixes
 }

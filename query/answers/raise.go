@@ -1,6 +1,9 @@
 package answers
 
-import "kafka-retention-exporter/advice/rollback"
+import (
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
 
 // Raise is a topic whose retention someone raised while a group was at risk.
 type Raise struct {
@@ -28,7 +31,7 @@ func writeRaises(p *printer, raises []Raise) {
 		p.linef("  %s", r.Message)
 		if r.Command != "" {
 			p.linef("    %s", p.login.AddTo(r.Command))
-			p.strimzi(r.Strimzi)
+			p.strimzi(topicconfig.Command{Strimzi: r.Strimzi})
 		}
 	}
 }

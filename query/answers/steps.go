@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -54,6 +55,6 @@ func writeSteps(p *printer, steps []Step) {
 		}
 	}
 	for _, step := range steps {
-		p.strimzi(step.Strimzi)
+		p.strimzi(topicconfig.Command{Strimzi: step.Strimzi})
 	}
 }

@@ -54,7 +54,7 @@ func (p *printer) lines(prefix string, lines []string) {
 }
 
 // strimzi writes the Strimzi form of alternative commands, each only once. Only the first gives the reason.
-func (p *printer) strimzi(patches ...string) {
+func (p *printer) strimzi(commands ...topicconfig.Command) {
 	if p.brief {
 		return
 	}
@@ -62,12 +62,11 @@ func (p *printer) strimzi(patches ...string) {
 	if len(p.patches) == 0 {
 		intro = topicconfig.StrimziNote
 	}
-	for _, patch := range patches {
-		command, _ := human.CutShellComment(patch)
-		if patch != "" && !p.patches[command] {
+	for _, command := range commands {
+		if command.Strimzi != "" && !p.patches[command.Strimzi] {
 			p.linef("  %s", intro)
-			p.linef("    %s", patch)
-			p.patches[command], intro = true, "or:"
+			p.linef("    %s", command.StrimziLine())
+			p.patches[command.Strimzi], intro = true, "or:"
 		}
 	}
 }

@@ -51,17 +51,14 @@ type Explanation struct {
 	What string `json:"what"`
 	// Advice ends with Notes, so that a client which shows only Advice and Command leaves nothing out.
 	Advice string `json:"advice"`
+	// Intro is the part of Advice before Notes. It is empty if there are none.
+	Intro string `json:"intro,omitempty"`
 	// Command is one line for a shell. It has the commands of the message, in their order.
 	Command string `json:"command"`
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
 	// Notes has the notes of all steps on one line. Notes and Steps are empty for a single command that needs no note.
 	Notes string `json:"command_notes,omitempty"`
 	Steps []Step `json:"steps,omitempty"`
-}
-
-// adviceWithoutNotes returns Advice for a text that shows each note beside its step.
-func (e Explanation) adviceWithoutNotes() string {
-	return strings.TrimSuffix(e.Advice, " "+e.Notes)
 }
 
 // Alert is a condition that raises an alert of the rules.
@@ -109,7 +106,8 @@ func explanationOf(d *verdict.Decision) Explanation {
 	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.OneLine()}
 	if t.Notes != "" {
 		e.Notes = strings.ReplaceAll(t.Notes, "\n", " ")
-		e.Advice = cmp.Or(e.Advice, "Do this:") + " " + e.Notes
+		e.Intro = cmp.Or(t.Advice, "Do this:")
+		e.Advice = e.Intro + " " + e.Notes
 		e.Steps = listSteps(steps, t.Strimzi)
 	}
 	if t.Strimzi != "" {

@@ -64,6 +64,8 @@ type Command struct {
 	// Strimzi is a kubectl command that makes the same change as Shell through the topic's KafkaTopic resource. It is
 	// empty unless the command changes a topic config.
 	Strimzi string
+	// Comment says what to know before running either command, such as the records that it deletes. It may be empty.
+	Comment string
 	// ChangesLimit is set if the command sets or deletes retention.ms or retention.bytes.
 	ChangesLimit bool
 }
@@ -71,13 +73,23 @@ type Command struct {
 // StrimziNote introduces the Strimzi form of a command.
 const StrimziNote = "Strimzi and Terraform undo a direct change, so make it where the topic is defined. With Strimzi:"
 
-// Commented returns the command with a shell comment after it.
+// Commented returns the command with a comment.
 func (c Command) Commented(comment string) Command {
-	c.Shell += " # " + comment
-	if c.Strimzi != "" {
-		c.Strimzi += " # " + comment
-	}
+	c.Comment = comment
 	return c
+}
+
+// ShellLine returns Shell for a person to read, with Comment as a shell comment after it.
+func (c Command) ShellLine() string { return withComment(c.Shell, c.Comment) }
+
+// StrimziLine returns Strimzi in the form of ShellLine, or "" if there is none.
+func (c Command) StrimziLine() string { return withComment(c.Strimzi, c.Comment) }
+
+func withComment(command, comment string) string {
+	if command == "" || comment == "" {
+		return command
+	}
+	return command + " # " + comment
 }
 
 // AlterTopic is the start of every kafka-configs.sh command that changes a topic. The topic's name comes next.

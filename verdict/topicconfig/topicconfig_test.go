@@ -28,7 +28,7 @@ func TestCommandHasBothForms(t *testing.T) {
 			`{"local.retention.bytes":"-2","local.retention.ms":"-2","retention.bytes":null}}}'`, true,
 		},
 	} {
-		if got := c.command; got.Shell != topicconfig.AlterTopic+"orders "+c.shell || !strings.HasSuffix(got.Strimzi, c.patch) || got.ChangesLimit != c.changesLimit {
+		if got := c.command; got.ShellLine() != topicconfig.AlterTopic+"orders "+c.shell || !strings.HasSuffix(got.StrimziLine(), c.patch) || got.ChangesLimit != c.changesLimit {
 			t.Errorf("got %+v, want %s and %s", got, c.shell, c.patch)
 		}
 	}

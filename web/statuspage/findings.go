@@ -63,7 +63,13 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 		var shown []findingText
 		for _, f := range found[:min(len(found), shownFindings)] {
 			id := topicID(kind.String(), f.Topic).String()
-			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, f.ChangesLimit, f.Strimzi...)})
+			var patches []string
+			changesLimit := false
+			for _, fix := range f.Cure {
+				patches = append(patches, fix.StrimziLine())
+				changesLimit = changesLimit || fix.ChangesLimit
+			}
+			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, changesLimit, patches...)})
 		}
 		list.Kinds = append(list.Kinds, findingKind{kind, len(found), human.List(topics, namedFindings), shown, len(found) - len(shown)})
 	}
