@@ -77,7 +77,7 @@ func TestMissingACLs(t *testing.T) {
 		"topics":          without(acl.DescribeTopics, nil, "Describe --topic '*'", "missing for orders"),
 		"groups":          without(acl.DescribeGroups, nil, "Describe --group '*'"),
 		"cluster":         without(acl.DescribeCluster, nil, "Describe --cluster", "It simplifies 2, because the log size is unknown (time_only)."),
-		"topic configs":   without(acl.TopicConfigs, nil, "DescribeConfigs --topic '*'", "It cannot make 2, because the topic config could not be read (config_unreadable)."),
+		"topic configs":   without(acl.TopicConfigs, nil, "DescribeConfigs --topic '*'", "It cannot make 2 (config_unreadable): The topic config could not be read."),
 		"cluster configs": without(acl.ClusterConfigs, nil, "DescribeConfigs --cluster"),
 		"shard group":     without(acl.ReadShardGroup, sharded, "Read --group exporters"),
 		"offsets topic":   without(acl.ReadOffsetsTopic, func(c *Config) { c.Cluster.OffsetsTopic = true }, "Read --topic __consumer_offsets"),

@@ -22,10 +22,10 @@ func coverageText(c engine.Coverage) string {
 	}
 	for _, reason := range forecast.Reasons() {
 		if n := c.ByReason[reason.String()]; n > 0 {
-			sentences = append(sentences, fmt.Sprintf("It cannot make %d, because %s (%s).", n, reasonClause(reason), reason))
+			sentences = append(sentences, fmt.Sprintf("It cannot make %d (%s): %s", n, reason, engine.ReasonText(reason)))
 		}
 		if n := c.UnknownGroups[reason.String()]; n > 0 {
-			sentences = append(sentences, fmt.Sprintf("It does not know the partitions of %s, because %s (%s).", human.Count(n, "group"), reasonClause(reason), reason))
+			sentences = append(sentences, fmt.Sprintf("It does not know the partitions of %s (%s): %s", human.Count(n, "group"), reason, engine.ReasonText(reason)))
 		}
 	}
 	return strings.Join(sentences, " ")
@@ -49,8 +49,3 @@ var basisClauses = strings.NewReplacer(
 	"time_only", "the log size is unknown",
 	"+", " and ",
 )
-
-func reasonClause(r forecast.Reason) string {
-	sentence := engine.ReasonText(r)
-	return strings.ToLower(sentence[:1]) + strings.TrimSuffix(sentence[1:], ".")
-}

@@ -17,7 +17,7 @@ func TestForecastsAreDescribedInSentences(t *testing.T) {
 			engine.Coverage{Full: 97, WarmingUp: 94, None: 3, ByReason: engine.Counts{"no_commit": 3}},
 			"The exporter can make 97 of 100 forecasts, one for each group and partition. " +
 				"For 94 it needs more polls, to measure how fast the group reads. " +
-				"It cannot make 3, because the group has not committed an offset for the partition yet (no_commit).",
+				"It cannot make 3 (no_commit): The group has not committed an offset for the partition yet.",
 		},
 		{
 			engine.Coverage{Full: 1, Reduced: 2, ByBasis: engine.Counts{"nominal+time_only": 2}},
@@ -27,7 +27,7 @@ func TestForecastsAreDescribedInSentences(t *testing.T) {
 		{
 			engine.Coverage{UnknownGroups: engine.Counts{"unreadable": 1}},
 			"The exporter knows of no group that reads a watched partition. " +
-				"It does not know the partitions of 1 group, because the partition's or the group's offsets could not be read (unreadable).",
+				"It does not know the partitions of 1 group (unreadable): The partition's or the group's offsets could not be read.",
 		},
 	} {
 		if got := coverageText(c.coverage); got != c.want {
