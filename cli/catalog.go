@@ -47,8 +47,8 @@ func (l flagList) suggest(name, prefix string) string {
 	if namesSecret(name) {
 		return "; secrets are read from files, such as " + prefix + "kafka.sasl.password-file, or from the variable " + login.PasswordVariable
 	}
-	if advice, ok := l.adviceOnForeignFlag(name); ok {
-		return "; " + strings.ReplaceAll(advice, "--", prefix)
+	if advice, ok := l.adviceOnForeignFlag(name, prefix); ok {
+		return "; " + advice
 	}
 	var names, longer []string
 	for _, f := range l {

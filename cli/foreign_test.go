@@ -58,7 +58,7 @@ func TestSeveralWrongFlagsAreNamedAtOnce(t *testing.T) {
 func TestAdviceNamesOnlyFlagsThatExist(t *testing.T) {
 	flags := catalog{newCommandLine(io.Discard).app.Model()}.of()
 	flagName := regexp.MustCompile(`--([\w.-]+)`)
-	for foreign, advice := range foreignFlags {
+	for foreign, advice := range foreignFlags("--") {
 		for _, match := range flagName.FindAllStringSubmatch(advice, -1) {
 			if flags.find(match[1]) == nil {
 				t.Errorf("%s: there is no flag %s", foreign, match[0])
