@@ -148,7 +148,7 @@ func (t *topic) need(s *model.Snapshot, assumed overrides) (need TopicNeed, unsu
 	for _, p := range t.partitions {
 		one, caveat := p.need(s, assumed)
 		if caveat != "" {
-			unsure = append(unsure, fmt.Sprintf("%s/%d: %s", t.name, p.Key.Partition, caveat))
+			unsure = append(unsure, PartitionCaveat(t.name, p.Key.Partition, caveat))
 		}
 		now += one.Now.Or(0) * model.Bytes(one.Replicas)
 		sized = sized && one.Now.IsKnown()
@@ -161,6 +161,14 @@ func (t *topic) need(s *model.Snapshot, assumed overrides) (need TopicNeed, unsu
 	}
 	need.Now, need.Incomplete = model.MaybeOf(now, sized), len(unsure) > 0
 	return need, unsure
+}
+
+// NoLimit is the caveat of a partition that is Unlimited, and whose rate is known.
+const NoLimit = "no retention limit applies, so it grows without bound"
+
+// PartitionCaveat returns the line of Need.Unsure for a partition.
+func PartitionCaveat(topic string, partition int32, caveat string) string {
+	return fmt.Sprintf("%s/%d: %s", topic, partition, caveat)
 }
 
 // need returns the partition's steady state, or else its present size and the reason.
@@ -179,7 +187,7 @@ func (p *partition) need(s *model.Snapshot, assumed overrides) (need PartitionNe
 	case !p.configKnown:
 		return need, "its settings cannot be read"
 	case !bounded:
-		return need, "no retention limit applies, so it grows without bound"
+		return need, NoLimit
 	}
 	need.Steady = steady
 	return need, ""

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -74,22 +75,16 @@ func (p Plan) splitUnsure() (unlimited, unsure []string) {
 	if p.Exit == ExitUnsure && len(p.Topics) == 1 {
 		return nil, p.Unsure
 	}
-	topicOf := map[string]string{} // by the name of a partition, with which its line begins
+	isUnlimited := map[string]bool{} // by the line of Unsure
 	for _, t := range p.Topics {
 		for _, n := range t.Partitions {
 			if n.Rule == none && !n.RateUnknown {
-				topicOf[fmt.Sprintf("%s/%d", t.Topic, n.Partition)] = t.Topic
+				unlimited = append(unlimited, t.Topic)
+				isUnlimited[advice.PartitionCaveat(t.Topic, n.Partition, advice.NoLimit)] = true
 			}
 		}
 	}
-	for _, line := range p.Unsure {
-		partition, _, _ := strings.Cut(line, ": ")
-		if topic, found := topicOf[partition]; found {
-			unlimited = append(unlimited, topic)
-		} else {
-			unsure = append(unsure, line)
-		}
-	}
+	unsure = slices.DeleteFunc(slices.Clone(p.Unsure), func(line string) bool { return isUnlimited[line] })
 	return slices.Compact(unlimited), unsure
 }
 
