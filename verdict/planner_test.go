@@ -83,7 +83,7 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 		"older records, latest":    {arrange: passOlder, choice: verdict.Choice{AutoOffsetReset: verdict.Latest}, want: "0:kept>1000 1:never_committed>500"},
 		"older records, earliest":  {arrange: passOlder, choice: verdict.Choice{AutoOffsetReset: verdict.Earliest}, want: "0:kept>1000 1:never_committed>100"},
 		"an override for latest":   {arrange: passOlder, overrides: "auto_offset_reset: latest", want: "0:kept>1000 1:never_committed>500"},
-		"an override for earliest": {arrange: passOlder, overrides: "auto_offset_reset: earliest", want: "0:kept>1000 1:never_committed>100"},
+		"an override for earliest": {arrange: passOlder, overrides: "auto_offset_reset: earliest", want: "0:kept>1000 1:never_committed>100", isSafe: true},
 		"a skip":                   {arrange: skip, isSafe: true},
 		"a skip with a rewind":     {arrange: skip, choice: verdict.Choice{Rewind: true}, want: "0:skipped>2000 1:kept>1000", isSafe: true},
 		"due to expire": {
@@ -321,7 +321,7 @@ func TestAPlanRaisesEachTopicThatAlertsOrLosesWithinFourHours(t *testing.T) {
 	if !slices.Equal(raisedTopics(plan), []string{"alerting", "short"}) || !slices.Equal(plan.LeftOut, []string{"left", "optional"}) || len(plan.Offsets) > 0 {
 		t.Errorf("%+v", plan)
 	}
-	if want := (verdict.Start{Answer: verdict.StartSafe, Until: c.in(170 * minute), UntilRaised: c.in(9*hour - 10*minute)}); !reflect.DeepEqual(startOf(plan), want) {
+	if want := (verdict.Start{Answer: verdict.StartSafe, Until: c.in(165 * minute), UntilRaised: c.in(9*hour - 15*minute)}); !reflect.DeepEqual(startOf(plan), want) {
 		t.Errorf("the start is %+v, want %+v", startOf(plan), want)
 	}
 	message := c.last[0].Decision.Plan

@@ -246,7 +246,7 @@ func (e *evaluation) resumeBy(f *forecast.Forecast, o PlannedOffset, estimate mo
 	switch {
 	case staysOutOfRange, hasSizeLimit && !e.knowsSize(f):
 		return model.Maybe[model.Instant]{}
-	case o.Committed == model.Known(o.Target):
+	case o.Committed == model.Known(o.Target) && f.Floor.IsKnown(), f.Status == forecast.StatusRemainder:
 		return earlierOrUnknown(estimate, f.Floor)
 	case !isKnown || at == model.Forever:
 		return estimate

@@ -16,25 +16,6 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-// startAnswer is what a run of recover says about the start.
-type startAnswer string
-
-const (
-	saysStart   startAnswer = "start"
-	saysWait    startAnswer = "wait"
-	saysUnknown startAnswer = "unknown"
-)
-
-func answerOf(result recovery.Result) startAnswer {
-	switch {
-	case result.Start.Wait:
-		return saysWait
-	case result.Start.Safe:
-		return saysStart
-	}
-	return saysUnknown
-}
-
 // TestRandomStarts holds each run of recover --execute to its answer, whatever has happened to the group before:
 //
 //   - After "start", a start before the deadline skips no record that is in Kafka. Until then, no unread record is deleted,
@@ -54,7 +35,7 @@ func TestRandomStarts(t *testing.T) {
 			runs[outcome]++
 		}
 		stories++
-		if trial.answer == saysStart {
+		if trial.answer == verdict.StartSafe {
 			starts++
 		}
 		return judgement{string(trial.answer), strings.Join(trial.story.out.lines, "\n"), err}
@@ -82,8 +63,8 @@ type startTrial struct {
 	// is older than the group.
 	unreadFrom map[model.PartitionKey]model.Offset
 
-	answer   startAnswer // that of the last run
-	outcomes []string    // the answer of each run, and the reason for an unknown
+	answer   verdict.StartAnswer // that of the last run
+	outcomes []string            // the answer of each run, and the reason for an unknown
 }
 
 func (t *startTrial) play() error {
@@ -100,7 +81,7 @@ func (t *startTrial) play() error {
 		t.unreadFrom[p.Key] = p.consumer.Offsets[p.index]
 	}
 	result, err := t.recoverAsAsked()
-	if err != nil || t.answer != saysStart {
+	if err != nil || t.answer != verdict.StartSafe {
 		return err
 	}
 	return t.startBefore(result.Start.Until.Or(s.Now))
@@ -133,8 +114,8 @@ func (t *startTrial) recoverAsAsked() (result recovery.Result, _ error) {
 		args = append(args, flags...)
 		stops = result.Needs(recovery.NeedsStop)
 		asksForMore := len(flags) > 0 || stops || result.Needs(recovery.NeedsAnotherRun)
-		retries := t.answer != saysStart && len(t.story.faults.failed) > 0
-		isContent := t.answer == saysStart && takesFirstStart
+		retries := t.answer != verdict.StartSafe && len(t.story.faults.failed) > 0
+		isContent := t.answer == verdict.StartSafe && takesFirstStart
 		if runsAgain := asksForMore || retries; isContent || !runsAgain {
 			break
 		}
@@ -166,7 +147,7 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 	s.faults.failed = nil
 	s.begin(func(wait func(model.Millis)) {
 		result = s.recover(options, wait)
-		t.answer = answerOf(result)
+		t.answer = result.Start.Answer
 		err = t.judgeAnswer()
 	})
 	for s.tasks > 0 {
@@ -178,13 +159,13 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 func (t *startTrial) judgeAnswer() error {
 	outcome, err := string(t.answer), error(nil)
 	switch t.answer {
-	case saysStart:
+	case verdict.StartSafe:
 		err = t.checkNoSkip("at once")
-	case saysWait:
+	case verdict.StartWait:
 		if !slices.ContainsFunc(t.partitions(), readPartition.mustMove) {
 			err = errors.New("recover says to wait, but no offset must move")
 		}
-	case saysUnknown:
+	case verdict.StartUnknown:
 		reason, isJustified := t.reasonForUnknown()
 		outcome += ", " + reason
 		if !isJustified {
