@@ -37,6 +37,6 @@
 //
 // # Plan
 //
-// [Plan] computes each replica's [SteadyState] size. A volume fills up if its logs, each growing to
-// that size, need more than the free space. That counts as a risk only within Need.Within.
+// [Plan] computes each replica's steady size (see package disks). A volume fills up if its logs, each
+// growing to that size, need more than the free space. That counts as a risk only within Need.Within.
 package advice

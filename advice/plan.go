@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/disks"
 )
 
 // PlanHorizon is the default for how soon a volume must fill up to count as a risk. Any log without a
@@ -52,7 +53,7 @@ type PartitionNeed struct {
 	Now      model.Maybe[model.Bytes]
 	Replicas int
 	// Steady is of one replica. Without a steady state, its Rule is 0 and its sizes are the present one.
-	Steady
+	disks.Steady
 	Unlimited   bool // no limit applies
 	RateUnknown bool // Rate is 0 for lack of a measurement
 	// Surge is the present traffic, if that is far above the usual rate. Rate is the mean of a longer time.
@@ -169,9 +170,9 @@ func (p *partition) need(s *model.Snapshot, assumed overrides) (need PartitionNe
 	size, sized := p.Size.Get()
 	need = PartitionNeed{
 		Key: p.Key, Rate: seen.Or(0), RateUnknown: !seen.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
-		Steady: Steady{Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes}, Surge: p.Surge,
+		Steady: disks.Steady{Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes}, Surge: p.Surge,
 	}
-	steady, bounded := SteadyState(set, need.Rate, s.Brokers[p.Leader].CheckInterval(set.Policy))
+	steady, bounded := disks.SteadyState(set, need.Rate, s.Brokers[p.Leader].CheckInterval(set.Policy))
 	need.Unlimited = p.configKnown && !bounded
 	switch {
 	case need.RateUnknown:

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/disks"
 )
 
 // Volume is the disk forecast for the file system under one log dir.
@@ -147,7 +148,7 @@ func (d *logDir) add(t *topic, p *partition, size model.Bytes, assumed overrides
 	rate, known := seen.Get()
 	if known && rate > 0 {
 		room := math.Inf(1)
-		if steady, bounded := SteadyState(set, rate, d.broker.CheckInterval(set.Policy)); bounded {
+		if steady, bounded := disks.SteadyState(set, rate, d.broker.CheckInterval(set.Policy)); bounded {
 			room = max(0, float64(steady.OnDisk-size))
 		}
 		d.logs = append(d.logs, growingLog{room, rate})

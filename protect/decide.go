@@ -125,9 +125,9 @@ func Decide(in *Input) []Decision {
 		topics = append(topics, t)
 	}
 	if in.Release == nil {
-		disks := newDisks(in, topics)
-		disks.restoreForSpace()
-		decideRaises(topics, disks)
+		budget := newDiskBudget(in, topics)
+		budget.restoreForSpace()
+		decideRaises(topics, budget)
 	}
 	out := make([]Decision, len(topics))
 	for i, t := range topics {

@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -31,17 +31,17 @@ type replica struct {
 	size   model.Bytes
 }
 
-// disks is the disk budget that all topics with a raised retention share during one call of Decide.
-type disks struct {
+// diskBudget is the disk space that all topics with a raised retention share during one call of Decide.
+type diskBudget struct {
 	in      *Input
 	topics  []*topic
 	systems []*fileSystem
 }
 
-// newDisks groups the log dirs into file systems, and updates each topic's produce rates. For each extended topic, it
+// newDiskBudget groups the log dirs into file systems, and updates each topic's produce rates. For each extended topic, it
 // reserves the space for further growth, and puts the space that the extension already takes into the status.
-func newDisks(in *Input, topics []*topic) *disks {
-	d := &disks{in: in, topics: topics}
+func newDiskBudget(in *Input, topics []*topic) *diskBudget {
+	d := &diskBudget{in: in, topics: topics}
 	for _, dir := range in.LogDirs {
 		fs := d.fileSystemOf(dir)
 		for key, size := range dir.Sizes {
@@ -60,7 +60,7 @@ func newDisks(in *Input, topics []*topic) *disks {
 
 // fileSystemOf returns the file system of a log dir, and adds it if it is new. Kafka reports the space of the whole
 // file system for each log dir, so log dirs on one host with the same total and free space are taken to share it.
-func (d *disks) fileSystemOf(dir LogDir) *fileSystem {
+func (d *diskBudget) fileSystemOf(dir LogDir) *fileSystem {
 	for _, fs := range d.systems {
 		difference := max(fs.Usable-dir.Usable, dir.Usable-fs.Usable)
 		sameFreeSpace := float64(difference) <= freeSpaceTolerance*float64(dir.Total)
@@ -79,7 +79,7 @@ func (fs *fileSystem) String() string {
 
 // meanRate returns a replica's size divided by the age of its oldest record, or by shortest if that is longer, in bytes per
 // second. If that age is unknown, it returns the predictor's produce rate, or 0.
-func (d *disks) meanRate(r replica, shortest model.Millis) float64 {
+func (d *diskBudget) meanRate(r replica, shortest model.Millis) float64 {
 	oldest, _ := d.in.Snapshot.Partitions.Get(r.PartitionKey).Oldest.Get()
 	age, hasAge := model.RecordAge(oldest.Timestamp, d.in.Now)
 	if oldest.Found && hasAge && age > 0 {
@@ -102,7 +102,7 @@ type sustainedRate struct {
 }
 
 // updateRates updates the highest sustained produce rate of each of the topic's partitions, in t.out.Observations.
-func (d *disks) updateRates(t *topic) {
+func (d *diskBudget) updateRates(t *topic) {
 	rates := map[int32]sustainedRate{}
 	maps.Copy(rates, t.out.Observations.rates)
 	for _, fs := range d.systems {
@@ -116,7 +116,7 @@ func (d *disks) updateRates(t *topic) {
 // nextRate returns a partition's highest sustained produce rate, updated with one more reading of a replica. The peak
 // rises to the log's mean rate, or to the rate in the present measuring period, if either is higher. A period lasts as
 // long as the default lead time (how long before a possible loss protect acts), which Lead returns for 0.
-func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
+func (d *diskBudget) nextRate(rate sustainedRate, r replica) sustainedRate {
 	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
 	period := d.in.Lead(forecastWithLifetime(outlook.Lifetime), 0)
 	rate.peak = max(rate.peak, d.meanRate(r, period))
@@ -140,14 +140,14 @@ func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
 }
 
 // checkInterval returns the time between a broker's retention checks.
-func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
+func (d *diskBudget) checkInterval(broker model.BrokerID) model.Millis {
 	settings, _ := d.in.Snapshot.Brokers[broker].Settings.Get()
 	return settings.CheckInterval
 }
 
 // expectedRate returns the bytes per second by which a log is assumed to grow. A log that is younger than a measuring period may
 // be written faster than its peak shows, so its mean rate counts too, but only while records keep arriving.
-func (d *disks) expectedRate(t *topic, r replica) float64 {
+func (d *diskBudget) expectedRate(t *topic, r replica) float64 {
 	peak := t.out.Observations.rates[r.Partition].peak
 	if isQuiet := d.in.Report.WriteRate(r.PartitionKey) == model.Known(0.0); isQuiet {
 		return peak
@@ -158,13 +158,13 @@ func (d *disks) expectedRate(t *topic, r replica) float64 {
 // growth returns how much a topic's logs on a file system can grow if the topic has the given retention limits until
 // end. Each log grows at its expected rate until the limits hold its size steady, but at most until
 // the first retention check after end has removed its files.
-func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
+func (d *diskBudget) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
 		rate := d.expectedRate(t, r)
 		checkInterval := d.checkInterval(r.broker)
 		untilFilesRemoved := max(0, end.Sub(d.in.Now)) + checkInterval + t.settings.FileDeleteDelay
 		growth := model.Saturate[model.Bytes](rate * untilFilesRemoved.Duration().Seconds())
-		if steady, limited := advice.SteadyState(limits.Apply(t.settings), rate, checkInterval); limited {
+		if steady, limited := disks.SteadyState(limits.Apply(t.settings), rate, checkInterval); limited {
 			growth = min(growth, max(0, steady.OnDisk-r.size))
 		}
 		sum = model.Sum(sum, growth)
@@ -174,9 +174,9 @@ func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end 
 
 // freedByRestore estimates the space that a restore of a topic would free on a file system: the bytes by which its logs
 // exceed their usual size under the original limits.
-func (d *disks) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
+func (d *diskBudget) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
-		steady, limited := advice.SteadyState(t.restoredLimits.Apply(t.settings), d.meanRate(r, 0), d.checkInterval(r.broker))
+		steady, limited := disks.SteadyState(t.restoredLimits.Apply(t.settings), d.meanRate(r, 0), d.checkInterval(r.broker))
 		if limited {
 			sum += max(0, r.size-steady.Mean)
 		}
@@ -186,7 +186,7 @@ func (d *disks) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
 
 // extraBytes estimates how many bytes all replicas of a topic hold beyond what its original retention would keep. The
 // result is unknown if the topic's settings or the size of any replica is unknown.
-func (d *disks) extraBytes(t *topic) model.Maybe[model.Bytes] {
+func (d *diskBudget) extraBytes(t *topic) model.Maybe[model.Bytes] {
 	var sum model.Bytes
 	for _, fs := range d.systems {
 		sum += d.freedByRestore(fs, t)
@@ -196,7 +196,7 @@ func (d *disks) extraBytes(t *topic) model.Maybe[model.Bytes] {
 
 // reserve sets aside, on each file system, the space by which a topic can grow under the given limits until end. It
 // replaces the topic's earlier reservation.
-func (d *disks) reserve(t *topic, limits topicconfig.Limits, end model.Instant) {
+func (d *diskBudget) reserve(t *topic, limits topicconfig.Limits, end model.Instant) {
 	for _, fs := range d.systems {
 		fs.reserved[t.name] = d.growth(fs, t, limits, end)
 	}
@@ -204,7 +204,7 @@ func (d *disks) reserve(t *topic, limits topicconfig.Limits, end model.Instant) 
 
 // unmeasuredBroker names, for a message, a broker that has not reported the size of its replica of a topic. It returns
 // "some brokers" if a partition's replicas are unknown, and "" if all sizes are known.
-func (d *disks) unmeasuredBroker(t *topic) string {
+func (d *diskBudget) unmeasuredBroker(t *topic) string {
 	measured := map[replica]bool{}
 	for _, fs := range d.systems {
 		for _, r := range fs.replicas[t.name] {
@@ -227,7 +227,7 @@ func (d *disks) unmeasuredBroker(t *topic) string {
 }
 
 // whyNoBudget says in a clause why a topic's disk budget cannot be calculated. It returns "" if it can be.
-func (d *disks) whyNoBudget(t *topic) string {
+func (d *diskBudget) whyNoBudget(t *topic) string {
 	broker := d.unmeasuredBroker(t)
 	switch {
 	case broker == "":
@@ -240,7 +240,7 @@ func (d *disks) whyNoBudget(t *topic) string {
 
 // fileSystemTooSmall names a file system that would fall below min_free if a topic had the given limits until end, and
 // the other extensions used their reserved space. It returns "" if the topic fits everywhere.
-func (d *disks) fileSystemTooSmall(t *topic, limits topicconfig.Limits, end model.Instant) string {
+func (d *diskBudget) fileSystemTooSmall(t *topic, limits topicconfig.Limits, end model.Instant) string {
 	for _, fs := range d.systems {
 		if len(fs.replicas[t.name]) == 0 {
 			continue
@@ -265,7 +265,7 @@ const minShareFreed = 0.1
 // restoreForSpace handles each file system that has less than min_free. Its extended topics report that. Below half of
 // min_free, it decides to restore the original retention of the topic for which that frees the most, unless even that
 // would free too little.
-func (d *disks) restoreForSpace() {
+func (d *diskBudget) restoreForSpace() {
 	for _, fs := range d.systems {
 		free, candidates := d.freeSpaceAndExtensions(fs)
 		minFree := d.in.Policy.MinFree * float64(fs.Total)
@@ -288,7 +288,7 @@ func (d *disks) restoreForSpace() {
 
 // freeSpaceAndExtensions returns the space that a file system will have free once the restores that are already decided
 // or made have taken effect, and the extended topics there that could still be restored.
-func (d *disks) freeSpaceAndExtensions(fs *fileSystem) (free model.Bytes, extended []*topic) {
+func (d *diskBudget) freeSpaceAndExtensions(fs *fileSystem) (free model.Bytes, extended []*topic) {
 	free = fs.Usable
 	for _, t := range d.topics {
 		if len(fs.replicas[t.name]) == 0 {

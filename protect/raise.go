@@ -26,7 +26,7 @@ const largeRaise = 4
 
 // decideRaises decides whether to raise the retention of each topic that has a group near a loss, unless its original
 // retention is being restored. The topic that could lose records first gets disk space first.
-func decideRaises(topics []*topic, disks *disks) {
+func decideRaises(topics []*topic, budget *diskBudget) {
 	var inNeed []*topic
 	for _, t := range topics {
 		if len(t.needs) > 0 && t.out.Intent == nil {
@@ -36,7 +36,7 @@ func decideRaises(topics []*topic, disks *disks) {
 	}
 	slices.SortStableFunc(inNeed, func(a, b *topic) int { return cmp.Compare(a.needs[0].earliestLoss, b.needs[0].earliestLoss) })
 	for _, t := range inNeed {
-		r := raise{topic: t, disks: disks}
+		r := raise{topic: t, disks: budget}
 		t.obstacle = r.decide()
 	}
 }
@@ -44,7 +44,7 @@ func decideRaises(topics []*topic, disks *disks) {
 // raise works out how far one topic's retention limits should be raised next.
 type raise struct {
 	*topic
-	disks    *disks
+	disks    *diskBudget
 	eligible []need // The retention may be raised for these groups. The earliest possible loss comes first.
 }
 

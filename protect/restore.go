@@ -8,7 +8,7 @@ import (
 )
 
 // considerRestore decides whether an extended topic gets its original retention back. It handles every reason except
-// low disk space, which disks.restoreForSpace decides for all topics together.
+// low disk space, which diskBudget.restoreForSpace decides for all topics together.
 func (t *topic) considerRestore() {
 	if !t.extended {
 		t.out.Observations = Observations{}

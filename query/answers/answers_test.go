@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/disks"
 )
 
 const noon = model.Instant(1_700_000_000_123)
@@ -102,7 +103,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	roundTrip(t, check)
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
 	roundTrip(t, answers.NewPlan(advice.Need{
-		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Steady: advice.Steady{Rule: model.RuleTime, Most: 9}}}}},
+		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Steady: disks.Steady{Rule: model.RuleTime, Most: 9}}}}},
 		Volumes: []advice.Volume{{Broker: 1, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(noon)}},
 	}, true))
 }

@@ -27,7 +27,7 @@ type TopicNeed struct {
 	Now        Number          `json:"bytes_now_all_replicas"`
 }
 
-// PartitionNeed is the steady-state size of one replica of a partition; see advice.Steady.
+// PartitionNeed is the steady-state size of one replica of a partition; see disks.Steady.
 type PartitionNeed struct {
 	Partition   int32   `json:"partition"`
 	Rate        float64 `json:"bytes_per_second"`

@@ -1,4 +1,4 @@
-package advice
+package disks
 
 import (
 	"kafka-retention-exporter/model"
