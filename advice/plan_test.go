@@ -72,7 +72,7 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 	s.Partitions.Put(other, model.Partition{Key: other, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}})
 	c.volume.Replicas[other] = 0
 	report := c.report().With(c.pairs, map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
-	first, _ := disks.SteadyState(c.settings[0], 1000, 300*second)
+	first, _ := disks.Log{Settings: c.settings[0], Rate: model.Known(1000.0), CheckInterval: 300 * second}.Steady()
 	room := first.OnDisk - 100*mib
 	// The first log stops growing at its limit; the other fills the rest.
 	want := noon.Add(model.Millis(50*gib - max(0, room)))

@@ -2,7 +2,7 @@ package advice
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -61,6 +61,7 @@ func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig
 		}
 	}
 	command := t.setLimits(limits, keys...)
-	command.Shell += " # keeps " + raised.Words(verdict.ExtraDisk(w.Snapshot, w.report, t.name, present, raised))
+	logs := disks.Budget{}.Topic(w.Snapshot, w.report, t.name, present)
+	command.Shell += " # keeps " + raised.Words(logs.StatedExtra(raised))
 	return command
 }

@@ -148,8 +148,9 @@ func (d *logDir) add(t *topic, p *partition, size model.Bytes, assumed overrides
 	rate, known := seen.Get()
 	if known && rate > 0 {
 		room := math.Inf(1)
-		if steady, bounded := disks.SteadyState(set, rate, d.broker.CheckInterval(set.Policy)); bounded {
-			room = max(0, float64(steady.OnDisk-size))
+		log := disks.Log{Settings: set, Size: size, Rate: seen, CheckInterval: d.broker.CheckInterval(set.Policy)}
+		if growth, bounded := log.Growth(); bounded {
+			room = float64(growth)
 		}
 		d.logs = append(d.logs, growingLog{room, rate})
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -24,14 +25,8 @@ type Description struct {
 	Err error
 }
 
-// LogDir is a log directory and its file system.
-type LogDir struct {
-	Broker        model.BrokerID
-	Host, Path    string
-	Total, Usable model.Bytes
-	// Sizes has the size of each replica in this directory that belongs to a requested topic.
-	Sizes map[model.PartitionKey]model.Bytes
-}
+// LogDir is a log directory. Its Sizes are only those of the requested topics.
+type LogDir = disks.LogDir
 
 // Cluster reads and changes topics and committed offsets. It caches nothing: each call asks the brokers.
 type Cluster interface {

@@ -12,23 +12,12 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// freeSpaceTolerance is how much the free space of two log dirs may differ, as a share of their total space, for them
-// to still count as being on the same file system.
-const freeSpaceTolerance = 1e-4
-
 // fileSystem is the storage that one or more log dirs share.
 type fileSystem struct {
-	LogDir                        // The first log dir supplies the file system's name, size and free space.
-	replicas map[string][]replica // The map lists the replicas on this file system, by topic.
+	LogDir                          // The first log dir supplies the file system's name, size and free space.
+	replicas map[string][]disks.Log // The map lists the replicas on this file system, by topic.
 	// reserved has, by topic, how many more bytes the topic's logs may take here while its retention stays raised.
 	reserved map[string]model.Bytes
-}
-
-// replica is one broker's log of a partition.
-type replica struct {
-	model.PartitionKey
-	broker model.BrokerID
-	size   model.Bytes
 }
 
 // diskBudget is the disk space that all topics with a raised retention share during one call of Decide.
@@ -42,11 +31,14 @@ type diskBudget struct {
 // reserves the space for further growth, and puts the space that the extension already takes into the status.
 func newDiskBudget(in *Input, topics []*topic) *diskBudget {
 	d := &diskBudget{in: in, topics: topics}
-	for _, dir := range in.LogDirs {
-		fs := d.fileSystemOf(dir)
-		for key, size := range dir.Sizes {
-			fs.replicas[key.Topic] = append(fs.replicas[key.Topic], replica{key, dir.Broker, size})
+	for _, dirs := range disks.ByFileSystem(in.LogDirs) {
+		fs := &fileSystem{LogDir: dirs[0], replicas: map[string][]disks.Log{}, reserved: map[string]model.Bytes{}}
+		for _, dir := range dirs {
+			for key, size := range dir.Sizes {
+				fs.replicas[key.Topic] = append(fs.replicas[key.Topic], disks.LogOf(in.Snapshot, in.Report, key, dir.Broker, size))
+			}
 		}
+		d.systems = append(d.systems, fs)
 	}
 	for _, t := range topics {
 		d.updateRates(t)
@@ -58,35 +50,17 @@ func newDiskBudget(in *Input, topics []*topic) *diskBudget {
 	return d
 }
 
-// fileSystemOf returns the file system of a log dir, and adds it if it is new. Kafka reports the space of the whole
-// file system for each log dir, so log dirs on one host with the same total and free space are taken to share it.
-func (d *diskBudget) fileSystemOf(dir LogDir) *fileSystem {
-	for _, fs := range d.systems {
-		difference := max(fs.Usable-dir.Usable, dir.Usable-fs.Usable)
-		sameFreeSpace := float64(difference) <= freeSpaceTolerance*float64(dir.Total)
-		if fs.Host == dir.Host && fs.Total == dir.Total && sameFreeSpace {
-			return fs
-		}
-	}
-	fs := &fileSystem{LogDir: dir, replicas: map[string][]replica{}, reserved: map[string]model.Bytes{}}
-	d.systems = append(d.systems, fs)
-	return fs
-}
-
 func (fs *fileSystem) String() string {
 	return fmt.Sprintf("broker %d (%s)", fs.Broker, human.Escape(fs.Path))
 }
 
 // meanRate returns a replica's size divided by the age of its oldest record, or by shortest if that is longer, in bytes per
-// second. If that age is unknown, it returns the predictor's produce rate, or 0.
-func (d *diskBudget) meanRate(r replica, shortest model.Millis) float64 {
-	oldest, _ := d.in.Snapshot.Partitions.Get(r.PartitionKey).Oldest.Get()
-	age, hasAge := model.RecordAge(oldest.Timestamp, d.in.Now)
-	if oldest.Found && hasAge && age > 0 {
-		return float64(r.size) / max(age, shortest).Duration().Seconds()
+// second. If that age is unknown, it returns the replica's present rate, or 0.
+func meanRate(r disks.Log, shortest model.Millis) float64 {
+	if r.Age <= 0 {
+		return r.Rate.Or(0)
 	}
-	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
-	return outlook.ByteRate.Or(0)
+	return float64(r.Size) / max(r.Age, shortest).Duration().Seconds()
 }
 
 // sustainedRate tracks a partition's highest produce rate while the topic's retention is raised. Time is divided into
@@ -107,7 +81,7 @@ func (d *diskBudget) updateRates(t *topic) {
 	maps.Copy(rates, t.out.Observations.rates)
 	for _, fs := range d.systems {
 		for _, r := range fs.replicas[t.name] {
-			rates[r.Partition] = d.nextRate(rates[r.Partition], r)
+			rates[r.Key.Partition] = d.nextRate(rates[r.Key.Partition], r)
 		}
 	}
 	t.out.Observations.rates = rates
@@ -116,11 +90,11 @@ func (d *diskBudget) updateRates(t *topic) {
 // nextRate returns a partition's highest sustained produce rate, updated with one more reading of a replica. The peak
 // rises to the log's mean rate, or to the rate in the present measuring period, if either is higher. A period lasts as
 // long as the default lead time (how long before a possible loss protect acts), which Lead returns for 0.
-func (d *diskBudget) nextRate(rate sustainedRate, r replica) sustainedRate {
-	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
+func (d *diskBudget) nextRate(rate sustainedRate, r disks.Log) sustainedRate {
+	outlook, _ := d.in.Report.Outlook(r.Key)
 	period := d.in.Lead(forecastWithLifetime(outlook.Lifetime), 0)
-	rate.peak = max(rate.peak, d.meanRate(r, period))
-	partition := d.in.Snapshot.Partitions.Get(r.PartitionKey)
+	rate.peak = max(rate.peak, meanRate(r, period))
+	partition := d.in.Snapshot.Partitions.Get(r.Key)
 	logStart, _ := partition.LogStart.Get()
 	logEnd, _ := partition.End.Get()
 	if logEnd <= logStart {
@@ -129,7 +103,7 @@ func (d *diskBudget) nextRate(rate sustainedRate, r replica) sustainedRate {
 	elapsed := d.in.Now.Sub(rate.periodStart)
 	if rate.periodStart != 0 {
 		// The new offsets are converted to bytes by the log's mean size per offset.
-		written := float64(logEnd-rate.startLogEnd) * float64(r.size) / float64(logEnd-logStart)
+		written := float64(logEnd-rate.startLogEnd) * float64(r.Size) / float64(logEnd-logStart)
 		rate.peak = max(rate.peak, written/max(period, elapsed).Duration().Seconds())
 	}
 	if elapsed >= period {
@@ -139,20 +113,14 @@ func (d *diskBudget) nextRate(rate sustainedRate, r replica) sustainedRate {
 	return rate
 }
 
-// checkInterval returns the time between a broker's retention checks.
-func (d *diskBudget) checkInterval(broker model.BrokerID) model.Millis {
-	settings, _ := d.in.Snapshot.Brokers[broker].Settings.Get()
-	return settings.CheckInterval
-}
-
-// expectedRate returns the bytes per second by which a log is assumed to grow. A log that is younger than a measuring period may
-// be written faster than its peak shows, so its mean rate counts too, but only while records keep arriving.
-func (d *diskBudget) expectedRate(t *topic, r replica) float64 {
-	peak := t.out.Observations.rates[r.Partition].peak
-	if isQuiet := d.in.Report.WriteRate(r.PartitionKey) == model.Known(0.0); isQuiet {
+// expectedRate returns the bytes per second by which a log is assumed to grow. While records keep arriving, that is no less than
+// the rate that a plan assumes, or than its mean rate, which exceeds the peak if the log is younger than a measuring period.
+func (d *diskBudget) expectedRate(t *topic, r disks.Log) float64 {
+	peak := t.out.Observations.rates[r.Key.Partition].peak
+	if isQuiet := d.in.Report.WriteRate(r.Key) == model.Known(0.0); isQuiet {
 		return peak
 	}
-	return max(peak, d.meanRate(r, 0))
+	return max(peak, r.Rate.Or(0), meanRate(r, 0))
 }
 
 // growth returns how much a topic's logs on a file system can grow if the topic has the given retention limits until
@@ -161,11 +129,11 @@ func (d *diskBudget) expectedRate(t *topic, r replica) float64 {
 func (d *diskBudget) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
 		rate := d.expectedRate(t, r)
-		checkInterval := d.checkInterval(r.broker)
-		untilFilesRemoved := max(0, end.Sub(d.in.Now)) + checkInterval + t.settings.FileDeleteDelay
+		untilFilesRemoved := max(0, end.Sub(d.in.Now)) + r.CheckInterval + t.settings.FileDeleteDelay
 		growth := model.Saturate[model.Bytes](rate * untilFilesRemoved.Duration().Seconds())
-		if steady, limited := disks.SteadyState(limits.Apply(t.settings), rate, checkInterval); limited {
-			growth = min(growth, max(0, steady.OnDisk-r.size))
+		r.Settings, r.Rate = limits.Apply(t.settings), model.Known(rate)
+		if untilSteady, limited := r.Growth(); limited {
+			growth = min(growth, untilSteady)
 		}
 		sum = model.Sum(sum, growth)
 	}
@@ -176,9 +144,10 @@ func (d *diskBudget) growth(fs *fileSystem, t *topic, limits topicconfig.Limits,
 // exceed their usual size under the original limits.
 func (d *diskBudget) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
-		steady, limited := disks.SteadyState(t.restoredLimits.Apply(t.settings), d.meanRate(r, 0), d.checkInterval(r.broker))
-		if limited {
-			sum += max(0, r.size-steady.Mean)
+		// The mean rate rests on the age of the oldest record, which includes any delay of its timestamp.
+		usual := disks.Log{Settings: t.restoredLimits.Apply(t.settings), Rate: model.Known(meanRate(r, 0)), CheckInterval: r.CheckInterval}
+		if steady, limited := usual.Steady(); limited {
+			sum += max(0, r.Size-steady.Mean)
 		}
 	}
 	return sum
@@ -205,10 +174,10 @@ func (d *diskBudget) reserve(t *topic, limits topicconfig.Limits, end model.Inst
 // unmeasuredBroker names, for a message, a broker that has not reported the size of its replica of a topic. It returns
 // "some brokers" if a partition's replicas are unknown, and "" if all sizes are known.
 func (d *diskBudget) unmeasuredBroker(t *topic) string {
-	measured := map[replica]bool{}
+	measured := map[int32][]model.BrokerID{}
 	for _, fs := range d.systems {
 		for _, r := range fs.replicas[t.name] {
-			measured[replica{PartitionKey: r.PartitionKey, broker: r.broker}] = true
+			measured[r.Key.Partition] = append(measured[r.Key.Partition], r.Broker)
 		}
 	}
 	for i := range d.in.Snapshot.Topics[t.name].Partitions {
@@ -218,7 +187,7 @@ func (d *diskBudget) unmeasuredBroker(t *topic) string {
 			return "some brokers"
 		}
 		for _, broker := range brokers {
-			if !measured[replica{PartitionKey: key, broker: broker}] {
+			if !slices.Contains(measured[i], broker) {
 				return fmt.Sprintf("broker %d", broker)
 			}
 		}
@@ -294,7 +263,7 @@ func (d *diskBudget) freeSpaceAndExtensions(fs *fileSystem) (free model.Bytes, e
 		if len(fs.replicas[t.name]) == 0 {
 			continue
 		}
-		timeToDelete := d.checkInterval(fs.Broker) + t.settings.FileDeleteDelay + 2*d.in.Interval
+		timeToDelete := fs.replicas[t.name][0].CheckInterval + t.settings.FileDeleteDelay + 2*d.in.Interval
 		switch {
 		case t.out.Intent != nil: // This decision restores the original retention, because raises are decided later.
 			free += d.freedByRestore(fs, t)

@@ -261,7 +261,7 @@ func (c *cluster) addTopic(group, topic string, limits topicconfig.Limits, lag m
 
 // setLimits changes the limits of a topic of addTopic, and returns how long it then keeps a record.
 func (c *cluster) setLimits(topic string, limits topicconfig.Limits) (lifetime model.Millis) {
-	settings := model.Settings{RetentionMs: limits.Age, RetentionBytes: limits.Size}
+	settings := model.Settings{Policy: model.PolicyDelete, RetentionMs: limits.Age, RetentionBytes: limits.Size}
 	c.snapshot.Topics[topic] = model.Topic{Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, c.now)}}
 	lifetime = limits.Age
 	if limits.Size >= 0 {
@@ -396,7 +396,7 @@ func TestAllRaisesTogetherTakeAtMostFourFifthsOfTheFreeSpace(t *testing.T) {
 func TestTheDiskSpaceOfARaise(t *testing.T) {
 	tier := func(local model.Millis) func(*cluster) {
 		return func(c *cluster) {
-			settings := model.Settings{RetentionMs: day, RetentionBytes: -1, Tiered: true, LocalRetentionMs: local, LocalRetentionBytes: model.SameAsTotal}
+			settings := model.Settings{Policy: model.PolicyDelete, RetentionMs: day, RetentionBytes: -1, Tiered: true, LocalRetentionMs: local, LocalRetentionBytes: model.SameAsTotal}
 			c.snapshot.Topics["orders"].Settings[1] = model.ReadAt(settings, c.now)
 		}
 	}
@@ -425,9 +425,9 @@ func TestAGrowthThatWasNotObservedFollowsFromTheSizeAndAgeOfTheLog(t *testing.T)
 	oldest := model.OffsetAndTimestamp{Found: true, Timestamp: c.now.Add(-2 * day)}
 	c.report.Partitions[key] = forecast.Outlook{}
 	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)})
-	// The log gets 1.76 GiB in an hour, so that 18 hours more fit.
+	// The log gets 1.76 GiB in an hour, so that 18 hours fit beside the 48 that it has. That is rounded down to whole days.
 	c.setFreeSpace(40 * gib)
-	if r := c.plan().Raises[0]; r.Limits.Age != 42*hour || !r.Shrunk || r.ExtraDisk != 0 {
+	if r := c.plan().Raises[0]; r.Limits.Age != 2*day || !r.Shrunk || r.ExtraDisk != 0 {
 		t.Errorf("%+v", r)
 	}
 }

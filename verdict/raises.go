@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -84,12 +85,12 @@ func (all demands) add(t *topicSurvey, need raiseNeed) {
 type proposal struct {
 	topic    string
 	need     topicNeed
-	logs     topicLogs
+	logs     *disks.Topic
 	previous *Raise // previous is the raise of the last report for the same present limits, or a zero one.
 
 	limits topicconfig.Limits
 	undoes bool
-	cost   cost
+	extra  model.Bytes // extra is how much more the topic keeps under limits.
 }
 
 // raisesFor returns one raise for each topic in demand, so that the command for one group does not undo that for another. A topic is
@@ -99,31 +100,34 @@ func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise
 	if len(wanted) == 0 {
 		return nil
 	}
-	dirs := logDirsOf(e.snapshot)
-	e.reserveForEarlierRaises(dirs, wanted, given)
+	budget := disks.NewBudget(e.snapshot)
+	e.reserveForEarlierRaises(budget, wanted, given)
 	var proposals []*proposal
 	for topic, need := range e.topicNeeds(wanted) {
-		p := &proposal{topic: topic, need: need, logs: e.logsOf(topic, need.limits, dirs), previous: previous[topic]}
+		p := &proposal{topic: topic, need: need, logs: budget.Topic(e.snapshot, e.report, topic, need.limits), previous: previous[topic]}
 		if p.previous == nil || p.previous.From != need.limits {
 			p.previous = &Raise{}
 		}
-		p.need.byteRate = p.logs.highestRate()
-		p.logs.reserve(topicconfig.Limits{})
+		p.need.byteRate = p.logs.HighestRate()
+		p.logs.Reserve(topicconfig.Limits{})
 		proposals = append(proposals, p)
 	}
 	for _, p := range proposals {
 		p.chooseLimits(wanted[p.topic].need, e.lowered[p.topic])
-		p.cost = p.logs.costOf(p.limits)
-		p.cost.request()
+	}
+	// No topic waits for a share until all have chosen, so that each choice sees all the room.
+	for _, p := range proposals {
+		p.extra = p.logs.Extra(p.limits)
+		p.logs.Request(p.limits)
 	}
 	// The cheapest raises come first, so that what they leave of their share goes to the others.
 	slices.SortFunc(proposals, func(a, b *proposal) int {
-		return cmp.Or(cmp.Compare(a.cost.total(), b.cost.total()), strings.Compare(a.topic, b.topic))
+		return cmp.Or(cmp.Compare(a.extra, b.extra), strings.Compare(a.topic, b.topic))
 	})
 	raises := map[string]*Raise{}
 	for _, p := range proposals {
 		limits := p.fittingLimits()
-		p.cost.settle(p.logs.costOf(limits))
+		p.logs.Grant(limits)
 		if !limits.IsZero() {
 			raises[p.topic] = p.raiseTo(limits, e.snapshot.Topics[p.topic])
 		}
@@ -133,16 +137,16 @@ func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise
 
 // reserveForEarlierRaises takes from the disks what other topics will grow by: those with a given raise, and those that a person or
 // protect has raised already.
-func (e *evaluation) reserveForEarlierRaises(dirs []logDir, wanted demands, given map[string]*Raise) {
+func (e *evaluation) reserveForEarlierRaises(budget disks.Budget, wanted demands, given map[string]*Raise) {
 	for topic, raise := range given {
-		e.logsOf(topic, raise.From, dirs).reserve(raise.Limits)
+		budget.Topic(e.snapshot, e.report, topic, raise.From).Reserve(raise.Limits)
 	}
 	raised := slices.AppendSeq(slices.Clone(e.raised), maps.Keys(e.extensions))
 	slices.Sort(raised)
 	for _, topic := range slices.Compact(raised) {
 		_, isWanted := wanted[topic]
 		if limits, known := topicconfig.LongestOf(e.snapshot.Topics[topic]); known && !isWanted && given[topic] == nil {
-			e.logsOf(topic, limits, dirs).reserve(topicconfig.Limits{})
+			budget.Topic(e.snapshot, e.report, topic, limits).Reserve(topicconfig.Limits{})
 		}
 	}
 }
@@ -152,7 +156,7 @@ func (p *proposal) chooseLimits(need raiseNeed, lowered []Lowering) {
 	// A limit may have been lowered to free a disk. If its earlier value does not fit, only a smaller raise is suggested.
 	earlier, suffices := p.need.limitsBefore(lowered, need == needsRaise)
 	switch {
-	case suffices && p.logs.costOf(earlier).fits(func(d *disk) float64 { return d.room }):
+	case suffices && p.logs.Fits(earlier):
 		p.limits, p.undoes = earlier, true
 	case need == needsRaise:
 		p.need = p.need.withLogForSmallLag()
@@ -162,14 +166,12 @@ func (p *proposal) chooseLimits(need raiseNeed, lowered []Lowering) {
 
 // fittingLimits returns the limits of the proposal, or lower ones if they exceed its share of a disk.
 func (p *proposal) fittingLimits() topicconfig.Limits {
-	share := func(d *disk) float64 { return d.share(p.cost[d]) }
-	if p.cost.fits(share) {
+	if p.logs.Fits(p.limits) {
 		return p.limits
 	}
-	shrunk := p.logs.shrink(p.limits, share)
-	ofPrevious := p.logs.costOf(p.previous.Limits)
-	isClose := ofPrevious.total() >= (1-diskTolerance)*p.logs.costOf(shrunk).total()
-	if p.previous.Shrunk && isClose && ofPrevious.fits(share) {
+	shrunk := p.logs.Shrink(p.limits)
+	isClose := float64(p.logs.Extra(p.previous.Limits)) >= (1-diskTolerance)*float64(p.logs.Extra(shrunk))
+	if p.previous.Shrunk && isClose && p.logs.Fits(p.previous.Limits) {
 		return p.previous.Limits
 	}
 	return shrunk
@@ -186,10 +188,10 @@ func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise 
 		}
 	}
 	raise := NewRaise(p.topic, p.need.limits, limits, topicconfig.LocalRetentionBlocksChange(topic))
-	raise.DiskKnown, raise.Shrunk, raise.UndoesLowering = p.logs.disksAreKnown(), isShrunk, p.undoes && !isShrunk
+	raise.DiskKnown, raise.Shrunk, raise.UndoesLowering = p.logs.FreeSpaceIsKnown(), isShrunk, p.undoes && !isShrunk
 	raise.needed = p.limits
 
-	raise.ExtraDisk = p.logs.statedCost(limits)
+	raise.ExtraDisk = p.logs.StatedExtra(limits)
 	stated := p.previous.ExtraDisk
 	if limits == p.previous.Limits && math.Abs(float64(raise.ExtraDisk-stated)) <= diskTolerance*float64(stated) {
 		raise.ExtraDisk = stated

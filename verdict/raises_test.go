@@ -48,10 +48,11 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		free, want model.Bytes
 		says       string
 	}{
-		// The backlog grows by 4 MiB a second, which is 169 GiB in 12 hours.
+		// The backlog grows by 4 MiB a second, which is 169 GiB in 12 hours. Each of the two logs also exceeds its
+		// limit by a segment of 1 GiB, and by the 1.8 GiB that it gets until a retention check has removed the files.
 		"there is room":       {1000 * gib, 220 * gib, "To buy at least 12 hours"},
-		"there is some room":  {100 * gib, 50 * gib, "Raise the retention"},
-		"the disks are tight": {10 * gib, 14 * gib, "Raise the retention"},
+		"there is some room":  {100 * gib, 47 * gib, "Raise the retention"},
+		"the disks are tight": {12 * gib, 12 * gib, "Raise the retention"},
 	} {
 		c := newCluster(t)
 		f := c.lagUnderBothLimits(0.01, 0.6)
@@ -81,7 +82,7 @@ func TestAnEarlierLimitIsSuggestedOnlyIfItIsFiniteAndFits(t *testing.T) {
 	} {
 		c := newCluster(t)
 		partition := c.lagUnderBothLimits(0.01, 0.9).Key.PartitionKey
-		settings := model.Settings{RetentionMs: topicconfig.Unlimited, RetentionBytes: 10 * gib}
+		settings := model.Settings{Policy: model.PolicyDelete, RetentionMs: topicconfig.Unlimited, RetentionBytes: 10 * gib}
 		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 1, Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, c.now)}}}
 		c.snapshot.Partitions = model.PartitionsOf(model.Partition{Key: partition, Leader: 1, Replicas: []model.BrokerID{1}})
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{

@@ -78,20 +78,5 @@ const (
 // In a surge, a suggested retention buys at least surgeReserve.
 const surgeReserve = 12 * 60 * minute
 
-// All raises together take at most diskShare of a disk's free space. A raise that must shrink is found in shrinkSteps bisections,
-// and is dropped unless it multiplies a limit by leastGain.
-const (
-	diskShare   = 0.8
-	shrinkSteps = 40
-	leastGain   = 1.1
-)
-
-// freeSpaceTolerance is the share of their size by which the free space of two log dirs on one file system may differ.
-const freeSpaceTolerance = 1e-4
-
 // noisePolls is how many poll intervals of lag the timing of polls and commits can explain.
 const noisePolls = 2
-
-// minAgeForRate is how old a log must be for its size and age to give its byte rate. The first batch on a new partition is only
-// seconds old, and would give many times the true rate.
-const minAgeForRate = 10 * minute

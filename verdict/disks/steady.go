@@ -1,8 +1,6 @@
 package disks
 
-import (
-	"kafka-retention-exporter/model"
-)
+import "kafka-retention-exporter/model"
 
 // Steady is the size of one replica under a constant produce rate. It varies between Least, just
 // after a retention check, and Most, just before one. OnDisk adds to Most the bytes produced during
@@ -12,36 +10,35 @@ type Steady struct {
 	Rule                      model.Rule // the limit that applies first: RuleTime or RuleSize
 }
 
-// SteadyState returns a log's size at rate bytes per second, where check is the interval between
-// retention checks. ok is false if the log has no limit.
+// Steady returns the size that the log, or its local part if it is tiered, reaches at its rate. ok is false if no limit bounds
+// that size. retention.ms does so only if the rate is known.
 //
-// A check leaves rate * retention.ms, or retention.bytes, plus up to one segment. The log then
+// A retention check leaves rate * (retention.ms - delay), or retention.bytes, plus up to one segment. The log then
 // grows for one interval. The mean includes half a segment and half an interval.
-func SteadyState(s model.Settings, rate float64, check model.Millis) (Steady, bool) {
-	s = s.OnDisk()
-	segment := min(float64(s.SegmentBytes), rate*float64(s.RollAfter())/1000)
-	between := rate * float64(check) / 1000
-	delayed := rate * float64(s.FileDeleteDelay) / 1000
+func (l Log) Steady() (steady Steady, ok bool) {
+	s := l.Settings.OnDisk()
+	writtenIn := func(time model.Millis) float64 { return l.Rate.Or(0) * float64(time) / 1000 }
+	var kept float64
+	var rule model.Rule
+	if age, limited := s.TimeLimit(); limited && l.Rate.IsKnown() {
+		kept, rule, ok = writtenIn(max(0, age-l.Delay)), model.RuleTime, true
+	}
+	if size, limited := s.SizeLimit(); limited && (!ok || float64(size) < kept) {
+		kept, rule, ok = float64(size), model.RuleSize, true
+	}
+	if !ok {
+		return Steady{}, false
+	}
+	excess := min(float64(s.SegmentBytes), writtenIn(s.RollAfter())) + writtenIn(l.CheckInterval)
 	bytes := model.Saturate[model.Bytes]
-	var out Steady
-	found := false
-	consider := func(rule model.Rule, kept float64) {
-		mean := kept + segment/2 + between/2
-		if found && bytes(mean) >= out.Mean {
-			return
-		}
-		found = true
-		most := kept + segment + between
-		out = Steady{
-			Least: bytes(kept), Mean: bytes(mean), Most: bytes(most),
-			OnDisk: bytes(most + delayed), Rule: rule,
-		}
-	}
-	if age, ok := s.TimeLimit(); ok {
-		consider(model.RuleTime, rate*float64(age)/1000)
-	}
-	if limit, ok := s.SizeLimit(); ok {
-		consider(model.RuleSize, float64(limit))
-	}
-	return out, found
+	return Steady{
+		Least: bytes(kept), Mean: bytes(kept + excess/2), Most: bytes(kept + excess),
+		OnDisk: bytes(kept + excess + writtenIn(s.FileDeleteDelay)), Rule: rule,
+	}, true
+}
+
+// Growth returns how much more disk space the log takes at its steady size than now. ok is false if no limit bounds that size.
+func (l Log) Growth() (growth model.Bytes, ok bool) {
+	steady, ok := l.Steady()
+	return max(0, steady.OnDisk-l.Size), ok
 }

@@ -41,7 +41,7 @@ func TestSteadyStateMatchesSimulation(t *testing.T) {
 			s := model.DefaultSettings()
 			s.RetentionMs, s.RetentionBytes, s.SegmentMs, s.SegmentBytes = c.age, c.limit, c.rollMs, c.roll
 			mean, most := simulate(t, s, batch, every, check)
-			plan, ok := disks.SteadyState(s, float64(batch)*1000/float64(every), check)
+			plan, ok := steadyAt(s, float64(batch)*1000/float64(every), check)
 			if !ok || plan.Rule != c.rule {
 				t.Fatalf("%+v (%t)", plan, ok)
 			}
@@ -53,6 +53,10 @@ func TestSteadyStateMatchesSimulation(t *testing.T) {
 			}
 		})
 	}
+}
+
+func steadyAt(s model.Settings, rate float64, check model.Millis) (disks.Steady, bool) {
+	return disks.Log{Settings: s, Rate: model.Known(rate), CheckInterval: check}.Steady()
 }
 
 // simulate produces for an hour and returns the mean and maximum log size of the second half.
@@ -79,7 +83,7 @@ func simulate(t *testing.T, s model.Settings, batch model.Bytes, every, check mo
 func TestNoSteadyStateWithoutALimit(t *testing.T) {
 	s := model.DefaultSettings()
 	s.RetentionMs = -1
-	if plan, ok := disks.SteadyState(s, 1, 1); ok {
+	if plan, ok := steadyAt(s, 1, 1); ok {
 		t.Errorf("%+v", plan)
 	}
 }
@@ -88,7 +92,7 @@ func TestNoSteadyStateWithoutALimit(t *testing.T) {
 func TestEffectiveRetention(t *testing.T) {
 	s := model.DefaultSettings()
 	s.RetentionBytes = 8 * gib
-	plan, ok := disks.SteadyState(s, float64(gib)/3600, 300*second)
+	plan, ok := steadyAt(s, float64(gib)/3600, 300*second)
 	if !ok || plan.Rule != model.RuleSize || plan.Least != 8*gib || plan.Most < 9*gib || plan.Most > 9*gib+gib/8 {
 		t.Errorf("%+v (%t)", plan, ok)
 	}
