@@ -111,9 +111,7 @@ func (p *groupPlans) Latest(ctx context.Context) (recovery.Answer, error) {
 		return recovery.Answer{}, err
 	}
 	p.last = a
-	return recovery.Answer{
-		Plan: a.Plan(), ClusterID: a.ClusterID, PollStarted: a.PollStarted.Or(0), Now: a.Now.Or(0), Interval: a.Interval(), Stale: a.Stale,
-	}, nil
+	return a.Answer(), nil
 }
 
 // openPlans returns the source of the group's plans. Without --from, it polls the cluster as check does.

@@ -128,29 +128,28 @@ func (p *Predictor) compareWithLog(r *losses.Record, part *partition, now model.
 	}
 	r.ReadableFromTime = latestTimestamp(log, r.Readable.From, r.UnreadToTime)
 	fc := p.forecasters[0].reset(part, now)
-	r.ReadableUntil, r.ReadableByAge = fc.readableUntil(r.Readable.From)
-	lasts := func(skipped int) bool {
-		estimate, byAge := fc.readableUntil(r.Readable.From + model.Offset(skipped))
-		return min(estimate.Or(model.Forever), byAge.Or(model.Forever)) >= now.Add(model.MillisOf(threshold.TimeToRewind))
+	schedule := fc.estimator.Schedule()
+	if due, ok := schedule.Due(r.Readable.From); ok {
+		r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
 	}
-	r.LastingFrom = r.Readable.From
-	if !lasts(0) {
-		r.LastingFrom += model.Offset(sort.Search(int(r.Readable.Len()), lasts))
+	first := fc.stoppedAt(r.Readable.From)
+	// The end of the active segment depends on the producer, and no new notification would say that it has stopped.
+	if isClosed := first.Inputs.SegmentEnd.IsKnown(); !first.SegmentsKnown || !isClosed {
+		r.ReadableByAge = notBefore(first.StoppedByAge, cmp.Or(first.ActiveSegmentExpires, first.Floor))
 	}
+	r.LastingFrom = fc.firstLasting(r.Readable)
 }
 
-// readableUntil returns the values of ReadableUntil and ReadableByAge for a skipped offset.
-func (fc *forecaster) readableUntil(offset model.Offset) (estimate, byAge model.Maybe[model.Instant]) {
-	schedule := fc.estimator.Schedule()
-	if due, ok := schedule.Due(offset); ok {
-		estimate = model.Known(schedule.CheckAfter(due.At))
+// firstLasting returns the first offset of a range that has at least threshold.TimeToRewind left, or else the range's end.
+func (fc *forecaster) firstLasting(offsets losses.OffsetRange) model.Offset {
+	lasts := func(n int) bool {
+		stopped := fc.stoppedAt(offsets.From + model.Offset(n))
+		return cmp.Or(stopped.Floor, stopped.Stopped).Or(model.Forever) >= fc.now.Add(model.MillisOf(threshold.TimeToRewind))
 	}
-	stopped := fc.stoppedAt(offset)
-	// The end of the active segment depends on the producer, and no new notification would say that it has stopped.
-	if isClosed := stopped.Inputs.SegmentEnd.IsKnown(); !stopped.SegmentsKnown || !isClosed {
-		byAge = notBefore(stopped.StoppedByAge, cmp.Or(stopped.ActiveSegmentExpires, stopped.Floor))
+	if lasts(0) { // This usually saves the search.
+		return offsets.From
 	}
-	return estimate, byAge
+	return offsets.From + model.Offset(sort.Search(int(offsets.Len()), lasts))
 }
 
 // setReadable fills in the fields on which the state of a skip depends.

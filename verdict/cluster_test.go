@@ -39,7 +39,7 @@ type cluster struct {
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := &cluster{t: t, now: start}
-	c.snapshot.Groups = map[string]model.Group{"billing": {Name: "billing", State: "Stable", ProtocolType: "consumer"}}
+	c.snapshot.Groups = map[string]model.Group{"billing": {Name: "billing", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer"}}
 	c.report = reporttest.Draft{
 		Pairs:      []forecast.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)},
 		Groups:     map[string]forecast.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},

@@ -177,8 +177,7 @@ func (p Planner) addDeadlines(plan *GroupPlan, s *survey) {
 	}
 	retention := p.e.report.Groups[plan.Group].OffsetsRetention
 	fromNow := model.MaybeOf(p.e.now.Add(retention), retention > 0)
-	group := p.e.snapshot.Groups[plan.Group]
-	plan.ExpireOneByOne = group.Kind != model.KindClassic || group.ProtocolType == ""
+	plan.ExpireOneByOne = expireOneByOne(p.e.snapshot.Groups[plan.Group])
 	switch {
 	case !fromNow.IsKnown(): // The offsets do not expire, or no broker says when.
 	case plan.HasMembers && plan.ExpireOneByOne:

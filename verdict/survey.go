@@ -190,7 +190,9 @@ func (e *evaluation) surveyUncommitted(s *survey, t *topicSurvey, f *forecast.Fo
 	if !canReset(f) {
 		return
 	}
-	if f.NeverJoined && !f.FirstUnread.IsKnown() {
+	// A group that never joins may read a quiet partition too, and never have had a record to commit.
+	isQuiet := e.report.WriteRate(f.Key.PartitionKey).Or(0) == 0 && f.Unconsumed.Offsets.Or(0) == 0
+	if f.NeverJoined && !f.FirstUnread.IsKnown() && !isQuiet {
 		o.Reason = NotExpected
 	} else {
 		o.Reason, o.Target = NothingUnread, o.LogEnd
@@ -223,7 +225,12 @@ func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o Planne
 		t.nextLoss, t.lossIfStopped = min(t.nextLoss, until), min(t.lossIfStopped, until)
 	}
 	if f.Committed.IsKnown() && canReset(f) {
-		t.expiry = earlierOrUnknown(t.expiry, expiryOf(f))
+		expiry := f.OffsetExpires
+		// The estimate goes by the record before the offset. A tool's commit makes it late, unless that postpones the expiry too.
+		if expireOneByOne(e.snapshot.Groups[f.Key.Group]) {
+			expiry = expiryOf(f)
+		}
+		t.expiry = earlierOrUnknown(t.expiry, expiry)
 	}
 	next, ifStopped := e.lossTimes(f, o)
 	t.resumeBy = earlierOrUnknown(t.resumeBy, e.resumeBy(f, o, ifStopped))
@@ -288,6 +295,10 @@ func (e *evaluation) lossTimes(f *forecast.Forecast, o PlannedOffset) (next, ifS
 	}
 	return NextLoss(f, outlook, e.now).At, ifStopped
 }
+
+// expireOneByOne reports whether each offset of a group expires by its own commit. Those of a classic group that joins expire
+// together, after its last member has left.
+func expireOneByOne(g model.Group) bool { return g.Kind != model.KindClassic || g.ProtocolType == "" }
 
 // expiryOf returns from when a committed offset may expire.
 func expiryOf(f *forecast.Forecast) model.Maybe[model.Instant] {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -171,9 +172,12 @@ func (r *Recovery) Plan() verdict.GroupPlan {
 	}
 }
 
-// Interval returns the time between two polls of the exporter.
-func (r *Recovery) Interval() time.Duration {
-	return time.Duration(r.PollInterval * float64(time.Second))
+// Answer returns the plan with its poll, for recover.
+func (r *Recovery) Answer() recovery.Answer {
+	return recovery.Answer{
+		Plan: r.Plan(), ClusterID: r.ClusterID, PollStarted: r.PollStarted.Or(0), Now: r.Now.Or(0),
+		Interval: time.Duration(r.PollInterval * float64(time.Second)), Stale: r.Stale,
+	}
 }
 
 // convert applies a function to each item. The result is never nil.

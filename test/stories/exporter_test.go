@@ -137,7 +137,11 @@ func (e *exporter) poll() {
 		in.Protect = func(p rollback.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
 	}
 	result := e.engine.Step(context.Background(), in)
+	linesBefore := len(e.out.lines)
 	e.out.addResult(result)
+	if hasChanged := len(e.out.lines) > linesBefore; hasChanged || result.Polls%pollsPerStartCheck == 0 {
+		e.checkStartAnswers(result)
+	}
 	mayKeepOldMessage := e.gaps != (sim.Gaps{})
 	checksAlerts := !mayKeepOldMessage && !e.alertsUnchecked
 	if checksAlerts {

@@ -101,9 +101,7 @@ func (w recoverWorld) Latest(context.Context) (recovery.Answer, error) {
 	if err != nil {
 		return recovery.Answer{}, err
 	}
-	return recovery.Answer{
-		Plan: served.Plan(), ClusterID: served.ClusterID, PollStarted: served.PollStarted.Or(0), Now: served.Now.Or(0), Interval: served.Interval(), Stale: served.Stale,
-	}, nil
+	return served.Answer(), nil
 }
 
 func (recoverWorld) ClusterID(context.Context) (string, error) { return sim.ClusterID, nil }

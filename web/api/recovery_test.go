@@ -17,7 +17,7 @@ import (
 func TestRecoveryHasThePlanAndItsPoll(t *testing.T) {
 	withDeadlines(t, func(r *exportertest.Rig) {
 		body := getJSON[answers.Recovery](r, "/api/v1/recovery?group=skipped")
-		if body.ClusterID == "" || body.Interval() != 30*time.Second || body.Stale || body.Polled != body.Now {
+		if body.ClusterID == "" || body.Answer().Interval != 30*time.Second || body.Stale || body.Polled != body.Now {
 			t.Errorf("the poll is described wrongly: %+v", body)
 		}
 		plan := body.Plan()
