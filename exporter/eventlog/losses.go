@@ -120,12 +120,9 @@ func lossAttributes(r *losses.Record) []any {
 	if r.Deleted.Len() > 0 {
 		out = append(out, "deleted_from", int64(r.Deleted.From), "deleted_to", int64(r.Deleted.To))
 	}
-	if r.FromTime != 0 {
-		out = append(out, "deleted_from_time", r.FromTime.String())
-	}
-	if r.ToTime != 0 {
-		out = append(out, "deleted_to_time", r.ToTime.String())
-	}
+	fromTime, toTime := r.DeletedTimes()
+	out = appendTime(out, "deleted_from_time", fromTime)
+	out = appendTime(out, "deleted_to_time", toTime)
 	if r.Skipped.Len() > 0 {
 		out = append(out, "skipped", r.Skipped.Len(), "skipped_from", int64(r.Skipped.From), "skipped_to", int64(r.Skipped.To))
 	}
@@ -152,14 +149,18 @@ func backfillAttributes(a losses.Account) (out []any) {
 		return out
 	}
 	out = append(out, "backfill_from", int64(a.Gone.From), "backfill_to", int64(a.Gone.To), "backfill_growing", a.Growing)
-	if a.FromTime != 0 {
-		out = append(out, "backfill_from_time", a.FromTime.String())
-	}
-	if a.ToTime != 0 {
-		out = append(out, "backfill_to_time", a.ToTime.String())
-	}
+	out = appendTime(out, "backfill_from_time", a.FromTime)
+	out = appendTime(out, "backfill_to_time", a.ToTime)
 	if a.Doubt != losses.NoDoubt {
 		out = append(out, "backfill_doubt", string(a.Doubt))
 	}
 	return out
+}
+
+// appendTime leaves out a time that is unknown.
+func appendTime(attributes []any, key string, t model.Instant) []any {
+	if t == 0 {
+		return attributes
+	}
+	return append(attributes, key, t.String())
 }

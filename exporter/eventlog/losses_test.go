@@ -2,9 +2,12 @@ package eventlog
 
 import (
 	"log/slog"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/losses"
 )
 
@@ -90,4 +93,19 @@ func TestRangesWithoutAnAlertGetOneInfoLine(t *testing.T) {
 	want(1, `INFO msg="Consumer group has passed offsets that it may not have read"`)
 	r.Readable = losses.OffsetRange{}
 	want(0, "")
+}
+
+func TestLoggedTimesEncloseTheRangeOrAreLeftOut(t *testing.T) {
+	for from, want := range map[model.Instant][]string{
+		10_999: {"deleted_from_time=10.000Z", "deleted_to_time=21.000Z", "backfill_from_time=10.000Z", "backfill_to_time=21.000Z"},
+		30_000: nil,
+	} {
+		var out strings.Builder
+		r := losses.Record{Deleted: losses.OffsetRange{From: 70, To: 100}, Lost: 30, FromTime: from, ToTime: 20_001}
+		NewLosses(slog.New(slog.NewTextHandler(&out, nil))).Update([]losses.Record{r})
+		line := strings.ReplaceAll(out.String(), "1970-01-01T00:00:", "")
+		if got := regexp.MustCompile(`\w+_time=\S+`).FindAllString(line, -1); !slices.Equal(got, want) {
+			t.Errorf("the times are %q, want %q", got, want)
+		}
+	}
 }

@@ -6,7 +6,7 @@ import "kafka-retention-exporter/model"
 type Account struct {
 	// Gone are the offsets to backfill. The range may be too wide, but never too narrow.
 	Gone OffsetRange
-	// FromTime and ToTime enclose the timestamps of Gone. Each is 0 if it is unknown.
+	// FromTime and ToTime enclose the timestamps of Gone, in whole seconds. Each is 0 if it is unknown, or if they are not in order.
 	FromTime, ToTime model.Instant
 	// Certain is the first part of Gone, which is not in doubt. CertainToTime is its ToTime.
 	Certain       OffsetRange
@@ -44,10 +44,9 @@ const (
 
 // Account returns what has become of the offsets of a record in a Report.
 func (r *Record) Account() Account {
-	a := Account{
-		Gone: r.Deleted, FromTime: r.FromTime, ToTime: r.ToTime, Growing: r.AtGap, Unfollowed: r.Unfollowed,
-		ReadAgain: r.Rewind.ReadAgain, Skip: r.Skip(),
-	}
+	a := Account{Gone: r.Deleted, Growing: r.AtGap, Unfollowed: r.Unfollowed, ReadAgain: r.Rewind.ReadAgain, Skip: r.Skip()}
+	a.FromTime, a.ToTime = r.DeletedTimes()
+	deletedToTime := a.ToTime
 	goneTo, goneToTime := r.UnreadTo(), r.UnreadToTime
 	if a.Readable = r.UnreadInLog(); a.Readable.Len() > 0 {
 		a.Growing = true
@@ -55,7 +54,7 @@ func (r *Record) Account() Account {
 	}
 	if goneTo > r.JumpStart() {
 		a.Gone = OffsetRange{min(r.Deleted.From, r.JumpStart()), max(r.Deleted.To, goneTo)}
-		a.ToTime = goneToTime
+		a.FromTime, a.ToTime = r.timesUpTo(goneToTime)
 	}
 	if r.Presumed > 0 {
 		a.Gone.From -= r.Presumed
@@ -70,7 +69,7 @@ func (r *Record) Account() Account {
 		a.InDoubt, a.Doubt = inDoubt, a.Skip.Doubt
 	}
 	if certain := (OffsetRange{a.Gone.From, min(a.Gone.To, inDoubt.From)}); certain.Len() > 0 {
-		a.Certain, a.CertainToTime = certain, r.ToTime
+		a.Certain, a.CertainToTime = certain, deletedToTime
 	}
 	a.GoneRecords, a.CertainRecords, a.InDoubtRecords = a.Gone.Len(), a.Certain.Len(), a.InDoubt.Len()
 	if m := r.Merged; m != nil {
@@ -78,6 +77,20 @@ func (r *Record) Account() Account {
 		a.GoneRecords, a.CertainRecords, a.InDoubtRecords = m.Certain+m.InDoubt, m.Certain, m.InDoubt
 	}
 	return a
+}
+
+// DeletedTimes returns the times that enclose Deleted, in the form of those in an [Account].
+func (r *Record) DeletedTimes() (from, to model.Instant) { return r.timesUpTo(r.ToTime) }
+
+// timesUpTo rounds FromTime down and the end of a range up to a second, so that no output leaves a record out. It returns 0 for
+// both if the range, or Deleted at its start, ends before it begins.
+func (r *Record) timesUpTo(end model.Instant) (from, to model.Instant) {
+	const second = 1000
+	isBeforeStart := func(t model.Instant) bool { return t != 0 && t < r.FromTime }
+	if isBeforeStart(r.ToTime) || isBeforeStart(end) {
+		return 0, 0
+	}
+	return r.FromTime / second * second, end.Add(second-1) / second * second
 }
 
 // UnreadInLog returns the part of Readable to which the consumer is not known to have gone back.

@@ -108,11 +108,12 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 }
 
 func lossJSON(r *losses.Record, now model.Instant) jsonLoss {
+	fromTime, toTime := r.DeletedTimes()
 	out := jsonLoss{
 		ID: r.ID, Group: view.LabelValue(r.Group), Topic: view.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: view.Evidence(r),
 		Deleted: jsonDeleted{
-			jsonTimedRange: timedRangeJSON(r.Deleted, r.Lost, r.FromTime, r.ToTime),
+			jsonTimedRange: timedRangeJSON(r.Deleted, r.Lost, fromTime, toTime),
 			WithTopic:      r.TopicDeleted, Uncertain: r.Uncertain(),
 		},
 		Backfill: backfillJSON(r.Account()),

@@ -46,13 +46,13 @@ func newLossRow(r *losses.Record, now model.Instant, neverJoined bool) lossRow {
 
 // deletedRanges splits the offsets that are gone into those that the group has missed and those that it may have read.
 func deletedRanges(a losses.Account) (missed, inDoubt *lossRange) {
-	rest, from := a.Gone, formatMaybeTime(view.RecordTime(a.FromTime))
+	rest, from := a.Gone, formatRecordTime(a.FromTime)
 	if a.CertainRecords > 0 {
-		missed = &lossRange{Records: human.Count(a.CertainRecords, "record"), Offsets: rangeText(a.Certain), From: from, To: formatRangeEnd(a.CertainToTime)}
+		missed = &lossRange{Records: human.Count(a.CertainRecords, "record"), Offsets: rangeText(a.Certain), From: from, To: formatRecordTime(a.CertainToTime)}
 		rest.From, from = max(rest.From, a.Certain.To), displayTime{}
 	}
 	if records := a.GoneRecords - a.CertainRecords; records > 0 {
-		inDoubt = &lossRange{Records: "up to " + human.Count(records, "record"), Offsets: rangeText(rest), From: from, To: formatRangeEnd(a.ToTime)}
+		inDoubt = &lossRange{Records: "up to " + human.Count(records, "record"), Offsets: rangeText(rest), From: from, To: formatRecordTime(a.ToTime)}
 	}
 	return missed, inDoubt
 }
@@ -100,8 +100,4 @@ func rangeText(r losses.OffsetRange) string {
 	return human.Int(r.From) + " to " + human.Int(r.To-1)
 }
 
-// formatRangeEnd rounds the last timestamp of a range up to a second, so that the range leaves no record out.
-func formatRangeEnd(t model.Instant) displayTime {
-	const second = 1000
-	return formatMaybeTime(view.RecordTime(t.Add((second - model.Millis(t)%second) % second)))
-}
+func formatRecordTime(t model.Instant) displayTime { return formatMaybeTime(view.RecordTime(t)) }

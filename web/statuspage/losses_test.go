@@ -160,7 +160,7 @@ func TestTheAccountOfAnExpiredGroup(t *testing.T) {
 				"Offsets 10 to 49<", "03:48:10 UTC", "03:48:56 UTC", "no longer followed", "timestamps are in order",
 				"leaves out 2,050 older loss records, with 82,000 offsets", "api/v1/losses?group=retired", "This list is incomplete",
 			},
-			"/api/v1/losses": {`"partition":2099`, `"unfollowed":true`, `"incomplete":true`, "03:48:55.668"},
+			"/api/v1/losses": {`"partition":2099`, `"unfollowed":true`, `"incomplete":true`, "03:48:10.000", "03:48:56.000"},
 			"/api/v1/check":  {`"exit":0`, `"risks":[]`, `"partition":2099,"from":10,"to":50,"records":40`, `"losses_incomplete":true`},
 		} {
 			body := get(path)
