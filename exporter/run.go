@@ -97,7 +97,7 @@ func (r *Runtime) protectStep(ctx context.Context) func(rollback.Poll) *protect.
 func (r *Runtime) publish(next *view.State) {
 	r.current.Store(next)
 	if next.Snapshot.Reached {
-		r.lossLog.Update(next.Report.Losses)
+		r.lossLog.Update(next.Report.Losses, view.RewindCommands(&next.Result))
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
@@ -18,24 +17,32 @@ type lossList []*losses.Record
 // indexLosses fills e.groupLosses with the report's losses that still matter to a verdict. Those can still grow, have
 // grown within threshold.UnresolvedLoss, or have a skip that goes on warning. It also fills e.rewindable.
 func (e *evaluation) indexLosses() {
-	e.groupLosses, e.rewindable = map[string]lossList{}, map[string]lossList{}
-	for i := range e.report.Losses {
-		loss := &e.report.Losses[i]
+	e.groupLosses = e.lossesByGroup(func(loss *losses.Record) bool {
 		isUnresolved := loss.AtGap || e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss
-		if isUnresolved && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss) {
-			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
-		}
-		if loss.Skip().OffersRewind() {
-			e.rewindable[loss.Group] = append(e.rewindable[loss.Group], loss)
+		return isUnresolved && !loss.OnlyListed() || e.readers.WarnsOfSkip(loss)
+	})
+	e.rewindable = e.lossesByGroup(func(loss *losses.Record) bool { return loss.Skip().OffersRewind() })
+}
+
+// WithAllSkips returns a planner that also rewinds where that is not advised, as after a rewind that a job may have ignored.
+func (p Planner) WithAllSkips() Planner {
+	e := *p.e
+	e.rewindable = e.lossesByGroup((*losses.Record).HasUnreadSkip)
+	return Planner{&e}
+}
+
+// lossesByGroup returns the report's losses that pass a test.
+func (e *evaluation) lossesByGroup(test func(*losses.Record) bool) map[string]lossList {
+	byGroup := map[string]lossList{}
+	for i := range e.report.Losses {
+		if loss := &e.report.Losses[i]; test(loss) {
+			byGroup[loss.Group] = append(byGroup[loss.Group], loss)
 		}
 	}
-	for _, byGroup := range []map[string]lossList{e.groupLosses, e.rewindable} {
-		for _, list := range byGroup {
-			slices.SortFunc(list, func(a, b *losses.Record) int {
-				return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-			})
-		}
+	for _, list := range byGroup {
+		slices.SortFunc(list, func(a, b *losses.Record) int { return a.Key().PartitionKey.Compare(b.Key().PartitionKey) })
 	}
+	return byGroup
 }
 
 func (l lossList) onTopic(topic string) lossList {

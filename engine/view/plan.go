@@ -1,9 +1,13 @@
 package view
 
 import (
+	"slices"
+	"sync"
+
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // Last returns the engine's latest result, at any age.
@@ -40,4 +44,27 @@ func (v *View) RewindPlans(records []*losses.Record) (plans []verdict.GroupPlan)
 		}
 	}
 	return plans
+}
+
+// RewindCommands returns a function that gives the dry run of a group's rewind on the partition of one loss, or "" if its plan has
+// none there. The function plans each group at most once, and is not safe for concurrent use.
+func RewindCommands(result *engine.Result) func(*losses.Record) string {
+	planner := sync.OnceValue(func() verdict.Planner { return result.Planner().WithAllSkips() })
+	plans := map[string]verdict.GroupPlan{}
+	return func(r *losses.Record) string {
+		if !r.HasUnreadSkip() {
+			return ""
+		}
+		plan, isPlanned := plans[r.Group]
+		if !isPlanned {
+			plan = planner().Offsets(r.Group)
+			plans[r.Group] = plan
+		}
+		i, found := slices.BinarySearchFunc(plan.Offsets, r.Key().PartitionKey, verdict.PlannedOffset.Compare)
+		if !found {
+			return ""
+		}
+		plan.Offsets = plan.Offsets[i : i+1]
+		return wording.RewindCommand(plan)
+	}
 }

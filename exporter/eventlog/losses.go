@@ -43,7 +43,7 @@ type lossID struct {
 }
 
 // Update logs the records that are new, have gained a range, or have more to backfill.
-func (l *Losses) Update(records []losses.Record) {
+func (l *Losses) Update(records []losses.Record, rewindCommand func(*losses.Record) string) {
 	for i := len(records) - 1; i >= 0; i-- {
 		r := &records[i]
 		id := lossID{r.ID, r.At}
@@ -52,7 +52,7 @@ func (l *Losses) Update(records []losses.Record) {
 			next.backfillTo = last.backfillTo
 		}
 		if next != last {
-			l.logChange(r, last, next)
+			l.logChange(r, last, next, lossAttributes(r, rewindCommand(r)))
 			l.logged[id] = next
 		}
 	}
@@ -67,40 +67,40 @@ func (l *Losses) Update(records []losses.Record) {
 }
 
 // logChange logs what is new about a record. Operators alert on the warnings, so a range that raises no alert gets none.
-func (l *Losses) logChange(r *losses.Record, last, next loggedLoss) {
+func (l *Losses) logChange(r *losses.Record, last, next loggedLoss, attributes []any) {
 	isNew := next.asLoss && !last.asLoss
 	hasSkipped := next.withSkipped && !last.withSkipped
 	switch {
 	case isNew && r.Uncertain() && r.TopicDeleted:
-		l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
+		l.logger.Info("Consumer group has probably read the last records of a deleted topic", attributes...)
 	case isNew && next.withSkipped && !r.Skip().WasSuspected && r.Lost == 0:
-		l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
+		l.logger.Warn("Consumer group may have skipped records", attributes...)
 	case isNew:
-		l.logNew(r)
+		l.logNew(r, attributes)
 	case hasSkipped && r.MaybeRead:
-		l.logger.Warn("Consumer group may have skipped records after a loss", lossAttributes(r)...)
+		l.logger.Warn("Consumer group may have skipped records after a loss", attributes...)
 	case hasSkipped:
-		l.logger.Warn("Consumer group skipped records after a loss", lossAttributes(r)...)
+		l.logger.Warn("Consumer group skipped records after a loss", attributes...)
 	case next.asLoss && next.backfillTo > last.backfillTo:
-		l.logger.Warn("Consumer group has more records to backfill", lossAttributes(r)...)
+		l.logger.Warn("Consumer group has more records to backfill", attributes...)
 	}
 	if next.afterExpiry && !last.afterExpiry {
-		l.logger.Info("Records were deleted after the offset of a consumer group had expired", lossAttributes(r)...)
+		l.logger.Info("Records were deleted after the offset of a consumer group had expired", attributes...)
 	}
 	if next.onlyInDoubt && !last.onlyInDoubt {
-		l.logger.Info("Consumer group has passed offsets that it may not have read", lossAttributes(r)...)
+		l.logger.Info("Consumer group has passed offsets that it may not have read", attributes...)
 	}
 }
 
 // logNew logs the message that every loss has. A second line follows if the group has only skipped records. Operators
 // alert on each of these messages, so neither may replace the other.
-func (l *Losses) logNew(r *losses.Record) {
-	l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
+func (l *Losses) logNew(r *losses.Record, attributes []any) {
+	l.logger.Warn("Consumer group lost records", attributes...)
 	switch {
 	case r.Lost == 0 && r.MaybeRead:
-		l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
+		l.logger.Warn("Consumer group may have skipped records", attributes...)
 	case r.Lost == 0:
-		l.logger.Warn("Consumer group skipped records", lossAttributes(r)...)
+		l.logger.Warn("Consumer group skipped records", attributes...)
 	}
 }
 
@@ -112,7 +112,7 @@ func (l *Losses) MarkLogged(records []losses.Record) {
 	}
 }
 
-func lossAttributes(r *losses.Record) []any {
+func lossAttributes(r *losses.Record, rewindCommand string) []any {
 	out := []any{"id", r.ID, "group", r.Group, "topic", r.Topic, "partition", r.Partition, "evidence", view.Evidence(r)}
 	if r.Lost > 0 {
 		out = append(out, "lost", r.Lost)
@@ -135,8 +135,8 @@ func lossAttributes(r *losses.Record) []any {
 	if until, ok := verdict.LossOfSkipped(r, r.Updated).At.Get(); ok {
 		out = append(out, "readable_until", until.String())
 	}
-	if command := view.RewindCommand(r); command != "" {
-		out = append(out, "rewind_command", command)
+	if rewindCommand != "" {
+		out = append(out, "rewind_command", rewindCommand)
 	}
 	return append(out, backfillAttributes(r.Account())...)
 }

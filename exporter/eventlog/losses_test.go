@@ -11,6 +11,8 @@ import (
 	"kafka-retention-exporter/predictor/losses"
 )
 
+func noRewind(*losses.Record) string { return "" }
+
 func TestEachLossIsLoggedOnceWithEveryReleasedMessage(t *testing.T) {
 	deleted, skipped := losses.OffsetRange{From: 70, To: 100}, losses.OffsetRange{From: 100, To: 250}
 	for name, c := range map[string]struct {
@@ -42,8 +44,8 @@ func TestEachLossIsLoggedOnceWithEveryReleasedMessage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
 			log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
-			log.Update([]losses.Record{c.record})
-			log.Update([]losses.Record{c.record})
+			log.Update([]losses.Record{c.record}, noRewind)
+			log.Update([]losses.Record{c.record}, noRewind)
 			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 			if len(lines) != len(c.messages) {
 				t.Fatalf("want a line for each of %q; have\n%s", c.messages, &out)
@@ -65,8 +67,8 @@ func TestSkippedRecordsAreLoggedWhenTheyAreDeleted(t *testing.T) {
 	records := []losses.Record{{Deleted: losses.OffsetRange{From: 1092, To: 1179}, Lost: 87, Skipped: skipped, Readable: skipped}}
 	log.MarkLogged(records)
 	records[0].Readable.From = 1484
-	log.Update(records)
-	log.Update(records)
+	log.Update(records, noRewind)
+	log.Update(records, noRewind)
 	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "backfill_from=1092 backfill_to=1484 backfill_growing=true") {
 		t.Errorf("want one line with the whole range; have\n%s", got)
 	}
@@ -79,7 +81,7 @@ func TestRangesWithoutAnAlertGetOneInfoLine(t *testing.T) {
 	want := func(lines int, text string) {
 		t.Helper()
 		out.Reset()
-		log.Update([]losses.Record{r})
+		log.Update([]losses.Record{r}, noRewind)
 		if strings.Count(out.String(), "\n") != lines || !strings.Contains(out.String(), text) {
 			t.Errorf("want %d lines with %q, have:\n%s", lines, text, &out)
 		}
@@ -102,7 +104,7 @@ func TestLoggedTimesEncloseTheRangeOrAreLeftOut(t *testing.T) {
 	} {
 		var out strings.Builder
 		r := losses.Record{Deleted: losses.OffsetRange{From: 70, To: 100}, Lost: 30, FromTime: from, ToTime: 20_001}
-		NewLosses(slog.New(slog.NewTextHandler(&out, nil))).Update([]losses.Record{r})
+		NewLosses(slog.New(slog.NewTextHandler(&out, nil))).Update([]losses.Record{r}, noRewind)
 		line := strings.ReplaceAll(out.String(), "1970-01-01T00:00:", "")
 		if got := regexp.MustCompile(`\w+_time=\S+`).FindAllString(line, -1); !slices.Equal(got, want) {
 			t.Errorf("the times are %q, want %q", got, want)

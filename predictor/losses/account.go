@@ -101,6 +101,11 @@ func (r *Record) UnreadInLog() OffsetRange {
 	return OffsetRange{}
 }
 
+// HasUnreadSkip reports whether some offsets that the group may have skipped are in the log, and not known to have been read.
+func (r *Record) HasUnreadSkip() bool {
+	return r.Skipped.Len() > 0 && !r.ReadByOverride && r.UnreadInLog().Len() > 0
+}
+
 // JumpStart returns the first offset that was still in the log when the group moved on.
 func (r *Record) JumpStart() model.Offset {
 	if r.Skipped.Len() > 0 {

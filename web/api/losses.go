@@ -98,8 +98,9 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(plan.Group), wording.RewindCommand(plan), len(plan.Gaps) > 0})
 	}
 	lists := jsonstream.Lists{"losses": jsonstream.Items(func(yield func(jsonLoss) bool) {
+		rewindCommand := view.RewindCommands(v.Last())
 		for _, r := range losses {
-			if !yield(lossJSON(r, v.Report.At)) {
+			if !yield(lossJSON(r, v.Report.At, rewindCommand(r))) {
 				return
 			}
 		}
@@ -107,7 +108,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, body, lists) })
 }
 
-func lossJSON(r *losses.Record, now model.Instant) jsonLoss {
+func lossJSON(r *losses.Record, now model.Instant, rewindCommand string) jsonLoss {
 	fromTime, toTime := r.DeletedTimes()
 	out := jsonLoss{
 		ID: r.ID, Group: view.LabelValue(r.Group), Topic: view.LabelValue(r.Topic), Partition: r.Partition,
@@ -121,7 +122,7 @@ func lossJSON(r *losses.Record, now model.Instant) jsonLoss {
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
 		out.Skipped = &jsonSkipped{
 			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(verdict.LossOfSkipped(r, now).At),
-			Expired: r.Expired, Rewound: r.Rewound, Rewind: view.RewindCommand(r),
+			Expired: r.Expired, Rewound: r.Rewound, Rewind: rewindCommand,
 		}
 	}
 	return out
