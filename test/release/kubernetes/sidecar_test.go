@@ -15,7 +15,8 @@ import (
 // first pod, and then goes all the way.
 func runningBrokersGetAClaim(t *testing.T, s *server) {
 	_, section, _ := strings.Cut(readFile(t, "../../../docs/reference/deployment.md"), "### Adding the claim to running brokers")
-	blocks := regexp.MustCompile("(?s)```sh\n(.*?)\\s*```").FindAllStringSubmatch(section, 3)
+	steps := regexp.MustCompile("```\\s*```sh\n").ReplaceAllString(section, "") // Adjacent blocks are one step.
+	blocks := regexp.MustCompile("(?s)```sh\n(.*?)\\s*```").FindAllStringSubmatch(steps, 3)
 	replaceSet, replacePod, backOut := blocks[0][1], blocks[1][1], blocks[2][1]
 	strategy := regexp.MustCompile("`(updateStrategy: .*?)`").FindStringSubmatch(section)[1]
 	files := map[string]string{

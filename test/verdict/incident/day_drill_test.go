@@ -15,7 +15,7 @@ import (
 	"kafka-retention-exporter/test/helpers/wait"
 )
 
-var pagerTest = regexp.MustCompile("(?s)To test a team's pager, put `(.*?)`.*?```sh\n(.*?)```")
+var pagerTest = regexp.MustCompile("(?s)To test a team's pager, put `(.*?)`.*?```sh\n(.*?)```\n\nTo end the test page")
 
 // aTeamTestsItsPager pastes the entry and the commands of the first day, and ends the page as that says.
 func aTeamTestsItsPager(t *testing.T, p programs) {
@@ -23,7 +23,7 @@ func aTeamTestsItsPager(t *testing.T, p programs) {
 	if quoted == nil {
 		t.Fatalf("%s has no test of a team's pager", firstDayPage)
 	}
-	entry, commands := quoted[1], quoted[2]
+	entry, commands := quoted[1], strings.ReplaceAll(quoted[2], "```\n\n```sh\n", "")
 	overrides := filepath.Join(t.TempDir(), "overrides.yml")
 	write := func(entry string) { harness.Must(t, os.WriteFile(overrides, []byte("overrides:\n  "+entry), 0o600)) }
 	write(entry)
