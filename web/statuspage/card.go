@@ -94,13 +94,17 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 }
 
 // estimateNote gives the estimate beside a deadline by age. On a sidecar, it says if another one reads the segments on which
-// a verdict's deadline depends.
+// a verdict's deadline depends. During an extension, the estimate is by other limits than the deadline, and is left out.
 func (s scene) estimateNote(v *verdict.Verdict) string {
-	if v.Decision.Threat.ByAge && !s.isList {
+	threat := &v.Decision.Threat
+	if threat.ProtectedUntil.IsKnown() && threat.Deletion != nil && !threat.BelowLogStart {
+		return "The end of its protection assumes that protect keeps running, and makes the raises that are still possible."
+	}
+	if threat.ByAge && !threat.Extended && !s.isList {
 		return s.unconfirmedEstimate(v)
 	}
 	local, isSidecar := s.Snapshot.Local.Get()
-	if !isSidecar || v.Decision.Threat.Deletion == nil {
+	if !isSidecar || threat.Deletion == nil {
 		return ""
 	}
 	for i := v.From; i < v.To; i++ {

@@ -38,27 +38,27 @@ type fitRow struct {
 	answers.FitCells
 	Name, URL, Level, Readers, LagBy, Reason, LastWritten string
 	Command                                               string
+	Extension                                             *extensionText // This is nil unless protect has raised the topic. The cells go by the original limits.
 }
 
 var fitLevels = map[string]string{advice.TooShort.String(): "level-warning", advice.CanShorten.String(): "level-info"}
 
 // ServeTopics shows the retention that each topic needs for an outage.
 func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
-	v, params := p.cfg.View(), req.URL.Query()
-	page := topicsPage{frame: p.frame(v, "Topics · Kafka retention"), ID: "fits", Outage: cmp.Or(params.Get("outage"), defaultOutage)}
+	s, params := p.scene(), req.URL.Query()
+	page := topicsPage{frame: p.frame(s.View, "Topics · Kafka retention"), ID: "fits", Outage: cmp.Or(params.Get("outage"), defaultOutage)}
 	outage, err := parse.PositiveDuration(page.Outage)
 	if err != nil {
 		page.Error = err.Error()
-		p.render(w, req, v.Login(), http.StatusBadRequest, "topics.html", page)
+		p.render(w, req, s.Login(), http.StatusBadRequest, "topics.html", page)
 		return
 	}
-	page.Plan = queries.PlanOutage(v.Fresh(), p.cfg.Now(), nil, outage, advice.PlanHorizon.Duration())
+	page.Plan = queries.PlanOutage(s.Fresh(), p.cfg.Now(), nil, outage, advice.PlanHorizon.Duration())
 	number, _ := strconv.Atoi(params.Get("page")) // Anything else shows the first page.
 	var shown []answers.TopicFit
 	shown, page.Pages = paginate(page.Plan.Topics, "topic", topicsPerPage, number, func(n int) string {
 		return "topics?" + url.Values{"outage": {page.Outage}, "page": {strconv.Itoa(n)}}.Encode()
 	})
-	_, extensions := extensionsOf(v)
 	shared := page.noteSharedReasons(shown)
 	for _, t := range shown {
 		row := fitRow{
@@ -68,6 +68,9 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		if len(t.Readers) != 1 || t.Readers[0] != t.LargestLagBy {
 			row.LagBy = t.LargestLagBy
 		}
+		if extension := s.extensions[t.Topic]; extension != nil {
+			row.Extension = s.extensionText(extension)
+		}
 		if at, seen := t.LastWritten.Get(); seen {
 			row.LastWritten = human.Duration(p.cfg.Now().Sub(at)) + " ago"
 		}
@@ -75,8 +78,8 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		case t.Fit == advice.CanShorten.String():
 			page.Warning = answers.ShorteningWarning
 			row.Command = `kafka-retention-exporter whatif --from="$EXPORTER" ` + row.WhatIf
-		case t.Fit == advice.TooShort.String() && extensions[t.Topic] == nil: // The command could lower an extended limit.
-			row.Command = raiseCommand(t, v.Snapshot.Topics[t.Topic])
+		case t.Fit == advice.TooShort.String() && row.Extension == nil: // The command could lower an extended limit.
+			row.Command = raiseCommand(t, s.Snapshot.Topics[t.Topic])
 		case isKeptForAReason(t) && shared[t.Reason]:
 			row.Reason = ""
 		case isKeptForAReason(t):
@@ -84,7 +87,7 @@ func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 		}
 		page.Rows = append(page.Rows, row)
 	}
-	p.render(w, req, v.Login(), http.StatusOK, "topics.html", page)
+	p.render(w, req, s.Login(), http.StatusOK, "topics.html", page)
 }
 
 func isKeptForAReason(t answers.TopicFit) bool {
