@@ -76,7 +76,7 @@ type scene struct {
 	lags    *lag.History
 	query   query // of the list; empty on the other pages
 	isList  bool  // The page lists many groups.
-	hasPlan bool  // The page begins with a group's plan, so nothing else on it has steps.
+	hasPlan bool  // The page has a group's plan, so nothing else on it has steps.
 	// partitions needs a report. Its first call indexes all losses, so the rows of a page share the result.
 	partitions func() *verdict.Partitions
 }

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // amounts describe one or more partitions: the sum of their unread offsets, the highest used ratio and the worst lag.
@@ -86,6 +87,19 @@ func (r *row) hasStopped() bool {
 func (r *row) lossIsFinished() bool {
 	atStake := r.Risk == verdict.Losing || r.Risk == verdict.Skipped || r.Deadline != model.Known(model.Forever)
 	return r.loss != verdict.NoLoss && !atStake
+}
+
+// timeLeft returns the time until a row's deadline. That of a group is the earliest on the topics that it is expected to read,
+// which need not be the topic with the highest severity. Only an alert takes the place of an unknown deadline.
+func (r *row) timeLeft(now model.Instant) string {
+	earliest := *r.Verdict
+	for _, t := range r.topics {
+		counts := t.IsExpected() && (t.isAtRisk() || r.Deadline.IsKnown())
+		if counts && t.Deadline.Or(model.Forever) < earliest.Deadline.Or(model.Forever) {
+			earliest.Deadline = t.Deadline
+		}
+	}
+	return wording.TimeLeft(&earliest, r.loss, now)
 }
 
 // topicRows returns a row for each verdict, sorted by group, and the names of the groups that are set apart.

@@ -180,7 +180,7 @@ func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 func (s scene) line(r *row) line {
 	l := line{
 		Level: levelOf(r.Verdict), Severity: wording.Severity(r.Severity),
-		Loss: wording.Loss(r.loss), TimeLeft: wording.TimeLeft(r.Verdict, r.loss, s.now),
+		Loss: wording.Loss(r.loss), TimeLeft: r.timeLeft(s.now),
 		Risk: wording.Risk(r.Risk), Cause: wording.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
 		Unread: r.unread.text(human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
 	}

@@ -49,3 +49,37 @@ func TestWhatCanBeSavedComesFirstOnAPhone(t *testing.T) {
 	}
 	b.checkClean(s.url)
 }
+
+// lostAndStopped serves a group that has lost records of orders and moved on. It has stopped reading payments, which may only warn.
+func lostAndStopped(t *testing.T) *testServer {
+	c := shopWith(consumer{behind: 24*hour + 30*minute, speed: 0.1, state: "Stable"}, "orders")
+	payments := consumer{topic: "payments", behind: 23 * hour, speed: 1, state: "Stable", stopsAfter: minute, stoppedState: "Empty"}
+	c.groups["billing"] = append(c.groups["billing"], payments)
+	c.overrides = "overrides: [{group: billing, topic: payments, severity: warning}]"
+	s := serve(t, c, 14)
+	const speed = 300
+	c.groups["billing"][0] = consumer{topic: "orders", behind: 24*hour + (speed-1)*7*minute, speed: speed, state: "Stable"}
+	s.poll(9)
+	c.groups["billing"][0] = consumer{topic: "orders", behind: 2000, speed: 1, state: "Stable"}
+	s.poll(5)
+	return s
+}
+
+func TestAGroupsPageBeginsWithItsEarliestDeadlineAndTheCause(t *testing.T) {
+	t.Parallel()
+	b, s := openTab(t), lostAndStopped(t)
+	b.size(phoneWidth, phoneHeight)
+	b.open(s.url + "/group?name=billing")
+	b.save("cause-first-phone", false)
+	const heading = "critical records lost next loss in 46m"
+	b.wantTexts("#topics tbody .c-time", "critical records lost", "warning 46m left")
+	b.wantTexts("#cause .headline", heading)
+	beforePlan, _, hasPlan := strings.Cut(eval[string](b, visibleTextJS), "What to do")
+	if !hasPlan || !strings.Contains(beforePlan, "payments: It has no members.") {
+		t.Errorf("want the cause and then the plan on the first screen; it begins with:\n%s", beforePlan)
+	}
+	b.open(s.url + "/")
+	b.save("cause-first-list-phone", false)
+	b.wantTexts(cellOf("billing", "time"), heading)
+	b.checkClean(s.url)
+}

@@ -2,6 +2,7 @@ package page
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -92,7 +93,8 @@ func TestExtensions(t *testing.T) {
 	if section := b.text("#protection"); !strings.Contains(section, "orders") || strings.Contains(section, "payments") {
 		t.Errorf("the group's page has the section:\n%s", section)
 	}
-	expectText(b, s.url+"/group?name=ledger", "#plan", "critical", "kafka-configs.sh", "This ends the extension")
+	expectText(b, s.url+"/group?name=ledger", "#cause", "critical")
+	expectText(b, s.url+"/group?name=ledger", "#plan", "kafka-configs.sh", "This ends the extension")
 	cure := eval[string](b, `document.querySelector("#finding-retention_short").textContent`)
 	if !strings.Contains(cure, "This ends the extension") || !strings.Contains(cure, "kubectl patch kafkatopic") {
 		t.Errorf("the finding lacks the warning or the patch:\n%s", cure)
@@ -101,8 +103,29 @@ func TestExtensions(t *testing.T) {
 	expectText(b, s.url+pair, "#partition", "by the present limits", "59% (88% of the original)", "retention.ms is 1d 12h")
 	b.checkClean(s.url)
 	checkLooks(t, s, map[string]string{
-		"protect-list": "/", "protect-partitions": "/?group=billing&topic=orders", "protect-group": "/group?name=ledger", "protect-pair": pair,
+		"protect-list":   "/", "protect-partitions": "/?group=billing&topic=orders", "protect-group": "/group?name=ledger", "protect-pair": pair,
 	})
+}
+
+// Segments of four days make the deadline go by the records' age, beside which a card otherwise has an estimate.
+func TestAnExtendedTopicShowsOneDeadlineAndTheRetentionInForce(t *testing.T) {
+	t.Parallel()
+	c := shopWith(stopped(23*hour), "orders")
+	c.topics["orders"] = topic{partitions: 1, perSecond: 3, recordSize: 500, settings: settings(day, -1, 4*day)}
+	c.policy = "state_topic: _retention_protect\ndry_run: false\nrules: [{topic: orders, group: billing, max_retention_ms: 7d, max_duration: 3d}]"
+	b, s := openTab(t), serve(t, c, 30)
+	b.size(phoneWidth, phoneHeight)
+	for _, path := range []string{"/pair?group=billing&topic=orders&partition=0", "/group?name=billing"} {
+		card := expectText(b, s.url+path, ".card", "until retention may delete", "assumes that protect keeps running")
+		times := regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d`).FindAllString(card, -1)
+		if len(times) != 2 || times[0] != times[1] || strings.Contains(card, "estimated") {
+			t.Errorf("%s: want the end of the protection as the only deadline:\n%s", path, card)
+		}
+	}
+	b.save("extended-group-phone", true)
+	b.open(s.url + "/topics")
+	b.save("extended-topics-phone", true)
+	b.wantTexts(`.fits tr:has(a[href$="topic=orders"]) [data-label=Keeps]`, "1d 12h while protect extends it, then 1d by time")
 }
 
 func TestDryRun(t *testing.T) {

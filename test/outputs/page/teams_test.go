@@ -124,12 +124,12 @@ func checkOwnersInAPI(b *tab, s *testServer) {
 // The first readable records are older than retention.ms, and no deletion has confirmed their segment.
 func checkLossFirst(b *tab, s *testServer) {
 	b.open(s.url + "/group?name=billing")
-	if got := b.texts("#plan .headline")[0]; !strings.Contains(got, "critical records lost") {
-		b.t.Errorf("the plan has the headline %q", got)
+	if got := b.texts("#cause .headline")[0]; !strings.Contains(got, "critical records lost") {
+		b.t.Errorf("the page has the heading %q", got)
 	}
 	for _, path := range []string{"/", "/group?name=billing", "/pair?group=billing&topic=orders&partition=0"} {
 		b.open(s.url + path)
-		got := b.texts(".headline:not(#plan *)")[0]
+		got := b.texts(".card .headline")[0]
 		if !strings.HasPrefix(got, "critical records lost ") || !strings.HasSuffix(got, "retention may delete more unread records") {
 			b.t.Errorf("%s has the headline %q", path, got)
 		}
