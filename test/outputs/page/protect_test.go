@@ -103,7 +103,7 @@ func TestExtensions(t *testing.T) {
 	expectText(b, s.url+pair, "#partition", "by the present limits", "59% (88% of the original)", "retention.ms is 1d 12h")
 	b.checkClean(s.url)
 	checkLooks(t, s, map[string]string{
-		"protect-list":   "/", "protect-partitions": "/?group=billing&topic=orders", "protect-group": "/group?name=ledger", "protect-pair": pair,
+		"protect-list": "/", "protect-partitions": "/?group=billing&topic=orders", "protect-group": "/group?name=ledger", "protect-pair": pair,
 	})
 }
 
