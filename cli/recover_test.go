@@ -67,7 +67,7 @@ func TestRecoverWithAnExporter(t *testing.T) {
 
 	exit, out, errOut := runCLI(t, "recover", "billing", from)
 	t.Log(out)
-	want := "Nothing was changed. Do not start the consumers yet. To carry out this plan, run: " +
+	want := "Nothing was changed. Do not start the consumers yet. First set the group's offsets on orders-0, and then check the plan again. To carry out this plan, run: " +
 		program + " recover billing " + from + ` --kafka.brokers="$BOOTSTRAP" --execute`
 	if exit != 1 || lastLine(out) != want || writes.Load() > 0 {
 		t.Fatalf("the dry run exits with %d after %d writes:\n%s%s", exit, writes.Load(), out, errOut)
@@ -97,7 +97,7 @@ func TestRecoverWithAnExporter(t *testing.T) {
 	if exit != 0 || !again.SafeToStart || !again.Executed || writes.Load() != 2 {
 		t.Errorf("a second run exits with %d after %d writes: %+v", exit, writes.Load(), again)
 	}
-	expect(t, 0, "You can start the consumers before ", "recover", "billing", from)
+	expect(t, 0, "Nothing was changed. Start the consumers before ", "recover", "billing", from)
 }
 
 func TestRecoverWithoutAnExporter(t *testing.T) {
@@ -143,6 +143,37 @@ func serveAnswer(t *testing.T, answer any) string {
 func TestRecoverNeedsAnExportersAnswer(t *testing.T) {
 	expect(t, 2, "not a kafka-retention-exporter", "recover", "billing", serveAnswer(t, map[string]string{"consumergroup": "billing"}))
 	expect(t, 2, `the plan of the group "other"`, "recover", "billing", serveAnswer(t, answerFor("other")))
+}
+
+func TestRecoverRefusesAnExporterWithoutAnAnswerAboutTheStart(t *testing.T) {
+	answer := answerFor("billing")
+	answer.Start.Answer = ""
+	expect(t, 2, "too old", "recover", "billing", serveAnswer(t, answer))
+}
+
+func TestDryRunPrintsTheWholeCommandForANameLikeAFlag(t *testing.T) {
+	answer := answerFor("-dash")
+	answer.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: verdict.OffsetExpired}}
+	_, out, _ := runCLI(t, "recover", serveAnswer(t, answer), "--", "-dash")
+	if !strings.HasSuffix(lastLine(out), " --execute -- -dash") {
+		t.Errorf("the last line is %q", lastLine(out))
+	}
+}
+
+func TestRecoverPrintsTheCauseOfTheLastPlan(t *testing.T) {
+	t.Parallel()
+	c, _ := startLosingGroup(t)
+	from := watchedFrom(t, c)
+	_, out, _ := runCLI(t, "recover", "billing", from, c.brokers, "--execute")
+	_, after := runJSON[answers.RecoverJSON](t, "recover", "billing", from)
+	if got := strings.Count(out, "Cause on "); got != len(after.Plan.Causes) {
+		t.Errorf("the run prints %d causes, and the plan after it has %+v:\n%s", got, after.Plan.Causes, out)
+	}
+	for _, cause := range after.Plan.Causes {
+		if !strings.Contains(out, cause.Why) {
+			t.Errorf("the run does not print %q:\n%s", cause.Why, out)
+		}
+	}
 }
 
 func TestRecoverKeepsNamesAsText(t *testing.T) {

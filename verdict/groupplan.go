@@ -25,6 +25,8 @@ type GroupPlan struct {
 	Raises []PlannedRaise
 	// LeftToProtect has the topics that need a higher retention, and get it from protect. It is sorted.
 	LeftToProtect []string
+	// UnderProtect is set if protect may raise the retention of some topic for the group, which no deadline counts on.
+	UnderProtect bool
 	// NoRoom has the topics that need a higher retention, and have no room for any on the disks. It is sorted.
 	NoRoom []string
 

@@ -170,6 +170,7 @@ func (p Planner) addDeadlines(plan *GroupPlan, s *survey) {
 		name := t.verdict.Topic
 		t.endByDeadline(p.e.now)
 		plan.Expiry = earlierOrUnknown(plan.Expiry, t.expiry)
+		plan.UnderProtect = plan.UnderProtect || p.e.coverOf(plan.Group, name).Raises
 		plan.Topics = append(plan.Topics, PlannedTopic{
 			Topic: name, Partitions: p.e.snapshot.Topics[name].Partitions, UsesEarliest: p.e.usesEarliest(plan.Group, name),
 			Limits: topicconfig.ShortestOf(p.e.snapshot.Topics[name]), ResumeBy: t.resumeBy, ResumeByIfRaised: t.resumeAfter(raises[name], p.e.now),

@@ -2,6 +2,7 @@ package answers
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -188,12 +189,6 @@ func (r RecoverReport) causes() (lines []string) {
 }
 
 func (r RecoverReport) backfillRows() (rows [][]string) {
-	timestamp := func(t model.Instant) string {
-		if t == 0 {
-			return "unknown"
-		}
-		return wording.Timestamp(t)
-	}
 	for _, b := range r.Answer.Plan.Backfill {
 		records := human.Int(b.Records)
 		if b.InDoubt {
@@ -202,9 +197,14 @@ func (r RecoverReport) backfillRows() (rows [][]string) {
 		if b.Growing {
 			records += " so far"
 		}
-		rows = append(rows, []string{
-			b.Topic, fmt.Sprint(b.Partition), fmt.Sprintf("%d", b.From), fmt.Sprintf("%d", b.To-1), records, timestamp(b.FromTime) + " to " + timestamp(b.ToTime),
-		})
+		var written []string
+		if b.FromTime != 0 {
+			written = append(written, "from "+wording.Timestamp(b.FromTime))
+		}
+		if b.ToTime != 0 {
+			written = append(written, "to "+wording.Timestamp(b.ToTime))
+		}
+		rows = append(rows, []string{b.Topic, fmt.Sprint(b.Partition), fmt.Sprint(b.From), fmt.Sprint(b.To - 1), records, cmp.Or(strings.Join(written, " "), "unknown")})
 	}
 	return rows
 }

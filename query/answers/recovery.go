@@ -29,6 +29,7 @@ type Recovery struct {
 
 	Raises        []RecoveryRaise    `json:"raises"`
 	LeftToProtect []string           `json:"left_to_protect,omitempty"`
+	UnderProtect  bool               `json:"under_protect,omitempty"`
 	NoRoom        []string           `json:"no_room,omitempty"`
 	Offsets       []RecoveryOffset   `json:"offsets"`
 	OtherOffsets  []RecoveryOffset   `json:"other_offsets"`
@@ -144,7 +145,7 @@ func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis,
 		ClusterID: s.ClusterID, PollStarted: at(s.Started), Polled: at(p.At), Now: at(now),
 		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(verdict.StalePoll),
 		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
-		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, NoRoom: p.NoRoom,
+		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, UnderProtect: p.UnderProtect, NoRoom: p.NoRoom,
 		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), SaveOffsets: p.SaveOffsets,
 		Causes:       convert(p.Causes, newRecoveryCause),
 		OtherOffsets: convert(p.OtherOffsets, newRecoveryOffset), Topics: convert(p.Topics, newRecoveryTopic),
@@ -160,7 +161,7 @@ func (r *Recovery) Plan() verdict.GroupPlan {
 	return verdict.GroupPlan{
 		Group: r.Group, Kind: groupKindNamed(r.Type), At: r.Polled.Or(0),
 		HasMembers: r.HasMembers, NeverJoined: r.NeverJoined, SeemsAbandoned: r.SeemsAbandoned,
-		Raises: convert(r.Raises, RecoveryRaise.planned), LeftToProtect: r.LeftToProtect, NoRoom: r.NoRoom,
+		Raises: convert(r.Raises, RecoveryRaise.planned), LeftToProtect: r.LeftToProtect, UnderProtect: r.UnderProtect, NoRoom: r.NoRoom,
 		Offsets: convert(r.Offsets, RecoveryOffset.planned), ByHand: convert(r.ByHand, RecoveryOffset.planned), SaveOffsets: r.SaveOffsets,
 		Causes: convert(r.Causes, func(c RecoveryCause) verdict.PlannedCause {
 			return verdict.PlannedCause{Cause: c.Cause, Topics: c.Topics}

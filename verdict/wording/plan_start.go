@@ -83,6 +83,9 @@ func startLimits(p *verdict.GroupPlan) (text string) {
 	if len(p.Unwatched) > 0 {
 		text = sentences(text, "The deadline leaves out "+topicList(p.Unwatched)+", which the exporter does not watch.")
 	}
+	if p.UnderProtect {
+		text = sentences(text, "The deadline assumes that protect raises the retention no further.")
+	}
 	if p.NeverJoined {
 		text = sentences(text, "This holds only for the committed offsets, and not for a job's own checkpoint.")
 	}

@@ -157,6 +157,10 @@ func TestLastStepIsTheAnswerAboutTheStart(t *testing.T) {
 			verdict.OffsetKept, func(p *plan) { p.HasMembers = true },
 			"A restart of the consumers skips no record if they run again before 2027-01-15 09:00:00 UTC. After that time, check the plan again.",
 		},
+		"under protect": {
+			verdict.OffsetKept, func(p *plan) { p.UnderProtect = true },
+			"Start " + inTime + " The deadline assumes that protect raises the retention no further.",
+		},
 		"never joins": {
 			verdict.OffsetKept, func(p *plan) { p.NeverJoined = true },
 			"Start " + inTime + " This holds only for the committed offsets, and not for a job's own checkpoint.",

@@ -39,7 +39,7 @@ func TestCommandInJSONIsOneLineBesideItsSteps(t *testing.T) {
 		if strings.Contains(e.Advice+e.Command+e.Strimzi+e.Notes, "\n") {
 			t.Errorf("the %s has a line break: %+v", name, e)
 		}
-		if !strings.Contains(e.Advice, "retention to 12 days") || !strings.Contains(e.Advice, "--execute") {
+		if !strings.Contains(e.Advice, "retention to 12 days") || !strings.Contains(e.Advice, "run this and do what it says") {
 			t.Errorf("the advice of the %s does not explain its command: %s", name, e.Advice)
 		}
 	}

@@ -3,7 +3,6 @@ package statuspage
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
@@ -83,11 +82,12 @@ func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	}
 	for _, a := range v.Alerts {
 		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})
-		what := wording.Of(a.Decision).What
-		if a.Name != verdict.HalfUsed && !strings.Contains(text.What, what) { // every table has the used ratio
-			c.OtherSentences = appendNew(c.OtherSentences, what)
+		saysMore := a.Decision != v.Decision && wording.ToSave(a.Decision).What != wording.ToSave(v.Decision).What
+		if saysMore && a.Name != verdict.HalfUsed { // every table has the used ratio
+			c.OtherSentences = appendNew(c.OtherSentences, wording.Of(a.Decision).What)
 		}
-		if why := wording.WhyNoPage(a.Decision.Paging); !strings.Contains(text.What, why) {
+		isInText := a.Decision.Paging == verdict.NoPageForVisitor && v.Decision.Paging == verdict.NoPageForVisitor
+		if why := wording.WhyNoPage(a.Decision.Paging); why != "" && !isInText {
 			c.OtherSentences = appendNew(c.OtherSentences, why)
 		}
 	}

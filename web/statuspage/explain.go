@@ -32,6 +32,12 @@ func ruleText(f forecast.Forecast) string {
 	return "by time"
 }
 
+// explainsByState reports whether the result of explain names the group's state.
+func explainsByState(f forecast.Forecast) bool {
+	hasOnlyNote := !f.Status.Expected() || advice.NoteOn(f).Text != ""
+	return !hasOnlyNote && !view.IsLost(f) && f.Loss.Or(model.Forever) != model.Forever && isPaused(f)
+}
+
 // explain explains a forecast in a sentence or two.
 func explain(f forecast.Forecast, now model.Instant) string {
 	note := advice.NoteOn(f).Text

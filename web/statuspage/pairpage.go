@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
@@ -53,7 +52,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v),
 		Protection: s.protectionOf(f.Key.Group, f.Key.Topic),
 	}
-	if state, ok := f.State.Get(); ok && !strings.Contains(text.Why, stateText(state)) {
+	if state, ok := f.State.Get(); ok && !explainsByState(f) {
 		page.StateText = "The group " + stateText(state) + "."
 	}
 	sameTopic := func(name string) bool { return name == f.Key.Topic }

@@ -82,7 +82,7 @@ func TestEveryPageOfAGroupHasTheStepsForAllItsTopics(t *testing.T) {
 			}
 		}
 		says(t, plan, 2, "Show the commands")
-		says(t, plan, 1, "Do not start or restart its consumers yet.")
+		says(t, plan, 1, "Do not start the consumers yet.", "prints the command that takes steps 1 to 2 ")
 		_, rest, _ := strings.Cut(first, plan)
 		says(t, rest, 0, "--alter", "--reset-offsets", "recover", "Start ")
 	})
@@ -91,14 +91,14 @@ func TestEveryPageOfAGroupHasTheStepsForAllItsTopics(t *testing.T) {
 func TestPageSaysWhenToStartOnceNoOffsetMustMove(t *testing.T) {
 	withStatusPage(t, exportertest.DeadlinesReport, func(r *exportertest.Rig) {
 		plan := planSection(r.Get("/group?name=retention").Body.String())
-		says(t, plan, 1, "UTC, reload this page. Otherwise, start its consumers.")
-		says(t, plan, 0, "--reset-offsets")
+		says(t, plan, 1, "Start the consumers before ")
+		says(t, plan, 0, "--reset-offsets", "recover")
 	})
 }
 
 func TestPartialPlanCallsNoStartSafe(t *testing.T) {
 	plan := planSection(pagesAfter(t, engine.Result{}, hour/10)(billingPage))
-	says(t, plan, 1, "This plan is partial.", "cannot tell whether a start is safe")
+	says(t, plan, 1, "This plan is partial.", "It is unknown whether a ")
 }
 
 func TestOneBlockRestoresAllTopicsThatAreSafe(t *testing.T) {

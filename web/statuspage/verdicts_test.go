@@ -32,7 +32,7 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 			"expiring":   {"level-critical 2h", "--to-current", 2 * time.Hour},
 			"unseen":     {"level-warning 30m", "--to-current", 30 * time.Minute},
 			"tombstones": {"level-warning 3h", "A higher delete.retention.ms does not keep", 3 * time.Hour},
-			"retention":  {"level-none 3d", "start its consumers", 71 * time.Hour},
+			"retention":  {"level-none 3d", "Start the consumers before", 71 * time.Hour},
 		} {
 			pair := "/pair?topic=orders&partition=0&group=" + group
 			for _, path := range []string{"/?group=" + group, "/group?name=" + group, pair} {

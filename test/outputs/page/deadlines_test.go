@@ -35,7 +35,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 			shopWith(stopped, "orders", "payments", "refunds", "shipments"), 20,
 			[]string{"critical", "until retention may delete unread records", "no members"},
 			[]string{"--add-config", recoverCommand},
-			[]string{recoverCommand, "--entity-name orders --add-config", "--entity-name shipments --add-config", "start its consumers"},
+			[]string{recoverCommand, "--entity-name orders --add-config", "--entity-name shipments --add-config", "start the consumers before"},
 		},
 		"expiry": {
 			expiring, 42, []string{"critical", "until its committed offsets expire", "no members"},

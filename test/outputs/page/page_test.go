@@ -108,7 +108,7 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	}
 	for _, step := range next.Steps {
 		wanted = append(wanted, step.Command)
-		text := wording.Text{Command: step.Command, Notes: step.Note}.OnStatusPage()
+		text := wording.Text{Command: step.Command, Notes: onStatusPage.Replace(step.Note)}
 		for _, listed := range text.Steps().Listed() {
 			wanted = append(wanted, listed.Note)
 		}
@@ -120,6 +120,13 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	}
 	b.checkClean(s.url)
 }
+
+// onStatusPage has the words with which the page refers to itself.
+var onStatusPage = strings.NewReplacer(
+	"If the deadline has passed, use the steps on its status page. Otherwise, start ", "Start ",
+	", which its status page lists", " in the list of recent losses",
+	"its status page", "the group's page",
+)
 
 const rowCountJS = `document.querySelectorAll(".pairs tbody tr").length`
 

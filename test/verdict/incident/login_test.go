@@ -127,7 +127,7 @@ func groupResetsItself(in *incident) {
 	// The group has read its backlog between two polls, which can look like a skip. recover may then offer a rewind, but makes none.
 	output, exit := in.shell().Run(t, harness.Executing(harness.RecoverCommand(t, page.Text)))
 	saysStart := exit == 0 && harness.SaysStart(output)
-	offersRewind := exit == 1 && strings.Contains(output, "Unless you want the rewind, start the consumers.")
+	offersRewind := exit == 1 && strings.Contains(output, "again with --rewind") && harness.SaysStart(output)
 	if !saysStart && !offersRewind {
 		t.Errorf("recover has exit code %d, and does not say to start the consumers:\n%s", exit, output)
 	}
