@@ -162,32 +162,53 @@ func configsOf(response *kmsg.DescribeConfigsResponse, topic string, neededACL a
 	return nil, errIncomplete
 }
 
+// presentLimits extracts a topic's retention limits from one broker's reply, and the configs that hold them.
+func presentLimits(r *reply[*kmsg.DescribeConfigsResponse], topic string) (limits topicconfig.Limits, _ configs, _ error) {
+	if r.err != nil {
+		return limits, nil, r.err
+	}
+	described, err := configsOf(r.response, topic, acl.TopicConfigs)
+	if err != nil {
+		return limits, nil, err
+	}
+	for _, key := range topicconfig.Keys() {
+		config, present := described[string(key)]
+		if !present {
+			return limits, nil, fmt.Errorf("the broker does not report %s", key)
+		}
+		value, err := strconv.ParseInt(*config.Value, 10, 64)
+		if err != nil {
+			return limits, nil, fmt.Errorf("the broker reports a %s that is not a number", key)
+		}
+		limits = limits.With(key, value)
+	}
+	return limits, described, nil
+}
+
 // limitsOf extracts a topic's retention limits from one broker's reply, each with the default that would apply without
 // an override. It fails if the broker's own configs are unreadable, even if the topic inherits its limits. Otherwise
 // protect could raise a limit, and then be unable to tell which value a restore would bring back.
 func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[topicconfig.Key]protect.Config, error) {
-	if r.err != nil {
-		return nil, r.err
+	limits, topicConfigs, err := presentLimits(r, topic)
+	if err != nil {
+		return nil, err
 	}
-	topicConfigs, topicErr := configsOf(r.response, topic, acl.TopicConfigs)
-	brokerConfigs, brokerErr := configsOf(r.response, "", acl.ClusterConfigs)
-	if err := cmp.Or(topicErr, brokerErr); err != nil {
+	brokerConfigs, err := configsOf(r.response, "", acl.ClusterConfigs)
+	if err != nil {
 		return nil, err
 	}
 	out := map[topicconfig.Key]protect.Config{}
 	for _, key := range topicconfig.Keys() {
-		config, present := topicConfigs[string(key)]
-		if !present || config.Source == kmsg.ConfigSourceUnknown {
+		config := topicConfigs[string(key)]
+		if config.Source == kmsg.ConfigSourceUnknown {
 			return nil, fmt.Errorf("the broker does not report %s with its source", key)
 		}
-		value, err := strconv.ParseInt(*config.Value, 10, 64)
-		setting := topicconfig.Setting{Value: value, Source: model.ConfigSource(config.Source)}
-		defaultValue := value // Unless the topic overrides the limit, its value is the broker default.
-		if err == nil && !setting.Inherited() {
-			defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("the broker reports a %s that is not a number", key)
+		setting := topicconfig.Setting{Value: limits.Get(key), Source: model.ConfigSource(config.Source)}
+		defaultValue := setting.Value // Unless the topic overrides the limit, its value is the broker default.
+		if !setting.Inherited() {
+			if defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs); err != nil {
+				return nil, fmt.Errorf("the broker reports a default of %s that is not a number", key)
+			}
 		}
 		out[key] = protect.Config{Setting: setting, Default: defaultValue}
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -85,12 +84,15 @@ func combineLimits(topic string, partitions []kmsg.MetadataResponseTopicPartitio
 	}
 	leaderAnswered := false
 	for _, broker := range slices.Sorted(maps.Keys(leads)) {
-		limits, err := presentLimits(replies[broker], topic)
+		limits, _, err := presentLimits(replies[broker], topic)
 		if err != nil {
 			if leads[broker] {
 				out.Unanswered = err
 			}
 			continue
+		}
+		for _, key := range topicconfig.Keys() {
+			limits = limits.With(key, key.Normalize(limits.Get(key)))
 		}
 		out.Highest = out.Highest.Longest(limits)
 		if leads[broker] {
@@ -102,29 +104,6 @@ func combineLimits(topic string, partitions []kmsg.MetadataResponseTopicPartitio
 		return recovery.TopicLimits{Err: cmp.Or(out.Unanswered, errIncomplete)}
 	}
 	return out
-}
-
-// presentLimits extracts a topic's retention limits from one broker's reply.
-func presentLimits(r *reply[*kmsg.DescribeConfigsResponse], topic string) (limits topicconfig.Limits, err error) {
-	if r.err != nil {
-		return limits, r.err
-	}
-	described, err := configsOf(r.response, topic, acl.TopicConfigs)
-	if err != nil {
-		return limits, err
-	}
-	for _, key := range topicconfig.Keys() {
-		config, present := described[string(key)]
-		if !present {
-			return limits, fmt.Errorf("the broker does not report %s", key)
-		}
-		value, err := strconv.ParseInt(*config.Value, 10, 64)
-		if err != nil {
-			return limits, fmt.Errorf("the broker reports a %s that is not a number", key)
-		}
-		limits = limits.With(key, key.Normalize(value))
-	}
-	return limits, nil
 }
 
 // Logs asks the leaders for the log start offsets and the high watermarks.
