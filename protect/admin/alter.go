@@ -26,12 +26,13 @@ func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.K
 }
 
 // newWriter returns a Kafka client for a single write, which must take effect promptly or not at all. The client never
-// retries, and the caller must close it right after use, so that no request stays queued. It bootstraps from a broker
-// that has recently responded, if one is known, because a frozen broker would apply the write whenever it wakes up.
-func (c *Client) newWriter(options ...kgo.Opt) (*kgo.Client, error) {
-	options = append(options, kgo.RequestRetries(0))
-	if c.responsiveBroker != "" {
-		options = append(options, kgo.SeedBrokers(c.responsiveBroker))
+// retries, and the caller must close it right after use, so that no request stays queued. It bootstraps from the given
+// address, unless that is empty. That broker should have just responded, because a frozen one would apply the write
+// whenever it wakes up.
+func (c *Client) newWriter(address string) (*kgo.Client, error) {
+	options := []kgo.Opt{cappedVersions(), kgo.RequestRetries(0)}
+	if address != "" {
+		options = append(options, kgo.SeedBrokers(address))
 	}
 	return c.connector.NewClient(options...)
 }
@@ -71,11 +72,13 @@ func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.K
 
 // sendAlter returns the broker's responses by topic.
 func (c *Client) sendAlter(ctx context.Context, request *kmsg.IncrementalAlterConfigsRequest) (map[string]kmsg.IncrementalAlterConfigsResponseResource, error) {
-	client, err := c.newWriter()
+	client, err := c.newWriter(c.responsiveBroker)
 	if err != nil {
 		return nil, err
 	}
 	defer client.Close()
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
 	response, err := request.RequestWith(ctx, client)
 	if err != nil {
 		return nil, requestFailed(err)

@@ -20,8 +20,13 @@ import (
 )
 
 const (
-	// nextBrokerAfter is how long a Metadata request may go unanswered before it is also sent to another broker.
+	// requestTimeout limits the wait for a response, unless the caller's context ends earlier.
+	requestTimeout = 30 * time.Second
+	// nextBrokerAfter is how long a Metadata or FindCoordinator request may go unanswered before it is also sent to another broker.
 	nextBrokerAfter = 250 * time.Millisecond
+	// askAgainAfter is how long a reading from a leader or a coordinator may go unanswered before it is sent again, to
+	// the broker that then has that role.
+	askAgainAfter = 2 * time.Second
 	// slowBrokerWait is how long askReplicas waits for the remaining brokers after the first successful response.
 	slowBrokerWait = time.Second
 )
@@ -42,10 +47,11 @@ type Client struct {
 	// stateTopic is the name of the state topic, and also the transactional ID.
 	stateTopic string
 
-	// client is nil before the first request.
-	client *kgo.Client
-	// responsiveBroker is the address of a broker that has recently responded, or "" if none has. Config changes and
-	// offset commits bootstrap from it, to avoid a frozen broker. askReplicas sets it.
+	// client is nil before the first request, and is then created with options.
+	client  *kgo.Client
+	options []kgo.Opt
+	// responsiveBroker is the address of a broker that has recently responded, or "" if none has. Config changes
+	// are sent to it, to avoid a frozen broker. askReplicas sets it.
 	responsiveBroker string
 	state            stateCopy
 	// producer is nil unless this instance has acquired the state topic for writing.
@@ -71,9 +77,14 @@ func (c *Client) Close() {
 
 // connect creates the long-lived Kafka client, unless it already exists.
 func (c *Client) connect() (err error) {
-	if c.client != nil {
-		return nil
+	if c.client == nil {
+		c.client, err = c.connector.NewClient(append(c.options, cappedVersions())...)
 	}
+	return err
+}
+
+// cappedVersions limits a client to the versions of the requests that this package builds.
+func cappedVersions() kgo.Opt {
 	maxVersions := map[kmsg.Key]int16{
 		// Cap the next two requests at version 3. Later versions use a batched format, which this package does not
 		// build.
@@ -84,13 +95,15 @@ func (c *Client) connect() (err error) {
 		kmsg.EndTxn:  4,
 		// Cap DescribeGroups: above version 5, brokers report the authorized operations only for classic groups.
 		kmsg.DescribeGroups: 5,
+		// Cap OffsetFetch and OffsetCommit: later versions use a batched format, or need the IDs of the topics.
+		kmsg.OffsetFetch:  7,
+		kmsg.OffsetCommit: 9,
 	}
 	versions := kversion.Stable()
 	for key, version := range maxVersions {
 		versions.SetMaxKeyVersion(key.Int16(), version)
 	}
-	c.client, err = c.connector.NewClient(kgo.MaxVersions(versions))
-	return err
+	return kgo.MaxVersions(versions)
 }
 
 // metadata holds the brokers of a Metadata response by ID, and its topics by name.
@@ -100,39 +113,46 @@ type metadata struct {
 	topics    map[string]kmsg.MetadataResponseTopic
 }
 
-// metadata requests fresh metadata for the topics: for all topics if the list is nil, and for none if it is empty.
-// While there is no response, it asks another broker every nextBrokerAfter, and returns the first response or error. It
+// metadata requests fresh metadata for the topics: for all topics if the list is nil, and for none if it is empty. It
 // sends a raw request, because kadm would answer from kgo's cache.
 func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error) {
+	return c.askMetadata(ctx, *metadataRequest(topics))
+}
+
+func (c *Client) askMetadata(ctx context.Context, request kmsg.MetadataRequest) (metadata, error) {
+	response, err := firstResult(ctx, c, nextBrokerAfter, func(ctx context.Context) (*kmsg.MetadataResponse, error) {
+		return new(request).RequestWith(ctx, c.client)
+	})
+	if err != nil {
+		return metadata{}, requestFailed(err)
+	}
+	return indexMetadata(response), nil
+}
+
+// firstResult calls read, and calls it again after each interval without a result, while the earlier calls go on. It
+// returns the first response or error. kgo sends each request that any broker can answer to the next broker in turn, so a
+// frozen broker holds up no reading that another one can serve.
+func firstResult[R any](ctx context.Context, c *Client, interval time.Duration, read func(context.Context) (R, error)) (none R, _ error) {
 	if err := c.connect(); err != nil {
-		return metadata{}, err
+		return none, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	type result struct {
-		response *kmsg.MetadataResponse
-		err      error
-	}
-	results := make(chan result)
+	results := make(chan reply[R])
 	for {
 		go func() {
-			// kgo sends each new request to the next broker in turn.
-			response, err := metadataRequest(topics).RequestWith(ctx, c.client)
+			response, err := read(ctx)
 			select {
-			case results <- result{response, err}:
+			case results <- reply[R]{response, err}:
 			case <-ctx.Done():
 			}
 		}()
 		select {
-		// With no response yet, loop to ask another broker too. The earlier requests stay in flight.
-		case <-time.After(nextBrokerAfter):
+		case <-time.After(interval):
 		case <-ctx.Done():
-			return metadata{}, requestFailed(ctx.Err())
+			return none, ctx.Err()
 		case r := <-results:
-			if r.err != nil {
-				return metadata{}, requestFailed(r.err)
-			}
-			return indexMetadata(r.response), nil
+			return r.response, r.err
 		}
 	}
 }
@@ -184,7 +204,7 @@ func (m metadata) replicas() map[int32]map[string][]int32 {
 }
 
 // reply holds a broker's response, or the error that explains why there is no response.
-type reply[R kmsg.Response] struct {
+type reply[R any] struct {
 	response R
 	err      error
 }
@@ -193,7 +213,7 @@ type reply[R kmsg.Response] struct {
 // replies by broker ID. The function request builds the request from the broker's partitions by topic. The first broker
 // to respond is saved as c.responsiveBroker, and the others then have slowBrokerWait left to respond.
 func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, request func(broker int32, partitions map[string][]int32) kmsg.Request) map[int32]*reply[R] {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var (
 		running         sync.WaitGroup

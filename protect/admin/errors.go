@@ -77,8 +77,8 @@ func (e requestError) Error() string {
 // is reported as the lack of Write on that ID, and a fenced producer as protect.ErrFenced.
 func explain(err error, neededACL acl.ACL, name string) error {
 	switch {
-	case err == nil:
-		return nil
+	case err == nil, errors.Is(err, errIncomplete):
+		return err
 	case errors.Is(err, kerr.TransactionalIDAuthorizationFailed):
 		return &DeniedError{acl.WriteTransactions, name}
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.ClusterAuthorizationFailed):

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/connection/acl"
@@ -20,44 +20,28 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// recoveryTimeout limits each call of a Recovery.
-const recoveryTimeout = 30 * time.Second
-
-// Recovery implements [recovery.Kafka]. The number of requests that a call sends does not depend on the number of topics.
-// It needs no ACL on the cluster. A Recovery must be used from one goroutine.
-type Recovery struct{ client *Client }
+// Recovery implements [recovery.Kafka]. Each call batches all its topics. It needs no ACL on the cluster.
+// A Recovery must be used from one goroutine.
+type Recovery struct{ *Client }
 
 var _ recovery.Kafka = Recovery{}
 
 // NewRecovery returns a Recovery that connects at its first request. The caller must close it.
 func NewRecovery(connector *kafkaconn.Connector) Recovery {
-	return Recovery{&Client{connector: connector}}
+	// kgo can pick a broker that is down three times in a row, as it knows it by its ID and as a bootstrap address.
+	return Recovery{&Client{connector: connector, options: []kgo.Opt{kgo.RequestRetries(5)}}}
 }
-
-// Close closes all connections.
-func (r Recovery) Close() { r.client.Close() }
 
 // ClusterID returns the ID of the cluster, or "" if the brokers report none.
 func (r Recovery) ClusterID(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
-	defer cancel()
-	m, err := r.client.metadata(ctx, []string{}) // The empty list asks for no topic.
+	m, err := r.metadata(ctx, []string{}) // The empty list asks for no topic.
 	return m.clusterID, err
-}
-
-// Alter is [Client.Alter] with a time limit.
-func (r Recovery) Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
-	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
-	defer cancel()
-	return r.client.Alter(ctx, changes)
 }
 
 // Limits asks each broker with a replica of the topics for their retention limits.
 func (r Recovery) Limits(ctx context.Context, topics []string) map[string]recovery.TopicLimits {
-	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
-	defer cancel()
-	m, metadataErr := r.client.metadata(ctx, topics)
-	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.client, m, topicConfigsRequest)
+	m, metadataErr := r.metadata(ctx, topics)
+	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, topicConfigsRequest)
 	out := map[string]recovery.TopicLimits{}
 	for _, topic := range topics {
 		if err := cmp.Or(metadataErr, m.checkTopic(topic)); err != nil {
@@ -108,8 +92,6 @@ func combineLimits(topic string, partitions []kmsg.MetadataResponseTopicPartitio
 
 // Logs asks the leaders for the log start offsets and the high watermarks.
 func (r Recovery) Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]recovery.Log {
-	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
-	defer cancel()
 	ends := r.listOffsets(ctx, partitions, latestTimestamp)
 	starts := r.listOffsets(ctx, partitions, earliestTimestamp) // They come last, because retention may move them.
 	out := map[model.PartitionKey]recovery.Log{}
@@ -129,12 +111,11 @@ type listedOffset struct {
 // listOffsets sends one ListOffsets request to each leader. The result has an entry for each partition.
 func (r Recovery) listOffsets(ctx context.Context, partitions []model.PartitionKey, timestamp int64) map[model.PartitionKey]listedOffset {
 	out := map[model.PartitionKey]listedOffset{}
-	connectErr := r.client.connect()
+	shards, err := firstResult(ctx, r.Client, askAgainAfter, func(ctx context.Context) ([]kgo.ResponseShard, error) {
+		return r.client.RequestSharded(ctx, listOffsetsRequest(partitions, timestamp)), nil
+	})
 	for _, key := range partitions {
-		out[key] = listedOffset{err: cmp.Or(connectErr, errIncomplete)}
-	}
-	if connectErr != nil {
-		return out
+		out[key] = listedOffset{err: cmp.Or(explain(err, acl.DescribeTopics, key.Topic), errIncomplete)}
 	}
 	set := func(topic string, partition int32, offset int64, err error) {
 		if errors.Is(err, kerr.UnknownTopicOrPartition) {
@@ -144,7 +125,7 @@ func (r Recovery) listOffsets(ctx context.Context, partitions []model.PartitionK
 		}
 		out[model.PartitionKey{Topic: topic, Partition: partition}] = listedOffset{model.Offset(offset), err}
 	}
-	for _, shard := range r.client.client.RequestSharded(ctx, listOffsetsRequest(partitions, timestamp)) {
+	for _, shard := range shards {
 		if shard.Err != nil {
 			for _, t := range shard.Req.(*kmsg.ListOffsetsRequest).Topics {
 				for _, p := range t.Partitions {

@@ -24,7 +24,11 @@ import (
 
 var firstOfOrders = model.PartitionKey{Topic: "orders"}
 
-func (k *cluster) recovery(t *testing.T) Recovery { return Recovery{k.client(t, "")} }
+func (k *cluster) recovery(t *testing.T) Recovery {
+	r := NewRecovery(k.client(t, "").connector)
+	t.Cleanup(r.Close)
+	return r
+}
 
 // expiredPlans answers as an exporter would whose group has no offset on any partition of some topics.
 type expiredPlans struct {
