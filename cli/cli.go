@@ -2,9 +2,12 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"os/signal"
 	"slices"
+	"syscall"
 
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/query/answers"
@@ -22,6 +25,10 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 	if err == nil && !done {
 		s.printWarnings(stderr)
 		defer s.printWarnings(stderr) // those that the command adds
+	}
+	if err == nil && (s.recover.execute || s.command == releaseCommand) {
+		signal.Ignore(syscall.SIGPIPE) // It would end the command between two of its changes.
+		stdout = closableOutput{stdout}
 	}
 	switch {
 	case done:
@@ -53,6 +60,16 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		return max(code, 1)
 	}
 	return code
+}
+
+// closableOutput drops what it gets after the reader of a pipe has gone, so that the exit code is still that of the changes.
+type closableOutput struct{ io.Writer }
+
+func (o closableOutput) Write(p []byte) (int, error) {
+	if n, err := o.Writer.Write(p); !errors.Is(err, syscall.EPIPE) {
+		return n, err
+	}
+	return len(p), nil
 }
 
 // givesVerdict reports whether word ends the name of a command whose exit code is a verdict.

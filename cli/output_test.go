@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -94,5 +96,20 @@ func TestCheckPrintsOneEscapedRowPerGroupAndTopic(t *testing.T) {
 				t.Errorf("exit %d, want %d rows:\n%s%s", exit, rows, out, errOut)
 			}
 		})
+	}
+}
+
+func TestClosedPipeIsNoErrorButAFullDiskIs(t *testing.T) {
+	reader, writer, err := os.Pipe()
+	must(t, err)
+	defer writer.Close()
+	must(t, reader.Close())
+	if n, err := io.WriteString(closableOutput{writer}, "line\n"); n != len("line\n") || err != nil {
+		t.Errorf("%d bytes, %v", n, err)
+	}
+	full, fullWriter := io.Pipe()
+	must(t, full.CloseWithError(syscall.ENOSPC))
+	if _, err := io.WriteString(closableOutput{fullWriter}, "line\n"); !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("%v on a full disk", err)
 	}
 }
