@@ -18,6 +18,9 @@ const variablePrefix = "KAFKA_RETENTION_EXPORTER_"
 // the Service is named after the program.
 var serviceLink = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_\w+)?)$`)
 
+// commandLineOnly has, by command, the flags that write or force. No variable sets them, because the environment is inherited.
+var commandLineOnly = map[string][]string{recoverCommand: {"execute", "rewind", "ignore-disk"}, releaseCommand: {"topic", "all", "force"}}
+
 func variableName(flag string) string {
 	return variablePrefix + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(flag))
 }
@@ -26,6 +29,9 @@ func variableName(flag string) string {
 // because Compose and Helm render a missing value that way.
 func readEnvironment(flags catalog, command string, env login.Lookup) (assignments []assignment) {
 	for _, flag := range slices.DeleteFunc(flags.of(command), isHelpFlag) {
+		if slices.Contains(commandLineOnly[command], flag.Name) {
+			continue
+		}
 		name := variableName(flag.Name)
 		text, ok := env(name)
 		if text = input.Unquote(text); !ok || text == "" {
@@ -40,16 +46,22 @@ func readEnvironment(flags catalog, command string, env login.Lookup) (assignmen
 	return assignments
 }
 
-// checkVariables reports prefixed variables that name no flag. Wrapper scripts may use the prefix
-// too, so most are warnings; a TLS or SASL setting is an error.
-func checkVariables(flags catalog, env login.Lookup) (warnings []string, err error) {
+// checkVariables reports prefixed variables that name no flag, or one that only the command line sets. Wrapper
+// scripts may use the prefix too, so most are warnings; a TLS or SASL setting is an error.
+func checkVariables(flags catalog, command string, env login.Lookup) (warnings []string, err error) {
 	var known []string
 	for _, flag := range flags.of(flags.commands()...) {
 		known = append(known, variableName(flag.Name))
 	}
 	for _, variable := range os.Environ() { // env cannot list its names
 		name, _, _ := strings.Cut(variable, "=")
-		if value, ok := env(name); !ok || value == "" || !strings.HasPrefix(name, variablePrefix) || slices.Contains(known, name) || serviceLink.MatchString(name) {
+		if value, ok := env(name); !ok || value == "" || !strings.HasPrefix(name, variablePrefix) || serviceLink.MatchString(name) {
+			continue
+		}
+		if slices.ContainsFunc(commandLineOnly[command], func(flag string) bool { return variableName(flag) == name }) {
+			warnings = append(warnings, "the variable "+name+" is ignored; "+command+" takes that flag only from the command line")
+		}
+		if slices.Contains(known, name) {
 			continue
 		}
 		message := "the variable " + input.Name(name) + " names no flag"

@@ -38,7 +38,7 @@ func newCommandLine(out io.Writer) *commandLine {
 	c.app.Version(version.Print(program))
 	configureHelp(c.app)
 
-	c.app.Flag("config.file", "YAML configuration file. Its keys are the names of the global flags; flags and environment variables override it. Every flag has a variable, such as "+variableName("kafka.brokers")+".").StringVar(&c.configFile)
+	c.app.Flag("config.file", "YAML configuration file. Its keys are the names of the global flags; flags and environment variables override it. Every global flag has a variable, such as "+variableName("kafka.brokers")+".").StringVar(&c.configFile)
 	c.app.Flag("config.check", "Validate the flags and the configuration file, say where the state file is, then exit.").BoolVar(&c.configCheck)
 	defaults := exporter.Default()
 	c.kafkaFlags()

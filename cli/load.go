@@ -51,7 +51,7 @@ func load(args []string, env login.Lookup, out io.Writer) (s *settings, done boo
 		return nil, false, err
 	}
 	if !typed.wantsHelp() {
-		if c.warnings, err = checkVariables(flags, env); err != nil {
+		if c.warnings, err = checkVariables(flags, typed.command(), env); err != nil {
 			return nil, false, err
 		}
 		if err := m.add(readEnvironment(flags, typed.command(), env)); err != nil {

@@ -214,13 +214,40 @@ func TestEveryFlagHasAVariableAndPlainErrors(t *testing.T) {
 	for _, command := range flags.commands() {
 		for _, flag := range slices.DeleteFunc(flags.of(command), isHelpFlag) {
 			name := variableName(flag.Name)
-			if got := readEnvironment(flags, command, variables{name: "x"}.lookup); len(got) != 1 || serviceLink.MatchString(name) {
+			want := 1
+			if slices.Contains(commandLineOnly[command], flag.Name) {
+				want = 0
+			}
+			if got := readEnvironment(flags, command, variables{name: "x"}.lookup); len(got) != want || serviceLink.MatchString(name) {
 				t.Errorf("%s sets %d flags, or Kubernetes may set it", name, len(got))
 			}
 			if _, err := toArgument(flag, "(%"); err != nil && (leakedWords.MatchString(err.Error()) || !strings.Contains(err.Error(), "want ")) {
 				t.Errorf("%s: %v", flag.Name, err)
 			}
 		}
+	}
+}
+
+func TestOnlyTheCommandLineWritesOrForces(t *testing.T) {
+	env := variables{variableName("policy"): "policy.yml"}
+	for _, flag := range []string{"execute", "rewind", "ignore-disk", "topic", "all", "force"} {
+		t.Setenv(variableName(flag), "true")
+		env[variableName(flag)] = "true"
+		checkRefused(t, nil, "unknown key "+flag, "recover", "billing", "--config.file="+savedFile(t, flag+": true\n"))
+	}
+	s := loaded(t, env, "recover", "billing")
+	const warning = "the variable KAFKA_RETENTION_EXPORTER_EXECUTE is ignored; recover takes that flag only from the command line"
+	if s.recover != (recoverSettings{}) || len(s.warnings) != 3 || !slices.Contains(s.warnings, warning) {
+		t.Errorf("recover has %+v, and warns %q", s.recover, s.warnings)
+	}
+	if s := loaded(t, env, "protect", "release"); s.protect != (protectSettings{policyFile: "policy.yml"}) || len(s.warnings) != 3 {
+		t.Errorf("protect release has %+v, and warns %q", s.protect, s.warnings)
+	}
+	if s := loaded(t, env, "recover", "billing", "--execute"); !s.recover.execute || s.recover.options.Rewind {
+		t.Errorf("recover --execute has %+v", s.recover)
+	}
+	if s := loaded(t, env, "whatif"); len(s.warnings) > 0 {
+		t.Errorf("whatif, whose --topic has a variable, warns %q", s.warnings)
 	}
 }
 
