@@ -1,15 +1,20 @@
 package admin
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/recovery"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
+	"kafka-retention-exporter/test/helpers/kinds"
 	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/helpers/wait"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -84,4 +89,62 @@ func testDefaults(t *testing.T, k *cluster) {
 	must(t, c.Alter(ctx, both(override(9e9)))["orders"])
 	setDefault(kadm.SetConfig)
 	await("a dynamic default", [3]int64{12_345_678, 12_345_678, 12_345_678}, sizes, true)
+}
+
+func TestRecoveryOnARealBroker(t *testing.T) {
+	tier.Full(t)
+	broker := kafkatest.Start(t, kafkatest.Options{})
+	k := &cluster{Ops: broker.Ops, addresses: broker.Addresses()}
+	k.createTopic(t, kafkatest.Topic{Name: "orders", Partitions: 3})
+	r, ctx := k.recovery(t), within(t, 3*time.Minute)
+	_, err := k.Produce(ctx, "orders", 0, 10, time.Now())
+	must(t, err)
+
+	t.Run("members", func(t *testing.T) {
+		awaitMembers := func(group string, want recovery.Members) {
+			wait.NoError(t, time.Minute, func() error {
+				if got, err := r.Members(ctx, group); err != nil || !reflect.DeepEqual(got, want) {
+					return fmt.Errorf("%s has %+v, %v; want %+v", group, got, err, want)
+				}
+				return nil
+			})
+		}
+		for group, protocol := range map[string][]kgo.Opt{"classic": nil, "consumer": {kgo.ServerSideBalancer(), kgo.Balancers(kgo.RangeBalancer())}} {
+			join := func(options ...kgo.Opt) {
+				broker.For(t).Client(slices.Concat(protocol, options, []kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics("orders")})...)
+			}
+			awaitMembers(group, recovery.Members{})
+			join(kgo.ClientID("second"))
+			awaitMembers(group, recovery.Members{Exist: true, Names: []string{"second on 127.0.0.1"}})
+			join(kgo.ClientID("first"), kgo.InstanceID("pod-0"))
+			awaitMembers(group, recovery.Members{Exist: true, Names: []string{"first on 127.0.0.1", "second on 127.0.0.1"}, SomeAreStatic: true})
+		}
+		kinds.Streams(ctx, broker.For(t), kinds.Stand{Group: "streams", Topic: "orders", Records: 1})
+		awaitMembers("streams", recovery.Members{Exist: true, Names: []string{"kgo on 127.0.0.1"}})
+	})
+
+	t.Run("pending offsets", func(t *testing.T) {
+		keys := []model.PartitionKey{firstOfOrders, {Topic: "orders", Partition: 1}, {Topic: "orders", Partition: 2}}
+		wantPending := func(asked []model.PartitionKey, want ...model.PartitionKey) {
+			t.Helper()
+			if got, err := r.Pending(ctx, "billing", asked); err != nil || !slices.Equal(got, want) {
+				t.Errorf("of %v, %v are pending, %v; want %v", asked, got, err, want)
+			}
+		}
+		wantPending(keys)
+		must(t, k.Commit(ctx, "billing", "orders", 0, 1))
+		must(t, k.Commit(ctx, "billing", "orders", 1, 1))
+		// Partition 2 has no committed offset.
+		transactions := []*kafkatest.Transaction{broker.CommitInTransaction("billing", "orders", 0, 5), broker.CommitInTransaction("billing", "orders", 2, 5)}
+		wantPending(keys, keys[0], keys[2])
+		wantPending(keys[1:2])
+		wantPending(nil)
+		if commits, err := r.Commits(ctx, "billing"); err != nil || len(commits) != 2 || commits[firstOfOrders].Offset != 1 {
+			t.Errorf("%v, %v beside open transactions", commits, err)
+		}
+		for _, transaction := range transactions {
+			transaction.End(kgo.TryAbort)
+		}
+		wantPending(keys)
+	})
 }

@@ -54,6 +54,15 @@ func (o *Ops) AlterGroup(ctx context.Context, group, name, value string) error {
 	return nil
 }
 
+// MoveCoordinator makes another broker the coordinator of a group.
+func (o *Ops) MoveCoordinator(ctx context.Context, group string, to int32) error {
+	t, err := o.topic(ctx, offsetsTopic)
+	if err != nil {
+		return err
+	}
+	return o.MoveLeader(ctx, offsetsTopic, (javaHash(group)&0x7fffffff)%int32(len(t.Partitions)), to)
+}
+
 // groupPerPartition returns one group name for each partition of __consumer_offsets. Kafka maps a
 // group to abs(name.hashCode()) % partitions.
 func groupPerPartition(partitions int) []string {
