@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/test/helpers/harness"
 )
 
@@ -27,6 +28,7 @@ var users = map[string]grants{
 	"notopicread":  {ops(kadm.OpDescribe, kadm.OpAlterConfigs), ops(kadm.OpRead)},
 	"noalter":      {ops(kadm.OpRead, kadm.OpDescribeConfigs), ops(kadm.OpRead)},
 	"noconfigread": {ops(kadm.OpRead), ops(kadm.OpRead)},
+	"exporter":     {ops(kadm.OpDescribe, kadm.OpDescribeConfigs), ops(kadm.OpDescribe)},
 }
 
 func ops(all ...kadm.ACLOperation) []kadm.ACLOperation { return all }
@@ -48,33 +50,45 @@ func withLogins(address string) map[string]string {
 	}
 }
 
-// grant gives a user its ACLs, and waits until the broker lists them.
-func (s *scene) grant(user string) {
+// createACLs waits until the broker lists the new ACLs.
+func (s *scene) createACLs(acls *kadm.ACLBuilder) {
+	created, err := s.kafka.Admin().CreateACLs(s.t.Context(), acls)
+	s.kafka.Must(err)
+	for _, c := range created {
+		s.kafka.Must(c.Err)
+	}
+	s.await("the broker has the ACLs", func() bool {
+		described, err := s.kafka.Admin().DescribeACLs(s.t.Context(), acls)
+		return err == nil && !slices.ContainsFunc(described, func(d kadm.DescribeACLsResult) bool { return len(d.Described) == 0 })
+	})
+}
+
+// grant gives a user its ACLs, and returns the path of a file with its login.
+func (s *scene) grant(user string) (login string) {
 	allow := func(resource *kadm.ACLBuilder, operations []kadm.ACLOperation) {
-		if len(operations) == 0 {
-			return
+		if len(operations) > 0 {
+			s.createACLs(resource.ResourcePatternType(kadm.ACLPatternPrefixed).Allow("User:" + user).AllowHosts("*").Operations(operations...))
 		}
-		resource.ResourcePatternType(kadm.ACLPatternPrefixed).Allow("User:" + user).AllowHosts("*").Operations(operations...)
-		created, err := s.kafka.Admin().CreateACLs(s.t.Context(), resource)
-		s.kafka.Must(err)
-		for _, c := range created {
-			s.kafka.Must(c.Err)
-		}
-		s.await("the broker has the ACLs", func() bool {
-			described, err := s.kafka.Admin().DescribeACLs(s.t.Context(), resource)
-			return err == nil && !slices.ContainsFunc(described, func(d kadm.DescribeACLsResult) bool { return len(d.Described) == 0 })
-		})
 	}
 	allow(kadm.NewACLs().Topics(s.id+"-"), users[user].onTopics)
 	allow(kadm.NewACLs().Groups(s.id+"-"), users[user].onGroup)
+	login = filepath.Join(s.dir, user+".properties")
+	properties := fmt.Sprintf("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=%s username=%q password=\"secret\";\n", plainLogin, user)
+	harness.Must(s.t, os.WriteFile(login, []byte(properties), 0o600))
+	return login
 }
 
 // executeAs runs a recover command with --execute and a user's login.
 func (s *scene) executeAs(user, command string) run {
-	s.grant(user)
-	properties := fmt.Sprintf("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=%s username=%q password=\"secret\";\n", plainLogin, user)
-	harness.Must(s.t, os.WriteFile(filepath.Join(s.dir, user+".properties"), []byte(properties), 0o600))
-	return s.runAt(s.saslAddress, harness.Executing(command)+" --command-config "+user+".properties")
+	return s.runAt(s.saslAddress, harness.Executing(command)+" --command-config "+human.ShellWord(s.grant(user)))
+}
+
+// hideByACL lets the exporter log in as a user that may describe everything but one topic.
+func hideByACL(s *scene, topic string) {
+	const user = "User:exporter"
+	s.exporterBrokers, s.exporterFlags = []string{s.saslAddress}, []string{"--command-config=" + s.grant("exporter")}
+	s.createACLs(kadm.NewACLs().Clusters().ResourcePatternType(kadm.ACLPatternLiteral).Allow(user).AllowHosts("*").Operations(kadm.OpDescribe, kadm.OpDescribeConfigs))
+	s.createACLs(kadm.NewACLs().Topics(topic).ResourcePatternType(kadm.ACLPatternLiteral).Deny(user).DenyHosts("*").Operations(kadm.OpAll))
 }
 
 // lacksACLForOffsets returns a scene in which a user cannot move the offsets. named is the ACL that the error must name.

@@ -15,7 +15,7 @@ const readAtFirst = 5
 // records that it has read, so that they do not hold up the deletion of later ones.
 func (s *scene) readWhileWatched(options ...string) *consumer {
 	s.create(s.topics...)
-	s.write(s.topics, readAtFirst, func(int) time.Time { return time.Now().Add(-24 * time.Hour) })
+	s.write(s.topics, readAtFirst, func(i int) time.Time { return time.Now().Add(-24*time.Hour - s.topics[i].retention) })
 	c := s.start(append(options, fromEarliest)...)
 	s.awaitCommitsAtEnd()
 	s.limit(s.topics...)
@@ -33,9 +33,11 @@ const (
 	deletedUnread  = 50
 )
 
-// writeBacklog appends records that have 20 minutes left, so that each topic needs a raise.
+const backlogLifetime = 20 * time.Minute
+
+// writeBacklog appends records that have backlogLifetime left, so that each topic needs a raise.
 func (s *scene) writeBacklog() {
-	s.write(s.topics, backlogRecords, func(i int) time.Time { return time.Now().Add(20*time.Minute - s.topics[i].retention) })
+	s.write(s.topics, backlogRecords, func(i int) time.Time { return time.Now().Add(backlogLifetime - s.topics[i].retention) })
 }
 
 // losePartOfBacklog deletes the first unread records of the first topic's last partition, and returns that partition.
@@ -43,6 +45,22 @@ func (s *scene) losePartOfBacklog() harness.Partition {
 	p := harness.Partition{Topic: s.topics[0].name, Number: s.topics[0].partitions - 1}
 	s.kafka.Must(s.kafka.DeleteRecords(s.t.Context(), p.Topic, p.Number, readAtFirst+deletedUnread))
 	return p
+}
+
+// loseMore deletes the next ten unread records of the partition of losePartOfBacklog, and waits until the plan moves its offset.
+func (s *scene) loseMore() {
+	p := harness.Partition{Topic: s.topics[0].name, Number: s.topics[0].partitions - 1}
+	start := s.commits()[p].At + 10
+	s.kafka.Must(s.kafka.DeleteRecords(s.t.Context(), p.Topic, p.Number, start))
+	s.await("the plan moves the offset", func() bool { return harness.Targets(s.t, s.exporter, s.group).Has(p, start) })
+}
+
+// stopWithTime stops a group on two topics. Its backlog has a week left, so its plan has no step.
+func (s *scene) stopWithTime() {
+	s.describeLastingTopics(2, 2)
+	s.readWhileWatched().stop()
+	s.writeNew(backlogRecords)
+	s.awaitPolls(settlePolls)
 }
 
 // stopAndLose stops a group on two topics, and puts one of its four offsets below the log start. It returns the command of the

@@ -1,10 +1,16 @@
 package recover
 
 import (
+	"encoding/json"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/harness"
 )
 
@@ -87,6 +93,61 @@ func (r run) wantWrites(want ...string) {
 	if !slices.Equal(r.writes, want) {
 		r.s.t.Errorf("%s has sent %q, want %q", r.command, r.writes, want)
 	}
+}
+
+// These are the answers about the start.
+const (
+	startWait    = "wait"
+	startUnknown = "unknown"
+	startSafe    = "start"
+)
+
+// result is a run with its JSON.
+type result struct {
+	run
+	Exit         int          `json:"exit"`
+	Start        string       `json:"start"`
+	StartMessage string       `json:"start_message"`
+	SafeToStart  bool         `json:"safe_to_start"`
+	StartBefore  answers.When `json:"start_before"`
+}
+
+// runForJSON runs a recover command with --output=json.
+func (s *scene) runForJSON(command string) (r result) {
+	s.t.Helper()
+	r.run = s.run(command + " --output=json >result.json")
+	text, err := os.ReadFile(filepath.Join(s.dir, "result.json"))
+	harness.Must(s.t, err)
+	harness.Must(s.t, json.Unmarshal(text, &r))
+	s.t.Logf("%.2000s", text)
+	r.output += string(text)
+	return r
+}
+
+func (s *scene) executeForJSON(command string) result {
+	s.t.Helper()
+	return s.runForJSON(harness.Executing(command))
+}
+
+// wantAnswer requires an exit code and an answer about the start, whose sentence has some texts.
+func (r result) wantAnswer(exit int, answer string, texts ...string) result {
+	r.s.t.Helper()
+	r.want(exit)
+	missing := missingIn(r.StartMessage, texts)
+	if r.Exit != exit || r.Start != answer || r.SafeToStart != (answer == startSafe) || len(missing) > 0 {
+		r.s.t.Errorf("%s gives exit %d, %q, safe_to_start %t and %q, want %d, %q and %q", r.command, r.Exit, r.Start, r.SafeToStart, r.StartMessage, exit, answer, texts)
+	}
+	return r
+}
+
+// wantDeadline requires that the consumers must start at most at an instant, and not more than five minutes before it.
+func (r result) wantDeadline(latest time.Time) result {
+	r.s.t.Helper()
+	deadline, isKnown := r.StartBefore.Get()
+	if early := model.InstantOf(latest).Sub(deadline).Duration(); !isKnown || early < 0 || early > 5*time.Minute {
+		r.s.t.Errorf("%s says %q, want a deadline just before %v", r.command, r.StartMessage, latest)
+	}
+	return r
 }
 
 // oneTool lets one of Kafka's tools run at a time, because several would starve the brokers.

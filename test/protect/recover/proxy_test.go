@@ -3,6 +3,7 @@ package recover
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -17,6 +18,8 @@ type hook func(request kmsg.Key, answered bool) bool
 // proxy stands between recover and a broker.
 type proxy struct {
 	address string
+	// refusedCommits counts the OffsetCommit responses that begin with an error.
+	refusedCommits atomic.Int32
 
 	mu       sync.Mutex
 	requests []kmsg.Key
@@ -25,7 +28,7 @@ type proxy struct {
 
 func startProxy(t *testing.T, brokers []string) *proxy {
 	p := &proxy{}
-	p.address = wire.Proxy(t, brokers, p.admit, func(request kmsg.Request, _ kmsg.Response) bool { return p.passes(request, true) })[0]
+	p.address = wire.Proxy(t, brokers, p.admit, p.answer)[0]
 	return p
 }
 
@@ -37,6 +40,13 @@ func (p *proxy) admit(request kmsg.Request) bool {
 	p.requests = append(p.requests, kmsg.Key(request.Key()))
 	p.mu.Unlock()
 	return p.passes(request, false)
+}
+
+func (p *proxy) answer(request kmsg.Request, response kmsg.Response) bool {
+	if committed, isCommit := response.(*kmsg.OffsetCommitResponse); isCommit && committed.Topics[0].Partitions[0].ErrorCode != 0 {
+		p.refusedCommits.Add(1)
+	}
+	return p.passes(request, true)
 }
 
 func (p *proxy) passes(request kmsg.Request, answered bool) bool {
@@ -52,11 +62,22 @@ func (p *proxy) setHook(h hook) {
 	p.hook = h
 }
 
+// once calls do at the first of some event, which waits for it.
+func (p *proxy) once(at event, do func()) {
+	do = sync.OnceFunc(do)
+	p.setHook(func(request kmsg.Key, answered bool) bool {
+		if at == (event{request, answered}) {
+			do()
+		}
+		return true
+	})
+}
+
 // reads are the requests that change nothing.
 var reads = []kmsg.Key{
 	kmsg.ApiVersions, kmsg.Metadata, kmsg.FindCoordinator, kmsg.OffsetFetch, kmsg.ListOffsets, kmsg.ListGroups, kmsg.DescribeGroups,
 	kmsg.ConsumerGroupDescribe, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.DescribeCluster, kmsg.DescribeProducers,
-	kmsg.GetTelemetrySubscriptions,
+	kmsg.StreamsGroupDescribe, kmsg.GetTelemetrySubscriptions,
 }
 
 // takeWrites returns the names of the other requests since the last call.

@@ -5,7 +5,6 @@ package recover
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"strings"
 	"sync"
@@ -30,6 +29,7 @@ func dryRunWritesNothing(s *scene) {
 	before := s.commits()
 	dry := s.run(command).want(stepsRemain, "Nothing was changed", "--execute").wantNoStart()
 	dry.wantWrites()
+	s.run("KAFKA_RETENTION_EXPORTER_EXECUTE=true "+command).want(stepsRemain, "Nothing was changed", "EXECUTE is ignored").wantWrites()
 	s.wantCommits(before)
 	s.wantRaised(false)
 
@@ -177,10 +177,9 @@ func resetPolicyIsUnknown(s *scene) {
 }
 
 func exporterIsDown(s *scene) {
-	command, _ := s.stopBesideOlderRecords()
+	s.stopBesideOlderRecords()
 	s.exporter.Stop()
-	ownTopics := fmt.Sprintf(" --group.include=^%s- --topic.include=^%[1]s-", s.id)
-	s.execute(fromFlag.ReplaceAllString(command, ownTopics)).want(failed, "--from").wantNoStart()
+	s.execute(s.commandWithoutExporter()).want(failed, "--from").wantNoStart()
 	s.wantOnlyTheLossMoved()
 }
 

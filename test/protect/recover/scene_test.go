@@ -34,7 +34,8 @@ type scene struct {
 	topics    []topic
 	consumers []*consumer
 
-	exporter *endtoend.Program
+	exporter        *endtoend.Program
+	exporterAddress string
 	// exporterBrokers and exporterFlags apply when the exporter starts.
 	exporterBrokers, exporterFlags []string
 	proxy                          *proxy
@@ -43,7 +44,7 @@ type scene struct {
 func newScene(t *testing.T, all *suite, cluster *kafkatest.Cluster, id string) *scene {
 	return &scene{
 		suite: all, t: t, kafka: cluster.For(t), id: id, group: id + "-billing", dir: t.TempDir(),
-		exporterBrokers: cluster.Addresses(), proxy: startProxy(t, cluster.Addresses()),
+		exporterAddress: freeAddress(t), exporterBrokers: cluster.Addresses(), proxy: startProxy(t, cluster.Addresses()),
 	}
 }
 
@@ -52,11 +53,19 @@ func (s *scene) await(what string, done func() bool) {
 	wait.Until(s.t, patience, what, done)
 }
 
+// check fails the scene on an error. Unlike Must, it may be called from any goroutine.
+func (s *scene) check(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Error(err)
+	}
+}
+
 // watch starts the exporter, and waits until it has polled a few times.
 func (s *scene) watch() {
 	own := "^" + s.id + "-"
 	flags := slices.Concat(s.exporterFlags, []string{"--poll.interval=" + pollInterval.String(), "--group.include=" + own, "--topic.include=" + own})
-	s.exporter = endtoend.RunAt(s.t, s.binary, freeAddress(s.t), s.exporterBrokers, nil, flags...)
+	s.exporter = endtoend.RunAt(s.t, s.binary, s.exporterAddress, s.exporterBrokers, nil, flags...)
 	s.exporter.AwaitPolls(s.t, 2)
 	s.t.Cleanup(func() {
 		if s.t.Failed() {
@@ -116,6 +125,16 @@ func (s *scene) awaitMessage(texts ...string) (message string) {
 func (s *scene) awaitRecoverCommand(texts ...string) string {
 	s.t.Helper()
 	return harness.RecoverCommand(s.t, s.awaitMessage(append(texts, harness.DoNotStart, harness.Recover)...))
+}
+
+// command returns the recover command for a group that may have no alert.
+func (s *scene) command() string {
+	return fmt.Sprintf(`%s%s --kafka.brokers="$BOOTSTRAP" --from=%s`, harness.Recover, s.group, s.exporterAddress)
+}
+
+// commandWithoutExporter returns the recover command that polls the scene's topics itself.
+func (s *scene) commandWithoutExporter() string {
+	return fmt.Sprintf(`%s%s --kafka.brokers="$BOOTSTRAP" --group.include=^%s- --topic.include=^%[3]s-`, harness.Recover, s.group, s.id)
 }
 
 // wantNoSkip lets the exporter settle, and requires that it has no alert about a skip.

@@ -13,7 +13,10 @@ import (
 	"kafka-retention-exporter/test/helpers/tier"
 )
 
-const offsetsRetention = time.Minute
+const (
+	offsetsRetention      = time.Minute
+	briefOffsetsRetention = 3 * time.Hour
+)
 
 // suite is what the scenes share.
 type suite struct {
@@ -22,6 +25,7 @@ type suite struct {
 	usual       *kafkatest.Cluster
 	saslAddress string
 	forgetful   *kafkatest.Cluster // It keeps offsets for offsetsRetention.
+	brief       *kafkatest.Cluster // It keeps offsets for briefOffsetsRetention.
 }
 
 // script describes a scene. The names of its group and topics begin with id.
@@ -39,8 +43,9 @@ func TestRecover(t *testing.T) {
 	s.forgetful = kafkatest.Start(t, kafkatest.Options{ClusterID: "a3JlLW90aGVyLWthZmthcw", Properties: map[string]string{
 		"offsets.retention.minutes": fmt.Sprint(offsetsRetention.Minutes()), "offsets.retention.check.interval.ms": "1000",
 	}})
+	s.brief = kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{"offsets.retention.minutes": fmt.Sprint(briefOffsetsRetention.Minutes())}})
 
-	// The second round waits for the first, because the deletions of the first need a machine that keeps up.
+	// Each round waits for the one before, because the deletions of the first need a machine that keeps up.
 	first := s.scenes([]script{
 		{"200 topics lose records", "wide", s.usual, manyTopicsLoseRecords},
 		{"offsets have expired", "expired", s.forgetful, offsetsHaveExpired},
@@ -74,8 +79,44 @@ func TestRecover(t *testing.T) {
 		{"killed after the commit", "kill5", s.usual, killedAt(afterBroker(kmsg.OffsetCommit))},
 		{"killed after it has read the commit back", "kill6", s.usual, killedAt(afterBroker(kmsg.OffsetCommit), afterBroker(kmsg.ListOffsets))},
 	})
+	third := s.scenes([]script{
+		{"start after a deletion that no poll has seen", "unseen", s.usual, recordsAreDeletedAfterThePoll},
+		{"start after a raise was undone", "undone", s.usual, raiseIsUndone},
+		{"start with a loss on an excluded topic", "hidden1", s.usual, hiddenTopicHasLost(hideByFilter)},
+		{"start with a loss on a denied topic", "hidden2", s.usual, hiddenTopicHasLost(hideByACL)},
+		{"start with an excluded topic", "hidden3", s.usual, hiddenTopicIsValid(hideByFilter)},
+		{"start with a denied topic", "hidden4", s.usual, hiddenTopicIsValid(hideByACL)},
+		{"start of a share group", "share", s.usual, shareGroupIsBelowTheLogStart},
+		{"start before KIP-848 offsets expire", "expiring", s.brief, offsetsExpireInHours},
+		{"start beside an empty partition", "lazy1", s.usual, partitionGotNoRecord(0)},
+		{"start beside a partition with old records", "lazy2", s.usual, partitionGotNoRecord(readAtFirst)},
+
+		{"write beside an open transaction", "open", s.usual, transactionHoldsAnOffsetThatStays},
+		{"write on a pending offset", "pending", s.usual, transactionHoldsAnOffsetThatMustMove},
+		{"write of more than a batch", "large", s.usual, offsetsExceedABatch},
+		{"write with a bootstrap address down", "down", s.usual, bootstrapAddressIsDown},
+		{"write that is lost", "lost", s.usual, commitIsLost},
+		{"write with standard output closed", "pipe1", s.usual, outputCloses("| head -1")},
+		{"write with standard error closed", "pipe2", s.usual, outputCloses("--output=json 2>&1 >/dev/null | head -1")},
+	})
 	first.Run(t)
 	second.Run(t)
+	third.Run(t)
+}
+
+// The faults follow each other in one scene, because each disturbs all clients of the cluster.
+func TestThreeBrokersWithFaults(t *testing.T) {
+	tier.Full(t)
+	kafkatest.Require(t)
+	all := &suite{binary: endtoend.Build(t), python: harness.Python(t)}
+	s := newScene(t, all, kafkatest.Start(t, kafkatest.Options{Brokers: 3}), "faults")
+	command := s.stopAndLose()
+	leaderPauses(s, command)
+	s.loseMore()
+	commitTimesOutAndTakesEffect(s, command)
+	s.loseMore()
+	leadersMoveAfterTheCommit(s, command)
+	s.wantReadsFrom(s.firstUnread())
 }
 
 func (s *suite) scenes(scripts []script) harness.Scenarios {

@@ -31,10 +31,18 @@ func (s *scene) describeTopics(count int, partitions int32) {
 	}
 }
 
-// create creates topics with the same number of partitions. They keep their records until limit is called.
+// describeLastingTopics gives the group some topics on which new records need no raise.
+func (s *scene) describeLastingTopics(count int, partitions int32) {
+	s.describeTopics(count, partitions)
+	for i := range s.topics {
+		s.topics[i].retention = 7 * 24 * time.Hour
+	}
+}
+
+// create creates topics with the same number of partitions, and a replica on each broker. They keep their records until limit is called.
 func (s *scene) create(topics ...topic) {
 	configs := map[string]*string{"retention.ms": new("-1"), "segment.ms": new(millis(segmentSpan)), "segment.index.bytes": new("4096")}
-	created, err := s.kafka.Admin().CreateTopics(s.t.Context(), topics[0].partitions, 1, configs, names(topics)...)
+	created, err := s.kafka.Admin().CreateTopics(s.t.Context(), topics[0].partitions, int16(len(s.kafka.Addresses())), configs, names(topics)...)
 	s.kafka.Must(errors.Join(err, created.Error()))
 	s.await("the topics have logs", func() bool {
 		ends, err := s.kafka.Admin().ListEndOffsets(s.t.Context(), names(topics)...)
