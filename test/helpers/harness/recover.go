@@ -31,10 +31,13 @@ func RecoverCommand(t *testing.T, text string) string {
 	return found[len(found)-1]
 }
 
-// SaysStart reports whether the last line of recover says to start the consumers.
+// safeStart matches the answer that a stopped group can be started. It may begin with a step that buys time.
+var safeStart = regexp.MustCompile(`^(Start|[^.]* first, or start) the consumers`)
+
+// SaysStart reports whether the last line of recover, or the last step of a status page, says to start the consumers.
 func SaysStart(output string) bool {
 	lines := strings.Split(strings.TrimSpace(output), "\n")
-	return strings.HasPrefix(lines[len(lines)-1], "Start the consumers")
+	return safeStart.MatchString(lines[len(lines)-1])
 }
 
 // WantStart requires that recover has said to start the consumers.

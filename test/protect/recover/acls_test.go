@@ -109,7 +109,7 @@ func lacksACLForOffsets(user, named string) func(*scene) {
 func lacksACLForRaises(user, named string) func(*scene) {
 	return func(s *scene) {
 		r := s.executeAs(user, s.stopAndLose())
-		r.want(failed, named+" "+s.topics[0].name, named+" "+s.topics[1].name, "Start the consumers before")
+		r.want(failed, named+" "+s.topics[0].name, named+" "+s.topics[1].name, "Raise the retention first, or start the consumers before")
 		s.wantRaised(false)
 		s.wantReadsFrom(s.firstUnread())
 	}

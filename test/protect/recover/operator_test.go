@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -78,10 +79,12 @@ func (r run) wantStart() run {
 	return r.want(done)
 }
 
-// wantNoStart requires that the run says to wait with the start.
+var callsStartSafe = regexp.MustCompile(`Start the consumers|or start the consumers|restart of the consumers skips no record`)
+
+// wantNoStart requires that the run does not call a start safe.
 func (r run) wantNoStart() run {
 	r.s.t.Helper()
-	if harness.SaysStart(r.output) || strings.Contains(r.output, "can start the consumers") {
+	if callsStartSafe.MatchString(r.output) {
 		r.s.t.Errorf("%s says to start the consumers", r.command)
 	}
 	return r
@@ -119,7 +122,7 @@ func (s *scene) runForJSON(command string) (r result) {
 	text, err := os.ReadFile(filepath.Join(s.dir, "result.json"))
 	harness.Must(s.t, err)
 	harness.Must(s.t, json.Unmarshal(text, &r))
-	s.t.Logf("%.2000s", text)
+	s.t.Logf("%.2000s", strings.Join(strings.Fields(string(text)), " "))
 	r.output += string(text)
 	return r
 }
@@ -161,7 +164,7 @@ func (s *scene) followStatusPage() {
 	}
 	s.await("the status page says to start the consumers", func() bool {
 		return slices.ContainsFunc(harness.Steps(s.t, s.exporter, s.group), func(step harness.Step) bool {
-			return step.Kind == "start" && !strings.HasPrefix(step.Note, "Do not") && strings.Contains(step.Note, "tart its consumers.")
+			return step.Kind == "start" && harness.SaysStart(step.Note)
 		})
 	})
 }

@@ -77,7 +77,7 @@ func groupHasAMember(s *scene) {
 	member := s.start(stuckAfter(0))
 	s.awaitMember()
 
-	s.execute(command).want(stepsRemain, "has members", "Stop its consumers").wantNoStart().wantWrites(raise)
+	s.execute(command).want(stepsRemain, "has members: rdkafka on 127.0.0.1", "Stop its consumers").wantNoStart().wantWrites(raise)
 	s.wantCommits(before)
 	s.wantRaised(true)
 
@@ -193,7 +193,7 @@ func freeSpaceIsUnknown(s *scene) {
 		return true
 	})
 	command := s.stopAndLose()
-	s.execute(command).want(stepsRemain, "--ignore-disk", "Start the consumers before").wantWrites(commit)
+	s.execute(command).want(stepsRemain, "--ignore-disk", "Raise the retention first, or start the consumers before").wantWrites(commit)
 	s.wantRaised(false)
 
 	s.execute(command + " --ignore-disk").wantStart().wantWrites(raise)

@@ -70,10 +70,16 @@ func hiddenTopicHasLost(hide func(*scene, string)) func(*scene) {
 	}
 }
 
-func hiddenTopicIsValid(hide func(*scene, string)) func(*scene) {
+// hiddenTopicIsValid returns a scene that only --execute can judge. The exporter knows of a topic that its filter excludes.
+func hiddenTopicIsValid(hide func(*scene, string), isKnown bool) func(*scene) {
 	return func(s *scene) {
 		hidden := s.stopWithHiddenTopic(hide)
-		s.executeForJSON(s.command()).wantAnswer(done, startSafe, hidden).wantWrites()
+		if isKnown {
+			if dry := s.runForJSON(s.command()); dry.Start != startUnknown || len(missingIn(dry.StartMessage, []string{hidden, "--execute"})) > 0 {
+				s.t.Errorf("the dry run says %q", dry.StartMessage)
+			}
+		}
+		s.executeForJSON(s.command()).wantAnswer(done, startSafe, "The deadline leaves out", hidden).wantWrites()
 		s.wantReadsFrom(s.firstUnread())
 	}
 }
@@ -133,10 +139,13 @@ func partitionGotNoRecord(oldRecords int) func(*scene) {
 		s.describeLastingTopics(1, 2)
 		s.create(s.topics...)
 		s.limit(s.topics...)
+		command := s.command()
 		if oldRecords > 0 {
+			command += " --auto-offset-reset=latest" // With earliest, they would be unread.
 			s.write(s.topics, oldRecords, func(int) time.Time { return time.Now().Add(-time.Hour) })
 		}
 		busy, quiet := harness.Partition{Topic: s.topics[0].name}, harness.Partition{Topic: s.topics[0].name, Number: 1}
+		s.watch()
 		member := s.start()
 		s.await("the group commits on partition 0", func() bool {
 			_, err := s.kafka.Produce(s.t.Context(), busy.Topic, busy.Number, 50, time.Now())
@@ -144,7 +153,6 @@ func partitionGotNoRecord(oldRecords int) func(*scene) {
 			time.Sleep(time.Second)
 			return len(s.commits()) > 0
 		})
-		s.watch()
 		s.awaitPolls(settlePolls)
 		member.stop()
 		s.awaitPolls(settlePolls)
@@ -153,13 +161,13 @@ func partitionGotNoRecord(oldRecords int) func(*scene) {
 		}
 		first := s.logEnds()
 
-		s.runForJSON(s.command()).wantAnswer(stepsRemain, startSafe, "at once", quiet.Topic)
+		s.runForJSON(command).wantAnswer(stepsRemain, startSafe, "at once", quiet.Topic+"-1")
 		// These records arrive after the poll whose log end is committed.
 		s.proxy.once(beforeBroker(kmsg.OffsetCommit), func() {
 			_, err := s.kafka.Produce(s.t.Context(), quiet.Topic, quiet.Number, 50, time.Now(), time.Now())
 			s.check(err)
 		})
-		s.executeForJSON(s.command()).wantAnswer(done, startSafe).wantWrites(commit)
+		s.executeForJSON(command).wantAnswer(done, startSafe).wantWrites(commit)
 		s.writeNew(backlogRecords)
 		s.wantReadsFrom(first)
 	}

@@ -164,6 +164,13 @@ func (c commits) offsets() harness.Offsets {
 	return offsets
 }
 
+// move changes a commit as recover does.
+func (c commits) move(p harness.Partition, to int64) {
+	moved := c[p]
+	moved.At, moved.LeaderEpoch, moved.Metadata = to, -1, ""
+	c[p] = moved
+}
+
 func (s *scene) wantCommits(want commits) {
 	s.t.Helper()
 	if got := s.commits(); !maps.Equal(got, want) {

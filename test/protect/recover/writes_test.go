@@ -29,7 +29,7 @@ func transactionHoldsAnOffsetThatStays(s *scene) {
 	transaction := s.kafka.CommitInTransaction(s.group, held.Topic, held.Number, pendingOffset)
 
 	s.executeForJSON(command).wantAnswer(done, startSafe).wantWrites(raise, commit)
-	want[lost] = kadm.Offset{Topic: lost.Topic, Partition: lost.Number, At: readAtFirst + deletedUnread, LeaderEpoch: -1}
+	want.move(lost, readAtFirst+deletedUnread)
 	s.wantCommits(want)
 
 	transaction.End(kgo.TryCommit)
@@ -45,8 +45,8 @@ func transactionHoldsAnOffsetThatMustMove(s *scene) {
 	before := s.commits()
 	transaction := s.kafka.CommitInTransaction(s.group, s.topics[0].name, 1, pendingOffset)
 
-	r := s.executeForJSON(command).wantAnswer(failed, startWait)
-	r.want(failed, s.topics[0].name+"/1", "kafka-transactions.sh").wantWrites(raise)
+	r := s.executeForJSON(command).wantAnswer(stepsRemain, startWait)
+	r.want(stepsRemain, s.topics[0].name+"-1", "kafka-transactions.sh").wantWrites(raise)
 	s.wantCommits(before)
 
 	transaction.End(kgo.TryAbort)
@@ -70,8 +70,8 @@ func offsetsExceedABatch(s *scene) {
 	lost := s.losePartOfBacklog()
 	s.await("the plan moves the offset", func() bool { return harness.Targets(s.t, s.exporter, s.group).Has(lost, readAtFirst+deletedUnread) })
 
-	s.executeForJSON(s.command()).wantAnswer(done, startSafe).wantWrites(commit, commit, commit, commit)
-	want[lost] = kadm.Offset{Topic: lost.Topic, Partition: lost.Number, At: readAtFirst + deletedUnread, LeaderEpoch: -1}
+	s.executeForJSON(s.command()).wantAnswer(done, startSafe).wantWrites(commit, commit, commit)
+	want.move(lost, readAtFirst+deletedUnread)
 	if !maps.Equal(s.commits(), want) {
 		s.t.Error("one offset must be at its log start, and the others must be unchanged")
 	}
