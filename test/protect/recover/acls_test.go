@@ -105,11 +105,12 @@ func lacksACLForOffsets(user, named string) func(*scene) {
 	}
 }
 
-// lacksACLForRaises returns a scene in which a user cannot raise the retention. recover must still move the offsets.
-func lacksACLForRaises(user, named string) func(*scene) {
+// lacksACLForRaises returns a scene in which a user cannot raise the retention. recover must still move the offsets,
+// and end with the answer.
+func lacksACLForRaises(user, named, answer string) func(*scene) {
 	return func(s *scene) {
 		r := s.executeAs(user, s.stopAndLose())
-		r.want(failed, named+" "+s.topics[0].name, named+" "+s.topics[1].name, "Raise the retention first, or start the consumers before")
+		r.want(failed, named+" "+s.topics[0].name, named+" "+s.topics[1].name, answer)
 		s.wantRaised(false)
 		s.wantReadsFrom(s.firstUnread())
 	}

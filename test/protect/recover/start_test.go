@@ -75,9 +75,7 @@ func hiddenTopicIsValid(hide func(*scene, string), isKnown bool) func(*scene) {
 	return func(s *scene) {
 		hidden := s.stopWithHiddenTopic(hide)
 		if isKnown {
-			if dry := s.runForJSON(s.command()); dry.Start != startUnknown || len(missingIn(dry.StartMessage, []string{hidden, "--execute"})) > 0 {
-				s.t.Errorf("the dry run says %q", dry.StartMessage)
-			}
+			s.runForJSON(s.command()).wantAnswer(failed, startUnknown, "--execute")
 		}
 		s.executeForJSON(s.command()).wantAnswer(done, startSafe, "The deadline leaves out", hidden).wantWrites()
 		s.wantReadsFrom(s.firstUnread())

@@ -1,4 +1,4 @@
-package cli
+package recover
 
 import (
 	"errors"
@@ -13,13 +13,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/cli/command"
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/helpers/harness"
 	"kafka-retention-exporter/test/helpers/kfaketest"
 	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/helpers/wait"
 )
 
-func TestRecoverMovesTwentyThousandOffsets(t *testing.T) {
+// The broker is a fake, because a real one needs several open files for each partition.
+func TestTwentyThousandOffsetsMove(t *testing.T) {
 	tier.Full(t)
 	const (
 		topicCount, partitions = 20, 1000
@@ -44,13 +46,13 @@ func TestRecoverMovesTwentyThousandOffsets(t *testing.T) {
 	}
 	fake := kfaketest.Start(t, kfake.NumBrokers(1), kfake.SeedTopics(partitions, topics...))
 	client, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableIdempotentWrite())
-	must(t, err)
+	harness.Must(t, err)
 	defer client.Close()
 	admin := kadm.NewClient(client)
-	must(t, client.ProduceSync(ctx, records...).FirstErr())
-	must(t, admin.CommitAllOffsets(ctx, group, committed))
+	harness.Must(t, client.ProduceSync(ctx, records...).FirstErr())
+	harness.Must(t, admin.CommitAllOffsets(ctx, group, committed))
 	deleted, err := admin.DeleteRecords(ctx, logStarts)
-	must(t, errors.Join(err, deleted.Error()))
+	harness.Must(t, errors.Join(err, deleted.Error()))
 
 	var requests atomic.Int32
 	fake.ControlKey(kmsg.OffsetCommit.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
@@ -66,26 +68,21 @@ func TestRecoverMovesTwentyThousandOffsets(t *testing.T) {
 		return nil, nil, false
 	})
 
-	address, brokers := freeAddress(t), "--kafka.brokers="+fake.ListenAddrs()[0]
-	startServing(t, nil, address, brokers, "--state.file=none")
-	exporter, err := command.Ask(address)
-	must(t, err)
-	wait.NoError(t, time.Minute, func() error {
+	binary, address := endtoend.Build(t), freeAddress(t)
+	exporter := endtoend.RunAt(t, binary, address, fake.ListenAddrs(), nil, "--poll.interval="+pollInterval.String())
+	wait.Until(t, patience, "the plan has all offsets", func() bool {
 		time.Sleep(time.Second) // Such a plan is costly.
-		plan, err := exporter.Recovery(ctx, group)
-		if err == nil && (len(plan.Offsets) != topicCount*partitions || len(plan.Partial) > 0) {
-			return fmt.Errorf("the plan has %d offsets, and the gaps %.500s", len(plan.Offsets), fmt.Sprint(plan.Partial))
-		}
-		return err
+		return len(harness.Targets(t, exporter, group)) == topicCount*partitions
 	})
+	plan, _ := exporter.Get(harness.PlanPath(group))
 
-	plan := awaitBody(t, "http://"+address+"/api/v1/recovery?group="+group, func(string) bool { return true })
-	exit, out, errOut := runCLI(t, "recover", group, "--from="+address, brokers, "--execute")
-	if exit != 0 {
-		t.Errorf("exit %d: %.1000s\n%.1000s", exit, lastLine(out), errOut)
+	shell := harness.Shell{Dir: t.TempDir(), Exporter: binary, Bootstrap: fake.ListenAddrs()[0]}
+	output, exit := shell.Run(t, harness.Recover+group+` --execute --kafka.brokers="$BOOTSTRAP" --from=`+address)
+	if exit != done || !harness.SaysStart(output) {
+		t.Errorf("exit code %d:\n%s", exit, abridged(output))
 	}
 	fetched, err := admin.FetchOffsets(ctx, group)
-	must(t, err)
+	harness.Must(t, err)
 	moved := fetched.Offsets()
 	moved.KeepFunc(func(o kadm.Offset) bool { return o.At == logStart })
 	if got := len(moved.Sorted()); got != topicCount*partitions {
