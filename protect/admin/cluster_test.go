@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"errors"
+	"maps"
 	"reflect"
 	"sync/atomic"
 	"testing"
@@ -197,4 +198,23 @@ func TestLogDirs(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
+}
+
+func TestOffsetsOfOneTopicAreCommittedAndFetched(t *testing.T) {
+	k := newFake(t, kfake.SeedTopics(2, "orders", "clicks"))
+	c, ctx := k.client(t, "state"), t.Context()
+	if got, err := c.FetchOffsets(ctx, "billing", "orders"); len(got) > 0 || err != nil {
+		t.Errorf("%v, %v for a group that does not exist", got, err)
+	}
+	want := map[int32]protect.Commit{1: {Offset: 5, Metadata: "progress"}}
+	must(t, c.CommitOffsets(ctx, "billing", "orders", want))
+	must(t, c.CommitOffsets(ctx, "billing", "clicks", map[int32]protect.Commit{0: {Offset: 7}}))
+	if got, err := c.FetchOffsets(ctx, "billing", "orders"); !maps.Equal(got, want) || err != nil {
+		t.Errorf("%v, %v; want %v", got, err, want)
+	}
+	respond(k, kmsg.OffsetCommit, func(_ kmsg.Request, r *kmsg.OffsetCommitResponse) {
+		denied := kmsg.OffsetCommitResponseTopicPartition{Partition: 1, ErrorCode: kerr.GroupAuthorizationFailed.Code}
+		r.Topics = []kmsg.OffsetCommitResponseTopic{{Topic: "orders", Partitions: []kmsg.OffsetCommitResponseTopicPartition{denied}}}
+	})
+	wantError(t, c.CommitOffsets(ctx, "billing", "orders", want), "the ACL Read on group billing is missing")
 }

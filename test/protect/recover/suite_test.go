@@ -45,7 +45,7 @@ func TestRecover(t *testing.T) {
 	}})
 	s.brief = kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{"offsets.retention.minutes": fmt.Sprint(briefOffsetsRetention.Minutes())}})
 
-	// Each round waits for the one before, because the deletions of the first need a machine that keeps up.
+	// The second round waits for the first, because the deletions of the first need a machine that keeps up.
 	first := s.scenes([]script{
 		{"200 topics lose records", "wide", s.usual, manyTopicsLoseRecords},
 		{"offsets have expired", "expired", s.forgetful, offsetsHaveExpired},
@@ -78,8 +78,7 @@ func TestRecover(t *testing.T) {
 		{"killed before the commit", "kill4", s.usual, killedAt(beforeBroker(kmsg.OffsetCommit))},
 		{"killed after the commit", "kill5", s.usual, killedAt(afterBroker(kmsg.OffsetCommit))},
 		{"killed after it has read the commit back", "kill6", s.usual, killedAt(afterBroker(kmsg.OffsetCommit), afterBroker(kmsg.ListOffsets))},
-	})
-	third := s.scenes([]script{
+
 		{"start after a deletion that no poll has seen", "unseen", s.usual, recordsAreDeletedAfterThePoll},
 		{"start after a raise was undone", "undone", s.usual, raiseIsUndone},
 		{"start with a loss on an excluded topic", "hidden1", s.usual, hiddenTopicHasLost(hideByFilter)},
@@ -101,7 +100,6 @@ func TestRecover(t *testing.T) {
 	})
 	first.Run(t)
 	second.Run(t)
-	third.Run(t)
 }
 
 // The faults follow each other in one scene, because each disturbs all clients of the cluster.
