@@ -103,10 +103,11 @@ func TestRecoveryOnARealBroker(t *testing.T) {
 	t.Run("members", func(t *testing.T) {
 		awaitMembers := func(group string, want recovery.Members) {
 			wait.NoError(t, time.Minute, func() error {
-				if got, err := r.Members(ctx, group); err != nil || !reflect.DeepEqual(got, want) {
-					return fmt.Errorf("%s has %+v, %v; want %+v", group, got, err, want)
+				got, err := r.Members(ctx, group)
+				if err == nil && !reflect.DeepEqual(got, want) {
+					return fmt.Errorf("%s has %+v, want %+v", group, got, want)
 				}
-				return nil
+				return err
 			})
 		}
 		for group, protocol := range map[string][]kgo.Opt{"classic": nil, "consumer": {kgo.ServerSideBalancer(), kgo.Balancers(kgo.RangeBalancer())}} {
