@@ -84,8 +84,15 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 		"older records, earliest":  {arrange: passOlder, choice: verdict.Choice{AutoOffsetReset: verdict.Earliest}, want: "0:kept>1000 1:never_committed>100"},
 		"an override for latest":   {arrange: passOlder, overrides: "auto_offset_reset: latest", want: "0:kept>1000 1:never_committed>500"},
 		"an override for earliest": {arrange: passOlder, overrides: "auto_offset_reset: earliest", want: "0:kept>1000 1:never_committed>100", isSafe: true},
-		"a skip":                   {arrange: skip, isSafe: true},
-		"a skip with a rewind":     {arrange: skip, choice: verdict.Choice{Rewind: true}, want: "0:skipped>2000 1:kept>1000", isSafe: true},
+		"one below the log start, before it counts as stopped": {
+			arrange: func(c *cluster) {
+				f := c.pair()
+				f.Inputs.LogStart, f.Lag, f.Reason = offsets(1001), offsets(59), model.Known(forecast.SingleOffsetGap)
+			},
+			want: "0:below_log_start>1001 1:kept>1000",
+		},
+		"a skip":               {arrange: skip, isSafe: true},
+		"a skip with a rewind": {arrange: skip, choice: verdict.Choice{Rewind: true}, want: "0:skipped>2000 1:kept>1000", isSafe: true},
 		"due to expire": {
 			arrange: func(c *cluster) { stopUnderKIP848(c, c.in(hour)) },
 			want:    "0:due_to_expire>1000 1:kept>1000", isSafe: true,

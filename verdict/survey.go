@@ -154,6 +154,10 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 	}
 	skips := e.rewindable[f.Key.Group].onTopic(f.Key.Topic).onPartition(f.Key.Partition)
 	polled := o.Reason
+	// A consumer that runs moves past a deleted marker by itself, so no alert is due. But a start would skip the backlog.
+	if o.Reason == OffsetKept && isOutOfRange(f) && f.Lag.Or(0) > 0 {
+		o.Reason = BelowLogStart
+	}
 	o = o.afterSkips(skips, e.now).withRewind(skips, e.now)
 	switch {
 	case o.Reason == "":

@@ -193,7 +193,7 @@ func (l *look) seeOffset(o *verdict.PlannedOffset, log Log) {
 	polled := *o
 	o.Committed, o.LogStart, o.LogEnd = model.MaybeOf(commit.Offset, hasCommit), log.Start, log.End
 	// The exporter keeps an offset below the log start if nothing is unread there, and then gives no deadline.
-	isAsPolled := o.Committed == polled.Committed && log.Start == polled.LogStart
+	isHarmless := o.Committed == polled.Committed && log.Start == polled.LogStart && log.End == log.Start
 	switch {
 	case !hasCommit && polled.Committed.IsKnown():
 		o.Reason = verdict.OffsetExpired
@@ -203,7 +203,7 @@ func (l *look) seeOffset(o *verdict.PlannedOffset, log Log) {
 	case commit.Offset > log.End:
 		o.Reason = verdict.BeyondEnd
 		l.plan.AddGap(verdict.BeyondLogEnd, o.Topic)
-	case commit.Offset < log.Start && !isAsPolled:
+	case commit.Offset < log.Start && !isHarmless:
 		o.Reason = verdict.BelowLogStart
 	case commit.Offset >= log.Start && o.Committed != polled.Committed:
 		o.Reason, o.DependsOnReset = verdict.OffsetKept, false

@@ -47,6 +47,19 @@ func TestRunWithoutAStepStillReadsKafka(t *testing.T) {
 	}
 }
 
+func TestOffsetThatThePlanKeepsBelowTheLogStartIsSafeOnlyBeforeAnEmptyLog(t *testing.T) {
+	for end, want := range map[model.Offset]verdict.StartAnswer{111: verdict.StartSafe, 170: verdict.StartWait} {
+		w := calmWorld()
+		w.logStarts[orders0], w.logEnd = 111, end
+		w.commits[orders1], w.commits[clicks0] = protect.Commit{Offset: 100}, protect.Commit{Offset: 100}
+		w.edit = func(a *Answer) { offsetIn(a, orders0).Reason = verdict.OffsetKept }
+		w.poll()
+		if r := w.run(billing); r.Start.Answer != want {
+			t.Errorf("with the log end %d: %+v", end, r.Start)
+		}
+	}
+}
+
 func TestRunGivesUpOnAnExporterThatKeepsLackingTheStep(t *testing.T) {
 	w := calmWorld()
 	old := w.answer.Plan
