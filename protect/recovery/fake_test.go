@@ -237,7 +237,7 @@ func (w *world) Logs(_ context.Context, partitions []model.PartitionKey) map[mod
 	err := w.call("Logs")
 	out := map[model.PartitionKey]Log{}
 	for _, key := range partitions {
-		out[key] = Log{Start: w.logStarts[key], End: logEnd, Err: errors.Join(err, w.logErrs[key])}
+		out[key] = Log{Start: w.logStarts[key], End: w.logEnd, Err: errors.Join(err, w.logErrs[key])}
 	}
 	return out
 }
