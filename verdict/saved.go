@@ -33,11 +33,23 @@ type savedAlert struct {
 	RaiseWords string             `json:"xw,omitempty"`
 }
 
-// Text is the message of an alert in words, as the state file has it. The package wording explains its fields.
+// Text is the message of an alert in words, as the state file has it. The package wording writes it.
 type Text struct {
-	Why, What, Advice, Command, Notes, Strimzi string
-	Raise                                      topicconfig.Limits
-	RaiseWords                                 string
+	Why    string // Why gives any loss so far and then the cause, such as "It has no members."
+	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
+	Advice string // Advice says what to do or know before the Command. It ends with a colon if there are no Notes for that.
+	// Command has a shell command on each line, or is empty. None moves or saves offsets.
+	Command string
+	// Notes has the whole note of each line of Command. It is empty if Advice explains the only command.
+	Notes string
+	// Strimzi makes the same config change as the first line of Command, on a Strimzi KafkaTopic resource. It is
+	// empty if that line changes no topic config.
+	Strimzi string
+	// Raise has the retention limits that Command sets, and 0 for a limit that Command leaves alone.
+	Raise topicconfig.Limits
+	// RaiseWords is the phrase in Advice or Notes that states the suggested retention and the extra disk space that it
+	// needs. It is empty if no higher retention is suggested.
+	RaiseWords string
 }
 
 // Save returns the records of the state file for the verdicts. It leaves out NotConsumed alerts, which are about groups

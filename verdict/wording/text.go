@@ -15,28 +15,11 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // Text explains a decision in whole sentences, without the group, the topic or the time left. It changes only when
 // the facts do, so that it can be a label value.
-type Text struct {
-	Why    string // Why gives any loss so far and then the cause, such as "It has no members."
-	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
-	Advice string // Advice says what to do or know before the Command. It ends with a colon if there are no Notes for that.
-	// Command has a shell command on each line, or is empty. None moves or saves offsets.
-	Command string
-	// Notes has the [Step.WholeNote] of each line of Command. It is empty if Advice explains the only command.
-	Notes string
-	// Strimzi makes the same config change as the first line of Command, on a Strimzi KafkaTopic resource. It is
-	// empty if that line changes no topic config.
-	Strimzi string
-	// Raise has the retention limits that Command sets, and 0 for a limit that Command leaves alone.
-	Raise topicconfig.Limits
-	// RaiseWords is the phrase in Advice or Notes that states the suggested retention and the extra disk space that it
-	// needs. It is empty if no higher retention is suggested.
-	RaiseWords string
-}
+type Text verdict.Text
 
 // Of returns the text of a decision, which may be nil.
 func Of(d *verdict.Decision) Text { return textWithPaging(d, &inMessage) }
