@@ -12,15 +12,12 @@ import (
 type (
 	// TLSFiles configures TLS to the brokers. The files are read again for every connection.
 	TLSFiles = kafkaconn.TLSFiles
-	// HostCheck says where a broker's certificate must have its host name.
-	HostCheck = kafkaconn.HostCheck
 	// Prober finds out why a connection or login fails, and tests single ACLs. It serves the doctor command.
 	Prober = probe.Prober
 )
 
-// The values of HostCheck.
+// These values of TLSFiles.HostCheck relax the default, which requires the host name in a subject alternative name.
 const (
-	HostInSAN             = kafkaconn.HostInSAN
 	HostInSANOrCommonName = kafkaconn.HostInSANOrCommonName
 	HostUnchecked         = kafkaconn.HostUnchecked
 )
