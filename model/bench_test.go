@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // manySegments returns 10,000 segments of 100 bytes with timestamps 1 ms apart.
@@ -65,7 +66,7 @@ func BenchmarkMillionAppends(b *testing.B) {
 	settings := with(ms(3_600_000), bytes(1<<20))
 	settings.SegmentBytes = 10_000
 	for b.Loop() {
-		log := model.NewLog(settings, 0)
+		log := kafkalog.NewLog(settings, 0)
 		for i := range model.Instant(1_000_000) {
 			if err := log.Append(i, batch(log, 500, i)); err != nil {
 				b.Fatal(err)

@@ -1,5 +1,5 @@
 // Package model holds the types that all stages share, and a model of Apache Kafka's retention rules. It takes a log
-// and a config, and says what a broker would delete or roll. It imports only the standard library, does no I/O and has
+// and a config, and says what a broker would delete. It imports only the standard library, does no I/O and has
 // no clock. Package threshold has the default thresholds and waits of the alerts.
 //
 // # Units
@@ -23,12 +23,9 @@
 // Kafka's storage module that they mirror.
 //
 //   - [Decide] computes one retention check. The caller decides when checks run.
-//   - [DecideRoll] decides whether an append rolls a new segment. Kafka has no roll timer: only
-//     appends and retention checks roll.
 //   - [Release] holds the differences between Kafka releases since 1.0.
-//   - [Log] combines Decide and DecideRoll into a simulated replica.
 //
-// CASES.md summarizes the rules. VECTORS.md describes how Log is compared with Kafka's UnifiedLog.
+// CASES.md summarizes the rules. VECTORS.md describes how they are compared with Kafka's UnifiedLog.
 //
 // # Terms
 //

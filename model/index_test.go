@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // batchesToRoll counts the 100-byte batches that fit before a full index rolls the segment. Batch i
 // has timestamps(i). If reloadAfter is positive, the log reloads after that many batches.
 func batchesToRoll(t *testing.T, index model.Bytes, timestamps func(i int) model.Instant, reloadAfter int) int {
 	t.Helper()
-	log := model.NewLog(with(func(s *model.Settings) { s.SegmentIndexBytes, s.IndexIntervalBytes = index, 100 }), 0)
+	log := kafkalog.NewLog(with(func(s *model.Settings) { s.SegmentIndexBytes, s.IndexIntervalBytes = index, 100 }), 0)
 	for i := range 1000 {
 		appendBatch(t, log, 0, batch(log, 100, timestamps(i)))
 		if len(log.Segments()) == 2 {
@@ -58,9 +59,9 @@ func TestFullIndexesRoll(t *testing.T) {
 func TestRollAcrossAGap(t *testing.T) {
 	settings := with(bytes(0))
 	settings.SegmentBytes = 100
-	log := model.NewLog(settings, 0)
-	appendBatch(t, log, 0, model.Batch{Base: 0, Last: 9, Size: 100})
-	if err := log.Append(0, model.Batch{Base: 15, Last: 19, Size: 50}); err != nil {
+	log := kafkalog.NewLog(settings, 0)
+	appendBatch(t, log, 0, kafkalog.Batch{Base: 0, Last: 9, Size: 100})
+	if err := log.Append(0, kafkalog.Batch{Base: 15, Last: 19, Size: 50}); err != nil {
 		t.Fatal(err)
 	}
 	log.CheckRetention(0)
@@ -76,16 +77,16 @@ func TestRollAcrossAGap(t *testing.T) {
 // An empty active segment with a full index is replaced in place, or, where the batch lies
 // beyond a gap, left behind as a closed empty one.
 func TestRollOfAnEmptySegment(t *testing.T) {
-	log := model.NewLog(with(func(s *model.Settings) { s.SegmentIndexBytes = 12 }), 0)
-	appendBatch(t, log, 0, model.Batch{Base: 0, Last: 4, Size: 10})
+	log := kafkalog.NewLog(with(func(s *model.Settings) { s.SegmentIndexBytes = 12 }), 0)
+	appendBatch(t, log, 0, kafkalog.Batch{Base: 0, Last: 4, Size: 10})
 	expect(t, log, 0, 0)
-	log = model.NewLog(log.Settings(), 0)
-	appendBatch(t, log, 0, model.Batch{Base: 3, Last: 4, Size: 10})
+	log = kafkalog.NewLog(log.Settings(), 0)
+	appendBatch(t, log, 0, kafkalog.Batch{Base: 3, Last: 4, Size: 10})
 	expect(t, log, 0, 0, 3)
 }
 
 func TestLargestTimestampOfASegment(t *testing.T) {
-	log := model.NewLog(with(), 0)
+	log := kafkalog.NewLog(with(), 0)
 	for i, c := range []struct {
 		timestamp model.Instant
 		want      model.Instant

@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // appendBatch appends and lets the high watermark follow, as a healthy leader does.
-func appendBatch(t *testing.T, log *model.Log, now model.Instant, b model.Batch) {
+func appendBatch(t *testing.T, log *kafkalog.Log, now model.Instant, b kafkalog.Batch) {
 	t.Helper()
 	if err := log.Append(now, b); err != nil {
 		t.Fatal(err)
@@ -18,22 +19,22 @@ func appendBatch(t *testing.T, log *model.Log, now model.Instant, b model.Batch)
 }
 
 // batch returns a one-record batch at the log end.
-func batch(log *model.Log, size model.Bytes, timestamp model.Instant) model.Batch {
-	return model.Batch{Base: log.End(), Last: log.End(), Size: size, MaxTimestamp: timestamp, HasTimestamp: true}
+func batch(log *kafkalog.Log, size model.Bytes, timestamp model.Instant) kafkalog.Batch {
+	return kafkalog.Batch{Base: log.End(), Last: log.End(), Size: size, MaxTimestamp: timestamp, HasTimestamp: true}
 }
 
 // orderedLog returns a log that holds orderedSegments.
-func orderedLog(t *testing.T, s model.Settings) *model.Log {
+func orderedLog(t *testing.T, s model.Settings) *kafkalog.Log {
 	t.Helper()
 	s.SegmentBytes = 100
-	log := model.NewLog(s, 5000)
-	for _, b := range []model.Batch{{Base: 0, Last: 9, Size: 100, MaxTimestamp: 5000, HasTimestamp: true}, {Base: 10, Last: 19, Size: 100, MaxTimestamp: 6000, HasTimestamp: true}, {Base: 20, Last: 24, Size: 50, MaxTimestamp: 7000, HasTimestamp: true}} {
+	log := kafkalog.NewLog(s, 5000)
+	for _, b := range []kafkalog.Batch{{Base: 0, Last: 9, Size: 100, MaxTimestamp: 5000, HasTimestamp: true}, {Base: 10, Last: 19, Size: 100, MaxTimestamp: 6000, HasTimestamp: true}, {Base: 20, Last: 24, Size: 50, MaxTimestamp: 7000, HasTimestamp: true}} {
 		appendBatch(t, log, b.MaxTimestamp, b)
 	}
 	return log
 }
 
-func bases(log *model.Log) []model.Offset {
+func bases(log *kafkalog.Log) []model.Offset {
 	var b []model.Offset
 	for _, s := range log.Segments() {
 		b = append(b, s.Base)
@@ -41,7 +42,7 @@ func bases(log *model.Log) []model.Offset {
 	return b
 }
 
-func expect(t *testing.T, log *model.Log, start model.Offset, keeps ...model.Offset) {
+func expect(t *testing.T, log *kafkalog.Log, start model.Offset, keeps ...model.Offset) {
 	t.Helper()
 	if log.Start() != start || !slices.Equal(bases(log), keeps) {
 		t.Errorf("start %d, segments %d; want %d, %d", log.Start(), bases(log), start, keeps)
@@ -71,13 +72,13 @@ func TestDeleteRecords(t *testing.T) {
 	}
 	t.Run("above the high watermark", func(t *testing.T) {
 		log := orderedLog(t, with())
-		if err := log.DeleteRecords(26); !errors.Is(err, model.ErrOffsetOutOfRange) {
+		if err := log.DeleteRecords(26); !errors.Is(err, kafkalog.ErrOffsetOutOfRange) {
 			t.Errorf("error %v", err)
 		}
 		expect(t, log, 0, 0, 10, 20)
 	})
 	t.Run("a negative offset other than -1", func(t *testing.T) {
-		if err := orderedLog(t, with()).DeleteRecords(-2); !errors.Is(err, model.ErrOffsetOutOfRange) {
+		if err := orderedLog(t, with()).DeleteRecords(-2); !errors.Is(err, kafkalog.ErrOffsetOutOfRange) {
 			t.Errorf("error %v", err)
 		}
 	})
@@ -90,7 +91,7 @@ func TestDeleteRecords(t *testing.T) {
 		}
 		expect(t, log, 10, 0, 10, 20)
 	})
-	for p, want := range map[model.Policy]error{model.PolicyCompact: model.ErrPolicyViolation, model.PolicyCompactDelete: nil, model.PolicyNone: nil} {
+	for p, want := range map[model.Policy]error{model.PolicyCompact: kafkalog.ErrPolicyViolation, model.PolicyCompactDelete: nil, model.PolicyNone: nil} {
 		t.Run("policy "+p.String(), func(t *testing.T) {
 			if err := orderedLog(t, with(policy(p))).DeleteRecords(5); !errors.Is(err, want) {
 				t.Errorf("error %v, want %v", err, want)
@@ -146,7 +147,7 @@ func TestLogRetentionCheck(t *testing.T) {
 // record lives for about eight days.
 func TestLowTrafficOutlivesRetention(t *testing.T) {
 	const t0, hour = model.Instant(1_700_000_000_000), model.Millis(60 * 60 * 1000)
-	log := model.NewLog(with(ms(day)), t0)
+	log := kafkalog.NewLog(with(ms(day)), t0)
 	rolled, gone := model.Forever, model.Forever
 	for now := t0; gone == model.Forever; now = now.Add(hour) {
 		appendBatch(t, log, now, batch(log, 100, now))
@@ -166,17 +167,17 @@ func TestLowTrafficOutlivesRetention(t *testing.T) {
 }
 
 func TestRollBySizeAndTime(t *testing.T) {
-	timestamped := func(size model.Bytes, timestamp model.Instant) model.Batch {
-		return model.Batch{Base: 1, Last: 1, Size: size, MaxTimestamp: timestamp, HasTimestamp: true}
+	timestamped := func(size model.Bytes, timestamp model.Instant) kafkalog.Batch {
+		return kafkalog.Batch{Base: 1, Last: 1, Size: size, MaxTimestamp: timestamp, HasTimestamp: true}
 	}
 	halfSecond := func(s *model.Settings) { s.SegmentMs = 500 }
 	kilobyte := func(s *model.Settings) { s.SegmentBytes = 1000 }
-	plain := model.Batch{Base: 1, Last: 1, Size: 10}
+	plain := kafkalog.Batch{Base: 1, Last: 1, Size: 10}
 	for _, c := range []struct {
 		name     string
 		settings model.Settings
-		first    model.Batch
-		second   model.Batch
+		first    kafkalog.Batch
+		second   kafkalog.Batch
 		now      model.Instant // time of the second append; the first is at 1000
 		rolls    bool
 	}{
@@ -190,8 +191,8 @@ func TestRollBySizeAndTime(t *testing.T) {
 		{"one byte more", with(kilobyte), timestamped(900, 1000), timestamped(101, 1000), 1000, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			log := model.NewLog(c.settings, 1000)
-			for i, b := range []model.Batch{c.first, c.second} {
+			log := kafkalog.NewLog(c.settings, 1000)
+			for i, b := range []kafkalog.Batch{c.first, c.second} {
 				b.Base, b.Last = model.Offset(i), model.Offset(i)
 				appendBatch(t, log, []model.Instant{1000, c.now}[i], b)
 			}
@@ -201,16 +202,16 @@ func TestRollBySizeAndTime(t *testing.T) {
 		})
 	}
 	t.Run("a restart resets the wall-clock age", func(t *testing.T) {
-		log := model.NewLog(with(halfSecond), 1000)
-		appendBatch(t, log, 1000, model.Batch{Size: 10})
+		log := kafkalog.NewLog(with(halfSecond), 1000)
+		appendBatch(t, log, 1000, kafkalog.Batch{Size: 10})
 		log.Reload(1400)
-		appendBatch(t, log, 1900, model.Batch{Base: 1, Last: 1, Size: 10})
+		appendBatch(t, log, 1900, kafkalog.Batch{Base: 1, Last: 1, Size: 10})
 		expect(t, log, 0, 0)
-		appendBatch(t, log, 1901, model.Batch{Base: 2, Last: 2, Size: 10})
+		appendBatch(t, log, 1901, kafkalog.Batch{Base: 2, Last: 2, Size: 10})
 		expect(t, log, 0, 0, 2)
 	})
 	t.Run("an empty segment does not roll by time", func(t *testing.T) {
-		log := model.NewLog(with(halfSecond), 1000)
+		log := kafkalog.NewLog(with(halfSecond), 1000)
 		appendBatch(t, log, far, timestamped(10, far))
 		expect(t, log, 0, 0)
 	})

@@ -5,17 +5,18 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 func TestAppendRejectsInvalidBatches(t *testing.T) {
-	log := model.NewLog(with(), 1000)
-	appendBatch(t, log, 1000, model.Batch{Base: 0, Last: 9, Size: 100})
-	for name, b := range map[string]model.Batch{
+	log := kafkalog.NewLog(with(), 1000)
+	appendBatch(t, log, 1000, kafkalog.Batch{Base: 0, Last: 9, Size: 100})
+	for name, b := range map[string]kafkalog.Batch{
 		"below the end":    {Base: 9, Last: 12, Size: 10},
 		"last before base": {Base: 12, Last: 11, Size: 10},
 		"empty":            {Base: 10, Last: 10},
 	} {
-		if err := log.Append(1000, b); !errors.Is(err, model.ErrOffsetOrder) {
+		if err := log.Append(1000, b); !errors.Is(err, kafkalog.ErrOffsetOrder) {
 			t.Errorf("%s: error %v", name, err)
 		}
 	}
@@ -39,7 +40,7 @@ func TestHighWatermarkStaysWithinTheLog(t *testing.T) {
 
 func TestJitterBringsTheRollForward(t *testing.T) {
 	settings := with(func(s *model.Settings) { s.SegmentMs, s.SegmentJitterMs = 500, 900 })
-	log := model.NewLog(settings, 0)
+	log := kafkalog.NewLog(settings, 0)
 	log.SetJitter(func(bound model.Millis) model.Millis {
 		if bound != 500 {
 			t.Errorf("jitter bound %d, want segment.ms", bound)
@@ -57,7 +58,7 @@ func TestJitterBringsTheRollForward(t *testing.T) {
 
 func TestCompactionLagRollsCompactedTopicsOnly(t *testing.T) {
 	for p, want := range map[model.Policy]int{model.PolicyDelete: 1, model.PolicyCompact: 2, model.PolicyCompactDelete: 2} {
-		log := model.NewLog(with(policy(p), func(s *model.Settings) { s.MaxCompactionLagMs = 100 }), 0)
+		log := kafkalog.NewLog(with(policy(p), func(s *model.Settings) { s.MaxCompactionLagMs = 100 }), 0)
 		appendBatch(t, log, 0, batch(log, 10, 0))
 		appendBatch(t, log, 101, batch(log, 10, 101))
 		if got := len(log.Segments()); got != want {
@@ -67,7 +68,7 @@ func TestCompactionLagRollsCompactedTopicsOnly(t *testing.T) {
 }
 
 func TestIndexSettingsDoNotAffectAnOpenSegment(t *testing.T) {
-	log := model.NewLog(with(), 0)
+	log := kafkalog.NewLog(with(), 0)
 	appendBatch(t, log, 0, batch(log, 10, 0))
 	tiny := log.Settings()
 	tiny.SegmentIndexBytes = 12 // a time index that is full while empty
@@ -85,26 +86,26 @@ func TestIndexSettingsDoNotAffectAnOpenSegment(t *testing.T) {
 
 func TestRollCauses(t *testing.T) {
 	settings := model.DefaultSettings()
-	wide := model.IndexFill{Limit: 1200}
+	wide := kafkalog.IndexFill{Limit: 1200}
 	first := model.Known[model.Instant](0)
 	for _, c := range []struct {
 		segment model.Segment
-		active  model.Active
-		in      model.Batch
+		active  kafkalog.Active
+		in      kafkalog.Batch
 		want    string
 	}{
-		{seg(0, gib, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, HasTimestamp: true}, "size"},
-		{seg(0, 1, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, HasTimestamp: true, MaxTimestamp: far}, "time"},
-		{seg(0, 1, 0), model.Active{Index: model.IndexFill{Limit: 1200, OffsetEntries: 150}, First: first}, model.Batch{Size: 1}, "offset index full"},
-		{seg(0, 1, 0), model.Active{Index: model.IndexFill{Limit: 1200, TimeEntries: 99}, First: first}, model.Batch{Size: 1}, "time index full"},
-		{seg(5, 1, 0), model.Active{Index: wide, First: first}, model.Batch{Size: 1, Last: 5 + 1<<31}, "relative offset"},
+		{seg(0, gib, 0), kafkalog.Active{Index: wide, First: first}, kafkalog.Batch{Size: 1, HasTimestamp: true}, "size"},
+		{seg(0, 1, 0), kafkalog.Active{Index: wide, First: first}, kafkalog.Batch{Size: 1, HasTimestamp: true, MaxTimestamp: far}, "time"},
+		{seg(0, 1, 0), kafkalog.Active{Index: kafkalog.IndexFill{Limit: 1200, OffsetEntries: 150}, First: first}, kafkalog.Batch{Size: 1}, "offset index full"},
+		{seg(0, 1, 0), kafkalog.Active{Index: kafkalog.IndexFill{Limit: 1200, TimeEntries: 99}, First: first}, kafkalog.Batch{Size: 1}, "time index full"},
+		{seg(5, 1, 0), kafkalog.Active{Index: wide, First: first}, kafkalog.Batch{Size: 1, Last: 5 + 1<<31}, "relative offset"},
 	} {
-		if cause, ok := model.DecideRoll(c.segment, c.active, c.in, settings, 0); !ok || cause.String() != c.want {
+		if cause, ok := kafkalog.DecideRoll(c.segment, c.active, c.in, settings, 0); !ok || cause.String() != c.want {
 			t.Errorf("rolled %t by %s, want %s", ok, cause, c.want)
 		}
 	}
-	almost := model.Active{Index: model.IndexFill{Limit: 1200, OffsetEntries: 149, TimeEntries: 98}, First: first}
-	if cause, ok := model.DecideRoll(seg(5, gib-1, 0), almost, model.Batch{Size: 1, Last: 4 + 1<<31}, settings, 0); ok {
+	almost := kafkalog.Active{Index: kafkalog.IndexFill{Limit: 1200, OffsetEntries: 149, TimeEntries: 98}, First: first}
+	if cause, ok := kafkalog.DecideRoll(seg(5, gib-1, 0), almost, kafkalog.Batch{Size: 1, Last: 4 + 1<<31}, settings, 0); ok {
 		t.Errorf("rolled by %s just below every limit", cause)
 	}
 }
@@ -112,7 +113,7 @@ func TestRollCauses(t *testing.T) {
 func TestDeletedSegmentsFreeTheirMemory(t *testing.T) {
 	settings := with(bytes(1000))
 	settings.SegmentBytes = 100
-	log := model.NewLog(settings, 0)
+	log := kafkalog.NewLog(settings, 0)
 	for range 1000 {
 		for range 100 {
 			appendBatch(t, log, 0, batch(log, 100, 0))

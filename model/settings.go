@@ -116,3 +116,12 @@ const (
 func (s Settings) Limited() bool {
 	return s.Policy.Deletes() || s.Tiered && s.Policy == PolicyNone
 }
+
+// RollAfter returns segment.ms, capped at max.compaction.lag.ms for a compacted topic so that the
+// cleaner sees records in time (LogConfig.maxSegmentMs).
+func (s Settings) RollAfter() Millis {
+	if s.Policy.Compacts() && s.MaxCompactionLagMs > 0 {
+		return min(s.SegmentMs, s.MaxCompactionLagMs)
+	}
+	return s.SegmentMs
+}

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -26,7 +27,7 @@ type race struct {
 	noise         float64      // relative standard deviation of the capacity, redrawn every ten minutes
 	firstPoll     model.Millis // time of the first poll
 
-	log             *model.Log
+	log             *kafkalog.Log
 	batches         []model.OffsetAndTimestamp // base offset and timestamp of each
 	now             model.Instant
 	committedOffset model.Offset
@@ -68,7 +69,7 @@ func (r *race) run(t *testing.T, seed int64) {
 	if r.size > 0 {
 		set = settings(-1, r.size, r.segment)
 	}
-	r.log, r.now, r.speed = model.NewLog(set, epoch), epoch, 1
+	r.log, r.now, r.speed = kafkalog.NewLog(set, epoch), epoch, 1
 	r.pred = predictor.New(predictor.Config{Poll: pollInterval})
 	shift := model.Millis(r.random.Intn(30)) * raceTick
 	for ; r.now < epoch.Add(r.length); r.now = r.now.Add(raceTick) {
@@ -95,7 +96,7 @@ func (r *race) arrive(t *testing.T, since model.Millis) {
 	r.fraction -= float64(n)
 	end := r.log.End()
 	r.batches = append(r.batches, model.OffsetAndTimestamp{Offset: end, Timestamp: r.now, Found: true})
-	err := r.log.Append(r.now, model.Batch{Base: end, Last: end + n - 1, Size: 1000 * model.Bytes(n), MaxTimestamp: r.now, HasTimestamp: true})
+	err := r.log.Append(r.now, kafkalog.Batch{Base: end, Last: end + n - 1, Size: 1000 * model.Bytes(n), MaxTimestamp: r.now, HasTimestamp: true})
 	if err != nil {
 		t.Fatal(err)
 	}

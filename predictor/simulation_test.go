@@ -9,11 +9,12 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
 // simulation runs one partition and one group tick by tick under Kafka's retention rules
-// (model.Log). The predictor sees only what a collector reads: log start and end, size, committed
+// (kafkalog.Log). The predictor sees only what a collector reads: log start and end, size, committed
 // offset and timestamp lookups.
 type simulation struct {
 	t             *testing.T
@@ -40,7 +41,7 @@ type simulation struct {
 	leaderless bool
 
 	now        model.Instant
-	log        *model.Log
+	log        *kafkalog.Log
 	timestamps []model.Instant
 	committed  model.Offset
 	pred       *predictor.Predictor
@@ -74,7 +75,7 @@ var key = model.PartitionKey{Topic: "t"}
 
 func (w *simulation) run(length model.Millis) {
 	w.now = 1_700_000_000_000
-	w.log = model.NewLog(w.settings, w.now)
+	w.log = kafkalog.NewLog(w.settings, w.now)
 	w.ranges = map[model.Instant]logRange{}
 	w.pred = predictor.New(predictor.Config{Poll: w.poll, ClockTolerance: 0})
 	for end := w.now.Add(length); w.now < end; w.now = w.now.Add(tick) {
@@ -105,7 +106,7 @@ func (w *simulation) tick() {
 func (w *simulation) append(batch []model.Instant) {
 	newest := slices.Max(batch)
 	n := model.Offset(len(batch))
-	err := w.log.Append(w.now, model.Batch{
+	err := w.log.Append(w.now, kafkalog.Batch{
 		Base: w.log.End(), Last: w.log.End() + n - 1,
 		Size: model.Bytes(61 + recordBytes*len(batch)), MaxTimestamp: newest, HasTimestamp: true,
 	})

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // One file arrives per day under a size limit. The usual idle hours must not lower the expected
@@ -85,7 +86,7 @@ func TestLossTimeAfterProducersCatchUp(t *testing.T) {
 	f.wantBetween("stopped", f.Stopped, deletedAt-minute, deletedAt+minute)
 }
 
-// trafficRun simulates days of traffic on a model.Log, with a group that stops. Polls start at t=0.
+// trafficRun simulates days of traffic on a kafkalog.Log, with a group that stops. Polls start at t=0.
 type trafficRun struct {
 	settings    model.Settings
 	records     func(t model.Millis) float64 // per second
@@ -94,7 +95,7 @@ type trafficRun struct {
 	sizesDenied bool
 
 	t         *testing.T
-	log       *model.Log
+	log       *kafkalog.Log
 	batches   []model.OffsetAndTimestamp
 	starts    []logStartSample
 	fraction  float64
@@ -124,7 +125,7 @@ func changesAt(t0 model.Millis, before, after float64) func(model.Millis) float6
 // run returns the time of the group's first loss, and fails the test if there is none.
 func (d *trafficRun) run(t *testing.T) (lost model.Instant) {
 	t.Helper()
-	d.t, d.log = t, model.NewLog(d.settings, epoch.Add(-3*day))
+	d.t, d.log = t, kafkalog.NewLog(d.settings, epoch.Add(-3*day))
 	d.pred = predictor.New(predictor.Config{Poll: pollInterval})
 	committed := model.Offset(0)
 	for at := -3 * day; at < 5*day; at += pollInterval {
@@ -155,7 +156,7 @@ func (d *trafficRun) write(now model.Instant, at model.Millis) {
 	}
 	end := d.log.End()
 	d.batches = append(d.batches, model.OffsetAndTimestamp{Offset: end, Timestamp: now, Found: true})
-	err := d.log.Append(now, model.Batch{Base: end, Last: end + n - 1, Size: model.Bytes(math.Ceil(d.bytes(at) * float64(n))), MaxTimestamp: now, HasTimestamp: true})
+	err := d.log.Append(now, kafkalog.Batch{Base: end, Last: end + n - 1, Size: model.Bytes(math.Ceil(d.bytes(at) * float64(n))), MaxTimestamp: now, HasTimestamp: true})
 	if err != nil {
 		d.t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 	"kafka-retention-exporter/verdict/disks"
 )
 
@@ -16,7 +17,7 @@ const (
 	gib    = model.Bytes(1 << 30)
 )
 
-// The formula must match a model.Log under a constant produce rate.
+// The formula must match a kafkalog.Log under a constant produce rate.
 func TestSteadyStateMatchesSimulation(t *testing.T) {
 	const (
 		batch = model.Bytes(1000)
@@ -62,11 +63,11 @@ func steadyAt(s model.Settings, rate float64, check model.Millis) (disks.Steady,
 // simulate produces for an hour and returns the mean and maximum log size of the second half.
 func simulate(t *testing.T, s model.Settings, batch model.Bytes, every, check model.Millis) (mean float64, most model.Bytes) {
 	t.Helper()
-	log := model.NewLog(s, noon)
+	log := kafkalog.NewLog(s, noon)
 	sum, n := 0.0, 0
 	for d := model.Millis(0); d < hour; d += every {
 		now := noon.Add(d)
-		if err := log.Append(now, model.Batch{Base: log.End(), Last: log.End(), Size: batch, MaxTimestamp: now, HasTimestamp: true}); err != nil {
+		if err := log.Append(now, kafkalog.Batch{Base: log.End(), Last: log.End(), Size: batch, MaxTimestamp: now, HasTimestamp: true}); err != nil {
 			t.Fatal(err)
 		}
 		log.SetHighWatermark(log.End())

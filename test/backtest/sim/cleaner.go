@@ -1,6 +1,9 @@
 package sim
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
+)
 
 // cleaner models the log cleaner's effect on retention in a compact,delete log. All keys are
 // unique, so no record is removed. Once half of the log is dirty (LogCleanerManager), segments are
@@ -14,7 +17,7 @@ type cleaner struct {
 const minDirtyRatio = 0.5
 
 // clean merges segments if the log is dirty enough, then applies retention.
-func (c *cleaner) clean(log *model.Log, now model.Instant) {
+func (c *cleaner) clean(log *kafkalog.Log, now model.Instant) {
 	segments := log.Segments()
 	closed := segments[:len(segments)-1]
 	if c.dirty(closed) {

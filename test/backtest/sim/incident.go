@@ -3,6 +3,7 @@ package sim
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/backtest/track"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // Incident is a scheduled change to the brokers or the topic.
@@ -106,7 +107,7 @@ func (w *world) recreate() {
 	if w.follower != nil {
 		w.follower = w.newLog(w.plan.seed(7))
 	}
-	w.records, w.unfetched = records{}, model.Batch{}
+	w.records, w.unfetched = records{}, kafkalog.Batch{}
 	// The broker drops the group's offsets with the topic.
 	w.group.committed, w.group.read = 0, 0
 	w.group.exists = false

@@ -4,6 +4,7 @@ import (
 	"math/rand"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // neighbour is a second partition on a broker. The predictor learns the timing of retention checks
@@ -12,7 +13,7 @@ import (
 type neighbour struct {
 	key     model.PartitionKey
 	leader  model.BrokerID
-	log     *model.Log
+	log     *kafkalog.Log
 	records records
 	random  *rand.Rand
 }
@@ -32,7 +33,7 @@ func (w *world) addNeighbours() {
 	for id := range w.nextCheck {
 		w.neighbours = append(w.neighbours, &neighbour{
 			key: model.PartitionKey{Topic: neighbourTopic, Partition: int32(id)}, leader: id,
-			log: model.NewLog(w.neighbourSettings(), w.now), random: rand.New(rand.NewSource(w.plan.seed(10 + int(id)))),
+			log: kafkalog.NewLog(w.neighbourSettings(), w.now), random: rand.New(rand.NewSource(w.plan.seed(10 + int(id)))),
 		})
 	}
 }
@@ -68,7 +69,7 @@ func (w *world) checkNeighbours(broker model.BrokerID) {
 func (n *neighbour) check(now model.Instant, since model.Millis) {
 	o := n.log.End()
 	timestamp := now.Add(-model.Millis(n.random.Int63n(int64(since))))
-	write(n.log, now, model.Batch{Base: o, Last: o, Size: neighbourBatch, MaxTimestamp: timestamp, HasTimestamp: true})
+	write(n.log, now, kafkalog.Batch{Base: o, Last: o, Size: neighbourBatch, MaxTimestamp: timestamp, HasTimestamp: true})
 	n.records.add(batch{base: o, last: o, first: timestamp, newest: timestamp, arrived: now}, neighbourBatch)
 	n.log.CheckRetention(now)
 	n.records.trim(n.log.Start())

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 	"kafka-retention-exporter/test/model/remote"
 )
 
@@ -10,7 +11,7 @@ const remoteTask = 30 * second
 
 // expireRemote runs remote segment expiration (remote.Decide), assuming that all closed
 // segments are uploaded. Local retention is not modelled because it loses no records.
-func expireRemote(log *model.Log, now model.Instant) {
+func expireRemote(log *kafkalog.Log, now model.Instant) {
 	segments := log.Segments()
 	var copies []remote.Segment
 	for i := range segments[:len(segments)-1] {
@@ -30,7 +31,7 @@ func expireRemote(log *model.Log, now model.Instant) {
 }
 
 // dropBelowStart deletes only the segments below the log start, by running a retention check without any limit.
-func dropBelowStart(log *model.Log, now model.Instant) {
+func dropBelowStart(log *kafkalog.Log, now model.Instant) {
 	original := log.Settings()
 	unlimited := original
 	unlimited.RetentionMs, unlimited.RetentionBytes = -1, -1

@@ -5,6 +5,7 @@ import (
 	"math/rand"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // world is a discrete event simulation of one partition with its brokers, producer and group.
@@ -16,15 +17,15 @@ import (
 type world struct {
 	plan      *Plan
 	now       model.Instant
-	log       *model.Log // The leader's log.
-	follower  *model.Log // The follower's log, or nil if the plan has no replica.
+	log       *kafkalog.Log // The leader's log.
+	follower  *kafkalog.Log // The follower's log, or nil if the plan has no replica.
 	records   records
 	producer  *producerState
 	group     *consumerState
 	incidents []Incident // The incidents that are still to come, in time order.
 	random    *rand.Rand // The random sequence of the brokers.
 	cleaner   cleaner
-	unfetched model.Batch // The records that the follower lacks.
+	unfetched kafkalog.Batch // The records that the follower lacks.
 
 	topic      int // How often the topic has been deleted and created again.
 	leader     model.BrokerID
@@ -75,8 +76,8 @@ func newWorld(p *Plan) *world {
 	return w
 }
 
-func (w *world) newLog(seed int64) *model.Log {
-	l := model.NewLog(w.plan.Settings, w.now)
+func (w *world) newLog(seed int64) *kafkalog.Log {
+	l := kafkalog.NewLog(w.plan.Settings, w.now)
 	jitter := rand.New(rand.NewSource(seed))
 	l.SetJitter(func(bound model.Millis) model.Millis { return model.Millis(jitter.Int63n(int64(bound))) })
 	return l
@@ -139,7 +140,7 @@ func (w *world) produce() {
 // append writes one batch, whose timestamps run from first to newest, to the leader and passes it to the follower.
 func (w *world) append(records model.Offset, bytes model.Bytes, first, newest model.Instant) {
 	base := w.log.End()
-	b := model.Batch{Base: base, Last: base + records - 1, Size: bytes, MaxTimestamp: newest, HasTimestamp: true}
+	b := kafkalog.Batch{Base: base, Last: base + records - 1, Size: bytes, MaxTimestamp: newest, HasTimestamp: true}
 	write(w.log, w.now, b)
 	if w.follower != nil {
 		w.fetch(b)
@@ -148,7 +149,7 @@ func (w *world) append(records model.Offset, bytes model.Bytes, first, newest mo
 }
 
 // write appends a batch to a log and moves the high watermark past it.
-func write(l *model.Log, now model.Instant, b model.Batch) {
+func write(l *kafkalog.Log, now model.Instant, b kafkalog.Batch) {
 	if err := l.Append(now, b); err != nil {
 		panic(err) // The offsets come from the log itself and no batch is empty, so an error is a bug.
 	}
@@ -157,9 +158,9 @@ func write(l *model.Log, now model.Instant, b model.Batch) {
 
 // fetch adds a batch to the records that the follower lacks, and lets the follower catch up one time in three. The
 // follower thus appends several batches at once, so its segments' base offsets differ from the leader's.
-func (w *world) fetch(b model.Batch) {
+func (w *world) fetch(b kafkalog.Batch) {
 	if w.unfetched.Size > 0 {
-		b = model.Batch{
+		b = kafkalog.Batch{
 			Base: w.unfetched.Base, Last: b.Last, Size: w.unfetched.Size + b.Size,
 			MaxTimestamp: max(w.unfetched.MaxTimestamp, b.MaxTimestamp), HasTimestamp: true,
 		}
@@ -174,7 +175,7 @@ func (w *world) fetch(b model.Batch) {
 func (w *world) catchUp() {
 	if w.unfetched.Size > 0 {
 		write(w.follower, w.now, w.unfetched)
-		w.unfetched = model.Batch{}
+		w.unfetched = kafkalog.Batch{}
 	}
 }
 

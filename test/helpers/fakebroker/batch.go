@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // Record is one record to produce.
@@ -48,14 +49,14 @@ func encode(records []Record) []byte {
 }
 
 // decode returns the batch headers in a Fetch response, ignoring a truncated last batch.
-func decode(raw []byte) (batches []model.Batch) {
+func decode(raw []byte) (batches []kafkalog.Batch) {
 	for len(raw) >= batchPrefix {
 		var b kmsg.RecordBatch
 		if err := b.ReadFrom(raw); err != nil {
 			return batches
 		}
 		size := batchPrefix + int(b.Length)
-		batches = append(batches, model.Batch{
+		batches = append(batches, kafkalog.Batch{
 			Base: model.Offset(b.FirstOffset), Last: model.Offset(b.FirstOffset + int64(b.LastOffsetDelta)),
 			Size: model.Bytes(size), MaxTimestamp: model.Instant(b.MaxTimestamp), HasTimestamp: b.MaxTimestamp >= 0,
 		})

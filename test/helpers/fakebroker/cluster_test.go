@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/fakebroker"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 var orders = model.PartitionKey{Topic: "orders"}
@@ -103,7 +104,7 @@ func TestLogStartMatchesModel(t *testing.T) {
 		settings := model.DefaultSettings()
 		settings.RetentionMs, settings.RetentionBytes = 20_000, 9000
 		settings.SegmentMs, settings.SegmentBytes = 3000, 2000
-		reference := model.NewLog(settings, now())
+		reference := kafkalog.NewLog(settings, now())
 		var want []fakebroker.Change
 		begin := time.Now()
 		for tick := 0; time.Since(begin) < 2*time.Minute; tick++ {
@@ -112,7 +113,7 @@ func TestLogStartMatchesModel(t *testing.T) {
 			if tick < 600 || tick > 900 { // the pause empties the log
 				produce(t, c, timestamps...)
 				base := reference.End()
-				must(t, reference.Append(now(), model.Batch{
+				must(t, reference.Append(now(), kafkalog.Batch{
 					Base: base, Last: base + model.Offset(records) - 1, Size: batchSize(records),
 					MaxTimestamp: now(), HasTimestamp: true,
 				}))

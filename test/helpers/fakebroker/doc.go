@@ -1,5 +1,5 @@
 // Package fakebroker runs an in-process Kafka cluster with Kafka's retention rules. kfake provides
-// the protocol, records and groups. Its retention differs from Kafka's, so model.Log decides what
+// the protocol, records and groups. Its retention differs from Kafka's, so kafkalog.Log decides what
 // is deleted and when.
 //
 //	c, err := fakebroker.Start(ctx, fakebroker.Options{Brokers: 3, CheckInterval: time.Second})
@@ -11,7 +11,7 @@
 //
 // # Retention
 //
-// A model.Log mirrors each partition. New batches are fetched from kfake before each retention
+// A kafkalog.Log mirrors each partition. New batches are fetched from kfake before each retention
 // check or query, so any producer works, including transactional ones. When a check advances the
 // model's log start, the same records are deleted from kfake. All brokers check at the same time
 // (see Options.CheckInterval); compacted topics are checked every log.cleaner.backoff.ms.

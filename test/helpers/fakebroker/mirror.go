@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 var errNoPartition = errors.New("no such partition")
@@ -19,7 +20,7 @@ var errNoPartition = errors.New("no such partition")
 type replica struct {
 	id      [16]byte // of the topic
 	leader  int32
-	log     *model.Log
+	log     *kafkalog.Log
 	changes []Change
 }
 
@@ -56,7 +57,7 @@ func (c *Cluster) syncTopic(ctx context.Context, topic string) error {
 		key := model.PartitionKey{Topic: topic, Partition: at.Partition}
 		r := c.logs[key]
 		if r == nil || r.id != info.TopicID {
-			r = &replica{id: info.TopicID, log: model.NewLog(settings, model.InstantOf(time.Now()))}
+			r = &replica{id: info.TopicID, log: kafkalog.NewLog(settings, model.InstantOf(time.Now()))}
 			c.logs[key] = r
 		}
 		r.leader = at.Leader
@@ -96,7 +97,7 @@ func (c *Cluster) syncPartition(ctx context.Context, key model.PartitionKey, r *
 	return nil
 }
 
-func (c *Cluster) fetch(ctx context.Context, key model.PartitionKey, id [16]byte, leader int32, from model.Offset) ([]model.Batch, error) {
+func (c *Cluster) fetch(ctx context.Context, key model.PartitionKey, id [16]byte, leader int32, from model.Offset) ([]kafkalog.Batch, error) {
 	const maxBytes = 16 << 20
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset, p.PartitionMaxBytes = key.Partition, int64(from), maxBytes
@@ -113,7 +114,7 @@ func (c *Cluster) fetch(ctx context.Context, key model.PartitionKey, id [16]byte
 	if err := kerr.ErrorForCode(response.ErrorCode); err != nil {
 		return nil, fmt.Errorf("fetch: %w", err)
 	}
-	var batches []model.Batch
+	var batches []kafkalog.Batch
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
 			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {

@@ -72,10 +72,10 @@ func topicSettings() []setting {
 		{"segment.index.bytes", "log.index.size.max.bytes", "10485760", func(s *model.Settings, v value) error { return parseInt(v, &s.SegmentIndexBytes) }},
 		{"index.interval.bytes", "log.index.interval.bytes", "4096", func(s *model.Settings, v value) error { return parseInt(v, &s.IndexIntervalBytes) }},
 		{"max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms", forever, setCompactionLag},
-		{"delete.retention.ms", "log.cleaner.delete.retention.ms", "86400000", ignored}, // model.Log does not compact
+		{"delete.retention.ms", "log.cleaner.delete.retention.ms", "86400000", ignored}, // kafkalog.Log does not compact
 		{"message.timestamp.type", "log.message.timestamp.type", "CreateTime", setTimestampType},
 		{"file.delete.delay.ms", "log.segment.delete.delay.ms", "60000", func(s *model.Settings, v value) error { return parseInt(v, &s.FileDeleteDelay) }},
-		{"remote.storage.enable", "", "false", ignored}, // model.Log has no tiers
+		{"remote.storage.enable", "", "false", ignored}, // kafkalog.Log has no tiers
 		{"local.retention.ms", "log.local.retention.ms", "-2", ignored},
 		{"local.retention.bytes", "log.local.retention.bytes", "-2", ignored},
 		{"remote.log.copy.disable", "", "false", ignored},

@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -83,7 +84,7 @@ type Partition struct {
 	Key      model.PartitionKey
 	Replicas []model.BrokerID
 	// Plain is the log as it would be without protect.
-	Log, Plain *model.Log
+	Log, Plain *kafkalog.Log
 	// Quiet is set while it gets no records.
 	Quiet bool
 	// ExtraRate is the records per second that it gets on top of the topic's rate.
@@ -99,7 +100,7 @@ type Partition struct {
 
 	smallestRecord, largestRecord model.Bytes
 
-	follower *model.Log // nil while it has the segments of the leader
+	follower *kafkalog.Log // nil while it has the segments of the leader
 	random   *rand.Rand
 }
 
@@ -154,7 +155,7 @@ func (c *Cluster) AddPartition(t *Topic) {
 	first, n := t.Partitions[0], len(t.Partitions)
 	t.Partitions = append(t.Partitions, &Partition{
 		Key: model.PartitionKey{Topic: t.Name, Partition: int32(n)}, Replicas: first.Replicas, leader: first.leader,
-		Log: model.NewLog(first.Log.Settings(), c.Now), Plain: model.NewLog(first.Plain.Settings(), c.Now),
+		Log: kafkalog.NewLog(first.Log.Settings(), c.Now), Plain: kafkalog.NewLog(first.Plain.Settings(), c.Now),
 	})
 	for _, consumer := range c.Consumers {
 		if consumer.Topic == t && consumer.Offsets != nil {
@@ -178,7 +179,7 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 		}
 	}
 	for _, p := range t.Partitions {
-		p.Log, p.Plain = model.NewLog(model.Settings{}, c.Now), model.NewLog(model.Settings{}, c.Now)
+		p.Log, p.Plain = kafkalog.NewLog(model.Settings{}, c.Now), kafkalog.NewLog(model.Settings{}, c.Now)
 		p.batches, p.markers, p.follower = nil, nil, nil
 	}
 	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})
@@ -261,7 +262,7 @@ func (c *Cluster) appendBatch(p *Partition, n model.Offset, recordSize model.Byt
 	p.batches = append(p.batches, b)
 	p.smallestRecord = min(cmp.Or(p.smallestRecord, recordSize), recordSize)
 	p.largestRecord = max(p.largestRecord, recordSize)
-	for _, log := range []*model.Log{p.Log, p.Plain, p.follower} {
+	for _, log := range []*kafkalog.Log{p.Log, p.Plain, p.follower} {
 		if log != nil {
 			b.appendTo(log, c.Now)
 		}
@@ -269,7 +270,7 @@ func (c *Cluster) appendBatch(p *Partition, n model.Offset, recordSize model.Byt
 }
 
 // firstSince is a timestamp lookup.
-func (p *Partition) firstSince(log *model.Log, at model.Instant) model.OffsetAndTimestamp {
+func (p *Partition) firstSince(log *kafkalog.Log, at model.Instant) model.OffsetAndTimestamp {
 	first := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= log.Start() })
 	inLog := p.batches[first:]
 	i := sort.Search(len(inLog), func(i int) bool { return inLog[i].newest >= at })

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // ClusterID is that of every simulated cluster.
@@ -59,7 +60,7 @@ func (c *Collector) NewEngine() *engine.Engine {
 	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.LookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
 }
 
-func (c *Collector) logOf(p *Partition) *model.Log {
+func (c *Collector) logOf(p *Partition) *kafkalog.Log {
 	if c.Plain {
 		return p.Plain
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // fetchBytes is the default of replica.fetch.max.bytes.
@@ -80,13 +81,13 @@ func (p *Partition) fetches() (all []fetch) {
 
 // replicate returns the log of a new replica, which rolls the leader's records by the present config. It returns nil if
 // retention has emptied the log, because both replicas then begin with the same segment.
-func (p *Partition) replicate(now model.Instant) *model.Log {
+func (p *Partition) replicate(now model.Instant) *kafkalog.Log {
 	settings := p.Log.Settings()
 	alwaysRolls, neverRolls := settings, settings
 	alwaysRolls.SegmentBytes = 0
 	neverRolls.SegmentBytes, neverRolls.SegmentMs = math.MaxInt64/2, model.UnlimitedAge
 
-	log := model.NewLog(settings, now)
+	log := kafkalog.NewLog(settings, now)
 	log.SetJitter(p.drawJitter)
 	var activeSize model.Bytes
 	var rollAt model.Instant
@@ -112,15 +113,15 @@ func (p *Partition) replicate(now model.Instant) *model.Log {
 }
 
 // checkRetentionOf runs a retention check on the log of a follower, which also takes over the leader's log start.
-func (p *Partition) checkRetentionOf(follower *model.Log, now model.Instant) {
+func (p *Partition) checkRetentionOf(follower *kafkalog.Log, now model.Instant) {
 	if err := follower.RaiseStart(p.Log.Start()); err != nil {
 		panic(err) // The follower has all records of the leader.
 	}
 	follower.CheckRetention(now)
 }
 
-func (b batch) appendTo(log *model.Log, now model.Instant) {
-	err := log.Append(now, model.Batch{Base: b.Offset, Last: b.Offset + b.records - 1, Size: b.size, MaxTimestamp: b.Timestamp, HasTimestamp: true})
+func (b batch) appendTo(log *kafkalog.Log, now model.Instant) {
+	err := log.Append(now, kafkalog.Batch{Base: b.Offset, Last: b.Offset + b.records - 1, Size: b.size, MaxTimestamp: b.Timestamp, HasTimestamp: true})
 	if err != nil {
 		panic(err) // The batch follows the log end.
 	}

@@ -1,5 +1,5 @@
 // Command vectors compares the model with Kafka. It runs test/model/oracle to record random operations on
-// Kafka's UnifiedLog and replays them on model.Log. With -mistakes it also runs the mutation test.
+// Kafka's UnifiedLog and replays them on kafkalog.Log. With -mistakes it also runs the mutation test.
 //
 //	go run ./test/model/vectors -logs 100000 -jar 4.4.0,4.3.1:5000,4.1.2:5000 -mistakes -write model/VECTORS.md
 //

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 const (
@@ -37,7 +38,7 @@ type topic struct {
 	scenario
 	producer
 	name       string
-	log        *model.Log
+	log        *kafkalog.Log
 	begin, now model.Instant
 }
 
@@ -49,7 +50,7 @@ func (t *topic) configs(own config) []config {
 func (t *topic) advance(to model.Instant) error {
 	for ; t.now <= to; t.now = t.now.Add(t.every) {
 		if end := t.log.End(); t.now.Sub(t.begin) < t.writes {
-			if err := t.log.Append(t.now, model.Batch{Base: end, Last: end + t.records - 1, Size: t.size, MaxTimestamp: t.now.Add(t.skew), HasTimestamp: true}); err != nil {
+			if err := t.log.Append(t.now, kafkalog.Batch{Base: end, Last: end + t.records - 1, Size: t.size, MaxTimestamp: t.now.Add(t.skew), HasTimestamp: true}); err != nil {
 				return err
 			}
 			t.log.SetHighWatermark(t.log.End())
@@ -83,7 +84,7 @@ func newCluster(t *testing.T, now model.Instant) cluster {
 	for i, s := range scenarios() {
 		for _, p := range producers {
 			name := fmt.Sprintf("%s-%03d", p.name, i)
-			c.topics[name] = &topic{s, p, name, model.NewLog(s.own.settings(brokerDefaults), begin), begin, begin}
+			c.topics[name] = &topic{s, p, name, kafkalog.NewLog(s.own.settings(brokerDefaults), begin), begin, begin}
 		}
 	}
 	return c

@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// Mistake is a mutant: one text replacement in a source file of package model.
+// Mistake is a mutant: one text replacement in a source file of package model or kafkalog.
 type Mistake struct {
 	Rule string // the broker rule it breaks
 	Name string // the wrong behaviour
-	File string // relative to model/
+	File string // relative to the repository root
 	Old  string // must occur exactly once in File
 	New  string
 }
@@ -62,7 +62,7 @@ func Plant(ctx context.Context, root string, m Mistake) (Outcome, error) {
 
 // build compiles test/model/vectors/sample against the mutant, using a compiler overlay.
 func build(ctx context.Context, root, dir string, m Mistake) (program string, err error) {
-	source, err := filepath.Abs(filepath.Join(root, "model", m.File))
+	source, err := filepath.Abs(filepath.Join(root, m.File))
 	if err != nil {
 		return "", err
 	}
@@ -71,9 +71,9 @@ func build(ctx context.Context, root, dir string, m Mistake) (program string, er
 		return "", err
 	}
 	if n := bytes.Count(text, []byte(m.Old)); n != 1 {
-		return "", fmt.Errorf("%q occurs %d times in model/%s, want once", m.Old, n, m.File)
+		return "", fmt.Errorf("%q occurs %d times in %s, want once", m.Old, n, m.File)
 	}
-	wrong := filepath.Join(dir, m.File)
+	wrong := filepath.Join(dir, filepath.Base(m.File))
 	if err := os.WriteFile(wrong, bytes.Replace(text, []byte(m.Old), []byte(m.New), 1), 0o644); err != nil {
 		return "", err
 	}

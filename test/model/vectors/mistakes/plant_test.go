@@ -15,7 +15,7 @@ const root = "../../../.."
 // invalidates go test's cache.
 func readInputs(t *testing.T) {
 	t.Helper()
-	for _, dir := range []string{"/model", "/model/testdata/vectors", "/test/model/vectors/replay", "/test/model/vectors/sample"} {
+	for _, dir := range []string{"/model", "/model/testdata/vectors", "/test/helpers/kafkalog", "/test/model/vectors/replay", "/test/model/vectors/sample"} {
 		if _, err := os.ReadDir(root + dir); err != nil {
 			t.Fatal(err)
 		}
@@ -33,7 +33,7 @@ func TestVectorsCatchEveryMutant(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !outcome.Caught() {
-				t.Errorf("no vector differs with %q in model/%s", m.New, m.File)
+				t.Errorf("no vector differs with %q in %s", m.New, m.File)
 			}
 		})
 	}
@@ -43,7 +43,7 @@ func TestVectorsCatchEveryMutant(t *testing.T) {
 func TestEquivalentMutantIsNotCaught(t *testing.T) {
 	tier.Run(t)
 	outcome, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{
-		Name: "equivalent condition", File: "retention.go", Old: "if limit < 0 {\n\t\treturn stop\n\t}\n\tafter", New: "if limit <= -1 {\n\t\treturn stop\n\t}\n\tafter",
+		Name: "equivalent condition", File: "model/retention.go", Old: "if limit < 0 {\n\t\treturn stop\n\t}\n\tafter", New: "if limit <= -1 {\n\t\treturn stop\n\t}\n\tafter",
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +56,7 @@ func TestEquivalentMutantIsNotCaught(t *testing.T) {
 func TestPanickingMutantIsCaught(t *testing.T) {
 	tier.Run(t)
 	outcome, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{
-		Name: "panics", File: "retention.go", Old: "verdict.Deleted = deleted\n", New: "panic(deleted)\n",
+		Name: "panics", File: "model/retention.go", Old: "verdict.Deleted = deleted\n", New: "panic(deleted)\n",
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +73,7 @@ func TestInvalidMutantIsAnError(t *testing.T) {
 		{"does not compile", "package model", "package model\n\nvar x int = \"\"", "compile"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{Name: c.name, File: "retention.go", Old: c.old, New: c.wrong})
+			_, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{Name: c.name, File: "model/retention.go", Old: c.old, New: c.wrong})
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("error %v, want one with %q", err, c.want)
 			}
@@ -84,12 +84,12 @@ func TestInvalidMutantIsAnError(t *testing.T) {
 // Building the mutants is slow. This catches an edit of the model that breaks one, in every tier.
 func TestEveryMutantApplies(t *testing.T) {
 	for _, m := range mistakes.All() {
-		source, err := os.ReadFile(root + "/model/" + m.File)
+		source, err := os.ReadFile(root + "/" + m.File)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if n := strings.Count(string(source), m.Old); n != 1 {
-			t.Errorf("%s: %q occurs %d times in model/%s, want once", m.Name, m.Old, n, m.File)
+			t.Errorf("%s: %q occurs %d times in %s, want once", m.Name, m.Old, n, m.File)
 		}
 	}
 }

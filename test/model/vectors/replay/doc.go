@@ -1,4 +1,4 @@
-// Package replay replays vectors on model.Log. A vector is a recording of Kafka's UnifiedLog under
+// Package replay replays vectors on kafkalog.Log. A vector is a recording of Kafka's UnifiedLog under
 // a mock clock. After each step, the log start, log end, high watermark and segments must match.
 //
 // A vector is one JSON object:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // Counts holds the number of logs, steps and retention checks (Passes) compared.
@@ -46,7 +47,7 @@ func Line(line []byte) (Counts, error) {
 
 // player holds the state of one replay.
 type player struct {
-	log     *model.Log
+	log     *kafkalog.Log
 	current settings
 	before  state
 }
@@ -61,7 +62,7 @@ func newPlayer(v vector) (*player, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.log = model.NewLog(initial, v.Steps[0].Now)
+	p.log = kafkalog.NewLog(initial, v.Steps[0].Now)
 	p.log.SetRelease(release)
 	p.before, err = stateOf(p.log)
 	return &p, err
@@ -114,7 +115,7 @@ func (p *player) apply(s step) error {
 }
 
 func (p *player) append(s step) error {
-	batch := model.Batch{Base: s.Base, Last: s.Last, Size: s.Bytes, MaxTimestamp: s.MaxTs, HasTimestamp: s.MaxTs >= 0}
+	batch := kafkalog.Batch{Base: s.Base, Last: s.Last, Size: s.Bytes, MaxTimestamp: s.MaxTs, HasTimestamp: s.MaxTs >= 0}
 	if err := p.log.Append(s.Now, batch); err != nil {
 		return err
 	}

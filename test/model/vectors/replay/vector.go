@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/helpers/kafkalog"
 )
 
 // vector is one line of a file.
@@ -41,7 +42,7 @@ func (s state) equal(o state) bool {
 	return s.Start == o.Start && s.End == o.End && s.HW == o.HW && slices.Equal(s.Segments, o.Segments)
 }
 
-func stateOf(log *model.Log) (state, error) {
+func stateOf(log *kafkalog.Log) (state, error) {
 	s := state{Start: log.Start(), End: log.End(), HW: log.HighWatermark()}
 	for _, segment := range log.Segments() {
 		timestamp := int64(-1)

@@ -1,21 +1,25 @@
-package model
+package kafkalog
 
-import "math"
+import (
+	"math"
+
+	"kafka-retention-exporter/model"
+)
 
 // Batch describes one append: a record batch, or everything a follower got in one fetch.
 type Batch struct {
-	Base         Offset  // first offset
-	Last         Offset  // last offset
-	Size         Bytes   // on disk, compressed as stored
-	MaxTimestamp Instant // largest record timestamp as stored; valid if HasTimestamp
-	HasTimestamp bool    // false if the batch has no timestamps (-1 in its header)
+	Base         model.Offset  // first offset
+	Last         model.Offset  // last offset
+	Size         model.Bytes   // on disk, compressed as stored
+	MaxTimestamp model.Instant // largest record timestamp as stored; valid if HasTimestamp
+	HasTimestamp bool          // false if the batch has no timestamps (-1 in its header)
 }
 
 // Active is the extra state of the active segment that decides when it rolls.
 type Active struct {
-	Created Instant        // time of the roll or of the last broker start, whichever is later
-	First   Maybe[Instant] // largest timestamp of the segment's first batch, if it has one
-	Jitter  Millis         // subtracted from segment.ms; drawn at Created
+	Created model.Instant              // time of the roll or of the last broker start, whichever is later
+	First   model.Maybe[model.Instant] // largest timestamp of the segment's first batch, if it has one
+	Jitter  model.Millis               // subtracted from segment.ms; drawn at Created
 	Index   IndexFill
 }
 
@@ -52,7 +56,7 @@ func (c RollCause) String() string {
 // (LogSegment.shouldRoll, 2.x to 4.x). An empty segment never rolls by time, but may for the last
 // three causes. It is then replaced or, if the batch follows an offset gap, left as an empty closed
 // segment.
-func DecideRoll(segment Segment, a Active, in Batch, s Settings, now Instant) (cause RollCause, ok bool) {
+func DecideRoll(segment model.Segment, a Active, in Batch, s model.Settings, now model.Instant) (cause RollCause, ok bool) {
 	switch {
 	case segment.Size > s.SegmentBytes-in.Size:
 		return RollBySize, true
@@ -72,13 +76,13 @@ func DecideRoll(segment Segment, a Active, in Batch, s Settings, now Instant) (c
 // rollAge returns the age that is compared with segment.ms (LogSegment.timeWaitedForRoll). It is a
 // difference of record timestamps, so a batch with older timestamps never causes a roll. The
 // broker's clock is used only if the first batch has no timestamp.
-func rollAge(a Active, in Batch, now Instant) Millis {
+func rollAge(a Active, in Batch, now model.Instant) model.Millis {
 	first, ok := a.First.Get()
 	if !ok {
 		return now.Sub(a.Created)
 	}
 	if !in.HasTimestamp {
-		return Instant(noTimestamp).Sub(first)
+		return model.Instant(noTimestamp).Sub(first)
 	}
 	return in.MaxTimestamp.Sub(first)
 }
@@ -86,12 +90,3 @@ func rollAge(a Active, in Batch, now Instant) Millis {
 // noTimestamp is RecordBatch.NO_TIMESTAMP. The broker uses it like any timestamp, which gives a
 // negative age.
 const noTimestamp = -1
-
-// RollAfter returns segment.ms, capped at max.compaction.lag.ms for a compacted topic so that the
-// cleaner sees records in time (LogConfig.maxSegmentMs).
-func (s Settings) RollAfter() Millis {
-	if s.Policy.Compacts() && s.MaxCompactionLagMs > 0 {
-		return min(s.SegmentMs, s.MaxCompactionLagMs)
-	}
-	return s.SegmentMs
-}

@@ -1,9 +1,11 @@
-package model
+package kafkalog
 
 import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"kafka-retention-exporter/model"
 )
 
 // Errors returned by Log. Compare with errors.Is.
@@ -18,43 +20,43 @@ var (
 // take the broker's time as a parameter. Truncation, compaction and tiered storage
 // are not simulated. It is not safe for concurrent use.
 type Log struct {
-	settings Settings
-	release  Release
-	jitter   func(bound Millis) Millis
-	segments []Segment
+	settings model.Settings
+	release  model.Release
+	jitter   func(bound model.Millis) model.Millis
+	segments []model.Segment
 	active   Active
-	at       Marks
-	size     Bytes
+	at       model.Marks
+	size     model.Bytes
 	dropped  int // segments deleted since the slice was last copied
 }
 
 // NewLog returns a log with one empty segment at offset 0. Zero settings are taken literally, so
-// start from DefaultSettings. The log follows the newest Kafka release until SetRelease.
-func NewLog(s Settings, now Instant) *Log {
+// start from model.DefaultSettings. The log follows the newest Kafka release until SetRelease.
+func NewLog(s model.Settings, now model.Instant) *Log {
 	l := &Log{settings: s}
 	l.roll(now, 0)
 	return l
 }
 
 // SetRelease makes the log follow the rules of another Kafka release from now on.
-func (l *Log) SetRelease(r Release) { l.release = r }
+func (l *Log) SetRelease(r model.Release) { l.release = r }
 
 // SetJitter sets the jitter source for new segments. draw must return a value in [0, bound). By
 // default jitter is 0.
-func (l *Log) SetJitter(draw func(bound Millis) Millis) { l.jitter = draw }
+func (l *Log) SetJitter(draw func(bound model.Millis) model.Millis) { l.jitter = draw }
 
 // Configure applies a config change. Retention limits take effect at the next retention check,
 // segment.bytes and segment.ms at the next append, and index sizes and jitter at the next segment.
-func (l *Log) Configure(s Settings) { l.settings = s }
+func (l *Log) Configure(s model.Settings) { l.settings = s }
 
 // Settings returns the current config.
-func (l *Log) Settings() Settings { return l.settings }
+func (l *Log) Settings() model.Settings { return l.settings }
 
 // Append appends a batch, first rolling the active segment if the broker would (UnifiedLog.append,
 // maybeRoll). The batch may leave an offset gap, as on a follower. Append neither moves the high
 // watermark nor checks the produce limits on size and timestamps. It returns ErrOffsetOrder and
 // changes nothing if the batch begins below the log end, ends before it begins, or is empty.
-func (l *Log) Append(now Instant, b Batch) error {
+func (l *Log) Append(now model.Instant, b Batch) error {
 	if b.Base < l.at.End || b.Last < b.Base || b.Size <= 0 {
 		return fmt.Errorf("append offsets %d to %d in %d bytes at log end %d: %w", b.Base, b.Last, b.Size, l.at.End, ErrOffsetOrder)
 	}
@@ -68,9 +70,9 @@ func (l *Log) Append(now Instant, b Batch) error {
 }
 
 // write puts a batch into the active segment (LogSegment.append).
-func (l *Log) write(active *Segment, now Instant, b Batch) {
+func (l *Log) write(active *model.Segment, now model.Instant, b Batch) {
 	if active.Size == 0 && b.HasTimestamp {
-		l.active.First = Known(b.MaxTimestamp)
+		l.active.First = model.Known(b.MaxTimestamp)
 	}
 	if b.HasTimestamp && (!active.HasTimestamp || b.MaxTimestamp > active.Largest) {
 		active.Largest, active.HasTimestamp = b.MaxTimestamp, true
@@ -82,8 +84,8 @@ func (l *Log) write(active *Segment, now Instant, b Batch) {
 
 // roll makes a new empty active segment. An empty one with the same base is replaced in place
 // (LocalLog.roll).
-func (l *Log) roll(now Instant, base Offset) {
-	fresh := Segment{Base: base, ModTime: now}
+func (l *Log) roll(now model.Instant, base model.Offset) {
+	fresh := model.Segment{Base: base, ModTime: now}
 	if n := len(l.segments); n > 0 && l.segments[n-1].Base == base {
 		l.segments[n-1] = fresh
 	} else {
@@ -97,7 +99,7 @@ func (l *Log) roll(now Instant, base Offset) {
 }
 
 // drawJitter mirrors LogConfig.randomSegmentJitter. The result is less than segment.ms.
-func (l *Log) drawJitter() Millis {
+func (l *Log) drawJitter() model.Millis {
 	bound := min(l.settings.SegmentJitterMs, l.settings.SegmentMs)
 	if l.jitter == nil || bound <= 0 {
 		return 0
@@ -107,17 +109,17 @@ func (l *Log) drawJitter() Millis {
 
 // CheckResult is the outcome of Log.CheckRetention.
 type CheckResult struct {
-	Verdict
-	Freed Bytes // .log bytes of the deleted segments; on disk until file.delete.delay.ms later
+	model.Verdict
+	Freed model.Bytes // .log bytes of the deleted segments; on disk until file.delete.delay.ms later
 }
 
 // CheckRetention runs one retention check (UnifiedLog.deleteOldSegments).
-func (l *Log) CheckRetention(now Instant) CheckResult {
-	verdict := Decide(l.segments, l.at, l.settings, now, l.release)
+func (l *Log) CheckRetention(now model.Instant) CheckResult {
+	verdict := model.Decide(l.segments, l.at, l.settings, now, l.release)
 	if verdict.Roll {
 		l.roll(now, l.at.End)
 	}
-	freed := TotalSize(l.segments[:verdict.Deleted])
+	freed := model.TotalSize(l.segments[:verdict.Deleted])
 	l.drop(verdict.Deleted)
 	l.size -= freed
 	l.at.Start = verdict.Start
@@ -137,8 +139,8 @@ func (l *Log) drop(n int) {
 // DeleteRecords raises the log start offset to before, or to the high watermark for -1
 // (Partition.deleteRecordsOnLeader). Segments remain until the next retention check. It returns
 // ErrOffsetOutOfRange above the high watermark, and ErrPolicyViolation if the policy is compact.
-func (l *Log) DeleteRecords(before Offset) error {
-	if l.settings.Policy == PolicyCompact {
+func (l *Log) DeleteRecords(before model.Offset) error {
+	if l.settings.Policy == model.PolicyCompact {
 		return fmt.Errorf("delete records before %d under policy %s: %w", before, l.settings.Policy, ErrPolicyViolation)
 	}
 	if before == toHighWatermark {
@@ -156,7 +158,7 @@ const toHighWatermark = -1
 // RaiseStart raises the log start offset under any policy, as a follower does with the leader's log
 // start (UnifiedLog.maybeIncrementLogStartOffset). It ignores a lower offset and returns
 // ErrOffsetOutOfRange above the high watermark.
-func (l *Log) RaiseStart(start Offset) error {
+func (l *Log) RaiseStart(start model.Offset) error {
 	if start > l.at.HighWatermark {
 		return fmt.Errorf("raise log start to %d beyond high watermark %d: %w", start, l.at.HighWatermark, ErrOffsetOutOfRange)
 	}
@@ -166,33 +168,33 @@ func (l *Log) RaiseStart(start Offset) error {
 
 // SetHighWatermark moves the high watermark, up or down, but never outside the log
 // (UnifiedLog.updateHighWatermark).
-func (l *Log) SetHighWatermark(o Offset) {
+func (l *Log) SetHighWatermark(o model.Offset) {
 	l.at.HighWatermark = min(max(o, l.at.Start), l.at.End)
 }
 
 // Reload simulates a clean broker restart. Segments, log start and high watermark are kept. The age
 // of a segment without timestamps restarts at 0, and the indexes take the current config.
-func (l *Log) Reload(now Instant) {
+func (l *Log) Reload(now model.Instant) {
 	l.active.Index.reopen(l.segments[len(l.segments)-1], l.settings)
 	l.active.Created = now
 	l.active.Jitter = l.drawJitter()
 }
 
 // Start is the log start offset.
-func (l *Log) Start() Offset { return l.at.Start }
+func (l *Log) Start() model.Offset { return l.at.Start }
 
 // HighWatermark is the first offset that consumers cannot read yet.
-func (l *Log) HighWatermark() Offset { return l.at.HighWatermark }
+func (l *Log) HighWatermark() model.Offset { return l.at.HighWatermark }
 
 // End is the log end offset.
-func (l *Log) End() Offset { return l.at.End }
+func (l *Log) End() model.Offset { return l.at.End }
 
 // Marks returns the log start offset, high watermark and log end offset.
-func (l *Log) Marks() Marks { return l.at }
+func (l *Log) Marks() model.Marks { return l.at }
 
 // Size returns the size of all segments, as DescribeLogDirs counts it.
-func (l *Log) Size() Bytes { return l.size }
+func (l *Log) Size() model.Bytes { return l.size }
 
 // Segments returns the segments, the active one last. The slice is read-only and valid until the
 // log changes.
-func (l *Log) Segments() []Segment { return l.segments }
+func (l *Log) Segments() []model.Segment { return l.segments }
