@@ -34,6 +34,7 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 		t.Errorf("readable until %v, deleted at %v", until, deleted)
 	}
 	got.Readable, got.ReadableUntil, got.ReadableFromTime = losses.OffsetRange{}, model.Maybe[model.Instant]{}, 0
+	got.LastingFrom = 0
 	got.ClosedAt = r.report.Losses[0].ClosedAt
 	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pair(0).SkippedOffsets != got.Skipped.Len() {
 		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pair(0).SkippedOffsets, got)
