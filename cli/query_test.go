@@ -187,10 +187,10 @@ func TestQueriesOnUnreachableClusterExitWithTwo(t *testing.T) {
 }
 
 func TestQueriesAgainstARunningExporter(t *testing.T) {
+	brokers := startIdleCluster(t) // It comes first, or it could take the free port.
 	address := freeAddress(t)
 	ctx, stop := context.WithCancel(t.Context())
 	exit := make(chan int, 1)
-	brokers := startIdleCluster(t)
 	go func() {
 		exit <- Run(ctx, []string{"serve", "--kafka.brokers=" + brokers, "--web.listen-address=" + address, "--poll.interval=200ms"}, emptyEnv, io.Discard, io.Discard)
 	}()
