@@ -72,6 +72,16 @@ func (r replica) under(limits topicconfig.Limits) Log {
 	return r.Log
 }
 
+// growthUnder returns how much more disk space the log takes at its steady size under some limits. It is 0 if no limit bounds
+// that size, or if the broker never removes the files, because no raise then changes what the log takes.
+func (r replica) growthUnder(limits topicconfig.Limits) model.Bytes {
+	if r.Settings.FileDeleteDelay >= model.UnlimitedAge {
+		return 0
+	}
+	growth, _ := r.under(limits).Growth()
+	return growth
+}
+
 // Topic has the replicas of a topic in a budget. In the raises that its methods take, a limit of 0 stays as it is.
 type Topic struct {
 	limits    topicconfig.Limits
@@ -141,8 +151,8 @@ func (t *Topic) StatedExtra(raised topicconfig.Limits) model.Bytes {
 // Reserve takes from the disks what the logs will still grow by after a raise, which may be zero.
 func (t *Topic) Reserve(raised topicconfig.Limits) {
 	for _, r := range t.replicas {
-		if growth, _ := r.under(t.limits.After(raised)).Growth(); r.disk != nil {
-			r.disk.room -= float64(growth)
+		if r.disk != nil {
+			r.disk.room -= float64(r.growthUnder(t.limits.After(raised)))
 		}
 	}
 }
@@ -152,8 +162,7 @@ func (t *Topic) cost(raised topicconfig.Limits) map[*disk]float64 {
 	cost := map[*disk]float64{}
 	for _, r := range t.replicas {
 		if r.disk != nil {
-			before, _ := r.under(t.limits).Growth()
-			after, _ := r.under(t.limits.After(raised)).Growth()
+			before, after := r.growthUnder(t.limits), r.growthUnder(t.limits.After(raised))
 			cost[r.disk] += float64(max(0, after-before))
 		}
 	}
