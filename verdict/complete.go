@@ -77,7 +77,7 @@ func (e *evaluation) completeGroup(verdicts []Verdict, kinds StepKinds, unexpect
 		}
 		plan.InGroup.OtherRaises = others > 0
 		if d.Alert == NotConsumed && unexpected {
-			plan.InGroup.add(NoCommitYet)
+			plan.InGroup.add(NoCommitYet, e.usesEarliest(v.Group, v.Topic))
 		}
 		leavesRaiseToPlan := plan.ForVisitor && plan.Raise != nil
 		if plan.InGroup.Any() || leavesRaiseToPlan || plan.Offsets == SaveOffsets || plan.Offsets == Rewind {

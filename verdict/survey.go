@@ -175,7 +175,7 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 		s.commits = s.commits || o.Reason != OffsetKept
 		// An alert's reason follows the polls, and so does what its message says about a start.
 		if !isUnexpected && !e.protectRestores(f.Key, polled) {
-			s.kinds.add(polled)
+			s.kinds.add(polled, e.usesEarliest(f.Key.Group, f.Key.Topic))
 		}
 		if o.Rewind.IsKnown() {
 			s.kinds.Commits, s.kinds.Rewinds = true, true
@@ -214,10 +214,10 @@ func (e *evaluation) protectRestores(pair model.PairKey, reason OffsetReason) bo
 	return reason == OffsetExpired && e.coverOf(pair.Group, pair.Topic).RestoresOffsets
 }
 
-// add notes the kind of step that an offset needs, apart from a rewind.
-func (k *StepKinds) add(reason OffsetReason) {
+// add notes the kind of step that an offset needs, apart from a rewind. A group that uses earliest need not wait for it.
+func (k *StepKinds) add(reason OffsetReason, usesEarliest bool) {
 	k.Commits = k.Commits || reason.Moves() || reason == DueToExpire
-	if reason.Moves() {
+	if reason.Moves() && !usesEarliest {
 		k.OnlyBelowLogStart = reason == BelowLogStart && (k.OnlyBelowLogStart || !k.Moves)
 		k.Moves = true
 	}

@@ -15,7 +15,7 @@ func GapText(p *verdict.GroupPlan, g verdict.Gap) string {
 	topics := topicList(g.Topics)
 	switch g.Reason {
 	case verdict.OtherSidecars:
-		return "This sidecar watches only the partitions that its broker leads."
+		return "This sidecar watches only the partitions that its broker leads. Each other sidecar has the plan for its own."
 	case verdict.TopicsExcluded:
 		return "The topic filters exclude topics of this group."
 	case verdict.UnwatchedOffset:
