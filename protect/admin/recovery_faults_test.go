@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"slices"
@@ -75,15 +76,28 @@ func TestFailedCommitRequestIsNotRepeatedAndFailsOnlyItsOffsets(t *testing.T) {
 	}
 }
 
-// freeze lets a broker answer nothing until thawed is closed.
-func (k *cluster) freeze(broker int32, thawed <-chan struct{}) {
-	k.fake.Control(func(kmsg.Request) (kmsg.Response, error, bool) {
-		k.fake.KeepControl()
-		if k.fake.CurrentNode() == broker {
-			k.fake.SleepControl(func() { <-thawed })
+// freeze lets a broker accept the connections of new clients, and read nothing from them until thawed is closed. A nil
+// channel keeps it frozen. kfake's SleepControl can deadlock when its cluster closes, so this holds up the connections.
+func (k *cluster) freeze(t *testing.T, broker int32, thawed <-chan struct{}) {
+	dial, frozen := k.dial, k.addresses[broker]
+	k.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		toBroker, err := dial(ctx, network, address)
+		if err != nil || address != frozen {
+			return toBroker, err
 		}
-		return nil, nil, false
-	})
+		client, fromClient := net.Pipe()
+		forward := func(to, from net.Conn) {
+			select {
+			case <-thawed:
+				_, _ = io.Copy(to, from) // It ends when either side closes.
+			case <-t.Context().Done():
+			}
+			to.Close()
+		}
+		go forward(toBroker, fromClient)
+		go forward(fromClient, toBroker)
+		return client, nil
+	}
 }
 
 // groupOn returns the name of a group that has a broker as its coordinator.
@@ -109,7 +123,7 @@ func useEveryRequest(ctx context.Context, r Recovery, group string) error {
 func TestRecoveryAvoidsABrokerThatItDoesNotNeed(t *testing.T) {
 	const broken, working = 0, 1
 	for name, breakBroker := range map[string]func(*testing.T, *cluster){
-		"frozen": func(t *testing.T, k *cluster) { k.freeze(broken, t.Context().Done()) },
+		"frozen": func(t *testing.T, k *cluster) { k.freeze(t, broken, nil) },
 		"down": func(_ *testing.T, k *cluster) {
 			dial, down := k.dial, k.addresses[broken]
 			k.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -139,8 +153,9 @@ func TestRecoveryUsesAPausedLeaderAsSoonAsItIsBack(t *testing.T) {
 		const paused = 0
 		k := newVirtualFake(t, kfake.SeedTopics(1, "orders"))
 		must(t, k.fake.MoveTopicPartition("orders", 0, paused))
-		r, thawed := k.recovery(t), make(chan struct{})
-		k.freeze(paused, thawed)
+		thawed := make(chan struct{})
+		k.freeze(t, paused, thawed)
+		r := k.recovery(t)
 		limits := r.Limits(t.Context(), orders)["orders"]
 		wantError(t, errors.Join(limits.Err, limits.Unanswered), "broker 0: no response in time")
 		close(thawed)
@@ -153,7 +168,7 @@ func TestRecoveryReadsFromTheSuccessorOfAFrozenLeader(t *testing.T) {
 		const frozen, successor = 0, 1
 		k := newVirtualFake(t, kfake.SeedTopics(1, "orders"))
 		must(t, k.fake.MoveTopicPartition("orders", 0, frozen))
-		k.freeze(frozen, t.Context().Done())
+		k.freeze(t, frozen, nil)
 		time.AfterFunc(9*time.Second, func() { must(t, k.fake.MoveTopicPartition("orders", 0, successor)) })
 		must(t, k.recovery(t).Logs(t.Context(), []model.PartitionKey{firstOfOrders})[firstOfOrders].Err)
 	})
