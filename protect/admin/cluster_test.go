@@ -158,13 +158,7 @@ func TestFrozenBrokerIsLeftOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const frozen = 0
 		k := newVirtualFake(t, kfake.SeedTopics(1, "orders"))
-		k.fake.Control(func(r kmsg.Request) (kmsg.Response, error, bool) {
-			k.fake.KeepControl()
-			if k.fake.CurrentNode() == frozen {
-				k.fake.SleepControl(func() { <-t.Context().Done() })
-			}
-			return nil, nil, false
-		})
+		k.freeze(t, frozen, nil)
 		c, ctx := k.client(t, "state"), within(t, 30*time.Second)
 		d := c.Describe(ctx, orders)["orders"]
 		if d.Err != nil || len(d.Replicas) != 2 || d.Replicas[frozen] != nil {
