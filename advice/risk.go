@@ -21,6 +21,9 @@ type Risk struct {
 // the Forecast, with the reason.
 func RiskOf(f forecast.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
 	verdict.AssumeSurgeLasts(&f)
+	if f.HasOlderRecords() {
+		f.Status = forecast.StatusNeverCommitted // The risk is that of the older records, which Kafka deletes first.
+	}
 	a := f.Assess(now)
 	switch deadline, known := verdict.FirstLoss(&f, now).At.Get(); {
 	case verdict.LostRecently(&f, now) && !a.Deleted: // the group has since skipped the lost records

@@ -108,7 +108,7 @@ func UnknownOffsets(pairs iter.Seq[*forecast.Forecast]) (out []string) {
 // unknownOffset says why a pair's committed offset cannot be relied on, or returns "".
 func unknownOffset(f *forecast.Forecast) string {
 	switch reason, unknown := f.Reason.Get(); {
-	case f.Status == forecast.StatusNeverCommitted:
+	case f.Status == forecast.StatusNeverCommitted, f.HasUncommittedBacklog():
 	case f.StaleAge.IsKnown():
 		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0)))
 	case unknown && !f.Committed.IsKnown():

@@ -20,7 +20,7 @@ type Predictor interface {
 	Study(topic string) []model.TimestampLookup
 	Learn(answers []model.LookupResult)
 	Report(now model.Instant) *forecast.Report
-	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport
+	ReportUnder(topic string, age model.Millis, size model.Bytes, alsoRequired func(group, topic string) bool, now model.Instant) *forecast.TopicReport
 	Logs(topic string, now model.Instant) []forecast.Log
 	LogsWithoutReaders(topic string, now model.Instant) []forecast.Log
 	Save() predictor.Saved
@@ -82,10 +82,10 @@ func (l *lockedPredictor) Report(now model.Instant) *forecast.Report {
 	return l.p.Report(now)
 }
 
-func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport {
+func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, alsoRequired func(group, topic string) bool, now model.Instant) *forecast.TopicReport {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.p.ReportUnder(topic, age, size, now)
+	return l.p.ReportUnder(topic, age, size, alsoRequired, now)
 }
 
 func (l *lockedPredictor) Logs(topic string, now model.Instant) []forecast.Log {

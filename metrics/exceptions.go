@@ -39,7 +39,11 @@ type exception struct {
 // addPair takes the pairs in report order.
 func (e *exceptions) addPair(f *forecast.Forecast) {
 	if at := f.Unconsumed.Deadline.Or(model.Forever); at != model.Forever {
-		e.add(f.Key, exception{groupUnconsumed, "status", f.Status.String(), view.UnixSeconds(at)})
+		status := f.Status
+		if f.HasOlderRecords() {
+			status = forecast.StatusNeverCommitted
+		}
+		e.add(f.Key, exception{groupUnconsumed, "status", status.String(), view.UnixSeconds(at)})
 	}
 	if reason, ok := f.Missing(e.view.Report.At); ok && e.reached {
 		e.add(f.Key, exception{forecastMissing, "reason", reason.String(), 1})

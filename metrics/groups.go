@@ -39,7 +39,7 @@ var (
 	groupExpired = pairGauge("group_expired_unread_records",
 		"Offsets still in the log from the group's expired or deleted committed offset on, which auto.offset.reset=latest would skip. Absent once the group commits again, or a day after the group is gone.")
 	groupUnsubscribed = pairGauge("group_unsubscribed",
-		"Constant 1 if the group has members and none subscribes to the topic. Such pairs warn and do not page.")
+		"Constant 1 if the group has members and none subscribes to the topic. Such pairs warn, and page only if the group is required.")
 	groupLost = counter("group_lost_records_total",
 		"Offsets deleted before the group read them. Exact for a stopped group, estimated from the consumption rate for a running one.", pairLabels()...)
 	groupSkipped = counter("group_skipped_records_total",

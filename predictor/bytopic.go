@@ -36,8 +36,9 @@ func (p *Predictor) describeTopics(entries []entry) {
 		setOffsetsExpire(&schedule, entries[from:to])
 		estimateUnknownExpiries(&schedule, entries[from:to])
 		inDoubt := p.deletionWouldLookLikeExpiry(entries[from:to])
+		required := p.rules.mustRead(groupTopic{group.Name, topic})
 		for i := from; i < to; i++ {
-			entries[i].deletionLooksLikeExpiry = inDoubt
+			entries[i].deletionLooksLikeExpiry, entries[i].required = inDoubt, required
 		}
 		shareLastExpiry(&schedule, entries[from:to])
 	}

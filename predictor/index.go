@@ -70,6 +70,7 @@ type entry struct {
 	// Unconsumed.Replaced there. describeTopics sets both where there is no offset.
 	retiredAs forecast.Status
 	replaced  bool
+	required  bool // required is set by describeTopics if the group must read the topic.
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	deletionLooksLikeExpiry, expiryUndated         bool

@@ -90,7 +90,7 @@ func TestAWeeksRetentionNeedsALookupEachHour(t *testing.T) {
 func TestPollsDateRecordsUnderAShorterRetention(t *testing.T) {
 	s := deferredFixture(t, settings(7*day, -1, 7*day))
 	keepUp(s, 5*hour, 7*hour, func(now model.Millis, _ checkedForecast) {
-		if used := s.pred.ReportUnder(key.Topic, hour, -1, s.now).Pairs[0].Used; used.Or(1) > 0.02 {
+		if used := s.pred.ReportUnder(key.Topic, hour, -1, nil, s.now).Pairs[0].Used; used.Or(1) > 0.02 {
 			t.Errorf("at %v the group has used %v of an hour", now.Duration(), used)
 		}
 	})

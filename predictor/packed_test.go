@@ -19,14 +19,14 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 	for at := hour; at < hour+30*minute; at += pollInterval {
 		r := pollDeletingLogs(t, p, at, "a", "b", "c")
 		pairs, outlooks := reporttest.Pairs(r), maps.Collect(r.Outlooks())
-		if pairs[1].Status != forecast.StatusNeverCommitted {
-			t.Fatalf("the second pair is %v", pairs[1].Status)
+		if pairs[1].Committed.IsKnown() {
+			t.Fatal("the second pair has a commit")
 		}
 		repacked := r.With(pairs, outlooks)
 		var kept []forecast.Forecast
 		for i, f := range pairs {
 			// ReportUnder computes the pair without packing it. It accepts coarser timestamps, so its times may differ.
-			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), r.At)
+			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), nil, r.At)
 			isSame := func(u forecast.Forecast) bool {
 				return u.Key == f.Key && u.Status == f.Status && u.Committed == f.Committed && u.Inputs == f.Inputs
 			}

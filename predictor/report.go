@@ -96,6 +96,7 @@ func (w *reportWriter) addNextPair(p *partitionInReport) {
 	w.index.addTopicFields(e, f)
 	w.samples.add(i, e, f, w.awaitsRewind[f.Key], w.now)
 	w.reads.addPair(e, f, w.now)
+	p.forecaster.settleStatus(f, e.required)
 	w.out.SetPair(i, f)
 }
 

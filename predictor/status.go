@@ -75,6 +75,24 @@ func (fc *forecaster) classify(f *forecast.Forecast, e *entry, position model.Of
 	}
 }
 
+// settleStatus is the last step of a forecast, and gives f the status that all outputs show. A required group is expected
+// to read even if it seems retired. So is a group with a backlog on a partition where it has never committed.
+func (fc *forecaster) settleStatus(f *forecast.Forecast, required bool) {
+	if f.Unsubscribed && f.Status.Expected() {
+		f.Status, f.Unconsumed = forecast.StatusLeft, f.AsUnconsumed()
+	}
+	if required {
+		f.SeenReading, f.LooksUnused = true, false
+		f.SeemsRetired = f.Status.Retired()
+	}
+	if f.SeemsRetired {
+		f.Status, f.Unconsumed = forecast.StatusStopped, forecast.Unconsumed{}
+	}
+	if f.HasUncommittedBacklog() && !f.Status.Retired() {
+		fc.predictUncommitted(f)
+	}
+}
+
 // includeRemainder recomputes f.Lag and f.Floor, the lower bound on the loss time, from the committed offset. The other
 // estimates skip the remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must
 // be right even if those offsets are records.

@@ -207,6 +207,21 @@ func (fc *forecaster) measureUncommitted(f *forecast.Forecast, pair *pairstate.P
 	f.Rule = stopped.Rule
 }
 
+// predictUncommitted gives a backlog without a commit the forecast of a consumer that has stalled at its first record.
+func (fc *forecaster) predictUncommitted(f *forecast.Forecast) {
+	f.Status, f.State = forecast.StatusStopped, model.Known(forecast.Stalled)
+	if !f.HasOlderRecords() {
+		f.Unconsumed = forecast.Unconsumed{}
+	}
+	f.Incomplete = !f.Stopped.IsKnown()
+	f.Reason = model.MaybeOf(forecast.NotEnoughHistory, f.Incomplete)
+	f.Loss, f.Earliest, f.Latest = f.Stopped, f.Stopped, f.Stopped
+	if f.Stopped.Or(model.Forever) != model.Forever {
+		due, _ := fc.estimator.Schedule().CommittedDeadline(max(f.FirstUnread.Or(0), fc.log.Start()))
+		fc.setEstimate(f, fc.estimator.Stopped(due))
+	}
+}
+
 // countsAssumedOffset reports whether a forecast is made from an assumed offset. For a group that is not required, it is not
 // while the first commit is probably on its way.
 func (fc *forecaster) countsAssumedOffset(g *model.Group, pair *pairstate.Pair, position model.Offset) bool {

@@ -11,8 +11,10 @@ import (
 
 // ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit. The
 // call changes no later forecast. Until the next Observe, all results for a topic list the same groups and partitions
-// in the same order.
-func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *forecast.TopicReport {
+// in the same order. alsoRequired names groups that count as required beside those of the rules, and may be nil.
+func (p *Predictor) ReportUnder(
+	topic string, retentionMs model.Millis, retentionBytes model.Bytes, alsoRequired func(group, topic string) bool, now model.Instant,
+) *forecast.TopicReport {
 	r := &forecast.TopicReport{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{}}
 	if p.snapshot == nil {
 		return r
@@ -21,7 +23,7 @@ func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentio
 		p.describeTopics(p.entries(map[string]forecast.Reason{}))
 	}
 	for _, part := range p.partitions.Topic(topic) {
-		p.reportPartitionUnder(r, part, retentionMs, retentionBytes)
+		p.reportPartitionUnder(r, part, retentionMs, retentionBytes, alsoRequired)
 	}
 	slices.SortStableFunc(r.Pairs, func(a, b forecast.Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
 	return r
@@ -29,7 +31,9 @@ func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentio
 
 // reportPartitionUnder adds the forecasts and the outlook of one partition to r, as if it had the given
 // retention.ms and retention.bytes. It swaps the log's settings for the duration of the call.
-func (p *Predictor) reportPartitionUnder(r *forecast.TopicReport, part *partition, retentionMs model.Millis, retentionBytes model.Bytes) {
+func (p *Predictor) reportPartitionUnder(
+	r *forecast.TopicReport, part *partition, retentionMs model.Millis, retentionBytes model.Bytes, alsoRequired func(group, topic string) bool,
+) {
 	log := part.state.Log()
 	actual := log.Settings()
 	if log.HasSettings() {
@@ -50,6 +54,7 @@ func (p *Predictor) reportPartitionUnder(r *forecast.TopicReport, part *partitio
 			holdConclusions(&f, e.pair, p.snapshot.Started, r.At)
 		}
 		p.index.addTopicFields(e, &f)
+		fc.settleStatus(&f, e.required || alsoRequired != nil && alsoRequired(f.Key.Group, f.Key.Topic))
 		r.Pairs = append(r.Pairs, f)
 	}
 	r.Partitions[part.key] = fc.outlook()

@@ -32,7 +32,7 @@ func TestReportUnderOtherLimitsAgreesWithATopicThatHasThem(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			want := stoppedLog(t, c.age, c.size).forecast("stopped")
 			raised := stoppedLog(t, max(-1, 4*c.age), max(-1, 4*c.size))
-			pairs := raised.pred.ReportUnder(key.Topic, c.age, c.size, raised.now).Pairs
+			pairs := raised.pred.ReportUnder(key.Topic, c.age, c.size, nil, raised.now).Pairs
 			if len(pairs) != 2 || pairs[0].Key.Group != "reading" || pairs[1].Key.Group != "stopped" {
 				t.Fatalf("the pairs are %+v", pairs)
 			}
@@ -55,11 +55,11 @@ func TestReportUnderOtherLimitsAgreesWithATopicThatHasThem(t *testing.T) {
 
 func TestReportUnderChangesNoForecast(t *testing.T) {
 	asked, other := stoppedLog(t, 7*day, gib), stoppedLog(t, 7*day, gib)
-	if same := asked.pred.ReportUnder(key.Topic, 7*day, gib, asked.now); !reflect.DeepEqual(same.Pairs, reporttest.Pairs(asked.report)) {
+	if same := asked.pred.ReportUnder(key.Topic, 7*day, gib, nil, asked.now); !reflect.DeepEqual(same.Pairs, reporttest.Pairs(asked.report)) {
 		t.Errorf("under its own limits:\n got %+v\nwant %+v", same.Pairs, reporttest.Pairs(asked.report))
 	}
 	for at := hour + minute; at < 2*hour; at += minute {
-		asked.pred.ReportUnder(key.Topic, minute, kib, asked.now)
+		asked.pred.ReportUnder(key.Topic, minute, kib, nil, asked.now)
 		if got, want := asked.pollAt(at), other.pollAt(at); !reflect.DeepEqual(got, want) {
 			t.Fatalf("at %d ms:\n got %+v\nwant %+v", at, got, want)
 		}

@@ -79,7 +79,7 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Forecast) {
 		index := firstIndex + i
 		underOriginal := &pairs[i]
 		underPresent := &presentReport.Pairs[index]
-		if !mayNeedRaise(underOriginal) {
+		if !verdict.Reads(underOriginal) || !isFarBehind(underOriginal, !underOriginal.LooksUnused) {
 			continue
 		}
 		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()

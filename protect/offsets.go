@@ -107,8 +107,9 @@ func (in *Input) hasNoOffsets(group, topic string) bool {
 	}
 	first, _ := sort.Find(in.Report.Len(), compare)
 	for i := first; i < in.Report.Len() && compare(i) == 0; i++ {
-		// Any forecast that is not marked NoCommit may rest on a committed or expired offset.
-		if in.Report.Pair(i).Reason != model.Known(forecast.NoCommit) {
+		// Any other forecast may rest on a committed or expired offset.
+		f := in.Report.Pair(i)
+		if hasNoCommit := f.Reason == model.Known(forecast.NoCommit) || f.HasUncommittedBacklog(); !hasNoCommit {
 			return false
 		}
 	}

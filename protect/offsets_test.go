@@ -29,6 +29,17 @@ func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
 	}
 }
 
+func TestABacklogWithoutACommitIsNoOffset(t *testing.T) {
+	backlog := forecast.Forecast{
+		Key:    model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}},
+		Status: forecast.StatusStopped, FirstUnread: model.Known[model.Offset](0), Lag: model.Known[model.Offset](5),
+	}
+	in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: reporttest.Draft{Pairs: []forecast.Forecast{backlog}}.Pack()}}
+	if !in.hasNoOffsets("billing", "orders") {
+		t.Error("the assumed position counts as an offset")
+	}
+}
+
 func TestBrokersWithoutLocalLogsAreAnObstacle(t *testing.T) {
 	s := snapshotOfOrders()
 	s.Platform.Lacks = model.LocalStorage

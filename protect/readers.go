@@ -68,10 +68,8 @@ func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
 			finishCurrent()
 			current = newReader(p, rules, key.Group, key.Topic)
 		}
-		if current.rule != nil {
+		if current.rule != nil && !current.requirement.Exempt() {
 			f := p.Report.Pair(i)
-			// If the group is configured as required or exempt, that overrides the status that the predictor inferred.
-			current.requirement.Apply(&f)
 			current.addForecast(p, &f)
 		}
 	}
@@ -106,11 +104,16 @@ func (r *reader) addForecast(p *rollback.Poll, f *forecast.Forecast) {
 		}
 		return
 	}
+	// A dry run does not tell the predictor whom the policy requires, so such a group can still have a retired status.
+	required := r.requirement.Required()
+	countsAsStopped := required && f.Status.Retired()
+	position.stopped = position.stopped || countsAsStopped
 	r.positions = append(r.positions, position)
-	// Retired means that the group has probably abandoned or left the partition.
-	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
-	r.atRisk = r.atRisk || mayNeedRaise(f)
-	r.inUse = r.inUse || !f.LooksUnused
+	r.expectedToRead = r.expectedToRead || required || !f.Status.Retired()
+	inUse := required || !f.LooksUnused
+	r.inUse = r.inUse || inUse
+	mustRead := verdict.Reads(f) || countsAsStopped
+	r.atRisk = r.atRisk || mustRead && isFarBehind(f, inUse)
 	r.fresh = r.fresh && p.Fresh(f)
 }
 
@@ -142,14 +145,11 @@ func positionOf(f *forecast.Forecast) (p position, ok bool) {
 	return p, true
 }
 
-// mayNeedRaise reports whether a group is expected to read a partition and lags by at least half of the retention. f is
-// the forecast under the original retention. If the committed offset has expired, that share is unknown, so any unread
-// record is enough, provided that the offset was in use lately.
-func mayNeedRaise(f *forecast.Forecast) bool {
-	if !verdict.Reads(f) {
-		return false
-	}
-	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && verdict.ExpiryCounts(f)
+// isFarBehind reports whether a group lags by at least half of the retention. f is the forecast under the original
+// retention. If the committed offset has expired, that share is unknown, so any unread record is enough, provided that
+// the offset is in use.
+func isFarBehind(f *forecast.Forecast, inUse bool) bool {
+	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && inUse
 	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 

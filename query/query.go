@@ -35,7 +35,7 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	if within == NoHorizon {
 		horizon = DefaultHorizon
 	}
-	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), asRequired(r, filter.report(r.Report)), findings, model.MillisOf(horizon))
+	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), withoutExempt(r, filter.report(r.Report)), findings, model.MillisOf(horizon))
 	if within == NoHorizon {
 		c = c.CountingCritical()
 	}

@@ -12,23 +12,19 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-// pairsToRead yields the forecasts on the selected topics, with the answers of [verdict.Readers] applied. It
-// leaves out the pairs whose missing offset the list of readers explains. A forecast is valid until the next one.
+// pairsToRead yields the forecasts on the selected topics. It leaves out the groups that need not read, and the pairs whose
+// missing offset the list of readers explains. A forecast is valid until the next one.
 func pairsToRead(r *engine.Result, topics model.Selection) iter.Seq[*forecast.Forecast] {
 	return func(yield func(*forecast.Forecast) bool) {
 		if r.Report == nil {
 			return
 		}
-		readers, isConfigured := r.Readers(), hasRequirements(r)
 		var f forecast.Forecast
 		for i := range r.Report.Len() {
-			if !topics.Matches(r.Report.Key(i).Topic) {
+			if key := r.Report.Key(i); !topics.Matches(key.Topic) || isExempt(r, key) {
 				continue
 			}
 			f = r.Report.Pair(i)
-			if isConfigured {
-				readers.ApplyForFirstLoss(r.Snapshot, &f)
-			}
 			isExplained := f.ExpiredUnread.IsKnown() || f.Status.Retired()
 			if !isExplained && !yield(&f) {
 				return
@@ -37,26 +33,18 @@ func pairsToRead(r *engine.Result, topics model.Selection) iter.Seq[*forecast.Fo
 	}
 }
 
-// asRequired returns a part of r's report with the answers of [verdict.Readers] applied.
-func asRequired(r *engine.Result, part *forecast.Report) *forecast.Report {
-	if part == nil || !hasRequirements(r) {
-		return withoutExemptGroups(r, part)
-	}
-	readers := r.Readers()
-	return withoutExemptGroups(r, part.Derive(func(f *forecast.Forecast) bool {
-		readers.ApplyForFirstLoss(r.Snapshot, f)
-		return true
-	}))
+// isExempt reports whether a pair's group need not read its topic.
+func isExempt(r *engine.Result, key model.PairKey) bool {
+	return r.Readers().Of(r.Snapshot, key.Group, key.Topic).Exempt()
 }
 
-// hasRequirements reports whether any group is required or exempt on some topic.
-func hasRequirements(r *engine.Result) bool {
-	for i := range r.Verdicts {
-		if r.Verdicts[i].Requirement != verdict.ByEvidence {
-			return true
-		}
+// withoutExempt returns a part of r's report without the groups that need not read.
+func withoutExempt(r *engine.Result, part *forecast.Report) *forecast.Report {
+	anyExempt := slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement.Exempt() })
+	if part != nil && anyExempt {
+		part = part.Derive(func(f *forecast.Forecast) bool { return !isExempt(r, f.Key) })
 	}
-	return false
+	return withoutExemptGroups(r, part)
 }
 
 // withoutExemptGroups returns a report that lists no exempt group as unknown.

@@ -61,7 +61,7 @@ func (d *diagnosis) causeAndRates(lead *condition, stated Rates) (Cause, Rates) 
 // causeOf returns why the condition's partition is at risk. If several causes apply, the first in the list below wins.
 func (d *diagnosis) causeOf(c *condition) Cause {
 	f := c.pair
-	status := StatusOf(f)
+	status := f.Status
 	pairState := f.State.Or(0)
 	switch {
 	case c.risk == Unknown:
@@ -80,14 +80,14 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 		return Rebalancing
 	case pairState == forecast.Batch:
 		return Batch
-	case hasUncommittedBacklog(f) && slices.ContainsFunc(d.pairs, OnSchedule):
+	case f.HasUncommittedBacklog() && slices.ContainsFunc(d.pairs, OnSchedule):
 		// A job that runs in time has no members between its runs, but that is not why these records wait.
 		return NeverCommitted
 	case d.stoppedWithoutMembers(c):
 		return NoMembers
 	case d.hasLeftTopic():
 		return Left
-	case hasUncommittedBacklog(f) && !slices.ContainsFunc(d.pairs, d.hasStoppedAtItsOffset):
+	case f.HasUncommittedBacklog() && !slices.ContainsFunc(d.pairs, d.hasStoppedAtItsOffset):
 		return NeverCommitted
 	case f.OpenTransaction:
 		return OpenTransaction
@@ -118,7 +118,7 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 	}
 	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only
 	// the cause in the previous verdict then shows that the group had members and lost them.
-	isStoppedAndEmpty := StatusOf(f) == forecast.StatusStopped && f.Inputs.GroupState == emptyState
+	isStoppedAndEmpty := f.Status == forecast.StatusStopped && f.Inputs.GroupState == emptyState
 	return isStoppedAndEmpty && d.previousCause() == NoMembers
 }
 

@@ -85,7 +85,7 @@ func (c *condition) alertForDeletion(f *forecast.Forecast) {
 	retention := usualRetention(f)
 	c.alertBy(retention)
 	// Under retention.bytes, a short burst would page a group that reads.
-	mayOutrunBurst := f.Rule == model.Known(forecast.BySize) && StatusOf(f) != forecast.StatusStopped
+	mayOutrunBurst := f.Rule == model.Known(forecast.BySize) && f.Status != forecast.StatusStopped
 	if outlastsRestart(f) && !mayOutrunBurst {
 		c.pageWithin = max(c.pageWithin, threshold.PageLead(retention.Or(0)))
 	}

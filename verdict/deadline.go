@@ -31,7 +31,7 @@ func deletionTime(estimate, aged model.Maybe[model.Instant], floor, now model.In
 
 // FirstLoss returns when a group first loses records at its present consumption rate, or when it was seen to. A surge is assumed to last.
 func FirstLoss(f *forecast.Forecast, now model.Instant) DeletionTime {
-	if StatusOf(f).Expected() && surgeHastensLoss(f) {
+	if f.Status.Expected() && surgeHastensLoss(f) {
 		return atItsRate(f, f.LossIfSurgeLasts, now)
 	}
 	return atItsRate(f, f.Assess(now).Deadline, now)
@@ -105,7 +105,7 @@ func GoesByEstimate(f *forecast.Forecast, now model.Instant) bool {
 
 // ignoresAge reports whether the age of a pair's records would alert for nothing. Nobody awaits those of a retired group.
 func ignoresAge(f *forecast.Forecast, now model.Instant) bool {
-	return StatusOf(f).Retired() || isExcusedReplay(f, now) || hasJustArrivedOld(f, now)
+	return f.Status.Retired() || isExcusedReplay(f, now) || hasJustArrivedOld(f, now)
 }
 
 // isExcusedReplay reports whether a group reads records that were older than retention.ms when it began. Their age would page

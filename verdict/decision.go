@@ -70,7 +70,7 @@ type Standing struct {
 func StandingOf(f *forecast.Forecast) Standing {
 	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
 	return Standing{
-		Group: f.Key.Group, Topic: f.Key.Topic, Kind: f.Inputs.GroupKind, Status: StatusOf(f), StaleAge: f.StaleAge,
+		Group: f.Key.Group, Topic: f.Key.Topic, Kind: f.Inputs.GroupKind, Status: f.Status, StaleAge: f.StaleAge,
 		Overtaken: f.Lag.Or(0) > offsetsInLog, // For stale offsets, Lag also counts deleted offsets.
 	}
 }

@@ -65,10 +65,9 @@ func (d doubts) when(evidence bool) doubts {
 
 // inferredDoubts returns the doubts that follow from the status which the predictor has inferred for a pair.
 func inferredDoubts(f *forecast.Forecast) doubts {
-	status := StatusOf(f)
-	return seemsRetired.when(status.Retired()) |
-		neverCommitted.when(status == forecast.StatusNeverCommitted && !hasUncommittedBacklog(f)) |
-		onlyRemainder.when(status == forecast.StatusRemainder) |
+	return seemsRetired.when(f.Status.Retired() || f.SeemsRetired) |
+		neverCommitted.when(f.Status == forecast.StatusNeverCommitted) |
+		onlyRemainder.when(f.Status == forecast.StatusRemainder) |
 		looksUnused.when(f.LooksUnused)
 }
 

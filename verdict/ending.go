@@ -26,7 +26,7 @@ func (rf *riskFinder) markOpenPage() {
 	}
 	page := &rf.previous[i]
 	for _, f := range rf.pairs {
-		if StatusOf(f).Retired() {
+		if f.Status.Retired() {
 			continue
 		}
 		raisedPage := slices.Contains(page.state.Partitions, f.Key.Partition)
@@ -40,7 +40,7 @@ func (rf *riskFinder) markOpenPage() {
 			continue
 		case isOutOfRange(f):
 			open = rf.keepOutOfRange(f)
-		case StatusOf(f) == forecast.StatusRemainder:
+		case f.Status == forecast.StatusRemainder:
 			open = rf.conditionOf(f, Retention)
 		case page.state.Risk == OffsetsExpire && rf.renewalIsUnproven(f):
 			open = rf.keepUrgent(f, OffsetsExpire)
@@ -127,9 +127,9 @@ func (s *situation) renewalIsUnproven(f *forecast.Forecast) bool {
 
 // IsBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
 func IsBelowLogStart(f *forecast.Forecast) bool {
-	mustReadWithoutOffset := hasUncommittedBacklog(f) || f.FirstUnread.IsKnown() && f.ExpiredUnread.IsKnown()
+	mustReadWithoutOffset := f.HasUncommittedBacklog() || f.FirstUnread.IsKnown() && f.ExpiredUnread.IsKnown()
 	backlogWasDeleted := mustReadWithoutOffset && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
-	return StatusOf(f).Expected() && (f.State == model.Known(forecast.Lost) || backlogWasDeleted)
+	return f.Status.Expected() && (f.State == model.Known(forecast.Lost) || backlogWasDeleted)
 }
 
 // isOutOfRange reports whether a consumer that starts would apply auto.offset.reset, because its committed offset is below

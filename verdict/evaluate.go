@@ -202,7 +202,7 @@ func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict
 	*s = situation{
 		evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
 		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
-		adjusted: s.adjusted[:0], pairs: s.pairs[:0], inferred: s.inferred[:0],
+		adjusted: s.adjusted[:0], pairs: s.pairs[:0],
 	}
 	s.cover = e.coverOf(v.Group, v.Topic)
 	last := find(j.last, s.key)
@@ -210,7 +210,7 @@ func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict
 		s.previous, v.course = last.Alerts, last.course
 	}
 	s.trackDepartures(v, last)
-	s.loadPairs(v, extension, forecasts)
+	s.loadPairs(extension, forecasts)
 	j.resumeAbsent(s)
 }
 
@@ -258,17 +258,14 @@ func (e *evaluation) isStale(f *forecast.Forecast) bool {
 	return e.maxAge != 0 && e.now.Sub(InputsAt(f, e.now)) > e.maxAge
 }
 
-// loadPairs adjusts copies of the forecasts for the partitions of v, and sets s.pairs to them. If protect has raised the
-// retention, they become the forecasts under the original one. Their status follows v.Requirement, which says whether the
-// group must read the topic, and values older than s.maxAge are unknown.
-func (s *situation) loadPairs(v *Verdict, extension Extension, forecasts []forecast.Forecast) {
+// loadPairs adjusts copies of the forecasts for the partitions of a verdict, and sets s.pairs to them. If protect has raised the
+// retention, they become the forecasts under the original one. Values older than s.maxAge are unknown.
+func (s *situation) loadPairs(extension Extension, forecasts []forecast.Forecast) {
 	s.adjusted = append(s.adjusted, forecasts...)
 	for n := range s.adjusted {
 		f := &s.adjusted[n]
 		extension.useOriginal(f)
 		s.pairs = append(s.pairs, f)
-		s.inferred = append(s.inferred, inferredDoubts(f))
-		v.Requirement.Apply(f)
 		if s.maxAge != 0 {
 			ClearStale(f, s.now, s.now.Add(-s.maxAge))
 		}

@@ -22,7 +22,7 @@ func (rf *riskFinder) addExpiry(f *forecast.Forecast) {
 		return
 	}
 	unread, stopped := unreadAtExpiry(f), rf.stoppedBeforeExpiry(f)
-	if unread == 0 && f.Unsubscribed {
+	if unread == 0 && f.Unsubscribed && !f.Status.Expected() {
 		return // The group has read everything and left the topic, so it does not need this offset.
 	}
 	if isEstimate := !f.OffsetExpires.IsKnown(); isEstimate && (unread == 0 || !stopped) {
@@ -31,7 +31,7 @@ func (rf *riskFinder) addExpiry(f *forecast.Forecast) {
 	c := condition{
 		id: alertID{name: LossPredicted}, risk: OffsetsExpire, deadline: model.Known(expiresAt), pair: f,
 		// A condition is secondary if no unread record is likely to be lost at its deadline.
-		secondary: unread == 0 || StatusOf(f) == forecast.StatusActive && !stopped,
+		secondary: unread == 0 || f.Status == forecast.StatusActive && !stopped,
 	}
 	offsetsRetention := rf.report.Groups[f.Key.Group].OffsetsRetention
 	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
@@ -91,7 +91,7 @@ func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period mod
 // probably only transaction markers or aborted records.
 func unreadAtExpiry(f *forecast.Forecast) model.Offset {
 	hasReadAllRecords := f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End
-	if StatusOf(f) == forecast.StatusRemainder || hasReadAllRecords {
+	if f.Status == forecast.StatusRemainder || hasReadAllRecords {
 		return 0
 	}
 	return f.Lag.Or(0)
@@ -100,8 +100,8 @@ func unreadAtExpiry(f *forecast.Forecast) model.Offset {
 // stoppedBeforeExpiry reports whether a group that is expected to read has stopped, so that no commit postpones the
 // expiry of its offset.
 func (s *situation) stoppedBeforeExpiry(f *forecast.Forecast) bool {
-	if StatusOf(f) != forecast.StatusActive {
-		return StatusOf(f) == forecast.StatusStopped
+	if f.Status != forecast.StatusActive {
+		return f.Status == forecast.StatusStopped
 	}
 	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
 	rewoundByOperator := f.State == model.Known(forecast.Rewound) && s.hasLostAllMembers(f)
@@ -118,7 +118,7 @@ func (rf *riskFinder) addExpired(f *forecast.Forecast) {
 	// its missing offset therefore needs no alert.
 	isSubscribed := group.HasMembers() && group.Subscribed[rf.topic]
 	consumerIsBack := unread == 0 && isSubscribed
-	if StatusOf(f).Retired() || consumerIsBack {
+	if f.Status.Retired() || consumerIsBack {
 		return
 	}
 	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(rf.furtherLoss(f))

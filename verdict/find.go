@@ -18,12 +18,12 @@ func (rf *riskFinder) add(c condition) { rf.conditions = append(rf.conditions, c
 // findConditions sets rf.conditions to the risks of all partitions. It adds a ForecastMissing condition if the group's
 // partitions are unknown, or if an external offset source lists a partition that the cluster does not have.
 func (rf *riskFinder) findConditions() {
-	for i, f := range rf.pairs {
+	for _, f := range rf.pairs {
 		first := len(rf.conditions)
 		rf.addConditions(f)
 		rf.addLateness(f)
 		for n := first; n < len(rf.conditions); n++ {
-			rf.conditions[n].doubts |= rf.inferred[i]
+			rf.conditions[n].doubts |= inferredDoubts(f)
 		}
 	}
 	if reason, unknown := rf.report.UnknownGroups[rf.group]; unknown && rf.topic == "" {
@@ -54,7 +54,7 @@ func (rf *riskFinder) addConditions(f *forecast.Forecast) {
 	if assessment.SizeUnknown || rf.mayStillNeedSize(f) || lagsUnderSizeLimit(f) && rf.sizesFail(f) {
 		rf.addMissing(f, forecast.SizeUnreadable.String())
 	}
-	status := StatusOf(f)
+	status := f.Status
 	// FailoverExposed counts the unread offsets that an in-sync replica has already deleted. They do not matter if the
 	// group is retired, that is, abandoned or gone from the topic.
 	if f.FailoverExposed.Or(0) > 0 && !status.Retired() {
@@ -100,7 +100,7 @@ func usedByLag(f *forecast.Forecast) float64 {
 // has skipped there and can still read.
 func (rf *riskFinder) addLoss(f *forecast.Forecast) {
 	// A group that is abandoned or has left the topic does not alert on its losses.
-	if StatusOf(f).Retired() {
+	if f.Status.Retired() {
 		return
 	}
 	lostAt, counted := f.LastLost.Get()
@@ -129,7 +129,7 @@ func lostCondition(f *forecast.Forecast) condition {
 // addRetention adds a condition for the next deletion of the group's unread records on the partition of f. If no
 // deletion is forecast, it adds none. It then sets rf.lacksForecast if a deletion is still possible.
 func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Assessment) {
-	status := StatusOf(f)
+	status := f.Status
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f}.at(rf.lossTime(f, assessment))
 	if !assessment.Deleted && status.Expected() && surgeHastensLoss(f) {
 		c.expected = atItsRate(f, assessment.Deadline, rf.now).At
@@ -166,7 +166,7 @@ func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Ass
 // if the next deletion is far off.
 func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Forecast) Severity {
 	switch {
-	case !StatusOf(f).Expected():
+	case !f.Status.Expected():
 		return alertconfig.Warning
 	case !mayHaveLag(f):
 		// The log is empty. A consumer has nothing to commit there, so an old offset is harmless.
@@ -203,7 +203,7 @@ func (rf *riskFinder) addSkippedWarning(lossID alertID) {
 	}
 	for _, f := range rf.pairs {
 		// A group that is abandoned or has left the topic does not warn.
-		if StatusOf(f).Retired() {
+		if f.Status.Retired() {
 			continue
 		}
 		for _, loss := range rf.losses.onPartition(f.Key.Partition) {

@@ -90,7 +90,7 @@ func (l *lifecycle) pairLacksInput(a *Alert, f *forecast.Forecast) bool {
 	case isAboutExpiry && f.Reason == model.Known(forecast.ExpiredPosition):
 		// The committed offset has expired, so the only input needed is the count of unread offsets after it. A retired
 		// group (abandoned, or gone from the topic) does not need even that.
-		return !f.ExpiredUnread.IsKnown() && !StatusOf(f).Retired()
+		return !f.ExpiredUnread.IsKnown() && !f.Status.Retired()
 	case risk == OffsetsExpire && lacksExpiryTime(f):
 		return true
 	case needsAge && lacksUsedRatio(f):
@@ -114,7 +114,7 @@ func lacksExpiryTime(f *forecast.Forecast) bool {
 // backlog has used.
 func lacksUsedRatio(f *forecast.Forecast) bool {
 	hasBacklog := f.Lag.Or(0) > 0 && f.State != model.Known(forecast.CaughtUp)
-	return hasBacklog && StatusOf(f).Expected() && !f.Used.IsKnown()
+	return hasBacklog && f.Status.Expected() && !f.Used.IsKnown()
 }
 
 // fallsEvenIfStopped reports whether the alert's severity falls even if the group reads no more, as after a large advance

@@ -44,7 +44,7 @@ func PairLag(f *forecast.Forecast, requirement Requirement) Lag {
 		return Lag{}
 	}
 	return Lag{
-		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown() || hasOlderRecords(f),
+		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown() || f.HasOlderRecords(),
 		inUse:   requirement.MustRead(!f.Status.Retired()),
 		keepsUp: f.State == model.Known(forecast.CaughtUp),
 	}

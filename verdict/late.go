@@ -11,7 +11,7 @@ import (
 // addLateness adds a condition if the oldest unread record on the partition of f has waited for nearly max_lag, or longer.
 // The predictor has left out transaction markers.
 func (rf *riskFinder) addLateness(f *forecast.Forecast) {
-	if rf.maxLag == 0 || unreadOffsets(f).Or(0) == 0 || StatusOf(f).Retired() {
+	if rf.maxLag == 0 || unreadOffsets(f).Or(0) == 0 || f.Status.Retired() {
 		return
 	}
 	waited := float64(f.Waited.Or(0)) / float64(rf.maxLag)

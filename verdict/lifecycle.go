@@ -121,9 +121,9 @@ func (l *lifecycle) marginApplies(a *Alert) bool {
 		if keepsUp(f) {
 			return false
 		}
-		hasLossForecast := StatusOf(f).Expected() && f.Loss.IsKnown()
+		hasLossForecast := f.Status.Expected() && f.Loss.IsKnown()
 		// Only a NotConsumed alert has a Status. It says why the group is not expected to read, such as "abandoned".
-		stillNotConsumed := a.Status == StatusOf(f).String()
+		stillNotConsumed := a.Status == f.Status.String()
 		return hasLossForecast || stillNotConsumed
 	})
 }

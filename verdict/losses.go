@@ -84,7 +84,7 @@ func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 	f := s.pairs[i]
 	atGap := f.State == model.Known(forecast.Lost) && f.Committed.Or(0) < loss.Deleted.To
 	expiredAtGap := f.ExpiredUnread.IsKnown() && loss.AtGap
-	return atGap || expiredAtGap || hasUncommittedBacklog(f)
+	return atGap || expiredAtGap || f.HasUncommittedBacklog()
 }
 
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.

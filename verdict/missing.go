@@ -39,7 +39,7 @@ func (rf *riskFinder) addMissingRates() {
 // mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
 // only seems to be barely behind.
 func (rf *riskFinder) mayStillNeedSize(f *forecast.Forecast) bool {
-	lagIsUndated := f.Basis.Has(forecast.TimeOnly) && StatusOf(f).Expected() && !keepsUp(f) && !f.NextTimestamp.IsKnown()
+	lagIsUndated := f.Basis.Has(forecast.TimeOnly) && f.Status.Expected() && !keepsUp(f) && !f.NextTimestamp.IsKnown()
 	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: forecast.SizeUnreadable.String()})
 }
 
@@ -47,7 +47,7 @@ func (rf *riskFinder) mayStillNeedSize(f *forecast.Forecast) bool {
 // forecast misses a rise of the traffic for as long as no new size is read.
 func lagsUnderSizeLimit(f *forecast.Forecast) bool {
 	_, isKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
-	return isKnown && StatusOf(f).Expected() && !keepsUp(f)
+	return isKnown && f.Status.Expected() && !keepsUp(f)
 }
 
 // sizesFail reports whether the leader of a pair is too slow to give its sizes, or refuses to and no other source has them.

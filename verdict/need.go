@@ -82,7 +82,7 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 		need.limits = need.limits.Shortest(limitsOf(f))
 		logAge, logSize := sharesOfLog(f)
 		need.logAge, need.logSize = max(need.logAge, logAge), max(need.logSize, logSize)
-		if e.readers.Of(e.snapshot, f.Key.Group, f.Key.Topic).MustRead(StatusOf(f).Expected()) {
+		if e.readers.Of(e.snapshot, f.Key.Group, f.Key.Topic).MustRead(f.Status.Expected()) {
 			age, size := sharesUsed(f, e.now)
 			scale := e.headroomScale(f)
 			need.ageUsed, need.sizeUsed = max(need.ageUsed, scale*age), max(need.sizeUsed, scale*size)

@@ -19,7 +19,7 @@ func (e *evaluation) offsetOf(f *forecast.Forecast, isLosing bool) PlannedOffset
 	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Committed, LogStart: start, LogEnd: f.Inputs.End.Or(0)}
 	o.Target = max(start, f.Committed.Or(0))
 	switch {
-	case f.ExpiredAssumed, hasUncommittedBacklog(f):
+	case f.ExpiredAssumed, f.HasUncommittedBacklog():
 		return e.firstOffsetOf(f)
 	case f.ExpiredOffset.IsKnown():
 		o.Reason, o.Target = OffsetExpired, max(start, f.ExpiredOffset.Or(0))

@@ -10,14 +10,9 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 )
 
-// hasOlderRecords reports whether a group without a commit has unread records both from its position on and before it.
-func hasOlderRecords(f *forecast.Forecast) bool {
-	return hasUncommittedBacklog(f) && f.Unconsumed.Offsets.Or(0) > f.Lag.Or(0)
-}
-
 // addOlderRecords adds the risk of the records before a group's position.
 func (rf *riskFinder) addOlderRecords(f *forecast.Forecast) {
-	if !hasOlderRecords(f) || f.Unconsumed.Deadline.Or(model.Forever) == model.Forever {
+	if !f.HasOlderRecords() || f.Unconsumed.Deadline.Or(model.Forever) == model.Forever {
 		return
 	}
 	older := &forecast.Forecast{
@@ -39,7 +34,7 @@ func (rf *riskFinder) dropOlderBesideNewer() {
 			mode = toKeep
 		}
 		isAboutBacklog := c.id.mergesIntoLoss() || c.id.name == HalfUsed
-		if isAboutBacklog && hasOlderRecords(c.pair) && rf.thresholds.severity(c, mode) != "" {
+		if isAboutBacklog && c.pair.HasOlderRecords() && rf.thresholds.severity(c, mode) != "" {
 			alerting = append(alerting, c.pair.Key.Partition)
 		}
 	}

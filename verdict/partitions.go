@@ -49,8 +49,9 @@ func (p *Partitions) Deadlines(v *Verdict, f forecast.Forecast) []Deadline {
 	}
 	p.finder.risks = risks{situation: &p.situation, conditions: p.finder.conditions[:0]}
 	p.pair = f
-	v.Requirement.Apply(&p.pair)
-	p.finder.addConditions(&p.pair)
+	if !v.Requirement.Exempt() {
+		p.finder.addConditions(&p.pair)
+	}
 	if f.ExpiryUndated && v.isUnsureOfExpiry(f.Key.Partition) {
 		p.finder.add(undatedExpiry(&p.pair))
 	}

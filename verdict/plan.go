@@ -171,7 +171,7 @@ func (p *alertPlanner) nextLossBelowLogStart() model.Instant {
 func (p *alertPlanner) planOffsets(plan *Plan) {
 	c := p.lead
 	// A page may have stayed for an offset that looks harmless by itself.
-	mustMove := func(f *forecast.Forecast) bool { return !StatusOf(f).Retired() && p.mustMove(f, true) }
+	mustMove := func(f *forecast.Forecast) bool { return !f.Status.Retired() && p.mustMove(f, true) }
 	switch {
 	case c.risk == Skipped:
 		plan.Offsets = Rewind
@@ -193,7 +193,7 @@ func (p *alertPlanner) planOffsets(plan *Plan) {
 // planForUnconsumed adds the step for a NotConsumed alert, which is about records that the group is not expected to read.
 func (p *alertPlanner) planForUnconsumed(plan *Plan) {
 	switch f := p.lead.pair; {
-	case StatusOf(f).Retired():
+	case f.Status.Retired():
 		plan.Offsets, plan.Standing = DeleteOffsets, new(StandingOf(f))
 	case f.Status == forecast.StatusNeverCommitted:
 		plan.Offsets, plan.isDraft = ResetOffsets, true
@@ -207,7 +207,7 @@ func (p *alertPlanner) retirement() Retirement {
 	if p.required || f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
 		return NotRetired
 	}
-	stillCommits := StatusOf(f) == forecast.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
+	stillCommits := f.Status == forecast.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
 	switch {
 	case stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
 		return NotRetired

@@ -65,20 +65,6 @@ func (r Readers) WarnsOfSkip(loss *losses.Record) bool {
 	return skip.Holds(r.IsRequired(loss.Group, loss.Topic))
 }
 
-// Apply looks up whether the group of f must read the topic, and changes the status in f to match; see
-// [Requirement.Apply].
-func (r Readers) Apply(s *model.Snapshot, f *forecast.Forecast) {
-	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
-}
-
-// ApplyForFirstLoss is Apply for an answer that has one deadline for each pair. That stays the deadline of the older records
-// on a partition without a commit, which Kafka deletes first.
-func (r Readers) ApplyForFirstLoss(s *model.Snapshot, f *forecast.Forecast) {
-	if requirement := r.Of(s, f.Key.Group, f.Key.Topic); requirement.Exempt() || !hasOlderRecords(f) {
-		requirement.Apply(f)
-	}
-}
-
 // toolGroup matches the default groups of Kafka's console and performance consumers, and the group of its end-to-end
 // latency tool. The latter ends in a Unix time in milliseconds, unlike a name such as test-group-1 that a person chose.
 var toolGroup = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13})$`)
@@ -112,13 +98,13 @@ func (q Requirement) MustRead(byEvidence bool) bool {
 	return byEvidence
 }
 
-// Use is what the predictor infers about a group on a topic, whatever its Requirement is.
+// Use sums up the statuses of a group on the partitions of a topic.
 type Use struct {
 	AnyExpected  bool // The group seems to read some partition.
 	AnyAbandoned bool // The group has abandoned some partition.
 }
 
-// UseOf returns what the predictor infers about a verdict's group on its topic.
+// UseOf returns the Use of a verdict's group on its topic.
 func UseOf(v *Verdict) Use { return v.use }
 
 func useOf(pairs []forecast.Forecast) (use Use) {
@@ -138,54 +124,4 @@ func (q Requirement) Source() string {
 		RequiredByPolicy:    "policy",
 		ExemptByName:        "name",
 	}[q]
-}
-
-// Apply overrides the status that the predictor has inferred in f. A required group is always expected to read its
-// unread records. An exempt group counts as abandoned with no record at risk, so that it raises no alert and holds up
-// no change of the retention.
-func (q Requirement) Apply(f *forecast.Forecast) {
-	switch {
-	case q.Exempt():
-		*f = forecast.Forecast{
-			Key: f.Key, Status: forecast.StatusAbandoned,
-			Unconsumed: forecast.Unconsumed{Offsets: f.Lag, Deadline: never()},
-		}
-	case q.Required():
-		f.SeenReading, f.LooksUnused = true, false
-		// Retired means that the group looks abandoned or has left the topic.
-		if StatusOf(f).Retired() {
-			setStatusStopped(f)
-		}
-	}
-	if hasUncommittedBacklog(f) {
-		countAsStopped(f)
-	}
-}
-
-// hasUncommittedBacklog reports whether a group that must read the topic has unread records on a partition where it
-// never committed. On a partition that was added while it ran, that is any group. Committed is the committed offset.
-func hasUncommittedBacklog(f *forecast.Forecast) bool {
-	return f.FirstUnread.IsKnown() && !f.Committed.IsKnown() && f.Lag.Or(0) > 0
-}
-
-// setStatusStopped marks the group as one that should read the partition but has stopped. It clears the fields that
-// apply only to a group that is not expected to read.
-func setStatusStopped(f *forecast.Forecast) {
-	f.Status = forecast.StatusStopped
-	f.Unsubscribed = false
-	f.Unconsumed = forecast.Unconsumed{}
-}
-
-// countAsStopped gives a group that never committed on a partition the forecast of a consumer that has stopped at its
-// first unread record. f.Stopped is the loss time if the group reads nothing.
-func countAsStopped(f *forecast.Forecast) {
-	unconsumed, hasOlder := f.Unconsumed, hasOlderRecords(f)
-	setStatusStopped(f)
-	if hasOlder {
-		f.Unconsumed = unconsumed
-	}
-	f.State = model.Known(forecast.Stalled)
-	f.Loss = f.Stopped
-	f.Incomplete = !f.Stopped.IsKnown()
-	f.Reason = model.MaybeOf(forecast.NotEnoughHistory, f.Incomplete)
 }

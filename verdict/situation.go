@@ -15,7 +15,6 @@ type situation struct {
 	key
 	adjusted []forecast.Forecast  // adjusted has the copies of the report's forecasts that pairs points to.
 	pairs    []*forecast.Forecast // pairs has a forecast for each partition, in ascending order.
-	inferred []doubts             // inferred has the doubts of each of those pairs, from before its status followed the requirement.
 	losses   lossList             // losses are the group's recent or recoverable losses on the topic.
 	previous alerts               // previous are the alerts of the last verdict, the most urgent first.
 	// thresholds and pager are set once the risks are listed.
@@ -74,7 +73,7 @@ func (s *situation) hasStopped(f *forecast.Forecast) bool {
 	if f.Lag.Or(0) <= 0 {
 		return false
 	}
-	predictorSaysStopped := StatusOf(f) == forecast.StatusStopped || f.State == model.Known(forecast.Stalled)
+	predictorSaysStopped := f.Status == forecast.StatusStopped || f.State == model.Known(forecast.Stalled)
 	return predictorSaysStopped || s.commitIsOverdue(f)
 }
 
@@ -118,7 +117,7 @@ func (s *situation) pairWithoutForecast() *forecast.Forecast {
 // uncommittedPartitions returns those on which a group that must read the topic has unread records and no offset.
 func (s *situation) uncommittedPartitions() (numbers []int32) {
 	for _, f := range s.pairs {
-		if hasUncommittedBacklog(f) {
+		if f.HasUncommittedBacklog() {
 			numbers = append(numbers, f.Key.Partition)
 		}
 	}

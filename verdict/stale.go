@@ -39,8 +39,7 @@ func ClearStale(f *forecast.Forecast, reportTime, cutoff model.Instant) {
 	f.Age, f.AgeMargin = model.Maybe[model.Millis]{}, 0
 	f.OpenTransaction = false
 	if f.State == model.Known(forecast.Lost) {
-		// A group below the log start stays so, however old the inputs are, so its state and loss time are kept. So is
-		// Unsubscribed, or else a group that has left the topic would page for an old loss.
+		// A group below the log start stays so, however old the inputs are, so its state and loss time are kept.
 		return
 	}
 	f.Unsubscribed = false

@@ -62,7 +62,7 @@ func (e *evaluation) survey(s *survey, group string) {
 		firstOther := len(s.others)
 		for i := v.From; i < v.To; i++ {
 			f = e.report.Pair(i)
-			wasAbandoned := f.Status == forecast.StatusAbandoned && !v.Requirement.Required()
+			wasAbandoned := f.Status == forecast.StatusAbandoned
 			if coverInPlan(&f, v.Requirement) {
 				t.isCovered, t.isInUse = true, t.isInUse || !wasAbandoned
 				e.surveyPair(s, &t, &f)
@@ -128,15 +128,14 @@ func coverInPlan(f *forecast.Forecast, requirement Requirement) bool {
 	if requirement.Exempt() {
 		return false
 	}
-	requirement.Apply(f)
 	switch {
 	case f.Status != forecast.StatusAbandoned || f.Unsubscribed:
 	case f.Reason == model.Known(forecast.NoCommit):
 		f.Status = forecast.StatusNeverCommitted
 	default:
-		setStatusStopped(f)
+		f.Status, f.Unconsumed = forecast.StatusStopped, forecast.Unconsumed{}
 	}
-	return !StatusOf(f).Retired()
+	return !f.Status.Retired()
 }
 
 // surveyPair adds the offset and the deadlines of one pair.
@@ -238,7 +237,7 @@ func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o Planne
 	}
 	next, ifStopped := e.lossTimes(f, o)
 	t.resumeBy = earlierOrUnknown(t.resumeBy, e.resumeBy(f, o, ifStopped))
-	hasUnread := o.Reason.Moves() || StatusOf(f).Expected() && mayHaveLag(f)
+	hasUnread := o.Reason.Moves() || f.Status.Expected() && mayHaveLag(f)
 	if hasUnread || f.Inputs.ProduceRate.Or(0) > 0 {
 		t.nextLoss, t.lossIfStopped = min(t.nextLoss, next.Or(model.Forever)), min(t.lossIfStopped, ifStopped.Or(model.Forever))
 	}
@@ -282,14 +281,14 @@ func (e *evaluation) lossTimes(f *forecast.Forecast, o PlannedOffset) (next, ifS
 	switch {
 	case o.Reason == NoCommitYet && f.Unconsumed.Offsets.Or(0) > 0:
 		at := f.Unconsumed.Deadline
-		if hasUncommittedBacklog(f) {
+		if f.HasUncommittedBacklog() {
 			at = earlierOrUnknown(at, LossIfStopped(f, e.now).At)
 		}
 		return at, at
 	case o.Reason == BelowLogStart, f.ExpiredUnread.IsKnown():
 		at := FurtherLoss(f, outlook, e.now).At
 		return at, at
-	case !StatusOf(f).Expected():
+	case !f.Status.Expected():
 		return never(), never() // Only transaction markers are unread.
 	}
 	ifStopped = cmp.Or(LossIfStopped(f, e.now).At, f.Floor)

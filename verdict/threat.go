@@ -210,7 +210,7 @@ func deletionOf(s *situation, c *condition) *Deletion {
 		d.Premise = IfNoMarker
 	case assumesSurge && !c.byAge:
 		d.Premise = IfSurgeLasts
-	case StatusOf(f).Expected() && f.Assess(s.now).IfStopped:
+	case f.Status.Expected() && f.Assess(s.now).IfStopped:
 		d.Premise = IfStopped
 	}
 	d.TimestampFault, _ = model.TimestampFaultOf(f.NextTimestamp.Or(s.now), s.now)

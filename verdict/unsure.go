@@ -88,5 +88,5 @@ func (s *situation) mayHaveStoppedLongAgo(f *forecast.Forecast) bool {
 		return false
 	}
 	hasOldRecords := s.hasRecordsAtStake(f) && s.now.Sub(f.NextTimestamp.Or(s.now)).Duration() >= threshold.FirstCommitWait
-	return hasOldRecords && StatusOf(f).Expected() && !s.pager.holdsForVisitor()
+	return hasOldRecords && f.Status.Expected() && !s.pager.holdsForVisitor()
 }

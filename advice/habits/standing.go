@@ -38,9 +38,8 @@ var byWeight = []readers.Standing{readers.Replaced, readers.Left, readers.Abando
 
 // standingOn returns the standing of a verdict's group on one partition.
 func standingOn(f *forecast.Forecast, v *verdict.Verdict) readers.Standing {
-	status := verdict.StatusOf(f)
 	isReading := f.State == model.Known(forecast.Progressing) || f.State == model.Known(forecast.CaughtUp)
-	isRetired := status.Retired() && !v.Requirement.Required()
+	isRetired := f.Status.Retired()
 	switch {
 	case v.Requirement.Exempt():
 		return readers.Exempt
@@ -48,7 +47,7 @@ func standingOn(f *forecast.Forecast, v *verdict.Verdict) readers.Standing {
 		return readers.Visitor
 	case isRetired && f.Unconsumed.Replaced:
 		return readers.Replaced
-	case isRetired && status == forecast.StatusLeft:
+	case isRetired && f.Status == forecast.StatusLeft:
 		return readers.Left
 	case isRetired:
 		return readers.Abandoned
@@ -70,7 +69,8 @@ func (u *Update) isStopped(g *model.Group, pairs []forecast.Forecast) bool {
 		standsStill := f.Unmoved && u.hasOldBacklog(f)
 		hangs := standsStill && u.now.Sub(f.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
 		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(forecast.Batch))
-		return f.Status == forecast.StatusStopped || hangs || isIdle
+		hasStopped := f.Status == forecast.StatusStopped && !f.HasUncommittedBacklog() && !f.SeemsRetired
+		return hasStopped || hangs || isIdle
 	})
 }
 

@@ -86,7 +86,7 @@ func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Forecast) {
 	for i := range pairs {
 		f := &pairs[i]
 		u.addBacklog(&p, f)
-		if f.Status == forecast.StatusNeverCommitted {
+		if f.Status == forecast.StatusNeverCommitted || f.HasUncommittedBacklog() {
 			continue
 		}
 		standing := standingOn(f, v)

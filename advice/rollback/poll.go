@@ -3,6 +3,8 @@
 package rollback
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor"
@@ -15,7 +17,7 @@ import (
 // Predictor forecasts a topic as if it had other retention limits, as [predictor.Predictor.ReportUnder] does.
 // ReportUnder returns nil if the implementation cannot make such a forecast.
 type Predictor interface {
-	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *forecast.TopicReport
+	ReportUnder(topic string, age model.Millis, size model.Bytes, alsoRequired func(group, topic string) bool, now model.Instant) *forecast.TopicReport
 }
 
 // Poll holds the snapshot and the forecasts of a poll that reached a broker.
@@ -49,17 +51,14 @@ type Requirements struct {
 	Skips []losses.Record
 }
 
-// Under forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
-// cannot forecast under other limits.
+// Under forecasts a topic as if it had the given retention limits, and leaves out the groups that need not read it.
+// It returns an empty report if the predictor cannot forecast under other limits.
 func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicReport {
-	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
+	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Readers.IsRequired, p.Report.At)
 	if r == nil {
 		return &forecast.TopicReport{At: p.Report.At}
 	}
-	for i := range r.Pairs {
-		// Whether the group is configured to read the topic overrides what the predictor has inferred about that.
-		p.Readers.Apply(p.Snapshot, &r.Pairs[i])
-	}
+	r.Pairs = slices.DeleteFunc(r.Pairs, func(f forecast.Forecast) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() })
 	return r
 }
 

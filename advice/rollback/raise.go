@@ -200,12 +200,10 @@ const maxBehind = 100
 func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Readers, atRisk []string) {
 	// Keep only the groups whose committed offsets have vanished and that are still meant to read the topic. The groups
 	// that are at risk in this poll are added after the loop.
-	for i := range lower.Pairs {
-		f := &lower.Pairs[i]
-		if f.Committed.IsKnown() || readers.IsExempt(f.Key.Group, r.Topic) {
-			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
-		}
-	}
+	r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool {
+		hasOffset := func(f forecast.Forecast) bool { return f.Key.Group == group && f.Committed.IsKnown() }
+		return readers.IsExempt(group, r.Topic) || slices.ContainsFunc(lower.Pairs, hasOffset)
+	})
 	r.Behind = append(r.Behind, atRisk...)
 	r.Behind = slices.Compact(slices.Sorted(slices.Values(r.Behind)))
 	r.Behind = r.Behind[:min(len(r.Behind), maxBehind)]

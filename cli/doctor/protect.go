@@ -119,7 +119,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *forecast.Report) 
 // noForecasts is enough to list the extensions.
 type noForecasts struct{}
 
-func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, model.Instant) *forecast.TopicReport {
+func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, func(string, string) bool, model.Instant) *forecast.TopicReport {
 	return nil
 }
 

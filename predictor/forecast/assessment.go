@@ -25,14 +25,6 @@ type Assessment struct {
 // fields, so if a caller clears stale values from the forecast, the assessment reflects that.
 func (f *Forecast) Assess(now model.Instant) Assessment {
 	expected := f.Status.Expected()
-	if f.Unsubscribed && expected {
-		// No member subscribes to the topic, yet Status says that the group reads it, as in a Forecast that a caller built
-		// without a Status. Assess it as a group that has left the topic.
-		left := *f
-		left.Status = StatusLeft
-		left.Unconsumed = f.AsUnconsumed()
-		return left.Assess(now)
-	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
 	// f.Loss is the loss time at the group's consumption rate, and f.Stopped is the loss time if it reads nothing more.
 	rateUnknown := !f.Loss.IsKnown() && f.Stopped.IsKnown()

@@ -35,8 +35,10 @@ type Forecast struct {
 	// Replaying is set if a poll saw the group move back to, or begin at, records that are older than retention.ms, until
 	// it has passed such records.
 	Replaying bool
+	// SeemsRetired is set if the group has StatusStopped only because it is required, and would else be abandoned or left.
+	SeemsRetired bool
 	// Status says whether the group is expected to read the partition. If it is not (see Status.Expected), Unconsumed
-	// describes the offsets that the group leaves unread.
+	// describes the offsets that the group leaves unread. It also does if HasOlderRecords.
 	Status     Status
 	Unconsumed Unconsumed
 	// UsedFor is the time from a new group's appearance to its last member or commit. It is known only if the exporter saw
@@ -82,7 +84,7 @@ type Forecast struct {
 	AgeMargin model.Millis
 	// FirstUnread is the first offset that the group has yet to read, and may be below the log start offset. It is known
 	// only for groups that Rules.IsRequired says must read the topic, and until the first commit on a partition where polls saw
-	// records arrive. If the group never committed on this partition, Lag, Used, Floor and Stopped count from FirstUnread.
+	// records arrive. If the group never committed on this partition, Lag, Used and the loss times count from FirstUnread.
 	FirstUnread model.Maybe[model.Offset]
 	// FailoverExposed counts the unread offsets that would be lost if the in-sync replica with the
 	// highest log start became leader.

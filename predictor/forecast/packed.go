@@ -215,7 +215,7 @@ func (f *Forecast) code(c *rows.Coder) {
 		&f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated, &f.LooksUnused, &f.DeletionLooksLikeExpiry,
 		&f.NeverJoined, &f.ResetUnproven, &f.CommitsElsewhere, &f.SegmentsKnown, &f.ExpiredAssumed, &f.Replaying, &f.Unconsumed.Replaced,
 		&f.Unconsumed.SeenArriving,
-		&f.ExpiryUndated, &f.WasNearLoss)
+		&f.ExpiryUndated, &f.WasNearLoss, &f.SeemsRetired)
 	rows.Int(c, &f.Status)
 	rows.Int(c, &f.Basis)
 	rows.Int(c, &f.LostOffsets)

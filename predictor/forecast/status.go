@@ -10,14 +10,15 @@ type Status uint8
 const (
 	// StatusActive means that the group is reading, or is not known to have stopped.
 	StatusActive Status = iota
-	// StatusStopped means that the group is stalled or has no members.
+	// StatusStopped means that the group is stalled or has no members. It also stands for a required group that seems
+	// retired, and for a backlog without a commit.
 	StatusStopped
 	// StatusAbandoned means that the group was below the log start when it was first seen, or was replaced by a group
 	// with a new ID, and has shown no activity since.
 	StatusAbandoned
 	// StatusLeft means that the group is still in use, but no longer consumes this topic.
 	StatusLeft
-	// StatusNeverCommitted means that the group has no committed offset on this partition.
+	// StatusNeverCommitted means that the group has no committed offset on this partition, and no backlog that it must read.
 	StatusNeverCommitted
 	// StatusRemainder means that only a few offsets at the end of an idle log are unread. They are probably transaction
 	// markers or aborted records.
@@ -72,4 +73,16 @@ func (f *Forecast) AsUnconsumed() Unconsumed {
 		return NothingUnconsumed()
 	}
 	return Unconsumed{Offsets: f.Lag, Deadline: f.Stopped, Deleted: lost}
+}
+
+// HasUncommittedBacklog reports whether the group has unread records from its position on, but has never committed on the
+// partition.
+func (f *Forecast) HasUncommittedBacklog() bool {
+	return f.FirstUnread.IsKnown() && !f.Committed.IsKnown() && f.Lag.Or(0) > 0
+}
+
+// HasOlderRecords reports whether such a group also has unread records before its position. Unconsumed then describes all
+// its unread records.
+func (f *Forecast) HasOlderRecords() bool {
+	return f.HasUncommittedBacklog() && f.Unconsumed.Offsets.Or(0) > f.Lag.Or(0)
 }

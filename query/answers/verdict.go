@@ -86,7 +86,7 @@ func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Forecast, now model.
 	anyExpected := v.From == v.To
 	for i := v.From; i < v.To; i++ {
 		f := pair(i)
-		anyExpected = anyExpected || verdict.StatusOf(&f).Expected()
+		anyExpected = anyExpected || f.Status.Expected()
 		unread, known := advice.Unread(f).Get()
 		if known {
 			out.Unread = Number{model.Known(model.Sum(out.Unread.Or(0), int64(unread)))}

@@ -129,7 +129,7 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 		s.mustRead = true
 		if s.hasAlert || s.isStopped {
 			f := forecastOn(r, v, p.partition)
-			s.mustRead = !verdict.StatusOf(&f).Retired() && !verdict.IsOfVisitor(v)
+			s.mustRead = !f.Status.Retired() && !verdict.IsOfVisitor(v)
 			s.isStopped = s.isStopped && !verdict.OnSchedule(&f)
 			if f.Status == forecast.StatusRemainder {
 				s.remainderTo = p.partition.Log.End()

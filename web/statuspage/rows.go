@@ -25,7 +25,7 @@ type amounts struct {
 	lagTopic   string // the topic of that lag
 	// belowLogStart is set if a partition's next unread record has been deleted.
 	belowLogStart bool
-	// stopped is set if the group is stalled or has no members on a partition with unread records.
+	// stopped is set if the group is stalled or has no members on a partition with a commit and unread records.
 	stopped bool
 }
 
@@ -33,7 +33,7 @@ func amountsOf(f forecast.Forecast, requirement verdict.Requirement) amounts {
 	return amounts{
 		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Used), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,
-		stopped: verdict.StatusOf(&f) == forecast.StatusStopped && f.Lag.Or(0) > 0,
+		stopped: f.Status == forecast.StatusStopped && f.Lag.Or(0) > 0 && !f.HasUncommittedBacklog(),
 	}
 }
 

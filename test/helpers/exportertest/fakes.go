@@ -128,7 +128,7 @@ func (p *Predictor) Revise(predictor.Rules, []losses.Record) {}
 func (p *Predictor) CatchUp(int) []model.TimestampLookup { return nil }
 
 // ReportUnder implements engine.Predictor.
-func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, now model.Instant) *forecast.TopicReport {
+func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, _ func(string, string) bool, now model.Instant) *forecast.TopicReport {
 	return &forecast.TopicReport{At: now}
 }
 

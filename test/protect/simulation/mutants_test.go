@@ -66,7 +66,7 @@ const (
 
 // readerMutants are for TestRandomReaders.
 var readerMutants = []missingCheck{
-	{10, "a partition without an offset is left out", []edit{replace("../verdict/required.go", "if hasUncommittedBacklog(f) {", "if false {")}},
+	{10, "a partition without an offset is left out", []edit{replace(predictorDir+"status.go", "if f.HasUncommittedBacklog() && !f.Status.Retired() {", "if false {")}},
 	{10, "a few unread records are a remainder", []edit{replace(pairState+"remainder.go", "r != nil && r.NoRecordsBelow < r.End", "false")}},
 	{5, "the end follows the groups that are left", []edit{
 		replace("groups.go", "observations.hadOffsets = map[string]bool{}", "observations.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
