@@ -29,8 +29,6 @@ func ReasonText(r forecast.Reason) string {
 		return "One unread offset was deleted, but it may have been a transaction marker."
 	case forecast.UnsupportedGroup:
 		return "The broker does not report this group's offsets, or whether it consumed the deleted records."
-	case forecast.BrokerUnverified:
-		return "The broker has not been observed to follow Kafka's retention rules."
 	case forecast.Limit:
 		return "An exporter limit was reached."
 	}

@@ -55,8 +55,6 @@ const (
 	Recreated
 	SingleOffsetGap
 	UnsupportedGroup
-	// BrokerUnverified is never reported: brokers that are not Apache Kafka get a simplified forecast instead.
-	BrokerUnverified
 	Limit
 )
 
@@ -64,8 +62,7 @@ var reasonLabels = [...]string{
 	NoCommit: "no_commit", ExpiredPosition: "expired_position", Stale: "stale", Unreadable: "unreadable",
 	ConfigUnreadable: "config_unreadable", SizeUnreadable: "size_unreadable", NoTimestamps: "no_timestamps",
 	NotEnoughHistory: "not_enough_history", BeyondEnd: "beyond_end", Recreated: "recreated",
-	SingleOffsetGap: "single_offset_gap", UnsupportedGroup: "unsupported_group",
-	BrokerUnverified: "broker_unverified", Limit: "limit",
+	SingleOffsetGap: "single_offset_gap", UnsupportedGroup: "unsupported_group", Limit: "limit",
 }
 
 // String returns the reason's name as it appears in metric labels.

@@ -93,7 +93,7 @@ kafka_retention_up 1
 func validScrape() string {
 	var b strings.Builder
 	b.WriteString("kafka_retention_up 1\n")
-	for r := range strings.FieldsSeq("beyond_end broker_unverified config_unreadable expired_position limit no_commit no_timestamps not_enough_history recreated single_offset_gap size_unreadable stale unreadable unsupported_group") {
+	for r := range strings.FieldsSeq("beyond_end config_unreadable expired_position limit no_commit no_timestamps not_enough_history recreated single_offset_gap size_unreadable stale unreadable unsupported_group") {
 		b.WriteString(`kafka_retention_forecasts_unknown{reason="` + r + "\"} 0\n")
 	}
 	for s := range strings.FieldsSeq("metadata configs groups offsets log_starts ends log_dirs times replicas") {

@@ -32,7 +32,7 @@ func checkValues(families map[string]*dto.MetricFamily) error {
 
 var (
 	reasons = []string{
-		"beyond_end", "broker_unverified", "config_unreadable", "expired_position", "limit", "no_commit", "no_timestamps",
+		"beyond_end", "config_unreadable", "expired_position", "limit", "no_commit", "no_timestamps",
 		"not_enough_history", "recreated", "single_offset_gap", "size_unreadable", "stale", "unreadable", "unsupported_group",
 	}
 	stages = []string{"configs", "ends", "groups", "log_dirs", "log_starts", "metadata", "offsets", "replicas", "times"}
