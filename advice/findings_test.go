@@ -38,10 +38,10 @@ func TestFindings(t *testing.T) {
 			c.configure(func(s *model.Settings) { s.RetentionBytesSource = model.SourceStatic })
 		}, "retention.bytes=21474836480'"},
 		{advice.BrokerDefault, "a default", func(c *cluster) { c.configure(func(s *model.Settings) { s.RetentionMsSource = model.SourceDefault }) }, "'retention.ms=86400000'"},
-		{advice.RetentionShort, "in time", func(c *cluster) { c.pairs[0].NextTimestamp = model.Known(noon.Add(-13 * hour)) }, "'retention.ms=140400000'"},
+		{advice.RetentionShort, "in time", func(c *cluster) { c.pairs[0].Backlog.NextTimestamp = model.Known(noon.Add(-13 * hour)) }, "'retention.ms=140400000'"},
 		{advice.RetentionShort, "in bytes", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionBytes = gib })
-			c.pairs[0].Inputs.BytesUnread = model.Known(700 * mib)
+			c.pairs[0].Backlog.Bytes = model.Known(700 * mib)
 		}, "'retention.bytes=3221225472'"},
 		{advice.BytesExceedVolume, "beyond the disk", func(c *cluster) { c.configure(func(s *model.Settings) { s.RetentionBytes = 200 * gib }) }, "'retention.bytes="},
 		{advice.ActiveExceedsCap, "already", func(c *cluster) {
@@ -139,7 +139,7 @@ func TestNoFindingWithoutItsInputs(t *testing.T) {
 
 func TestARememberedLagCountsAfterTheGroupHasCaughtUp(t *testing.T) {
 	c := healthy()
-	c.pairs[0].NextTimestamp = model.Maybe[model.Instant]{} // it has caught up
+	c.pairs[0].Backlog.NextTimestamp = model.Maybe[model.Instant]{} // it has caught up
 	f := reviewedFindings(c.snapshot(), c.report(), advice.Lags{"t": {Time: 20 * hour, Group: "g"}}, noon)
 	if len(f) != 1 || f[0].Kind != advice.RetentionShort || !strings.Contains(f[0].Evidence, "20h behind") {
 		t.Errorf("%+v", f)
@@ -148,7 +148,7 @@ func TestARememberedLagCountsAfterTheGroupHasCaughtUp(t *testing.T) {
 
 func TestLagsDropDeletedTopics(t *testing.T) {
 	c := healthy()
-	c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour))
+	c.pairs[0].Backlog.NextTimestamp = model.Known(noon.Add(-20 * hour))
 	s, report := c.snapshot(), c.report()
 	history := habitsAfterPoll(nil, s, report)
 	if lags := history.CountedLags(); lags["t"].Time != 20*hour {

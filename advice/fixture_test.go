@@ -26,7 +26,7 @@ type cluster struct {
 	part       model.Partition
 	outlook    forecast.Outlook
 	groups     map[string]model.Group
-	pairs      []forecast.Forecast
+	pairs      []forecast.Pair
 	problems   []model.Problem
 	volume     model.Volume
 	files      model.LocalBroker
@@ -50,9 +50,9 @@ func healthy() *cluster {
 			Newest: model.Known(noon), Active: model.Known(mib), ByteRate: model.Known(1000.0),
 		},
 		groups: map[string]model.Group{"g": {Name: "g", Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 800}, noon)})}},
-		pairs: []forecast.Forecast{{
-			Key: model.PairKey{Group: "g", PartitionKey: key}, NextTimestamp: model.Known(noon.Add(-hour)),
-			Inputs: forecast.Inputs{BytesUnread: model.Known(mib)},
+		pairs: []forecast.Pair{{
+			Key:     model.PairKey{Group: "g", PartitionKey: key},
+			Backlog: forecast.Backlog{NextTimestamp: model.Known(noon.Add(-hour)), Bytes: model.Known(mib)},
 		}},
 		volume: model.Volume{
 			Total: model.ReadAt(100*gib, noon), Usable: model.ReadAt(50*gib, noon),

@@ -65,9 +65,9 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 		want   model.Millis
 	}{
 		"nothing lags": {func(*cluster) {}, day},
-		"a group lags": {func(c *cluster) { c.pairs[0].NextTimestamp = model.Known(noon.Add(-20 * hour)) }, 3 * day},
+		"a group lags": {func(c *cluster) { c.pairs[0].Backlog.NextTimestamp = model.Known(noon.Add(-20 * hour)) }, 3 * day},
 		"an alert suggests a higher limit": {func(c *cluster) {
-			c.pairs[0].Status, c.pairs[0].Loss = forecast.StatusStopped, model.Known(noon.Add(hour))
+			c.pairs[0].Status, c.pairs[0].AtItsRate.At = forecast.StatusStopped, model.Known(noon.Add(hour))
 		}, 3 * day},
 		"records are backdated": {func(c *cluster) { c.outlook.Newest = model.Known(noon.Add(-2 * day)) }, 5 * day},
 	} {
@@ -107,7 +107,7 @@ func TestATemporaryLimitIsUndoneTheWayItWasSet(t *testing.T) {
 func TestWhatIfWithoutAKnownConsumer(t *testing.T) {
 	for name, c := range map[string]struct {
 		change   string
-		readers  []forecast.Reader
+		readers  []forecast.GroupOnLog
 		arriving float64
 		unsure   string
 		empties  bool
@@ -120,7 +120,7 @@ func TestWhatIfWithoutAKnownConsumer(t *testing.T) {
 		"compaction":                 {"cleanup.policy=compact", nil, 0, "no consumer is known, and the change keeps fewer records", false},
 		"a higher limit":             {"retention.ms=6048000000", nil, 0, "", false},
 		"a limit that is none":       {"retention.bytes=9223372036854775807", nil, 0, "", false},
-		"a group has read it all":    {"retention.ms=7", []forecast.Reader{reader("g", 1000, 0)}, 0, "", true},
+		"a group has read it all":    {"retention.ms=7", []forecast.GroupOnLog{reader("g", 1000, 0)}, 0, "", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := hourly(c.readers...)

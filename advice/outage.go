@@ -19,7 +19,7 @@ type OutageQuestion struct {
 	Factor float64 // Factor is that of Question.
 	Topics model.Selection
 	// Pairs yields the forecasts on those topics, ordered by group. Their status says whether the group must read.
-	Pairs iter.Seq[*forecast.Forecast]
+	Pairs iter.Seq[*forecast.Pair]
 	// Usage returns how a topic was written and read in the last weeks.
 	Usage func(topic string) readers.Topic
 	// Unsettled says, by topic, why it must not be shortened at present.
@@ -114,15 +114,15 @@ type topicPairs struct {
 
 // missingOffset says that a group has unread records on a partition where it has never committed, or returns "". No lag shows
 // how long those have waited.
-func missingOffset(f *forecast.Forecast) string {
-	isAtRisk := f.Lag.Or(0) > 0 || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
-	if f.Committed.IsKnown() || !isAtRisk {
+func missingOffset(f *forecast.Pair) string {
+	isAtRisk := f.Lag().Or(0) > 0 || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
+	if f.Position.IsCommitted() || !isAtRisk {
 		return ""
 	}
 	return fmt.Sprintf("group %s: it has unread records on %s/%d, and has never committed there", f.Key.Group, f.Key.Topic, f.Key.Partition)
 }
 
-func pairsByTopic(pairs iter.Seq[*forecast.Forecast]) map[string]topicPairs {
+func pairsByTopic(pairs iter.Seq[*forecast.Pair]) map[string]topicPairs {
 	all := map[string]topicPairs{}
 	for f := range pairs {
 		if f.Status.Retired() {
@@ -132,7 +132,7 @@ func pairsByTopic(pairs iter.Seq[*forecast.Forecast]) map[string]topicPairs {
 		if last := len(r.groups) - 1; last < 0 || r.groups[last] != f.Key.Group {
 			r.groups = append(r.groups, f.Key.Group)
 		}
-		if f.ExpiredUnread.IsKnown() {
+		if f.Position.HasExpired() {
 			r.hasExpired = true
 		} else if r.unknown == "" {
 			r.unknown = cmp.Or(unknownOffset(f), missingOffset(f))

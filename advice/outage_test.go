@@ -45,11 +45,11 @@ func TestPlanOutage(t *testing.T) {
 		"1 too_short [retention.bytes=333447168]": func(s *outageScene) { s.limit(-1, 200*mib); s.usage.Hourly = busyDay },
 		"2 unknown [] it has retention.bytes":     func(s *outageScene) { s.limit(-1, gib); s.outlook = forecast.Outlook{} },
 		"2 unknown [] its config":                 func(s *outageScene) { s.part.LeaderKnown = false },
-		"2 unknown [] group g":                    func(s *outageScene) { s.pairs[0].Reason = model.Known(forecast.Stale) },
+		"2 unknown [] group g":                    func(s *outageScene) { s.pairs[0].Quality.Reason = model.Known(forecast.Stale) },
 
 		"0 enough [] it must be watched for another 10d": func(s *outageScene) { s.usage.Watched = 5 * day },
 		"0 enough [] no reader":                          func(s *outageScene) { s.pairs[0].Status = forecast.StatusAbandoned },
-		"0 enough [] a group's offsets have expired":     func(s *outageScene) { s.pairs[0].ExpiredUnread = model.Known[model.Offset](5) },
+		"0 enough [] a group's offsets have expired":     func(s *outageScene) { s.pairs[0].Position.Kind = forecast.Expired },
 		"0 enough [] it is tiered":                       func(s *outageScene) { s.configure(func(c *model.Settings) { c.Tiered = true }) },
 		"0 enough [] it is compacted":                    func(s *outageScene) { s.configure(func(c *model.Settings) { c.Policy = model.PolicyCompactDelete }) },
 		"0 enough [] protect has extended it":            func(s *outageScene) { s.question.Restores = map[string][]advice.Change{"t": nil} },
@@ -67,7 +67,7 @@ func TestPlanOutage(t *testing.T) {
 		s.part.Size = model.ReadAt(model.SizeRead{Bytes: 2500 * mib}, noon)
 		s.limit(30*day, -1)
 		change(s)
-		s.question.Pairs = func(yield func(*forecast.Forecast) bool) { yield(&s.pairs[0]) }
+		s.question.Pairs = func(yield func(*forecast.Pair) bool) { yield(&s.pairs[0]) }
 		snapshot := s.snapshot()
 		s.adjust(snapshot)
 		plan := answers.NewOutagePlan(advice.PlanOutage(s.question, snapshot, s.report(), noon), 3*day, noon.Add(advice.PlanHorizon))

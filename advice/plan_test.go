@@ -83,19 +83,23 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 }
 
 func TestRisks(t *testing.T) {
-	pair := func(name string, f forecast.Forecast) forecast.Forecast {
+	pair := func(name string, f forecast.Pair) forecast.Pair {
 		f.Key.Group = name
 		return f
 	}
 	known := func(d model.Millis) model.Maybe[model.Instant] { return model.Known(noon.Add(d)) }
-	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{
-		pair("later", forecast.Forecast{Loss: known(20 * hour), Stopped: known(hour)}),
-		pair("lost", forecast.Forecast{Loss: known(-hour), State: model.Known(forecast.Lost)}),
-		pair("never", forecast.Forecast{Loss: model.Known(model.Forever), Stopped: known(hour)}),
-		pair("far", forecast.Forecast{Loss: known(30 * hour)}),
-		pair("stopped", forecast.Forecast{Stopped: known(2 * hour), Reason: model.Known(forecast.NotEnoughHistory)}),
-		pair("stopped far", forecast.Forecast{Stopped: known(48 * hour), Reason: model.Known(forecast.NotEnoughHistory)}),
-		pair("unknown", forecast.Forecast{Reason: model.Known(forecast.NoCommit)}),
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{
+		pair("later", forecast.Pair{AtItsRate: forecast.Loss{At: known(20 * hour)}, IfStopped: forecast.Deletion{At: known(hour)}}),
+		pair("lost", forecast.Pair{AtItsRate: forecast.Loss{At: known(-hour)}, State: model.Known(forecast.Lost)}),
+		pair("never", forecast.Pair{AtItsRate: forecast.Loss{At: model.Known(model.Forever)}, IfStopped: forecast.Deletion{At: known(hour)}}),
+		pair("far", forecast.Pair{AtItsRate: forecast.Loss{At: known(30 * hour)}}),
+		pair("stopped", forecast.Pair{
+			IfStopped: forecast.Deletion{At: known(2 * hour)}, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)},
+		}),
+		pair("stopped far", forecast.Pair{
+			IfStopped: forecast.Deletion{At: known(48 * hour)}, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)},
+		}),
+		pair("unknown", forecast.Pair{Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)}}),
 	}}.Pack()
 	var got []string
 	for _, f := range report.All() {

@@ -8,35 +8,36 @@ import (
 
 // Risk is a pair that has lost unread records or will lose some.
 type Risk struct {
-	forecast.Forecast
+	forecast.Pair
 	// Deadline is the time of the loss.
 	Deadline model.Instant
 	Lost     bool
 	// RateKnown is false if the consumption rate is unknown. Deadline then assumes that the group has
 	// stopped.
 	RateKnown bool
+	// Unknown says why there is no deadline.
+	Unknown forecast.Reason
 }
 
 // RiskOf says whether a pair has lost records or will within the horizon. If its forecast is unknown, the result has only
-// the Forecast, with the reason.
-func RiskOf(f forecast.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
-	verdict.AssumeSurgeLasts(&f)
+// the Pair and the reason.
+func RiskOf(f forecast.Pair, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
+	f = f.IfSurgeLasts()
 	if f.HasOlderRecords() {
-		f.Status = forecast.StatusNeverCommitted // The risk is that of the older records, which Kafka deletes first.
+		f = f.ForOlderRecords() // Kafka deletes those first.
 	}
 	a := f.Assess(now)
 	switch deadline, known := verdict.FirstLoss(&f, now).At.Get(); {
 	case verdict.LostRecently(&f, now) && !a.Deleted: // the group has since skipped the lost records
-		return Risk{f, f.LastLost.Or(0), true, true}, true, false
+		return Risk{Pair: f, Deadline: f.Losses.Last.Or(0), Lost: true, RateKnown: true}, true, false
 	case known && deadline <= now.Add(within):
-		return Risk{f, deadline, a.Deleted, !a.IfStopped}, true, false
+		return Risk{Pair: f, Deadline: deadline, Lost: a.Deleted, RateKnown: !a.IfStopped}, true, false
 	case !known:
-	case f.StaleAge.IsKnown():
-		f.Reason = model.Known(forecast.Stale)
+		return Risk{Pair: f, Unknown: f.Quality.Reason.Or(0)}, false, true
+	case f.Quality.StaleAge.IsKnown():
+		return Risk{Pair: f, Unknown: forecast.Stale}, false, true
 	case a.SizeUnknown:
-		f.Reason = model.Known(forecast.SizeUnreadable)
-	default:
-		return Risk{}, false, false
+		return Risk{Pair: f, Unknown: forecast.SizeUnreadable}, false, true
 	}
-	return Risk{Forecast: f}, false, true
+	return Risk{}, false, false
 }

@@ -9,7 +9,7 @@ import (
 
 // NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
 // offsets are stale or they have never committed.
-func NoteOn(f forecast.Forecast) wording.StatusNote {
+func NoteOn(f forecast.Pair) wording.StatusNote {
 	standing := verdict.StandingOf(&f)
 	if f.HasUncommittedBacklog() {
 		standing.Status = forecast.StatusNeverCommitted
@@ -18,9 +18,9 @@ func NoteOn(f forecast.Forecast) wording.StatusNote {
 }
 
 // Unread returns a pair's lag or, if it never committed, the offsets in the log.
-func Unread(f forecast.Forecast) model.Maybe[model.Offset] {
+func Unread(f forecast.Pair) model.Maybe[model.Offset] {
 	if f.Status == forecast.StatusNeverCommitted || f.HasOlderRecords() {
 		return f.Unconsumed.Offsets
 	}
-	return f.Lag
+	return f.Lag()
 }

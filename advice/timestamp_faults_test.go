@@ -16,7 +16,7 @@ func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			c, record := healthy(), model.OffsetAndTimestamp{Offset: 100, Timestamp: timestamp, Found: true}
-			c.part.Oldest, c.outlook.Newest, c.pairs[0].NextTimestamp = model.ReadAt(record, noon), model.Known(timestamp), model.Known(timestamp)
+			c.part.Oldest, c.outlook.Newest, c.pairs[0].Backlog.NextTimestamp = model.ReadAt(record, noon), model.Known(timestamp), model.Known(timestamp)
 			if timestamp > noon {
 				c.outlook.Blocker = model.Known(record)
 			}

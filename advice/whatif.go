@@ -96,7 +96,7 @@ func Blind(s *model.Snapshot, report *forecast.Report, topic string) []string {
 }
 
 // UnknownOffsets returns a reason for each pair whose committed offset cannot be relied on.
-func UnknownOffsets(pairs iter.Seq[*forecast.Forecast]) (out []string) {
+func UnknownOffsets(pairs iter.Seq[*forecast.Pair]) (out []string) {
 	for f := range pairs {
 		if why := unknownOffset(f); why != "" {
 			out = append(out, why)
@@ -106,12 +106,12 @@ func UnknownOffsets(pairs iter.Seq[*forecast.Forecast]) (out []string) {
 }
 
 // unknownOffset says why a pair's committed offset cannot be relied on, or returns "".
-func unknownOffset(f *forecast.Forecast) string {
-	switch reason, unknown := f.Reason.Get(); {
+func unknownOffset(f *forecast.Pair) string {
+	switch reason, unknown := f.Quality.Reason.Get(); {
 	case f.Status == forecast.StatusNeverCommitted, f.HasUncommittedBacklog():
-	case f.StaleAge.IsKnown():
-		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0)))
-	case unknown && !f.Committed.IsKnown():
+	case f.Quality.StaleAge.IsKnown():
+		return fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, f.Key.Topic, f.Key.Partition, human.Duration(f.Quality.StaleAge.Or(0)))
+	case unknown && !f.Position.IsCommitted():
 		return fmt.Sprintf("group %s: its committed offset on %s/%d is unknown (%s)", f.Key.Group, f.Key.Topic, f.Key.Partition, reason)
 	}
 	return ""

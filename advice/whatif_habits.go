@@ -35,7 +35,7 @@ func (q Question) readersOf(logs []changedLog) readers.Topic {
 	return t
 }
 
-func (q Question) leavesOut(r forecast.Reader) bool {
+func (q Question) leavesOut(r forecast.GroupOnLog) bool {
 	return q.Usage.Reader(r.Group).Standing.IsLeftOut()
 }
 

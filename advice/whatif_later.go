@@ -43,7 +43,7 @@ type changedLog struct {
 }
 
 // evaluate adds a group's loss on this log to out, and reports whether the group is safe.
-func (l changedLog) evaluate(r forecast.Reader, out *Outcome) (safe bool) {
+func (l changedLog) evaluate(r forecast.GroupOnLog, out *Outcome) (safe bool) {
 	loss, loses := lossOf(r, l.Log, l.next)
 	unread := max(r.Position, l.Marks.Start) < l.Marks.End
 	if !loses && unread {
@@ -71,7 +71,7 @@ func (l changedLog) evaluate(r forecast.Reader, out *Outcome) (safe bool) {
 
 // compactionLoss returns the unread records that switching compaction on exposes. Keys are not visible
 // with Describe ACLs, so these are all of them, unless the group reads them before their segment rolls.
-func (l changedLog) compactionLoss(r forecast.Reader) (Loss, bool) {
+func (l changedLog) compactionLoss(r forecast.GroupOnLog) (Loss, bool) {
 	active := len(l.Segments) - 1
 	if !l.proposed.Policy.Compacts() || l.Settings.Policy.Compacts() || r.KeepsUp && r.Position >= l.Segments[active].Base {
 		return Loss{}, false
@@ -81,7 +81,7 @@ func (l changedLog) compactionLoss(r forecast.Reader) (Loss, bool) {
 
 // exceedsLimit reports whether the lag already exceeds a proposed limit, so that the unread records
 // survive only because they share a segment with newer ones.
-func (l changedLog) exceedsLimit(r forecast.Reader) bool {
+func (l changedLog) exceedsLimit(r forecast.GroupOnLog) bool {
 	age, timed := l.proposed.TimeLimit()
 	size, sized := l.proposed.SizeLimit()
 	lag, _ := r.Lag.Get()
@@ -90,7 +90,7 @@ func (l changedLog) exceedsLimit(r forecast.Reader) bool {
 
 // timestampUnknown reports whether a time limit is proposed and the group's segment has no known
 // timestamp.
-func (l changedLog) timestampUnknown(r forecast.Reader) bool {
+func (l changedLog) timestampUnknown(r forecast.GroupOnLog) bool {
 	_, timed := l.proposed.TimeLimit()
 	for i, segment := range l.Segments {
 		if model.Upper(l.Segments, i, l.Marks.End) > max(r.Position, l.Marks.Start) {
@@ -116,7 +116,7 @@ func (l changedLog) keepsLess() bool {
 
 // laterLoss finds the first segment that is due before the group has read it. An unknown
 // consumption rate counts as 0.
-func (l changedLog) laterLoss(r forecast.Reader) (Loss, bool) {
+func (l changedLog) laterLoss(r forecast.GroupOnLog) (Loss, bool) {
 	rate, _ := r.Rate.Get()
 	due, bytesAfter := l.NextCheck, model.TotalSize(l.Segments)
 	for i, segment := range l.Segments {
@@ -138,7 +138,7 @@ func (l changedLog) laterLoss(r forecast.Reader) (Loss, bool) {
 }
 
 // lossThrough returns the unread records up to the end of segment i.
-func (l changedLog) lossThrough(r forecast.Reader, i int, cause LossCause) Loss {
+func (l changedLog) lossThrough(r forecast.GroupOnLog, i int, cause LossCause) Loss {
 	deleted := l.Segments[:i+1]
 	return Loss{
 		Group: r.Group, Status: r.Status, Key: l.Key, From: max(r.Position, l.Marks.Start), To: model.Upper(l.Segments, i, l.Marks.End),

@@ -73,7 +73,7 @@ func newestOf(segments []model.Segment) (newest model.Maybe[model.Instant]) {
 
 // lossOf returns a group's loss if the next retention check runs as late as possible, or false if
 // there is none.
-func lossOf(r forecast.Reader, l forecast.Log, p RetentionCheck) (Loss, bool) {
+func lossOf(r forecast.GroupOnLog, l forecast.Log, p RetentionCheck) (Loss, bool) {
 	from := max(r.Position, p.Start)
 	if from >= p.Furthest {
 		return Loss{}, false
@@ -111,7 +111,7 @@ func (l changedLog) caveats() (out []string) {
 }
 
 // dependsOnSegments reports whether the proposed limits alone may not keep a reader's backlog.
-func (l changedLog) dependsOnSegments(r forecast.Reader) bool {
+func (l changedLog) dependsOnSegments(r forecast.GroupOnLog) bool {
 	proposed := activeLimits(l.proposed)
 	lagUnknown := r.Position < l.Marks.End && !r.Lag.IsKnown()
 	return lagUnknown || proposed.Longest(l.leastFor(r)) != proposed

@@ -64,7 +64,7 @@ func (s *Smallest) keepUnprovenLimits(t readers.Topic, present topicconfig.Limit
 
 func times[T ~int64](factor float64, n T) T { return model.Saturate[T](math.Ceil(factor * float64(n))) }
 
-func (l changedLog) unreadBytes(r forecast.Reader) model.Bytes {
+func (l changedLog) unreadBytes(r forecast.GroupOnLog) model.Bytes {
 	if !l.Sized || r.Position >= l.Marks.End {
 		return 0
 	}
@@ -73,7 +73,7 @@ func (l changedLog) unreadBytes(r forecast.Reader) model.Bytes {
 
 // leastFor returns limits under which WhatIf finds no loss for a reader. They keep its backlog until it is read or the
 // horizon has passed, and for two retention checks more.
-func (l changedLog) leastFor(r forecast.Reader) topicconfig.Limits {
+func (l changedLog) leastFor(r forecast.GroupOnLog) topicconfig.Limits {
 	wait := 2 * l.Check
 	unread := l.Marks.End - max(r.Position, l.Marks.Start)
 	if rate, known := r.Rate.Get(); known && unread > 0 {

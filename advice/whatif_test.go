@@ -10,7 +10,7 @@ import (
 )
 
 // hourly is a log of ten segments of 100 offsets and 1 MiB, one an hour, the last one active.
-func hourly(readers ...forecast.Reader) forecast.Log {
+func hourly(readers ...forecast.GroupOnLog) forecast.Log {
 	s := model.DefaultSettings()
 	s.RetentionMs, s.SegmentMs = 7*day, hour
 	l := forecast.Log{
@@ -26,8 +26,8 @@ func hourly(readers ...forecast.Reader) forecast.Log {
 	return l
 }
 
-func reader(group string, committed model.Offset, lag model.Millis) forecast.Reader {
-	return forecast.Reader{Group: group, Position: committed, Before: mib * model.Bytes(committed) / 100, Lag: model.Known(lag)}
+func reader(group string, committed model.Offset, lag model.Millis) forecast.GroupOnLog {
+	return forecast.GroupOnLog{Group: group, Position: committed, Before: mib * model.Bytes(committed) / 100, Lag: model.Known(lag)}
 }
 
 func propose(t *testing.T, changes ...string) advice.Question {

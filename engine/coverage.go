@@ -80,8 +80,8 @@ func (r *Result) Coverage() Coverage {
 
 // addPair counts the forecast of one group and partition as full, as reduced (simplified because an input is missing),
 // or as none (the loss time is unknown).
-func (c *Coverage) addPair(f *forecast.Forecast) {
-	reason, lossUnknown := f.Reason.Get()
+func (c *Coverage) addPair(f *forecast.Pair) {
+	reason, lossUnknown := f.Quality.Reason.Get()
 	if reason == forecast.NotEnoughHistory {
 		c.WarmingUp++ // The pair only needs more polls, so it also counts as Full or Reduced below.
 	} else if lossUnknown {
@@ -89,11 +89,11 @@ func (c *Coverage) addPair(f *forecast.Forecast) {
 		c.ByReason[reason.String()]++
 		return
 	}
-	usesFullModel := f.Basis == 0 // Basis is the set of simplifications that the forecast had to make.
+	usesFullModel := f.Log.Basis == 0 // Basis is the set of simplifications that the forecast had to make.
 	if usesFullModel {
 		c.Full++
 		return
 	}
 	c.Reduced++
-	c.ByBasis[strings.Join(f.Basis.Names(), "+")]++
+	c.ByBasis[strings.Join(f.Log.Basis.Names(), "+")]++
 }

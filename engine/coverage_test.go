@@ -15,9 +15,11 @@ func TestEachPairCountsOnce(t *testing.T) {
 		Brokers:  map[model.BrokerID]model.Broker{1: {Up: true}, 2: {}},
 		Groups:   map[string]model.Group{"billing": {}}, GroupsNamed: []string{"billing", "typo"},
 	}, Report: reporttest.Draft{
-		Pairs: []forecast.Forecast{
-			{}, {Reason: model.Known(forecast.NotEnoughHistory)}, {Basis: forecast.TimeOnly | forecast.Arrival},
-			{Basis: forecast.TimeOnly, Reason: model.Known(forecast.NoCommit)},
+		Pairs: []forecast.Pair{
+			{}, {Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)}}, {Log: forecast.Facts{Basis: forecast.TimeOnly | forecast.Arrival}},
+			{
+				Log: forecast.Facts{Basis: forecast.TimeOnly}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+			},
 		},
 		UnknownGroups: map[string]forecast.Reason{"secret": forecast.Unreadable},
 	}.Pack()}

@@ -34,9 +34,9 @@ type lossCounters map[groupTopic]map[int32]partitionCounters
 
 // add updates c with the lost and skipped offsets in one forecast of a new report. last holds the counters of the
 // previous report, from which c continues.
-func (c lossCounters) add(f *forecast.Forecast, last lossCounters) {
+func (c lossCounters) add(f *forecast.Pair, last lossCounters) {
 	key := groupTopic{f.Key.Group, f.Key.Topic}
-	if f.LostOffsets == 0 && f.SkippedOffsets == 0 && last[key] == nil {
+	if f.Losses.Lost == 0 && f.Losses.Skipped == 0 && last[key] == nil {
 		return
 	}
 	if c[key] == nil {
@@ -44,8 +44,8 @@ func (c lossCounters) add(f *forecast.Forecast, last lossCounters) {
 		maps.Copy(c[key], last[key])
 	}
 	counters := c[key][f.Key.Partition]
-	counters.lost = counters.lost.observe(f.LostOffsets)
-	counters.skipped = counters.skipped.observe(f.SkippedOffsets)
+	counters.lost = counters.lost.observe(f.Losses.Lost)
+	counters.skipped = counters.skipped.observe(f.Losses.Skipped)
 	c[key][f.Key.Partition] = counters
 }
 

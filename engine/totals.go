@@ -44,7 +44,7 @@ func (r *Result) updateTotals(poll model.Millis) *totalsUpdate {
 }
 
 // add takes a verdict with its forecasts. Each forecast belongs to one verdict.
-func (u *totalsUpdate) add(v *verdict.Verdict, pairs []forecast.Forecast) {
+func (u *totalsUpdate) add(v *verdict.Verdict, pairs []forecast.Pair) {
 	for i := range pairs {
 		u.next.add(&pairs[i], &u.result.Totals, u.result.Report.At)
 	}
@@ -58,11 +58,11 @@ func (u *totalsUpdate) finish() Totals {
 	return u.next
 }
 
-func (t *Totals) add(f *forecast.Forecast, last *Totals, at model.Instant) {
+func (t *Totals) add(f *forecast.Pair, last *Totals, at model.Instant) {
 	t.counters.add(f, last.counters)
-	t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.CommittedReadAt.Or(at))
-	t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
-	if reason, unknown := f.Reason.Get(); unknown {
+	t.OldestInput = min(t.OldestInput, f.InputsAt(at), f.Position.ReadAt.Or(at))
+	t.LostOrSkipped += f.Losses.Lost + f.Losses.Skipped
+	if reason, unknown := f.Quality.Reason.Get(); unknown {
 		t.Reasons[reason]++
 	}
 	if f.State == model.Known(forecast.Lost) {

@@ -19,7 +19,7 @@ func TestTheLagChartDoesNotJoinTwoClusters(t *testing.T) {
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			for i := range report.Pairs {
-				report.Pairs[i].Age = model.Known(model.MillisOf(lags[s.ClusterID]))
+				report.Pairs[i].Backlog.Age = model.Known(model.MillisOf(lags[s.ClusterID]))
 			}
 			return report
 		}

@@ -23,9 +23,9 @@ func withDeadlines(t *testing.T, alerts exporter.Alerts, groups []string, test f
 		r := alertingRig(t, exporter.Config{Alerts: alerts})
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.DeadlinesReport(s, now)
-			report.Pairs = slices.DeleteFunc(report.Pairs, func(f forecast.Forecast) bool { return !slices.Contains(groups, f.Key.Group) })
+			report.Pairs = slices.DeleteFunc(report.Pairs, func(f forecast.Pair) bool { return !slices.Contains(groups, f.Key.Group) })
 			for i := range report.Pairs {
-				report.Pairs[i].Inputs.Lifetime = model.Known(model.MillisOf(30 * 24 * time.Hour)) // so that it caps no threshold
+				report.Pairs[i].Log.Lifetime = model.Known(model.MillisOf(30 * 24 * time.Hour)) // so that it caps no threshold
 			}
 			return report
 		}

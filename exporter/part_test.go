@@ -22,19 +22,21 @@ func asSidecar(s *model.Snapshot) {
 
 func TestEveryOutputNamesItsPart(t *testing.T) {
 	const sidecar, shard = "only the 1 of 3 partitions that broker 1 leads", "only a part of the groups"
-	belowLogStart := func(f *forecast.Forecast) {
-		f.State, f.Committed, f.LostOffsets, f.LastLost = model.Known(forecast.Lost), model.Known[model.Offset](4), 6, f.CommittedReadAt
+	belowLogStart := func(f *forecast.Pair) {
+		f.State, f.Position.Offset, f.Losses.Lost, f.Losses.Last = model.Known(forecast.Lost), 4, 6, f.Position.ReadAt
 	}
-	expired := func(f *forecast.Forecast) {
-		*f = forecast.Forecast{
-			Key: f.Key, Reason: model.Known(forecast.ExpiredPosition), SeenReading: true, OffsetExpires: f.CommittedReadAt,
-			ExpiredOffset: f.Committed, ExpiredUnread: f.Lag, ExpiredDeadline: f.Loss,
+	expired := func(f *forecast.Pair) {
+		*f = forecast.Pair{
+			Key: f.Key, Quality: forecast.Quality{Reason: model.Known(forecast.ExpiredPosition)},
+			Standing: forecast.Standing{SeenReading: true}, Expiry: forecast.Expiry{At: f.Position.ReadAt},
+			Position: forecast.Position{Kind: forecast.Expired, Offset: f.Position.Offset}, Backlog: forecast.Backlog{Offsets: f.Lag()},
+			IfStopped: forecast.Deletion{At: f.AtItsRate.At},
 		}
 	}
 	type texts map[string][]string // The key is a path.
 	for name, c := range map[string]struct {
 		cluster        func(*model.Snapshot)
-		pair           func(*forecast.Forecast)
+		pair           func(*forecast.Pair)
 		want, unwanted texts
 	}{
 		"the sidecar of the only broker": {

@@ -43,7 +43,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 	report.Partitions = outlooks
 	for i := range report.Pairs {
 		f, never := &report.Pairs[i], model.Known(model.Forever)
-		f.State, f.Loss, f.Earliest, f.Latest = model.Known(forecast.CaughtUp), never, never, never
+		f.State, f.AtItsRate.At, f.AtItsRate.Earliest, f.AtItsRate.Latest = model.Known(forecast.CaughtUp), never, never, never
 	}
 	saved := engine.State{Cluster: s.ClusterID, Predictor: predictor.Saved{At: now}}
 	for name := range s.Topics {

@@ -44,8 +44,8 @@ func TestVerdictSeriesAtEveryDetail(t *testing.T) {
 			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 				report := exportertest.SimpleReport(s, now)
 				if f := &report.Pairs[0]; r.Predictor.Observed.Load() > 1 {
-					f.State, f.Loss = model.Known(forecast.CaughtUp), model.Known(model.Forever)
-					f.Latest = f.Loss
+					f.State, f.AtItsRate.At = model.Known(forecast.CaughtUp), model.Known(model.Forever)
+					f.AtItsRate.Latest = f.AtItsRate.At
 				}
 				return report
 			}
@@ -109,7 +109,7 @@ func TestALateGroupIsShownLikeAnyOtherWarning(t *testing.T) {
 		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{Warn: time.Minute, Page: time.Second, OverridesFile: path}})
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
-			report.Pairs[0].Waited = model.Known(model.MillisOf(40 * time.Minute))
+			report.Pairs[0].Backlog.Waited = model.Known(model.MillisOf(40 * time.Minute))
 			return report
 		}
 		r.Start()
@@ -203,7 +203,7 @@ func TestAPageOutlastsACrash(t *testing.T) {
 		second := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "second")})
 		second.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			key := exportertest.SimpleReport(s, now).Pairs[0].Key
-			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{{Key: key, Reason: model.Known(forecast.NotEnoughHistory), Incomplete: true}}}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Pair{{Key: key, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory), Incomplete: true}}}}
 		}
 		second.Start()
 		exportertest.Has(t, scrapeAfter(second, time.Minute), severityOf("", "3"))

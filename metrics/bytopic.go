@@ -9,99 +9,89 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-// topicRows folds the pairs of each group and topic into one row of series.
-type topicRows struct {
-	out   sampleSet
-	view  *view.View
-	pairs []forecast.Forecast // of the current row
-	// served is set if one of them is within the limit. The others count too, or the floor would be no lower bound.
-	served bool
-}
-
-// add takes the pairs in report order.
-func (r *topicRows) add(f *forecast.Forecast, withinLimit bool) {
-	if len(r.pairs) > 0 && !sameGroupAndTopic(f.Key, r.pairs[0].Key) {
-		r.flush()
+// addReader adds one row of series for the pairs of a group on a topic. Pairs over the limit count too, or the floor would be
+// no lower bound.
+func addReader(out sampleSet, v *view.View, pairs []forecast.Pair) {
+	key := pairs[0].Key
+	labels := pairLabelSet(out, key)
+	addReadRate(out, v, labels, pairs...)
+	r, singleOffsets := rowOfReader(pairs, v.Report.At)
+	r.lost, r.skipped = v.LossTotals(key.Group, key.Topic)
+	if out.opts.Detail == Summary && r.exposed.Or(0) == 0 { // This saves a series that is nearly always 0.
+		r.exposed = unknown.exposed
 	}
-	r.pairs = append(r.pairs, *f)
-	r.served = r.served || withinLimit
-}
-
-func sameGroupAndTopic(a, b model.PairKey) bool { return a.Group == b.Group && a.Topic == b.Topic }
-
-// flush adds the series of the current row.
-func (r *topicRows) flush() {
-	if r.served {
-		labels := pairLabelSet(r.out, r.pairs[0].Key)
-		addReadRate(r.out, r.view, labels, r.pairs...)
-		row, singleOffsets := topicRow(r.pairs, r.view.Report.At)
-		row.LostOffsets, row.SkippedOffsets = r.view.LossTotals(row.Key.Group, row.Key.Topic)
-		if r.out.opts.Detail == Summary && row.FailoverExposed.Or(0) == 0 { // saves a series that is nearly always 0
-			row.FailoverExposed = unknown.FailoverExposed
-		}
-		addPair(r.out, r.view, &row, labels)
-		if singleOffsets {
-			r.out.add(groupSingleOffsets, 1, labels)
-		}
+	addRow(out, v, &r, labels)
+	if singleOffsets {
+		out.add(groupSingleOffsets, 1, labels)
 	}
-	r.pairs, r.served = r.pairs[:0], false
 }
 
 // unknown has no known value. It is never modified.
-var unknown forecast.Forecast
+var unknown row
 
-// topicRow returns the values of one group and topic, except for the loss counters. It modifies the pairs.
-// singleOffsets is the condition of groupSingleOffsets.
-func topicRow(pairs []forecast.Forecast, now model.Instant) (all forecast.Forecast, singleOffsets bool) {
-	status := pairs[0].Status
+// rowOfReader returns the values of one group and topic, except for the loss counters. singleOffsets is the condition of
+// groupSingleOffsets.
+func rowOfReader(pairs []forecast.Pair, now model.Instant) (all row, singleOffsets bool) {
+	all.status = pairs[0].Status
 	for i := range pairs {
-		if statusRank(pairs[i].Status) > statusRank(status) {
-			status = pairs[i].Status
+		if statusRank(pairs[i].Status) > statusRank(all.status) {
+			all.status = pairs[i].Status
 		}
 	}
+	// A pair that is retired while its row is in use adds only its counts.
+	isSetAside := func(f *forecast.Pair) bool { return f.Status.Retired() && !all.status.Retired() }
+	folded := view.FoldPartitions(pairs, func(f *forecast.Pair) view.Measures {
+		if isSetAside(f) {
+			return view.Measures{Deadline: model.Forever, Unread: f.Lag()}
+		}
+		return view.Measures{Deadline: f.AtItsRate.At.Or(model.Forever), Unread: f.Lag(), Used: f.Backlog.Used}
+	})
+	all.lag, all.used = folded.Unread, folded.Used
+	if firstToLose := &pairs[folded.Worst]; !isSetAside(firstToLose) {
+		all.state = firstToLose.State
+	}
+
 	var lacksFloor, lacksForecast, hasRecordsAtRisk bool
 	for i := range pairs {
 		f := &pairs[i]
-		if setAside(f, status) {
-			*f = forecast.Forecast{Key: f.Key, Lag: f.Lag, ExpiredUnread: f.ExpiredUnread, Unsubscribed: f.Unsubscribed}
+		all.expiredUnread = view.Sum(all.expiredUnread, f.ExpiredUnread())
+		all.unsubscribed = all.unsubscribed || f.Standing.Unsubscribed
+		if isSetAside(f) {
 			continue
 		}
-		lacksFloor = lacksFloor || !f.Floor.IsKnown() && f.Status != forecast.StatusNeverCommitted
+		all.add(f)
+		lacksFloor = lacksFloor || !f.IfStopped.Floor.IsKnown() && f.Status != forecast.StatusNeverCommitted
 		if f.Status.Expected() {
 			_, missing := f.Missing(now)
 			lacksForecast = lacksForecast || missing
-			hasRecordsAtRisk = hasRecordsAtRisk || lossAhead(f) && !verdict.MayBeMarker(f.Lag)
+			hasRecordsAtRisk = hasRecordsAtRisk || lossAhead(f.AtItsRate.At, f.State) && !verdict.MayBeMarker(f.Lag())
 		}
 	}
-	// The state is that of the first loss.
-	folded := view.FoldPartitions(pairs, func(f *forecast.Forecast) view.Measures {
-		return view.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
-	})
-	all = forecast.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
-	for i := range pairs {
-		f := &pairs[i]
-		all.State = cmp.Or(all.State, f.State)
-		all.Loss, all.Earliest, all.Latest = view.Min(all.Loss, f.Loss), view.Min(all.Earliest, f.Earliest), view.Min(all.Latest, f.Latest)
-		all.Stopped, all.Floor, all.Closest = view.Min(all.Stopped, f.Stopped), view.Min(all.Floor, f.Floor), view.Min(all.Closest, f.Closest)
-		all.NextTimestamp, all.LastLost, all.StaleAge = view.Min(all.NextTimestamp, f.NextTimestamp), view.Max(all.LastLost, f.LastLost), view.Max(all.StaleAge, f.StaleAge)
-		all.FailoverExposed, all.ExpiredUnread = view.Sum(all.FailoverExposed, f.FailoverExposed), view.Sum(all.ExpiredUnread, f.ExpiredUnread)
-		all.Unsubscribed = all.Unsubscribed || f.Unsubscribed // subscriptions cover whole topics
+	if lacksFloor { // The minimum of the others is no lower bound.
+		all.floor = unknown.floor
 	}
-	if lacksFloor { // the minimum of the others is no lower bound
-		all.Floor = unknown.Floor
-	}
-	if lacksForecast { // the others cannot rule out a loss
-		all.Closest, all.Stopped = unknown.Closest, finite(all.Stopped)
-		if !finite(all.Loss).IsKnown() {
-			all.Loss, all.Earliest, all.Latest = unknown.Loss, unknown.Earliest, unknown.Latest
+	if lacksForecast { // The others cannot rule out a loss.
+		all.closest, all.stopped = unknown.closest, finite(all.stopped)
+		if !finite(all.loss).IsKnown() {
+			all.loss, all.earliest, all.latest = unknown.loss, unknown.earliest, unknown.latest
 		}
 	}
-	return all, !hasRecordsAtRisk && lossAhead(&all) && status.Expected()
+	return all, !hasRecordsAtRisk && lossAhead(all.loss, all.state) && all.status.Expected()
 }
 
-// setAside reports whether a pair is retired while its row is in use. It then adds only its counts.
-func setAside(f *forecast.Forecast, row forecast.Status) bool {
-	return f.Status.Retired() && !row.Retired()
+// add makes the row's times the worst of its own and those of a pair.
+func (r *row) add(f *forecast.Pair) {
+	r.state = cmp.Or(r.state, f.State)
+	r.loss = view.Min(r.loss, f.AtItsRate.At)
+	r.earliest = view.Min(r.earliest, f.AtItsRate.Earliest)
+	r.latest = view.Min(r.latest, f.AtItsRate.Latest)
+	r.closest = view.Min(r.closest, f.AtItsRate.Closest)
+	r.stopped = view.Min(r.stopped, f.Stopped())
+	r.floor = view.Min(r.floor, f.IfStopped.Floor)
+	r.nextTimestamp = view.Min(r.nextTimestamp, f.Backlog.NextTimestamp)
+	r.exposed = view.Sum(r.exposed, f.Backlog.FailoverExposed)
+	r.staleAge = view.Max(r.staleAge, f.Quality.StaleAge)
+	r.lastLost = view.Max(r.lastLost, f.Losses.Last)
 }
 
 // statusRank orders statuses. A row of several partitions takes the highest.
@@ -120,11 +110,11 @@ func statusRank(s forecast.Status) int {
 // finite returns unknown for model.Forever.
 func finite(t model.Maybe[model.Instant]) model.Maybe[model.Instant] {
 	if t == model.Known(model.Forever) {
-		return unknown.Loss
+		return unknown.loss
 	}
 	return t
 }
 
-func lossAhead(f *forecast.Forecast) bool {
-	return finite(f.Loss).IsKnown() && f.State != model.Known(forecast.Lost)
+func lossAhead(loss model.Maybe[model.Instant], state model.Maybe[forecast.State]) bool {
+	return finite(loss).IsKnown() && state != model.Known(forecast.Lost)
 }

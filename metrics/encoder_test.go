@@ -30,7 +30,7 @@ func TestEncodingMatchesExpfmt(t *testing.T) {
 				report := exportertest.VariedReport(s, now)
 				for _, name := range []string{`say "hi"`, "two\nlines", `back\slash`, "<b>bold</b>", "日本", "", strings.Repeat("long", 100), "\xff"} {
 					odd := report.Pairs[0]
-					odd.Key.Group, odd.Used = name, model.Known(0.1+0.2)
+					odd.Key.Group, odd.Backlog.Used = name, model.Known(0.1+0.2)
 					report.Pairs = append(report.Pairs, odd)
 				}
 				return report

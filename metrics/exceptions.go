@@ -19,7 +19,7 @@ var (
 )
 
 // exceptions adds the series of pairs that the loss alerts do not cover. At topic granularity they
-// are merged per status or reason, because topicRow would let healthy partitions hide them.
+// are merged per status or reason, because rowOfReader would let healthy partitions hide them.
 type exceptions struct {
 	out  sampleSet
 	view *view.View
@@ -37,7 +37,7 @@ type exception struct {
 }
 
 // addPair takes the pairs in report order.
-func (e *exceptions) addPair(f *forecast.Forecast) {
+func (e *exceptions) addPair(f *forecast.Pair) {
 	if at := f.Unconsumed.Deadline.Or(model.Forever); at != model.Forever {
 		status := f.Status
 		if f.HasOlderRecords() {
@@ -51,7 +51,7 @@ func (e *exceptions) addPair(f *forecast.Forecast) {
 }
 
 func (e *exceptions) add(key model.PairKey, x exception) {
-	if !e.out.opts.ByTopic || !sameGroupAndTopic(key, e.key) {
+	if !e.out.opts.ByTopic || key.Reader() != e.key.Reader() {
 		e.flush()
 		e.key = key
 	}

@@ -87,63 +87,91 @@ func pairLabelSet(out sampleSet, key model.PairKey) labelSet {
 }
 
 func addGroups(out sampleSet, v *view.View) {
-	rows, uncovered := topicRows{out: out, view: v}, exceptions{out: out, view: v, reached: v.Current()}
-	for f, withinLimit := range v.Forecasts() {
-		if withinLimit {
+	uncovered := exceptions{out: out, view: v, reached: v.Current()}
+	for reader, pairs := range v.PairsByReader() {
+		isServed := false
+		for i := range pairs {
+			if v.IsOverLimit(reader.From + i) {
+				continue
+			}
+			isServed = true
+			f := &pairs[i]
 			uncovered.addPair(f)
+			if !out.opts.ByTopic {
+				labels := pairLabelSet(out, f.Key)
+				addRow(out, v, new(rowOfPair(f)), labels)
+				addReadRate(out, v, labels, pairs[i:i+1]...)
+			}
 		}
-		if out.opts.ByTopic {
-			rows.add(f, withinLimit)
-		} else if withinLimit {
-			labels := pairLabelSet(out, f.Key)
-			addPair(out, v, f, labels)
-			addReadRate(out, v, labels, *f)
+		if isServed && out.opts.ByTopic {
+			addReader(out, v, pairs)
 		}
 	}
-	rows.flush()
 	uncovered.addUnknownPairs()
 	uncovered.flush()
 	addOffsetsExpiry(out, v)
 	addExternalTimestamps(out, v)
 }
 
-func addPair(out sampleSet, v *view.View, f *forecast.Forecast, labels labelSet) {
-	addInt(out, groupCommitted, f.Committed, labels)
-	addInt(out, groupLag, f.Lag, labels)
-	out.addTime(groupNextTimestamp, f.NextTimestamp, labels)
-	if used, ok := f.Used.Get(); ok {
+// row has the values of the series of one pair, or of one group on one topic.
+type row struct {
+	status                                 forecast.Status
+	state                                  model.Maybe[forecast.State]
+	committed, lag, exposed, expiredUnread model.Maybe[model.Offset]
+	used                                   model.Maybe[float64]
+	loss, earliest, latest, stopped, floor model.Maybe[model.Instant]
+	nextTimestamp, lastLost                model.Maybe[model.Instant]
+	closest, staleAge                      model.Maybe[model.Millis]
+	lost, skipped                          int64
+	unsubscribed                           bool
+}
+
+func rowOfPair(f *forecast.Pair) row {
+	r := row{
+		status: f.Status, committed: f.Position.Committed(), lag: f.Lag(), expiredUnread: f.ExpiredUnread(), used: f.Backlog.Used,
+		lost: f.Losses.Lost, skipped: f.Losses.Skipped, unsubscribed: f.Standing.Unsubscribed,
+	}
+	r.add(f)
+	return r
+}
+
+func addRow(out sampleSet, v *view.View, r *row, labels labelSet) {
+	addInt(out, groupCommitted, r.committed, labels)
+	addInt(out, groupLag, r.lag, labels)
+	out.addTime(groupNextTimestamp, r.nextTimestamp, labels)
+	if used, ok := r.used.Get(); ok {
 		out.add(groupUsed, used, labels)
 	}
-	out.addTime(groupLoss, f.Loss, labels)
-	out.addTime(groupEarliest, f.Earliest, labels)
-	out.addTime(groupLatest, f.Latest, labels)
-	out.addTime(groupStopped, f.Stopped, labels)
-	out.addTime(groupFloor, f.Floor, labels)
-	if left, ok := view.TimeToLoss(*f, v.Report.At); ok {
+	out.addTime(groupLoss, r.loss, labels)
+	out.addTime(groupEarliest, r.earliest, labels)
+	out.addTime(groupLatest, r.latest, labels)
+	out.addTime(groupStopped, r.stopped, labels)
+	out.addTime(groupFloor, r.floor, labels)
+	if left, ok := view.TimeToLoss(r.loss, r.state, v.Report.At); ok {
 		out.add(groupTimeToLoss, left, labels)
 	}
-	if left, ok := f.Closest.Get(); ok {
+	if left, ok := r.closest.Get(); ok {
 		out.add(groupClosest, float64(left)/1000, labels)
 	}
-	if state, ok := f.State.Get(); ok {
+	if state, ok := r.state.Get(); ok {
 		out.add(groupState, 1, out.with(labels, "state", state.String()))
 	}
-	addInt(out, groupExposed, f.FailoverExposed, labels)
-	addInt(out, groupExpired, f.ExpiredUnread, labels)
-	if !f.Status.Expected() {
-		out.add(groupStatus, 1, out.with(labels, "status", f.Status.String()))
+	addInt(out, groupExposed, r.exposed, labels)
+	addInt(out, groupExpired, r.expiredUnread, labels)
+	if !r.status.Expected() {
+		out.add(groupStatus, 1, out.with(labels, "status", r.status.String()))
 	}
-	if f.Unsubscribed {
+	if r.unsubscribed {
 		out.add(groupUnsubscribed, 1, labels)
 	}
-	if age, stale := f.StaleAge.Get(); stale {
+	if age, stale := r.staleAge.Get(); stale {
 		out.add(groupStaleOffset, view.UnixSeconds(v.Report.At.Add(-age)), labels)
 	}
-	out.add(groupLost, float64(f.LostOffsets), labels)
-	if f.SkippedOffsets > 0 {
-		out.add(groupSkipped, float64(f.SkippedOffsets), labels)
+	out.add(groupLost, float64(r.lost), labels)
+	if r.skipped > 0 {
+		out.add(groupSkipped, float64(r.skipped), labels)
 	}
-	out.addTime(groupLastLost, f.LastLost, labels)
+	out.addTime(groupLastLost, r.lastLost, labels)
 }
 
 // addOffsetsExpiry adds the offset expiry time of each group whose offsets are fresh.

@@ -109,7 +109,7 @@ func unreadOn(v *view.View, one *verdict.Verdict, partitions []int32) (sum model
 }
 
 // addReadRate adds the sum over some pairs, unless the rate of one is unknown.
-func addReadRate(out sampleSet, v *view.View, labels labelSet, pairs ...forecast.Forecast) {
+func addReadRate(out sampleSet, v *view.View, labels labelSet, pairs ...forecast.Pair) {
 	var sum float64
 	for i := range pairs {
 		rate, known := verdict.ReadRate(v.Report, &pairs[i]).Get()

@@ -36,21 +36,23 @@ func TestByTopic(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		r := exportertest.SimpleReport(s, now)
 		soon := r.Pairs[0]
-		soon.State, soon.Used, soon.LostOffsets = model.Known(forecast.Stalled), model.Known(0.75), 3
-		soon.LastLost = model.Known(now - 70_000)
-		soon.Loss, soon.Earliest, soon.Latest = model.Known(now+60_000), model.Known(now+50_000), model.Known(now+70_000)
-		soon.Stopped, soon.Floor = model.Known(now+60_000), model.Known(now+50_000)
-		soon.Lag, soon.NextTimestamp, soon.FailoverExposed = model.Known(model.Offset(40)), model.Known(now-5000), model.Known(model.Offset(2))
+		soon.State, soon.Backlog.Used, soon.Losses.Lost = model.Known(forecast.Stalled), model.Known(0.75), 3
+		soon.Losses.Last = model.Known(now - 70_000)
+		soon.AtItsRate.At, soon.AtItsRate.Earliest, soon.AtItsRate.Latest = model.Known(now+60_000), model.Known(now+50_000), model.Known(now+70_000)
+		soon.IfStopped.At, soon.IfStopped.Floor = model.Known(now+60_000), model.Known(now+50_000)
+		soon.Backlog.Offsets, soon.Backlog.NextTimestamp, soon.Backlog.FailoverExposed = model.Known(model.Offset(40)), model.Known(now-5000), model.Known(model.Offset(2))
 		safe := soon
-		safe.Key.Partition, safe.State, safe.Used, safe.LostOffsets = 1, model.Known(forecast.Progressing), model.Known(0.25), 4
-		safe.LastLost = model.Known(now - 60_000)
+		safe.Key.Partition, safe.State, safe.Backlog.Used, safe.Losses.Lost = 1, model.Known(forecast.Progressing), model.Known(0.25), 4
+		safe.Losses.Last = model.Known(now - 60_000)
 		never := model.Known(model.Forever)
-		safe.Loss, safe.Earliest, safe.Latest, safe.Stopped, safe.Floor = never, never, never, model.Known(now+90_000), model.Known(now+40_000)
-		safe.Closest = model.Known(model.Millis(80_000))
-		safe.Lag, safe.NextTimestamp, safe.FailoverExposed = model.Known(model.Offset(2)), model.Known(now-1000), model.Maybe[model.Offset]{}
-		unknown := forecast.Forecast{Key: safe.Key, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit)}
-		unknown.Key.Partition, unknown.ExpiredUnread = 2, model.Known(model.Offset(9))
-		r.Pairs = []forecast.Forecast{soon, safe, unknown}
+		safe.AtItsRate.At, safe.AtItsRate.Earliest, safe.AtItsRate.Latest, safe.IfStopped.At, safe.IfStopped.Floor = never, never, never, model.Known(now+90_000), model.Known(now+40_000)
+		safe.AtItsRate.Closest = model.Known(model.Millis(80_000))
+		safe.Backlog.Offsets, safe.Backlog.NextTimestamp, safe.Backlog.FailoverExposed = model.Known(model.Offset(2)), model.Known(now-1000), model.Maybe[model.Offset]{}
+		unknown := forecast.Pair{
+			Key: safe.Key, Status: forecast.StatusNeverCommitted, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+		}
+		unknown.Key.Partition, unknown.Position.Kind, unknown.Backlog.Offsets = 2, forecast.Expired, model.Known(model.Offset(9))
+		r.Pairs = []forecast.Pair{soon, safe, unknown}
 		r.Partitions = map[model.PartitionKey]forecast.Outlook{
 			{Topic: "orders"}:               {NextDeletion: model.Known(now + 9000), NextBytes: model.Known(model.Bytes(10)), Lifetime: model.Known(model.Millis(6000))},
 			{Topic: "orders", Partition: 1}: {NextDeletion: model.Known(now + 8000), NextBytes: model.Known(model.Bytes(20)), Lifetime: model.Known(model.Millis(7000))},
@@ -118,10 +120,10 @@ func TestMaxPairsKeepsPairsAtRisk(t *testing.T) {
 			model.Known(model.Forever), {}, model.Known(now + 90_000), model.Known(now + 80_000), model.Known(model.Forever),
 		} {
 			one.Key.Group = string(rune('a' + i))
-			one.Loss, one.Earliest, one.Latest, one.Stopped, one.Floor = loss, loss, loss, loss, loss
-			one.Reason = model.Maybe[forecast.Reason]{}
+			one.AtItsRate.At, one.AtItsRate.Earliest, one.AtItsRate.Latest, one.IfStopped.At, one.IfStopped.Floor = loss, loss, loss, loss, loss
+			one.Quality.Reason = model.Maybe[forecast.Reason]{}
 			if !loss.IsKnown() {
-				one.Reason = model.Known(forecast.NotEnoughHistory)
+				one.Quality.Reason = model.Known(forecast.NotEnoughHistory)
 			}
 			r.Pairs = append(r.Pairs, one)
 		}
@@ -150,7 +152,7 @@ func TestMaxPairsLeavesOnlyThePrioritiesOfPages(t *testing.T) {
 		r.Pairs = nil
 		for i, loss := range []model.Instant{now + 80_000, now + 90_000, now + 10*hour, model.Forever} {
 			one.Key.Group = string(rune('a' + i))
-			one.Loss, one.Earliest, one.Latest = model.Known(loss), model.Known(loss), model.Known(loss)
+			one.AtItsRate.At, one.AtItsRate.Earliest, one.AtItsRate.Latest = model.Known(loss), model.Known(loss), model.Known(loss)
 			r.Pairs = append(r.Pairs, one)
 		}
 		return r
@@ -170,10 +172,10 @@ func TestMaxPairsLeavesOnlyThePrioritiesOfPages(t *testing.T) {
 func TestUnsubscribedAppliesToWholeTopic(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := exportertest.SimpleReport(s, now)
-		report.Pairs[0].Unsubscribed = true
+		report.Pairs[0].Standing.Unsubscribed = true
 		second := report.Pairs[0]
 		second.Key.Partition = 1
-		report.Pairs[0].InputsAt = model.Known(now - 90_001)
+		report.Pairs[0].Quality.InputsAt = model.Known(now - 90_001)
 		report.Pairs = append(report.Pairs, second)
 		return report
 	}

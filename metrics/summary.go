@@ -23,7 +23,7 @@ func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topic
 		if !sized[key.Topic] || atRisk[key] {
 			continue
 		}
-		if f := v.Report.Pair(i); lossAhead(&f) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever {
+		if f := v.Report.Pair(i); lossAhead(f.AtItsRate.At, f.State) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever {
 			atRisk[key] = true
 		}
 	}

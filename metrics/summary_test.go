@@ -50,21 +50,24 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 }
 
 // kindsOfPair returns forecasts in each state and status, for a retention of one day.
-func kindsOfPair(now model.Instant) map[string]forecast.Forecast {
-	pair := func(state forecast.State, lag model.Offset, used float64, loss model.Instant) forecast.Forecast {
+func kindsOfPair(now model.Instant) map[string]forecast.Pair {
+	pair := func(state forecast.State, lag model.Offset, used float64, loss model.Instant) forecast.Pair {
 		at, stopped := model.Known(loss), model.Known(min(loss, now+model.Instant((1-used)*24*hour)))
-		return forecast.Forecast{State: model.Known(state), Lag: model.Known(lag), Used: model.Known(used), Loss: at, Earliest: at, Latest: at, Stopped: stopped, Floor: stopped}
+		return forecast.Pair{
+			State: model.Known(state), Backlog: forecast.Backlog{Offsets: model.Known(lag), Used: model.Known(used)},
+			AtItsRate: forecast.Loss{At: at, Earliest: at, Latest: at}, IfStopped: forecast.Deletion{At: stopped, Floor: stopped},
+		}
 	}
-	lost := func(at model.Instant) forecast.Forecast {
+	lost := func(at model.Instant) forecast.Pair {
 		f := pair(forecast.Lost, 50, 1, at)
-		f.LostOffsets, f.LastLost = 5, model.Known(at)
+		f.Losses.Lost, f.Losses.Last = 5, model.Known(at)
 		return f
 	}
-	unconsumed := func(f forecast.Forecast, status forecast.Status) forecast.Forecast {
+	unconsumed := func(f forecast.Pair, status forecast.Status) forecast.Pair {
 		f.Status, f.Unconsumed.Deadline = status, model.Known(now+hour)
 		return f
 	}
-	return map[string]forecast.Forecast{
+	return map[string]forecast.Pair{
 		"idle":        pair(forecast.CaughtUp, 0, 0, model.Forever),
 		"healthy":     pair(forecast.CaughtUp, 5, 0.01, model.Forever),
 		"recovering":  pair(forecast.Progressing, 50, 0.6, model.Forever),
@@ -77,8 +80,8 @@ func kindsOfPair(now model.Instant) map[string]forecast.Forecast {
 		"long-lost":   lost(now - 48*hour),
 		"left":        unconsumed(lost(now), forecast.StatusLeft),
 		"remainder":   unconsumed(pair(forecast.CaughtUp, 7, 0, model.Forever), forecast.StatusRemainder),
-		"uncommitted": unconsumed(forecast.Forecast{Reason: model.Known(forecast.NoCommit)}, forecast.StatusNeverCommitted),
-		"unknown":     {Reason: model.Known(forecast.Unreadable)},
+		"uncommitted": unconsumed(forecast.Pair{Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)}}, forecast.StatusNeverCommitted),
+		"unknown":     {Quality: forecast.Quality{Reason: model.Known(forecast.Unreadable)}},
 	}
 }
 
@@ -104,19 +107,19 @@ func seriesOfGroup(metric, group string) string {
 func TestATopicHasTheWorstValuesOfItsPartitions(t *testing.T) {
 	const now = 946684800_000
 	kinds := kindsOfPair(now)
-	maps.DeleteFunc(kinds, func(_ string, f forecast.Forecast) bool { return !f.Status.Expected() || !f.Loss.IsKnown() })
+	maps.DeleteFunc(kinds, func(_ string, f forecast.Pair) bool { return !f.Status.Expected() || !f.AtItsRate.At.IsKnown() })
 	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
 		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
 		for first, a := range kinds {
 			for second, b := range kinds {
 				group, loss := first+"+"+second, math.Inf(1)
-				if at := min(a.Loss.Or(0), b.Loss.Or(0)); at != model.Forever {
+				if at := min(a.AtItsRate.At.Or(0), b.AtItsRate.At.Or(0)); at != model.Forever {
 					loss = float64(at) / 1000
 				}
 				exportertest.Has(t, page,
 					seriesOfGroup("loss_timestamp_seconds", group)+fmt.Sprint(loss),
-					seriesOfGroup("retention_used_ratio", group)+fmt.Sprint(max(a.Used.Or(0), b.Used.Or(0))),
-					seriesOfGroup("lag_records", group)+fmt.Sprint(a.Lag.Or(0)+b.Lag.Or(0)))
+					seriesOfGroup("retention_used_ratio", group)+fmt.Sprint(max(a.Backlog.Used.Or(0), b.Backlog.Used.Or(0))),
+					seriesOfGroup("lag_records", group)+fmt.Sprint(a.Lag().Or(0)+b.Lag().Or(0)))
 			}
 		}
 		exportertest.Has(t, page, `kafka_retention_group_state{consumergroup="critical+long-lost",state="lost",topic="orders"} 1`)
@@ -170,7 +173,7 @@ func TestAnUnknownPartitionNeitherLooksSafeNorHidesALoss(t *testing.T) {
 				if strings.Contains(page, labels+"+Inf") {
 					t.Errorf("%s has a time of +Inf", group)
 				}
-				if at := f.Loss.Or(model.Forever); at != model.Forever && f.Status.Expected() {
+				if at := f.AtItsRate.At.Or(model.Forever); at != model.Forever && f.Status.Expected() {
 					exportertest.Has(t, page, lossSeries+labels+fmt.Sprint(float64(at)/1000))
 				}
 			}
@@ -186,7 +189,7 @@ func TestAPairBeyondTheLimitStillBoundsItsTopicsFloor(t *testing.T) {
 		shape.MaxPairs = 2
 		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := mixedReport(s, now)
-			report.Pairs = slices.DeleteFunc(report.Pairs, func(f forecast.Forecast) bool {
+			report.Pairs = slices.DeleteFunc(report.Pairs, func(f forecast.Pair) bool {
 				return !slices.Contains([]string{"slow+recovering", "slow+unknown", "idle+healthy"}, f.Key.Group)
 			})
 			return report
@@ -242,7 +245,7 @@ func TestTopicCountersNeverFall(t *testing.T) {
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report, f := &reporttest.Draft{At: now}, exportertest.SimpleReport(s, now).Pairs[0]
 			for i, n := range steps[time.Since(begin)/time.Minute].counts {
-				f.Key.Partition, f.LostOffsets, f.SkippedOffsets = int32(i), n, 2*n
+				f.Key.Partition, f.Losses.Lost, f.Losses.Skipped = int32(i), n, 2*n
 				report.Pairs = append(report.Pairs, f)
 			}
 			return report

@@ -78,6 +78,22 @@ type PairKey struct {
 	PartitionKey
 }
 
+// Reader returns the key of the pair's group on its topic.
+func (k PairKey) Reader() ReaderKey { return ReaderKey{Group: k.Group, Topic: k.Topic} }
+
+// ReaderKey identifies a reader, which is one group on one topic.
+type ReaderKey struct{ Group, Topic string }
+
+// Pair returns the key of the group on one partition of the topic.
+func (k ReaderKey) Pair(partition int32) PairKey {
+	return PairKey{Group: k.Group, PartitionKey: PartitionKey{Topic: k.Topic, Partition: partition}}
+}
+
+// Compare orders keys by group and then by topic.
+func (k ReaderKey) Compare(other ReaderKey) int {
+	return cmp.Or(strings.Compare(k.Group, other.Group), strings.Compare(k.Topic, other.Topic))
+}
+
 // Snapshot is the immutable state of the cluster after one poll. Values that the poll did not
 // refresh are carried over with their old read times.
 type Snapshot struct {

@@ -31,8 +31,8 @@ func (p *Predictor) keepArrivals() {
 }
 
 // measureAge fills in the age of the oldest unread record at a time. f's lag, Status and Waited must be set.
-func (fc *forecaster) measureAge(f *forecast.Forecast, pair *pairstate.Pair, at model.Instant) {
-	if !f.Lag.IsKnown() && !f.ExpiredUnread.IsKnown() {
+func (fc *forecaster) measureAge(f *forecast.Pair, pair *pairstate.Pair, at model.Instant) {
+	if !f.Lag().IsKnown() && !f.Position.HasExpired() {
 		return
 	}
 	oldest := pair.OldestUnread(fc.part)
@@ -40,15 +40,15 @@ func (fc *forecaster) measureAge(f *forecast.Forecast, pair *pairstate.Pair, at 
 		oldest = first // No poll saw whether these offsets arrived together.
 	}
 	if oldest >= fc.log.End() {
-		f.Age = model.Known[model.Millis](0)
+		f.Backlog.Age = model.Known[model.Millis](0)
 		return
 	}
 	if arrival, dated := fc.log.ArrivalOf(oldest); dated {
-		f.Age = model.Known(max(0, at.Sub(arrival.At)))
-		f.AgeMargin = arrival.Margin
+		f.Backlog.Age = model.Known(max(0, at.Sub(arrival.At)))
+		f.Backlog.AgeMargin = arrival.Margin
 	}
 	// A remainder may be an aborted transaction, so its age is only an upper bound, unless max_lag counts it.
-	if age, dated := f.Age.Get(); dated && f.Status == forecast.StatusRemainder && f.Waited.Or(0) == 0 {
-		f.Age, f.AgeMargin = model.Known[model.Millis](0), age+f.AgeMargin
+	if age, dated := f.Backlog.Age.Get(); dated && f.Status == forecast.StatusRemainder && f.Backlog.Waited.Or(0) == 0 {
+		f.Backlog.Age, f.Backlog.AgeMargin = model.Known[model.Millis](0), age+f.Backlog.AgeMargin
 	}
 }

@@ -54,8 +54,8 @@ func TestAgeOfALagThatBeganWhileWatched(t *testing.T) {
 					// The last two offsets before a pause may count as transaction markers.
 					least, most := log.ageAt(now, g.committed+2), log.ageAt(now, g.committed)
 					f, tolerance := s.forecast(name), 2*pollInterval+most/20
-					if age, known := f.Age.Get(); !known || f.AgeMargin != 0 || age < least-tolerance || age > most+tolerance {
-						t.Fatalf("at %v, %s is behind by %v ± %v, want %v", now.Duration(), name, age.Duration(), f.AgeMargin.Duration(), most.Duration())
+					if age, known := f.Backlog.Age.Get(); !known || f.Backlog.AgeMargin != 0 || age < least-tolerance || age > most+tolerance {
+						t.Fatalf("at %v, %s is behind by %v ± %v, want %v", now.Duration(), name, age.Duration(), f.Backlog.AgeMargin.Duration(), most.Duration())
 					}
 				}
 			}
@@ -72,8 +72,8 @@ func TestAgeOfAnOlderLagIsWithinItsMargin(t *testing.T) {
 		g := s.addGroup("g", log.endAt(now/2))
 		s.pollAt(now)
 		f, want := s.forecast("g"), log.ageAt(now, g.committed)
-		if off := (f.Age.Or(0) - want).Duration().Abs(); off > max(f.AgeMargin, 2*pollInterval).Duration() || f.AgeMargin > 11*minute {
-			t.Fatalf("at %v the age is off by %v, with a margin of %v", now.Duration(), off, f.AgeMargin.Duration())
+		if off := (f.Backlog.Age.Or(0) - want).Duration().Abs(); off > max(f.Backlog.AgeMargin, 2*pollInterval).Duration() || f.Backlog.AgeMargin > 11*minute {
+			t.Fatalf("at %v the age is off by %v, with a margin of %v", now.Duration(), off, f.Backlog.AgeMargin.Duration())
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestTimestampsFromTheFutureDateNoOlderLag(t *testing.T) {
 	s.maxTimestamp, s.end = evenTimestamps(hour, second), 100
 	s.addGroup("g", 10)
 	s.pollRange(0, 2*hour, func(model.Millis) {})
-	if got := s.forecast("g").Age; got.IsKnown() {
+	if got := s.forecast("g").Backlog.Age; got.IsKnown() {
 		t.Errorf("the age is %v, want unknown", got)
 	}
 }
@@ -97,11 +97,11 @@ func TestAMarkerOnAnIdleTopicIsNoLag(t *testing.T) {
 			s.pollAt(0)
 			g.state, g.committed = state, 100
 			s.pollRange(pollInterval, 5*hour, func(model.Millis) { s.end = 101 })
-			if got := s.forecast("g").Age; got != model.Known[model.Millis](0) {
+			if got := s.forecast("g").Backlog.Age; got != model.Known[model.Millis](0) {
 				t.Errorf("%s, from %d: the marker has the age %v", state, endAtStart, got)
 			}
 			s.pollRange(5*hour+pollInterval, 6*hour, func(model.Millis) { s.end = 103 })
-			if got := s.forecast("g").Age.Or(0); got < hour-pollInterval || got > hour {
+			if got := s.forecast("g").Backlog.Age.Or(0); got < hour-pollInterval || got > hour {
 				t.Errorf("%s, from %d: the next record has the age %v, want an hour", state, endAtStart, got.Duration())
 			}
 		}
@@ -118,7 +118,7 @@ func TestAMarkerIsNoLagAfterARestart(t *testing.T) {
 	})
 	s.restart()
 	s.pollAfter(pollInterval)
-	if got := s.forecast("g").Age; got != model.Known[model.Millis](0) {
+	if got := s.forecast("g").Backlog.Age; got != model.Known[model.Millis](0) {
 		t.Errorf("the marker has the age %v", got)
 	}
 }
@@ -133,7 +133,7 @@ func TestWhatMayBeAnAbortedTransactionHasOnlyAnUpperBound(t *testing.T) {
 	s.maxTimestamp, s.end = sameTimestamp(0), 105
 	s.addGroup("g", 100)
 	s.pollRange(0, hour, func(model.Millis) {})
-	if f := s.forecast("g"); f.Age != model.Known[model.Millis](0) || f.AgeMargin != hour {
-		t.Errorf("the age is %v ± %v, want at most an hour", f.Age, f.AgeMargin)
+	if f := s.forecast("g"); f.Backlog.Age != model.Known[model.Millis](0) || f.Backlog.AgeMargin != hour {
+		t.Errorf("the age is %v ± %v, want at most an hour", f.Backlog.Age, f.Backlog.AgeMargin)
 	}
 }

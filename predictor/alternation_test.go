@@ -19,7 +19,7 @@ func twoConsumers(t *testing.T, ahead func(poll int) model.Offset, from int, che
 		s.end, alone.committed = model.Offset((3*hour+now)/100), model.Offset(now/250)
 		g.committed = min(s.end, alone.committed+ahead(poll))
 		s.pollAt(now)
-		if got := s.forecast("g").Committed; got != model.Known(g.committed) {
+		if got := s.forecast("g").Position.Committed(); got != model.Known(g.committed) {
 			t.Errorf("committed offset %v, want %d", got, g.committed)
 		}
 		if poll >= from {
@@ -42,11 +42,11 @@ func TestAlternatingCommitsAreForecastFromTheLowerOffset(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			twoConsumers(t, ahead, 35, func(g, alone checkedForecast) {
-				want, _ := alone.Loss.Get()
+				want, _ := alone.AtItsRate.At.Get()
 				g.wantState(forecast.Progressing)
-				g.wantBetween("loss", g.Loss, want.Sub(epoch)-20*minute, want.Sub(epoch)+20*minute)
-				floor, _ := alone.Floor.Get()
-				g.wantBetween("floor", g.Floor, floor.Sub(epoch)-15*minute, floor.Sub(epoch)+minute)
+				g.wantBetween("loss", g.AtItsRate.At, want.Sub(epoch)-20*minute, want.Sub(epoch)+20*minute)
+				floor, _ := alone.IfStopped.Floor.Get()
+				g.wantBetween("floor", g.IfStopped.Floor, floor.Sub(epoch)-15*minute, floor.Sub(epoch)+minute)
 			})
 		})
 	}
@@ -54,7 +54,7 @@ func TestAlternatingCommitsAreForecastFromTheLowerOffset(t *testing.T) {
 
 func TestLowerOffsetIsForgottenWhenItsConsumerIsGone(t *testing.T) {
 	ahead := func(poll int) model.Offset { return model.Offset(min(poll, 41) % 2 * 1_000_000) }
-	twoConsumers(t, ahead, 65, func(g, _ checkedForecast) { g.wantNever("loss", g.Loss) })
+	twoConsumers(t, ahead, 65, func(g, _ checkedForecast) { g.wantNever("loss", g.AtItsRate.At) })
 }
 
 func TestOccasionalReplaysAreNotAlternatingCommits(t *testing.T) {
@@ -69,7 +69,7 @@ func TestAlternatingCommitsAheadOfDeletionsLoseNothing(t *testing.T) {
 		s.retain(now, hour)
 		g.committed = s.end - model.Offset(now/s.poll%2*3500)
 	})
-	if lost := s.forecast("g").LostOffsets; lost != 0 {
+	if lost := s.forecast("g").Losses.Lost; lost != 0 {
 		t.Errorf("%d offsets counted as lost", lost)
 	}
 }

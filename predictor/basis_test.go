@@ -11,8 +11,8 @@ import (
 
 func (f checkedForecast) wantNoFloor(basis forecast.Basis) {
 	f.t.Helper()
-	if f.Basis != basis || f.Floor.IsKnown() {
-		f.t.Errorf("basis %v, floor %v; want %v and no floor", f.Basis.Names(), f.Floor, basis.Names())
+	if f.Log.Basis != basis || f.IfStopped.Floor.IsKnown() {
+		f.t.Errorf("basis %v, floor %v; want %v and no floor", f.Log.Basis.Names(), f.IfStopped.Floor, basis.Names())
 	}
 }
 
@@ -30,8 +30,8 @@ func TestUnknownSizeLeavesTheTimeRule(t *testing.T) {
 			f := s.forecast("g")
 			f.wantNoFloor(forecast.TimeOnly)
 			f.wantUsed(22.0 / 24)
-			f.wantBetween("loss", f.Loss, 2*hour, 2*hour+5*minute)
-			f.wantBetween("latest", f.Latest, 2*hour, 2*hour+15*minute)
+			f.wantBetween("loss", f.AtItsRate.At, 2*hour, 2*hour+5*minute)
+			f.wantBetween("latest", f.AtItsRate.Latest, 2*hour, 2*hour+15*minute)
 		})
 	}
 }
@@ -45,7 +45,7 @@ func TestUnknownSizeIsSafeOnlyForGroupsThatKeepUp(t *testing.T) {
 		behind.committed, healthy.committed = 2*(s.end-7000), s.end-3
 	})
 	for group, want := range map[string]nearness.Level{"behind": nearness.Unknown, "healthy": nearness.Safe} {
-		if f := s.forecast(group); nearness.Of(f.Forecast, s.now) != want {
+		if f := s.forecast(group); nearness.Of(f.Pair, s.now) != want {
 			t.Errorf("%s: %+v, want %v", group, f.Assess(s.now), want)
 		}
 	}
@@ -70,12 +70,12 @@ func TestRecordsWithoutTimestampsAreDatedByArrival(t *testing.T) {
 	f := s.forecast("stopped")
 	f.wantNoFloor(forecast.Arrival)
 	f.wantUsed(40.0 / 60)
-	f.wantBetween("loss", f.Loss, 70*minute, 75*minute)
-	f.wantBetween("latest", f.Latest, 80*minute, 90*minute) // its segment stays active for up to 10 more minutes
+	f.wantBetween("loss", f.AtItsRate.At, 70*minute, 75*minute)
+	f.wantBetween("latest", f.AtItsRate.Latest, 80*minute, 90*minute) // its segment stays active for up to 10 more minutes
 	f = s.forecast("slow")
-	f.wantBetween("loss", f.Loss, 78*minute, 86*minute) // t - t/4 = 1 h
+	f.wantBetween("loss", f.AtItsRate.At, 78*minute, 86*minute) // t - t/4 = 1 h
 	f = s.forecast("healthy")
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	s.forecast("before the first poll").wantUnknown(forecast.NoTimestamps)
 }
 
@@ -93,7 +93,7 @@ func TestArrivalTimesStayExactAfterDaysAndARestart(t *testing.T) {
 	s.pollRange(2*day+35*minute, 2*day+45*minute, advance)
 	f := s.forecast("g")
 	f.wantUsed(0.75)
-	f.wantBetween("loss", f.Loss, 2*day+hour, 2*day+65*minute)
+	f.wantBetween("loss", f.AtItsRate.At, 2*day+hour, 2*day+65*minute)
 }
 
 func TestFailedLookupAfterARestartDoesNotAgeTheBacklog(t *testing.T) {
@@ -112,8 +112,8 @@ func TestFailedLookupAfterARestartDoesNotAgeTheBacklog(t *testing.T) {
 	s.maxTimestamp = func(model.Offset) model.Instant { return -1 }
 	s.editPartition(func(p *model.Partition) { p.Oldest = model.Read[model.OffsetAndTimestamp]{} })
 	s.pollRange(51*minute, 52*minute, advance)
-	if f := s.forecast("g"); f.Used.Or(0) > 0.52 || f.Loss.Or(model.Forever) != model.Forever {
-		t.Errorf("a group that keeps up at half of the retention has used %v, and a loss at %v", f.Used, f.Loss)
+	if f := s.forecast("g"); f.Backlog.Used.Or(0) > 0.52 || f.AtItsRate.At.Or(model.Forever) != model.Forever {
+		t.Errorf("a group that keeps up at half of the retention has used %v, and a loss at %v", f.Backlog.Used, f.AtItsRate.At)
 	}
 }
 
@@ -124,7 +124,7 @@ func TestFullModelReturnsWithTimestamps(t *testing.T) {
 	s.pollRange(0, 5*minute, grow)
 	s.start, s.maxTimestamp, s.editSnapshot = 300, evenTimestamps(-5*minute, second), nil
 	s.pollRange(6*minute, 8*minute, grow)
-	if f := s.forecast("g"); f.Basis != 0 || !f.Floor.IsKnown() {
-		t.Errorf("basis %v, floor %v", f.Basis.Names(), f.Floor)
+	if f := s.forecast("g"); f.Log.Basis != 0 || !f.IfStopped.Floor.IsKnown() {
+		t.Errorf("basis %v, floor %v", f.Log.Basis.Names(), f.IfStopped.Floor)
 	}
 }

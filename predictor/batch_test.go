@@ -51,7 +51,7 @@ func (n *nightlyJob) run(from, to model.Millis, check func(t model.Millis)) {
 	})
 }
 
-func (n *nightlyJob) pairs() []forecast.Forecast {
+func (n *nightlyJob) pairs() []forecast.Pair {
 	if n.report == nil {
 		return nil
 	}
@@ -66,14 +66,14 @@ func TestNightlyJobOnTime(t *testing.T) {
 	n.run(0, 2*day+hour, ignore)
 	n.run(2*day+hour+5*minute, 6*day, func(model.Millis) {
 		f := n.forecast("g")
-		if lag, _ := f.Lag.Get(); lag == 0 {
+		if lag, _ := f.Lag().Get(); lag == 0 {
 			return
 		}
 		f.wantState(forecast.Batch)
-		f.wantNever("loss", f.Loss)
-		f.wantNever("latest", f.Latest)
-		if at, ok := f.Earliest.Get(); !ok || at == model.Forever {
-			t.Errorf("earliest is %v, want a finite time because the next run may be missed", f.Earliest)
+		f.wantNever("loss", f.AtItsRate.At)
+		f.wantNever("latest", f.AtItsRate.Latest)
+		if at, ok := f.AtItsRate.Earliest.Get(); !ok || at == model.Forever {
+			t.Errorf("earliest is %v, want a finite time because the next run may be missed", f.AtItsRate.Earliest)
 		}
 	})
 }
@@ -87,7 +87,7 @@ func TestRunBeforeTheFirstPollCounts(t *testing.T) {
 	n.run(hour+10*minute, 3*day, func(model.Millis) {
 		f := n.forecast("g")
 		f.wantState(forecast.Batch)
-		f.wantNever("loss", f.Loss)
+		f.wantNever("loss", f.AtItsRate.At)
 	})
 }
 
@@ -121,7 +121,7 @@ func TestTwoCompletedRunsEstablishASchedule(t *testing.T) {
 				t.Fatalf("%s: state %v at %v", c.name, state, at.Duration())
 			}
 			if safe := f.lossInstant() == model.Forever; safe != (c.want == forecast.Batch) {
-				t.Fatalf("%s: loss is %v at %v", c.name, f.Loss, at.Duration())
+				t.Fatalf("%s: loss is %v at %v", c.name, f.AtItsRate.At, at.Duration())
 			}
 		})
 		n.run(2*day+5*minute, 2*day+8*hour, ignore)
@@ -142,7 +142,7 @@ func TestNightlyJobUnderASizeLimit(t *testing.T) {
 	n.run(3*day+5*minute, 6*day, func(model.Millis) {
 		f := n.forecast("g")
 		f.wantState(forecast.Batch)
-		f.wantNever("loss", f.Loss)
+		f.wantNever("loss", f.AtItsRate.At)
 	})
 }
 
@@ -158,7 +158,7 @@ func TestNightlyJobSkipped(t *testing.T) {
 		f := n.forecast("g")
 		if forecastAfter == 0 && f.lossInstant() != model.Forever {
 			forecastAfter = at - due
-			f.wantBetween("loss", f.Loss, due-23*hour+39*hour, due-23*hour+43*hour)
+			f.wantBetween("loss", f.AtItsRate.At, due-23*hour+39*hour, due-23*hour+43*hour)
 		}
 		if state, _ := f.State.Get(); stalled == 0 && state != forecast.Batch {
 			stalled = at - due
@@ -173,7 +173,7 @@ func TestNightlyJobSkipped(t *testing.T) {
 	n.run(due+12*hour+5*minute, due+day+2*hour, ignore)
 	f := n.forecast("g") // it ran the next night, at a multiple of the period
 	f.wantState(forecast.Batch)
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 }
 
 // With little slack, the loss is forecast long before the run counts as overdue.
@@ -182,13 +182,13 @@ func TestNightlyJobWithLittleSlack(t *testing.T) {
 	n.skips[5] = true
 	n.run(0, 5*day-5*minute, func(at model.Millis) {
 		if at > 3*day {
-			n.forecast("g").wantNever("loss", n.forecast("g").Loss)
+			n.forecast("g").wantNever("loss", n.forecast("g").AtItsRate.At)
 		}
 	})
 	n.run(5*day, 5*day+110*minute, ignore)
 	f := n.forecast("g")
 	f.wantState(forecast.Batch)
-	f.wantBetween("loss", f.Loss, 5*day+3*hour, 5*day+6*hour)
+	f.wantBetween("loss", f.AtItsRate.At, 5*day+3*hour, 5*day+6*hour)
 }
 
 // One commit per run is a long commit interval, not a batch schedule.

@@ -102,7 +102,7 @@ func cpuTime(b *testing.B) time.Duration {
 
 // A report should allocate little besides its forecasts.
 func TestReportAllocationsAreBounded(t *testing.T) {
-	const partitions, readers, maximum = 100, 10, uint64(unsafe.Sizeof(forecast.Forecast{})) + 124
+	const partitions, readers, maximum = 100, 10, uint64(unsafe.Sizeof(forecast.Pair{})) + 124
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // The runtime's own allocations, as for a new thread, would count too.
 	p, now := warmPredictor(partitions, readers, 10)
 	var before, after runtime.MemStats

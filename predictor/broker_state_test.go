@@ -19,14 +19,14 @@ func TestCleanupPolicies(t *testing.T) {
 		f := s.forecast("g")
 		f.wantLagAndLost(950, 0)
 		if policy == model.PolicyDelete {
-			f.wantBetween("loss", f.Loss, 0, 5*minute)
+			f.wantBetween("loss", f.AtItsRate.At, 0, 5*minute)
 			continue
 		}
-		f.wantNever("loss", f.Loss)
-		f.wantNever("earliest", f.Earliest)
-		f.wantNever("latest", f.Latest)
-		f.wantNever("stopped", f.Stopped)
-		f.wantNever("floor", f.Floor)
+		f.wantNever("loss", f.AtItsRate.At)
+		f.wantNever("earliest", f.AtItsRate.Earliest)
+		f.wantNever("latest", f.AtItsRate.Latest)
+		f.wantNever("stopped", f.Stopped())
+		f.wantNever("floor", f.IfStopped.Floor)
 		f.wantUsed(0)
 	}
 }
@@ -55,8 +55,8 @@ func TestLossIsCountedOnceWhenTheLogStartMovesBack(t *testing.T) {
 		s.pollAt(pollInterval * model.Millis(i))
 		f := s.forecast("g")
 		state, _ := f.State.Get()
-		if f.LostOffsets != c.lost || (state == forecast.Lost) != c.state {
-			t.Errorf("start %v: %d lost, state %v, want %d, lost %v", c.start, f.LostOffsets, state, c.lost, c.state)
+		if f.Losses.Lost != c.lost || (state == forecast.Lost) != c.state {
+			t.Errorf("start %v: %d lost, state %v, want %d, lost %v", c.start, f.Losses.Lost, state, c.lost, c.state)
 		}
 	}
 }
@@ -95,8 +95,8 @@ func TestEachPartitionUsesItsLeadersConfig(t *testing.T) {
 		t.Fatalf("%d pairs, want 2", s.report.Len())
 	}
 	first, second := checkedForecast{t, s.report.Pair(0)}, checkedForecast{t, s.report.Pair(1)}
-	first.wantBetween("floor", first.Floor, -day, -day+1)
-	second.wantBetween("floor", second.Floor, 22*day, 22*day+1)
+	first.wantBetween("floor", first.IfStopped.Floor, -day, -day+1)
+	second.wantBetween("floor", second.IfStopped.Floor, 22*day, 22*day+1)
 }
 
 // A hanging transaction blocks a read_committed consumer while its unread records keep aging.
@@ -108,7 +108,7 @@ func TestHangingTransaction(t *testing.T) {
 	f := s.forecast("g")
 	f.wantLagAndLost(8856, 0)
 	f.wantUsed(0.5)
-	f.wantBetween("floor", f.Floor, day-day/1000, day+1)
+	f.wantBetween("floor", f.IfStopped.Floor, day-day/1000, day+1)
 }
 
 // The high watermark can drop briefly after an election. That causes neither negative lag nor a
@@ -122,7 +122,7 @@ func TestHighWatermarkDrops(t *testing.T) {
 	s.pollAt(pollInterval)
 	f := s.forecast("g")
 	f.wantLagAndLost(0, 0)
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	s.end = 1010
 	s.pollAt(2 * pollInterval)
 	s.forecast("g").wantLagAndLost(10, 0)
@@ -136,10 +136,10 @@ func TestUnlimitedRetention(t *testing.T) {
 		s.addGroup("g", 10)
 		s.pollRange(0, 5*minute, func(t model.Millis) { s.end = 1000 + model.Offset(t/second) })
 		f := s.forecast("g")
-		f.wantNever("loss", f.Loss)
-		f.wantNever("stopped", f.Stopped)
-		f.wantNever("floor", f.Floor)
-		if used, ok := f.Used.Get(); !ok || used > 1e-6 {
+		f.wantNever("loss", f.AtItsRate.At)
+		f.wantNever("stopped", f.Stopped())
+		f.wantNever("floor", f.IfStopped.Floor)
+		if used, ok := f.Backlog.Used.Get(); !ok || used > 1e-6 {
 			t.Errorf("retention %d: used ratio %v (known %v)", retention, used, ok)
 		}
 	}
@@ -155,6 +155,6 @@ func TestSizeLimitOnly(t *testing.T) {
 	s.pollRange(0, 20*minute, func(t model.Millis) { s.end = 2*1024*1024 + model.Offset(t/second) })
 	f := s.forecast("g")
 	left := 8 * 1024 * 1024 * second
-	f.wantBetween("stopped", f.Stopped, left-hour, left+64*1024*second+hour)
+	f.wantBetween("stopped", f.Stopped(), left-hour, left+64*1024*second+hour)
 	f.wantUsed(0.2)
 }

@@ -134,21 +134,21 @@ func (p *Predictor) setNeverJoined(entries []entry) {
 
 // addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
 // LooksUnused, UsedFor, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
-func (x *index) addTopicFields(e *entry, f *forecast.Forecast) {
-	f.SeenReading = e.seenReading
-	f.LooksUnused = e.pair != nil && e.pair.LooksUnused()
-	f.UsedFor = x.usedFor[e.group]
-	f.NeverJoined, f.CommitsElsewhere = e.neverJoined, e.commitsElsewhere
-	f.ResetUnproven = e.neverJoined && e.pair != nil && e.pair.ResetUnproven()
-	compacted := f.Inputs.DeleteRetention.IsKnown()
+func (x *index) addTopicFields(e *entry, f *forecast.Pair) {
+	f.Standing.SeenReading = e.seenReading
+	f.Position.LooksUnused = e.pair != nil && e.pair.LooksUnused()
+	f.Standing.UsedFor = x.usedFor[e.group]
+	f.Standing.NeverJoined, f.Pace.CommitsElsewhere = e.neverJoined, e.commitsElsewhere
+	f.Position.ResetUnproven = e.neverJoined && e.pair != nil && e.pair.ResetUnproven()
+	compacted := f.Log.DeleteRetention.IsKnown()
 	if e.seenReading && compacted {
-		f.TombstonesExpire = tombstonesExpire(f, e)
+		f.Backlog.TombstonesExpire = tombstonesExpire(f, e)
 	}
-	if e.hasOffset() || e.canExpire() && f.FirstUnread.IsKnown() {
-		f.OffsetExpires = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
-		f.OffsetMayExpire = model.MaybeOf(e.offsetExpires, e.offsetExpiresEstimated)
-		f.OffsetRenewed, f.ExpiryUndated = e.offsetRenewed, e.expiryUndated
-		f.DeletionLooksLikeExpiry = e.deletionLooksLikeExpiry
+	if e.hasOffset() || e.canExpire() && f.Position.FirstUnread.IsKnown() {
+		f.Expiry.At = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
+		f.Expiry.Estimate = model.MaybeOf(e.offsetExpires, e.offsetExpiresEstimated)
+		f.Position.Renewed, f.Expiry.Undated = e.offsetRenewed, e.expiryUndated
+		f.Position.DeletionLooksLikeExpiry = e.deletionLooksLikeExpiry
 	}
 }
 
@@ -170,9 +170,9 @@ func (e *entry) rememberExpiry(now model.Instant) {
 //
 // It counts delete.retention.ms from the arrival of the first unread record, because compaction cannot see a tombstone
 // before it arrives. If the group was first seen on the log, or was rewound, after that arrival, it counts from then.
-func tombstonesExpire(f *forecast.Forecast, e *entry) model.Maybe[model.Instant] {
+func tombstonesExpire(f *forecast.Pair, e *entry) model.Maybe[model.Instant] {
 	log, appends := e.part.state.Log(), e.part.state.Appends()
-	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(forecast.CaughtUp) {
+	if !f.Lag().IsKnown() || appends == nil || f.State == model.Known(forecast.CaughtUp) {
 		return model.Maybe[model.Instant]{}
 	}
 	// Take the lowest offset if several consumers overwrite each other's commits, and skip transaction markers after it.
@@ -180,7 +180,7 @@ func tombstonesExpire(f *forecast.Forecast, e *entry) model.Maybe[model.Instant]
 	passStart, passBegun := e.pair.PassStart().Get()
 	since := max(appends.AppendedAfter(firstUnread), passStart)
 	// Raising delete.retention.ms does not help a tombstone that compaction has already seen, so the lowest value counts.
-	deleteRetention := model.MaybeOf(appends.LowestDeleteRetention(since)).Or(f.Inputs.DeleteRetention.Or(0))
+	deleteRetention := model.MaybeOf(appends.LowestDeleteRetention(since)).Or(f.Log.DeleteRetention.Or(0))
 	keptFor := max(deleteRetention, minTombstonePolls*log.Poll())
 	return model.MaybeOf(since.Add(keptFor), passBegun && firstUnread < log.End())
 }

@@ -75,8 +75,8 @@ func (w *simulation) intervalStats(t *testing.T, length, warmUp model.Millis) (c
 		if !happened || f.at < epoch.Add(warmUp) {
 			continue
 		}
-		lo, _ := f.Earliest.Get()
-		hi, _ := f.Latest.Get()
+		lo, _ := f.AtItsRate.Earliest.Get()
+		hi, _ := f.AtItsRate.Latest.Get()
 		n++
 		width += float64(hi.Sub(lo)) / float64(actual.Sub(f.at))
 		if actual >= lo-500 && actual <= hi+500 {

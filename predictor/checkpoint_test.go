@@ -24,7 +24,7 @@ func TestLossesSurviveARestart(t *testing.T) {
 	s.groups["g"] = &fakeGroup{state: "Empty", proto: "consumer", committed: 2000}
 	s.pollRange(0, 100*minute, func(now model.Millis) { s.retain(now, hour) })
 	before := s.forecast("g")
-	if before.LostOffsets == 0 {
+	if before.Losses.Lost == 0 {
 		t.Fatal("nothing was lost")
 	}
 	counted := s.start
@@ -32,11 +32,11 @@ func TestLossesSurviveARestart(t *testing.T) {
 	s.pollRange(130*minute, 131*minute, func(now model.Millis) { s.retain(now, hour) })
 	after := s.forecast("g")
 	after.wantState(forecast.Lost)
-	if want := before.LostOffsets + int64(s.start-counted); after.LostOffsets != want {
-		t.Errorf("%d offsets are lost after the restart, want %d", after.LostOffsets, want)
+	if want := before.Losses.Lost + int64(s.start-counted); after.Losses.Lost != want {
+		t.Errorf("%d offsets are lost after the restart, want %d", after.Losses.Lost, want)
 	}
-	if after.Loss != before.Loss {
-		t.Errorf("lost since %v after the restart, %v before it", after.Loss, before.Loss)
+	if after.AtItsRate.At != before.AtItsRate.At {
+		t.Errorf("lost since %v after the restart, %v before it", after.AtItsRate.At, before.AtItsRate.At)
 	}
 }
 
@@ -45,14 +45,14 @@ func TestLastLossTimeSurvivesARestart(t *testing.T) {
 	s.groups["g"] = &fakeGroup{state: "Empty", proto: "consumer", committed: 2000}
 	s.pollRange(0, 100*minute, func(now model.Millis) { s.retain(now, hour) })
 	before := s.forecast("g")
-	if !before.LastLost.IsKnown() {
+	if !before.Losses.Last.IsKnown() {
 		t.Fatal("nothing was lost")
 	}
 	s.groups["g"].committed = s.end
 	s.restart()
 	s.pollAt(130 * minute)
-	if after := s.forecast("g"); after.LastLost != before.LastLost || after.LostOffsets != before.LostOffsets {
-		t.Errorf("%d offsets, the last of them at %v, after the restart; %d at %v before it", after.LostOffsets, after.LastLost, before.LostOffsets, before.LastLost)
+	if after := s.forecast("g"); after.Losses.Last != before.Losses.Last || after.Losses.Lost != before.Losses.Lost {
+		t.Errorf("%d offsets, the last of them at %v, after the restart; %d at %v before it", after.Losses.Lost, after.Losses.Last, before.Losses.Lost, before.Losses.Last)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestTopicRecreatedDuringARestart(t *testing.T) {
 	s.restart()
 	s.id, s.start, s.end = model.TopicID{2}, 0, 10
 	s.pollAt(31 * minute)
-	if got := s.forecast("g").LostOffsets; got != 800 {
+	if got := s.forecast("g").Losses.Lost; got != 800 {
 		t.Errorf("%d offsets are lost with the old topic, want 800", got)
 	}
 }
@@ -86,9 +86,9 @@ func TestStatesSurviveARestart(t *testing.T) {
 	s.pollAt(52 * minute)
 	s.forecast("slow").wantState(forecast.Progressing)
 	s.forecast("still").wantState(forecast.Stalled)
-	was, _ := before.Loss.Get()
-	if is, ok := s.forecast("slow").Loss.Get(); !ok || max(is.Sub(was), was.Sub(is)) > 10*minute {
-		t.Errorf("slow loses its next records at %v after the restart, %v before it", s.forecast("slow").Loss, before.Loss)
+	was, _ := before.AtItsRate.At.Get()
+	if is, ok := s.forecast("slow").AtItsRate.At.Get(); !ok || max(is.Sub(was), was.Sub(is)) > 10*minute {
+		t.Errorf("slow loses its next records at %v after the restart, %v before it", s.forecast("slow").AtItsRate.At, before.AtItsRate.At)
 	}
 }
 
@@ -118,14 +118,14 @@ func TestCheckpointKeepsGroupsNotYetSeen(t *testing.T) {
 	s := fastPollFixture(t, settings(hour, -1, 5*minute))
 	s.groups["g"] = &fakeGroup{state: "Empty", proto: "consumer", committed: 2000}
 	s.pollRange(0, 100*minute, func(now model.Millis) { s.retain(now, hour) })
-	lost := s.forecast("g").LostOffsets
+	lost := s.forecast("g").Losses.Lost
 	s.restart()
 	s.groups["g"].unlisted = true
 	s.pollRange(101*minute, 105*minute, func(now model.Millis) { s.retain(now, hour) })
 	s.restart()
 	s.groups["g"].unlisted = false
 	s.pollAt(106 * minute)
-	if got := s.forecast("g").LostOffsets; got < lost {
+	if got := s.forecast("g").Losses.Lost; got < lost {
 		t.Errorf("%d offsets are lost, %d before", got, lost)
 	}
 }
@@ -200,8 +200,8 @@ func TestExpiredOffsetsAreReportedAcrossRestarts(t *testing.T) {
 			for _, wait := range []model.Millis{8 * day, pollInterval, 23 * hour} {
 				s.pollAfter(wait)
 				f := s.forecast("g")
-				if f.wantUnknown(forecast.ExpiredPosition); f.ExpiredUnread != model.Known[model.Offset](900) {
-					t.Errorf("%v unread, want 900", f.ExpiredUnread)
+				if f.wantUnknown(forecast.ExpiredPosition); f.ExpiredUnread() != model.Known[model.Offset](900) {
+					t.Errorf("%v unread, want 900", f.ExpiredUnread())
 				}
 				s.restart()
 			}

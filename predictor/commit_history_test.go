@@ -50,8 +50,8 @@ func TestCommitHistoryGivesARateAtTheFirstPoll(t *testing.T) {
 			s.pollAt(day)
 			f := s.forecast("g")
 			f.wantState(forecast.Progressing)
-			f.wantBetween("loss", f.Loss, day+78_000*second, day+83_000*second)
-			if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.45 || rate > 0.55 {
+			f.wantBetween("loss", f.AtItsRate.At, day+78_000*second, day+83_000*second)
+			if rate, ok := f.Pace.Rate.Get(); !ok || rate < 0.45 || rate > 0.55 {
 				t.Errorf("consumption rate is %v/s (known %v), want 0.5", rate, ok)
 			}
 		})
@@ -112,7 +112,7 @@ func TestCommitHistoryIdentifiesABatchJob(t *testing.T) {
 				t.Fatalf("state is %v", state)
 			}
 			if c.job {
-				s.forecast("g").wantNever("loss", s.forecast("g").Loss)
+				s.forecast("g").wantNever("loss", s.forecast("g").AtItsRate.At)
 			}
 		})
 	}

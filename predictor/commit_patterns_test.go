@@ -43,7 +43,7 @@ func TestStalledUntilTheSecondCommit(t *testing.T) {
 		}
 	}), forecast.Progressing, forecast.Stalled, forecast.Progressing)
 	f := s.forecast("g")
-	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 1.9 || rate > 2.1 {
+	if rate, ok := f.Pace.Rate.Get(); !ok || rate < 1.9 || rate > 2.1 {
 		t.Errorf("consumption rate is %v/s (known %v), want 2, the rate since the stall", rate, ok)
 	}
 	s.follow(g, hour+pollInterval, hour+20*minute, 5000)
@@ -51,8 +51,8 @@ func TestStalledUntilTheSecondCommit(t *testing.T) {
 	g.committed += 60
 	s.states(hour+40*minute+pollInterval, hour+40*minute+pollInterval, s.produceUntil)
 	s.forecast("g").wantState(forecast.Stalled)
-	if f := s.forecast("g"); f.Loss != f.Stopped {
-		t.Errorf("after one commit the loss is %v, want Stopped %v", f.Loss, f.Stopped)
+	if f := s.forecast("g"); f.AtItsRate.At != f.Stopped() {
+		t.Errorf("after one commit the loss is %v, want Stopped %v", f.AtItsRate.At, f.Stopped())
 	}
 }
 
@@ -86,7 +86,7 @@ func TestCommitsEveryTenMinutes(t *testing.T) {
 		t.Errorf("states were %v", states)
 	}
 	f := s.forecast("g")
-	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.99 || rate > 1.01 {
+	if rate, ok := f.Pace.Rate.Get(); !ok || rate < 0.99 || rate > 1.01 {
 		t.Errorf("consumption rate is %v/s (known %v), want 1", rate, ok)
 	}
 }
@@ -153,7 +153,7 @@ func TestConsumptionRateOverMonths(t *testing.T) {
 		g.committed = s.end/2 + 7
 	})
 	f := s.forecast("g")
-	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.0083 || rate > 0.0084 {
+	if rate, ok := f.Pace.Rate.Get(); !ok || rate < 0.0083 || rate > 0.0084 {
 		t.Errorf("consumption rate is %v/s (known %v), want one in two minutes", rate, ok)
 	}
 	if loss := f.lossInstant(); loss == model.Forever {
@@ -185,8 +185,8 @@ func TestConsumptionRateCloseToTheProduceRate(t *testing.T) {
 		if all := int(2 * hour / pollInterval); seen < all*9/10 {
 			t.Errorf("at %v times the produce rate, loss forecast was %v in %d of %d polls, want 90 %%", c.speed, c.loss, seen, all)
 		}
-		if early, ok := f.Earliest.Get(); !ok || early == model.Forever {
-			t.Errorf("at %v times the produce rate, Earliest is %v, want a finite time", c.speed, f.Earliest)
+		if early, ok := f.AtItsRate.Earliest.Get(); !ok || early == model.Forever {
+			t.Errorf("at %v times the produce rate, Earliest is %v, want a finite time", c.speed, f.AtItsRate.Earliest)
 		}
 	}
 }
@@ -202,9 +202,9 @@ func TestClosestApproach(t *testing.T) {
 		g.committed = 6*3600 + 3*model.Offset(t/second)
 	})
 	f := s.forecast("g")
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	// The next unread record is now 16 h old, and its segment ends at most an hour later.
-	if left, ok := f.Closest.Get(); !ok || left < 7*hour || left > 9*hour+5*minute {
+	if left, ok := f.AtItsRate.Closest.Get(); !ok || left < 7*hour || left > 9*hour+5*minute {
 		t.Errorf("Closest is %v (known %v), want about 8h", left.Duration(), ok)
 	}
 	s.pollRange(hour+pollInterval, 2*hour, func(t model.Millis) {
@@ -213,13 +213,13 @@ func TestClosestApproach(t *testing.T) {
 	})
 	f = s.forecast("g")
 	f.wantState(forecast.CaughtUp)
-	if left, ok := f.Closest.Get(); !ok || left < 24*hour || left > 25*hour+10*minute {
+	if left, ok := f.AtItsRate.Closest.Get(); !ok || left < 24*hour || left > 25*hour+10*minute {
 		t.Errorf("caught up, Closest is %v (known %v), want the time until Stopped", left.Duration(), ok)
 	}
 	g.committed = s.end
 	s.pollAt(2*hour + pollInterval)
-	if f := s.forecast("g"); f.Closest.IsKnown() {
-		t.Errorf("with nothing unread Closest is %v", f.Closest)
+	if f := s.forecast("g"); f.AtItsRate.Closest.IsKnown() {
+		t.Errorf("with nothing unread Closest is %v", f.AtItsRate.Closest)
 	}
 }
 

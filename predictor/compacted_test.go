@@ -27,7 +27,7 @@ func TestFloorOfCompactedRecords(t *testing.T) {
 		s.pollRange(0, 3*hour, s.growCompacted)
 		s.start, s.first = 8000, model.Offset(c.first)
 		s.pollRange(3*hour+pollInterval, 3*hour+5*minute, s.growCompacted)
-		s.forecast("g").wantBetween("floor", s.forecast("g").Floor, c.from*second+2*hour-15*minute, c.to*second+2*hour)
+		s.forecast("g").wantBetween("floor", s.forecast("g").IfStopped.Floor, c.from*second+2*hour-15*minute, c.to*second+2*hour)
 	}
 	s := compactedLog(t)
 	s.maxTimestamp = evenTimestamps(-5*hour, 2*second) // timestamps trail the arrival times
@@ -36,7 +36,7 @@ func TestFloorOfCompactedRecords(t *testing.T) {
 	s.start, s.first = 8000, 9100
 	s.pollRange(3*hour+pollInterval, 3*hour+5*minute, s.growCompacted)
 	timestamp := s.maxTimestamp(9100).Sub(epoch)
-	s.forecast("g").wantBetween("floor", s.forecast("g").Floor, timestamp+2*hour-minute, timestamp+2*hour+1)
+	s.forecast("g").wantBetween("floor", s.forecast("g").IfStopped.Floor, timestamp+2*hour-minute, timestamp+2*hour+1)
 }
 
 // The arrival time of a record from before the first poll is unknown.
@@ -45,20 +45,20 @@ func TestNoFloorForCompactedRecordsOlderThanTheFirstPoll(t *testing.T) {
 	s.addGroup("g", 6000)
 	s.start, s.first = 5000, 7000
 	s.pollRange(0, hour, s.growCompacted)
-	if f := s.forecast("g"); f.Floor.IsKnown() {
-		t.Errorf("floor %v, want unknown", f.Floor)
+	if f := s.forecast("g"); f.IfStopped.Floor.IsKnown() {
+		t.Errorf("floor %v, want unknown", f.IfStopped.Floor)
 	}
-	if f := s.forecast("g"); !f.Stopped.IsKnown() || f.NextTimestamp != model.Known(s.maxTimestamp(7000)) {
-		t.Errorf("Stopped %v, next timestamp %v", f.Stopped, f.NextTimestamp)
+	if f := s.forecast("g"); !f.Stopped().IsKnown() || f.Backlog.NextTimestamp != model.Known(s.maxTimestamp(7000)) {
+		t.Errorf("Stopped %v, next timestamp %v", f.Stopped(), f.Backlog.NextTimestamp)
 	}
 	s = compactedLog(t)
 	s.addGroup("g", 6000)
 	s.pollRange(0, hour, s.growCompacted)
-	s.forecast("g").wantBetween("floor", s.forecast("g").Floor, 6000*second-minute, 6000*second+1)
+	s.forecast("g").wantBetween("floor", s.forecast("g").IfStopped.Floor, 6000*second-minute, 6000*second+1)
 	s.first = 7000 // the log start stays where it is
 	s.pollAt(hour + pollInterval)
-	if f := s.forecast("g"); f.Floor.IsKnown() {
-		t.Errorf("floor %v from a compacted record, want unknown", f.Floor)
+	if f := s.forecast("g"); f.IfStopped.Floor.IsKnown() {
+		t.Errorf("floor %v from a compacted record, want unknown", f.IfStopped.Floor)
 	}
 }
 
@@ -80,8 +80,8 @@ func TestMergedSegmentsAreDeletedTogether(t *testing.T) {
 	} {
 		g.committed = model.Offset(c.committed)
 		s.pollAt(s.now.Sub(epoch) + second)
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, c.from*second, c.to*second)
-		s.forecast("g").wantBetween("floor", s.forecast("g").Floor, c.committed*second-minute, c.committed*second+1)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, c.from*second, c.to*second)
+		s.forecast("g").wantBetween("floor", s.forecast("g").IfStopped.Floor, c.committed*second-minute, c.committed*second+1)
 	}
 }
 
@@ -91,9 +91,9 @@ func TestFirstDeletionOfACompactedLog(t *testing.T) {
 	s := compactedLog(t)
 	s.addGroup("g", 0)
 	s.pollRange(0, 10*minute, s.growCompacted)
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 2*hour*13/10-minute, 2*hour*13/10+minute)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 2*hour*13/10-minute, 2*hour*13/10+minute)
 	s.pollRange(10*minute+pollInterval, 3*hour, s.growCompacted)
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 3*hour+17*minute, 3*hour+19*minute)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 3*hour+17*minute, 3*hour+19*minute)
 }
 
 // The log is longer than the timestamp history can cover at its usual resolution.
@@ -125,6 +125,6 @@ func TestGroupsOnACompactedLog(t *testing.T) {
 		slow.committed = 3000 + model.Offset(now/second)*7/10
 		quick.committed = s.end - 5
 	})
-	s.forecast("slow").wantBetween("loss", s.forecast("slow").Loss, 4*hour, 10*hour)
-	s.forecast("quick").wantNever("loss", s.forecast("quick").Loss)
+	s.forecast("slow").wantBetween("loss", s.forecast("slow").AtItsRate.At, 4*hour, 10*hour)
+	s.forecast("quick").wantNever("loss", s.forecast("quick").AtItsRate.At)
 }

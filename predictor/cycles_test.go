@@ -62,7 +62,7 @@ func TestStopStartConsumerThatFallsBehind(t *testing.T) {
 				if state, _ := f.State.Get(); state == forecast.Stalled || state == forecast.Empty {
 					t.Fatalf("%v in its usual pause at %v", state, at.Duration())
 				}
-				loss, ok := f.Loss.Get()
+				loss, ok := f.AtItsRate.At.Get()
 				if !ok {
 					t.Fatalf("no forecast at %v", at.Duration())
 				}
@@ -83,7 +83,7 @@ func TestStopStartConsumerThatFallsBehind(t *testing.T) {
 
 func TestStopStartConsumerThatCatchesUp(t *testing.T) {
 	lost := runCycles(t, 2*hour, 6*hour, 30, true, 2*day, 3*day, func(s *fixture, at model.Millis) {
-		s.forecast("g").wantNever("loss", s.forecast("g").Loss)
+		s.forecast("g").wantNever("loss", s.forecast("g").AtItsRate.At)
 	})
 	if lost != 0 {
 		t.Fatalf("the group lost records at %v", lost.Duration())

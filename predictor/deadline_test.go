@@ -25,7 +25,7 @@ func TestCheckTimeIsLearnedFromOneDeletion(t *testing.T) {
 	s.pollRange(0, 1300*second, func(now model.Millis) {
 		s.end, s.start = model.Offset((now+2*hour)/second)+1, logStartAt(now, 0, 910)
 	})
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 1980*second, 2020*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 1980*second, 2020*second)
 }
 
 // Polls are as infrequent as retention checks. The check time still follows from the rule that the
@@ -41,7 +41,7 @@ func TestCheckTimeIsLearnedFromInfrequentPolls(t *testing.T) {
 	base := g.committed / 470 * 470
 	deleted := model.Millis(base+470) * second
 	checkAt := (deleted-200*second+300*second-1)/(300*second)*(300*second) + 200*second
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, checkAt-50*second, checkAt+50*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, checkAt-50*second, checkAt+50*second)
 }
 
 // A run of large records makes some segments short. Their bases must still be known after a
@@ -79,7 +79,7 @@ func TestByteHistorySurvivesARestart(t *testing.T) {
 			i++
 		}
 		due := model.Millis(bases[i+1]) * second
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, due-30*second, due+330*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, due-30*second, due+330*second)
 	}
 }
 
@@ -105,5 +105,5 @@ func TestSegmentsOfANewLeaderAreFoundByItsSize(t *testing.T) {
 	leader, first = 2, func() model.Offset { return s.start - 700 }
 	s.pollAt(s.now.Sub(epoch) + 30*second)
 	s.pollAt(s.now.Sub(epoch) + 30*second)
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 7300*second-30*second, 7300*second+330*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 7300*second-30*second, 7300*second+330*second)
 }

@@ -35,7 +35,7 @@ func (s *fixture) pollWithoutTopic(after model.Millis) {
 func (s *fixture) wantNoPairs() {
 	s.t.Helper()
 	for _, f := range reporttest.Pairs(s.report) {
-		s.t.Errorf("%v is reported with reason %v, %d lost", f.Key, f.Reason, f.LostOffsets)
+		s.t.Errorf("%v is reported with reason %v, %d lost", f.Key, f.Quality.Reason, f.Losses.Lost)
 	}
 }
 
@@ -59,8 +59,8 @@ func TestUnreadRecordsOfARecreatedTopicAreLost(t *testing.T) {
 			counted := model.Known(s.now)
 			for range 2 {
 				s.pollAfter(pollInterval)
-				if f := s.forecast("g"); f.LostOffsets != 900 || f.LastLost != counted || f.ExpiredUnread.IsKnown() || f.Status.Retired() {
-					t.Errorf("%d lost at %v, expired %v, %v; want 900 at %v", f.LostOffsets, f.LastLost, f.ExpiredUnread, f.Status, counted)
+				if f := s.forecast("g"); f.Losses.Lost != 900 || f.Losses.Last != counted || f.Position.HasExpired() || f.Status.Retired() {
+					t.Errorf("%d lost at %v, expired %v, %v; want 900 at %v", f.Losses.Lost, f.Losses.Last, f.ExpiredUnread(), f.Status, counted)
 				}
 				s.restart()
 			}
@@ -182,12 +182,12 @@ func TestTopicRecreatedAndReadToTheSameOffset(t *testing.T) {
 	s.pollRange(5*minute+pollInterval, 10*minute, func(model.Millis) {})
 	s.end, g.noCommit = 10_000, false
 	s.pollRange(10*minute+pollInterval, 20*minute, func(model.Millis) {})
-	s.forecast("g").wantNever("loss", s.forecast("g").Loss)
+	s.forecast("g").wantNever("loss", s.forecast("g").AtItsRate.At)
 	s.end = 12_000 // the consumer hangs from here on
 	s.pollRange(20*minute+pollInterval, 5*day, func(model.Millis) {})
 	f := s.forecast("g")
 	f.wantState(forecast.Stalled)
-	f.wantBetween("loss", f.Loss, 7*day, 7*day+20*minute)
+	f.wantBetween("loss", f.AtItsRate.At, 7*day, 7*day+20*minute)
 }
 
 func TestANewTopicIDLosesTheUnreadRecords(t *testing.T) {
@@ -197,7 +197,7 @@ func TestANewTopicIDLosesTheUnreadRecords(t *testing.T) {
 	s.pollRange(0, 5*minute, func(model.Millis) {})
 	s.id = model.TopicID{2}
 	s.pollRange(5*minute+pollInterval, 10*minute, func(model.Millis) {})
-	if got := s.forecast("g").LostOffsets; got != 4000 {
+	if got := s.forecast("g").Losses.Lost; got != 4000 {
 		t.Errorf("%d offsets are lost, want 4000", got)
 	}
 }
@@ -233,7 +233,7 @@ func TestLossOutlastsAGroupThatWentWithItsTopic(t *testing.T) {
 				}
 				g.unlisted = poll >= listedFor
 				s.pollAfter(pollInterval)
-				if all := reporttest.Pairs(s.report); len(all) != 1 || all[0].LostOffsets != 900 || all[0].ExpiredUnread.IsKnown() {
+				if all := reporttest.Pairs(s.report); len(all) != 1 || all[0].Losses.Lost != 900 || all[0].Position.HasExpired() {
 					t.Errorf("listed for %d polls, restart at %d: poll %d does not report just the loss", listedFor, restartAt, poll)
 					break
 				}

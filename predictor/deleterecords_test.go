@@ -45,7 +45,7 @@ func TestDeleteRecordsInsideAnExpiredPart(t *testing.T) {
 		}
 		s.pollRange(0, hour, advance)
 		due := 30*minute + 2*hour // the segment rolled when its first record was three hours old
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, due-minute, due+310*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, due-minute, due+310*second)
 	}
 }
 
@@ -80,7 +80,7 @@ func TestDeletedFirstRecordOfTheActiveSegment(t *testing.T) {
 			s.start = 6 * 4080 // written at t=20 h, in the segment that began at t=12 h
 		}
 	})
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 120*hour-20*minute, 120*hour+20*minute)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 120*hour-20*minute, 120*hour+20*minute)
 }
 
 // DeleteRecords moves the log start into a segment, and the next retention check deletes the

@@ -46,7 +46,7 @@ func ExamplePredictor() {
 	}
 
 	for _, f := range p.Report(now).All() {
-		if floor, ok := f.Floor.Get(); ok {
+		if floor, ok := f.IfStopped.Floor.Get(); ok {
 			fmt.Printf("%s loses nothing for at least %d hours\n", f.Key.Group, floor.Sub(now)/hour)
 		}
 	}

@@ -62,8 +62,8 @@ func TestAJumpAfterAnExpiryIsALoss(t *testing.T) {
 						t.Errorf("the record is %+v", r)
 					}
 					f.wantBetween("ReadableUntil", r.ReadableUntil, 29*day, 31*day)
-					if f.SkippedOffsets != skipped.Len() || f.LostOffsets != 0 || f.LastLost != model.Known(jumped) {
-						t.Errorf("skipped %d, lost %d, last at %v", f.SkippedOffsets, f.LostOffsets, f.LastLost)
+					if f.Losses.Skipped != skipped.Len() || f.Losses.Lost != 0 || f.Losses.Last != model.Known(jumped) {
+						t.Errorf("skipped %d, lost %d, last at %v", f.Losses.Skipped, f.Losses.Lost, f.Losses.Last)
 					}
 					restart(s)
 					s.pollAfter(pollInterval)
@@ -89,8 +89,8 @@ func TestRecordsDeletedAfterAnExpiryAreLost(t *testing.T) {
 			if !r.Expired || r.Deleted != (losses.OffsetRange{From: 100, To: 40_000}) || r.Lost != 39_900 || r.Skipped.Len() != c.skipped {
 				t.Errorf("the record is %+v", r)
 			}
-			if f.LostOffsets != 39_900 || f.SkippedOffsets != c.skipped {
-				t.Errorf("lost %d, skipped %d", f.LostOffsets, f.SkippedOffsets)
+			if f.Losses.Lost != 39_900 || f.Losses.Skipped != c.skipped {
+				t.Errorf("lost %d, skipped %d", f.Losses.Lost, f.Losses.Skipped)
 			}
 		})
 	}
@@ -138,8 +138,8 @@ func TestOtherReturnsAfterAnExpiryAreNoLoss(t *testing.T) {
 			// No poll shows whether the new records came before or after the start, so they are listed as in doubt.
 			listed := map[string]int{"nothing unread": 1, "a marker unread": 1}[name]
 			isRight := len(s.report.Losses) == listed && (listed == 0 || isOnlyInDoubt(s.report.Losses[0]))
-			if f := s.forecast("g"); !isRight || f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
-				t.Errorf("losses %+v, skipped %d, last at %v", s.report.Losses, f.SkippedOffsets, f.LastLost)
+			if f := s.forecast("g"); !isRight || f.Losses.Skipped != 0 || f.Losses.Last.IsKnown() {
+				t.Errorf("losses %+v, skipped %d, last at %v", s.report.Losses, f.Losses.Skipped, f.Losses.Last)
 			}
 		})
 	}
@@ -172,8 +172,8 @@ func TestAJumpAfterAnExpiryPagesOnlyIfItIsCertainAndUnintended(t *testing.T) {
 			s.end += 10
 			s.pollAfter(pollInterval + c.down)
 			r, f := s.onlyLoss(), s.forecast("g")
-			if r.MaybeRead != c.maybeRead || f.LastLost.IsKnown() != c.pages || (f.SkippedOffsets == 0) != c.maybeRead {
-				t.Errorf("the record is %+v, skipped %d, last at %v", r, f.SkippedOffsets, f.LastLost)
+			if r.MaybeRead != c.maybeRead || f.Losses.Last.IsKnown() != c.pages || (f.Losses.Skipped == 0) != c.maybeRead {
+				t.Errorf("the record is %+v, skipped %d, last at %v", r, f.Losses.Skipped, f.Losses.Last)
 			}
 		})
 	}
@@ -187,8 +187,8 @@ func TestAReturnWithinTheBacklogIsOnlyInDoubt(t *testing.T) {
 	if !isOnlyInDoubt(r) || a.InDoubt != (losses.OffsetRange{From: 5000, To: 30_000}) || a.Skip.State != losses.SkipListed {
 		t.Errorf("the account is %+v", a)
 	}
-	if f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
-		t.Errorf("skipped %d, last at %v", f.SkippedOffsets, f.LastLost)
+	if f.Losses.Skipped != 0 || f.Losses.Last.IsKnown() {
+		t.Errorf("skipped %d, last at %v", f.Losses.Skipped, f.Losses.Last)
 	}
 }
 
@@ -198,8 +198,8 @@ func TestADeletionAfterAnExpiryMovesNoCounter(t *testing.T) {
 	s.start = 40_000
 	s.pollAfter(hour)
 	r, f := s.onlyLoss(), s.forecast("g")
-	if a := r.Account(); !r.OnlyListed() || a.CertainRecords != 39_900 || !a.Growing || f.LostOffsets != 0 || f.LastLost.IsKnown() {
-		t.Errorf("the account is %+v, with %d counted at %v", a, f.LostOffsets, f.LastLost)
+	if a := r.Account(); !r.OnlyListed() || a.CertainRecords != 39_900 || !a.Growing || f.Losses.Lost != 0 || f.Losses.Last.IsKnown() {
+		t.Errorf("the account is %+v, with %d counted at %v", a, f.Losses.Lost, f.Losses.Last)
 	}
 	s.rules.IsExempt = func(string, string) bool { return true }
 	if s.pollAfter(pollInterval); len(s.report.Losses) > 0 {
@@ -262,8 +262,8 @@ func TestAnExpiredOffsetSkipsNothingOnARecreatedTopic(t *testing.T) {
 	s.id, s.end = model.TopicID{2}, 50_000
 	s.pollAfter(hour)
 	s.returnAt(g, 50_005)
-	if f := s.forecast("g"); f.SkippedOffsets != 0 {
-		t.Errorf("%d offsets are skipped: %+v", f.SkippedOffsets, s.report.Losses)
+	if f := s.forecast("g"); f.Losses.Skipped != 0 {
+		t.Errorf("%d offsets are skipped: %+v", f.Losses.Skipped, s.report.Losses)
 	}
 }
 

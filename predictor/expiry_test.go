@@ -149,7 +149,7 @@ func TestExpiredGroupIsReported(t *testing.T) {
 	}
 	s.pollAt(7*day + 23*hour)
 	s.forecast("simple").wantUnknown(forecast.ExpiredPosition)
-	if f := s.forecast("classic"); !f.ExpiredUnread.IsKnown() {
+	if f := s.forecast("classic"); !f.Position.HasExpired() {
 		t.Error("ExpiredUnread of an expired group is unknown")
 	}
 	s.groups["simple"].unlisted, s.groups["simple"].committed = false, 1000
@@ -172,7 +172,7 @@ func TestDeletedGroupIsNotReported(t *testing.T) {
 	s.pollAt(3 * pollInterval)
 	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key.Group == "classic" || f.Key.Group == "new" {
-			t.Errorf("%s was deleted but is reported with reason %v", f.Key.Group, f.Reason)
+			t.Errorf("%s was deleted but is reported with reason %v", f.Key.Group, f.Quality.Reason)
 		}
 	}
 }
@@ -183,13 +183,13 @@ func TestUnsubscribedTopic(t *testing.T) {
 	s := groupsOfEachKind(t)
 	s.pollAt(6 * day)
 	for _, f := range reporttest.Pairs(s.report) {
-		if want := f.Key.Group == "moved"; f.Unsubscribed != want {
-			t.Errorf("%s: unsubscribed is %v", f.Key.Group, f.Unsubscribed)
+		if want := f.Key.Group == "moved"; f.Standing.Unsubscribed != want {
+			t.Errorf("%s: unsubscribed is %v", f.Key.Group, f.Standing.Unsubscribed)
 		}
 	}
 	s.groups["moved"].state = "Empty"
 	s.pollAt(6*day + pollInterval)
-	if f := s.forecast("moved"); f.Unsubscribed {
+	if f := s.forecast("moved"); f.Standing.Unsubscribed {
 		t.Error("a group without members is marked Unsubscribed")
 	}
 	s.groups["moved"].state = "Stable"
@@ -197,7 +197,7 @@ func TestUnsubscribedTopic(t *testing.T) {
 	s.pollAt(7*day + 10*minute)
 	for _, f := range reporttest.Pairs(s.report) {
 		if f.Key.Group == "moved" {
-			t.Errorf("an unsubscribed topic is reported with reason %+v", f.Reason)
+			t.Errorf("an unsubscribed topic is reported with reason %+v", f.Quality.Reason)
 		}
 	}
 }

@@ -56,15 +56,15 @@ func (s *source) grow(from, to model.Millis) {
 func (s *source) wantLevel(want nearness.Level) {
 	s.t.Helper()
 	f := s.forecast("g")
-	if got := nearness.Of(f.Forecast, s.now); got != want {
-		s.t.Fatalf("at %v the level is %v, want %v: %+v", s.now.Sub(epoch).Duration(), got, want, f.Forecast)
+	if got := nearness.Of(f.Pair, s.now); got != want {
+		s.t.Fatalf("at %v the level is %v, want %v: %+v", s.now.Sub(epoch).Duration(), got, want, f.Pair)
 	}
 }
 
 func (s *source) wantNoLoss() {
 	s.t.Helper()
-	if f := s.forecast("g"); f.LostOffsets != 0 || f.SkippedOffsets != 0 || len(s.report.Losses) > 0 || f.State == model.Known(forecast.Lost) {
-		s.t.Fatalf("%d lost, %d skipped, state %v, records %+v; want no loss", f.LostOffsets, f.SkippedOffsets, f.State, s.report.Losses)
+	if f := s.forecast("g"); f.Losses.Lost != 0 || f.Losses.Skipped != 0 || len(s.report.Losses) > 0 || f.State == model.Known(forecast.Lost) {
+		s.t.Fatalf("%d lost, %d skipped, state %v, records %+v; want no loss", f.Losses.Lost, f.Losses.Skipped, f.State, s.report.Losses)
 	}
 }
 
@@ -98,8 +98,8 @@ func TestStaleSourcePagesUntilItIsCurrentAgain(t *testing.T) {
 				s.wantLevel(nearness.Critical)
 				s.wantNoLoss()
 				f := s.forecast("g")
-				if reason, _ := f.Missing(s.now); f.StaleAge != model.Known(now-20*minute) || f.InputsAt != model.Known(s.now) || reason != forecast.Stale {
-					t.Fatalf("at %v: age %v, inputs at %v, missing for %v", now.Duration(), f.StaleAge, f.InputsAt, reason)
+				if reason, _ := f.Missing(s.now); f.Quality.StaleAge != model.Known(now-20*minute) || f.Quality.InputsAt != model.Known(s.now) || reason != forecast.Stale {
+					t.Fatalf("at %v: age %v, inputs at %v, missing for %v", now.Duration(), f.Quality.StaleAge, f.Quality.InputsAt, reason)
 				}
 			}
 			// Only the source was broken.
@@ -138,8 +138,8 @@ func TestRestartedSourceMayHaveReadWhatItPassed(t *testing.T) {
 		s.at = t
 	})
 	s.keepUp(90*minute+s.poll, 93*minute)
-	if got, f := s.report.Losses, s.forecast("g"); len(got) != 1 || !got[0].MaybeRead || f.LostOffsets == 0 || f.SkippedOffsets != 0 {
-		t.Errorf("%d lost, %d skipped, records %+v", f.LostOffsets, f.SkippedOffsets, got)
+	if got, f := s.report.Losses, s.forecast("g"); len(got) != 1 || !got[0].MaybeRead || f.Losses.Lost == 0 || f.Losses.Skipped != 0 {
+		t.Errorf("%d lost, %d skipped, records %+v", f.Losses.Lost, f.Losses.Skipped, got)
 	}
 }
 
@@ -173,8 +173,8 @@ func TestFailedReadsOfASourceChangeNothingForThreePolls(t *testing.T) {
 	for polls := range model.Millis(4) {
 		now := 20*minute + (polls+1)*s.poll
 		s.grow(now, now)
-		if f := s.forecast("g"); f.StaleAge.IsKnown() != (polls == 3) || (f.Status == forecast.StatusStopped) != (polls == 3) || !f.Loss.IsKnown() {
-			t.Errorf("after %d failed reads: %+v", polls+1, f.Forecast)
+		if f := s.forecast("g"); f.Quality.StaleAge.IsKnown() != (polls == 3) || (f.Status == forecast.StatusStopped) != (polls == 3) || !f.AtItsRate.At.IsKnown() {
+			t.Errorf("after %d failed reads: %+v", polls+1, f.Pair)
 		}
 	}
 }
@@ -244,7 +244,7 @@ func TestTrailingOffsetsOfAConnectSource(t *testing.T) {
 			s.wantLevel(c.want)
 			s.start = s.end
 			s.pollRange(81*minute, 85*minute, idle)
-			if lost := s.forecast("g").LostOffsets; (lost > 0) != (c.want == nearness.Critical) {
+			if lost := s.forecast("g").Losses.Lost; (lost > 0) != (c.want == nearness.Critical) {
 				t.Errorf("%d offsets are lost", lost)
 			}
 		})

@@ -57,7 +57,7 @@ func TestFailoverUsesTheHighestLogStartInTheISR(t *testing.T) {
 			s.setReplicas(c.isr, c.starts, c.silent...)
 			s.pollAt(0)
 			start, ok := reporttest.Outlook(s.report, key).FailoverLogStart.Get()
-			exposed, also := s.forecast("g").FailoverExposed.Get()
+			exposed, also := s.forecast("g").Backlog.FailoverExposed.Get()
 			if ok == c.unknown || also == c.unknown || start != c.start || exposed != c.exposed {
 				t.Errorf("start %d (known %v), exposed %d (known %v), want %d and %d, known %v", start, ok, exposed, also, c.start, c.exposed, !c.unknown)
 			}
@@ -72,7 +72,7 @@ func TestFailoverExposureOfALostPair(t *testing.T) {
 	s.addGroup("g", 50)
 	s.setReplicas([]model.BrokerID{1, 2}, map[model.BrokerID]model.Offset{2: 300})
 	s.pollAt(0)
-	if n, ok := s.forecast("g").FailoverExposed.Get(); !ok || n != 200 {
+	if n, ok := s.forecast("g").Backlog.FailoverExposed.Get(); !ok || n != 200 {
 		t.Errorf("%d offsets are exposed (known %v), want 200", n, ok)
 	}
 }

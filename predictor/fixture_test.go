@@ -202,7 +202,7 @@ func (s *fixture) forecast(group string) checkedForecast {
 // checkedForecast is a forecast with assertion methods.
 type checkedForecast struct {
 	t *testing.T
-	forecast.Forecast
+	forecast.Pair
 }
 
 // wantBetween checks that got is in [epoch+from, epoch+to].
@@ -211,7 +211,7 @@ func (f checkedForecast) wantBetween(what string, got model.Maybe[model.Instant]
 	at, ok := got.Get()
 	switch {
 	case !ok:
-		f.t.Errorf("%s is unknown, want %v to %v (%+v)", what, from.Duration(), to.Duration(), f.Reason)
+		f.t.Errorf("%s is unknown, want %v to %v (%+v)", what, from.Duration(), to.Duration(), f.Quality.Reason)
 	case at < epoch.Add(from) || at > epoch.Add(to):
 		f.t.Errorf("%s at t=%v, want %v to %v", what, at.Sub(epoch).Duration(), from.Duration(), to.Duration())
 	}
@@ -226,18 +226,18 @@ func (f checkedForecast) wantNever(what string, got model.Maybe[model.Instant]) 
 
 func (f checkedForecast) wantLagAndLost(lag model.Offset, lost int64) {
 	f.t.Helper()
-	if got, ok := f.Lag.Get(); !ok || got != lag {
+	if got, ok := f.Lag().Get(); !ok || got != lag {
 		f.t.Errorf("lag is %v (known %v), want %v", got, ok, lag)
 	}
-	if f.LostOffsets != lost {
-		f.t.Errorf("%d offsets counted as lost, want %d", f.LostOffsets, lost)
+	if f.Losses.Lost != lost {
+		f.t.Errorf("%d offsets counted as lost, want %d", f.Losses.Lost, lost)
 	}
 }
 
 // wantUsed checks the used ratio to within 1 %.
 func (f checkedForecast) wantUsed(want float64) {
 	f.t.Helper()
-	if got, ok := f.Used.Get(); !ok || math.Abs(got-want) > 0.01*want {
+	if got, ok := f.Backlog.Used.Get(); !ok || math.Abs(got-want) > 0.01*want {
 		f.t.Errorf("used ratio is %v (known %v), want %v", got, ok, want)
 	}
 }
@@ -259,10 +259,10 @@ func (f checkedForecast) wantNotLost() {
 // wantUnknown checks that the loss time is unknown for the given reason.
 func (f checkedForecast) wantUnknown(want forecast.Reason) {
 	f.t.Helper()
-	if got, ok := f.Reason.Get(); !ok || got != want {
+	if got, ok := f.Quality.Reason.Get(); !ok || got != want {
 		f.t.Errorf("reason is %v (known %v), want %v", got, ok, want)
 	}
-	if f.Loss.IsKnown() || f.Earliest.IsKnown() || f.Latest.IsKnown() {
-		f.t.Errorf("loss %v, earliest %v, latest %v, want all unknown", f.Loss, f.Earliest, f.Latest)
+	if f.AtItsRate.At.IsKnown() || f.AtItsRate.Earliest.IsKnown() || f.AtItsRate.Latest.IsKnown() {
+		f.t.Errorf("loss %v, earliest %v, latest %v, want all unknown", f.AtItsRate.At, f.AtItsRate.Earliest, f.AtItsRate.Latest)
 	}
 }

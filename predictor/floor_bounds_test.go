@@ -48,7 +48,7 @@ func TestFloorHoldsWithStaleSizes(t *testing.T) {
 // bounds: those more than margin after the record's own expiry.
 func (w *simulation) checkFloors(margin model.Millis) (tight int) {
 	for _, f := range w.forecasts {
-		floor, ok := f.Floor.Get()
+		floor, ok := f.IfStopped.Floor.Get()
 		actual, deleted := w.lossOf(f.committed)
 		state, _ := f.State.Get()
 		if !ok || !deleted || state == forecast.Lost || f.committed >= w.endAt(f.at) {
@@ -57,7 +57,7 @@ func (w *simulation) checkFloors(margin model.Millis) (tight int) {
 		if floor > actual {
 			w.t.Errorf("%+v: at %d the floor of %v is %d, but the offset was deleted at %d", w.settings, f.at.Sub(epoch), f.committed, floor.Sub(epoch), actual.Sub(epoch))
 		}
-		if next, ok := f.NextTimestamp.Get(); ok && floor.Sub(next) > w.settings.RetentionMs+margin {
+		if next, ok := f.Backlog.NextTimestamp.Get(); ok && floor.Sub(next) > w.settings.RetentionMs+margin {
 			tight++
 		}
 	}
@@ -174,20 +174,20 @@ func lowVolumeForecast(t *testing.T, start model.Offset, until model.Millis, edi
 // Until a deletion confirms where segments end, the floor rests on the record's own timestamp.
 func TestFloorBeforeTheFirstDeletion(t *testing.T) {
 	f := lowVolumeForecast(t, 0, 2*hour, nil)
-	f.wantBetween("floor", f.Floor, hour-2*second, hour+1)
-	f.wantBetween("stopped", f.Stopped, day, day+2*hour)
+	f.wantBetween("floor", f.IfStopped.Floor, hour-2*second, hour+1)
+	f.wantBetween("stopped", f.Stopped(), day, day+2*hour)
 }
 
 // The record has not expired yet, and its segment may end right after it.
 func TestFloorInASegmentOlderThanTheFirstPoll(t *testing.T) {
 	f := lowVolumeForecast(t, 0, 40*minute, nil)
-	f.wantBetween("floor", f.Floor, hour-2*second, hour+1)
+	f.wantBetween("floor", f.IfStopped.Floor, hour-2*second, hour+1)
 }
 
 // A log start other than 0 may lie inside a segment, after DeleteRecords.
 func TestFloorOfALogThatMayBeginInsideASegment(t *testing.T) {
 	f := lowVolumeForecast(t, 1, 2*hour, nil)
-	f.wantBetween("floor", f.Floor, hour-2*second, hour+1)
+	f.wantBetween("floor", f.IfStopped.Floor, hour-2*second, hour+1)
 }
 
 // While the log start is unreadable, retention checks cannot be observed.
@@ -203,7 +203,7 @@ func TestFloorAfterTheLogStartWasUnreadable(t *testing.T) {
 			}
 		}
 	})
-	f.wantBetween("floor", f.Floor, hour-2*second, hour+1)
+	f.wantBetween("floor", f.IfStopped.Floor, hour-2*second, hour+1)
 }
 
 // After retention is raised, nothing expires for a while, wherever the segments end.
@@ -213,7 +213,7 @@ func TestFloorAfterRetentionWasRaised(t *testing.T) {
 			s.settings.RetentionMs = 3 * hour
 		}
 	})
-	f.wantBetween("floor", f.Floor, 3*hour-2*second, 3*hour+1)
+	f.wantBetween("floor", f.IfStopped.Floor, 3*hour-2*second, 3*hour+1)
 }
 
 // The log start advances to offsets that the topic config does not explain.
@@ -228,7 +228,7 @@ func TestFloorWithUnexplainedSegmentRolls(t *testing.T) {
 		g.committed = max(s.start, s.end-30)
 		s.pollAt(now)
 		deleted := s.maxTimestamp(g.committed/segmentLength*segmentLength + segmentLength - 1).Add(hour + 1)
-		if floor, ok := s.forecast("g").Floor.Get(); !ok || floor > deleted {
+		if floor, ok := s.forecast("g").IfStopped.Floor.Get(); !ok || floor > deleted {
 			t.Errorf("at %d the floor of %d is %d (known %v), its segment is deleted at %d", now, g.committed, floor.Sub(epoch), ok, deleted.Sub(epoch))
 		}
 	})

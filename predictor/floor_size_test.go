@@ -32,7 +32,7 @@ func TestSizeFloorUsesThePeakRateFromTimestamps(t *testing.T) {
 	})
 	atMost := model.Millis(14_400_000 / (500 * 1.5) * 1000)
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 20*pollInterval+atMost/2, 20*pollInterval+atMost+minute)
+	f.wantBetween("floor", f.IfStopped.Floor, 20*pollInterval+atMost/2, 20*pollInterval+atMost+minute)
 }
 
 // The log end has moved far since the last size read.
@@ -52,7 +52,7 @@ func TestSizeFloorCountsRecordsSinceTheLastSizeRead(t *testing.T) {
 	s.end += 200_000
 	s.pollAt(at + pollInterval)
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, at, at+pollInterval)
+	f.wantBetween("floor", f.IfStopped.Floor, at, at+pollInterval)
 }
 
 // The sizes of records from before the first poll are bounded by the mean. Near the log end the
@@ -69,7 +69,7 @@ func TestSizeFloorOfRecordsOlderThanTheFirstPoll(t *testing.T) {
 		s.pollRange(0, 20*pollInterval, func(at model.Millis) { s.end = size + model.Offset(at/second) })
 		least := model.Millis((4_000_000-behind)/150) * second
 		f := s.forecast("g")
-		f.wantBetween("floor", f.Floor, 20*pollInterval+least-2*minute, 20*pollInterval+least+minute)
+		f.wantBetween("floor", f.IfStopped.Floor, 20*pollInterval+least-2*minute, 20*pollInterval+least+minute)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestSizeFloorUsesWindowPeaks(t *testing.T) {
 		return second
 	})
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 5*minute+70*second, 5*minute+90*second)
+	f.wantBetween("floor", f.IfStopped.Floor, 5*minute+70*second, 5*minute+90*second)
 	s.restart()
 	s.pollRange(5*minute+second, 5*minute+10*second, func(now model.Millis) {
 		s.end = 100 + model.Offset(now/second)
@@ -107,14 +107,14 @@ func TestSizeFloorUsesWindowPeaks(t *testing.T) {
 		s.groups["g"].committed = s.end
 	})
 	f = s.forecast("g")
-	f.wantBetween("floor after a restart", f.Floor, 5*minute+80*second, 5*minute+100*second)
+	f.wantBetween("floor after a restart", f.IfStopped.Floor, 5*minute+80*second, 5*minute+100*second)
 }
 
 // During a surge above every earlier peak, the peaks of longer windows are no bound.
 func TestSizeFloorInASurge(t *testing.T) {
 	s := smallLog(t, func(second model.Offset) model.Offset { return second + 9*max(0, second-296) })
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 5*minute, 5*minute+8*second)
+	f.wantBetween("floor", f.IfStopped.Floor, 5*minute, 5*minute+8*second)
 }
 
 // Deletions show a segment length other than the one the topic config implies.
@@ -129,7 +129,7 @@ func TestSizeFloorUsesTheLearnedSegmentLength(t *testing.T) {
 	})
 	f := s.forecast("g")
 	left := model.Millis(s.start+80+100-s.end) * second
-	f.wantBetween("floor", f.Floor, 5*minute+left*7/10, 5*minute+left)
+	f.wantBetween("floor", f.IfStopped.Floor, 5*minute+left*7/10, 5*minute+left)
 }
 
 // A poll reads the log start first. A retention check may run before it reads the log end and the size.
@@ -150,7 +150,7 @@ func TestSizeFloorOfAFullLogIsNotAfterTheLogStartRead(t *testing.T) {
 			}
 			s.pollAt(at + 5*second)
 			f := s.forecast("g")
-			f.wantBetween("floor", f.Floor, at-pollInterval, at)
+			f.wantBetween("floor", f.IfStopped.Floor, at-pollInterval, at)
 		})
 	}
 }

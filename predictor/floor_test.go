@@ -23,7 +23,7 @@ func TestFloorIsTightWithLongSegments(t *testing.T) {
 		w, kind := longSegmentSimulation(t, random)
 		w.run(4 * w.retention())
 		for _, f := range w.forecasts {
-			floor, ok := f.Floor.Get()
+			floor, ok := f.IfStopped.Floor.Get()
 			actual, deleted := w.lossOf(f.committed)
 			state, _ := f.State.Get()
 			if !ok || !deleted || state == forecast.Lost || f.committed == w.endAt(f.at) {

@@ -131,7 +131,7 @@ func TestSizesCarryOverToANewLeader(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		s, grow := fullBySize(t)
 		before, old := s.forecast("g"), s.partition()
-		loss := before.Loss.Or(0).Sub(epoch)
+		loss := before.AtItsRate.At.Or(0).Sub(epoch)
 		if restart {
 			state := s.pred.Save()
 			s.pred, old = predictor.New(predictor.Config{}), model.Partition{}
@@ -143,12 +143,12 @@ func TestSizesCarryOverToANewLeader(t *testing.T) {
 			grow(at)
 			s.pollAt(at)
 			f := s.forecast("g")
-			f.wantBetween("loss", f.Loss, loss-5*minute, loss+5*minute)
-			if f.Basis != 0 || nearness.Of(f.Forecast, s.now) != nearness.Critical {
-				t.Errorf("restart %t, poll %d: basis %v and level %v, want the full model and critical", restart, i, f.Basis.Names(), nearness.Of(f.Forecast, s.now))
+			f.wantBetween("loss", f.AtItsRate.At, loss-5*minute, loss+5*minute)
+			if f.Log.Basis != 0 || nearness.Of(f.Pair, s.now) != nearness.Critical {
+				t.Errorf("restart %t, poll %d: basis %v and level %v, want the full model and critical", restart, i, f.Log.Basis.Names(), nearness.Of(f.Pair, s.now))
 			}
 			if i > 0 && !restart {
-				f.wantBetween("floor", f.Floor, at+minute, loss)
+				f.wantBetween("floor", f.IfStopped.Floor, at+minute, loss)
 			}
 		}
 	}
@@ -189,8 +189,8 @@ func TestTimeWithoutAClusterIsNotSlowReading(t *testing.T) {
 				s.pollAt(at)
 				f := s.forecast("g")
 				f.wantState(forecast.Progressing)
-				f.wantNever("loss", f.Loss)
-				if rate := f.Inputs.ConsumptionRate.Or(0); math.Abs(rate-6) > 0.1 {
+				f.wantNever("loss", f.AtItsRate.At)
+				if rate := f.Pace.Rate.Or(0); math.Abs(rate-6) > 0.1 {
 					t.Errorf("at %v the rate is %.2f, want 6", at.Duration(), rate)
 				}
 			}
@@ -204,8 +204,8 @@ func TestASlowdownIsNoticedWhileEveryOtherPollFails(t *testing.T) {
 		s.end, g.committed = model.Offset((at+10*hour)/200), g.committed+60
 		s.pollAt(at)
 	}
-	if f := s.forecast("g"); nearness.Of(f.Forecast, s.now) != nearness.Critical {
-		t.Errorf("the rate is %v and the level %v, want 1 and critical", f.Inputs.ConsumptionRate, nearness.Of(f.Forecast, s.now))
+	if f := s.forecast("g"); nearness.Of(f.Pair, s.now) != nearness.Critical {
+		t.Errorf("the rate is %v and the level %v, want 1 and critical", f.Pace.Rate, nearness.Of(f.Pair, s.now))
 	}
 }
 
@@ -223,7 +223,7 @@ func TestAMissingInputDoesNotHideANearLoss(t *testing.T) {
 	s, _ := stoppedNearALoss(t)
 	s.editSnapshot = func(snap *model.Snapshot) { snap.Topics["t"] = model.Topic{Name: "t", Partitions: 1, Unreadable: true} }
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); !f.WasNearLoss {
+	if f := s.forecast("g"); !f.Quality.WasNearLoss {
 		t.Error("the forecast has forgotten that a loss is near")
 	}
 }
@@ -236,15 +236,15 @@ func TestAMissingInputKeepsTheForecastIncomplete(t *testing.T) {
 		s.pollAfter(pollInterval)
 		f := s.forecast("g")
 		f.wantUnknown(forecast.ConfigUnreadable)
-		if !f.Incomplete {
+		if !f.Quality.Incomplete {
 			t.Error("the forecast counts as complete, so it could end a page")
 		}
 		s.restart()
 	}
 	g.state, g.committed = "Stable", s.end
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.Incomplete || f.WasNearLoss {
-		t.Errorf("after the group has caught up, Incomplete is %t and WasNearLoss is %t", f.Incomplete, f.WasNearLoss)
+	if f := s.forecast("g"); f.Quality.Incomplete || f.Quality.WasNearLoss {
+		t.Errorf("after the group has caught up, Incomplete is %t and WasNearLoss is %t", f.Quality.Incomplete, f.Quality.WasNearLoss)
 	}
 }
 
@@ -257,7 +257,7 @@ func TestAGroupThatIsMissingFromTheResponsesKeepsItsHistory(t *testing.T) {
 	s.wantNoPairs()
 	g.unlisted, g.state, s.start = false, "Empty", 3601
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.LostOffsets != 3501 || f.Status != forecast.StatusStopped {
-		t.Errorf("it is %v with %d lost, want stopped with 3501", f.Status, f.LostOffsets)
+	if f := s.forecast("g"); f.Losses.Lost != 3501 || f.Status != forecast.StatusStopped {
+		t.Errorf("it is %v with %d lost, want stopped with 3501", f.Status, f.Losses.Lost)
 	}
 }

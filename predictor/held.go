@@ -9,27 +9,27 @@ import (
 
 // holdConclusions sets f.Incomplete and f.WasNearLoss, and returns what the caller should store in pair for the next
 // report. polled is when the last poll began. An incomplete forecast takes back nothing that a complete one concluded.
-func holdConclusions(f *forecast.Forecast, pair *pairstate.Pair, polled, now model.Instant) pairstate.Held {
+func holdConclusions(f *forecast.Pair, pair *pairstate.Pair, polled, now model.Instant) pairstate.Held {
 	held := pair.Held()
-	reason, _ := f.Reason.Get()
+	reason, _ := f.Quality.Reason.Get()
 	// A forecast is fresh if the last poll read its inputs, and the committed offset has made no jump that is still
 	// suspected of being an offset reset.
-	fresh := f.InputsAt.Or(polled-1) >= polled && !pair.JumpUnconfirmed()
+	fresh := f.Quality.InputsAt.Or(polled-1) >= polled && !pair.JumpUnconfirmed()
 	if fresh {
-		held.Losing = f.Loss.Or(model.Forever) != model.Forever
+		held.Losing = f.AtItsRate.At.Or(model.Forever) != model.Forever
 	}
 	cannotBeForecast := reason != 0 && !reason.IsMissingInput()
 	needsNoForecast := cannotBeForecast || retired(pair)
 	nothingToRead := fresh && (f.State == model.Known(forecast.CaughtUp) || !f.Status.Expected())
 	hasForecast := fresh && reason == 0
-	f.Incomplete = !needsNoForecast && !nothingToRead && !hasForecast
+	f.Quality.Incomplete = !needsNoForecast && !nothingToRead && !hasForecast
 
 	isNear := f.IsNearLoss(now)
 	switch {
 	case needsNoForecast, nothingToRead:
 		held.NearLoss, held.HalfUsed = isNear, false
 	case hasForecast:
-		if used, known := f.Used.Get(); known {
+		if used, known := f.Backlog.Used.Get(); known {
 			held.HalfUsed = isNear && used > threshold.WarnUsed
 		}
 		held.NearLoss = isNear || held.HalfUsed
@@ -37,6 +37,6 @@ func holdConclusions(f *forecast.Forecast, pair *pairstate.Pair, polled, now mod
 		// The inputs are old, but the predicted loss draws nearer as time passes.
 		held.NearLoss = held.NearLoss || isNear
 	}
-	f.WasNearLoss = held.NearLoss
+	f.Quality.WasNearLoss = held.NearLoss
 	return held
 }

@@ -24,8 +24,8 @@ func TestIdleLogExpiresWithItsNewestRecord(t *testing.T) {
 			s.pollAt(0)
 			for now := pollInterval; now < 2*hour+10*minute && !t.Failed(); now += pollInterval {
 				s.pollAt(now)
-				s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 2*hour, max(now, 2*hour)+s.checkInterval)
-				s.forecast("g").wantBetween("latest", s.forecast("g").Latest, 2*hour, 4*hour)
+				s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, 2*hour, max(now, 2*hour)+s.checkInterval)
+				s.forecast("g").wantBetween("latest", s.forecast("g").AtItsRate.Latest, 2*hour, 4*hour)
 			}
 		})
 		t.Run(set.Policy.String()+", backfilled between polls", func(t *testing.T) {
@@ -34,7 +34,7 @@ func TestIdleLogExpiresWithItsNewestRecord(t *testing.T) {
 			s.pollAt(0)
 			s.end = 100
 			s.pollAt(pollInterval)
-			s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 2*hour, 2*hour+s.checkInterval)
+			s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, 2*hour, 2*hour+s.checkInterval)
 		})
 	}
 }
@@ -58,7 +58,7 @@ func TestNoFirstForecastIsLaterThanTheSettledOne(t *testing.T) {
 			for poll := range model.Millis(12) {
 				s.pollAt(poll * s.poll)
 				var ok bool
-				if settled, ok = s.forecast("g").Loss.Get(); !ok && poll > 0 {
+				if settled, ok = s.forecast("g").AtItsRate.At.Get(); !ok && poll > 0 {
 					t.Fatalf("no forecast at poll %d", poll)
 				}
 				latest = max(latest, settled)
@@ -80,14 +80,14 @@ func TestCleanerDoesNotMergeOldRecordsWithTheActiveSegment(t *testing.T) {
 		return current(o)
 	}
 	s.pollRange(0, 10*minute, func(now model.Millis) { s.end = model.Offset((hour + now) / second) })
-	s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 2*hour, 2*hour+minute)
+	s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, 2*hour, 2*hour+minute)
 }
 
 func TestCleanerDoesNotMergeBeyondSegmentBytes(t *testing.T) {
 	s := idleLog(t, compacted(settings(7*day, -1, 7*day)))
 	s.maxTimestamp, s.settings.SegmentBytes = evenTimestamps(-167*hour, second), 3600*s.recordSize // one segment an hour
 	s.pollRange(0, 10*minute, func(now model.Millis) { s.end = model.Offset((167*hour + now) / second) })
-	s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 2*hour, 2*hour+5*minute)
+	s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, 2*hour, 2*hour+5*minute)
 }
 
 // A segment that gets no more records expires by the timestamps it has, so its deadline must not
@@ -109,8 +109,8 @@ func TestSegmentThatIsDueToRollIsAsOldAsItsRecords(t *testing.T) {
 				}
 			})
 			f := s.forecast("g")
-			f.wantBetween("stopped", f.Stopped, 10*day+c.age, 10*day+c.age+5*minute)
-			f.wantBetween("loss", f.Loss, 10*day+c.age, 10*day+c.age+5*minute)
+			f.wantBetween("stopped", f.Stopped(), 10*day+c.age, 10*day+c.age+5*minute)
+			f.wantBetween("loss", f.AtItsRate.At, 10*day+c.age, 10*day+c.age+5*minute)
 		})
 	}
 }

@@ -17,12 +17,12 @@ func TestCommitBeyondTheLogEnd(t *testing.T) {
 	s.pollAt(0)
 	f := s.forecast("g")
 	f.wantLagAndLost(0, 0)
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	s.pollAt(pollInterval)
 	f = s.forecast("g")
 	f.wantUnknown(forecast.BeyondEnd)
-	if f.Lag.IsKnown() {
-		t.Errorf("lag %v for a commit beyond the log end, want unknown", f.Lag)
+	if f.Lag().IsKnown() {
+		t.Errorf("lag %v for a commit beyond the log end, want unknown", f.Lag())
 	}
 	s.end = 1612
 	s.pollAt(2 * pollInterval)
@@ -52,9 +52,9 @@ func TestSomePartitionsWithoutACommit(t *testing.T) {
 	var lag model.Offset
 	without := 0
 	for _, f := range reporttest.Pairs(s.report) {
-		n, _ := f.Lag.Get()
+		n, _ := f.Lag().Get()
 		lag += n
-		if reason, _ := f.Reason.Get(); reason == forecast.NoCommit && !f.Lag.IsKnown() {
+		if reason, _ := f.Quality.Reason.Get(); reason == forecast.NoCommit && !f.Lag().IsKnown() {
 			without++
 		}
 	}
@@ -76,7 +76,7 @@ func TestFailedOffsetFetchKeepsTheLastCommit(t *testing.T) {
 	f := s.forecast("g")
 	f.wantLagAndLost(4, 0)
 	f.wantNotLost()
-	if at, _ := f.CommittedReadAt.Get(); at != epoch {
+	if at, _ := f.Position.ReadAt.Get(); at != epoch {
 		t.Errorf("committed offset was read at %v, want %v", at, epoch)
 	}
 }
@@ -93,8 +93,8 @@ func TestAssignedPartitionWithoutACommit(t *testing.T) {
 	s.pollAt(0)
 	f := s.forecast("g")
 	f.wantUnknown(forecast.NoCommit)
-	if f.Lag.IsKnown() || f.Committed.IsKnown() {
-		t.Errorf("lag %v, committed offset %v without a commit", f.Lag, f.Committed)
+	if f.Lag().IsKnown() || f.Position.IsCommitted() {
+		t.Errorf("lag %v, committed offset %v without a commit", f.Lag(), f.Position.Committed())
 	}
 }
 
@@ -113,13 +113,13 @@ func TestGroupWithoutMembersIsStillForecast(t *testing.T) {
 	f.wantState(forecast.Empty)
 	f.wantUsed(0.5)
 	f.wantLagAndLost(100+100*3*3600, 0)
-	if stopped, _ := f.Stopped.Get(); stopped != f.lossInstant() {
-		t.Errorf("loss %v of a group without members differs from Stopped %v", f.Loss, f.Stopped)
+	if stopped, _ := f.Stopped().Get(); stopped != f.lossInstant() {
+		t.Errorf("loss %v of a group without members differs from Stopped %v", f.AtItsRate.At, f.Stopped())
 	}
 }
 
 func (f checkedForecast) lossInstant() model.Instant {
-	at, _ := f.Loss.Get()
+	at, _ := f.AtItsRate.At.Get()
 	return at
 }
 
@@ -145,7 +145,7 @@ func TestCaughtUpOnAnIdleTopic(t *testing.T) {
 	s.pollRange(9*day, 9*day+5*minute, func(model.Millis) {})
 	f := s.forecast("g")
 	f.wantState(forecast.CaughtUp)
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	f.wantUsed(0)
 }
 
@@ -190,8 +190,8 @@ func TestEffectiveRetentionUnderASizeLimit(t *testing.T) {
 	})
 	f := s.forecast("g")
 	f.wantUsed(0.5)
-	f.wantBetween("stopped", f.Stopped, 12*hour-5*minute, 12*hour+15*minute)
-	if lasts, _ := f.Inputs.Lifetime.Get(); lasts < 8*hour-5*minute || lasts > 8*hour+5*minute {
+	f.wantBetween("stopped", f.Stopped(), 12*hour-5*minute, 12*hour+15*minute)
+	if lasts, _ := f.Log.Lifetime.Get(); lasts < 8*hour-5*minute || lasts > 8*hour+5*minute {
 		t.Errorf("effective retention is %v", lasts.Duration())
 	}
 }
@@ -207,7 +207,7 @@ func TestLostOffsetsAreCountedPerGroup(t *testing.T) {
 		s.pollAt(pollInterval * model.Millis(i))
 	}
 	for name, want := range map[string]int64{"a": 900, "b": 400, "c": 0} {
-		if got := s.forecast(name).LostOffsets; got != want {
+		if got := s.forecast(name).Losses.Lost; got != want {
 			t.Errorf("%s: %d offsets counted as lost, want %d", name, got, want)
 		}
 	}
@@ -228,8 +228,8 @@ func TestStallNeedsHistory(t *testing.T) {
 	s.pollRange(minute+pollInterval, 3*hour, update)
 	f = s.forecast("g")
 	f.wantState(forecast.Stalled)
-	if stopped, _ := f.Stopped.Get(); stopped != f.lossInstant() {
-		t.Errorf("loss %v of a stalled group differs from Stopped %v", f.Loss, f.Stopped)
+	if stopped, _ := f.Stopped().Get(); stopped != f.lossInstant() {
+		t.Errorf("loss %v of a stalled group differs from Stopped %v", f.AtItsRate.At, f.Stopped())
 	}
 }
 
@@ -239,7 +239,7 @@ func TestUsedRatioIsIndependentOfThroughput(t *testing.T) {
 	large.maxTimestamp, large.end = func(o model.Offset) model.Instant { return epoch.Add(model.Millis(o/1000 - 50_000)) }, 50_000_000
 	large.addGroup("g", 47_000_000)
 	large.pollAt(0)
-	if used, ok := large.forecast("g").Used.Get(); !ok || used > 0.002 {
+	if used, ok := large.forecast("g").Backlog.Used.Get(); !ok || used > 0.002 {
 		t.Errorf("used ratio %v (known %v) of three seconds in a day", used, ok)
 	}
 	small := newFixture(t, settings(3*hour, -1, 7*day))

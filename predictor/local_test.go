@@ -26,15 +26,15 @@ func TestForecastFromLocalSegmentFiles(t *testing.T) {
 	for committed, age := range map[model.Offset]model.Millis{5: 90_000, 15: 50_000, 25: 50_000} {
 		f := report.Pair(0)
 		for _, one := range reporttest.Pairs(report) {
-			if one.Committed == model.Known(committed) {
+			if one.Position.Committed() == model.Known(committed) {
 				f = one
 			}
 		}
 		due := now.Add(100_000 - age + 1)
-		if got, ok := f.Stopped.Get(); !ok || got != due.Add(500) {
+		if got, ok := f.Stopped().Get(); !ok || got != due.Add(500) {
 			t.Errorf("at %d: stopped in %d ms, want %d", committed, got.Sub(now), due.Sub(now)+500)
 		}
-		if got, ok := f.Floor.Get(); !ok || got != due {
+		if got, ok := f.IfStopped.Floor.Get(); !ok || got != due {
 			t.Errorf("at %d: floor in %d ms, want %d", committed, got.Sub(now), due.Sub(now))
 		}
 	}
@@ -114,13 +114,13 @@ func TestGapOfOneOffset(t *testing.T) {
 			snap.Partitions.Put(key, part)
 			p.Observe(snap, predictor.Rules{})
 			for _, f := range reporttest.Pairs(p.Report(now + 1000)) {
-				if f.Committed != model.Known(model.Offset(5)) {
+				if f.Position.Committed() != model.Known(model.Offset(5)) {
 					continue
 				}
-				reason, _ := f.Reason.Get()
+				reason, _ := f.Quality.Reason.Get()
 				state, _ := f.State.Get()
-				if f.LostOffsets != c.lost || (state == forecast.Lost) != (c.lost > 0) || (reason == forecast.SingleOffsetGap) != (c.reason != 0) {
-					t.Errorf("%d lost, state %v, reason %v", f.LostOffsets, state, reason)
+				if f.Losses.Lost != c.lost || (state == forecast.Lost) != (c.lost > 0) || (reason == forecast.SingleOffsetGap) != (c.reason != 0) {
+					t.Errorf("%d lost, state %v, reason %v", f.Losses.Lost, state, reason)
 				}
 			}
 		})
@@ -135,8 +135,8 @@ func TestFilesThatDifferAreNotUsed(t *testing.T) {
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Observe(localSnapshot(settings(100_000, -1, 1<<40), r, now), predictor.Rules{})
 	for _, f := range reporttest.Pairs(p.Report(now)) {
-		if f.Stopped.IsKnown() {
-			t.Errorf("%v: Stopped should be unknown at the first poll, got %v", f.Key, f.Stopped)
+		if f.Stopped().IsKnown() {
+			t.Errorf("%v: Stopped should be unknown at the first poll, got %v", f.Key, f.Stopped())
 		}
 	}
 }

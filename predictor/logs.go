@@ -14,7 +14,7 @@ import (
 // It leaves out partitions whose offsets or settings are unknown.
 func (p *Predictor) Logs(topic string, now model.Instant) []forecast.Log {
 	entries := p.entries(map[string]forecast.Reason{})
-	var readers []forecast.Reader // This buffer is reused and copied, so that each Log gets a slice of the exact size.
+	var readers []forecast.GroupOnLog // This buffer is reused and copied, so that each Log gets a slice of the exact size.
 	return p.logs(topic, now, func(part *partition, fc *forecaster, layout *forecast.Log) {
 		readers = readers[:0]
 		for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
@@ -144,9 +144,9 @@ func deletionTimes(schedule *deadline.Schedule, layout *forecast.Log, now model.
 
 // reader returns the position and lag of an entry's group on the partition. firstBase is the base offset of the oldest
 // segment. ok is false if the group has no records to lose there.
-func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r forecast.Reader, ok bool) {
+func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r forecast.GroupOnLog, ok bool) {
 	log, pair := fc.log, e.pair
-	r = forecast.Reader{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
+	r = forecast.GroupOnLog{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
 	uncommitted := pair == nil || pair.Assumed()
 	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
 		// Without a usable offset, the group counts only if it commits elsewhere, and if no other instance of the same
@@ -173,7 +173,7 @@ func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r forecast.Reade
 
 // progress returns how an entry's group is advancing: its status, its consumption rate, and whether it keeps up.
 func (fc *forecaster) progress(e *entry) forecast.Progress {
-	var f forecast.Forecast
+	var f forecast.Pair
 	fc.forecast(&f, e)
 	out := forecast.Progress{Status: f.Status}
 	state := f.State.Or(0)
@@ -185,16 +185,16 @@ func (fc *forecaster) progress(e *entry) forecast.Progress {
 	case state == forecast.Progressing:
 		if trend, ok := e.pair.Consumer().FitTrend(fc.now, fc.log.Poll()); ok {
 			// Prefer the consumption rate that the forecast used (ConsumptionRate). It used none if retention is unlimited.
-			rate := f.Inputs.ConsumptionRate.Or(trend.PerMs * 1000)
+			rate := f.Pace.Rate.Or(trend.PerMs * 1000)
 			out.Rate = model.Known(rate)
-			out.FallsBehind = rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
+			out.FallsBehind = rate < fallsBehindRatio*f.Log.ProduceRate.Or(0)
 		}
 	case state == forecast.Batch, e.pair == nil, e.pair.Assumed():
 		// Leave the rate unknown: a batch job has no steady rate, and a group that never committed has none to measure.
 	case !f.BarelyBehind(fc.now): // The group is behind and was not seen to advance.
 		out.Rate = model.Known(0.0)
 	default: // The lag is small. That shows a healthy consumer only if the group has members and records are arriving.
-		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextTimestamp.IsKnown()
+		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.Backlog.NextTimestamp.IsKnown()
 	}
 	return out
 }

@@ -27,7 +27,7 @@ func deferredFixture(t *testing.T, set model.Settings) *fixture {
 func (s *fixture) pollAsExporter(t model.Millis) {
 	s.now = epoch.Add(t)
 	snap := s.snapshot()
-	if p := snap.Partitions.Get(key); t%(10*minute) != 0 && (!s.report.Pair(0).Inputs.RetentionBytes.IsKnown() || s.report.ReadSchedule.DefersSize(key, s.now)) {
+	if p := snap.Partitions.Get(key); t%(10*minute) != 0 && (!s.report.Pair(0).Log.RetentionBytes.IsKnown() || s.report.ReadSchedule.DefersSize(key, s.now)) {
 		p.Size = model.Read[model.SizeRead]{}
 		snap.Partitions.Put(key, p)
 	}
@@ -54,7 +54,7 @@ func TestProducerClockAheadIsFoundOnAnUnmappedLog(t *testing.T) {
 	}
 	ahead := 15*minute + 5*hour
 	f := s.forecast("g")
-	f.wantBetween("the next timestamp", f.NextTimestamp, ahead-15*minute, ahead)
+	f.wantBetween("the next timestamp", f.Backlog.NextTimestamp, ahead-15*minute, ahead)
 }
 
 // The oldest record of a log has usually expired, and on an unmapped one it is the only known record that an advance deletes.
@@ -74,7 +74,7 @@ func TestDeleteRecordsOnAnUnmappedLogStartsNoSegment(t *testing.T) {
 		s.pollAsExporter(now)
 	}
 	f := s.forecast("g") // its segment rolls in two days
-	f.wantBetween("the loss if stopped", f.Stopped, 9*day-hour, 9*day+hour)
+	f.wantBetween("the loss if stopped", f.Stopped(), 9*day-hour, 9*day+hour)
 }
 
 // The limit is set at each poll between two size reads, on an unmapped and on a mapped log.
@@ -97,11 +97,11 @@ func TestFloorUsesThePeakRateOnceASizeLimitIsSet(t *testing.T) {
 				s.settings.RetentionBytes = 2 * busy * s.recordSize
 			}
 			s.pollAsExporter(now)
-			if left := s.forecast("g").Floor.Or(s.now).Sub(s.now); now >= changed && left > 8*hour {
+			if left := s.forecast("g").IfStopped.Floor.Or(s.now).Sub(s.now); now >= changed && left > 8*hour {
 				t.Fatalf("limit set at %v: at %v the floor is %v away, but the peak rate needs 8 h", changed.Duration(), now.Duration(), left.Duration())
 			}
 		}
-		if !s.forecast("g").Floor.IsKnown() {
+		if !s.forecast("g").IfStopped.Floor.IsKnown() {
 			t.Error("no floor")
 		}
 	}

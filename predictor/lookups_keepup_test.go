@@ -38,8 +38,8 @@ func TestAGroupThatKeepsUpNeedsFewLookups(t *testing.T) {
 		s := deferredFixture(t, settings(retention, -1, 7*day))
 		got := keepUp(s, 5*hour, 5*hour+40*pollInterval, func(now model.Millis, f checkedForecast) {
 			truth := now - 10*second
-			f.wantBetween("the next timestamp", f.NextTimestamp, truth-retention/1000, truth)
-			f.wantBetween("the floor", f.Floor, truth+retention-max(10*minute, retention/168)-minute, now+retention)
+			f.wantBetween("the next timestamp", f.Backlog.NextTimestamp, truth-retention/1000, truth)
+			f.wantBetween("the floor", f.IfStopped.Floor, truth+retention-max(10*minute, retention/168)-minute, now+retention)
 			if lag := s.pred.Logs(key.Topic, s.now)[0].Readers[0].Lag; lag.Or(hour) > 10*second+retention/1000 {
 				t.Errorf("whatif gets the lag %v", lag)
 			}
@@ -55,9 +55,9 @@ func TestPollsDoNotHideBackdatedRecordsForLong(t *testing.T) {
 	s := deferredFixture(t, settings(day, -1, 7*day))
 	s.maxTimestamp = func(o model.Offset) model.Instant { return epoch.Add(min(model.Millis(o)*second, backdatedFrom)) }
 	keepUp(s, 5*hour, 6*hour, func(now model.Millis, f checkedForecast) {
-		f.wantBetween("the floor", f.Floor, day, backdatedFrom+day)
-		if now > backdatedFrom+11*minute && f.NextTimestamp.Or(0) > epoch.Add(backdatedFrom) {
-			t.Errorf("at %v the next timestamp is %v", now.Duration(), f.NextTimestamp)
+		f.wantBetween("the floor", f.IfStopped.Floor, day, backdatedFrom+day)
+		if now > backdatedFrom+11*minute && f.Backlog.NextTimestamp.Or(0) > epoch.Add(backdatedFrom) {
+			t.Errorf("at %v the next timestamp is %v", now.Duration(), f.Backlog.NextTimestamp)
 		}
 	})
 }
@@ -76,8 +76,8 @@ func TestAWeeksRetentionNeedsALookupEachHour(t *testing.T) {
 			s := deferredFixture(t, settings(7*day, -1, 7*day))
 			got := follow(s, start+pollInterval, start+hours*hour, c.position, func(now model.Millis, f checkedForecast) {
 				truth := c.position(now)
-				f.wantBetween("the next timestamp", f.NextTimestamp, truth-7*day/1000, truth)
-				f.wantBetween("the floor", f.Floor, truth+7*day-hour-minute, now+7*day)
+				f.wantBetween("the next timestamp", f.Backlog.NextTimestamp, truth-7*day/1000, truth)
+				f.wantBetween("the floor", f.IfStopped.Floor, truth+7*day-hour-minute, now+7*day)
 			})
 			if got > 1+hours*c.perHour {
 				t.Errorf("%d polls in %d hours have a lookup", got, hours)
@@ -90,7 +90,7 @@ func TestAWeeksRetentionNeedsALookupEachHour(t *testing.T) {
 func TestPollsDateRecordsUnderAShorterRetention(t *testing.T) {
 	s := deferredFixture(t, settings(7*day, -1, 7*day))
 	keepUp(s, 5*hour, 7*hour, func(now model.Millis, _ checkedForecast) {
-		if used := s.pred.ReportUnder(key.Topic, hour, -1, nil, s.now).Pairs[0].Used; used.Or(1) > 0.02 {
+		if used := s.pred.ReportUnder(key.Topic, hour, -1, nil, s.now).Pairs[0].Backlog.Used; used.Or(1) > 0.02 {
 			t.Errorf("at %v the group has used %v of an hour", now.Duration(), used)
 		}
 	})

@@ -23,20 +23,20 @@ func TestSeekToEndWithoutACommit(t *testing.T) {
 	}
 	s.start, s.end = 0, 1000
 	s.pollAt(0)
-	s.forecast("g").wantBetween("floor", s.forecast("g").Floor, hour-pollInterval, hour)
+	s.forecast("g").wantBetween("floor", s.forecast("g").IfStopped.Floor, hour-pollInterval, hour)
 	s.pollRange(pollInterval, 70*minute-pollInterval, update)
 	s.forecast("g").wantNotLost()
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 70*minute-pollInterval, 75*minute)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 70*minute-pollInterval, 75*minute)
 	s.pollRange(70*minute, 3*hour, update)
 	f := s.forecast("g")
 	f.wantLagAndLost(36_000, 72_000)
 	f.wantState(forecast.Lost)
-	f.wantBetween("loss", f.Loss, 70*minute, 70*minute)
+	f.wantBetween("loss", f.AtItsRate.At, 70*minute, 70*minute)
 	s.pollRange(3*hour+pollInterval, 4*hour+5*minute, update)
 	f = s.forecast("g")
 	f.wantLagAndLost(0, 108_000)
 	f.wantState(forecast.Lost)
-	f.wantBetween("loss", f.Loss, 70*minute, 70*minute)
+	f.wantBetween("loss", f.AtItsRate.At, 70*minute, 70*minute)
 }
 
 // Retention deletes whole segments, so the loss comes later than retention.ms and all at once.
@@ -57,11 +57,11 @@ func TestGroupStoppedForADay(t *testing.T) {
 	s.now = epoch
 	update(0)
 	s.pollAt(0)
-	s.forecast("g").wantBetween("floor", s.forecast("g").Floor, day-day/1000-pollInterval, day+1)
+	s.forecast("g").wantBetween("floor", s.forecast("g").IfStopped.Floor, day-day/1000-pollInterval, day+1)
 	s.pollRange(pollInterval, hour, update)
 	f := s.forecast("g")
-	f.wantBetween("stopped", f.Stopped, day+34*minute+57*second, day+39*minute+58*second)
-	f.wantBetween("floor", f.Floor, day-2*minute, day+1)
+	f.wantBetween("stopped", f.Stopped(), day+34*minute+57*second, day+39*minute+58*second)
+	f.wantBetween("floor", f.IfStopped.Floor, day-2*minute, day+1)
 	update(12 * hour)
 	s.pollAt(12 * hour)
 	s.forecast("g").wantUsed(0.5)
@@ -81,13 +81,13 @@ func TestSlowAndFastGroupOnOneTopic(t *testing.T) {
 		s.start = 600_000 * model.Offset((t-day)/(10*minute))
 		fast.committed, slow.committed = s.end, 900*model.Offset(t/second)
 	})
-	s.forecast("fast").wantNever("loss", s.forecast("fast").Loss)
+	s.forecast("fast").wantNever("loss", s.forecast("fast").AtItsRate.At)
 	s.forecast("fast").wantState(forecast.CaughtUp)
 	f := s.forecast("slow")
 	f.wantState(forecast.Progressing)
 	f.wantUsed(0.5)
-	f.wantBetween("stopped", f.Stopped, 5*day+12*hour, 5*day+12*hour+16*minute)
-	f.wantBetween("loss", f.Loss, 10*day-2*hour, 10*day+5*hour)
+	f.wantBetween("stopped", f.Stopped(), 5*day+12*hour, 5*day+12*hour+16*minute)
+	f.wantBetween("loss", f.AtItsRate.At, 10*day-2*hour, 10*day+5*hour)
 }
 
 // An import fills retention.bytes, so records are deleted within minutes although retention.ms is a
@@ -110,8 +110,8 @@ func TestBurstFillsTheSizeLimit(t *testing.T) {
 		g.committed = s.end
 	})
 	f := s.forecast("g")
-	f.wantBetween("stopped", f.Stopped, 29*hour, 31*hour+5*minute)
-	f.wantNever("loss", f.Loss)
+	f.wantBetween("stopped", f.Stopped(), 29*hour, 31*hour+5*minute)
+	f.wantNever("loss", f.AtItsRate.At)
 	importing := func(t model.Millis) {
 		s.end = before + 20*1024*model.Offset(t/second)
 		g.committed = before + 5*1024*model.Offset(t/second)
@@ -119,11 +119,11 @@ func TestBurstFillsTheSizeLimit(t *testing.T) {
 	s.pollRange(5*second, 30*second, importing)
 	f = s.forecast("g")
 	f.wantLagAndLost(450*1024, 0)
-	f.wantBetween("loss if the import lasts", f.LossIfSurgeLasts, 60*second, 73*second+300*second)
+	f.wantBetween("loss if the import lasts", f.AtItsRate.IfSurgeLasts, 60*second, 73*second+300*second)
 	s.pollRange(35*second, 55*second, importing)
 	f = s.forecast("g")
-	f.wantBetween("loss", f.Loss, 60*second, 73*second+300*second)
-	if rule, _ := f.Rule.Get(); rule != forecast.BySize {
+	f.wantBetween("loss", f.AtItsRate.At, 60*second, 73*second+300*second)
+	if rule, _ := f.IfStopped.Rule.Get(); rule != forecast.BySize {
 		t.Errorf("rule is %v, want size", rule)
 	}
 }
@@ -153,15 +153,15 @@ func TestRecreatedTopicInvalidatesTheCommit(t *testing.T) {
 	s.pollAt(minute)
 	f := s.forecast("g")
 	f.wantUnknown(forecast.Recreated)
-	if f.LostOffsets != 3698 {
-		t.Errorf("%d offsets counted as lost, want 3698", f.LostOffsets)
+	if f.Losses.Lost != 3698 {
+		t.Errorf("%d offsets counted as lost, want 3698", f.Losses.Lost)
 	}
 	s.end = 30_000
 	s.pollAt(10 * hour)
 	s.forecast("g").wantUnknown(forecast.Recreated)
 	g.committed = 20_000
 	s.pollAt(10*hour + pollInterval)
-	if reason, _ := s.forecast("g").Reason.Get(); reason == forecast.Recreated {
+	if reason, _ := s.forecast("g").Quality.Reason.Get(); reason == forecast.Recreated {
 		t.Error("reason is still Recreated after a new commit")
 	}
 	s.forecast("g").wantLagAndLost(10_000, 3698)
@@ -178,10 +178,10 @@ func TestCaughtUpGroupHasALossTimeIfStopped(t *testing.T) {
 	})
 	f := s.forecast("g")
 	now := s.now.Sub(epoch)
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	f.wantUsed(0)
-	f.wantBetween("stopped", f.Stopped, now+50*1024*second, now+51*1024*second+300*second)
-	if rule, _ := f.Rule.Get(); rule != forecast.BySize {
+	f.wantBetween("stopped", f.Stopped(), now+50*1024*second, now+51*1024*second+300*second)
+	if rule, _ := f.IfStopped.Rule.Get(); rule != forecast.BySize {
 		t.Errorf("rule is %v, want size", rule)
 	}
 }
@@ -196,13 +196,13 @@ func TestLoweredRetentionAppliesAtTheNextPoll(t *testing.T) {
 			g.committed = s.end - model.Offset(3*hour/second)
 		})
 		before := s.forecast("g")
-		before.wantBetween("stopped", before.Stopped, 165*hour, 165*hour+20*minute)
+		before.wantBetween("stopped", before.Stopped(), 165*hour, 165*hour+20*minute)
 		s.settings.RetentionMs = lowered
 		s.end += 30
 		s.pollAt(pollInterval)
 		f := s.forecast("g")
-		f.wantBetween("loss", f.Loss, pollInterval, pollInterval+5*minute)
-		f.wantBetween("floor", f.Floor, -3*hour, 0)
+		f.wantBetween("loss", f.AtItsRate.At, pollInterval, pollInterval+5*minute)
+		f.wantBetween("floor", f.IfStopped.Floor, -3*hour, 0)
 		f.wantNotLost()
 	}
 }
@@ -224,7 +224,7 @@ func TestLostOffsetsAccumulate(t *testing.T) {
 	} {
 		g.committed, s.start = c.committed, c.start
 		s.pollAt(pollInterval * model.Millis(i))
-		if got := s.forecast("g").LostOffsets; got != c.lost {
+		if got := s.forecast("g").Losses.Lost; got != c.lost {
 			t.Errorf("poll %d: %d offsets counted as lost, want %d", i, got, c.lost)
 		}
 	}
@@ -241,16 +241,16 @@ func TestExpiredOffsetIsReported(t *testing.T) {
 	s.pollAt(24 * hour)
 	f := s.forecast("g")
 	f.wantUnknown(forecast.ExpiredPosition)
-	if f.Lag.IsKnown() || f.Committed.IsKnown() {
-		t.Errorf("lag %v, committed offset %v after expiry, want both unknown", f.Lag, f.Committed)
+	if f.Lag().IsKnown() || f.Position.IsCommitted() {
+		t.Errorf("lag %v, committed offset %v after expiry, want both unknown", f.Lag(), f.Position.Committed())
 	}
-	if unread, ok := f.ExpiredUnread.Get(); !ok || unread != 5000 {
-		t.Errorf("ExpiredUnread is %v, want 5000", f.ExpiredUnread)
+	if unread, ok := f.ExpiredUnread().Get(); !ok || unread != 5000 {
+		t.Errorf("ExpiredUnread is %v, want 5000", f.ExpiredUnread())
 	}
 	g.noCommit, g.committed = false, 9000
 	s.pollAt(25 * hour)
 	s.forecast("g").wantLagAndLost(0, 0)
-	if f := s.forecast("g"); f.ExpiredUnread.IsKnown() {
-		t.Errorf("ExpiredUnread is %v after a new commit, want unknown", f.ExpiredUnread)
+	if f := s.forecast("g"); f.Position.HasExpired() {
+		t.Errorf("ExpiredUnread is %v after a new commit, want unknown", f.ExpiredUnread())
 	}
 }

@@ -24,9 +24,9 @@ func TestGroupCanReadUntilTheRetentionCheck(t *testing.T) {
 			g.committed = base - model.Offset(1.03*float64((leaves+c.late-now)/second))
 		})
 		if c.lost {
-			s.forecast("g").wantBetween("loss", s.forecast("g").Loss, due, due+300*second)
+			s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, due, due+300*second)
 		} else {
-			s.forecast("g").wantNever("loss", s.forecast("g").Loss)
+			s.forecast("g").wantNever("loss", s.forecast("g").AtItsRate.At)
 		}
 	}
 }
@@ -60,8 +60,8 @@ func TestLossCounterMatchesItsDefinition(t *testing.T) {
 				counted, lost = max(counted, s.start), gap > 0
 			}
 			moved = moved || want > 0
-			if f := s.forecast("g"); f.LostOffsets != want || f.LastLost != last {
-				t.Fatalf("seed %d, poll %d: %d offsets counted as lost, the last at %v, want %d at %v", seed, i+1, f.LostOffsets, f.LastLost, want, last)
+			if f := s.forecast("g"); f.Losses.Lost != want || f.Losses.Last != last {
+				t.Fatalf("seed %d, poll %d: %d offsets counted as lost, the last at %v, want %d at %v", seed, i+1, f.Losses.Lost, f.Losses.Last, want, last)
 			}
 		}
 		if !moved {
@@ -93,8 +93,8 @@ func TestOffsetResetDoesNotRaiseTheConsumptionRate(t *testing.T) {
 		g.committed = s.start + 5
 		s.pollAt(now)
 		next := fell + perSegment*second
-		s.forecast("g").wantBetween("loss", s.forecast("g").Loss, next-20*second, next+20*second)
-		if latest, ok := s.forecast("g").Latest.Get(); !ok || latest > epoch.Add(next+minute) {
+		s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, next-20*second, next+20*second)
+		if latest, ok := s.forecast("g").AtItsRate.Latest.Get(); !ok || latest > epoch.Add(next+minute) {
 			t.Errorf("Latest is %v, want within a minute of the next deletion", latest)
 		}
 	}

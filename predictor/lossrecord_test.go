@@ -36,8 +36,8 @@ func TestLossRecordHasDeletedAndReadableRanges(t *testing.T) {
 	got.Readable, got.ReadableUntil, got.ReadableFromTime = losses.OffsetRange{}, model.Maybe[model.Instant]{}, 0
 	got.LastingFrom = 0
 	got.ClosedAt = r.report.Losses[0].ClosedAt
-	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pair(0).SkippedOffsets != got.Skipped.Len() {
-		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pair(0).SkippedOffsets, got)
+	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pair(0).Losses.Skipped != got.Skipped.Len() {
+		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pair(0).Losses.Skipped, got)
 	}
 }
 
@@ -99,8 +99,8 @@ func TestMovingARetiredGroupToTheEndDoesNotPage(t *testing.T) {
 		s.pollAt(0)
 		g.committed = s.end
 		s.pollAt(pollInterval)
-		if f := s.forecast("g"); f.SkippedOffsets != 6600 || f.LostOffsets != 0 || f.LastLost.IsKnown() {
-			t.Errorf("protocol %q: %d skipped and %d lost, last at %v; want only 6600 skipped", protocol, f.SkippedOffsets, f.LostOffsets, f.LastLost)
+		if f := s.forecast("g"); f.Losses.Skipped != 6600 || f.Losses.Lost != 0 || f.Losses.Last.IsKnown() {
+			t.Errorf("protocol %q: %d skipped and %d lost, last at %v; want only 6600 skipped", protocol, f.Losses.Skipped, f.Losses.Lost, f.Losses.Last)
 		}
 	}
 }

@@ -134,8 +134,8 @@ func (p *Predictor) compareWithLog(r *losses.Record, part *partition, now model.
 	}
 	first := fc.stoppedAt(r.Readable.From)
 	// The end of the active segment depends on the producer, and no new notification would say that it has stopped.
-	if isClosed := first.Inputs.SegmentEnd.IsKnown(); !first.SegmentsKnown || !isClosed {
-		r.ReadableByAge = notBefore(first.StoppedByAge, cmp.Or(first.ActiveSegmentExpires, first.Floor))
+	if isClosed := first.IfStopped.SegmentEnd.IsKnown(); !first.IfStopped.SegmentsKnown || !isClosed {
+		r.ReadableByAge = notBefore(first.IfStopped.ByAge, cmp.Or(first.IfStopped.ActiveSegmentExpires, first.IfStopped.Floor))
 	}
 	r.LastingFrom = fc.firstLasting(r.Readable)
 }
@@ -144,7 +144,7 @@ func (p *Predictor) compareWithLog(r *losses.Record, part *partition, now model.
 func (fc *forecaster) firstLasting(offsets losses.OffsetRange) model.Offset {
 	lasts := func(n int) bool {
 		stopped := fc.stoppedAt(offsets.From + model.Offset(n))
-		return cmp.Or(stopped.Floor, stopped.Stopped).Or(model.Forever) >= fc.now.Add(model.MillisOf(threshold.TimeToRewind))
+		return cmp.Or(stopped.IfStopped.Floor, stopped.Stopped()).Or(model.Forever) >= fc.now.Add(model.MillisOf(threshold.TimeToRewind))
 	}
 	if lasts(0) { // This usually saves the search.
 		return offsets.From

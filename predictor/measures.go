@@ -15,12 +15,12 @@ import (
 func perSecond(perMs float64, ok bool) model.Maybe[float64] { return model.MaybeOf(perMs*1000, ok) }
 
 // inputsOf returns the fields of Inputs that are the same for all groups on a partition.
-func inputsOf(part *logstate.Partition, now model.Instant) forecast.Inputs {
+func inputsOf(part *logstate.Partition, now model.Instant) forecast.Facts {
 	log := part.Log()
 	settings := log.Settings()
 	size, sized := log.Bytes().Size()
-	in := forecast.Inputs{
-		LogStart:       model.MaybeOf(log.StartRead().Get()),
+	in := forecast.Facts{
+		Start:          model.MaybeOf(log.StartRead().Get()),
 		End:            model.MaybeOf(log.EndRead().Get()),
 		Size:           model.MaybeOf(size.Bytes, sized),
 		RetentionMs:    model.MaybeOf(settings.TimeLimit()),
@@ -60,64 +60,64 @@ func failoverStart(s *model.Snapshot, polled *model.Partition, poll model.Millis
 
 // measure fills in the fields of f that need no prediction, such as the lag, the unread bytes and the share of retention
 // used. from is the first unread offset that is still in the log.
-func (fc *forecaster) measure(f *forecast.Forecast, from model.Offset) {
+func (fc *forecaster) measure(f *forecast.Pair, from model.Offset) {
 	log := fc.log
 	// InputsAt is the oldest of the times as of which the log start, the log end and the committed offset are known.
 	_, startAt := fc.part.StartUnchanged()
 	endAt, _ := log.EndRead().At()
-	offsetAt := f.CommittedReadAt.Or(fc.now)
-	if f.Inputs.GroupKind == model.KindExternal {
+	offsetAt := f.Position.ReadAt.Or(fc.now)
+	if f.Standing.GroupKind == model.KindExternal {
 		// An offset stored outside Kafka may be old without invalidating the forecast. f.StaleAge reports its age.
 		offsetAt = fc.now
 	}
-	f.InputsAt = model.Known(min(offsetAt, startAt, endAt))
-	f.Lag = log.Unread(from)
-	f.SegmentsKnown = fc.part.KnowsSegmentOf(from)
-	f.Used = model.Known(0.0)
+	f.Quality.InputsAt = model.Known(min(offsetAt, startAt, endAt))
+	f.Backlog.Offsets = log.Unread(from)
+	f.IfStopped.SegmentsKnown = fc.part.KnowsSegmentOf(from)
+	f.Backlog.Used = model.Known(0.0)
 	// FailoverExposed counts the unread offsets that the in-sync replica with the highest log start has already deleted.
 	startAfterFailover := min(fc.failoverStart.Or(0), log.End())
-	f.FailoverExposed = model.MaybeOf(max(0, startAfterFailover-from), fc.failoverStart.IsKnown())
+	f.Backlog.FailoverExposed = model.MaybeOf(max(0, startAfterFailover-from), fc.failoverStart.IsKnown())
 	// Nominal marks a broker that is not Apache Kafka, whose segments are unknown.
 	if !log.Settings().Nominal {
-		f.Inputs.SegmentBase, f.Inputs.SegmentEnd = fc.part.Bases().Around(from)
+		f.IfStopped.SegmentBase, f.IfStopped.SegmentEnd = fc.part.Bases().Around(from)
 	}
 	retentionMs, timed := log.Settings().TimeLimit()
 	if from >= log.End() {
-		f.StoppedByAge = model.MaybeOf(fc.now.Add(retentionMs-log.TimestampDelay()), timed)
+		f.IfStopped.ByAge = model.MaybeOf(fc.now.Add(retentionMs-log.TimestampDelay()), timed)
 		return
 	}
 	if newest, isActive := fc.part.NewestIfActive(from); isActive && timed {
-		f.ActiveSegmentExpires = model.Known(retention.Expiry(newest, retentionMs))
+		f.IfStopped.ActiveSegmentExpires = model.Known(retention.Expiry(newest, retentionMs))
 	}
 	tolerance := fc.part.Lookups().Tolerance(log, from, fc.now)
-	f.NextTimestamp = model.MaybeOf(fc.timestamp(from, tolerance))
+	f.Backlog.NextTimestamp = model.MaybeOf(fc.timestamp(from, tolerance))
 	// The size of the records that arrived since the log's size was last read is estimated from the mean record size.
 	total, hasTotal := log.Bytes().At(log.End())
 	read, hasRead := log.Bytes().At(from)
-	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
-	timestamp := f.NextTimestamp
+	f.Backlog.Bytes = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
+	timestamp := f.Backlog.NextTimestamp
 	if timed && !timestamp.IsKnown() {
 		timestamp = model.MaybeOf(fc.roughTimestamp(from))
 	}
-	f.Used = fc.usedRatio(timestamp, f.Inputs.BytesUnread)
+	f.Backlog.Used = fc.usedRatio(timestamp, f.Backlog.Bytes)
 	if at, dated := timestamp.Get(); timed && dated {
-		f.StoppedByAge = model.Known(at.Add(retentionMs))
-		f.DueByAge = model.MaybeOf(at.Add(retentionMs), fc.now.Sub(at) > retentionMs/2)
+		f.IfStopped.ByAge = model.Known(at.Add(retentionMs))
+		f.IfStopped.DueByAge = model.MaybeOf(at.Add(retentionMs), fc.now.Sub(at) > retentionMs/2)
 	} else if timed {
 		// The timestamp may be too uncertain for a single poll, in which the deadline must not jump to the estimate.
 		at, dated = fc.interpolatedTimestamp(from)
-		f.StoppedByAge = model.MaybeOf(at.Add(retentionMs), dated)
+		f.IfStopped.ByAge = model.MaybeOf(at.Add(retentionMs), dated)
 	}
 }
 
 // measureProgress fills in when a group that is behind last made progress, and how much it has lately read of what was
 // written.
-func (fc *forecaster) measureProgress(f *forecast.Forecast, pair *pairstate.Pair) {
+func (fc *forecaster) measureProgress(f *forecast.Pair, pair *pairstate.Pair) {
 	tracker := pair.Consumer()
-	f.ProgressAt = model.MaybeOf(tracker.ProgressAt(), tracker.ProgressAt() != 0)
+	f.Pace.ProgressAt = model.MaybeOf(tracker.ProgressAt(), tracker.ProgressAt() != 0)
 	// Unmoved means that no poll has seen progress. Backdated means that ProgressAt precedes the first poll of the group.
-	f.Unmoved = tracker.State().Unmoved
-	f.Backdated = tracker.Backdated()
+	f.Pace.Unmoved = tracker.State().Unmoved
+	f.Pace.Backdated = tracker.Backdated()
 	var readPerMs, writtenPerMs float64
 	var period model.Millis
 	waitUnit := consumer.WaitUnit(fc.log, fc.now) // WaitUnit is usually the poll interval.
@@ -126,10 +126,10 @@ func (fc *forecaster) measureProgress(f *forecast.Forecast, pair *pairstate.Pair
 		readPerMs, period = tracker.RecentRate(waitUnit)
 		writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
 	case f.State == model.Known(forecast.Batch):
-		f.Inputs.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
+		f.Pace.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
 		if schedule, known := tracker.BatchSchedule(fc.now, fc.log.Poll()); known {
 			_, latest := schedule.NextRun(fc.log.Poll())
-			f.RunDueBy = model.Known(latest)
+			f.Pace.RunDueBy = model.Known(latest)
 		}
 		// The rate of earlier runs says nothing about a surge that has begun since.
 		if runRate, runPeriod, known := tracker.RunRate(); known && !surgeOf(fc.part).IsKnown() {
@@ -148,8 +148,8 @@ func (fc *forecaster) measureProgress(f *forecast.Forecast, pair *pairstate.Pair
 		}
 	}
 	if period > 0 {
-		f.Inputs.RecentRead = model.Known(readPerMs * 1000)
-		f.Inputs.RecentWritten = model.Known(writtenPerMs * 1000)
+		f.Pace.RecentRead = model.Known(readPerMs * 1000)
+		f.Pace.RecentWritten = model.Known(writtenPerMs * 1000)
 	}
 }
 

@@ -48,7 +48,7 @@ func TestUnreadBytesOfRecordsWrittenSinceTheSizeWasRead(t *testing.T) {
 			s.pollAt(0)
 			s.recordSize, s.end = 0, s.end+1729
 			s.pollAt(pollInterval)
-			if got := s.forecast("g").Inputs.BytesUnread; got != c.want {
+			if got := s.forecast("g").Backlog.Bytes; got != c.want {
 				t.Errorf("unread bytes %v, want %v", got, c.want)
 			}
 			l := s.pred.Logs("t", s.now)[0]

@@ -37,16 +37,16 @@ func TestNominalLossIsTimestampPlusRetention(t *testing.T) {
 			f := s.forecast("stopped")
 			f.wantNoFloor(forecast.Nominal)
 			f.wantUsed(40.0 / 60)
-			f.wantBetween("loss", f.Loss, 70*minute-4*second, 70*minute+4*second)
-			f.wantBetween("latest", f.Latest, 70*minute+s.settings.SegmentMs-4*second, 71*minute+s.settings.SegmentMs)
-			if f.Inputs.CheckInterval.IsKnown() || f.Inputs.SegmentBase.IsKnown() {
-				t.Errorf("inputs %+v, want no check interval and no segment", f.Inputs)
+			f.wantBetween("loss", f.AtItsRate.At, 70*minute-4*second, 70*minute+4*second)
+			f.wantBetween("latest", f.AtItsRate.Latest, 70*minute+s.settings.SegmentMs-4*second, 71*minute+s.settings.SegmentMs)
+			if f.Log.CheckInterval.IsKnown() || f.IfStopped.SegmentBase.IsKnown() {
+				t.Errorf("inputs %+v, want no check interval and no segment", f.Log)
 			}
 			f = s.forecast("slow")
-			f.wantBetween("loss", f.Loss, 79*minute, 81*minute) // t - t/4 = 1 h
+			f.wantBetween("loss", f.AtItsRate.At, 79*minute, 81*minute) // t - t/4 = 1 h
 			for _, group := range []string{"recovering", "healthy"} {
 				f = s.forecast(group)
-				f.wantNever("loss", f.Loss)
+				f.wantNever("loss", f.AtItsRate.At)
 			}
 		})
 	}
@@ -62,10 +62,10 @@ func TestNominalLogThatOutlivesRetention(t *testing.T) {
 		behind.committed = s.end - 1200
 	})
 	f := s.forecast("behind")
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	f = s.forecast("overdue")
 	f.wantNotLost()
-	f.wantBetween("loss", f.Loss, 10*day+10*minute, 10*day+10*minute+second)
+	f.wantBetween("loss", f.AtItsRate.At, 10*day+10*minute, 10*day+10*minute+second)
 	if outlook := reporttest.Outlook(s.report, key); outlook.Overdue.IsKnown() || outlook.NextDeletion.IsKnown() {
 		t.Errorf("outlook %+v, want no prediction of deletions", outlook)
 	}
@@ -85,7 +85,7 @@ func TestNominalSizeLimit(t *testing.T) {
 		s.pollRange(40*minute, 50*minute, func(t model.Millis) { s.end = model.Offset(t / second) })
 		f := s.forecast("g")
 		f.wantNoFloor(want.basis)
-		f.wantBetween("loss", f.Loss, want.loss-minute, want.loss+minute)
+		f.wantBetween("loss", f.AtItsRate.At, want.loss-minute, want.loss+minute)
 	}
 }
 
@@ -138,9 +138,9 @@ func TestRemoteSizeGivesAForecastBySize(t *testing.T) {
 					s.pollRange(at, at, step)
 					f, slack := s.forecast("stopped"), model.Millis(upload)*second
 					f.wantNoFloor(forecast.Nominal)
-					f.wantBetween("loss", f.Loss, lostAt-slack-2*minute, lostAt+slack+2*minute)
+					f.wantBetween("loss", f.AtItsRate.At, lostAt-slack-2*minute, lostAt+slack+2*minute)
 					f = s.forecast("healthy")
-					f.wantNever("loss", f.Loss)
+					f.wantNever("loss", f.AtItsRate.At)
 				}
 			})
 		}
@@ -163,5 +163,5 @@ func TestRemoteSizeLimitAppliesToARecentOffset(t *testing.T) {
 		s.start, g.committed = s.end-kept, min(s.end-1, 3600)
 	})
 	f := s.forecast("g")
-	f.wantBetween("if stopped", f.Stopped, hour+5*pollInterval, hour+7*pollInterval)
+	f.wantBetween("if stopped", f.Stopped(), hour+5*pollInterval, hour+7*pollInterval)
 }

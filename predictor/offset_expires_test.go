@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // withRestarts runs a test twice: as it is, and with a restart of the exporter wherever it calls restart.
@@ -14,12 +15,12 @@ func withRestarts(t *testing.T, test func(t *testing.T, restart func(*fixture)))
 
 func (f checkedForecast) wantExpires(from, to model.Millis) {
 	f.t.Helper()
-	f.wantBetween("the expiry of "+f.Key.Group, f.OffsetExpires, from, to)
+	f.wantBetween("the expiry of "+f.Key.Group, f.Expiry.At, from, to)
 }
 
 func (f checkedForecast) wantExpiryUnknown() {
 	f.t.Helper()
-	if at, ok := f.OffsetExpires.Get(); ok {
+	if at, ok := f.Expiry.At.Get(); ok {
 		f.t.Errorf("the offset of %s expires at t=%v, want unknown", f.Key.Group, at.Sub(epoch).Duration())
 	}
 }
@@ -39,7 +40,7 @@ func TestOffsetExpiresByKindOfGroup(t *testing.T) {
 		restart(s)
 		s.pollAt(hour)
 		for _, name := range []string{"classic", "connect", "new"} {
-			s.forecast(name).wantNever("the expiry of "+name, s.forecast(name).OffsetExpires)
+			s.forecast(name).wantNever("the expiry of "+name, s.forecast(name).Expiry.At)
 		}
 		s.forecast("bare").wantExpiryUnknown()
 		s.forecast("moved").wantExpires(7*day, 7*day)
@@ -70,7 +71,7 @@ func TestAnOffsetThatOutlastsItsExpiryGetsALaterOne(t *testing.T) {
 		s.pollAt(7*day + 25*minute)
 		s.forecast("new").wantExpires(10*day-10*minute, 10*day-minute)
 		s.forecast("simple").wantExpiryUnknown()
-		if simple, classic := s.forecast("simple").OffsetRenewed, s.forecast("classic").OffsetRenewed; !simple || classic {
+		if simple, classic := s.forecast("simple").Position.Renewed, s.forecast("classic").Position.Renewed; !simple || classic {
 			t.Errorf("OffsetRenewed is %v for an offset that has outlasted its expiry, and %v for one that has not", simple, classic)
 		}
 		restart(s)
@@ -144,21 +145,21 @@ func TestAnExpiredOffsetIsDescribed(t *testing.T) {
 		g := s.addGroup("g", 100)
 		s.stopAll(0)
 		s.pollAt(7 * day)
-		deadline := s.forecast("g").Stopped
+		deadline := s.forecast("g").IfStopped.At
 		g.unlisted = true
 		for range 3 {
 			restart(s)
 			s.pollAfter(hour)
 			f := s.forecast("g")
 			f.wantExpires(7*day, 7*day)
-			if f.ExpiredOffset != model.Known[model.Offset](100) || f.ExpiredUnread != model.Known[model.Offset](99_900) || f.ExpiredDeadline != deadline || !deadline.IsKnown() {
-				t.Errorf("offset %v, unread %v, deadline %v; want 100, 99900, %v", f.ExpiredOffset, f.ExpiredUnread, f.ExpiredDeadline, deadline)
+			if f.Position.Kind != forecast.Expired || f.Position.Offset != 100 || f.ExpiredUnread() != model.Known[model.Offset](99_900) || f.IfStopped.At != deadline || !deadline.IsKnown() {
+				t.Errorf("offset %v, unread %v, deadline %v; want 100, 99900, %v", f.Position.Offset, f.ExpiredUnread(), f.IfStopped.At, deadline)
 			}
 		}
 		s.start = s.end
 		s.pollAfter(hour)
-		if f := s.forecast("g"); f.ExpiredOffset != model.Known(s.end) || f.ExpiredDeadline != model.Known(model.Forever) {
-			t.Errorf("with an empty log: offset %v, deadline %v", f.ExpiredOffset, f.ExpiredDeadline)
+		if f := s.forecast("g"); f.Position.Kind != forecast.Expired || f.Position.Offset != s.end || f.IfStopped.At != model.Known(model.Forever) {
+			t.Errorf("with an empty log: offset %v, deadline %v", f.Position.Offset, f.IfStopped.At)
 		}
 	})
 }
@@ -175,7 +176,7 @@ func TestAnOperatorsCommitDoesNotHideAnExpiry(t *testing.T) {
 	s.pollAt(7 * day)
 	g.unlisted = true
 	s.pollAfter(pollInterval)
-	if got := s.forecast("g").ExpiredOffset; got != model.Known[model.Offset](50) {
+	if got := s.forecast("g").Position; got.Kind != forecast.Expired || got.Offset != 50 {
 		t.Errorf("the expired offset is %v", got)
 	}
 }

@@ -46,7 +46,7 @@ func TestOpenTransaction(t *testing.T) {
 			s, g := transactionalLog(t, &stable)
 			stable, g.state = g.committed+c.ahead, c.state
 			s.writeAndRead(10*minute, 0)
-			if asked, got := s.report.ReadSchedule.LastStable[key], s.forecast("g").OpenTransaction; asked != c.asked || got != c.want {
+			if asked, got := s.report.ReadSchedule.LastStable[key], s.forecast("g").Backlog.OpenTransaction; asked != c.asked || got != c.want {
 				t.Errorf("asked %v, OpenTransaction %v", asked, got)
 			}
 		})
@@ -58,7 +58,7 @@ func TestOpenTransactionOfAGroupThatOnlyCommits(t *testing.T) {
 	s, g := transactionalLog(t, &stable)
 	stable, g.state, g.proto = g.committed, "Empty", ""
 	s.writeAndRead(10*minute, 0)
-	if !s.forecast("g").OpenTransaction {
+	if !s.forecast("g").Backlog.OpenTransaction {
 		t.Error("it is only stalled")
 	}
 }
@@ -71,14 +71,14 @@ func TestOpenTransactionOutlastsFailedRequestsAndRestarts(t *testing.T) {
 	stable = -1
 	for range 3 {
 		s.writeAndRead(s.poll, 0)
-		if !s.forecast("g").OpenTransaction {
+		if !s.forecast("g").Backlog.OpenTransaction {
 			t.Fatal("OpenTransaction ended without a response")
 		}
 		s.restart()
 	}
 	stable = 1 << 40
 	s.writeAndRead(s.poll, 0)
-	if s.forecast("g").OpenTransaction {
+	if s.forecast("g").Backlog.OpenTransaction {
 		t.Error("OpenTransaction outlasts the transaction")
 	}
 }

@@ -12,23 +12,20 @@ import (
 
 func TestAReportReadsAsItWasPacked(t *testing.T) {
 	p := predictor.New(predictor.Config{Poll: pollInterval})
-	withoutB := func(f *forecast.Forecast) bool {
-		f.LostOffsets++
-		return f.Key.Group != "b"
-	}
+	withoutB := func(group, _ string) bool { return group != "b" }
 	for at := hour; at < hour+30*minute; at += pollInterval {
 		r := pollDeletingLogs(t, p, at, "a", "b", "c")
 		pairs, outlooks := reporttest.Pairs(r), maps.Collect(r.Outlooks())
-		if pairs[1].Committed.IsKnown() {
+		if pairs[1].Position.IsCommitted() {
 			t.Fatal("the second pair has a commit")
 		}
 		repacked := r.With(pairs, outlooks)
-		var kept []forecast.Forecast
+		var kept []forecast.Pair
 		for i, f := range pairs {
 			// ReportUnder computes the pair without packing it. It accepts coarser timestamps, so its times may differ.
-			under := p.ReportUnder(f.Key.Topic, f.Inputs.RetentionMs.Or(-1), f.Inputs.RetentionBytes.Or(-1), nil, r.At)
-			isSame := func(u forecast.Forecast) bool {
-				return u.Key == f.Key && u.Status == f.Status && u.Committed == f.Committed && u.Inputs == f.Inputs
+			under := p.ReportUnder(f.Key.Topic, f.Log.RetentionMs.Or(-1), f.Log.RetentionBytes.Or(-1), nil, r.At)
+			isSame := func(u forecast.Pair) bool {
+				return u.Key == f.Key && u.Status == f.Status && u.Position.Committed() == f.Position.Committed() && u.Log == f.Log
 			}
 			if !slices.ContainsFunc(under.Pairs, isSame) || under.Partitions[f.Key.PartitionKey].Active != outlooks[f.Key.PartitionKey].Active {
 				t.Fatalf("at %v, %v is not as it was computed", at.Duration(), f.Key)
@@ -36,19 +33,19 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 			if o, _ := repacked.Outlook(f.Key.PartitionKey); repacked.Key(i) != f.Key || repacked.Pair(i) != f || o != outlooks[f.Key.PartitionKey] {
 				t.Fatalf("at %v, %v differs", at.Duration(), f.Key)
 			}
-			if withoutB(&f) {
+			if withoutB(f.Key.Group, f.Key.Topic) {
 				kept = append(kept, f)
 			}
 		}
-		if !slices.Equal(reporttest.Pairs(r.Derive(withoutB)), kept) {
+		if !slices.Equal(reporttest.Pairs(r.Only(withoutB)), kept) {
 			t.Fatalf("at %v the derived forecasts differ", at.Duration())
 		}
 	}
 }
 
 func TestAPartitionWithOnlyForecastsHasNoOutlook(t *testing.T) {
-	for _, r := range []*forecast.Report{{}, forecast.Report{}.With([]forecast.Forecast{{}}, nil)} {
-		if _, ok := r.Outlook(forecast.Forecast{}.Key.PartitionKey); ok || len(maps.Collect(r.Outlooks())) > 0 {
+	for _, r := range []*forecast.Report{{}, forecast.Report{}.With([]forecast.Pair{{}}, nil)} {
+		if _, ok := r.Outlook(forecast.Pair{}.Key.PartitionKey); ok || len(maps.Collect(r.Outlooks())) > 0 {
 			t.Errorf("a report of %d pairs has an outlook", r.Len())
 		}
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestUnsetConfigUsesDefaults(t *testing.T) {
-	forecast := func(cfg predictor.Config) forecast.Forecast {
+	forecast := func(cfg predictor.Config) forecast.Pair {
 		s := newFixture(t, settings(7*day, 10*mib, 7*day))
 		s.pred = predictor.New(cfg)
 		g := s.addGroup("g", 0)
@@ -18,7 +18,7 @@ func TestUnsetConfigUsesDefaults(t *testing.T) {
 			s.end = model.Offset(at / second)
 			g.committed = s.end / 2
 		})
-		return s.forecast("g").Forecast
+		return s.forecast("g").Pair
 	}
 	want := forecast(predictor.Config{Poll: 30 * second})
 	for _, cfg := range []predictor.Config{{}, {Poll: -second, ClockTolerance: -hour}} {
@@ -43,12 +43,12 @@ func TestClockThatJumps(t *testing.T) {
 	for ; elapsed < 20*minute; elapsed += pollInterval {
 		at(elapsed, elapsed)
 	}
-	before, _ := s.forecast("g").Loss.Get()
+	before, _ := s.forecast("g").AtItsRate.At.Get()
 	for range 4 {
 		at(elapsed, elapsed+ahead)
 		elapsed += pollInterval
-		if f := s.forecast("g"); f.LostOffsets != 0 {
-			t.Fatalf("%d offsets counted as lost after a clock jump", f.LostOffsets)
+		if f := s.forecast("g"); f.Losses.Lost != 0 {
+			t.Fatalf("%d offsets counted as lost after a clock jump", f.Losses.Lost)
 		}
 	}
 	for range 10 {
@@ -58,11 +58,11 @@ func TestClockThatJumps(t *testing.T) {
 	f := s.forecast("g")
 	f.wantNotLost()
 	f.wantState(forecast.Progressing)
-	after, ok := f.Loss.Get()
+	after, ok := f.AtItsRate.At.Get()
 	if off := after.Sub(before); !ok || max(off, -off) > 10*minute {
 		t.Errorf("the loss was expected at %v, and is now at %v (%v)", before, after, ok)
 	}
-	if rate, ok := f.Inputs.ProduceRate.Get(); !ok || rate < 0.9 || rate > 1.1 {
+	if rate, ok := f.Log.ProduceRate.Get(); !ok || rate < 0.9 || rate > 1.1 {
 		t.Errorf("produce rate is %v/s (known %v), want 1", rate, ok)
 	}
 }

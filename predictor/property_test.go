@@ -24,10 +24,10 @@ func TestFloorIsNeverLate(t *testing.T) {
 		w := randomSimulation(t, random)
 		w.run(45_000)
 		for _, f := range w.forecasts {
-			if problem := inconsistency(f.Forecast); problem != "" {
+			if problem := inconsistency(f.Pair); problem != "" {
 				t.Fatalf("simulation %d, %v at %d: %s", i, w.settings, f.at.Sub(epoch), problem)
 			}
-			floor, ok := f.Floor.Get()
+			floor, ok := f.IfStopped.Floor.Get()
 			actual, deleted := w.lossOf(f.committed)
 			state, _ := f.State.Get()
 			if !ok || state == forecast.Lost {
@@ -72,24 +72,24 @@ func ruleOf(s model.Settings) string {
 }
 
 // inconsistency describes the first invariant that f violates, or returns "".
-func inconsistency(f forecast.Forecast) string {
+func inconsistency(f forecast.Pair) string {
 	at := func(m model.Maybe[model.Instant], unknown model.Instant) model.Instant {
 		if v, ok := m.Get(); ok {
 			return v
 		}
 		return unknown
 	}
-	loss, known := f.Loss.Get()
-	floor := at(f.Floor, -model.Forever)
+	loss, known := f.AtItsRate.At.Get()
+	floor := at(f.IfStopped.Floor, -model.Forever)
 	switch {
-	case known == f.Reason.IsKnown():
-		return fmt.Sprintf("loss %v and reason %v", f.Loss, f.Reason)
-	case f.Closest.IsKnown() && loss != model.Forever:
-		return fmt.Sprintf("loss %v and closest approach %v", f.Loss, f.Closest)
-	case floor > at(f.Stopped, model.Forever):
-		return fmt.Sprintf("floor %v after Stopped %v", f.Floor, f.Stopped)
-	case known && !(floor <= at(f.Earliest, 0) && at(f.Earliest, model.Forever) <= loss && loss <= at(f.Latest, 0)):
-		return fmt.Sprintf("floor %v, earliest %v, loss %v, latest %v", f.Floor, f.Earliest, f.Loss, f.Latest)
+	case known == f.Quality.Reason.IsKnown():
+		return fmt.Sprintf("loss %v and reason %v", f.AtItsRate.At, f.Quality.Reason)
+	case f.AtItsRate.Closest.IsKnown() && loss != model.Forever:
+		return fmt.Sprintf("loss %v and closest approach %v", f.AtItsRate.At, f.AtItsRate.Closest)
+	case floor > at(f.Stopped(), model.Forever):
+		return fmt.Sprintf("floor %v after Stopped %v", f.IfStopped.Floor, f.Stopped())
+	case known && !(floor <= at(f.AtItsRate.Earliest, 0) && at(f.AtItsRate.Earliest, model.Forever) <= loss && loss <= at(f.AtItsRate.Latest, 0)):
+		return fmt.Sprintf("floor %v, earliest %v, loss %v, latest %v", f.IfStopped.Floor, f.AtItsRate.Earliest, f.AtItsRate.At, f.AtItsRate.Latest)
 	}
 	return ""
 }

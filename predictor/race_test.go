@@ -46,7 +46,7 @@ type raceForecast struct {
 	at        model.Instant
 	committed model.Offset
 	end       model.Offset
-	forecast.Forecast
+	forecast.Pair
 }
 
 // raceCheck holds the log start and the committed offset after a retention check.
@@ -216,9 +216,9 @@ func (r *race) score() score {
 			appeared, paging = false, false
 			continue
 		}
-		predicted, ok := l.Loss.Get()
+		predicted, ok := l.AtItsRate.At.Get()
 		if !ok {
-			why, _ := l.Reason.Get()
+			why, _ := l.Quality.Reason.Get()
 			sc.unknown[why]++
 			continue
 		}
@@ -254,8 +254,8 @@ func (r *race) score() score {
 		} else {
 			sc.errors[bin] = append(sc.errors[bin], math.Abs(float64(predicted.Sub(actual)))/float64(left))
 		}
-		early, _ := l.Earliest.Get()
-		late, _ := l.Latest.Get()
+		early, _ := l.AtItsRate.Earliest.Get()
+		late, _ := l.AtItsRate.Latest.Get()
 		sc.scored++
 		if early <= actual && actual <= late {
 			sc.covered++

@@ -43,19 +43,19 @@ func (p *Predictor) newReadPlan() readPlan {
 
 // addPair notes which of the partition's offsets must be read at every poll, given f, the forecast for one group on it.
 // It also updates the partition's soonest loss time, and sets e.hasPosition for readSchedule.
-func (plan readPlan) addPair(e *entry, f *forecast.Forecast, now model.Instant) {
+func (plan readPlan) addPair(e *entry, f *forecast.Pair, now model.Instant) {
 	if stalledWhileRunning(f, e.group) {
 		// The last stable offset shows whether the group is waiting for an open transaction.
 		plan.lastStable[e.part.key] = true
 	}
-	e.hasPosition = f.Committed.IsKnown()
+	e.hasPosition = f.Position.IsCommitted()
 	reads := &plan.partitions[e.part.rank]
 	if e.hasPosition && !reads.needsLogStart {
 		reads.needsLogStart = mayLoseSoon(f, e.part.state.Log(), now) || mayHaveStopped(f, e, now)
 	}
 	if f.State != model.Known(forecast.Lost) {
 		// f.Stopped is when the group would lose records if it stopped now.
-		reads.firstLoss = min(reads.firstLoss, f.Stopped.Or(model.Forever))
+		reads.firstLoss = min(reads.firstLoss, f.Stopped().Or(model.Forever))
 	}
 }
 
@@ -144,27 +144,27 @@ func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) 
 
 // mayLoseSoon reports whether retention may delete an unread record of the pair within nearPolls polls. It is also true
 // if the time left is unknown.
-func mayLoseSoon(f *forecast.Forecast, log *history.Log, now model.Instant) bool {
+func mayLoseSoon(f *forecast.Pair, log *history.Log, now model.Instant) bool {
 	// SingleOffsetGap means that the committed offset is just one below the log start.
-	if !f.Lag.IsKnown() || f.Reason == model.Known(forecast.SingleOffsetGap) {
+	if !f.Lag().IsKnown() || f.Quality.Reason == model.Known(forecast.SingleOffsetGap) {
 		return true
 	}
 	// Floor is a lower bound on the deletion time of the next unread record, and Stopped is the best estimate of that
 	// time. Basis is 0 if no input is missing.
-	earliestLoss := f.Floor
-	if f.Basis == 0 && lookup.SkippedAsRecent(log, f.Committed.Or(0)) {
+	earliestLoss := f.IfStopped.Floor
+	if f.Log.Basis == 0 && lookup.SkippedAsRecent(log, f.Position.Committed().Or(0)) {
 		// The timestamp of a recent offset on a tiered topic is not looked up, so the lower bound would be far too early.
 		// Use the best estimate of the deletion time instead.
-		earliestLoss = f.Stopped
+		earliestLoss = f.Stopped()
 	}
-	return f.Lag.Or(0) > 0 && earliestLoss.Or(now) <= now.Add(nearPolls*log.Poll())
+	return f.Lag().Or(0) > 0 && earliestLoss.Or(now) <= now.Add(nearPolls*log.Poll())
 }
 
 // mayHaveStopped reports whether a group with unread records has no consumers or has missed a commit. It reacts sooner
 // than StatusStopped. The caller then reads the log start offset at every poll, to notice a DeleteRecords call before
 // the group resumes: afterwards, the group's offset reset would look like catching up.
-func mayHaveStopped(f *forecast.Forecast, e *entry, now model.Instant) bool {
-	if f.Lag.Or(0) == 0 || !f.Status.Expected() {
+func mayHaveStopped(f *forecast.Pair, e *entry, now model.Instant) bool {
+	if f.Lag().Or(0) == 0 || !f.Status.Expected() {
 		return false
 	}
 	if pairstate.ConsumersLeft(e.group) {

@@ -32,7 +32,7 @@ func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 	_, limited := r.settings.SizeLimit()
 	sized := limited && !r.schedule.DefersSize(key, s.Started)
 	n := len(r.forecasts)
-	running := n > 1 && (r.forecasts[n-1].committed > r.forecasts[n-2].committed || r.forecasts[n-1].Lag.Or(1) == 0)
+	running := n > 1 && (r.forecasts[n-1].committed > r.forecasts[n-2].committed || r.forecasts[n-1].Lag().Or(1) == 0)
 	if running {
 		r.runningPolls++
 	}
@@ -73,12 +73,12 @@ func (r *scheduledReads) poll() {
 	r.schedule = report.ReadSchedule
 	everything := r.forecasts[len(r.forecasts)-1]
 	for _, f := range reporttest.Pairs(report) {
-		lost, lostToo := isLost(everything.Forecast), isLost(f)
-		if lost != lostToo || f.LostOffsets != everything.LostOffsets {
+		lost, lostToo := isLost(everything.Pair), isLost(f)
+		if lost != lostToo || f.Losses.Lost != everything.Losses.Lost {
 			r.t.Fatalf("%v, check %d, at %d: lost %v with %d offsets, and %v with %d under the read schedule",
-				r.settings, r.checkInterval, r.now.Sub(epoch), lost, everything.LostOffsets, lostToo, f.LostOffsets)
+				r.settings, r.checkInterval, r.now.Sub(epoch), lost, everything.Losses.Lost, lostToo, f.Losses.Lost)
 		}
-		if floor, ok := f.Floor.Get(); ok && !lost {
+		if floor, ok := f.IfStopped.Floor.Get(); ok && !lost {
 			if actual, deleted := r.lossOf(everything.committed); deleted && floor > actual {
 				r.t.Errorf("at %d: the floor is %d, and the offset was deleted at %d", r.now.Sub(epoch), floor.Sub(epoch), actual.Sub(epoch))
 			}
@@ -86,7 +86,7 @@ func (r *scheduledReads) poll() {
 	}
 }
 
-func isLost(f forecast.Forecast) bool {
+func isLost(f forecast.Pair) bool {
 	state, ok := f.State.Get()
 	return ok && state == forecast.Lost
 }
@@ -110,7 +110,7 @@ func TestDeferredReadsHideNoLoss(t *testing.T) {
 			t.Errorf("a log start was %v old, with retention checks every %v", r.maxStartAge, w.checkInterval)
 		}
 		readings, polls = readings+r.startReads, polls+r.runningPolls
-		if n := len(w.forecasts); n > 0 && w.forecasts[n-1].LostOffsets > 0 {
+		if n := len(w.forecasts); n > 0 && w.forecasts[n-1].Losses.Lost > 0 {
 			lost++
 		}
 	}

@@ -54,8 +54,8 @@ func TestReasons(t *testing.T) {
 			}
 			f := s.forecast("g")
 			f.wantUnknown(c.want)
-			if f.Floor.IsKnown() != c.floor {
-				t.Errorf("floor known %v, want %v", f.Floor.IsKnown(), c.floor)
+			if f.IfStopped.Floor.IsKnown() != c.floor {
+				t.Errorf("floor known %v, want %v", f.IfStopped.Floor.IsKnown(), c.floor)
 			}
 		})
 	}
@@ -107,8 +107,8 @@ func TestZeroRetentionMs(t *testing.T) {
 	s.pollRange(0, 2*minute, func(model.Millis) {})
 	f := s.forecast("g")
 	f.wantUsed(1)
-	f.wantBetween("loss", f.Loss, 2*minute, 2*minute+300*second)
-	f.wantBetween("floor", f.Floor, -second, 1)
+	f.wantBetween("loss", f.AtItsRate.At, 2*minute, 2*minute+300*second)
+	f.wantBetween("floor", f.IfStopped.Floor, -second, 1)
 }
 
 // retention.bytes=0 is the only size limit that also deletes the active segment.
@@ -124,8 +124,8 @@ func TestZeroRetentionBytes(t *testing.T) {
 		}
 	})
 	f := s.forecast("g")
-	f.wantBetween("stopped", f.Stopped, 62*minute, 65*minute+30*second)
-	f.wantBetween("floor", f.Floor, 0, 65*minute)
+	f.wantBetween("stopped", f.Stopped(), 62*minute, 65*minute+30*second)
+	f.wantBetween("floor", f.IfStopped.Floor, 0, 65*minute)
 	f.wantUsed(1)
 }
 
@@ -155,7 +155,7 @@ func TestLostCounter(t *testing.T) {
 			for i, p := range polls {
 				g.committed, s.start, s.id = p.committed, p.start, model.TopicID{p.id}
 				s.pollAt(pollInterval * model.Millis(i))
-				if got := s.forecast("g").LostOffsets; got != p.lost {
+				if got := s.forecast("g").Losses.Lost; got != p.lost {
 					t.Errorf("poll %d: %d offsets counted as lost, want %d", i, got, p.lost)
 				}
 			}

@@ -96,10 +96,10 @@ func TestAReplacedGroupOnlyWarns(t *testing.T) {
 			maps.Copy(all, c.next)
 			s, paged := all.run(t, c.before)
 			f := s.forecast(oldID)
-			if paged[oldID] != c.pages || f.LostOffsets == 0 {
-				t.Errorf("paged: %t, want %t; %d lost", paged[oldID], c.pages, f.LostOffsets)
+			if paged[oldID] != c.pages || f.Losses.Lost == 0 {
+				t.Errorf("paged: %t, want %t; %d lost", paged[oldID], c.pages, f.Losses.Lost)
 			}
-			if u := nearness.Of(f.Forecast, s.now); !c.pages && (f.Status != forecast.StatusAbandoned || u != nearness.Warning) {
+			if u := nearness.Of(f.Pair, s.now); !c.pages && (f.Status != forecast.StatusAbandoned || u != nearness.Warning) {
 				t.Errorf("it is %v and %v, want abandoned and a warning", f.Status, u)
 			}
 		})

@@ -51,7 +51,7 @@ type reportWriter struct {
 	out      *forecast.Packer
 	reads    readPlan
 	samples  sampleCandidates
-	forecast forecast.Forecast // It is reused for each pair.
+	forecast forecast.Pair // It is reused for each pair.
 }
 
 // partitionInReport is a partition whose pairs are being forecast.
@@ -84,7 +84,7 @@ func (w *reportWriter) addNextPair(p *partitionInReport) {
 	i, f := p.nextEntry, &w.forecast
 	e := &w.index.entries[i]
 	p.nextEntry = e.next
-	*f = forecast.Forecast{}
+	*f = forecast.Pair{}
 	p.forecaster.forecast(f, e)
 	p.unconsumedAtRisk = p.unconsumedAtRisk || f.Unconsumed.AtRisk()
 	if e.pair != nil {

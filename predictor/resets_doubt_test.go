@@ -30,8 +30,8 @@ func TestCommittingALongDeletedOffsetIsNoLoss(t *testing.T) {
 				r.runUntil(10*minute + model.Millis(seed)*4*second)
 				r.afterPoll = func() {
 					r.publish()
-					if f := r.report.Pair(0); f.State == model.Known(forecast.Lost) || f.Committed != model.Known(r.simulation.committed) {
-						t.Errorf("the state is %v and the committed offset %v, want %d and no loss", f.State, f.Committed, r.simulation.committed)
+					if f := r.report.Pair(0); f.State == model.Known(forecast.Lost) || f.Position.Committed() != model.Known(r.simulation.committed) {
+						t.Errorf("the state is %v and the committed offset %v, want %d and no loss", f.State, f.Position.Committed(), r.simulation.committed)
 					}
 				}
 				r.commitFor(7, c.wrongFor)
@@ -113,8 +113,8 @@ func TestAReplayThatRetentionOvertakesIsALoss(t *testing.T) {
 		r.runUntil(25 * minute)
 		start := r.log.Start()
 		r.commitFor(from(r), 15*minute)
-		if f := r.report.Pair(0); f.State != model.Known(forecast.Lost) || f.LostOffsets == 0 || f.LostOffsets > int64(r.log.Start()-start) {
-			t.Errorf("%s: the state is %v with %d lost, and %d were deleted", name, f.State, f.LostOffsets, r.log.Start()-start)
+		if f := r.report.Pair(0); f.State != model.Known(forecast.Lost) || f.Losses.Lost == 0 || f.Losses.Lost > int64(r.log.Start()-start) {
+			t.Errorf("%s: the state is %v with %d lost, and %d were deleted", name, f.State, f.Losses.Lost, r.log.Start()-start)
 		}
 	}
 }
@@ -136,8 +136,8 @@ func TestASkipThatMayBeReadingIsNotCounted(t *testing.T) {
 				r.restartAt(20*minute+second, nil)
 				r.runUntil(22 * minute)
 				f, l := r.report.Pair(0), r.report.Losses
-				if len(l) != 1 || !l[0].MaybeRead || l[0].Skipped.Len() == 0 || f.SkippedOffsets != 0 || f.LostOffsets != l[0].Deleted.Len() || f.LostOffsets == 0 {
-					t.Errorf("latest=%t: %d lost and %d skipped in %+v, want the loss and an uncertain range", latest, f.LostOffsets, f.SkippedOffsets, l)
+				if len(l) != 1 || !l[0].MaybeRead || l[0].Skipped.Len() == 0 || f.Losses.Skipped != 0 || f.Losses.Lost != l[0].Deleted.Len() || f.Losses.Lost == 0 {
+					t.Errorf("latest=%t: %d lost and %d skipped in %+v, want the loss and an uncertain range", latest, f.Losses.Lost, f.Losses.Skipped, l)
 				}
 			}
 		}
@@ -157,8 +157,8 @@ func TestASkipTooLargeToReadIsCounted(t *testing.T) {
 	s.pollAfter(pollInterval)
 	g.committed = s.end
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.SkippedOffsets != 1e9-1000 || s.report.Losses[0].MaybeRead {
-		t.Errorf("%d skipped in %+v, want all of the log", f.SkippedOffsets, s.report.Losses)
+	if f := s.forecast("g"); f.Losses.Skipped != 1e9-1000 || s.report.Losses[0].MaybeRead {
+		t.Errorf("%d skipped in %+v, want all of the log", f.Losses.Skipped, s.report.Losses)
 	}
 }
 
@@ -186,8 +186,8 @@ func TestARunningShareGroupThatIsOvertakenLosesRecords(t *testing.T) {
 					continue
 				}
 				r.wantCounted()
-				if f := r.report.Pair(0); f.SkippedOffsets != 0 || !f.LastLost.IsKnown() {
-					t.Errorf("%d skipped, last loss %v", f.SkippedOffsets, f.LastLost)
+				if f := r.report.Pair(0); f.Losses.Skipped != 0 || !f.Losses.Last.IsKnown() {
+					t.Errorf("%d skipped, last loss %v", f.Losses.Skipped, f.Losses.Last)
 				}
 			}
 		})

@@ -89,8 +89,8 @@ func byTime() model.Settings { return settings(150*second, -1, 71*second) }
 
 func (r *resetRun) publish() {
 	r.report = r.pred.Report(r.snapshot.At)
-	if f := r.report.Pair(0); f.LostOffsets+f.SkippedOffsets > r.counted {
-		r.counted, r.reported = f.LostOffsets+f.SkippedOffsets, append(r.reported, r.now)
+	if f := r.report.Pair(0); f.Losses.Lost+f.Losses.Skipped > r.counted {
+		r.counted, r.reported = f.Losses.Lost+f.Losses.Skipped, append(r.reported, r.now)
 	}
 }
 
@@ -163,7 +163,7 @@ func (r *resetRun) wantQuiet() {
 	if len(r.gaps) > 0 || r.log.Start() == 0 {
 		r.t.Fatalf("the scenario needs a deletion and no gaps: gaps %+v, log start %d", r.gaps, r.log.Start())
 	}
-	if r.counted > 0 || r.report.Pair(0).LastLost.IsKnown() || len(r.report.Losses) > 0 {
+	if r.counted > 0 || r.report.Pair(0).Losses.Last.IsKnown() || len(r.report.Losses) > 0 {
 		r.t.Errorf("%d records counted for a client that missed none: %+v", r.counted, r.report.Losses)
 	}
 }
@@ -279,7 +279,7 @@ func (r *resetRun) wantOnlyDoubt() {
 	loss := r.report.Losses[0]
 	inDoubt := loss.Account().InDoubt
 	spansDeletion := inDoubt.From < loss.Deleted.To && loss.Deleted.To < inDoubt.To && inDoubt.To <= r.simulation.committed
-	isCounted := r.counted > 0 || r.report.Pair(0).LastLost.IsKnown()
+	isCounted := r.counted > 0 || r.report.Pair(0).Losses.Last.IsKnown()
 	if len(r.gaps) > 0 || len(r.report.Losses) > 1 || !isOnlyInDoubt(loss) || !spansDeletion || isCounted {
 		r.t.Errorf("with the gaps %+v, %d records are counted: %+v", r.gaps, r.counted, r.report.Losses)
 	}
@@ -306,7 +306,7 @@ func TestGroupThatCatchesUpBeforeItsCommitIsOnlyInDoubt(t *testing.T) {
 			}
 			inDoubt++
 		}
-		if len(r.gaps) > 0 || r.counted > 0 || r.report.Pair(0).LastLost.IsKnown() {
+		if len(r.gaps) > 0 || r.counted > 0 || r.report.Pair(0).Losses.Last.IsKnown() {
 			t.Errorf("seed %d: gaps %+v and %d records counted, want none", seed, r.gaps, r.counted)
 		}
 	}

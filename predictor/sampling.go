@@ -55,13 +55,13 @@ type sampleCandidate struct {
 // add lists e, the i-th entry of the report, as a candidate if its committed offset should be read between polls. It
 // first clears the mark that the previous report's choice left on e.pair. awaitsRewind is set if the group has skipped
 // records that it could still rewind to.
-func (all *sampleCandidates) add(i int32, e *entry, f *forecast.Forecast, awaitsRewind bool, now model.Instant) {
+func (all *sampleCandidates) add(i int32, e *entry, f *forecast.Pair, awaitsRewind bool, now model.Instant) {
 	if e.pair == nil {
 		return
 	}
 	e.pair.SetSampled(e.part.state.Log(), false)
 	if priority, ok := priorityOf(f, e, now); ok {
-		*all = append(*all, sampleCandidate{i, priority, f.Stopped.Or(0)})
+		*all = append(*all, sampleCandidate{i, priority, f.Stopped().Or(0)})
 	} else if awaitsRewind && e.pair.HasOffset() {
 		*all = append(*all, sampleCandidate{entry: i, priority: sampleSkipped})
 	}
@@ -94,7 +94,7 @@ func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
 
 // priorityOf returns how important it is to read a pair's offset between polls in order to detect a loss. It returns
 // false if the pair needs no such samples.
-func priorityOf(f *forecast.Forecast, e *entry, now model.Instant) (samplePriority, bool) {
+func priorityOf(f *forecast.Pair, e *entry, now model.Instant) (samplePriority, bool) {
 	g, pair := e.group, e.pair
 	switch {
 	case g.Kind == model.KindExternal || pair.Offset().Removed:
@@ -113,15 +113,15 @@ func priorityOf(f *forecast.Forecast, e *entry, now model.Instant) (samplePriori
 }
 
 // deletionIsNear reports whether retention may pass the committed offset of a lagging group within the next polls.
-func deletionIsNear(f *forecast.Forecast, e *entry, now model.Instant) bool {
+func deletionIsNear(f *forecast.Pair, e *entry, now model.Instant) bool {
 	horizon := now.Add(nearPolls * e.part.state.Log().Poll())
 	// f.Floor is a lower bound on the deletion time, and f.Used is the share of retention that the lag takes up.
-	floorIsNear := f.Floor.Or(now) <= horizon
-	lags := f.Used.Or(1) >= minSampledUsed
+	floorIsNear := f.IfStopped.Floor.Or(now) <= horizon
+	lags := f.Backlog.Used.Or(1) >= minSampledUsed
 	if !floorIsNear || !lags {
 		return false
 	}
 	// f.Stopped is the best estimate of the deletion time. It may be late by one interval between retention checks.
-	estimate, known := f.Stopped.Get()
+	estimate, known := f.Stopped().Get()
 	return known && estimate <= horizon.Add(e.part.state.Checks().Interval)
 }

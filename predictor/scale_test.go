@@ -37,12 +37,12 @@ func ratiosAt(t *testing.T, scale model.Millis) []float64 {
 		g.committed = 12_000 + 7*model.Offset(at/(second*scale))
 	})
 	f := s.forecast("g")
-	used, ok := f.Used.Get()
+	used, ok := f.Backlog.Used.Get()
 	if !ok {
 		t.Fatalf("scale %d: used ratio is unknown", scale)
 	}
 	ratios := []float64{used}
-	for _, m := range []model.Maybe[model.Instant]{f.Floor, f.Stopped, f.Loss} {
+	for _, m := range []model.Maybe[model.Instant]{f.IfStopped.Floor, f.Stopped(), f.AtItsRate.At} {
 		at, ok := m.Get()
 		if !ok || at == model.Forever {
 			t.Fatalf("scale %d: an instant is %v (known %v)", scale, at, ok)

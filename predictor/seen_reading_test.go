@@ -73,7 +73,7 @@ func TestSeenReading(t *testing.T) {
 			g.state, g.subscribed = "Empty", nil
 			for range 3 {
 				s.pollAfter(pollInterval)
-				if got := s.forecast("g").SeenReading; got != c.want {
+				if got := s.forecast("g").Standing.SeenReading; got != c.want {
 					t.Fatalf("SeenReading is %v", got)
 				}
 				s.restart()
@@ -92,7 +92,7 @@ func TestSeenReadingCoversOneWholeTopic(t *testing.T) {
 	s.pollAt(0)
 	g.committed = 200
 	s.pollAfter(pollInterval)
-	if same, other := s.forecastOn(otherPartition).SeenReading, s.forecastOn(otherTopic).SeenReading; !same || other {
+	if same, other := s.forecastOn(otherPartition).Standing.SeenReading, s.forecastOn(otherTopic).Standing.SeenReading; !same || other {
 		t.Errorf("SeenReading is %v on an idle partition of the topic and %v on another topic", same, other)
 	}
 }
@@ -111,7 +111,7 @@ func TestOlderStateFilesImplySeenReadingForOffsetsInUse(t *testing.T) {
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
 	s.pred.Restore(saved)
 	s.pollAfter(pollInterval)
-	if stopped, found := s.forecast("stopped").SeenReading, s.forecast("found").SeenReading; !stopped || found {
+	if stopped, found := s.forecast("stopped").Standing.SeenReading, s.forecast("found").Standing.SeenReading; !stopped || found {
 		t.Errorf("SeenReading is %v for a group that was seen to stop and %v for one that was found stopped", stopped, found)
 	}
 }

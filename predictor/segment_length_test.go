@@ -26,12 +26,12 @@ func TestSegmentLengthIsLearnedFromDeletions(t *testing.T) {
 	s := unknownSizes(t)
 	g := s.addGroup("g", 5100)
 	s.pollRange(0, hour, func(now model.Millis) { s.advanceLog(now, 0, 500) })
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 5499*second, 5499*second+310*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 5499*second, 5499*second+310*second)
 	for o := model.Offset(5600); o < 10_000; o += 1100 {
 		g.committed = o
 		s.pollAt(hour + model.Millis(o))
 		last := model.Millis(o/500*500+499) * second
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, last, last+310*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, last, last+310*second)
 	}
 }
 
@@ -39,7 +39,7 @@ func TestActiveSegmentRollsAtTheLearnedLength(t *testing.T) {
 	s := unknownSizes(t)
 	s.addGroup("g", 10_790)
 	s.pollRange(0, hour, func(now model.Millis) { s.advanceLog(now, 0, 500) })
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 10_950*second, 11_050*second+310*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 10_950*second, 11_050*second+310*second)
 }
 
 func TestLearnedLengthFollowsAChange(t *testing.T) {
@@ -53,7 +53,7 @@ func TestLearnedLengthFollowsAChange(t *testing.T) {
 		g.committed = since + 2*length + 20
 		s.pollAt(6*hour + second)
 		last := model.Millis(since+3*length-1) * second
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, last-30*second, last+340*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, last-30*second, last+340*second)
 	}
 }
 
@@ -62,7 +62,7 @@ func TestSeveralSegmentsPerRetentionCheck(t *testing.T) {
 	s := unknownSizes(t)
 	s.addGroup("g", 10_100)
 	s.pollRange(0, 2*hour, func(now model.Millis) { s.advanceLog(now/(5*minute)*(5*minute), 0, 50) })
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 10_100*second, 10_500*second+310*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 10_100*second, 10_500*second+310*second)
 }
 
 // Segments roll by size during the day and by time at night.
@@ -103,7 +103,7 @@ func TestLearnedLengthWithTimeRolls(t *testing.T) {
 			i++
 		}
 		due := s.maxTimestamp(bases[i+1]-1).Sub(epoch) + 2*hour
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, due-30*second, due+320*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, due-30*second, due+320*second)
 	}
 	check()
 	s.pollRange(9*hour+minute, 16*hour, advance)
@@ -119,7 +119,7 @@ func TestNoLengthIsLearnedIfTheConfigExplainsRolls(t *testing.T) {
 		if saved := s.pred.Save().Partitions[0]; saved.Strides != nil {
 			t.Errorf("learned segment lengths %v, want none", saved.Strides)
 		}
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 5499*second, 5499*second+310*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 5499*second, 5499*second+310*second)
 	}
 }
 
@@ -148,7 +148,7 @@ func TestSegmentsFillBetweenSizeReads(t *testing.T) {
 		g.committed = o
 		s.pollAt(hour + model.Millis(o))
 		last := model.Millis(o/500*500+499) * second
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, last-10*second, last+310*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, last-10*second, last+310*second)
 	}
 }
 
@@ -174,5 +174,5 @@ func TestLearnedLengthSurvivesARestart(t *testing.T) {
 	s.pollAt(hour + minute)
 	s.advanceLog(hour+2*minute, 0, 500)
 	s.pollAt(hour + 2*minute)
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 5499*second, 5499*second+310*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 5499*second, 5499*second+310*second)
 }

@@ -18,7 +18,7 @@ func TestDistantBasesAreEstimatedBeforeLookups(t *testing.T) {
 	s.pred.Observe(s.snapshot(), s.rules)
 	s.report = s.pred.Report(s.now)
 	last := model.Millis(14*3601+off-1) * second
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, last-minute, last+301*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, last-minute, last+301*second)
 }
 
 // Until the shifted bases are looked up, they are interpolated from the timestamp history.
@@ -31,7 +31,7 @@ func TestShiftedBasesAreInterpolated(t *testing.T) {
 	s.now, s.start, s.end = epoch.Add(620*second), 610, 7821
 	s.pred.Observe(s.snapshot(), s.rules)
 	s.report = s.pred.Report(s.now)
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 3013*second-30*second, 3013*second+330*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 3013*second-30*second, 3013*second+330*second)
 }
 
 // variableSizes returns a snapshot edit for records of varying size. total gives the bytes below an
@@ -60,8 +60,8 @@ func TestFutureTimestampRollsTheSegment(t *testing.T) {
 	s.addGroup("below", 1000)
 	s.addGroup("behind", ahead+1000)
 	s.pollRange(0, 5*minute, func(now model.Millis) { s.end = model.Offset((now+2*hour)/second) + 1 })
-	s.forecast("below").wantBetween("stopped", s.forecast("below").Stopped, (ahead-1)*second, (ahead+300)*second)
-	s.forecast("behind").wantNever("stopped", s.forecast("behind").Stopped)
+	s.forecast("below").wantBetween("stopped", s.forecast("below").IfStopped.At, (ahead-1)*second, (ahead+300)*second)
+	s.forecast("behind").wantNever("stopped", s.forecast("behind").IfStopped.At)
 }
 
 // The log start advances to an unexpected base whose timestamp is read one poll later. The bases
@@ -83,7 +83,7 @@ func TestBasesAreRecomputedFromALateOldestTimestamp(t *testing.T) {
 		}
 	})
 	// That segment began at -23h, so the next spans -17h to -11h.
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 13*hour, 13*hour+6*minute)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 13*hour, 13*hour+6*minute)
 }
 
 // The size after a deletion is read minutes later. It corrects the byte history, and with it the
@@ -107,7 +107,7 @@ func TestBasesAreRecomputedFromALateSize(t *testing.T) {
 	})
 	// The fifth remaining segment spans 7817 to 8720. Its last record was written 24h13m after offset
 	// 0.
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 15*hour+10*minute, 15*hour+20*minute)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 15*hour+10*minute, 15*hour+20*minute)
 }
 
 // Changing segment.bytes affects neither the size nor the deadline of closed segments.
@@ -128,9 +128,9 @@ func TestSegmentsThatWereRolledKeepTheirSize(t *testing.T) {
 			s.start = model.Offset(now/second) / 597 * 597
 		})
 		// The group's segment ends with the record of -2 h + 5372 s.
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 5372*second, 5372*second+310*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 5372*second, 5372*second+310*second)
 		g.committed = 5500
 		s.pollAt(61*minute + 2*second)
-		s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 5969*second, 5969*second+310*second)
+		s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 5969*second, 5969*second+310*second)
 	}
 }

@@ -67,10 +67,10 @@ func TestShareGroupLossCount(t *testing.T) {
 				if l.state != 0 && state != l.state || l.state == 0 && known && state == forecast.Lost {
 					t.Errorf("poll %d: state %v (known %t), want %v", i, state, known, l.state)
 				}
-				if f.LostOffsets != l.lost {
-					t.Errorf("poll %d: %d lost, want %d", i, f.LostOffsets, l.lost)
+				if f.Losses.Lost != l.lost {
+					t.Errorf("poll %d: %d lost, want %d", i, f.Losses.Lost, l.lost)
 				}
-				if at, ok := f.Committed.Get(); !ok || at != l.shareStart {
+				if at, ok := f.Position.Committed().Get(); !ok || at != l.shareStart {
 					t.Errorf("poll %d: committed offset %d, want %d", i, at, l.shareStart)
 				}
 			}
@@ -81,15 +81,15 @@ func TestShareGroupLossCount(t *testing.T) {
 // Kafka 4.1 does not report the number of unfinished records.
 func TestShareGroupBelowTheLogStartIsUnknownWithoutLag(t *testing.T) {
 	s, r := shareFixture(t)
-	if f := s.pollShare(r, 0, sharePoll{shareStart: 40, unfinished: -1, end: 100}); !f.Floor.IsKnown() {
+	if f := s.pollShare(r, 0, sharePoll{shareStart: 40, unfinished: -1, end: 100}); !f.IfStopped.Floor.IsKnown() {
 		t.Error("no floor for a start that is in the log")
 	}
 	f := s.pollShare(r, 1, sharePoll{shareStart: 40, unfinished: -1, start: 60, end: 100})
 	f.wantUnknown(forecast.UnsupportedGroup)
-	if f.LostOffsets != 0 || f.State == model.Known(forecast.Lost) {
-		t.Errorf("%d lost, state %v; want no loss", f.LostOffsets, f.State)
+	if f.Losses.Lost != 0 || f.State == model.Known(forecast.Lost) {
+		t.Errorf("%d lost, state %v; want no loss", f.Losses.Lost, f.State)
 	}
-	if f = s.pollShare(r, 2, sharePoll{shareStart: 70, unfinished: -1, start: 60, end: 100}); !f.Floor.IsKnown() {
+	if f = s.pollShare(r, 2, sharePoll{shareStart: 70, unfinished: -1, start: 60, end: 100}); !f.IfStopped.Floor.IsKnown() {
 		t.Error("no floor after the start offset passed the log start")
 	}
 }
@@ -118,8 +118,8 @@ func TestShareGroupOnARecreatedTopic(t *testing.T) {
 	s.pollShare(r, 0, sharePoll{shareStart: 0, unfinished: 30, end: 100})
 	s.id = model.TopicID{2}
 	f := s.pollShare(r, 1, sharePoll{shareStart: 0, unfinished: 10, end: 10})
-	if f.LostOffsets != 30 || !f.Floor.IsKnown() {
-		t.Errorf("%d lost, floor known %t", f.LostOffsets, f.Floor.IsKnown())
+	if f.Losses.Lost != 30 || !f.IfStopped.Floor.IsKnown() {
+		t.Errorf("%d lost, floor known %t", f.Losses.Lost, f.IfStopped.Floor.IsKnown())
 	}
 }
 
@@ -131,11 +131,11 @@ func TestShareGroupSurvivesARestart(t *testing.T) {
 	}
 	s.restart()
 	f := s.pollShare(r, 2, sharePoll{shareStart: 0, unfinished: 50, start: 120, end: 150})
-	if state, _ := f.State.Get(); state != forecast.Lost || f.LostOffsets != 20 {
-		t.Errorf("state %v, %d lost", state, f.LostOffsets)
+	if state, _ := f.State.Get(); state != forecast.Lost || f.Losses.Lost != 20 {
+		t.Errorf("state %v, %d lost", state, f.Losses.Lost)
 	}
 	s.restart()
-	if f = s.pollShare(r, 3, sharePoll{shareStart: 0, unfinished: 50, start: 125, end: 150}); f.LostOffsets != 25 {
-		t.Errorf("%d lost, want 25", f.LostOffsets)
+	if f = s.pollShare(r, 3, sharePoll{shareStart: 0, unfinished: 50, start: 125, end: 150}); f.Losses.Lost != 25 {
+		t.Errorf("%d lost, want 25", f.Losses.Lost)
 	}
 }

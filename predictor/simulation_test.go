@@ -63,7 +63,7 @@ type logStartSample struct {
 type forecastOf struct {
 	at        model.Instant
 	committed model.Offset
-	forecast.Forecast
+	forecast.Pair
 }
 
 const (
@@ -146,7 +146,7 @@ func (w *simulation) observe() {
 		w.pred.Learn(results)
 	}
 	for _, f := range reporttest.Pairs(w.pred.Report(w.now)) {
-		committed, _ := f.Committed.Get()
+		committed, _ := f.Position.Committed().Get()
 		w.forecasts = append(w.forecasts, forecastOf{w.now, committed, f})
 	}
 	if w.afterPoll != nil {
@@ -298,7 +298,7 @@ func (w *simulation) verify() {
 			continue
 		}
 		n++
-		floor, ok := f.Floor.Get()
+		floor, ok := f.IfStopped.Floor.Get()
 		if ok || i < 4 {
 			present++
 		}
@@ -312,7 +312,7 @@ func (w *simulation) verify() {
 		if !happened || f.committed == w.log.End() {
 			continue
 		}
-		stopped, ok := f.Stopped.Get()
+		stopped, ok := f.Stopped().Get()
 		left := actual.Sub(f.at)
 		if (timed && left > age/2) || i < 6 {
 			continue
@@ -327,7 +327,7 @@ func (w *simulation) verify() {
 		} else {
 			worst = max(worst, max(off, -off))
 			if checked-good < 6 {
-				w.t.Logf("at %d stopped of %d off by %d (left %d, ok %v, rule %v)", f.at.Sub(epoch), f.committed, off, left, ok, f.Rule)
+				w.t.Logf("at %d stopped of %d off by %d (left %d, ok %v, rule %v)", f.at.Sub(epoch), f.committed, off, left, ok, f.IfStopped.Rule)
 			}
 		}
 	}

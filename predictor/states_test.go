@@ -58,7 +58,7 @@ func TestLagWithinACommitIntervalIsCaughtUp(t *testing.T) {
 	s, g := busyLog(t)
 	s.follow(g, 0, 20*minute, 10)
 	s.forecast("g").wantState(forecast.CaughtUp)
-	s.forecast("g").wantNever("loss", s.forecast("g").Loss)
+	s.forecast("g").wantNever("loss", s.forecast("g").AtItsRate.At)
 }
 
 func TestProgressingThenStalledThenEmpty(t *testing.T) {
@@ -97,8 +97,8 @@ func TestRewindEndsWithProgressOrTheStallTimeout(t *testing.T) {
 		f := s.forecast("g")
 		f.wantState(forecast.Rewound)
 		f.wantUnknown(forecast.NotEnoughHistory)
-		if !f.Stopped.IsKnown() || !f.Floor.IsKnown() {
-			t.Errorf("Stopped %v, floor %v of a rewound group", f.Stopped, f.Floor)
+		if !f.Stopped().IsKnown() || !f.IfStopped.Floor.IsKnown() {
+			t.Errorf("Stopped %v, floor %v of a rewound group", f.Stopped(), f.IfStopped.Floor)
 		}
 		if moves {
 			s.pollRange(21*minute, 30*minute, func(t model.Millis) {
@@ -111,8 +111,8 @@ func TestRewindEndsWithProgressOrTheStallTimeout(t *testing.T) {
 		s.pollRange(21*minute, 40*minute, func(t model.Millis) { s.end = model.Offset((t + 10*hour) / second) })
 		f = s.forecast("g")
 		f.wantState(forecast.Stalled)
-		if f.lossInstant() == 0 || f.Loss != f.Stopped {
-			t.Errorf("loss %v of a stalled group differs from Stopped %v", f.Loss, f.Stopped)
+		if f.lossInstant() == 0 || f.AtItsRate.At != f.Stopped() {
+			t.Errorf("loss %v of a stalled group differs from Stopped %v", f.AtItsRate.At, f.Stopped())
 		}
 	}
 }
@@ -138,7 +138,7 @@ func TestStallTimeoutWithAnUnknownCommitInterval(t *testing.T) {
 			if s.report == nil || stalledAt > 0 {
 				return
 			}
-			if f := s.forecast("g"); f.Loss.IsKnown() {
+			if f := s.forecast("g"); f.AtItsRate.At.IsKnown() {
 				f.wantState(forecast.Stalled)
 				stalledAt = at - pollInterval // the report is from the previous poll
 			} else {
@@ -176,8 +176,8 @@ func TestStallTimeoutScalesWithEffectiveRetention(t *testing.T) {
 			s.pollRange(c.at, c.at, func(t model.Millis) { s.end = model.Offset((t + 30*minute) / second) })
 			f := s.forecast("g")
 			f.wantState(forecast.Stalled)
-			if f.lossInstant() == 0 || f.Loss != f.Stopped {
-				t.Errorf("loss %v differs from Stopped %v", f.Loss, f.Stopped)
+			if f.lossInstant() == 0 || f.AtItsRate.At != f.Stopped() {
+				t.Errorf("loss %v differs from Stopped %v", f.AtItsRate.At, f.Stopped())
 			}
 		})
 	}
@@ -193,8 +193,8 @@ func TestResetOfAnEmptyGroup(t *testing.T) {
 	s.pollAt(10*minute + pollInterval)
 	f := s.forecast("g")
 	f.wantState(forecast.Rewound)
-	if f.lossInstant() == 0 || f.Loss != f.Stopped {
-		t.Errorf("loss %v differs from Stopped %v", f.Loss, f.Stopped)
+	if f.lossInstant() == 0 || f.AtItsRate.At != f.Stopped() {
+		t.Errorf("loss %v differs from Stopped %v", f.AtItsRate.At, f.Stopped())
 	}
 }
 
@@ -208,7 +208,7 @@ func TestLostUntilACommitAtTheLogStart(t *testing.T) {
 		g.committed = committed
 		s.pollAt(pollInterval * model.Millis(i+1))
 		s.forecast("g").wantState(forecast.Lost)
-		s.forecast("g").wantBetween("loss", s.forecast("g").Loss, pollInterval, pollInterval)
+		s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, pollInterval, pollInterval)
 		s.forecast("g").wantLagAndLost(500, 500)
 	}
 	g.committed = 500
@@ -235,17 +235,17 @@ func TestLostTakesPrecedence(t *testing.T) {
 		f := s.forecast("g")
 		f.wantState(forecast.Lost)
 		for what, at := range map[string]model.Maybe[model.Instant]{
-			"floor": f.Floor, "stopped": f.Stopped, "earliest": f.Earliest, "loss": f.Loss, "latest": f.Latest} {
+			"floor": f.IfStopped.Floor, "stopped": f.Stopped(), "earliest": f.AtItsRate.Earliest, "loss": f.AtItsRate.At, "latest": f.AtItsRate.Latest} {
 			f.wantBetween(what, at, pollInterval, pollInterval)
 		}
-		if used, ok := f.Used.Get(); !ok || used < 1 {
+		if used, ok := f.Backlog.Used.Get(); !ok || used < 1 {
 			t.Errorf("used ratio %v (known %v) of a lost pair", used, ok)
 		}
 	}
 	g.committed = 1000
 	s.pollAt(10 * pollInterval)
 	s.forecast("g").wantNotLost()
-	s.forecast("g").wantNever("loss", s.forecast("g").Loss)
+	s.forecast("g").wantNever("loss", s.forecast("g").AtItsRate.At)
 }
 
 // The log start has passed a stale committed offset. The group may have moved since, so the
@@ -261,8 +261,8 @@ func TestStaleCommitBelowANewLogStart(t *testing.T) {
 	s.pollAt(20*minute + pollInterval)
 	f := s.forecast("g")
 	f.wantUnknown(forecast.Unreadable)
-	if f.Floor.IsKnown() || f.Stopped.IsKnown() || f.State.IsKnown() {
-		t.Errorf("floor %v, Stopped %v, state %v for a stale commit below the log start, want all unknown", f.Floor, f.Stopped, f.State)
+	if f.IfStopped.Floor.IsKnown() || f.Stopped().IsKnown() || f.State.IsKnown() {
+		t.Errorf("floor %v, Stopped %v, state %v for a stale commit below the log start, want all unknown", f.IfStopped.Floor, f.Stopped(), f.State)
 	}
 	s.editSnapshot, g.committed = nil, behind+600
 	s.pollAt(21*minute + pollInterval)
@@ -288,8 +288,8 @@ func TestRareResetsAreNotACommitInterval(t *testing.T) {
 	}
 	f := s.forecast("g")
 	f.wantState(forecast.Stalled)
-	loss, ok := f.Loss.Get()
+	loss, ok := f.AtItsRate.At.Get()
 	if !ok || loss == model.Forever {
-		t.Errorf("13 hours after its last commit, at a day of retention, its loss is %v", f.Loss)
+		t.Errorf("13 hours after its last commit, at a day of retention, its loss is %v", f.AtItsRate.At)
 	}
 }

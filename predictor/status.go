@@ -36,12 +36,12 @@ func statusOf(g *model.Group, pair *pairstate.Pair) forecast.Status {
 // classify sets f.Status, which says whether the group is expected to read the partition. If it is not, classify
 // describes the unread offsets in f.Unconsumed. f's State and loss times must be set. position is the first offset that
 // the group is expected to read.
-func (fc *forecaster) classify(f *forecast.Forecast, e *entry, position model.Offset) {
+func (fc *forecaster) classify(f *forecast.Pair, e *entry, position model.Offset) {
 	g, pair := e.group, e.pair
 	f.Status = statusOf(g, pair)
 	// A remainder is a few offsets after the committed offset that are probably transaction markers or aborted records.
 	hasRemainder := pair != nil && (pair.Remainder() != nil || position > pair.Offset().Value)
-	if hasRemainder && f.Lag.IsKnown() && !pair.Losses().BelowLogStart() {
+	if hasRemainder && f.Lag().IsKnown() && !pair.Losses().BelowLogStart() {
 		fc.includeRemainder(f, pair.Offset().Value)
 	}
 	switch f.Status {
@@ -77,15 +77,15 @@ func (fc *forecaster) classify(f *forecast.Forecast, e *entry, position model.Of
 
 // settleStatus is the last step of a forecast, and gives f the status that all outputs show. A required group is expected
 // to read even if it seems retired. So is a group with a backlog on a partition where it has never committed.
-func (fc *forecaster) settleStatus(f *forecast.Forecast, required bool) {
-	if f.Unsubscribed && f.Status.Expected() {
+func (fc *forecaster) settleStatus(f *forecast.Pair, required bool) {
+	if f.Standing.Unsubscribed && f.Status.Expected() {
 		f.Status, f.Unconsumed = forecast.StatusLeft, f.AsUnconsumed()
 	}
 	if required {
-		f.SeenReading, f.LooksUnused = true, false
-		f.SeemsRetired = f.Status.Retired()
+		f.Standing.SeenReading, f.Position.LooksUnused = true, false
+		f.Position.SeemsRetired = f.Status.Retired()
 	}
-	if f.SeemsRetired {
+	if f.Position.SeemsRetired {
 		f.Status, f.Unconsumed = forecast.StatusStopped, forecast.Unconsumed{}
 	}
 	if f.HasUncommittedBacklog() && !f.Status.Retired() {
@@ -96,15 +96,15 @@ func (fc *forecaster) settleStatus(f *forecast.Forecast, required bool) {
 // includeRemainder recomputes f.Lag and f.Floor, the lower bound on the loss time, from the committed offset. The other
 // estimates skip the remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must
 // be right even if those offsets are records.
-func (fc *forecaster) includeRemainder(f *forecast.Forecast, committed model.Offset) {
+func (fc *forecaster) includeRemainder(f *forecast.Pair, committed model.Offset) {
 	exact := fc.stoppedAt(committed)
-	f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
+	f.Backlog.Offsets = model.Known(max(f.Lag().Or(0), exact.Lag().Or(0)))
 	if f.Status == forecast.StatusRemainder {
-		f.SegmentsKnown, f.StoppedByAge, f.DueByAge = exact.SegmentsKnown, exact.StoppedByAge, exact.DueByAge
-		f.ActiveSegmentExpires = exact.ActiveSegmentExpires
+		f.IfStopped.SegmentsKnown, f.IfStopped.ByAge, f.IfStopped.DueByAge = exact.IfStopped.SegmentsKnown, exact.IfStopped.ByAge, exact.IfStopped.DueByAge
+		f.IfStopped.ActiveSegmentExpires = exact.IfStopped.ActiveSegmentExpires
 	}
-	if floor, ok := exact.Floor.Get(); !ok || f.Floor.Or(floor) > floor {
-		f.Floor = exact.Floor
+	if floor, ok := exact.IfStopped.Floor.Get(); !ok || f.IfStopped.Floor.Or(floor) > floor {
+		f.IfStopped.Floor = exact.IfStopped.Floor
 	}
 }
 
@@ -151,18 +151,18 @@ func (fc *forecaster) neverRead(g *model.Group) unread {
 // unreadFrom describes the part of the log from an offset to the end, assuming that nobody reads it.
 func (fc *forecaster) unreadFrom(from model.Offset) unread {
 	stopped := fc.stoppedAt(from)
-	return unread{Unconsumed: stopped.AsUnconsumed(), recent: stopped.BarelyBehind(fc.now), inputsAt: stopped.InputsAt}
+	return unread{Unconsumed: stopped.AsUnconsumed(), recent: stopped.BarelyBehind(fc.now), inputsAt: stopped.Quality.InputsAt}
 }
 
 // setUnconsumed copies the description of the unread offsets from u to f.Unconsumed. It also sets f.InputsAt, the time
 // at which the inputs were read, if that is unknown. If the group has members and the unread records are recent, a
 // commit is probably on its way, so no deletion deadline is reported.
-func setUnconsumed(f *forecast.Forecast, g *model.Group, u unread) {
+func setUnconsumed(f *forecast.Pair, g *model.Group, u unread) {
 	f.Unconsumed = u.Unconsumed
 	if g.HasMembers() && u.recent {
 		f.Unconsumed.Deadline = forecast.Never()
 	}
-	if !f.InputsAt.IsKnown() {
-		f.InputsAt = u.inputsAt
+	if !f.Quality.InputsAt.IsKnown() {
+		f.Quality.InputsAt = u.inputsAt
 	}
 }

@@ -28,7 +28,7 @@ func (s *fixture) idleUntil(t model.Millis) {
 func (s *fixture) wantStatus(status forecast.Status, level nearness.Level) {
 	s.t.Helper()
 	f := s.forecast("g")
-	if got := nearness.Of(f.Forecast, s.now); f.Status != status || got != level {
+	if got := nearness.Of(f.Pair, s.now); f.Status != status || got != level {
 		s.t.Errorf("at %v the pair is %v and %v, want %v and %v", s.now.Sub(epoch).Duration(), f.Status, got, status, level)
 	}
 }

@@ -24,9 +24,9 @@ func foundStopped(t *testing.T) (*fixture, *fakeGroup) {
 
 func (f checkedForecast) wantEstimate(lastRead model.Millis) {
 	f.t.Helper()
-	f.wantBetween("the estimated expiry", f.OffsetMayExpire, lastRead+7*day-11*minute, lastRead+7*day)
-	if f.OffsetExpires.IsKnown() || f.LooksUnused {
-		f.t.Errorf("the expiry is %v and LooksUnused is %t, want only an estimate", f.OffsetExpires, f.LooksUnused)
+	f.wantBetween("the estimated expiry", f.Expiry.Estimate, lastRead+7*day-11*minute, lastRead+7*day)
+	if f.Expiry.At.IsKnown() || f.Position.LooksUnused {
+		f.t.Errorf("the expiry is %v and LooksUnused is %t, want only an estimate", f.Expiry.At, f.Position.LooksUnused)
 	}
 }
 
@@ -101,7 +101,7 @@ func TestAPartitionThatCannotBeReadDelaysTheEstimateByTenMinutes(t *testing.T) {
 		snap.Partitions.Put(otherPartition, model.Partition{Key: otherPartition, TopicID: s.id})
 	}
 	s.pollRange(0, 9*minute, func(model.Millis) {})
-	if estimate := s.forecastOn(key).OffsetMayExpire; estimate.IsKnown() {
+	if estimate := s.forecastOn(key).Expiry.Estimate; estimate.IsKnown() {
 		t.Errorf("the estimate is %v although the other partition may have a newer record", estimate)
 	}
 	s.pollRange(9*minute+pollInterval, 10*minute, func(model.Millis) {})
@@ -126,8 +126,8 @@ func TestAGroupThatAnOlderStateFileMarksAsSupersededIsAbandoned(t *testing.T) {
 	s.pred = predictor.New(predictor.Config{Poll: s.poll})
 	s.pred.Restore(saved)
 	s.pollAfter(pollInterval)
-	if f := s.forecast("g"); f.OffsetMayExpire.IsKnown() || f.Status != forecast.StatusAbandoned {
-		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
+	if f := s.forecast("g"); f.Expiry.Estimate.IsKnown() || f.Status != forecast.StatusAbandoned {
+		t.Errorf("the estimate is %v and the status is %v", f.Expiry.Estimate, f.Status)
 	}
 }
 
@@ -142,8 +142,8 @@ func TestASupersededGroupStaysSoWhenItsSuccessorIsDeleted(t *testing.T) {
 	newer.unlisted = true
 	s.restart()
 	s.pollAfter(pollInterval)
-	if f := s.forecast(old); f.OffsetMayExpire.IsKnown() || f.Status != forecast.StatusAbandoned {
-		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
+	if f := s.forecast(old); f.Expiry.Estimate.IsKnown() || f.Status != forecast.StatusAbandoned {
+		t.Errorf("the estimate is %v and the status is %v", f.Expiry.Estimate, f.Status)
 	}
 
 	s.rules.IsRequired = func(string, string) bool { return true }

@@ -46,9 +46,9 @@ func TestTieredPartitionNeedsNoLookupWhileGroupsKeepUp(t *testing.T) {
 		s.pollLate(at)
 	}
 	f := s.forecast("g")
-	f.wantNever("loss", f.Loss)
-	if used, ok := f.Used.Get(); s.lookups > 0 || !ok || used > 0.01 {
-		t.Errorf("%d lookups, used ratio %v", s.lookups, f.Used)
+	f.wantNever("loss", f.AtItsRate.At)
+	if used, ok := f.Backlog.Used.Get(); s.lookups > 0 || !ok || used > 0.01 {
+		t.Errorf("%d lookups, used ratio %v", s.lookups, f.Backlog.Used)
 	}
 	if _, deferred := s.report.ReadSchedule.LogStarts[key]; !deferred {
 		t.Error("the log start is read at every poll")
@@ -62,9 +62,9 @@ func TestLateLookupsGiveAForecastAndNoEarlyGuess(t *testing.T) {
 			s.addGroup("g", recordsPerDay/2+100).state = "Empty"
 			for at := model.Millis(0); at <= 30*minute; at += pollInterval {
 				s.pollLate(at)
-				if f := s.forecast("g"); f.Loss.IsKnown() || at >= 4*minute {
-					f.wantBetween("loss", f.Loss, 12*hour, 12*hour+segment+5*minute)
-					f.wantBetween("floor", f.Floor, -hour, 12*hour+101*second)
+				if f := s.forecast("g"); f.AtItsRate.At.IsKnown() || at >= 4*minute {
+					f.wantBetween("loss", f.AtItsRate.At, 12*hour, 12*hour+segment+5*minute)
+					f.wantBetween("floor", f.IfStopped.Floor, -hour, 12*hour+101*second)
 				}
 			}
 			s.forecast("g").wantUsed(12.47 / 24)
@@ -79,7 +79,7 @@ func TestSlowGroupOnTieredPartitionKeepsItsForecast(t *testing.T) {
 		g.committed = 2*3600 + 600 + model.Offset(at/second)/2
 		s.pollLate(at)
 		if f := s.forecast("g"); at >= 5*minute {
-			f.wantBetween("loss", f.Loss, 5*hour-5*minute, 5*hour+5*minute)
+			f.wantBetween("loss", f.AtItsRate.At, 5*hour-5*minute, 5*hour+5*minute)
 			f.wantUsed(float64(day-130*minute+at/2) / float64(day))
 		}
 	}

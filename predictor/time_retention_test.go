@@ -22,14 +22,14 @@ func TestLowVolumeTopicOutlivesRetention(t *testing.T) {
 		g.committed = min(s.end, committed)
 	})
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 10*minute-2*second, 10*minute+1)
-	f.wantBetween("stopped", f.Stopped, day+10*minute, day+16*minute)
+	f.wantBetween("floor", f.IfStopped.Floor, 10*minute-2*second, 10*minute+1)
+	f.wantBetween("stopped", f.Stopped(), day+10*minute, day+16*minute)
 	s.pollRange(pollInterval, 20*minute, update)
 	f = s.forecast("g")
 	f.wantNotLost()
-	f.wantBetween("floor", f.Floor, 0, 10*minute+1)
-	f.wantBetween("loss", f.Loss, day+10*minute, day+16*minute)
-	f.wantBetween("latest", f.Latest, day+10*minute, 7*day+15*minute)
+	f.wantBetween("floor", f.IfStopped.Floor, 0, 10*minute+1)
+	f.wantBetween("loss", f.AtItsRate.At, day+10*minute, day+16*minute)
+	f.wantBetween("latest", f.AtItsRate.Latest, day+10*minute, 7*day+15*minute)
 }
 
 // Once the producer stops, retention deletes the active segment too.
@@ -39,13 +39,13 @@ func TestActiveSegmentIsDeleted(t *testing.T) {
 	x, y := s.addGroup("x", 480), s.addGroup("y", 500)
 	x.state, y.state = "Empty", "Empty"
 	s.pollRange(0, 30*minute, func(model.Millis) {})
-	s.forecast("x").wantBetween("stopped", s.forecast("x").Stopped, hour, 65*minute)
+	s.forecast("x").wantBetween("stopped", s.forecast("x").IfStopped.At, hour, 65*minute)
 	s.start = 500
 	s.pollAt(65 * minute)
 	s.forecast("x").wantState(forecast.Lost)
 	s.forecast("x").wantLagAndLost(0, 20)
 	f := s.forecast("y")
-	f.wantNever("loss", f.Loss)
+	f.wantNever("loss", f.AtItsRate.At)
 	f.wantUsed(0)
 	f.wantLagAndLost(0, 0)
 	f.wantNotLost()
@@ -66,12 +66,12 @@ func TestOverdueDeletionIsNotALoss(t *testing.T) {
 	s.pollRange(hour-ago, 2*hour-ago, func(model.Millis) {})
 	f := s.forecast("g")
 	due := 12*hour - ago + 1
-	f.wantBetween("stopped", f.Stopped, due, due+300*second)
+	f.wantBetween("stopped", f.Stopped(), due, due+300*second)
 	s.pollRange(3*day-ago, 3*day+10*minute-ago, func(model.Millis) {})
 	f = s.forecast("g")
 	now := s.now.Sub(epoch)
 	f.wantNotLost()
-	f.wantBetween("loss", f.Loss, now, now+300*second)
+	f.wantBetween("loss", f.AtItsRate.At, now, now+300*second)
 	f.wantLagAndLost(5000, 0)
 	since := reporttest.Outlook(s.report, key).Overdue
 	f.wantBetween("overdue", since, due, due+300*second)
@@ -91,13 +91,13 @@ func TestFutureTimestampBlocksDeletionByTime(t *testing.T) {
 		s.pollRange(0, 10*minute, func(t model.Millis) { s.end = 10*1024 + model.Offset(t*perHour/hour) })
 		f := s.forecast("g")
 		if limit < 0 {
-			f.wantNever("loss", f.Loss)
-			f.wantNever("stopped", f.Stopped)
+			f.wantNever("loss", f.AtItsRate.At)
+			f.wantNever("stopped", f.Stopped())
 			f.wantUsed(0)
 			continue
 		}
-		f.wantBetween("loss", f.Loss, 90*minute-5*minute, 95*minute+5*minute)
-		f.wantBetween("floor", f.Floor, 0, 90*minute)
+		f.wantBetween("loss", f.AtItsRate.At, 90*minute-5*minute, 95*minute+5*minute)
+		f.wantBetween("floor", f.IfStopped.Floor, 0, 90*minute)
 	}
 }
 
@@ -108,8 +108,8 @@ func TestTimestampsInSeconds(t *testing.T) {
 	s.addGroup("g", 0)
 	s.pollAt(0)
 	f := s.forecast("g")
-	f.wantBetween("loss", f.Loss, 0, 5*minute)
-	if used, _ := f.Used.Get(); used < 1 {
+	f.wantBetween("loss", f.AtItsRate.At, 0, 5*minute)
+	if used, _ := f.Backlog.Used.Get(); used < 1 {
 		t.Errorf("used ratio is %v for expired records, want at least 1", used)
 	}
 	s.start = 10_000
@@ -139,8 +139,8 @@ func TestBackdatedRecords(t *testing.T) {
 	s.pollAt(0)
 	f := s.forecast("g")
 	week := 7 * day
-	f.wantBetween("floor", f.Floor, week-week/1000, week)
-	if used, ok := f.Used.Get(); !ok || used > 0.001 {
+	f.wantBetween("floor", f.IfStopped.Floor, week-week/1000, week)
+	if used, ok := f.Backlog.Used.Get(); !ok || used > 0.001 {
 		t.Errorf("used ratio is %v (known %v)", used, ok)
 	}
 	old := newFixture(t, settings(7*day, -1, 7*day))
@@ -148,7 +148,7 @@ func TestBackdatedRecords(t *testing.T) {
 	old.addGroup("g", 100)
 	old.pollAt(0)
 	f = old.forecast("g")
-	f.wantBetween("loss", f.Loss, 0, 5*minute)
+	f.wantBetween("loss", f.AtItsRate.At, 0, 5*minute)
 }
 
 // One unread record on an idle log has a floor without any history.
@@ -158,7 +158,7 @@ func TestFloorAtTheFirstPoll(t *testing.T) {
 	s.addGroup("g", 0)
 	s.pollAt(0)
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 8*hour, 8*hour+1)
+	f.wantBetween("floor", f.IfStopped.Floor, 8*hour, 8*hour+1)
 	f.wantUsed(0.8333)
 }
 
@@ -171,7 +171,7 @@ func TestFloorFromTimestampLookupsAlone(t *testing.T) {
 	s.addGroup("g", 100)
 	s.pollAt(0)
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 4*hour, 4*hour+1)
+	f.wantBetween("floor", f.IfStopped.Floor, 4*hour, 4*hour+1)
 }
 
 // Deleting the first record of the active segment does not change when the segment rolls.
@@ -183,7 +183,7 @@ func TestDeleteRecordsWithinTheActiveSegment(t *testing.T) {
 	s.addGroup("g", 300)
 	s.pollRange(hour, 2*hour, func(t model.Millis) { s.end = model.Offset(t / (10 * second)) })
 	s.pollRange(2*hour+pollInterval, 3*hour, func(t model.Millis) { s.start, s.end = 200, model.Offset(t/(10*second)) })
-	s.forecast("g").wantBetween("stopped", s.forecast("g").Stopped, 34*hour, 34*hour+10*second+300*second)
+	s.forecast("g").wantBetween("stopped", s.forecast("g").IfStopped.At, 34*hour, 34*hour+10*second+300*second)
 }
 
 // Each segment subtracts a random part of segment.jitter.ms from segment.ms. The forecast uses the
@@ -195,7 +195,7 @@ func TestSegmentJitter(t *testing.T) {
 	s.maxTimestamp = evenTimestamps(0, 10*second)
 	s.addGroup("g", 300)
 	s.pollRange(hour, 2*hour, func(t model.Millis) { s.end = model.Offset(t / (10 * second)) })
-	s.forecast("g").wantBetween("stopped, not rolled yet", s.forecast("g").Stopped, 32*hour, 32*hour+10*second+300*second)
+	s.forecast("g").wantBetween("stopped, not rolled yet", s.forecast("g").IfStopped.At, 32*hour, 32*hour+10*second+300*second)
 	s.pollRange(9*hour, 9*hour+10*minute, func(t model.Millis) { s.end = model.Offset(t / (10 * second)) })
-	s.forecast("g").wantBetween("stopped, rolled", s.forecast("g").Stopped, 32*hour, 32*hour+10*second+300*second)
+	s.forecast("g").wantBetween("stopped, rolled", s.forecast("g").IfStopped.At, 32*hour, 32*hour+10*second+300*second)
 }

@@ -18,8 +18,8 @@ func TestBackfillOfExpiredRecords(t *testing.T) {
 		s.end += 300
 		f := s.forecast("g")
 		now := s.now.Sub(epoch)
-		f.wantBetween("loss", f.Loss, now, now+5*minute+pollInterval)
-		f.wantBetween("stopped", f.Stopped, now, now+5*minute+pollInterval)
+		f.wantBetween("loss", f.AtItsRate.At, now, now+5*minute+pollInterval)
+		f.wantBetween("stopped", f.Stopped(), now, now+5*minute+pollInterval)
 	})
 }
 
@@ -36,7 +36,7 @@ func TestDelayedRecordsExpireSooner(t *testing.T) {
 	g.state = "Empty"
 	s.end += 30
 	s.pollAt(10*hour + 10*minute + pollInterval)
-	s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 14*hour, 15*hour+15*minute)
+	s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, 14*hour, 15*hour+15*minute)
 }
 
 func TestForecastRecoversAfterABackfill(t *testing.T) {
@@ -51,7 +51,7 @@ func TestForecastRecoversAfterABackfill(t *testing.T) {
 	s.pollRange(0, 10*minute, func(at model.Millis) { s.end = 4000 + model.Offset(at/second) })
 	s.pollRange(10*minute+pollInterval, 20*minute, func(at model.Millis) { s.end = 5000 + model.Offset(at/second) })
 	f := s.forecast("g")
-	f.wantBetween("loss", f.Loss, day, 2*day+10*minute)
+	f.wantBetween("loss", f.AtItsRate.At, day, 2*day+10*minute)
 }
 
 // A timestamp two hours ahead only delays the deletion by two hours.
@@ -62,7 +62,7 @@ func TestTimestampsFromAnotherTimeZone(t *testing.T) {
 		s.addGroup("g", 100).state = "Empty"
 		s.pollRange(0, 10*minute, func(model.Millis) {})
 		f := s.forecast("g")
-		f.wantBetween("loss", f.Loss, 26*hour, 26*hour+5*minute)
+		f.wantBetween("loss", f.AtItsRate.At, 26*hour, 26*hour+5*minute)
 		f.wantBetween("next deletion", reporttest.Outlook(s.report, key).NextDeletion, 26*hour, 26*hour+5*minute)
 	}
 }
@@ -81,7 +81,7 @@ func TestFaultyTimestampsDoNotDistortRates(t *testing.T) {
 			s.maxTimestamp = func(o model.Offset) model.Instant { return convert(evenTimestamps(-hour, second)(o)) }
 			s.addGroup("g", 0).state = "Empty"
 			s.pollRange(0, 10*minute, func(now model.Millis) { s.end = model.Offset((hour + now) / second) })
-			s.forecast("g").wantBetween("loss", s.forecast("g").Loss, 9*hour, 9*hour+15*minute)
+			s.forecast("g").wantBetween("loss", s.forecast("g").AtItsRate.At, 9*hour, 9*hour+15*minute)
 			if rate, _ := reporttest.Outlook(s.report, key).ByteRate.Get(); math.Abs(rate-100) > 1 {
 				t.Errorf("%g bytes a second, want 100", rate)
 			}

@@ -29,12 +29,12 @@ func (s *fixture) writeAndRead(d model.Millis, read model.Offset) {
 
 func (s *fixture) wantTombstones(from, to model.Millis) {
 	s.t.Helper()
-	s.forecast("g").wantBetween("TombstonesExpire", s.forecast("g").TombstonesExpire, from, to)
+	s.forecast("g").wantBetween("TombstonesExpire", s.forecast("g").Backlog.TombstonesExpire, from, to)
 }
 
 func (s *fixture) wantNoTombstones() {
 	s.t.Helper()
-	if at, ok := s.forecast("g").TombstonesExpire.Get(); ok {
+	if at, ok := s.forecast("g").Backlog.TombstonesExpire.Get(); ok {
 		s.t.Errorf("tombstones expire at t=%v, want unknown", at.Sub(epoch).Duration())
 	}
 }
@@ -55,7 +55,7 @@ func TestTombstonesExpireAfterTheFirstUnreadRecordArrived(t *testing.T) {
 			restart(s)
 			s.wantTombstones(11*day+11*hour, 11*day+12*hour)
 		}
-		if got := s.forecast("g").Inputs.DeleteRetention; got != model.Known(day) {
+		if got := s.forecast("g").Log.DeleteRetention; got != model.Known(day) {
 			t.Errorf("DeleteRetention is %v", got)
 		}
 	})
@@ -113,7 +113,7 @@ func TestNoTombstoneDeadlineWithoutARisk(t *testing.T) {
 			s.pollAt(0)
 			for range 20 {
 				s.writeAndRead(s.poll, 100)
-				if at := s.forecast("g").TombstonesExpire; at.Or(model.Forever) <= s.now.Add(second) {
+				if at := s.forecast("g").Backlog.TombstonesExpire; at.Or(model.Forever) <= s.now.Add(second) {
 					s.t.Errorf("at %v tombstones expire at %v", s.now, at)
 				}
 			}

@@ -25,7 +25,7 @@ func TestLossTimeBetweenDailyFiles(t *testing.T) {
 		}
 		if t > 8*day {
 			f := s.forecast("g")
-			f.wantBetween("stopped", f.Stopped, 23*day, 29*day)
+			f.wantBetween("stopped", f.Stopped(), 23*day, 29*day)
 		}
 	})
 }
@@ -57,7 +57,7 @@ func TestLossTimeAfterABurst(t *testing.T) {
 	})
 	mean := float64(ends[after]) / after
 	want := 20_000 / mean * float64(per)
-	got, ok := s.forecast("g").Stopped.Get()
+	got, ok := s.forecast("g").IfStopped.At.Get()
 	if d := float64(got.Sub(s.now)); !ok || math.Abs(d/want-1) > 0.35 {
 		t.Errorf("Stopped in %v (%v), want about %v", model.Millis(d).Duration(), ok, model.Millis(want).Duration())
 	}
@@ -83,7 +83,7 @@ func TestLossTimeAfterProducersCatchUp(t *testing.T) {
 	s.pollAt(downUntil)
 	s.pollRange(downUntil+pollInterval, deletedAt-8*minute, produce)
 	f := s.forecast("g")
-	f.wantBetween("stopped", f.Stopped, deletedAt-minute, deletedAt+minute)
+	f.wantBetween("stopped", f.Stopped(), deletedAt-minute, deletedAt+minute)
 }
 
 // trafficRun simulates days of traffic on a kafkalog.Log, with a group that stops. Polls start at t=0.
@@ -238,10 +238,10 @@ func TestTrafficPatternsOverDays(t *testing.T) {
 			lost := c.traffic.run(t)
 			for _, f := range c.traffic.forecasts {
 				left := lost.Sub(f.at)
-				if floor, ok := f.Floor.Get(); ok && f.committed == c.traffic.forecasts[len(c.traffic.forecasts)-1].committed && floor > lost && f.at > epoch.Add(c.floorFrom) {
+				if floor, ok := f.IfStopped.Floor.Get(); ok && f.committed == c.traffic.forecasts[len(c.traffic.forecasts)-1].committed && floor > lost && f.at > epoch.Add(c.floorFrom) {
 					t.Fatalf("%v before, the floor is %v later than the loss", left.Duration(), floor.Sub(lost).Duration())
 				}
-				if loss, ok := f.Loss.Get(); left < c.from && f.at > epoch.Add(10*minute) && (!ok || max(loss.Sub(lost), lost.Sub(loss)) > left/5+10*minute) {
+				if loss, ok := f.AtItsRate.At.Get(); left < c.from && f.at > epoch.Add(10*minute) && (!ok || max(loss.Sub(lost), lost.Sub(loss)) > left/5+10*minute) {
 					t.Fatalf("%v before the loss, the forecast is off by %v (known %v)", left.Duration(), loss.Sub(lost).Duration(), ok)
 				}
 			}

@@ -197,27 +197,28 @@ func (p *Predictor) hasOrHadOffset(gt groupTopic, partition int32) bool {
 // measureUncommitted fills in the lag and the deletion times for a group that must read a partition but has no
 // committed offset there. position is where the group should begin to read. Stopped is the estimated time at which
 // retention deletes that offset, Floor a lower bound on that time, and Rule the limit that deletes it.
-func (fc *forecaster) measureUncommitted(f *forecast.Forecast, pair *pairstate.Pair, position model.Offset) {
+func (fc *forecaster) measureUncommitted(f *forecast.Pair, pair *pairstate.Pair, position model.Offset) {
+	f.Position.Kind, f.Position.Offset = forecast.Assumed, position
 	from := max(position, fc.log.Start())
 	fc.measure(f, from)
-	f.InputsAt = model.Known(min(f.InputsAt.Or(fc.now), pair.Offset().ReadAt))
+	f.Quality.InputsAt = model.Known(min(f.Quality.InputsAt.Or(fc.now), pair.Offset().ReadAt))
 	stopped := fc.stoppedAt(from)
-	f.Floor = stopped.Floor
-	f.Stopped = stopped.Stopped
-	f.Rule = stopped.Rule
+	f.IfStopped.Floor = stopped.IfStopped.Floor
+	f.IfStopped.At = stopped.Stopped()
+	f.IfStopped.Rule = stopped.IfStopped.Rule
 }
 
 // predictUncommitted gives a backlog without a commit the forecast of a consumer that has stalled at its first record.
-func (fc *forecaster) predictUncommitted(f *forecast.Forecast) {
+func (fc *forecaster) predictUncommitted(f *forecast.Pair) {
 	f.Status, f.State = forecast.StatusStopped, model.Known(forecast.Stalled)
 	if !f.HasOlderRecords() {
 		f.Unconsumed = forecast.Unconsumed{}
 	}
-	f.Incomplete = !f.Stopped.IsKnown()
-	f.Reason = model.MaybeOf(forecast.NotEnoughHistory, f.Incomplete)
-	f.Loss, f.Earliest, f.Latest = f.Stopped, f.Stopped, f.Stopped
-	if f.Stopped.Or(model.Forever) != model.Forever {
-		due, _ := fc.estimator.Schedule().CommittedDeadline(max(f.FirstUnread.Or(0), fc.log.Start()))
+	f.Quality.Incomplete = !f.Stopped().IsKnown()
+	f.Quality.Reason = model.MaybeOf(forecast.NotEnoughHistory, f.Quality.Incomplete)
+	f.AtItsRate.At, f.AtItsRate.Earliest, f.AtItsRate.Latest = f.Stopped(), f.Stopped(), f.Stopped()
+	if f.Stopped().Or(model.Forever) != model.Forever {
+		due, _ := fc.estimator.Schedule().CommittedDeadline(max(f.Position.FirstUnread.Or(0), fc.log.Start()))
 		fc.setEstimate(f, fc.estimator.Stopped(due))
 	}
 }

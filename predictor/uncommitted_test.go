@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // A sidecar watches a partition on which the group has never committed, and not the one that has its offset.
@@ -32,8 +33,8 @@ func TestAssumedOffsetExpiresBesideAnotherBroker(t *testing.T) {
 		s.pollAfter(pollInterval)
 		restart(s)
 		s.pollAfter(pollInterval)
-		if f := s.forecast("billing"); f.ExpiredUnread != model.Known[model.Offset](500) || !f.ExpiredAssumed || f.DeletionLooksLikeExpiry {
-			t.Errorf("after the expiry, %v offsets are unread; assumed: %t, undated: %t", f.ExpiredUnread, f.ExpiredAssumed, f.DeletionLooksLikeExpiry)
+		if f := s.forecast("billing"); f.ExpiredUnread() != model.Known[model.Offset](500) || f.Position.Kind != forecast.AssumedExpired || f.Position.DeletionLooksLikeExpiry {
+			t.Errorf("after the expiry, %v offsets are unread; assumed: %t, undated: %t", f.ExpiredUnread(), f.Position.Kind.IsAssumed(), f.Position.DeletionLooksLikeExpiry)
 		}
 	})
 }

@@ -25,7 +25,7 @@ func (p *Predictor) ReportUnder(
 	for _, part := range p.partitions.Topic(topic) {
 		p.reportPartitionUnder(r, part, retentionMs, retentionBytes, alsoRequired)
 	}
-	slices.SortStableFunc(r.Pairs, func(a, b forecast.Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
+	slices.SortStableFunc(r.Pairs, func(a, b forecast.Pair) int { return strings.Compare(a.Key.Group, b.Key.Group) })
 	return r
 }
 
@@ -47,7 +47,7 @@ func (p *Predictor) reportPartitionUnder(
 	fc.minTolerance = lookup.CoarseTolerance(actual)
 	for i := p.index.firstEntry[part.rank]; i >= 0; i = p.index.entries[i].next {
 		e := &p.index.entries[i]
-		var f forecast.Forecast
+		var f forecast.Pair
 		fc.forecast(&f, e)
 		if e.pair != nil {
 			// This sets f.Incomplete. What follows from hypothetical settings is not stored for later reports.

@@ -37,16 +37,16 @@ func TestReportUnderOtherLimitsAgreesWithATopicThatHasThem(t *testing.T) {
 				t.Fatalf("the pairs are %+v", pairs)
 			}
 			got := pairs[1]
-			if apart := got.Loss.Or(0).Sub(want.Loss.Or(model.Forever)); max(apart, -apart) > 10*minute {
-				t.Errorf("the loss is at %v, want %v", got.Loss, want.Loss)
+			if apart := got.AtItsRate.At.Or(0).Sub(want.AtItsRate.At.Or(model.Forever)); max(apart, -apart) > 10*minute {
+				t.Errorf("the loss is at %v, want %v", got.AtItsRate.At, want.AtItsRate.At)
 			}
-			if apart := got.Used.Or(0) - want.Used.Or(9); max(apart, -apart) > 0.02 {
-				t.Errorf("the used ratio is %v, want %v", got.Used, want.Used)
+			if apart := got.Backlog.Used.Or(0) - want.Backlog.Used.Or(9); max(apart, -apart) > 0.02 {
+				t.Errorf("the used ratio is %v, want %v", got.Backlog.Used, want.Backlog.Used)
 			}
-			if got.Floor.Or(model.Forever) > want.Loss.Or(0) {
-				t.Errorf("the floor %v is after the loss at %v", got.Floor, want.Loss)
+			if got.IfStopped.Floor.Or(model.Forever) > want.AtItsRate.At.Or(0) {
+				t.Errorf("the floor %v is after the loss at %v", got.IfStopped.Floor, want.AtItsRate.At)
 			}
-			if loss := pairs[0].Loss; loss != model.Known(model.Forever) {
+			if loss := pairs[0].AtItsRate.At; loss != model.Known(model.Forever) {
 				t.Errorf("the reading group loses records at %v", loss)
 			}
 		})

@@ -17,7 +17,7 @@ func TestLastTwoOffsetsWaitOnlyForAShareGroup(t *testing.T) {
 		s.pollShare(share, poll, sharePoll{shareStart: 98, unfinished: 2, end: 100})
 	}
 	for group, want := range map[string]model.Millis{"g": polls * pollInterval, "classic": 0} {
-		if got := s.forecast(group).Waited; got != model.Known(want) {
+		if got := s.forecast(group).Backlog.Waited; got != model.Known(want) {
 			t.Errorf("%s: waited %v, want %v", group, got, want)
 		}
 	}

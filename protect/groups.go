@@ -16,8 +16,8 @@ const recoveredBelowShare = 0.25
 
 // byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
 // first forecast, and all the group's forecasts.
-func byGroup(r *forecast.TopicReport) iter.Seq2[int, []forecast.Forecast] {
-	return func(yield func(int, []forecast.Forecast) bool) {
+func byGroup(r *forecast.TopicReport) iter.Seq2[int, []forecast.Pair] {
+	return func(yield func(int, []forecast.Pair) bool) {
 		for from := 0; from < len(r.Pairs); {
 			to := from
 			for to < len(r.Pairs) && r.Pairs[to].Key.Group == r.Pairs[from].Key.Group {
@@ -32,8 +32,8 @@ func byGroup(r *forecast.TopicReport) iter.Seq2[int, []forecast.Forecast] {
 }
 
 // pairsOf returns one group's forecasts from a report that is sorted by group.
-func pairsOf(r *forecast.TopicReport, group string) []forecast.Forecast {
-	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f forecast.Forecast, name string) int {
+func pairsOf(r *forecast.TopicReport, group string) []forecast.Pair {
+	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f forecast.Pair, name string) int {
 		return strings.Compare(f.Key.Group, name)
 	})
 	to := from
@@ -96,9 +96,9 @@ func (t *topic) updateSuspension(g *Group) {
 func (t *topic) restoreDeletedNothing(group string) bool {
 	restoredAt := t.record.At
 	pairs := pairsOf(t.reportUnder(t.presentLimits), group)
-	return len(pairs) > 0 && !slices.ContainsFunc(pairs, func(f forecast.Forecast) bool {
-		isTooEarly := t.in.Now.Sub(restoredAt) <= 2*f.Inputs.CheckInterval.Or(0)
-		hasLost := verdict.IsBelowLogStart(&f) || f.LastLost.Or(0) >= restoredAt
+	return len(pairs) > 0 && !slices.ContainsFunc(pairs, func(f forecast.Pair) bool {
+		isTooEarly := t.in.Now.Sub(restoredAt) <= 2*f.Log.CheckInterval.Or(0)
+		hasLost := verdict.IsBelowLogStart(&f) || f.Losses.Last.Or(0) >= restoredAt
 		return isTooEarly || hasLost || verdict.Reads(&f) && !t.in.Fresh(&f)
 	})
 }
@@ -143,12 +143,12 @@ func (t *topic) isExempt(group string) bool {
 }
 
 // hasOffset reports whether a forecast rests on a committed offset, or on an offset that has expired.
-func hasOffset(f forecast.Forecast) bool { return f.Committed.IsKnown() || f.ExpiredUnread.IsKnown() }
+func hasOffset(f forecast.Pair) bool { return f.Position.IsCommitted() || f.Position.HasExpired() }
 
 // groupRecovered reports whether a group has caught up enough to do without the raised retention. pairs are its
 // forecasts, one for each partition, under the topic's original retention. For a group that is required to read the
 // topic, they cover every partition with unread records, even where the group has no committed offset.
-func (t *topic) groupRecovered(pairs []forecast.Forecast) bool {
+func (t *topic) groupRecovered(pairs []forecast.Pair) bool {
 	for i := range pairs {
 		f := &pairs[i]
 		// A partition counts only if the group is expected to read it.
@@ -157,8 +157,8 @@ func (t *topic) groupRecovered(pairs []forecast.Forecast) bool {
 		}
 		// An expired offset with no record after it is not behind. Used is the share of the retention that the lag
 		// takes up.
-		expiredAtLogEnd := f.ExpiredUnread == model.Known[model.Offset](0)
-		isBehind := !expiredAtLogEnd && f.Used.Or(1) >= recoveredBelowShare // An unknown share counts as behind.
+		expiredAtLogEnd := f.ExpiredUnread() == model.Known[model.Offset](0)
+		isBehind := !expiredAtLogEnd && f.Backlog.Used.Or(1) >= recoveredBelowShare // An unknown share counts as behind.
 		if isBehind || !t.in.Fresh(f) {
 			return false
 		}

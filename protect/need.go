@@ -54,7 +54,7 @@ func (t *topic) addFirstWithinLead(candidates ...need) {
 
 // leadTime returns how long before a forecast's earliest possible loss the retention should be raised. A raise lasts
 // for max_duration, so the rule's lead is cut to half of that. The other half is left for the time after that loss.
-func (t *topic) leadTime(f *forecast.Forecast, rule *policy.Rule) model.Millis {
+func (t *topic) leadTime(f *forecast.Pair, rule *policy.Rule) model.Millis {
 	wanted := t.in.Lead(f, rule.Lead)
 	shortened := min(wanted, rule.MaxDuration/2)
 	return t.in.Lead(f, shortened) // Lead lengthens shortened again if it is less than a few poll intervals.
@@ -66,7 +66,7 @@ func (t *topic) leadTime(f *forecast.Forecast, rule *policy.Rule) model.Millis {
 //
 // A partition with stale offsets, or without a lower bound on its loss time, cannot justify a raise. Such partitions
 // form a need that is only reported, and only if none of the group's other partitions calls for a raise.
-func (t *topic) addNeed(firstIndex int, pairs []forecast.Forecast) {
+func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
 	toRaise := t.newNeed(pairs[0].Key.Group)
 	rule := toRaise.rule
 	if rule == nil {
@@ -79,11 +79,11 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Forecast) {
 		index := firstIndex + i
 		underOriginal := &pairs[i]
 		underPresent := &presentReport.Pairs[index]
-		if !verdict.Reads(underOriginal) || !isFarBehind(underOriginal, !underOriginal.LooksUnused) {
+		if !verdict.Reads(underOriginal) || !isFarBehind(underOriginal, !underOriginal.Position.LooksUnused) {
 			continue
 		}
 		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()
-		isUnconfirmed := underPresent.StoppedByAge.IsKnown() && !verdict.GoesByEstimate(underPresent, t.in.Now)
+		isUnconfirmed := underPresent.IfStopped.ByAge.IsKnown() && !verdict.GoesByEstimate(underPresent, t.in.Now)
 		byAge := isUnconfirmed && !t.record.mayExtendAgain(toRaise.group)
 		mayWait := !t.extended && !byAge
 		if mayWait {
@@ -119,7 +119,7 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Forecast) {
 // awaitsDeletionEstimate reports whether the first raise of a topic's retention should wait until the partition's next
 // segment deletion is estimated, which takes a new process a few polls. The raise waits only while the earliest
 // possible loss is further away than ShortestLead, the few polls that a raise takes.
-func (t *topic) awaitsDeletionEstimate(f *forecast.Forecast, earliestLoss model.Instant) bool {
+func (t *topic) awaitsDeletionEstimate(f *forecast.Pair, earliestLoss model.Instant) bool {
 	outlook := t.reportUnder(t.presentLimits).Partitions[f.Key.PartitionKey]
 	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
 	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
@@ -137,16 +137,16 @@ func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy
 	outlook := present.Partitions[f.Key.PartitionKey]
 	// f.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
 	// If NextDeletion or Stopped is unknown, the 0 puts firstDeletion in the past, so the raise does not wait.
-	firstDeletion := min(outlook.NextDeletion.Or(0), f.Earliest.Or(model.Forever), f.Stopped.Or(0))
+	firstDeletion := min(outlook.NextDeletion.Or(0), f.AtItsRate.Earliest.Or(model.Forever), f.Stopped().Or(0))
 	if firstDeletion <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
 		return false
 	}
-	if f.ActiveSegmentExpires.Or(model.Forever) <= t.in.Now.Add(lead) { // The producer may have ended.
+	if f.IfStopped.ActiveSegmentExpires.Or(model.Forever) <= t.in.Now.Add(lead) { // The producer may have ended.
 		return false
 	}
 	bySizeOnly := t.reportUnder(t.presentLimits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
 	// Floor is a lower bound on the loss time if the group stopped reading now.
-	return bySizeOnly.Pairs[pairIndex].Floor.Or(0) > t.in.Now.Add(lead)
+	return bySizeOnly.Pairs[pairIndex].IfStopped.Floor.Or(0) > t.in.Now.Add(lead)
 }
 
 // addNeedOfWholeLog notes that a group needs a higher retention if any partition of the topic deletes a segment within
@@ -171,8 +171,8 @@ func (t *topic) addNeedOfWholeLog(group string) {
 
 // forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Inputs.Lifetime: how long
 // the partition keeps a record.
-func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *forecast.Forecast {
-	return &forecast.Forecast{Inputs: forecast.Inputs{Lifetime: lifetime}}
+func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *forecast.Pair {
+	return &forecast.Pair{Log: forecast.Facts{Lifetime: lifetime}}
 }
 
 // earliestLossUnder returns the earliest time at which n's group could lose records under the given retention limits.
@@ -209,8 +209,8 @@ func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss losses.Record
 
 // earliestLossOf returns a lower bound on when a group next loses records. Without a valid offset it has none, so the deadline
 // for its unread records stands in.
-func earliestLossOf(r *forecast.TopicReport, f *forecast.Forecast) model.Maybe[model.Instant] {
-	if f.ExpiredUnread.IsKnown() || f.State == model.Known(forecast.Lost) {
+func earliestLossOf(r *forecast.TopicReport, f *forecast.Pair) model.Maybe[model.Instant] {
+	if f.Position.HasExpired() || f.State == model.Known(forecast.Lost) {
 		return verdict.FurtherLoss(f, r.Partitions[f.Key.PartitionKey], r.At).At
 	}
 	return rollback.EarliestLoss(r, f)

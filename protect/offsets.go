@@ -109,7 +109,7 @@ func (in *Input) hasNoOffsets(group, topic string) bool {
 	for i := first; i < in.Report.Len() && compare(i) == 0; i++ {
 		// Any other forecast may rest on a committed or expired offset.
 		f := in.Report.Pair(i)
-		if hasNoCommit := f.Reason == model.Known(forecast.NoCommit) || f.HasUncommittedBacklog(); !hasNoCommit {
+		if hasNoCommit := f.Quality.Reason == model.Known(forecast.NoCommit) || f.HasUncommittedBacklog(); !hasNoCommit {
 			return false
 		}
 	}
@@ -148,7 +148,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 	next.HadMembers = old.HadMembers || hasHadMembers
 	for _, p := range r.positions {
 		// The group never committed on this partition, so p.offset is where it is assumed to begin.
-		if p.source == assumed {
+		if p.kind.IsAssumed() {
 			next.Assumed[p.partition] = p.offset
 			continue
 		}
@@ -185,7 +185,7 @@ func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 		// For an expired offset, p.offset is never below the log start, so it cannot show a loss. The offset that was
 		// saved before the expiry can.
 		saved, wasSaved := old.Offsets[p.partition]
-		lostAfterExpiry := p.source == expired && wasSaved && saved.Offset < p.logStart
+		lostAfterExpiry := p.kind == forecast.Expired && wasSaved && saved.Offset < p.logStart
 		return p.offset < p.logStart || lostAfterExpiry
 	})
 	return !hasLostRecords && (r.inUse || !old.isEmpty())
@@ -196,7 +196,7 @@ func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 // commit.
 func (r *reader) isIdle(in *Input, p position) bool {
 	stoppedWithBacklog := p.stopped && p.hasUnread
-	if p.source == expired || stoppedWithBacklog {
+	if p.kind == forecast.Expired || stoppedWithBacklog {
 		return true
 	}
 	if r.subscribed || in.offsetsRetention == 0 {
@@ -214,7 +214,7 @@ func (p position) isAt(saved model.Offset) bool {
 	if p.offset == saved {
 		return true
 	}
-	return p.source == expired && p.offset == max(saved, p.logStart)
+	return p.kind == forecast.Expired && p.offset == max(saved, p.logStart)
 }
 
 // refresh returns a saved offset with Markers, Expires and MayExpire updated from the position.
@@ -222,7 +222,7 @@ func (p position) refresh(saved SavedOffset) SavedOffset {
 	saved.Markers = max(0, p.firstUnread.Or(0)-saved.Offset)
 	saved.MayExpire = cmp.Or(saved.MayExpire, p.mayExpire.Or(0))
 	switch expires, known := p.expires.Get(); {
-	case p.source == expired: // Here expires is when a poll last saw the offset. The earlier time is kept.
+	case p.kind == forecast.Expired: // Here expires is when a poll last saw the offset. The earlier time is kept.
 		if saved.Expires == 0 || expires < saved.Expires {
 			saved.Expires = expires
 		}

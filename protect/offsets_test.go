@@ -16,12 +16,12 @@ func snapshotOfOrders() *model.Snapshot {
 }
 
 func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
-	pair := func(partition int32, reason forecast.Reason) forecast.Forecast {
+	pair := func(partition int32, reason forecast.Reason) forecast.Pair {
 		key := model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders", Partition: partition}}
-		return forecast.Forecast{Key: key, Reason: model.MaybeOf(reason, reason != 0)}
+		return forecast.Pair{Key: key, Quality: forecast.Quality{Reason: model.MaybeOf(reason, reason != 0)}}
 	}
 	for second, want := range map[forecast.Reason]bool{0: false, forecast.ExpiredPosition: false, forecast.NoCommit: true} {
-		report := reporttest.Draft{Pairs: []forecast.Forecast{pair(0, forecast.NoCommit), pair(1, second)}}.Pack()
+		report := reporttest.Draft{Pairs: []forecast.Pair{pair(0, forecast.NoCommit), pair(1, second)}}.Pack()
 		in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: report}}
 		if got := in.hasNoOffsets("billing", "orders"); got != want {
 			t.Errorf("with the reason %d on partition 1: %t", second, got)
@@ -30,11 +30,12 @@ func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
 }
 
 func TestABacklogWithoutACommitIsNoOffset(t *testing.T) {
-	backlog := forecast.Forecast{
-		Key:    model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}},
-		Status: forecast.StatusStopped, FirstUnread: model.Known[model.Offset](0), Lag: model.Known[model.Offset](5),
+	backlog := forecast.Pair{
+		Key: model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}, Status: forecast.StatusStopped,
+		Position: forecast.Position{Kind: forecast.Assumed, FirstUnread: model.Known[model.Offset](0)},
+		Backlog:  forecast.Backlog{Offsets: model.Known[model.Offset](5)},
 	}
-	in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: reporttest.Draft{Pairs: []forecast.Forecast{backlog}}.Pack()}}
+	in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: reporttest.Draft{Pairs: []forecast.Pair{backlog}}.Pack()}}
 	if !in.hasNoOffsets("billing", "orders") {
 		t.Error("the assumed position counts as an offset")
 	}

@@ -29,7 +29,7 @@ type reader struct {
 // position is where a group stands on one partition, according to the predictor.
 type position struct {
 	partition int32
-	source    source
+	kind      forecast.PositionKind
 	offset    model.Offset
 	logStart  model.Offset
 	// firstUnread is the first offset that the group has yet to read, after any transaction markers at its position. It
@@ -44,15 +44,6 @@ type position struct {
 	hasUnread       bool // The log has records after the position.
 	stopped         bool // The group does not advance on this partition.
 }
-
-// source says where the offset of a position comes from.
-type source uint8
-
-const (
-	committed source = iota // The offset is the group's committed offset.
-	expired                 // The committed offset has expired, and the offset is its last known value.
-	assumed                 // The group never committed on the partition, and the offset is where it should begin.
-)
 
 // readersOf sums up the poll's forecasts into one reader for each group and topic that a rule matches, sorted by group
 // and topic. It leaves out a group without any position on the topic, unless the group is exempt from reading it.
@@ -96,10 +87,10 @@ func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) read
 }
 
 // addForecast adds the group's position on one partition, and updates the flags that sum up all its partitions.
-func (r *reader) addForecast(p *rollback.Poll, f *forecast.Forecast) {
+func (r *reader) addForecast(p *rollback.Poll, f *forecast.Pair) {
 	position, hasPosition := positionOf(f)
 	if !hasPosition {
-		if f.Reason == model.Known(forecast.ExpiredPosition) {
+		if f.Quality.Reason == model.Known(forecast.ExpiredPosition) {
 			r.fresh = false // The offset has expired, and this poll cannot tell where it was.
 		}
 		return
@@ -110,7 +101,7 @@ func (r *reader) addForecast(p *rollback.Poll, f *forecast.Forecast) {
 	position.stopped = position.stopped || countsAsStopped
 	r.positions = append(r.positions, position)
 	r.expectedToRead = r.expectedToRead || required || !f.Status.Retired()
-	inUse := required || !f.LooksUnused
+	inUse := required || !f.Position.LooksUnused
 	r.inUse = r.inUse || inUse
 	mustRead := verdict.Reads(f) || countsAsStopped
 	r.atRisk = r.atRisk || mustRead && isFarBehind(f, inUse)
@@ -118,38 +109,27 @@ func (r *reader) addForecast(p *rollback.Poll, f *forecast.Forecast) {
 }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
-func positionOf(f *forecast.Forecast) (p position, ok bool) {
+func positionOf(f *forecast.Pair) (p position, ok bool) {
 	p = position{
 		partition:       f.Key.Partition,
-		logStart:        f.Inputs.LogStart.Or(0),
-		firstUnread:     f.FirstUnread,
-		expires:         f.OffsetExpires,
-		mayExpire:       f.OffsetMayExpire,
-		keepsCommitting: f.OffsetRenewed,
-		hasUnread:       f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
+		kind:            f.Position.Kind,
+		offset:          f.Position.Offset,
+		logStart:        f.Log.Start.Or(0),
+		firstUnread:     f.Position.FirstUnread,
+		expires:         f.Expiry.At,
+		mayExpire:       f.Expiry.Estimate,
+		keepsCommitting: f.Position.Renewed,
+		hasUnread:       f.Backlog.Offsets.Or(0) > 0,
 		stopped:         f.Status == forecast.StatusStopped,
 	}
-	switch {
-	case f.Committed.IsKnown():
-		p.source, p.offset = committed, f.Committed.Or(0)
-	case f.ExpiredOffset.IsKnown() && f.ExpiredAssumed:
-		p.source, p.offset = assumed, f.ExpiredOffset.Or(0)
-	case f.ExpiredOffset.IsKnown():
-		p.source, p.offset = expired, f.ExpiredOffset.Or(0)
-	// A group that never committed on the partition is assumed to begin at FirstUnread.
-	case f.FirstUnread.IsKnown() && f.Lag.IsKnown():
-		p.source, p.offset = assumed, f.FirstUnread.Or(0)
-	default:
-		return p, false
-	}
-	return p, true
+	return p, f.Position.Kind != forecast.NoPosition
 }
 
 // isFarBehind reports whether a group lags by at least half of the retention. f is the forecast under the original
 // retention. If the committed offset has expired, that share is unknown, so any unread record is enough, provided that
 // the offset is in use.
-func isFarBehind(f *forecast.Forecast, inUse bool) bool {
-	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && inUse
+func isFarBehind(f *forecast.Pair, inUse bool) bool {
+	hasExpiredBacklog := f.ExpiredUnread().Or(0) > 0 && inUse
 	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // This file implements restore_offsets, which commits expired offsets again. [SavedOffset] describes their life cycle.
@@ -58,7 +59,7 @@ func (s *step) savedWhere(r *reader, filter offsetFilter) map[int32]SavedOffset 
 // lacksMetadata reports whether Kafka still has a saved offset, and the metadata string that was committed with it has
 // yet to be fetched.
 func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
-	return p.source == committed && !saved.Fetched
+	return p.kind == forecast.Committed && !saved.Fetched
 }
 
 // needsCommit reports whether an offset has expired and should be committed again. Kafka refuses such a commit while the
@@ -67,7 +68,7 @@ func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
 func needsCommit(r *reader, p position, saved SavedOffset) bool {
 	isWanted := r.requirement.Required() || p.hasUnread
 	isAllowed := r.alwaysRestores() || saved.Watch == Expired
-	return p.source == expired && !r.hasMembers && isWanted && isAllowed
+	return p.kind == forecast.Expired && !r.hasMembers && isWanted && isAllowed
 }
 
 // fetchMetadata fetches the metadata string that was committed with each saved offset, because a poll does not keep it.

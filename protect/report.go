@@ -174,9 +174,9 @@ func (r report) addMissingOffsets() {
 	if !r.hasCurrentForecast() {
 		return
 	}
-	hasVerdict := func(f forecast.Forecast) bool {
-		expiredInUse := f.ExpiredUnread.IsKnown() && !f.LooksUnused
-		return f.Committed.IsKnown() || expiredInUse
+	hasVerdict := func(f forecast.Pair) bool {
+		expiredInUse := f.Position.HasExpired() && !f.Position.LooksUnused
+		return f.Position.IsCommitted() || expiredInUse
 	}
 	for _, g := range r.record.Groups {
 		if offsetsUnreadable(&r.in.Poll, g.Name) {
@@ -286,7 +286,7 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 			loss, known = verdict.LossIfStopped(&f, forecasts.At).At.Get()
 		}
 		if !known && !hasLast { // A new instance has no estimate yet for a position that it has just loaded.
-			loss, known = f.Floor.Get()
+			loss, known = f.IfStopped.Floor.Get()
 		}
 		if !known {
 			return model.MaybeOf(min(last, r.record.End), hasLast)

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // This file predicts, before any offset expires, whether protect will be able to commit it again.
@@ -27,7 +28,7 @@ func (s *step) whyNotKept(r *reader) string {
 // whyNotRestored says in whole sentences why protect would not commit the offsets of r's group and topic again after
 // their expiry, or returns "". r.mayRestore must hold.
 func (s *step) whyNotRestored(r *reader) string {
-	hasExpiredBacklog := slices.ContainsFunc(r.positions, func(p position) bool { return p.source == expired && p.hasUnread })
+	hasExpiredBacklog := slices.ContainsFunc(r.positions, func(p position) bool { return p.kind == forecast.Expired && p.hasUnread })
 	switch {
 	case s.acls.missing[r.key()] != "":
 		return s.describeMissingACL(r)
@@ -44,7 +45,7 @@ func (s *step) whyNotRestored(r *reader) string {
 func (s *step) stoppedUnwatched(r *reader) bool {
 	// protect status has seen too little to judge a group that the active instance has yet to save.
 	_, isStored := s.in.State.Offsets[r.topic].Groups[r.group]
-	hasStopped := slices.ContainsFunc(r.positions, func(p position) bool { return p.stopped || p.source == expired })
+	hasStopped := slices.ContainsFunc(r.positions, func(p position) bool { return p.stopped || p.kind == forecast.Expired })
 	return (isStored || s.in.Unattended) && hasStopped && !r.hasMembers && len(s.savedWhere(r, mayLookDeleted)) > 0
 }
 

@@ -26,10 +26,10 @@ func holdsExtension(loss *losses.Record) bool { return loss.Skip().HoldsExtensio
 
 // updateSkipped replaces the group's saved ranges with those of its skips that hold the extension. A saved range that the
 // predictor does not know stays until retention has deleted all of it.
-func (g *Group) updateSkipped(skips []*losses.Record, pairs []forecast.Forecast) {
+func (g *Group) updateSkipped(skips []*losses.Record, pairs []forecast.Pair) {
 	g.SkippedFrom, g.SkippedTo, g.SkipDoubts = editable(g.SkippedFrom), editable(g.SkippedTo), editable(g.SkipDoubts)
 	for _, f := range pairs {
-		if f.Inputs.LogStart.Or(0) >= g.SkippedTo[f.Key.Partition] {
+		if f.Log.Start.Or(0) >= g.SkippedTo[f.Key.Partition] {
 			g.removeSkip(f.Key.Partition)
 		}
 	}

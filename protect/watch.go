@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // This file tells an offset that protect saw expire from one that an operator may have deleted. A rule without
@@ -51,7 +52,7 @@ func (r *reader) watched(in *Input, p position, saved SavedOffset) SavedOffset {
 	switch {
 	case !r.restoresByDefault():
 		saved.Watch = ""
-	case p.source == expired:
+	case p.kind == forecast.Expired:
 		saved.Watch = r.watchOfMissing(in, saved)
 	default:
 		saved.Due = p.due(in, saved.Due)
@@ -93,7 +94,7 @@ func watchOfPresent(in *Input, saved SavedOffset) Watch {
 // watchOfMissing returns Expired if an offset that Kafka no longer has was seen to expire, and otherwise "".
 func (r *reader) watchOfMissing(in *Input, saved SavedOffset) Watch {
 	// Deleting the group, or its offsets on the topic, would have left none.
-	othersRemain := slices.ContainsFunc(r.positions, func(p position) bool { return p.source == committed })
+	othersRemain := slices.ContainsFunc(r.positions, func(p position) bool { return p.kind == forecast.Committed })
 	wasSeenDue := saved.Watch == Due || saved.Watch == DueAtStop && othersRemain
 	vanishedOnTime := in.Now >= saved.Due && !in.isLongAfter(saved.Due)
 	if saved.Watch == Expired || wasSeenDue && vanishedOnTime {

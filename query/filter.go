@@ -163,14 +163,7 @@ func (f Filter) report(r *forecast.Report) *forecast.Report {
 	if r == nil || f.IsZero() {
 		return r
 	}
-	var last model.PairKey
-	selected := true
-	out := r.Derive(func(p *forecast.Forecast) bool {
-		if p.Key.Group != last.Group || p.Key.Topic != last.Topic { // patterns are slow
-			last, selected = p.Key, f.Selects(p.Key.Group, p.Key.Topic)
-		}
-		return selected
-	})
+	out := r.Only(f.Selects)
 	out.Losses = keep(r.Losses, func(loss *losses.Record) bool { return f.Selects(loss.Group, loss.Topic) })
 	out.DroppedLosses = keep(r.DroppedLosses, func(d *losses.Dropped) bool { return f.Selects("", d.Topic) })
 	out.UnknownGroups = maps.Clone(r.UnknownGroups)

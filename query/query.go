@@ -45,7 +45,7 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
 	}
 	if r.Report == nil {
-		return c.WithVerdicts(verdicts, func(int) forecast.Forecast { return forecast.Forecast{} }, now)
+		return c.WithVerdicts(verdicts, func(int) forecast.Pair { return forecast.Pair{} }, now)
 	}
 	return c.WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
 }

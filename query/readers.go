@@ -14,18 +14,18 @@ import (
 
 // pairsToRead yields the forecasts on the selected topics. It leaves out the groups that need not read, and the pairs whose
 // missing offset the list of readers explains. A forecast is valid until the next one.
-func pairsToRead(r *engine.Result, topics model.Selection) iter.Seq[*forecast.Forecast] {
-	return func(yield func(*forecast.Forecast) bool) {
+func pairsToRead(r *engine.Result, topics model.Selection) iter.Seq[*forecast.Pair] {
+	return func(yield func(*forecast.Pair) bool) {
 		if r.Report == nil {
 			return
 		}
-		var f forecast.Forecast
+		var f forecast.Pair
 		for i := range r.Report.Len() {
 			if key := r.Report.Key(i); !topics.Matches(key.Topic) || isExempt(r, key) {
 				continue
 			}
 			f = r.Report.Pair(i)
-			isExplained := f.ExpiredUnread.IsKnown() || f.Status.Retired()
+			isExplained := f.Position.HasExpired() || f.Status.Retired()
 			if !isExplained && !yield(&f) {
 				return
 			}
@@ -42,7 +42,7 @@ func isExempt(r *engine.Result, key model.PairKey) bool {
 func withoutExempt(r *engine.Result, part *forecast.Report) *forecast.Report {
 	anyExempt := slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement.Exempt() })
 	if part != nil && anyExempt {
-		part = part.Derive(func(f *forecast.Forecast) bool { return !isExempt(r, f.Key) })
+		part = part.Only(func(group, topic string) bool { return !r.Readers().Of(r.Snapshot, group, topic).Exempt() })
 	}
 	return withoutExemptGroups(r, part)
 }

@@ -18,8 +18,8 @@ func (s *situation) offsetsAbsent(a *Alert) bool {
 		return false
 	}
 	for _, partition := range a.state.Partitions {
-		hasOffset := slices.ContainsFunc(s.pairs, func(f *forecast.Forecast) bool {
-			return f.Key.Partition == partition && f.Reason != model.Known(forecast.NoCommit)
+		hasOffset := slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool {
+			return f.Key.Partition == partition && f.Quality.Reason != model.Known(forecast.NoCommit)
 		})
 		if !hasOffset {
 			return true

@@ -15,16 +15,16 @@ func TestAlertResumesWhenMissingOffsetsReturn(t *testing.T) {
 		want           verdict.Severity
 	}{
 		"used ratio": {
-			func(c *cluster) { c.lag(never()).Used = model.Known(0.7) },
-			func(c *cluster) { c.pair().Used = model.Maybe[float64]{} }, warning,
+			func(c *cluster) { c.lag(never()).Backlog.Used = model.Known(0.7) },
+			func(c *cluster) { c.pair().Backlog.Used = model.Maybe[float64]{} }, warning,
 		},
 		"page": {func(c *cluster) { c.stop(hour) }, func(c *cluster) { c.hide(forecast.NotEnoughHistory) }, critical},
 	} {
 		for how, remove := range map[string]func(*cluster){
 			"without the group": func(c *cluster) { c.report.Pairs = nil },
 			"without its offsets": func(c *cluster) {
-				c.report.Pairs = []forecast.Forecast{{
-					Key: c.pair().Key, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit),
+				c.report.Pairs = []forecast.Pair{{
+					Key: c.pair().Key, Status: forecast.StatusNeverCommitted, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
 					Unconsumed: forecast.Unconsumed{Deadline: never()},
 				}}
 			},
@@ -54,6 +54,6 @@ func TestAlertDoesNotResumeForAGroupThatReturnsCaughtUp(t *testing.T) {
 	c.expect(10*minute, critical)
 	c.report.Pairs = nil
 	c.expect(minute, none)
-	c.report.Pairs = []forecast.Forecast{caughtUp("orders", 0)}
+	c.report.Pairs = []forecast.Pair{caughtUp("orders", 0)}
 	c.expect(minute, none)
 }

@@ -23,12 +23,12 @@ func TestNoiseAroundAThresholdChangesNothing(t *testing.T) {
 	eachWay(t, func(c *cluster, pause func()) {
 		random := rand.New(rand.NewPCG(1, 2))
 		noisy := func(mean float64) float64 { return mean * (0.92 + 0.16*random.Float64()) }
-		c.lag(c.in(4 * hour)).Used = model.Known(0.51)
+		c.lag(c.in(4 * hour)).Backlog.Used = model.Known(0.51)
 		first := c.expect(0, critical)
 		for range 200 {
 			pause()
 			f := c.lag(c.in(model.Millis(noisy(float64(4 * hour)))))
-			f.Used, f.Inputs.RecentRead = model.Known(noisy(0.5)), model.Known(noisy(10))
+			f.Backlog.Used, f.Pace.RecentRead = model.Known(noisy(0.5)), model.Known(noisy(10))
 			if v := c.expect(minute, critical); len(v.Alerts) != 2 || wording.Of(v.Decision) != wording.Of(first.Decision) {
 				c.t.Fatalf("%+v became %+v", wording.Of(first.Decision), v)
 			}
@@ -54,7 +54,7 @@ func TestAPageFollowsItsForecast(t *testing.T) {
 func TestARemedyEndsAPageAtOnce(t *testing.T) {
 	for name, remedy := range map[string]func(*cluster){
 		"it has caught up":            func(c *cluster) { *c.pair() = caughtUp("orders", 0) },
-		"the retention was raised":    func(c *cluster) { c.stop(30 * hour).Inputs.RetentionMs = model.Known(9 * day) },
+		"the retention was raised":    func(c *cluster) { c.stop(30 * hour).Log.RetentionMs = model.Known(9 * day) },
 		"a threshold was lowered":     func(c *cluster) { c.configure("[{group: billing, warn: 30m, page: 10m}]") },
 		"the group was deleted":       func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
 		"another shard has the group": func(c *cluster) { c.report.Pairs, c.snapshot.Shard = nil, model.ShardOf(50, nil) },
@@ -74,7 +74,7 @@ func TestARestoredPageWaitsThreePollsForItsOffsets(t *testing.T) {
 	for name, remove := range map[string]func(*cluster){
 		"the group":     func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
 		"the partition": func(c *cluster) { c.report.Pairs = c.report.Pairs[1:] },
-		"the offset":    func(c *cluster) { c.hide(forecast.NoCommit); c.pair().Incomplete = false },
+		"the offset":    func(c *cluster) { c.hide(forecast.NoCommit); c.pair().Quality.Incomplete = false },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
@@ -94,7 +94,7 @@ func TestAMissingInputEndsNoPage(t *testing.T) {
 	for name, hide := range map[string]func(*cluster){
 		"stale":       func(c *cluster) { c.hide(forecast.Stale) },
 		"no history":  func(c *cluster) { c.hide(forecast.NotEnoughHistory) },
-		"old offsets": func(c *cluster) { c.lag(never()).Incomplete = true },
+		"old offsets": func(c *cluster) { c.lag(never()).Quality.Incomplete = true },
 		"unreadable group": func(c *cluster) {
 			c.report.Pairs, c.report.UnknownGroups = nil, map[string]forecast.Reason{"billing": forecast.Unreadable}
 		},
@@ -123,7 +123,7 @@ func TestAnotherPartitionsMissingInputHoldsNoPage(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
 	c.expect(0, critical)
-	*c.pair(), c.report.Pairs[1].Incomplete = caughtUp("orders", 0), true
+	*c.pair(), c.report.Pairs[1].Quality.Incomplete = caughtUp("orders", 0), true
 	c.expect(minute, none)
 }
 
@@ -148,10 +148,10 @@ func TestAMissingForecastWarnsAfterFifteenMinutes(t *testing.T) {
 
 func TestAnExpiryIsNoRecovery(t *testing.T) {
 	eachWay(t, func(c *cluster, pause func()) {
-		c.stop(3 * day).OffsetExpires = c.in(hour)
+		c.stop(3 * day).Expiry.At = c.in(hour)
 		c.expect(0, critical)
 		pause()
-		c.pair().OffsetExpires = model.Maybe[model.Instant]{}
+		c.pair().Expiry.At = model.Maybe[model.Instant]{}
 		c.expect(hour, critical)
 		pause()
 		c.expire(c.pair())
@@ -167,7 +167,7 @@ func TestAnExpiryIsNoRecovery(t *testing.T) {
 
 func TestAnExpiryEndsNoPageForALoss(t *testing.T) {
 	c := newCluster(t)
-	c.fallBehind(3 * day).LastLost = c.in(0)
+	c.fallBehind(3 * day).Losses.Last = c.in(0)
 	c.expect(0, critical)
 	c.expire(c.pair())
 	c.expect(hour, critical)
@@ -176,7 +176,7 @@ func TestAnExpiryEndsNoPageForALoss(t *testing.T) {
 func TestALaterDeadlineHidesNoUnreadableOne(t *testing.T) {
 	c := newCluster(t)
 	c.stop(5 * hour)
-	c.report.Pairs[1].Lag, c.report.Pairs[1].Loss = offsets(9), c.in(20*hour)
+	c.report.Pairs[1].Backlog.Offsets, c.report.Pairs[1].AtItsRate.At = offsets(9), c.in(20*hour)
 	c.expect(0, warning)
 	c.hide(forecast.Stale)
 	c.expect(59*minute, warning)
@@ -185,19 +185,19 @@ func TestALaterDeadlineHidesNoUnreadableOne(t *testing.T) {
 
 func TestAConsumerEndsAnExpiryPage(t *testing.T) {
 	c := newCluster(t)
-	c.stop(3 * day).OffsetExpires = c.in(hour)
+	c.stop(3 * day).Expiry.At = c.in(hour)
 	c.expect(0, critical)
 	c.expect(10*minute, critical)
 	f := c.lag(never())
-	f.Status, f.OffsetExpires, f.Inputs.GroupState = forecast.StatusActive, never(), "Stable"
+	f.Status, f.Expiry.At, f.Standing.GroupState = forecast.StatusActive, never(), "Stable"
 	c.expect(minute, none)
 }
 
 func TestAnOffsetThatOutlastsItsExpiryEndsThePage(t *testing.T) {
 	c := newCluster(t)
-	c.stop(3 * day).OffsetExpires = c.in(hour)
+	c.stop(3 * day).Expiry.At = c.in(hour)
 	c.expect(0, critical)
-	c.pair().OffsetExpires, c.pair().OffsetRenewed = model.Maybe[model.Instant]{}, true
+	c.pair().Expiry.At, c.pair().Position.Renewed = model.Maybe[model.Instant]{}, true
 	c.expect(2*hour, none)
 }
 
@@ -205,7 +205,7 @@ func TestALossReplacesItsPrediction(t *testing.T) {
 	eachWay(t, func(c *cluster, pause func()) {
 		c.stop(minute)
 		c.expect(0, critical)
-		c.fallBehind(5 * minute).LastLost = c.in(0)
+		c.fallBehind(5 * minute).Losses.Last = c.in(0)
 		for _, wait := range []model.Millis{minute, 2 * day} {
 			pause()
 			if v := c.expect(wait, critical); v.Alerts[0].Name != verdict.RecordsLost || v.Alerts[1].Name != verdict.HalfUsed {
@@ -224,7 +224,7 @@ func TestASkipAfterALossIsANewAlert(t *testing.T) {
 				c.t.Errorf("want one RecordsLost with the reason %q: %+v", reason, v.Alerts)
 			}
 		}
-		c.fallBehind(5 * minute).LastLost = c.in(0)
+		c.fallBehind(5 * minute).Losses.Last = c.in(0)
 		wantOnly("")
 		r := c.skip(c.lag(never()), 707, hour)
 		wantOnly("skipped")
@@ -237,7 +237,7 @@ func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	c := newCluster(t)
 	f := c.lag(c.in(minute))
 	before := c.expect(0, critical)
-	f.State, f.LastLost, f.Inputs.RecentRead = model.Known(forecast.Lost), c.in(0), model.Maybe[float64]{}
+	f.State, f.Losses.Last, f.Pace.RecentRead = model.Known(forecast.Lost), c.in(0), model.Maybe[float64]{}
 	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(wording.Of(v.Decision).Why, wording.Of(before.Decision).Why) {
 		t.Errorf("%+v", wording.Of(v.Decision))
 	}

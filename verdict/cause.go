@@ -42,7 +42,7 @@ func (d *diagnosis) causeAndRates(lead *condition, stated Rates) (Cause, Rates) 
 		// No consumption rate is measured below the log start, so a slow group keeps its last cause and rates.
 		return Slow, d.previous[0].state.Rates
 	}
-	if cause == Batch && !lead.pair.Inputs.RecentRead.IsKnown() {
+	if cause == Batch && !lead.pair.Pace.RecentRead.IsKnown() {
 		return Batch, Rates{}
 	}
 	described := d.pairs
@@ -72,7 +72,7 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 	case !status.Expected():
 		// The group is not expected to read the partition, and its status, such as "abandoned", says why.
 		return Cause(status.String())
-	case f.StaleAge.IsKnown():
+	case f.Quality.StaleAge.IsKnown():
 		// The group stores its offsets outside Kafka, and they are out of date.
 		return StaleOffsets
 	case d.departures.areRecurring(d.now) && !OnSchedule(f):
@@ -89,7 +89,7 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 		return Left
 	case f.HasUncommittedBacklog() && !slices.ContainsFunc(d.pairs, d.hasStoppedAtItsOffset):
 		return NeverCommitted
-	case f.OpenTransaction:
+	case f.Backlog.OpenTransaction:
 		return OpenTransaction
 	case d.hasJustResumed(f):
 		// Behind means that the group lags at a rate that is not known yet, and Slow that the rate is known.
@@ -98,7 +98,7 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 		return Stalled
 	case pairState == forecast.Rebalancing:
 		return Rebalancing
-	case f.Lag == model.Known[model.Offset](0):
+	case f.Lag() == model.Known[model.Offset](0):
 		return NoCause
 	case d.ratesAreKnown(f):
 		return Slow
@@ -112,13 +112,13 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 	if d.hasLostAllMembers(f) {
 		return true
 	}
-	hasExpired := c.risk == OffsetsExpired || d.wasRestored(f) && !f.NeverJoined
+	hasExpired := c.risk == OffsetsExpired || d.wasRestored(f) && !f.Standing.NeverJoined
 	if hasExpired && !d.snapshot.Groups[d.group].HasMembers() {
 		return true
 	}
 	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only
 	// the cause in the previous verdict then shows that the group had members and lost them.
-	isStoppedAndEmpty := f.Status == forecast.StatusStopped && f.Inputs.GroupState == emptyState
+	isStoppedAndEmpty := f.Status == forecast.StatusStopped && f.Standing.GroupState == emptyState
 	return isStoppedAndEmpty && d.previousCause() == NoMembers
 }
 
@@ -134,8 +134,8 @@ func (d *diagnosis) pagesForOverdueCommit(c *condition) bool {
 // ratesAreKnown reports whether a message about the forecast f can say how fast records are read and written. If the
 // group is advancing or below the log start on that partition, a rate from any lagging partition of the topic is
 // enough.
-func (d *diagnosis) ratesAreKnown(f *forecast.Forecast) bool {
-	if f.Inputs.RecentRead.IsKnown() {
+func (d *diagnosis) ratesAreKnown(f *forecast.Pair) bool {
+	if f.Pace.RecentRead.IsKnown() {
 		return true
 	}
 	_, measured := ratesOf(d.pairs)
@@ -145,7 +145,7 @@ func (d *diagnosis) ratesAreKnown(f *forecast.Forecast) bool {
 
 // hasJustResumed reports whether the group has only just started to read again: its members have returned since the
 // last verdict, or its committed offset has advanced in this poll while the forecast f still calls it stalled.
-func (d *diagnosis) hasJustResumed(f *forecast.Forecast) bool {
+func (d *diagnosis) hasJustResumed(f *forecast.Pair) bool {
 	hadNoMembers := slices.ContainsFunc(d.previous, func(a Alert) bool { return a.state.Cause == NoMembers })
 	if hadNoMembers && d.snapshot.Groups[d.group].HasMembers() {
 		return true
@@ -155,8 +155,8 @@ func (d *diagnosis) hasJustResumed(f *forecast.Forecast) bool {
 
 // hasJustAdvanced reports whether the group has a backlog on the partition, and its committed offset has advanced in
 // this poll.
-func (d *diagnosis) hasJustAdvanced(f *forecast.Forecast) bool {
-	advancedAt, hasBacklog := f.ProgressAt.Get() // ProgressAt is unknown while the group keeps up.
+func (d *diagnosis) hasJustAdvanced(f *forecast.Pair) bool {
+	advancedAt, hasBacklog := f.Pace.ProgressAt.Get() // ProgressAt is unknown while the group keeps up.
 	// If no advance was ever seen (Unmoved), ProgressAt is not the time of one. Started is when this poll began.
-	return hasBacklog && !f.Unmoved && advancedAt >= d.snapshot.Started
+	return hasBacklog && !f.Pace.Unmoved && advancedAt >= d.snapshot.Started
 }

@@ -41,21 +41,22 @@ func newCluster(t *testing.T) *cluster {
 	c := &cluster{t: t, now: start}
 	c.snapshot.Groups = map[string]model.Group{"billing": {Name: "billing", Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer"}}
 	c.report = reporttest.Draft{
-		Pairs:      []forecast.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)},
+		Pairs:      []forecast.Pair{caughtUp("orders", 0), caughtUp("orders", 1)},
 		Groups:     map[string]forecast.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},
 		Partitions: map[model.PartitionKey]forecast.Outlook{},
 	}
 	return c
 }
 
-func caughtUp(topic string, partition int32) forecast.Forecast {
-	return forecast.Forecast{
-		Key:   model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}},
-		State: model.Known(forecast.CaughtUp), SeenReading: true, Committed: offsets(1000), Lag: offsets(0), Used: model.Known(0.0),
-		Loss: never(), OffsetExpires: never(), Rule: model.Known(forecast.ByTime),
-		Inputs: forecast.Inputs{
-			RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0), GroupState: "Stable", GroupKind: model.KindClassic,
-		},
+func caughtUp(topic string, partition int32) forecast.Pair {
+	return forecast.Pair{
+		Key:      model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}},
+		State:    model.Known(forecast.CaughtUp),
+		Standing: forecast.Standing{SeenReading: true, GroupState: "Stable", GroupKind: model.KindClassic},
+		Position: forecast.Position{Kind: forecast.Committed, Offset: 1000}, Backlog: forecast.Backlog{Offsets: offsets(0), Used: model.Known(0.0)},
+		AtItsRate: forecast.Loss{At: never()}, Expiry: forecast.Expiry{At: never()},
+		IfStopped: forecast.Deletion{Rule: model.Known(forecast.ByTime)},
+		Log:       forecast.Facts{RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0)},
 	}
 }
 
@@ -65,27 +66,29 @@ func never() model.Maybe[model.Instant] { return model.Known(model.Forever) }
 
 func (c *cluster) in(d model.Millis) model.Maybe[model.Instant] { return model.Known(c.now.Add(d)) }
 
-func (c *cluster) pair() *forecast.Forecast { return &c.report.Pairs[0] }
+func (c *cluster) pair() *forecast.Pair { return &c.report.Pairs[0] }
 
 // stop leaves the first partition without members, that long before its loss.
-func (c *cluster) stop(left model.Millis) *forecast.Forecast {
+func (c *cluster) stop(left model.Millis) *forecast.Pair {
 	f := c.pair()
-	f.State, f.Status, f.Inputs.GroupState = model.Known(forecast.Empty), forecast.StatusStopped, "Empty"
-	f.Lag, f.Loss, f.Stopped = offsets(5000), c.in(left), c.in(left)
+	f.State, f.Status, f.Standing.GroupState = model.Known(forecast.Empty), forecast.StatusStopped, "Empty"
+	f.Backlog.Offsets, f.AtItsRate.At, f.IfStopped.At = offsets(5000), c.in(left), c.in(left)
 	c.snapshot.Groups["billing"] = model.Group{Name: "billing", State: "Empty", ProtocolType: "consumer"}
 	return f
 }
 
 // lag makes the first partition read more slowly than is written.
-func (c *cluster) lag(loss model.Maybe[model.Instant]) *forecast.Forecast {
+func (c *cluster) lag(loss model.Maybe[model.Instant]) *forecast.Pair {
 	f := c.pair()
-	f.State, f.Lag, f.Loss, f.Inputs.RecentRead = model.Known(forecast.Progressing), offsets(5000), loss, model.Known(10.0)
+	f.State, f.Backlog.Offsets, f.AtItsRate.At, f.Pace.RecentRead = model.Known(forecast.Progressing), offsets(5000), loss, model.Known(10.0)
 	return f
 }
 
 // hide takes the first partition's forecast away.
 func (c *cluster) hide(reason forecast.Reason) {
-	*c.pair() = forecast.Forecast{Key: c.pair().Key, Status: c.pair().Status, Reason: model.Known(reason), Incomplete: true}
+	*c.pair() = forecast.Pair{
+		Key: c.pair().Key, Status: c.pair().Status, Quality: forecast.Quality{Reason: model.Known(reason), Incomplete: true},
+	}
 }
 
 func (c *cluster) configure(overrides string) {
@@ -126,8 +129,8 @@ func (c *cluster) restart() {
 }
 
 // skip records that the group has jumped over 64,851 offsets of a pair.
-func (c *cluster) skip(f *forecast.Forecast, lost int64, readableFor model.Millis) *losses.Record {
-	f.LastLost, f.Committed = c.in(0), offsets(70_000)
+func (c *cluster) skip(f *forecast.Pair, lost int64, readableFor model.Millis) *losses.Record {
+	f.Losses.Last, f.Position.Offset = c.in(0), 70_000
 	skipped := losses.OffsetRange{From: 2000, To: 66_851}
 	c.report.Losses = append(c.report.Losses, losses.Record{
 		Group: f.Key.Group, Topic: f.Key.Topic, Partition: f.Key.Partition, At: c.now, Updated: c.now, Lost: lost,
@@ -137,17 +140,19 @@ func (c *cluster) skip(f *forecast.Forecast, lost int64, readableFor model.Milli
 }
 
 // fallBehind puts the first partition below the log start.
-func (c *cluster) fallBehind(nextDeletion model.Millis) *forecast.Forecast {
+func (c *cluster) fallBehind(nextDeletion model.Millis) *forecast.Pair {
 	f := c.stop(0)
-	f.State, f.Used = model.Known(forecast.Lost), model.Known(1.0)
+	f.State, f.Backlog.Used = model.Known(forecast.Lost), model.Known(1.0)
 	c.report.Partitions[f.Key.PartitionKey] = forecast.Outlook{NextDeletion: c.in(nextDeletion)}
 	return f
 }
 
 // expire removes the committed offset of a pair.
-func (c *cluster) expire(f *forecast.Forecast) {
-	*f = forecast.Forecast{
-		Key: f.Key, Inputs: f.Inputs, SeenReading: f.SeenReading, LooksUnused: f.LooksUnused, Reason: model.Known(forecast.ExpiredPosition),
-		ExpiredUnread: offsets(5000), ExpiredOffset: offsets(1000), OffsetExpires: c.in(0), ExpiredDeadline: c.in(3 * day),
+func (c *cluster) expire(f *forecast.Pair) {
+	*f = forecast.Pair{
+		Key: f.Key, Log: f.Log, Standing: f.Standing,
+		Position: forecast.Position{LooksUnused: f.Position.LooksUnused, Kind: forecast.Expired, Offset: 1000},
+		Quality:  forecast.Quality{Reason: model.Known(forecast.ExpiredPosition)}, Backlog: forecast.Backlog{Offsets: offsets(5000)},
+		Expiry: forecast.Expiry{At: c.in(0)}, IfStopped: forecast.Deletion{At: c.in(3 * day)},
 	}
 }

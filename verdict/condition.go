@@ -14,7 +14,7 @@ type condition struct {
 	id       alertID // id names the alert that the condition can raise.
 	risk     Risk
 	deadline model.Maybe[model.Instant]
-	pair     *forecast.Forecast // pair is the group's forecast on the partition, or nil if there is none.
+	pair     *forecast.Pair // pair is the group's forecast on the partition, or nil if there is none.
 
 	// expected is set if deadline assumes that a surge lasts. It is the later deadline that alone can start an alert.
 	expected model.Maybe[model.Instant]
@@ -81,11 +81,11 @@ func (c *condition) alertBy(period model.Maybe[model.Millis]) {
 }
 
 // alertForDeletion sets the thresholds for a deletion on the partition of f.
-func (c *condition) alertForDeletion(f *forecast.Forecast) {
+func (c *condition) alertForDeletion(f *forecast.Pair) {
 	retention := usualRetention(f)
 	c.alertBy(retention)
 	// Under retention.bytes, a short burst would page a group that reads.
-	mayOutrunBurst := f.Rule == model.Known(forecast.BySize) && f.Status != forecast.StatusStopped
+	mayOutrunBurst := f.IfStopped.Rule == model.Known(forecast.BySize) && f.Status != forecast.StatusStopped
 	if outlastsRestart(f) && !mayOutrunBurst {
 		c.pageWithin = max(c.pageWithin, threshold.PageLead(retention.Or(0)))
 	}
@@ -99,9 +99,9 @@ func (c *condition) postponeTo(at model.Instant) {
 
 // usualRetention returns how long a partition's records are kept under the usual traffic. The times left at which an
 // alert warns and pages are fractions of this, so a surge of traffic does not delay the alert.
-func usualRetention(f *forecast.Forecast) model.Maybe[model.Millis] {
+func usualRetention(f *forecast.Pair) model.Maybe[model.Millis] {
 	// UsualLifetime is known only if a recent surge has shortened Lifetime.
-	return cmp.Or(f.Inputs.UsualLifetime, f.Inputs.Lifetime)
+	return cmp.Or(f.Log.UsualLifetime, f.Log.Lifetime)
 }
 
 // compareConditions orders the earlier deadline first, and then the larger lag.

@@ -41,7 +41,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
 		v.Owner = s.thresholds.Owner
-		v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *forecast.Forecast) bool { return LostRecently(f, s.now) })
+		v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool { return LostRecently(f, s.now) })
 		v.summarize(&finder.risks)
 		v.Expiry = finder.firstExpiry()
 		v.SkippedDeadline = finder.firstDeletionOfSkipped(v.Alerts)
@@ -95,7 +95,7 @@ func (v *Verdict) summarize(r *risks) {
 		v.Partition = f.Key.Partition
 		v.Deadline = model.Maybe[model.Instant]{}
 		// A forecast that gives no reason lacks the log's size, which retention.bytes needs.
-		v.Decision = r.shared.noForecast(f.Reason.Or(forecast.SizeUnreadable))
+		v.Decision = r.shared.noForecast(f.Quality.Reason.Or(forecast.SizeUnreadable))
 	}
 	if r.lacksForecast && v.Deadline == never() {
 		// The deadline changes from "never" to unknown, because the partition without a forecast may lose records.

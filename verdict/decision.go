@@ -67,10 +67,10 @@ type Standing struct {
 }
 
 // StandingOf returns the standing of a group on the partition of f.
-func StandingOf(f *forecast.Forecast) Standing {
-	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
+func StandingOf(f *forecast.Pair) Standing {
+	offsetsInLog := f.Log.End.Or(0) - f.Log.Start.Or(0)
 	return Standing{
-		Group: f.Key.Group, Topic: f.Key.Topic, Kind: f.Inputs.GroupKind, Status: f.Status, StaleAge: f.StaleAge,
-		Overtaken: f.Lag.Or(0) > offsetsInLog, // For stale offsets, Lag also counts deleted offsets.
+		Group: f.Key.Group, Topic: f.Key.Topic, Kind: f.Standing.GroupKind, Status: f.Status, StaleAge: f.Quality.StaleAge,
+		Overtaken: f.Lag().Or(0) > offsetsInLog, // For stale offsets, Lag also counts deleted offsets.
 	}
 }

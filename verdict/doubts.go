@@ -64,11 +64,11 @@ func (d doubts) when(evidence bool) doubts {
 }
 
 // inferredDoubts returns the doubts that follow from the status which the predictor has inferred for a pair.
-func inferredDoubts(f *forecast.Forecast) doubts {
-	return seemsRetired.when(f.Status.Retired() || f.SeemsRetired) |
+func inferredDoubts(f *forecast.Pair) doubts {
+	return seemsRetired.when(f.Status.Retired() || f.Position.SeemsRetired) |
 		neverCommitted.when(f.Status == forecast.StatusNeverCommitted) |
 		onlyRemainder.when(f.Status == forecast.StatusRemainder) |
-		looksUnused.when(f.LooksUnused)
+		looksUnused.when(f.Position.LooksUnused)
 }
 
 // event returns what a page for the risk would be about.

@@ -34,7 +34,7 @@ func (rf *riskFinder) markOpenPage() {
 		switch {
 		case page.Name == RecordsLost && IsBelowLogStart(f):
 			rf.add(lostCondition(f))
-		case f.ExpiredUnread.IsKnown() && (raisedPage || f.ExpiredUnread.Or(0) > 0):
+		case f.Position.HasExpired() && (raisedPage || f.ExpiredUnread().Or(0) > 0):
 			open = rf.keepUrgent(f, OffsetsExpired) // A partition that has not raised the page needs the same cure.
 		case !raisedPage:
 			continue
@@ -88,12 +88,12 @@ func (rf *riskFinder) keepSeverityByAge() {
 }
 
 // awaitsReplay reports whether a group has been moved back to old records, and is not seen to read them.
-func awaitsReplay(f *forecast.Forecast) bool {
-	return f.Replaying && f.State != model.Known(forecast.Progressing) && !keepsUp(f)
+func awaitsReplay(f *forecast.Pair) bool {
+	return f.Pace.Replaying && f.State != model.Known(forecast.Progressing) && !keepsUp(f)
 }
 
 // conditionOf returns the condition for a risk on the partition of f, or nil.
-func (r *risks) conditionOf(f *forecast.Forecast, risk Risk) *condition {
+func (r *risks) conditionOf(f *forecast.Pair, risk Risk) *condition {
 	i := slices.IndexFunc(r.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
 	if i < 0 {
 		return nil
@@ -102,7 +102,7 @@ func (r *risks) conditionOf(f *forecast.Forecast, risk Risk) *condition {
 }
 
 // keepUrgent makes a risk on the partition of f urgent whatever its deadline. It returns nil if there is no such risk.
-func (rf *riskFinder) keepUrgent(f *forecast.Forecast, risk Risk) *condition {
+func (rf *riskFinder) keepUrgent(f *forecast.Pair, risk Risk) *condition {
 	c := rf.conditionOf(f, risk)
 	if c != nil {
 		c.minSeverity = alertconfig.Critical
@@ -111,7 +111,7 @@ func (rf *riskFinder) keepUrgent(f *forecast.Forecast, risk Risk) *condition {
 }
 
 // keepOutOfRange returns an urgent condition for a group whose offset has been deleted, even if no loss was counted for that.
-func (rf *riskFinder) keepOutOfRange(f *forecast.Forecast) *condition {
+func (rf *riskFinder) keepOutOfRange(f *forecast.Pair) *condition {
 	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
@@ -121,26 +121,26 @@ func (rf *riskFinder) keepOutOfRange(f *forecast.Forecast) *condition {
 
 // renewalIsUnproven reports whether a stopped consumer with assign() has only been inferred to have committed its offset
 // again. Nothing shows when it stopped, so the offset may still expire at any time.
-func (s *situation) renewalIsUnproven(f *forecast.Forecast) bool {
-	return f.OffsetRenewed && s.stoppedBeforeExpiry(f) && !s.hasLostAllMembers(f)
+func (s *situation) renewalIsUnproven(f *forecast.Pair) bool {
+	return f.Position.Renewed && s.stoppedBeforeExpiry(f) && !s.hasLostAllMembers(f)
 }
 
 // IsBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
-func IsBelowLogStart(f *forecast.Forecast) bool {
-	mustReadWithoutOffset := f.HasUncommittedBacklog() || f.FirstUnread.IsKnown() && f.ExpiredUnread.IsKnown()
-	backlogWasDeleted := mustReadWithoutOffset && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
+func IsBelowLogStart(f *forecast.Pair) bool {
+	mustReadWithoutOffset := f.HasUncommittedBacklog() || f.Position.FirstUnread.IsKnown() && f.Position.HasExpired()
+	backlogWasDeleted := mustReadWithoutOffset && f.Position.FirstUnread.Or(0) < f.Log.Start.Or(0)
 	return f.Status.Expected() && (f.State == model.Known(forecast.Lost) || backlogWasDeleted)
 }
 
 // isOutOfRange reports whether a consumer that starts would apply auto.offset.reset, because its committed offset is below
 // the log start. That is so even if the deleted offsets were only transaction markers.
-func isOutOfRange(f *forecast.Forecast) bool {
+func isOutOfRange(f *forecast.Pair) bool {
 	if f.State == model.Known(forecast.Lost) {
 		return true
 	}
-	committed, known := f.Committed.Get()
+	committed, known := f.Position.Committed().Get()
 	// Unreadable means that the offset was last fetched before the deletion.
-	isCurrent := known && f.Lag.IsKnown() && f.Reason != model.Known(forecast.Unreadable)
-	hasOwnOffsets := f.Inputs.GroupKind == model.KindShare || f.Inputs.GroupKind == model.KindExternal
-	return isCurrent && !hasOwnOffsets && committed < f.Inputs.LogStart.Or(0)
+	isCurrent := known && f.Lag().IsKnown() && f.Quality.Reason != model.Known(forecast.Unreadable)
+	hasOwnOffsets := f.Standing.GroupKind == model.KindShare || f.Standing.GroupKind == model.KindExternal
+	return isCurrent && !hasOwnOffsets && committed < f.Log.Start.Or(0)
 }

@@ -43,7 +43,7 @@ type Input struct {
 	Raised []string
 	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
 	// them again. It must keep neither, and the verdict lacks its raise and its kinds of step. The function may be nil.
-	Judged func(*Verdict, []forecast.Forecast)
+	Judged func(*Verdict, []forecast.Pair)
 }
 
 // key identifies a verdict by its group and topic.
@@ -171,7 +171,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
 	var s situation
 	var d decider
-	var forecasts []forecast.Forecast
+	var forecasts []forecast.Pair
 	for i := range verdicts {
 		v := &verdicts[i]
 		forecasts = e.report.AppendPairs(forecasts[:0], v.From, v.To)
@@ -197,12 +197,12 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 }
 
 // loadSituation overwrites s with all that the verdict v depends on. It reuses the lists of s.
-func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []forecast.Forecast) {
+func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []forecast.Pair) {
 	extension := in.Extensions[v.Topic]
 	*s = situation{
 		evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
 		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
-		adjusted: s.adjusted[:0], pairs: s.pairs[:0],
+		pairs: s.pairs[:0],
 	}
 	s.cover = e.coverOf(v.Group, v.Topic)
 	last := find(j.last, s.key)
@@ -254,21 +254,20 @@ func (e *evaluation) coverOf(group, topic string) Cover {
 }
 
 // isStale reports whether the inputs of a forecast are older than e.maxAge.
-func (e *evaluation) isStale(f *forecast.Forecast) bool {
-	return e.maxAge != 0 && e.now.Sub(InputsAt(f, e.now)) > e.maxAge
+func (e *evaluation) isStale(f *forecast.Pair) bool {
+	return e.maxAge != 0 && e.now.Sub(f.InputsAt(e.now)) > e.maxAge
 }
 
-// loadPairs adjusts copies of the forecasts for the partitions of a verdict, and sets s.pairs to them. If protect has raised the
-// retention, they become the forecasts under the original one. Values older than s.maxAge are unknown.
-func (s *situation) loadPairs(extension Extension, forecasts []forecast.Forecast) {
-	s.adjusted = append(s.adjusted, forecasts...)
-	for n := range s.adjusted {
-		f := &s.adjusted[n]
-		extension.useOriginal(f)
-		s.pairs = append(s.pairs, f)
-		if s.maxAge != 0 {
-			ClearStale(f, s.now, s.now.Add(-s.maxAge))
+// loadPairs sets s.pairs to the forecasts for the partitions of a verdict. If protect has raised the retention, those are the
+// forecasts under the original one. Values older than s.maxAge are unknown.
+func (s *situation) loadPairs(extension Extension, forecasts []forecast.Pair) {
+	cutoff := s.now.Add(-s.maxAge)
+	for i := range forecasts {
+		f := extension.original(&forecasts[i])
+		if s.maxAge != 0 && f.HasStaleParts(s.now, cutoff) {
+			f = new(f.WithoutStale(s.now, cutoff))
 		}
+		s.pairs = append(s.pairs, f)
 	}
 }
 

@@ -51,8 +51,8 @@ type Member struct{ Name, Host string }
 // evidence returns the figures for the cause in a, the state of an alert whose message is about c.
 func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
-	e.NeverJoined = c.pair != nil && c.pair.NeverJoined
-	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *forecast.Forecast) bool { return f.ResetUnproven })
+	e.NeverJoined = c.pair != nil && c.pair.Standing.NeverJoined
+	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *forecast.Pair) bool { return f.Position.ResetUnproven })
 	e.Spark = d.snapshot.Groups[d.group].Spark
 	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.group, d.topic) && !e.NeverJoined
 	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
@@ -60,7 +60,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)
 	case Stalled:
-		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Forecast) bool { return !d.hasStopped(f) })
+		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Pair) bool { return !d.hasStopped(f) })
 		d.notePartitions(&e, stalled)
 		d.noteLastProgress(&e, stalled)
 		e.CommitsElsewhere = d.commitsElsewhere(c.pair)
@@ -76,7 +76,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 			e.Period, e.Since = model.Known(d.departures.Period), d.departures.First
 		}
 	case Batch:
-		e.Period = c.pair.Inputs.RunPeriod
+		e.Period = c.pair.Pace.RunPeriod
 	case StaleOffsets:
 		e.Since = a.StaleSince
 	case NeverCommitted:
@@ -93,12 +93,12 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 }
 
 // standsAtDeletedOffset reports whether a group has stopped below the log start, or at an offset of a deleted topic.
-func standsAtDeletedOffset(f *forecast.Forecast) bool {
-	return isOutOfRange(f) && f.Status != forecast.StatusActive || f.Reason == model.Known(forecast.Recreated)
+func standsAtDeletedOffset(f *forecast.Pair) bool {
+	return isOutOfRange(f) && f.Status != forecast.StatusActive || f.Quality.Reason == model.Known(forecast.Recreated)
 }
 
 // notePartitions adds the partitions of some pairs to e, with their members, unless those are all that the group reads.
-func (d *diagnosis) notePartitions(e *Evidence, pairs []*forecast.Forecast) {
+func (d *diagnosis) notePartitions(e *Evidence, pairs []*forecast.Pair) {
 	e.Partitions = d.partitionsUnlessAll(pairs)
 	for _, a := range d.assignmentsOf(e.Partitions) {
 		e.Members = append(e.Members, Member{cmp.Or(a.InstanceID, a.ClientID), a.Host})
@@ -106,9 +106,9 @@ func (d *diagnosis) notePartitions(e *Evidence, pairs []*forecast.Forecast) {
 }
 
 // partitionsUnlessAll returns the partitions of some pairs, or nil if they include all on which the group has an offset.
-func (d *diagnosis) partitionsUnlessAll(pairs []*forecast.Forecast) []int32 {
-	hasOthers := slices.ContainsFunc(d.pairs, func(f *forecast.Forecast) bool {
-		return f.Committed.IsKnown() && !slices.Contains(pairs, f)
+func (d *diagnosis) partitionsUnlessAll(pairs []*forecast.Pair) []int32 {
+	hasOthers := slices.ContainsFunc(d.pairs, func(f *forecast.Pair) bool {
+		return f.Position.IsCommitted() && !slices.Contains(pairs, f)
 	})
 	if !hasOthers {
 		return nil
@@ -117,38 +117,38 @@ func (d *diagnosis) partitionsUnlessAll(pairs []*forecast.Forecast) []int32 {
 }
 
 // noteLastProgress adds to e since when the group has made no progress, on the partition that has waited longest.
-func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*forecast.Forecast) {
+func (d *diagnosis) noteLastProgress(e *Evidence, pairs []*forecast.Pair) {
 	for _, f := range pairs {
-		if at, known := f.ProgressAt.Get(); known && at < e.NoProgressSince.Or(model.Forever) {
+		if at, known := f.Pace.ProgressAt.Get(); known && at < e.NoProgressSince.Or(model.Forever) {
 			e.NoProgressSince = model.Known(d.lastProgress(f))
 			// Unmoved means that no progress was ever seen. ProgressAt is then when the exporter first saw the group,
 			// unless it is Backdated to an earlier time that a source of offsets outside Kafka has recorded.
 			// After the exporter's start, that is when the offset was committed.
-			e.SinceFirstSeen = f.Unmoved && !f.Backdated && at <= d.started
+			e.SinceFirstSeen = f.Pace.Unmoved && !f.Pace.Backdated && at <= d.started
 		}
 	}
 }
 
 // noteMissingCommit adds to e for how long the committed offset of lead has stood still, if it has never been seen to advance.
-func (d *diagnosis) noteMissingCommit(e *Evidence, lead *forecast.Forecast) {
-	if !lead.Unmoved {
+func (d *diagnosis) noteMissingCommit(e *Evidence, lead *forecast.Pair) {
+	if !lead.Pace.Unmoved {
 		return
 	}
-	waited := d.now.Sub(lead.ProgressAt.Or(d.now))
-	appearedAfterStart := lead.ProgressAt.Or(0) > d.started && waited > 0
+	waited := d.now.Sub(lead.Pace.ProgressAt.Or(d.now))
+	appearedAfterStart := lead.Pace.ProgressAt.Or(0) > d.started && waited > 0
 	if waited.Duration() >= threshold.FirstCommitWait || appearedAfterStart {
-		d.noteLastProgress(e, []*forecast.Forecast{lead})
+		d.noteLastProgress(e, []*forecast.Pair{lead})
 		return
 	}
-	unmoved := slices.DeleteFunc(d.laggingWith(lead), func(f *forecast.Forecast) bool { return !f.Unmoved })
+	unmoved := slices.DeleteFunc(d.laggingWith(lead), func(f *forecast.Pair) bool { return !f.Pace.Unmoved })
 	e.NoCommitFor, e.NoCommitOn = waited, d.partitionsUnlessAll(unmoved)
 }
 
 // laggingWith returns a new slice with the forecast lead, and the group's other forecasts on the topic whose lag is
 // comparable to that of lead, or larger. Lags are compared as shares of the retention (Used).
-func (d *diagnosis) laggingWith(lead *forecast.Forecast) []*forecast.Forecast {
-	return slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Forecast) bool {
-		lagsFarLess := f.Used.Or(0) < comparableLag*lead.Used.Or(0)
+func (d *diagnosis) laggingWith(lead *forecast.Pair) []*forecast.Pair {
+	return slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Pair) bool {
+		lagsFarLess := f.Backlog.Used.Or(0) < comparableLag*lead.Backlog.Used.Or(0)
 		return f != lead && (keepsUp(f) || lagsFarLess)
 	})
 }
@@ -156,7 +156,7 @@ func (d *diagnosis) laggingWith(lead *forecast.Forecast) []*forecast.Forecast {
 // anotherConsumerHelps reports whether a new member could take over some of the work on these pairs. That is so in a
 // share group, and if one of their members has several partitions. If the assignments are unknown, the answer is yes
 // unless the topic has a single partition.
-func (d *diagnosis) anotherConsumerHelps(pairs []*forecast.Forecast) bool {
+func (d *diagnosis) anotherConsumerHelps(pairs []*forecast.Pair) bool {
 	if d.snapshot.Groups[d.group].Kind == model.KindShare {
 		return true
 	}
@@ -182,9 +182,9 @@ func (d *diagnosis) assignmentsOf(partitions []int32) (found []model.Assignment)
 // f.ProgressAt, unless the offsets are stored outside Kafka and last moved before the first poll (Backdated).
 // ProgressAt may then be an estimate that keeps changing, so the time that their source has recorded is used if it is
 // earlier.
-func (d *diagnosis) lastProgress(f *forecast.Forecast) model.Instant {
-	at := f.ProgressAt.Or(d.now)
-	if !f.Backdated {
+func (d *diagnosis) lastProgress(f *forecast.Pair) model.Instant {
+	at := f.Pace.ProgressAt.Or(d.now)
+	if !f.Pace.Backdated {
 		return at
 	}
 	return min(at, d.snapshot.Groups[d.group].Progressed.Or(at))
@@ -193,8 +193,8 @@ func (d *diagnosis) lastProgress(f *forecast.Forecast) model.Instant {
 // staleSince returns when offsets that are stored outside Kafka were last current, or 0 if they are not stale. If a
 // previous alert already has such a time, staleSince returns that one. Otherwise a source that is always late would
 // change the message in every poll, and each new message is a new Prometheus series.
-func (d *diagnosis) staleSince(f *forecast.Forecast) model.Instant {
-	age, stale := f.StaleAge.Get()
+func (d *diagnosis) staleSince(f *forecast.Pair) model.Instant {
+	age, stale := f.Quality.StaleAge.Get()
 	if !stale {
 		return 0
 	}

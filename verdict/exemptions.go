@@ -12,14 +12,14 @@ import (
 // Reads reports whether the group is expected to read the partition from a committed offset, or from an expired one. It
 // is false if that offset is just one below the log start (SingleOffsetGap), because the one deleted offset may have
 // been a transaction marker, unless the group has stopped with a backlog.
-func Reads(f *forecast.Forecast) bool {
-	mayHaveReadAll := f.Reason == model.Known(forecast.SingleOffsetGap) && !hasStoppedOutOfRange(f)
+func Reads(f *forecast.Pair) bool {
+	mayHaveReadAll := f.Quality.Reason == model.Known(forecast.SingleOffsetGap) && !hasStoppedOutOfRange(f)
 	return f.Status.Expected() && !mayHaveReadAll
 }
 
 // hasStoppedOutOfRange reports whether a stopped group has a backlog, which auto.offset.reset may skip when it starts.
-func hasStoppedOutOfRange(f *forecast.Forecast) bool {
-	return f.Status == forecast.StatusStopped && f.Lag.Or(0) > 0 && isOutOfRange(f)
+func hasStoppedOutOfRange(f *forecast.Pair) bool {
+	return f.Status == forecast.StatusStopped && f.Lag().Or(0) > 0 && isOutOfRange(f)
 }
 
 // MayBeMarker reports whether exactly one offset is unread. That offset may be a transaction marker rather than a
@@ -28,13 +28,13 @@ func MayBeMarker(unread model.Maybe[model.Offset]) bool { return unread.Or(0) ==
 
 // OnSchedule reports whether the group is a batch job whose next run comes before any unread record is deleted. Such a
 // group gets no alert for a lag that takes up much of the retention (HalfUsed).
-func OnSchedule(f *forecast.Forecast) bool {
-	return f.State == model.Known(forecast.Batch) && f.Loss == never()
+func OnSchedule(f *forecast.Pair) bool {
+	return f.State == model.Known(forecast.Batch) && f.AtItsRate.At == never()
 }
 
 // LostRecently reports whether a loss is recent enough to page, even if the group has moved past it. It is false for a
 // retired group, which is one that is abandoned or has left the topic.
-func LostRecently(f *forecast.Forecast, now model.Instant) bool {
-	lostAt, counted := f.LastLost.Get()
+func LostRecently(f *forecast.Pair, now model.Instant) bool {
+	lostAt, counted := f.Losses.Last.Get()
 	return counted && now.Sub(lostAt).Duration() < threshold.RecentLoss && !f.Status.Retired()
 }

@@ -11,21 +11,21 @@ import (
 )
 
 // addExpiry adds a condition if the committed offset on the partition of f will expire or has expired.
-func (rf *riskFinder) addExpiry(f *forecast.Forecast) {
-	if f.ExpiredUnread.IsKnown() {
+func (rf *riskFinder) addExpiry(f *forecast.Pair) {
+	if f.Position.HasExpired() {
 		rf.addExpired(f)
 		return
 	}
 	rf.pageAsIfExpired(f)
-	expiresAt, known := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Get()
+	expiresAt, known := cmp.Or(f.Expiry.At, f.Expiry.Estimate).Get()
 	if !known || expiresAt == model.Forever {
 		return
 	}
 	unread, stopped := unreadAtExpiry(f), rf.stoppedBeforeExpiry(f)
-	if unread == 0 && f.Unsubscribed && !f.Status.Expected() {
+	if unread == 0 && f.Standing.Unsubscribed && !f.Status.Expected() {
 		return // The group has read everything and left the topic, so it does not need this offset.
 	}
-	if isEstimate := !f.OffsetExpires.IsKnown(); isEstimate && (unread == 0 || !stopped) {
+	if isEstimate := !f.Expiry.At.IsKnown(); isEstimate && (unread == 0 || !stopped) {
 		return // The last record that a group has read says nothing about the commits of a consumer that runs.
 	}
 	c := condition{
@@ -42,19 +42,19 @@ func (rf *riskFinder) addExpiry(f *forecast.Forecast) {
 }
 
 // mayExpireAtAnyTime reports whether a group has stopped with unread records, and nothing dates the expiry of its offset.
-func (s *situation) mayExpireAtAnyTime(f *forecast.Forecast) bool {
-	return f.ExpiryUndated && s.stoppedBeforeExpiry(f) && s.hasRecordsAtStake(f) && !s.pager.holdsForVisitor()
+func (s *situation) mayExpireAtAnyTime(f *forecast.Pair) bool {
+	return f.Expiry.Undated && s.stoppedBeforeExpiry(f) && s.hasRecordsAtStake(f) && !s.pager.holdsForVisitor()
 }
 
 // hasRecordsAtStake reports whether an undated expiry would skip records. The last record that such a group has read is older
 // than offsets.retention.minutes, so a single offset that is as old is taken for its transaction marker. That guess does not
 // end a warning.
-func (s *situation) hasRecordsAtStake(f *forecast.Forecast) bool {
+func (s *situation) hasRecordsAtStake(f *forecast.Pair) bool {
 	unread := unreadAtExpiry(f)
 	if !MayBeMarker(model.Known(unread)) {
 		return unread > 0
 	}
-	isRecent := s.now.Sub(f.NextTimestamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
+	isRecent := s.now.Sub(f.Backlog.NextTimestamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
 	return isRecent || s.required || s.previous.hasID(alertID{name: LossPredicted})
 }
 
@@ -71,7 +71,7 @@ func (rf *riskFinder) addUndatedExpiries() {
 	}
 }
 
-func undatedExpiry(f *forecast.Forecast) condition {
+func undatedExpiry(f *forecast.Pair) condition {
 	return condition{id: alertID{name: LossPredicted}, risk: OffsetsExpire, pair: f, minSeverity: alertconfig.Warning}
 }
 
@@ -89,30 +89,30 @@ func (rf *riskFinder) addWithUnread(c condition, unread model.Offset, period mod
 
 // unreadAtExpiry returns how many records the group would skip if its offset expired now. It leaves out a lag that is
 // probably only transaction markers or aborted records.
-func unreadAtExpiry(f *forecast.Forecast) model.Offset {
-	hasReadAllRecords := f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End
+func unreadAtExpiry(f *forecast.Pair) model.Offset {
+	hasReadAllRecords := f.Position.FirstUnread.IsKnown() && f.Position.FirstUnread == f.Log.End
 	if f.Status == forecast.StatusRemainder || hasReadAllRecords {
 		return 0
 	}
-	return f.Lag.Or(0)
+	return f.Lag().Or(0)
 }
 
 // stoppedBeforeExpiry reports whether a group that is expected to read has stopped, so that no commit postpones the
 // expiry of its offset.
-func (s *situation) stoppedBeforeExpiry(f *forecast.Forecast) bool {
+func (s *situation) stoppedBeforeExpiry(f *forecast.Pair) bool {
 	if f.Status != forecast.StatusActive {
 		return f.Status == forecast.StatusStopped
 	}
 	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
 	rewoundByOperator := f.State == model.Known(forecast.Rewound) && s.hasLostAllMembers(f)
-	runIsOverdue := s.now > f.RunDueBy.Or(model.Forever)
+	runIsOverdue := s.now > f.Pace.RunDueBy.Or(model.Forever)
 	return rewoundByOperator || runIsOverdue || s.commitIsOverdue(f)
 }
 
 // addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
 // records that the group had not read.
-func (rf *riskFinder) addExpired(f *forecast.Forecast) {
-	unread := f.ExpiredUnread.Or(0)
+func (rf *riskFinder) addExpired(f *forecast.Pair) {
+	unread := f.ExpiredUnread().Or(0)
 	group := rf.snapshot.Groups[rf.group]
 	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
 	// its missing offset therefore needs no alert.
@@ -124,7 +124,7 @@ func (rf *riskFinder) addExpired(f *forecast.Forecast) {
 	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, pair: f, secondary: unread == 0}.at(rf.furtherLoss(f))
 	if !rf.required && !rf.expiredLately(f) {
 		// Most such groups are retired. One that is in use again may have skipped the records, without a commit that shows it.
-		if unread > 0 && !f.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
+		if unread > 0 && !f.Standing.NeverJoined && (isSubscribed || slices.ContainsFunc(rf.pairs, rf.hasOrLatelyHadOffset)) {
 			rf.addWithUnread(c, unread, usualRetention(f))
 		}
 		return
@@ -136,29 +136,29 @@ func (rf *riskFinder) addExpired(f *forecast.Forecast) {
 	}
 	// Long before that deletion, a consumer that starts would skip the records. That is as urgent as the expiry was.
 	c.minSeverity = alertconfig.Critical
-	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon(f)) | seemsRetired.when(f.DeletionLooksLikeExpiry)
+	c.doubts = mayStillRun.when(isSubscribed || mayCommitSoon(f)) | seemsRetired.when(f.Position.DeletionLooksLikeExpiry)
 	rf.addWithUnread(c, unread, usualRetention(f))
 }
 
 // mayCommitSoon reports whether a consumer with assign() may be running, and has yet to commit for new records.
-func mayCommitSoon(f *forecast.Forecast) bool {
-	return f.NeverJoined && max(f.Waited.Or(0), f.Age.Or(0)).Duration() < threshold.FirstCommitWait
+func mayCommitSoon(f *forecast.Pair) bool {
+	return f.Standing.NeverJoined && max(f.Backlog.Waited.Or(0), f.Backlog.Age.Or(0)).Duration() < threshold.FirstCommitWait
 }
 
-func (s *situation) wasRestored(f *forecast.Forecast) bool {
+func (s *situation) wasRestored(f *forecast.Pair) bool {
 	return slices.Contains(s.cover.Restored, f.Key.Partition)
 }
 
 // pageAsIfExpired makes unread records urgent if the group has its offset only because protect has committed it by default.
 // Someone must still start its consumers, so that commit neither ends a page nor postpones one.
-func (rf *riskFinder) pageAsIfExpired(f *forecast.Forecast) {
+func (rf *riskFinder) pageAsIfExpired(f *forecast.Pair) {
 	if !rf.wasRestored(f) || rf.cover.Quiet || unreadAtExpiry(f) == 0 || mayCommitSoon(f) {
 		return
 	}
 	// For a while after its first unread record, the group seems to keep up, and so has no deletion ahead.
 	ifStopped := LossIfStopped(f, rf.now)
 	if rf.conditionOf(f, Retention) == nil && !IsBelowLogStart(f) && ifStopped.At != never() {
-		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f.Lag))}.at(ifStopped)
+		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f.Lag()))}.at(ifStopped)
 		c.alertForDeletion(f)
 		rf.add(c)
 	}
@@ -168,12 +168,12 @@ func (rf *riskFinder) pageAsIfExpired(f *forecast.Forecast) {
 }
 
 // expiredLately reports whether an offset has expired within threshold.UnresolvedLoss.
-func (s *situation) expiredLately(f *forecast.Forecast) bool {
-	return f.ExpiredUnread.IsKnown() && s.now.Sub(f.OffsetExpires.Or(s.now)).Duration() < threshold.UnresolvedLoss
+func (s *situation) expiredLately(f *forecast.Pair) bool {
+	return f.Position.HasExpired() && s.now.Sub(f.Expiry.At.Or(s.now)).Duration() < threshold.UnresolvedLoss
 }
 
-func (s *situation) hasOrLatelyHadOffset(f *forecast.Forecast) bool {
-	return f.Committed.IsKnown() || s.expiredLately(f)
+func (s *situation) hasOrLatelyHadOffset(f *forecast.Pair) bool {
+	return f.Position.IsCommitted() || s.expiredLately(f)
 }
 
 // warnEarlyOfExpiries makes each expiry that will page warn by the share of offsets.retention.minutes that has passed, as
@@ -196,7 +196,7 @@ func (rf *riskFinder) warnEarlyOfExpiries() {
 func (r *risks) firstExpiry() (first model.Maybe[model.Instant]) {
 	for _, c := range r.conditions {
 		if c.risk.event() == expiry && !r.pager.forRiskAlone().decide(c, toRaise).isNever() {
-			at := cmp.Or(c.pair.OffsetExpires, c.pair.OffsetMayExpire).Or(r.now)
+			at := cmp.Or(c.pair.Expiry.At, c.pair.Expiry.Estimate).Or(r.now)
 			first = model.Known(min(at, first.Or(at)))
 		}
 	}

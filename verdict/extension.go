@@ -39,19 +39,20 @@ type Cover struct {
 	Restored []int32
 }
 
-// useOriginal replaces f by the forecast for the same group and partition under the retention before protect raised it.
-// So that no real loss is hidden, it leaves f alone if the group is below the log start, or if the two forecasts
+// original returns the forecast for the same group and partition under the retention before protect raised it.
+// So that no real loss is hidden, it returns f if the group is below the log start, or if the two forecasts
 // disagree on when records were last lost.
-func (e Extension) useOriginal(f *forecast.Forecast) {
+func (e Extension) original(f *forecast.Pair) *forecast.Pair {
 	if e.Original == nil || f.State == model.Known(forecast.Lost) {
-		return
+		return f
 	}
-	i, found := slices.BinarySearchFunc(e.Original.Pairs, f.Key, func(other forecast.Forecast, key model.PairKey) int {
+	i, found := slices.BinarySearchFunc(e.Original.Pairs, f.Key, func(other forecast.Pair, key model.PairKey) int {
 		return cmp.Or(strings.Compare(other.Key.Group, key.Group), other.Key.PartitionKey.Compare(key.PartitionKey))
 	})
-	if found && e.Original.Pairs[i].LastLost == f.LastLost {
-		*f = e.Original.Pairs[i]
+	if found && e.Original.Pairs[i].Losses.Last == f.Losses.Last {
+		return &e.Original.Pairs[i]
 	}
+	return f
 }
 
 // protectedDeadline returns the deadline of c, allowing for a retention that protect has raised. c.deadline assumes the

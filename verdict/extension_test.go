@@ -16,7 +16,7 @@ import (
 func (c *cluster) extended(p verdict.Protection) verdict.Verdict {
 	original, raised := forecast.TopicReport{At: c.report.At, Pairs: c.report.Pairs}, c.report
 	raised.At, raised.Pairs = c.now, slices.Clone(raised.Pairs)
-	raised.Pairs[0].Loss, raised.Pairs[0].Inputs.RetentionMs = c.in(20*day), model.Known(28*day)
+	raised.Pairs[0].AtItsRate.At, raised.Pairs[0].Log.RetentionMs = c.in(20*day), model.Known(28*day)
 	c.last = c.judge.Evaluate(verdict.Input{
 		Snapshot: &c.snapshot, Report: raised.Pack(), Settings: c.settings,
 		Extensions: map[string]verdict.Extension{"orders": {Original: &original, Groups: map[string]verdict.Protection{"billing": p}}},

@@ -36,9 +36,9 @@ func (rf *riskFinder) findConditions() {
 }
 
 // addConditions adds a condition to rf.conditions for each risk of one partition.
-func (rf *riskFinder) addConditions(f *forecast.Forecast) {
+func (rf *riskFinder) addConditions(f *forecast.Pair) {
 	assessment := f.Assess(rf.now)
-	if f.Reason == model.Known(forecast.SingleOffsetGap) && hasStoppedOutOfRange(f) {
+	if f.Quality.Reason == model.Known(forecast.SingleOffsetGap) && hasStoppedOutOfRange(f) {
 		// Whether or not the deleted offset was a record, the group is at risk like any other below the log start.
 		assessment = forecast.Assessment{Deadline: model.Known(rf.now), Deleted: true}
 	}
@@ -57,17 +57,17 @@ func (rf *riskFinder) addConditions(f *forecast.Forecast) {
 	status := f.Status
 	// FailoverExposed counts the unread offsets that an in-sync replica has already deleted. They do not matter if the
 	// group is retired, that is, abandoned or gone from the topic.
-	if f.FailoverExposed.Or(0) > 0 && !status.Retired() {
+	if f.Backlog.FailoverExposed.Or(0) > 0 && !status.Retired() {
 		rf.add(condition{id: alertID{name: FailoverExposed}, risk: Failover, pair: f, minSeverity: alertconfig.Warning})
 	}
 	// The remaining risks apply only to a group that is expected to read the partition.
 	if !status.Expected() {
 		return
 	}
-	if f.TombstonesExpire.IsKnown() {
+	if f.Backlog.TombstonesExpire.IsKnown() {
 		rf.add(condition{
-			id: alertID{name: LossPredicted}, risk: Tombstones, deadline: f.TombstonesExpire, pair: f, secondary: true,
-			warnWithin: max(1, f.Inputs.DeleteRetention.Or(0)/tombstoneDivisor),
+			id: alertID{name: LossPredicted}, risk: Tombstones, deadline: f.Backlog.TombstonesExpire, pair: f, secondary: true,
+			warnWithin: max(1, f.Log.DeleteRetention.Or(0)/tombstoneDivisor),
 		})
 	}
 	// used is the lag as a share of the retention. This group's own threshold for it is looked up later, so the lowest
@@ -80,30 +80,30 @@ func (rf *riskFinder) addConditions(f *forecast.Forecast) {
 }
 
 // mayHaveLag reports whether a pair has unread offsets in the log, or its lag is unknown.
-func mayHaveLag(f *forecast.Forecast) bool { return f.Lag.Or(1) > 0 }
+func mayHaveLag(f *forecast.Pair) bool { return f.Lag().Or(1) > 0 }
 
 // usedByLag returns the lag as a share of the retention. That is normally f.Used, which counts the age of the next
 // unread record. A record with an old timestamp is old on arrival, which is not the consumer's fault. For a group that
 // keeps up, the share is therefore capped by the time that it took to write the unread records.
-func usedByLag(f *forecast.Forecast) float64 {
-	used := f.Used.Or(0)
-	produceRate := f.Inputs.ProduceRate.Or(0)
-	lifetime := f.Inputs.Lifetime.Or(0)
+func usedByLag(f *forecast.Pair) float64 {
+	used := f.Backlog.Used.Or(0)
+	produceRate := f.Log.ProduceRate.Or(0)
+	lifetime := f.Log.Lifetime.Or(0)
 	if f.State != model.Known(forecast.CaughtUp) || produceRate <= 0 || lifetime <= 0 {
 		return used
 	}
-	lagSeconds := float64(f.Lag.Or(0)) / produceRate
+	lagSeconds := float64(f.Lag().Or(0)) / produceRate
 	return min(used, lagSeconds/lifetime.Duration().Seconds())
 }
 
 // addLoss adds a condition if the group has lost records on the partition, and one for each range of records that it
 // has skipped there and can still read.
-func (rf *riskFinder) addLoss(f *forecast.Forecast) {
+func (rf *riskFinder) addLoss(f *forecast.Pair) {
 	// A group that is abandoned or has left the topic does not alert on its losses.
 	if f.Status.Retired() {
 		return
 	}
-	lostAt, counted := f.LastLost.Get()
+	lostAt, counted := f.Losses.Last.Get()
 	isUnresolved := counted && IsBelowLogStart(f) && rf.now.Sub(lostAt).Duration() < threshold.UnresolvedLoss
 	if isUnresolved || LostRecently(f, rf.now) {
 		rf.add(lostCondition(f))
@@ -116,22 +116,22 @@ func (rf *riskFinder) addLoss(f *forecast.Forecast) {
 }
 
 // skipCondition returns the condition for skipped records that can still be read.
-func (rf *riskFinder) skipCondition(id alertID, f *forecast.Forecast, loss *losses.Record) condition {
+func (rf *riskFinder) skipCondition(id alertID, f *forecast.Pair, loss *losses.Record) condition {
 	return condition{id: id, risk: Skipped, pair: f, isCertainSkip: loss.Skip().IsCertain()}.at(LossOfSkipped(loss, rf.now))
 }
 
 // lostCondition returns the condition for a past loss. It has no deadline, and is secondary, so that the message prefers
 // any coming loss.
-func lostCondition(f *forecast.Forecast) condition {
+func lostCondition(f *forecast.Pair) condition {
 	return condition{id: alertID{name: RecordsLost}, risk: Lost, deadline: never(), pair: f, minSeverity: alertconfig.Critical, secondary: true}
 }
 
 // addRetention adds a condition for the next deletion of the group's unread records on the partition of f. If no
 // deletion is forecast, it adds none. It then sets rf.lacksForecast if a deletion is still possible.
-func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Assessment) {
+func (rf *riskFinder) addRetention(f *forecast.Pair, assessment forecast.Assessment) {
 	status := f.Status
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f}.at(rf.lossTime(f, assessment))
-	if !assessment.Deleted && status.Expected() && surgeHastensLoss(f) {
+	if !assessment.Deleted && status.Expected() && f.SurgeHastensLoss() {
 		c.expected = atItsRate(f, assessment.Deadline, rf.now).At
 	}
 	// A group that is not expected to read the partition, such as an abandoned one, gets its own alert.
@@ -144,7 +144,7 @@ func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Ass
 		c.minSeverity = rf.minSeverityBelowLogStart(f)
 	case !assessment.Deadline.IsKnown():
 		// If the committed offset has expired, the forecast is not missing: addExpired supplies the deadline.
-		if !f.ExpiredUnread.IsKnown() {
+		if !f.Position.HasExpired() {
 			rf.lacksForecast = true
 		}
 		return
@@ -158,13 +158,13 @@ func (rf *riskFinder) addRetention(f *forecast.Forecast, assessment forecast.Ass
 	c.alertForDeletion(f)
 	// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing.
 	onlyAssumed := assessment.IfStopped && !rf.commitIsOverdue(f)
-	c.doubts = mayStillRun.when(onlyAssumed) | mayBeMarker.when(MayBeMarker(f.Lag))
+	c.doubts = mayStillRun.when(onlyAssumed) | mayBeMarker.when(MayBeMarker(f.Lag()))
 	rf.add(c)
 }
 
 // minSeverityBelowLogStart returns the lowest severity for a group whose offset is below the log start. It applies even
 // if the next deletion is far off.
-func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Forecast) Severity {
+func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Pair) Severity {
 	switch {
 	case !f.Status.Expected():
 		return alertconfig.Warning
@@ -180,7 +180,7 @@ func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Forecast) Severity {
 }
 
 // lossTime returns when a pair that has a committed offset next loses records to retention.
-func (rf *riskFinder) lossTime(f *forecast.Forecast, assessment forecast.Assessment) DeletionTime {
+func (rf *riskFinder) lossTime(f *forecast.Pair, assessment forecast.Assessment) DeletionTime {
 	if assessment.Deleted {
 		return rf.furtherLoss(f)
 	}

@@ -4,7 +4,7 @@ package verdict
 // and each answers a different question:
 //
 //   - The predictor sets Forecast.Incomplete if a poll has not read all inputs of a pair.
-//   - ClearStale sets Forecast.Incomplete if the inputs are too old. It keeps no alert by itself.
+//   - Pair.WithoutStale sets Quality.Incomplete if the inputs are too old. It keeps no alert by itself.
 //   - absent.go remembers an alert that has ended because its committed offsets vanished, in case they come back.
 //   - Verdict.Outdated goes on showing the last alerts while there is no new report at all.
 
@@ -44,8 +44,8 @@ func (l *lifecycle) keep(a Alert) Alert {
 }
 
 // lacksHistory reports whether a pair has no loss forecast because it has not been watched for long enough.
-func lacksHistory(f *forecast.Forecast) bool {
-	return f.Reason == model.Known(forecast.NotEnoughHistory)
+func lacksHistory(f *forecast.Pair) bool {
+	return f.Quality.Reason == model.Known(forecast.NotEnoughHistory)
 }
 
 // awaitsOffsetsAfterRestart reports whether an alert from the state file is still waiting for a committed offset that
@@ -77,57 +77,57 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 		// An alert about a past loss or skipped records ends by the report's list of losses, and needs no forecast.
 		return false
 	}
-	return l.anyAlertingPair(a, func(f *forecast.Forecast) bool { return l.pairLacksInput(a, f) })
+	return l.anyAlertingPair(a, func(f *forecast.Pair) bool { return l.pairLacksInput(a, f) })
 }
 
 // pairLacksInput reports whether the forecast f lacks a value that is needed to tell whether the alert's risk is over
 // on that partition.
-func (l *lifecycle) pairLacksInput(a *Alert, f *forecast.Forecast) bool {
+func (l *lifecycle) pairLacksInput(a *Alert, f *forecast.Pair) bool {
 	risk := a.state.Risk
 	isAboutExpiry := risk == OffsetsExpire || risk == OffsetsExpired
 	needsAge := risk == RetentionUsed || a.state.ByAge
 	switch {
-	case isAboutExpiry && f.Reason == model.Known(forecast.ExpiredPosition):
+	case isAboutExpiry && f.Quality.Reason == model.Known(forecast.ExpiredPosition):
 		// The committed offset has expired, so the only input needed is the count of unread offsets after it. A retired
 		// group (abandoned, or gone from the topic) does not need even that.
-		return !f.ExpiredUnread.IsKnown() && !f.Status.Retired()
+		return !f.Position.HasExpired() && !f.Status.Retired()
 	case risk == OffsetsExpire && lacksExpiryTime(f):
 		return true
 	case needsAge && lacksUsedRatio(f):
 		return true
 	case risk == Late: // A wait needs only the offsets.
-		return f.Incomplete && !unreadOffsets(f).IsKnown()
+		return f.Quality.Incomplete && !unreadOffsets(f).IsKnown()
 	}
 	// Any other missing input counts, unless the alert's severity falls regardless of it.
-	return f.Incomplete && !l.fallsEvenIfStopped(a, f)
+	return f.Quality.Incomplete && !l.fallsEvenIfStopped(a, f)
 }
 
 // lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time. An
 // offset that looks unused, or that the group keeps committing unchanged (OffsetRenewed), does not count: its expiry
 // time can be unknown even with all inputs present.
-func lacksExpiryTime(f *forecast.Forecast) bool {
-	mayExpire := f.Committed.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed && !f.LooksUnused
-	return mayExpire && !f.OffsetExpires.IsKnown() && !f.OffsetMayExpire.IsKnown()
+func lacksExpiryTime(f *forecast.Pair) bool {
+	mayExpire := f.Position.IsCommitted() && f.Standing.GroupState == emptyState && !f.Position.Renewed && !f.Position.LooksUnused
+	return mayExpire && !f.Expiry.At.IsKnown() && !f.Expiry.Estimate.IsKnown()
 }
 
 // lacksUsedRatio reports whether a pair has a backlog to read, and it is unknown what share of the retention that
 // backlog has used.
-func lacksUsedRatio(f *forecast.Forecast) bool {
-	hasBacklog := f.Lag.Or(0) > 0 && f.State != model.Known(forecast.CaughtUp)
-	return hasBacklog && f.Status.Expected() && !f.Used.IsKnown()
+func lacksUsedRatio(f *forecast.Pair) bool {
+	hasBacklog := f.Lag().Or(0) > 0 && f.State != model.Known(forecast.CaughtUp)
+	return hasBacklog && f.Status.Expected() && !f.Backlog.Used.IsKnown()
 }
 
 // fallsEvenIfStopped reports whether the alert's severity falls even if the group reads no more, as after a large advance
 // or a raise of the retention. The alert then need not wait for the consumption rate, which a newly started exporter may
 // not know for an hour.
-func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *forecast.Forecast) bool {
-	lacksOnlyRate := lacksHistory(f) && f.Stopped.IsKnown()
+func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *forecast.Pair) bool {
+	lacksOnlyRate := lacksHistory(f) && f.Stopped().IsKnown()
 	if !lacksOnlyRate {
 		return false
 	}
 	// A HalfUsed alert is judged by the lag as a share of the retention, and any other by the time left.
 	if a.Name == HalfUsed {
-		byUsedRatio := condition{used: f.Used.Or(1)}
+		byUsedRatio := condition{used: f.Backlog.Used.Or(1)}
 		return l.thresholds.severity(&byUsedRatio, toKeep).Rank() < a.state.Severity.Rank()
 	}
 	return l.thresholds.severityOfDeadline(LossIfStopped(f, l.now).At, f).Rank() < a.state.Severity.Rank()
@@ -140,7 +140,7 @@ func (l *lifecycle) hidesEarlierDeadline(lead *condition, old Alert) bool {
 		return false
 	}
 	samePartition := lead.pair.Key.Partition == old.state.Partition
-	if samePartition && lead.pair.Unmoved && lead.risk == Retention {
+	if samePartition && lead.pair.Pace.Unmoved && lead.risk == Retention {
 		// The offset has never been seen to advance, so its new deadline holds without a consumption rate.
 		return false
 	}
@@ -155,7 +155,7 @@ func (l *lifecycle) redescribeIfResumed(kept Alert) Alert {
 	if lead == nil || lead.risk != Retention || lead.pair.Key.Partition != kept.state.Partition {
 		return kept
 	}
-	if !kept.hasStopped() || lead.pair.Unmoved || !lacksHistory(lead.pair) {
+	if !kept.hasStopped() || lead.pair.Pace.Unmoved || !lacksHistory(lead.pair) {
 		return kept
 	}
 	return describe(l.risks, lead, kept.state)

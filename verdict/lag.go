@@ -39,19 +39,19 @@ const (
 func LagOf(v *Verdict) Lag { return v.lag }
 
 // PairLag returns the lag on one partition.
-func PairLag(f *forecast.Forecast, requirement Requirement) Lag {
+func PairLag(f *forecast.Pair, requirement Requirement) Lag {
 	if hasNoPosition(f) {
 		return Lag{}
 	}
 	return Lag{
-		Age: f.Age, Margin: f.AgeMargin, Partial: !f.Age.IsKnown() || f.HasOlderRecords(),
+		Age: f.Backlog.Age, Margin: f.Backlog.AgeMargin, Partial: !f.Backlog.Age.IsKnown() || f.HasOlderRecords(),
 		inUse:   requirement.MustRead(!f.Status.Retired()),
 		keepsUp: f.State == model.Known(forecast.CaughtUp),
 	}
 }
 
-func hasNoPosition(f *forecast.Forecast) bool {
-	return f.Status == forecast.StatusNeverCommitted && !f.Lag.IsKnown()
+func hasNoPosition(f *forecast.Pair) bool {
+	return f.Status == forecast.StatusNeverCommitted && !f.Lag().IsKnown()
 }
 
 // CompareLags orders the worse lag last. A partition that is in use is worse than any that the group has left.
@@ -99,7 +99,7 @@ func (l Lag) Backlog() model.Millis {
 func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > noisePolls*poll }
 
 // lagOn returns the lag on all of a group's partitions of a topic, without a trend.
-func (e *evaluation) lagOn(pairs []forecast.Forecast, requirement Requirement) (lag Lag) {
+func (e *evaluation) lagOn(pairs []forecast.Pair, requirement Requirement) (lag Lag) {
 	var hasUndated, isCarried bool
 	for i := range pairs {
 		f := &pairs[i]
@@ -109,7 +109,7 @@ func (e *evaluation) lagOn(pairs []forecast.Forecast, requirement Requirement) (
 		}
 		lag.Add(own)
 		hasUndated = hasUndated || hasNoPosition(f) && f.Unconsumed.Offsets.Or(0) > 0
-		isCarried = isCarried || f.CommittedReadAt.Or(e.now) < e.snapshot.Started && f.Inputs.GroupKind != model.KindExternal
+		isCarried = isCarried || f.Position.ReadAt.Or(e.now) < e.snapshot.Started && f.Standing.GroupKind != model.KindExternal
 	}
 	lag.Partial = lag.Partial || hasUndated
 	lag.Carried = isCarried
@@ -118,14 +118,14 @@ func (e *evaluation) lagOn(pairs []forecast.Forecast, requirement Requirement) (
 
 // ReadRate returns the offsets per second that a group reads on a partition. It is unknown for a few polls after a group that
 // is behind has started or was reset.
-func ReadRate(report *forecast.Report, f *forecast.Forecast) model.Maybe[float64] {
+func ReadRate(report *forecast.Report, f *forecast.Pair) model.Maybe[float64] {
 	switch {
-	case f.Reason == model.Known(forecast.Stale):
+	case f.Quality.Reason == model.Known(forecast.Stale):
 		return model.Maybe[float64]{}
-	case f.Status != forecast.StatusActive || f.ExpiredUnread.IsKnown():
+	case f.Status != forecast.StatusActive || f.Position.HasExpired():
 		return model.Known(0.0)
 	case keepsUp(f):
 		return report.WriteRate(f.Key.PartitionKey)
 	}
-	return f.Inputs.RecentRead
+	return f.Pace.RecentRead
 }

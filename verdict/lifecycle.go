@@ -108,7 +108,7 @@ func (l *lifecycle) marginApplies(a *Alert) bool {
 		// A past loss and a missing forecast are facts, so they have no noise.
 		return false
 	}
-	return l.anyAlertingPair(a, func(f *forecast.Forecast) bool {
+	return l.anyAlertingPair(a, func(f *forecast.Pair) bool {
 		retentionOrThresholdChanged := l.thresholds.operatorSettingsOf(f) != a.state.Settings
 		if retentionOrThresholdChanged {
 			return false
@@ -121,7 +121,7 @@ func (l *lifecycle) marginApplies(a *Alert) bool {
 		if keepsUp(f) {
 			return false
 		}
-		hasLossForecast := f.Status.Expected() && f.Loss.IsKnown()
+		hasLossForecast := f.Status.Expected() && f.AtItsRate.At.IsKnown()
 		// Only a NotConsumed alert has a Status. It says why the group is not expected to read, such as "abandoned".
 		stillNotConsumed := a.Status == f.Status.String()
 		return hasLossForecast || stillNotConsumed
@@ -181,7 +181,7 @@ func (l *lifecycle) dropMissingBesidePage() {
 	if !l.hasUrgentLoss() {
 		return
 	}
-	hasStaleSource := slices.ContainsFunc(l.pairs, func(f *forecast.Forecast) bool { return f.StaleAge.IsKnown() })
+	hasStaleSource := slices.ContainsFunc(l.pairs, func(f *forecast.Pair) bool { return f.Quality.StaleAge.IsKnown() })
 	l.raised = slices.DeleteFunc(l.raised, func(a Alert) bool {
 		lacksRate := a.Reason == forecast.NotEnoughHistory.String()
 		sourceIsStale := a.Reason == forecast.Stale.String() && hasStaleSource

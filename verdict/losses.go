@@ -82,8 +82,8 @@ func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 		return false
 	}
 	f := s.pairs[i]
-	atGap := f.State == model.Known(forecast.Lost) && f.Committed.Or(0) < loss.Deleted.To
-	expiredAtGap := f.ExpiredUnread.IsKnown() && loss.AtGap
+	atGap := f.State == model.Known(forecast.Lost) && f.Position.Committed().Or(0) < loss.Deleted.To
+	expiredAtGap := f.Position.HasExpired() && loss.AtGap
 	return atGap || expiredAtGap || f.HasUncommittedBacklog()
 }
 
@@ -114,11 +114,11 @@ const (
 func (l Loss) Rank() int { return slices.Index([]Loss{NoLoss, PossibleLoss, CertainLoss}, l) }
 
 // LossOf returns whether a verdict reports a loss. pair returns a forecast of the verdict's report, by index.
-func LossOf(v *Verdict, pair func(int) forecast.Forecast) Loss {
+func LossOf(v *Verdict, pair func(int) forecast.Pair) Loss {
 	if v.Risk == Losing {
 		return CertainLoss
 	}
-	anyPair := func(test func(forecast.Forecast) bool) bool {
+	anyPair := func(test func(forecast.Pair) bool) bool {
 		for i := v.From; i < v.To; i++ {
 			if test(pair(i)) {
 				return true
@@ -126,7 +126,7 @@ func LossOf(v *Verdict, pair func(int) forecast.Forecast) Loss {
 		}
 		return false
 	}
-	hasLostOffsets := func(f forecast.Forecast) bool { return f.LostOffsets > 0 }
+	hasLostOffsets := func(f forecast.Pair) bool { return f.Losses.Lost > 0 }
 	for _, a := range v.Alerts {
 		if a.Name != RecordsLost {
 			continue
@@ -137,7 +137,7 @@ func LossOf(v *Verdict, pair func(int) forecast.Forecast) Loss {
 		return CertainLoss
 	}
 	// An expiry of offsets that comes before the next deletion takes the place of the risk Losing.
-	isLost := func(f forecast.Forecast) bool { return f.State == model.Known(forecast.Lost) }
+	isLost := func(f forecast.Pair) bool { return f.State == model.Known(forecast.Lost) }
 	if v.Risk == OffsetsExpire && anyPair(isLost) {
 		return CertainLoss
 	}

@@ -10,7 +10,7 @@ import (
 
 // addMissing adds a condition that raises ForecastMissing for the given reason. f is nil if the reason concerns no
 // partition in the report.
-func (rf *riskFinder) addMissing(f *forecast.Forecast, reason string) {
+func (rf *riskFinder) addMissing(f *forecast.Pair, reason string) {
 	rf.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, minSeverity: alertconfig.Warning})
 }
 
@@ -20,7 +20,7 @@ func (rf *riskFinder) addMissing(f *forecast.Forecast, reason string) {
 func (rf *riskFinder) addMissingRates() {
 	for _, f := range rf.pairs {
 		// Reason is known only if there is no loss time.
-		if !f.Reason.IsKnown() || f.Unmoved {
+		if !f.Quality.Reason.IsKnown() || f.Pace.Unmoved {
 			continue
 		}
 		assessment := f.Assess(rf.now)
@@ -28,7 +28,7 @@ func (rf *riskFinder) addMissingRates() {
 		if !missing || !assessment.IfStopped {
 			continue
 		}
-		ifStopped := condition{deadline: FirstLoss(f, rf.now).At, used: f.Used.Or(0)}
+		ifStopped := condition{deadline: FirstLoss(f, rf.now).At, used: f.Backlog.Used.Or(0)}
 		ifStopped.warnBy(usualRetention(f))
 		if rf.thresholds.severity(&ifStopped, toRaise) != "" {
 			rf.addMissing(f, reason.String())
@@ -38,22 +38,22 @@ func (rf *riskFinder) addMissingRates() {
 
 // mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
 // only seems to be barely behind.
-func (rf *riskFinder) mayStillNeedSize(f *forecast.Forecast) bool {
-	lagIsUndated := f.Basis.Has(forecast.TimeOnly) && f.Status.Expected() && !keepsUp(f) && !f.NextTimestamp.IsKnown()
+func (rf *riskFinder) mayStillNeedSize(f *forecast.Pair) bool {
+	lagIsUndated := f.Log.Basis.Has(forecast.TimeOnly) && f.Status.Expected() && !keepsUp(f) && !f.Backlog.NextTimestamp.IsKnown()
 	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: forecast.SizeUnreadable.String()})
 }
 
 // lagsUnderSizeLimit reports whether a group that is expected to read is behind by a known share of retention.bytes. Its
 // forecast misses a rise of the traffic for as long as no new size is read.
-func lagsUnderSizeLimit(f *forecast.Forecast) bool {
-	_, isKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
+func lagsUnderSizeLimit(f *forecast.Pair) bool {
+	_, isKnown := shareOfSizeLimit(f, f.Backlog.Bytes)
 	return isKnown && f.Status.Expected() && !keepsUp(f)
 }
 
 // sizesFail reports whether the leader of a pair is too slow to give its sizes, or refuses to and no other source has them.
-func (s *situation) sizesFail(f *forecast.Forecast) bool {
+func (s *situation) sizesFail(f *forecast.Pair) bool {
 	return slices.ContainsFunc(s.snapshot.Problems, func(p model.Problem) bool {
-		if p.Stage != model.StageLogDirs || model.Known(p.Broker) != f.Inputs.Leader {
+		if p.Stage != model.StageLogDirs || model.Known(p.Broker) != f.Log.Leader {
 			return false
 		}
 		refuses := p.IsDenied() || p.Class == model.ProblemNothingToRead || p.Class == model.ProblemUnsupported

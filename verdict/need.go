@@ -37,22 +37,22 @@ func (b backlog) largest(other backlog) backlog {
 
 // backlogOf returns what a group has to read from a planned offset on. skips are those to which it can be rewound. Each age follows
 // from the deadline that it causes, so that a raise which covers the age also postpones that deadline.
-func backlogOf(f *forecast.Forecast, o PlannedOffset, skips lossList, now model.Instant) (b backlog) {
-	retention, hasAgeLimit := f.Inputs.RetentionMs.Get()
+func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Instant) (b backlog) {
+	retention, hasAgeLimit := f.Log.RetentionMs.Get()
 	addDeadline := func(byAge model.Maybe[model.Instant]) {
 		if at := byAge.Or(model.Forever); hasAgeLimit && at != model.Forever {
 			b.age = max(b.age, retention-at.Sub(now))
 		}
 	}
-	if mayHaveLag(f) && f.Rule != model.Known(forecast.BySize) {
-		addDeadline(f.StoppedByAge)
+	if mayHaveLag(f) && f.IfStopped.Rule != model.Known(forecast.BySize) {
+		addDeadline(f.IfStopped.ByAge)
 	}
-	if o.Reason == NoCommitYet && !f.Inputs.RetentionBytes.IsKnown() {
+	if o.Reason == NoCommitYet && !f.Log.RetentionBytes.IsKnown() {
 		addDeadline(f.Unconsumed.Deadline)
 	}
-	b.size = f.Inputs.BytesUnread.Or(0)
-	if o.Rewind.IsKnown() || o.Reason.Moves() && !f.Inputs.BytesUnread.IsKnown() {
-		b.size = f.Inputs.Size.Or(0)
+	b.size = f.Backlog.Bytes.Or(0)
+	if o.Rewind.IsKnown() || o.Reason.Moves() && !f.Backlog.Bytes.IsKnown() {
+		b.size = f.Log.Size.Or(0)
 	}
 	for _, skip := range skips {
 		addDeadline(skip.ReadableByAge)
@@ -66,7 +66,7 @@ func backlogOf(f *forecast.Forecast, o PlannedOffset, skips lossList, now model.
 // topicNeeds returns how much retention each topic in demand needs. A topic is missing if the report has none of its pairs.
 func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 	needs := map[string]topicNeed{}
-	f := new(forecast.Forecast) // A forecast is large, so all pairs share this one.
+	f := new(forecast.Pair) // A forecast is large, so all pairs share this one.
 	for i := range e.report.Len() {
 		demand, isWanted := wanted[e.report.Key(i).Topic]
 		if !isWanted {
@@ -77,7 +77,7 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 		if !seen {
 			need.limits = limitsOf(f)
 			need.ageUsed = float64(demand.backlog.age) / float64(max(1, need.limits.Age))
-			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, f.Inputs.RetentionBytes.Or(math.MaxInt64)))
+			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, f.Log.RetentionBytes.Or(math.MaxInt64)))
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
 		logAge, logSize := sharesOfLog(f)
@@ -94,30 +94,30 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 }
 
 // sharesUsed returns the shares of retention.ms and of retention.bytes that a pair's lag takes up.
-func sharesUsed(f *forecast.Forecast, now model.Instant) (age, size float64) {
-	used := f.Used.Or(0) // Used is the larger of both.
-	retentionMs := float64(max(1, f.Inputs.RetentionMs.Or(math.MaxInt64)))
-	size, sizeKnown := shareOfSizeLimit(f, f.Inputs.BytesUnread)
+func sharesUsed(f *forecast.Pair, now model.Instant) (age, size float64) {
+	used := f.Backlog.Used.Or(0) // Used is the larger of both.
+	retentionMs := float64(max(1, f.Log.RetentionMs.Or(math.MaxInt64)))
+	size, sizeKnown := shareOfSizeLimit(f, f.Backlog.Bytes)
 	if !sizeKnown {
 		size = used
 	}
-	if timestamp, known := f.NextTimestamp.Get(); known {
+	if timestamp, known := f.Backlog.NextTimestamp.Get(); known {
 		return float64(now.Sub(timestamp)) / retentionMs, size
 	}
 	// The timestamp is not looked up while retention.bytes deletes long before retention.ms.
-	if lifetime, known := f.Inputs.Lifetime.Get(); known {
+	if lifetime, known := f.Log.Lifetime.Get(); known {
 		return used * float64(lifetime) / retentionMs, size
 	}
 	return used, size
 }
 
 // sharesOfLog returns the shares of retention.ms and of retention.bytes that a partition's log takes up once it is full.
-func sharesOfLog(f *forecast.Forecast) (age, size float64) {
-	retentionMs := f.Inputs.RetentionMs.Or(math.MaxInt64)
-	if lifetime := f.Inputs.Lifetime.Or(retentionMs); lifetime < retentionMs {
+func sharesOfLog(f *forecast.Pair) (age, size float64) {
+	retentionMs := f.Log.RetentionMs.Or(math.MaxInt64)
+	if lifetime := f.Log.Lifetime.Or(retentionMs); lifetime < retentionMs {
 		return float64(lifetime) / float64(retentionMs), 1
 	}
-	if size, known := shareOfSizeLimit(f, f.Inputs.Size); known {
+	if size, known := shareOfSizeLimit(f, f.Log.Size); known {
 		return 1, min(1, size)
 	}
 	return 1, 1
@@ -125,19 +125,19 @@ func sharesOfLog(f *forecast.Forecast) (age, size float64) {
 
 // headroomScale returns how many times the usual raise it takes to end the warning of a group that is set to warn at a
 // lower share of the retention than the default.
-func (e *evaluation) headroomScale(f *forecast.Forecast) float64 {
+func (e *evaluation) headroomScale(f *forecast.Pair) float64 {
 	lowest := e.settings.LowestUsed()
-	if mayWarnEarlier := lowest < threshold.WarnUsed && f.Used.Or(0) > usedMargin*lowest; !mayWarnEarlier {
+	if mayWarnEarlier := lowest < threshold.WarnUsed && f.Backlog.Used.Or(0) > usedMargin*lowest; !mayWarnEarlier {
 		return 1
 	}
 	return max(1, threshold.WarnUsed/e.settings.For(f.Key.Group, f.Key.Topic).Used)
 }
 
 // surgeGrowth returns how many bytes a surge adds to a pair's backlog each second, or 0 without a surge.
-func (e *evaluation) surgeGrowth(f *forecast.Forecast) float64 {
+func (e *evaluation) surgeGrowth(f *forecast.Pair) float64 {
 	outlook, _ := e.report.Outlook(f.Key.PartitionKey)
 	surge, surges := outlook.Surge.Get()
-	r, _ := ratesOf([]*forecast.Forecast{f})
+	r, _ := ratesOf([]*forecast.Pair{f})
 	if !surges || r.Read >= r.Written {
 		return 0
 	}

@@ -14,16 +14,16 @@ import (
 // offsetOf returns where a group must resume on the partition of f, without a rewind. The Reason is empty if the group has no
 // offset there and needs none. isLosing is set if an alert says that the group is below a log start of the topic: a page may
 // have stayed for an offset that looks harmless by itself.
-func (e *evaluation) offsetOf(f *forecast.Forecast, isLosing bool) PlannedOffset {
-	start := f.Inputs.LogStart.Or(0)
-	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Committed, LogStart: start, LogEnd: f.Inputs.End.Or(0)}
-	o.Target = max(start, f.Committed.Or(0))
+func (e *evaluation) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
+	start := f.Log.Start.Or(0)
+	o := PlannedOffset{PartitionKey: f.Key.PartitionKey, Committed: f.Position.Committed(), LogStart: start, LogEnd: f.Log.End.Or(0)}
+	o.Target = max(start, f.Position.Committed().Or(0))
 	switch {
-	case f.ExpiredAssumed, f.HasUncommittedBacklog():
+	case f.Position.Kind == forecast.AssumedExpired, f.HasUncommittedBacklog():
 		return e.firstOffsetOf(f)
-	case f.ExpiredOffset.IsKnown():
-		o.Reason, o.Target = OffsetExpired, max(start, f.ExpiredOffset.Or(0))
-	case !f.Committed.IsKnown():
+	case f.Position.HasExpired():
+		o.Reason, o.Target = OffsetExpired, max(start, f.Position.Offset)
+	case !f.Position.IsCommitted():
 	case f.State == model.Known(forecast.Lost), hasStoppedOutOfRange(f), isLosing && isOutOfRange(f):
 		o.Reason = BelowLogStart
 	case e.isDueToExpire(f):
@@ -35,9 +35,13 @@ func (e *evaluation) offsetOf(f *forecast.Forecast, isLosing bool) PlannedOffset
 }
 
 // firstOffsetOf returns the first unread offset on a partition where the group has never committed.
-func (e *evaluation) firstOffsetOf(f *forecast.Forecast) PlannedOffset {
-	start, end := f.Inputs.LogStart.Or(0), f.Inputs.End.Or(0)
-	first := max(start, min(end-f.Unconsumed.Offsets.Or(0), f.FirstUnread.Or(end), f.ExpiredOffset.Or(end)))
+func (e *evaluation) firstOffsetOf(f *forecast.Pair) PlannedOffset {
+	start, end := f.Log.Start.Or(0), f.Log.End.Or(0)
+	first := min(end-f.Unconsumed.Offsets.Or(0), f.Position.FirstUnread.Or(end))
+	if f.Position.HasExpired() {
+		first = min(first, f.Position.Offset)
+	}
+	first = max(start, first)
 	reset := e.settings.AutoOffsetReset(f.Key.Group, f.Key.Topic)
 	if reset == Earliest {
 		first = start
@@ -54,7 +58,7 @@ func (e *evaluation) usesEarliest(group, topic string) bool {
 }
 
 // isDueToExpire reports whether an offset may expire within planHorizon, and a new commit would prevent that.
-func (e *evaluation) isDueToExpire(f *forecast.Forecast) bool {
+func (e *evaluation) isDueToExpire(f *forecast.Pair) bool {
 	group := e.snapshot.Groups[f.Key.Group]
 	usesKIP848 := group.Kind == model.KindConsumer || group.Kind == model.KindStreams
 	return usesKIP848 && !group.HasMembers() && expiryOf(f).Or(e.now) <= e.now.Add(planHorizon)
@@ -120,10 +124,10 @@ type groupStart struct {
 
 // mustMoveOn reports whether the operator must move an offset on the topic of a verdict, which need not be judged yet.
 func (e *evaluation) mustMoveOn(v Verdict) bool {
-	var f forecast.Forecast
+	var f forecast.Pair
 	for i := v.From; i < v.To; i++ {
 		f = e.report.Pair(i)
-		if coverInPlan(&f, v.Requirement) && e.mustMove(&f, false) {
+		if planned, isCovered := asPlanned(&f, v.Requirement); isCovered && e.mustMove(&planned, false) {
 			return true
 		}
 	}
@@ -131,14 +135,14 @@ func (e *evaluation) mustMoveOn(v Verdict) bool {
 }
 
 // mustMove reports whether the operator must move the offset of a pair before the group starts. isLosing is as for offsetOf.
-func (e *evaluation) mustMove(f *forecast.Forecast, isLosing bool) bool {
+func (e *evaluation) mustMove(f *forecast.Pair, isLosing bool) bool {
 	reason := e.offsetOf(f, isLosing).Reason
 	return reason.Moves() && canReset(f) && !e.protectRestores(f.Key, reason)
 }
 
 // canReset reports whether a commit can set the group's offset. It cannot for offsets that are stored outside Kafka, nor for
 // share groups, which have their own tool.
-func canReset(f *forecast.Forecast) bool {
-	kind := f.Inputs.GroupKind
+func canReset(f *forecast.Pair) bool {
+	kind := f.Standing.GroupKind
 	return kind != model.KindExternal && kind != model.KindShare
 }

@@ -11,13 +11,14 @@ import (
 )
 
 // addOlderRecords adds the risk of the records before a group's position.
-func (rf *riskFinder) addOlderRecords(f *forecast.Forecast) {
+func (rf *riskFinder) addOlderRecords(f *forecast.Pair) {
 	if !f.HasOlderRecords() || f.Unconsumed.Deadline.Or(model.Forever) == model.Forever {
 		return
 	}
-	older := &forecast.Forecast{
-		Key: f.Key, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit), Unconsumed: f.Unconsumed,
-		Basis: f.Basis, SeenReading: f.SeenReading, NeverJoined: f.NeverJoined, InputsAt: f.InputsAt, Inputs: f.Inputs,
+	older := &forecast.Pair{
+		Key: f.Key, Status: forecast.StatusNeverCommitted, Standing: f.Standing, Unconsumed: f.Unconsumed, Log: f.Log,
+		Backlog: forecast.Backlog{Bytes: f.Backlog.Bytes},
+		Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit), InputsAt: f.Quality.InputsAt},
 	}
 	c := condition{id: alertID{name: NotConsumed, status: older.Status.String()}, risk: Retention, pair: older, doubts: neverCommitted}
 	c.deadline = older.Unconsumed.Deadline

@@ -51,20 +51,20 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 	if a.Deadline.Or(model.Forever) < pageAt {
 		return false // That page would come too late for what the warning is about.
 	}
-	staysAtRisk := func(f *forecast.Forecast) bool {
-		if l.thresholds.deletionPageHorizon(f) < f.Inputs.CheckInterval.Or(0) {
+	staysAtRisk := func(f *forecast.Pair) bool {
+		if l.thresholds.deletionPageHorizon(f) < f.Log.CheckInterval.Or(0) {
 			return false // The time of a retention check may be unknown, so the deletion can come before the page.
 		}
-		if f.Replaying && !f.SegmentsKnown && !l.required {
+		if f.Pace.Replaying && !f.IfStopped.SegmentsKnown && !l.required {
 			return false // Its page goes by an estimate that nothing has confirmed.
 		}
-		if f.Basis.Has(forecast.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
+		if f.Log.Basis.Has(forecast.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
 			return false // retention.bytes may delete the records before the page.
 		}
 		if lacksExpiryTime(f) {
 			return false // Even a required group would page only once its offsets have expired.
 		}
-		mayExpireFirst := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Or(l.now) < pageAt
+		mayExpireFirst := cmp.Or(f.Expiry.At, f.Expiry.Estimate).Or(l.now) < pageAt
 		return l.required || !mayExpireFirst && !l.mayBecomeRemainder(f)
 	}
 	losesWithoutPage := func(c condition) bool { return c.doubts&onlyRemainder != 0 && c.deadline.Or(model.Forever) < pageAt }

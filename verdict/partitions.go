@@ -15,7 +15,7 @@ type Deadline struct {
 
 // Deadlines returns a list of deadlines for each of the given pairs, which must belong to the verdict v. Unlike the
 // result of [Partitions.Deadlines], the lists are the caller's to keep.
-func (v *Verdict) Deadlines(report *forecast.Report, pairs ...forecast.Forecast) [][]Deadline {
+func (v *Verdict) Deadlines(report *forecast.Report, pairs ...forecast.Pair) [][]Deadline {
 	partitions := PartitionsOf(report)
 	out := make([][]Deadline, len(pairs))
 	for i := range pairs {
@@ -30,7 +30,7 @@ type Partitions struct {
 	evaluation evaluation
 	situation  situation
 	finder     riskFinder
-	pair       forecast.Forecast
+	pair       forecast.Pair
 	deadlines  []Deadline
 }
 
@@ -43,7 +43,7 @@ func PartitionsOf(report *forecast.Report) *Partitions {
 
 // Deadlines returns the deadlines of the pair f, which must belong to the verdict v, with the earliest first. The list
 // has at least one entry, whose risk may be NoRisk or Unknown. The next call overwrites the list.
-func (p *Partitions) Deadlines(v *Verdict, f forecast.Forecast) []Deadline {
+func (p *Partitions) Deadlines(v *Verdict, f forecast.Pair) []Deadline {
 	p.situation = situation{
 		evaluation: &p.evaluation, key: v.key(), required: v.Requirement.Required(), losses: p.evaluation.groupLosses[v.Group].onTopic(v.Topic),
 	}
@@ -52,7 +52,7 @@ func (p *Partitions) Deadlines(v *Verdict, f forecast.Forecast) []Deadline {
 	if !v.Requirement.Exempt() {
 		p.finder.addConditions(&p.pair)
 	}
-	if f.ExpiryUndated && v.isUnsureOfExpiry(f.Key.Partition) {
+	if f.Expiry.Undated && v.isUnsureOfExpiry(f.Key.Partition) {
 		p.finder.add(undatedExpiry(&p.pair))
 	}
 	p.deadlines = p.finder.deadlines(p.deadlines[:0], v.Risk)

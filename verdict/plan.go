@@ -105,7 +105,7 @@ func planFor(r *risks, lead *condition, a state) Plan {
 		plan.isDraft = true
 		p.planRaise(&plan)
 		p.planOffsets(&plan)
-		plan.MayBeStopped = lead.risk == Lost && lead.pair.Inputs.GroupState == emptyState && !keepsUp(lead.pair)
+		plan.MayBeStopped = lead.risk == Lost && lead.pair.Standing.GroupState == emptyState && !keepsUp(lead.pair)
 	}
 	return plan
 }
@@ -171,7 +171,7 @@ func (p *alertPlanner) nextLossBelowLogStart() model.Instant {
 func (p *alertPlanner) planOffsets(plan *Plan) {
 	c := p.lead
 	// A page may have stayed for an offset that looks harmless by itself.
-	mustMove := func(f *forecast.Forecast) bool { return !f.Status.Retired() && p.mustMove(f, true) }
+	mustMove := func(f *forecast.Pair) bool { return !f.Status.Retired() && p.mustMove(f, true) }
 	switch {
 	case c.risk == Skipped:
 		plan.Offsets = Rewind
@@ -204,14 +204,14 @@ func (p *alertPlanner) planForUnconsumed(plan *Plan) {
 // looks the same. A group is in use if it keeps joining and leaving, or commits without joining.
 func (p *alertPlanner) retirement() Retirement {
 	f := p.lead.pair
-	if p.required || f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
+	if p.required || f == nil || f.Standing.GroupState != emptyState || f.Standing.GroupKind == model.KindExternal {
 		return NotRetired
 	}
-	stillCommits := f.Status == forecast.StatusActive && !f.ExpiredUnread.IsKnown() && !p.hasLostAllMembers(f)
+	stillCommits := f.Status == forecast.StatusActive && !f.Position.HasExpired() && !p.hasLostAllMembers(f)
 	switch {
 	case stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
 		return NotRetired
-	case f.DeletionLooksLikeExpiry || f.ExpiredUnread.IsKnown():
+	case f.Position.DeletionLooksLikeExpiry || f.Position.HasExpired():
 		return RetireByOverride
 	}
 	return RetireByEither

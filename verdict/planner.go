@@ -122,7 +122,7 @@ func (p Planner) addRaises(plan *GroupPlan, s *survey) {
 
 // hasLimit reports whether the topic of a verdict, which must have pairs, is known to have a retention limit.
 func (p Planner) hasLimit(v *Verdict) bool {
-	inputs := p.e.report.Pair(v.From).Inputs
+	inputs := p.e.report.Pair(v.From).Log
 	return inputs.RetentionMs.IsKnown() || inputs.RetentionBytes.IsKnown()
 }
 

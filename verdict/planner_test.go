@@ -37,9 +37,10 @@ func startOf(plan verdict.GroupPlan) verdict.Start { return plan.Start(verdict.C
 func mayStart(plan verdict.GroupPlan) bool { return startOf(plan).Answer == verdict.StartSafe }
 
 // uncommit removes the offset of a pair whose log has the offsets from 100 to 900. The group must read those from first on.
-func uncommit(f *forecast.Forecast, first model.Offset) {
-	f.Committed, f.Status, f.FirstUnread, f.Lag = model.Maybe[model.Offset]{}, forecast.StatusNeverCommitted, offsets(first), offsets(900-first)
-	f.Inputs.LogStart, f.Inputs.End, f.Stopped = offsets(100), offsets(900), never()
+func uncommit(f *forecast.Pair, first model.Offset) {
+	f.Position = forecast.Position{Kind: forecast.Assumed, Offset: first, FirstUnread: offsets(first)}
+	f.Status, f.Backlog.Offsets = forecast.StatusNeverCommitted, offsets(900-first)
+	f.Log.Start, f.Log.End, f.IfStopped.At = offsets(100), offsets(900), never()
 }
 
 // commitsOf lists where a choice moves each partition of orders, and why.
@@ -57,7 +58,7 @@ func commitsOf(plan verdict.GroupPlan, choice verdict.Choice) string {
 
 func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 	stopUnderKIP848 := func(c *cluster, expires model.Maybe[model.Instant]) {
-		c.stop(3 * day).OffsetExpires = expires
+		c.stop(3 * day).Expiry.At = expires
 		c.snapshot.Groups["billing"] = model.Group{Kind: model.KindConsumer, State: "Empty", ProtocolType: "consumer"}
 	}
 	skip := func(c *cluster) { c.skip(c.pair(), 0, 3*day) }
@@ -71,7 +72,7 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 	}{
 		"valid offsets": {arrange: func(c *cluster) { c.stop(hour) }, isSafe: true},
 		"below the log start": {
-			arrange: func(c *cluster) { c.fallBehind(hour).Inputs.LogStart = offsets(1500) },
+			arrange: func(c *cluster) { c.fallBehind(hour).Log.Start = offsets(1500) },
 			want:    "0:below_log_start>1500 1:kept>1000",
 		},
 		"expired": {arrange: func(c *cluster) { c.stop(hour); c.expire(c.pair()) }, want: "0:expired>1000 1:kept>1000"},
@@ -87,7 +88,7 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 		"one below the log start, before it counts as stopped": {
 			arrange: func(c *cluster) {
 				f := c.pair()
-				f.Inputs.LogStart, f.Lag, f.Reason = offsets(1001), offsets(59), model.Known(forecast.SingleOffsetGap)
+				f.Log.Start, f.Backlog.Offsets, f.Quality.Reason = offsets(1001), offsets(59), model.Known(forecast.SingleOffsetGap)
 			},
 			want: "0:below_log_start>1001 1:kept>1000",
 		},
@@ -98,10 +99,10 @@ func TestAPlanGivesEachOffsetItsTargetAndReason(t *testing.T) {
 			want:    "0:due_to_expire>1000 1:kept>1000", isSafe: true,
 		},
 		"far from an expiry":         {arrange: func(c *cluster) { stopUnderKIP848(c, c.in(day)) }, isSafe: true},
-		"a commit postpones nothing": {arrange: func(c *cluster) { c.stop(3 * day).OffsetExpires = c.in(hour) }, isSafe: true},
+		"a commit postpones nothing": {arrange: func(c *cluster) { c.stop(3 * day).Expiry.At = c.in(hour) }, isSafe: true},
 		"it seems abandoned": {
 			arrange: func(c *cluster) {
-				c.fallBehind(hour).Inputs.LogStart = offsets(1500)
+				c.fallBehind(hour).Log.Start = offsets(1500)
 				c.report.Pairs[0].Status, c.report.Pairs[1].Status = forecast.StatusAbandoned, forecast.StatusAbandoned
 			},
 			want: "0:below_log_start>1500 1:kept>1000",
@@ -130,7 +131,7 @@ func TestARewindCountsTheOffsetsThatAreReadTwice(t *testing.T) {
 
 func TestOnlyARewindSetsAnOffsetThatTheExporterNoLongerSees(t *testing.T) {
 	c := newCluster(t)
-	c.fallBehind(hour).Inputs.LogStart = offsets(1500)
+	c.fallBehind(hour).Log.Start = offsets(1500)
 	c.skip(&c.report.Pairs[1], 0, hour)
 	c.report.Pairs = c.report.Pairs[:1]
 	plan := c.plan()
@@ -155,7 +156,7 @@ func TestAPlanRewindsASkipWhereTheGroupNoLongerHasAnOffset(t *testing.T) {
 		f := &c.report.Pairs[1]
 		c.skip(f, 0, hour)
 		leaveUnconsumed(f, test.unconsumed)
-		f.Inputs.End = offsets(80_000)
+		f.Log.End = offsets(80_000)
 		plan := c.plan()
 		if without, with := commitsOf(plan, verdict.Choice{}), commitsOf(plan, verdict.Choice{Rewind: true}); without != test.without || with != test.with {
 			t.Errorf("%s: without a rewind %q, and with one %q", name, without, with)
@@ -172,7 +173,7 @@ func TestAPlanRewindsASkipThatOnlyASampleHasShown(t *testing.T) {
 		}
 		skip := c.skip(f, 1000, hour)
 		skip.Updated, skip.JumpedTo = c.now.Add(5000), 70_000
-		f.Committed, f.Inputs.LogStart = offsets(1000), offsets(polledStart)
+		f.Position.Offset, f.Log.Start = 1000, offsets(polledStart)
 		plan := c.plan()
 		if got := commitsOf(plan, verdict.Choice{Rewind: true}); got != "0:skipped>2000 1:kept>1000" {
 			t.Fatalf("with the log start %d, a rewind commits %q", polledStart, got)
@@ -188,7 +189,7 @@ func TestOnlyTheOperatorMovesTheOffsetsOfAShareGroupOrAnExternalStore(t *testing
 		c := newCluster(t)
 		c.fallBehind(hour)
 		c.snapshot.Groups["billing"] = model.Group{Kind: kind}
-		c.report.Pairs[0].Inputs.GroupKind, c.report.Pairs[1].Inputs.GroupKind = kind, kind
+		c.report.Pairs[0].Standing.GroupKind, c.report.Pairs[1].Standing.GroupKind = kind, kind
 		if plan := c.plan(); len(plan.Offsets) != 0 || len(plan.ByHand) != 1 || len(plan.Raises) != 1 || mayStart(plan) != isSafe {
 			t.Errorf("%s: %+v", kind, plan)
 		}
@@ -200,11 +201,12 @@ func TestAPartitionThatAGroupIsNotExpectedToReadIsSetOnlyIfTheGroupJoins(t *test
 		c := newCluster(t)
 		c.stop(hour)
 		f := &c.report.Pairs[1]
-		*f = forecast.Forecast{
-			Key: f.Key, Inputs: f.Inputs, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit), NeverJoined: neverJoined,
+		*f = forecast.Pair{
+			Key: f.Key, Log: f.Log, Status: forecast.StatusNeverCommitted, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+			Standing:   forecast.Standing{NeverJoined: neverJoined},
 			Unconsumed: forecast.Unconsumed{Offsets: offsets(800), Deadline: c.in(hour)},
 		}
-		f.Inputs.LogStart, f.Inputs.End = offsets(100), offsets(900)
+		f.Log.Start, f.Log.End = offsets(100), offsets(900)
 		if plan := c.plan(); plan.Moves() == neverJoined || (len(plan.ByHand) == 1) != neverJoined {
 			t.Errorf("never joined is %v: %+v", neverJoined, plan)
 		}
@@ -217,26 +219,29 @@ func TestAPartitionThatAGroupIsNotExpectedToReadIsSetOnlyIfTheGroupJoins(t *test
 }
 
 // leaveUnconsumed removes the offset of a pair whose log has the offsets from 100 to 900. The group is not expected to read them.
-func leaveUnconsumed(f *forecast.Forecast, u forecast.Unconsumed) {
-	*f = forecast.Forecast{Key: f.Key, Inputs: f.Inputs, Status: forecast.StatusNeverCommitted, Reason: model.Known(forecast.NoCommit), Unconsumed: u}
-	f.Inputs.LogStart, f.Inputs.End = offsets(100), offsets(900)
+func leaveUnconsumed(f *forecast.Pair, u forecast.Unconsumed) {
+	*f = forecast.Pair{
+		Key: f.Key, Log: f.Log, Status: forecast.StatusNeverCommitted, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+		Unconsumed: u,
+	}
+	f.Log.Start, f.Log.End = offsets(100), offsets(900)
 }
 
 func TestAPlanSetsAPartitionWithoutACommitWhetherOrNotAnAlertWarnsOfIt(t *testing.T) {
 	const set = "0:kept>1000 1:never_committed>891"
 	for name, test := range map[string]struct {
-		arrange func(*forecast.Forecast)
+		arrange func(*forecast.Pair)
 		want    string
 	}{
-		"the deletion is far off":   {func(*forecast.Forecast) {}, set},
-		"the group seems abandoned": {func(f *forecast.Forecast) { f.Status = forecast.StatusAbandoned }, set},
+		"the deletion is far off":   {func(*forecast.Pair) {}, set},
+		"the group seems abandoned": {func(f *forecast.Pair) { f.Status = forecast.StatusAbandoned }, set},
 		"a commit may be on its way": {
-			func(f *forecast.Forecast) { f.Unconsumed.Deadline, f.Unconsumed.SeenArriving = never(), true }, set,
+			func(f *forecast.Pair) { f.Unconsumed.Deadline, f.Unconsumed.SeenArriving = never(), true }, set,
 		},
-		"old records that are kept forever": {func(f *forecast.Forecast) { f.Unconsumed.Deadline = never() }, ""},
-		"nothing is unread":                 {func(f *forecast.Forecast) { f.Unconsumed = forecast.NothingUnconsumed() }, ""},
-		"the group never joins":             {func(f *forecast.Forecast) { f.NeverJoined = true }, ""},
-		"no member subscribes":              {func(f *forecast.Forecast) { f.Unsubscribed = true }, ""},
+		"old records that are kept forever": {func(f *forecast.Pair) { f.Unconsumed.Deadline = never() }, ""},
+		"nothing is unread":                 {func(f *forecast.Pair) { f.Unconsumed = forecast.NothingUnconsumed() }, ""},
+		"the group never joins":             {func(f *forecast.Pair) { f.Standing.NeverJoined = true }, ""},
+		"no member subscribes":              {func(f *forecast.Pair) { f.Standing.Unsubscribed = true }, ""},
 	} {
 		c := newCluster(t)
 		leaveUnconsumed(&c.report.Pairs[1], forecast.Unconsumed{Offsets: offsets(9), Deadline: c.in(7 * day)})
@@ -256,8 +261,8 @@ const mib = model.Bytes(1 << 20)
 func (c *cluster) addTopic(group, topic string, limits topicconfig.Limits, lag model.Millis) {
 	f := caughtUp(topic, 0)
 	f.Key.Group = group
-	f.State, f.Status, f.Lag, f.Inputs.GroupState = model.Known(forecast.Empty), forecast.StatusStopped, offsets(5000), "Empty"
-	f.NextTimestamp, f.Inputs.BytesUnread = c.in(-lag), model.Known(model.Bytes(lag/1000)*mib)
+	f.State, f.Status, f.Backlog.Offsets, f.Standing.GroupState = model.Known(forecast.Empty), forecast.StatusStopped, offsets(5000), "Empty"
+	f.Backlog.NextTimestamp, f.Backlog.Bytes = c.in(-lag), model.Known(model.Bytes(lag/1000)*mib)
 	key := f.Key.PartitionKey
 	if c.snapshot.Topics == nil {
 		c.report.Pairs, c.snapshot.Topics, c.snapshot.Partitions = nil, map[string]model.Topic{}, model.Partitions{}
@@ -280,11 +285,11 @@ func (c *cluster) setLimits(topic string, limits topicconfig.Limits) (lifetime m
 	}
 	for i := range c.report.Pairs {
 		if f := &c.report.Pairs[i]; f.Key.Topic == topic {
-			oldest := f.NextTimestamp.Or(0)
-			f.Inputs.RetentionMs, f.Inputs.RetentionBytes = model.Known(limits.Age), model.MaybeOf(limits.Size, limits.Size >= 0)
-			f.Inputs.Lifetime, f.Used = model.Known(lifetime), model.Known(float64(c.now.Sub(oldest))/float64(lifetime))
-			f.Loss = model.Known(max(c.now.Add(minute), oldest.Add(lifetime)))
-			f.Stopped, f.StoppedByAge = f.Loss, model.Known(oldest.Add(limits.Age))
+			oldest := f.Backlog.NextTimestamp.Or(0)
+			f.Log.RetentionMs, f.Log.RetentionBytes = model.Known(limits.Age), model.MaybeOf(limits.Size, limits.Size >= 0)
+			f.Log.Lifetime, f.Backlog.Used = model.Known(lifetime), model.Known(float64(c.now.Sub(oldest))/float64(lifetime))
+			f.AtItsRate.At = model.Known(max(c.now.Add(minute), oldest.Add(lifetime)))
+			f.IfStopped.At, f.IfStopped.ByAge = f.AtItsRate.At, model.Known(oldest.Add(limits.Age))
 		}
 	}
 	return lifetime
@@ -358,14 +363,14 @@ func TestATopicNeedsNoSecondRaise(t *testing.T) {
 				c := newCluster(t)
 				limits := topicconfig.Limits{Age: age, Size: size}
 				c.addTopic("billing", "orders", limits, 0)
-				lifetime := c.pair().Inputs.Lifetime.Or(0)
+				lifetime := c.pair().Log.Lifetime.Or(0)
 				// The lag grows under an open alert, which repeats its first raise for as long as that is enough.
 				for _, share := range []float64{0.9, used} {
 					c.report.Pairs = nil
 					c.addTopic("billing", "orders", limits, model.Millis(share*float64(lifetime)))
 					c.after(0)
 				}
-				c.pair().LastLost = c.in(0)
+				c.pair().Losses.Last = c.in(0)
 				first := c.plan()
 				c.makeRaises(first)
 				c.after(10 * minute)
@@ -475,13 +480,13 @@ func TestASafeStartEndsNoLaterThanTheDeadlineOfTheVerdict(t *testing.T) {
 		"the end of a protection is unknown": func(c *cluster) {
 			original := *c.stop(hour)
 			c.stop(3 * day)
-			c.input.Extensions = map[string]verdict.Extension{"orders": {Original: &forecast.TopicReport{Pairs: []forecast.Forecast{original}}}}
+			c.input.Extensions = map[string]verdict.Extension{"orders": {Original: &forecast.TopicReport{Pairs: []forecast.Pair{original}}}}
 		},
 		"skipped records are deleted first": func(c *cluster) { c.skip(c.pair(), 0, hour) },
-		"the offsets expire first":          func(c *cluster) { c.stop(3 * day).OffsetExpires = c.in(hour) },
+		"the offsets expire first":          func(c *cluster) { c.stop(3 * day).Expiry.At = c.in(hour) },
 	} {
 		c := newCluster(t)
-		c.report.Pairs[0].Stopped, c.report.Pairs[1].Stopped = c.in(7*day), c.in(7*day)
+		c.report.Pairs[0].IfStopped.At, c.report.Pairs[1].IfStopped.At = c.in(7*day), c.in(7*day)
 		arrange(c)
 		if start := startOf(c.plan()); start.Answer != verdict.StartSafe || start.Until != c.in(hour) || c.last[0].Deadline != c.in(hour) {
 			t.Errorf("%s: the start is %+v, and the deadline %v", name, start, c.last[0].Deadline)
@@ -494,7 +499,7 @@ func TestAPartialPlanCallsNoStartSafe(t *testing.T) {
 		verdict.OtherSidecars:  func(c *cluster) { c.input.Part.LeadersOf = model.Known[model.BrokerID](1) },
 		verdict.TopicsExcluded: func(c *cluster) { c.snapshot.Groups["billing"] = model.Group{HasExcludedTopics: true} },
 		verdict.ReadFailed:     func(c *cluster) { c.hide(forecast.Unreadable) },
-		verdict.BeyondLogEnd:   func(c *cluster) { c.pair().Reason = model.Known(forecast.BeyondEnd) },
+		verdict.BeyondLogEnd:   func(c *cluster) { c.pair().Quality.Reason = model.Known(forecast.BeyondEnd) },
 	} {
 		c := newCluster(t)
 		arrange(c)
@@ -506,7 +511,7 @@ func TestAPartialPlanCallsNoStartSafe(t *testing.T) {
 
 func TestAPlanWithoutHistorySetsNoOffsetWhereThereIsNoCommit(t *testing.T) {
 	c := newCluster(t)
-	c.fallBehind(hour).Inputs.LogStart = offsets(1500)
+	c.fallBehind(hour).Log.Start = offsets(1500)
 	uncommit(&c.report.Pairs[1], 100)
 	plan := c.plan()
 	plan.AddGap(verdict.NoHistory)

@@ -203,6 +203,6 @@ func (p *proposal) raiseTo(limits topicconfig.Limits, topic model.Topic) *Raise 
 }
 
 // limitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.
-func limitsOf(f *forecast.Forecast) topicconfig.Limits {
-	return topicconfig.Limits{Age: f.Inputs.RetentionMs.Or(topicconfig.Unlimited), Size: f.Inputs.RetentionBytes.Or(topicconfig.Unlimited)}
+func limitsOf(f *forecast.Pair) topicconfig.Limits {
+	return topicconfig.Limits{Age: f.Log.RetentionMs.Or(topicconfig.Unlimited), Size: f.Log.RetentionBytes.Or(topicconfig.Unlimited)}
 }

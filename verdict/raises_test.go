@@ -14,14 +14,14 @@ import (
 const gib = model.Bytes(1 << 30)
 
 // lagUnderBothLimits makes billing lag by some shares of a retention.ms of 7 days and a retention.bytes of 10 GiB.
-func (c *cluster) lagUnderBothLimits(ageUsed, sizeUsed float64) *forecast.Forecast {
+func (c *cluster) lagUnderBothLimits(ageUsed, sizeUsed float64) *forecast.Pair {
 	for i := range c.report.Pairs {
-		c.report.Pairs[i].Inputs.RetentionBytes = model.Known(10 * gib)
+		c.report.Pairs[i].Log.RetentionBytes = model.Known(10 * gib)
 	}
 	f := c.lag(c.in(hour))
-	f.Used, f.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(forecast.BySize)
-	f.NextTimestamp = c.in(-model.Millis(ageUsed * float64(7*day)))
-	f.Inputs.BytesUnread = model.Known(model.Bytes(sizeUsed * float64(10*gib)))
+	f.Backlog.Used, f.IfStopped.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(forecast.BySize)
+	f.Backlog.NextTimestamp = c.in(-model.Millis(ageUsed * float64(7*day)))
+	f.Backlog.Bytes = model.Known(model.Bytes(sizeUsed * float64(10*gib)))
 	return f
 }
 
@@ -56,7 +56,7 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 	} {
 		c := newCluster(t)
 		f := c.lagUnderBothLimits(0.01, 0.6)
-		f.Inputs.ByteRate = model.Known(5.0 * (1 << 20))
+		f.Log.ByteRate = model.Known(5.0 * (1 << 20))
 		for _, pair := range c.report.Pairs {
 			c.report.Partitions[pair.Key.PartitionKey] = forecast.Outlook{Surge: model.Known(forecast.Surge{ByteRate: 5 << 20})}
 		}

@@ -18,10 +18,10 @@ type Rates struct {
 
 // ratesOf sums the read and write rates of the given partitions. Where the group keeps up, it counts as reading all
 // that is written. measured is true if some partition with a backlog has a consumption rate above 0.
-func ratesOf(pairs []*forecast.Forecast) (r Rates, measured bool) {
+func ratesOf(pairs []*forecast.Pair) (r Rates, measured bool) {
 	for _, f := range pairs {
-		written := f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))
-		read := f.Inputs.RecentRead.Or(0)
+		written := f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0))
+		read := f.Pace.RecentRead.Or(0)
 		if keepsUp(f) {
 			read = written
 		} else if read > 0 {
@@ -52,14 +52,14 @@ func (r Rates) FallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.
 
 // timeToCatchUp returns how long the group takes to read its backlog on some partitions together. It returns 0 unless the
 // group clearly gains on it.
-func timeToCatchUp(pairs ...*forecast.Forecast) model.Millis {
+func timeToCatchUp(pairs ...*forecast.Pair) model.Millis {
 	r, _ := ratesOf(pairs)
 	if r.Written >= behindShare*r.Read {
 		return 0
 	}
 	var backlog float64
 	for _, f := range pairs {
-		backlog += float64(f.Lag.Or(0))
+		backlog += float64(f.Lag().Or(0))
 	}
 	return max(1, model.Saturate[model.Millis](1000*backlog/(r.Read-r.Written)))
 }
@@ -89,14 +89,14 @@ func (s *situation) surgeOf(c *condition) Surge {
 	byRetention := c.risk == Retention || c.risk == RetentionUsed || c.risk == Losing
 	// Even if retention.ms applies now, retention.bytes is the threat if a lasting surge would lose records before
 	// Stopped, the loss time of a group that reads nothing.
-	bySize := f.Rule != model.Known(forecast.ByTime) || f.LossIfSurgeLasts.Or(model.Forever) < f.Stopped.Or(model.Forever)
+	bySize := f.IfStopped.Rule != model.Known(forecast.ByTime) || f.AtItsRate.IfSurgeLasts.Or(model.Forever) < f.Stopped().Or(model.Forever)
 	if !surges || !byRetention || !bySize {
 		return Surge{}
 	}
 	var out Surge
 	for _, pair := range s.pairs {
-		out.Records += pair.Inputs.ProduceRate.Or(0)
-		out.Bytes += pair.Inputs.ByteRate.Or(0)
+		out.Records += pair.Log.ProduceRate.Or(0)
+		out.Bytes += pair.Log.ByteRate.Or(0)
 	}
 	return out
 }

@@ -107,7 +107,7 @@ type Use struct {
 // UseOf returns the Use of a verdict's group on its topic.
 func UseOf(v *Verdict) Use { return v.use }
 
-func useOf(pairs []forecast.Forecast) (use Use) {
+func useOf(pairs []forecast.Pair) (use Use) {
 	for i := range pairs {
 		use.AnyExpected = use.AnyExpected || pairs[i].Status.Expected()
 		use.AnyAbandoned = use.AnyAbandoned || pairs[i].Status == forecast.StatusAbandoned

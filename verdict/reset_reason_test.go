@@ -27,7 +27,7 @@ func TestAnExpiryUnderAnOpenAlertChangesItsLabelsWithoutAGap(t *testing.T) {
 					t.Errorf("after %v more the reasons are %q, want %q", after.Duration(), got, reasons)
 				}
 			}
-			c.stop(3 * day).OffsetExpires = c.in(hour)
+			c.stop(3 * day).Expiry.At = c.in(hour)
 			want(0, "")
 			c.expire(c.pair())
 			want(hour, test.atOnce...)
@@ -48,7 +48,7 @@ func TestAPageOnAnExtendedTopicIsReportedOnlyWithItsReason(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
 	c.expire(c.pair())
-	c.pair().ExpiredDeadline = c.in(hour)
+	c.pair().IfStopped.At = c.in(hour)
 	page := c.extended(verdict.Protection{Until: c.in(3 * day)}).Alerts[0]
 	if got := page.Reasons(); page.Severity != critical || !slices.Equal(got, []string{"offsets_expired"}) {
 		t.Errorf("the alert is %s with the reasons %q", page.Severity, got)
@@ -64,13 +64,13 @@ func TestALargeLagIsOnlyInfoWhileAGroupCatchesUpAfterItsPage(t *testing.T) {
 			t.Errorf("at %v the last alert is %s %s, want HalfUsed %s", c.now.Sub(start).Duration(), lag.Name, lag.Severity, severity)
 		}
 	}
-	c.stop(hour).Used = model.Known(0.9)
+	c.stop(hour).Backlog.Used = model.Known(0.9)
 	want(0, warning)
 	want(2*minute, warning) // The rule of the page has waited until now.
 	want(minute, alertconfig.Info)
 
 	*c.pair() = caughtUp("orders", 0)
-	c.lag(never()).Used = model.Known(0.8)
+	c.lag(never()).Backlog.Used = model.Known(0.8)
 	want(minute, alertconfig.Info)
 	c.restart()
 	want(hour, alertconfig.Info)

@@ -31,7 +31,6 @@ func (a *Alert) concernsRetention() bool {
 
 // Judged returns the forecast by which the alerts for the group and partition of f are judged. While protect has raised
 // the topic's retention, that is normally the forecast under the original retention. Otherwise it is f.
-func Judged(f forecast.Forecast, extensions map[string]Extension) forecast.Forecast {
-	extensions[f.Key.Topic].useOriginal(&f)
-	return f
+func Judged(f forecast.Pair, extensions map[string]Extension) forecast.Pair {
+	return *extensions[f.Key.Topic].original(&f)
 }

@@ -14,10 +14,10 @@ func TestRetentionAlerts(t *testing.T) {
 		want    bool
 	}{
 		"a page":              {func(c *cluster) { c.stop(hour) }, true},
-		"half used":           {func(c *cluster) { c.lag(never()).Used = model.Known(0.6) }, true},
+		"half used":           {func(c *cluster) { c.lag(never()).Backlog.Used = model.Known(0.6) }, true},
 		"below the log start": {func(c *cluster) { c.fallBehind(3 * day) }, true},
 		"a distant loss":      {func(c *cluster) { c.stop(5 * day) }, false},
-		"an expiry":           {func(c *cluster) { c.stop(5 * day).OffsetExpires = c.in(hour) }, false},
+		"an expiry":           {func(c *cluster) { c.stop(5 * day).Expiry.At = c.in(hour) }, false},
 		"no forecast":         {func(c *cluster) { c.hide(forecast.Stale) }, false},
 		"limited to info":     {func(c *cluster) { c.stop(hour); c.configure("[{group: billing, severity: info}]") }, false},
 	} {

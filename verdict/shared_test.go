@@ -22,8 +22,8 @@ func TestAVerdictIsTheSameAloneAndAmongSimilarGroups(t *testing.T) {
 	for range 8 {
 		together.report.Pairs = nil
 		for i, c := range alone {
-			c.report.Pairs = []forecast.Forecast{caughtUp("orders", 0), caughtUp("orders", 1)}
-			c.lag([]model.Maybe[model.Instant]{c.in(hour), c.in(12 * hour), never()}[random.IntN(3)]).Used = model.Known([]float64{0.1, 0.6}[random.IntN(2)])
+			c.report.Pairs = []forecast.Pair{caughtUp("orders", 0), caughtUp("orders", 1)}
+			c.lag([]model.Maybe[model.Instant]{c.in(hour), c.in(12 * hour), never()}[random.IntN(3)]).Backlog.Used = model.Known([]float64{0.1, 0.6}[random.IntN(2)])
 			if random.IntN(4) == 0 {
 				c.hide(forecast.Stale)
 			}
@@ -48,7 +48,7 @@ func TestEqualGroupsStoreTheirDecisionAndAlertsOnce(t *testing.T) {
 	twin := *c.lag(c.in(hour))
 	twin.Key.Group = "shipping"
 	c.snapshot.Groups["shipping"] = c.snapshot.Groups["billing"]
-	c.report.Pairs = []forecast.Forecast{*c.pair(), twin}
+	c.report.Pairs = []forecast.Pair{*c.pair(), twin}
 	c.expect(0, critical)
 	if a, b := c.last[0], c.last[1]; a.Decision != b.Decision || &a.Alerts[0] != &b.Alerts[0] {
 		t.Errorf("%+v and %+v are stored apart", a, b)

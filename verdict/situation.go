@@ -13,10 +13,9 @@ import (
 type situation struct {
 	*evaluation
 	key
-	adjusted []forecast.Forecast  // adjusted has the copies of the report's forecasts that pairs points to.
-	pairs    []*forecast.Forecast // pairs has a forecast for each partition, in ascending order.
-	losses   lossList             // losses are the group's recent or recoverable losses on the topic.
-	previous alerts               // previous are the alerts of the last verdict, the most urgent first.
+	pairs    []*forecast.Pair // pairs has a forecast for each partition, in ascending order.
+	losses   lossList         // losses are the group's recent or recoverable losses on the topic.
+	previous alerts           // previous are the alerts of the last verdict, the most urgent first.
 	// thresholds and pager are set once the risks are listed.
 	thresholds thresholds
 	pager      pager
@@ -44,11 +43,11 @@ const emptyState = "Empty"
 
 // hasLostAllMembers reports whether the group had members and has none at present. A group that commits offsets without
 // ever joining does not count: Kafka always lists it as Empty, and without a protocol type.
-func (s *situation) hasLostAllMembers(f *forecast.Forecast) bool {
+func (s *situation) hasLostAllMembers(f *forecast.Pair) bool {
 	if f.State == model.Known(forecast.Empty) {
 		return true
 	}
-	return f.Inputs.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
+	return f.Standing.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
 }
 
 // hasLeftTopic reports whether the group has members, and it is known that none of them subscribes to the topic.
@@ -60,17 +59,17 @@ func (s *situation) hasLeftTopic() bool {
 // commitIsOverdue reports whether a committed offset has not advanced since the exporter first saw it (Unmoved), and
 // that has lasted for threshold.FirstCommitWait. The predictor may not call the group stalled yet, because it does not know
 // how often the group commits.
-func (s *situation) commitIsOverdue(f *forecast.Forecast) bool {
-	if !f.Unmoved || f.State == model.Known(forecast.Progressing) {
+func (s *situation) commitIsOverdue(f *forecast.Pair) bool {
+	if !f.Pace.Unmoved || f.State == model.Known(forecast.Progressing) {
 		return false
 	}
-	return s.now.Sub(f.ProgressAt.Or(s.now)).Duration() >= threshold.FirstCommitWait
+	return s.now.Sub(f.Pace.ProgressAt.Or(s.now)).Duration() >= threshold.FirstCommitWait
 }
 
 // hasStopped reports whether the group does not read a partition, although it has unread records there. That is so if
 // the predictor calls it stopped or stalled, or if its offset has stood still for too long since it was first seen.
-func (s *situation) hasStopped(f *forecast.Forecast) bool {
-	if f.Lag.Or(0) <= 0 {
+func (s *situation) hasStopped(f *forecast.Pair) bool {
+	if f.Lag().Or(0) <= 0 {
 		return false
 	}
 	predictorSaysStopped := f.Status == forecast.StatusStopped || f.State == model.Known(forecast.Stalled)
@@ -79,25 +78,25 @@ func (s *situation) hasStopped(f *forecast.Forecast) bool {
 
 // hasStoppedAtItsOffset reports whether the group has a committed offset on the partition of f, and has stopped reading
 // the records after it.
-func (s *situation) hasStoppedAtItsOffset(f *forecast.Forecast) bool {
-	return f.Committed.IsKnown() && s.hasStopped(f)
+func (s *situation) hasStoppedAtItsOffset(f *forecast.Pair) bool {
+	return f.Position.IsCommitted() && s.hasStopped(f)
 }
 
 // commitsElsewhere reports whether a group that never joined has gone on committing since it stopped on the partition of f,
 // and on any other.
-func (s *situation) commitsElsewhere(f *forecast.Forecast) bool {
-	stoppedLast := func(other *forecast.Forecast) bool { return s.hasStopped(other) && !other.CommitsElsewhere }
-	return f.CommitsElsewhere && !slices.ContainsFunc(s.pairs, stoppedLast)
+func (s *situation) commitsElsewhere(f *forecast.Pair) bool {
+	stoppedLast := func(other *forecast.Pair) bool { return s.hasStopped(other) && !other.Pace.CommitsElsewhere }
+	return f.Pace.CommitsElsewhere && !slices.ContainsFunc(s.pairs, stoppedLast)
 }
 
 // mayBecomeRemainder reports whether members leave so few offsets unread that those will look like markers once the log is idle.
-func (s *situation) mayBecomeRemainder(f *forecast.Forecast) bool {
-	return !s.required && s.snapshot.Groups[s.group].HasMembers() && f.Lag.Or(0) <= threshold.MaxRemainder
+func (s *situation) mayBecomeRemainder(f *forecast.Pair) bool {
+	return !s.required && s.snapshot.Groups[s.group].HasMembers() && f.Lag().Or(0) <= threshold.MaxRemainder
 }
 
 // anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.
-func (s *situation) anyAlertingPair(a *Alert, test func(*forecast.Forecast) bool) bool {
-	return slices.ContainsFunc(s.pairs, func(f *forecast.Forecast) bool {
+func (s *situation) anyAlertingPair(a *Alert, test func(*forecast.Pair) bool) bool {
+	return slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool {
 		_, raisedAlert := slices.BinarySearch(a.state.Partitions, f.Key.Partition)
 		return raisedAlert && test(f)
 	})
@@ -105,9 +104,9 @@ func (s *situation) anyAlertingPair(a *Alert, test func(*forecast.Forecast) bool
 
 // pairWithoutForecast returns the forecast of the first partition that has no loss time, which is when its Reason is
 // known. If there is no such partition, it returns the first forecast.
-func (s *situation) pairWithoutForecast() *forecast.Forecast {
+func (s *situation) pairWithoutForecast() *forecast.Pair {
 	for _, f := range s.pairs {
-		if f.Reason.IsKnown() {
+		if f.Quality.Reason.IsKnown() {
 			return f
 		}
 	}
@@ -125,11 +124,11 @@ func (s *situation) uncommittedPartitions() (numbers []int32) {
 }
 
 // keepsUp reports whether a pair counts as caught up, or has no lag at all.
-func keepsUp(f *forecast.Forecast) bool {
-	return f.State == model.Known(forecast.CaughtUp) || f.Lag == model.Known[model.Offset](0)
+func keepsUp(f *forecast.Pair) bool {
+	return f.State == model.Known(forecast.CaughtUp) || f.Lag() == model.Known[model.Offset](0)
 }
 
-func partitionsOf(pairs []*forecast.Forecast) []int32 {
+func partitionsOf(pairs []*forecast.Pair) []int32 {
 	numbers := make([]int32, len(pairs))
 	for i, f := range pairs {
 		numbers[i] = f.Key.Partition

@@ -8,7 +8,7 @@ import (
 
 func TestAYoungSurgeShowsAndKeepsAPageButStartsNone(t *testing.T) {
 	c := newCluster(t)
-	c.stop(10 * hour).LossIfSurgeLasts = c.in(20 * minute)
+	c.stop(10 * hour).AtItsRate.IfSurgeLasts = c.in(20 * minute)
 	if v := c.after(0); v.Severity != warning || v.Deadline != c.in(20*minute) {
 		t.Errorf("10 hours before a loss at the usual rate: %s at %v, want a warning with the time at the present rate", v.Severity, v.Deadline)
 	}
@@ -27,7 +27,7 @@ func TestAYoungSurgeShowsAndKeepsAPageButStartsNone(t *testing.T) {
 		t.Errorf("while the surge goes on the severity is %s, want the page to stay", v.Severity)
 	}
 
-	c.pair().LossIfSurgeLasts = model.Maybe[model.Instant]{}
+	c.pair().AtItsRate.IfSurgeLasts = model.Maybe[model.Instant]{}
 	if v := c.after(0); v.Severity != warning {
 		t.Errorf("after the surge the severity is %s, want a warning", v.Severity)
 	}
@@ -52,10 +52,10 @@ func TestADeletionBySizeAlertsOnlyPastTheGate(t *testing.T) {
 	} {
 		c := newCluster(t)
 		f := c.stop(hour)
-		f.Used, f.NextTimestamp = model.Known(0.0), c.in(-test.age)
-		f.Inputs.RetentionBytes = model.Known[model.Bytes](limit)
-		f.Inputs.BytesUnread = model.MaybeOf(test.unread, test.unread != unknown)
-		f.RecoveredFrom = model.MaybeOf(test.recoveredFrom, test.recoveredFrom > 0)
+		f.Backlog.Used, f.Backlog.NextTimestamp = model.Known(0.0), c.in(-test.age)
+		f.Log.RetentionBytes = model.Known[model.Bytes](limit)
+		f.Backlog.Bytes = model.MaybeOf(test.unread, test.unread != unknown)
+		f.Pace.RecoveredFrom = model.MaybeOf(test.recoveredFrom, test.recoveredFrom > 0)
 		if got := c.after(0).Severity; string(got) != test.want {
 			t.Errorf("%s: the severity is %q, want %q", name, got, test.want)
 		}

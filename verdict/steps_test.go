@@ -33,7 +33,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			[]string{raise, rewind},
 		},
 		"offsets expire just before the records": {
-			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
+			func(c *cluster) { c.stop(4 * hour).Expiry.At = c.in(3 * hour) },
 			[]string{
 				raise,
 				`2\. If the deadline has passed, use the steps on its status page\. Otherwise, start its consumers\.`,

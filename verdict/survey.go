@@ -55,7 +55,7 @@ func verdictsOf(verdicts []Verdict, group string) []Verdict {
 func (e *evaluation) survey(s *survey, group string) {
 	verdicts := verdictsOf(e.verdicts, group)
 	*s = survey{topics: s.topics[:0], offsets: s.offsets[:0], byHand: s.byHand[:0], others: s.others[:0]}
-	var f forecast.Forecast // A forecast is large, so all pairs share this one.
+	var f forecast.Pair // A forecast is large, so all pairs share this one.
 	for n := range verdicts {
 		v := &verdicts[n]
 		t := topicSurvey{verdict: v, nextLoss: model.Forever, lossIfStopped: model.Forever, resumeBy: never(), expiry: never()}
@@ -63,7 +63,8 @@ func (e *evaluation) survey(s *survey, group string) {
 		for i := v.From; i < v.To; i++ {
 			f = e.report.Pair(i)
 			wasAbandoned := f.Status == forecast.StatusAbandoned
-			if coverInPlan(&f, v.Requirement) {
+			var isCovered bool
+			if f, isCovered = asPlanned(&f, v.Requirement); isCovered {
 				t.isCovered, t.isInUse = true, t.isInUse || !wasAbandoned
 				e.surveyPair(s, &t, &f)
 			}
@@ -122,27 +123,18 @@ func (e *evaluation) hasPair(group string, partition model.PartitionKey) bool {
 	return found
 }
 
-// coverInPlan reports whether a plan covers the pair f, and gives f the status with which it does. A group that seems abandoned
-// counts as stopped, because someone who asks for its plan means to start it.
-func coverInPlan(f *forecast.Forecast, requirement Requirement) bool {
-	if requirement.Exempt() {
-		return false
-	}
-	switch {
-	case f.Status != forecast.StatusAbandoned || f.Unsubscribed:
-	case f.Reason == model.Known(forecast.NoCommit):
-		f.Status = forecast.StatusNeverCommitted
-	default:
-		f.Status, f.Unconsumed = forecast.StatusStopped, forecast.Unconsumed{}
-	}
-	return !f.Status.Retired()
+// asPlanned returns the forecast that a plan goes by, and whether a plan covers the pair. Someone who asks for a group's plan
+// means to start it.
+func asPlanned(f *forecast.Pair, requirement Requirement) (planned forecast.Pair, isCovered bool) {
+	planned = f.IfStartedAgain()
+	return planned, !requirement.Exempt() && !planned.Status.Retired()
 }
 
 // surveyPair adds the offset and the deadlines of one pair.
-func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast) {
-	s.neverJoined = s.neverJoined || f.NeverJoined
+func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Pair) {
+	s.neverJoined = s.neverJoined || f.Standing.NeverJoined
 	t.isUnreadable = t.isUnreadable || e.restsOnFailedRead(f)
-	isBeyondEnd := f.Reason == model.Known(forecast.BeyondEnd)
+	isBeyondEnd := f.Quality.Reason == model.Known(forecast.BeyondEnd)
 	t.isBeyondEnd = t.isBeyondEnd || isBeyondEnd
 
 	o := e.offsetOf(f, t.verdict.hasRisk(Losing))
@@ -154,7 +146,7 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 	skips := e.rewindable[f.Key.Group].onTopic(f.Key.Topic).onPartition(f.Key.Partition)
 	polled := o.Reason
 	// A consumer that runs moves past a deleted marker by itself, so no alert is due. But a start would skip the backlog.
-	if o.Reason == OffsetKept && isOutOfRange(f) && f.Lag.Or(0) > 0 {
+	if o.Reason == OffsetKept && isOutOfRange(f) && f.Lag().Or(0) > 0 {
 		o.Reason = BelowLogStart
 	}
 	o = o.afterSkips(skips, e.now).withRewind(skips, e.now)
@@ -162,7 +154,7 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 	case o.Reason == "":
 		e.surveyUncommitted(s, t, f, o)
 		return
-	case isUnexpected && f.NeverJoined && !o.Rewind.IsKnown():
+	case isUnexpected && f.Standing.NeverJoined && !o.Rewind.IsKnown():
 		o.Reason = NotExpected
 		s.byHand = append(s.byHand, o)
 		return
@@ -189,19 +181,19 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Forecast)
 }
 
 // surveyUncommitted adds a partition on which the group has no offset, and no unread record that it is expected to read.
-func (e *evaluation) surveyUncommitted(s *survey, t *topicSurvey, f *forecast.Forecast, o PlannedOffset) {
+func (e *evaluation) surveyUncommitted(s *survey, t *topicSurvey, f *forecast.Pair, o PlannedOffset) {
 	if !canReset(f) {
 		return
 	}
 	// A group that never joins may read a quiet partition too, and never have had a record to commit.
 	isQuiet := e.report.WriteRate(f.Key.PartitionKey).Or(0) == 0 && f.Unconsumed.Offsets.Or(0) == 0
-	if f.NeverJoined && !f.FirstUnread.IsKnown() && !isQuiet {
+	if f.Standing.NeverJoined && !f.Position.FirstUnread.IsKnown() && !isQuiet {
 		o.Reason = NotExpected
 	} else {
 		o.Reason, o.Target = NothingUnread, o.LogEnd
 		o.DependsOnReset = o.LogStart < o.LogEnd && e.settings.AutoOffsetReset(f.Key.Group, f.Key.Topic) == ""
-		newRecordLasts := model.Known(e.now.Add(f.Inputs.Lifetime.Or(0)))
-		if f.Inputs.RetentionMs.IsKnown() || f.Inputs.RetentionBytes.IsKnown() {
+		newRecordLasts := model.Known(e.now.Add(f.Log.Lifetime.Or(0)))
+		if f.Log.RetentionMs.IsKnown() || f.Log.RetentionBytes.IsKnown() {
 			t.resumeBy = earlierOrUnknown(t.resumeBy, e.resumeBy(f, o, newRecordLasts))
 		}
 	}
@@ -223,12 +215,12 @@ func (k *StepKinds) add(reason OffsetReason, usesEarliest bool) {
 }
 
 // addDeadlines adds when retention may delete the records from a pair's planned offset on, and when that offset may expire.
-func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o PlannedOffset) {
+func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Pair, o PlannedOffset) {
 	if until, known := o.RewindUntil.Get(); known {
 		t.nextLoss, t.lossIfStopped = min(t.nextLoss, until), min(t.lossIfStopped, until)
 	}
-	if f.Committed.IsKnown() && canReset(f) {
-		expiry := f.OffsetExpires
+	if f.Position.IsCommitted() && canReset(f) {
+		expiry := f.Expiry.At
 		// The estimate goes by the record before the offset. A tool's commit makes it late, unless that postpones the expiry too.
 		if expireOneByOne(e.snapshot.Groups[f.Key.Group]) {
 			expiry = expiryOf(f)
@@ -238,7 +230,7 @@ func (e *evaluation) addDeadlines(t *topicSurvey, f *forecast.Forecast, o Planne
 	next, ifStopped := e.lossTimes(f, o)
 	t.resumeBy = earlierOrUnknown(t.resumeBy, e.resumeBy(f, o, ifStopped))
 	hasUnread := o.Reason.Moves() || f.Status.Expected() && mayHaveLag(f)
-	if hasUnread || f.Inputs.ProduceRate.Or(0) > 0 {
+	if hasUnread || f.Log.ProduceRate.Or(0) > 0 {
 		t.nextLoss, t.lossIfStopped = min(t.nextLoss, next.Or(model.Forever)), min(t.lossIfStopped, ifStopped.Or(model.Forever))
 	}
 }
@@ -248,16 +240,16 @@ const leastMargin = model.Millis(300_000)
 
 // resumeBy returns until when a group can resume at a planned offset. estimate is when retention deletes that offset. A consumer
 // that starts a second later applies auto.offset.reset, so the result is the floor. An offset without one gets a margin.
-func (e *evaluation) resumeBy(f *forecast.Forecast, o PlannedOffset, estimate model.Maybe[model.Instant]) model.Maybe[model.Instant] {
-	hasSizeLimit := f.Inputs.RetentionBytes.Or(-1) >= 0
+func (e *evaluation) resumeBy(f *forecast.Pair, o PlannedOffset, estimate model.Maybe[model.Instant]) model.Maybe[model.Instant] {
+	hasSizeLimit := f.Log.RetentionBytes.Or(-1) >= 0
 	// Nothing is unread there yet, but a start skips whatever arrives before it.
 	staysOutOfRange := o.Reason == OffsetKept && isOutOfRange(f)
 	at, isKnown := estimate.Get()
 	switch {
 	case staysOutOfRange, hasSizeLimit && !e.knowsSize(f):
 		return model.Maybe[model.Instant]{}
-	case o.Committed == model.Known(o.Target) && f.Floor.IsKnown(), f.Status == forecast.StatusRemainder:
-		return earlierOrUnknown(estimate, f.Floor)
+	case o.Committed == model.Known(o.Target) && f.IfStopped.Floor.IsKnown(), f.Status == forecast.StatusRemainder:
+		return earlierOrUnknown(estimate, f.IfStopped.Floor)
 	case !isKnown || at == model.Forever:
 		return estimate
 	case hasSizeLimit:
@@ -267,16 +259,16 @@ func (e *evaluation) resumeBy(f *forecast.Forecast, o PlannedOffset, estimate mo
 }
 
 // knowsSize reports whether the last poll knows the size of a pair's log.
-func (e *evaluation) knowsSize(f *forecast.Forecast) bool {
+func (e *evaluation) knowsSize(f *forecast.Pair) bool {
 	leaderFails := func(p model.Problem) bool {
-		return p.Stage == model.StageLogDirs && (!p.HasBroker || model.Known(p.Broker) == f.Inputs.Leader)
+		return p.Stage == model.StageLogDirs && (!p.HasBroker || model.Known(p.Broker) == f.Log.Leader)
 	}
-	return f.Inputs.Size.IsKnown() && !f.Basis.Has(forecast.TimeOnly) && !slices.ContainsFunc(e.snapshot.Problems, leaderFails)
+	return f.Log.Size.IsKnown() && !f.Log.Basis.Has(forecast.TimeOnly) && !slices.ContainsFunc(e.snapshot.Problems, leaderFails)
 }
 
 // lossTimes returns when retention may delete a record from the offset's target on, at the group's present rate and if it reads
 // no more.
-func (e *evaluation) lossTimes(f *forecast.Forecast, o PlannedOffset) (next, ifStopped model.Maybe[model.Instant]) {
+func (e *evaluation) lossTimes(f *forecast.Pair, o PlannedOffset) (next, ifStopped model.Maybe[model.Instant]) {
 	outlook, _ := e.report.Outlook(f.Key.PartitionKey)
 	switch {
 	case o.Reason == NoCommitYet && f.Unconsumed.Offsets.Or(0) > 0:
@@ -285,15 +277,15 @@ func (e *evaluation) lossTimes(f *forecast.Forecast, o PlannedOffset) (next, ifS
 			at = earlierOrUnknown(at, LossIfStopped(f, e.now).At)
 		}
 		return at, at
-	case o.Reason == BelowLogStart, f.ExpiredUnread.IsKnown():
+	case o.Reason == BelowLogStart, f.Position.HasExpired():
 		at := FurtherLoss(f, outlook, e.now).At
 		return at, at
 	case !f.Status.Expected():
 		return never(), never() // Only transaction markers are unread.
 	}
-	ifStopped = cmp.Or(LossIfStopped(f, e.now).At, f.Floor)
-	hasNoConsumer := f.Inputs.GroupState == emptyState && !f.NeverJoined
-	if mayKeepUp := lacksHistory(f) && !hasNoConsumer && !f.DueByAge.IsKnown(); mayKeepUp {
+	ifStopped = cmp.Or(LossIfStopped(f, e.now).At, f.IfStopped.Floor)
+	hasNoConsumer := f.Standing.GroupState == emptyState && !f.Standing.NeverJoined
+	if mayKeepUp := lacksHistory(f) && !hasNoConsumer && !f.IfStopped.DueByAge.IsKnown(); mayKeepUp {
 		return never(), ifStopped
 	}
 	return NextLoss(f, outlook, e.now).At, ifStopped
@@ -304,8 +296,8 @@ func (e *evaluation) lossTimes(f *forecast.Forecast, o PlannedOffset) (next, ifS
 func expireOneByOne(g model.Group) bool { return g.Kind != model.KindClassic || g.ProtocolType == "" }
 
 // expiryOf returns from when a committed offset may expire.
-func expiryOf(f *forecast.Forecast) model.Maybe[model.Instant] {
-	return cmp.Or(f.OffsetExpires, f.OffsetMayExpire)
+func expiryOf(f *forecast.Pair) model.Maybe[model.Instant] {
+	return cmp.Or(f.Expiry.At, f.Expiry.Estimate)
 }
 
 // earlierOrUnknown returns the earlier of two times. That is unknown if either is.
@@ -314,12 +306,12 @@ func earlierOrUnknown(a, b model.Maybe[model.Instant]) model.Maybe[model.Instant
 }
 
 // restsOnFailedRead reports whether the last poll could not read a pair's offsets or its topic's config.
-func (e *evaluation) restsOnFailedRead(f *forecast.Forecast) bool {
+func (e *evaluation) restsOnFailedRead(f *forecast.Pair) bool {
 	failures := []forecast.Reason{forecast.Stale, forecast.Unreadable, forecast.ConfigUnreadable}
-	isOwnSource := f.Inputs.GroupKind == model.KindExternal
-	isFromEarlierPoll := !isOwnSource && InputsAt(f, e.now) < e.snapshot.Started
-	lacksExpiredOffset := f.Reason == model.Known(forecast.ExpiredPosition) && !f.ExpiredOffset.IsKnown()
-	return slices.Contains(failures, f.Reason.Or(0)) || isFromEarlierPoll || lacksExpiredOffset || e.isStale(f)
+	isOwnSource := f.Standing.GroupKind == model.KindExternal
+	isFromEarlierPoll := !isOwnSource && f.InputsAt(e.now) < e.snapshot.Started
+	lacksExpiredOffset := f.Quality.Reason == model.Known(forecast.ExpiredPosition) && !f.Position.HasExpired()
+	return slices.Contains(failures, f.Quality.Reason.Or(0)) || isFromEarlierPoll || lacksExpiredOffset || e.isStale(f)
 }
 
 // hasRisk reports whether the message of some alert is about that risk.
@@ -330,14 +322,14 @@ func (v *Verdict) hasRisk(risk Risk) bool {
 // startMaySkipUnconsumed reports whether a group that joins has no commit on a partition, and unread offsets there of which no
 // alert needs to warn yet. They count even if they look like markers, or if a commit seems to be on its way. Old records that
 // retention never deletes do not count, because the group may have begun after them on purpose.
-func startMaySkipUnconsumed(f *forecast.Forecast) bool {
-	getsPartition := canReset(f) && !f.NeverJoined && !f.Unsubscribed
+func startMaySkipUnconsumed(f *forecast.Pair) bool {
+	getsPartition := canReset(f) && !f.Standing.NeverJoined && !f.Standing.Unsubscribed
 	hasUnread := f.Unconsumed.Offsets.Or(0) > 0 && (f.Unconsumed.SeenArriving || f.Unconsumed.Deadline != never())
 	return f.Status == forecast.StatusNeverCommitted && getsPartition && hasUnread
 }
 
 // warnsOfUncommitted reports whether NotConsumed warns of the records of a partition on which the group has never committed.
-func (v *Verdict) warnsOfUncommitted(f *forecast.Forecast) bool {
+func (v *Verdict) warnsOfUncommitted(f *forecast.Pair) bool {
 	return f.Unconsumed.Offsets.IsKnown() && slices.ContainsFunc(v.Alerts, func(a Alert) bool {
 		return a.isAboutUncommitted() && slices.Contains(a.state.Partitions, f.Key.Partition)
 	})

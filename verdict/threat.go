@@ -143,7 +143,7 @@ func threatOf(r *risks, c *condition) Threat {
 		t.Jump.Warns = slices.ContainsFunc(r.conditions, func(c condition) bool { return c.id == skippedWarning() })
 	case Lost:
 		// FirstUnread is known only for a group that must read the topic, and Committed is the committed offset.
-		if c.pair.FirstUnread.IsKnown() && !c.pair.Committed.IsKnown() {
+		if c.pair.Position.FirstUnread.IsKnown() && !c.pair.Position.IsCommitted() {
 			t.Uncommitted = []int32{c.pair.Key.Partition}
 		}
 	default: // The other risks have no figures.
@@ -167,7 +167,7 @@ func (t *Threat) addDeletion(r *risks, c *condition) {
 	case c.id.name == NotConsumed || r.cover.RestoresOffsets:
 		return
 	case r.expiresFirst(c):
-		t.Expiry = Expiry{Order: ExpiresFirst, IsEstimate: !f.OffsetExpires.IsKnown()}
+		t.Expiry = Expiry{Order: ExpiresFirst, IsEstimate: !f.Expiry.At.IsKnown()}
 	case slices.ContainsFunc(r.pairs, r.mayExpireAtAnyTime):
 		t.Expiry = Expiry{Order: ExpiresFirst, IsEstimate: true}
 	case slices.ContainsFunc(r.conditions, isNearExpiry):
@@ -177,11 +177,11 @@ func (t *Threat) addDeletion(r *risks, c *condition) {
 
 // addExpiry adds the figures for committed offsets that will expire or have expired, and for a deletion that is near too.
 func (t *Threat) addExpiry(r *risks, c *condition) {
-	estimate, isEstimate := c.pair.OffsetMayExpire.Get()
+	estimate, isEstimate := c.pair.Expiry.Estimate.Get()
 	isEstimate = isEstimate || c.doubts&mayRenewOffset != 0 || c.isUndatedExpiry()
 	t.Expiry = Expiry{
 		IsEstimate: isEstimate, From: model.MaybeOf(estimate, estimate > r.now), IsUndated: c.isUndatedExpiry(),
-		HasUnread: c.pair.Lag.Or(0) != 0, Restored: r.cover.RestoresOffsets,
+		HasUnread: c.pair.Lag().Or(0) != 0, Restored: r.cover.RestoresOffsets,
 	}
 	t.BelowLogStart = slices.ContainsFunc(r.conditions, func(other condition) bool { return other.risk == Losing })
 	isNearDeletion := func(other *condition) bool { return other.deadline.IsKnown() && r.deletionIsNear(other) }
@@ -197,7 +197,7 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	d := &Deletion{Limits: limitsOf(f), Original: s.extended && f.State != model.Known(forecast.Lost)}
 	d.ByAge = c.byAge
 	d.Aged = c.byAge && c.deadline.Or(0) <= s.now
-	switch rule := f.Rule.Or(0); {
+	switch rule := f.IfStopped.Rule.Or(0); {
 	case rule == forecast.ByTime, c.byAge:
 		d.Limits.Size = topicconfig.Unlimited
 	case rule == forecast.BySize:
@@ -206,14 +206,14 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	assumesSurge := s.surgeOf(c) != Surge{} || c.expected.IsKnown()
 	_, markerCounts := mayBeMarker.holding(deletion, s.required)
 	switch {
-	case MayBeMarker(f.Lag) && markerCounts:
+	case MayBeMarker(f.Lag()) && markerCounts:
 		d.Premise = IfNoMarker
 	case assumesSurge && !c.byAge:
 		d.Premise = IfSurgeLasts
 	case f.Status.Expected() && f.Assess(s.now).IfStopped:
 		d.Premise = IfStopped
 	}
-	d.TimestampFault, _ = model.TimestampFaultOf(f.NextTimestamp.Or(s.now), s.now)
+	d.TimestampFault, _ = model.TimestampFaultOf(f.Backlog.NextTimestamp.Or(s.now), s.now)
 	return d
 }
 

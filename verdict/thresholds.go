@@ -55,7 +55,7 @@ func (t *thresholds) supportsAlert(c *condition) bool { return t.severity(c, toK
 
 // severityOfDeadline returns the severity that a loss at that deadline would have on the partition of f. It uses the
 // slightly wider thresholds that keep a firing alert from flapping.
-func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *forecast.Forecast) Severity {
+func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *forecast.Pair) Severity {
 	c := condition{deadline: deadline}
 	c.alertForDeletion(f)
 	return t.severity(&c, toKeep)
@@ -72,21 +72,21 @@ func (t *thresholds) pageHorizon(c *condition) model.Millis {
 }
 
 // deletionPageHorizon returns the time left at which a deletion on the partition of f pages.
-func (t *thresholds) deletionPageHorizon(f *forecast.Forecast) model.Millis {
+func (t *thresholds) deletionPageHorizon(f *forecast.Pair) model.Millis {
 	var c condition
 	c.alertForDeletion(f)
 	return t.pageHorizon(&c)
 }
 
 // PageHorizon returns the time left at which a deletion on the partition of f pages under a group's settings.
-func PageHorizon(settings alertconfig.Match, f *forecast.Forecast) model.Millis {
+func PageHorizon(settings alertconfig.Match, f *forecast.Pair) model.Millis {
 	return min(model.MillisOf(settings.Page), threshold.PageLead(usualRetention(f).Or(math.MaxInt64)))
 }
 
 // lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small
 // share of retention.bytes is then no sign that it is safe.
 func (t *thresholds) lossHasShortenedBacklog(c *condition) bool {
-	lostAt, counted := c.pair.LastLost.Get()
+	lostAt, counted := c.pair.Losses.Last.Get()
 	return counted && t.now.Sub(lostAt) < t.pageHorizon(c)
 }
 
@@ -109,11 +109,11 @@ type operatorSettings struct {
 }
 
 // operatorSettingsOf returns the thresholds of the group and the retention limits of a pair. f may be nil.
-func (t *thresholds) operatorSettingsOf(f *forecast.Forecast) operatorSettings {
+func (t *thresholds) operatorSettingsOf(f *forecast.Pair) operatorSettings {
 	settings := operatorSettings{Warn: model.MillisOf(t.Warn), Page: model.MillisOf(t.Page), Used: t.Used}
 	if f != nil {
-		settings.RetentionMs = f.Inputs.RetentionMs.Or(0)
-		settings.RetentionBytes = f.Inputs.RetentionBytes.Or(0)
+		settings.RetentionMs = f.Log.RetentionMs.Or(0)
+		settings.RetentionBytes = f.Log.RetentionBytes.Or(0)
 	}
 	return settings
 }

@@ -26,8 +26,8 @@ func (c backlogCourse) shrinks() bool { return c.shrinksSince != 0 }
 func (c backlogCourse) next(s *situation) backlogCourse {
 	var committed, unread model.Offset
 	for _, f := range s.pairs {
-		committed += f.Committed.Or(0)
-		unread += f.Lag.Or(0)
+		committed += f.Position.Committed().Or(0)
+		unread += f.Lag().Or(0)
 	}
 	if committed == c.committed {
 		return c
@@ -73,10 +73,10 @@ func (d *diagnosis) ratesOfTrend(v *Verdict) Rates {
 	if v.Cause == Slow && v.Decision.Saved == nil {
 		return v.Decision.Evidence.Rates
 	}
-	worst := slices.MaxFunc(d.pairs, func(a, b *forecast.Forecast) int {
+	worst := slices.MaxFunc(d.pairs, func(a, b *forecast.Pair) int {
 		return CompareLags(PairLag(a, v.Requirement), PairLag(b, v.Requirement))
 	})
-	if OnSchedule(worst) || !worst.Inputs.RecentRead.IsKnown() {
+	if OnSchedule(worst) || !worst.Pace.RecentRead.IsKnown() {
 		return Rates{}
 	}
 	lagging := d.laggingWith(worst)
@@ -96,7 +96,7 @@ func (d *diagnosis) hasStuckPartition(v *Verdict) bool {
 		behind++
 		if d.standsStill(f) {
 			still++
-			stillSince = min(stillSince, f.ProgressAt.Or(0))
+			stillSince = min(stillSince, f.Pace.ProgressAt.Or(0))
 		}
 	}
 	waited := d.now.Sub(max(stillSince, v.course.shrinksSince))
@@ -105,14 +105,14 @@ func (d *diagnosis) hasStuckPartition(v *Verdict) bool {
 }
 
 // standsStill reports whether nothing reads a partition, and no run of a batch job is still to come in time.
-func (d *diagnosis) standsStill(f *forecast.Forecast) bool {
+func (d *diagnosis) standsStill(f *forecast.Pair) bool {
 	switch {
-	case f.RunDueBy.IsKnown():
-		return d.now > f.RunDueBy.Or(0)
-	case d.hasJustAdvanced(f) || f.Inputs.RecentRead.IsKnown():
+	case f.Pace.RunDueBy.IsKnown():
+		return d.now > f.Pace.RunDueBy.Or(0)
+	case d.hasJustAdvanced(f) || f.Pace.RecentRead.IsKnown():
 		return false
-	case f.Status == forecast.StatusStopped || f.ExpiredUnread.IsKnown():
+	case f.Status == forecast.StatusStopped || f.Position.HasExpired():
 		return true
 	}
-	return d.now.Sub(f.ProgressAt.Or(d.now)) > noisePolls*d.poll
+	return d.now.Sub(f.Pace.ProgressAt.Or(d.now)) > noisePolls*d.poll
 }

@@ -66,7 +66,7 @@ func (c *condition) isReportedSkip(open alerts) bool { return c.risk == Skipped 
 func (c *condition) isDatedCertainSkip() bool { return c.isCertainSkip && c.deadline.IsKnown() }
 
 // unsureExpiry returns from when the offset of f may expire with records unread, if nothing shows when its group stopped.
-func (r *risks) unsureExpiry(f *forecast.Forecast) (from model.Maybe[model.Instant]) {
+func (r *risks) unsureExpiry(f *forecast.Pair) (from model.Maybe[model.Instant]) {
 	if r.mayExpireAtAnyTime(f) || r.mayHaveStoppedLongAgo(f) {
 		return model.Known(r.now)
 	}
@@ -82,11 +82,11 @@ func (r *risks) unsureExpiry(f *forecast.Forecast) (from model.Maybe[model.Insta
 
 // mayHaveStoppedLongAgo reports whether a group without members leaves old records unread, and nothing shows yet that its
 // offset is recent. An alert waits until the group is known to have stopped, but check without an exporter cannot wait.
-func (s *situation) mayHaveStoppedLongAgo(f *forecast.Forecast) bool {
-	hasNoDate := f.DeletionLooksLikeExpiry && !f.OffsetExpires.IsKnown() && !f.OffsetMayExpire.IsKnown()
-	if !hasNoDate || !f.Unmoved {
+func (s *situation) mayHaveStoppedLongAgo(f *forecast.Pair) bool {
+	hasNoDate := f.Position.DeletionLooksLikeExpiry && !f.Expiry.At.IsKnown() && !f.Expiry.Estimate.IsKnown()
+	if !hasNoDate || !f.Pace.Unmoved {
 		return false
 	}
-	hasOldRecords := s.hasRecordsAtStake(f) && s.now.Sub(f.NextTimestamp.Or(s.now)).Duration() >= threshold.FirstCommitWait
+	hasOldRecords := s.hasRecordsAtStake(f) && s.now.Sub(f.Backlog.NextTimestamp.Or(s.now)).Duration() >= threshold.FirstCommitWait
 	return hasOldRecords && f.Status.Expected() && !s.pager.holdsForVisitor()
 }

@@ -40,21 +40,21 @@ func TestVerdicts(t *testing.T) {
 		"a distant loss": {arrange: func(c *cluster) { c.stop(2 * day) }, want: "retention no_members 48h0m"},
 		"a near loss":    {arrange: func(c *cluster) { c.stop(20 * hour) }, want: "warning retention no_members 20h0m LossPredicted"},
 		"a stopped group": {
-			arrange: func(c *cluster) { c.stop(3 * hour).Used = model.Known(0.98) }, want: "critical retention no_members 3h0m LossPredicted HalfUsed",
+			arrange: func(c *cluster) { c.stop(3 * hour).Backlog.Used = model.Known(0.98) }, want: "critical retention no_members 3h0m LossPredicted HalfUsed",
 			says: []string{"It has stopped, and will lose records of this topic. It has no members.", "retention.ms (7d)", "--entity-name orders --add-config 'retention.ms=1814400000'"},
 		},
 		"a short retention pages later": {
-			arrange: func(c *cluster) { c.stop(2 * hour).Inputs.Lifetime = model.Known(6 * hour) }, want: "warning retention no_members 2h0m LossPredicted",
+			arrange: func(c *cluster) { c.stop(2 * hour).Log.Lifetime = model.Known(6 * hour) }, want: "warning retention no_members 2h0m LossPredicted",
 		},
 		"one offset may be a marker": {
-			arrange: func(c *cluster) { c.stop(hour).Lag = offsets(1) }, want: "warning retention no_members 1h0m LossPredicted", says: []string{"transaction marker"},
+			arrange: func(c *cluster) { c.stop(hour).Backlog.Offsets = offsets(1) }, want: "warning retention no_members 1h0m LossPredicted", says: []string{"transaction marker"},
 		},
 		"a slow group": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)) }, want: "critical retention slow 1h0m LossPredicted",
 			says: []string{"Its backlog is on partition 0. There it reads 10 of the 50 records written each second."},
 		},
 		"a fast group with a backlog": {
-			arrange: func(c *cluster) { c.lag(c.in(hour)).Inputs.RecentRead = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
+			arrange: func(c *cluster) { c.lag(c.in(hour)).Pace.RecentRead = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
 			says: []string{"There it reads 1,200 records each second, and is catching up"},
 		},
 		"a stalled group": {
@@ -67,75 +67,78 @@ func TestVerdicts(t *testing.T) {
 		"an open transaction": {
 			arrange: func(c *cluster) {
 				f := c.lag(c.in(hour))
-				f.State, f.OpenTransaction = model.Known(forecast.Stalled), true
+				f.State, f.Backlog.OpenTransaction = model.Known(forecast.Stalled), true
 			},
 			want: "critical retention open_transaction 1h0m LossPredicted", says: []string{"last stable offset"},
 		},
 		"lag above half of the retention": {
-			arrange: func(c *cluster) { c.lag(never()).Used = model.Known(0.6) }, want: "warning retention_used slow never HalfUsed", says: []string{"over 50% of retention.ms"},
+			arrange: func(c *cluster) { c.lag(never()).Backlog.Used = model.Known(0.6) }, want: "warning retention_used slow never HalfUsed", says: []string{"over 50% of retention.ms"},
 		},
 		"a batch job on schedule": {
 			arrange: func(c *cluster) {
 				f := c.lag(never())
-				f.State, f.Used = model.Known(forecast.Batch), model.Known(0.6)
+				f.State, f.Backlog.Used = model.Known(forecast.Batch), model.Known(0.6)
 			}, want: "never",
 		},
 		"offsets expire before the records": {
-			arrange: func(c *cluster) { c.stop(2 * day).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
+			arrange: func(c *cluster) { c.stop(2 * day).Expiry.At = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
 			says: []string{"whatever the topic's retention", "start its consumers.", "save its offsets with the command on its status page"},
 		},
 		"offsets expire just before the records": {
-			arrange: func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
+			arrange: func(c *cluster) { c.stop(4 * hour).Expiry.At = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
 			pageSays: "also be deleted soon by retention.ms",
 			says:     []string{"start its consumers.", "'retention.ms=1814400000'\n2. ", "\n3. If it cannot run in time"},
 		},
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {
 				f := c.stop(2 * day)
-				f.OffsetExpires, f.State, f.Status = c.in(hour), model.Known(forecast.Rewound), forecast.StatusActive
+				f.Expiry.At, f.State, f.Status = c.in(hour), model.Known(forecast.Rewound), forecast.StatusActive
 			},
 			want: "critical offsets_expire no_members 1h0m LossPredicted", expiry: true,
 		},
 		"retention reaches expired offsets": {
-			arrange: func(c *cluster) { c.expire(c.stop(0)); c.pair().ExpiredDeadline = c.in(hour) }, want: "critical offsets_expired no_members 1h0m LossPredicted", expiry: true,
+			arrange: func(c *cluster) { c.expire(c.stop(0)); c.pair().IfStopped.At = c.in(hour) }, want: "critical offsets_expired no_members 1h0m LossPredicted", expiry: true,
 			says: []string{"'retention.ms=1814400000'\n2. ", "Do not start or restart it", "recover 'billing'"},
 		},
 		"an idle offset of a running group expires": {
-			arrange: func(c *cluster) { c.pair().OffsetExpires = c.in(hour) }, want: "warning offsets_expire 1h0m LossPredicted",
+			arrange: func(c *cluster) { c.pair().Expiry.At = c.in(hour) }, want: "warning offsets_expire 1h0m LossPredicted",
 		},
 		"offsets expire first, in days": {
-			arrange: func(c *cluster) { c.stop(6 * day).OffsetExpires = c.in(5 * day) }, want: "offsets_expire no_members 120h0m", expiry: true,
+			arrange: func(c *cluster) { c.stop(6 * day).Expiry.At = c.in(5 * day) }, want: "offsets_expire no_members 120h0m", expiry: true,
 		},
 		"offsets expire just after the records": {
-			arrange: func(c *cluster) { c.stop(hour).OffsetExpires = c.in(2 * hour) }, want: "critical retention no_members 1h0m LossPredicted", expiry: true,
+			arrange: func(c *cluster) { c.stop(hour).Expiry.At = c.in(2 * hour) }, want: "critical retention no_members 1h0m LossPredicted", expiry: true,
 			says: []string{"offsets also expire soon"},
 		},
 		"offsets are kept for an hour": {
 			arrange: func(c *cluster) {
-				c.stop(6 * day).OffsetExpires = c.in(50 * minute)
+				c.stop(6 * day).Expiry.At = c.in(50 * minute)
 				c.report.Groups["billing"] = forecast.GroupOutlook{OffsetsRetention: hour}
 			},
 			want: "offsets_expire no_members 50m", expiry: true,
 		},
 		"the group looks unused": {
-			arrange: func(c *cluster) { f := c.stop(2 * day); f.OffsetExpires, f.LooksUnused = c.in(hour), true },
+			arrange: func(c *cluster) { f := c.stop(2 * day); f.Expiry.At, f.Position.LooksUnused = c.in(hour), true },
 			want:    "warning offsets_expire no_members 1h0m LossPredicted",
 		},
 		"offsets expire with nothing unread": {
-			arrange: func(c *cluster) { f := c.stop(0); f.Lag, f.Loss, f.OffsetExpires = offsets(0), never(), c.in(hour) },
-			want:    "warning offsets_expire no_members 1h0m LossPredicted",
+			arrange: func(c *cluster) {
+				f := c.stop(0)
+				f.Backlog.Offsets, f.AtItsRate.At, f.Expiry.At = offsets(0), never(), c.in(hour)
+			},
+			want: "warning offsets_expire no_members 1h0m LossPredicted",
 		},
 		"an abandoned group's offsets expire": {
 			arrange: func(c *cluster) {
 				f := c.stop(2 * day)
-				f.Status, f.OffsetExpires, f.Unconsumed.Deadline = forecast.StatusAbandoned, c.in(hour), f.Loss
+				f.Status, f.Expiry.At, f.Unconsumed.Deadline = forecast.StatusAbandoned, c.in(hour), f.AtItsRate.At
 			},
 			want: "warning offsets_expire abandoned 1h0m LossPredicted",
 		},
 		"the expiry is unknown": {
-			arrange: func(c *cluster) { c.stop(2 * day).OffsetExpires = model.Maybe[model.Instant]{} }, want: "retention no_members 48h0m",
+			arrange: func(c *cluster) { c.stop(2 * day).Expiry.At = model.Maybe[model.Instant]{} }, want: "retention no_members 48h0m",
 		},
-		"a reading group that only commits": {arrange: func(c *cluster) { c.lag(never()).OffsetExpires = c.in(7 * day) }, want: "never"},
+		"a reading group that only commits": {arrange: func(c *cluster) { c.lag(never()).Expiry.At = c.in(7 * day) }, want: "never"},
 		"expired offsets": {
 			arrange: func(c *cluster) { c.expire(c.stop(0)); c.expire(&c.report.Pairs[1]) }, want: "critical offsets_expired no_members 72h0m LossPredicted", expiry: true,
 			says: []string{"Do not start or restart it", "recover 'billing'"},
@@ -143,20 +146,20 @@ func TestVerdicts(t *testing.T) {
 		"unread tombstones": {
 			arrange: func(c *cluster) {
 				f := c.lag(never())
-				f.TombstonesExpire, f.Inputs.DeleteRetention = c.in(minute), model.Known(day)
+				f.Backlog.TombstonesExpire, f.Log.DeleteRetention = c.in(minute), model.Known(day)
 			},
 			want: "warning tombstones slow 1m LossPredicted", says: []string{"A higher delete.retention.ms does not keep"},
 		},
 		"tombstones with time to spare": {
 			arrange: func(c *cluster) {
 				f := c.lag(never())
-				f.TombstonesExpire, f.Inputs.DeleteRetention = c.in(12*hour), model.Known(day)
+				f.Backlog.TombstonesExpire, f.Log.DeleteRetention = c.in(12*hour), model.Known(day)
 			}, want: "never",
 		},
 		"tombstones do not hide a loss": {
 			arrange: func(c *cluster) {
 				f := c.stop(hour)
-				f.TombstonesExpire, f.Inputs.DeleteRetention = c.in(minute), model.Known(day)
+				f.Backlog.TombstonesExpire, f.Log.DeleteRetention = c.in(minute), model.Known(day)
 			},
 			want: "critical retention no_members 1h0m LossPredicted",
 		},
@@ -172,28 +175,28 @@ func TestVerdicts(t *testing.T) {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
 		},
 		"an operator moved the group": {
-			arrange: func(c *cluster) { c.skip(c.pair(), 0, hour); c.pair().LastLost = model.Maybe[model.Instant]{} }, want: "skipped_records reset 1h0m",
+			arrange: func(c *cluster) { c.skip(c.pair(), 0, hour); c.pair().Losses.Last = model.Maybe[model.Instant]{} }, want: "skipped_records reset 1h0m",
 		},
 		"a group that keeps losing": {
-			arrange: func(c *cluster) { c.fallBehind(4 * minute).LastLost = c.in(-hour) }, want: "critical next_deletion no_members 4m RecordsLost HalfUsed",
+			arrange: func(c *cluster) { c.fallBehind(4 * minute).Losses.Last = c.in(-hour) }, want: "critical next_deletion no_members 4m RecordsLost HalfUsed",
 			says: []string{"Do not start or restart it", "recover 'billing'"},
 		},
 		"a losing group's offsets expire first": {
-			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
+			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.Losses.Last, f.Expiry.At = c.in(-hour), c.in(hour) },
 			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Do not start or restart it", "recover 'billing'"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {
 				f := c.fallBehind(0)
-				f.LastLost, f.OffsetExpires = c.in(-hour), c.in(6*day)
+				f.Losses.Last, f.Expiry.At = c.in(-hour), c.in(6*day)
 				clear(c.report.Partitions)
 			},
 			want: "critical next_deletion no_members unknown RecordsLost HalfUsed", expiry: true, says: []string{"recover 'billing'"},
 		},
 		"a losing group loses another partition first": {
 			arrange: func(c *cluster) {
-				c.fallBehind(2 * day).LastLost = c.in(-hour)
-				c.report.Pairs[1].Lag, c.report.Pairs[1].Loss = offsets(9), c.in(hour)
+				c.fallBehind(2 * day).Losses.Last = c.in(-hour)
+				c.report.Pairs[1].Backlog.Offsets, c.report.Pairs[1].AtItsRate.At = offsets(9), c.in(hour)
 			},
 			want: "critical next_deletion no_members 1h0m RecordsLost HalfUsed",
 		},
@@ -201,17 +204,17 @@ func TestVerdicts(t *testing.T) {
 			arrange: func(c *cluster) { c.fallBehind(4 * minute) }, want: "critical next_deletion no_members 4m LossPredicted HalfUsed",
 		},
 		"an old offset on an empty partition": {
-			arrange: func(c *cluster) { f := c.fallBehind(4 * minute); f.Lag = offsets(0) }, want: "next_deletion no_members never",
+			arrange: func(c *cluster) { f := c.fallBehind(4 * minute); f.Backlog.Offsets = offsets(0) }, want: "next_deletion no_members never",
 		},
 		"an abandoned group loses records": {
 			arrange: func(c *cluster) {
 				f := c.fallBehind(4 * minute)
-				f.Status, f.LastLost, f.Unconsumed = forecast.StatusAbandoned, c.in(0), forecast.Unconsumed{Deadline: f.Loss, Deleted: true}
+				f.Status, f.Losses.Last, f.Unconsumed = forecast.StatusAbandoned, c.in(0), forecast.Unconsumed{Deadline: f.AtItsRate.At, Deleted: true}
 			},
 			want: "warning next_deletion abandoned 4m NotConsumed", says: []string{"--describe --group 'billing'"},
 		},
 		"a replica is ahead": {
-			arrange: func(c *cluster) { c.lag(never()).FailoverExposed = offsets(9) }, want: "warning failover slow unknown FailoverExposed",
+			arrange: func(c *cluster) { c.lag(never()).Backlog.FailoverExposed = offsets(9) }, want: "warning failover slow unknown FailoverExposed",
 		},
 		"an unreadable partition": {
 			arrange: func(c *cluster) { c.hide(forecast.Unreadable) }, want: "unknown unknown ForecastMissing", says: []string{"reason unreadable"},
@@ -219,7 +222,7 @@ func TestVerdicts(t *testing.T) {
 		"an unreadable partition beside a loss": {
 			arrange: func(c *cluster) {
 				c.stop(hour)
-				c.report.Pairs[1] = forecast.Forecast{Key: c.report.Pairs[1].Key, Reason: model.Known(forecast.Stale)}
+				c.report.Pairs[1] = forecast.Pair{Key: c.report.Pairs[1].Key, Quality: forecast.Quality{Reason: model.Known(forecast.Stale)}}
 			},
 			want: "critical retention no_members 1h0m LossPredicted ForecastMissing",
 		},
@@ -279,7 +282,7 @@ func TestTheSuggestedRetentionEndsEveryAlert(t *testing.T) {
 				age := model.Millis(used * float64(retention))
 				keep := func(retention model.Millis) {
 					f := c.stop(max(0, retention-age))
-					f.Used, f.Inputs.RetentionMs, f.Inputs.Lifetime = model.Known(float64(age)/float64(retention)), model.Known(retention), model.Known(retention)
+					f.Backlog.Used, f.Log.RetentionMs, f.Log.Lifetime = model.Known(float64(age)/float64(retention)), model.Known(retention), model.Known(retention)
 					c.report.Pairs = c.report.Pairs[:1]
 				}
 				keep(retention)

@@ -34,8 +34,8 @@ func (s *situation) isVisitor() bool {
 }
 
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
-func (t *thresholds) isPastVisit(f *forecast.Forecast) bool {
-	usedFor, isNew := f.UsedFor.Get()
+func (t *thresholds) isPastVisit(f *forecast.Pair) bool {
+	usedFor, isNew := f.Standing.UsedFor.Get()
 	// The longer threshold of a short retention does not count, or a new service would lose its page.
 	var c condition
 	c.alertBy(usualRetention(f))
@@ -48,7 +48,7 @@ func (s *situation) isEstablished(v *Verdict) bool {
 	if s.established[s.group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
 		return s.established[s.group]
 	}
-	usedFor, isNew := s.pairs[0].UsedFor.Get()
+	usedFor, isNew := s.pairs[0].Standing.UsedFor.Get()
 	dependsOnRetention := usedFor.Duration() < s.thresholds.Page && slices.ContainsFunc(s.pairs, s.thresholds.isPastVisit)
 	return isNew && (v.Severity == alertconfig.Critical || dependsOnRetention)
 }

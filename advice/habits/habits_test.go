@@ -38,7 +38,10 @@ func (w *watch) see(lags ...model.Millis) readers.Topic {
 		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, poll)
 		for i := range max(1, w.groups) {
 			key := model.PairKey{Group: fmt.Sprintf("g%03d", i), PartitionKey: model.PartitionKey{Topic: "t"}}
-			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []forecast.Forecast{{Key: key, Committed: model.Known[model.Offset](1), Age: model.MaybeOf(lag*hour, lag >= 0)}})
+			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []forecast.Pair{{
+				Key: key, Position: forecast.Position{Kind: forecast.Committed, Offset: 1},
+				Backlog: forecast.Backlog{Age: model.MaybeOf(lag*hour, lag >= 0)},
+			}})
 		}
 		w.History = update.Finish(func(string, string) verdict.Requirement { return w.requirement })
 	}
@@ -114,9 +117,10 @@ func TestAPeriodCountsOnlyIfRecordsHaveWaitedThatLong(t *testing.T) {
 	for period, wantUsual := range map[model.Millis]model.Millis{300_000: 300_000, 844_000: 0, 1_336_000: 0} {
 		w := watch{now: model.Instant(hour)}
 		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, 30_000)
-		update.Add(&verdict.Verdict{Group: "job", Topic: "t"}, []forecast.Forecast{{
-			Committed: model.Known[model.Offset](1), Age: model.Known[model.Millis](waited),
-			ProgressAt: model.Known(w.now), RunDueBy: model.Known(w.now.Add(period)),
+		update.Add(&verdict.Verdict{Group: "job", Topic: "t"}, []forecast.Pair{{
+			Position: forecast.Position{Kind: forecast.Committed, Offset: 1},
+			Backlog:  forecast.Backlog{Age: model.Known[model.Millis](waited)},
+			Pace:     forecast.Pace{ProgressAt: model.Known(w.now), RunDueBy: model.Known(w.now.Add(period))},
 		}})
 		w.History = update.Finish(nil)
 		if got := w.see().Readers[0]; got.Period != wantUsual || got.Time.Usual != wantUsual || got.Time.Largest != waited {

@@ -37,7 +37,7 @@ func (p presence) raise(lag *advice.Lag) {
 var byWeight = []readers.Standing{readers.Replaced, readers.Left, readers.Abandoned, readers.Reads, readers.FallsBehind, readers.Expired}
 
 // standingOn returns the standing of a verdict's group on one partition.
-func standingOn(f *forecast.Forecast, v *verdict.Verdict) readers.Standing {
+func standingOn(f *forecast.Pair, v *verdict.Verdict) readers.Standing {
 	isReading := f.State == model.Known(forecast.Progressing) || f.State == model.Known(forecast.CaughtUp)
 	isRetired := f.Status.Retired()
 	switch {
@@ -51,7 +51,7 @@ func standingOn(f *forecast.Forecast, v *verdict.Verdict) readers.Standing {
 		return readers.Left
 	case isRetired:
 		return readers.Abandoned
-	case f.ExpiredUnread.IsKnown():
+	case f.Position.HasExpired():
 		return readers.Expired
 	case isReading && verdict.LagOf(v).Trend == verdict.FallingBehind:
 		return readers.FallsBehind
@@ -61,21 +61,21 @@ func standingOn(f *forecast.Forecast, v *verdict.Verdict) readers.Standing {
 
 // isStopped reports whether a group has lost its members, has stalled, or waits for its next run. A group that never joins
 // also counts if it was not seen to commit and leaves old records unread, which a single poll can show.
-func (u *Update) isStopped(g *model.Group, pairs []forecast.Forecast) bool {
+func (u *Update) isStopped(g *model.Group, pairs []forecast.Pair) bool {
 	if hasLostMembers := !g.HasMembers() && g.ProtocolType != ""; hasLostMembers {
 		return true
 	}
-	return anyPair(pairs, func(f *forecast.Forecast) bool {
-		standsStill := f.Unmoved && u.hasOldBacklog(f)
-		hangs := standsStill && u.now.Sub(f.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
+	return anyPair(pairs, func(f *forecast.Pair) bool {
+		standsStill := f.Pace.Unmoved && u.hasOldBacklog(f)
+		hangs := standsStill && u.now.Sub(f.Pace.ProgressAt.Or(u.now)).Duration() >= threshold.FirstCommitWait
 		isIdle := !g.HasMembers() && (standsStill || f.State == model.Known(forecast.Batch))
-		hasStopped := f.Status == forecast.StatusStopped && !f.HasUncommittedBacklog() && !f.SeemsRetired
+		hasStopped := f.Status == forecast.StatusStopped && !f.HasUncommittedBacklog() && !f.Position.SeemsRetired
 		return hasStopped || hangs || isIdle
 	})
 }
 
 // anyPair is slices.ContainsFunc without a copy of each forecast, which is large.
-func anyPair(pairs []forecast.Forecast, matches func(*forecast.Forecast) bool) bool {
+func anyPair(pairs []forecast.Pair, matches func(*forecast.Pair) bool) bool {
 	for i := range pairs {
 		if matches(&pairs[i]) {
 			return true
@@ -85,15 +85,15 @@ func anyPair(pairs []forecast.Forecast, matches func(*forecast.Forecast) bool) b
 }
 
 // catchesUp reports whether a group reads an old backlog much faster than records arrive, as it does after a stop.
-func (u *Update) catchesUp(f *forecast.Forecast) bool {
+func (u *Update) catchesUp(f *forecast.Pair) bool {
 	const clearlyFaster = 1.5
-	return u.hasOldBacklog(f) && f.Inputs.ConsumptionRate.Or(0) > clearlyFaster*f.Inputs.ProduceRate.Or(0)
+	return u.hasOldBacklog(f) && f.Pace.Rate.Or(0) > clearlyFaster*f.Log.ProduceRate.Or(0)
 }
 
 // hasOldBacklog reports whether the next unread record is older than a running consumer lets one get.
-func (u *Update) hasOldBacklog(f *forecast.Forecast) bool {
-	hasUnread := f.Lag.Or(0) > 0 && f.Status != forecast.StatusRemainder
-	age := max(f.Age.Or(0), u.now.Sub(f.NextTimestamp.Or(u.now)))
+func (u *Update) hasOldBacklog(f *forecast.Pair) bool {
+	hasUnread := f.Lag().Or(0) > 0 && f.Status != forecast.StatusRemainder
+	age := max(f.Backlog.Age.Or(0), u.now.Sub(f.Backlog.NextTimestamp.Or(u.now)))
 	return hasUnread && age.Duration() >= threshold.FirstCommitWait
 }
 

@@ -72,7 +72,7 @@ func (h History) Update(s *model.Snapshot, report *forecast.Report, poll model.M
 }
 
 // Add takes a verdict with its forecasts.
-func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Forecast) {
+func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Pair) {
 	t := u.next[v.Topic]
 	if t == nil || len(pairs) == 0 {
 		return
@@ -120,16 +120,11 @@ func (u *Update) watchedFrom(name, group string) model.Millis {
 }
 
 // addBacklog adds what a pair has yet to read of the log.
-func (u *Update) addBacklog(p *presence, f *forecast.Forecast) {
-	if f.ExpiredUnread.IsKnown() {
+func (u *Update) addBacklog(p *presence, f *forecast.Pair) {
+	if f.Position.HasExpired() {
 		return // Such a group is only named.
 	}
-	if f.State == model.Known(forecast.Lost) {
-		inLog := *f
-		inLog.Committed = f.Inputs.LogStart
-		f = &inLog
-	}
-	age, bytes := f.RetentionNeeded(u.now)
+	age, bytes := f.RetentionNeededForBacklog(u.now)
 	if age > max(p.backlog.Age, calmPolls*u.poll) {
 		p.backlog.Age, p.oldestOn = age, f.Key.Partition
 	}
@@ -139,20 +134,20 @@ func (u *Update) addBacklog(p *presence, f *forecast.Forecast) {
 }
 
 // addLag adds a pair's lag, including what retention has deleted of it.
-func (u *Update) addLag(lag *groupLag, f *forecast.Forecast, t *topic) {
-	if f.Reason == model.Known(forecast.Stale) || !f.Committed.IsKnown() {
+func (u *Update) addLag(lag *groupLag, f *forecast.Pair, t *topic) {
+	if f.Quality.Reason == model.Known(forecast.Stale) || !f.Position.IsCommitted() {
 		lag.partialTime, lag.partialBytes = true, true
-		if last := u.last[f.Key.Topic]; last != nil && !f.ExpiredUnread.IsKnown() {
+		if last := u.last[f.Key.Topic]; last != nil && !f.Position.HasExpired() {
 			t.Watched = min(t.Watched, last.Watched)
 		}
 		return
 	}
-	lag.partialTime = lag.partialTime || !f.Age.IsKnown() || f.AgeMargin > 0
-	lag.partialBytes = lag.partialBytes || f.Lag.Or(1) > 0 && !f.Inputs.BytesUnread.IsKnown()
+	lag.partialTime = lag.partialTime || !f.Backlog.Age.IsKnown() || f.Backlog.AgeMargin > 0
+	lag.partialBytes = lag.partialBytes || f.Lag().Or(1) > 0 && !f.Backlog.Bytes.IsKnown()
 	lag.isRewound = lag.isRewound || f.State == model.Known(forecast.Rewound)
-	lag.waited = max(lag.waited, f.Age.Or(model.UnlimitedAge))
+	lag.waited = max(lag.waited, f.Backlog.Age.Or(model.UnlimitedAge))
 	age, bytes := f.RetentionNeeded(u.now)
-	mayBeOldMarkers := f.Unmoved && f.Lag.Or(0) <= threshold.MaxMarkers
+	mayBeOldMarkers := f.Pace.Unmoved && f.Lag().Or(0) <= threshold.MaxMarkers
 	if age <= calmPolls*u.poll || mayBeOldMarkers {
 		return
 	}
@@ -163,9 +158,9 @@ func (u *Update) addLag(lag *groupLag, f *forecast.Forecast, t *topic) {
 		lag.bytes.Value, lag.bytes.Partition = bytes, f.Key.Partition
 	}
 	// A group with members also reads at regular times if that is how its topic is written.
-	if due, scheduled := f.RunDueBy.Get(); scheduled && !u.snapshot.Groups[f.Key.Group].HasMembers() {
-		pause := due.Sub(f.ProgressAt.Or(due)) // Two runs give a schedule, but no period yet.
-		lag.period = max(lag.period, f.Inputs.RunPeriod.Or(pause))
+	if due, scheduled := f.Pace.RunDueBy.Get(); scheduled && !u.snapshot.Groups[f.Key.Group].HasMembers() {
+		pause := due.Sub(f.Pace.ProgressAt.Or(due)) // Two runs give a schedule, but no period yet.
+		lag.period = max(lag.period, f.Pace.RunPeriod.Or(pause))
 	}
 }
 

@@ -58,14 +58,14 @@ func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicRep
 	if r == nil {
 		return &forecast.TopicReport{At: p.Report.At}
 	}
-	r.Pairs = slices.DeleteFunc(r.Pairs, func(f forecast.Forecast) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() })
+	r.Pairs = slices.DeleteFunc(r.Pairs, func(f forecast.Pair) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() })
 	return r
 }
 
 // Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an
 // earlier one.
-func (p *Poll) Fresh(f *forecast.Forecast) bool {
-	if f.ExpiredUnread.IsKnown() {
+func (p *Poll) Fresh(f *forecast.Pair) bool {
+	if f.Position.HasExpired() {
 		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the group
 		// still has no committed offset: either it fetched the group's offsets, or the group is gone.
 		_, endRead := p.Snapshot.Partitions.Get(f.Key.PartitionKey).End.FreshSince(p.Snapshot.Started)
@@ -73,8 +73,8 @@ func (p *Poll) Fresh(f *forecast.Forecast) bool {
 		_, offsetsFetched := group.OffsetsRead.FreshSince(p.Snapshot.Started)
 		return endRead && (offsetsFetched || !listed)
 	}
-	at, known := f.InputsAt.Get()
-	sourceIsStale := f.StaleAge.IsKnown() // StaleAge is known only for an outdated offset stored outside Kafka.
+	at, known := f.Quality.InputsAt.Get()
+	sourceIsStale := f.Quality.StaleAge.IsKnown() // StaleAge is known only for an outdated offset stored outside Kafka.
 	return known && at >= p.Snapshot.Started && !sourceIsStale
 }
 
@@ -88,10 +88,10 @@ const (
 
 // Lead returns the lead time for a forecast: how long before its earliest possible loss the group counts as close
 // to that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
-func (p *Poll) Lead(f *forecast.Forecast, configured model.Millis) model.Millis {
+func (p *Poll) Lead(f *forecast.Pair, configured model.Millis) model.Millis {
 	lead := configured
 	if lead == 0 {
-		retention := f.Inputs.Lifetime.Or(model.UnlimitedAge)
+		retention := f.Log.Lifetime.Or(model.UnlimitedAge)
 		lead = min(longestLead, retention/leadDivisor)
 	}
 	return max(lead, p.ShortestLead())
@@ -103,23 +103,23 @@ func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 // EarliestLoss returns the earliest time at which retention can next delete records that the group of forecast f has
 // not read. f must belong to the report r. If the group is below the log start offset or its committed offset has
 // expired, the result is only an estimate, not a lower bound.
-func EarliestLoss(r *forecast.TopicReport, f *forecast.Forecast) model.Maybe[model.Instant] {
+func EarliestLoss(r *forecast.TopicReport, f *forecast.Pair) model.Maybe[model.Instant] {
 	switch {
-	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
+	case f.Position.HasExpired() && f.IfStopped.At.IsKnown():
 		// The committed offset has expired, and this is when the first record after it is deleted.
-		return f.ExpiredDeadline
-	case f.Lag == model.Known[model.Offset](0):
+		return f.IfStopped.At
+	case f.Lag() == model.Known[model.Offset](0):
 		return model.Known(model.Forever)
-	case f.State == model.Known(forecast.Lost), f.ExpiredUnread.IsKnown():
+	case f.State == model.Known(forecast.Lost), f.Position.HasExpired():
 		return r.Partitions[f.Key.PartitionKey].NextDeletion
 	}
-	return f.Floor // Floor is the earliest possible loss time if the group stops reading now.
+	return f.IfStopped.Floor // Floor is the earliest possible loss time if the group stops reading now.
 }
 
 // UsedHalfOfRetention reports whether the group's lag has reached half of the retention, by time or by size. The result
 // is unknown if that share, f.Used, is unknown. Callers treat a group with less lag as far from a loss.
-func UsedHalfOfRetention(f *forecast.Forecast) model.Maybe[bool] {
-	used, known := f.Used.Get()
+func UsedHalfOfRetention(f *forecast.Pair) model.Maybe[bool] {
+	used, known := f.Backlog.Used.Get()
 	// WarnUsed is the constant 0.5. The operator's alert thresholds do not change it.
 	return model.MaybeOf(used >= threshold.WarnUsed, known)
 }

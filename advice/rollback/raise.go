@@ -201,7 +201,7 @@ func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Reader
 	// Keep only the groups whose committed offsets have vanished and that are still meant to read the topic. The groups
 	// that are at risk in this poll are added after the loop.
 	r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool {
-		hasOffset := func(f forecast.Forecast) bool { return f.Key.Group == group && f.Committed.IsKnown() }
+		hasOffset := func(f forecast.Pair) bool { return f.Key.Group == group && f.Position.IsCommitted() }
 		return readers.IsExempt(group, r.Topic) || slices.ContainsFunc(lower.Pairs, hasOffset)
 	})
 	r.Behind = append(r.Behind, atRisk...)

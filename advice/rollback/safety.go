@@ -79,7 +79,7 @@ func (p *Poll) Judge(topic string, lower *forecast.TopicReport) Safety {
 
 // judgePair adds the group of forecast f to s.Joining or s.Losing, or a reason to s.Unknown. It adds nothing if the
 // group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
-func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Forecast) {
+func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Pair) {
 	group := f.Key.Group
 	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
 	if !earliestLossKnown {
@@ -90,7 +90,7 @@ func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.For
 		s.Joining = append(s.Joining, group)
 	// A group that is not expected to read this partition has nothing to lose.
 	case !verdict.Reads(f):
-	case f.ExpiredUnread.Or(0) > 0:
+	case f.ExpiredUnread().Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
 	case !p.Fresh(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")

@@ -121,8 +121,8 @@ func TestUnsubscribedSurvivesOutage(t *testing.T) {
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
 			f, gone := &report.Pairs[0], model.Known(now-500)
-			f.State, f.Unsubscribed, f.LostOffsets, f.LastLost = model.Known(forecast.Lost), true, 6, gone
-			f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor, f.Used = gone, gone, gone, gone, gone, model.Known(1.0)
+			f.State, f.Standing.Unsubscribed, f.Losses.Lost, f.Losses.Last = model.Known(forecast.Lost), true, 6, gone
+			f.AtItsRate.At, f.AtItsRate.Earliest, f.AtItsRate.Latest, f.IfStopped.At, f.IfStopped.Floor, f.Backlog.Used = gone, gone, gone, gone, gone, model.Known(1.0)
 			return report
 		}
 		r.Start()

@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -31,44 +30,23 @@ func pairsOverLimit(report *forecast.Report, limit int) []bool {
 	return over
 }
 
-// isOverLimit reports whether the i-th pair gets no series.
-func (s *State) isOverLimit(i int) bool { return s.overLimit != nil && s.overLimit[i] }
+// IsOverLimit reports whether the i-th pair gets no series, because of --metrics.max-pairs.
+func (s *State) IsOverLimit(i int) bool { return s.overLimit != nil && s.overLimit[i] }
 
 // limitRank returns a sort key; lower keys keep their series. The order is: pairs with a loss time,
 // pairs with past losses (their counters would look like new losses if they reappeared), pairs
 // without a forecast, and safe pairs.
-func limitRank(f *forecast.Forecast) model.Instant {
-	loss, ok := f.Loss.Get()
+func limitRank(f *forecast.Pair) model.Instant {
+	loss, ok := f.AtItsRate.At.Get()
 	if !f.Status.Expected() {
 		loss, ok = f.Unconsumed.Deadline.Get()
 		loss = max(loss, model.Forever-3) // after every pair that can page
 	}
 	switch {
-	case (!ok || loss == model.Forever) && f.LostOffsets+f.SkippedOffsets > 0:
+	case (!ok || loss == model.Forever) && f.Losses.Lost+f.Losses.Skipped > 0:
 		return model.Forever - 2
 	case !ok:
 		return model.Forever - 1
 	}
 	return loss
-}
-
-// Forecasts yields each forecast with stale fields cleared, and whether it is within --metrics.max-pairs. Callers must
-// not modify or keep one.
-func (v *View) Forecasts() iter.Seq2[*forecast.Forecast, bool] {
-	return func(yield func(*forecast.Forecast, bool) bool) {
-		if v.Report == nil {
-			return
-		}
-		var cleared forecast.Forecast
-		for i, f := range v.Report.All() {
-			if v.anyStale {
-				cleared = *f
-				f = &cleared
-				v.clearStale(f)
-			}
-			if !yield(f, !v.isOverLimit(i)) {
-				return
-			}
-		}
-	}
 }

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"iter"
 	"math"
 	"slices"
 
@@ -11,18 +12,43 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-// Pair returns Report.Pair(i) with stale fields cleared.
-func (v *View) Pair(i int) forecast.Forecast {
+// Pair returns Report.Pair(i) without its stale parts.
+func (v *View) Pair(i int) forecast.Pair {
 	f := v.Report.Pair(i)
-	v.clearStale(&f)
-	return f
+	return *v.WithoutStale(&f)
 }
 
-func (v *View) clearStale(f *forecast.Forecast) { verdict.ClearStale(f, v.Report.At, v.fresh.since()) }
+// PairsByReader yields each group and topic with its forecasts, without their stale parts. These are valid until the next are yielded.
+func (v *View) PairsByReader() iter.Seq2[forecast.Reader, []forecast.Pair] {
+	return func(yield func(forecast.Reader, []forecast.Pair) bool) {
+		report := v.Report
+		if report == nil {
+			return
+		}
+		if v.anyStale {
+			report = report.Map(v.WithoutStale)
+		}
+		var pairs []forecast.Pair
+		for reader := range report.Readers() {
+			pairs = report.AppendPairs(pairs[:0], reader.From, reader.To)
+			if !yield(reader, pairs) {
+				return
+			}
+		}
+	}
+}
 
-// InputsFresh reports whether f.Inputs, which Pair never clears, are fresh.
-func (v *View) InputsFresh(f forecast.Forecast) bool {
-	return v.fresh.isFresh(verdict.InputsAt(&f, v.Report.At))
+// WithoutStale returns a forecast without its stale parts, which is f itself if it has none.
+func (v *View) WithoutStale(f *forecast.Pair) *forecast.Pair {
+	if !f.HasStaleParts(v.Report.At, v.fresh.since()) {
+		return f
+	}
+	return new(f.WithoutStale(v.Report.At, v.fresh.since()))
+}
+
+// InputsFresh reports whether f.Log, which Pair never drops, is fresh.
+func (v *View) InputsFresh(f forecast.Pair) bool {
+	return v.fresh.isFresh(f.InputsAt(v.Report.At))
 }
 
 // Fresh returns the result without any stale value. Its Report is nil if no poll succeeded recently.
@@ -46,10 +72,7 @@ func (v *View) freshReport() *forecast.Report {
 	if !v.anyStale {
 		return v.Report
 	}
-	return v.Report.Derive(func(f *forecast.Forecast) bool {
-		v.clearStale(f)
-		return true
-	})
+	return v.Report.Map(v.WithoutStale)
 }
 
 func (v *View) judgedReport() *forecast.Report {
@@ -57,10 +80,8 @@ func (v *View) judgedReport() *forecast.Report {
 	if len(extensions) == 0 || !v.Current() {
 		return v.freshReport()
 	}
-	return v.Report.Derive(func(f *forecast.Forecast) bool {
-		*f = verdict.Judged(*f, extensions)
-		v.clearStale(f)
-		return true
+	return v.Report.Map(func(f *forecast.Pair) *forecast.Pair {
+		return v.WithoutStale(new(verdict.Judged(*f, extensions)))
 	})
 }
 
@@ -99,19 +120,19 @@ func (v *View) Audit() forecast.Audit {
 }
 
 // IsLost reports whether the pair is in state lost.
-func IsLost(fc forecast.Forecast) bool {
+func IsLost(fc forecast.Pair) bool {
 	state, ok := fc.State.Get()
 	return ok && state == forecast.Lost
 }
 
 // TimeToLoss returns the seconds from the poll to the loss, never negative. ok is false if the loss
 // time is unknown.
-func TimeToLoss(f forecast.Forecast, polled model.Instant) (left float64, ok bool) {
-	loss, ok := f.Loss.Get()
+func TimeToLoss(at model.Maybe[model.Instant], state model.Maybe[forecast.State], polled model.Instant) (left float64, ok bool) {
+	loss, ok := at.Get()
 	switch {
 	case !ok:
 		return 0, false
-	case IsLost(f):
+	case state == model.Known(forecast.Lost):
 		return 0, true
 	case loss == model.Forever:
 		return math.Inf(1), true

@@ -28,9 +28,11 @@ func TestTimeToLossIsNeverNegative(t *testing.T) {
 				r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 				r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 					at := model.Known(c.loss(now))
-					f := forecast.Forecast{Key: model.PairKey{Group: "g"}, State: model.Known(c.state), InputsAt: model.Known(now)}
-					f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = at, at, at, at, at
-					return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
+					f := forecast.Pair{
+						Key: model.PairKey{Group: "g"}, State: model.Known(c.state), Quality: forecast.Quality{InputsAt: model.Known(now)},
+					}
+					f.AtItsRate.At, f.AtItsRate.Earliest, f.AtItsRate.Latest, f.IfStopped.At, f.IfStopped.Floor = at, at, at, at, at
+					return &reporttest.Draft{At: now, Pairs: []forecast.Pair{f}}
 				}
 				r.Start()
 				synctest.Wait()
@@ -44,12 +46,14 @@ func TestUnknownForecastsAreCountedByReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			pair := func(group string, why forecast.Reason) forecast.Forecast {
-				return forecast.Forecast{Key: model.PairKey{Group: group}, Reason: model.Known(why), InputsAt: model.Known(now)}
+			pair := func(group string, why forecast.Reason) forecast.Pair {
+				return forecast.Pair{
+					Key: model.PairKey{Group: group}, Quality: forecast.Quality{Reason: model.Known(why), InputsAt: model.Known(now)},
+				}
 			}
 			return &reporttest.Draft{
 				At:            now,
-				Pairs:         []forecast.Forecast{pair("a", forecast.NoCommit), pair("b", forecast.BeyondEnd), pair("c", forecast.NoCommit)},
+				Pairs:         []forecast.Pair{pair("a", forecast.NoCommit), pair("b", forecast.BeyondEnd), pair("c", forecast.NoCommit)},
 				UnknownGroups: map[string]forecast.Reason{"s": forecast.UnsupportedGroup},
 			}
 		}

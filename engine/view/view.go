@@ -53,18 +53,15 @@ func (v *View) Login() wording.Login { return wording.Login(v.Snapshot != nil &&
 func (v *View) countDropped() {
 	h := expiryScan{fresh: v.fresh, until: v.until}
 	h.add(v.Report.At)
-	for i := range v.Report.Len() {
-		f := v.Report.Pair(i)
-		h.addMaybe(f.CommittedReadAt)
-		h.addMaybe(f.InputsAt)
-		if reason, unknown := f.Reason.Get(); unknown {
+	for i, f := range v.Report.All() {
+		h.addMaybe(f.Position.ReadAt)
+		h.addMaybe(f.Quality.InputsAt)
+		if reason, unknown := f.Quality.Reason.Get(); unknown {
 			v.Unknown[reason]--
 		}
-		v.clearStale(&f)
-		if v.isOverLimit(i) {
-			f.Reason = model.Known(forecast.Limit)
-		}
-		if reason, unknown := f.Reason.Get(); unknown {
+		if v.IsOverLimit(i) {
+			v.Unknown[forecast.Limit]++
+		} else if reason, unknown := v.WithoutStale(f).Quality.Reason.Get(); unknown {
 			v.Unknown[reason]++
 		}
 	}

@@ -23,23 +23,23 @@ type Assessment struct {
 
 // Assess returns when the group loses records, as of now. It reads only the forecast's exported
 // fields, so if a caller clears stale values from the forecast, the assessment reflects that.
-func (f *Forecast) Assess(now model.Instant) Assessment {
+func (f *Pair) Assess(now model.Instant) Assessment {
 	expected := f.Status.Expected()
-	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
+	a := Assessment{Deadline: f.AtItsRate.At, Deleted: f.State == model.Known(Lost)}
 	// f.Loss is the loss time at the group's consumption rate, and f.Stopped is the loss time if it reads nothing more.
-	rateUnknown := !f.Loss.IsKnown() && f.Stopped.IsKnown()
+	rateUnknown := !f.AtItsRate.At.IsKnown() && f.Stopped().IsKnown()
 	switch {
 	case !expected:
 		a.Deadline = f.Unconsumed.Deadline
 		a.Deleted = f.Unconsumed.Deleted
-	case rateUnknown && (f.Stopped == Never() || f.BarelyBehind(now)):
+	case rateUnknown && (f.Stopped() == Never() || f.BarelyBehind(now)):
 		a.Deadline = Never()
 	case rateUnknown:
-		a.Deadline = f.Stopped
+		a.Deadline = f.Stopped()
 		a.IfStopped = true
 	}
 	// TimeOnly means that retention.bytes is set but was ignored, because the log's size is unknown.
-	if expected && f.Basis.Has(TimeOnly) {
+	if expected && f.Log.Basis.Has(TimeOnly) {
 		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.BarelyBehind(now)
 	}
 	return a
@@ -47,37 +47,37 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 
 // IsNearLoss reports whether the deadline is within the default horizon of a warning, or the lag takes up more of the
 // retention than a warning allows. Past losses do not count, unless the group is still below the log start.
-func (f *Forecast) IsNearLoss(now model.Instant) bool {
+func (f *Pair) IsNearLoss(now model.Instant) bool {
 	a, expected := f.Assess(now), f.Status.Expected()
 	horizon := model.MillisOf(threshold.WarnHorizon)
-	if lifetime, limited := f.Inputs.Lifetime.Get(); limited {
+	if lifetime, limited := f.Log.Lifetime.Get(); limited {
 		horizon = min(horizon, lifetime/threshold.WarnDivisor)
 	}
 	deadline, known := a.Deadline.Get()
 	isDue := known && deadline <= now.Add(horizon)
 	batchOnSchedule := f.State == model.Known(Batch) && deadline == model.Forever
-	usesMuchRetention := !batchOnSchedule && f.Used.Or(0) > threshold.WarnUsed
+	usesMuchRetention := !batchOnSchedule && f.Backlog.Used.Or(0) > threshold.WarnUsed
 	return isDue || expected && (a.Deleted || usesMuchRetention)
 }
 
 // LostRecently reports whether a group that is still in use has lost records within threshold.RecentLoss.
-func (f *Forecast) LostRecently(now model.Instant) bool {
-	lastLost, hasLost := f.LastLost.Get()
+func (f *Pair) LostRecently(now model.Instant) bool {
+	lastLost, hasLost := f.Losses.Last.Get()
 	return hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired()
 }
 
 // BarelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
 // of retention that the lag takes up, and f.NextTimestamp dates the next unread record.
-func (f *Forecast) BarelyBehind(now model.Instant) bool {
-	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextTimestamp.Or(now)) <= CommitLagAge
+func (f *Pair) BarelyBehind(now model.Instant) bool {
+	return f.Backlog.Used.Or(1) < commitLagRatio && now.Sub(f.Backlog.NextTimestamp.Or(now)) <= CommitLagAge
 }
 
 // Missing returns why there is no forecast for a group that may have unread records, like WhyNoForecast. In addition,
 // it returns false if only the consumption rate is unknown (a.IfStopped) and even a stopped group would be far from
 // a loss.
-func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
+func (f *Pair) Missing(now model.Instant) (reason Reason, ok bool) {
 	a := f.Assess(now)
-	isFarEvenIfStopped := a.IfStopped && !f.WasNearLoss && !f.IsNearLoss(now) && !f.LostRecently(now)
+	isFarEvenIfStopped := a.IfStopped && !f.Quality.WasNearLoss && !f.IsNearLoss(now) && !f.LostRecently(now)
 	if isFarEvenIfStopped && !f.assumesStaleSourceStopped() {
 		return 0, false
 	}
@@ -88,25 +88,25 @@ func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 // ok is false if there is a forecast, if none is needed, or if the committed offset has
 // expired, which ExpiredUnread reports. A forecast from stale offsets stored outside Kafka is only a worst case, so it
 // counts as missing.
-func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
+func (f *Pair) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
 	if f.assumesStaleSourceStopped() {
 		return Stale, true
 	}
-	reason, ok = f.Reason.Get()
+	reason, ok = f.Quality.Reason.Get()
 	hasDeadline := a.Deadline.IsKnown() && !a.IfStopped
-	if !ok || hasDeadline || f.ExpiredUnread.IsKnown() {
+	if !ok || hasDeadline || f.Position.HasExpired() {
 		return 0, false
 	}
-	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart
-	mayHaveUnread := !emptyLog && f.Lag.Or(1) > 0
+	emptyLog := f.Log.End.IsKnown() && f.Log.End == f.Log.Start
+	mayHaveUnread := !emptyLog && f.Lag().Or(1) > 0
 	// SingleOffsetGap means that one unread offset was deleted. It may have been a record, so it counts even without lag.
 	return reason, reason == SingleOffsetGap || mayHaveUnread
 }
 
 // assumesStaleSourceStopped reports whether the group's offsets are stored outside Kafka and are stale, so that the
 // forecast assumes that the consumer stopped at the last known offset.
-func (f *Forecast) assumesStaleSourceStopped() bool {
-	return f.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled)
+func (f *Pair) assumesStaleSourceStopped() bool {
+	return f.Quality.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled)
 }
 
 // UnreadableGroups returns the sorted names of the groups whose partitions cannot be determined, and that may have
@@ -125,19 +125,25 @@ func (r *Report) UnreadableGroups() (names []string) {
 // Never returns the known time model.Forever, which says that an event will not happen.
 func Never() model.Maybe[model.Instant] { return model.Known(model.Forever) }
 
-// RetentionNeeded returns the least retention.ms and retention.bytes that would keep all that the group has not read, including
-// what is deleted already. Each is 0 if it is unknown.
-func (f *Forecast) RetentionNeeded(now model.Instant) (age model.Millis, bytes model.Bytes) {
-	age, bytes = max(0, f.Age.Or(0)-f.AgeMargin), f.Inputs.BytesUnread.Or(0)
+// RetentionNeededForBacklog returns the least retention.ms and retention.bytes that keep the group's backlog. Each is 0 if it
+// is unknown.
+func (f *Pair) RetentionNeededForBacklog(now model.Instant) (age model.Millis, bytes model.Bytes) {
+	age, bytes = max(0, f.Backlog.Age.Or(0)-f.Backlog.AgeMargin), f.Backlog.Bytes.Or(0)
 	// Polls date a record more closely than lookups, so its timestamp counts only if that is clearly older.
-	precision := f.Inputs.RetentionMs.Or(0) / retention.FineDivisor
-	if byTimestamp, dated := model.RecordAge(f.NextTimestamp.Or(now), now); dated && byTimestamp > f.Age.Or(0)+f.AgeMargin+precision {
+	precision := f.Log.RetentionMs.Or(0) / retention.FineDivisor
+	if byTimestamp, dated := model.RecordAge(f.Backlog.NextTimestamp.Or(now), now); dated && byTimestamp > f.Backlog.Age.Or(0)+f.Backlog.AgeMargin+precision {
 		age = byTimestamp
 	}
-	deleted := f.Inputs.LogStart.Or(0) - f.Committed.Or(0)
+	return age, bytes
+}
+
+// RetentionNeeded is RetentionNeededForBacklog, but includes the unread records that are deleted already.
+func (f *Pair) RetentionNeeded(now model.Instant) (age model.Millis, bytes model.Bytes) {
+	age, bytes = f.RetentionNeededForBacklog(now)
+	deleted := f.Log.Start.Or(0) - f.Position.Committed().Or(0)
 	if f.State == model.Known(Lost) && deleted > 0 {
-		age = max(age, now.Sub(f.ProgressAt.Or(now)))
-		bytes = model.Saturate[model.Bytes](float64(bytes) * (1 + float64(deleted)/float64(max(1, f.Lag.Or(0)))))
+		age = max(age, now.Sub(f.Pace.ProgressAt.Or(now)))
+		bytes = model.Saturate[model.Bytes](float64(bytes) * (1 + float64(deleted)/float64(max(1, f.Lag().Or(0)))))
 	}
 	return age, bytes
 }

@@ -24,21 +24,21 @@ type Log struct {
 	ByteRate  model.Maybe[float64] // ByteRate is the long-run produce rate, in bytes per second.
 	Arriving  float64              // Arriving is the present produce rate, in bytes per second.
 	Gap       model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
-	Readers   []Reader             // Readers is sorted by group.
+	Readers   []GroupOnLog         // Readers is sorted by group.
 	// ActiveSince is the timestamp of the first record in the active segment. It is unknown while no records arrive.
 	ActiveSince model.Maybe[model.Instant]
 }
 
-// Reader is a group that can lose records on a partition. If the group never committed there, its Position is the log
+// GroupOnLog is a group that can lose records on a partition. If the group never committed there, its Position is the log
 // start offset.
-type Reader struct {
+type GroupOnLog struct {
 	Group    string
 	Position model.Offset
 	Before   model.Bytes // Before counts the bytes in the log that precede the next unread record.
 	// Lag is the time lag: the age of the largest record timestamp up to and including the next unread record. It is
 	// unknown if nothing is unread.
 	Lag model.Maybe[model.Millis]
-	// SegmentsKnown is as in Forecast.
+	// SegmentsKnown is as in Deletion.
 	SegmentsKnown bool
 	Progress
 }

@@ -47,15 +47,15 @@ func (p *packedReport) key(i int) model.PairKey {
 }
 
 // load unpacks the forecast of the i-th pair into f.
-func (p *packedReport) load(i int, f *Forecast) {
+func (p *packedReport) load(i int, f *Pair) {
 	pair := p.pairs[i]
 	reader := rows.Reader(p.forecasts[pair.row:], p.at)
-	*f = Forecast{}
+	*f = Pair{}
 	f.code(&reader)
 	group := &p.groups[pair.group]
 	f.Key = p.key(i)
-	f.Inputs.GroupState = group.state
-	f.Inputs.GroupKind = group.kind
+	f.Standing.GroupState = group.state
+	f.Standing.GroupKind = group.kind
 }
 
 // outlookRank returns the position of a partition in p.partitions.keys. ok is false if it has no outlook.
@@ -97,7 +97,7 @@ func newForecastRows(at model.Instant, partitions, capacity int) *forecastRows {
 // add encodes f as a row of bytes, and returns where the row starts. rank is the position of f's partition in key
 // order. To save memory, a forecast with StatusNeverCommitted reuses the partition's last such row if the bytes are
 // equal.
-func (w *forecastRows) add(rank int32, f *Forecast) uint32 {
+func (w *forecastRows) add(rank int32, f *Pair) uint32 {
 	from := w.coder.Len()
 	f.code(&w.coder)
 	if f.Status != StatusNeverCommitted {
@@ -116,7 +116,7 @@ func (w *forecastRows) add(rank int32, f *Forecast) uint32 {
 func (w *forecastRows) finish() []byte { return w.coder.Finish() }
 
 // pack encodes forecasts and outlooks that are complete already.
-func pack(at model.Instant, pairs []Forecast, outlooks map[model.PartitionKey]Outlook) packedReport {
+func pack(at model.Instant, pairs []Pair, outlooks map[model.PartitionKey]Outlook) packedReport {
 	keys := slices.Collect(maps.Keys(outlooks))
 	for i := range pairs {
 		keys = append(keys, pairs[i].Key.PartitionKey)
@@ -127,7 +127,7 @@ func pack(at model.Instant, pairs []Forecast, outlooks map[model.PartitionKey]Ou
 	forecasts := newForecastRows(at, len(p.partitions.keys), 0)
 	for i := range pairs {
 		f := &pairs[i]
-		group := packedGroup{f.Key.Group, f.Inputs.GroupState, f.Inputs.GroupKind}
+		group := packedGroup{f.Key.Group, f.Standing.GroupState, f.Standing.GroupKind}
 		if i == 0 || group != p.groups[len(p.groups)-1] {
 			p.groups = append(p.groups, group)
 		}
@@ -190,7 +190,7 @@ func (w *Packer) AddPair(g *model.Group, rank int) {
 }
 
 // SetPair stores the forecast of the pair that was added at position i.
-func (w *Packer) SetPair(i int32, f *Forecast) {
+func (w *Packer) SetPair(i int32, f *Pair) {
 	pair := &w.report.pairs[i]
 	pair.row = w.forecasts.add(pair.partition, f)
 }
@@ -206,44 +206,6 @@ func (w *Packer) Finish() {
 	w.report.forecasts = w.forecasts.finish()
 	w.report.outlooks = w.outlooks.Finish()
 	*w.sizes = PackedSizes{len(w.report.forecasts), len(w.report.outlooks)}
-}
-
-// code encodes the forecast into c, or decodes it from c if c is a reader. It covers all fields but Key and the group's
-// state and kind, which packedReport stores separately. A test fails if a field is missing here.
-func (f *Forecast) code(c *rows.Coder) {
-	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed,
-		&f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated, &f.LooksUnused, &f.DeletionLooksLikeExpiry,
-		&f.NeverJoined, &f.ResetUnproven, &f.CommitsElsewhere, &f.SegmentsKnown, &f.ExpiredAssumed, &f.Replaying, &f.Unconsumed.Replaced,
-		&f.Unconsumed.SeenArriving,
-		&f.ExpiryUndated, &f.WasNearLoss, &f.SeemsRetired)
-	rows.Int(c, &f.Status)
-	rows.Int(c, &f.Basis)
-	rows.Int(c, &f.LostOffsets)
-	rows.Int(c, &f.SkippedOffsets)
-	rows.Maybe(c, &f.State)
-	rows.Maybe(c, &f.Rule)
-	in := &f.Inputs
-	rows.Maybe(c, &in.Leader)
-	rows.Maybe(c, &f.Committed, &f.Lag, &f.FailoverExposed, &in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd)
-	rows.Maybe(c, &f.Closest, &in.RetentionMs, &in.Lifetime, &in.CheckInterval, &f.Age)
-	rows.Int(c, &f.AgeMargin)
-	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes)
-	c.Floats(&f.Used, &in.ConsumptionRate, &in.ProduceRate, &in.ByteRate)
-	c.Instants(&f.NextTimestamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.OffsetExpires,
-		&f.CommittedReadAt, &f.InputsAt, &f.StoppedByAge)
-	c.Rare(func() { f.codeRareFields(c) })
-}
-
-// codeRareFields covers the fields that are unknown for most groups that keep up.
-func (f *Forecast) codeRareFields(c *rows.Coder) {
-	in := &f.Inputs
-	rows.Maybe(c, &f.Reason)
-	rows.Maybe(c, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets, &f.FirstUnread)
-	rows.Maybe(c, &f.StaleAge, &in.UsualLifetime, &in.DeleteRetention, &in.RunPeriod, &f.UsedFor, &f.Waited)
-	rows.Maybe(c, &f.RecoveredFrom)
-	c.Floats(&in.RecentRead, &in.RecentWritten)
-	c.Instants(&f.Unconsumed.Deadline, &f.ExpiredDeadline, &f.TombstonesExpire, &f.LastLost, &f.ProgressAt,
-		&f.LossIfSurgeLasts, &f.OffsetMayExpire, &f.RunDueBy, &f.DueByAge, &f.LossByAge, &f.ActiveSegmentExpires)
 }
 
 // code encodes the outlook into c, or decodes it from c if c is a reader. Blocker and Surge are copied to local
@@ -271,4 +233,101 @@ func (o *Outlook) code(c *rows.Coder) {
 		surge.ByteRate = rate.Or(0)
 	}
 	o.Surge = model.MaybeOf(surge, surges)
+}
+
+// code encodes the pair into c, or decodes it from c if c is a reader. It covers all fields but Key and the group's
+// state and kind, which packedReport stores separately. A test fails if a field is missing here.
+func (f *Pair) code(c *rows.Coder) {
+	rows.Int(c, &f.Status)
+	rows.Maybe(c, &f.State)
+	f.Standing.code(c)
+	f.Position.code(c)
+	f.Backlog.code(c)
+	f.Pace.code(c)
+	f.IfStopped.code(c)
+	f.AtItsRate.code(c)
+	f.Expiry.code(c)
+	f.Unconsumed.code(c)
+	f.Losses.code(c)
+	f.Quality.code(c)
+	f.Log.code(c)
+}
+
+func (s *Standing) code(c *rows.Coder) {
+	c.Flags(&s.SeenReading, &s.NeverJoined, &s.Unsubscribed)
+	rows.Maybe(c, &s.UsedFor)
+}
+
+func (p *Position) code(c *rows.Coder) {
+	c.Flags(&p.LooksUnused, &p.SeemsRetired, &p.Renewed, &p.DeletionLooksLikeExpiry, &p.ResetUnproven)
+	rows.Int(c, &p.Kind)
+	rows.Int(c, &p.Offset)
+	rows.Maybe(c, &p.FirstUnread)
+	c.Instants(&p.ReadAt)
+}
+
+func (b *Backlog) code(c *rows.Coder) {
+	c.Flags(&b.OpenTransaction)
+	rows.Maybe(c, &b.Offsets, &b.FailoverExposed)
+	rows.Maybe(c, &b.Bytes)
+	rows.Maybe(c, &b.Age, &b.Waited)
+	rows.Int(c, &b.AgeMargin)
+	c.Floats(&b.Used)
+	c.Instants(&b.NextTimestamp, &b.TombstonesExpire)
+}
+
+func (p *Pace) code(c *rows.Coder) {
+	c.Flags(&p.Unmoved, &p.Backdated, &p.Replaying, &p.CommitsElsewhere)
+	c.Floats(&p.Rate)
+	c.Rare(func() {
+		c.Floats(&p.RecentRead, &p.RecentWritten)
+		rows.Maybe(c, &p.RunPeriod)
+		rows.Maybe(c, &p.RecoveredFrom)
+		c.Instants(&p.ProgressAt, &p.RunDueBy)
+	})
+}
+
+func (d *Deletion) code(c *rows.Coder) {
+	c.Flags(&d.SegmentsKnown)
+	rows.Maybe(c, &d.Rule)
+	rows.Maybe(c, &d.SegmentBase, &d.SegmentEnd)
+	c.Instants(&d.At, &d.Floor, &d.ByAge, &d.DueByAge, &d.ActiveSegmentExpires)
+}
+
+func (l *Loss) code(c *rows.Coder) {
+	rows.Maybe(c, &l.Closest)
+	c.Instants(&l.At, &l.Earliest, &l.Latest, &l.ByAge, &l.IfSurgeLasts)
+}
+
+func (e *Expiry) code(c *rows.Coder) {
+	c.Flags(&e.Undated)
+	c.Instants(&e.At, &e.Estimate)
+}
+
+func (u *Unconsumed) code(c *rows.Coder) {
+	c.Flags(&u.Deleted, &u.Replaced, &u.SeenArriving)
+	rows.Maybe(c, &u.Offsets)
+	c.Instants(&u.Deadline)
+}
+
+func (l *LossCounts) code(c *rows.Coder) {
+	rows.Int(c, &l.Lost)
+	rows.Int(c, &l.Skipped)
+	c.Instants(&l.Last)
+}
+
+func (q *Quality) code(c *rows.Coder) {
+	c.Flags(&q.Incomplete, &q.WasNearLoss)
+	rows.Maybe(c, &q.Reason)
+	rows.Maybe(c, &q.StaleAge)
+	c.Instants(&q.InputsAt)
+}
+
+func (l *Facts) code(c *rows.Coder) {
+	rows.Int(c, &l.Basis)
+	rows.Maybe(c, &l.Leader)
+	rows.Maybe(c, &l.Start, &l.End)
+	rows.Maybe(c, &l.Size, &l.RetentionBytes)
+	rows.Maybe(c, &l.RetentionMs, &l.DeleteRetention, &l.CheckInterval, &l.Lifetime, &l.UsualLifetime)
+	c.Floats(&l.ProduceRate, &l.ByteRate)
 }

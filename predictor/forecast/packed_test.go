@@ -39,13 +39,12 @@ func randomize(t *testing.T, r *rand.Rand, v reflect.Value) {
 
 func TestEveryFieldSurvivesPacking(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	var readForecast Forecast // reused, as by Report.All
 	for range 500 {
-		var forecast Forecast
+		var forecast, readForecast Pair
 		var outlook, readOutlook Outlook
 		randomize(t, r, reflect.ValueOf(&forecast).Elem())
 		randomize(t, r, reflect.ValueOf(&outlook).Elem())
-		forecast.Key, forecast.Inputs.GroupKind = model.PairKey{}, 0
+		forecast.Key, forecast.Standing.GroupKind = model.PairKey{}, 0
 		at := model.Instant(r.Int64())
 
 		c := rows.Writer(0, at)
@@ -62,14 +61,14 @@ func TestEveryFieldSurvivesPacking(t *testing.T) {
 
 func TestNeverCommittedPairsOfAPartitionShareARow(t *testing.T) {
 	w := newForecastRows(0, 2, 0)
-	never := Forecast{Status: StatusNeverCommitted, Unconsumed: Unconsumed{Offsets: model.Known[model.Offset](7)}}
+	never := Pair{Status: StatusNeverCommitted, Unconsumed: Unconsumed{Offsets: model.Known[model.Offset](7)}}
 	first := w.add(1, &never)
-	w.add(1, &Forecast{})
+	w.add(1, &Pair{})
 	size := w.coder.Len()
 	if again := w.add(1, &never); again != first || w.coder.Len() != size {
 		t.Errorf("an equal pair is at %d, want %d, and added %d bytes", again, first, w.coder.Len()-size)
 	}
-	never.Unsubscribed = true
+	never.Standing.Unsubscribed = true
 	if other := w.add(1, &never); other == first {
 		t.Error("a different pair shares the row")
 	}

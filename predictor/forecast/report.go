@@ -3,6 +3,7 @@ package forecast
 import (
 	"iter"
 	"slices"
+	"sort"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/losses"
@@ -38,7 +39,7 @@ type Report struct {
 }
 
 // With returns a copy of the report that has the given forecasts and outlooks in place of its own.
-func (r Report) With(pairs []Forecast, outlooks map[model.PartitionKey]Outlook) *Report {
+func (r Report) With(pairs []Pair, outlooks map[model.PartitionKey]Outlook) *Report {
 	r.packed = pack(r.At, pairs, outlooks)
 	return &r
 }
@@ -50,13 +51,13 @@ func (r *Report) Len() int { return len(r.packed.pairs) }
 func (r *Report) Key(i int) model.PairKey { return r.packed.key(i) }
 
 // Pair returns the forecast of the i-th pair.
-func (r *Report) Pair(i int) (f Forecast) {
+func (r *Report) Pair(i int) (f Pair) {
 	r.packed.load(i, &f)
 	return f
 }
 
 // AppendPairs appends the forecasts of the pairs in [from, to). It saves the copies that Pair makes.
-func (r *Report) AppendPairs(pairs []Forecast, from, to int) []Forecast {
+func (r *Report) AppendPairs(pairs []Pair, from, to int) []Pair {
 	first := len(pairs)
 	pairs = slices.Grow(pairs, to-from)[:first+to-from]
 	for i := from; i < to; i++ {
@@ -66,9 +67,9 @@ func (r *Report) AppendPairs(pairs []Forecast, from, to int) []Forecast {
 }
 
 // All yields the forecasts in order. Callers must not modify a yielded forecast, or keep it beyond its iteration.
-func (r *Report) All() iter.Seq2[int, *Forecast] {
-	return func(yield func(int, *Forecast) bool) {
-		var f Forecast
+func (r *Report) All() iter.Seq2[int, *Pair] {
+	return func(yield func(int, *Pair) bool) {
+		var f Pair
 		for i := range r.Len() {
 			r.packed.load(i, &f)
 			if !yield(i, &f) {
@@ -78,22 +79,67 @@ func (r *Report) All() iter.Seq2[int, *Forecast] {
 	}
 }
 
-// Derive returns a copy of the report with only the forecasts that keep accepts. keep gets a copy of each forecast and
-// may change it, except for the key and the group's state and kind.
-func (r *Report) Derive(keep func(*Forecast) bool) *Report {
+// Map returns a copy of the report in which each forecast is replaced by the result of other. That must be a forecast for the
+// same pair.
+func (r *Report) Map(other func(*Pair) *Pair) *Report {
 	out := *r
-	var f Forecast
-	out.packed.pairs = nil
+	out.packed.pairs = slices.Clone(r.packed.pairs)
 	rows := newForecastRows(r.packed.at, len(r.packed.partitions.keys), 0)
-	for i, pair := range r.packed.pairs {
-		r.packed.load(i, &f)
-		if keep(&f) {
-			pair.row = rows.add(pair.partition, &f)
-			out.packed.pairs = append(out.packed.pairs, pair)
-		}
+	for i, f := range r.All() {
+		pair := &out.packed.pairs[i]
+		pair.row = rows.add(pair.partition, other(f))
 	}
 	out.packed.forecasts = rows.finish()
 	return &out
+}
+
+// Only returns a copy of the report with the forecasts of the groups and topics that selects accepts.
+func (r *Report) Only(selects func(group, topic string) bool) *Report {
+	out := *r
+	out.packed.pairs = nil
+	for reader := range r.Readers() {
+		if selects(reader.Key.Group, reader.Key.Topic) {
+			out.packed.pairs = append(out.packed.pairs, r.packed.pairs[reader.From:reader.To]...)
+		}
+	}
+	return &out
+}
+
+// Reader is one group on one topic. Its forecasts, one for each partition, are those at the positions [From, To) of a report.
+type Reader struct {
+	Key      model.ReaderKey
+	From, To int
+}
+
+// Readers yields the groups and topics that have forecasts, in order.
+func (r *Report) Readers() iter.Seq[Reader] {
+	return func(yield func(Reader) bool) {
+		for from := 0; from < r.Len(); {
+			reader := r.readerFrom(from)
+			if !yield(reader) {
+				return
+			}
+			from = reader.To
+		}
+	}
+}
+
+// Reader returns a group on a topic. From and To are equal if it has no forecast.
+func (r *Report) Reader(key model.ReaderKey) Reader {
+	first, found := sort.Find(r.Len(), func(i int) int { return key.Compare(r.Key(i).Reader()) })
+	if !found {
+		return Reader{Key: key}
+	}
+	return r.readerFrom(first)
+}
+
+// readerFrom returns the reader whose first forecast is at a position.
+func (r *Report) readerFrom(first int) Reader {
+	reader := Reader{Key: r.Key(first).Reader(), From: first, To: first + 1}
+	for reader.To < r.Len() && r.Key(reader.To).Reader() == reader.Key {
+		reader.To++
+	}
+	return reader
 }
 
 // WriteRate returns that field of a partition's outlook, at a fraction of the cost of Outlook.
@@ -127,7 +173,7 @@ func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 // TopicReport holds the forecasts for one topic under retention limits that it need not have.
 type TopicReport struct {
 	At         model.Instant
-	Pairs      []Forecast // Pairs is ordered by group and partition.
+	Pairs      []Pair // Pairs is ordered by group and partition.
 	Partitions map[model.PartitionKey]Outlook
 }
 

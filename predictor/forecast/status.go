@@ -67,22 +67,22 @@ func NothingUnconsumed() Unconsumed {
 
 // AsUnconsumed returns the offsets that the group loses if it never reads again, and when (f.Stopped) the first is
 // deleted.
-func (f *Forecast) AsUnconsumed() Unconsumed {
+func (f *Pair) AsUnconsumed() Unconsumed {
 	lost := f.State == model.Known(Lost)
-	if lag, ok := f.Lag.Get(); ok && lag == 0 && !lost {
+	if lag, ok := f.Lag().Get(); ok && lag == 0 && !lost {
 		return NothingUnconsumed()
 	}
-	return Unconsumed{Offsets: f.Lag, Deadline: f.Stopped, Deleted: lost}
+	return Unconsumed{Offsets: f.Lag(), Deadline: f.Stopped(), Deleted: lost}
 }
 
 // HasUncommittedBacklog reports whether the group has unread records from its position on, but has never committed on the
 // partition.
-func (f *Forecast) HasUncommittedBacklog() bool {
-	return f.FirstUnread.IsKnown() && !f.Committed.IsKnown() && f.Lag.Or(0) > 0
+func (f *Pair) HasUncommittedBacklog() bool {
+	return f.Position.Kind == Assumed && f.Lag().Or(0) > 0
 }
 
 // HasOlderRecords reports whether such a group also has unread records before its position. Unconsumed then describes all
 // its unread records.
-func (f *Forecast) HasOlderRecords() bool {
-	return f.HasUncommittedBacklog() && f.Unconsumed.Offsets.Or(0) > f.Lag.Or(0)
+func (f *Pair) HasOlderRecords() bool {
+	return f.HasUncommittedBacklog() && f.Unconsumed.Offsets.Or(0) > f.Lag().Or(0)
 }

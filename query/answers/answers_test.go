@@ -20,8 +20,12 @@ const noon = model.Instant(1_700_000_000_123)
 
 var key = model.PartitionKey{Topic: "orders", Partition: 3}
 
-func pairForecast(group string, loss model.Maybe[model.Instant]) forecast.Forecast {
-	return forecast.Forecast{Key: model.PairKey{Group: group, PartitionKey: key}, Loss: loss, Lag: model.Known(model.Offset(40)), Rule: model.Known(forecast.BySize)}
+func pairForecast(group string, loss model.Maybe[model.Instant]) forecast.Pair {
+	return forecast.Pair{
+		Key: model.PairKey{Group: group, PartitionKey: key}, AtItsRate: forecast.Loss{At: loss},
+		Backlog:   forecast.Backlog{Offsets: model.Known(model.Offset(40))},
+		IfStopped: forecast.Deletion{Rule: model.Known(forecast.BySize)},
+	}
 }
 
 // newCheck returns the result of check for a report, with the verdicts under the default settings.
@@ -36,16 +40,16 @@ func newCheck(s *model.Snapshot, report *forecast.Report, findings []advice.Find
 func TestExitCodeOfACheck(t *testing.T) {
 	risk := pairForecast("late", model.Known(noon.Add(1000)))
 	safe := pairForecast("healthy", model.Known(model.Forever))
-	unknown := forecast.Forecast{Key: risk.Key, Reason: model.Known(forecast.NoCommit)}
+	unknown := forecast.Pair{Key: risk.Key, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)}}
 	for name, c := range map[string]struct {
 		report *forecast.Report
 		want   int
 	}{
 		"no broker responded":     {nil, answers.ExitUnsure},
-		"nothing at risk":         {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{safe}}.Pack(), answers.ExitSafe},
-		"one at risk":             {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{safe, risk}}.Pack(), answers.ExitRisk},
-		"one unknown":             {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{safe, unknown}}.Pack(), answers.ExitUnsure},
-		"a risk wins over unsure": {reporttest.Draft{At: noon, Pairs: []forecast.Forecast{unknown, risk}}.Pack(), answers.ExitRisk},
+		"nothing at risk":         {reporttest.Draft{At: noon, Pairs: []forecast.Pair{safe}}.Pack(), answers.ExitSafe},
+		"one at risk":             {reporttest.Draft{At: noon, Pairs: []forecast.Pair{safe, risk}}.Pack(), answers.ExitRisk},
+		"one unknown":             {reporttest.Draft{At: noon, Pairs: []forecast.Pair{safe, unknown}}.Pack(), answers.ExitUnsure},
+		"a risk wins over unsure": {reporttest.Draft{At: noon, Pairs: []forecast.Pair{unknown, risk}}.Pack(), answers.ExitRisk},
 		"a group that is unknown": {&forecast.Report{At: noon, UnknownGroups: map[string]forecast.Reason{"s": forecast.UnsupportedGroup}}, answers.ExitUnsure},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +102,7 @@ func outcome() advice.Outcome {
 
 // --from depends on the round trip.
 func TestJSONRoundTrip(t *testing.T) {
-	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{pairForecast("late", model.Known(noon.Add(1000))), pairForecast("lost", model.Known(noon.Add(-1000)))}}.Pack()
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.FutureTimestamp, Evidence: "e", Consequence: "c", Cure: []topicconfig.Command{{Shell: "x"}}}}, 60_000)
 	check.Risks[0].Floor = answers.When{Maybe: model.Known(model.Forever)}
 	roundTrip(t, check)
@@ -125,8 +129,10 @@ func roundTrip[T any](t *testing.T, answer T) {
 }
 
 func TestTables(t *testing.T) {
-	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{
-		pairForecast("late", model.Known(noon.Add(1000))), {Key: model.PairKey{Group: "new", PartitionKey: key}, Reason: model.Known(forecast.NoCommit)},
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{
+		pairForecast("late", model.Known(noon.Add(1000))), {
+			Key: model.PairKey{Group: "new", PartitionKey: key}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+		},
 	}}.Pack()
 	check := newCheck(nil, report, []advice.Finding{{Topic: "orders", Kind: advice.Uncovered, Evidence: "seen", Consequence: "so", Cure: []topicconfig.Command{{Shell: "first"}, {Shell: "second"}}}}, 60_000)
 	for name, c := range map[string]struct {

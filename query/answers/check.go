@@ -104,17 +104,17 @@ func (c Check) risksByName() map[names][]Risk {
 func (r Risk) names() names { return names{r.Group, r.Topic} }
 
 func riskOf(r advice.Risk) Risk {
-	note := advice.NoteOn(r.Forecast)
+	note := advice.NoteOn(r.Pair)
 	out := Risk{
 		Group: r.Key.Group, Topic: r.Key.Topic, Partition: r.Key.Partition, State: stateAtRisk,
-		Deadline: at(r.Deadline), Floor: When{r.Floor}, Records: number(advice.Unread(r.Forecast)), Bytes: number(r.Inputs.BytesUnread), Lost: r.LostOffsets,
+		Deadline: at(r.Deadline), Floor: When{r.IfStopped.Floor}, Records: number(advice.Unread(r.Pair)), Bytes: number(r.Backlog.Bytes), Lost: r.Losses.Lost,
 		Status: r.Status.String(), Note: note.Text, Command: note.Command, Preview: note.Preview,
-		Nominal: r.Basis.Has(forecast.Nominal),
+		Nominal: r.Log.Basis.Has(forecast.Nominal),
 	}
 	if note.Command != "" {
 		out.Note += " " + note.Condition + ", review its offsets, then delete them. The deletion has no dry run."
 	}
-	if rule, ok := r.Rule.Get(); ok {
+	if rule, ok := r.IfStopped.Rule.Get(); ok {
 		out.Rule = rule.String()
 	}
 	switch {

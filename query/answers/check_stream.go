@@ -63,7 +63,7 @@ func (c CheckStream) CountingCritical() CheckStream {
 // WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets or a
 // deletion of skipped records within the horizon sets the exit code to ExitRisk. A loss that cannot be ruled out there turns
 // ExitSafe into ExitUnsure.
-func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) forecast.Forecast, now model.Instant) CheckStream {
+func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) forecast.Pair, now model.Instant) CheckStream {
 	var listed []*verdict.Verdict
 	var unsure []Unsure
 	horizon := now.Add(c.rest.within())
@@ -228,7 +228,7 @@ func (p *checkedPairs) allRisks(yield func(Risk) bool) {
 func (p *checkedPairs) allUnsure(yield func(Unsure) bool) {
 	for _, index := range p.unsure {
 		f := p.at(index)
-		if !yield(Unsure{f.Key.Group, f.Key.Topic, Number{model.Known(int64(f.Key.Partition))}, f.Reason.Or(0).String()}) {
+		if !yield(Unsure{f.Key.Group, f.Key.Topic, Number{model.Known(int64(f.Key.Partition))}, f.Unknown.String()}) {
 			return
 		}
 	}

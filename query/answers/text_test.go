@@ -115,18 +115,18 @@ func TestCheckSummaryFoldsByKind(t *testing.T) {
 func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
 	f := pairForecast("a\nb", model.Known(noon))
 	f.Status, f.Unconsumed.Deadline = forecast.StatusAbandoned, model.Known(noon)
-	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{f}}.Pack()
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{f}}.Pack()
 	wantSummary(t, newCheck(nil, report, nil, 1), "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
 }
 
 func TestNominalEstimateIsMarked(t *testing.T) {
 	f := pairForecast("late", model.Known(noon))
-	f.Basis, f.Rule = forecast.Nominal, model.Known(forecast.ByTime)
-	wantSummary(t, newCheck(nil, reporttest.Draft{At: noon, Pairs: []forecast.Forecast{f}}.Pack(), nil, 1), "retention (nominal)")
+	f.Log.Basis, f.IfStopped.Rule = forecast.Nominal, model.Known(forecast.ByTime)
+	wantSummary(t, newCheck(nil, reporttest.Draft{At: noon, Pairs: []forecast.Pair{f}}.Pack(), nil, 1), "retention (nominal)")
 }
 
 func TestADeadlineThatHasComeIsDue(t *testing.T) {
-	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{pairForecast("late", model.Known(noon))}}.Pack()
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{pairForecast("late", model.Known(noon))}}.Pack()
 	wantSummary(t, newCheck(nil, report, nil, 1), " at any time late orders")
 }
 
@@ -200,7 +200,7 @@ func TestWhatIfGivesItsLimitsReadableUnits(t *testing.T) {
 func TestCheckLogsInAsItsConnectionDid(t *testing.T) {
 	f := pairForecast("old", model.Known(noon))
 	f.Status, f.Unconsumed.Deadline = forecast.StatusAbandoned, model.Known(noon)
-	report := reporttest.Draft{At: noon, Pairs: []forecast.Forecast{f}}.Pack()
+	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{f}}.Pack()
 	for _, secured := range []bool{false, true} {
 		c := newCheck(&model.Snapshot{Reached: true, Secured: secured}, report, nil, 1)
 		var out strings.Builder

@@ -72,7 +72,7 @@ type Alert struct {
 }
 
 // NewVerdict converts a verdict. pair returns a forecast of its report without stale values, by index.
-func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Forecast, now model.Instant) Verdict {
+func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Pair, now model.Instant) Verdict {
 	out := Verdict{
 		Group: v.Group, Topic: v.Topic, Owner: v.Owner, RequiredBy: v.Requirement.Source(),
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),

@@ -60,14 +60,14 @@ func excessAt(t *track.Track, p *track.Poll) (excess float64, ok bool) {
 	if t.Compacts || t.Disturbed(p.At, deleted) {
 		return 0, false
 	}
-	forecast, known := p.Said.Stopped.Get()
+	forecast, known := p.Said.Stopped().Get()
 	if !known {
 		return 0, false
 	}
 	if forecast == model.Forever && hasFutureTimestamp(t) {
 		return 0, false // A record with a future timestamp blocks deletion, so "never" is a correct forecast.
 	}
-	oracle, _ := p.Knowing.Stopped.Get()
+	oracle, _ := p.Knowing.Stopped().Get()
 	return distance(t, forecast, deleted) - distance(t, oracle, deleted), true
 }
 

@@ -77,18 +77,18 @@ func pollLine(from model.Instant, p *track.Poll) string {
 	if s, ok := p.Said.State.Get(); ok {
 		state = s.String()
 	}
-	if r, ok := p.Said.Reason.Get(); ok {
+	if r, ok := p.Said.Quality.Reason.Get(); ok {
 		reason = " " + r.String()
 	}
 	rule := "-"
-	if r, ok := p.Said.Rule.Get(); ok {
+	if r, ok := p.Said.IfStopped.Rule.Get(); ok {
 		rule = r.String()
 	}
 	return fmt.Sprintf("%.1f start %d committed %d end %d size %d | floor %s stopped %s (oracle %s) deleted %s | loss %s [%s %s] (oracle %s) true %s | %s%s %s correct %v, segment %v..%v rate %.4g",
 		float64(p.At.Sub(from))/1000, p.Seen.Start, p.Seen.Committed, p.Seen.End, p.Seen.Size,
-		at(p.Said.Floor), at(p.Said.Stopped), at(p.Knowing.Stopped), at(p.Gone),
-		at(p.Said.Loss), at(p.Said.Earliest), at(p.Said.Latest), at(p.Knowing.Loss), at(p.Loss), state, reason, rule, p.States,
-		offset(p.Said.Inputs.SegmentBase), offset(p.Said.Inputs.SegmentEnd), consumptionRate(p.Said))
+		at(p.Said.IfStopped.Floor), at(p.Said.Stopped()), at(p.Knowing.Stopped()), at(p.Gone),
+		at(p.Said.AtItsRate.At), at(p.Said.AtItsRate.Earliest), at(p.Said.AtItsRate.Latest), at(p.Knowing.AtItsRate.At), at(p.Loss), state, reason, rule, p.States,
+		offset(p.Said.IfStopped.SegmentBase), offset(p.Said.IfStopped.SegmentEnd), consumptionRate(p.Said))
 }
 
 func offset(m model.Maybe[model.Offset]) string {
@@ -100,7 +100,7 @@ func offset(m model.Maybe[model.Offset]) string {
 }
 
 // consumptionRate returns the forecast's consumption rate in records per second, or 0 if it is unknown.
-func consumptionRate(f forecast.Forecast) float64 {
-	p, _ := f.Inputs.ConsumptionRate.Get()
+func consumptionRate(f forecast.Pair) float64 {
+	p, _ := f.Pace.Rate.Get()
 	return p
 }

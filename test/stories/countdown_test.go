@@ -87,13 +87,13 @@ func (t *truthCheck) hasSteadyTrafficUnderTimeLimit(topic *sim.Topic) bool {
 	return !sized && !hasHadBurst && topic.Rate*seconds(t.cluster.Poll) >= 1
 }
 
-func (t *truthCheck) deadlineFactsOf(f forecast.Forecast, topic *sim.Topic) deadlineFacts {
-	hasJustArrived := f.Age.Or(0).Duration() < threshold.TimeToRestart
+func (t *truthCheck) deadlineFactsOf(f forecast.Pair, topic *sim.Topic) deadlineFacts {
+	hasJustArrived := f.Backlog.Age.Or(0).Duration() < threshold.TimeToRestart
 	return deadlineFacts{
-		logStart: f.Inputs.LogStart, segment: f.Inputs.SegmentBase, floor: f.Floor.Or(0), segmentsKnown: f.SegmentsKnown,
-		stoppedAt:    model.MaybeOf(f.Committed.Or(0), f.Status == forecast.StatusStopped),
-		racesCheck:   f.State == model.Known(forecast.Progressing) && f.Stopped.Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
-		hasException: f.Replaying || topic.Delay > 0 && hasJustArrived,
+		logStart: f.Log.Start, segment: f.IfStopped.SegmentBase, floor: f.IfStopped.Floor.Or(0), segmentsKnown: f.IfStopped.SegmentsKnown,
+		stoppedAt:    model.MaybeOf(f.Position.Committed().Or(0), f.Status == forecast.StatusStopped),
+		racesCheck:   f.State == model.Known(forecast.Progressing) && f.Stopped().Or(model.Forever).Sub(t.cluster.Now) <= defaults.Check,
+		hasException: f.Pace.Replaying || topic.Delay > 0 && hasJustArrived,
 	}
 }
 

@@ -190,9 +190,8 @@ func (e *exporter) check(args []string) (err error) {
 		return errors.New("the exporter has not polled")
 	}
 	result := *e.engine.Last()
-	result.Report = result.Report.Derive(func(f *forecast.Forecast) bool {
-		*f = verdict.Judged(*f, result.Protection.Extensions())
-		return true
+	result.Report = result.Report.Map(func(f *forecast.Pair) *forecast.Pair {
+		return new(verdict.Judged(*f, result.Protection.Extensions()))
 	})
 	result.Findings = nil
 	check := query.Check(&result, e.now(), within, query.Filter{}).Collect()

@@ -165,7 +165,7 @@ func (j *lagJudge) check(c *sim.Consumer, v *verdict.Verdict, certainWait model.
 func (j *lagJudge) waitBeyondMarkers(c *sim.Consumer, v *verdict.Verdict, report *forecast.Report) (longest model.Millis) {
 	for i := v.From; i < v.To; i++ {
 		f := report.Pair(i)
-		if !f.Committed.IsKnown() {
+		if !f.Position.IsCommitted() {
 			continue
 		}
 		p, facts := c.Topic.Partitions[f.Key.Partition], &j.groups[c].partitions[f.Key.Partition]

@@ -149,13 +149,13 @@ func (p *watchedPair) noteSight(r *engine.Result, v *verdict.Verdict) {
 }
 
 // forecastOn returns a verdict's forecast for a partition, which is empty if it has none.
-func forecastOn(r *engine.Result, v *verdict.Verdict, p *sim.Partition) forecast.Forecast {
+func forecastOn(r *engine.Result, v *verdict.Verdict, p *sim.Partition) forecast.Pair {
 	for i := v.From; i < v.To; i++ {
 		if r.Report.Key(i).PartitionKey == p.Key {
 			return r.Report.Pair(i)
 		}
 	}
-	return forecast.Forecast{}
+	return forecast.Pair{}
 }
 
 // exception names the limit under which a gap need not be on the account, or is "". The simulation forgets a deleted group.

@@ -57,7 +57,7 @@ func (t *truthCheck) checkPages(r *engine.Result) {
 			p.promisedAt = 0
 		}
 		isNear := v.Risk == verdict.OffsetsExpire && v.Deadline.Or(model.Forever).Sub(now) < t.cluster.Poll
-		p.expiryIsDue = isNear && now > r.Report.Pair(v.From).RunDueBy.Or(0)
+		p.expiryIsDue = isNear && now > r.Report.Pair(v.From).Pace.RunDueBy.Or(0)
 		if r.Protection != nil {
 			cover := r.Protection.CoverOf(v.Group, v.Topic)
 			p.expiryIsHarmless = cover.RestoresOffsets && cover.Quiet

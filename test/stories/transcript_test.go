@@ -197,11 +197,11 @@ func (t *transcript) noteFloors(r *engine.Result) {
 	}
 	for _, f := range r.Report.All() {
 		topic := t.cluster.Topic(f.Key.Topic)
-		offset, committed := cmp.Or(f.Committed, f.FirstUnread).Get()
+		offset, committed := cmp.Or(f.Position.Committed(), f.Position.FirstUnread).Get()
 		log := topic.Partitions[f.Key.Partition].Log
 		// The collector reads a changed config up to a minute later.
-		current := f.Inputs.RetentionMs.Or(topicconfig.Unlimited) == log.Settings().RetentionMs && f.Inputs.RetentionBytes.Or(topicconfig.Unlimited) == log.Settings().RetentionBytes
-		if at, known := f.Floor.Get(); known && committed && current && offset >= log.Start() {
+		current := f.Log.RetentionMs.Or(topicconfig.Unlimited) == log.Settings().RetentionMs && f.Log.RetentionBytes.Or(topicconfig.Unlimited) == log.Settings().RetentionBytes
+		if at, known := f.IfStopped.Floor.Get(); known && committed && current && offset >= log.Start() {
 			t.floors[f.Key] = floor{offset, at, topic.Config()}
 		}
 	}

@@ -201,7 +201,7 @@ func (s *severities) note(c *sim.Consumer, r *engine.Result, now model.Millis) {
 		pagesForLossAfterExpiry: hasAlert(verdict.RecordsLost) && slices.ContainsFunc(r.Report.Losses, isAfterExpiry),
 	}
 	for i := v.From; i < v.To; i++ {
-		poll.lost += r.Report.Pair(i).LostOffsets
+		poll.lost += r.Report.Pair(i).Losses.Lost
 	}
 	s.polls = append(s.polls, poll)
 

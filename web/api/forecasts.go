@@ -173,7 +173,7 @@ func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
 			if key := v.Report.Key(i); i == 0 || key.Group != last.Group || key.Topic != last.Topic {
 				last, named = key, only.subject(v, key.Group, key.Topic)
 			}
-			if named && !yield(pairJSON(v.Pair(i), v.Report.At)) {
+			if named && !yield(pairJSON(v, i)) {
 				return
 			}
 		}
@@ -191,33 +191,37 @@ func problemJSON(p model.Problem) jsonProblem {
 	return out
 }
 
-func pairJSON(f forecast.Forecast, polled model.Instant) jsonPair {
+func pairJSON(v *view.View, index int) jsonPair {
+	reported := v.Report.Pair(index)
+	f := v.WithoutStale(&reported)
 	p := jsonPair{
 		Group: view.LabelValue(f.Key.Group), Topic: view.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
 		Status: f.Status.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
-		State: enumJSON(f.State), Reason: enumJSON(f.Reason), Basis: f.Basis.Names(), Rule: enumJSON(f.Rule),
-		Committed: valueJSON(f.Committed), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
-		NextTimestamp: maybeInstantJSON(f.NextTimestamp), Loss: maybeInstantJSON(f.Loss),
-		Earliest: maybeInstantJSON(f.Earliest), Latest: maybeInstantJSON(f.Latest),
-		Stopped: maybeInstantJSON(f.Stopped), Floor: maybeInstantJSON(f.Floor),
-		LostRecords: f.LostOffsets, SkippedRecords: f.SkippedOffsets, LastLost: maybeInstantJSON(f.LastLost),
-		Exposed: valueJSON(f.FailoverExposed), Expired: valueJSON(f.ExpiredUnread), Unsubscribed: f.Unsubscribed,
-		CommittedAt: maybeInstantJSON(f.CommittedReadAt), InputsAt: maybeInstantJSON(f.InputsAt),
-		Inputs: inputsJSON(f.Inputs),
+		State: enumJSON(f.State), Reason: enumJSON(f.Quality.Reason), Basis: f.Log.Basis.Names(), Rule: enumJSON(f.IfStopped.Rule),
+		Committed: valueJSON(f.Position.Committed()), Lag: valueJSON(f.Lag()), Used: numberJSON(f.Backlog.Used),
+		NextTimestamp: maybeInstantJSON(f.Backlog.NextTimestamp), Loss: maybeInstantJSON(f.AtItsRate.At),
+		Earliest: maybeInstantJSON(f.AtItsRate.Earliest), Latest: maybeInstantJSON(f.AtItsRate.Latest),
+		Stopped: maybeInstantJSON(f.Stopped()), Floor: maybeInstantJSON(f.IfStopped.Floor),
+		LostRecords: f.Losses.Lost, SkippedRecords: f.Losses.Skipped, LastLost: maybeInstantJSON(f.Losses.Last),
+		Exposed: valueJSON(f.Backlog.FailoverExposed), Expired: valueJSON(f.ExpiredUnread()), Unsubscribed: f.Standing.Unsubscribed,
+		CommittedAt: maybeInstantJSON(f.Position.ReadAt), InputsAt: maybeInstantJSON(f.Quality.InputsAt),
+		Inputs: inputsJSON(&reported),
 	}
-	if left, ok := view.TimeToLoss(f, polled); ok {
+	if left, ok := view.TimeToLoss(f.AtItsRate.At, f.State, v.Report.At); ok {
 		p.TimeToLoss = floatJSON(left)
 	}
 	return p
 }
 
-func inputsJSON(in forecast.Inputs) jsonInputs {
+// inputsJSON returns the inputs of a forecast, even if they are stale.
+func inputsJSON(f *forecast.Pair) jsonInputs {
+	in := &f.Log
 	return jsonInputs{
-		LogStart: valueJSON(in.LogStart), End: valueJSON(in.End), Size: valueJSON(in.Size),
-		BytesUnread: valueJSON(in.BytesUnread), RetentionMs: valueJSON(in.RetentionMs),
+		LogStart: valueJSON(in.Start), End: valueJSON(in.End), Size: valueJSON(in.Size),
+		BytesUnread: valueJSON(f.Backlog.Bytes), RetentionMs: valueJSON(in.RetentionMs),
 		RetentionBytes: valueJSON(in.RetentionBytes), Lifetime: valueJSON(in.Lifetime), CheckInterval: valueJSON(in.CheckInterval),
-		ConsumeRate: numberJSON(in.ConsumptionRate), ProduceRate: numberJSON(in.ProduceRate), ByteRate: numberJSON(in.ByteRate),
-		SegmentBase: valueJSON(in.SegmentBase), SegmentEnd: valueJSON(in.SegmentEnd),
-		GroupState: in.GroupState, Leader: valueJSON(in.Leader),
+		ConsumeRate: numberJSON(f.Pace.Rate), ProduceRate: numberJSON(in.ProduceRate), ByteRate: numberJSON(in.ByteRate),
+		SegmentBase: valueJSON(f.IfStopped.SegmentBase), SegmentEnd: valueJSON(f.IfStopped.SegmentEnd),
+		GroupState: f.Standing.GroupState, Leader: valueJSON(in.Leader),
 	}
 }

@@ -23,10 +23,12 @@ func TestForecastsAsJSON(t *testing.T) {
 		})
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.VariedReport(s, now)
-			report.Pairs[1].Inputs = forecast.Inputs{
-				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
-				RetentionMs: model.Known(model.Millis(86_400_000)), ConsumptionRate: model.Known(1.5), RecentRead: model.Known(1.5), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
+			report.Pairs[1].Log = forecast.Facts{
+				Start: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
+				RetentionMs: model.Known(model.Millis(86_400_000)), Leader: model.Known(model.BrokerID(1)),
 			}
+			report.Pairs[1].Pace = forecast.Pace{Rate: model.Known(1.5), RecentRead: model.Known(1.5)}
+			report.Pairs[1].Standing.GroupState = "Stable"
 			return report
 		}
 		r.Start()
@@ -59,7 +61,7 @@ func TestTimesAfterYear9999(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.SimpleReport(s, now)
-			report.Pairs[0].Loss, report.Pairs[0].Latest = model.Known(model.Instant(1e18)), model.Known(model.Forever)
+			report.Pairs[0].AtItsRate.At, report.Pairs[0].AtItsRate.Latest = model.Known(model.Instant(1e18)), model.Known(model.Forever)
 			return report
 		}
 		r.Start()

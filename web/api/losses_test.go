@@ -28,24 +28,24 @@ type servedLosses struct {
 func TestRewindCommandOfALossComesFromThePlan(t *testing.T) {
 	const toOffset = `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'skipped' --topic orders:0 --reset-offsets --to-offset `
 	for name, c := range map[string]struct {
-		edit      func(*forecast.Forecast, *losses.Record)
+		edit      func(*forecast.Pair, *losses.Record)
 		want      string
 		isAdvised bool
 	}{
-		"a skip": {func(*forecast.Forecast, *losses.Record) {}, toOffset + "10 --dry-run", true},
-		"the log start has risen": {func(f *forecast.Forecast, r *losses.Record) {
-			f.Inputs.LogStart, r.Readable.From = model.Known[model.Offset](25), 25
+		"a skip": {func(*forecast.Pair, *losses.Record) {}, toOffset + "10 --dry-run", true},
+		"the log start has risen": {func(f *forecast.Pair, r *losses.Record) {
+			f.Log.Start, r.Readable.From = model.Known[model.Offset](25), 25
 		}, toOffset + "25 --dry-run", true},
-		"a job may have ignored a rewind": {func(_ *forecast.Forecast, r *losses.Record) {
+		"a job may have ignored a rewind": {func(_ *forecast.Pair, r *losses.Record) {
 			r.Rewound, r.JumpedTo, r.DoubtedAt, r.RecentDoubt = true, 60, r.At, true
 		}, toOffset + "10 --dry-run", false},
-		"the group has read them again": {func(_ *forecast.Forecast, r *losses.Record) {
+		"the group has read them again": {func(_ *forecast.Pair, r *losses.Record) {
 			r.Rewound, r.JumpedTo, r.Rewind.ReadAgain = true, 60, r.Skipped
 		}, "", false},
-		"the group is there already": {func(f *forecast.Forecast, _ *losses.Record) { f.Committed = model.Known[model.Offset](10) }, "", false},
-		"a share group":              {func(f *forecast.Forecast, _ *losses.Record) { f.Inputs.GroupKind = model.KindShare }, "", false},
-		"external offsets": {func(f *forecast.Forecast, r *losses.Record) {
-			f.Inputs.GroupKind, r.External = model.KindExternal, true
+		"the group is there already": {func(f *forecast.Pair, _ *losses.Record) { f.Position.Offset = 10 }, "", false},
+		"a share group":              {func(f *forecast.Pair, _ *losses.Record) { f.Standing.GroupKind = model.KindShare }, "", false},
+		"external offsets": {func(f *forecast.Pair, r *losses.Record) {
+			f.Standing.GroupKind, r.External = model.KindExternal, true
 		}, "", false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -24,7 +24,7 @@ func hourlyLog(topic string, now model.Instant) []forecast.Log {
 	l := forecast.Log{
 		Key: model.PartitionKey{Topic: topic}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true, NextCheck: now,
 		Marks:   model.Marks{HighWatermark: 100, End: 100},
-		Readers: []forecast.Reader{{Group: "billing", Position: 60, Before: 600, Lag: model.Known(model.Millis(4 * 3_600_000))}},
+		Readers: []forecast.GroupOnLog{{Group: "billing", Position: 60, Before: 600, Lag: model.Known(model.Millis(4 * 3_600_000))}},
 	}
 	for i := range 10 {
 		l.Segments = append(l.Segments, model.Segment{Base: model.Offset(10 * i), Size: 100, Largest: now.Add(-model.Millis(9-i) * 3_600_000), HasTimestamp: true})

@@ -72,8 +72,8 @@ func TestForecastsSelectPartitionsAndUnusualGroups(t *testing.T) {
 			report := exportertest.SimpleReport(s, now)
 			empty, near, safe, invalid := report.Pairs[0], report.Pairs[0], report.Pairs[0], report.Pairs[0]
 			empty.Key.Group, invalid.Key.Group = "", "z\xff"
-			safe.Key.Partition, safe.Loss = 1, model.Known(model.Forever)
-			report.Pairs = []forecast.Forecast{empty, near, safe, invalid}
+			safe.Key.Partition, safe.AtItsRate.At = 1, model.Known(model.Forever)
+			report.Pairs = []forecast.Pair{empty, near, safe, invalid}
 			report.UnknownGroups = map[string]forecast.Reason{"new": forecast.NoCommit}
 			return report
 		}

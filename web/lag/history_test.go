@@ -18,7 +18,7 @@ type watch struct {
 	*History
 	now  model.Instant
 	age  model.Millis
-	pair forecast.Forecast
+	pair forecast.Pair
 }
 
 func newWatch(age model.Millis) *watch {
@@ -29,13 +29,13 @@ func newWatch(age model.Millis) *watch {
 func (w *watch) run(length, step model.Millis) {
 	for range length / poll {
 		w.age += step
-		w.pair.Age = model.Known(w.age)
+		w.pair.Backlog.Age = model.Known(w.age)
 		w.pair.Key.Group, w.pair.Key.Topic = "g", "t"
 		w.record(true, w.pair)
 	}
 }
 
-func (w *watch) record(reached bool, pairs ...forecast.Forecast) {
+func (w *watch) record(reached bool, pairs ...forecast.Pair) {
 	w.now = w.now.Add(poll)
 	snapshot, report := &model.Snapshot{Started: w.now, Reached: reached}, reporttest.Draft{At: w.now, Pairs: pairs}.Pack()
 	verdicts := new(verdict.Judge).Evaluate(verdict.Input{Snapshot: snapshot, Report: report, Poll: poll})
@@ -47,12 +47,12 @@ func TestATimeThatNoPollSawIsAGap(t *testing.T) {
 		"a failed poll":      func(w *watch) { w.record(false) },
 		"a suspended host":   func(w *watch) { w.now = w.now.Add(hour) },
 		"a missing group":    func(w *watch) { w.record(true) },
-		"unreadable offsets": func(w *watch) { w.pair.CommittedReadAt = model.Known(w.now); w.run(poll, 0) },
+		"unreadable offsets": func(w *watch) { w.pair.Position.ReadAt = model.Known(w.now); w.run(poll, 0) },
 	} {
 		w := newWatch(hour)
 		w.run(hour, poll)
 		miss(w)
-		w.pair = forecast.Forecast{}
+		w.pair = forecast.Pair{}
 		w.run(hour, poll)
 		if s := w.Of("g", "t"); len(s) != 4 || s[1].AfterGap || !s[2].AfterGap || s[3].AfterGap {
 			t.Errorf("%s: %+v, want two lines", name, s)

@@ -10,7 +10,7 @@ import (
 )
 
 // assumptions lists what the forecast assumes, one sentence or two each.
-func assumptions(f forecast.Forecast, log forecast.Log, known bool, now model.Instant) []string {
+func assumptions(f forecast.Pair, log forecast.Log, known bool, now model.Instant) []string {
 	out := []string{"The group's behaviour does not change."}
 	if !isPaused(f) { // the forecast card already names that state
 		out[0] += " " + rateText(f)
@@ -18,8 +18,8 @@ func assumptions(f forecast.Forecast, log forecast.Log, known bool, now model.In
 	if !known {
 		return append(out, "The log's segments are currently unknown.")
 	}
-	if f.Basis.Has(forecast.Nominal) {
-		return append(out, basisNotes(f.Basis)...)
+	if f.Log.Basis.Has(forecast.Nominal) {
+		return append(out, basisNotes(f.Log.Basis)...)
 	}
 	out = append(out, retentionRules(log.Settings)...)
 	out = append(out, segmentAssumption(log))
@@ -30,8 +30,8 @@ func assumptions(f forecast.Forecast, log forecast.Log, known bool, now model.In
 		}
 		out = append(out, check+".")
 	}
-	if f.Basis != 0 { // there is no floor to explain
-		return append(out, basisNotes(f.Basis)...)
+	if f.Log.Basis != 0 { // there is no floor to explain
+		return append(out, basisNotes(f.Log.Basis)...)
 	}
 	floor := "“Safe until” is the earliest loss of any kind if the group stops now. It assumes no config change, DeleteRecords request, unclean election, corrupt index or failover to a replica with a higher log start"
 	if _, sized := log.Settings.SizeLimit(); sized {

@@ -108,7 +108,7 @@ func (s scene) estimateNote(v *verdict.Verdict) string {
 		return ""
 	}
 	for i := v.From; i < v.To; i++ {
-		if f := s.Pair(i); f.Lag.Or(1) > 0 && f.Inputs.Leader.Or(local.ID) != local.ID {
+		if f := s.Pair(i); f.Lag().Or(1) > 0 && f.Log.Leader.Or(local.ID) != local.ID {
 			return "This time is an estimate, because this sidecar does not have every leader's disk. If an alert has an earlier deadline, go by that."
 		}
 	}
@@ -127,7 +127,7 @@ func (s scene) unconfirmedEstimate(v *verdict.Verdict) string {
 	first := model.Forever
 	for i := v.From; i < v.To; i++ {
 		f := s.Pair(i)
-		first = min(first, cmp.Or(f.ExpiredDeadline, f.Loss, f.Stopped).Or(model.Forever))
+		first = min(first, cmp.Or(f.AtItsRate.At, f.IfStopped.At).Or(model.Forever))
 	}
 	if first == model.Forever || first <= s.now {
 		return ""

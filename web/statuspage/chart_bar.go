@@ -19,10 +19,10 @@ type bar struct {
 	Start, End   string // offsets
 }
 
-func barOf(f forecast.Forecast) bar {
-	start, s := f.Inputs.LogStart.Get()
-	end, e := f.Inputs.End.Get()
-	committed, p := f.Committed.Get()
+func barOf(f forecast.Pair) bar {
+	start, s := f.Log.Start.Get()
+	end, e := f.Log.End.Get()
+	committed, p := f.Position.Committed().Get()
 	if !s || !e || !p || start > end {
 		return bar{}
 	}

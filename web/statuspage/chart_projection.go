@@ -42,17 +42,17 @@ type projection struct {
 	end, produceRate       float64
 }
 
-func newProjectionChart(f forecast.Forecast, log forecast.Log, now model.Instant) projectionChart {
-	committed, ok := f.Committed.Get()
+func newProjectionChart(f forecast.Pair, log forecast.Log, now model.Instant) projectionChart {
+	committed, ok := f.Position.Committed().Get()
 	span, finite := timeSpan(f, now)
 	if !ok || !finite || view.IsLost(f) || log.Goes == nil {
 		return projectionChart{}
 	}
 	r := projection{log: log, now: now, committed: float64(committed), end: float64(log.Marks.HighWatermark)}
-	if rate, ok := f.Inputs.ConsumptionRate.Get(); ok && !isStopped(f) {
+	if rate, ok := f.Pace.Rate.Get(); ok && !isStopped(f) {
 		r.consumeRate = rate / 1000
 	}
-	if rate, ok := f.Inputs.ProduceRate.Get(); ok {
+	if rate, ok := f.Log.ProduceRate.Get(); ok {
 		r.produceRate = rate / 1000
 	}
 	p := axes{start: now, span: span, low: float64(log.Marks.Start)}
@@ -70,15 +70,15 @@ func newProjectionChart(f forecast.Forecast, log forecast.Log, now model.Instant
 	return out
 }
 
-func isStopped(f forecast.Forecast) bool {
+func isStopped(f forecast.Pair) bool {
 	state, ok := f.State.Get()
 	return ok && (state == forecast.Stalled || state == forecast.Empty)
 }
 
 // timeSpan returns the length of the time axis in milliseconds: a little past the loss time, or
 // else past the loss time if stopped. It returns false if neither is ahead.
-func timeSpan(f forecast.Forecast, now model.Instant) (float64, bool) {
-	for _, m := range []model.Maybe[model.Instant]{f.Loss, f.Stopped} {
+func timeSpan(f forecast.Pair, now model.Instant) (float64, bool) {
+	for _, m := range []model.Maybe[model.Instant]{f.AtItsRate.At, f.Stopped()} {
 		if at, ok := m.Get(); ok && at != model.Forever && at > now {
 			return 1.3 * float64(at.Sub(now)), true
 		}
@@ -153,18 +153,18 @@ func (p axes) line(at func(after float64) float64, bend, until float64) string {
 	return path + fmt.Sprintf("L%g %g", p.x(until), p.y(at(until)))
 }
 
-func (p axes) interval(f forecast.Forecast) (x, width float64) {
-	earliest, e := f.Earliest.Get()
-	latest, l := f.Latest.Get()
-	if loss, ok := f.Loss.Get(); !ok || loss == model.Forever || !e || !l {
+func (p axes) interval(f forecast.Pair) (x, width float64) {
+	earliest, e := f.AtItsRate.Earliest.Get()
+	latest, l := f.AtItsRate.Latest.Get()
+	if loss, ok := f.AtItsRate.At.Get(); !ok || loss == model.Forever || !e || !l {
 		return 0, 0
 	}
 	x = p.xAt(earliest)
 	return x, round(p.xAt(latest) - x)
 }
 
-func (r projection) crossing(f forecast.Forecast, p axes) *crossing {
-	loss, ok := f.Loss.Get()
+func (r projection) crossing(f forecast.Pair, p axes) *crossing {
+	loss, ok := f.AtItsRate.At.Get()
 	if !ok || loss == model.Forever || loss <= r.now {
 		return nil
 	}
@@ -189,8 +189,8 @@ func (p axes) offsetTicks() (out []yLabel) {
 	return out
 }
 
-func projectionLabel(f forecast.Forecast, now model.Instant) string {
-	if loss, ok := f.Loss.Get(); ok && loss != model.Forever {
+func projectionLabel(f forecast.Pair, now model.Instant) string {
+	if loss, ok := f.AtItsRate.At.Get(); ok && loss != model.Forever {
 		return "The log start passes the committed offset in " + human.Duration(loss.Sub(now)) + "."
 	}
 	return "At the current rates, the log start does not pass the committed offset." + ifStoppedText(f, now)

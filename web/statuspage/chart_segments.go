@@ -47,21 +47,25 @@ func (s scale) x(o model.Offset) float64 {
 	return round(chartWidth * float64(min(max(o, s.from), s.to)-s.from) / float64(s.to-s.from))
 }
 
-func newSegmentChart(f forecast.Forecast, log forecast.Log, now model.Instant, topic *row) segmentChart {
+func newSegmentChart(f forecast.Pair, log forecast.Log, now model.Instant, topic *row) segmentChart {
 	start, end := log.Marks.Start, log.Marks.HighWatermark
 	s := scale{start, end}
-	committed, ok := f.Committed.Get()
+	committed, ok := f.Position.Committed().Get()
 	if ok {
 		s = scale{min(start, committed), max(end, committed)}
 	}
 	p := segmentChart{Known: true, Start: labelAt(s.x(start), "log start "+human.Int(start))}
-	p.AtRisk = topic.isAtRisk() && cmp.Or(f.ExpiredDeadline, f.Assess(now).Deadline).Or(model.Forever) != model.Forever
+	deadline := f.Assess(now).Deadline
+	if f.Position.HasExpired() {
+		deadline = cmp.Or(f.IfStopped.At, deadline)
+	}
+	p.AtRisk = topic.isAtRisk() && deadline.Or(model.Forever) != model.Forever
 	if ok {
 		p.Committed = labelAt(s.x(committed), "committed offset "+human.Int(committed))
 	}
 	for i := range log.Segments {
 		from, to := segmentRange(log, i)
-		class := segmentClass(log, i, f.Committed)
+		class := segmentClass(log, i, f.Position.Committed())
 		if p.AtRisk && isDeletedNext(log, i) {
 			class = "next"
 		}
@@ -73,7 +77,7 @@ func newSegmentChart(f forecast.Forecast, log forecast.Log, now model.Instant, t
 	p.More = len(log.Segments) - len(p.Rows)
 	p.Boxes = mergeBoxes(p.Boxes)
 	p.Label = fmt.Sprintf("%s from offset %s to %s; the committed offset is %s.",
-		human.Count(len(log.Segments), "segment"), human.Int(start), human.Int(end), orUnknown(f.Committed, human.Int))
+		human.Count(len(log.Segments), "segment"), human.Int(start), human.Int(end), orUnknown(f.Position.Committed(), human.Int))
 	return p
 }
 

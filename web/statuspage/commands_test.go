@@ -25,7 +25,7 @@ const (
 func withAbandonedGroup(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := withInputs(s, now)
 	old := pairForecast("zzz", "orders", 0, now, time.Hour)
-	old.Status, old.Unconsumed.Deadline = forecast.StatusAbandoned, old.Loss
+	old.Status, old.Unconsumed.Deadline = forecast.StatusAbandoned, old.AtItsRate.At
 	report.Pairs = append(report.Pairs, old)
 	return report
 }

@@ -15,50 +15,50 @@ import (
 )
 
 // ruleText names the retention limit that will delete the next unread record.
-func ruleText(f forecast.Forecast) string {
-	rule, ok := f.Rule.Get()
+func ruleText(f forecast.Pair) string {
+	rule, ok := f.IfStopped.Rule.Get()
 	switch {
 	case !ok:
 		return ""
 	case rule == forecast.BySize:
-		if limit, ok := f.Inputs.RetentionBytes.Get(); ok {
+		if limit, ok := f.Log.RetentionBytes.Get(); ok {
 			return "by size: retention.bytes is " + human.Bytes(limit)
 		}
 		return "by size"
 	}
-	if limit, ok := f.Inputs.RetentionMs.Get(); ok {
+	if limit, ok := f.Log.RetentionMs.Get(); ok {
 		return "by time: retention.ms is " + topicconfig.RetentionText(limit)
 	}
 	return "by time"
 }
 
 // explainsByState reports whether the result of explain names the group's state.
-func explainsByState(f forecast.Forecast) bool {
+func explainsByState(f forecast.Pair) bool {
 	hasOnlyNote := !f.Status.Expected() || advice.NoteOn(f).Text != ""
-	return !hasOnlyNote && !view.IsLost(f) && f.Loss.Or(model.Forever) != model.Forever && isPaused(f)
+	return !hasOnlyNote && !view.IsLost(f) && f.AtItsRate.At.Or(model.Forever) != model.Forever && isPaused(f)
 }
 
 // explain explains a forecast in a sentence or two.
-func explain(f forecast.Forecast, now model.Instant) string {
+func explain(f forecast.Pair, now model.Instant) string {
 	note := advice.NoteOn(f).Text
 	if !f.Status.Expected() || note != "" && !view.IsLost(f) {
 		return note
 	}
-	if reason, ok := f.Reason.Get(); ok {
+	if reason, ok := f.Quality.Reason.Get(); ok {
 		return engine.ReasonText(reason) + ifStoppedText(f, now)
 	}
 	if view.IsLost(f) {
 		return strings.TrimSpace(explainLost(f) + " " + note)
 	}
-	if f.LostOffsets > 0 {
-		return explainForecast(f, now) + " It previously lost " + human.Count(f.LostOffsets, "offset") + "."
+	if f.Losses.Lost > 0 {
+		return explainForecast(f, now) + " It previously lost " + human.Count(f.Losses.Lost, "offset") + "."
 	}
 	return explainForecast(f, now)
 }
 
 // explainForecast explains the forecast of a pair whose committed offset is still in the log.
-func explainForecast(f forecast.Forecast, now model.Instant) string {
-	loss, ok := f.Loss.Get()
+func explainForecast(f forecast.Pair, now model.Instant) string {
+	loss, ok := f.AtItsRate.At.Get()
 	switch {
 	case !ok:
 		return ""
@@ -66,7 +66,7 @@ func explainForecast(f forecast.Forecast, now model.Instant) string {
 		return explainSafe(f, now)
 	}
 	if isOverdue(f, now) {
-		return "Its next record is past the limit, and the next retention check deletes it within " + orUnknown(f.Inputs.CheckInterval, human.Duration) + ". " + rateText(f)
+		return "Its next record is past the limit, and the next retention check deletes it within " + orUnknown(f.Log.CheckInterval, human.Duration) + ". " + rateText(f)
 	}
 	if assumesSurge(f) {
 		return usageText(f, now) + " " + rateText(f) + " The time left assumes that this traffic lasts."
@@ -75,28 +75,28 @@ func explainForecast(f forecast.Forecast, now model.Instant) string {
 }
 
 // assumesSurge reports whether the loss time of f holds only if the present surge lasts.
-func assumesSurge(f forecast.Forecast) bool {
-	return f.LossIfSurgeLasts.IsKnown() && f.Loss == f.LossIfSurgeLasts
+func assumesSurge(f forecast.Pair) bool {
+	return f.AtItsRate.IfSurgeLasts.IsKnown() && f.AtItsRate.At == f.AtItsRate.IfSurgeLasts
 }
 
 // isOverdue reports whether the next unread record only awaits the next retention check. The time of that check may
 // be unknown, and then the time left does not decrease.
-func isOverdue(f forecast.Forecast, now model.Instant) bool {
-	return f.Used.Or(0) >= 1 && f.Floor.Or(model.Forever) <= now && f.Loss.Or(model.Forever).Sub(now) <= f.Inputs.CheckInterval.Or(0)
+func isOverdue(f forecast.Pair, now model.Instant) bool {
+	return f.Backlog.Used.Or(0) >= 1 && f.IfStopped.Floor.Or(model.Forever) <= now && f.AtItsRate.At.Or(model.Forever).Sub(now) <= f.Log.CheckInterval.Or(0)
 }
 
-func explainLost(f forecast.Forecast) string {
-	committed, p := f.Committed.Get()
-	start, s := f.Inputs.LogStart.Get()
+func explainLost(f forecast.Pair) string {
+	committed, p := f.Position.Committed().Get()
+	start, s := f.Log.Start.Get()
 	if !p || !s || committed >= start {
 		return "It has not committed an offset above the log start since the loss."
 	}
 	return fmt.Sprintf("Its committed offset is %s, but the log starts at %s.", human.Int(committed), human.Int(start))
 }
 
-func explainSafe(f forecast.Forecast, now model.Instant) string {
-	stopped, known := f.Stopped.Get()
-	lag, lagKnown := f.Lag.Get()
+func explainSafe(f forecast.Pair, now model.Instant) string {
+	stopped, known := f.Stopped().Get()
+	lag, lagKnown := f.Lag().Get()
 	switch {
 	case known && stopped == model.Forever:
 		return "Retention will not delete any unread records."
@@ -110,7 +110,7 @@ func explainSafe(f forecast.Forecast, now model.Instant) string {
 }
 
 // ifStoppedText describes the time left if the group stopped now. A non-empty result starts with a space.
-func ifStoppedText(f forecast.Forecast, now model.Instant) string {
+func ifStoppedText(f forecast.Pair, now model.Instant) string {
 	loss := verdict.LossIfStopped(&f, now)
 	stopped := loss.At.Or(model.Forever)
 	switch {
@@ -127,15 +127,15 @@ func ifStoppedText(f forecast.Forecast, now model.Instant) string {
 }
 
 // usageText describes how close the next unread record is to the retention limit.
-func usageText(f forecast.Forecast, now model.Instant) string {
-	if rule, ok := f.Rule.Get(); ok && rule == forecast.BySize {
-		unread, known := f.Inputs.BytesUnread.Get()
+func usageText(f forecast.Pair, now model.Instant) string {
+	if rule, ok := f.IfStopped.Rule.Get(); ok && rule == forecast.BySize {
+		unread, known := f.Backlog.Bytes.Get()
 		if !known {
 			return "The size of its backlog is unknown."
 		}
 		return "Its backlog is " + human.Bytes(unread) + "."
 	}
-	timestamp, known := f.NextTimestamp.Get()
+	timestamp, known := f.Backlog.NextTimestamp.Get()
 	fault, faulty := model.TimestampFaultOf(timestamp, now)
 	switch {
 	case !known:
@@ -149,21 +149,21 @@ func usageText(f forecast.Forecast, now model.Instant) string {
 }
 
 // isPaused reports whether the group's state, rather than a rate, explains its progress.
-func isPaused(f forecast.Forecast) bool {
+func isPaused(f forecast.Pair) bool {
 	return isStopped(f) || f.State == model.Known(forecast.Rebalancing)
 }
 
 // rateText compares the consumption rate with the produce rate of the same period.
-func rateText(f forecast.Forecast) string {
+func rateText(f forecast.Pair) string {
 	if state, _ := f.State.Get(); isPaused(f) {
 		return "The group " + stateText(state) + "."
 	}
-	read, readKnown := f.Inputs.RecentRead.Get()
-	written, writtenKnown := f.Inputs.RecentWritten.Get()
+	read, readKnown := f.Pace.RecentRead.Get()
+	written, writtenKnown := f.Pace.RecentWritten.Get()
 	if readKnown && writtenKnown {
 		return "The group reads " + formatRate(read) + "; producers write " + formatRate(written) + "."
 	}
-	if readRate, known := f.Inputs.ConsumptionRate.Get(); known {
+	if readRate, known := f.Pace.Rate.Get(); known {
 		return "The group reads " + formatRate(readRate) + "."
 	}
 	return ""

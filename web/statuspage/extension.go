@@ -55,11 +55,11 @@ func (s scene) extensionText(t *protect.TopicStatus) *extensionText {
 }
 
 // original returns a pair's forecast under the original retention of its extended topic, or one with no known value.
-func (s scene) original(f forecast.Forecast) forecast.Forecast {
+func (s scene) original(f forecast.Pair) forecast.Pair {
 	extensions := s.status.Extensions()
 	isExempt := s.Readers().Of(s.Snapshot, f.Key.Group, f.Key.Topic).Exempt()
 	if extensions[f.Key.Topic].Original == nil || isExempt || !s.InputsFresh(f) {
-		return forecast.Forecast{}
+		return forecast.Pair{}
 	}
 	return verdict.Judged(f, extensions)
 }

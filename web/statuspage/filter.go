@@ -168,7 +168,7 @@ func (f filter) search() func(text string) bool {
 }
 
 // selectsPartition takes a partition's forecast, the verdict on its topic, and its own first risk.
-func (f filter) selectsPartition(pair *forecast.Forecast, topic *verdict.Verdict, risk verdict.Risk) bool {
+func (f filter) selectsPartition(pair *forecast.Pair, topic *verdict.Verdict, risk verdict.Risk) bool {
 	state, known := pair.State.Get()
 	hasState := len(f.States) == 0 || known && f.States.Matches(state.String())
 	return hasState && f.Risks.MatchesFunc(func(wanted string) bool { return hasRisk(wanted, topic, risk) })

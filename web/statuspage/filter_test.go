@@ -29,7 +29,7 @@ func withTeams(t *testing.T, check func(get func(string) string)) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
 		r.Build(exporter.Config{PollInterval: 30 * time.Second, Alerts: exporter.Alerts{OverridesFile: path}}, time.Now)
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			report := &reporttest.Draft{At: now, Pairs: []forecast.Forecast{
+			report := &reporttest.Draft{At: now, Pairs: []forecast.Pair{
 				pairForecast("ads", "clicks", 0, now, never),
 				pairForecast("bank", "loans", 0, now, time.Hour),
 				pairForecast("shop", "orders", 0, now, 12*time.Hour),

@@ -48,21 +48,25 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 func withInputs(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := exportertest.VariedReport(s, now)
 	for i := range report.Pairs {
-		if report.Pairs[i].Key.Topic == "orders" && report.Pairs[i].Committed.IsKnown() {
-			report.Pairs[i].Inputs = forecast.Inputs{
-				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
-				BytesUnread: model.Known(model.Bytes(600 << 20)), RetentionMs: model.Known(model.Millis(86_400_000)), RetentionBytes: model.Known(model.Bytes(1 << 30)),
-				CheckInterval: model.Known(model.Millis(300_000)), ConsumptionRate: model.Known(0.001), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),
-				RecentRead: model.Known(0.001), RecentWritten: model.Known(0.01),
-				SegmentBase: model.Known(model.Offset(40)), SegmentEnd: model.Known(model.Offset(70)), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
-			}
+		f := &report.Pairs[i]
+		if f.Key.Topic != "orders" || !f.Position.IsCommitted() {
+			continue
 		}
+		f.Log = forecast.Facts{
+			Start: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
+			RetentionMs: model.Known(model.Millis(86_400_000)), RetentionBytes: model.Known(model.Bytes(1 << 30)),
+			CheckInterval: model.Known(model.Millis(300_000)), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),
+			Leader: model.Known(model.BrokerID(1)),
+		}
+		f.Standing.GroupState, f.Backlog.Bytes = "Stable", model.Known(model.Bytes(600<<20))
+		f.Pace = forecast.Pace{Rate: model.Known(0.001), RecentRead: model.Known(0.001), RecentWritten: model.Known(0.01)}
+		f.IfStopped.SegmentBase, f.IfStopped.SegmentEnd = model.Known(model.Offset(40)), model.Known(model.Offset(70))
 	}
 	return report
 }
 
 // withPairs calls check with a function that fetches a relative URL.
-func withPairs(t *testing.T, pairs func(model.Instant) []forecast.Forecast, check func(get func(string) string)) {
+func withPairs(t *testing.T, pairs func(model.Instant) []forecast.Pair, check func(get func(string) string)) {
 	t.Helper()
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		return &reporttest.Draft{At: now, Pairs: pairs(now)}
@@ -74,13 +78,14 @@ func withPairs(t *testing.T, pairs func(model.Instant) []forecast.Forecast, chec
 const never = time.Duration(-1)
 
 // pairForecast returns a progressing pair with the given time left.
-func pairForecast(group, topic string, partition int, now model.Instant, left time.Duration) forecast.Forecast {
-	f := forecast.Forecast{
-		Key:  model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: topic, Partition: int32(partition)}},
-		Loss: model.Known(model.Forever), State: model.Known(forecast.Progressing), InputsAt: model.Known(now), CommittedReadAt: model.Known(now),
+func pairForecast(group, topic string, partition int, now model.Instant, left time.Duration) forecast.Pair {
+	f := forecast.Pair{
+		Key:       model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: topic, Partition: int32(partition)}},
+		AtItsRate: forecast.Loss{At: model.Known(model.Forever)}, State: model.Known(forecast.Progressing),
+		Quality: forecast.Quality{InputsAt: model.Known(now)}, Position: forecast.Position{ReadAt: model.Known(now)},
 	}
 	if left != never {
-		f.Loss = model.Known(now.Add(model.Millis(left.Milliseconds())))
+		f.AtItsRate.At = model.Known(now.Add(model.Millis(left.Milliseconds())))
 	}
 	return f
 }

@@ -17,10 +17,10 @@ func withoutTags(html string) string { return regexp.MustCompile(`<[^>]*>`).Repl
 
 func TestBehindBy(t *testing.T) {
 	const m, unknown = time.Minute, -1
-	pairs := func(now model.Instant) (all []forecast.Forecast) {
+	pairs := func(now model.Instant) (all []forecast.Pair) {
 		add := func(group, topic string, age, margin time.Duration, status forecast.Status) {
 			f := pairForecast(group, topic, len(all), now, never)
-			f.Age, f.AgeMargin, f.Status = model.MaybeOf(model.MillisOf(age), age != unknown), model.MillisOf(margin), status
+			f.Backlog.Age, f.Backlog.AgeMargin, f.Status = model.MaybeOf(model.MillisOf(age), age != unknown), model.MillisOf(margin), status
 			all = append(all, f)
 		}
 		add("by-polls", "orders", 3*m, 0, forecast.StatusActive)

@@ -70,12 +70,12 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 		})
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			f := pairForecast(name, name, 0, now, time.Hour)
-			f.Inputs = forecast.Inputs{GroupState: name, RetentionMs: model.Known[model.Millis](86_400_000)}
+			f.Standing.GroupState, f.Log = name, forecast.Facts{RetentionMs: model.Known[model.Millis](86_400_000)}
 			abandoned := pairForecast(name, "old", 0, now, time.Hour)
 			abandoned.Status = forecast.StatusAbandoned
 			offsets := losses.OffsetRange{From: 1, To: 5}
 			loss := losses.Record{Group: name, Topic: name, Skipped: offsets, Readable: offsets}
-			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f, abandoned}, Losses: []losses.Record{loss}}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Pair{f, abandoned}, Losses: []losses.Record{loss}}
 		}
 		r.Start()
 		synctest.Wait()
@@ -97,12 +97,12 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 }
 
 func TestTopCardWithoutARisk(t *testing.T) {
-	safe := func(now model.Instant) forecast.Forecast { return pairForecast("safe", "t", 0, now, never) }
-	unknown := forecast.Forecast{Key: model.PairKey{Group: "unknown"}}
-	for want, pairs := range map[string]func(model.Instant) []forecast.Forecast{
-		"level-none No known risk":              func(now model.Instant) []forecast.Forecast { return []forecast.Forecast{safe(now), unknown} },
-		"level-none Unknown":                    func(model.Instant) []forecast.Forecast { return []forecast.Forecast{unknown} },
-		"level-none No committed offsets found": func(model.Instant) []forecast.Forecast { return nil },
+	safe := func(now model.Instant) forecast.Pair { return pairForecast("safe", "t", 0, now, never) }
+	unknown := forecast.Pair{Key: model.PairKey{Group: "unknown"}}
+	for want, pairs := range map[string]func(model.Instant) []forecast.Pair{
+		"level-none No known risk":              func(now model.Instant) []forecast.Pair { return []forecast.Pair{safe(now), unknown} },
+		"level-none Unknown":                    func(model.Instant) []forecast.Pair { return []forecast.Pair{unknown} },
+		"level-none No committed offsets found": func(model.Instant) []forecast.Pair { return nil },
 	} {
 		withPairs(t, pairs, func(get func(string) string) {
 			if got := topCard(get("")); got != want {
@@ -119,7 +119,7 @@ func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := exportertest.NewRig(t, 30*time.Second, time.Now, cluster)
 			r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-				return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{pairForecast("job", "orders", 0, now, 167*time.Hour)}}
+				return &reporttest.Draft{At: now, Pairs: []forecast.Pair{pairForecast("job", "orders", 0, now, 167*time.Hour)}}
 			}
 			r.Start()
 			synctest.Wait()
@@ -133,7 +133,7 @@ func TestAllIsWellOnlyIfTheWholeClusterWasRead(t *testing.T) {
 // While no broker responds, an alert stays and its time runs out, and nothing passes for safe.
 func TestListDuringAnOutage(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{pairForecast("late", "t", 0, now, time.Hour), pairForecast("safe", "t", 0, now, never)}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Pair{pairForecast("late", "t", 0, now, time.Hour), pairForecast("safe", "t", 0, now, never)}}
 	}, func(r *exportertest.Rig) {
 		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			return exportertest.Unreachable(now())
@@ -160,11 +160,14 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 		{4 * hour, 0, "critical"}, {24 * hour, 0, "warning"}, {25 * hour, 0, "none"}, {-hour, 48 * hour, "critical"},
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			f := forecast.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(c.left)), InputsAt: model.Known(now)}
-			if c.retention > 0 {
-				f.Inputs.Lifetime = model.Known(c.retention)
+			f := forecast.Pair{
+				Key: model.PairKey{Group: "g"}, AtItsRate: forecast.Loss{At: model.Known(now.Add(c.left))},
+				Quality: forecast.Quality{InputsAt: model.Known(now)},
 			}
-			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
+			if c.retention > 0 {
+				f.Log.Lifetime = model.Known(c.retention)
+			}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Pair{f}}
 		}, func(r *exportertest.Rig) {
 			if page := r.Get("/").Body.String(); !strings.Contains(page, `<tr class="level-`+c.want+`">`) {
 				t.Errorf("%d ms left of %d: not %s", c.left, c.retention, c.want)
@@ -176,12 +179,13 @@ func TestSeverityMatchesAlertThresholds(t *testing.T) {
 // An overdue pair shows no past floor, but does show its earlier losses.
 func TestOverduePair(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-		f := forecast.Forecast{
-			Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(150_000)), Floor: model.Known(now.Add(-1)), Used: model.Known(1.01),
-			InputsAt: model.Known(now), LostOffsets: 1365,
+		f := forecast.Pair{
+			Key: model.PairKey{Group: "g"}, AtItsRate: forecast.Loss{At: model.Known(now.Add(150_000))},
+			IfStopped: forecast.Deletion{Floor: model.Known(now.Add(-1))}, Backlog: forecast.Backlog{Used: model.Known(1.01)},
+			Quality: forecast.Quality{InputsAt: model.Known(now)}, Losses: forecast.LossCounts{Lost: 1365},
 		}
-		f.Inputs.CheckInterval = model.Known(model.Millis(300_000))
-		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
+		f.Log.CheckInterval = model.Known(model.Millis(300_000))
+		return &reporttest.Draft{At: now, Pairs: []forecast.Pair{f}}
 	}, func(r *exportertest.Rig) {
 		page := r.Get("/pair?group=g&partition=0").Body.String()
 		for _, words := range []string{"the next retention check deletes it within 5m", "not safe now", "It previously lost 1,365 offsets."} {
@@ -199,8 +203,11 @@ func TestTimeLeftAtUnitBoundaries(t *testing.T) {
 		5 * 86_400_000: "5d", 0: "at any time", 365 * 5 * 86_400_000: "5y",
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			f := forecast.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(left)), InputsAt: model.Known(now)}
-			return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}}
+			f := forecast.Pair{
+				Key: model.PairKey{Group: "g"}, AtItsRate: forecast.Loss{At: model.Known(now.Add(left))},
+				Quality: forecast.Quality{InputsAt: model.Known(now)},
+			}
+			return &reporttest.Draft{At: now, Pairs: []forecast.Pair{f}}
 		}, func(r *exportertest.Rig) {
 			if page := r.Get("/?group=g").Body.String(); !strings.Contains(page, `<p class="left">`+want+`</p>`) {
 				t.Errorf("%d ms: %s", left, regexp.MustCompile(`<p class="left">[^<]*`).FindString(page))

@@ -21,12 +21,12 @@ func pageWithLosses(t *testing.T, records ...losses.Record) string {
 	return pageWithPairsAndLosses(t, nil, records...)
 }
 
-func pageWithPairsAndLosses(t *testing.T, pairs []forecast.Forecast, records ...losses.Record) (page string) {
+func pageWithPairsAndLosses(t *testing.T, pairs []forecast.Pair, records ...losses.Record) (page string) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, func(now model.Instant) *model.Snapshot {
 			s := exportertest.HealthyCluster(now)
 			for _, f := range pairs {
-				s.Groups[f.Key.Group] = model.Group{Name: f.Key.Group, Kind: f.Inputs.GroupKind}
+				s.Groups[f.Key.Group] = model.Group{Name: f.Key.Group, Kind: f.Standing.GroupKind}
 			}
 			return s
 		})
@@ -110,12 +110,12 @@ func TestTheRangesOfALossDoNotOverlap(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pair := pairForecast("shop", "orders", 0, 0, never)
-			pair.Committed = model.Known[model.Offset](1_000_000)
+			pair.Position.Kind, pair.Position.Offset = forecast.Committed, 1_000_000
 			record := jumped(c.change)
 			if record.External {
-				pair.Inputs.GroupKind = model.KindExternal
+				pair.Standing.GroupKind = model.KindExternal
 			}
-			page := pageWithPairsAndLosses(t, []forecast.Forecast{pair}, record)
+			page := pageWithPairsAndLosses(t, []forecast.Pair{pair}, record)
 			if got := lossCells(page); !slices.Equal(got, c.want) {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
@@ -141,8 +141,11 @@ func TestTheOverrideIsSuggestedOnlyWhereItWouldSettleTheDoubt(t *testing.T) {
 		"never joins":              {change: func(*losses.Record) {}, neverJoined: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pair := forecast.Forecast{Key: model.PairKey{Group: "shop", PartitionKey: model.PartitionKey{Topic: "orders"}}, NeverJoined: c.neverJoined}
-			page := pageWithPairsAndLosses(t, []forecast.Forecast{pair}, jumped(c.change))
+			pair := forecast.Pair{
+				Key:      model.PairKey{Group: "shop", PartitionKey: model.PartitionKey{Topic: "orders"}},
+				Standing: forecast.Standing{NeverJoined: c.neverJoined},
+			}
+			page := pageWithPairsAndLosses(t, []forecast.Pair{pair}, jumped(c.change))
 			if cells := lossCells(page); len(cells) == 0 || cells[len(cells)-1] == "" {
 				t.Fatalf("the loss has no doubt: %q", cells)
 			}

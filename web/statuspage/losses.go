@@ -58,7 +58,7 @@ func (s scene) lossTable(records []*losses.Record, limit int) lossTable {
 
 // neverJoined reports whether a group only stores commits, as with assign().
 func (s scene) neverJoined(group string) bool {
-	return slices.ContainsFunc(ofGroup(s.topics, group), func(t *row) bool { return t.From < t.To && s.Pair(t.From).NeverJoined })
+	return slices.ContainsFunc(ofGroup(s.topics, group), func(t *row) bool { return t.From < t.To && s.Pair(t.From).Standing.NeverJoined })
 }
 
 // lossHelp explains what was lost and what a restart of the consumer would do.
@@ -70,13 +70,13 @@ type lossHelp struct {
 
 // newLossHelp returns nil unless the pair is in state lost. An external consumer stores its offsets
 // outside Kafka, so auto.offset.reset does not apply to it.
-func newLossHelp(f forecast.Forecast, external bool) *lossHelp {
+func newLossHelp(f forecast.Pair, external bool) *lossHelp {
 	if !view.IsLost(f) {
 		return nil
 	}
-	s := &lossHelp{When: formatMaybeTime(f.Loss)}
-	committed, p := f.Committed.Get()
-	start, st := f.Inputs.LogStart.Get()
+	s := &lossHelp{When: formatMaybeTime(f.AtItsRate.At)}
+	committed, p := f.Position.Committed().Get()
+	start, st := f.Log.Start.Get()
 	if !p || !st || committed >= start {
 		s.Summary = "Records were deleted before the group read them."
 		return s
@@ -88,7 +88,7 @@ func newLossHelp(f forecast.Forecast, external bool) *lossHelp {
 		return s
 	}
 	s.Choices = []string{fmt.Sprintf("If restarted with auto.offset.reset=earliest, it resumes at offset %s and skips nothing else.", human.Int(start))}
-	if end, ok := f.Inputs.End.Get(); ok && end > start {
+	if end, ok := f.Log.End.Get(); ok && end > start {
 		s.Choices = append(s.Choices, fmt.Sprintf("Otherwise it also skips up to %s still in the log.", human.Count(end-start, "offset")))
 	}
 	return s

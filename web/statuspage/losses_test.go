@@ -40,7 +40,7 @@ func withLosses(t *testing.T, groups []string, test func(get func(path string) s
 				if group == "late" || group == "upgraded" {
 					record.Deleted, record.Skipped = losses.OffsetRange{From: 1092, To: 1179}, losses.OffsetRange{From: 1179, To: 1994}
 					record.Lost, record.Rewound, record.Readable = 87, true, losses.OffsetRange{From: 1700, To: 1994}
-					report.Pairs[len(report.Pairs)-1].LastLost = model.Known(now)
+					report.Pairs[len(report.Pairs)-1].Losses.Last = model.Known(now)
 				}
 				if group == "late" {
 					record.JumpedTo, record.Rewind.ReadAgain = 2000, losses.OffsetRange{From: 1484, To: 2000}

@@ -25,9 +25,9 @@ func afterALoss(t *testing.T, nextLoss time.Duration, group string, left time.Du
 	t.Helper()
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		lost := pairForecast("billing", "orders", 0, now, nextLoss)
-		lost.LostOffsets, lost.LastLost = 5, model.Known(now)
+		lost.Losses.Lost, lost.Losses.Last = 5, model.Known(now)
 		record := losses.Record{Group: "billing", Topic: "orders", At: now, Lost: 5, Deleted: losses.OffsetRange{From: 5, To: 10}}
-		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{lost, pairForecast(group, "payments", 0, now, left)}, Losses: []losses.Record{record}}
+		return &reporttest.Draft{At: now, Pairs: []forecast.Pair{lost, pairForecast(group, "payments", 0, now, left)}, Losses: []losses.Record{record}}
 	}, check)
 }
 
@@ -65,10 +65,10 @@ func TestWhatCanBeSavedComesBeforeALoss(t *testing.T) {
 }
 
 func TestAGroupThatIsDueSoonComesBeforeOldWarnings(t *testing.T) {
-	withPairs(t, func(now model.Instant) []forecast.Forecast {
+	withPairs(t, func(now model.Instant) []forecast.Pair {
 		soon := pairForecast("soon", "logs", 0, now, 25*time.Minute)
-		soon.Inputs.Lifetime = model.Known(model.MillisOf(30 * time.Minute))
-		return []forecast.Forecast{pairForecast("distant", "t", 0, now, 18*24*time.Hour), pairForecast("old", "t", 0, now, 20*time.Hour), soon}
+		soon.Log.Lifetime = model.Known(model.MillisOf(30 * time.Minute))
+		return []forecast.Pair{pairForecast("distant", "t", 0, now, 18*24*time.Hour), pairForecast("old", "t", 0, now, 20*time.Hour), soon}
 	}, func(get func(string) string) {
 		page := get("")
 		if got := verdictsOf(page); !slices.Equal(got, []string{"no alert 25m", "warning 20h", "no alert 18d"}) || topCard(page) != "level-soon 25m left" {
@@ -79,10 +79,10 @@ func TestAGroupThatIsDueSoonComesBeforeOldWarnings(t *testing.T) {
 
 func TestOnlyAPageOpensTheCardAndOnlyARiskIsRed(t *testing.T) {
 	for left, want := range map[time.Duration][2]bool{time.Hour: {true, true}, 20 * time.Hour: {false, true}, 18 * 24 * time.Hour: {false, false}} {
-		withPairs(t, func(now model.Instant) []forecast.Forecast {
+		withPairs(t, func(now model.Instant) []forecast.Pair {
 			f := pairForecast("billing", "orders", 0, now, left)
-			f.Committed, f.Lag = model.Known[model.Offset](60), model.Known[model.Offset](40)
-			return []forecast.Forecast{f}
+			f.Position.Kind, f.Position.Offset, f.Backlog.Offsets = forecast.Committed, 60, model.Known[model.Offset](40)
+			return []forecast.Pair{f}
 		}, func(get func(string) string) {
 			isOpen, isRed := strings.Contains(get(""), "<dt>Runbook"), strings.Contains(get("group?name=billing"), `class="s-next"`)
 			if [2]bool{isOpen, isRed} != want {
@@ -120,17 +120,17 @@ func TestThePriorityMetricHasTheOrderOfTheList(t *testing.T) {
 
 const randomGroups = 20
 
-func randomPairs(random *rand.Rand, now model.Instant) (pairs []forecast.Forecast) {
+func randomPairs(random *rand.Rand, now model.Instant) (pairs []forecast.Pair) {
 	times := []time.Duration{never, never, never, never, time.Hour, 10 * time.Hour, 100 * time.Hour}
 	for group := range randomGroups {
 		for topic := range 1 + random.IntN(3) {
 			f := pairForecast(fmt.Sprintf("g%02d", group), fmt.Sprint("t", topic), 0, now, times[random.IntN(len(times))])
-			f.Age = model.Known(model.Millis(random.IntN(5)) * 60_000)
+			f.Backlog.Age = model.Known(model.Millis(random.IntN(5)) * 60_000)
 			switch random.IntN(6) {
 			case 0:
 				f.Status = forecast.StatusAbandoned
 			case 1:
-				f.Loss, f.Reason = model.Maybe[model.Instant]{}, model.Known(forecast.NotEnoughHistory)
+				f.AtItsRate.At, f.Quality.Reason = model.Maybe[model.Instant]{}, model.Known(forecast.NotEnoughHistory)
 			case 2:
 				f.State = model.Known(forecast.CaughtUp)
 			}

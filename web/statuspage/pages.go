@@ -82,10 +82,9 @@ type scene struct {
 }
 
 // Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.
-func (s scene) Pair(i int) forecast.Forecast {
+func (s scene) Pair(i int) forecast.Pair {
 	f := s.View.Pair(i)
-	verdict.AssumeSurgeLasts(&f)
-	return f
+	return f.IfSurgeLasts()
 }
 
 func (p *Pages) scene() scene {

@@ -39,17 +39,18 @@ type pairPage struct {
 func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	s, q := p.scene(), req.URL.Query()
 	v := s.View
-	f, topic, ok := s.findPair(q)
+	index, topic, ok := s.findPair(q)
 	if !ok {
 		requested := nameText(q.Get("group")) + " on " + nameText(q.Get("topic")) + ", partition " + nameText(q.Get("partition"))
 		p.render(w, req, v.Login(), http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No committed offset"), Requested: requested})
 		return
 	}
+	f := s.Pair(index)
 	text := s.pairText(f, topic)
 	page := pairPage{
 		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition)),
 		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]*row{topic}, 1),
-		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v),
+		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v.Report.Pair(index), v),
 		Protection: s.protectionOf(f.Key.Group, f.Key.Topic),
 	}
 	if state, ok := f.State.Get(); ok && !explainsByState(f) {
@@ -70,25 +71,25 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	p.render(w, req, v.Login(), http.StatusOK, "pair.html", page)
 }
 
-// findPair returns the pair and the row of its group and topic.
-func (s scene) findPair(q url.Values) (f forecast.Forecast, topic *row, ok bool) {
+// findPair returns the position of a pair in the report, and the row of its group and topic.
+func (s scene) findPair(q url.Values) (index int, topic *row, ok bool) {
 	partition, err := strconv.ParseInt(q.Get("partition"), 10, 32)
 	if err != nil {
-		return f, topic, false
+		return 0, nil, false
 	}
 	for _, r := range ofGroup(s.topics, resolveGroup(s.topics, q.Get("group"))) {
 		for i := r.From; i < r.To && r.Topic == q.Get("topic"); i++ {
 			if s.Report.Key(i).Partition == int32(partition) {
-				return s.Pair(i), r, true
+				return i, r, true
 			}
 		}
 	}
-	return f, topic, false
+	return 0, nil, false
 }
 
 // logOf returns the predictor's estimate of the pair's log, or false if there is none or its inputs
 // are stale.
-func (p *Pages) logOf(f forecast.Forecast, v *view.View) (forecast.Log, bool) {
+func (p *Pages) logOf(f forecast.Pair, v *view.View) (forecast.Log, bool) {
 	if !v.Current() || !v.InputsFresh(f) {
 		return forecast.Log{}, false
 	}
@@ -97,7 +98,7 @@ func (p *Pages) logOf(f forecast.Forecast, v *view.View) (forecast.Log, bool) {
 			continue
 		}
 		if assumesSurge(f) {
-			l.Goes = deletionsInSurge(l, f.Inputs.ByteRate.Or(0), v.Report.At)
+			l.Goes = deletionsInSurge(l, f.Log.ByteRate.Or(0), v.Report.At)
 		}
 		return l, len(l.Segments) > 0
 	}
@@ -107,31 +108,32 @@ func (p *Pages) logOf(f forecast.Forecast, v *view.View) (forecast.Log, bool) {
 // input is a named value, such as an input of a forecast.
 type input struct{ Name, Value string }
 
-func inputsOf(f forecast.Forecast, v *view.View) []input {
-	in := f.Inputs
+// inputsOf lists the inputs of the forecast f. reported is the same forecast with its stale parts.
+func inputsOf(f, reported forecast.Pair, v *view.View) []input {
+	in := f.Log
 	out := []input{
-		{"Committed offset", orUnknown(f.Committed, human.Int)},
-		{"Unread offsets", orUnknown(f.Lag, human.Int)},
-		{"Unread bytes", orUnknown(in.BytesUnread, human.Bytes)},
-		{"Largest timestamp up to the next unread record", formatMaybeTime(f.NextTimestamp).Text},
-		{"Retention used", orUnknown(f.Used, func(u float64) string { return fmt.Sprintf("%.1f%%", u*100) })},
-		{"Log start offset", orUnknown(in.LogStart, human.Int)},
+		{"Committed offset", orUnknown(f.Position.Committed(), human.Int)},
+		{"Unread offsets", orUnknown(f.Lag(), human.Int)},
+		{"Unread bytes", orUnknown(reported.Backlog.Bytes, human.Bytes)},
+		{"Largest timestamp up to the next unread record", formatMaybeTime(f.Backlog.NextTimestamp).Text},
+		{"Retention used", orUnknown(f.Backlog.Used, func(u float64) string { return fmt.Sprintf("%.1f%%", u*100) })},
+		{"Log start offset", orUnknown(in.Start, human.Int)},
 		{"High watermark", orUnknown(in.End, human.Int)},
 		{"Log size", orUnknown(in.Size, human.Bytes)},
-		{"Segment of the committed offset", segmentText(in)},
+		{"Segment of the committed offset", segmentText(reported.IfStopped)},
 		{"Effective retention.ms", limitText(in.RetentionMs, topicconfig.RetentionText)},
 		{"Effective retention.bytes", limitText(in.RetentionBytes, human.Bytes)},
 		{"Retention check interval", orUnknown(in.CheckInterval, human.Duration)},
-		{"Consumption rate", orUnknown(in.ConsumptionRate, formatRate)},
+		{"Consumption rate", orUnknown(f.Pace.Rate, formatRate)},
 		{"Produce rate", orUnknown(in.ProduceRate, formatRate)},
 		{"Produce rate (bytes)", orUnknown(in.ByteRate, func(r float64) string { return human.Bytes(r) + "/s" })},
-		{"Group state at the coordinator", cmp.Or(nameText(in.GroupState), "unknown")},
+		{"Group state at the coordinator", cmp.Or(nameText(f.Standing.GroupState), "unknown")},
 		{"Leader", orUnknown(in.Leader, func(b model.BrokerID) string { return "broker " + strconv.Itoa(int(b)) })},
-		{"Estimated deletion if stopped now", formatMaybeTime(f.Stopped).Text},
-		{"Unread offsets at risk in a failover", orUnknown(f.FailoverExposed, human.Int)},
-		{"Offsets lost so far", human.Int(f.LostOffsets)},
-		{"Committed offset read at", formatMaybeTime(f.CommittedReadAt).Text},
-		{"Oldest other input read at", formatMaybeTime(f.InputsAt).Text},
+		{"Estimated deletion if stopped now", formatMaybeTime(f.Stopped()).Text},
+		{"Unread offsets at risk in a failover", orUnknown(f.Backlog.FailoverExposed, human.Int)},
+		{"Offsets lost so far", human.Int(f.Losses.Lost)},
+		{"Committed offset read at", formatMaybeTime(f.Position.ReadAt).Text},
+		{"Oldest other input read at", formatMaybeTime(f.Quality.InputsAt).Text},
 	}
 	if expire, ok := v.Report.Groups[f.Key.Group]; ok {
 		out = append(out, input{"Earliest expiry of committed offsets", formatMaybeTime(expire.OffsetsExpire).Text})
@@ -139,9 +141,9 @@ func inputsOf(f forecast.Forecast, v *view.View) []input {
 	return out
 }
 
-func segmentText(in forecast.Inputs) string {
-	base, ok := in.SegmentBase.Get()
-	next, closed := in.SegmentEnd.Get()
+func segmentText(d forecast.Deletion) string {
+	base, ok := d.SegmentBase.Get()
+	next, closed := d.SegmentEnd.Get()
 	switch {
 	case !ok:
 		return "unknown"

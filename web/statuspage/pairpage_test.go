@@ -93,7 +93,7 @@ func TestExternalConsumerGetsNoResetCommand(t *testing.T) {
 		report := withInputs(s, now)
 		for i := range report.Pairs {
 			if report.Pairs[i].Key.Group == "reports" {
-				report.Pairs[i].Key.Group, report.Pairs[i].Inputs.GroupKind = "stream-job", model.KindExternal
+				report.Pairs[i].Key.Group, report.Pairs[i].Standing.GroupKind = "stream-job", model.KindExternal
 			}
 		}
 		return report
@@ -112,10 +112,10 @@ func TestPairPageNamesTheStateOnce(t *testing.T) {
 		forecast.Rebalancing: "is rebalancing", forecast.Progressing: "is lagging but making progress",
 	} {
 		for _, left := range []time.Duration{time.Hour, never} {
-			withPairs(t, func(now model.Instant) []forecast.Forecast {
+			withPairs(t, func(now model.Instant) []forecast.Pair {
 				f := pairForecast("g", "t", 0, now, left)
 				f.State = model.Known(state)
-				return []forecast.Forecast{f}
+				return []forecast.Pair{f}
 			}, func(get func(string) string) {
 				_, partition, _ := strings.Cut(get("pair?group=g&topic=t&partition=0"), "This partition")
 				if n := strings.Count(partition, sentence); n != 1 {
@@ -130,16 +130,16 @@ func TestPairPageNamesTheStateOnce(t *testing.T) {
 func TestPagesShowTheLossIfASurgeLasts(t *testing.T) {
 	inSurge := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := withInputs(s, now)
-		isOther := func(f forecast.Forecast) bool {
+		isOther := func(f forecast.Pair) bool {
 			return f.Key != model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}
 		}
 		report.Pairs, report.Losses = slices.DeleteFunc(report.Pairs, isOther), nil
 		f := &report.Pairs[0]
-		f.Status, f.State, f.Used = forecast.StatusActive, model.Known(forecast.Progressing), model.Known(0.36)
-		f.Inputs.RetentionBytes, f.Inputs.BytesUnread = model.Known[model.Bytes](1000), model.Known[model.Bytes](360)
-		f.Loss, f.Stopped, f.Floor = model.Known(model.Forever), model.Known(now.Add(200*60_000)), model.Known(now)
-		f.LossIfSurgeLasts = model.Known(now.Add(14 * 60_000))
-		f.FailoverExposed = model.Known[model.Offset](0)
+		f.Status, f.State, f.Backlog.Used = forecast.StatusActive, model.Known(forecast.Progressing), model.Known(0.36)
+		f.Log.RetentionBytes, f.Backlog.Bytes = model.Known[model.Bytes](1000), model.Known[model.Bytes](360)
+		f.AtItsRate.At, f.IfStopped.At, f.IfStopped.Floor = model.Known(model.Forever), model.Known(now.Add(200*60_000)), model.Known(now)
+		f.AtItsRate.IfSurgeLasts = model.Known(now.Add(14 * 60_000))
+		f.Backlog.FailoverExposed = model.Known[model.Offset](0)
 		return report
 	}
 	withStatusPage(t, inSurge, func(r *exportertest.Rig) {

@@ -39,7 +39,7 @@ type deadlineText struct {
 }
 
 // pairText formats a pair of the given group and topic.
-func (s scene) pairText(f forecast.Forecast, topic *row) pairText {
+func (s scene) pairText(f forecast.Pair, topic *row) pairText {
 	amounts := amountsOf(f, topic.Requirement)
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
@@ -47,10 +47,10 @@ func (s scene) pairText(f forecast.Forecast, topic *row) pairText {
 		RowURL: listURL(byName(f.Key.Group, f.Key.Topic)),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
 		Lag: orUnknown(advice.Unread(f), human.Int), Used: amounts.usedText(), AwaitsDeletion: amounts.awaitsDeletion(),
-		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
+		Behind: ageOf(amounts.lag), ExpiryUnknown: !f.Expiry.At.IsKnown() && f.Standing.GroupState == "Empty",
 	}
 	if s.extensions[f.Key.Topic] != nil {
-		t.OriginalUsed = orUnknown(s.original(f).Used, percentText)
+		t.OriginalUsed = orUnknown(s.original(f).Backlog.Used, percentText)
 	}
 	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
@@ -60,8 +60,8 @@ func (s scene) pairText(f forecast.Forecast, topic *row) pairText {
 		}
 		t.Deadlines = append(t.Deadlines, text)
 	}
-	if f.Loss.Or(model.Forever) != model.Forever && f.Loss.Or(0) > s.Report.At {
-		t.Earliest, t.Latest = formatMaybeTime(f.Earliest), formatMaybeTime(f.Latest)
+	if f.AtItsRate.At.Or(model.Forever) != model.Forever && f.AtItsRate.At.Or(0) > s.Report.At {
+		t.Earliest, t.Latest = formatMaybeTime(f.AtItsRate.Earliest), formatMaybeTime(f.AtItsRate.Latest)
 	}
 	t.SafeUntil = s.safeUntil(f, append(deadlines, verdict.Deadline{Risk: topic.Risk, At: topic.Deadline}))
 	return t
@@ -69,13 +69,13 @@ func (s scene) pairText(f forecast.Forecast, topic *row) pairText {
 
 // safeUntil formats the time before which the pair loses nothing, even if its group stops now: the floor, or an
 // earlier deadline of another kind.
-func (s scene) safeUntil(f forecast.Forecast, deadlines []verdict.Deadline) displayTime {
-	until, known := f.Floor.Get()
+func (s scene) safeUntil(f forecast.Pair, deadlines []verdict.Deadline) displayTime {
+	until, known := f.IfStopped.Floor.Get()
 	if !known {
 		return displayTime{Text: "unknown"}
 	}
 	if e := s.extensions[f.Key.Topic]; e != nil { // the original limits return
-		until = min(until, max(e.End, s.original(f).Floor.Or(e.End)))
+		until = min(until, max(e.End, s.original(f).IfStopped.Floor.Or(e.End)))
 	}
 	for _, d := range deadlines {
 		if d.Risk == verdict.OffsetsExpire && !d.At.IsKnown() {
@@ -85,14 +85,14 @@ func (s scene) safeUntil(f forecast.Forecast, deadlines []verdict.Deadline) disp
 			until = min(until, d.At.Or(model.Forever))
 		}
 	}
-	until = min(until, cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Or(model.Forever), f.TombstonesExpire.Or(model.Forever))
-	if group := s.Report.Groups[f.Key.Group]; f.Inputs.GroupKind != model.KindExternal {
+	until = min(until, cmp.Or(f.Expiry.At, f.Expiry.Estimate).Or(model.Forever), f.Backlog.TombstonesExpire.Or(model.Forever))
+	if group := s.Report.Groups[f.Key.Group]; f.Standing.GroupKind != model.KindExternal {
 		until = min(until, group.OffsetsExpire.Or(model.Forever))
 		if group.OffsetsRetention > 0 {
 			until = min(until, s.Report.At.Add(group.OffsetsRetention))
 		}
 	}
-	if until <= s.now || f.ExpiredUnread.Or(0) > 0 || f.FailoverExposed.Or(0) > 0 {
+	if until <= s.now || f.ExpiredUnread().Or(0) > 0 || f.Backlog.FailoverExposed.Or(0) > 0 {
 		return displayTime{Text: "not safe now"}
 	}
 	if until == model.Forever {

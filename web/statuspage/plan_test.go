@@ -51,8 +51,8 @@ func withLosingGroup(t *testing.T, topics int, check func(r *exportertest.Rig)) 
 			report := exportertest.SimpleReport(s, now)
 			for i := range report.Pairs {
 				f := &report.Pairs[i]
-				f.State, f.Loss, f.LastLost = model.Known(forecast.Lost), model.Known(now), model.Known(now)
-				f.Inputs.LogStart, f.Inputs.RetentionMs = model.Known[model.Offset](10), model.Known(24*hour)
+				f.State, f.AtItsRate.At, f.Losses.Last = model.Known(forecast.Lost), model.Known(now), model.Known(now)
+				f.Log.Start, f.Log.RetentionMs = model.Known[model.Offset](10), model.Known(24*hour)
 			}
 			return report
 		}

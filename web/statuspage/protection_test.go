@@ -39,8 +39,8 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	snapshot.Secured = poll.Snapshot != nil && poll.Snapshot.Secured
 	report := exportertest.SimpleReport(snapshot, polledAt)
 	f := &report.Pairs[0]
-	f.Loss, f.Stopped, f.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
-	f.Inputs.RetentionMs, f.Rule = model.Known(36*hour-1), model.Known(forecast.ByTime)
+	f.AtItsRate.At, f.IfStopped.At, f.IfStopped.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
+	f.Log.RetentionMs, f.IfStopped.Rule = model.Known(36*hour-1), model.Known(forecast.ByTime)
 	result := *exportertest.Result(engine.Input{Snapshot: snapshot}, report)
 	result.Protection, result.Raises = poll.Protection, poll.Raises
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})

@@ -29,11 +29,11 @@ type amounts struct {
 	stopped bool
 }
 
-func amountsOf(f forecast.Forecast, requirement verdict.Requirement) amounts {
+func amountsOf(f forecast.Pair, requirement verdict.Requirement) amounts {
 	return amounts{
-		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Used), belowLogStart: view.IsLost(f),
+		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Backlog.Used), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,
-		stopped: f.Status == forecast.StatusStopped && f.Lag.Or(0) > 0 && !f.HasUncommittedBacklog(),
+		stopped: f.Status == forecast.StatusStopped && f.Lag().Or(0) > 0 && !f.HasUncommittedBacklog(),
 	}
 }
 

@@ -63,10 +63,10 @@ func TestNoNoteWithoutAMistake(t *testing.T) {
 
 func TestGroupPageSaysWhenTheRetentionCapsItsPage(t *testing.T) {
 	for retention, want := range map[time.Duration]string{time.Hour: "30m before a loss and not 4h", 24 * time.Hour: ""} {
-		withPairs(t, func(now model.Instant) []forecast.Forecast {
+		withPairs(t, func(now model.Instant) []forecast.Pair {
 			f := pairForecast("billing", "orders", 0, now, never)
-			f.Inputs.Lifetime = model.Known(model.MillisOf(retention))
-			return []forecast.Forecast{f}
+			f.Log.Lifetime = model.Known(model.MillisOf(retention))
+			return []forecast.Pair{f}
 		}, func(get func(string) string) {
 			if got := strings.Join(captures(get("group?name=billing"), `It pages ([^,]*)`), ""); got != want {
 				t.Errorf("%v: %q, want %q", retention, got, want)

@@ -14,8 +14,8 @@ import (
 
 // grid returns groups that all read the topic "events". Higher numbers lose records earlier, and
 // every 50th group is stalled on partition 0.
-func grid(groups, partitions int) func(model.Instant) []forecast.Forecast {
-	return func(now model.Instant) (out []forecast.Forecast) {
+func grid(groups, partitions int) func(model.Instant) []forecast.Pair {
+	return func(now model.Instant) (out []forecast.Pair) {
 		for g := range groups {
 			for p := range partitions {
 				f := pairForecast(fmt.Sprint("Group-", g), "events", p, now, 100*time.Hour-time.Duration(len(out))*time.Second)
@@ -87,16 +87,16 @@ func TestStatusPageFilters(t *testing.T) {
 }
 
 // mixed has three rows. Partition 2 of a and the only partition of c have no forecast.
-func mixed(now model.Instant) []forecast.Forecast {
-	known := func(f forecast.Forecast, lag model.Offset, used float64) forecast.Forecast {
-		f.Lag, f.Used = model.Known(lag), model.Known(used)
+func mixed(now model.Instant) []forecast.Pair {
+	known := func(f forecast.Pair, lag model.Offset, used float64) forecast.Pair {
+		f.Backlog.Offsets, f.Backlog.Used = model.Known(lag), model.Known(used)
 		return f
 	}
-	unknown := func(f forecast.Forecast) forecast.Forecast {
-		f.Loss = model.Maybe[model.Instant]{}
+	unknown := func(f forecast.Pair) forecast.Pair {
+		f.AtItsRate.At = model.Maybe[model.Instant]{}
 		return f
 	}
-	return []forecast.Forecast{
+	return []forecast.Pair{
 		known(pairForecast("a", "y", 0, now, never), 700, 0.4), known(pairForecast("a", "y", 1, now, 2*time.Hour), 600, 0.3), unknown(pairForecast("a", "y", 2, now, never)),
 		known(pairForecast("b", "z", 0, now, time.Hour), 900, 0.9), known(pairForecast("b", "z", 1, now, never), 0, 0),
 		unknown(pairForecast("c", "x", 0, now, never)),
@@ -170,7 +170,7 @@ func TestOpenedRowsStayBounded(t *testing.T) {
 }
 
 func TestAbandonedGroupsAreApart(t *testing.T) {
-	withPairs(t, func(now model.Instant) []forecast.Forecast {
+	withPairs(t, func(now model.Instant) []forecast.Pair {
 		pairs := grid(26, 2)(now)
 		for i := 1; i < len(pairs); i++ { // Group-0 keeps an active partition
 			pairs[i].Status, pairs[i].Unconsumed.Deadline = forecast.StatusAbandoned, model.Known(now+60_000)
@@ -197,10 +197,10 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 }
 
 func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
-	withPairs(t, func(now model.Instant) []forecast.Forecast {
+	withPairs(t, func(now model.Instant) []forecast.Pair {
 		recovered := pairForecast("g", "t", 0, now, never)
-		recovered.LastLost = model.Known(now)
-		return []forecast.Forecast{recovered, pairForecast("g", "t", 1, now, time.Hour)}
+		recovered.Losses.Last = model.Known(now)
+		return []forecast.Pair{recovered, pairForecast("g", "t", 1, now, time.Hour)}
 	}, func(get func(string) string) {
 		page := get("")
 		if got := verdictsOf(page); !slices.Equal(got, []string{"critical records lost next loss in 1h"}) || !strings.Contains(page, "Records were deleted before it read them.") {
@@ -210,7 +210,7 @@ func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
 }
 
 func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
-	withPairs(t, func(now model.Instant) (pairs []forecast.Forecast) {
+	withPairs(t, func(now model.Instant) (pairs []forecast.Pair) {
 		for i := range 25 {
 			for p := range 2 {
 				pairs = append(pairs, pairForecast("g", fmt.Sprintf("t%02d", i), p, now, time.Duration(26-i)*time.Hour-time.Duration(p)*time.Minute))
@@ -238,11 +238,11 @@ func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
 }
 
 func TestNearerDeadlineOnAnotherTopicDoesNotHideALoss(t *testing.T) {
-	withPairs(t, func(now model.Instant) []forecast.Forecast {
+	withPairs(t, func(now model.Instant) []forecast.Pair {
 		lost := pairForecast("g", "b", 0, now, never)
-		lost.State, lost.LostOffsets = model.Known(forecast.Lost), 7
-		lost.LastLost = model.Known(now.Add(-20 * 60_000)) // A more recent loss would be the most urgent verdict anyway.
-		return []forecast.Forecast{pairForecast("g", "a", 0, now, time.Minute), lost}
+		lost.State, lost.Losses.Lost = model.Known(forecast.Lost), 7
+		lost.Losses.Last = model.Known(now.Add(-20 * 60_000)) // A more recent loss would be the most urgent verdict anyway.
+		return []forecast.Pair{pairForecast("g", "a", 0, now, time.Minute), lost}
 	}, func(get func(string) string) {
 		if got := verdictsOf(get("")); !slices.Equal(got, []string{"critical records lost next loss in 1m"}) {
 			t.Errorf("the group's row is %q", got)

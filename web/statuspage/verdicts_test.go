@@ -56,8 +56,8 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 func TestRunningGroupIsSafeForAtMostTheRetentionOfOffsets(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		f := pairForecast("g", "t", 0, now, never)
-		f.Floor, f.OffsetExpires = model.Known(now.Add(30*86_400_000)), model.Known(model.Forever)
-		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{f}, Groups: map[string]forecast.GroupOutlook{"g": {OffsetsRetention: 86_400_000}}}
+		f.IfStopped.Floor, f.Expiry.At = model.Known(now.Add(30*86_400_000)), model.Known(model.Forever)
+		return &reporttest.Draft{At: now, Pairs: []forecast.Pair{f}, Groups: map[string]forecast.GroupOutlook{"g": {OffsetsRetention: 86_400_000}}}
 	}, func(r *exportertest.Rig) {
 		got := captures(r.Get("/pair?group=g&topic=t&partition=0").Body.String(), `Safe until</dt><dd><time datetime="([^"]*)`)
 		if want := model.InstantOf(time.Now().Add(24 * time.Hour)).String(); !slices.Equal(got, []string{want}) {
@@ -134,13 +134,13 @@ func TestUnknownGroupIsExplained(t *testing.T) {
 }
 
 func TestGroupPageHasEveryCommandOnce(t *testing.T) {
-	withPairs(t, func(now model.Instant) (pairs []forecast.Forecast) {
+	withPairs(t, func(now model.Instant) (pairs []forecast.Pair) {
 		for _, topic := range []string{"a", "b", "old"} {
 			for p := range 2 {
 				f := pairForecast("g", topic, p, now, time.Hour)
-				f.Inputs.RetentionMs = model.Known[model.Millis](86_400_000)
+				f.Log.RetentionMs = model.Known[model.Millis](86_400_000)
 				if topic == "old" {
-					f.Status, f.Unconsumed.Deadline = forecast.StatusLeft, f.Loss
+					f.Status, f.Unconsumed.Deadline = forecast.StatusLeft, f.AtItsRate.At
 				}
 				pairs = append(pairs, f)
 			}
@@ -192,11 +192,11 @@ func TestFindingsAreFoldedAndFollowTheFilter(t *testing.T) {
 func TestAVisitorComesLastAndIsAskedWhetherItMustRead(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		peek := pairForecast("peek", "orders", 0, now, time.Minute)
-		peek.UsedFor = model.Known[model.Millis](1000)
-		peek.Inputs.RetentionMs = model.Known[model.Millis](86_400_000)
+		peek.Standing.UsedFor = model.Known[model.Millis](1000)
+		peek.Log.RetentionMs = model.Known[model.Millis](86_400_000)
 		finished := pairForecast("shop", "orders", 0, now, never)
-		finished.LastLost = model.Known(now)
-		return &reporttest.Draft{At: now, Pairs: []forecast.Forecast{peek, finished, pairForecast("slow", "refunds", 0, now, 10*time.Hour)}}
+		finished.Losses.Last = model.Known(now)
+		return &reporttest.Draft{At: now, Pairs: []forecast.Pair{peek, finished, pairForecast("slow", "refunds", 0, now, 10*time.Hour)}}
 	}, func(r *exportertest.Rig) {
 		if got, want := groupsOf(r.Get("/").Body.String()), []string{"shop", "slow", "peek"}; !slices.Equal(got, want) {
 			t.Errorf("groups %q, want %q", got, want)

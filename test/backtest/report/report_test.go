@@ -43,11 +43,15 @@ func stopped(family string, rule track.Rule, tuned bool, off model.Millis) *trac
 			Seen: track.Seen{At: at, Start: 0, End: model.Offset(1000 + i), Committed: 900, Next: model.Known(begin.Add(-3 * hour)), Oldest: model.Known(begin.Add(-20 * hour))},
 		}
 		predicted := gone.Add(off)
-		p.Said = forecast.Forecast{
-			State: model.Known(forecast.Stalled), Loss: model.Known(predicted), Stopped: model.Known(predicted),
-			Earliest: model.Known(predicted.Add(-hour)), Latest: model.Known(predicted.Add(hour)), Floor: model.Known(begin.Add(21 * hour)),
+		p.Said = forecast.Pair{
+			State:     model.Known(forecast.Stalled),
+			AtItsRate: forecast.Loss{At: model.Known(predicted), Earliest: model.Known(predicted.Add(-hour)), Latest: model.Known(predicted.Add(hour))},
+			IfStopped: forecast.Deletion{At: model.Known(predicted), Floor: model.Known(begin.Add(21 * hour))},
 		}
-		p.Knowing = forecast.Forecast{Loss: model.Known(gone), Stopped: model.Known(gone), Floor: p.Said.Floor}
+		p.Knowing = forecast.Pair{
+			AtItsRate: forecast.Loss{At: model.Known(gone)},
+			IfStopped: forecast.Deletion{At: model.Known(gone), Floor: p.Said.IfStopped.Floor},
+		}
 		t.Polls = append(t.Polls, p)
 	}
 	return t
@@ -62,7 +66,7 @@ func sampleResult() score.Result {
 	s.Add(stopped("known", track.ByTime, true, 0))
 	broken := stopped("broken", track.ByTime, false, 0)
 	for i := range broken.Polls {
-		broken.Polls[i].Said.Floor = model.Known(begin.Add(23 * hour))
+		broken.Polls[i].Said.IfStopped.Floor = model.Known(begin.Add(23 * hour))
 	}
 	s.Add(broken)
 	changed := stopped("changed", track.ByTime, false, 0)

@@ -11,7 +11,7 @@ func TestBrier(t *testing.T) {
 	// estimate at six hours between four and eight; R - age says six hours.
 	p := with(poll(0), func(p *track.Poll) {
 		p.Loss = in(5 * hour)
-		p.Said.Earliest, p.Said.Loss, p.Said.Latest = in(4*hour), in(6*hour), in(8*hour)
+		p.Said.AtItsRate.Earliest, p.Said.AtItsRate.At, p.Said.AtItsRate.Latest = in(4*hour), in(6*hour), in(8*hour)
 	})
 	s := sheetOf(newTrack(p))
 	is(t, "R/24", s.Brier[0][ours], 0.0125*0.0125)
@@ -30,7 +30,7 @@ func TestBrier(t *testing.T) {
 func TestBrierSkipsUnknownOutcomes(t *testing.T) {
 	base := func() *track.Track {
 		return newTrack(
-			with(poll(0), func(p *track.Poll) { p.Loss, p.Said.Loss = maybe{}, never }),
+			with(poll(0), func(p *track.Poll) { p.Loss, p.Said.AtItsRate.At = maybe{}, never }),
 			with(poll(6*hour), func(*track.Poll) {}),
 		)
 	}
@@ -66,9 +66,9 @@ func TestBrierSkipsUnknownOutcomes(t *testing.T) {
 
 // Every episode has the same weight, whatever its length.
 func TestBrierWeighsEpisodes(t *testing.T) {
-	right := newTrack(every(100, func(_ int, p *track.Poll) { p.Loss, p.Said.Loss = never, never })...)
+	right := newTrack(every(100, func(_ int, p *track.Poll) { p.Loss, p.Said.AtItsRate.At = never, never })...)
 	wrong := newTrack(with(poll(0), func(p *track.Poll) {
-		p.Loss, p.Said.Loss = in(minute), never
+		p.Loss, p.Said.AtItsRate.At = in(minute), never
 	}))
 	is(t, "brier", sheetOf(right, wrong).Brier[0][ours], 0.5)
 }

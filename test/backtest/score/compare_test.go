@@ -16,11 +16,11 @@ func TestBehind(t *testing.T) {
 			p := &one.Polls[i]
 			p.Seen.Next = in(-2 * hour)
 			p.Gone = in(22 * hour)
-			p.Said.Loss = in(hours(22 + off))
-			p.Said.Earliest, p.Said.Latest = p.Said.Loss, p.Said.Loss
-			p.Said.Floor = in(hours(22 + floor))
+			p.Said.AtItsRate.At = in(hours(22 + off))
+			p.Said.AtItsRate.Earliest, p.Said.AtItsRate.Latest = p.Said.AtItsRate.At, p.Said.AtItsRate.At
+			p.Said.IfStopped.Floor = in(hours(22 + floor))
 			if float64(i)/12 < page {
-				p.Said.Loss = maybe{}
+				p.Said.AtItsRate.At = maybe{}
 			}
 		}
 		return sheetOf(one)
@@ -51,7 +51,7 @@ func TestBehind(t *testing.T) {
 func TestBestIsABaseline(t *testing.T) {
 	// The oracle and R - age are both exact, but only baselines compete.
 	one := newTrack(with(poll(0), func(p *track.Poll) {
-		p.Loss, p.Knowing.Loss = in(8*hour), in(8*hour)
+		p.Loss, p.Knowing.AtItsRate.At = in(8*hour), in(8*hour)
 		p.Seen.Next = in(-16 * hour)
 	}))
 	s := sheetOf(one)

@@ -27,8 +27,8 @@ func TestDeadline(t *testing.T) {
 	// Six hours are left. The forecast is 36 minutes late: a tenth, and 7.2 checks.
 	p := with(poll(0), func(p *track.Poll) {
 		p.Gone = in(6 * hour)
-		p.Said.Stopped = in(6*hour + 36*minute)
-		p.Knowing.Stopped = in(6*hour - 18*minute)
+		p.Said.IfStopped.At = in(6*hour + 36*minute)
+		p.Knowing.IfStopped.At = in(6*hour - 18*minute)
 	})
 	s := sheetOf(newTrack(p))
 	mid := s.Deadline[score.Mid]
@@ -50,7 +50,7 @@ func TestDeadline(t *testing.T) {
 
 func TestDeadlineSpecialCases(t *testing.T) {
 	base := with(poll(0), func(p *track.Poll) {
-		p.Gone, p.Said.Stopped = in(6*hour), in(6*hour)
+		p.Gone, p.Said.IfStopped.At = in(6*hour), in(6*hour)
 	})
 	for _, c := range []struct {
 		what   string
@@ -59,9 +59,9 @@ func TestDeadlineSpecialCases(t *testing.T) {
 		share  float64 // availability; negative if nothing is scored
 	}{
 		{"right", func(*track.Track) {}, 0, 1},
-		{"never", func(t *track.Track) { t.Polls[0].Said.Stopped = never }, 9.99, 1},
-		{"absurdly late", func(t *track.Track) { t.Polls[0].Said.Stopped = in(72 * hour) }, 9.99, 1},
-		{"absent", func(t *track.Track) { t.Polls[0].Said.Stopped = maybe{} }, -1, 0},
+		{"never", func(t *track.Track) { t.Polls[0].Said.IfStopped.At = never }, 9.99, 1},
+		{"absurdly late", func(t *track.Track) { t.Polls[0].Said.IfStopped.At = in(72 * hour) }, 9.99, 1},
+		{"absent", func(t *track.Track) { t.Polls[0].Said.IfStopped.At = maybe{} }, -1, 0},
 		{"truth unknown", func(t *track.Track) { t.Polls[0].Gone = maybe{} }, -1, -1},
 		{"lost already", func(t *track.Track) { t.Polls[0].Gone = in(0) }, -1, -1},
 		{"below the log start", func(t *track.Track) { t.Polls[0].Seen.Start = 501 }, -1, -1},
@@ -104,7 +104,7 @@ func TestRanges(t *testing.T) {
 		{16*hour - 1, -1}, {16 * hour, score.Far}, {30 * hour, score.Far}, {30*hour + 1, -1},
 	} {
 		s := sheetOf(newTrack(with(poll(0), func(p *track.Poll) {
-			p.Loss, p.Said.Loss = in(c.left), in(c.left)
+			p.Loss, p.Said.AtItsRate.At = in(c.left), in(c.left)
 		})))
 		for w := range s.Loss {
 			if got := s.Loss[w][ours].Median.Known(); got != (w == c.within) {
@@ -126,9 +126,9 @@ func TestWarm(t *testing.T) {
 		p.Fresh = i == 0 || i == 7
 		p.Seen.Committed = 1500
 		p.Gone = model.Known(p.At.Add(5 * hour))
-		p.Said.Stopped = model.Known(p.At.Add(5 * hour))
+		p.Said.IfStopped.At = model.Known(p.At.Add(5 * hour))
 		if i == 5 || i == 6 {
-			p.Said.Stopped = model.Known(p.At.Add(5*hour + 30*minute))
+			p.Said.IfStopped.At = model.Known(p.At.Add(5*hour + 30*minute))
 		}
 	})
 	got := sheetOf(newTrack(polls...)).Deadline
@@ -151,8 +151,8 @@ func TestWarm(t *testing.T) {
 func TestLoss(t *testing.T) {
 	moving := func(change func(*track.Track)) score.Sheet {
 		one := newTrack(with(poll(0), func(p *track.Poll) {
-			p.Loss, p.Said.Loss = in(20*hour), in(15*hour)
-			p.Said.Earliest, p.Said.Latest = in(12*hour), in(22*hour)
+			p.Loss, p.Said.AtItsRate.At = in(20*hour), in(15*hour)
+			p.Said.AtItsRate.Earliest, p.Said.AtItsRate.Latest = in(12*hour), in(22*hour)
 		}))
 		change(one)
 		return sheetOf(one)
@@ -166,14 +166,16 @@ func TestLoss(t *testing.T) {
 	is(t, "R - age", s.Loss[score.Far][rule("R - age")].Median, 0.7)
 	isUnknown(t, "mean in checks", s.Loss[score.Far][ours].Mean)
 
-	s = moving(func(t *track.Track) { t.Polls[0].Said.Latest = in(19 * hour) })
+	s = moving(func(t *track.Track) { t.Polls[0].Said.AtItsRate.Latest = in(19 * hour) })
 	is(t, "coverage below the truth", s.Intervals[score.Far][ours].Coverage, 0)
-	s = moving(func(t *track.Track) { t.Polls[0].Said.Earliest = in(21 * hour) })
+	s = moving(func(t *track.Track) { t.Polls[0].Said.AtItsRate.Earliest = in(21 * hour) })
 	is(t, "coverage above the truth", s.Intervals[score.Far][ours].Coverage, 0)
-	s = moving(func(t *track.Track) { t.Polls[0].Said.Latest = never })
+	s = moving(func(t *track.Track) { t.Polls[0].Said.AtItsRate.Latest = never })
 	is(t, "unlimited", s.Intervals[score.Far][ours].Unlimited, 1)
 	is(t, "coverage of an unlimited one", s.Intervals[score.Far][ours].Coverage, 1)
-	s = moving(func(t *track.Track) { t.Polls[0].Said.Earliest, t.Polls[0].Said.Latest = maybe{}, maybe{} })
+	s = moving(func(t *track.Track) {
+		t.Polls[0].Said.AtItsRate.Earliest, t.Polls[0].Said.AtItsRate.Latest = maybe{}, maybe{}
+	})
 	is(t, "unlimited where there is no excuse", s.Intervals[score.Far][ours].Unlimited, 1)
 
 	s = moving(func(t *track.Track) { t.Onset = in(hour) })
@@ -189,7 +191,7 @@ func TestLoss(t *testing.T) {
 func TestNever(t *testing.T) {
 	s := sheetOf(newTrack(every(3, func(i int, p *track.Poll) {
 		p.Loss = never
-		p.Said.Loss = []maybe{in(day), in(2 * day), never}[i]
+		p.Said.AtItsRate.At = []maybe{in(day), in(2 * day), never}[i]
 	})...))
 	is(t, "never", s.Never[ours], 1.0/3)
 	is(t, "R - age", s.Never[rule("R - age")], 1)
@@ -205,7 +207,7 @@ func TestGroupingByFamilyAndRule(t *testing.T) {
 	}{
 		{"a", false, track.ByTime, 6 * hour}, {"a", false, track.BySize, 9 * hour}, {"b", true, track.ByTime, 12 * hour},
 	} {
-		one := newTrack(with(poll(0), func(p *track.Poll) { p.Gone, p.Said.Stopped = in(6*hour), in(c.said) }))
+		one := newTrack(with(poll(0), func(p *track.Poll) { p.Gone, p.Said.IfStopped.At = in(6*hour), in(c.said) }))
 		one.Family, one.Tuned, one.Rule, one.Episode = c.family, c.tuned, c.rule, i
 		tracks = append(tracks, one)
 	}
@@ -226,10 +228,10 @@ func TestGroupingByFamilyAndRule(t *testing.T) {
 // An episode of a hundred forecasts weighs no more than eight.
 func TestEpisodeIsThinned(t *testing.T) {
 	long := newTrack(every(100, func(_ int, p *track.Poll) {
-		p.Gone, p.Said.Stopped = model.Known(p.At.Add(6*hour)), model.Known(p.At.Add(6*hour))
+		p.Gone, p.Said.IfStopped.At = model.Known(p.At.Add(6*hour)), model.Known(p.At.Add(6*hour))
 	})...)
 	short := newTrack(every(8, func(_ int, p *track.Poll) {
-		p.Gone, p.Said.Stopped = model.Known(p.At.Add(6*hour)), model.Known(p.At.Add(9*hour))
+		p.Gone, p.Said.IfStopped.At = model.Known(p.At.Add(6*hour)), model.Known(p.At.Add(9*hour))
 	})...)
 	is(t, "mean", sheetOf(long, short).Deadline[score.Mid][ours].Mean, 18)
 }

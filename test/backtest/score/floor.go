@@ -147,7 +147,7 @@ func (tr *trackScorer) readAt(i, player int) model.Instant {
 	if tr.players[player].Kind == Oracle {
 		f = &p.Knowing
 	}
-	if read, ok := f.InputsAt.Get(); ok && tr.players[player].Kind != Baseline {
+	if read, ok := f.Quality.InputsAt.Get(); ok && tr.players[player].Kind != Baseline {
 		return min(read, p.At)
 	}
 	return p.At

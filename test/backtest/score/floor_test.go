@@ -12,7 +12,7 @@ import (
 func TestFloor(t *testing.T) {
 	// The committed offset is deleted after ten hours.
 	floorAt := func(at model.Millis) track.Poll {
-		return with(poll(0), func(p *track.Poll) { p.Gone, p.Said.Floor = in(10*hour), in(at) })
+		return with(poll(0), func(p *track.Poll) { p.Gone, p.Said.IfStopped.Floor = in(10*hour), in(at) })
 	}
 	event := func(cause track.Cause, at model.Millis) func(*track.Track) {
 		return func(t *track.Track) { t.Events = []track.Event{{At: begin.Add(at), Cause: cause}} }
@@ -32,7 +32,7 @@ func TestFloor(t *testing.T) {
 		{"to the instant", floorAt(10 * hour), nothing, 1, 0, 0, 0, 1},
 		{"a millisecond late", floorAt(10*hour + 1), nothing, 1, 1, 0, 1 / 86_400_000.0, -1},
 		{"late", floorAt(16 * hour), nothing, 1, 1, 0, 0.25, -1},
-		{"an infinite floor", with(floorAt(0), func(p *track.Poll) { p.Said.Floor = never }), nothing, 1, 1, 0, math.Inf(1), -1},
+		{"an infinite floor", with(floorAt(0), func(p *track.Poll) { p.Said.IfStopped.Floor = never }), nothing, 1, 1, 0, math.Inf(1), -1},
 		{"in the past", floorAt(-hour), nothing, 1, 0, 0, 0, 0},
 		{"truth unknown", with(floorAt(9*hour), func(p *track.Poll) { p.Gone = maybe{} }), nothing, 0, 0, 0, 0, -1},
 		{"lost", with(floorAt(9*hour), func(p *track.Poll) { p.States = []forecast.State{forecast.Lost} }), nothing, 0, 0, 0, 0, -1},
@@ -46,7 +46,7 @@ func TestFloor(t *testing.T) {
 		{"an earlier re-creation, not yet read", floorAt(16 * hour), event(track.Recreated, 1-minute), 1, 0, track.Recreated, 0, -1},
 		{"a failover before", floorAt(16 * hour), event(track.Failover, 0), 1, 1, 0, 0.25, -1},
 		{"a change after", floorAt(16 * hour), event(track.ConfigChanged, 10*hour+1), 1, 1, 0, 0.25, -1},
-		{"a failover after the inputs were read", with(floorAt(16*hour), func(p *track.Poll) { p.Said.InputsAt = in(-minute) }), event(track.Failover, 0), 1, 0, track.Failover, 0, -1},
+		{"a failover after the inputs were read", with(floorAt(16*hour), func(p *track.Poll) { p.Said.Quality.InputsAt = in(-minute) }), event(track.Failover, 0), 1, 0, track.Failover, 0, -1},
 		{"a producer that stops is no excuse", floorAt(16 * hour), event(track.ProducerStopped, hour), 1, 1, 0, 0.25, -1},
 		{"a future timestamp is no excuse", floorAt(16 * hour), event(track.FutureTimestamp, hour), 1, 1, 0, 0.25, -1},
 		{"a reset is no excuse", floorAt(16 * hour), event(track.Reset, hour), 1, 1, 0, 0.25, -1},
@@ -92,7 +92,7 @@ func TestFloorOnceWarm(t *testing.T) {
 		p.Seen.Start = []model.Offset{0, 0, 10, 10, 20, 20, 1000, 1001}[i]
 		p.Seen.Committed = 5000
 		share := model.Millis(i / 7) // 0 before the eighth poll, 1 at it
-		p.Gone, p.Said.Floor = model.Known(p.At.Add(10*hour)), model.Known(p.At.Add(share*10*hour))
+		p.Gone, p.Said.IfStopped.Floor = model.Known(p.At.Add(10*hour)), model.Known(p.At.Add(share*10*hour))
 	})...)).Floors[ours]
 	is(t, "tight", f.Tight, 0)
 	is(t, "tight once warm", f.Warm, 1)
@@ -109,7 +109,7 @@ func TestFloorPresence(t *testing.T) {
 		case 2:
 			p.States = []forecast.State{forecast.Lost}
 		case 3:
-			p.Said.Floor = in(hour)
+			p.Said.IfStopped.Floor = in(hour)
 		}
 	})...))
 	is(t, "present", s.Floors[ours].Present, 0.5)
@@ -133,14 +133,14 @@ func TestBaselineAsFloor(t *testing.T) {
 func TestBreaksAndLimit(t *testing.T) {
 	var tracks []*track.Track
 	for i := range 300 {
-		one := newTrack(poll(0), with(poll(6*hour), func(p *track.Poll) { p.Gone, p.Said.Floor = in(10*hour), in(9*hour) }))
+		one := newTrack(poll(0), with(poll(6*hour), func(p *track.Poll) { p.Gone, p.Said.IfStopped.Floor = in(10*hour), in(9*hour) }))
 		one.Episode, one.Seed = i, 7
 		tracks = append(tracks, one)
 	}
 	if f := sheetOf(tracks...).Floors[ours]; f.Limit != 0.01 || len(f.Breaks) != 0 {
 		t.Errorf("limit %v, breaks %v", f.Limit, f.Breaks)
 	}
-	tracks[42].Polls[1].Said.Floor = in(16 * hour)
+	tracks[42].Polls[1].Said.IfStopped.Floor = in(16 * hour)
 	f := sheetOf(tracks...).Floors[ours]
 	if len(f.Breaks) != 1 {
 		t.Fatalf("breaks %v", f.Breaks)

@@ -80,11 +80,11 @@ type judgement struct {
 
 // judgeAlone returns a function that makes the verdicts on the successive forecasts of one pair. It serves the oracle,
 // whose forecasts the engine never sees.
-func judgeAlone(retention model.Millis) func(model.Instant, forecast.Forecast) judgement {
+func judgeAlone(retention model.Millis) func(model.Instant, forecast.Pair) judgement {
 	var judge verdict.Judge
 	settings := scaled.Settings(retention)
-	return func(now model.Instant, f forecast.Forecast) judgement {
-		report := forecast.Report{At: now}.With([]forecast.Forecast{f}, nil)
+	return func(now model.Instant, f forecast.Pair) judgement {
+		report := forecast.Report{At: now}.With([]forecast.Pair{f}, nil)
 		v := judge.Evaluate(verdict.Input{Report: report, Settings: settings})[0]
 		return judgement{v.Severity, v.Deadline}
 	}

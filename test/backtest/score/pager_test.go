@@ -75,7 +75,7 @@ func TestPagesFollowTheRecordedVerdict(t *testing.T) {
 		estimate := exporter(&track.Track{Retention: day})
 		var last prediction
 		for _, at := range []model.Millis{0, 5 * minute} {
-			last = estimate(&track.Poll{At: model.Instant(at), Said: forecast.Forecast{Loss: model.Known(loss)}, Severity: model.Known(severity)})
+			last = estimate(&track.Poll{At: model.Instant(at), Said: forecast.Pair{AtItsRate: forecast.Loss{At: model.Known(loss)}}, Severity: model.Known(severity)})
 		}
 		if last.page != (severity == "critical") {
 			t.Errorf("with a %s verdict, it pages: %t", severity, last.page)

@@ -235,8 +235,8 @@ func TestBatches(t *testing.T) {
 
 	// The warning counts too. It fires ten minutes after the loss comes within R/2, at hour 8.
 	for i := range silent.Polls {
-		silent.Polls[i].Said.Loss = in(20 * hour)
-		silent.Polls[i].Said.Inputs.Lifetime = model.Known(day)
+		silent.Polls[i].Said.AtItsRate.At = in(20 * hour)
+		silent.Polls[i].Said.Log.Lifetime = model.Known(day)
 	}
 	is(t, "slack by a warning", sheetOf(silent).Pages[ours].SlackLeft, (12-10.0/60)/16)
 }
@@ -245,8 +245,8 @@ func TestBatches(t *testing.T) {
 func TestOwnPages(t *testing.T) {
 	one := pagedTrack(20, 20, noPages)
 	for i := range one.Polls {
-		one.Polls[i].Said.Loss = in(20 * hour)
-		one.Polls[i].Said.Inputs.Lifetime = model.Known(day)
+		one.Polls[i].Said.AtItsRate.At = in(20 * hour)
+		one.Polls[i].Said.Log.Lifetime = model.Known(day)
 	}
 	p := sheetOf(one).Pages[ours]
 	is(t, "recall", p.Recall, 1)

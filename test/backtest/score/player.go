@@ -93,17 +93,17 @@ func oracle(t *track.Track) estimator {
 	predict, judge := newForecaster(t), judgeAlone(t.Retention)
 	return func(p *track.Poll) prediction {
 		f := p.Said
-		f.Loss, f.Stopped = p.Knowing.Loss, p.Knowing.Stopped
+		f.AtItsRate.At, f.IfStopped.At = p.Knowing.AtItsRate.At, p.Knowing.Stopped()
 		return predict(p.At, &p.Knowing, judge(p.At, f))
 	}
 }
 
 // newForecaster returns a function that turns each forecast and its verdict into a prediction.
-func newForecaster(t *track.Track) func(model.Instant, *forecast.Forecast, judgement) prediction {
+func newForecaster(t *track.Track) func(model.Instant, *forecast.Pair, judgement) prediction {
 	page, warn := newPager(t.Retention, pageWait), newPager(t.Retention, warnWait)
-	return func(now model.Instant, f *forecast.Forecast, j judgement) prediction {
+	return func(now model.Instant, f *forecast.Pair, j judgement) prediction {
 		return prediction{
-			loss: f.Loss, earliest: f.Earliest, latest: f.Latest, stopped: f.Stopped, floor: f.Floor,
+			loss: f.AtItsRate.At, earliest: f.AtItsRate.Earliest, latest: f.AtItsRate.Latest, stopped: f.Stopped(), floor: f.IfStopped.Floor,
 			page: page.pageAt(now, j), warn: warn.at(now, j.severity != ""),
 		}
 	}

@@ -46,10 +46,10 @@ func TestColdStart(t *testing.T) {
 			p.Gone = model.Known(p.At.Add(5 * hour))
 			p.Seen.Start, p.Seen.Committed = []model.Offset{0, 10, 1020, 1020, 1020}[i], 1500
 			if offChecks[i] >= 0 {
-				p.Said.Stopped = model.Known(p.At.Add(5*hour + model.Millis(offChecks[i]*300_000)))
+				p.Said.IfStopped.At = model.Known(p.At.Add(5*hour + model.Millis(offChecks[i]*300_000)))
 			}
 			if i >= 1 {
-				p.Said.Floor = model.Known(p.At.Add(hour))
+				p.Said.IfStopped.Floor = model.Known(p.At.Add(hour))
 			}
 		})...)
 	}
@@ -72,7 +72,7 @@ func TestColdStart(t *testing.T) {
 	}
 
 	unsound := begins(12, 12, 12, 12, 12)
-	unsound.Polls[1].Said.Floor = model.Known(unsound.Polls[1].At.Add(6 * hour))
+	unsound.Polls[1].Said.IfStopped.Floor = model.Known(unsound.Polls[1].At.Add(6 * hour))
 	is(t, "a late floor does not count", sheetOf(unsound).Cold.Sound, 3)
 }
 
@@ -81,13 +81,13 @@ func TestEvents(t *testing.T) {
 	// from the sixth poll on, 16 minutes after the event.
 	one := newTrack(every(9, func(i int, p *track.Poll) {
 		p.Gone = in(10 * hour)
-		p.Said.Stopped = in(10 * hour)
+		p.Said.IfStopped.At = in(10 * hour)
 		if i == 2 || i == 4 {
-			p.Said.Stopped = in(13 * hour)
+			p.Said.IfStopped.At = in(13 * hour)
 		}
-		p.Said.Floor = in(9 * hour)
+		p.Said.IfStopped.Floor = in(9 * hour)
 		if i <= 1 || i == 3 {
-			p.Said.Floor = in(11 * hour)
+			p.Said.IfStopped.Floor = in(11 * hour)
 		}
 		p.States, p.Said.State = []forecast.State{forecast.Stalled}, state(forecast.Stalled)
 		if i == 2 {
@@ -122,7 +122,7 @@ func TestEvents(t *testing.T) {
 func TestMemoryIsBounded(t *testing.T) {
 	s := score.New(1)
 	for range 1000 {
-		s.Add(newTrack(poll(0), with(poll(hour), func(p *track.Poll) { p.Gone, p.Said.Floor = in(5*hour), in(6*hour) })))
+		s.Add(newTrack(poll(0), with(poll(hour), func(p *track.Poll) { p.Gone, p.Said.IfStopped.Floor = in(5*hour), in(6*hour) })))
 	}
 	sheet := s.Result().Held.All
 	if sheet.Episodes != 1000 || sheet.Floors[ours].Late != 1000 || sheet.Floors[ours].Broken != 1000 || len(sheet.Floors[ours].Breaks) != 5 {
@@ -138,7 +138,7 @@ func TestResultIsDeterministic(t *testing.T) {
 		var all []*track.Track
 		for i := range 700 {
 			all = append(all, newTrack(with(poll(0), func(p *track.Poll) {
-				p.Gone, p.Said.Stopped = in(6*hour), in(6*hour+model.Millis(i)*second)
+				p.Gone, p.Said.IfStopped.At = in(6*hour), in(6*hour+model.Millis(i)*second)
 			})))
 		}
 		return all

@@ -170,7 +170,7 @@ func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	for _, f := range report.All() {
 		if f.Key == (model.PairKey{Group: groupName, PartitionKey: key}) {
 			p.Said = *f
-			e.counter = f.LostOffsets
+			e.counter = f.Losses.Lost
 		}
 	}
 	return p, true

@@ -38,7 +38,7 @@ func (w *world) label(p *track.Poll, m truth, knownPeak float64) {
 		p.Gone = model.Maybe[model.Instant]{}
 	}
 	gone, ok := p.Gone.Get()
-	if floor, hasFloor := p.Said.Floor.Get(); ok && hasFloor && floor > gone {
+	if floor, hasFloor := p.Said.IfStopped.Floor.Get(); ok && hasFloor && floor > gone {
 		p.Surge = model.Known(w.peakRate(p.At, gone) / knownPeak)
 	}
 }

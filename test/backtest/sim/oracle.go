@@ -35,28 +35,31 @@ func (c byteForecast) within(now model.Instant, span model.Millis, most model.By
 // oracle forecasts from the leader's true segments, the true times of retention checks and a batch
 // job's past runs. It takes the consumption rate and future traffic from the exporter's forecast,
 // so it has no knowledge of the future.
-func (w *world) oracle(predicted forecast.Forecast, c byteForecast) forecast.Forecast {
-	out := forecast.Forecast{Key: predicted.Key, State: predicted.State, Committed: predicted.Committed, Floor: predicted.Floor}
-	committed, ok := predicted.Committed.Get()
+func (w *world) oracle(predicted forecast.Pair, c byteForecast) forecast.Pair {
+	out := forecast.Pair{
+		Key: predicted.Key, State: predicted.State, Position: predicted.Position,
+		IfStopped: forecast.Deletion{Floor: predicted.IfStopped.Floor},
+	}
+	committed, ok := predicted.Position.Committed().Get()
 	if !ok || committed < w.log.Start() {
-		out.Loss, out.Stopped = predicted.Loss, predicted.Stopped
+		out.AtItsRate.At, out.IfStopped.At = predicted.AtItsRate.At, predicted.Stopped()
 		return out
 	}
 	due := w.deletions(c)
-	out.Stopped = model.Known(due.of(committed))
+	out.IfStopped.At = model.Known(due.of(committed))
 	if floor, ok := w.floor(committed); ok {
-		out.Floor = model.Known(floor)
+		out.IfStopped.Floor = model.Known(floor)
 	}
-	if !predicted.Loss.IsKnown() {
+	if !predicted.AtItsRate.At.IsKnown() {
 		return out
 	}
-	out.Loss = model.Known(model.Forever)
+	out.AtItsRate.At = model.Known(model.Forever)
 	if next, ok := w.group.nextRun(w.now); ok && next < due.of(committed) {
 		return out
 	}
 	if state, _ := predicted.State.Get(); state != forecast.CaughtUp {
-		perSecond, _ := predicted.Inputs.ConsumptionRate.Get()
-		out.Loss = model.Known(due.overtake(w.now, committed, perSecond/1000, w.log.End(), w.rate()))
+		perSecond, _ := predicted.Pace.Rate.Get()
+		out.AtItsRate.At = model.Known(due.overtake(w.now, committed, perSecond/1000, w.log.End(), w.rate()))
 	}
 	return out
 }

@@ -20,8 +20,8 @@ func TestAnOracleIsNoWorseThanTheForecast(t *testing.T) {
 		got := Play(p)
 		for j := range got.Polls {
 			poll := &got.Polls[j]
-			ours, predicted := poll.Said.Stopped.Get()
-			oracles, _ := poll.Knowing.Stopped.Get()
+			ours, predicted := poll.Said.Stopped().Get()
+			oracles, _ := poll.Knowing.Stopped().Get()
 			gone, known := poll.Gone.Get()
 			if !predicted || !known || min(ours, oracles, gone) <= poll.At.Add(p.Check) || j%10 != 0 {
 				continue

@@ -53,7 +53,7 @@ type Poll struct {
 	Seen  Seen
 	// Said is the exporter's forecast. Knowing is the forecast of an oracle that knows the segments' base offsets
 	// and the times of retention checks, but not the future.
-	Said, Knowing forecast.Forecast
+	Said, Knowing forecast.Pair
 	// Severity is the severity of the exporter's verdict: "critical", "warning" or "". If it is unknown, the scorer
 	// makes a verdict from Said alone.
 	Severity model.Maybe[string]

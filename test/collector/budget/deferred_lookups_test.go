@@ -130,38 +130,38 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 }
 
 // checkAgainstLog checks the floor and the used ratio against the timestamp of the pair's next record.
-func (c *scripted) checkAgainstLog(f *forecast.Forecast, now model.Instant) {
+func (c *scripted) checkAgainstLog(f *forecast.Pair, now model.Instant) {
 	c.t.Helper()
-	o, committed := f.Committed.Get()
+	o, committed := f.Position.Committed().Get()
 	if !committed {
 		return
 	}
 	written, retention := c.timestampOf(o), c.settings.RetentionMs
-	if floor, ok := f.Floor.Get(); !ok || floor > written.Add(retention+1) {
-		c.t.Errorf("poll %d, %v: floor %v, but the record expires at %v", c.polls, f.Key, f.Floor, written.Add(retention+1))
+	if floor, ok := f.IfStopped.Floor.Get(); !ok || floor > written.Add(retention+1) {
+		c.t.Errorf("poll %d, %v: floor %v, but the record expires at %v", c.polls, f.Key, f.IfStopped.Floor, written.Add(retention+1))
 	}
 	want := float64(now.Sub(written)) / float64(retention)
-	if excess := f.Used.Or(want) - want; excess < 0 || excess > 0.02 {
-		c.t.Errorf("poll %d, %v: used ratio %v, want %.3f", c.polls, f.Key, f.Used, want)
+	if excess := f.Backlog.Used.Or(want) - want; excess < 0 || excess > 0.02 {
+		c.t.Errorf("poll %d, %v: used ratio %v, want %.3f", c.polls, f.Key, f.Backlog.Used, want)
 	}
 }
 
 // compare checks that f has the verdict and the known values of a forecast made without deferral.
-func (c *scripted) compare(f, want *forecast.Forecast, now model.Instant) {
+func (c *scripted) compare(f, want *forecast.Pair, now model.Instant) {
 	c.t.Helper()
 	got, expected := min(nearness.Of(*f, now), nearness.Unknown), min(nearness.Of(*want, now), nearness.Unknown) // the last two raise no alert
 	// With deferral, committed offsets are looked up first, so a lag may show sooner.
-	sooner := got < expected && f.Used.IsKnown() && !want.NextTimestamp.IsKnown()
+	sooner := got < expected && f.Backlog.Used.IsKnown() && !want.Backlog.NextTimestamp.IsKnown()
 	// A used ratio is an upper bound, to within a thousandth near the threshold.
-	borderline := min(got, expected) == nearness.Warning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
-		max(f.Used.Or(0), want.Used.Or(0)) > 0.5 && f.Used.Or(1) <= 0.501
+	borderline := min(got, expected) == nearness.Warning && min(f.Backlog.Used.Or(1), want.Backlog.Used.Or(1)) <= 0.5 &&
+		max(f.Backlog.Used.Or(0), want.Backlog.Used.Or(0)) > 0.5 && f.Backlog.Used.Or(1) <= 0.501
 	// A member has five minutes for its first commit. Polls show that these have not passed, where lookups date the records too early.
-	awaitsCommit := expected == nearness.Later && f.Status == forecast.StatusNeverCommitted && f.UsedFor.Or(hour) <= hour/12+pollInterval
+	awaitsCommit := expected == nearness.Later && f.Status == forecast.StatusNeverCommitted && f.Standing.UsedFor.Or(hour) <= hour/12+pollInterval
 	if got != expected && !sooner && !borderline && !awaitsCommit {
 		c.t.Errorf("poll %d, %v: level %v, want %v", c.polls, f.Key, got, expected)
 	}
-	if f.Reason != want.Reason || want.Used.IsKnown() && !f.Used.IsKnown() {
-		c.t.Errorf("poll %d, %v: reason %v and used ratio %v, want %v and %v", c.polls, f.Key, f.Reason, f.Used, want.Reason, want.Used)
+	if f.Quality.Reason != want.Quality.Reason || want.Backlog.Used.IsKnown() && !f.Backlog.Used.IsKnown() {
+		c.t.Errorf("poll %d, %v: reason %v and used ratio %v, want %v and %v", c.polls, f.Key, f.Quality.Reason, f.Backlog.Used, want.Quality.Reason, want.Backlog.Used)
 	}
 }
 
@@ -175,8 +175,8 @@ func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
 		for i := range 12 {
 			got, want := c.run(1), unlimited.run(1)
 			for j, f := range reporttest.Pairs(got) {
-				left, allowed := f.Floor.Or(got.At).Sub(got.At), want.Pair(j).Floor.Or(got.At).Sub(got.At)
-				if left > allowed+allowed/5 || i >= 6 && !f.Floor.IsKnown() { // other timestamps give a slightly different peak
+				left, allowed := f.IfStopped.Floor.Or(got.At).Sub(got.At), want.Pair(j).IfStopped.Floor.Or(got.At).Sub(got.At)
+				if left > allowed+allowed/5 || i >= 6 && !f.IfStopped.Floor.IsKnown() { // other timestamps give a slightly different peak
 					t.Fatalf("poll %d, %v: floor in %v, without deferral in %v", c.polls, f.Key, left.Duration(), allowed.Duration())
 				}
 			}

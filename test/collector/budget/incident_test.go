@@ -54,9 +54,9 @@ func (c *scripted) moveBack(speed model.Millis) {
 // firstVerdict holds the first poll of an incident, from 1, that showed each value of a pair; 0 if none did.
 type firstVerdict struct{ used, timestamp, stopped, loss, warning int }
 
-func (v *firstVerdict) observe(f *forecast.Forecast, now model.Instant, poll int) {
+func (v *firstVerdict) observe(f *forecast.Pair, now model.Instant, poll int) {
 	for first, shown := range map[*int]bool{
-		&v.used: f.Used.IsKnown(), &v.timestamp: f.NextTimestamp.IsKnown(), &v.stopped: f.Stopped.IsKnown(), &v.loss: f.Loss.IsKnown(),
+		&v.used: f.Backlog.Used.IsKnown(), &v.timestamp: f.Backlog.NextTimestamp.IsKnown(), &v.stopped: f.Stopped().IsKnown(), &v.loss: f.AtItsRate.At.IsKnown(),
 		&v.warning: nearness.Of(*f, now) <= nearness.Warning,
 	} {
 		if shown && *first == 0 {
@@ -164,7 +164,7 @@ func TestLogsNearestToALossAreMappedFirst(t *testing.T) {
 	got := c.run(400)
 	for i := range got.Len() {
 		f := new(got.Pair(i))
-		if off := c.timestampOf(f.Committed.Or(0)).Sub(f.NextTimestamp.Or(0)); off > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
+		if off := c.timestampOf(f.Position.Committed().Or(0)).Sub(f.Backlog.NextTimestamp.Or(0)); off > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
 			t.Errorf("%v is not mapped after %d lookups: its timestamp is %v early", f.Key, c.lookups[i], off.Duration())
 		}
 	}
@@ -178,8 +178,8 @@ func TestGroupsJustBelowHalfOfTheRetentionGetNoWarning(t *testing.T) {
 	for range 60 {
 		r := c.run(1)
 		for i := range r.Len() {
-			if f := new(r.Pair(i)); f.Used.Or(1) > 0.5 {
-				t.Fatalf("poll %d, %v: used ratio %v", c.polls, f.Key, f.Used)
+			if f := new(r.Pair(i)); f.Backlog.Used.Or(1) > 0.5 {
+				t.Fatalf("poll %d, %v: used ratio %v", c.polls, f.Key, f.Backlog.Used)
 			}
 		}
 	}
@@ -203,9 +203,9 @@ func TestLogsAreMappedBeforeAnyPageIsDue(t *testing.T) {
 	}
 	got, want := c.run(5), unlimited.run(6)
 	for i := range got.Len() {
-		f, expected := new(got.Pair(i)), want.Pair(i).Stopped.Or(0)
-		if d := f.Stopped.Or(0).Sub(expected); max(d, -d) > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
-			t.Errorf("%v: loss at %v if stopped, want %v", f.Key, f.Stopped, expected)
+		f, expected := new(got.Pair(i)), want.Pair(i).IfStopped.At.Or(0)
+		if d := f.Stopped().Or(0).Sub(expected); max(d, -d) > week/1000 || !reporttest.Outlook(got, f.Key.PartitionKey).Active.IsKnown() {
+			t.Errorf("%v: loss at %v if stopped, want %v", f.Key, f.Stopped(), expected)
 		}
 	}
 }

@@ -191,8 +191,8 @@ func TestConsumptionRateIsKnownAtFirstPoll(t *testing.T) {
 	if state, ok := f.State.Get(); !ok || state != forecast.Progressing {
 		t.Errorf("state is %v (known %v), want progressing", state, ok)
 	}
-	if rate, ok := f.Inputs.ConsumptionRate.Get(); !ok || rate < 0.7*step || rate > 1.2*step {
-		t.Errorf("rate is %v/s (known %v), want about %d (%+v)", rate, ok, step, f.Reason)
+	if rate, ok := f.Pace.Rate.Get(); !ok || rate < 0.7*step || rate > 1.2*step {
+		t.Errorf("rate is %v/s (known %v), want about %d (%+v)", rate, ok, step, f.Quality.Reason)
 	}
 	without, _ := watch.New(t, c.Addresses(), time.Second).Poll(ctx).Pair("reader", "kept")
 	if state, ok := without.State.Get(); ok {

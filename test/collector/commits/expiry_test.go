@@ -83,7 +83,7 @@ func (e *expiries) reason(group string) forecast.Reason {
 	if !ok {
 		return 0
 	}
-	reason, _ := f.Reason.Get()
+	reason, _ := f.Quality.Reason.Get()
 	return reason
 }
 

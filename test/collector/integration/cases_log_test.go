@@ -67,15 +67,15 @@ func atTheStart(t *testing.T, c *kafkatest.Cluster) {
 		}
 		f := pair(ctx, t, w, topic, topic)
 		state, _ := f.State.Get()
-		reason, _ := f.Reason.Get()
-		if f.LostOffsets != step.lost || (state == forecast.Lost) != (step.lost > 0) || reason != step.reason {
-			t.Errorf("log start %d: %d offsets lost, state %v, reason %v", step.start, f.LostOffsets, state, reason)
+		reason, _ := f.Quality.Reason.Get()
+		if f.Losses.Lost != step.lost || (state == forecast.Lost) != (step.lost > 0) || reason != step.reason {
+			t.Errorf("log start %d: %d offsets lost, state %v, reason %v", step.start, f.Losses.Lost, state, reason)
 		}
 	}
 }
 
 // pair polls once and returns a group's forecast.
-func pair(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Forecast {
+func pair(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Pair {
 	t.Helper()
 	f, ok := w.Poll(ctx).Pair(group, topic)
 	if !ok {
@@ -101,9 +101,9 @@ func atTheEnd(t *testing.T, c *kafkatest.Cluster) {
 		t.Errorf("fetch at the log end: %v", err)
 	}
 	f := pair(ctx, t, w, topic, topic)
-	loss, ok := f.Loss.Get()
-	if state, _ := f.State.Get(); state != forecast.CaughtUp || f.LostOffsets != 0 || !ok || loss != model.Forever {
-		t.Errorf("state %v, %d offsets lost, loss %v (%t)", state, f.LostOffsets, loss, ok)
+	loss, ok := f.AtItsRate.At.Get()
+	if state, _ := f.State.Get(); state != forecast.CaughtUp || f.Losses.Lost != 0 || !ok || loss != model.Forever {
+		t.Errorf("state %v, %d offsets lost, loss %v (%t)", state, f.Losses.Lost, loss, ok)
 	}
 }
 

@@ -62,7 +62,7 @@ func TestEachKindOfGroup(t *testing.T) {
 	standing := awaitAll(ctx, t, w, all, func(s watch.Sight, k kind) bool {
 		f, ok := s.Pair(k.name, k.name)
 		g := s.Snapshot.Groups[k.name]
-		return ok && f.Committed.IsKnown() && f.Floor.IsKnown() && g.HasMembers() == k.members && (g.Assigned != nil) == k.assigned
+		return ok && f.Position.IsCommitted() && f.IfStopped.Floor.IsKnown() && g.HasMembers() == k.members && (g.Assigned != nil) == k.assigned
 	})
 	for i, k := range all {
 		t.Run(allKinds()[i].name, func(t *testing.T) { checkStalled(t, standing, k) })
@@ -83,10 +83,10 @@ func TestEachKindOfGroup(t *testing.T) {
 
 func checkStalled(t *testing.T, s watch.Sight, k kind) {
 	f, _ := s.Pair(k.name, k.name)
-	if at, _ := f.Committed.Get(); at != kindCommitted {
+	if at, _ := f.Position.Committed().Get(); at != kindCommitted {
 		t.Errorf("committed offset %d", at)
 	}
-	if lag, _ := f.Lag.Get(); lag != kindRecords-kindCommitted {
+	if lag, _ := f.Lag().Get(); lag != kindRecords-kindCommitted {
 		t.Errorf("lag %d", lag)
 	}
 	g := s.Snapshot.Groups[k.name]
@@ -100,8 +100,8 @@ func checkStalled(t *testing.T, s watch.Sight, k kind) {
 
 func checkLost(t *testing.T, s watch.Sight, k kind) {
 	f, _ := s.Pair(k.name, k.name)
-	if at, _ := f.Committed.Get(); at != kindCommitted || f.LostOffsets != kindLogStart-kindCommitted {
-		t.Errorf("committed offset %d, %d lost", at, f.LostOffsets)
+	if at, _ := f.Position.Committed().Get(); at != kindCommitted || f.Losses.Lost != kindLogStart-kindCommitted {
+		t.Errorf("committed offset %d, %d lost", at, f.Losses.Lost)
 	}
 }
 
@@ -109,11 +109,11 @@ func checkLost(t *testing.T, s watch.Sight, k kind) {
 // start offset as 0 indefinitely.
 func checkFinished(t *testing.T, s watch.Sight, name string) {
 	f, ok := s.Pair(name, name)
-	loss, known := f.Loss.Get()
-	if lag, _ := f.Lag.Get(); !ok || !known || loss != model.Forever || lag != 0 || f.LostOffsets != 0 {
+	loss, known := f.AtItsRate.At.Get()
+	if lag, _ := f.Lag().Get(); !ok || !known || loss != model.Forever || lag != 0 || f.Losses.Lost != 0 {
 		t.Errorf("%+v", f)
 	}
-	start, _ := f.Committed.Get()
+	start, _ := f.Position.Committed().Get()
 	t.Logf("reported share start offset %d, log start %d", start, kindLogStart)
 }
 

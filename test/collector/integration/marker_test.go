@@ -39,11 +39,11 @@ func TestMarkerIsNoLoss(t *testing.T) {
 		t.Errorf("without files the gap at a marker is %v", reason)
 	}
 	c.Must(c.DeleteRecords(ctx, within, 0, 3))
-	if f := settledForecast(ctx, t, withFiles, onRecord, within); f.LostOffsets != 1 || !f.Loss.IsKnown() {
-		t.Errorf("a record is deleted: %d lost, %+v", f.LostOffsets, f)
+	if f := settledForecast(ctx, t, withFiles, onRecord, within); f.Losses.Lost != 1 || !f.AtItsRate.At.IsKnown() {
+		t.Errorf("a record is deleted: %d lost, %+v", f.Losses.Lost, f)
 	}
-	if f := settledForecast(ctx, t, remote, onRecord, within); f.LostOffsets != 0 {
-		t.Errorf("without files: %d lost", f.LostOffsets)
+	if f := settledForecast(ctx, t, remote, onRecord, within); f.Losses.Lost != 0 {
+		t.Errorf("without files: %d lost", f.Losses.Lost)
 	}
 
 	// Delete a whole segment that ends with the marker.
@@ -66,7 +66,7 @@ func transactions(ctx context.Context, c *kafkatest.Cluster, topic string, n int
 }
 
 // settledForecast polls twice, so that the files and the API show the same log start.
-func settledForecast(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Forecast {
+func settledForecast(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Pair {
 	t.Helper()
 	w.Poll(ctx)
 	return pair(ctx, t, w, group, topic)
@@ -74,7 +74,7 @@ func settledForecast(ctx context.Context, t *testing.T, w *watch.Watch, group, t
 
 func reasonOf(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string) forecast.Reason {
 	t.Helper()
-	reason, _ := settledForecast(ctx, t, w, group, topic).Reason.Get()
+	reason, _ := settledForecast(ctx, t, w, group, topic).Quality.Reason.Get()
 	return reason
 }
 
@@ -82,8 +82,8 @@ func notLost(ctx context.Context, t *testing.T, w *watch.Watch, group, topic str
 	t.Helper()
 	f := settledForecast(ctx, t, w, group, topic)
 	state, _ := f.State.Get()
-	if reason, _ := f.Reason.Get(); f.LostOffsets != 0 || state == forecast.Lost || reason == forecast.SingleOffsetGap || !f.Stopped.IsKnown() {
-		t.Errorf("%s on %s: %d lost, state %v, reason %v, loss time if stopped %v", group, topic, f.LostOffsets, state, reason, f.Stopped)
+	if reason, _ := f.Quality.Reason.Get(); f.Losses.Lost != 0 || state == forecast.Lost || reason == forecast.SingleOffsetGap || !f.Stopped().IsKnown() {
+		t.Errorf("%s on %s: %d lost, state %v, reason %v, loss time if stopped %v", group, topic, f.Losses.Lost, state, reason, f.Stopped())
 	}
 }
 

@@ -79,8 +79,8 @@ func TestAbortedTransactionAtTheEndOfALogIsNoLoss(t *testing.T) {
 			awaitStatus(ctx, t, w, group, topic, forecast.StatusRemainder)
 			member.Close()
 			c.Must(c.DeleteRecords(ctx, topic, 0, end))
-			if f := settledForecast(ctx, t, w, group, topic); f.LostOffsets != 0 || nearness.Of(f, watch.Now()) != tc.want {
-				t.Errorf("%d lost, %+v, want none and %v", f.LostOffsets, f.Assess(watch.Now()), tc.want)
+			if f := settledForecast(ctx, t, w, group, topic); f.Losses.Lost != 0 || nearness.Of(f, watch.Now()) != tc.want {
+				t.Errorf("%d lost, %+v, want none and %v", f.Losses.Lost, f.Assess(watch.Now()), tc.want)
 			}
 			if f := settledForecast(ctx, t, w, missesOne, topic); nearness.Of(f, watch.Now()) != nearness.Lost {
 				t.Errorf("a group that missed the committed record: %+v", f.Assess(watch.Now()))

@@ -159,16 +159,16 @@ func observations(s, files watch.Sight) (out []observation) {
 	local, _ := files.Snapshot.Local.Get()
 	for _, f := range reporttest.Pairs(s.Report) {
 		r := local.Replicas[f.Key.PartitionKey]
-		committed, ok := f.Committed.Get()
+		committed, ok := f.Position.Committed().Get()
 		if !ok || r == nil || len(r.Segments) == 0 || committed < r.Segments[0].Base || committed >= r.Segments[len(r.Segments)-1].Base {
 			continue
 		}
 		one := observation{topic: f.Key.Topic, committed: int64(committed), at: s.Report.At}
 		var known [4]bool
-		one.stopped, known[0] = f.Stopped.Get()
-		one.earliest, known[1] = f.Earliest.Get()
-		one.latest, known[2] = f.Latest.Get()
-		one.floor, known[3] = f.Floor.Get()
+		one.stopped, known[0] = f.Stopped().Get()
+		one.earliest, known[1] = f.AtItsRate.Earliest.Get()
+		one.latest, known[2] = f.AtItsRate.Latest.Get()
+		one.floor, known[3] = f.IfStopped.Floor.Get()
 		if known[0] && known[3] {
 			if !known[1] || !known[2] { // no interval until the consumption rate is known
 				one.earliest, one.latest = one.stopped, one.stopped

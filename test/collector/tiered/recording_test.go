@@ -134,7 +134,7 @@ func (s *recording) loss(t *testing.T, topic string, offset int64) kafkatest.Cha
 }
 
 // pair is the forecast for a group that has committed.
-func (s observation) pair(t *testing.T, group, topic string) forecast.Forecast {
+func (s observation) pair(t *testing.T, group, topic string) forecast.Pair {
 	t.Helper()
 	f, ok := s.Pair(group, topic)
 	if !ok {

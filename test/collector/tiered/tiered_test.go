@@ -71,13 +71,13 @@ func lostByLogStart(t *testing.T, s *recording) {
 			if one.tiers["aged"].local > early {
 				between++
 			}
-			if lost || f.LostOffsets != 0 {
-				t.Errorf("%v before the loss: lost %t, %d offsets", loss.After.Sub(one.at), lost, f.LostOffsets)
+			if lost || f.Losses.Lost != 0 {
+				t.Errorf("%v before the loss: lost %t, %d offsets", loss.After.Sub(one.at), lost, f.Losses.Lost)
 			}
 		case one.at.After(loss.Before):
 			after++
-			if !lost || f.LostOffsets == 0 {
-				t.Errorf("%v after the loss: state %v, %d offsets", one.at.Sub(loss.Before), state, f.LostOffsets)
+			if !lost || f.Losses.Lost == 0 {
+				t.Errorf("%v after the loss: state %v, %d offsets", one.at.Sub(loss.Before), state, f.Losses.Lost)
 			}
 		}
 	}
@@ -93,7 +93,7 @@ func checkLossTime(t *testing.T, s *recording) {
 		loss, checked := s.loss(t, "aged", committed), 0
 		for _, one := range s.polls {
 			f, _ := one.Pair(group, "aged") // "late" commits late
-			stopped, ok := f.Stopped.Get()
+			stopped, ok := f.Stopped().Get()
 			if !ok || !one.done.Before(loss.After) {
 				continue
 			}
@@ -115,7 +115,7 @@ func floorHolds(t *testing.T, s *recording) {
 	for _, topic := range []string{"aged", "kept"} {
 		loss, checked := s.loss(t, topic, early), 0
 		for _, one := range s.polls {
-			floor, ok := one.pair(t, "early", topic).Floor.Get()
+			floor, ok := one.pair(t, "early", topic).IfStopped.Floor.Get()
 			if !ok || !one.done.Before(loss.After) {
 				continue
 			}
@@ -140,11 +140,11 @@ func sizesUnreadable(t *testing.T, s *recording) {
 				continue
 			}
 			f := one.pair(t, "early", topic)
-			lag, _ := f.Lag.Get()
-			if reason, ok := f.Reason.Get(); !ok || reason != forecast.SizeUnreadable {
+			lag, _ := f.Lag().Get()
+			if reason, ok := f.Quality.Reason.Get(); !ok || reason != forecast.SizeUnreadable {
 				t.Errorf("%s: reason %v (%t)", topic, reason, ok)
 			}
-			if f.Loss.IsKnown() || f.Stopped.IsKnown() || f.Floor.IsKnown() || lag > 0 && f.Used.IsKnown() {
+			if f.AtItsRate.At.IsKnown() || f.Stopped().IsKnown() || f.IfStopped.Floor.IsKnown() || lag > 0 && f.Backlog.Used.IsKnown() {
 				t.Errorf("%s: got a forecast, want unknown: %+v", topic, f)
 			}
 			checked++
@@ -170,7 +170,7 @@ func emptyPolicy(t *testing.T, s *recording) {
 	}
 	for _, one := range s.polls {
 		f := one.pair(t, "early", "kept")
-		if at, ok := f.Stopped.Get(); ok && at == model.Forever {
+		if at, ok := f.Stopped().Get(); ok && at == model.Forever {
 			t.Fatalf("no loss was forecast for a group that lost records: %+v", f)
 		}
 	}

@@ -85,7 +85,7 @@ func consumeAndStop(ctx context.Context, c *kafkatest.Cluster, truth *kafkatest.
 type observation struct {
 	at      model.Instant
 	release string
-	forecast.Forecast
+	forecast.Pair
 }
 
 // watchUntilLost polls until the group's state is lost.
@@ -116,13 +116,13 @@ func checkForecasts(t *testing.T, observed []observation, lost kafkatest.Change)
 	t.Helper()
 	floors, estimates := 0, 0
 	for _, s := range observed[:len(observed)-1] {
-		if floor, ok := s.Floor.Get(); ok {
+		if floor, ok := s.IfStopped.Floor.Get(); ok {
 			floors++
 			if floor > model.InstantOf(lost.Before) {
 				t.Errorf("at %v the floor was %v, but the record was deleted before %v", s.at, floor, lost.Before)
 			}
 		}
-		stopped, ok := s.Stopped.Get()
+		stopped, ok := s.Stopped().Get()
 		if left := model.InstantOf(lost.Before).Sub(s.at); !ok || left > model.MillisOf(retention/2) {
 			continue
 		}
@@ -132,7 +132,7 @@ func checkForecasts(t *testing.T, observed []observation, lost kafkatest.Change)
 		}
 	}
 	last := observed[len(observed)-1]
-	if floors < 3 || estimates < 2 || last.LostOffsets < 1 {
-		t.Errorf("%d floors, %d estimates, %d offsets lost", floors, estimates, last.LostOffsets)
+	if floors < 3 || estimates < 2 || last.Losses.Lost < 1 {
+		t.Errorf("%d floors, %d estimates, %d offsets lost", floors, estimates, last.Losses.Lost)
 	}
 }

@@ -88,7 +88,7 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 		t.Fatalf("%d pairs, want 4", report.Len())
 	}
 	for _, f := range reporttest.Pairs(report) {
-		if !f.Floor.IsKnown() || !f.Stopped.IsKnown() || !f.Loss.IsKnown() || !f.Used.IsKnown() || !f.Lag.IsKnown() {
+		if !f.IfStopped.Floor.IsKnown() || !f.Stopped().IsKnown() || !f.AtItsRate.At.IsKnown() || !f.Backlog.Used.IsKnown() || !f.Lag().IsKnown() {
 			t.Errorf("%v: %+v", f.Key, f)
 		}
 	}

@@ -55,7 +55,7 @@ func leadersDiffer(t *testing.T, c *kafkatest.Cluster) {
 func checkRetention(t *testing.T, s watch.Sight, partition int32, want model.Millis) {
 	t.Helper()
 	f := forecastOf(t, s, "reader", model.PartitionKey{Topic: "plain", Partition: partition})
-	if got, ok := f.Inputs.RetentionMs.Get(); !ok || got != want {
+	if got, ok := f.Log.RetentionMs.Get(); !ok || got != want {
 		t.Errorf("partition %d: retention is %d ms (known %v), want %d", partition, got, ok, want)
 	}
 }
@@ -85,7 +85,7 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 	for settled := time.Now().Add(30 * time.Second); predicted != 30 && time.Now().Before(settled); {
 		polled := w.Poll(ctx)
 		predicted, _ = reporttest.Outlook(polled.Report, key).FailoverLogStart.Get()
-		exposed, _ = forecastOf(t, polled, "slow", key).FailoverExposed.Get()
+		exposed, _ = forecastOf(t, polled, "slow", key).Backlog.FailoverExposed.Get()
 		time.Sleep(time.Second)
 	}
 	if predicted != 30 || exposed != 18 {
@@ -103,8 +103,8 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 	for ctx.Err() == nil {
 		f := forecastOf(t, w.Poll(ctx), "slow", key)
 		if state, _ := f.State.Get(); state == forecast.Lost {
-			if f.LostOffsets != int64(exposed) {
-				t.Errorf("%d records lost, predicted %d", f.LostOffsets, exposed)
+			if f.Losses.Lost != int64(exposed) {
+				t.Errorf("%d records lost, predicted %d", f.Losses.Lost, exposed)
 			}
 			return
 		}
@@ -113,7 +113,7 @@ func failover(t *testing.T, c *kafkatest.Cluster) {
 	t.Error("the loss was never noticed")
 }
 
-func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKey) forecast.Forecast {
+func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKey) forecast.Pair {
 	t.Helper()
 	for _, f := range reporttest.Pairs(s.Report) {
 		if f.Key.Group == group && f.Key.PartitionKey == key {
@@ -121,7 +121,7 @@ func forecastOf(t *testing.T, s watch.Sight, group string, key model.PartitionKe
 		}
 	}
 	t.Fatalf("no forecast for %s on %v; problems: %+v", group, key, s.Snapshot.Problems)
-	return forecast.Forecast{}
+	return forecast.Pair{}
 }
 
 // awaitLine scrapes until /metrics contains line.

@@ -58,8 +58,8 @@ func oversizedResponse(ctx context.Context, t *testing.T, c *kafkatest.Cluster) 
 			t.Errorf("problems %+v, want one too_large at the offsets stage", p)
 		}
 		checkUnchanged(t, before, s, "reader")
-		if f, _ := s.Pair("reader", "orders"); f.CommittedReadAt != ordersForecast(before, "reader").CommittedReadAt {
-			t.Errorf("the committed offset was not read, but its read time changed to %v", f.CommittedReadAt)
+		if f, _ := s.Pair("reader", "orders"); f.Position.ReadAt != ordersForecast(before, "reader").Position.ReadAt {
+			t.Errorf("the committed offset was not read, but its read time changed to %v", f.Position.ReadAt)
 		}
 		if end, fresh := s.Partition("orders").End.FreshSince(s.Snapshot.Started); !fresh || end != 11 {
 			t.Errorf("end offset is %v (fresh: %t), want a fresh 11", end, fresh)
@@ -69,8 +69,8 @@ func oversizedResponse(ctx context.Context, t *testing.T, c *kafkatest.Cluster) 
 	c.Must(err)
 	c.Must(c.Commit(ctx, "reader", "orders", 0, 6))
 	s := w.Poll(ctx)
-	if f := ordersForecast(s, "reader"); len(s.Snapshot.Problems) > 0 || f.Committed != model.Known(model.Offset(6)) {
-		t.Errorf("not recovered: committed offset %v, problems %+v", f.Committed, s.Snapshot.Problems)
+	if f := ordersForecast(s, "reader"); len(s.Snapshot.Problems) > 0 || f.Position.Committed() != model.Known(model.Offset(6)) {
+		t.Errorf("not recovered: committed offset %v, problems %+v", f.Position.Committed(), s.Snapshot.Problems)
 	}
 }
 
@@ -81,8 +81,8 @@ func clockJumps(ctx context.Context, t *testing.T, c *kafkatest.Cluster) {
 	w.Poll(ctx)
 	c.Must(c.DeleteRecords(ctx, "orders", 0, 4))
 	before := w.Poll(ctx)
-	if f := ordersForecast(before, "slow"); f.LostOffsets != 2 {
-		t.Fatalf("%d records lost, want 2", f.LostOffsets)
+	if f := ordersForecast(before, "slow"); f.Losses.Lost != 2 {
+		t.Fatalf("%d records lost, want 2", f.Losses.Lost)
 	}
 	for _, ahead := range []time.Duration{24 * time.Hour, 0} {
 		w.PutClock(ahead)
@@ -97,12 +97,12 @@ func clockJumps(ctx context.Context, t *testing.T, c *kafkatest.Cluster) {
 	}
 	c.Must(c.DeleteRecords(ctx, "orders", 0, 8))
 	s := w.Poll(ctx)
-	if slow, reader := ordersForecast(s, "slow").LostOffsets, ordersForecast(s, "reader").LostOffsets; slow != 6 || reader != 2 {
+	if slow, reader := ordersForecast(s, "slow").Losses.Lost, ordersForecast(s, "reader").Losses.Lost; slow != 6 || reader != 2 {
 		t.Errorf("%d and %d records lost after the clock jump, want 6 and 2", slow, reader)
 	}
 }
 
-func ordersForecast(s watch.Sight, group string) forecast.Forecast {
+func ordersForecast(s watch.Sight, group string) forecast.Pair {
 	f, _ := s.Pair(group, "orders")
 	return f
 }
@@ -111,11 +111,11 @@ func ordersForecast(s watch.Sight, group string) forecast.Forecast {
 func checkUnchanged(t *testing.T, before, now watch.Sight, group string) {
 	t.Helper()
 	was, is := ordersForecast(before, group), ordersForecast(now, group)
-	if is.Committed != was.Committed || is.Floor != was.Floor || is.LostOffsets != was.LostOffsets {
+	if is.Position.Committed() != was.Position.Committed() || is.IfStopped.Floor != was.IfStopped.Floor || is.Losses.Lost != was.Losses.Lost {
 		t.Errorf("%s was at %v with floor %v and %d lost; now at %v with %v and %d", group,
-			was.Committed, was.Floor, was.LostOffsets, is.Committed, is.Floor, is.LostOffsets)
+			was.Position.Committed(), was.IfStopped.Floor, was.Losses.Lost, is.Position.Committed(), is.IfStopped.Floor, is.Losses.Lost)
 	}
-	if !slices.ContainsFunc(reporttest.Pairs(now.Report), func(f forecast.Forecast) bool { return f.Key.Group == group }) {
+	if !slices.ContainsFunc(reporttest.Pairs(now.Report), func(f forecast.Pair) bool { return f.Key.Group == group }) {
 		t.Errorf("no forecast for %s", group)
 	}
 }

@@ -48,26 +48,26 @@ func SimpleReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report.Pairs = append(report.Pairs, simpleForecast(s, name, key, commit, now))
 		}
 	}
-	slices.SortFunc(report.Pairs, func(a, b forecast.Forecast) int {
+	slices.SortFunc(report.Pairs, func(a, b forecast.Pair) int {
 		return cmp.Or(strings.Compare(a.Key.Group, b.Key.Group), a.Key.PartitionKey.Compare(b.Key.PartitionKey))
 	})
 	return report
 }
 
-func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, commit model.Read[model.Commit], now model.Instant) forecast.Forecast {
+func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, commit model.Read[model.Commit], now model.Instant) forecast.Pair {
 	p := s.Partitions.Get(key)
 	committed, _ := commit.Get()
 	readAt, _ := commit.At()
 	end, _ := p.End.Get()
 	endAt, _ := p.End.At()
 	loss := now + 3_600_000
-	return forecast.Forecast{
+	return forecast.Pair{
 		Key: model.PairKey{Group: group, PartitionKey: key}, State: model.Known(forecast.Progressing),
-		Committed: model.Known(committed.Offset), Lag: model.Known(end - committed.Offset),
-		NextTimestamp: model.Known(now - 60_000), Used: model.Known(0.25),
-		Loss: model.Known(loss), Earliest: model.Known(loss - 60_000), Latest: model.Known(loss + 60_000),
-		Stopped: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(forecast.ByTime),
-		CommittedReadAt: model.Known(readAt), InputsAt: model.Known(min(endAt, readAt)),
+		Position:  forecast.Position{Kind: forecast.Committed, Offset: committed.Offset, ReadAt: model.Known(readAt)},
+		Backlog:   forecast.Backlog{Offsets: model.Known(end - committed.Offset), NextTimestamp: model.Known(now - 60_000), Used: model.Known(0.25)},
+		AtItsRate: forecast.Loss{At: model.Known(loss), Earliest: model.Known(loss - 60_000), Latest: model.Known(loss + 60_000)},
+		IfStopped: forecast.Deletion{At: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(forecast.ByTime)},
+		Quality:   forecast.Quality{InputsAt: model.Known(min(endAt, readAt))},
 	}
 }
 
@@ -126,34 +126,39 @@ func VariedCluster(now model.Instant) *model.Snapshot {
 func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	key := model.PartitionKey{Topic: "orders"}
 	atRisk := simpleForecast(s, "billing", key, s.Groups["billing"].Offsets.Get(key), now)
-	atRisk.FailoverExposed = model.Known(model.Offset(7))
+	atRisk.Backlog.FailoverExposed = model.Known(model.Offset(7))
 	caughtUp := atRisk
 	caughtUp.Key.Group, caughtUp.State = "archive", model.Known(forecast.CaughtUp)
-	caughtUp.Committed, caughtUp.Lag, caughtUp.Used = model.Known(model.Offset(100)), model.Known(model.Offset(0)), model.Known(0.0)
-	caughtUp.FailoverExposed = model.Known(model.Offset(0))
-	caughtUp.NextTimestamp = model.Maybe[model.Instant]{}
-	caughtUp.Age = model.Known[model.Millis](0)
+	caughtUp.Position.Offset, caughtUp.Backlog.Offsets, caughtUp.Backlog.Used = 100, model.Known(model.Offset(0)), model.Known(0.0)
+	caughtUp.Backlog.FailoverExposed = model.Known(model.Offset(0))
+	caughtUp.Backlog.NextTimestamp = model.Maybe[model.Instant]{}
+	caughtUp.Backlog.Age = model.Known[model.Millis](0)
 	never := model.Known(model.Forever)
-	caughtUp.Loss, caughtUp.Earliest, caughtUp.Latest, caughtUp.Stopped = never, never, never, never
-	caughtUp.Closest = model.Known(model.Millis(7_200_000))
+	caughtUp.AtItsRate.At, caughtUp.AtItsRate.Earliest, caughtUp.AtItsRate.Latest, caughtUp.IfStopped.At = never, never, never, never
+	caughtUp.AtItsRate.Closest = model.Known(model.Millis(7_200_000))
 	lost := atRisk
 	lost.Key.Group, lost.State = "reports", model.Known(forecast.Lost)
-	lost.Committed, lost.Lag, lost.Used, lost.LostOffsets = model.Known(model.Offset(4)), model.Known(model.Offset(90)), model.Known(1.25), 6
-	lost.SkippedOffsets = 20
-	lost.LastLost = model.Known(now - 500)
+	lost.Position.Offset, lost.Backlog.Offsets, lost.Backlog.Used, lost.Losses.Lost = 4, model.Known(model.Offset(90)), model.Known(1.25), 6
+	lost.Losses.Skipped = 20
+	lost.Losses.Last = model.Known(now - 500)
 	gone := model.Known(now - 500)
-	lost.Loss, lost.Earliest, lost.Latest, lost.Stopped, lost.Floor = gone, gone, gone, gone, gone
+	lost.AtItsRate.At, lost.AtItsRate.Earliest, lost.AtItsRate.Latest, lost.IfStopped.At, lost.IfStopped.Floor = gone, gone, gone, gone, gone
 	moved := lost
-	moved.Key.Group, moved.Unsubscribed = "moved", true
-	moved.Status, moved.Unconsumed = forecast.StatusLeft, forecast.Unconsumed{Offsets: lost.Lag, Deadline: gone, Deleted: true}
-	lost.StaleAge = model.Known(model.Millis(600_000))
-	none := forecast.Forecast{Key: model.PairKey{Group: "fresh", PartitionKey: key}, Reason: model.Known(forecast.NoCommit)}
-	expired := forecast.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(forecast.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40)), LooksUnused: true}
+	moved.Key.Group, moved.Standing.Unsubscribed = "moved", true
+	moved.Status, moved.Unconsumed = forecast.StatusLeft, forecast.Unconsumed{Offsets: lost.Lag(), Deadline: gone, Deleted: true}
+	lost.Quality.StaleAge = model.Known(model.Millis(600_000))
+	none := forecast.Pair{
+		Key: model.PairKey{Group: "fresh", PartitionKey: key}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+	}
+	expired := forecast.Pair{
+		Key: model.PairKey{Group: "weekly", PartitionKey: key}, Quality: forecast.Quality{Reason: model.Known(forecast.ExpiredPosition)},
+		Backlog: forecast.Backlog{Offsets: model.Known(model.Offset(40))}, Position: forecast.Position{Kind: forecast.Expired, Offset: 60, LooksUnused: true},
+	}
 	silent := atRisk
 	silent.Key = model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "secret"}}
-	silent.InputsAt = model.Known(now - 90_001)
+	silent.Quality.InputsAt = model.Known(now - 90_001)
 	return &reporttest.Draft{
-		At: now, Pairs: []forecast.Forecast{caughtUp, atRisk, silent, none, moved, lost, expired},
+		At: now, Pairs: []forecast.Pair{caughtUp, atRisk, silent, none, moved, lost, expired},
 		Audit: forecast.Audit{
 			Deadlines: 12, IntervalHits: 11, Violations: map[forecast.Cause]int64{forecast.ConfigChanged: 3},
 			Errors: forecast.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
@@ -186,10 +191,10 @@ func CatchingUp(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report.Partitions = map[model.PartitionKey]forecast.Outlook{}
 	for i := range report.Pairs {
 		f := &report.Pairs[i]
-		f.Lag, f.Age, f.Loss = model.Known[model.Offset](7200), model.Known[model.Millis](7_200_000), model.Known(model.Forever)
-		f.Earliest, f.Latest, f.Stopped = f.Loss, f.Loss, model.Known(now+22*3_600_000)
-		f.Inputs.RecentRead, f.Inputs.RecentWritten = model.Known(3.0), model.Known(1.0)
-		report.Partitions[f.Key.PartitionKey] = forecast.Outlook{WriteRate: f.Inputs.RecentWritten}
+		f.Backlog.Offsets, f.Backlog.Age, f.AtItsRate.At = model.Known[model.Offset](7200), model.Known[model.Millis](7_200_000), model.Known(model.Forever)
+		f.AtItsRate.Earliest, f.AtItsRate.Latest, f.IfStopped.At = f.AtItsRate.At, f.AtItsRate.At, model.Known(now+22*3_600_000)
+		f.Pace.RecentRead, f.Pace.RecentWritten = model.Known(3.0), model.Known(1.0)
+		report.Partitions[f.Key.PartitionKey] = forecast.Outlook{WriteRate: f.Pace.RecentWritten}
 	}
 	return report
 }

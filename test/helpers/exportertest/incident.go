@@ -14,8 +14,8 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 	one, s := HealthyCluster(now), HealthyCluster(now)
 	topic, group, partition := one.Topics["orders"], one.Groups["billing"], one.Partitions.Get(model.PartitionKey{Topic: "orders"})
 	commit, pair := group.Offsets.Get(partition.Key), SimpleReport(one, now).Pairs[0]
-	pair.LostOffsets, pair.SkippedOffsets, pair.LastLost = 5, 7, model.Known(now-1234)
-	pair.NextTimestamp, pair.Used, pair.FailoverExposed = model.Known(now-82_800_123), model.Known(23.0/24), model.Known[model.Offset](0)
+	pair.Losses.Lost, pair.Losses.Skipped, pair.Losses.Last = 5, 7, model.Known(now-1234)
+	pair.Backlog.NextTimestamp, pair.Backlog.Used, pair.Backlog.FailoverExposed = model.Known(now-82_800_123), model.Known(23.0/24), model.Known[model.Offset](0)
 	clear(s.Topics)
 	s.Partitions = model.Partitions{}
 	clear(s.Groups)
@@ -30,7 +30,7 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 			partition.Key, pair.Key = key, model.PairKey{Group: group.Name, PartitionKey: key}
 			s.Partitions.Put(key, partition)
 			group.Offsets.Put(key, commit)
-			report.Partitions[key] = forecast.Outlook{NextDeletion: pair.Loss, Lifetime: model.Known[model.Millis](86_400_000)}
+			report.Partitions[key] = forecast.Outlook{NextDeletion: pair.AtItsRate.At, Lifetime: model.Known[model.Millis](86_400_000)}
 			report.Pairs = append(report.Pairs, pair)
 		}
 	}

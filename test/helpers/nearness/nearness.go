@@ -26,11 +26,11 @@ func (l Level) String() string {
 }
 
 // Of returns the level of f at now.
-func Of(f forecast.Forecast, now model.Instant) Level {
+func Of(f forecast.Pair, now model.Instant) Level {
 	a := f.Assess(now)
 	deadline, known := a.Deadline.Get()
-	horizon := min(model.MillisOf(threshold.PageHorizon), f.Inputs.Lifetime.Or(model.UnlimitedAge)/threshold.PageDivisor)
-	isCertain := known && f.Status.Expected() && !a.IfStopped && f.Lag.Or(0) != 1
+	horizon := min(model.MillisOf(threshold.PageHorizon), f.Log.Lifetime.Or(model.UnlimitedAge)/threshold.PageDivisor)
+	isCertain := known && f.Status.Expected() && !a.IfStopped && f.Lag().Or(0) != 1
 	switch {
 	case f.Status.Expected() && a.Deleted, f.LostRecently(now):
 		return Lost

@@ -10,7 +10,7 @@ import (
 // Draft is a report that a test can still change. Its fields mean what those of forecast.Report do.
 type Draft struct {
 	At            model.Instant
-	Pairs         []forecast.Forecast
+	Pairs         []forecast.Pair
 	Partitions    map[model.PartitionKey]forecast.Outlook
 	Replicas      map[model.PartitionKey]forecast.ReplicaOutlook
 	Groups        map[string]forecast.GroupOutlook
@@ -31,7 +31,7 @@ func (d Draft) Pack() *forecast.Report {
 }
 
 // Pairs returns all forecasts of a report, in order.
-func Pairs(r *forecast.Report) (all []forecast.Forecast) {
+func Pairs(r *forecast.Report) (all []forecast.Pair) {
 	for _, f := range r.All() {
 		all = append(all, *f)
 	}

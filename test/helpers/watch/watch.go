@@ -75,13 +75,13 @@ func (w *Watch) Poll(ctx context.Context) Sight {
 }
 
 // Pair returns a group's forecast on partition 0 of a topic; ok is false if there is none.
-func (s Sight) Pair(group, topic string) (f forecast.Forecast, ok bool) {
+func (s Sight) Pair(group, topic string) (f forecast.Pair, ok bool) {
 	for _, f := range reporttest.Pairs(s.Report) {
 		if f.Key.Group == group && f.Key.Topic == topic && f.Key.Partition == 0 {
 			return f, true
 		}
 	}
-	return forecast.Forecast{}, false
+	return forecast.Pair{}, false
 }
 
 // Partition returns the snapshot of partition 0 of a topic.

@@ -37,7 +37,7 @@ var orders = model.PartitionKey{Topic: "orders"}
 // observation is a forecast and the broker time at which it was made.
 type observation struct {
 	at model.Instant
-	forecast.Forecast
+	forecast.Pair
 }
 
 // week is a cluster and an exporter that watches it.
@@ -241,10 +241,10 @@ func (w *week) checkFloors() {
 	floors, late := 0, 0
 	for name, all := range w.observed {
 		for _, f := range all {
-			committed, p := f.Committed.Get()
-			floor, ok := f.Floor.Get()
+			committed, p := f.Position.Committed().Get()
+			floor, ok := f.IfStopped.Floor.Get()
 			truth, passed := w.truth(committed)
-			if !p || !ok || !passed || isLost(f.Forecast) {
+			if !p || !ok || !passed || isLost(f.Pair) {
 				continue
 			}
 			if floors++; floor > truth {
@@ -260,7 +260,7 @@ func (w *week) checkFloors() {
 	}
 }
 
-func isLost(f forecast.Forecast) bool {
+func isLost(f forecast.Pair) bool {
 	s, _ := f.State.Get()
 	return s == forecast.Lost
 }
@@ -268,11 +268,11 @@ func isLost(f forecast.Forecast) bool {
 // checkLive requires that no loss is ever forecast for the group that keeps up.
 func (w *week) checkLive() {
 	for _, f := range w.observed["live"] {
-		if at, ok := f.Loss.Get(); ok && at != model.Forever {
+		if at, ok := f.AtItsRate.At.Get(); ok && at != model.Forever {
 			w.t.Fatalf("at %v live loses records at %v (%v)", f.at, at, f.State)
 		}
-		if f.LostOffsets != 0 {
-			w.t.Fatalf("live lost %d", f.LostOffsets)
+		if f.Losses.Lost != 0 {
+			w.t.Fatalf("live lost %d", f.Losses.Lost)
 		}
 	}
 }
@@ -288,13 +288,13 @@ func (w *week) checkStopped() {
 	}
 	var off []model.Millis
 	for _, f := range all {
-		lossTime, ok := f.Stopped.Get()
+		lossTime, ok := f.Stopped().Get()
 		if f.at < stopped.Add(3_600_000) || f.at >= truth {
 			continue
 		}
 		state, _ := f.State.Get()
 		if !ok || state != forecast.Stalled {
-			w.t.Errorf("at %v, %v after it stopped: state %v, loss time if stopped %v", f.at, f.at.Sub(stopped).Duration(), f.State, f.Stopped)
+			w.t.Errorf("at %v, %v after it stopped: state %v, loss time if stopped %v", f.at, f.at.Sub(stopped).Duration(), f.State, f.Stopped())
 			return
 		}
 		off = append(off, max(lossTime.Sub(truth), truth.Sub(lossTime)))
@@ -309,8 +309,8 @@ func (w *week) checkStopped() {
 		w.t.Errorf("median error of the loss time is %v", median.Duration())
 	}
 	last := all[len(all)-1]
-	start, _ := last.Inputs.LogStart.Get()
-	if got, want := last.LostOffsets, int64(start-w.committed["stops"]); got != want || want == 0 {
+	start, _ := last.Log.Start.Get()
+	if got, want := last.Losses.Lost, int64(start-w.committed["stops"]); got != want || want == 0 {
 		w.t.Errorf("%d offsets are counted as lost, want %d", got, want)
 	}
 }
@@ -323,12 +323,12 @@ func (w *week) checkNightly() {
 	var committed model.Offset
 	var announced model.Instant
 	for _, f := range w.observed["nightly"] {
-		at, finite := f.Loss.Get()
+		at, finite := f.AtItsRate.At.Get()
 		finite = finite && at < f.at.Add(model.MillisOf(retention)) // during a run, the current rate may imply a loss days ahead
 		if f.at > known && f.at < due {
-			committed, _ = f.Committed.Get()
+			committed, _ = f.Position.Committed().Get()
 			if state, _ := f.State.Get(); state != forecast.Batch || finite {
-				w.t.Fatalf("at %v, on time, the job is %v and loses records at %v", f.at, f.State, f.Loss)
+				w.t.Fatalf("at %v, on time, the job is %v and loses records at %v", f.at, f.State, f.AtItsRate.At)
 			}
 		}
 		if f.at >= due && finite && announced == 0 {

@@ -481,8 +481,8 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 		complete := !p.step.disturbed && p.step.missing == (sim.Gaps{})
 		for i := got.From; i < got.To; i++ {
 			f := p.exporter.Last().Report.Pair(i)
-			undated := f.ExpiredUnread.IsKnown() && !f.ExpiredDeadline.IsKnown()
-			complete = complete && !f.Incomplete && !undated
+			undated := f.Position.HasExpired() && !f.IfStopped.At.IsKnown()
+			complete = complete && !f.Quality.Incomplete && !undated
 		}
 		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision, wording.NoLogin), "protected until") {
 			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision, wording.NoLogin))

@@ -113,7 +113,7 @@ func TestWhatAPlatformLacksIsNoProblem(t *testing.T) {
 				t.Errorf("requests after one poll %v, after three %v", first, last)
 			}
 			core.Predictor.Observe(s, predictor.Rules{})
-			if got := core.Predictor.Report(s.At).Pair(0).Basis.Names(); !slices.Equal(got, platform.basis) {
+			if got := core.Predictor.Report(s.At).Pair(0).Log.Basis.Names(); !slices.Equal(got, platform.basis) {
 				t.Errorf("basis %v, want %v", got, platform.basis)
 			}
 		})

@@ -83,7 +83,7 @@ func TestCommandsForecastTopicsInObjectStorage(t *testing.T) {
 				t.Fatalf("%d pairs, want 2", report.Len())
 			}
 			for _, f := range reporttest.Pairs(report) {
-				if !f.Loss.IsKnown() {
+				if !f.AtItsRate.At.IsKnown() {
 					t.Errorf("no forecast: %+v", f)
 				}
 			}
