@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // BenchmarkFindings checks 2,000 topics of 5 partitions, with 500 groups that read 20 topics each.
@@ -15,7 +15,7 @@ func BenchmarkFindings(b *testing.B) {
 	one := s.Topics["t"]
 	s.Topics, s.Groups = map[string]model.Topic{}, map[string]model.Group{}
 	s.Partitions = model.Partitions{}
-	outlooks := map[model.PartitionKey]forecast.Outlook{}
+	outlooks := map[model.PartitionKey]logs.Outlook{}
 	for i := range 2000 {
 		name := fmt.Sprint("topic-", i)
 		s.Topics[name] = model.Topic{Name: name, Partitions: 5, Settings: one.Settings}

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -57,7 +58,7 @@ type topic struct {
 // partition is a partition with the config that its leader applies.
 type partition struct {
 	model.Partition
-	forecast.Outlook
+	logs.Outlook
 	settings      model.Settings
 	configKnown   bool
 	checkInterval model.Millis

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/advice/habits"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
 )
@@ -24,7 +25,7 @@ const (
 type cluster struct {
 	settings   [2]model.Settings // as brokers 1 and 2 resolve them
 	part       model.Partition
-	outlook    forecast.Outlook
+	outlook    logs.Outlook
 	groups     map[string]model.Group
 	pairs      []forecast.Pair
 	problems   []model.Problem
@@ -46,7 +47,7 @@ func healthy() *cluster {
 			Size: model.ReadAt(model.SizeRead{Bytes: 100 * mib}, noon), Oldest: model.ReadAt(model.OffsetAndTimestamp{Offset: 100, Timestamp: noon.Add(-day), Found: true}, noon),
 			FollowerLogStart: map[model.BrokerID]model.Read[model.Offset]{2: model.ReadAt(model.Offset(100), noon)},
 		},
-		outlook: forecast.Outlook{
+		outlook: logs.Outlook{
 			Newest: model.Known(noon), Active: model.Known(mib), ByteRate: model.Known(1000.0),
 		},
 		groups: map[string]model.Group{"g": {Name: "g", Offsets: model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: 800}, noon)})}},
@@ -94,7 +95,7 @@ func (c *cluster) broker(id model.BrokerID) model.Broker {
 }
 
 func (c *cluster) report() *forecast.Report {
-	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook}}.Pack()
+	return reporttest.Draft{At: noon, Pairs: c.pairs, Partitions: map[model.PartitionKey]logs.Outlook{c.part.Key: c.outlook}}.Pack()
 }
 
 // findings reviews the cluster with the lags that an exporter has after its first poll.

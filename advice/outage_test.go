@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/advice/readers"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -43,7 +44,7 @@ func TestPlanOutage(t *testing.T) {
 		},
 		// The busiest three days have 288 MiB, and two minutes and a tenth more make 318 MiB.
 		"1 too_short [retention.bytes=333447168]": func(s *outageScene) { s.limit(-1, 200*mib); s.usage.Hourly = busyDay },
-		"2 unknown [] it has retention.bytes":     func(s *outageScene) { s.limit(-1, gib); s.outlook = forecast.Outlook{} },
+		"2 unknown [] it has retention.bytes":     func(s *outageScene) { s.limit(-1, gib); s.outlook = logs.Outlook{} },
 		"2 unknown [] its config":                 func(s *outageScene) { s.part.LeaderKnown = false },
 		"2 unknown [] group g":                    func(s *outageScene) { s.pairs[0].Quality.Reason = model.Known(forecast.Stale) },
 

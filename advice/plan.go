@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/disks"
 )
 
@@ -57,7 +58,7 @@ type PartitionNeed struct {
 	Unlimited   bool // no limit applies
 	RateUnknown bool // Rate is 0 for lack of a measurement
 	// Surge is the present traffic, if that is far above the usual rate. Rate is the mean of a longer time.
-	Surge model.Maybe[forecast.Surge]
+	Surge model.Maybe[logs.Surge]
 }
 
 // Plan computes the steady-state disk usage of the selected topics

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict/disks"
 )
@@ -71,7 +72,7 @@ func TestVolumeWithOneLogThatStopsGrowing(t *testing.T) {
 	s.Topics["u"] = model.Topic{Name: "u", Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(unlimited, noon), 2: model.ReadAt(unlimited, noon)}}
 	s.Partitions.Put(other, model.Partition{Key: other, Leader: 1, LeaderKnown: true, Replicas: []model.BrokerID{1}})
 	c.volume.Replicas[other] = 0
-	report := c.report().With(c.pairs, map[model.PartitionKey]forecast.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
+	report := c.report().With(c.pairs, map[model.PartitionKey]logs.Outlook{c.part.Key: c.outlook, other: {ByteRate: model.Known(1000.0)}})
 	first, _ := disks.Log{Settings: c.settings[0], Rate: model.Known(1000.0), CheckInterval: 300 * second}.Steady()
 	room := first.OnDisk - 100*mib
 	// The first log stops growing at its limit; the other fills the rest.
@@ -89,15 +90,15 @@ func TestRisks(t *testing.T) {
 	}
 	known := func(d model.Millis) model.Maybe[model.Instant] { return model.Known(noon.Add(d)) }
 	report := reporttest.Draft{At: noon, Pairs: []forecast.Pair{
-		pair("later", forecast.Pair{AtItsRate: forecast.Loss{At: known(20 * hour)}, IfStopped: forecast.Deletion{At: known(hour)}}),
+		pair("later", forecast.Pair{AtItsRate: forecast.Loss{At: known(20 * hour)}, IfStopped: logs.Deletion{At: known(hour)}}),
 		pair("lost", forecast.Pair{AtItsRate: forecast.Loss{At: known(-hour)}, State: model.Known(forecast.Lost)}),
-		pair("never", forecast.Pair{AtItsRate: forecast.Loss{At: model.Known(model.Forever)}, IfStopped: forecast.Deletion{At: known(hour)}}),
+		pair("never", forecast.Pair{AtItsRate: forecast.Loss{At: model.Known(model.Forever)}, IfStopped: logs.Deletion{At: known(hour)}}),
 		pair("far", forecast.Pair{AtItsRate: forecast.Loss{At: known(30 * hour)}}),
 		pair("stopped", forecast.Pair{
-			IfStopped: forecast.Deletion{At: known(2 * hour)}, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)},
+			IfStopped: logs.Deletion{At: known(2 * hour)}, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)},
 		}),
 		pair("stopped far", forecast.Pair{
-			IfStopped: forecast.Deletion{At: known(48 * hour)}, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)},
+			IfStopped: logs.Deletion{At: known(48 * hour)}, Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)},
 		}),
 		pair("unknown", forecast.Pair{Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)}}),
 	}}.Pack()

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -16,9 +17,9 @@ func TestEachPairCountsOnce(t *testing.T) {
 		Groups:   map[string]model.Group{"billing": {}}, GroupsNamed: []string{"billing", "typo"},
 	}, Report: reporttest.Draft{
 		Pairs: []forecast.Pair{
-			{}, {Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)}}, {Log: forecast.Facts{Basis: forecast.TimeOnly | forecast.Arrival}},
+			{}, {Quality: forecast.Quality{Reason: model.Known(forecast.NotEnoughHistory)}}, {Log: logs.Facts{Basis: logs.TimeOnly | logs.Arrival}},
 			{
-				Log: forecast.Facts{Basis: forecast.TimeOnly}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
+				Log: logs.Facts{Basis: logs.TimeOnly}, Quality: forecast.Quality{Reason: model.Known(forecast.NoCommit)},
 			},
 		},
 		UnknownGroups: map[string]forecast.Reason{"secret": forecast.Unreadable},

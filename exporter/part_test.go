@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -30,7 +31,7 @@ func TestEveryOutputNamesItsPart(t *testing.T) {
 			Key: f.Key, Quality: forecast.Quality{Reason: model.Known(forecast.ExpiredPosition)},
 			Standing: forecast.Standing{SeenReading: true}, Expiry: forecast.Expiry{At: f.Position.ReadAt},
 			Position: forecast.Position{Kind: forecast.Expired, Offset: f.Position.Offset}, Backlog: forecast.Backlog{Offsets: f.Lag()},
-			IfStopped: forecast.Deletion{At: f.AtItsRate.At},
+			IfStopped: logs.Deletion{At: f.AtItsRate.At},
 		}
 	}
 	type texts map[string][]string // The key is a path.

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -27,7 +28,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 	now := model.InstantOf(clock)
 	s, one := exportertest.HealthyCluster(now), exportertest.HealthyCluster(now)
 	s.Topics, s.Partitions, s.Groups = map[string]model.Topic{}, model.Partitions{}, map[string]model.Group{}
-	outlooks := map[model.PartitionKey]forecast.Outlook{}
+	outlooks := map[model.PartitionKey]logs.Outlook{}
 	for i := range n {
 		name, settings := fmt.Sprintf("payments.transactions.eu-%04d", i), model.DefaultSettings()
 		settings.RetentionMs = []model.Millis{day, 4 * day, 30 * day}[i%3]
@@ -37,7 +38,7 @@ func withTopics(tb testing.TB, n int) *exportertest.Rig {
 		g.Name, g.Offsets = fmt.Sprintf("billing-invoicer-%04d", i), model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{p.Key: model.ReadAt(model.Commit{Offset: 99}, now)})
 		s.Partitions.Put(p.Key, p)
 		s.Groups[g.Name] = g
-		outlooks[p.Key] = forecast.Outlook{ByteRate: model.Known(1e5), Rose: model.Known(now - 20_000)}
+		outlooks[p.Key] = logs.Outlook{ByteRate: model.Known(1e5), Rose: model.Known(now - 20_000)}
 	}
 	report := exportertest.SimpleReport(s, now)
 	report.Partitions = outlooks

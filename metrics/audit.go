@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"kafka-retention-exporter/engine/view"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs/audit"
 )
 
 var (
@@ -29,7 +29,7 @@ func addAudit(out sampleSet, v *view.View) {
 	a := v.Audit()
 	out.add(auditDeadlines, float64(a.Deadlines), nil)
 	out.add(auditHits, float64(a.IntervalHits), nil)
-	for _, c := range forecast.Causes() {
+	for _, c := range audit.Causes() {
 		out.add(auditViolations, float64(a.Violations[c]), out.labels("cause", c.String()))
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/metrics"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -53,7 +54,7 @@ func TestByTopic(t *testing.T) {
 		}
 		unknown.Key.Partition, unknown.Position.Kind, unknown.Backlog.Offsets = 2, forecast.Expired, model.Known(model.Offset(9))
 		r.Pairs = []forecast.Pair{soon, safe, unknown}
-		r.Partitions = map[model.PartitionKey]forecast.Outlook{
+		r.Partitions = map[model.PartitionKey]logs.Outlook{
 			{Topic: "orders"}:               {NextDeletion: model.Known(now + 9000), NextBytes: model.Known(model.Bytes(10)), Lifetime: model.Known(model.Millis(6000))},
 			{Topic: "orders", Partition: 1}: {NextDeletion: model.Known(now + 8000), NextBytes: model.Known(model.Bytes(20)), Lifetime: model.Known(model.Millis(7000))},
 		}

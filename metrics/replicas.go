@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 var (
@@ -62,7 +62,7 @@ func addReplicas(out sampleSet, v *view.View) {
 	}
 }
 
-func addReplica(out sampleSet, r *model.LocalReplica, o forecast.ReplicaOutlook, labels labelSet) {
+func addReplica(out sampleSet, r *model.LocalReplica, o logs.ReplicaOutlook, labels labelSet) {
 	out.add(replicaSegments, float64(len(r.Segments)), labels)
 	out.add(replicaDeleted, float64(r.Deleted), labels)
 	out.addTime(replicaOldest, r.First, labels)

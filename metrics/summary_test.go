@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/invariants"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -55,7 +56,7 @@ func kindsOfPair(now model.Instant) map[string]forecast.Pair {
 		at, stopped := model.Known(loss), model.Known(min(loss, now+model.Instant((1-used)*24*hour)))
 		return forecast.Pair{
 			State: model.Known(state), Backlog: forecast.Backlog{Offsets: model.Known(lag), Used: model.Known(used)},
-			AtItsRate: forecast.Loss{At: at, Earliest: at, Latest: at}, IfStopped: forecast.Deletion{At: stopped, Floor: stopped},
+			AtItsRate: forecast.Loss{At: at, Earliest: at, Latest: at}, IfStopped: logs.Deletion{At: stopped, Floor: stopped},
 		}
 	}
 	lost := func(at model.Instant) forecast.Pair {
@@ -211,7 +212,7 @@ func TestNoDeletionIsRuledOutWhileAPartitionIsUnknown(t *testing.T) {
 			s.Partitions.Put(second, p)
 			return s
 		}, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
-			return &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{
+			return &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]logs.Outlook{
 				first: {NextDeletion: model.Known(model.Forever)}, second: {NextDeletion: other},
 			}}
 		})
@@ -226,7 +227,7 @@ func TestSummaryTakesEffectiveRetentionFromPartitionsAtRisk(t *testing.T) {
 	page, _ := scrapeShape(t, summary, func(now model.Instant) (s *model.Snapshot) {
 		s, report = exportertest.Incident(now, 2)
 		for _, i := range []int{0, 2} {
-			report.Partitions[report.Pairs[i].Key.PartitionKey] = forecast.Outlook{Lifetime: model.Known[model.Millis](hour)}
+			report.Partitions[report.Pairs[i].Key.PartitionKey] = logs.Outlook{Lifetime: model.Known[model.Millis](hour)}
 		}
 		report.Pairs = report.Pairs[:1]
 		return s

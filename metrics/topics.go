@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 var (
@@ -141,7 +141,7 @@ func addBases(out sampleSet, v *view.View) {
 	if v.Report == nil {
 		return
 	}
-	byTopic := map[string]forecast.Basis{}
+	byTopic := map[string]logs.Basis{}
 	for key, outlook := range v.Report.Outlooks() {
 		if outlook.Basis == 0 || !v.Snapshot.Shard.Owns(key.Topic) {
 			continue

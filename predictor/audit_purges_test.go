@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs/audit"
 )
 
 // The fixture frees the deleted bytes at once, as if a retention check had followed each advance.
@@ -27,7 +27,7 @@ func TestEarlyDeletionsAtASegmentBaseOfAPurgedLog(t *testing.T) {
 				}
 			})
 			got := s.report.Audit.Violations
-			if got[forecast.Unexplained] != c.unexplained || got[forecast.RecordsDeleted] != int64(len(c.starts))-c.unexplained {
+			if got[audit.Unexplained] != c.unexplained || got[audit.RecordsDeleted] != int64(len(c.starts))-c.unexplained {
 				t.Errorf("violations are %v, want %d of %d unexplained", got, c.unexplained, len(c.starts))
 			}
 		})

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs/audit"
 )
 
 // Forecasts are scored under either retention limit, and no floor is violated.
@@ -26,7 +26,7 @@ func TestAuditAgainstTheModel(t *testing.T) {
 			w.t, w.checkInterval, w.poll, w.checkOffset, w.consume = t, 1000, 1000, 300, steadyConsumer(100, 1000)
 			w.run(900_000)
 			a := w.pred.Report(w.now).Audit
-			for _, cause := range forecast.Causes() {
+			for _, cause := range audit.Causes() {
 				if n := a.Violations[cause]; n > 0 {
 					t.Errorf("%d floors were late: %v", n, cause)
 				}
@@ -79,18 +79,18 @@ func TestFloorViolationCauses(t *testing.T) {
 		name     string
 		settings model.Settings
 		event    func(s *fixture)
-		want     forecast.Cause
+		want     audit.Cause
 	}{
-		{"no known cause", hourly, func(*fixture) {}, forecast.Unexplained},
-		{"DeleteRecords", hourly, func(s *fixture) { s.start += 120 }, forecast.RecordsDeleted},
-		{"DeleteRecords of everything", hourly, func(s *fixture) { s.start = s.end }, forecast.RecordsDeleted},
-		{"retention lowered", hourly, func(s *fixture) { s.settings.RetentionMs = 10 * minute }, forecast.ConfigChanged},
-		{"another leader", hourly, func(s *fixture) { s.editSnapshot = withLeader(2, 1, 1, 2) }, forecast.Failover},
-		{"a leader out of sync", hourly, func(s *fixture) { s.editSnapshot = withLeader(3, 1, 3) }, forecast.UncleanElection},
-		{"log truncated", hourly, func(s *fixture) { s.end -= 50 }, forecast.UncleanElection},
-		{"leader reloaded its log", hourly, func(s *fixture) { s.editSnapshot = withLeader(1, 2, 1, 2) }, forecast.DamagedIndex},
-		{"compaction", compacted(hourly), func(*fixture) {}, forecast.Compaction},
-		{"byte rate above the assumed peak", settings(-1, 100*3600, 5*minute), func(s *fixture) { s.end += 20_000; s.start = s.end - 3600 }, forecast.PeakRateExceeded},
+		{"no known cause", hourly, func(*fixture) {}, audit.Unexplained},
+		{"DeleteRecords", hourly, func(s *fixture) { s.start += 120 }, audit.RecordsDeleted},
+		{"DeleteRecords of everything", hourly, func(s *fixture) { s.start = s.end }, audit.RecordsDeleted},
+		{"retention lowered", hourly, func(s *fixture) { s.settings.RetentionMs = 10 * minute }, audit.ConfigChanged},
+		{"another leader", hourly, func(s *fixture) { s.editSnapshot = withLeader(2, 1, 1, 2) }, audit.Failover},
+		{"a leader out of sync", hourly, func(s *fixture) { s.editSnapshot = withLeader(3, 1, 3) }, audit.UncleanElection},
+		{"log truncated", hourly, func(s *fixture) { s.end -= 50 }, audit.UncleanElection},
+		{"leader reloaded its log", hourly, func(s *fixture) { s.editSnapshot = withLeader(1, 2, 1, 2) }, audit.DamagedIndex},
+		{"compaction", compacted(hourly), func(*fixture) {}, audit.Compaction},
+		{"byte rate above the assumed peak", settings(-1, 100*3600, 5*minute), func(s *fixture) { s.end += 20_000; s.start = s.end - 3600 }, audit.PeakRateExceeded},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := fastPollFixture(t, c.settings)
@@ -103,7 +103,7 @@ func TestFloorViolationCauses(t *testing.T) {
 			s.pollAt(3*hour + 10*second)
 			s.pollAt(3*hour + 20*second)
 			late := int64(0)
-			for _, cause := range forecast.Causes() {
+			for _, cause := range audit.Causes() {
 				if n := before.Violations[cause]; n > 0 {
 					t.Errorf("%d floors were late before the event: %v", n, cause)
 				}
@@ -131,8 +131,8 @@ func TestBackdatedRecordInAnEmptyLog(t *testing.T) {
 	s.pollRange(0, 10*minute, func(model.Millis) {})
 	s.start, s.end = 101, 101
 	s.pollRange(10*minute+10*second, 11*minute, func(model.Millis) {})
-	if a := s.report.Audit; a.Violations[forecast.BackDated] != 1 || a.Deadlines != 0 {
-		t.Errorf("%d floors were late for a backdated record, want 1, and %d deadlines scored, want 0", a.Violations[forecast.BackDated], a.Deadlines)
+	if a := s.report.Audit; a.Violations[audit.BackDated] != 1 || a.Deadlines != 0 {
+		t.Errorf("%d floors were late for a backdated record, want 1, and %d deadlines scored, want 0", a.Violations[audit.BackDated], a.Deadlines)
 	}
 }
 
@@ -156,13 +156,13 @@ func TestEveryEarlyDeletionIsAFloorViolation(t *testing.T) {
 		segment model.Millis
 		restart bool
 		start   model.Offset
-		want    forecast.Cause
+		want    audit.Cause
 	}{
-		"damaged indexes of closed segments": {5 * minute, true, 3 * perSegment, forecast.DamagedIndex},
-		"damaged indexes of all segments":    {5 * minute, true, 3600, forecast.DamagedIndex},
-		"no known cause":                     {5 * minute, false, 3 * perSegment, forecast.Unexplained},
-		"DeleteRecords after a restart":      {5 * minute, true, 1000, forecast.RecordsDeleted},
-		"DeleteRecords in the only segment":  {day, false, 1000, forecast.RecordsDeleted},
+		"damaged indexes of closed segments": {5 * minute, true, 3 * perSegment, audit.DamagedIndex},
+		"damaged indexes of all segments":    {5 * minute, true, 3600, audit.DamagedIndex},
+		"no known cause":                     {5 * minute, false, 3 * perSegment, audit.Unexplained},
+		"DeleteRecords after a restart":      {5 * minute, true, 1000, audit.RecordsDeleted},
+		"DeleteRecords in the only segment":  {day, false, 1000, audit.RecordsDeleted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := fastPollFixture(t, settings(day, -1, c.segment))
@@ -181,7 +181,7 @@ func TestEveryEarlyDeletionIsAFloorViolation(t *testing.T) {
 				}
 			})
 			a := s.report.Audit
-			for _, cause := range forecast.Causes() {
+			for _, cause := range audit.Causes() {
 				if n := a.Violations[cause]; n > 1 || (n == 1) != (cause == c.want) {
 					t.Errorf("%d violations for %v, want one for %v", n, cause, c.want)
 				}

@@ -6,10 +6,11 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/nearness"
 )
 
-func (f checkedForecast) wantNoFloor(basis forecast.Basis) {
+func (f checkedForecast) wantNoFloor(basis logs.Basis) {
 	f.t.Helper()
 	if f.Log.Basis != basis || f.IfStopped.Floor.IsKnown() {
 		f.t.Errorf("basis %v, floor %v; want %v and no floor", f.Log.Basis.Names(), f.IfStopped.Floor, basis.Names())
@@ -28,7 +29,7 @@ func TestUnknownSizeLeavesTheTimeRule(t *testing.T) {
 			hideSize(s)
 			s.pollRange(0, 3*minute, func(model.Millis) {})
 			f := s.forecast("g")
-			f.wantNoFloor(forecast.TimeOnly)
+			f.wantNoFloor(logs.TimeOnly)
 			f.wantUsed(22.0 / 24)
 			f.wantBetween("loss", f.AtItsRate.At, 2*hour, 2*hour+5*minute)
 			f.wantBetween("latest", f.AtItsRate.Latest, 2*hour, 2*hour+15*minute)
@@ -68,7 +69,7 @@ func TestRecordsWithoutTimestampsAreDatedByArrival(t *testing.T) {
 		s.end, stopped.committed, slow.committed, healthy.committed = 100+n, 100+min(n, 600), 100+n/4, 95+n
 	})
 	f := s.forecast("stopped")
-	f.wantNoFloor(forecast.Arrival)
+	f.wantNoFloor(logs.Arrival)
 	f.wantUsed(40.0 / 60)
 	f.wantBetween("loss", f.AtItsRate.At, 70*minute, 75*minute)
 	f.wantBetween("latest", f.AtItsRate.Latest, 80*minute, 90*minute) // its segment stays active for up to 10 more minutes

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // The consumer returns and seeks to the end without committing, so the committed offset stays
@@ -123,7 +124,7 @@ func TestBurstFillsTheSizeLimit(t *testing.T) {
 	s.pollRange(35*second, 55*second, importing)
 	f = s.forecast("g")
 	f.wantBetween("loss", f.AtItsRate.At, 60*second, 73*second+300*second)
-	if rule, _ := f.IfStopped.Rule.Get(); rule != forecast.BySize {
+	if rule, _ := f.IfStopped.Rule.Get(); rule != logs.BySize {
 		t.Errorf("rule is %v, want size", rule)
 	}
 }
@@ -181,7 +182,7 @@ func TestCaughtUpGroupHasALossTimeIfStopped(t *testing.T) {
 	f.wantNever("loss", f.AtItsRate.At)
 	f.wantUsed(0)
 	f.wantBetween("stopped", f.Stopped(), now+50*1024*second, now+51*1024*second+300*second)
-	if rule, _ := f.IfStopped.Rule.Get(); rule != forecast.BySize {
+	if rule, _ := f.IfStopped.Rule.Get(); rule != logs.BySize {
 		t.Errorf("rule is %v, want size", rule)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -35,7 +35,7 @@ func TestNominalLossIsTimestampPlusRetention(t *testing.T) {
 				slow.committed, recovering.committed, healthy.committed = s.end/4, 2*(s.end-2400), s.end-3
 			})
 			f := s.forecast("stopped")
-			f.wantNoFloor(forecast.Nominal)
+			f.wantNoFloor(logs.Nominal)
 			f.wantUsed(40.0 / 60)
 			f.wantBetween("loss", f.AtItsRate.At, 70*minute-4*second, 70*minute+4*second)
 			f.wantBetween("latest", f.AtItsRate.Latest, 70*minute+s.settings.SegmentMs-4*second, 71*minute+s.settings.SegmentMs)
@@ -73,11 +73,11 @@ func TestNominalLogThatOutlivesRetention(t *testing.T) {
 
 func TestNominalSizeLimit(t *testing.T) {
 	for recordSize, want := range map[model.Bytes]struct {
-		basis forecast.Basis
+		basis logs.Basis
 		loss  model.Millis
 	}{
-		1000: {forecast.Nominal, 70 * minute},
-		0:    {forecast.Nominal | forecast.TimeOnly, day + 10*minute},
+		1000: {logs.Nominal, 70 * minute},
+		0:    {logs.Nominal | logs.TimeOnly, day + 10*minute},
 	} {
 		s := nominalFixture(t, settings(day, 3600*1000, 0))
 		s.recordSize = recordSize
@@ -137,7 +137,7 @@ func TestRemoteSizeGivesAForecastBySize(t *testing.T) {
 				for at := 131 * minute; at < lostAt; at += minute {
 					s.pollRange(at, at, step)
 					f, slack := s.forecast("stopped"), model.Millis(upload)*second
-					f.wantNoFloor(forecast.Nominal)
+					f.wantNoFloor(logs.Nominal)
 					f.wantBetween("loss", f.AtItsRate.At, lostAt-slack-2*minute, lostAt+slack+2*minute)
 					f = s.forecast("healthy")
 					f.wantNever("loss", f.AtItsRate.At)

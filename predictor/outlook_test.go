@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -19,7 +19,7 @@ type outlookRecorder struct {
 	deletions []deletion
 	outlooks  []struct {
 		at model.Instant
-		forecast.Outlook
+		logs.Outlook
 	}
 	appended, size model.Bytes
 	start          model.Offset
@@ -43,7 +43,7 @@ func (o *outlookRecorder) attach(w *simulation) {
 		if model.Millis(now)%1000 == 50 || model.Millis(now)%1000 == 0 {
 			o.outlooks = append(o.outlooks, struct {
 				at model.Instant
-				forecast.Outlook
+				logs.Outlook
 			}{now, reporttest.Outlook(w.pred.Report(now), key)})
 		}
 		return consume(now, at, start, end)

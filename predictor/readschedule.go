@@ -11,6 +11,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/lookup"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/internal/retention"
+	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/readers"
 )
 
 // readPlan collects, while a report is built, which offsets and sizes must be read from Kafka at the next polls.
@@ -30,28 +32,30 @@ type partitionReads struct {
 	// firstLoss is the soonest estimated time at which any group would lose records if it stopped now. Groups that are
 	// already below the log start do not count.
 	firstLoss model.Instant
+	// unconsumedAtRisk is set if retention deletes records that a group is not expected to read.
+	unconsumedAtRisk bool
 }
 
 // newReadPlan returns a plan in which no partition needs a read yet.
 func (p *Predictor) newReadPlan() readPlan {
 	return readPlan{
-		partitions: slices.Repeat([]partitionReads{{firstLoss: model.Forever}}, len(p.index.sorted)),
+		partitions: slices.Repeat([]partitionReads{{firstLoss: model.Forever}}, len(p.logs.All())),
 		lastStable: map[model.PartitionKey]bool{},
 		probes:     probes{},
 	}
 }
 
 // addPair notes which of the partition's offsets must be read at every poll, given f, the forecast for one group on it.
-// It also updates the partition's soonest loss time, and sets e.hasPosition for readSchedule.
-func (plan readPlan) addPair(e *entry, f *forecast.Pair, now model.Instant) {
-	if stalledWhileRunning(f, e.group) {
+// It also updates the partition's soonest loss time.
+func (plan readPlan) addPair(e *readers.Entry, f *forecast.Pair, now model.Instant) {
+	if forecast.StalledWhileRunning(f, e.Group) {
 		// The last stable offset shows whether the group is waiting for an open transaction.
-		plan.lastStable[e.part.key] = true
+		plan.lastStable[e.Part.Key] = true
 	}
-	e.hasPosition = f.Position.IsCommitted()
-	reads := &plan.partitions[e.part.rank]
-	if e.hasPosition && !reads.needsLogStart {
-		reads.needsLogStart = mayLoseSoon(f, e.part.state.Log(), now) || mayHaveStopped(f, e, now)
+	reads := &plan.partitions[e.Part.Rank]
+	reads.unconsumedAtRisk = reads.unconsumedAtRisk || f.Unconsumed.AtRisk()
+	if f.Position.IsCommitted() && !reads.needsLogStart {
+		reads.needsLogStart = mayLoseSoon(f, e.Part.State.Log(), now) || missesCommits(f, e, now)
 	}
 	if f.State != model.Known(forecast.Lost) {
 		// f.Stopped is when the group would lose records if it stopped now.
@@ -65,36 +69,36 @@ func (plan readPlan) addPair(e *entry, f *forecast.Pair, now model.Instant) {
 //
 // Call it after sampleCandidates.choose, because a group whose offset is read between polls needs the log start offset
 // at every poll.
-func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.ReadSchedule {
+func (p *Predictor) readSchedule(plan readPlan, index *readers.Index, now model.Instant) model.ReadSchedule {
 	schedule := model.ReadSchedule{
 		Sizes:         map[model.PartitionKey]model.Instant{},
-		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
+		SizesNow:      p.logs.Auditor().SizesWanted(p.snapshot.At),
 		LastStable:    plan.lastStable,
 		SettingsPolls: settingsPolls,
 	}
 	// deferUntil holds, for each partition in key order, until when the read of its log start offset may be put off. 0
 	// means that the offset is read at every poll.
-	deferUntil := make([]model.Instant, len(p.index.sorted))
-	for _, part := range p.index.sorted {
-		log, leader := part.state.Log(), part.state.Leader().ID.Or(0)
+	deferUntil := make([]model.Instant, len(p.logs.All()))
+	for _, part := range p.logs.All() {
+		log, leader := part.State.Log(), part.State.Leader().ID.Or(0)
 		checks := checktime.Checks{
 			Interval: retention.CheckInterval(p.snapshot.Brokers[leader], &model.Settings{}),
-			Timing:   p.timings[leader],
+			Timing:   p.logs.Timing(leader),
 		}
 		if checks.Interval <= minDeferPolls*p.cfg.Poll {
 			continue
 		}
-		reads := plan.partitions[part.rank]
+		reads := plan.partitions[part.Rank]
 		// Nominal marks a broker that is not Apache Kafka, and so is not known to delete only at periodic retention checks.
 		deletesAnyTime := log.Settings().Nominal
-		everyPoll := reads.needsLogStart || deletesAnyTime || p.lossCountNeedsLogStart(part, entries)
+		everyPoll := reads.needsLogStart || deletesAnyTime || lossCountNeedsLogStart(part, index)
 		if readAt, read := log.StartRead().At(); read && !everyPoll {
-			deferUntil[part.rank] = checks.NextFinished(readAt)
+			deferUntil[part.Rank] = checks.NextFinished(readAt)
 		}
 		// Read the size at least sizeReads times in the time that is left until a group could lose records.
 		longestSizeWait := min(checks.Interval, reads.firstLoss.Sub(now)/sizeReads)
 		if at, ok := nextSizeRead(log, longestSizeWait); ok {
-			schedule.Sizes[part.key] = at
+			schedule.Sizes[part.Key] = at
 		}
 	}
 	// On each broker, read the log start offsets that are expected to move soonest at every poll. The poll in which they
@@ -105,15 +109,15 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 			deferUntil[probe.rank] = 0
 		}
 	}
-	schedule.LogStarts = p.index.logStarts.update(deferUntil, p.index.sorted)
+	schedule.LogStarts = p.logStarts.update(deferUntil, p.logs.Order())
 	return schedule
 }
 
 // lossCountNeedsLogStart reports whether the partition's log start offset must be read at every poll to count the
 // losses of any group that has a committed offset on it.
-func (p *Predictor) lossCountNeedsLogStart(part *partition, entries []entry) bool {
-	for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
-		if entries[i].hasPosition && entries[i].pair.NeedsLogStart() {
+func lossCountNeedsLogStart(part *logs.Partition, index *readers.Index) bool {
+	for e := range index.On(part) {
+		if e.HasOffset() && e.Pair.NeedsLogStart() {
 			return true
 		}
 	}
@@ -125,17 +129,18 @@ func (p *Predictor) lossCountNeedsLogStart(part *partition, entries []entry) boo
 type deferredLogStarts struct {
 	// byRank holds, for each partition in key order, until when the read of its log start offset is deferred, or 0.
 	byRank []model.Instant
+	order  *logs.Order
 	byKey  map[model.PartitionKey]model.Instant
 }
 
-// update converts byRank, which has one time for each partition in sorted, to a map by partition key without the zero
+// update converts byRank, which has one time for each partition in order, to a map by partition key without the zero
 // times. It returns the cached map if the times are unchanged, so callers must not modify the result.
-func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) map[model.PartitionKey]model.Instant {
-	if d.byKey == nil || !slices.Equal(byRank, d.byRank) {
-		*d = deferredLogStarts{byRank, make(map[model.PartitionKey]model.Instant, len(d.byKey))}
+func (d *deferredLogStarts) update(byRank []model.Instant, order *logs.Order) map[model.PartitionKey]model.Instant {
+	if d.order != order || !slices.Equal(byRank, d.byRank) {
+		*d = deferredLogStarts{byRank, order, make(map[model.PartitionKey]model.Instant, len(d.byKey))}
 		for rank, until := range byRank {
 			if until != 0 {
-				d.byKey[sorted[rank].key] = until
+				d.byKey[order.Keys()[rank]] = until
 			}
 		}
 	}
@@ -160,17 +165,17 @@ func mayLoseSoon(f *forecast.Pair, log *history.Log, now model.Instant) bool {
 	return f.Lag().Or(0) > 0 && earliestLoss.Or(now) <= now.Add(nearPolls*log.Poll())
 }
 
-// mayHaveStopped reports whether a group with unread records has no consumers or has missed a commit. It reacts sooner
+// missesCommits reports whether a group with unread records has no consumers or has missed a commit. It reacts sooner
 // than StatusStopped. The caller then reads the log start offset at every poll, to notice a DeleteRecords call before
 // the group resumes: afterwards, the group's offset reset would look like catching up.
-func mayHaveStopped(f *forecast.Pair, e *entry, now model.Instant) bool {
+func missesCommits(f *forecast.Pair, e *readers.Entry, now model.Instant) bool {
 	if f.Lag().Or(0) == 0 || !f.Status.Expected() {
 		return false
 	}
-	if pairstate.ConsumersLeft(e.group) {
+	if pairstate.ConsumersLeft(e.Group) {
 		return true
 	}
-	tracker, poll := e.pair.Consumer(), e.part.state.Log().Poll()
+	tracker, poll := e.Pair.Consumer(), e.Part.State.Log().Poll()
 	pause := now.Sub(tracker.State().ActiveAt) - poll/2 // Subtract half a poll interval to allow for jitter.
 	return pause > poll && pause > min(tracker.CommitInterval(), forecast.CommitLagAge)
 }
@@ -205,19 +210,19 @@ type probes map[*checktime.Timing][]probe
 
 // add lists a partition as one that can reveal when its broker runs retention checks, if its next deletion is expected
 // within the next few polls.
-func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now model.Instant) {
-	checks := part.state.Checks()
+func (ps probes) add(part *logs.Partition, deletion model.Maybe[model.Instant], now model.Instant) {
+	checks := part.State.Checks()
 	at, known := deletion.Get()
 	if !known || checks.Timing == nil {
 		return
 	}
-	ahead := nearPolls * part.state.Log().Poll()
+	ahead := nearPolls * part.State.Log().Poll()
 	if _, timed := checks.KnownWithin(); !timed {
 		// While it is unknown when the checks run, at includes a mean wait of half a check interval. The deletion may come
 		// that much sooner, so look further ahead.
 		ahead += checks.Interval / 2
 	}
 	if at <= checks.BrokerTime(now).Add(ahead) {
-		ps[checks.Timing] = append(ps[checks.Timing], probe{part.rank, at})
+		ps[checks.Timing] = append(ps[checks.Timing], probe{part.Rank, at})
 	}
 }

@@ -6,22 +6,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/readers"
 )
-
-// ObserveSamples takes the offsets that the caller has read since the last poll for the groups and partitions listed in
-// Report.Sample. It reports whether those offsets show a loss, which the next Report then includes.
-func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
-	for _, s := range samples {
-		if pair := p.pairs.get(s.Key); pair != nil {
-			g := p.snapshot.Groups[s.Key.Group]
-			losses := pair.ObserveSample(&g, s)
-			p.recordLosses(s.Key, &g, losses)
-			lost = lost || len(losses) > 0
-			p.observeSampledRewind(s, pair.Offset().Topic)
-		}
-	}
-	return lost
-}
 
 // samplePriority decides whose committed offsets are also read between polls if there are too many candidates. Lower
 // values go first.
@@ -47,22 +33,22 @@ type sampleCandidates []sampleCandidate
 
 // sampleCandidate is a group on a partition whose committed offset may be chosen to be read between polls.
 type sampleCandidate struct {
-	entry    int32 // entry is the pair's position in index.entries.
+	entry    int32 // entry is the pair's position in Index.Entries.
 	priority samplePriority
 	deletion model.Instant // deletion is when the next unread offset is expected to be deleted, or 0.
 }
 
 // add lists e, the i-th entry of the report, as a candidate if its committed offset should be read between polls. It
-// first clears the mark that the previous report's choice left on e.pair. awaitsRewind is set if the group has skipped
+// first clears the mark that the previous report's choice left on e.Pair. awaitsRewind is set if the group has skipped
 // records that it could still rewind to.
-func (all *sampleCandidates) add(i int32, e *entry, f *forecast.Pair, awaitsRewind bool, now model.Instant) {
-	if e.pair == nil {
+func (all *sampleCandidates) add(i int32, e *readers.Entry, f *forecast.Pair, awaitsRewind bool, now model.Instant) {
+	if e.Pair == nil {
 		return
 	}
-	e.pair.SetSampled(e.part.state.Log(), false)
+	e.Pair.SetSampled(e.Part.State.Log(), false)
 	if priority, ok := priorityOf(f, e, now); ok {
 		*all = append(*all, sampleCandidate{i, priority, f.Stopped().Or(0)})
-	} else if awaitsRewind && e.pair.HasOffset() {
+	} else if awaitsRewind && e.Pair.HasOffset() {
 		*all = append(*all, sampleCandidate{entry: i, priority: sampleSkipped})
 	}
 }
@@ -70,7 +56,7 @@ func (all *sampleCandidates) add(i int32, e *entry, f *forecast.Pair, awaitsRewi
 // choose returns the groups and partitions whose offsets are to be read between polls, by priority and then by the
 // nearest deletion, within maxSampledPairs and maxSampledGroups. It turns on the detection of offset resets
 // (SetSampled) for them, except for those that are only watched for a rewind.
-func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
+func (all *sampleCandidates) choose(entries []readers.Entry) (keys []model.PairKey) {
 	slices.SortFunc(*all, func(a, b sampleCandidate) int {
 		return cmp.Or(
 			cmp.Compare(a.priority, b.priority),
@@ -81,21 +67,21 @@ func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
 	groups := map[*model.Group]bool{}
 	for _, c := range *all {
 		e := &entries[c.entry]
-		exceedsGroups := len(groups) == maxSampledGroups && !groups[e.group]
+		exceedsGroups := len(groups) == maxSampledGroups && !groups[e.Group]
 		if len(keys) == maxSampledPairs || exceedsGroups {
 			continue
 		}
-		groups[e.group] = true
-		e.pair.SetSampled(e.part.state.Log(), c.priority != sampleSkipped)
-		keys = append(keys, model.PairKey{Group: e.group.Name, PartitionKey: e.part.key})
+		groups[e.Group] = true
+		e.Pair.SetSampled(e.Part.State.Log(), c.priority != sampleSkipped)
+		keys = append(keys, model.PairKey{Group: e.Group.Name, PartitionKey: e.Part.Key})
 	}
 	return keys
 }
 
 // priorityOf returns how important it is to read a pair's offset between polls in order to detect a loss. It returns
 // false if the pair needs no such samples.
-func priorityOf(f *forecast.Pair, e *entry, now model.Instant) (samplePriority, bool) {
-	g, pair := e.group, e.pair
+func priorityOf(f *forecast.Pair, e *readers.Entry, now model.Instant) (samplePriority, bool) {
+	g, pair := e.Group, e.Pair
 	switch {
 	case g.Kind == model.KindExternal || pair.Offset().Removed:
 		return 0, false
@@ -113,8 +99,8 @@ func priorityOf(f *forecast.Pair, e *entry, now model.Instant) (samplePriority, 
 }
 
 // deletionIsNear reports whether retention may pass the committed offset of a lagging group within the next polls.
-func deletionIsNear(f *forecast.Pair, e *entry, now model.Instant) bool {
-	horizon := now.Add(nearPolls * e.part.state.Log().Poll())
+func deletionIsNear(f *forecast.Pair, e *readers.Entry, now model.Instant) bool {
+	horizon := now.Add(nearPolls * e.Part.State.Log().Poll())
 	// f.Floor is a lower bound on the deletion time, and f.Used is the share of retention that the lag takes up.
 	floorIsNear := f.IfStopped.Floor.Or(now) <= horizon
 	lags := f.Backlog.Used.Or(1) >= minSampledUsed
@@ -123,5 +109,5 @@ func deletionIsNear(f *forecast.Pair, e *entry, now model.Instant) bool {
 	}
 	// f.Stopped is the best estimate of the deletion time. It may be late by one interval between retention checks.
 	estimate, known := f.Stopped().Get()
-	return known && estimate <= horizon.Add(e.part.state.Checks().Interval)
+	return known && estimate <= horizon.Add(e.Part.State.Checks().Interval)
 }

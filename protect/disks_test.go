@@ -5,7 +5,7 @@ import (
 
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict/disks"
@@ -26,24 +26,24 @@ func TestAPlanAndProtectExpectTheSameGrowth(t *testing.T) {
 	settings := model.DefaultSettings()
 	settings.RetentionMs, settings.RetentionBytes, settings.SegmentBytes = day, 10*ofDay, segment
 	present := topicconfig.LimitsOf(settings)
-	observed := forecast.Outlook{Rose: model.Known(now), ByteRate: model.Known(1000.0)}
+	observed := logs.Outlook{Rose: model.Known(now), ByteRate: model.Known(1000.0)}
 	delayed, surging := observed, observed
 	delayed.Delay = model.Known(day / 2)
-	surging.Surge = model.Known(forecast.Surge{ByteRate: 2000})
+	surging.Surge = model.Known(logs.Surge{ByteRate: 2000})
 
 	for name, test := range map[string]struct {
-		outlook forecast.Outlook
+		outlook logs.Outlook
 		raised  topicconfig.Limits
 		growth  model.Bytes // of each replica
 	}{
 		"an observed rate":             {observed, topicconfig.Limits{Age: 3 * day}, 2*ofDay + excess},
-		"a rate that was not observed": {forecast.Outlook{}, topicconfig.Limits{Age: 3 * day}, 2*ofDay + excess},
+		"a rate that was not observed": {logs.Outlook{}, topicconfig.Limits{Age: 3 * day}, 2*ofDay + excess},
 		"retention.bytes comes first":  {observed, topicconfig.Limits{Age: 30 * day}, 9*ofDay + excess},
 		"both limits are raised":       {observed, topicconfig.Limits{Age: 30 * day, Size: 20 * ofDay}, 19*ofDay + excess},
 		"delayed timestamps":           {delayed, topicconfig.Limits{Age: 3 * day}, 3*ofDay/2 + excess},
 		"a surge":                      {surging, topicconfig.Limits{Age: 3 * day}, 5*ofDay + excess + ofDelays},
 	} {
-		report := reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{key: test.outlook}}.Pack()
+		report := reporttest.Draft{At: now, Partitions: map[model.PartitionKey]logs.Outlook{key: test.outlook}}.Pack()
 		oldest := model.OffsetAndTimestamp{Found: true, Timestamp: now.Add(-day)}
 		// fits returns the answers of a plan and of protect if their policies leave so many bytes for the raise.
 		fits := func(allowed model.Bytes) (forPlan, forProtect bool) {

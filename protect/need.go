@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
@@ -172,7 +173,7 @@ func (t *topic) addNeedOfWholeLog(group string) {
 // forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Inputs.Lifetime: how long
 // the partition keeps a record.
 func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *forecast.Pair {
-	return &forecast.Pair{Log: forecast.Facts{Lifetime: lifetime}}
+	return &forecast.Pair{Log: logs.Facts{Lifetime: lifetime}}
 }
 
 // earliestLossUnder returns the earliest time at which n's group could lose records under the given retention limits.

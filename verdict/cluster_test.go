@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
@@ -43,7 +44,7 @@ func newCluster(t *testing.T) *cluster {
 	c.report = reporttest.Draft{
 		Pairs:      []forecast.Pair{caughtUp("orders", 0), caughtUp("orders", 1)},
 		Groups:     map[string]forecast.GroupOutlook{"billing": {OffsetsRetention: 7 * day}},
-		Partitions: map[model.PartitionKey]forecast.Outlook{},
+		Partitions: map[model.PartitionKey]logs.Outlook{},
 	}
 	return c
 }
@@ -55,8 +56,8 @@ func caughtUp(topic string, partition int32) forecast.Pair {
 		Standing: forecast.Standing{SeenReading: true, GroupState: "Stable", GroupKind: model.KindClassic},
 		Position: forecast.Position{Kind: forecast.Committed, Offset: 1000}, Backlog: forecast.Backlog{Offsets: offsets(0), Used: model.Known(0.0)},
 		AtItsRate: forecast.Loss{At: never()}, Expiry: forecast.Expiry{At: never()},
-		IfStopped: forecast.Deletion{Rule: model.Known(forecast.ByTime)},
-		Log:       forecast.Facts{RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0)},
+		IfStopped: logs.Deletion{Rule: model.Known(logs.ByTime)},
+		Log:       logs.Facts{RetentionMs: model.Known(7 * day), Lifetime: model.Known(7 * day), ProduceRate: model.Known(50.0)},
 	}
 }
 
@@ -143,7 +144,7 @@ func (c *cluster) skip(f *forecast.Pair, lost int64, readableFor model.Millis) *
 func (c *cluster) fallBehind(nextDeletion model.Millis) *forecast.Pair {
 	f := c.stop(0)
 	f.State, f.Backlog.Used = model.Known(forecast.Lost), model.Known(1.0)
-	c.report.Partitions[f.Key.PartitionKey] = forecast.Outlook{NextDeletion: c.in(nextDeletion)}
+	c.report.Partitions[f.Key.PartitionKey] = logs.Outlook{NextDeletion: c.in(nextDeletion)}
 	return f
 }
 
@@ -153,6 +154,6 @@ func (c *cluster) expire(f *forecast.Pair) {
 		Key: f.Key, Log: f.Log, Standing: f.Standing,
 		Position: forecast.Position{LooksUnused: f.Position.LooksUnused, Kind: forecast.Expired, Offset: 1000},
 		Quality:  forecast.Quality{Reason: model.Known(forecast.ExpiredPosition)}, Backlog: forecast.Backlog{Offsets: offsets(5000)},
-		Expiry: forecast.Expiry{At: c.in(0)}, IfStopped: forecast.Deletion{At: c.in(3 * day)},
+		Expiry: forecast.Expiry{At: c.in(0)}, IfStopped: logs.Deletion{At: c.in(3 * day)},
 	}
 }

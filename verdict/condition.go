@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // condition is one risk on one partition, before the operator's thresholds give it a severity.
@@ -85,7 +86,7 @@ func (c *condition) alertForDeletion(f *forecast.Pair) {
 	retention := usualRetention(f)
 	c.alertBy(retention)
 	// Under retention.bytes, a short burst would page a group that reads.
-	mayOutrunBurst := f.IfStopped.Rule == model.Known(forecast.BySize) && f.Status != forecast.StatusStopped
+	mayOutrunBurst := f.IfStopped.Rule == model.Known(logs.BySize) && f.Status != forecast.StatusStopped
 	if outlastsRestart(f) && !mayOutrunBurst {
 		c.pageWithin = max(c.pageWithin, threshold.PageLead(retention.Or(0)))
 	}

@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 )
 
@@ -38,7 +39,7 @@ func FirstLoss(f *forecast.Pair, now model.Instant) DeletionTime {
 }
 
 // NextLoss is FirstLoss, but also covers a group that is below the log start, or whose offset has expired.
-func NextLoss(f *forecast.Pair, outlook forecast.Outlook, now model.Instant) DeletionTime {
+func NextLoss(f *forecast.Pair, outlook logs.Outlook, now model.Instant) DeletionTime {
 	if f.Position.HasExpired() || f.Assess(now).Deleted {
 		return FurtherLoss(f, outlook, now)
 	}
@@ -46,7 +47,7 @@ func NextLoss(f *forecast.Pair, outlook forecast.Outlook, now model.Instant) Del
 }
 
 // FurtherLoss returns when retention next deletes unread records of a group that has no valid offset.
-func FurtherLoss(f *forecast.Pair, outlook forecast.Outlook, now model.Instant) DeletionTime {
+func FurtherLoss(f *forecast.Pair, outlook logs.Outlook, now model.Instant) DeletionTime {
 	estimate := outlook.NextDeletion
 	if f.Position.HasExpired() {
 		estimate = f.IfStopped.At

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -39,7 +40,7 @@ func (rf *riskFinder) addMissingRates() {
 // mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
 // only seems to be barely behind.
 func (rf *riskFinder) mayStillNeedSize(f *forecast.Pair) bool {
-	lagIsUndated := f.Log.Basis.Has(forecast.TimeOnly) && f.Status.Expected() && !keepsUp(f) && !f.Backlog.NextTimestamp.IsKnown()
+	lagIsUndated := f.Log.Basis.Has(logs.TimeOnly) && f.Status.Expected() && !keepsUp(f) && !f.Backlog.NextTimestamp.IsKnown()
 	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: forecast.SizeUnreadable.String()})
 }
 

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -44,7 +45,7 @@ func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Inst
 			b.age = max(b.age, retention-at.Sub(now))
 		}
 	}
-	if mayHaveLag(f) && f.IfStopped.Rule != model.Known(forecast.BySize) {
+	if mayHaveLag(f) && f.IfStopped.Rule != model.Known(logs.BySize) {
 		addDeadline(f.IfStopped.ByAge)
 	}
 	if o.Reason == NoCommitYet && !f.Log.RetentionBytes.IsKnown() {

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // notePaging sets Decision.Paging of each raised alert. It runs once the severities are final, because an alert that keeps
@@ -58,7 +59,7 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 		if f.Pace.Replaying && !f.IfStopped.SegmentsKnown && !l.required {
 			return false // Its page goes by an estimate that nothing has confirmed.
 		}
-		if f.Log.Basis.Has(forecast.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
+		if f.Log.Basis.Has(logs.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
 			return false // retention.bytes may delete the records before the page.
 		}
 		if lacksExpiryTime(f) {

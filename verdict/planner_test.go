@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -271,7 +272,7 @@ func (c *cluster) addTopic(group, topic string, limits topicconfig.Limits, lag m
 	c.report.Pairs = append(c.report.Pairs, f)
 	c.snapshot.Groups[group] = model.Group{Name: group, State: "Empty", ProtocolType: "consumer"}
 	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}})
-	c.report.Partitions[key] = forecast.Outlook{Rose: c.in(0), ByteRate: model.Known(float64(mib))}
+	c.report.Partitions[key] = logs.Outlook{Rose: c.in(0), ByteRate: model.Known(float64(mib))}
 	c.snapshot.Brokers[1].Dirs["/data"].Replicas[key] = model.Bytes(c.setLimits(topic, limits)/1000) * mib
 }
 
@@ -388,7 +389,7 @@ func TestAllRaisesTogetherTakeAtMostFourFifthsOfTheFreeSpace(t *testing.T) {
 	for i := range 10 {
 		c.addTopic([]string{"audit", "billing"}[i/5], fmt.Sprint("t", i), byAge(hour), 55*minute)
 	}
-	c.report.Partitions[c.report.Pairs[9].Key.PartitionKey] = forecast.Outlook{Rose: c.in(0), ByteRate: model.Known(1024.0)}
+	c.report.Partitions[c.report.Pairs[9].Key.PartitionKey] = logs.Outlook{Rose: c.in(0), ByteRate: model.Known(1024.0)}
 	c.setFreeSpace(free)
 	plans := []verdict.GroupPlan{c.plan(), c.planOf("audit")}
 	var extra model.Bytes
@@ -439,7 +440,7 @@ func TestAGrowthThatWasNotObservedFollowsFromTheSizeAndAgeOfTheLog(t *testing.T)
 	c.addTopic("billing", "orders", byAge(day), 23*hour)
 	key := c.pair().Key.PartitionKey
 	oldest := model.OffsetAndTimestamp{Found: true, Timestamp: c.now.Add(-2 * day)}
-	c.report.Partitions[key] = forecast.Outlook{}
+	c.report.Partitions[key] = logs.Outlook{}
 	c.snapshot.Partitions.Put(key, model.Partition{Leader: 1, Replicas: []model.BrokerID{1}, Oldest: model.ReadAt(oldest, c.now)})
 	// The log gets 1.76 GiB in an hour, so that 18 hours fit beside the 48 that it has. That is rounded down to whole days.
 	c.setFreeSpace(40 * gib)

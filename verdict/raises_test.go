@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -19,7 +20,7 @@ func (c *cluster) lagUnderBothLimits(ageUsed, sizeUsed float64) *forecast.Pair {
 		c.report.Pairs[i].Log.RetentionBytes = model.Known(10 * gib)
 	}
 	f := c.lag(c.in(hour))
-	f.Backlog.Used, f.IfStopped.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(forecast.BySize)
+	f.Backlog.Used, f.IfStopped.Rule = model.Known(max(ageUsed, sizeUsed)), model.Known(logs.BySize)
 	f.Backlog.NextTimestamp = c.in(-model.Millis(ageUsed * float64(7*day)))
 	f.Backlog.Bytes = model.Known(model.Bytes(sizeUsed * float64(10*gib)))
 	return f
@@ -58,7 +59,7 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		f := c.lagUnderBothLimits(0.01, 0.6)
 		f.Log.ByteRate = model.Known(5.0 * (1 << 20))
 		for _, pair := range c.report.Pairs {
-			c.report.Partitions[pair.Key.PartitionKey] = forecast.Outlook{Surge: model.Known(forecast.Surge{ByteRate: 5 << 20})}
+			c.report.Partitions[pair.Key.PartitionKey] = logs.Outlook{Surge: model.Known(logs.Surge{ByteRate: 5 << 20})}
 		}
 		replicas := map[model.PartitionKey]model.Bytes{{Topic: "orders"}: 10 * gib, {Topic: "orders", Partition: 1}: 10 * gib}
 		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 2}}

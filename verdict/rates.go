@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // Rates are the records that are read and written each second, summed over some partitions of a topic. Both cover the
@@ -89,7 +90,7 @@ func (s *situation) surgeOf(c *condition) Surge {
 	byRetention := c.risk == Retention || c.risk == RetentionUsed || c.risk == Losing
 	// Even if retention.ms applies now, retention.bytes is the threat if a lasting surge would lose records before
 	// Stopped, the loss time of a group that reads nothing.
-	bySize := f.IfStopped.Rule != model.Known(forecast.ByTime) || f.AtItsRate.IfSurgeLasts.Or(model.Forever) < f.Stopped().Or(model.Forever)
+	bySize := f.IfStopped.Rule != model.Known(logs.ByTime) || f.AtItsRate.IfSurgeLasts.Or(model.Forever) < f.Stopped().Or(model.Forever)
 	if !surges || !byRetention || !bySize {
 		return Surge{}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // survey is what one pass over all pairs of a group shows. A poll takes the raises and the kinds of step from it, and a
@@ -263,7 +264,7 @@ func (e *evaluation) knowsSize(f *forecast.Pair) bool {
 	leaderFails := func(p model.Problem) bool {
 		return p.Stage == model.StageLogDirs && (!p.HasBroker || model.Known(p.Broker) == f.Log.Leader)
 	}
-	return f.Log.Size.IsKnown() && !f.Log.Basis.Has(forecast.TimeOnly) && !slices.ContainsFunc(e.snapshot.Problems, leaderFails)
+	return f.Log.Size.IsKnown() && !f.Log.Basis.Has(logs.TimeOnly) && !slices.ContainsFunc(e.snapshot.Problems, leaderFails)
 }
 
 // lossTimes returns when retention may delete a record from the offset's target on, at the group's present rate and if it reads

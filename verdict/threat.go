@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -198,9 +199,9 @@ func deletionOf(s *situation, c *condition) *Deletion {
 	d.ByAge = c.byAge
 	d.Aged = c.byAge && c.deadline.Or(0) <= s.now
 	switch rule := f.IfStopped.Rule.Or(0); {
-	case rule == forecast.ByTime, c.byAge:
+	case rule == logs.ByTime, c.byAge:
 		d.Limits.Size = topicconfig.Unlimited
-	case rule == forecast.BySize:
+	case rule == logs.BySize:
 		d.Limits.Age = topicconfig.Unlimited
 	}
 	assumesSurge := s.surgeOf(c) != Surge{} || c.expected.IsKnown()

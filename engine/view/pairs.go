@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
@@ -112,9 +113,9 @@ func (v *View) LossesIncomplete(topics model.Selection) bool {
 }
 
 // Audit returns the scores of past forecasts, or zeros before the first report.
-func (v *View) Audit() forecast.Audit {
+func (v *View) Audit() audit.Results {
 	if v.Report == nil {
-		return forecast.Audit{}
+		return audit.Results{}
 	}
 	return v.Report.Audit
 }

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/retention"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // Assessment says when a group loses records on a partition.
@@ -39,7 +40,7 @@ func (f *Pair) Assess(now model.Instant) Assessment {
 		a.IfStopped = true
 	}
 	// TimeOnly means that retention.bytes is set but was ignored, because the log's size is unknown.
-	if expected && f.Log.Basis.Has(TimeOnly) {
+	if expected && f.Log.Basis.Has(logs.TimeOnly) {
 		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.BarelyBehind(now)
 	}
 	return a
@@ -66,10 +67,13 @@ func (f *Pair) LostRecently(now model.Instant) bool {
 	return hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired()
 }
 
-// BarelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
-// of retention that the lag takes up, and f.NextTimestamp dates the next unread record.
+// BarelyBehind reports whether the lag is no more than a healthy consumer has between two commits.
 func (f *Pair) BarelyBehind(now model.Instant) bool {
-	return f.Backlog.Used.Or(1) < commitLagRatio && now.Sub(f.Backlog.NextTimestamp.Or(now)) <= CommitLagAge
+	return isCommitLag(f.Backlog.Used, f.Backlog.NextTimestamp, now)
+}
+
+func isCommitLag(used model.Maybe[float64], nextTimestamp model.Maybe[model.Instant], now model.Instant) bool {
+	return used.Or(1) < commitLagRatio && now.Sub(nextTimestamp.Or(now)) <= CommitLagAge
 }
 
 // Missing returns why there is no forecast for a group that may have unread records, like WhyNoForecast. In addition,
@@ -147,10 +151,3 @@ func (f *Pair) RetentionNeeded(now model.Instant) (age model.Millis, bytes model
 	}
 	return age, bytes
 }
-
-// CommitLagAge is the age that unread records may reach between two commits of a healthy consumer. It is the
-// default of max.poll.interval.ms.
-const CommitLagAge = model.Millis(5 * 60_000)
-
-// commitLagRatio is the share of retention that the lag of a healthy consumer may take up between two commits.
-const commitLagRatio = 0.1

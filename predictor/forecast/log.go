@@ -1,32 +1,16 @@
 package forecast
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/readers"
+)
 
-// Log is the estimated layout of a partition on its leader. Callers can pass it to model.Decide to see what other
-// retention settings would delete.
+// Log is the estimated layout of a partition, with the groups that read it.
 type Log struct {
-	Key      model.PartitionKey
-	Leader   model.Maybe[model.BrokerID]
-	Settings model.Settings
-	Marks    model.Marks
-	// Segments lists the log's segments, oldest first, and ends with the active one. On a broker that is not Apache Kafka
-	// (Settings.Nominal), segments are unknown, and each element is the range between two offsets with known timestamps.
-	Segments []model.Segment
-	Sized    bool // Sized is set if the segment sizes are known. Otherwise they are 0.
-	// Goes holds, for each segment, the time of the retention check that is expected to delete it, or model.Forever.
-	// Goes is nil if those times are unknown.
-	Goes []model.Instant
-	// Laid is set if Segments has one element for every segment of the log. If it is false, the later segment boundaries
-	// are unknown, and the last element may cover several segments.
-	Laid      bool
-	Check     model.Millis         // Check is the interval between retention checks.
-	NextCheck model.Instant        // NextCheck is the time of the next retention check.
-	ByteRate  model.Maybe[float64] // ByteRate is the long-run produce rate, in bytes per second.
-	Arriving  float64              // Arriving is the present produce rate, in bytes per second.
-	Gap       model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
-	Readers   []GroupOnLog         // Readers is sorted by group.
-	// ActiveSince is the timestamp of the first record in the active segment. It is unknown while no records arrive.
-	ActiveSince model.Maybe[model.Instant]
+	logs.Layout
+	Readers []GroupOnLog // Readers is sorted by group.
 }
 
 // GroupOnLog is a group that can lose records on a partition. If the group never committed there, its Position is the log
@@ -53,4 +37,87 @@ type Progress struct {
 	KeepsUp bool
 	// FallsBehind is set if the group reads, but clearly slower than records arrive.
 	FallsBehind bool
+}
+
+// Logs returns the estimated segments of each partition of a topic, in partition order. It leaves out partitions whose offsets or
+// settings are unknown. If index is nil, the logs have no readers.
+func (m *Maker) Logs(topic string, index *readers.Index, now model.Instant) (out []Log) {
+	var groups []GroupOnLog // This buffer is reused and copied, so that each Log gets a slice of the exact size.
+	fc := &m.forecasters[0]
+	for _, part := range m.logs.Topic(topic) {
+		if log := part.State.Log(); !log.HasSettings() || !log.HasOffsets() {
+			continue
+		}
+		fc.Reset(part, now)
+		fc.reset(index)
+		log := Log{Layout: fc.Layout()}
+		if index != nil {
+			groups = groups[:0]
+			for e := range index.On(part) {
+				if g, ok := fc.groupOnLog(e, log.Segments[0].Base); ok {
+					groups = append(groups, g)
+				}
+			}
+			log.Readers = append(log.Readers, groups...)
+		}
+		out = append(out, log)
+	}
+	return out
+}
+
+// groupOnLog returns the position and lag of an entry's group on the partition. firstBase is the base offset of the oldest
+// segment. ok is false if the group has no records to lose there.
+func (fc *forecaster) groupOnLog(e *readers.Entry, firstBase model.Offset) (r GroupOnLog, ok bool) {
+	log, pair := fc.Log, e.Pair
+	r = GroupOnLog{Group: e.Group.Name, Position: log.Start(), Progress: fc.progress(e)}
+	uncommitted := pair == nil || pair.Assumed()
+	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
+		// Without a usable offset, the group counts only if it commits elsewhere, and if no other instance of the same
+		// service (a sibling) reads this partition under its own group ID.
+		ok = r.Status == StatusNeverCommitted && readers.CommitsOffsets(e.Group) && !e.ReadBySibling
+	} else {
+		// Take the lowest offset if several consumers overwrite each other's commits, and skip transaction markers after
+		// it.
+		r.Position = pair.Remainder().FirstRecord(pair.SlowestOffset(log))
+		ok = pair.Offset().Known
+	}
+	from := min(max(r.Position, log.Start()), log.End())
+	// This is a lower bound on the largest record timestamp up to offset from.
+	timestamp, _ := log.Times().Newest(from)
+	if polled, ok := fc.State.Lookups().TimestampByPolls(log, from); ok {
+		timestamp = model.Known(polled)
+	}
+	age, dated := model.RecordAge(timestamp.Or(0), fc.Now)
+	r.SegmentsKnown = fc.State.KnowsSegmentOf(from)
+	r.Before = logs.BytesBetween(log, min(firstBase, log.Start()), from)
+	r.Lag = model.MaybeOf(max(0, age), from < log.End() && timestamp.IsKnown() && dated)
+	return r, ok
+}
+
+// progress returns how an entry's group is advancing: its status, its consumption rate, and whether it keeps up.
+func (fc *forecaster) progress(e *readers.Entry) Progress {
+	var f Pair
+	fc.forecast(&f, e)
+	out := Progress{Status: f.Status}
+	state := f.State.Or(0)
+	switch {
+	case f.Status == StatusStopped, f.Status.Retired(), f.Unconsumed.AtRisk():
+		out.Rate = model.Known(0.0)
+	case state == CaughtUp:
+		out.KeepsUp = true
+	case state == Progressing:
+		if trend, ok := e.Pair.Consumer().FitTrend(fc.Now, fc.Log.Poll()); ok {
+			// Prefer the consumption rate that the forecast used (ConsumptionRate). It used none if retention is unlimited.
+			rate := f.Pace.Rate.Or(trend.PerMs * 1000)
+			out.Rate = model.Known(rate)
+			out.FallsBehind = rate < fallsBehindRatio*f.Log.ProduceRate.Or(0)
+		}
+	case state == Batch, e.Pair == nil, e.Pair.Assumed():
+		// Leave the rate unknown: a batch job has no steady rate, and a group that never committed has none to measure.
+	case !f.BarelyBehind(fc.Now): // The group is behind and was not seen to advance.
+		out.Rate = model.Known(0.0)
+	default: // The lag is small. That shows a healthy consumer only if the group has members and records are arriving.
+		out.KeepsUp = e.Group.HasMembers() && !history.Idle(fc.Log, fc.Now) && f.Backlog.NextTimestamp.IsKnown()
+	}
+	return out
 }

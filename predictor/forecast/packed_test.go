@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/rows"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // randomize sets every field but the strings, also one that is added later.
@@ -41,7 +42,7 @@ func TestEveryFieldSurvivesPacking(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 500 {
 		var forecast, readForecast Pair
-		var outlook, readOutlook Outlook
+		var outlook, readOutlook logs.Outlook
 		randomize(t, r, reflect.ValueOf(&forecast).Elem())
 		randomize(t, r, reflect.ValueOf(&outlook).Elem())
 		forecast.Key, forecast.Standing.GroupKind = model.PairKey{}, 0
@@ -49,10 +50,10 @@ func TestEveryFieldSurvivesPacking(t *testing.T) {
 
 		c := rows.Writer(0, at)
 		new(forecast).code(&c)
-		new(outlook).code(&c)
+		codeOutlook(&c, &outlook)
 		c = rows.Reader(c.Finish(), at)
 		readForecast.code(&c)
-		readOutlook.code(&c)
+		codeOutlook(&c, &readOutlook)
 		if readForecast != forecast || readOutlook != outlook {
 			t.Fatalf("read\n%+v\n%+v\nwant\n%+v\n%+v", readForecast, readOutlook, forecast, outlook)
 		}

@@ -1,6 +1,9 @@
 package forecast
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/logs"
+)
 
 // Pair is the forecast for one group on one partition. A time of model.Forever means that no loss is forecast, or that
 // retention is unlimited.
@@ -9,17 +12,17 @@ type Pair struct {
 	Status Status             // Status says whether the group is expected to read the partition, and whether it has stopped.
 	State  model.Maybe[State] // State says how the group consumes the partition.
 
-	Standing   Standing   // Standing is what holds for the group on all partitions of the topic.
-	Position   Position   // Position is where the group goes on reading.
-	Backlog    Backlog    // Backlog is what the log holds from that position on.
-	Pace       Pace       // Pace is how fast and how regularly the group reads.
-	IfStopped  Deletion   // IfStopped is when retention deletes the first record of the backlog, if the group reads no more.
-	AtItsRate  Loss       // AtItsRate is when the group first loses a record, if it goes on as it does.
-	Expiry     Expiry     // Expiry is when the coordinator removes the committed offset.
-	Unconsumed Unconsumed // Unconsumed has the unread records that the group is not expected to read.
-	Losses     LossCounts // Losses counts what the group has lost so far.
-	Quality    Quality    // Quality says how far the other parts can be trusted.
-	Log        Facts      // Log is what holds for all groups on the partition.
+	Standing   Standing      // Standing is what holds for the group on all partitions of the topic.
+	Position   Position      // Position is where the group goes on reading.
+	Backlog    Backlog       // Backlog is what the log holds from that position on.
+	Pace       Pace          // Pace is how fast and how regularly the group reads.
+	IfStopped  logs.Deletion // IfStopped is when retention deletes the first record of the backlog, if the group reads no more.
+	AtItsRate  Loss          // AtItsRate is when the group first loses a record, if it goes on as it does.
+	Expiry     Expiry        // Expiry is when the coordinator removes the committed offset.
+	Unconsumed Unconsumed    // Unconsumed has the unread records that the group is not expected to read.
+	Losses     LossCounts    // Losses counts what the group has lost so far.
+	Quality    Quality       // Quality says how far the other parts can be trusted.
+	Log        logs.Facts    // Log is what holds for all groups on the partition.
 }
 
 // Standing is what holds for a group on all partitions of a topic.

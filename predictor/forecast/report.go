@@ -6,6 +6,8 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/predictor/losses"
 )
 
@@ -14,7 +16,7 @@ import (
 type Report struct {
 	At model.Instant
 	// Replicas holds an outlook for each replica whose segment files the exporter reads.
-	Replicas map[model.PartitionKey]ReplicaOutlook
+	Replicas map[model.PartitionKey]logs.ReplicaOutlook
 	// Groups holds an outlook for each group whose offsets can expire, by group name.
 	Groups map[string]GroupOutlook
 	// FormerTopics has, by group, the sorted topics on which offsets of it have gone, and which it is not known to have left.
@@ -22,7 +24,7 @@ type Report struct {
 	// UnknownGroups holds the groups whose partitions cannot be determined.
 	UnknownGroups map[string]Reason
 	// Audit is the accuracy of earlier forecasts.
-	Audit Audit
+	Audit audit.Results
 	// ReadSchedule tells the collector which reads from Kafka the next polls may put off, and until when.
 	ReadSchedule model.ReadSchedule
 	// Sample lists the groups and partitions where unread records may soon be deleted, or where the group may rewind to
@@ -39,7 +41,7 @@ type Report struct {
 }
 
 // With returns a copy of the report that has the given forecasts and outlooks in place of its own.
-func (r Report) With(pairs []Pair, outlooks map[model.PartitionKey]Outlook) *Report {
+func (r Report) With(pairs []Pair, outlooks map[model.PartitionKey]logs.Outlook) *Report {
 	r.packed = pack(r.At, pairs, outlooks)
 	return &r
 }
@@ -84,7 +86,7 @@ func (r *Report) All() iter.Seq2[int, *Pair] {
 func (r *Report) Map(other func(*Pair) *Pair) *Report {
 	out := *r
 	out.packed.pairs = slices.Clone(r.packed.pairs)
-	rows := newForecastRows(r.packed.at, len(r.packed.partitions.keys), 0)
+	rows := newForecastRows(r.packed.at, len(r.packed.partitions.Keys()), 0)
 	for i, f := range r.All() {
 		pair := &out.packed.pairs[i]
 		pair.row = rows.add(pair.partition, other(f))
@@ -151,7 +153,7 @@ func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
 }
 
 // Outlook returns the outlook of a partition. ok is false if the partition was not polled.
-func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
+func (r *Report) Outlook(key model.PartitionKey) (o logs.Outlook, ok bool) {
 	rank, ok := r.packed.outlookRank(key)
 	if ok {
 		o = r.packed.outlook(rank)
@@ -160,9 +162,9 @@ func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
 }
 
 // Outlooks yields the outlook of every polled partition, in no particular order.
-func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
-	return func(yield func(model.PartitionKey, Outlook) bool) {
-		for rank, key := range r.packed.partitions.keys {
+func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, logs.Outlook] {
+	return func(yield func(model.PartitionKey, logs.Outlook) bool) {
+		for rank, key := range r.packed.partitions.Keys() {
 			if r.packed.outlookRows[rank] != noOutlook && !yield(key, r.packed.outlook(int32(rank))) {
 				return
 			}
@@ -174,10 +176,20 @@ func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 type TopicReport struct {
 	At         model.Instant
 	Pairs      []Pair // Pairs is ordered by group and partition.
-	Partitions map[model.PartitionKey]Outlook
+	Partitions map[model.PartitionKey]logs.Outlook
 }
 
 // Report returns the forecasts in the form that verdicts are made from.
 func (t *TopicReport) Report() *Report {
 	return Report{At: t.At}.With(t.Pairs, t.Partitions)
+}
+
+// GroupOutlook is the forecast for a group as a whole.
+type GroupOutlook struct {
+	// OffsetsExpire is the earliest time at which a committed offset of the group may expire. It is model.Forever while
+	// no offset can expire. It is unknown if the exporter did not see the event from which offsets.retention.minutes
+	// counts, such as the last member leaving.
+	OffsetsExpire model.Maybe[model.Instant]
+	// OffsetsRetention is the shortest offsets.retention.minutes of the brokers.
+	OffsetsRetention model.Millis
 }

@@ -1,6 +1,9 @@
 package forecast
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/logs"
+)
 
 // This file has the forecasts that follow from another one under a different assumption. None changes the original.
 
@@ -66,11 +69,11 @@ func (f *Pair) WithoutStale(reportTime, cutoff model.Instant) Pair {
 	if !inputsAreStale {
 		return out
 	}
-	out.Backlog, out.Expiry, out.IfStopped = Backlog{}, Expiry{}, Deletion{}
+	out.Backlog, out.Expiry, out.IfStopped = Backlog{}, Expiry{}, logs.Deletion{}
 	out.Quality.Incomplete = true
 	if f.State == model.Known(Lost) {
 		// A group below the log start stays so, however old the inputs are.
-		out.IfStopped = Deletion{At: f.IfStopped.At, Floor: f.IfStopped.Floor}
+		out.IfStopped = logs.Deletion{At: f.IfStopped.At, Floor: f.IfStopped.Floor}
 		return out
 	}
 	out.State, out.AtItsRate, out.Unconsumed = model.Maybe[State]{}, Loss{}, Unconsumed{}

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
@@ -24,7 +25,7 @@ func pairForecast(group string, loss model.Maybe[model.Instant]) forecast.Pair {
 	return forecast.Pair{
 		Key: model.PairKey{Group: group, PartitionKey: key}, AtItsRate: forecast.Loss{At: loss},
 		Backlog:   forecast.Backlog{Offsets: model.Known(model.Offset(40))},
-		IfStopped: forecast.Deletion{Rule: model.Known(forecast.BySize)},
+		IfStopped: logs.Deletion{Rule: model.Known(logs.BySize)},
 	}
 }
 

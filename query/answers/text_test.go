@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -121,7 +122,7 @@ func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
 
 func TestNominalEstimateIsMarked(t *testing.T) {
 	f := pairForecast("late", model.Known(noon))
-	f.Log.Basis, f.IfStopped.Rule = forecast.Nominal, model.Known(forecast.ByTime)
+	f.Log.Basis, f.IfStopped.Rule = logs.Nominal, model.Known(logs.ByTime)
 	wantSummary(t, newCheck(nil, reporttest.Draft{At: noon, Pairs: []forecast.Pair{f}}.Pack(), nil, 1), "retention (nominal)")
 }
 

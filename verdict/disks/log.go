@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // minAgeForRate is how old a log must be for its size and age to give its byte rate. The first batch on a new partition is only
@@ -45,7 +46,7 @@ func LogOf(s *model.Snapshot, report *forecast.Report, key model.PartitionKey, b
 
 // rateOf returns how many bytes the log gets each second. Until a poll has seen records arrive, that is its full size over the
 // age of its oldest record if that is old enough, or else over a retention.ms that is its only limit.
-func (l Log) rateOf(outlook forecast.Outlook, size model.Bytes) model.Maybe[float64] {
+func (l Log) rateOf(outlook logs.Outlook, size model.Bytes) model.Maybe[float64] {
 	if surge, surges := outlook.Surge.Get(); surges {
 		return model.Known(surge.ByteRate)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -23,7 +24,7 @@ func TestForecastsAsJSON(t *testing.T) {
 		})
 		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 			report := exportertest.VariedReport(s, now)
-			report.Pairs[1].Log = forecast.Facts{
+			report.Pairs[1].Log = logs.Facts{
 				Start: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
 				RetentionMs: model.Known(model.Millis(86_400_000)), Leader: model.Known(model.BrokerID(1)),
 			}

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -18,7 +19,7 @@ func assumptions(f forecast.Pair, log forecast.Log, known bool, now model.Instan
 	if !known {
 		return append(out, "The log's segments are currently unknown.")
 	}
-	if f.Log.Basis.Has(forecast.Nominal) {
+	if f.Log.Basis.Has(logs.Nominal) {
 		return append(out, basisNotes(f.Log.Basis)...)
 	}
 	out = append(out, retentionRules(log.Settings)...)
@@ -72,14 +73,14 @@ func segmentAssumption(log forecast.Log) string {
 }
 
 // basisNotes explains the limits of a forecast that uses less than the full model.
-func basisNotes(b forecast.Basis) (notes []string) {
-	if b.Has(forecast.Nominal) {
+func basisNotes(b logs.Basis) (notes []string) {
+	if b.Has(logs.Nominal) {
 		notes = append(notes, "The forecast is nominal, because the broker has its own retention code: a record counts as deleted as soon as it exceeds a retention limit. The broker may keep it longer, but no time is guaranteed.")
 	}
-	if b.Has(forecast.TimeOnly) {
+	if b.Has(logs.TimeOnly) {
 		notes = append(notes, "The size of the log is unknown, so only retention.ms is forecast. retention.bytes may delete records earlier.")
 	}
-	if b.Has(forecast.Arrival) {
+	if b.Has(logs.Arrival) {
 		notes = append(notes, "The records have no timestamps and are dated by their arrival. Their segment may be deleted up to segment.ms later.")
 	}
 	return notes

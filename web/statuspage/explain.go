@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -20,7 +21,7 @@ func ruleText(f forecast.Pair) string {
 	switch {
 	case !ok:
 		return ""
-	case rule == forecast.BySize:
+	case rule == logs.BySize:
 		if limit, ok := f.Log.RetentionBytes.Get(); ok {
 			return "by size: retention.bytes is " + human.Bytes(limit)
 		}
@@ -128,7 +129,7 @@ func ifStoppedText(f forecast.Pair, now model.Instant) string {
 
 // usageText describes how close the next unread record is to the retention limit.
 func usageText(f forecast.Pair, now model.Instant) string {
-	if rule, ok := f.IfStopped.Rule.Get(); ok && rule == forecast.BySize {
+	if rule, ok := f.IfStopped.Rule.Get(); ok && rule == logs.BySize {
 		unread, known := f.Backlog.Bytes.Get()
 		if !known {
 			return "The size of its backlog is unknown."

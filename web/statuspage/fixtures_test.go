@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -32,7 +33,7 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 	if topic != "orders" {
 		return nil
 	}
-	return []forecast.Log{{
+	return []forecast.Log{{Layout: logs.Layout{
 		Key: model.PartitionKey{Topic: "orders"}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true,
 		Marks: model.Marks{Start: 10, HighWatermark: 100, End: 100}, Check: 300_000, NextCheck: now + 60_000,
 		Segments: []model.Segment{
@@ -41,7 +42,7 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 			{Base: 70, Size: 3000, Largest: now - 1_000_000, HasTimestamp: true},
 		},
 		Goes: []model.Instant{now + 900_000, now + 3_600_000, model.Forever},
-	}}
+	}}}
 }
 
 // withInputs adds the inputs that the charts need to the varied report.
@@ -52,7 +53,7 @@ func withInputs(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		if f.Key.Topic != "orders" || !f.Position.IsCommitted() {
 			continue
 		}
-		f.Log = forecast.Facts{
+		f.Log = logs.Facts{
 			Start: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
 			RetentionMs: model.Known(model.Millis(86_400_000)), RetentionBytes: model.Known(model.Bytes(1 << 30)),
 			CheckInterval: model.Known(model.Millis(300_000)), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),

@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -70,7 +71,7 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 		})
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			f := pairForecast(name, name, 0, now, time.Hour)
-			f.Standing.GroupState, f.Log = name, forecast.Facts{RetentionMs: model.Known[model.Millis](86_400_000)}
+			f.Standing.GroupState, f.Log = name, logs.Facts{RetentionMs: model.Known[model.Millis](86_400_000)}
 			abandoned := pairForecast(name, "old", 0, now, time.Hour)
 			abandoned.Status = forecast.StatusAbandoned
 			offsets := losses.OffsetRange{From: 1, To: 5}
@@ -181,7 +182,7 @@ func TestOverduePair(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 		f := forecast.Pair{
 			Key: model.PairKey{Group: "g"}, AtItsRate: forecast.Loss{At: model.Known(now.Add(150_000))},
-			IfStopped: forecast.Deletion{Floor: model.Known(now.Add(-1))}, Backlog: forecast.Backlog{Used: model.Known(1.01)},
+			IfStopped: logs.Deletion{Floor: model.Known(now.Add(-1))}, Backlog: forecast.Backlog{Used: model.Known(1.01)},
 			Quality: forecast.Quality{InputsAt: model.Known(now)}, Losses: forecast.LossCounts{Lost: 1365},
 		}
 		f.Log.CheckInterval = model.Known(model.Millis(300_000))

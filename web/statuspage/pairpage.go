@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -141,7 +142,7 @@ func inputsOf(f, reported forecast.Pair, v *view.View) []input {
 	return out
 }
 
-func segmentText(d forecast.Deletion) string {
+func segmentText(d logs.Deletion) string {
 	base, ok := d.SegmentBase.Get()
 	next, closed := d.SegmentEnd.Get()
 	switch {

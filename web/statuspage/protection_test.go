@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/test/helpers/exportertest"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -40,7 +41,7 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	report := exportertest.SimpleReport(snapshot, polledAt)
 	f := &report.Pairs[0]
 	f.AtItsRate.At, f.IfStopped.At, f.IfStopped.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
-	f.Log.RetentionMs, f.IfStopped.Rule = model.Known(36*hour-1), model.Known(forecast.ByTime)
+	f.Log.RetentionMs, f.IfStopped.Rule = model.Known(36*hour-1), model.Known(logs.ByTime)
 	result := *exportertest.Result(engine.Input{Snapshot: snapshot}, report)
 	result.Protection, result.Raises = poll.Protection, poll.Raises
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})

@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/backtest/report"
 	"kafka-retention-exporter/test/backtest/score"
 	"kafka-retention-exporter/test/backtest/track"
@@ -46,11 +47,11 @@ func stopped(family string, rule track.Rule, tuned bool, off model.Millis) *trac
 		p.Said = forecast.Pair{
 			State:     model.Known(forecast.Stalled),
 			AtItsRate: forecast.Loss{At: model.Known(predicted), Earliest: model.Known(predicted.Add(-hour)), Latest: model.Known(predicted.Add(hour))},
-			IfStopped: forecast.Deletion{At: model.Known(predicted), Floor: model.Known(begin.Add(21 * hour))},
+			IfStopped: logs.Deletion{At: model.Known(predicted), Floor: model.Known(begin.Add(21 * hour))},
 		}
 		p.Knowing = forecast.Pair{
 			AtItsRate: forecast.Loss{At: model.Known(gone)},
-			IfStopped: forecast.Deletion{At: model.Known(gone), Floor: p.Said.IfStopped.Floor},
+			IfStopped: logs.Deletion{At: model.Known(gone), Floor: p.Said.IfStopped.Floor},
 		}
 		t.Polls = append(t.Polls, p)
 	}

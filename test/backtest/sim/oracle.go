@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // byteForecast estimates when a number of additional bytes will have been produced.
@@ -38,7 +39,7 @@ func (c byteForecast) within(now model.Instant, span model.Millis, most model.By
 func (w *world) oracle(predicted forecast.Pair, c byteForecast) forecast.Pair {
 	out := forecast.Pair{
 		Key: predicted.Key, State: predicted.State, Position: predicted.Position,
-		IfStopped: forecast.Deletion{Floor: predicted.IfStopped.Floor},
+		IfStopped: logs.Deletion{Floor: predicted.IfStopped.Floor},
 	}
 	committed, ok := predicted.Position.Committed().Get()
 	if !ok || committed < w.log.Start() {

@@ -3,6 +3,7 @@ package exportertest
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
@@ -19,9 +20,9 @@ func DeadlinesReport(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 			Position:  forecast.Position{Kind: forecast.Committed, Offset: 60, ReadAt: in(0)},
 			Backlog:   forecast.Backlog{Offsets: model.Known[model.Offset](40), Used: model.Known(0.25)},
 			AtItsRate: forecast.Loss{At: in(72 * hour)},
-			IfStopped: forecast.Deletion{At: in(72 * hour), Floor: in(71 * hour), Rule: model.Known(forecast.ByTime)},
+			IfStopped: logs.Deletion{At: in(72 * hour), Floor: in(71 * hour), Rule: model.Known(logs.ByTime)},
 			Expiry:    forecast.Expiry{At: model.Known(model.Forever)}, Quality: forecast.Quality{InputsAt: in(0)},
-			Log: forecast.Facts{RetentionMs: model.Known(96 * hour), Lifetime: model.Known(96 * hour), DeleteRetention: model.Known(24 * hour)},
+			Log: logs.Facts{RetentionMs: model.Known(96 * hour), Lifetime: model.Known(96 * hour), DeleteRetention: model.Known(24 * hour)},
 		}
 	}
 	expiring, retention, skipped, tombstones, unseen := stopped("expiring"), stopped("retention"), stopped("skipped"), stopped("tombstones"), stopped("unseen")

@@ -7,6 +7,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -66,7 +68,7 @@ func simpleForecast(s *model.Snapshot, group string, key model.PartitionKey, com
 		Position:  forecast.Position{Kind: forecast.Committed, Offset: committed.Offset, ReadAt: model.Known(readAt)},
 		Backlog:   forecast.Backlog{Offsets: model.Known(end - committed.Offset), NextTimestamp: model.Known(now - 60_000), Used: model.Known(0.25)},
 		AtItsRate: forecast.Loss{At: model.Known(loss), Earliest: model.Known(loss - 60_000), Latest: model.Known(loss + 60_000)},
-		IfStopped: forecast.Deletion{At: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(forecast.ByTime)},
+		IfStopped: logs.Deletion{At: model.Known(loss - 30_000), Floor: model.Known(loss - 120_000), Rule: model.Known(logs.ByTime)},
 		Quality:   forecast.Quality{InputsAt: model.Known(min(endAt, readAt))},
 	}
 }
@@ -159,22 +161,22 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	silent.Quality.InputsAt = model.Known(now - 90_001)
 	return &reporttest.Draft{
 		At: now, Pairs: []forecast.Pair{caughtUp, atRisk, silent, none, moved, lost, expired},
-		Audit: forecast.Audit{
-			Deadlines: 12, IntervalHits: 11, Violations: map[forecast.Cause]int64{forecast.ConfigChanged: 3},
-			Errors: forecast.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
+		Audit: audit.Results{
+			Deadlines: 12, IntervalHits: 11, Violations: map[audit.Cause]int64{audit.ConfigChanged: 3},
+			Errors: audit.Errors{Bounds: []model.Millis{500, 60_000}, Counts: []int64{2, 10}, All: 12, Sum: 250_500},
 		},
 		UnknownGroups: map[string]forecast.Reason{"shared": forecast.UnsupportedGroup},
 		Groups: map[string]forecast.GroupOutlook{
 			"billing": {OffsetsExpire: model.Known(model.Forever)},
 			"archive": {OffsetsExpire: model.Known(now + 86_400_000)}, // not in the snapshot, so it gets no series
 		},
-		Replicas: map[model.PartitionKey]forecast.ReplicaOutlook{{Topic: "orders"}: {
+		Replicas: map[model.PartitionKey]logs.ReplicaOutlook{{Topic: "orders"}: {
 			Next: model.Known(now + 90_500), Segments: 2, Bytes: 4096, Offsets: 40,
 			Blocker: model.Known(model.Offset(10)), Newest: model.Known(now - 10),
 		}},
-		Partitions: map[model.PartitionKey]forecast.Outlook{
+		Partitions: map[model.PartitionKey]logs.Outlook{
 			{Topic: "orders"}: {
-				Basis:        forecast.TimeOnly | forecast.Arrival,
+				Basis:        logs.TimeOnly | logs.Arrival,
 				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0), WriteRate: model.Known(10.0),
 				FailoverLogStart: model.Known(model.Offset(67)), Lifetime: model.Known(model.Millis(10_800_500)),
 				Blocker: model.Known(model.OffsetAndTimestamp{Offset: 33, Timestamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),
@@ -188,13 +190,13 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 // CatchingUp is a report in which each group reads 3 offsets a second of 1 that is written, with a backlog of 7,200.
 func CatchingUp(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report := SimpleReport(s, now)
-	report.Partitions = map[model.PartitionKey]forecast.Outlook{}
+	report.Partitions = map[model.PartitionKey]logs.Outlook{}
 	for i := range report.Pairs {
 		f := &report.Pairs[i]
 		f.Backlog.Offsets, f.Backlog.Age, f.AtItsRate.At = model.Known[model.Offset](7200), model.Known[model.Millis](7_200_000), model.Known(model.Forever)
 		f.AtItsRate.Earliest, f.AtItsRate.Latest, f.IfStopped.At = f.AtItsRate.At, f.AtItsRate.At, model.Known(now+22*3_600_000)
 		f.Pace.RecentRead, f.Pace.RecentWritten = model.Known(3.0), model.Known(1.0)
-		report.Partitions[f.Key.PartitionKey] = forecast.Outlook{WriteRate: f.Pace.RecentWritten}
+		report.Partitions[f.Key.PartitionKey] = logs.Outlook{WriteRate: f.Pace.RecentWritten}
 	}
 	return report
 }

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -19,7 +20,7 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 	clear(s.Topics)
 	s.Partitions = model.Partitions{}
 	clear(s.Groups)
-	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]forecast.Outlook{}, Groups: map[string]forecast.GroupOutlook{}}
+	report := &reporttest.Draft{At: now, Partitions: map[model.PartitionKey]logs.Outlook{}, Groups: map[string]forecast.GroupOutlook{}}
 	for i := range 1000 {
 		topic.Name, topic.Partitions = fmt.Sprintf("topic-%03d", i), partitions
 		group.Name, group.Offsets = fmt.Sprintf("group-%03d", i), &model.Offsets{}
@@ -30,7 +31,7 @@ func Incident(now model.Instant, partitions int32) (*model.Snapshot, *reporttest
 			partition.Key, pair.Key = key, model.PairKey{Group: group.Name, PartitionKey: key}
 			s.Partitions.Put(key, partition)
 			group.Offsets.Put(key, commit)
-			report.Partitions[key] = forecast.Outlook{NextDeletion: pair.AtItsRate.At, Lifetime: model.Known[model.Millis](86_400_000)}
+			report.Partitions[key] = logs.Outlook{NextDeletion: pair.AtItsRate.At, Lifetime: model.Known[model.Millis](86_400_000)}
 			report.Pairs = append(report.Pairs, pair)
 		}
 	}

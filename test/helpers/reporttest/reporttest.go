@@ -4,6 +4,8 @@ package reporttest
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/predictor/losses"
 )
 
@@ -11,11 +13,11 @@ import (
 type Draft struct {
 	At            model.Instant
 	Pairs         []forecast.Pair
-	Partitions    map[model.PartitionKey]forecast.Outlook
-	Replicas      map[model.PartitionKey]forecast.ReplicaOutlook
+	Partitions    map[model.PartitionKey]logs.Outlook
+	Replicas      map[model.PartitionKey]logs.ReplicaOutlook
 	Groups        map[string]forecast.GroupOutlook
 	UnknownGroups map[string]forecast.Reason
-	Audit         forecast.Audit
+	Audit         audit.Results
 	Attention     model.ReadSchedule
 	Sample        []model.PairKey
 	Losses        []losses.Record
@@ -39,7 +41,7 @@ func Pairs(r *forecast.Report) (all []forecast.Pair) {
 }
 
 // Outlook returns the outlook of a partition, which is empty if the report has none.
-func Outlook(r *forecast.Report, key model.PartitionKey) forecast.Outlook {
+func Outlook(r *forecast.Report, key model.PartitionKey) logs.Outlook {
 	o, _ := r.Outlook(key)
 	return o
 }

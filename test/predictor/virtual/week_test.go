@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/test/helpers/fakebroker"
 	"kafka-retention-exporter/test/helpers/invariants"
 	"kafka-retention-exporter/test/helpers/locked"
@@ -53,7 +54,7 @@ type week struct {
 	end       model.Offset
 	committed map[string]model.Offset
 	observed  map[string][]observation
-	audits    []forecast.Audit // the last audit of each exporter run
+	audits    []audit.Results // the last audit of each exporter run
 	restarts  int
 }
 
@@ -77,7 +78,7 @@ func (e recorder) Report(now model.Instant) *forecast.Report {
 func (w *week) watch(ctx context.Context) {
 	config := collector.Default()
 	config.Brokers, config.Dial = w.cluster.Addresses(), w.cluster.Dial
-	w.audits = append(w.audits, forecast.Audit{})
+	w.audits = append(w.audits, audit.Results{})
 	logger := slog.New(slog.NewTextHandler(&w.log, nil))
 	r, err := app.NewWithHooks(exporter.Config{Cluster: config, PollInterval: w.poll, ClockTolerance: clockSkew, StateFile: w.file}, logger, app.Hooks{
 		Clock:         func() time.Time { return time.Now().Add(clockSkew) },

@@ -1,0 +1,2 @@
+// Package readers follows each group on each topic.
+package readers

@@ -1,0 +1,89 @@
+package readers
+
+import (
+	"maps"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/losses"
+)
+
+// With Kafka's defaults, a stopped group's offsets expire before its records are deleted. This file follows such a group from
+// its last offset: first in rs.pairs, and in rs.saved once the group is no longer reported.
+
+// followExpired records what retention has deleted after the expired offsets, and forgets the groups that expired long ago.
+func (rs *Set) followExpired() {
+	if rs.pairs.anyWithoutOffset() {
+		for key, pair := range rs.pairs.all {
+			rs.followPair(key, pair)
+		}
+	}
+	followed := map[string]bool{}
+	for key, saved := range rs.saved.pairs {
+		if !rs.followsSaved(key, &saved) {
+			continue
+		}
+		followed[key.Group] = true
+		if part := rs.partitionWithNews(key, saved.ID, max(saved.Position, saved.Counted)); part != nil {
+			const hasReturned = false
+			rs.recordLosses(key, &model.Group{}, rs.saved.restore(saved).DeletedSinceExpiry(part.State.Log(), hasReturned, rs.snapshot.At))
+		}
+	}
+	if gone := rs.groups.ForgetGone(rs.snapshot.At, followed); len(gone) > 0 {
+		maps.DeleteFunc(rs.saved.pairs, func(key model.PairKey, _ SavedPair) bool { return gone[key.Group] })
+	}
+}
+
+func (rs *Set) followPair(key model.PairKey, pair *pairstate.Pair) {
+	g := rs.groups.Get(key.Group)
+	if g == nil || !pair.Expired() {
+		return
+	}
+	// The pair remembers these facts, because they are no longer known once its group is not reported.
+	if !usesConsumerOffsets(g) || pairstate.Unsubscribed(g, key.Topic) || rs.rules.onlyVisits(key.Reader()) {
+		pair.Unfollow()
+	}
+	part := rs.partitionWithNews(key, pair.Offset().Topic, pair.Offset().Value)
+	if part != nil && usesConsumerOffsets(g) && rs.followsPair(key, pair) {
+		rs.recordLosses(key, g, pair.DeletedSinceExpiry(part.State.Log(), rs.hasReturned(key, pair), rs.snapshot.At))
+	}
+}
+
+// hasReturned reports whether a group has had members on a topic since a pair's offset expired, and still uses that topic. A
+// client that skips records need not commit on their partition.
+func (rs *Set) hasReturned(key model.PairKey, pair *pairstate.Pair) bool {
+	g := rs.snapshot.Groups[key.Group]
+	_, lastMembersAt := rs.groups.Lifetime(key.Group)
+	usesTopic := pairstate.Subscribed(&g, key.Topic) || rs.hasOffsetOn(key.Reader())
+	return usesTopic && lastMembersAt.Or(0) > pair.Offset().ReadAt && !pair.Cleared()
+}
+
+// partitionWithNews returns the partition of a pair that is known to have no offset, if its log start has passed both a
+// position and the pair's recorded losses. Otherwise it returns nil.
+func (rs *Set) partitionWithNews(key model.PairKey, topic model.TopicID, position model.Offset) *logs.Partition {
+	part := rs.partitionOf(key, topic)
+	if part == nil || part.State.Log().Start() <= max(position, rs.losses.RecordedUpTo(key, topic)) || !offsetsAreKnown(rs.snapshot, key.Group) {
+		return nil
+	}
+	return part
+}
+
+func (rs *Set) followsPair(key model.PairKey, pair *pairstate.Pair) bool {
+	isExpectedBack := !pair.LooksRetired() && !pair.Unfollowed() && rs.expiredLately(key, pair.Offset().ReadAt)
+	return pair.Expired() && !rs.groups.Deleted(key.Group) && (isExpectedBack || pair.Required())
+}
+
+func (rs *Set) followsSaved(key model.PairKey, m *SavedPair) bool {
+	if !m.Expired || m.Deleted || !rs.groups.Gone(key.Group) {
+		return false
+	}
+	looksRetired := m.Activity.Abandoned || m.Activity.Left
+	isExpectedBack := !looksRetired && !m.Unfollowed && rs.expiredLately(key, rs.saved.at.Add(-m.Ago))
+	return isExpectedBack || rs.rules.mustRead(key.Reader())
+}
+
+// expiredLately reports whether an offset was last seen within losses.MaxAge, and the operator has not exempted its group.
+func (rs *Set) expiredLately(key model.PairKey, seenAt model.Instant) bool {
+	return rs.snapshot.At.Sub(seenAt) <= losses.MaxAge && !rs.rules.exempts(key.Reader())
+}
