@@ -27,7 +27,7 @@ var (
 	groupStopped = pairGauge("group_stopped_loss_timestamp_seconds",
 		"Estimated loss time if the group stopped consuming now.")
 	groupFloor = pairGauge("group_stopped_loss_floor_timestamp_seconds",
-		"The floor: a lower bound on the loss time if the group stopped now, less the clock tolerance. With retention.bytes it assumes at most 1.5 times the peak produce rate observed and, over periods up to 15 minutes, at most 1.2 times the most bytes observed in such a period.").omitAt(Standard)
+		"The floor: a lower bound on the loss time if the group stopped now, less the clock tolerance. With retention.bytes it assumes at most 1.5 times the peak produce rate observed.").omitAt(Standard)
 	groupTimeToLoss = pairGauge("group_time_to_loss_seconds",
 		"Loss time minus the poll time; 0 once lost. For display: kafka_retention_group_loss_timestamp_seconds is authoritative.")
 	groupClosest = pairGauge("group_closest_approach_seconds",

@@ -89,9 +89,9 @@ func smallLog(t *testing.T, produced func(second model.Offset) model.Offset) *fi
 	return s
 }
 
-// The producer once paused and caught up: one poll brought ten times the usual bytes, but no minute
-// did.
-func TestSizeFloorUsesWindowPeaks(t *testing.T) {
+// The producer once paused and caught up: one poll brought ten times the usual bytes. At 1.5 times that rate, the log is
+// full after 6 seconds.
+func TestSizeFloorAllowsForAnEarlierBurst(t *testing.T) {
 	s := smallLog(t, func(second model.Offset) model.Offset {
 		if second >= 100 && second < 110 {
 			return 100
@@ -99,7 +99,7 @@ func TestSizeFloorUsesWindowPeaks(t *testing.T) {
 		return second
 	})
 	f := s.forecast("g")
-	f.wantBetween("floor", f.Floor, 5*minute+70*second, 5*minute+90*second)
+	f.wantBetween("floor", f.Floor, 5*minute+5*second, 5*minute+7*second)
 	s.restart()
 	s.pollRange(5*minute+second, 5*minute+10*second, func(now model.Millis) {
 		s.end = 100 + model.Offset(now/second)
@@ -107,10 +107,10 @@ func TestSizeFloorUsesWindowPeaks(t *testing.T) {
 		s.groups["g"].committed = s.end
 	})
 	f = s.forecast("g")
-	f.wantBetween("floor after a restart", f.Floor, 5*minute+80*second, 5*minute+100*second)
+	f.wantBetween("floor after a restart", f.Floor, 5*minute+15*second, 5*minute+17*second)
 }
 
-// During a surge above every earlier peak, the peaks of longer windows are no bound.
+// During a surge above every earlier peak, the floor follows the surge's rate.
 func TestSizeFloorInASurge(t *testing.T) {
 	s := smallLog(t, func(second model.Offset) model.Offset { return second + 9*max(0, second-296) })
 	f := s.forecast("g")
@@ -129,7 +129,7 @@ func TestSizeFloorUsesTheLearnedSegmentLength(t *testing.T) {
 	})
 	f := s.forecast("g")
 	left := model.Millis(s.start+80+100-s.end) * second
-	f.wantBetween("floor", f.Floor, 5*minute+left*7/10, 5*minute+left)
+	f.wantBetween("floor", f.Floor, 5*minute+left*6/10, 5*minute+left)
 }
 
 // A poll reads the log start first. A retention check may run before it reads the log end and the size.

@@ -18,7 +18,7 @@ func (p *Partition) ObserveTopic(id model.TopicID) (recreated bool) {
 		*p = Partition{
 			previous: &DeletedLog{p.id, p.log.Start(), p.log.End()},
 			log:      history.New(p.log.Poll()),
-			peak:     p.peak.ForNewTopic(),
+			peak:     p.peak, // The same producers presumably write to the new topic.
 		}
 	}
 	p.id = id

@@ -13,16 +13,13 @@ import (
 // earliest possible deletion time under retention.bytes. A mean rate would be no bound, because a producer that has
 // paused returns at its full rate.
 //
-// Each size read, and the record timestamps from before the first poll, can raise the peaks. The peaks per poll never
-// fall. The peaks per window exist only while retention.bytes applies, and count after minWindowPolls polls.
+// Each size read, and the record timestamps from before the first poll, can raise the peaks. They never fall.
 type Peak struct {
-	fromSizes      int64        // fromSizes is the most bytes that size reads have shown to arrive in one poll interval.
-	fromTimestamps int64        // fromTimestamps is the most bytes per poll interval that the record timestamps imply.
-	windows        *windowPeaks // windows is nil unless retention.bytes applies.
+	fromSizes      int64 // fromSizes is the most bytes that size reads have shown to arrive in one poll interval.
+	fromTimestamps int64 // fromTimestamps is the most bytes per poll interval that the record timestamps imply.
 }
 
-// Observe updates the most bytes seen to arrive per poll interval and per longer window. Call it after each read of the
-// log's size.
+// Observe updates the most bytes seen to arrive per poll interval. Call it after each read of the log's size.
 func (p *Peak) Observe(l *history.Log) {
 	poll := l.Poll()
 	if appended, covered := l.AppendedBytes().Since(poll); covered > 0 {
@@ -30,19 +27,7 @@ func (p *Peak) Observe(l *history.Log) {
 		perPoll := float64(appended) * float64(poll) / float64(max(covered, poll))
 		p.fromSizes = max(p.fromSizes, int64(math.Ceil(perPoll)))
 	}
-	if !retention.Sized(l.Settings()) {
-		p.windows = nil
-		return
-	}
 	p.ObserveTimestamps(l)
-	if p.windows == nil {
-		p.windows = &windowPeaks{}
-	}
-	p.windows.observe(l.AppendedBytes(), poll)
-	// While there are only few size reads, the peaks are also derived from the timestamps of older records.
-	if lookback := history.Lookback(l); lookback > 0 && l.AppendedBytes().Span() <= minWindowPolls*poll {
-		p.windows.observeTimestamps(l, peakResolution(l), lookback)
-	}
 }
 
 // ObserveTimestamps raises the peak byte rate to the fastest rate that the log's known record timestamps imply. Observe
@@ -59,12 +44,6 @@ func (p *Peak) ObserveTimestamps(l *history.Log) {
 // of the time for which the log keeps records, but at least one poll interval.
 func peakResolution(l *history.Log) model.Millis {
 	return max(history.Lookback(l)/indexDivisor, l.Poll())
-}
-
-// ForNewTopic returns the peaks for a topic that was deleted and created again. It keeps the peaks per poll, because
-// the same producers presumably write to the new topic.
-func (p *Peak) ForNewTopic() Peak {
-	return Peak{fromSizes: p.fromSizes, fromTimestamps: p.fromTimestamps}
 }
 
 // MinTime returns the least time that producers need to append amount bytes, if they exceed their peak rate by no more
@@ -91,41 +70,17 @@ func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse 
 	if rate > 0 {
 		d = min(d, model.Saturate[model.Millis](float64(amount)/(factor*rate)))
 	}
-	// The most bytes seen in windows of several polls may show that more time is needed. They are not used during a
-	// surge, which exceeds all earlier traffic.
-	if _, surges := l.AppendedBytes().Surge(); !surges && p.windows != nil {
-		// Windows have their own safety factor, windowFactor, which takes the place of peakFactor.
-		windowSafety := windowFactor * factor / peakFactor
-		d = max(d, p.windows.minTime(float64(amount)/windowSafety, rate, l.Poll()))
-	}
 	return d, true
 }
 
-// Save writes to a checkpoint the most bytes seen in one poll interval (Most), the most bytes seen in a window of each
-// length (Brief), and for how long the windows were observed (Watched).
-func (p *Peak) Save(c *checkpoint.Partition) {
-	c.Most = p.fromSizes
-	if w := p.windows; w != nil {
-		c.Watched = w.polled
-		for _, peak := range w.bytes {
-			c.Brief = append(c.Brief, int64(peak))
-		}
-	}
-}
+// Save writes the most bytes seen in one poll interval to a checkpoint.
+func (p *Peak) Save(c *checkpoint.Partition) { c.Most = p.fromSizes }
 
-// Restore loads from a checkpoint the most bytes seen in one poll interval (Most), scaled up if that interval has
-// grown. If the interval is unchanged, it also loads the most bytes seen in a window of each length (Brief) and for how
-// long the windows were observed (Watched).
+// Restore loads the most bytes seen in one poll interval, and scales them up if that interval has grown.
 func (p *Peak) Restore(c *checkpoint.Partition, poll model.Millis) {
 	p.fromSizes = max(0, c.Most)
 	if c.Poll > 0 && poll > c.Poll {
 		scale := math.Ceil(float64(poll) / float64(c.Poll))
 		p.fromSizes = int64(min(float64(p.fromSizes)*scale, math.MaxInt64/2))
-	}
-	if len(c.Brief) == len(windowPolls) && c.Poll == poll {
-		p.windows = &windowPeaks{polled: max(0, c.Watched), known: max(0, c.Watched)}
-		for i, peak := range c.Brief {
-			p.windows.bytes[i] = float32(max(0, peak))
-		}
 	}
 }
