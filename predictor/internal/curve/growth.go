@@ -18,8 +18,6 @@ type Growth struct {
 	words        []int64       // the samples; see point
 	lastIncrease model.Instant // time of the last sample that showed an increase
 	gapMean      float64       // moving average of the milliseconds between increases
-	pastPeak     float32       // highest rate per millisecond that was followed by a sharp slowdown
-	surge        uint8         // index at which the current surge begins; 0 if none
 	increased    bool
 	n            uint8 // number of samples
 	wide         bool  // see point
@@ -45,8 +43,6 @@ func (g *Growth) Add(at model.Instant, value int64) {
 		g.deletePoint(i)
 	}
 	g.appendPoint(growthPoint{at, value})
-	g.recordPeak()
-	g.surge = uint8(g.findSurge())
 }
 
 func (g *Growth) recordIncrease(at model.Instant) {

@@ -56,3 +56,27 @@ func TestASlowCounterNeverGrowsByAHugeAmount(t *testing.T) {
 		t.Errorf("1e12 takes %d ms (%t)", d, ok)
 	}
 }
+
+func growthOf(perPoll ...int64) *curve.Growth {
+	var g curve.Growth
+	value := int64(0)
+	for i, n := range perPoll {
+		value += n
+		g.Add(model.Instant(1000*i), value)
+	}
+	return &g
+}
+
+func TestGrowthPassed(t *testing.T) {
+	g := growthOf(5, 5, 0, 5)
+	for value, want := range map[int64]model.Instant{6: 1000, 10: 1000, 11: 3000, 15: 3000} {
+		if at, ok := g.Passed(value); !ok || at != want {
+			t.Errorf("%d passed at %d (%v), want %d", value, at, ok, want)
+		}
+	}
+	for _, value := range []int64{3, 5, 16} {
+		if at, ok := g.Passed(value); ok {
+			t.Errorf("Passed(%d) = %d, want unknown", value, at)
+		}
+	}
+}

@@ -94,7 +94,7 @@ func bytesAfter(c *locator, seg segment) model.Bytes {
 	case seg.roll == model.Forever:
 		return 0
 	}
-	rate := model.MaybeOf(history.Rate(c.log.AppendedBytes(), history.RateWindow(c.log))).Or(c.priorRate.Or(0))
+	rate := model.MaybeOf(c.log.AppendedBytes().Rate(history.RateWindow(c.log))).Or(c.priorRate.Or(0))
 	return model.Saturate[model.Bytes](-rate * float64(seg.roll.Sub(c.now)))
 }
 

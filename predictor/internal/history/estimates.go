@@ -2,7 +2,6 @@ package history
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/internal/curve"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
@@ -134,17 +133,8 @@ func RateWindow(l *Log) model.Millis {
 
 // ExpectedEnd extrapolates the high watermark from its last read.
 func (l *Log) ExpectedEnd(at model.Instant) model.Offset {
-	rate, _ := Rate(&l.ends, RateWindow(l))
+	rate, _ := l.ends.Rate(RateWindow(l))
 	return l.End() + model.Offset(rate*float64(max(0, at.Sub(l.endAt))))
-}
-
-// Rate returns a counter's growth per millisecond. During a surge, which is growth far above anything in the counter's
-// history, that is the rate of the surge. Otherwise it is the mean over the window.
-func Rate(g *curve.Growth, window model.Millis) (perMs float64, ok bool) {
-	if rate, ok := g.Surge(); ok {
-		return rate, true
-	}
-	return g.Rate(window)
 }
 
 // OffsetRate converts bytes per millisecond to offsets per millisecond, by the size of the records in a recent window.
