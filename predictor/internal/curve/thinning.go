@@ -66,13 +66,9 @@ func nonePinned(int) bool { return false }
 // replace replaces s[from:to] with v. Unlike slices.Replace it caps the capacity; see growCapped.
 func replace[T any](s []T, from, to int, v T, maxLen int) []T {
 	if from == to {
-		s = append(growCapped(s, maxLen), v)
-		copy(s[from+1:], s[from:])
-		s[from] = v
-		return s
+		s = growCapped(s, maxLen)
 	}
-	s[from] = v
-	return append(s[:from+1], s[to:]...)
+	return slices.Replace(s, from, to, v)
 }
 
 // growCapped makes room for one more element. Curves are most of the heap, so the capacity grows by

@@ -49,10 +49,6 @@ type timePoint struct {
 	timestamp model.Instant
 }
 
-func (k timePoint) record() model.OffsetAndTimestamp {
-	return model.OffsetAndTimestamp{Offset: k.offset, Timestamp: k.timestamp, Found: true}
-}
-
 // limit states that every record before an offset is older than below. To save memory, packed holds
 // the offset shifted left by one; its low bit marks a limit from an empty lookup result, which is
 // not proof (see LookupResult).
@@ -123,27 +119,21 @@ func (c *TimeCurve) Newest(o model.Offset) (at, below model.Maybe[model.Instant]
 // Protector returns the last point at or before o. While that record is in the log and unexpired,
 // time retention cannot delete o.
 func (c *TimeCurve) Protector(o model.Offset) (r model.OffsetAndTimestamp, ok bool) {
-	i := c.lastPoint(o)
-	if i < 0 {
-		return model.OffsetAndTimestamp{}, false
-	}
-	return c.points[i].record(), true
+	return c.record(c.lastPoint(o))
 }
 
 // FirstPoint returns the point with the lowest offset.
-func (c *TimeCurve) FirstPoint() (r model.OffsetAndTimestamp, ok bool) {
-	if len(c.points) == 0 {
-		return model.OffsetAndTimestamp{}, false
-	}
-	return c.points[0].record(), true
-}
+func (c *TimeCurve) FirstPoint() (r model.OffsetAndTimestamp, ok bool) { return c.record(0) }
 
 // Head returns the point with the highest offset.
-func (c *TimeCurve) Head() (r model.OffsetAndTimestamp, ok bool) {
-	if len(c.points) == 0 {
-		return model.OffsetAndTimestamp{}, false
+func (c *TimeCurve) Head() (r model.OffsetAndTimestamp, ok bool) { return c.record(len(c.points) - 1) }
+
+// record returns point i. ok is false if there is no such point.
+func (c *TimeCurve) record(i int) (r model.OffsetAndTimestamp, ok bool) {
+	if i < 0 || i >= len(c.points) {
+		return r, false
 	}
-	return c.points[len(c.points)-1].record(), true
+	return model.OffsetAndTimestamp{Offset: c.points[i].offset, Timestamp: c.points[i].timestamp, Found: true}, true
 }
 
 // Estimate interpolates P(o) between the points around o, using (end, endTimestamp) after the last
@@ -175,7 +165,7 @@ func (c *TimeCurve) First(t model.Instant) (lo model.Offset, hi model.Maybe[mode
 	if j > 0 {
 		lo = c.limits[j-1].offset()
 	}
-	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp >= t })
+	i := c.firstPointSince(t)
 	if i > 0 {
 		lo = max(lo, c.points[i-1].offset+1)
 	}
@@ -194,7 +184,7 @@ func (c *TimeCurve) NotBefore(t model.Instant) (lo model.Offset) {
 	if j >= 0 {
 		lo = c.limits[j].offset()
 	}
-	if i := sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp >= t }); i > 0 {
+	if i := c.firstPointSince(t); i > 0 {
 		lo = max(lo, c.points[i-1].offset+1)
 	}
 	return lo
@@ -218,6 +208,10 @@ func (c *TimeCurve) Below(o model.Offset) (t model.Instant, ok bool) {
 
 func (c *TimeCurve) lastPoint(o model.Offset) int {
 	return sort.Search(len(c.points), func(i int) bool { return c.points[i].offset > o }) - 1
+}
+
+func (c *TimeCurve) firstPointSince(t model.Instant) int {
+	return sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp >= t })
 }
 
 func (c *TimeCurve) firstLimit(o model.Offset) int {
@@ -262,9 +256,5 @@ func (c *TimeCurve) addLimit(l limit) {
 // FirstSince returns the first known record with a timestamp >= t. If ok is false the log may still
 // hold one.
 func (c *TimeCurve) FirstSince(t model.Instant) (r model.OffsetAndTimestamp, ok bool) {
-	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].timestamp >= t })
-	if i == len(c.points) {
-		return model.OffsetAndTimestamp{}, false
-	}
-	return c.points[i].record(), true
+	return c.record(c.firstPointSince(t))
 }
