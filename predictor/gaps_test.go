@@ -195,7 +195,7 @@ func TestTimeWithoutAClusterPagesNobody(t *testing.T) {
 					f.wantNever("loss", f.AtItsRate.At)
 				}
 			}
-			if rate := s.forecast("g").Inputs.ConsumptionRate.Or(0); math.Abs(rate-6) > 0.2 {
+			if rate := s.forecast("g").Pace.Rate.Or(0); math.Abs(rate-6) > 0.2 {
 				t.Errorf("the rate is %.2f in the end, want 6", rate)
 			}
 		})

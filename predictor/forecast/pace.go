@@ -13,12 +13,12 @@ import (
 // fit is the trend of one consumer's recent commits.
 type fit struct {
 	of    *consumer.Tracker
-	trend consumer.Trend
+	trend losstime.Trend
 	known bool
 }
 
 // fitTrend fits a consumer's trend once, although its loss time and its progress both need it.
-func (fc *forecaster) fitTrend(tracker *consumer.Tracker) (consumer.Trend, bool) {
+func (fc *forecaster) fitTrend(tracker *consumer.Tracker) (losstime.Trend, bool) {
 	if last := &fc.lastFit; last.of != tracker {
 		last.of = tracker
 		last.trend, last.known = tracker.FitTrend(fc.Now, fc.Log.Poll())
@@ -99,7 +99,8 @@ func (fc *forecaster) estimate(
 	if !hasTrend {
 		if state == Batch && fc.runIsOver(g, tracker) {
 			runs, _ := tracker.BatchSchedule(fc.Now, poll)
-			return estimator.BetweenRuns(due, runs, wasLosing), true
+			nextRun, latestRun := runs.NextRun(poll)
+			return estimator.BetweenRuns(due, nextRun, latestRun, wasLosing), true
 		}
 		trend, hasTrend = fc.fitTrend(tracker)
 	}

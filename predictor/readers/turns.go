@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/losstime"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -104,7 +105,7 @@ func inRotation(all []backlog, waitUnit model.Millis) []backlog {
 // Trend returns a constant-rate trend from offset from, for a partition that its group reads in turns with others. due
 // is when that offset becomes deletable. ok is false if the partition has no mean rate, or if it has already waited
 // longer for its turn than the time left until due, so that its turn may come too late.
-func (ts Turns) Trend(pair *pairstate.Pair, from model.Offset, now, due model.Instant) (_ consumer.Trend, ok bool) {
+func (ts Turns) Trend(pair *pairstate.Pair, from model.Offset, now, due model.Instant) (_ losstime.Trend, ok bool) {
 	rate, hasRate := ts[pair].Get()
 	waited := now.Sub(pair.Consumer().State().ActiveAt)
 	return consumer.SteadyTrend(now, from, rate), hasRate && waited <= due.Sub(now)

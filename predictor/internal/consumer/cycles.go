@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/losstime"
 )
 
 // cycles follows a consumer that keeps stopping and never catches up, such as one in a crash loop or a job that is
@@ -112,9 +113,9 @@ func (c *cycles) fallsBehind(activeAt, now model.Instant, poll model.Millis) boo
 
 // CycleTrend returns the trend of a consumer that falls behind from one stop-start cycle to the next, or false for any
 // other consumer. The line runs through the ends of the pauses, because that is where retention overtakes the consumer.
-func (t *Tracker) CycleTrend(now model.Instant, poll model.Millis) (Trend, bool) {
+func (t *Tracker) CycleTrend(now model.Instant, poll model.Millis) (losstime.Trend, bool) {
 	if !t.cycles.fallsBehind(t.activeAt, now, poll) {
-		return Trend{}, false
+		return losstime.Trend{}, false
 	}
 	resumptions := t.cycles.list()
 	wholeCycles := len(resumptions) - 1
@@ -126,7 +127,7 @@ func (t *Tracker) CycleTrend(now model.Instant, poll model.Millis) (Trend, bool)
 		squares += deviation * deviation
 	}
 	stdErr := math.Sqrt(squares / float64(wholeCycles-1) / float64(wholeCycles))
-	return Trend{PerMs: mean, StdErr: stdErr, at: newest.at, offset: float64(newest.offset)}, true
+	return losstime.Trend{PerMs: mean, StdErr: stdErr, LineAt: newest.at, LineOffset: float64(newest.offset)}, true
 }
 
 // rateBetween returns the offsets consumed per millisecond from one resumption to a later one.

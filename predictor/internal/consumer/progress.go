@@ -3,6 +3,7 @@ package consumer
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/losstime"
 )
 
 // RunPeriod returns the time from one of the consumer's batch runs to the next, or 0 if the runs are not regular.
@@ -52,7 +53,7 @@ func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model
 
 // SteadyFor returns for how long the consumer has read at the rate of a fitted trend. A Span below RecentPeriod
 // may be a single turn on the partition, so the result is then that period, as far as the rate has been measured.
-func (t *Tracker) SteadyFor(trend Trend, waitUnit model.Millis) model.Millis {
+func (t *Tracker) SteadyFor(trend losstime.Trend, waitUnit model.Millis) model.Millis {
 	measured := model.Millis(t.offsets.age(t.firstPointToFit()))
 	return max(trend.Span, min(RecentPeriod(waitUnit), measured))
 }
@@ -69,8 +70,8 @@ func (t *Tracker) MeanRate(period model.Millis) float64 {
 
 // SteadyTrend returns the trend of a consumer that reads perMs offsets per millisecond. At the time now, its offset is
 // from.
-func SteadyTrend(now model.Instant, from model.Offset, perMs float64) Trend {
-	return Trend{PerMs: perMs, StdErr: defaultDeviation * perMs, at: now, offset: float64(from)}
+func SteadyTrend(now model.Instant, from model.Offset, perMs float64) losstime.Trend {
+	return losstime.Trend{PerMs: perMs, StdErr: defaultDeviation * perMs, LineAt: now, LineOffset: float64(from)}
 }
 
 // countCommitsAtLogEnd counts, in t.reachedEnd, the consecutive commits that reached the log end as it was one poll

@@ -5,73 +5,17 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/losstime"
 )
-
-// Trend extrapolates a committed offset along a straight line. For a consumer that commits rarely, it also models the
-// steps in which the committed offset rises.
-type Trend struct {
-	PerMs  float64 // PerMs is the consumption rate, in offsets per millisecond.
-	StdErr float64 // StdErr is the standard error of PerMs.
-	// Span is for how long the consumer has read at that rate. It is 0 if the trend was not fitted to its offsets.
-	Span model.Millis
-	// The line passes through the point (at, offset).
-	at     model.Instant
-	offset float64
-	// interval is the commit interval if the offset is modelled as rising in steps, and otherwise 0. With steps, the
-	// offset equals the field committed until the time nextCommit, and then rises once per interval.
-	interval   model.Millis
-	committed  float64
-	nextCommit model.Instant
-}
-
-// OffsetOnLine returns the offset on the straight line at the given time, ignoring the steps between commits.
-func (t *Trend) OffsetOnLine(at model.Instant) float64 {
-	return t.offset + t.PerMs*float64(at.Sub(t.at))
-}
-
-// At returns the committed offset that is expected at the given time.
-func (t *Trend) At(at model.Instant) float64 {
-	switch {
-	case t.interval <= 0:
-		return t.OffsetOnLine(at)
-	case at < t.nextCommit:
-		return t.committed
-	}
-	commits := 1 + at.Sub(t.nextCommit)/t.interval
-	return t.committed + t.PerMs*float64(t.interval)*float64(commits)
-}
-
-// WithAddedRate returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below
-// 0.
-func (t *Trend) WithAddedRate(perMs float64) Trend {
-	changed := *t
-	changed.PerMs = max(0, t.PerMs+perMs)
-	return changed
-}
-
-// Reaches returns when the consumer will have committed offset, or now if the trend line has passed it. It adds
-// t.interval, the longest wait for a commit of a consumer that commits rarely. ok is false if the consumer never gets
-// there.
-func (t *Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant, ok bool) {
-	const never = 1e15 // This many milliseconds are over 30,000 years. The limit keeps an Instant from overflowing.
-	remaining := float64(offset) - t.OffsetOnLine(now)
-	if remaining <= 0 {
-		return now, true
-	}
-	if t.PerMs <= 0 || remaining/t.PerMs > never {
-		return now, false
-	}
-	return now.Add(model.Millis(remaining/t.PerMs) + t.interval), true
-}
 
 // FitTrend returns the trend over the longest recent period in which the consumer read at one rate. ok is false until
 // the committed offset has risen twice since the consumer last started or stalled. If commits are many polls apart, the
 // trend rises in steps.
-func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, ok bool) {
+func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend losstime.Trend, ok bool) {
 	h := &t.offsets
 	first := t.firstPointToFit()
 	if !t.advancing() || h.len()-first < 2 {
-		return Trend{}, false
+		return losstime.Trend{}, false
 	}
 	interval := t.CommitInterval()
 	f := fitter{offsets: h, variance: &t.variance, poll: poll, interval: float64(max(interval, poll)), n: h.len()}
@@ -81,14 +25,14 @@ func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, o
 	}
 	trend = f.trend(f.steadyFrom(first, minFitIntervals*interval))
 	if float64(interval) > stepPolls*float64(poll) {
-		trend.interval = interval
-		trend.committed = float64(h.last)
+		trend.Interval = interval
+		trend.Committed = float64(h.last)
 		// On average, the last commit was made half a poll before it was seen.
-		trend.nextCommit = max(h.lastAt().Add(interval-poll/2), now)
+		trend.NextCommit = max(h.lastAt().Add(interval-poll/2), now)
 	} else if interval > poll {
 		// The line runs through offsets that were seen just after a commit. Between commits the committed offset is
 		// below that line, so the line is lowered by the average difference.
-		trend.offset -= trend.PerMs * float64(interval-poll) / 2
+		trend.LineOffset -= trend.PerMs * float64(interval-poll) / 2
 	}
 	return trend, true
 }
@@ -183,7 +127,7 @@ func (f *fitter) rateHasChanged(first int, timingError float64) bool {
 
 // trend fits a line to the points from index first on, and adds the standard error of its rate. That error combines the
 // scatter of the points with the usual variance of the rate itself.
-func (f *fitter) trend(first int) Trend {
+func (f *fitter) trend(first int) losstime.Trend {
 	line := f.leastSquares(first)
 	var squaredResiduals, newestResiduals, sumX, sumXX float64
 	for i := first; i < f.n; i++ {
@@ -201,7 +145,7 @@ func (f *fitter) trend(first int) Trend {
 		slopeError = math.Sqrt(squaredResiduals / (points - 2) / (sumXX - sumX*sumX/points))
 	}
 	if points >= longFitPoints { // Move the line onto the newest points: the consumer goes on from where it is.
-		line.offset += newestResiduals / anchorPoints
+		line.LineOffset += newestResiduals / anchorPoints
 	}
 	span := max(f.offsets.age(first), 1)
 	line.Span = model.Millis(span)
@@ -211,13 +155,13 @@ func (f *fitter) trend(first int) Trend {
 }
 
 // residual returns by how many offsets point i lies above a line that leastSquares returned.
-func (f *fitter) residual(line Trend, i int) float64 {
-	return f.y[i] - (line.offset + line.PerMs*f.x[i])
+func (f *fitter) residual(line losstime.Trend, i int) float64 {
+	return f.y[i] - (line.LineOffset + line.PerMs*f.x[i])
 }
 
 // leastSquares returns the line that best fits the points from index first on. Its slope is never negative, and it is
 // anchored at the time of the last point.
-func (f *fitter) leastSquares(first int) Trend {
+func (f *fitter) leastSquares(first int) losstime.Trend {
 	lastOffset := f.y[f.n-1] // Subtracting it keeps the sums small, and so precise.
 	points := float64(f.n - first)
 	var sumX, sumY, sumXX, sumXY float64
@@ -229,5 +173,5 @@ func (f *fitter) leastSquares(first int) Trend {
 		sumXY += x * y
 	}
 	slope := max(0, (sumXY-sumX*sumY/points)/(sumXX-sumX*sumX/points))
-	return Trend{at: f.offsets.lastAt(), offset: lastOffset + (sumY-slope*sumX)/points, PerMs: slope}
+	return losstime.Trend{LineAt: f.offsets.lastAt(), LineOffset: lastOffset + (sumY-slope*sumX)/points, PerMs: slope}
 }

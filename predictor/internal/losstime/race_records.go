@@ -4,7 +4,6 @@ import (
 	"sort"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/internal/consumer"
 )
 
 // This file has the race in which each record has its own deadline. It serves brokers whose segment rules are unknown, and the
@@ -13,7 +12,7 @@ import (
 // firstLostRecordDue returns the deadline of the first record that becomes deletable before the consumer has committed
 // it. It tests evenly spaced unread offsets until one is lost, and then does a binary search between that offset and
 // the previous one tested. If none is lost, it goes on to the records that have yet to arrive.
-func (r *race) firstLostRecordDue(trend consumer.Trend) model.Instant {
+func (r *race) firstLostRecordDue(trend Trend) model.Instant {
 	isLost := func(o model.Offset) bool {
 		left, ok := r.spare(&trend, o)
 		return ok && left < 0
@@ -32,7 +31,7 @@ func (r *race) firstLostRecordDue(trend consumer.Trend) model.Instant {
 
 // leastSparePerRecord returns the least time that a sampled unread record has left when the consumer commits it. found
 // is false if no sampled record has a deadline.
-func (r *race) leastSparePerRecord(trend consumer.Trend) (least model.Millis, found bool) {
+func (r *race) leastSparePerRecord(trend Trend) (least model.Millis, found bool) {
 	for o := range r.sampledOffsets {
 		if left, ok := r.spare(&trend, o); ok && (!found || left < least) {
 			least, found = max(0, left), true
@@ -43,7 +42,7 @@ func (r *race) leastSparePerRecord(trend consumer.Trend) (least model.Millis, fo
 
 // spare returns the time from the expected commit of record o to its deadline, which is negative if the record is
 // lost. ok is false if the record has no known deadline.
-func (r *race) spare(trend *consumer.Trend, o model.Offset) (left model.Millis, ok bool) {
+func (r *race) spare(trend *Trend, o model.Offset) (left model.Millis, ok bool) {
 	due, ok := r.schedule.Due(o)
 	committedAt := model.MaybeOf(trend.Reaches(o+1, r.now)).Or(model.Forever)
 	return r.stretchedDue(due).Sub(committedAt), ok && due.At != model.Forever
