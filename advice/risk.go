@@ -3,7 +3,6 @@ package advice
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/verdict"
 )
 
 // Risk is a pair that has lost unread records or will lose some.
@@ -27,8 +26,8 @@ func RiskOf(f forecast.Pair, now model.Instant, within model.Millis) (r Risk, at
 		f = f.ForOlderRecords() // Kafka deletes those first.
 	}
 	a := f.Assess(now)
-	switch deadline, known := verdict.FirstLoss(&f, now).At.Get(); {
-	case verdict.LostRecently(&f, now) && !a.Deleted: // the group has since skipped the lost records
+	switch deadline, known := f.FirstLoss(now).At.Get(); {
+	case f.LostRecently(now) && !a.Deleted: // the group has since skipped the lost records
 		return Risk{Pair: f, Deadline: f.Losses.Last.Or(0), Lost: true, RateKnown: true}, true, false
 	case known && deadline <= now.Add(within):
 		return Risk{Pair: f, Deadline: deadline, Lost: a.Deleted, RateKnown: !a.IfStopped}, true, false

@@ -159,7 +159,7 @@ func (v reviser) Revise(known rollback.Requirements) *forecast.Report {
 }
 
 // rules returns what the predictor must know about the groups. lastOffsets are those that protect has saved.
-func (e *Engine) rules(readers verdict.Readers, lastOffsets []predictor.LastOffset) predictor.Rules {
+func (e *Engine) rules(readers verdict.Requirements, lastOffsets []predictor.LastOffset) predictor.Rules {
 	rules := predictor.Rules{
 		IsRequired:       readers.IsRequired,
 		IsExempt:         readers.IsExempt,

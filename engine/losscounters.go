@@ -3,10 +3,9 @@ package engine
 import (
 	"maps"
 
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 )
-
-type groupTopic struct{ group, topic string }
 
 // monotonic accumulates a counter across its resets. Its total, beforeReset + last, never falls.
 type monotonic struct {
@@ -30,12 +29,12 @@ type partitionCounters struct{ lost, skipped monotonic }
 // lossCounters holds the counters by partition for each group and topic with lost or skipped offsets. It is rebuilt for
 // each report. A partition keeps its counters for as long as the group has a forecast on any partition of the topic,
 // because Prometheus would read a falling sum as a reset followed by new losses.
-type lossCounters map[groupTopic]map[int32]partitionCounters
+type lossCounters map[model.ReaderKey]map[int32]partitionCounters
 
 // add updates c with the lost and skipped offsets in one forecast of a new report. last holds the counters of the
 // previous report, from which c continues.
 func (c lossCounters) add(f *forecast.Pair, last lossCounters) {
-	key := groupTopic{f.Key.Group, f.Key.Topic}
+	key := f.Key.Reader()
 	if f.Losses.Lost == 0 && f.Losses.Skipped == 0 && last[key] == nil {
 		return
 	}
@@ -52,7 +51,7 @@ func (c lossCounters) add(f *forecast.Pair, last lossCounters) {
 // LossTotals returns how many offsets of a topic were deleted before a group read them (lost), and how many more the
 // group jumped over after a loss (skipped). Neither total falls when a partition disappears from the report.
 func (t *Totals) LossTotals(group, topic string) (lost, skipped int64) {
-	for _, c := range t.counters[groupTopic{group, topic}] {
+	for _, c := range t.counters[model.ReaderKey{Group: group, Topic: topic}] {
 		lost += c.lost.beforeReset + c.lost.last
 		skipped += c.skipped.beforeReset + c.skipped.last
 	}

@@ -75,8 +75,8 @@ func (r *Result) copyForPoll(in Input) *Result {
 }
 
 // Readers returns the rules for which group must read which topic, from the alert settings and protect's status.
-func (r *Result) Readers() verdict.Readers {
-	return verdict.Readers{Settings: r.Settings, Protected: r.Protection.Protects}
+func (r *Result) Readers() verdict.Requirements {
+	return verdict.Requirements{Settings: r.Settings, Protected: r.Protection.Protects}
 }
 
 // addProblems replaces r's snapshot by a copy that has more problems.
@@ -94,10 +94,10 @@ func (r *Result) hasSamePages(other *Result) bool {
 }
 
 // criticalGroupTopics returns the group and topic of each critical verdict, in the order of the verdicts.
-func (r *Result) criticalGroupTopics() (names []groupTopic) {
+func (r *Result) criticalGroupTopics() (names []model.ReaderKey) {
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Severity == alertconfig.Critical {
-			names = append(names, groupTopic{v.Group, v.Topic})
+			names = append(names, model.ReaderKey{Group: v.Group, Topic: v.Topic})
 		}
 	}
 	return names

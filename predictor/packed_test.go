@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/reporttest"
@@ -12,7 +13,7 @@ import (
 
 func TestAReportReadsAsItWasPacked(t *testing.T) {
 	p := predictor.New(predictor.Config{Poll: pollInterval})
-	withoutB := func(group, _ string) bool { return group != "b" }
+	withoutB := func(key model.ReaderKey) bool { return key.Group != "b" }
 	for at := hour; at < hour+30*minute; at += pollInterval {
 		r := pollDeletingLogs(t, p, at, "a", "b", "c")
 		pairs, outlooks := reporttest.Pairs(r), maps.Collect(r.Outlooks())
@@ -33,7 +34,7 @@ func TestAReportReadsAsItWasPacked(t *testing.T) {
 			if o, _ := repacked.Outlook(f.Key.PartitionKey); repacked.Key(i) != f.Key || repacked.Pair(i) != f || o != outlooks[f.Key.PartitionKey] {
 				t.Fatalf("at %v, %v differs", at.Duration(), f.Key)
 			}
-			if withoutB(f.Key.Group, f.Key.Topic) {
+			if withoutB(f.Key.Reader()) {
 				kept = append(kept, f)
 			}
 		}

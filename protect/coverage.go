@@ -71,7 +71,7 @@ type judgedReader struct {
 // the offsets saved in the state topic. An element of s.in.readers is one group on one topic.
 func newCoverage(s *step) coverage {
 	c := coverage{step: s}
-	hasReader := map[groupTopic]bool{}
+	hasReader := map[model.ReaderKey]bool{}
 	for i := range s.in.readers {
 		r := &s.in.readers[i]
 		hasReader[r.key()] = true
@@ -97,7 +97,7 @@ func newCoverage(s *step) coverage {
 	// after a group's offsets have expired, because the predictor is then not given the saved offsets.
 	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) {
 		for _, group := range slices.Sorted(maps.Keys(s.in.saved[topic].Groups)) {
-			if rule := s.Policy.RuleFor(group, topic); rule != nil && !hasReader[groupTopic{group, topic}] {
+			if rule := s.Policy.RuleFor(group, topic); rule != nil && !hasReader[model.ReaderKey{Group: group, Topic: topic}] {
 				c.matched = append(c.matched, c.judge(group, topic, rule))
 			}
 		}
@@ -168,10 +168,10 @@ func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits to
 
 // covers returns, for each group and topic, whether protect will raise the retention and restore expired offsets. The
 // alerts take that into account.
-func (c *coverage) covers() map[groupTopic]verdict.Cover {
-	out := map[groupTopic]verdict.Cover{}
+func (c *coverage) covers() map[model.ReaderKey]verdict.Cover {
+	out := map[model.ReaderKey]verdict.Cover{}
 	for _, r := range c.matched {
-		out[groupTopic{r.group, r.topic}] = r.cover
+		out[model.ReaderKey{Group: r.group, Topic: r.topic}] = r.cover
 	}
 	return out
 }

@@ -84,7 +84,7 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
 			continue
 		}
 		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()
-		isUnconfirmed := underPresent.IfStopped.ByAge.IsKnown() && !verdict.GoesByEstimate(underPresent, t.in.Now)
+		isUnconfirmed := underPresent.IfStopped.ByAge.IsKnown() && !underPresent.GoesByEstimate(t.in.Now)
 		byAge := isUnconfirmed && !t.record.mayExtendAgain(toRaise.group)
 		mayWait := !t.extended && !byAge
 		if mayWait {
@@ -98,7 +98,7 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
 		case !hasEarliestLoss && t.in.Starting && t.in.Fresh(underOriginal):
 			continue // A new process needs a few polls before it can forecast the earliest loss.
 		case !hasEarliestLoss:
-			earliestLoss = verdict.LossIfStopped(underPresent, t.in.Now).At.Or(model.Forever) // This is no lower bound.
+			earliestLoss = underPresent.LossIfStopped(t.in.Now).At.Or(model.Forever) // This is no lower bound.
 			n = &toReport
 		case mayWait && t.awaitsDeletionEstimate(underPresent, earliestLoss):
 			continue
@@ -111,7 +111,7 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
 		n.earliestLoss = min(n.earliestLoss, earliestLoss)
 		n.lead = max(n.lead, lead)
 		n.byAge = n.byAge || byAge
-		nextLoss := verdict.NextLoss(underPresent, presentReport.Partitions[underPresent.Key.PartitionKey], presentReport.At)
+		nextLoss := underPresent.NextLoss(presentReport.Partitions[underPresent.Key.PartitionKey], presentReport.At)
 		n.estimatedLoss = min(n.estimatedLoss, nextLoss.At.Or(earliestLoss))
 	}
 	t.addFirstWithinLead(toRaise, toReport)
@@ -192,7 +192,7 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 	}
 	for _, i := range n.pairIndexes {
 		f := &report.Pairs[i]
-		fallback := verdict.LossIfStopped(f, report.At).At.Or(n.earliestLoss)
+		fallback := f.LossIfStopped(report.At).At.Or(n.earliestLoss)
 		earliestLoss = min(earliestLoss, earliestLossOf(report, f).Or(fallback))
 	}
 	return earliestLoss
@@ -202,17 +202,15 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 func (t *topic) lossOfSkippedUnder(limits topicconfig.Limits, loss losses.Record) model.Instant {
 	outlook := t.reportUnder(limits).Partitions[loss.Key().PartitionKey]
 	polled, _ := topicconfig.LongestOf(t.in.Snapshot.Topics[t.name]) // The record is of these limits.
-	aged, known := loss.ReadableByAge.Get()
-	loss.ReadableUntil = outlook.NextDeletion
-	loss.ReadableByAge = model.MaybeOf(aged.Add(limits.Age-polled.Age), known && limits.Has(topicconfig.RetentionMs))
-	return verdict.LossOfSkipped(&loss, t.in.Now).At.Or(model.Forever)
+	addedAge := model.MaybeOf(limits.Age-polled.Age, limits.Has(topicconfig.RetentionMs))
+	return forecast.LossOfSkippedUnder(&loss, outlook, addedAge, t.in.Now).At.Or(model.Forever)
 }
 
 // earliestLossOf returns a lower bound on when a group next loses records. Without a valid offset it has none, so the deadline
 // for its unread records stands in.
 func earliestLossOf(r *forecast.TopicReport, f *forecast.Pair) model.Maybe[model.Instant] {
 	if f.Position.HasExpired() || f.State == model.Known(forecast.Lost) {
-		return verdict.FurtherLoss(f, r.Partitions[f.Key.PartitionKey], r.At).At
+		return f.FurtherLoss(r.Partitions[f.Key.PartitionKey], r.At).At
 	}
 	return rollback.EarliestLoss(r, f)
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"sort"
-	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -25,10 +23,7 @@ const (
 	idleDivisor = 4
 )
 
-// groupTopic is a map key for one group on one topic.
-type groupTopic struct{ group, topic string }
-
-func (r *reader) key() groupTopic { return groupTopic{r.group, r.topic} }
+func (r *reader) key() model.ReaderKey { return model.ReaderKey{Group: r.group, Topic: r.topic} }
 
 // storedOffsets returns the saved offsets in the state topic that still apply. It leaves out topics that have been
 // recreated, and groups that neither a rule nor an extension protects.
@@ -81,7 +76,7 @@ func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
 // offsetsOfUnreportedGroups returns the offsets from the state topic of the groups for which this poll has no position
 // on the topic. They stay saved until it is certain that the group's offsets were deleted in Kafka.
 func (in *Input) offsetsOfUnreportedGroups(stored savedOffsets) savedOffsets {
-	reported := map[groupTopic]bool{}
+	reported := map[model.ReaderKey]bool{}
 	for i := range in.readers {
 		reported[in.readers[i].key()] = true
 	}
@@ -91,7 +86,7 @@ func (in *Input) offsetsOfUnreportedGroups(stored savedOffsets) savedOffsets {
 			// Only with a Reviser is the predictor given the stored offsets. It then reports them even after their
 			// expiry, so a group without any offsets has had them deleted.
 			deleted := in.Reviser != nil && in.hasNoOffsets(group, topic)
-			if !reported[groupTopic{group, topic}] && !deleted {
+			if !reported[model.ReaderKey{Group: group, Topic: topic}] && !deleted {
 				out.set(group, topic, saved.TopicID, g)
 			}
 		}
@@ -101,12 +96,8 @@ func (in *Input) offsetsOfUnreportedGroups(stored savedOffsets) savedOffsets {
 
 // hasNoOffsets reports whether the poll proves that a group has neither committed nor expired offsets on a topic.
 func (in *Input) hasNoOffsets(group, topic string) bool {
-	compare := func(i int) int {
-		key := in.Report.Key(i)
-		return cmp.Or(strings.Compare(group, key.Group), strings.Compare(topic, key.Topic))
-	}
-	first, _ := sort.Find(in.Report.Len(), compare)
-	for i := first; i < in.Report.Len() && compare(i) == 0; i++ {
+	reported := in.Report.Reader(model.ReaderKey{Group: group, Topic: topic})
+	for i := reported.From; i < reported.To; i++ {
 		// Any other forecast may rest on a committed or expired offset.
 		f := in.Report.Pair(i)
 		if hasNoCommit := f.Quality.Reason == model.Known(forecast.NoCommit) || f.HasUncommittedBacklog(); !hasNoCommit {

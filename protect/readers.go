@@ -48,23 +48,19 @@ type position struct {
 // readersOf sums up the poll's forecasts into one reader for each group and topic that a rule matches, sorted by group
 // and topic. It leaves out a group without any position on the topic, unless the group is exempt from reading it.
 func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
-	var current reader
-	finishCurrent := func() {
-		if len(current.positions) > 0 || current.requirement.Exempt() {
-			readers = append(readers, current)
+	var pairs []forecast.Pair
+	for reported := range p.Report.Readers() {
+		r := newReader(p, rules, reported.Key.Group, reported.Key.Topic)
+		if r.rule != nil && !r.requirement.Exempt() {
+			pairs = p.Report.AppendPairs(pairs[:0], reported.From, reported.To)
+			for i := range pairs {
+				r.addForecast(p, &pairs[i])
+			}
+		}
+		if len(r.positions) > 0 || r.requirement.Exempt() {
+			readers = append(readers, r)
 		}
 	}
-	for i := range p.Report.Len() { // The report is sorted by group and topic.
-		if key := p.Report.Key(i); key.Group != current.group || key.Topic != current.topic {
-			finishCurrent()
-			current = newReader(p, rules, key.Group, key.Topic)
-		}
-		if current.rule != nil && !current.requirement.Exempt() {
-			f := p.Report.Pair(i)
-			current.addForecast(p, &f)
-		}
-	}
-	finishCurrent()
 	return readers
 }
 

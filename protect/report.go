@@ -279,11 +279,11 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		if !verdict.Reads(&f) || f.State == model.Known(forecast.Lost) {
 			continue
 		}
-		loss, known := verdict.NextLoss(&f, forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()
+		loss, known := f.NextLoss(forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()
 		// The forecast of a batch job counts on its next run, which may not come. A new group's rate is unknown so far.
 		isBatchJob := f.State == model.Known(forecast.Batch)
 		if isBatchJob || !known && !hasLast {
-			loss, known = verdict.LossIfStopped(&f, forecasts.At).At.Get()
+			loss, known = f.LossIfStopped(forecasts.At).At.Get()
 		}
 		if !known && !hasLast { // A new instance has no estimate yet for a position that it has just loaded.
 			loss, known = f.IfStopped.Floor.Get()

@@ -102,14 +102,14 @@ const aclCheckInterval = model.Millis(10 * 60_000)
 type commitACLs struct {
 	checkedAt model.Instant
 	// missing has an entry for each group and topic that was checked. It names the ACL that is missing, or is empty.
-	missing map[groupTopic]string
+	missing map[model.ReaderKey]string
 }
 
 // checkACLs asks the brokers whether protect may commit offsets for the groups that may need it, so that a missing
 // ACL shows long before an expiry. It asks only if the last result is old or lacks a group and topic. After an error,
 // the last result stays.
 func (s *step) checkACLs(ctx context.Context) {
-	var toCheck []groupTopic
+	var toCheck []model.ReaderKey
 	groups, topics := map[string]bool{}, map[string]bool{}
 	outdated := s.now().Sub(s.acls.checkedAt) >= aclCheckInterval
 	for i := range s.in.readers {
@@ -134,20 +134,20 @@ func (s *step) checkACLs(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	s.acls = commitACLs{checkedAt: s.now(), missing: map[groupTopic]string{}}
+	s.acls = commitACLs{checkedAt: s.now(), missing: map[model.ReaderKey]string{}}
 	for _, key := range toCheck {
 		s.acls.missing[key] = missingACL(key, deniedGroups, deniedTopics)
 	}
 }
 
 // missingACL names what a commit for a group on a topic lacks, such as "Read on group billing", or returns "".
-func missingACL(key groupTopic, deniedGroups, deniedTopics []string) string {
+func missingACL(key model.ReaderKey, deniedGroups, deniedTopics []string) string {
 	var resources []string
-	if slices.Contains(deniedGroups, key.group) {
-		resources = append(resources, "group "+human.Escape(key.group))
+	if slices.Contains(deniedGroups, key.Group) {
+		resources = append(resources, "group "+human.Escape(key.Group))
 	}
-	if slices.Contains(deniedTopics, key.topic) {
-		resources = append(resources, "topic "+key.topic)
+	if slices.Contains(deniedTopics, key.Topic) {
+		resources = append(resources, "topic "+key.Topic)
 	}
 	if len(resources) == 0 {
 		return ""

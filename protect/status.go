@@ -39,7 +39,7 @@ type Status struct {
 	// They are nil in a dry run, which must affect neither.
 	policy    *policy.Policy
 	protected func(group, topic string) bool
-	covers    map[groupTopic]verdict.Cover
+	covers    map[model.ReaderKey]verdict.Cover
 	saved     savedOffsets
 }
 
@@ -55,7 +55,7 @@ func (s *Status) CoverOf(group, topic string) verdict.Cover {
 	if s == nil || s.policy == nil {
 		return verdict.Cover{}
 	}
-	cover := s.covers[groupTopic{group, topic}]
+	cover := s.covers[model.ReaderKey{Group: group, Topic: topic}]
 	cover.Matched = s.policy.RuleFor(group, topic) != nil
 	return cover
 }

@@ -24,10 +24,8 @@ type Filter struct {
 	GroupNames []string
 
 	// owned limits the selection to these groups and topics, unless it is nil. It also has each group with the topic "".
-	owned map[groupTopic]bool
+	owned map[model.ReaderKey]bool
 }
-
-type groupTopic struct{ group, topic string }
 
 // OwnedBy limits a filter to the groups and topics of the verdicts and losses that have one of the owners. Without owners, it
 // returns f. ownerOf returns the owner of a group on a topic.
@@ -35,11 +33,11 @@ func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, losses []*lo
 	if len(owners) == 0 {
 		return f
 	}
-	f.owned = map[groupTopic]bool{}
+	f.owned = map[model.ReaderKey]bool{}
 	add := func(group, topic string) {
 		if slices.Contains(owners, ownerOf(group, topic)) {
-			f.owned[groupTopic{group, topic}] = true
-			f.owned[groupTopic{group, ""}] = true
+			f.owned[model.ReaderKey{Group: group, Topic: topic}] = true
+			f.owned[model.ReaderKey{Group: group, Topic: ""}] = true
 		}
 	}
 	for i := range verdicts {
@@ -65,7 +63,7 @@ func (f Filter) IsZero() bool {
 
 // Selects reports whether f selects a group and a topic. An empty name is unknown, and may be any.
 func (f Filter) Selects(group, topic string) bool {
-	if f.owned != nil && group != "" && !f.owned[groupTopic{group, topic}] {
+	if f.owned != nil && group != "" && !f.owned[model.ReaderKey{Group: group, Topic: topic}] {
 		return false
 	}
 	return (group == "" || f.SelectsGroup(group)) && (topic == "" || f.Topics.selects(topic))
@@ -163,7 +161,7 @@ func (f Filter) report(r *forecast.Report) *forecast.Report {
 	if r == nil || f.IsZero() {
 		return r
 	}
-	out := r.Only(f.Selects)
+	out := r.Only(func(key model.ReaderKey) bool { return f.Selects(key.Group, key.Topic) })
 	out.Losses = keep(r.Losses, func(loss *losses.Record) bool { return f.Selects(loss.Group, loss.Topic) })
 	out.DroppedLosses = keep(r.DroppedLosses, func(d *losses.Dropped) bool { return f.Selects("", d.Topic) })
 	out.UnknownGroups = maps.Clone(r.UnknownGroups)

@@ -13,28 +13,29 @@ import (
 )
 
 // pairsToRead yields the forecasts on the selected topics. It leaves out the groups that need not read, and the pairs whose
-// missing offset the list of readers explains. A forecast is valid until the next one.
+// missing offset the list of readers explains.
 func pairsToRead(r *engine.Result, topics model.Selection) iter.Seq[*forecast.Pair] {
 	return func(yield func(*forecast.Pair) bool) {
 		if r.Report == nil {
 			return
 		}
-		var f forecast.Pair
-		for i := range r.Report.Len() {
-			if key := r.Report.Key(i); !topics.Matches(key.Topic) || isExempt(r, key) {
+		for reader := range r.Report.Readers() {
+			if !topics.Matches(reader.Key.Topic) || isExempt(r, reader.Key) {
 				continue
 			}
-			f = r.Report.Pair(i)
-			isExplained := f.Position.HasExpired() || f.Status.Retired()
-			if !isExplained && !yield(&f) {
-				return
+			for i := reader.From; i < reader.To; i++ {
+				f := r.Report.Pair(i)
+				isExplained := f.Position.HasExpired() || f.Status.Retired()
+				if !isExplained && !yield(&f) {
+					return
+				}
 			}
 		}
 	}
 }
 
-// isExempt reports whether a pair's group need not read its topic.
-func isExempt(r *engine.Result, key model.PairKey) bool {
+// isExempt reports whether a group need not read a topic.
+func isExempt(r *engine.Result, key model.ReaderKey) bool {
 	return r.Readers().Of(r.Snapshot, key.Group, key.Topic).Exempt()
 }
 
@@ -42,7 +43,7 @@ func isExempt(r *engine.Result, key model.PairKey) bool {
 func withoutExempt(r *engine.Result, part *forecast.Report) *forecast.Report {
 	anyExempt := slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement.Exempt() })
 	if part != nil && anyExempt {
-		part = part.Only(func(group, topic string) bool { return !r.Readers().Of(r.Snapshot, group, topic).Exempt() })
+		part = part.Only(func(key model.ReaderKey) bool { return !isExempt(r, key) })
 	}
 	return withoutExemptGroups(r, part)
 }

@@ -37,21 +37,21 @@ func (j *Judge) rememberAbsent(s *situation, raised alerts) {
 			continue
 		}
 		if j.absent == nil {
-			j.absent = map[key]alerts{}
+			j.absent = map[model.ReaderKey]alerts{}
 		}
 		a.state.AbsentSince = s.now
-		j.absent[s.key] = append(j.absent[s.key], a)
+		j.absent[s.ReaderKey] = append(j.absent[s.ReaderKey], a)
 	}
 }
 
 // resumeAbsent moves the remembered alerts whose committed offsets are back from j.absent to s.previous. It drops such
 // an alert if s.previous already has a newer alert with the same id.
 func (j *Judge) resumeAbsent(s *situation) {
-	if len(j.absent[s.key]) == 0 {
+	if len(j.absent[s.ReaderKey]) == 0 {
 		return
 	}
 	var stillAbsent alerts
-	for _, a := range j.absent[s.key] {
+	for _, a := range j.absent[s.ReaderKey] {
 		switch {
 		case s.offsetsAbsent(&a):
 			stillAbsent = append(stillAbsent, a)
@@ -61,7 +61,7 @@ func (j *Judge) resumeAbsent(s *situation) {
 			s.previous = append(slices.Clip(s.previous), a)
 		}
 	}
-	j.absent[s.key] = stillAbsent
+	j.absent[s.ReaderKey] = stillAbsent
 }
 
 // forgetAbsent drops the remembered alerts whose committed offsets went missing before the cutoff.

@@ -113,7 +113,7 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 		return true
 	}
 	hasExpired := c.risk == OffsetsExpired || d.wasRestored(f) && !f.Standing.NeverJoined
-	if hasExpired && !d.snapshot.Groups[d.group].HasMembers() {
+	if hasExpired && !d.snapshot.Groups[d.Group].HasMembers() {
 		return true
 	}
 	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only
@@ -125,7 +125,7 @@ func (d *diagnosis) stoppedWithoutMembers(c *condition) bool {
 // pagesForOverdueCommit reports whether the committed offset on the partition of c has not advanced since the exporter
 // first saw it, for too long, and that is why c can page: the offset will expire, or the deadline of c is near enough.
 func (d *diagnosis) pagesForOverdueCommit(c *condition) bool {
-	if !d.commitIsOverdue(c.pair) {
+	if !c.pair.CommitIsOverdue(d.now) {
 		return false
 	}
 	return c.risk == OffsetsExpire || d.thresholds.severityOfDeadline(c.deadline, c.pair) == alertconfig.Critical
@@ -147,7 +147,7 @@ func (d *diagnosis) ratesAreKnown(f *forecast.Pair) bool {
 // last verdict, or its committed offset has advanced in this poll while the forecast f still calls it stalled.
 func (d *diagnosis) hasJustResumed(f *forecast.Pair) bool {
 	hadNoMembers := slices.ContainsFunc(d.previous, func(a Alert) bool { return a.state.Cause == NoMembers })
-	if hadNoMembers && d.snapshot.Groups[d.group].HasMembers() {
+	if hadNoMembers && d.snapshot.Groups[d.Group].HasMembers() {
 		return true
 	}
 	return f.State == model.Known(forecast.Stalled) && d.hasJustAdvanced(f)

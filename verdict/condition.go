@@ -19,7 +19,7 @@ type condition struct {
 
 	// expected is set if deadline assumes that a surge lasts. It is the later deadline that alone can start an alert.
 	expected model.Maybe[model.Instant]
-	// byAge is as in DeletionTime.
+	// byAge is as in forecast.Deadline.
 	byAge bool
 
 	// doubts are the guesses that the risk needs no page, and hasOpenPage is set if it continues a page for which there is no
@@ -45,7 +45,7 @@ type condition struct {
 }
 
 // at returns the condition with the time of a deletion as its deadline.
-func (c condition) at(t DeletionTime) condition {
+func (c condition) at(t forecast.Deadline) condition {
 	c.deadline, c.byAge = t.At, t.ByAge
 	return c
 }
@@ -87,7 +87,7 @@ func (c *condition) alertForDeletion(f *forecast.Pair) {
 	c.alertBy(retention)
 	// Under retention.bytes, a short burst would page a group that reads.
 	mayOutrunBurst := f.IfStopped.Rule == model.Known(logs.BySize) && f.Status != forecast.StatusStopped
-	if outlastsRestart(f) && !mayOutrunBurst {
+	if f.OutlastsRestart() && !mayOutrunBurst {
 		c.pageWithin = max(c.pageWithin, threshold.PageLead(retention.Or(0)))
 	}
 }

@@ -25,7 +25,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	if len(s.pairs) > 0 {
 		v.Partition = s.pairs[0].Key.Partition
 	}
-	s.thresholds = thresholds{s.settings.For(s.group, s.topic), s.now}
+	s.thresholds = thresholds{s.settings.For(s.Group, s.Topic), s.now}
 	s.pager = newPager(s)
 	_, neverPages := s.pager.whyGroupNeverPages()
 	v.mayPage, v.visitor = !neverPages, s.pager.holdsForVisitor()
@@ -41,7 +41,7 @@ func (d *decider) decide(s *situation, v *Verdict) {
 		finder.mergeIntoLoss()
 		v.Alerts = s.shared.copyOf(d.alertsFor(&finder.risks))
 		v.Owner = s.thresholds.Owner
-		v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool { return LostRecently(f, s.now) })
+		v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *forecast.Pair) bool { return f.LostRecently(s.now) })
 		v.summarize(&finder.risks)
 		v.Expiry = finder.firstExpiry()
 		v.SkippedDeadline = finder.firstDeletionOfSkipped(v.Alerts)
@@ -89,7 +89,7 @@ func (v *Verdict) summarize(r *risks) {
 		// assumes that the group reads nothing, because its consumption rate is unknown.
 		f := r.pairWithoutForecast()
 		v.Risk = Unknown
-		if r.commitIsOverdue(f) { // The status page can then list a dead consumer that never joined its group.
+		if f.CommitIsOverdue(r.now) { // The status page can then list a dead consumer that never joined its group.
 			v.Cause = Stalled
 		}
 		v.Partition = f.Key.Partition
@@ -119,7 +119,7 @@ func (v *Verdict) alertToShow(r *risks) (shown Alert, found bool) {
 	distantLoss := r.earliestCondition(func(c *condition) bool {
 		predictsLoss := c.id.name == LossPredicted || c.id.name == NotConsumed
 		// A secondary condition loses no unread record, and a deadline without enough history is only an assumption.
-		return predictsLoss && !c.secondary && !lacksHistory(c.pair) && !r.hidesMissingForecast(c)
+		return predictsLoss && !c.secondary && !c.pair.LacksHistory() && !r.hidesMissingForecast(c)
 	})
 	if distantLoss != nil {
 		return describe(r, distantLoss, state{}), true
@@ -150,7 +150,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Plan:     planFor(r, lead, next),
 	}
 	if r.part.LeadersOf.IsKnown() {
-		decision.Part = r.snapshot.PartOf(r.topic)
+		decision.Part = r.snapshot.PartOf(r.Topic)
 	}
 	return Alert{
 		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,

@@ -28,7 +28,7 @@ type departures struct {
 // previous verdict, to s and the new verdict v, and adds one if the last member has gone since. The count starts again
 // after a long gap. last may be nil.
 func (s *situation) trackDepartures(v, last *Verdict) {
-	v.hasMembers = s.snapshot.Groups[s.group].HasMembers() && !s.hasLeftTopic()
+	v.hasMembers = s.snapshot.Groups[s.Group].HasMembers() && !s.hasLeftTopic()
 	if last == nil {
 		return
 	}

@@ -68,7 +68,7 @@ func (rf *riskFinder) keepSeverityByAge() {
 		if rf.thresholds.operatorSettingsOf(c.pair) != open.Settings {
 			mode = toRaise
 		}
-		byAge := c.at(deletionTime(c.deadline, agedAt(c.pair), rf.now, rf.now))
+		byAge := c.at(forecast.DeadlineOf(c.deadline, c.pair.AgedAt(), rf.now, rf.now))
 		// A replay has a later deadline and an unknown consumption rate, but a page goes on as it was until the group reads.
 		continuesPage := open.Severity == alertconfig.Critical && awaitsReplay(c.pair)
 		byAge.hasOpenPage = byAge.hasOpenPage || continuesPage
@@ -89,7 +89,7 @@ func (rf *riskFinder) keepSeverityByAge() {
 
 // awaitsReplay reports whether a group has been moved back to old records, and is not seen to read them.
 func awaitsReplay(f *forecast.Pair) bool {
-	return f.Pace.Replaying && f.State != model.Known(forecast.Progressing) && !keepsUp(f)
+	return f.Pace.Replaying && f.State != model.Known(forecast.Progressing) && !f.KeepsUp()
 }
 
 // conditionOf returns the condition for a risk on the partition of f, or nil.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -46,23 +45,17 @@ type Input struct {
 	Judged func(*Verdict, []forecast.Pair)
 }
 
-// key identifies a verdict by its group and topic.
-type key struct{ group, topic string }
-
-func (v *Verdict) key() key { return key{v.Group, v.Topic} }
-
-func (k key) compare(other key) int {
-	return cmp.Or(strings.Compare(k.group, other.group), strings.Compare(k.topic, other.topic))
-}
+// Key returns the group and the topic of the verdict.
+func (v *Verdict) Key() model.ReaderKey { return model.ReaderKey{Group: v.Group, Topic: v.Topic} }
 
 // sortByKey sorts verdicts by group and then by topic. It is quick if they are sorted already.
 func sortByKey(verdicts []Verdict) {
-	slices.SortFunc(verdicts, func(a, b Verdict) int { return a.key().compare(b.key()) })
+	slices.SortFunc(verdicts, func(a, b Verdict) int { return a.Key().Compare(b.Key()) })
 }
 
 // find returns the verdict with the key k, or nil. The verdicts must be sorted by key.
-func find(verdicts []Verdict, k key) *Verdict {
-	i, found := sort.Find(len(verdicts), func(i int) int { return k.compare(verdicts[i].key()) })
+func find(verdicts []Verdict, k model.ReaderKey) *Verdict {
+	i, found := sort.Find(len(verdicts), func(i int) int { return k.Compare(verdicts[i].Key()) })
 	if !found {
 		return nil
 	}
@@ -72,7 +65,7 @@ func find(verdicts []Verdict, k key) *Verdict {
 // SeverityOf returns the severity of a group on a topic, or "" if there is no such verdict. The verdicts must be sorted
 // as Evaluate returns them.
 func SeverityOf(verdicts []Verdict, group, topic string) Severity {
-	if v := find(verdicts, key{group, topic}); v != nil {
+	if v := find(verdicts, model.ReaderKey{Group: group, Topic: topic}); v != nil {
 		return v.Severity
 	}
 	return ""
@@ -84,7 +77,7 @@ type evaluation struct {
 	report   *forecast.Report
 	settings alertconfig.Settings
 	part     model.Part
-	readers  Readers
+	readers  Requirements
 	now      model.Instant // now is the time of the report.
 	started  model.Instant // started is the time of the first report since the exporter started.
 	poll     model.Millis
@@ -146,7 +139,7 @@ type Judge struct {
 	// last has the verdicts that the latest call of Evaluate or Restore returned.
 	last []Verdict
 	// absent has the alerts that ended while their committed offsets were missing from the brokers' responses.
-	absent map[key]alerts
+	absent map[model.ReaderKey]alerts
 	// started is the time of the first report, or 0 before it.
 	started model.Instant
 	// suggested has, by topic, the raise of the retention that the last messages suggested.
@@ -200,12 +193,12 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []forecast.Pair) {
 	extension := in.Extensions[v.Topic]
 	*s = situation{
-		evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
+		evaluation: e, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
 		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
 		pairs: s.pairs[:0],
 	}
 	s.cover = e.coverOf(v.Group, v.Topic)
-	last := find(j.last, s.key)
+	last := find(j.last, s.ReaderKey)
 	if last != nil {
 		s.previous, v.course = last.Alerts, last.course
 	}
@@ -230,7 +223,7 @@ func newEvaluation(in *Input) *evaluation {
 		report:     in.Report,
 		settings:   in.Settings,
 		part:       in.Part,
-		readers:    Readers{Settings: in.Settings, Protected: in.Protected},
+		readers:    Requirements{Settings: in.Settings, Protected: in.Protected},
 		now:        in.Report.At,
 		poll:       in.Poll,
 		maxAge:     in.MaxAge,
@@ -275,28 +268,27 @@ func (s *situation) loadPairs(extension Extension, forecasts []forecast.Pair) {
 // have partitions that could not be read. The result is sorted by key. previous are the verdicts of the last report.
 func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	count := 0
-	for range e.pairRanges {
+	for range e.report.Readers() {
 		count++
 	}
 	verdicts := make([]Verdict, 0, count)
-	for from, to := range e.pairRanges {
-		first := e.report.Key(from)
-		verdicts = append(verdicts, Verdict{Group: first.Group, Topic: first.Topic, From: from, To: to})
+	for reader := range e.report.Readers() {
+		verdicts = append(verdicts, Verdict{Group: reader.Key.Group, Topic: reader.Key.Topic, From: reader.From, To: reader.To})
 	}
 	sortByKey(verdicts)
 
-	withoutPairs := map[key]bool{}
-	include := func(k key) {
+	withoutPairs := map[model.ReaderKey]bool{}
+	include := func(k model.ReaderKey) {
 		if find(verdicts, k) == nil {
 			withoutPairs[k] = true
 		}
 	}
 	for _, group := range e.report.UnreadableGroups() {
-		include(key{group: group})
+		include(model.ReaderKey{Group: group})
 	}
 	for name, group := range e.snapshot.Groups {
 		for _, partition := range group.UnknownPartitions {
-			include(key{name, partition.Topic})
+			include(model.ReaderKey{Group: name, Topic: partition.Topic})
 		}
 	}
 	// A previous alert may have to stay although the report lacks its partitions. That applies only while the group
@@ -305,32 +297,17 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 		v := &previous[i]
 		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
 		if alertedOnTopic && e.snapshot.Shard.Owns(v.Group) && !e.groupIsExcluded(v.Group) {
-			include(v.key())
+			include(v.Key())
 		}
 	}
 	if len(withoutPairs) == 0 {
 		return verdicts
 	}
 	for k := range withoutPairs {
-		verdicts = append(verdicts, Verdict{Group: k.group, Topic: k.topic})
+		verdicts = append(verdicts, Verdict{Group: k.Group, Topic: k.Topic})
 	}
 	sortByKey(verdicts)
 	return verdicts
-}
-
-// pairRanges yields, for each group and topic, the index range [from, to) of its partitions' forecasts in the report.
-func (e *evaluation) pairRanges(yield func(from, to int) bool) {
-	for from, to := 0, 0; from < e.report.Len(); from = to {
-		first := e.report.Key(from)
-		for to = from + 1; to < e.report.Len(); to++ {
-			if next := e.report.Key(to); next.Group != first.Group || next.Topic != first.Topic {
-				break
-			}
-		}
-		if !yield(from, to) {
-			return
-		}
-	}
 }
 
 // groupIsExcluded reports whether the group filters hide a group.

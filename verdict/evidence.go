@@ -50,17 +50,17 @@ type Member struct{ Name, Host string }
 
 // evidence returns the figures for the cause in a, the state of an alert whose message is about c.
 func (d *diagnosis) evidence(c *condition, a state) Evidence {
-	e := Evidence{HasMembers: d.snapshot.Groups[d.group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
+	e := Evidence{HasMembers: d.snapshot.Groups[d.Group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
 	e.NeverJoined = c.pair != nil && c.pair.Standing.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *forecast.Pair) bool { return f.Position.ResetUnproven })
-	e.Spark = d.snapshot.Groups[d.group].Spark
-	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.group, d.topic) && !e.NeverJoined
+	e.Spark = d.snapshot.Groups[d.Group].Spark
+	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.Group, d.Topic) && !e.NeverJoined
 	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)
 	switch a.Cause {
 	case NoMembers:
 		d.noteLastProgress(&e, d.pairs)
 	case Stalled:
-		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Pair) bool { return !d.hasStopped(f) })
+		stalled := slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Pair) bool { return !f.HasStopped(d.now) })
 		d.notePartitions(&e, stalled)
 		d.noteLastProgress(&e, stalled)
 		e.CommitsElsewhere = d.commitsElsewhere(c.pair)
@@ -149,7 +149,7 @@ func (d *diagnosis) noteMissingCommit(e *Evidence, lead *forecast.Pair) {
 func (d *diagnosis) laggingWith(lead *forecast.Pair) []*forecast.Pair {
 	return slices.DeleteFunc(slices.Clone(d.pairs), func(f *forecast.Pair) bool {
 		lagsFarLess := f.Backlog.Used.Or(0) < comparableLag*lead.Backlog.Used.Or(0)
-		return f != lead && (keepsUp(f) || lagsFarLess)
+		return f != lead && (f.KeepsUp() || lagsFarLess)
 	})
 }
 
@@ -157,12 +157,12 @@ func (d *diagnosis) laggingWith(lead *forecast.Pair) []*forecast.Pair {
 // share group, and if one of their members has several partitions. If the assignments are unknown, the answer is yes
 // unless the topic has a single partition.
 func (d *diagnosis) anotherConsumerHelps(pairs []*forecast.Pair) bool {
-	if d.snapshot.Groups[d.group].Kind == model.KindShare {
+	if d.snapshot.Groups[d.Group].Kind == model.KindShare {
 		return true
 	}
 	owners := d.assignmentsOf(partitionsOf(pairs))
 	if len(owners) == 0 {
-		return d.snapshot.Topics[d.topic].Partitions != 1
+		return d.snapshot.Topics[d.Topic].Partitions != 1
 	}
 	return slices.ContainsFunc(owners, func(a model.Assignment) bool { return len(a.Partitions) > 1 })
 }
@@ -170,8 +170,8 @@ func (d *diagnosis) anotherConsumerHelps(pairs []*forecast.Pair) bool {
 // assignmentsOf returns the assignments of the members that have at least one of the given partitions of the topic.
 func (d *diagnosis) assignmentsOf(partitions []int32) (found []model.Assignment) {
 	isWanted := func(partition int32) bool { return slices.Contains(partitions, partition) }
-	for _, a := range d.snapshot.Groups[d.group].Assignments {
-		if a.Topic == d.topic && slices.ContainsFunc(a.Partitions, isWanted) {
+	for _, a := range d.snapshot.Groups[d.Group].Assignments {
+		if a.Topic == d.Topic && slices.ContainsFunc(a.Partitions, isWanted) {
 			found = append(found, a)
 		}
 	}
@@ -187,7 +187,7 @@ func (d *diagnosis) lastProgress(f *forecast.Pair) model.Instant {
 	if !f.Pace.Backdated {
 		return at
 	}
-	return min(at, d.snapshot.Groups[d.group].Progressed.Or(at))
+	return min(at, d.snapshot.Groups[d.Group].Progressed.Or(at))
 }
 
 // staleSince returns when offsets that are stored outside Kafka were last current, or 0 if they are not stale. If a

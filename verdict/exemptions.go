@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
 )
 
@@ -30,11 +29,4 @@ func MayBeMarker(unread model.Maybe[model.Offset]) bool { return unread.Or(0) ==
 // group gets no alert for a lag that takes up much of the retention (HalfUsed).
 func OnSchedule(f *forecast.Pair) bool {
 	return f.State == model.Known(forecast.Batch) && f.AtItsRate.At == never()
-}
-
-// LostRecently reports whether a loss is recent enough to page, even if the group has moved past it. It is false for a
-// retired group, which is one that is abandoned or has left the topic.
-func LostRecently(f *forecast.Pair, now model.Instant) bool {
-	lostAt, counted := f.Losses.Last.Get()
-	return counted && now.Sub(lostAt).Duration() < threshold.RecentLoss && !f.Status.Retired()
 }

@@ -54,7 +54,7 @@ func (s *situation) hasRecordsAtStake(f *forecast.Pair) bool {
 	if !MayBeMarker(model.Known(unread)) {
 		return unread > 0
 	}
-	isRecent := s.now.Sub(f.Backlog.NextTimestamp.Or(0)) < s.report.Groups[s.group].OffsetsRetention
+	isRecent := s.now.Sub(f.Backlog.NextTimestamp.Or(0)) < s.report.Groups[s.Group].OffsetsRetention
 	return isRecent || s.required || s.previous.hasID(alertID{name: LossPredicted})
 }
 
@@ -106,17 +106,17 @@ func (s *situation) stoppedBeforeExpiry(f *forecast.Pair) bool {
 	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
 	rewoundByOperator := f.State == model.Known(forecast.Rewound) && s.hasLostAllMembers(f)
 	runIsOverdue := s.now > f.Pace.RunDueBy.Or(model.Forever)
-	return rewoundByOperator || runIsOverdue || s.commitIsOverdue(f)
+	return rewoundByOperator || runIsOverdue || f.CommitIsOverdue(s.now)
 }
 
 // addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
 // records that the group had not read.
 func (rf *riskFinder) addExpired(f *forecast.Pair) {
 	unread := f.ExpiredUnread().Or(0)
-	group := rf.snapshot.Groups[rf.group]
+	group := rf.snapshot.Groups[rf.Group]
 	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
 	// its missing offset therefore needs no alert.
-	isSubscribed := group.HasMembers() && group.Subscribed[rf.topic]
+	isSubscribed := group.HasMembers() && group.Subscribed[rf.Topic]
 	consumerIsBack := unread == 0 && isSubscribed
 	if f.Status.Retired() || consumerIsBack {
 		return
@@ -156,7 +156,7 @@ func (rf *riskFinder) pageAsIfExpired(f *forecast.Pair) {
 		return
 	}
 	// For a while after its first unread record, the group seems to keep up, and so has no deletion ahead.
-	ifStopped := LossIfStopped(f, rf.now)
+	ifStopped := f.LossIfStopped(rf.now)
 	if rf.conditionOf(f, Retention) == nil && !IsBelowLogStart(f) && ifStopped.At != never() {
 		c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f, doubts: mayBeMarker.when(MayBeMarker(f.Lag()))}.at(ifStopped)
 		c.alertForDeletion(f)
@@ -179,7 +179,7 @@ func (s *situation) hasOrLatelyHadOffset(f *forecast.Pair) bool {
 // warnEarlyOfExpiries makes each expiry that will page warn by the share of offsets.retention.minutes that has passed, as
 // a lag does by its share of the retention. The warning of the last day alone could fall into a weekend.
 func (rf *riskFinder) warnEarlyOfExpiries() {
-	period := rf.report.Groups[rf.group].OffsetsRetention
+	period := rf.report.Groups[rf.Group].OffsetsRetention
 	// The rule of HalfUsed waits for less time. With this head start it cannot fire first, and so stays inhibited.
 	headStart := min(model.MillisOf(threshold.WarningWait-threshold.HalfUsedWait), period/headStartDivisor)
 	for i := range rf.conditions {

@@ -26,11 +26,11 @@ func (rf *riskFinder) findConditions() {
 			rf.conditions[n].doubts |= inferredDoubts(f)
 		}
 	}
-	if reason, unknown := rf.report.UnknownGroups[rf.group]; unknown && rf.topic == "" {
+	if reason, unknown := rf.report.UnknownGroups[rf.Group]; unknown && rf.Topic == "" {
 		rf.addMissing(nil, reason.String())
 	}
-	onThisTopic := func(p model.PartitionKey) bool { return p.Topic == rf.topic }
-	if slices.ContainsFunc(rf.snapshot.Groups[rf.group].UnknownPartitions, onThisTopic) {
+	onThisTopic := func(p model.PartitionKey) bool { return p.Topic == rf.Topic }
+	if slices.ContainsFunc(rf.snapshot.Groups[rf.Group].UnknownPartitions, onThisTopic) {
 		rf.addMissing(nil, UnknownPartition)
 	}
 }
@@ -105,7 +105,7 @@ func (rf *riskFinder) addLoss(f *forecast.Pair) {
 	}
 	lostAt, counted := f.Losses.Last.Get()
 	isUnresolved := counted && IsBelowLogStart(f) && rf.now.Sub(lostAt).Duration() < threshold.UnresolvedLoss
-	if isUnresolved || LostRecently(f, rf.now) {
+	if isUnresolved || f.LostRecently(rf.now) {
 		rf.add(lostCondition(f))
 	}
 	for _, loss := range rf.losses.onPartition(f.Key.Partition) {
@@ -117,7 +117,7 @@ func (rf *riskFinder) addLoss(f *forecast.Pair) {
 
 // skipCondition returns the condition for skipped records that can still be read.
 func (rf *riskFinder) skipCondition(id alertID, f *forecast.Pair, loss *losses.Record) condition {
-	return condition{id: id, risk: Skipped, pair: f, isCertainSkip: loss.Skip().IsCertain()}.at(LossOfSkipped(loss, rf.now))
+	return condition{id: id, risk: Skipped, pair: f, isCertainSkip: loss.Skip().IsCertain()}.at(forecast.LossOfSkipped(loss, rf.now))
 }
 
 // lostCondition returns the condition for a past loss. It has no deadline, and is secondary, so that the message prefers
@@ -132,7 +132,7 @@ func (rf *riskFinder) addRetention(f *forecast.Pair, assessment forecast.Assessm
 	status := f.Status
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, pair: f}.at(rf.lossTime(f, assessment))
 	if !assessment.Deleted && status.Expected() && f.SurgeHastensLoss() {
-		c.expected = atItsRate(f, assessment.Deadline, rf.now).At
+		c.expected = f.DeadlineAtItsRate(assessment.Deadline, rf.now).At
 	}
 	// A group that is not expected to read the partition, such as an abandoned one, gets its own alert.
 	if !status.Expected() {
@@ -157,7 +157,7 @@ func (rf *riskFinder) addRetention(f *forecast.Pair, assessment forecast.Assessm
 	}
 	c.alertForDeletion(f)
 	// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing.
-	onlyAssumed := assessment.IfStopped && !rf.commitIsOverdue(f)
+	onlyAssumed := assessment.IfStopped && !f.CommitIsOverdue(rf.now)
 	c.doubts = mayStillRun.when(onlyAssumed) | mayBeMarker.when(MayBeMarker(f.Lag()))
 	rf.add(c)
 }
@@ -180,11 +180,11 @@ func (rf *riskFinder) minSeverityBelowLogStart(f *forecast.Pair) Severity {
 }
 
 // lossTime returns when a pair that has a committed offset next loses records to retention.
-func (rf *riskFinder) lossTime(f *forecast.Pair, assessment forecast.Assessment) DeletionTime {
+func (rf *riskFinder) lossTime(f *forecast.Pair, assessment forecast.Assessment) forecast.Deadline {
 	if assessment.Deleted {
 		return rf.furtherLoss(f)
 	}
-	return FirstLoss(f, rf.now)
+	return f.FirstLoss(rf.now)
 }
 
 // addSkippedWarning adds the conditions of the warning for skipped records that can still be read. lossID is the id
@@ -230,4 +230,10 @@ func (rf *riskFinder) mergeIntoLoss() {
 			c.id = lossID
 		}
 	}
+}
+
+// furtherLoss is FurtherLoss for a forecast of the report that is being judged.
+func (rf *riskFinder) furtherLoss(f *forecast.Pair) forecast.Deadline {
+	outlook, _ := rf.report.Outlook(f.Key.PartitionKey)
+	return f.FurtherLoss(outlook, rf.report.At)
 }

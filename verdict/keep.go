@@ -33,7 +33,7 @@ func (l *lifecycle) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
 // deadline still draws nearer, so a warning becomes critical once the deadline is within the page threshold. It stays a
 // warning if a partition has just not been watched for long enough to know its consumption rate.
 func (l *lifecycle) keep(a Alert) Alert {
-	pageIsDue := a.state.pageIsDue(l.now) && !l.anyAlertingPair(&a, lacksHistory)
+	pageIsDue := a.state.pageIsDue(l.now) && !l.anyAlertingPair(&a, (*forecast.Pair).LacksHistory)
 	switch _, never := l.pager.whyGroupNeverPages(); {
 	case never:
 		a.state.Severity = alertconfig.Warning
@@ -41,11 +41,6 @@ func (l *lifecycle) keep(a Alert) Alert {
 		a.state.Severity, a.state.Since = alertconfig.Critical, l.now
 	}
 	return a
-}
-
-// lacksHistory reports whether a pair has no loss forecast because it has not been watched for long enough.
-func lacksHistory(f *forecast.Pair) bool {
-	return f.Quality.Reason == model.Known(forecast.NotEnoughHistory)
 }
 
 // awaitsOffsetsAfterRestart reports whether an alert from the state file is still waiting for a committed offset that
@@ -68,7 +63,7 @@ func (l *lifecycle) lacksInput(a *Alert) bool {
 		return false // The operator has removed the limit.
 	}
 	if len(l.pairs) == 0 {
-		return l.groupIsUnreadable(l.group)
+		return l.groupIsUnreadable(l.Group)
 	}
 	// The risk Losing means that the group is still below the log start, so that its loss is not over.
 	isAboutPastLoss := a.Name == RecordsLost && a.state.Risk != Losing
@@ -121,7 +116,7 @@ func lacksUsedRatio(f *forecast.Pair) bool {
 // or a raise of the retention. The alert then need not wait for the consumption rate, which a newly started exporter may
 // not know for an hour.
 func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *forecast.Pair) bool {
-	lacksOnlyRate := lacksHistory(f) && f.Stopped().IsKnown()
+	lacksOnlyRate := f.LacksHistory() && f.Stopped().IsKnown()
 	if !lacksOnlyRate {
 		return false
 	}
@@ -130,7 +125,7 @@ func (l *lifecycle) fallsEvenIfStopped(a *Alert, f *forecast.Pair) bool {
 		byUsedRatio := condition{used: f.Backlog.Used.Or(1)}
 		return l.thresholds.severity(&byUsedRatio, toKeep).Rank() < a.state.Severity.Rank()
 	}
-	return l.thresholds.severityOfDeadline(LossIfStopped(f, l.now).At, f).Rank() < a.state.Severity.Rank()
+	return l.thresholds.severityOfDeadline(f.LossIfStopped(l.now).At, f).Rank() < a.state.Severity.Rank()
 }
 
 // hidesEarlierDeadline reports whether old, a LossPredicted alert, must keep its deadline rather than take the later
@@ -155,7 +150,7 @@ func (l *lifecycle) redescribeIfResumed(kept Alert) Alert {
 	if lead == nil || lead.risk != Retention || lead.pair.Key.Partition != kept.state.Partition {
 		return kept
 	}
-	if !kept.hasStopped() || lead.pair.Pace.Unmoved || !lacksHistory(lead.pair) {
+	if !kept.hasStopped() || lead.pair.Pace.Unmoved || !lead.pair.LacksHistory() {
 		return kept
 	}
 	return describe(l.risks, lead, kept.state)

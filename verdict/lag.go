@@ -124,7 +124,7 @@ func ReadRate(report *forecast.Report, f *forecast.Pair) model.Maybe[float64] {
 		return model.Maybe[float64]{}
 	case f.Status != forecast.StatusActive || f.Position.HasExpired():
 		return model.Known(0.0)
-	case keepsUp(f):
+	case f.KeepsUp():
 		return report.WriteRate(f.Key.PartitionKey)
 	}
 	return f.Pace.RecentRead

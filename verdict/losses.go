@@ -90,7 +90,7 @@ func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
 func (s *situation) lostBeforeDue() bool {
 	isEarly := func(loss *losses.Record) bool { return loss.Early && s.isCurrent(loss) }
-	return len(s.lowered[s.topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
+	return len(s.lowered[s.Topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
 }
 
 // hasSkipped reports whether the group has skipped records of the topic recently, or earlier during the RecordsLost

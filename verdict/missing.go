@@ -29,7 +29,7 @@ func (rf *riskFinder) addMissingRates() {
 		if !missing || !assessment.IfStopped {
 			continue
 		}
-		ifStopped := condition{deadline: FirstLoss(f, rf.now).At, used: f.Backlog.Used.Or(0)}
+		ifStopped := condition{deadline: f.FirstLoss(rf.now).At, used: f.Backlog.Used.Or(0)}
 		ifStopped.warnBy(usualRetention(f))
 		if rf.thresholds.severity(&ifStopped, toRaise) != "" {
 			rf.addMissing(f, reason.String())
@@ -40,7 +40,7 @@ func (rf *riskFinder) addMissingRates() {
 // mayStillNeedSize reports whether a group warns of an unknown log size, and this poll cannot date its next record. It then
 // only seems to be barely behind.
 func (rf *riskFinder) mayStillNeedSize(f *forecast.Pair) bool {
-	lagIsUndated := f.Log.Basis.Has(logs.TimeOnly) && f.Status.Expected() && !keepsUp(f) && !f.Backlog.NextTimestamp.IsKnown()
+	lagIsUndated := f.Log.Basis.Has(logs.TimeOnly) && f.Status.Expected() && !f.KeepsUp() && !f.Backlog.NextTimestamp.IsKnown()
 	return lagIsUndated && rf.previous.hasID(alertID{name: ForecastMissing, reason: forecast.SizeUnreadable.String()})
 }
 
@@ -48,7 +48,7 @@ func (rf *riskFinder) mayStillNeedSize(f *forecast.Pair) bool {
 // forecast misses a rise of the traffic for as long as no new size is read.
 func lagsUnderSizeLimit(f *forecast.Pair) bool {
 	_, isKnown := shareOfSizeLimit(f, f.Backlog.Bytes)
-	return isKnown && f.Status.Expected() && !keepsUp(f)
+	return isKnown && f.Status.Expected() && !f.KeepsUp()
 }
 
 // sizesFail reports whether the leader of a pair is too slow to give its sizes, or refuses to and no other source has them.

@@ -67,13 +67,12 @@ func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Inst
 // topicNeeds returns how much retention each topic in demand needs. A topic is missing if the report has none of its pairs.
 func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 	needs := map[string]topicNeed{}
-	f := new(forecast.Pair) // A forecast is large, so all pairs share this one.
-	for i := range e.report.Len() {
-		demand, isWanted := wanted[e.report.Key(i).Topic]
-		if !isWanted {
-			continue
-		}
-		*f = e.report.Pair(i)
+	isWanted := func(key model.ReaderKey) bool {
+		_, found := wanted[key.Topic]
+		return found
+	}
+	for _, f := range e.report.Only(isWanted).All() {
+		demand := wanted[f.Key.Topic]
 		need, seen := needs[f.Key.Topic]
 		if !seen {
 			need.limits = limitsOf(f)

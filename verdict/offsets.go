@@ -91,7 +91,7 @@ func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffs
 	if to >= o.Target {
 		return o
 	}
-	o.Rewind, o.RewindUntil = model.Known(to), LossOfSkipped(first, now).At
+	o.Rewind, o.RewindUntil = model.Known(to), forecast.LossOfSkipped(first, now).At
 	rereads := o.Target - to
 	for _, skip := range skips {
 		rereads -= max(0, min(skip.Skipped.To, o.Target)-max(skip.Skipped.From, to))

@@ -45,7 +45,7 @@ func PartitionsOf(report *forecast.Report) *Partitions {
 // has at least one entry, whose risk may be NoRisk or Unknown. The next call overwrites the list.
 func (p *Partitions) Deadlines(v *Verdict, f forecast.Pair) []Deadline {
 	p.situation = situation{
-		evaluation: &p.evaluation, key: v.key(), required: v.Requirement.Required(), losses: p.evaluation.groupLosses[v.Group].onTopic(v.Topic),
+		evaluation: &p.evaluation, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: p.evaluation.groupLosses[v.Group].onTopic(v.Topic),
 	}
 	p.finder.risks = risks{situation: &p.situation, conditions: p.finder.conditions[:0]}
 	p.pair = f
@@ -66,7 +66,7 @@ func (r *risks) deadlines(out []Deadline, verdictRisk Risk) []Deadline {
 	for _, c := range r.conditions {
 		// Without enough history for a consumption rate, the deadline assumes that the group reads nothing. Such a
 		// deadline counts as a missing forecast, unless the verdict itself shows the risk Retention.
-		onlyAssumed := c.risk == Retention && lacksHistory(c.pair)
+		onlyAssumed := c.risk == Retention && c.pair.LacksHistory()
 		// Nothing is lost at the deadline of a secondary condition, and RetentionUsed only reports a large lag.
 		losesRecords := !c.secondary && c.risk != RetentionUsed
 		switch {

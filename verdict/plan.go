@@ -105,7 +105,7 @@ func planFor(r *risks, lead *condition, a state) Plan {
 		plan.isDraft = true
 		p.planRaise(&plan)
 		p.planOffsets(&plan)
-		plan.MayBeStopped = lead.risk == Lost && lead.pair.Standing.GroupState == emptyState && !keepsUp(lead.pair)
+		plan.MayBeStopped = lead.risk == Lost && lead.pair.Standing.GroupState == emptyState && !lead.pair.KeepsUp()
 	}
 	return plan
 }
@@ -117,7 +117,7 @@ func (p *alertPlanner) planRaise(plan *Plan) {
 	switch {
 	case p.raiseHelps():
 		plan.advises = needsRaise
-	case len(p.lowered[p.topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
+	case len(p.lowered[p.Topic]) > 0 && c.risk != OffsetsExpire && c.risk != Tombstones:
 		plan.advises = undoLowering
 	default:
 		return
@@ -177,16 +177,16 @@ func (p *alertPlanner) planOffsets(plan *Plan) {
 		plan.Offsets = Rewind
 		// protect keeps a raised retention while a required group can still read skipped records.
 		if p.extended && p.required && slices.ContainsFunc(p.losses, p.readers.WarnsOfSkip) {
-			plan.HeldTopic = p.topic
+			plan.HeldTopic = p.Topic
 		}
-	case p.startWouldSkip(p.group), c.risk == Losing && slices.ContainsFunc(p.pairs, mustMove):
+	case p.startWouldSkip(p.Group), c.risk == Losing && slices.ContainsFunc(p.pairs, mustMove):
 		plan.Offsets = ResetOffsets
 	case c.risk == OffsetsExpired && !p.cover.RestoresOffsets:
 		plan.Offsets = RestoreOffsets
 	case c.risk == OffsetsExpire && !p.cover.RestoresOffsets:
 		plan.Offsets = SaveOffsets
 		mayPage := p.pager.decide(*c, toRaise).why == PageFollows || p.alert.Cause == Batch
-		plan.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.group].HasMembers()
+		plan.MayRunWeekly = p.alert.Severity == alertconfig.Warning && mayPage && !p.snapshot.Groups[p.Group].HasMembers()
 	}
 }
 

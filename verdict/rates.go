@@ -23,7 +23,7 @@ func ratesOf(pairs []*forecast.Pair) (r Rates, measured bool) {
 	for _, f := range pairs {
 		written := f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0))
 		read := f.Pace.RecentRead.Or(0)
-		if keepsUp(f) {
+		if f.KeepsUp() {
 			read = written
 		} else if read > 0 {
 			measured = true

@@ -10,9 +10,9 @@ import (
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
-// Readers answers whether a group must read a topic, from the overrides file and the policy of protect. The zero value
+// Requirements answers whether a group must read a topic, from the overrides file and the policy of protect. The zero value
 // has neither: it exempts only the groups of Kafka's own tools, and leaves the rest to the predictor's inference.
-type Readers struct {
+type Requirements struct {
 	Settings alertconfig.Settings
 	// Protected reports whether the policy of protect, which extends retention, covers a group on a topic. Such a group
 	// must read the topic. The function may be nil.
@@ -37,7 +37,7 @@ const (
 //
 // If the policy of protect covers the group, the overrides file can exempt it only by its literal name, because a
 // regular expression may not have been meant for that group.
-func (r Readers) Of(s *model.Snapshot, group, topic string) Requirement {
+func (r Requirements) Of(s *model.Snapshot, group, topic string) Requirement {
 	protected := r.Protected != nil && r.Protected(group, topic)
 	required, set := r.Settings.Required(group, topic, protected)
 	switch {
@@ -54,13 +54,13 @@ func (r Readers) Of(s *model.Snapshot, group, topic string) Requirement {
 }
 
 // IsRequired reports whether the overrides or the policy of protect say that a group must read a topic.
-func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, topic).Required() }
+func (r Requirements) IsRequired(group, topic string) bool { return r.Of(nil, group, topic).Required() }
 
 // IsExempt reports whether the overrides say that a group need not read a topic.
-func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
+func (r Requirements) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
 
 // WarnsOfSkip reports whether a loss has a skip that holds up a rollback, and warns for as long as it does.
-func (r Readers) WarnsOfSkip(loss *losses.Record) bool {
+func (r Requirements) WarnsOfSkip(loss *losses.Record) bool {
 	skip := loss.Skip()
 	return skip.Holds(r.IsRequired(loss.Group, loss.Topic))
 }

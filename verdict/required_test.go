@@ -25,7 +25,7 @@ func TestWhoMustRead(t *testing.T) {
 	if warnings := settings.Warnings(); err != nil || len(warnings) > 0 {
 		t.Fatal(err, warnings)
 	}
-	readers := verdict.Readers{Settings: settings, Protected: func(group, _ string) bool { return group == "billing" || group == "perf-consumer-2" }}
+	readers := verdict.Requirements{Settings: settings, Protected: func(group, _ string) bool { return group == "billing" || group == "perf-consumer-2" }}
 	s := &model.Snapshot{Groups: map[string]model.Group{"console-consumer-3": {State: "Stable"}, "test-group-1798400000003": {State: "Stable"}}}
 	for _, c := range []struct {
 		group, topic string

@@ -12,7 +12,7 @@ import (
 // one report: what the next needs goes into the Verdict, and comes back in the fields previous and departures.
 type situation struct {
 	*evaluation
-	key
+	model.ReaderKey
 	pairs    []*forecast.Pair // pairs has a forecast for each partition, in ascending order.
 	losses   lossList         // losses are the group's recent or recoverable losses on the topic.
 	previous alerts           // previous are the alerts of the last verdict, the most urgent first.
@@ -47,51 +47,31 @@ func (s *situation) hasLostAllMembers(f *forecast.Pair) bool {
 	if f.State == model.Known(forecast.Empty) {
 		return true
 	}
-	return f.Standing.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
+	return f.Standing.GroupState == emptyState && s.snapshot.Groups[s.Group].ProtocolType != ""
 }
 
 // hasLeftTopic reports whether the group has members, and it is known that none of them subscribes to the topic.
 func (s *situation) hasLeftTopic() bool {
-	group := s.snapshot.Groups[s.group]
-	return group.HasMembers() && group.Subscribed != nil && !group.Subscribed[s.topic]
-}
-
-// commitIsOverdue reports whether a committed offset has not advanced since the exporter first saw it (Unmoved), and
-// that has lasted for threshold.FirstCommitWait. The predictor may not call the group stalled yet, because it does not know
-// how often the group commits.
-func (s *situation) commitIsOverdue(f *forecast.Pair) bool {
-	if !f.Pace.Unmoved || f.State == model.Known(forecast.Progressing) {
-		return false
-	}
-	return s.now.Sub(f.Pace.ProgressAt.Or(s.now)).Duration() >= threshold.FirstCommitWait
-}
-
-// hasStopped reports whether the group does not read a partition, although it has unread records there. That is so if
-// the predictor calls it stopped or stalled, or if its offset has stood still for too long since it was first seen.
-func (s *situation) hasStopped(f *forecast.Pair) bool {
-	if f.Lag().Or(0) <= 0 {
-		return false
-	}
-	predictorSaysStopped := f.Status == forecast.StatusStopped || f.State == model.Known(forecast.Stalled)
-	return predictorSaysStopped || s.commitIsOverdue(f)
+	group := s.snapshot.Groups[s.Group]
+	return group.HasMembers() && group.Subscribed != nil && !group.Subscribed[s.Topic]
 }
 
 // hasStoppedAtItsOffset reports whether the group has a committed offset on the partition of f, and has stopped reading
 // the records after it.
 func (s *situation) hasStoppedAtItsOffset(f *forecast.Pair) bool {
-	return f.Position.IsCommitted() && s.hasStopped(f)
+	return f.Position.IsCommitted() && f.HasStopped(s.now)
 }
 
 // commitsElsewhere reports whether a group that never joined has gone on committing since it stopped on the partition of f,
 // and on any other.
 func (s *situation) commitsElsewhere(f *forecast.Pair) bool {
-	stoppedLast := func(other *forecast.Pair) bool { return s.hasStopped(other) && !other.Pace.CommitsElsewhere }
+	stoppedLast := func(other *forecast.Pair) bool { return other.HasStopped(s.now) && !other.Pace.CommitsElsewhere }
 	return f.Pace.CommitsElsewhere && !slices.ContainsFunc(s.pairs, stoppedLast)
 }
 
 // mayBecomeRemainder reports whether members leave so few offsets unread that those will look like markers once the log is idle.
 func (s *situation) mayBecomeRemainder(f *forecast.Pair) bool {
-	return !s.required && s.snapshot.Groups[s.group].HasMembers() && f.Lag().Or(0) <= threshold.MaxRemainder
+	return !s.required && s.snapshot.Groups[s.Group].HasMembers() && f.Lag().Or(0) <= threshold.MaxRemainder
 }
 
 // anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.
@@ -121,11 +101,6 @@ func (s *situation) uncommittedPartitions() (numbers []int32) {
 		}
 	}
 	return numbers
-}
-
-// keepsUp reports whether a pair counts as caught up, or has no lag at all.
-func keepsUp(f *forecast.Pair) bool {
-	return f.State == model.Known(forecast.CaughtUp) || f.Lag() == model.Known[model.Offset](0)
 }
 
 func partitionsOf(pairs []*forecast.Pair) []int32 {

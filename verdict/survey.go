@@ -116,7 +116,7 @@ func (e *evaluation) addUnseenSkips(s *survey, group string) {
 
 // hasPair reports whether the report has a forecast for a group on a partition.
 func (e *evaluation) hasPair(group string, partition model.PartitionKey) bool {
-	v := find(e.verdicts, key{group, partition.Topic})
+	v := find(e.verdicts, model.ReaderKey{Group: group, Topic: partition.Topic})
 	if v == nil {
 		return false
 	}
@@ -275,21 +275,21 @@ func (e *evaluation) lossTimes(f *forecast.Pair, o PlannedOffset) (next, ifStopp
 	case o.Reason == NoCommitYet && f.Unconsumed.Offsets.Or(0) > 0:
 		at := f.Unconsumed.Deadline
 		if f.HasUncommittedBacklog() {
-			at = earlierOrUnknown(at, LossIfStopped(f, e.now).At)
+			at = earlierOrUnknown(at, f.LossIfStopped(e.now).At)
 		}
 		return at, at
 	case o.Reason == BelowLogStart, f.Position.HasExpired():
-		at := FurtherLoss(f, outlook, e.now).At
+		at := f.FurtherLoss(outlook, e.now).At
 		return at, at
 	case !f.Status.Expected():
 		return never(), never() // Only transaction markers are unread.
 	}
-	ifStopped = cmp.Or(LossIfStopped(f, e.now).At, f.IfStopped.Floor)
+	ifStopped = cmp.Or(f.LossIfStopped(e.now).At, f.IfStopped.Floor)
 	hasNoConsumer := f.Standing.GroupState == emptyState && !f.Standing.NeverJoined
-	if mayKeepUp := lacksHistory(f) && !hasNoConsumer && !f.IfStopped.DueByAge.IsKnown(); mayKeepUp {
+	if mayKeepUp := f.LacksHistory() && !hasNoConsumer && !f.IfStopped.DueByAge.IsKnown(); mayKeepUp {
 		return never(), ifStopped
 	}
-	return NextLoss(f, outlook, e.now).At, ifStopped
+	return f.NextLoss(outlook, e.now).At, ifStopped
 }
 
 // expireOneByOne reports whether each offset of a group expires by its own commit. Those of a classic group that joins expire

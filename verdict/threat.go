@@ -130,7 +130,7 @@ func threatOf(r *risks, c *condition) Threat {
 	}
 	isMatterOfRetention := c.risk != OffsetsExpire && c.risk != Tombstones && c.risk != Late && c.id.name != NotConsumed
 	if isMatterOfRetention {
-		t.Lowered = r.lowered[r.topic]
+		t.Lowered = r.lowered[r.Topic]
 	}
 	switch c.risk {
 	case Retention, RetentionUsed, Losing:

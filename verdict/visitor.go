@@ -6,6 +6,7 @@ package verdict
 import (
 	"slices"
 
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
@@ -18,13 +19,13 @@ func OnlyVisits(v *Verdict) bool { return v.visitor }
 
 // IsVisitor reports whether the last verdict on a group and topic was that of a visitor, or of one of Kafka's tools.
 func (j *Judge) IsVisitor(group, topic string) bool {
-	v := find(j.last, key{group, topic})
+	v := find(j.last, model.ReaderKey{Group: group, Topic: topic})
 	return v != nil && (v.visitor || IsOfVisitor(v) || v.Requirement == ExemptByName)
 }
 
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.
 func (s *situation) isVisitor() bool {
-	if s.cover.Matched || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {
+	if s.cover.Matched || s.established[s.Group] || s.snapshot.Groups[s.Group].HasMembers() {
 		return false
 	}
 	if len(s.pairs) == 0 { // Its offsets cannot be read, so it stays what it was.
@@ -45,8 +46,8 @@ func (t *thresholds) isPastVisit(f *forecast.Pair) bool {
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.
 // The threshold alone would not show that later, since it grows when someone raises the retention.
 func (s *situation) isEstablished(v *Verdict) bool {
-	if s.established[s.group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
-		return s.established[s.group]
+	if s.established[s.Group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
+		return s.established[s.Group]
 	}
 	usedFor, isNew := s.pairs[0].Standing.UsedFor.Get()
 	dependsOnRetention := usedFor.Duration() < s.thresholds.Page && slices.ContainsFunc(s.pairs, s.thresholds.isPastVisit)

@@ -73,7 +73,7 @@ func (h History) Readers(name string, s *model.Snapshot, report *forecast.Report
 		r, p := all[i].summary().WithDelay(out.Delay), t.presenceOf(all[i].Group)
 		r.Backlog, r.Watched = p.backlog, max(0, t.Watched-p.watchedFrom)
 		endsUnwatchedStop := p.catchesUp && all[i].ReplaysSince == 0 && r.Largest().Age > r.Watched
-		r.Pauses = p.isStopped || r.Period > 0 || endsUnwatchedStop
+		r.Pauses = p.pauses || r.Period > 0 || endsUnwatchedStop
 		out.Readers = append(out.Readers, r)
 	}
 	return out

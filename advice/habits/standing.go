@@ -14,13 +14,13 @@ import (
 
 // presence is what one poll shows of a group on a topic.
 type presence struct {
-	group                string
-	standing             readers.Standing
-	backlog              topicconfig.Limits
-	oldestOn, largestOn  int32 // These are the partitions of the backlog's age and size.
-	hasOffsets           bool  // It has or had a committed offset, or may have one that cannot be read.
-	isStopped, catchesUp bool
-	watchedFrom          model.Millis // This is as in reader.
+	group               string
+	standing            readers.Standing
+	backlog             topicconfig.Limits
+	oldestOn, largestOn int32 // These are the partitions of the backlog's age and size.
+	hasOffsets          bool  // It has or had a committed offset, or may have one that cannot be read.
+	pauses, catchesUp   bool
+	watchedFrom         model.Millis // This is as in reader.
 }
 
 // raise makes lag that of this group where its backlog is larger.
@@ -59,9 +59,9 @@ func standingOn(f *forecast.Pair, v *verdict.Verdict) readers.Standing {
 	return readers.Reads
 }
 
-// isStopped reports whether a group has lost its members, has stalled, or waits for its next run. A group that never joins
+// pauses reports whether a group has lost its members, has stalled, or waits for its next run. A group that never joins
 // also counts if it was not seen to commit and leaves old records unread, which a single poll can show.
-func (u *Update) isStopped(g *model.Group, pairs []forecast.Pair) bool {
+func (u *Update) pauses(g *model.Group, pairs []forecast.Pair) bool {
 	if hasLostMembers := !g.HasMembers() && g.ProtocolType != ""; hasLostMembers {
 		return true
 	}

@@ -80,7 +80,7 @@ func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Pair) {
 	group := u.snapshot.Groups[v.Group]
 	p := presence{
 		group: v.Group, standing: standingOn(&pairs[0], v), watchedFrom: u.watchedFrom(v.Topic, v.Group),
-		isStopped: u.isStopped(&group, pairs), catchesUp: anyPair(pairs, u.catchesUp),
+		pauses: u.pauses(&group, pairs), catchesUp: anyPair(pairs, u.catchesUp),
 	}
 	var lag groupLag
 	for i := range pairs {

@@ -34,7 +34,7 @@ type cluster struct {
 	stopped  map[string]model.Offset
 	edit     func(*model.Snapshot)
 	input    rollback.Input // the settings, and the fields about protect
-	readers  verdict.Readers
+	readers  verdict.Requirements
 
 	predictor *predictor.Predictor
 	tracker   rollback.Tracker

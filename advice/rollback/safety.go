@@ -83,7 +83,7 @@ func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Pai
 	group := f.Key.Group
 	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
 	if !earliestLossKnown {
-		earliestLoss, earliestLossKnown = verdict.LossIfStopped(f, lower.At).At.Get()
+		earliestLoss, earliestLossKnown = f.LossIfStopped(lower.At).At.Get()
 	}
 	switch {
 	case f.Status == forecast.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():

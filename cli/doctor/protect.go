@@ -113,7 +113,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *forecast.Report) 
 	note(diagnosis.Result{Step: diagnosis.Protect, Status: diagnosis.Skipped, Message: "not tested: " + untested})
 
 	controller := protect.Controller{Policy: p.Policy, Cluster: p.client, Store: p.client, Instance: "doctor", Clock: time.Now}
-	p.addExtensions(controller.Inspect(ctx, rollback.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &verdict.Readers{}}))
+	p.addExtensions(controller.Inspect(ctx, rollback.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &verdict.Requirements{}}))
 }
 
 // noForecasts is enough to list the extensions.

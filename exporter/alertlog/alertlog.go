@@ -26,14 +26,12 @@ const (
 type Log struct {
 	logger     *slog.Logger
 	statusPage string
-	open       map[subject]*incident
+	open       map[model.ReaderKey]*incident
 }
-
-type subject struct{ group, topic string }
 
 // New returns a log whose links lead to the exporter at a URL.
 func New(logger *slog.Logger, exporterURL string) *Log {
-	return &Log{logger, strings.TrimSuffix(exporterURL, "/"), map[subject]*incident{}}
+	return &Log{logger, strings.TrimSuffix(exporterURL, "/"), map[model.ReaderKey]*incident{}}
 }
 
 // Update logs what the verdicts of a poll have changed.
@@ -47,7 +45,7 @@ func (l *Log) Update(verdicts []verdict.Verdict, login wording.Login, now model.
 }
 
 func (l *Log) observe(v *verdict.Verdict, now model.Instant) {
-	key := subject{v.Group, v.Topic}
+	key := v.Key()
 	for i := range v.Alerts {
 		a, in := &v.Alerts[i], l.open[key]
 		isFiring := in != nil && in.isHeld(now) && in.alert.severity == a.Severity && in.alert.name == a.Name
@@ -55,7 +53,7 @@ func (l *Log) observe(v *verdict.Verdict, now model.Instant) {
 			continue
 		}
 		if in == nil {
-			in = &incident{subject: key}
+			in = &incident{ReaderKey: key}
 			l.open[key] = in
 		}
 		in.update(a, v.Owner, now)
@@ -89,12 +87,12 @@ func (l *Log) due(now model.Instant) []*incident {
 func (l *Log) write(in *incident, login wording.Login, now model.Instant) {
 	a, event := &in.alert, in.event(now)
 	attributes := []any{
-		"event", event, "severity", a.severity, "alert", a.name, "group", in.group, "topic", in.topic, "owner", in.owner,
-		"cause", a.decision.Cause, "link", l.statusPage + "/group?name=" + url.QueryEscape(in.group),
+		"event", event, "severity", a.severity, "alert", a.name, "group", in.Group, "topic", in.Topic, "owner", in.owner,
+		"cause", a.decision.Cause, "link", l.statusPage + "/group?name=" + url.QueryEscape(in.Group),
 	}
 	if event == ended {
 		l.logger.Info("Alert has ended", attributes...)
-		delete(l.open, in.subject)
+		delete(l.open, in.ReaderKey)
 		return
 	}
 	if a.deadline != model.Forever {

@@ -11,7 +11,7 @@ import (
 
 // incident is the time in which a group has some warning or page on a topic.
 type incident struct {
-	subject
+	model.ReaderKey
 	owner    string
 	alert    alert // This is the most urgent one, as it was at seenAt.
 	seenAt   model.Instant
@@ -85,6 +85,6 @@ func (in *incident) event(now model.Instant) event {
 func compare(a, b *incident) int {
 	return cmp.Or(
 		cmp.Compare(a.loggedAt, b.loggedAt), cmp.Compare(a.alert.deadline, b.alert.deadline),
-		cmp.Compare(a.group, b.group), cmp.Compare(a.topic, b.topic),
+		a.Compare(b.ReaderKey),
 	)
 }

@@ -5,8 +5,8 @@ import (
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
 )
 
 // Losses logs each loss once, once more if its group later skips records as well, and when there is more to backfill.
@@ -132,7 +132,7 @@ func lossAttributes(r *losses.Record, rewindCommand string) []any {
 	if r.MaybeRead {
 		out = append(out, "skipped_uncertain", true)
 	}
-	if until, ok := verdict.LossOfSkipped(r, r.Updated).At.Get(); ok {
+	if until, ok := forecast.LossOfSkipped(r, r.Updated).At.Get(); ok {
 		out = append(out, "readable_until", until.String())
 	}
 	if rewindCommand != "" {

@@ -70,7 +70,7 @@ func (fc *forecaster) classify(f *Pair, e *readers.Entry, position model.Offset)
 			f.Unconsumed.Deleted = true
 		}
 	default:
-		if fc.hasStopped(f.State.Or(0), g, pair) {
+		if fc.getsStatusStopped(f.State.Or(0), g, pair) {
 			f.Status = StatusStopped
 		}
 	}
@@ -110,9 +110,9 @@ func (fc *forecaster) includeRemainder(f *Pair, committed model.Offset) {
 	}
 }
 
-// hasStopped reports whether a pair in the given state gets StatusStopped. The state Lost does not say whether the
+// getsStatusStopped reports whether a pair in the given state gets StatusStopped. The state Lost does not say whether the
 // group still runs, so the group's members and recent commits decide.
-func (fc *forecaster) hasStopped(state State, g *model.Group, pair *pairstate.Pair) bool {
+func (fc *forecaster) getsStatusStopped(state State, g *model.Group, pair *pairstate.Pair) bool {
 	if state == Lost {
 		return pairstate.ConsumersLeft(g) || !committedLately(pair, fc.Now, fc.Log.Poll())
 	}

@@ -96,11 +96,11 @@ func (r *Report) Map(other func(*Pair) *Pair) *Report {
 }
 
 // Only returns a copy of the report with the forecasts of the groups and topics that selects accepts.
-func (r *Report) Only(selects func(group, topic string) bool) *Report {
+func (r *Report) Only(selects func(model.ReaderKey) bool) *Report {
 	out := *r
 	out.packed.pairs = nil
 	for reader := range r.Readers() {
-		if selects(reader.Key.Group, reader.Key.Topic) {
+		if selects(reader.Key) {
 			out.packed.pairs = append(out.packed.pairs, r.packed.pairs[reader.From:reader.To]...)
 		}
 	}

@@ -1,6 +1,9 @@
 package forecast
 
-import "kafka-retention-exporter/model"
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
+)
 
 // Status says whether a group is expected to read a partition. docs/reference/verdict.md has the rules.
 type Status uint8
@@ -85,4 +88,18 @@ func (f *Pair) HasUncommittedBacklog() bool {
 // its unread records.
 func (f *Pair) HasOlderRecords() bool {
 	return f.HasUncommittedBacklog() && f.Unconsumed.Offsets.Or(0) > f.Lag().Or(0)
+}
+
+// HasStopped reports whether the group leaves records on the partition unread, and does not read. That is so if it has
+// StatusStopped or is stalled, or if its first commit is overdue.
+func (f *Pair) HasStopped(now model.Instant) bool {
+	isKnownToStand := f.Status == StatusStopped || f.State == model.Known(Stalled)
+	return f.Lag().Or(0) > 0 && (isKnownToStand || f.CommitIsOverdue(now))
+}
+
+// CommitIsOverdue reports whether the committed offset has not advanced for threshold.FirstCommitWait since the exporter first
+// saw it. The group may not count as stalled yet, because nothing shows how often it commits.
+func (f *Pair) CommitIsOverdue(now model.Instant) bool {
+	waited := now.Sub(f.Pace.ProgressAt.Or(now))
+	return f.Pace.Unmoved && f.State != model.Known(Progressing) && waited.Duration() >= threshold.FirstCommitWait
 }

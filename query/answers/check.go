@@ -88,20 +88,19 @@ func isWithin(deadline model.Maybe[model.Instant], horizon model.Instant) bool {
 	return deadline.Or(model.Forever) < model.Forever && deadline.Or(0) <= horizon
 }
 
-// names identifies a verdict.
-type names struct{ group, topic string }
+func readerName(key model.ReaderKey) string {
+	return key.Group + " on " + cmp.Or(key.Topic, "all topics")
+}
 
-func (n names) String() string { return n.group + " on " + cmp.Or(n.topic, "all topics") }
-
-func (c Check) risksByName() map[names][]Risk {
-	out := map[names][]Risk{}
+func (c Check) risksByName() map[model.ReaderKey][]Risk {
+	out := map[model.ReaderKey][]Risk{}
 	for _, r := range c.Risks {
-		out[r.names()] = append(out[r.names()], r)
+		out[r.key()] = append(out[r.key()], r)
 	}
 	return out
 }
 
-func (r Risk) names() names { return names{r.Group, r.Topic} }
+func (r Risk) key() model.ReaderKey { return model.ReaderKey{Group: r.Group, Topic: r.Topic} }
 
 func riskOf(r advice.Risk) Risk {
 	note := advice.NoteOn(r.Pair)

@@ -14,7 +14,7 @@ import (
 
 // entry is a group and topic in the text of check.
 type entry struct {
-	names
+	model.ReaderKey
 	severity, timeLeft string
 	loss               verdict.Loss
 	partitions         int
@@ -43,7 +43,7 @@ func (e explanation) texts() [8]string {
 func (c Check) entries(now model.Instant) (out []entry) {
 	risks := c.risksByName()
 	for _, v := range c.Verdicts {
-		e := entryOfVerdict(v, risks[names{v.Group, v.Topic}], now)
+		e := entryOfVerdict(v, risks[model.ReaderKey{Group: v.Group, Topic: v.Topic}], now)
 		horizon := now.Add(c.within())
 		e.inHorizon = e.inHorizon || isWithin(v.Expiry.Maybe, horizon) || isWithin(v.SkippedDeadline.Maybe, horizon)
 		e.countsAsCritical = c.CriticalCounts && v.Severity == string(alertconfig.Critical)
@@ -57,7 +57,7 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 	judged := verdict.Verdict{Severity: verdict.Severity(orEmpty(v.Severity)), Risk: verdict.Risk(orEmpty(v.Risk)), Deadline: v.Deadline.Maybe}
 	loss := verdict.Loss(v.RecordsLost)
 	e := entry{
-		names: names{v.Group, v.Topic}, severity: wording.Severity(judged.Severity),
+		ReaderKey: model.ReaderKey{Group: v.Group, Topic: v.Topic}, severity: wording.Severity(judged.Severity),
 		loss: loss, timeLeft: wording.TimeLeft(&judged, loss, now),
 		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
 		cause: wording.Cause(verdict.Cause(orEmpty(v.Cause))), risk: wording.Risk(judged.Risk),
@@ -122,7 +122,7 @@ func writeLosses(p *printer, entries []entry) {
 	write := func(label string, loss verdict.Loss) {
 		lost := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.loss != loss })
 		if len(lost) > 0 {
-			p.linef("%s: %s.", label, human.List(distinct(lost, func(e entry) string { return e.names.String() }), maxNames))
+			p.linef("%s: %s.", label, human.List(distinct(lost, func(e entry) string { return readerName(e.ReaderKey) }), maxNames))
 		}
 	}
 	write("Records lost", verdict.CertainLoss)
@@ -138,23 +138,23 @@ func writeEntries(p *printer, entries []entry) {
 	}
 	var rows [][]string
 	for _, e := range entries {
-		row := []string{e.severity, e.lossAndTimeLeft(), e.group, e.topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
+		row := []string{e.severity, e.lossAndTimeLeft(), e.Group, e.Topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
 		rows = append(rows, cells(head, row...))
 	}
 	p.table(head, rows)
 }
 
 // writePartitions repeats each entry for its partitions that retention puts at risk. An entry without any has one row.
-func writePartitions(p *printer, entries []entry, risks map[names][]Risk) {
+func writePartitions(p *printer, entries []entry, risks map[model.ReaderKey][]Risk) {
 	head := []string{"SEVERITY", "TIME LEFT", "GROUP", "PARTITION", "CAUSE", "RISK", "STATE", "RULE", "UNREAD", "BYTES", "DELETION (UTC)", "EARLIEST IF STOPPED"}
 	var rows [][]string
 	for _, e := range entries {
-		if len(risks[e.names]) == 0 {
-			rows = append(rows, cells(head, e.severity, e.lossAndTimeLeft(), e.group, e.topic, e.cause, e.risk, "", "", e.unread.exact()))
+		if len(risks[e.ReaderKey]) == 0 {
+			rows = append(rows, cells(head, e.severity, e.lossAndTimeLeft(), e.Group, e.Topic, e.cause, e.risk, "", "", e.unread.exact()))
 		}
-		for _, r := range risks[e.names] {
+		for _, r := range risks[e.ReaderKey] {
 			rows = append(rows, cells(
-				head, e.severity, e.lossAndTimeLeft(), e.group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), e.cause, e.risk,
+				head, e.severity, e.lossAndTimeLeft(), e.Group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), e.cause, e.risk,
 				spaced(r.State), r.rule(), r.Records.String(), r.Bytes.String(), r.Deadline.String(), r.Floor.String(),
 			))
 		}
@@ -179,7 +179,7 @@ func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
 	for _, same := range alike[:min(len(alike), limit)] {
 		e := same[0].explanation
 		p.section()
-		p.linef("%s:", human.List(distinct(same, func(e entry) string { return e.names.String() }), maxNames))
+		p.linef("%s:", human.List(distinct(same, func(e entry) string { return readerName(e.ReaderKey) }), maxNames))
 		for _, sentence := range []string{e.Why, e.What, cmp.Or(e.Intro, e.Advice)} {
 			if sentence != "" {
 				p.linef("  %s", sentence)

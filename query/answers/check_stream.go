@@ -22,7 +22,7 @@ type CheckStream struct {
 	verdicts iter.Seq[Verdict]
 	risks    iter.Seq[Risk]
 	unsure   iter.Seq[Unsure]
-	atRisk   map[names]bool
+	atRisk   map[model.ReaderKey]bool
 }
 
 // NewCheckStream builds the result for a horizon. A nil report means that the cluster was not reached. The report must not
@@ -73,7 +73,7 @@ func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) for
 		if isAtRisk || c.rest.CriticalCounts && v.Severity == alertconfig.Critical {
 			c.rest.Exit = ExitRisk
 		}
-		if isAtRisk || v.Severity != "" || isWithin(v.Deadline, horizon) || c.atRisk[names{v.Group, v.Topic}] {
+		if isAtRisk || v.Severity != "" || isWithin(v.Deadline, horizon) || c.atRisk[model.ReaderKey{Group: v.Group, Topic: v.Topic}] {
 			listed = append(listed, v)
 		}
 		unsure = appendUnsureLosses(unsure, v, horizon)
@@ -175,7 +175,7 @@ type checkedPairs struct {
 	risks            []dueIndex // soonest first
 	unsure           []int
 	unreadableGroups []string
-	atRisk           map[names]bool
+	atRisk           map[model.ReaderKey]bool
 }
 
 type dueIndex struct {
@@ -184,7 +184,7 @@ type dueIndex struct {
 }
 
 func checkPairs(report *forecast.Report, within model.Millis) *checkedPairs {
-	p := &checkedPairs{report: report, within: within, unreadableGroups: report.UnreadableGroups(), atRisk: map[names]bool{}}
+	p := &checkedPairs{report: report, within: within, unreadableGroups: report.UnreadableGroups(), atRisk: map[model.ReaderKey]bool{}}
 	for i, f := range report.All() {
 		switch r, atRisk, unsure := advice.RiskOf(*f, report.At, within); {
 		case atRisk:
@@ -192,7 +192,7 @@ func checkPairs(report *forecast.Report, within model.Millis) *checkedPairs {
 				p.risks = slices.Grow(p.risks, min(len(p.risks), report.Len()-i)) // append would copy long lists more often
 			}
 			p.risks = append(p.risks, dueIndex{r.Deadline, i})
-			p.atRisk[names{f.Key.Group, f.Key.Topic}] = true
+			p.atRisk[f.Key.Reader()] = true
 		case unsure:
 			p.unsure = append(p.unsure, i)
 		}

@@ -37,7 +37,7 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p.section()
 	p.lines("not read: ", foldMessages(c.Problems))
 	for _, kind := range groupBy(c.Unsure, func(u Unsure) string { return u.Reason }) {
-		who := distinct(kind, func(u Unsure) string { return names{u.Group, u.Topic}.String() })
+		who := distinct(kind, func(u Unsure) string { return readerName(model.ReaderKey{Group: u.Group, Topic: u.Topic}) })
 		p.linef("cannot tell: %s: %s", human.List(who, maxNames), spaced(kind[0].Reason))
 	}
 	if omitted || len(c.Risks) > len(entries) || len(c.Findings) > 0 || len(c.Unsure) > 1 {
@@ -51,7 +51,7 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 func findingsThatConcern(entries []entry, all []Finding) []Finding {
 	topics, harmless := map[string]bool{}, map[string]bool{}
 	for _, e := range entries {
-		topics[e.topic] = true
+		topics[e.Topic] = true
 	}
 	for _, kind := range advice.Kinds() {
 		harmless[kind.String()] = kind.Harmless() || kind == advice.OutlivesRetention
@@ -70,7 +70,7 @@ func (c Check) Table(w io.Writer) error {
 	for _, e := range entries {
 		explained[e.deletion] = e.deletion != ""
 	}
-	for _, risks := range groupBy(c.Risks, func(r Risk) string { return r.names().String() + r.Note }) {
+	for _, risks := range groupBy(c.Risks, func(r Risk) string { return readerName(r.key()) + r.Note }) {
 		if !explained[risks[0].Command] {
 			writeNote(p, risks)
 		}
@@ -102,7 +102,7 @@ func writeNote(p *printer, risks []Risk) {
 		return
 	}
 	p.section()
-	p.linef("%s: %s", statusWords(r.Status), human.List(distinct(risks, func(r Risk) string { return r.names().String() }), maxNames))
+	p.linef("%s: %s", statusWords(r.Status), human.List(distinct(risks, func(r Risk) string { return readerName(r.key()) }), maxNames))
 	p.linef("  %s", r.Note)
 	writeDeletion(p, r.Preview, r.Command)
 }
@@ -126,7 +126,7 @@ func (f Finding) writeAdvice(p *printer) {
 
 // conclusion returns the last line. It counts each group once, at its highest severity.
 func (c Check) conclusion(entries []entry) string {
-	group := func(e entry) string { return e.group }
+	group := func(e entry) string { return e.Group }
 	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.isAtRisk() }), group)
 	others := c.countOthers(entries)
 	text := "No group is at risk."
@@ -173,11 +173,11 @@ func (c Check) conclusion(entries []entry) string {
 func (c Check) countOthers(entries []entry) int {
 	others := map[string]bool{}
 	for _, e := range entries {
-		others[e.group] = true
+		others[e.Group] = true
 	}
 	for _, e := range entries {
 		if e.isAtRisk() {
-			delete(others, e.group)
+			delete(others, e.Group)
 		}
 	}
 	for _, u := range c.Unsure {

@@ -30,7 +30,7 @@ const (
 
 var missingRules = []missingRule{
 	{"no estimate of an expiry", "TestRandomRestarts",
-		mutant.Replace("predictor/bytopic.go", "estimateUnknownExpiries(&schedule, entries[from:to])", "")},
+		mutant.Replace("predictor/readers/bytopic.go", "estimateUnknownExpiries(&schedule, entries[from:to])", "")},
 	{"no gate", "TestHealthyGroups",
 		mutant.Replace(verdictPackage+"/size.go", "!known || share >= gate", "!known || share >= 0")},
 	{"no rate over the latest bytes", "TestRandomSurges",
@@ -41,14 +41,14 @@ var missingRules = []missingRule{
 	{"a tool's reset proves a read", "TestOperatorWhoObeys SEED=170",
 		mutant.Replace(pairStatePackage+"/resume.go", "q.ResetUnproven() && c.poll.Absence.NeverJoined", "false")},
 	{"a tool's rewind proves a read", "TestStories/checkpoint-ignores",
-		mutant.Replace("predictor/rewind.go", "!p.groups.NeverJoined(r.Group)", "true")},
+		mutant.Replace("predictor/readers/rewind.go", "!rs.groups.NeverJoined(r.Group)", "true")},
 
 	{"a page ends without a new fact", "TestQuietTopics",
 		mutant.Replace(verdictPackage+"/decide.go", "finder.markOpenPage()", "")},
 	{"a resume at the log end is silent", "TestQuietTopics",
 		mutant.Replace(pairStatePackage+"/judge.go", " && !q.noteSkip(&c)", "")},
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
-		mutant.Replace("predictor/lastoffsets.go", "pair.Consumer().MarkReading()", "")},
+		mutant.Replace("predictor/readers/lastoffsets.go", "pair.Consumer().MarkReading()", "")},
 
 	{"a visitor pages", "TestOrdinaryCompany SEED=38",
 		mutant.Replace(verdictPackage+"/pager.go", "visitor.when(s.isVisitor())", "0")},

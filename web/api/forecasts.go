@@ -167,14 +167,14 @@ func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
 		if v.Report == nil {
 			return
 		}
-		var last model.PairKey
-		var named bool
-		for i := range v.Report.Len() {
-			if key := v.Report.Key(i); i == 0 || key.Group != last.Group || key.Topic != last.Topic {
-				last, named = key, only.subject(v, key.Group, key.Topic)
+		for reader := range v.Report.Readers() {
+			if !only.subject(v, reader.Key.Group, reader.Key.Topic) {
+				continue
 			}
-			if named && !yield(pairJSON(v, i)) {
-				return
+			for i := reader.From; i < reader.To; i++ {
+				if !yield(pairJSON(v, i)) {
+					return
+				}
 			}
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
 )
@@ -121,7 +121,7 @@ func lossJSON(r *losses.Record, now model.Instant, rewindCommand string) jsonLos
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
 		out.Skipped = &jsonSkipped{
-			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(verdict.LossOfSkipped(r, now).At),
+			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(forecast.LossOfSkipped(r, now).At),
 			Expired: r.Expired, Rewound: r.Rewound, Rewind: rewindCommand,
 		}
 	}

@@ -49,7 +49,7 @@ func newProjectionChart(f forecast.Pair, log forecast.Log, now model.Instant) pr
 		return projectionChart{}
 	}
 	r := projection{log: log, now: now, committed: float64(committed), end: float64(log.Marks.HighWatermark)}
-	if rate, ok := f.Pace.Rate.Get(); ok && !isStopped(f) {
+	if rate, ok := f.Pace.Rate.Get(); ok && !readsNothing(f) {
 		r.consumeRate = rate / 1000
 	}
 	if rate, ok := f.Log.ProduceRate.Get(); ok {
@@ -70,7 +70,7 @@ func newProjectionChart(f forecast.Pair, log forecast.Log, now model.Instant) pr
 	return out
 }
 
-func isStopped(f forecast.Pair) bool {
+func readsNothing(f forecast.Pair) bool {
 	state, ok := f.State.Get()
 	return ok && (state == forecast.Stalled || state == forecast.Empty)
 }

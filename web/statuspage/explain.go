@@ -11,7 +11,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -112,7 +111,7 @@ func explainSafe(f forecast.Pair, now model.Instant) string {
 
 // ifStoppedText describes the time left if the group stopped now. A non-empty result starts with a space.
 func ifStoppedText(f forecast.Pair, now model.Instant) string {
-	loss := verdict.LossIfStopped(&f, now)
+	loss := f.LossIfStopped(now)
 	stopped := loss.At.Or(model.Forever)
 	switch {
 	case stopped == model.Forever:
@@ -151,7 +150,7 @@ func usageText(f forecast.Pair, now model.Instant) string {
 
 // isPaused reports whether the group's state, rather than a rate, explains its progress.
 func isPaused(f forecast.Pair) bool {
-	return isStopped(f) || f.State == model.Known(forecast.Rebalancing)
+	return readsNothing(f) || f.State == model.Known(forecast.Rebalancing)
 }
 
 // rateText compares the consumption rate with the produce rate of the same period.

@@ -4,8 +4,8 @@ import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
 )
 
 // lossRow is one loss record.
@@ -63,7 +63,7 @@ func readableRange(r *losses.Record, a losses.Account, now model.Instant) *lossR
 	}
 	readable := &lossRange{
 		Records: "up to " + human.Count(a.Readable.Len(), "record"), Offsets: rangeText(a.Readable),
-		DeletedAt: formatMaybeTime(verdict.LossOfSkipped(r, now).At),
+		DeletedAt: formatMaybeTime(forecast.LossOfSkipped(r, now).At),
 	}
 	switch {
 	case !a.Skip.OffersRewind():
