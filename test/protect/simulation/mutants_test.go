@@ -66,13 +66,13 @@ const (
 
 // readerMutants are for TestRandomReaders.
 var readerMutants = []missingCheck{
-	{10, "a partition without an offset is left out", []edit{replace(predictorDir+"status.go", "if f.HasUncommittedBacklog() && !f.Status.Retired() {", "if false {")}},
+	{10, "a partition without an offset is left out", []edit{replace(predictorDir+"forecast/classify.go", "if f.HasUncommittedBacklog() && !f.Status.Retired() {", "if false {")}},
 	{10, "a few unread records are a remainder", []edit{replace(pairState+"remainder.go", "r != nil && r.NoRecordsBelow < r.End", "false")}},
 	{5, "the end follows the groups that are left", []edit{
 		replace("groups.go", "observations.hadOffsets = map[string]bool{}", "observations.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
 	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"judge.go", "return wasDue || ", "return wasDue && false || ")}},
-	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"vanished.go", "deletedGroups[key.Group] = true", "")}},
+	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"readers/vanished.go", "deletedGroups[key.Group] = true", "")}},
 	{4, "any earlier value is a late write", []edit{
 		replace("record.go", "i := slices.Index(l.InFlight, s.Value)", "l.InFlight = l.Written\ni := slices.Index(l.InFlight, s.Value)"),
 	}},
@@ -82,7 +82,7 @@ var readerMutants = []missingCheck{
 	}},
 	{1, "a pattern restores by default", []edit{replace("policy/policy.go", "IsKnown() && r.Group.Spells(group)", "IsKnown()")}},
 	{10, "nothing is restored by default", []edit{replace("recommit.go", "r.alwaysRestores() || saved.Watch == Expired", "r.alwaysRestores()")}},
-	{10, "only the first partition is restored", []edit{replace("recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && ")}},
+	{10, "only the first partition is restored", []edit{replace("recommit.go", "return p.kind == forecast.Expired && ", "return p.partition == 0 && p.kind == forecast.Expired && ")}},
 }
 
 // incidentMutants are for the tests of single incidents. Each is named after the test that must fail.
