@@ -1,19 +1,19 @@
 // Package predictor forecasts when retention deletes records that a consumer group has not read, and detects losses. It
-// takes snapshots and gives a report. It has no clock and does no I/O.
+// takes snapshots and gives a report. It has no clock and does no I/O, and it raises no alerts: package verdict decides those.
 //
 // For each poll, call Observe, then Lookups and Learn until no timestamp lookup is left, then Report.
 // Save and Restore keep what cannot be read from Kafka again.
 //
-// A pair is one group on one partition. Its Forecast has three instants:
+// A reader is one group on one topic, and a pair is one group on one partition. Each package may import only those above it:
 //
-//   - Floor, a lower bound on when retention deletes the next unread offset, if the group stops now;
-//   - Stopped, the best estimate of that time;
-//   - Loss, the best estimate of the first loss at the group's consumption rate, with a 90 % prediction interval.
+//	logs      For a partition: when is this offset deleted under these limits? It knows nothing of groups.
+//	losses    The list of loss records: which offsets were deleted unread or skipped, and whether they can still be read.
+//	readers   For a group on a topic: must it read, where is it on each partition, when do its offsets expire, and what has it lost?
+//	forecast  The results. They are a function of the logs, the readers, the limits and the time.
 //
-// A value that cannot be computed is an unknown model.Maybe, and Forecast.Reason says why. The predictor raises no
-// alerts: package verdict decides them from the forecasts.
+// This package passes each poll to them in that order. It also decides what to read from Kafka next: readschedule.go says which
+// reads may be put off, and sampling.go whose offsets are read between two polls. nextpoll.go is the only place where a forecast
+// changes what later polls see.
 //
-// Package forecast has the result types, and package losses the list of losses. This package routes each poll to the
-// internal packages, each of which keeps its tuned constants in tuning.go. docs/design/forecast.md has the conditions of
-// the floor.
+// Each package keeps its tuned constants in tuning.go. docs/design/forecast.md has the conditions of the floor.
 package predictor
