@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/test/helpers/nearness"
@@ -164,8 +163,7 @@ func catchingUp(t *testing.T) (*fixture, *fakeGroup) {
 	return s, g
 }
 
-// The first commits after an outage look slow. The forecast must recover before a page has waited long enough to fire.
-func TestTimeWithoutAClusterPagesNobody(t *testing.T) {
+func TestTimeWithoutAClusterIsNotSlowReading(t *testing.T) {
 	const down, up = 20*minute + 10*second, 23*minute + 25*second
 	for name, c := range map[string]struct {
 		reconnects model.Millis
@@ -191,12 +189,10 @@ func TestTimeWithoutAClusterPagesNobody(t *testing.T) {
 				s.pollAt(at)
 				f := s.forecast("g")
 				f.wantState(forecast.Progressing)
-				if at < up || at >= up+model.MillisOf(threshold.PageWait) {
-					f.wantNever("loss", f.AtItsRate.At)
+				f.wantNever("loss", f.AtItsRate.At)
+				if rate := f.Pace.Rate.Or(0); math.Abs(rate-6) > 0.1 {
+					t.Errorf("at %v the rate is %.2f, want 6", at.Duration(), rate)
 				}
-			}
-			if rate := s.forecast("g").Pace.Rate.Or(0); math.Abs(rate-6) > 0.2 {
-				t.Errorf("the rate is %.2f in the end, want 6", rate)
 			}
 		})
 	}

@@ -35,8 +35,8 @@ import (
 //	two advances, and rewindSettling     rewound -> advancing
 //
 // Apart from these states, a consumer keeps up while its commit interval explains its lag; see lagIsNormal. Time in
-// which polls were missed counts as neither reading nor pausing. A running consumer that jumps over deleted records
-// keeps its state and its earlier rate; see skipGap.
+// which polls were missed counts as neither reading nor pausing. A running consumer that jumps over deleted records, or
+// is slowed by an outage of the cluster, keeps its state and its earlier rate; see skipGap.
 //
 // Invariants: the offsets in the history never decrease. activeAt <= seenAt. A stalled consumer has a lag, does not
 // keep up, and has advanced fewer than two times in this run.
@@ -67,6 +67,7 @@ type Tracker struct {
 	unmoved     bool  // Every poll so far has shown the same offset, with a lag.
 	membersLeft bool  // A poll saw the group without its members when or after the committed offset last rose.
 	reachedEnd  uint8 // reachedEnd counts the latest commits that reached the log end, up to reachedEndCommits.
+	outage      outage
 
 	seenAt model.Instant // seenAt is the time of the last poll.
 	// activeAt is when the committed offset last rose or had no lag. It is moved forward by the time of missed polls,
@@ -139,7 +140,7 @@ func (t *Tracker) excusePause(missed model.Millis) {
 // Observe updates the Tracker with r, the result of one poll. log and bases (the segments' base offsets) must have
 // observed that poll already. In the Tracker, unmoved means that every poll so far showed the same offset with a lag.
 func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
-	t.missedPolls = t.missedPolls || t.pollsFailedWhileReading(r.At, log.Poll())
+	t.noteMissedPolls(r.At, log.Poll())
 	waitUnit := WaitUnit(log, r.At)
 	firstPoll := t.polls == 0
 	sameOffset := r.Offset == t.offsets.last
@@ -148,7 +149,7 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 	t.unmoved = r.Lag > 0 && (firstPoll || stillUnmoved)
 
 	jumpedWhileRunning := r.AfterLoss && t.wasRunning(waitUnit)
-	if jumpedWhileRunning {
+	if jumpedWhileRunning || t.slowedByOutage(r, log.Poll()) {
 		// The move does not show how fast the consumer reads, so it is left out of the rate.
 		t.skipGap(r.At, r.Offset)
 	} else {
@@ -179,14 +180,6 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 		t.keptUpAt = t.offsets.lastAt()
 		t.variance.restart(t.keptUpAt, t.offsets.last)
 	}
-}
-
-// pollsFailedWhileReading reports whether polls were missed before the given time, for longer than a reading consumer's
-// commit interval. The consumer may not have reached the cluster either, so that time must not count as a pause.
-func (t *Tracker) pollsFailedWhileReading(at model.Instant, poll model.Millis) bool {
-	gap := at.Sub(t.seenAt)
-	missed := float64(gap) > missedPollFactor*float64(poll)
-	return missed && gap > t.CommitInterval() && t.advancing() && t.wasRunning(poll)
 }
 
 // SkipPoll records that a poll showed nothing of this consumer, so that the time until its next reading does not count
@@ -376,8 +369,9 @@ func (t *Tracker) addRunBetweenPolls(at model.Instant, offset model.Offset) {
 	t.finished = false
 }
 
-// skipGap leaves a jump over deleted records out of the consumption rate. It shifts the whole offset history so that it
-// ends at the given time and offset, and the rate from before the jump carries on.
+// skipGap leaves a move of the committed offset out of the consumption rate, such as a jump over deleted records or a
+// slow rise during an outage. It shifts the whole offset history so that it ends at the given time and offset, and the
+// rate from before the move carries on.
 func (t *Tracker) skipGap(at model.Instant, offset model.Offset) {
 	gap := at.Sub(t.offsets.lastAt())
 	t.runs.forgetOffsets()

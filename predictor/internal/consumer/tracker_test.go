@@ -137,11 +137,15 @@ func TestMissedPolls(t *testing.T) {
 		{"a stall that outlasts them keeps its start", []step{
 			readsSteadily, standsStill(4), pollsSkip(5), standsStill(1), is("stalled"), lastActive(5 * minute),
 		}},
-		{"the rate returns after an outage", []step{
-			readsSteadily, pollsFail(20), commits(10), is("advancing"), reads(60, 3), rateIs(60),
+		{"two slow advances after an outage leave the rate alone, but later ones count", []step{
+			readsSteadily, pollsFail(20),
+			commits(10), is("advancing"), rateIs(60),
+			commits(10), rateIs(60),
+			reads(10, 20), rateIs(10),
 		}},
 		{"a slowdown is noticed even if polls keep failing", []step{
 			readsSteadily,
+			repeat(2, pollsFail(1), commits(20)), rateIs(60),
 			repeat(10, pollsFail(1), commits(20)), rateIsBelow(30),
 		}},
 		{"a jump over deleted records leaves the rate alone", []step{

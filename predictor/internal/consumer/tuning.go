@@ -75,8 +75,16 @@ func rewindSettling(interval, poll model.Millis) model.Millis { return max(4*pol
 // cycleTimeout returns how long a stop-start cycle or its pause may last, given the longest so far.
 func cycleTimeout(longest, poll model.Millis) model.Millis { return longest*3/2 + latePolls*poll }
 
-// A poll was missed if two readings are more than missedPollFactor poll intervals apart.
-const missedPollFactor = 1.5
+// These constants keep an outage of the cluster out of the consumption rate.
+const (
+	// A poll was missed if two readings are more than missedPollFactor poll intervals apart.
+	missedPollFactor = 1.5
+	// An outage can slow two rises of the committed offset: the rise that spans the outage, and the next one, during
+	// which the consumer reconnects.
+	outageAdvances = 2
+	// A rise of the committed offset is slow if it is less than slowShare of what the previous rate predicts.
+	slowShare = 0.95
+)
 
 // These constants decide whether a consumer with a lag keeps up.
 const (
