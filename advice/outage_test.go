@@ -27,8 +27,8 @@ func (s *outageScene) limit(age model.Millis, size model.Bytes) {
 }
 
 func TestPlanOutage(t *testing.T) {
-	once := []readers.Reader{{Group: "g", Time: readers.Peaks[model.Millis]{Largest: 10 * day}}}
-	weekly := []readers.Reader{{Group: "g", Period: 7 * day}}
+	once := []readers.Behavior{{Group: "g", Time: readers.Peaks[model.Millis]{Largest: 10 * day}}}
+	weekly := []readers.Behavior{{Group: "g", Period: 7 * day}}
 	busyDay := slices.Concat(slices.Repeat([]model.Bytes{mib}, 200), slices.Repeat([]model.Bytes{10 * mib}, 24))
 	for want, change := range map[string]func(*outageScene){
 		"0 can_shorten [retention.ms=345600000]":  func(*outageScene) {},

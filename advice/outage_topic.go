@@ -37,7 +37,7 @@ type TopicFit struct {
 	Readers         []string
 	// Usual is the longest usual lag or period of a reader. Largest is the reader with the largest lag in time.
 	Usual   model.Millis
-	Largest readers.Reader
+	Largest readers.Behavior
 	Needs   []Change
 	// Disk is the size of all replicas, and DiskChange is what Needs would add to it.
 	Disk, DiskChange model.Maybe[model.Bytes]
@@ -214,7 +214,7 @@ func (z *sizing) choose(keeps model.Millis) (_ Fit, named topicconfig.Limits, re
 }
 
 func (z *sizing) hasExpectedReader() bool {
-	return slices.ContainsFunc(z.known.Readers, func(r readers.Reader) bool { return r.Standing.IsExpected() })
+	return slices.ContainsFunc(z.known.Readers, func(r readers.Behavior) bool { return r.Standing.IsExpected() })
 }
 
 // whyUnknown says why a topic may not survive the outage although no habit rules that out, or returns "".

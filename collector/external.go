@@ -26,8 +26,8 @@ type externalSources struct {
 	topology *topology
 	groups   *groupReader
 
-	readers   []*positions.Reader // one per Config.Positions
-	conflicts map[string]bool     // sources named like a consumer group
+	readers   []*positions.Fetcher // one per Config.Positions
+	conflicts map[string]bool      // sources named like a consumer group
 }
 
 func (ex *externalSources) close() {
@@ -38,7 +38,7 @@ func (ex *externalSources) close() {
 
 // sourceResult is the result of reading one external offset source.
 type sourceResult struct {
-	reader  *positions.Reader
+	reader  *positions.Fetcher
 	readAt  model.Instant
 	content positions.Told
 	err     error
@@ -49,7 +49,7 @@ type sourceResult struct {
 func (ex *externalSources) open(connector *kafkaconn.Connector, monitor *kafkaconn.Monitor) error {
 	for _, source := range ex.config.Positions {
 		if source.Connect == nil {
-			ex.readers = append(ex.readers, positions.NewReader(source))
+			ex.readers = append(ex.readers, positions.NewFetcher(source))
 			continue
 		}
 		brokers := ex.config.Brokers
@@ -60,7 +60,7 @@ func (ex *externalSources) open(connector *kafkaconn.Connector, monitor *kafkaco
 		if err != nil {
 			return fmt.Errorf("external offsets of %s: %w", source.Name, err)
 		}
-		ex.readers = append(ex.readers, positions.NewTopicReader(source, client))
+		ex.readers = append(ex.readers, positions.NewTopicFetcher(source, client))
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func (ex *externalSources) start(p *poll) (wait func() []sourceResult) {
 
 // limit returns the context for reading a source. Its client is not monitored, so the cluster counts as answering if all its
 // brokers do.
-func (ex *externalSources) limit(p *poll, r *positions.Reader) (context.Context, context.CancelFunc) {
+func (ex *externalSources) limit(p *poll, r *positions.Fetcher) (context.Context, context.CancelFunc) {
 	if r.Connect == nil || r.Connect.Brokers != nil {
 		return context.WithTimeout(p.ctx, ex.config.BrokerDeadline)
 	}
@@ -107,7 +107,7 @@ func (ex *externalSources) limit(p *poll, r *positions.Reader) (context.Context,
 }
 
 // owned returns the sources in this exporter's shard. They are sharded by name, like groups.
-func (ex *externalSources) owned() (owned []*positions.Reader) {
+func (ex *externalSources) owned() (owned []*positions.Fetcher) {
 	for _, r := range ex.readers {
 		if ex.shard.owned.Owns(r.Name) {
 			owned = append(owned, r)

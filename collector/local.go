@@ -13,7 +13,7 @@ type localReader struct {
 	config   *Config
 	topology *topology
 
-	disk       *disk.Reader // nil without Config.LogDirs
+	disk       *disk.Scanner // nil without Config.LogDirs
 	last       model.Read[model.LocalBroker]
 	mismatches map[model.PartitionKey]mismatch
 }
@@ -21,7 +21,7 @@ type localReader struct {
 func newLocalReader(config *Config, top *topology) *localReader {
 	lr := &localReader{config: config, topology: top}
 	if len(config.LogDirs) > 0 {
-		lr.disk = disk.NewReader(config.LogDirs...)
+		lr.disk = disk.NewScanner(config.LogDirs...)
 	}
 	return lr
 }

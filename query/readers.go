@@ -61,6 +61,6 @@ func withoutExemptGroups(r *engine.Result, report *forecast.Report) *forecast.Re
 
 // onlyLeftOut reports whether a topic has groups, and none of them is a reader.
 func onlyLeftOut(t readers.Topic) bool {
-	isReader := func(r readers.Reader) bool { return !r.Standing.IsLeftOut() }
+	isReader := func(r readers.Behavior) bool { return !r.Standing.IsLeftOut() }
 	return len(t.Readers) > 0 && !slices.ContainsFunc(t.Readers, isReader)
 }

@@ -108,7 +108,7 @@ func TestAHistoryIsRestoredWhole(t *testing.T) {
 }
 
 func withHabits(t readers.Topic) int {
-	return len(slices.DeleteFunc(t.Readers, func(r readers.Reader) bool { return r.Time.Largest == 0 }))
+	return len(slices.DeleteFunc(t.Readers, func(r readers.Behavior) bool { return r.Time.Largest == 0 }))
 }
 
 // Just after a start, the predictor dates a job's last run by a coarse bound on a timestamp.

@@ -26,8 +26,8 @@ type reader struct {
 	WatchedFrom model.Millis `json:"wf,omitempty"`
 }
 
-func (r *reader) summary() readers.Reader {
-	out := readers.Reader{
+func (r *reader) summary() readers.Behavior {
+	out := readers.Behavior{
 		Group: r.Group, Standing: r.Standing, Time: r.Time.summary(), Bytes: r.Bytes.summary(), RecurredAt: r.Time.second().At,
 		Replay: readers.Peaks[model.Millis]{Largest: r.Replay.Value, At: r.Replay.At},
 	}

@@ -11,15 +11,15 @@ import (
 
 // Topic has the groups that read a topic or did so lately, sorted by name.
 type Topic struct {
-	Readers []Reader
+	Readers []Behavior
 	Traffic
 	Watched model.Millis
 }
 
 // Reader returns what is known of any group on the topic. Its usual lag is at least its period and the delay.
-func (t Topic) Reader(group string) Reader {
-	r := Reader{Group: group}
-	i, found := slices.BinarySearchFunc(t.Readers, group, func(r Reader, name string) int { return cmp.Compare(r.Group, name) })
+func (t Topic) Reader(group string) Behavior {
+	r := Behavior{Group: group}
+	i, found := slices.BinarySearchFunc(t.Readers, group, func(r Behavior, name string) int { return cmp.Compare(r.Group, name) })
 	if found {
 		r = t.Readers[i]
 	}
@@ -79,7 +79,7 @@ const (
 )
 
 // outcomeOf returns what a reason means for the question. docs/reference/commands.md has the same table.
-func (q Question) outcomeOf(why reason, r Reader) Outcome {
+func (q Question) outcomeOf(why reason, r Behavior) Outcome {
 	keepsLess := q.isCut || q.isRollback
 	switch {
 	case why == recurs && (keepsLess || r.Standing.IsExpected()):
@@ -98,7 +98,7 @@ func (q Question) outcomeOf(why reason, r Reader) Outcome {
 
 // Remark is what a judgement says about a group. Key is the limit that does not fit, if there is one.
 type Remark struct {
-	Reader
+	Behavior
 	Outcome Outcome
 	Key     topicconfig.Key
 	reason  reason
@@ -127,7 +127,7 @@ func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
 		remarkIfBelow := func(needed topicconfig.Limits, why reason) bool {
 			for _, k := range topicconfig.Keys() {
 				if k.KeepsLess(limits.Get(k), needed.Get(k)) {
-					j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(why, r), Key: k, reason: why})
+					j = append(j, Remark{Behavior: r, Outcome: q.outcomeOf(why, r), Key: k, reason: why})
 					return true
 				}
 			}
@@ -141,10 +141,10 @@ func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
 			remarkIfBelow(topicconfig.Limits{Age: r.Replay.Largest}, replayed)
 		}
 		if r.Standing != Reads {
-			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(standing, r), reason: standing})
+			j = append(j, Remark{Behavior: r, Outcome: q.outcomeOf(standing, r), reason: standing})
 		}
 		if q.isCut && r.mayPauseFor(toWatch) {
-			j = append(j, Remark{Reader: r, Outcome: q.outcomeOf(unwatched, r), reason: unwatched, toWatch: toWatch})
+			j = append(j, Remark{Behavior: r, Outcome: q.outcomeOf(unwatched, r), reason: unwatched, toWatch: toWatch})
 		}
 	}
 	return j
@@ -153,7 +153,7 @@ func (t Topic) Judge(limits topicconfig.Limits, q Question) (j Judgement) {
 // MayOutwait reports whether some reader pauses, and was watched too briefly to show that it returns within some limits.
 func (t Topic) MayOutwait(limits topicconfig.Limits) bool {
 	toWatch := t.timeToWatch(limits)
-	return slices.ContainsFunc(t.Readers, func(r Reader) bool { return r.mayPauseFor(toWatch) })
+	return slices.ContainsFunc(t.Readers, func(r Behavior) bool { return r.mayPauseFor(toWatch) })
 }
 
 // timeToWatch returns how long some limits keep a record. If no time follows from them, as under compaction or under

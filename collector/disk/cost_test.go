@@ -63,7 +63,7 @@ func largeLogDir(t testing.TB, partitions int) *logDir {
 func later() time.Time { return time.Now().Add(time.Hour) }
 
 // readCost returns the system calls of one Read, which must return all replicas.
-func readCost(t testing.TB, r *disk.Reader, partitions int) disk.Calls {
+func readCost(t testing.TB, r *disk.Scanner, partitions int) disk.Calls {
 	t.Helper()
 	before := r.Calls()
 	broker, problems := r.Read(later())

@@ -92,7 +92,7 @@ func (d *logDir) segment(dir string, base model.Offset, allocated int, records .
 }
 
 // read reads the log dir and fails the test on any problem.
-func (d *logDir) read(r *disk.Reader) model.LocalBroker {
+func (d *logDir) read(r *disk.Scanner) model.LocalBroker {
 	d.t.Helper()
 	broker, problems := r.Read(time.Now().Add(time.Hour))
 	for _, p := range problems {
@@ -101,4 +101,4 @@ func (d *logDir) read(r *disk.Reader) model.LocalBroker {
 	return broker
 }
 
-func (d *logDir) reader() *disk.Reader { return disk.NewReader(d.path) }
+func (d *logDir) reader() *disk.Scanner { return disk.NewScanner(d.path) }

@@ -14,7 +14,7 @@ import (
 )
 
 // describeSegments formats the segments of or-ders-3, or the problems if it is unreadable.
-func (d *logDir) describeSegments(r *disk.Reader) string {
+func (d *logDir) describeSegments(r *disk.Scanner) string {
 	broker, problems := r.Read(later())
 	if replica := broker.Replicas[key]; replica != nil {
 		return fmt.Sprintf("%+v %+v", replica.Segments, replica.Below)

@@ -23,8 +23,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Reader reads and caches the log dirs of one broker. It is not safe for concurrent use.
-type Reader struct {
+// Scanner reads and caches the log dirs of one broker. It is not safe for concurrent use.
+type Scanner struct {
 	dirs      []string
 	listings  map[string]listing
 	replicas  map[string]*replica // by directory
@@ -32,18 +32,18 @@ type Reader struct {
 	workers   []*dirReader
 }
 
-// NewReader returns a reader of the given log dirs. It opens nothing yet.
-func NewReader(dirs ...string) *Reader {
-	return &Reader{dirs: dirs, listings: map[string]listing{}, replicas: map[string]*replica{}}
+// NewScanner returns a scanner of the given log dirs. It opens nothing yet.
+func NewScanner(dirs ...string) *Scanner {
+	return &Scanner{dirs: dirs, listings: map[string]listing{}, replicas: map[string]*replica{}}
 }
 
 // Serves sets the log start offsets that ListOffsets returned. The checkpoint file lags them by up
 // to a minute.
-func (r *Reader) Serves(starts map[model.PartitionKey]model.Offset) { r.logStarts = starts }
+func (r *Scanner) Serves(starts map[model.PartitionKey]model.Offset) { r.logStarts = starts }
 
 // Read returns the current state of all log dirs. An unreadable replica is omitted and reported in
 // problems. now is the file system's time.
-func (r *Reader) Read(now time.Time) (broker model.LocalBroker, problems []model.Problem) {
+func (r *Scanner) Read(now time.Time) (broker model.LocalBroker, problems []model.Problem) {
 	checkpointed := map[string]checkpoints{}
 	var failures []error
 	for _, dir := range r.dirs {
@@ -65,7 +65,7 @@ func (r *Reader) Read(now time.Time) (broker model.LocalBroker, problems []model
 }
 
 // readDir checks the owner of a log dir, and lists its replicas if it has changed.
-func (r *Reader) readDir(dir string, now time.Time, broker *model.LocalBroker) error {
+func (r *Scanner) readDir(dir string, now time.Time, broker *model.LocalBroker) error {
 	id, err := readIdentity(dir)
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (r *Reader) readDir(dir string, now time.Time, broker *model.LocalBroker) e
 }
 
 // syncReplicas adds and removes replicas to match a log dir's entries.
-func (r *Reader) syncReplicas(dir string, entries []fs.DirEntry) {
+func (r *Scanner) syncReplicas(dir string, entries []fs.DirEntry) {
 	present := map[string]bool{}
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
@@ -108,7 +108,7 @@ func (r *Reader) syncReplicas(dir string, entries []fs.DirEntry) {
 
 // update reads all replicas, on one worker per processor: the first read mostly spends its time
 // opening files.
-func (r *Reader) update(now time.Time) (failures []error) {
+func (r *Scanner) update(now time.Time) (failures []error) {
 	replicas := slices.Collect(maps.Values(r.replicas))
 	var next atomic.Int64
 	var workers sync.WaitGroup
@@ -129,7 +129,7 @@ func (r *Reader) update(now time.Time) (failures []error) {
 }
 
 // workerReaders returns one dirReader per worker.
-func (r *Reader) workerReaders() []*dirReader {
+func (r *Scanner) workerReaders() []*dirReader {
 	for len(r.workers) < runtime.GOMAXPROCS(0) {
 		r.workers = append(r.workers, &dirReader{})
 	}

@@ -187,7 +187,7 @@ func TestCheckpointsApplyOnlyToTheirLogDir(t *testing.T) {
 	to.segment(copied, 0, 9, record{0, 5})
 	to.write("replication-offset-checkpoint", []byte("0\n1\nor-ders 3 1\n"))
 	to.write("log-start-offset-checkpoint", []byte("0\n1\nor-ders 3 1\n"))
-	for _, r := range []*disk.Reader{disk.NewReader(from.path, to.path+"/"), disk.NewReader(to.path, from.path+"/.")} {
+	for _, r := range []*disk.Scanner{disk.NewScanner(from.path, to.path+"/"), disk.NewScanner(to.path, from.path+"/.")} {
 		one := from.read(r).Replicas[key]
 		if one == nil || one.HighWatermark != model.Known(model.Offset(3)) || one.Start != 0 || one.Dir != from.path {
 			t.Errorf("replica %+v", one)

@@ -1,5 +1,5 @@
 // Package positions reads external offsets: those that stream jobs, mirroring tools and loaders store
-// outside consumer groups. A Reader reads one Source; the collector enforces its MaxAge. Each format has
+// outside consumer groups. A Fetcher reads one Source; the collector enforces its MaxAge. Each format has
 // a file format_NAME.go, and format.go is the entry point for those of files and URLs.
 //
 // A file or URL holds a JSON document:

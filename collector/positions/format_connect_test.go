@@ -23,7 +23,7 @@ type connect struct {
 	*kfake.Cluster
 	t      *testing.T
 	client *kgo.Client
-	reader *positions.Reader
+	reader *positions.Fetcher
 }
 
 func newConnect(t *testing.T, change func(*positions.Connect)) *connect {
@@ -43,7 +43,7 @@ func newConnect(t *testing.T, change func(*positions.Connect)) *connect {
 	}
 	format := mirror("offsets", "MirrorSourceConnector")
 	change(format)
-	c.reader = positions.NewTopicReader(positions.Source{Name: "mirror", Connect: format, MaxAge: time.Minute}, client())
+	c.reader = positions.NewTopicFetcher(positions.Source{Name: "mirror", Connect: format, MaxAge: time.Minute}, client())
 	t.Cleanup(c.reader.Close)
 	return c
 }

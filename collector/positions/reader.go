@@ -13,24 +13,24 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Reader reads one source. It is safe for concurrent use.
-type Reader struct {
+// Fetcher reads one source. It is safe for concurrent use.
+type Fetcher struct {
 	Source
 	client   *http.Client
 	fileBusy chan struct{} // holds a token while a file is read
 	topic    *topicReader  // nil unless Connect is set
 }
 
-// NewReader returns a reader of a validated file or URL source. It opens nothing yet.
-func NewReader(s Source) *Reader {
+// NewFetcher returns a fetcher of a validated file or URL source. It opens nothing yet.
+func NewFetcher(s Source) *Fetcher {
 	// The context sets the timeout. One idle connection is kept between polls.
-	return &Reader{Source: s, fileBusy: make(chan struct{}, 1), client: &http.Client{Transport: &http.Transport{
+	return &Fetcher{Source: s, fileBusy: make(chan struct{}, 1), client: &http.Client{Transport: &http.Transport{
 		Proxy: http.ProxyFromEnvironment, MaxIdleConns: 1, IdleConnTimeout: 10 * time.Minute,
 	}}}
 }
 
 // Close closes the reader's connections.
-func (r *Reader) Close() {
+func (r *Fetcher) Close() {
 	r.client.CloseIdleConnections()
 	if r.topic != nil {
 		r.topic.client.Close()
@@ -42,7 +42,7 @@ func (r *Reader) Close() {
 const maxClockSkew = model.Millis(60_000)
 
 // Read returns the source's current offsets. A source without any is an error.
-func (r *Reader) Read(ctx context.Context, now func() model.Instant) (Told, error) {
+func (r *Fetcher) Read(ctx context.Context, now func() model.Instant) (Told, error) {
 	content, err := r.readSource(ctx, now)
 	if err != nil {
 		return Told{}, err
@@ -56,7 +56,7 @@ func (r *Reader) Read(ctx context.Context, now func() model.Instant) (Told, erro
 	return content, nil
 }
 
-func (r *Reader) readSource(ctx context.Context, now func() model.Instant) (Told, error) {
+func (r *Fetcher) readSource(ctx context.Context, now func() model.Instant) (Told, error) {
 	switch {
 	case r.topic != nil:
 		return r.topic.read(ctx, now())
@@ -68,7 +68,7 @@ func (r *Reader) readSource(ctx context.Context, now func() model.Instant) (Told
 
 // readFileContext returns when ctx ends, even if a network file system blocks the read. Such a read cannot be
 // canceled, so at most one is outstanding.
-func (r *Reader) readFileContext(ctx context.Context, readAt model.Instant) (Told, error) {
+func (r *Fetcher) readFileContext(ctx context.Context, readAt model.Instant) (Told, error) {
 	select {
 	case r.fileBusy <- struct{}{}:
 	default:
@@ -131,7 +131,7 @@ func readFile(path string) (content Told, err error) {
 	return readDocument(file, model.InstantOf(info.ModTime()))
 }
 
-func (r *Reader) readURL(ctx context.Context, readAt model.Instant) (content Told, err error) {
+func (r *Fetcher) readURL(ctx context.Context, readAt model.Instant) (content Told, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.URL, nil)
 	if err != nil {
 		return content, errors.New("read positions: invalid URL")

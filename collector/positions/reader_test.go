@@ -55,7 +55,7 @@ func served(t *testing.T, status int, text string) positions.Source {
 
 func read(t *testing.T, s positions.Source) (positions.Told, error) {
 	t.Helper()
-	r := positions.NewReader(s)
+	r := positions.NewFetcher(s)
 	t.Cleanup(r.Close)
 	return r.Read(t.Context(), now)
 }
@@ -138,7 +138,7 @@ func TestReadEndsWithItsContext(t *testing.T) {
 	defer close(hangs)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := positions.NewReader(positions.Source{Name: "job", URL: server.URL}).Read(ctx, now); ctx.Err() == nil || err == nil {
+	if _, err := positions.NewFetcher(positions.Source{Name: "job", URL: server.URL}).Read(ctx, now); ctx.Err() == nil || err == nil {
 		t.Errorf("returned %v before the deadline", err)
 	}
 }

@@ -19,11 +19,11 @@ type topicReader struct {
 	log    connectLog
 }
 
-// NewTopicReader returns a reader of a validated source with Connect set. client must connect to
+// NewTopicFetcher returns a reader of a validated source with Connect set. client must connect to
 // the cluster that stores the topic; the reader closes it.
-func NewTopicReader(s Source, client *kgo.Client) *Reader {
+func NewTopicFetcher(s Source, client *kgo.Client) *Fetcher {
 	log := connectLog{Connect: s.Connect, offsets: map[string]connectOffset{}}
-	r := NewReader(s)
+	r := NewFetcher(s)
 	r.topic = &topicReader{client: client, topic: compacted.NewTopic(client, s.Connect.Topic), log: log}
 	return r
 }

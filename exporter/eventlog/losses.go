@@ -151,8 +151,8 @@ func backfillAttributes(a losses.Account) (out []any) {
 	out = append(out, "backfill_from", int64(a.Gone.From), "backfill_to", int64(a.Gone.To), "backfill_growing", a.Growing)
 	out = appendTime(out, "backfill_from_time", a.FromTime)
 	out = appendTime(out, "backfill_to_time", a.ToTime)
-	if a.Doubt != losses.NoDoubt {
-		out = append(out, "backfill_doubt", string(a.Doubt))
+	if a.Doubt() != losses.NoDoubt {
+		out = append(out, "backfill_doubt", string(a.Doubt()))
 	}
 	return out
 }

@@ -22,9 +22,16 @@ type Account struct {
 	ReadAgain OffsetRange
 	// InDoubt are those of Gone and Readable that the consumer may have read after all. Doubt gives the reason.
 	InDoubt OffsetRange
-	Doubt   Doubt
 	// Skip says what Readable means for alerts, rewinds and rollbacks.
 	Skip Skip
+}
+
+// Doubt returns why the consumer may have read the offsets InDoubt.
+func (a Account) Doubt() Doubt {
+	if a.InDoubt.Len() <= 0 {
+		return NoDoubt
+	}
+	return a.Skip.Doubt
 }
 
 // Doubt is why Kafka cannot show whether a consumer has read some offsets. Its values appear in the JSON field "doubt".
@@ -66,7 +73,7 @@ func (r *Record) Account() Account {
 		inDoubt = OffsetRange{a.Gone.From, max(r.Deleted.To, inDoubt.To)}
 	}
 	if inDoubt.Len() > 0 {
-		a.InDoubt, a.Doubt = inDoubt, a.Skip.Doubt
+		a.InDoubt = inDoubt
 	}
 	if certain := (OffsetRange{a.Gone.From, min(a.Gone.To, inDoubt.From)}); certain.Len() > 0 {
 		a.Certain, a.CertainToTime = certain, deletedToTime

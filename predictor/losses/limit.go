@@ -95,7 +95,7 @@ type mergeClass struct {
 }
 
 func (r *Record) mergeClass() mergeClass {
-	return mergeClass{r.TopicID, r.Account().Doubt, r.Uncertain(), r.OnlyListed()}
+	return mergeClass{r.TopicID, r.Account().Doubt(), r.Uncertain(), r.OnlyListed()}
 }
 
 // mergeClosed merges each pair's closed records into the newest of their class.

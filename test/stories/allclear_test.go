@@ -83,7 +83,7 @@ func (p *watchedPair) checkWarning(g missedRange, v *verdict.Verdict) error {
 	if warns && a.Skip.State == losses.SkipCounted {
 		p.warnedOf = g.At
 	}
-	mayHaveGoneBack := a.Doubt == losses.DoubtRewindPending || a.Doubt == losses.DoubtRewindUnproven
+	mayHaveGoneBack := a.Doubt() == losses.DoubtRewindPending || a.Doubt() == losses.DoubtRewindUnproven
 	if p.warnedOf == g.At && !warns && !mayHaveGoneBack {
 		return errors.New("its warning has ended")
 	}
@@ -178,7 +178,7 @@ func (e *exporter) printBackfill() error {
 		}
 		add("readable", a.Readable)
 		add("read again", a.ReadAgain)
-		add(string(a.Doubt), a.InDoubt)
+		add(string(a.Doubt()), a.InDoubt)
 		if a.Growing {
 			parts = append(parts, "growing")
 		}

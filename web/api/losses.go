@@ -132,7 +132,7 @@ func backfillJSON(a losses.Account) jsonBackfill {
 	out := jsonBackfill{
 		jsonTimedRange: timedRangeJSON(a.Gone, a.GoneRecords, a.FromTime, a.ToTime),
 		Growing:        a.Growing, Merged: a.Merged, Unfollowed: a.Unfollowed,
-		Readable: rangeJSON(a.Readable), ReadAgain: rangeJSON(a.ReadAgain), Doubt: a.Doubt,
+		Readable: rangeJSON(a.Readable), ReadAgain: rangeJSON(a.ReadAgain), Doubt: a.Doubt(),
 	}
 	if a.CertainRecords > 0 {
 		out.Certain = new(timedRangeJSON(a.Certain, a.CertainRecords, a.FromTime, a.CertainToTime))

@@ -37,8 +37,8 @@ func newLossRow(r *losses.Record, now model.Instant, neverJoined bool) lossRow {
 	row := lossRow{
 		At: formatTime(r.At), Evidence: view.Evidence(r),
 		Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
-		Readable: readableRange(r, a, now), Doubt: doubtOf(r, a.Doubt, neverJoined), Notes: lossNotes(r, a),
-		TooSlow: a.Doubt == losses.DoubtReadOrSkipped && r.Skipped.Len() > 0 && !r.MaybeRead,
+		Readable: readableRange(r, a, now), Doubt: doubtOf(r, a.Doubt(), neverJoined), Notes: lossNotes(r, a),
+		TooSlow: a.Doubt() == losses.DoubtReadOrSkipped && r.Skipped.Len() > 0 && !r.MaybeRead,
 	}
 	row.Deleted, row.PerhapsMissed = deletedRanges(a)
 	return row

@@ -133,7 +133,7 @@ func brokerStartsOnANewVolume(t *testing.T, s *server) {
 	c := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{"log.dirs": logDir}})
 	c.Must(c.CreateTopic(c.Context(time.Minute), kafkatest.Topic{Name: "orders"}))
 	flag := sidecar.Args[slices.IndexFunc(sidecar.Args, func(arg string) bool { return strings.HasPrefix(arg, "--log.dirs=") })]
-	reader := disk.NewReader(strings.TrimPrefix(flag, "--log.dirs="))
+	reader := disk.NewScanner(strings.TrimPrefix(flag, "--log.dirs="))
 	harness.Await(t, "the sidecar to read the topic", func() bool {
 		local, problems := reader.Read(time.Now())
 		return len(problems) == 0 && len(local.Replicas) > 0

@@ -7,8 +7,8 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Reader is what was seen of a group on the worst partition of a topic.
-type Reader struct {
+// Behavior is what was seen of a group on the worst partition of a topic.
+type Behavior struct {
 	Group    string
 	Standing Standing
 	Period   model.Millis // Period is the time between the runs of a job, or 0.
@@ -57,12 +57,12 @@ func (s Standing) IsExpected() bool { return s == Reads || s == FallsBehind || s
 func (s Standing) IsLeftOut() bool { return !s.IsExpected() && s != Gone && s != Abandoned }
 
 // mayPauseFor reports whether a group that reads the topic with pauses may stay away for longer than it was watched.
-func (r Reader) mayPauseFor(pause model.Millis) bool {
+func (r Behavior) mayPauseFor(pause model.Millis) bool {
 	return r.Standing == Reads && r.Pauses && r.Watched < pause
 }
 
 // WithDelay returns the reader with a usual lag of at least its period and the age of the records on arrival.
-func (r Reader) WithDelay(delay model.Millis) Reader {
+func (r Behavior) WithDelay(delay model.Millis) Behavior {
 	r.Time.Usual = max(r.Time.Usual, r.Period+delay)
 	// Runs count as regular if their gaps differ by up to a quarter, so such a lag is no exception.
 	if r.Time.Largest <= r.Time.Usual+r.Time.Usual/4 {
@@ -76,11 +76,11 @@ func (r Reader) WithDelay(delay model.Millis) Reader {
 }
 
 // Usual returns the lag that recurs.
-func (r Reader) Usual() topicconfig.Limits {
+func (r Behavior) Usual() topicconfig.Limits {
 	return topicconfig.Limits{Age: r.Time.Usual, Size: r.Bytes.Usual}
 }
 
 // Largest returns the largest lag apart from replays.
-func (r Reader) Largest() topicconfig.Limits {
+func (r Behavior) Largest() topicconfig.Limits {
 	return r.Usual().Longest(topicconfig.Limits{Age: r.Time.Largest, Size: r.Bytes.Largest})
 }
