@@ -60,7 +60,9 @@ func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig
 			present = present.Shortest(activeLimits(p.settings))
 		}
 	}
-	command := t.setLimits(limits, keys...)
-	logs := disks.Budget{}.Topic(w.Snapshot, w.report, t.name, present)
-	return command.Commented("keeps " + raised.Words(logs.StatedExtra(raised)))
+	var extra model.Bytes
+	if changesLimits := present.After(raised) != present; changesLimits {
+		extra = disks.Budget{}.Topic(w.Snapshot, w.report, t.name, present).StatedExtra(raised)
+	}
+	return t.setLimits(limits, keys...).Commented("keeps " + raised.Words(extra))
 }

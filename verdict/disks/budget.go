@@ -92,7 +92,8 @@ type Topic struct {
 
 // Topic returns the replicas of a topic that has some limits at present.
 func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, limits topicconfig.Limits) *Topic {
-	t := &Topic{limits: limits}
+	replicasOfFirst := s.Partitions.Get(model.PartitionKey{Topic: name}).Replicas
+	t := &Topic{limits: limits, replicas: make([]replica, 0, int(s.Topics[name].Partitions)*len(replicasOfFirst))}
 	for n := range s.Topics[name].Partitions {
 		key := model.PartitionKey{Topic: name, Partition: n}
 		partition := s.Partitions.Get(key)

@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Coder either appends rows to a buffer or reads one row from it. Each value is stored as a length byte, followed by
+// Coder either appends rows to a buffer or reads one row from it. Each number is stored as a length byte, followed by
 // that many bytes of a little-endian, zigzag-encoded integer.
 type Coder struct {
 	data    []byte
@@ -160,23 +160,23 @@ func (c *Coder) Rare(code func()) {
 	}
 }
 
-// Flags writes or reads up to 63 booleans as the bits of one integer.
+// Flags writes or reads up to eight booleans as the bits of one byte.
 func (c *Coder) Flags(fields ...*bool) {
-	var set int64
 	if c.reading {
-		Int(c, &set)
-		for _, field := range fields {
-			*field = set&1 != 0
-			set >>= 1
+		set := c.data[c.next]
+		c.next++
+		for i, field := range fields {
+			*field = set>>i&1 != 0
 		}
 		return
 	}
+	var set byte
 	for i, field := range fields {
 		if *field {
 			set |= 1 << i
 		}
 	}
-	Int(c, &set)
+	c.data = append(c.data, set)
 }
 
 // WithRoom returns the buffer capacity for rows that took size bytes in the last report. It leaves some room to grow.
