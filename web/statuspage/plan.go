@@ -54,7 +54,16 @@ func (s scene) planOf(group string, summary line) *planText {
 		return nil // The page says why it does not know the group.
 	}
 	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), LossesURL: lossesURL(group)}
+	answer := plan.Start(verdict.Choice{}).Answer
+	var options []string
 	for i, step := range wording.PlanSteps(plan) {
+		if step.Kind == wording.StepStart && answer == verdict.StartWait { // As a late step it could be below the first screen.
+			text.Cautions = slices.Insert(text.Cautions, 0, step.Note)
+			continue
+		}
+		if step.Kind == wording.StepRewind {
+			options = []string{"--rewind"}
+		}
 		if step.Kind.IsTakenByRecover() {
 			text.RecoverSteps = i + 1
 		}
@@ -63,12 +72,12 @@ func (s scene) planOf(group string, summary line) *planText {
 			Kind: step.Kind, Note: step.Note, Block: commandBlock{"step-" + id, step.Commands}, Change: patchesOf(id, step.Strimzi),
 		})
 	}
-	needsNothing := len(text.Steps) == 1 && plan.HasMembers && plan.Start(verdict.Choice{}).Answer == verdict.StartSafe
+	needsNothing := len(text.Steps) == 1 && plan.HasMembers && answer == verdict.StartSafe
 	if needsNothing {
 		return nil
 	}
 	if text.RecoverSteps > 0 || plan.HasGap(verdict.TopicsExcluded) {
-		text.Recover = wording.RecoverCommand(group, s.Address).Line(wording.NoLogin)
+		text.Recover = wording.RecoverCommand(group, s.Address, options...).Line(wording.NoLogin)
 	}
 	if len(plan.Raises) > 0 || s.hasExtendedTopic(plan) {
 		text.Steps[0].Remark = outputTopicsNote

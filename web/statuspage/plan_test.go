@@ -69,7 +69,7 @@ func TestEveryPageOfAGroupHasTheStepsForAllItsTopics(t *testing.T) {
 		if plan != planSection(second) {
 			t.Error("the second page has other steps")
 		}
-		if got, want := captures(plan, `<li class="step-([^"]*)`), []string{"raise", "shift", "note", "start"}; !slices.Equal(got, want) {
+		if got, want := captures(plan, `<li class="step-([^"]*)`), []string{"raise", "shift", "note"}; !slices.Equal(got, want) {
 			t.Errorf("steps %q, want %q", got, want)
 		}
 		blocks := captures(plan, `class="command[^"]*">([^<]*)`)

@@ -43,7 +43,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		},
 		"losing": {
 			shopWith(overtaken, "orders"), 14, []string{"critical records lost", "at any time retention may delete more unread records"},
-			[]string{"Do not start or restart", recoverCommand}, []string{recoverCommand, "--shift-by 0", "Do not start or restart"},
+			[]string{"Do not start or restart", recoverCommand}, []string{recoverCommand, "--shift-by 0", "Do not start the consumers yet"},
 		},
 		"skipped": {
 			shopWith(reset, "orders", "payments"), 16, []string{"critical records lost", "at any time retention may delete the records that it skipped"},

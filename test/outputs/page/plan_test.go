@@ -26,7 +26,7 @@ func TestPlanOfTwoHundredTopicsFitsOnTheFirstScreen(t *testing.T) {
 	b, s := openTab(t), serve(t, manyTopics(), 16)
 	b.open(s.url + path)
 	screen := eval[string](b, visibleTextJS)
-	for _, want := range []string{recoverCommand, "raise the retention of 200 topics", "Do not start or restart", "Backfill"} {
+	for _, want := range []string{recoverCommand, "raise the retention of 200 topics", "Do not start the consumers yet", "Backfill"} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("the first screen lacks %q; it has:\n%s", want, screen)
 		}
