@@ -32,6 +32,8 @@ type pageFacts struct {
 	expiryIsHarmless bool
 	// hasLost is set from a loss until the next poll.
 	hasLost bool
+	// missed is how many records the consumer had missed before that loss.
+	missed model.Offset
 }
 
 // checkPages takes in a poll that could read the whole cluster.
@@ -48,7 +50,9 @@ func (t *truthCheck) checkPages(r *engine.Result) {
 		}
 		p, pages := t.pages[c], v.Severity == alertconfig.Critical
 		p.isOwed = v.Requirement.Required() && !pages && !says(verdict.NoPageByOverrides) && !says(verdict.NoPageByPolicy)
-		if p.hasLost && p.isOwed {
+		// An expiry has done no harm if the consumer has started before any poll saw it, and has skipped nothing.
+		hasResumedUnharmed := c.Running && c.Speed > 0 && c.Missed == p.missed && !c.IsOutOfRange()
+		if p.hasLost && p.isOwed && !hasResumedUnharmed {
 			t.fail(fmt.Errorf("at %s, the required group %s has lost records or offsets, but does not page", clock(t.cluster.Elapsed()), c.Group))
 		}
 		if says(verdict.PageFollows) {
@@ -83,7 +87,7 @@ func (t *truthCheck) notePageIsDue(c *sim.Consumer, e event) {
 		t.fail(fmt.Errorf("at %s, the offsets of the required group %s expire with only a warning", clock(t.cluster.Elapsed()), c.Group))
 	}
 	// The loss of a consumer that reads is counted only once its commits show it.
-	p.hasLost = !c.Running || c.Speed == 0
+	p.hasLost, p.missed = !c.Running || c.Speed == 0, c.Missed
 	t.pages[c] = p
 }
 
