@@ -35,6 +35,8 @@ func RiskOf(f forecast.Pair, now model.Instant, within model.Millis) (r Risk, at
 		return Risk{Pair: f, Unknown: f.Quality.Reason.Or(0)}, false, true
 	case f.Quality.StaleAge.IsKnown():
 		return Risk{Pair: f, Unknown: forecast.Stale}, false, true
+	case f.Position.BeforeOvershoot.IsKnown():
+		return Risk{Pair: f, Unknown: forecast.BeyondEnd}, false, true
 	case a.SizeUnknown:
 		return Risk{Pair: f, Unknown: forecast.SizeUnreadable}, false, true
 	}

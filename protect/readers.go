@@ -109,7 +109,7 @@ func positionOf(f *forecast.Pair) (p position, ok bool) {
 	p = position{
 		partition:       f.Key.Partition,
 		kind:            f.Position.Kind,
-		offset:          f.Position.Offset,
+		offset:          f.Position.BeforeOvershoot.Or(f.Position.Offset),
 		logStart:        f.Log.Start.Or(0),
 		firstUnread:     f.Position.FirstUnread,
 		expires:         f.Expiry.At,

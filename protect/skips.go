@@ -37,7 +37,8 @@ func (g *Group) updateSkipped(skips []*losses.Record, pairs []forecast.Pair) {
 		coversSaved := loss.Skipped.From < g.SkippedTo[loss.Partition] && g.SkippedTo[loss.Partition] <= loss.Readable.To
 		_, savedAsDoubt := g.SkipDoubts[loss.Partition]
 		// Another instance may have had more evidence for a skip that this one only holds possible.
-		knowsAsMuch := savedAsDoubt || loss.Skip().State != losses.SkipPossible
+		state := loss.Skip().State
+		knowsAsMuch := savedAsDoubt || state != losses.SkipPossible && state != losses.SkipStartUnseen
 		if coversSaved && knowsAsMuch {
 			g.removeSkip(loss.Partition)
 		}

@@ -19,6 +19,8 @@ type Evidence struct {
 	// NeverJoined is set if the consumer may keep its own offsets, and so ignore those in Kafka. ResetUnproven is set if such a
 	// group has not advanced since its offsets were reset, and CommitsElsewhere if it runs, although it has stalled on Partitions.
 	NeverJoined, ResetUnproven, CommitsElsewhere bool
+	// Overshot is set if an offset was moved beyond the log end, and the plan moves it back.
+	Overshot bool
 	// SparkFails is set for a Spark query whose next record is deleted, so that it fails at its start.
 	SparkFails bool
 	// Spark is set for any Spark query. It has no auto.offset.reset.
@@ -53,6 +55,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 	e := Evidence{HasMembers: d.snapshot.Groups[d.Group].HasMembers(), Rates: a.Rates, Surge: a.Surge}
 	e.NeverJoined = c.pair != nil && c.pair.Standing.NeverJoined
 	e.ResetUnproven = slices.ContainsFunc(d.pairs, func(f *forecast.Pair) bool { return f.Position.ResetUnproven })
+	e.Overshot = c.pair != nil && c.pair.Position.BeforeOvershoot.IsKnown()
 	e.Spark = d.snapshot.Groups[d.Group].Spark
 	e.StartsAtEarliest = d.settings.StartsAtEarliest(d.Group, d.Topic) && !e.NeverJoined
 	e.SparkFails = e.Spark && slices.ContainsFunc(d.pairs, standsAtDeletedOffset)

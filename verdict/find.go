@@ -109,7 +109,7 @@ func (rf *riskFinder) addLoss(f *forecast.Pair) {
 		rf.add(lostCondition(f))
 	}
 	for _, loss := range rf.losses.onPartition(f.Key.Partition) {
-		if loss.Skip().IsRisk() {
+		if loss.Skip().CanPage() {
 			rf.add(rf.skipCondition(alertID{name: LossPredicted}, f, loss))
 		}
 	}

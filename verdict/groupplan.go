@@ -91,21 +91,26 @@ const (
 	BelowLogStart OffsetReason = "below_log_start"
 	OffsetExpired OffsetReason = "expired"
 	NoCommitYet   OffsetReason = "never_committed"
-	OffsetSkipped OffsetReason = "skipped"       // The offset moves only in a rewind.
-	DueToExpire   OffsetReason = "due_to_expire" // The offset stays. A new commit postpones its expiry under KIP-848.
-	OffsetKept    OffsetReason = "kept"          // The offset stays, unless the log start passes it before the commit.
+	// OffsetOvershot is an offset that was moved beyond the log end. It goes back to where the group had stopped.
+	OffsetOvershot OffsetReason = "moved_beyond_log_end"
+	OffsetSkipped  OffsetReason = "skipped"       // The offset moves only in a rewind.
+	DueToExpire    OffsetReason = "due_to_expire" // The offset stays. A new commit postpones its expiry under KIP-848.
+	OffsetKept     OffsetReason = "kept"          // The offset stays, unless the log start passes it before the commit.
 	// NothingUnread is a partition without a commit. A consumer with latest skips what arrives there before its start.
 	NothingUnread OffsetReason = "nothing_unread"
 	// NotExpected is a partition without a commit that a group which never joins is not expected to read.
 	NotExpected OffsetReason = "not_expected"
-	// BeyondEnd is an offset beyond the log end. Only the operator knows where the group must resume.
+	// BeyondEnd is an offset beyond the log end, of a group without a known position. Only the operator knows where the group must resume.
 	BeyondEnd OffsetReason = "beyond_log_end"
 )
 
-// Moves reports whether a consumer that starts before the commit would apply auto.offset.reset.
+// Moves reports whether a consumer that starts before the commit may skip records.
 func (r OffsetReason) Moves() bool {
-	return r == BelowLogStart || r == OffsetExpired || r == NoCommitYet
+	return r == BelowLogStart || r == OffsetExpired || r == NoCommitYet || r == OffsetOvershot
 }
+
+// isHarmlessWithEarliest reports whether a consumer with auto.offset.reset=earliest skips nothing if it starts before the commit.
+func (r OffsetReason) isHarmlessWithEarliest() bool { return r != OffsetOvershot }
 
 // PlannedOffset says where a group must resume on one partition. The log start may rise before someone commits the offset,
 // and then takes the place of any lower target.

@@ -24,6 +24,8 @@ func (e *evaluation) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
 	case f.Position.HasExpired():
 		o.Reason, o.Target = OffsetExpired, max(start, f.Position.Offset)
 	case !f.Position.IsCommitted():
+	case f.Position.BeforeOvershoot.IsKnown():
+		o.Reason, o.Target = OffsetOvershot, max(start, f.Position.BeforeOvershoot.Or(0))
 	case f.State == model.Known(forecast.Lost), hasStoppedOutOfRange(f), isLosing && isOutOfRange(f):
 		o.Reason = BelowLogStart
 	case e.isDueToExpire(f):

@@ -43,8 +43,9 @@ func (p *GroupPlan) Start(c Choice) Start {
 	}
 	for _, o := range slices.Concat(p.Offsets, p.OtherOffsets, p.ByHand) {
 		awaitsRewind := c.Rewind && o.Rewind.IsKnown() && p.Kind != model.KindShare
+		isHarmless := usesEarliest[o.Topic] && o.Reason.isHarmlessWithEarliest()
 		switch {
-		case awaitsRewind, p.skipsOnStart(o) && !usesEarliest[o.Topic]:
+		case awaitsRewind, p.skipsOnStart(o) && !isHarmless:
 			start.MustMove = append(start.MustMove, o)
 		case o.Reason == NothingUnread && !usesEarliest[o.Topic]:
 			start.Uncommitted = append(start.Uncommitted, o)

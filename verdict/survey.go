@@ -209,7 +209,8 @@ func (e *evaluation) protectRestores(pair model.PairKey, reason OffsetReason) bo
 // add notes the kind of step that an offset needs, apart from a rewind. A group that uses earliest need not wait for it.
 func (k *StepKinds) add(reason OffsetReason, usesEarliest bool) {
 	k.Commits = k.Commits || reason.Moves() || reason == DueToExpire
-	if reason.Moves() && !usesEarliest {
+	isHarmless := usesEarliest && reason.isHarmlessWithEarliest()
+	if reason.Moves() && !isHarmless {
 		k.OnlyBelowLogStart = reason == BelowLogStart && (k.OnlyBelowLogStart || !k.Moves)
 		k.Moves = true
 	}

@@ -113,6 +113,7 @@ type Jump struct {
 	AfterExpiry                bool // AfterExpiry is set if the group's offsets had expired.
 	Unwatched                  bool // Unwatched is set if no exporter could watch the group at the time.
 	BeyondEnd                  bool // BeyondEnd is set if the group's offsets were beyond the log end.
+	Overshot                   bool // Overshot is set as well if they were moved there from within the log.
 	// AfterReset and AfterRewind are set if the consumer may have ignored such a commit by a tool.
 	AfterReset, AfterRewind bool
 	FellShort               bool // FellShort is set if a rewind has left out the skipped offsets.
@@ -239,8 +240,7 @@ func lostRecords(s *situation, c *condition) *LostRecords {
 		lost.Backfill = gone
 		return lost
 	}
-	isSkip := func(loss *losses.Record) bool { return loss.Skipped.Len() > 0 && !loss.ReadByOverride }
-	if lost.Offsets == 0 && slices.ContainsFunc(s.losses, isSkip) {
+	if lost.Offsets == 0 && slices.ContainsFunc(s.losses, (*losses.Record).HasSignOfSkip) {
 		return nil
 	}
 	return lost
@@ -256,6 +256,7 @@ func jumpOf(s *situation) *Jump {
 			jump.Readable = model.Sum(jump.Readable, readable.Len())
 			jump.FellShort = jump.FellShort || skip.State == losses.SkipRewoundShort
 			jump.BeyondEnd = jump.BeyondEnd || loss.BeyondEnd
+			jump.Overshot = jump.Overshot || loss.Overshot
 			jump.AfterExpiry = jump.AfterExpiry || loss.Expired
 			jump.Unwatched = jump.Unwatched && skip.State == losses.SkipUnwatched
 			jump.AfterReset = jump.AfterReset || skip.State == losses.SkipResetInDoubt

@@ -22,7 +22,7 @@ type loggedLoss struct {
 }
 
 func loggedLossOf(r *losses.Record) loggedLoss {
-	logged := loggedLoss{asLoss: !r.OnlyListed(), withSkipped: r.Skipped.Len() > 0 && !r.ReadByOverride, afterExpiry: r.Uncounted > 0}
+	logged := loggedLoss{asLoss: !r.OnlyListed(), withSkipped: r.HasSignOfSkip(), afterExpiry: r.Uncounted > 0}
 	logged.onlyInDoubt = r.JumpedTo > 0 && !logged.withSkipped
 	logged.backfillTo = r.Deleted.To - model.Offset(r.Uncounted)
 	if logged.withSkipped {

@@ -91,10 +91,13 @@ func (f *Pair) Missing(now model.Instant) (reason Reason, ok bool) {
 // WhyNoForecast returns why there is no forecast for a group that may have unread records. a is the assessment of f.
 // ok is false if there is a forecast, if none is needed, or if the committed offset has
 // expired, which ExpiredUnread reports. A forecast from stale offsets stored outside Kafka is only a worst case, so it
-// counts as missing.
+// counts as missing. So does one that holds only if an offset is moved back from beyond the log end.
 func (f *Pair) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
 	if f.assumesStaleSourceStopped() {
 		return Stale, true
+	}
+	if f.Position.BeforeOvershoot.IsKnown() {
+		return BeyondEnd, true
 	}
 	reason, ok = f.Quality.Reason.Get()
 	hasDeadline := a.Deadline.IsKnown() && !a.IfStopped

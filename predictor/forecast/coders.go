@@ -33,7 +33,7 @@ func (p *Position) code(c *rows.Coder) {
 	c.Flags(&p.LooksUnused, &p.SeemsRetired, &p.Renewed, &p.DeletionLooksLikeExpiry, &p.ResetUnproven)
 	rows.Int(c, &p.Kind)
 	rows.Int(c, &p.Offset)
-	rows.Maybe(c, &p.FirstUnread)
+	rows.Maybe(c, &p.FirstUnread, &p.BeforeOvershoot)
 	c.Instants(&p.ReadAt)
 }
 
@@ -48,7 +48,7 @@ func (b *Backlog) code(c *rows.Coder) {
 }
 
 func (p *Pace) code(c *rows.Coder) {
-	c.Flags(&p.Unmoved, &p.Backdated, &p.Replaying, &p.CommitsElsewhere)
+	c.Flags(&p.Unmoved, &p.StoodStillAtRisk, &p.Backdated, &p.Replaying, &p.CommitsElsewhere)
 	c.Floats(&p.Rate)
 	c.Rare(func() {
 		c.Floats(&p.RecentRead, &p.RecentWritten)

@@ -113,6 +113,7 @@ func (fc *forecaster) checkOffset(f *Pair, g *model.Group, pair *pairstate.Pair)
 	// Reported is the offset exactly as the coordinator returned it.
 	f.Position.Kind, f.Position.Offset = Committed, offset.Reported
 	f.Position.ReadAt = model.Known(offset.ReadAt)
+	f.Position.BeforeOvershoot = model.MaybeOf(offset.Value, offset.Overshot && offset.Reported > fc.Log.Start())
 	switch {
 	case !fc.Log.HasOffsets():
 		return Unreadable

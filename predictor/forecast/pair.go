@@ -66,6 +66,9 @@ type Position struct {
 	// FirstUnread is the first offset that the group has yet to read, after any transaction markers. It may be below the log
 	// start offset. It is known only if the group is required to read the topic, or the position is an assumed one.
 	FirstUnread model.Maybe[model.Offset]
+	// BeforeOvershoot is known if the committed offset was moved beyond the log end while the group was stopped. It is where the
+	// group had stopped, and the backlog and the deadlines count from there. A consumer that starts at Offset skips records.
+	BeforeOvershoot model.Maybe[model.Offset]
 	// LooksUnused is set if nothing shows that the committed offset was in use lately. The group has shown no member or
 	// commit, is not known to have read a recent record, and has no offset that the protect command has saved.
 	LooksUnused bool
@@ -138,6 +141,9 @@ type Pace struct {
 	// Backdated is set, together with Unmoved, if ProgressAt is earlier than the exporter's first sight of the group.
 	// That happens for offsets stored outside Kafka, if the store records when they were last written.
 	Backdated bool
+	// StoodStillAtRisk is set, together with Unmoved, while the consumption rate is unknown, if the lag had used half of the
+	// retention before that was raised.
+	StoodStillAtRisk bool
 	// Replaying is set if a poll saw the group move back to, or begin at, records that are older than retention.ms, until
 	// it has passed such records.
 	Replaying bool

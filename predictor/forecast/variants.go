@@ -65,6 +65,7 @@ func (f *Pair) WithoutStale(reportTime, cutoff model.Instant) Pair {
 	commitIsStale := f.Position.ReadAt.Or(cutoff) < cutoff
 	if commitIsStale || inputsAreStale && !f.Position.IsCommitted() {
 		out.Position.Kind, out.Position.Offset = NoPosition, 0
+		out.Position.BeforeOvershoot = model.Maybe[model.Offset]{}
 	}
 	if !inputsAreStale {
 		return out

@@ -58,6 +58,9 @@ type Record struct {
 	// Unsuspected is true if nothing but AutoReset points to a skip, as when the backlog was small enough to have been
 	// read. MaybeRead is then true too.
 	Unsuspected bool `json:"us,omitempty"`
+	// StartUnseen is true, together with Unsuspected, if no poll shows that the consumer started without an offset. It may have
+	// been running all the time. The range never pages, and AutoReset is true only if the commit shows that nothing was read.
+	StartUnseen bool `json:"su,omitempty"`
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
@@ -65,8 +68,10 @@ type Record struct {
 	Early bool `json:"ea,omitempty"`
 	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
-	// BeyondEnd is true if the group's first offset was beyond the log end, as after a migration.
+	// BeyondEnd is true if the group's offset was beyond the log end. Overshot is true as well if the offset was moved there from
+	// within the log, and false if it was the group's first, as after a migration.
 	BeyondEnd bool `json:"be,omitempty"`
+	Overshot  bool `json:"os,omitempty"`
 	// Rewound is true once the group has moved its committed offset back far enough to read offsets that it had skipped.
 	Rewound bool `json:"rw,omitempty"`
 	// JumpedTo is the first commit after the jump. Skipped.To is only an estimate, but no skip reaches beyond JumpedTo.
@@ -116,8 +121,13 @@ func (r *Record) Key() model.PairKey {
 func (r *Record) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) && r.Lost == 0 }
 
 // OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
-// a skip, or that were deleted after the expiry of a group that has not returned.
+// a sign of a skip, or that were deleted after the expiry of a group that has not returned.
 func (r *Record) OnlyListed() bool {
-	hasSkip := r.Skipped.Len() > 0 && !r.ReadByOverride
-	return r.Lost == r.Uncounted && !hasSkip && (r.Uncounted > 0 || r.JumpedTo > 0)
+	return r.Lost == r.Uncounted && !r.HasSignOfSkip() && (r.Uncounted > 0 || r.JumpedTo > 0)
+}
+
+// HasSignOfSkip reports whether the record has a Skipped range that an alert or a warning in the log can be about.
+func (r *Record) HasSignOfSkip() bool {
+	mayHaveRunAllTheTime := r.StartUnseen && !r.AutoReset
+	return r.Skipped.Len() > 0 && !r.ReadByOverride && !mayHaveRunAllTheTime
 }

@@ -10,6 +10,7 @@ const (
 	SkipCounted                        // The group was too slow to have read them.
 	SkipUncertain                      // The jump looks like a skip, but the group may have been fast enough.
 	SkipPossible                       // Only a commit at the log end points to a skip.
+	SkipStartUnseen                    // As SkipPossible, but no poll shows that the consumer started without an offset.
 	SkipUnwatched                      // The group may have read them while no exporter watched it.
 	SkipResetInDoubt                   // The consumer may have ignored a tool's reset. This state lasts for a day.
 	SkipRewindPending                  // A tool has rewound the group, and its consumer has yet to commit.
@@ -41,6 +42,7 @@ var skipRules = [...]struct {
 	SkipCounted:       {ifOutOfRange, true, forAll},
 	SkipUncertain:     {ifOutOfRange, true, ifRequired},
 	SkipPossible:      {ifOutOfRange, true, forNone},
+	SkipStartUnseen:   {ifOutOfRange, true, forNone},
 	SkipUnwatched:     {forAll, true, forAll},
 	SkipResetInDoubt:  {forAll, true, forAll},
 	SkipRewindPending: {forNone, false, forNone},
@@ -59,7 +61,12 @@ type Skip struct {
 }
 
 // IsRisk reports whether an alert can be about the skip.
-func (s Skip) IsRisk() bool { return skipRules[s.State].warns != forNone }
+func (s Skip) IsRisk() bool { return s.CanPage() || s.WarnsWithoutPage() }
+
+// CanPage reports whether the skip pages when retention is about to delete its offsets.
+func (s Skip) CanPage() bool {
+	return skipRules[s.State].warns != forNone && s.State != SkipStartUnseen
+}
 
 // IsCertain reports whether the group was too slow to have read the offsets, and cannot have gone back to them since.
 func (s Skip) IsCertain() bool {
@@ -132,6 +139,8 @@ func (r *Record) StateAtJump() (SkipState, Doubt) {
 	switch {
 	case r.Skipped.Len() == 0, r.ReadByOverride:
 		return SkipListed, doubt
+	case r.StartUnseen:
+		return SkipStartUnseen, doubt
 	case r.Unsuspected:
 		return SkipPossible, doubt
 	case r.Unwatched:

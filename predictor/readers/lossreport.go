@@ -53,8 +53,9 @@ func (rs *Set) recordLosses(key model.PairKey, g *model.Group, found []pairstate
 			r.JumpedTo = max(r.Skipped.To, loss.JumpedTo)
 			r.MaybeRead = loss.MaybeRead
 			r.AutoReset = loss.AutoReset
-			r.BeyondEnd = loss.Why == pairstate.Foreign
-			r.Unsuspected = loss.AutoReset && !loss.Suspected // If a detector has found the same skip, add keeps that one instead.
+			r.BeyondEnd, r.Overshot = loss.Why.WasBeyondEnd(), loss.Why == pairstate.Overshot
+			r.Unsuspected = loss.Unsuspected // If a detector has found the same skip, add keeps that one instead.
+			r.StartUnseen = loss.StartUnseen
 		}
 		if loss.AfterToolReset {
 			r.DoubtedAt = loss.At

@@ -200,6 +200,7 @@ func (l *look) seeOffset(o *verdict.PlannedOffset, log Log) {
 	case !hasCommit && polled.Reason == verdict.NothingUnread && log.End > polled.LogEnd:
 		o.Reason = verdict.NoCommitYet
 	case !hasCommit:
+	case polled.Reason == verdict.OffsetOvershot && o.Committed == polled.Committed: // It has yet to be moved back.
 	case commit.Offset > log.End:
 		o.Reason = verdict.BeyondEnd
 		l.plan.AddGap(verdict.BeyondLogEnd, o.Topic)

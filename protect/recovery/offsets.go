@@ -22,14 +22,16 @@ const rewindLeavesOut = "The rewind leaves out the offsets %s, because retention
 var errBeyondEnd = errors.New("the planned offset is beyond the end of the log")
 
 // newOffset returns a planned offset for a log that starts at logStart. Whatever the plan says, an offset that exists moves only
-// up to the log start or, in a rewind, back.
+// up to the log start, or else back in a rewind or from beyond the log end.
 func newOffset(c verdict.Commit, logStart model.Offset, o Options) Offset {
 	to := max(c.Committed.Or(c.To), logStart)
-	if isRewind := o.Rewind && c.Rewind.IsKnown() && c.To < c.Committed.Or(c.Target); isRewind {
+	isRewind := o.Rewind && c.Rewind.IsKnown() && c.To < c.Committed.Or(c.Target)
+	if isRewind || c.Reason == verdict.OffsetOvershot {
 		to = max(c.To, logStart)
 	}
 	offset := Offset{Outcome: Outcome{Status: Planned}, PartitionKey: c.PartitionKey, From: c.Committed, To: model.Known(to), Reason: c.Reason}
 	switch from, hasCommit := c.Committed.Get(); {
+	case hasCommit && to < from && to >= c.Target && c.Reason == verdict.OffsetOvershot: // The reason stays, because this is no rewind.
 	case hasCommit && to < from:
 		offset.Reason, offset.Rereads = verdict.OffsetSkipped, c.Rereads
 	case hasCommit && to > from:

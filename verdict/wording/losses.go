@@ -63,6 +63,8 @@ func jumpCauseText(jump *verdict.Jump) string {
 		return "A tool may have reset it."
 	case jump.Unwatched:
 		return "The exporter could not watch it for a while."
+	case jump.Overshot:
+		return "Its committed offset had been moved beyond the log end."
 	case jump.BeyondEnd:
 		return "Its committed offset was beyond the log end, as after a migration."
 	case jump.AfterExpiry:
@@ -94,7 +96,7 @@ func jumpText(d *verdict.Decision) string {
 		return past + upTo + "It " + unless
 	case jump.AfterRewind && d.Evidence.NeverJoined:
 		return past + upTo + "A job with its own checkpoint ignores a rewind, so look in its log for the offset at which it started."
-	case jump.AfterRewind:
+	case jump.AfterRewind, jump.Overshot:
 		return past + upTo + "Its log shows at which offset it started."
 	case jump.AfterReset:
 		return jumped + "If it ignored a reset, it " + unless

@@ -141,12 +141,16 @@ func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	add := func(kind StepKind, note string, commands []Command) {
 		steps = append(steps, PlanStep{Kind: kind, Note: sentences(note, useExecute), Commands: block(commands)})
 	}
-	if committed := offsetsWhere(p.Offsets, hasCommit); len(committed) > 0 && needsShift(p) {
+	if committed := offsetsWhere(p.Offsets, canShift); len(committed) > 0 && needsShift(p) {
 		add(StepShift, shiftNote(p), shiftByZero(p.Group, committed))
 	}
 	const stopAndSet = "stop its consumers and set its offsets on "
 	if missing := offsetsWhere(p.Offsets, mustBeSet); len(missing) > 0 {
 		add(StepSet, unlessReadNow+stopAndSet+partitionCount(missing)+" without one, so that it skips and repeats nothing.", setCommands(p.Group, missing))
+	}
+	if overshot := offsetsWhere(p.Offsets, isOvershot); len(overshot) > 0 {
+		note := unlessReadNow + stopAndSet + partitionCount(overshot) + " back to where it had stopped before they were moved beyond the log end."
+		add(StepSet, note, setCommands(p.Group, overshot))
 	}
 	if inDoubt := offsetsWhere(p.Offsets, dependsOnReset); len(inDoubt) > 0 {
 		note := "Unless it uses auto.offset.reset=earliest or has read any of these partitions since you loaded this page, " +
@@ -175,13 +179,20 @@ func dependsOnReset(o verdict.PlannedOffset) bool { return o.DependsOnReset }
 
 func isBelowLogStart(o verdict.PlannedOffset) bool { return o.Reason == verdict.BelowLogStart }
 
+func isOvershot(o verdict.PlannedOffset) bool { return o.Reason == verdict.OffsetOvershot }
+
+// canShift reports whether a shift by 0 is right for an offset. Kafka's tool would move an overshot one to the log end.
+func canShift(o verdict.PlannedOffset) bool { return hasCommit(o) && !isOvershot(o) }
+
 func isDueToExpire(o verdict.PlannedOffset) bool { return o.Reason == verdict.DueToExpire }
 
 // needsShift reports whether the plan needs a commit of the offsets that the group has. It does not if it only sets offsets
-// where nothing is unread, or if it only rewinds, and does so on all partitions.
+// where nothing is unread, if it only moves overshot ones back, or if it only rewinds, and does so on all partitions.
 func needsShift(p *verdict.GroupPlan) bool {
 	isNotRewound := func(o verdict.PlannedOffset) bool { return hasCommit(o) && !canRewind(o) }
-	return p.Moves() || slices.ContainsFunc(p.Offsets, isDueToExpire) || p.CanRewind() && slices.ContainsFunc(p.Offsets, isNotRewound)
+	isInvalid := func(o verdict.PlannedOffset) bool { return o.Reason.Moves() && !isOvershot(o) }
+	return slices.ContainsFunc(p.Offsets, isInvalid) || slices.ContainsFunc(p.Offsets, isDueToExpire) ||
+		p.CanRewind() && slices.ContainsFunc(p.Offsets, isNotRewound)
 }
 
 // shiftNote returns the condition and the purpose of the shift. Where it only goes with another reset, it has that one's condition.

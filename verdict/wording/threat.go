@@ -73,6 +73,10 @@ func riskText(d *verdict.Decision) string {
 
 func missingText(d *verdict.Decision) string {
 	reason := "(reason " + d.Threat.MissingReason + ")"
+	if d.Threat.MissingReason == forecast.BeyondEnd.String() && d.Evidence.Overshot {
+		return "Its committed offset was moved beyond the log end " + reason + ", so a consumer that starts may skip the records before that offset." +
+			" Before it starts, move it back with recover or the steps on its status page."
+	}
 	if d.Threat.MissingReason == forecast.BeyondEnd.String() {
 		return "Its committed offset is beyond the log end " + reason + ", so a consumer that starts will skip the log or read all of it again." +
 			" Before it starts, reset it to a time with kafka-consumer-groups.sh --reset-offsets --to-datetime."

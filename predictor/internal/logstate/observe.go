@@ -31,6 +31,7 @@ func (p *Partition) ObserveTopic(id model.TopicID) (recreated bool) {
 func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings checktime.Brokers, cache SettingsCache) (advance *Advance) {
 	l := &p.log
 	savedAt, _ := l.EndRead().At() // Just after Restore, the last read of the high watermark has the checkpoint's time.
+	leaderBefore, endBefore := p.leader, l.End()
 	p.observeLeader(f)
 	leader := p.leader.ID.Or(f.Leader) // While the partition has no leader, its last known leader is used.
 	broker := brokerOf(s, f, leader)
@@ -48,6 +49,10 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	}
 
 	advance = p.observeOffsets(s, f)
+	hasNewLeader := leaderBefore.ID.IsKnown() && p.leader != leaderBefore
+	if hasNewLeader || l.End() < endBefore {
+		p.endDisturbedAt = s.At
+	}
 	p.observeSize(f, s.Started)
 	if l.HasSettings() && !p.confirmed.holdsUnder(set) {
 		p.confirmed = nil

@@ -27,6 +27,7 @@ func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
 		Counted:   q.counter.countedUpTo,
 		PassStart: q.counter.passStart,
 		Losing:    q.counter.held.Losing,
+		HalfUsed:  q.counter.held.HalfUsed,
 
 		Committed:    commit.After,
 		CommitSpread: commit.Spread,
@@ -50,6 +51,7 @@ func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
 		Unfollowed:    q.Unfollowed(),
 		Replaying:     q.Replaying(),
 		Foreign:       q.rare().origin == foreign,
+		Overshoot:     cloneOf(q.rare().overshoot),
 		Wakes:         q.rare().wakes,
 		Assigned:      q.AssignedWhileCommitting(),
 	}
@@ -108,13 +110,17 @@ func Restore(s Saved, savedAt model.Instant) *Pair {
 			Counters:    Counters{Lost: max(0, s.Lost), Skipped: max(0, s.Skipped), BelowSince: s.LostAt, Last: max(0, s.LastLost)},
 			countedUpTo: max(0, s.Counted),
 			hasBaseline: !s.NoOffset,
-			held:        Held{Losing: s.Losing},
+			held:        Held{Losing: s.Losing, HalfUsed: s.HalfUsed},
 			passStart:   s.PassStart,
 		},
 		resets: resetDetector{nextTimestamp: s.NextTimestamp, purges: s.Purges, obsolete: s.Obsolete},
 	}
 	if !s.NoOffset {
-		q.commit = expiry.RestoreCommit(expiry.SavedCommit{After: s.Committed, Spread: s.CommitSpread, HasEpoch: s.HasEpoch}, s.Position)
+		committed := s.Position
+		if s.Overshoot != nil {
+			committed = s.Overshoot.Committed
+		}
+		q.commit = expiry.RestoreCommit(expiry.SavedCommit{After: s.Committed, Spread: s.CommitSpread, HasEpoch: s.HasEpoch}, committed)
 	}
 	if rare := s.uncommonState(); rare != (uncommonState{}) {
 		*q.editRare() = rare
@@ -143,7 +149,7 @@ func (s *Saved) uncommonState() uncommonState {
 	rare := uncommonState{
 		expires: max(0, s.Expires), restoredAt: max(0, s.Restored), lastRead: cloneOf(s.LastRead), recoveries: cloneOf(s.Recoveries),
 		wait: s.Wait.clone(), resetUnproven: s.ResetUnproven, unfollowed: s.Unfollowed,
-		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned,
+		replaying: s.Replaying, wakes: s.Wakes, assigned: s.Assigned, overshoot: cloneOf(s.Overshoot),
 	}
 	if s.Replaying {
 		rare.replayedFrom = s.Position

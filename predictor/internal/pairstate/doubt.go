@@ -22,6 +22,10 @@ func (q *Pair) noteDoubt(c *nextCommit) {
 	firstReadable := max(from, log.Start())
 	seenInvalid := q.startBefore(poll, c.why, firstReadable) != noStart
 	invalidUnseen := q.mayHaveBecomeInvalid(poll, from, commit.Offset)
+	if !invalidUnseen && q.mayHaveMissedArrivals(c, firstReadable) {
+		q.noteMissedArrivals(c, firstReadable)
+		return
+	}
 	if !seenInvalid && !invalidUnseen {
 		return
 	}
@@ -42,6 +46,36 @@ func (q *Pair) noteDoubt(c *nextCommit) {
 		doubt.MaybeRead, doubt.Unwatched = true, true
 	}
 	q.editRare().possibleSkip = new(doubt)
+}
+
+// mayHaveMissedArrivals reports whether a group had no backlog before a long gap in the polls, and may have started without an
+// offset during that gap. It has then skipped what had arrived, unless its auto.offset.reset is earliest.
+func (q *Pair) mayHaveMissedArrivals(c *nextCommit, firstReadable model.Offset) bool {
+	poll := c.poll
+	if !reset.IsUnwatched(poll.Snapshot.Started.Sub(poll.previousPoll()), c.log.Poll()) || poll.Retired || isByOperator(poll, c.Commit) {
+		return false
+	}
+	hadBacklog := c.endAt(poll.previousPoll())-firstReadable > maxMarkers
+	if hadBacklog || c.Offset-firstReadable <= maxMarkers {
+		return false
+	}
+	wasFoundStopped := q.Expiry() != 0 || q.LastRead() != nil
+	mayBeDue := q.hadConsumerOffset(poll) && q.HasOffset() && wasFoundStopped && q.mayHaveExpired(poll)
+	return c.why == Expired || mayBeDue
+}
+
+// noteMissedArrivals remembers the range of mayHaveMissedArrivals. It raises no alert if the consumer may have run all the time,
+// or if nothing dates the expiry.
+func (q *Pair) noteMissedArrivals(c *nextCommit, firstReadable model.Offset) {
+	doubt := Loss{
+		At: c.poll.Snapshot.At, From: firstReadable, To: firstReadable, Skipped: c.Offset - firstReadable,
+		Inferred: true, MaybeRead: true, Unwatched: true, Expired: c.why == Expired,
+	}
+	if hasOnlyCommitted(c.poll.Group) || c.why != Expired && q.hasUndatedExpiry() {
+		doubt.Unsuspected, doubt.StartUnseen = true, true
+	}
+	q.addUncounted(&doubt)
+	q.editRare().possibleSkip = &doubt
 }
 
 // addUncounted puts the deleted offsets before a jump in doubt, if they are not counted as lost. A single one may be a marker.
@@ -70,7 +104,22 @@ func (q *Pair) mayHaveBecomeInvalid(poll *Poll, position, committed model.Offset
 	logStart := poll.Partition.Log().Start()
 	hasPurged := q.purgesLog(poll) || poll.Partition.DeletedEarly() && logStart == committed
 	isDeleted := logStart-position > 1 && !hasPurged && q.wasAtRisk(poll)
-	return isDeleted || q.canHaveExpired(poll) && q.estimatedExpiry(poll.Absence.Retention) <= poll.Snapshot.At
+	return isDeleted || q.mayHaveExpired(poll)
+}
+
+// mayHaveExpired reports whether Kafka may have expired the offset since it was last read. An expiry without a date may come at
+// any time, but is too unlikely to count between two consecutive polls.
+func (q *Pair) mayHaveExpired(poll *Poll) bool {
+	if !q.canHaveExpired(poll) {
+		return false
+	}
+	missedPoll := poll.Snapshot.Started.Sub(q.readAt) > poll.Partition.Log().Poll()*3/2
+	return q.hasUndatedExpiry() && missedPoll || q.estimatedExpiry(poll.Absence.Retention) <= poll.Snapshot.At
+}
+
+// hasUndatedExpiry reports whether the group was found stopped, and neither the polls nor a record show since when.
+func (q *Pair) hasUndatedExpiry() bool {
+	return q.Expiry() == 0 && q.LastRead() != nil && q.LastRead().Timestamp == 0
 }
 
 // wasAtRisk reports whether a loss was forecast when the group was last seen, or its lag had used half of the retention.

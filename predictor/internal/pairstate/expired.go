@@ -53,6 +53,7 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 		q.uncommon.resetUnproven = true
 	}
 	q.becomeCommitted(offset, ownLog)
+	q.uncommon.overshoot = nil
 	q.counter.BelowSince = 0
 	q.counter.markCountedUpTo(offset)
 	const isNew = true
@@ -253,7 +254,7 @@ func (q *Pair) pagesForSkipped(loss Loss) bool {
 // hasReadByOverride reports whether the operator's word on auto.offset.reset settles the doubt of a loss.
 func (q *Pair) hasReadByOverride(loss Loss) bool {
 	deletedInDoubt := loss.Unwatched && loss.From < loss.To
-	return q.rare().startsAtEarliest && EarliestExplains(loss.MaybeRead, loss.Why == Foreign, deletedInDoubt)
+	return q.rare().startsAtEarliest && EarliestExplains(loss.MaybeRead, loss.Why.WasBeyondEnd(), deletedInDoubt)
 }
 
 // EarliestExplains reports whether a consumer with auto.offset.reset=earliest has surely read a range. That setting does not

@@ -16,7 +16,12 @@ const (
 	Cleared               // A member has removed its offset, because that was out of range.
 	Uncommitted           // It reads the topic, and has never committed here.
 	Foreign               // Its offset seems to be that of another cluster.
+	Overshot              // Its offset was moved beyond the log end; see Overshoot. Only a Loss has this value.
 )
+
+// WasBeyondEnd reports whether the offset was beyond the log end. It becomes valid if the log grows past it, and a consumer then
+// skips the records before it whatever its auto.offset.reset.
+func (why Invalid) WasBeyondEnd() bool { return why == Foreign || why == Overshot }
 
 // origin says which log a committed offset seems to be of. It stays when the offset expires.
 type origin uint8
@@ -59,7 +64,7 @@ func (q *Pair) originAfter(poll *Poll, offset model.Offset) origin {
 	switch {
 	case !isBeyondEnd:
 		return ownLog
-	case q.state == noOffset:
+	case q.state == noOffset, q.state == deleted:
 		return seemsForeign
 	case before == seemsForeign && !hasMoved && q.rare().beyondEnd > 0 && poll.hasFreshEnd():
 		return foreign

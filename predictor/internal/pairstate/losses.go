@@ -28,9 +28,11 @@ type Loss struct {
 	// AutoReset marks a range that only repeats what the offsets show: the group had no valid offset, and then committed at
 	// the log end. Another Loss may have the same skipped offsets, with a verdict on whether they were read.
 	AutoReset bool
-	// Suspected is set, with AutoReset, if the range pages although no detector has found it. Why is the form of the invalid offset.
-	Suspected bool
-	Why       Invalid
+	// Unsuspected is set if nothing but the commit at the log end points to a skip, so that the range does not page.
+	Unsuspected bool
+	// StartUnseen is set, with Unsuspected, if nothing shows that the consumer started without an offset. Only AutoReset then warns.
+	StartUnseen bool
+	Why         Invalid // Why is the form of the invalid offset.
 	// AfterToolReset is set, with AutoReset, if a tool had given the group a valid offset, which its consumer may have ignored.
 	AfterToolReset bool
 	Expired        bool // The committed offset had expired.
@@ -275,7 +277,7 @@ func (q *Pair) countLoss(loss Loss) []Loss {
 	}
 	if q.Required() && q.hasReadByOverride(loss) {
 		// No page begins the warning, which must still come if the override is removed.
-		loss.AutoReset, loss.Suspected = true, true
+		loss.AutoReset = true
 	}
 	return q.describe(loss)
 }

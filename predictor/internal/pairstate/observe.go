@@ -73,13 +73,8 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 
 	committed, presumedTo := q.offset, q.remainder.deletedInDoubtBelow()
 
-	// judgeCommit counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
-	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
-	jumpedOver := q.judgeCommit(poll)
-	if jumpedOver == nil {
-		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))
-	}
-	losses = append(losses, jumpedOver...)
+	losses = append(losses, q.followOvershoot(poll)...)
+	losses = append(losses, q.countJump(poll)...)
 	losses = append(losses, q.takePossibleSkip()...)
 
 	if commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started); fresh {
@@ -109,6 +104,19 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 		}
 	}
 	return losses
+}
+
+// countJump counts and returns the offsets that a reset has jumped over, after an expiry or else after a deletion. It compares
+// the poll's commit with the previous offset, so it must be called before the pair stores that commit.
+func (q *Pair) countJump(poll *Poll) []Loss {
+	if q.rare().overshoot.keepsPosition() {
+		q.resets.tracker = nil
+		return nil
+	}
+	if losses := q.judgeCommit(poll); losses != nil {
+		return losses
+	}
+	return q.countGaps(poll.Group, q.resets.observe(q, poll))
 }
 
 // shiftedByTool reports whether the offset of a group without members has advanced by a commit that lacks its consumers' leader epoch.
@@ -190,7 +198,8 @@ func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant)
 }
 
 // interpretCommit returns the first offset that the group may not have read, given its commit. That is usually the
-// committed offset. A commit that moves back to a long deleted offset is obsolete, and the previous offset is returned.
+// committed offset. A commit that moves back to a long deleted offset is obsolete, and the previous offset is returned,
+// as it is for an Overshoot.
 // For a share group it is the first offset that may be unacknowledged. The method records these cases in q, and clears
 // q.fromEarlierTopic once the offset has changed on a re-created topic.
 func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Instant) model.Offset {
@@ -199,6 +208,9 @@ func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Ins
 	q.resets.obsolete = q.isObsolete(offset, log.Start(), readAt)
 	if q.resets.obsolete {
 		offset = q.offset
+	}
+	if overshoot := q.rare().overshoot; overshoot.keepsPosition() {
+		offset = overshoot.Position
 	}
 	if offset != q.offset {
 		q.fromEarlierTopic = false

@@ -218,7 +218,7 @@ func (q *Pair) SetSampled(log *history.Log, sampled bool) {
 // losses that they show. EarlyStart tells the detector that a deletion and a reset may both have happened between the
 // reads of the log start and of the committed offset.
 func (q *Pair) ObserveSample(g *model.Group, sample model.OffsetSample) []Loss {
-	if q.resets.tracker == nil {
+	if q.resets.tracker == nil || q.rare().overshoot.keepsPosition() {
 		return nil
 	}
 	gaps := q.feedResetTracker(q.resets.tracker, g, reset.Reading{

@@ -14,7 +14,7 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 	firstUnread := max(c.stoodAt, c.log.Start()) // A rewind to a transaction marker is harmless, so none is left out.
 	afterToolReset := q.ResetUnproven() && c.poll.Absence.NeverJoined
 	start := q.startBefore(c.poll, c.why, firstUnread)
-	if !afterToolReset && start < afterShortStop {
+	if !afterToolReset && start < perhapsUnseen {
 		return false
 	}
 	hadBacklog := c.why == Foreign || c.endAt(c.poll.previousPoll())-firstUnread > maxMarkers
@@ -29,10 +29,13 @@ func (q *Pair) noteSkip(c *nextCommit) bool {
 	if isUsualWake || !reachesEnd {
 		return false
 	}
+	isStartUnseen := start == perhapsUnseen && !afterToolReset
+	showsNothingRead := q.commit.HasEpoch() && c.LeaderEpoch < 0
+	pages := c.why == Foreign && q.Required()
 	q.editRare().possibleSkip = &Loss{
 		At: c.poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: c.Offset - firstUnread, Why: c.why,
-		MaybeRead: true, AutoReset: true, AfterToolReset: afterToolReset, Expired: c.why == Expired,
-		Inferred: !q.counter.BelowLogStart(), Suspected: c.why == Foreign && q.Required(),
+		MaybeRead: true, AutoReset: !isStartUnseen || showsNothingRead, AfterToolReset: afterToolReset, Expired: c.why == Expired,
+		Inferred: !q.counter.BelowLogStart(), Unsuspected: !pages, StartUnseen: isStartUnseen,
 	}
 	q.addUncounted(q.uncommon.possibleSkip)
 	return true
@@ -57,6 +60,7 @@ type start uint8
 const (
 	noStart        start = iota // A consumer that runs all along has fetched past any marker, and needs no committed offset.
 	inUnknownOrder              // It has started, and the records may have come before or after that.
+	perhapsUnseen               // Two polls saw the records wait, but no poll can see a consumer with assign() stop or start.
 	afterShortStop
 	afterLongStop
 	byPolls // This is no result. In commitRules, it leaves the answer to what polls saw of the members and the backlog.
@@ -87,6 +91,8 @@ func (q *Pair) startBefore(poll *Poll, why Invalid, firstUnread model.Offset) st
 		return afterShortStop
 	case waited >= reset.MaxCommitInterval:
 		return afterShortStop
+	case hasOnlyCommitted(poll.Group) && waited >= log.Poll()/2:
+		return perhapsUnseen
 	case wasIdleSince(backlogSince.Add(-log.Poll())):
 		return inUnknownOrder
 	}
@@ -137,7 +143,7 @@ func (q *Pair) takePossibleSkip() []Loss {
 		return nil
 	}
 	q.uncommon.possibleSkip = nil
-	if (!skip.AutoReset || skip.Suspected) && q.pagesForSkipped(*skip) {
+	if !skip.Unsuspected && q.pagesForSkipped(*skip) {
 		q.counter.Last = skip.At
 	}
 	return q.describe(*skip)

@@ -85,6 +85,8 @@ type Saved struct {
 	ResetUnproven bool `json:"ru,omitempty"`
 	// Losing is set if a loss was forecast.
 	Losing bool `json:"lo,omitempty"`
+	// HalfUsed is set if the lag has used more of the retention than the default threshold of a warning allows.
+	HalfUsed bool `json:"hu,omitempty"`
 	// Cleared is set, together with Expired, if a member has removed the offset because it was out of range.
 	Cleared bool `json:"cl,omitempty"`
 	// Unfollowed is set, together with Expired, if later deletions are not recorded, as for a visitor.
@@ -93,6 +95,8 @@ type Saved struct {
 	Replaying bool `json:"ry,omitempty"`
 	// Foreign is set if the offset has been beyond the log end since it was first seen.
 	Foreign bool `json:"fo,omitempty"`
+	// Overshoot is set if the group's last commit was beyond the log end. Position is then usually the offset from before it.
+	Overshoot *Overshoot `json:"os,omitempty"`
 	// Wakes says how often the group has started just after a deleted marker, or 255 if it was then seen to read.
 	Wakes uint8 `json:"wk,omitempty"`
 	// Assigned counts the topic's partitions, from 0 on, that members had while the group committed here and lacked other offsets.

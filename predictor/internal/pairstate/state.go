@@ -80,7 +80,7 @@ func (q *Pair) BecomeCleared() {
 func (q *Pair) BecomeDeleted() {
 	q.state = deleted
 	if q.uncommon != nil {
-		q.uncommon.assumption = nil
+		q.uncommon.assumption, q.uncommon.overshoot = nil, nil
 	}
 }
 

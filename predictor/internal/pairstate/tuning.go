@@ -9,6 +9,10 @@ import (
 // poll may be a race between the reads of the two offsets.
 const beyondEndPolls = 2
 
+// lateEndLasts is for how long a new leader's high watermark may be below what consumers have read: 5 minutes. It catches up once
+// the followers fetch or leave the in-sync replicas, which takes 30 seconds by default.
+const lateEndLasts = model.Millis(300_000)
+
 // missingPolls is for how many polls an offset may be absent from the coordinator's responses and still be compared
 // with the next one to detect a reset. After a longer absence it counts as really removed.
 const missingPolls = 5

@@ -40,6 +40,8 @@ type Consumer struct {
 	ByCommit bool
 	// NoEpoch is set if its commits have no leader epoch, like those of Kafka's tools.
 	NoEpoch bool
+	// ForgetsEpoch is set if its commits after a reset have no leader epoch until it has read a record, as with the Java client.
+	ForgetsEpoch bool
 	// Paused has the partitions that it does not read for now, and Ignored those that are not its own.
 	Paused, Ignored map[int]bool
 	// Unnoticed has the added partitions that it does not know of.
@@ -87,7 +89,7 @@ type partitionState struct {
 	resets bool
 	// ignoredCommit is the committed offset while the consumer is elsewhere: after a tool's commit with Checkpoints, or a SilentReset.
 	ignoredCommit model.Maybe[model.Offset]
-	// foreign is set while ignoredCommit is the offset of another cluster.
+	// foreign is set while ignoredCommit is an offset that was beyond the log end, such as that of another cluster.
 	foreign bool
 	gaps    []Gap
 	read    []span
@@ -229,6 +231,7 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	}
 	if state.resets && !state.committed || outOfRange {
 		c.moveTo(i, c.resetOffset(i, now), now)
+		state.byTool = state.byTool || c.ForgetsEpoch
 	}
 	if outOfRange && c.ClearsOffset {
 		state.committed = false

@@ -156,8 +156,11 @@ func (c *Cluster) commitAsTool(consumer *Consumer, partition int, to model.Offse
 		c.setRecommitted(consumer.Group, true)
 	}
 	state := &consumer.partitions[partition]
+	isBeyondEnd := to > consumer.Topic.Partitions[partition].Log.End()
 	if consumer.Checkpoints {
 		state.ignoredCommit = model.Known(to)
+	} else if isBeyondEnd { // It misses nothing before it starts.
+		state.ignoredCommit, state.foreign = model.Known(to), !consumer.Running
 	} else if !consumer.Running {
 		consumer.moveTo(partition, to, c.Now)
 		state.ignoredCommit = model.Maybe[model.Offset]{}

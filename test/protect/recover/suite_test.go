@@ -90,6 +90,10 @@ func TestRecover(t *testing.T) {
 		{"start beside an empty partition", "lazy1", s.usual, partitionGotNoRecord(0)},
 		{"start beside a partition with old records", "lazy2", s.usual, partitionGotNoRecord(readAtFirst)},
 
+		{"position after a brief stop without offsets", "unseenstop", s.forgetful, assignedConsumerSkipsAfterExpiry},
+		{"position before a commit beyond the log end", "overshot1", s.usual, commitIsBeyondTheLogEnd},
+		{"position skipped from beyond the log end", "overshot2", s.usual, consumerGoesOnFromBeyondTheLogEnd},
+
 		{"write beside an open transaction", "open", s.usual, transactionHoldsAnOffsetThatStays},
 		{"write on a pending offset", "pending", s.usual, transactionHoldsAnOffsetThatMustMove},
 		{"write of more than a batch", "large", s.usual, offsetsExceedABatch},
