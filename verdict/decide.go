@@ -118,8 +118,8 @@ func (v *Verdict) alertToShow(r *risks) (shown Alert, found bool) {
 	}
 	distantLoss := r.earliestCondition(func(c *condition) bool {
 		predictsLoss := c.id.name == LossPredicted || c.id.name == NotConsumed
-		// A secondary condition loses no unread record, and a deadline without enough history is only an assumption.
-		return predictsLoss && !c.secondary && !c.pair.LacksHistory() && !r.hidesMissingForecast(c)
+		// A secondary condition loses no unread record, and the deadline of a group that may be reading is only an assumption.
+		return predictsLoss && !c.secondary && !c.pair.MayBeReading() && !r.hidesMissingForecast(c)
 	})
 	if distantLoss != nil {
 		return describe(r, distantLoss, state{}), true

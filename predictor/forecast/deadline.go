@@ -89,13 +89,16 @@ func (f *Pair) atAge(estimate, aged model.Maybe[model.Instant], now model.Instan
 	return DeadlineOf(estimate, aged, f.IfStopped.Floor.Or(now), now)
 }
 
+// MayBeReading reports whether the group lacks history, and nothing suggests that it stands still.
+func (f *Pair) MayBeReading() bool { return f.LacksHistory() && !f.Pace.StoodStillAtRisk }
+
 // AgedAt returns when a group first has an unread record that is as old as retention.ms, at its present consumption rate.
 func (f *Pair) AgedAt() model.Maybe[model.Instant] {
 	switch {
 	case f.Pace.Rate.IsKnown():
 		return f.AtItsRate.ByAge
-	case f.LacksHistory():
-		return f.IfStopped.DueByAge // It may be reading, so it counts as stopped only once it has used half of the retention.
+	case f.MayBeReading():
+		return f.IfStopped.DueByAge // It counts as stopped only once it has used half of the retention.
 	}
 	return f.IfStopped.ByAge
 }

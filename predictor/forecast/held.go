@@ -6,8 +6,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// holdConclusions sets f.Incomplete and f.WasNearLoss, and returns what the caller should store in pair for the next
-// report. polled is when the last poll began. An incomplete forecast takes back nothing that a complete one concluded.
+// holdConclusions sets Incomplete, WasNearLoss and StoodStillAtRisk in f, and returns what the caller should store in pair for the
+// next report. polled is when the last poll began. An incomplete forecast takes back nothing that a complete one concluded.
 func holdConclusions(f *Pair, pair *pairstate.Pair, polled, now model.Instant) pairstate.Held {
 	held := pair.Held()
 	reason, _ := f.Quality.Reason.Get()
@@ -35,6 +35,9 @@ func holdConclusions(f *Pair, pair *pairstate.Pair, polled, now model.Instant) p
 	case held.Losing && reason == 0:
 		// The inputs are old, but the predicted loss draws nearer as time passes.
 		held.NearLoss = held.NearLoss || isNear
+	case f.Pace.Unmoved && reason == NotEnoughHistory:
+		held.HalfUsed = held.HalfUsed || f.Backlog.Used.Or(0) > threshold.WarnUsed
+		f.Pace.StoodStillAtRisk = held.HalfUsed && f.Backlog.Used.Or(1) <= threshold.WarnUsed
 	}
 	f.Quality.WasNearLoss = held.NearLoss
 	return held
