@@ -101,7 +101,7 @@ func priorityOf(f *forecast.Pair, e *readers.Entry, now model.Instant) (samplePr
 // deletionIsNear reports whether retention may pass the committed offset of a lagging group within the next polls.
 func deletionIsNear(f *forecast.Pair, e *readers.Entry, now model.Instant) bool {
 	horizon := now.Add(nearPolls * e.Part.State.Log().Poll())
-	// f.Floor is a lower bound on the deletion time, and f.Used is the share of retention that the lag takes up.
+	// f.IfStopped.Floor is a lower bound on the deletion time, and f.Backlog.Used is the share of retention that the lag takes up.
 	floorIsNear := f.IfStopped.Floor.Or(now) <= horizon
 	lags := f.Backlog.Used.Or(1) >= minSampledUsed
 	if !floorIsNear || !lags {

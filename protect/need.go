@@ -136,7 +136,7 @@ func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy
 	present := t.reportUnder(t.presentLimits)
 	f := &present.Pairs[pairIndex]
 	outlook := present.Partitions[f.Key.PartitionKey]
-	// f.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
+	// f.AtItsRate.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
 	// If NextDeletion or Stopped is unknown, the 0 puts firstDeletion in the past, so the raise does not wait.
 	firstDeletion := min(outlook.NextDeletion.Or(0), f.AtItsRate.Earliest.Or(model.Forever), f.Stopped().Or(0))
 	if firstDeletion <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
@@ -170,7 +170,7 @@ func (t *topic) addNeedOfWholeLog(group string) {
 	t.addFirstWithinLead(n)
 }
 
-// forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Inputs.Lifetime: how long
+// forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Log.Lifetime: how long
 // the partition keeps a record.
 func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *forecast.Pair {
 	return &forecast.Pair{Log: logs.Facts{Lifetime: lifetime}}

@@ -82,7 +82,7 @@ func (rf *riskFinder) addConditions(f *forecast.Pair) {
 // mayHaveLag reports whether a pair has unread offsets in the log, or its lag is unknown.
 func mayHaveLag(f *forecast.Pair) bool { return f.Lag().Or(1) > 0 }
 
-// usedByLag returns the lag as a share of the retention. That is normally f.Used, which counts the age of the next
+// usedByLag returns the lag as a share of the retention. That is normally f.Backlog.Used, which counts the age of the next
 // unread record. A record with an old timestamp is old on arrival, which is not the consumer's fault. For a group that
 // keeps up, the share is therefore capped by the time that it took to write the unread records.
 func usedByLag(f *forecast.Pair) float64 {

@@ -3,7 +3,7 @@ package verdict
 // This file decides whether an alert is kept because an input is missing. Four other places deal with missing inputs,
 // and each answers a different question:
 //
-//   - The predictor sets Forecast.Incomplete if a poll has not read all inputs of a pair.
+//   - The predictor sets Quality.Incomplete if a poll has not read all inputs of a pair.
 //   - Pair.WithoutStale sets Quality.Incomplete if the inputs are too old. It keeps no alert by itself.
 //   - absent.go remembers an alert that has ended because its committed offsets vanished, in case they come back.
 //   - Verdict.Outdated goes on showing the last alerts while there is no new report at all.

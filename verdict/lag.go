@@ -12,7 +12,7 @@ import (
 // Lag is the age of the oldest unread record on the worst of some partitions. The zero value covers no partition.
 type Lag struct {
 	Age    model.Maybe[model.Millis]
-	Margin model.Millis // Margin is that of [forecast.Forecast.AgeMargin].
+	Margin model.Millis // Margin is that of [forecast.Backlog.AgeMargin].
 	Trend  Trend        // Trend is set only for a whole topic.
 	// CatchUp is the time until the group has read its backlog. It is 0 unless the trend is CatchingUp.
 	CatchUp model.Millis

@@ -117,7 +117,7 @@ func EarliestLoss(r *forecast.TopicReport, f *forecast.Pair) model.Maybe[model.I
 }
 
 // UsedHalfOfRetention reports whether the group's lag has reached half of the retention, by time or by size. The result
-// is unknown if that share, f.Used, is unknown. Callers treat a group with less lag as far from a loss.
+// is unknown if that share, f.Backlog.Used, is unknown. Callers treat a group with less lag as far from a loss.
 func UsedHalfOfRetention(f *forecast.Pair) model.Maybe[bool] {
 	used, known := f.Backlog.Used.Get()
 	// WarnUsed is the constant 0.5. The operator's alert thresholds do not change it.

@@ -22,12 +22,11 @@ type Assessment struct {
 	SizeUnknown bool
 }
 
-// Assess returns when the group loses records, as of now. It reads only the forecast's exported
-// fields, so if a caller clears stale values from the forecast, the assessment reflects that.
+// Assess returns when the group loses records, as of now.
 func (f *Pair) Assess(now model.Instant) Assessment {
 	expected := f.Status.Expected()
 	a := Assessment{Deadline: f.AtItsRate.At, Deleted: f.State == model.Known(Lost)}
-	// f.Loss is the loss time at the group's consumption rate, and f.Stopped is the loss time if it reads nothing more.
+	// f.AtItsRate.At is the loss time at the group's consumption rate, and f.Stopped is the loss time if it reads nothing more.
 	rateUnknown := !f.AtItsRate.At.IsKnown() && f.Stopped().IsKnown()
 	switch {
 	case !expected:

@@ -94,8 +94,8 @@ func (fc *forecaster) settleStatus(f *Pair, required bool) {
 	}
 }
 
-// includeRemainder recomputes f.Lag and f.Floor, the lower bound on the loss time, from the committed offset. The other
-// estimates skip the remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must
+// includeRemainder recomputes the lag and the floor, the lower bound on the loss time, from the committed offset. The other
+// estimates skip the remainder, which is a few unread offsets that are probably transaction markers. Those two must
 // be right even if those offsets are records.
 func (fc *forecaster) includeRemainder(f *Pair, committed model.Offset) {
 	tail := fc.From(committed)
@@ -163,7 +163,7 @@ func unconsumedOf(tail *logs.Tail) Unconsumed {
 	return Unconsumed{Offsets: tail.Offsets, Deadline: tail.Deletion.At}
 }
 
-// setUnconsumed copies the description of the unread offsets from u to f.Unconsumed. It also sets f.InputsAt, the time
+// setUnconsumed copies the description of the unread offsets from u to f.Unconsumed. It also sets f.Quality.InputsAt, the time
 // at which the inputs were read, if that is unknown. If the group has members and the unread records are recent, a
 // commit is probably on its way, so no deletion deadline is reported.
 func setUnconsumed(f *Pair, g *model.Group, u unread) {

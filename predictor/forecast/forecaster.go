@@ -185,7 +185,7 @@ var lackReasons = [...]Reason{
 }
 
 // predict fills in the lag, the state and the loss times of a pair with a usable committed offset. next is the first
-// offset that the group has yet to read. predict returns why there is no loss time, or 0 if f.Loss is set.
+// offset that the group has yet to read. predict returns why there is no loss time, or 0 if f.AtItsRate.At is set.
 func (fc *forecaster) predict(f *Pair, g *model.Group, pair *pairstate.Pair, next model.Offset) Reason {
 	from := max(next, fc.Log.Start())
 	fc.measure(f, from)
@@ -228,7 +228,7 @@ func (fc *forecaster) predict(f *Pair, g *model.Group, pair *pairstate.Pair, nex
 	return 0
 }
 
-// setEstimate sets the loss time and its prediction interval. f.Floor must be set.
+// setEstimate sets the loss time and its prediction interval. f.IfStopped.Floor must be set.
 func (fc *forecaster) setEstimate(f *Pair, estimate losstime.Estimate) {
 	if fc.Facts.Basis.Has(logs.Nominal) {
 		// Nominal marks a broker that is not Apache Kafka, where a record counts as deleted once it exceeds a limit. Such a

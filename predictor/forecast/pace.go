@@ -62,7 +62,7 @@ func (fc *forecaster) state(g *model.Group, tracker *consumer.Tracker, from mode
 // deletable. It treats the consumer as stopped, moving or a batch job according to f.State, and returns false if the
 // consumption history is too short to tell.
 //
-// It sets f.Inputs.ConsumptionRate to the consumption rate if it uses one. It changes f.State to Progressing if the group reads
+// It sets f.Pace.Rate to the consumption rate if it uses one. It changes f.State to Progressing if the group reads
 // its partitions in turns, so that a pause on this one is no stall.
 func (fc *forecaster) estimate(
 	f *Pair, g *model.Group, pair *pairstate.Pair, from model.Offset, due deadline.Deadline,

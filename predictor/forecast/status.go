@@ -38,7 +38,7 @@ func (s Status) String() string {
 	return statusLabels[s]
 }
 
-// Expected reports whether the group is expected to consume the pair's unread offsets. If not, Forecast.Unconsumed
+// Expected reports whether the group is expected to consume the pair's unread offsets. If not, Pair.Unconsumed
 // describes them.
 func (s Status) Expected() bool { return s == StatusActive || s == StatusStopped }
 

@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// allowForSurge sets f.LossIfSurgeLasts, if the present traffic is far faster than expected. For a group that reads, that
+// allowForSurge sets f.AtItsRate.IfSurgeLasts, if the present traffic is far faster than expected. For a group that reads, that
 // loss also replaces the estimate once the surge has brought as many bytes as it has yet to bring. from is the group's
 // first unread offset, and due is the deadline of that offset.
 func (fc *forecaster) allowForSurge(

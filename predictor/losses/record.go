@@ -38,7 +38,7 @@ type Record struct {
 	Presumed model.Offset `json:"pm,omitempty"`
 	// Lost counts the offsets in Deleted, except for offsets that the group probably read without committing.
 	Lost int64 `json:"l"`
-	// Uncounted is how many of Lost were deleted after the group's offset had expired. They join Forecast.LostOffsets only
+	// Uncounted is how many of Lost were deleted after the group's offset had expired. They join a forecast's Losses.Lost only
 	// if the group returns.
 	Uncounted int64 `json:"uc,omitempty"`
 	// FromTime and ToTime bracket the timestamps of the deleted records. FromTime is no later than the timestamp at
@@ -48,7 +48,7 @@ type Record struct {
 	// Skipped is the range of offsets that were still in the log when the group jumped over them.
 	Skipped OffsetRange `json:"s,omitzero"`
 	// MaybeRead is true if the group may have read the Skipped range rather than jumped over it.
-	// Forecast.SkippedOffsets does not count such a range.
+	// A forecast's Losses.Skipped does not count such a range.
 	MaybeRead bool `json:"mr,omitempty"`
 	// Unwatched is true if the group moved on while no exporter watched it. It may then have read both ranges, so Lost is 0.
 	Unwatched bool `json:"uw,omitempty"`

@@ -91,7 +91,7 @@ type Saved struct {
 	Cleared bool `json:"cl,omitempty"`
 	// Unfollowed is set, together with Expired, if later deletions are not recorded, as for a visitor.
 	Unfollowed bool `json:"uf,omitempty"`
-	// Replaying is as in forecast.Forecast.
+	// Replaying is as in forecast.Pace.
 	Replaying bool `json:"ry,omitempty"`
 	// Foreign is set if the offset has been beyond the log end since it was first seen.
 	Foreign bool `json:"fo,omitempty"`

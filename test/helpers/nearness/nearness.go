@@ -15,7 +15,7 @@ type Level int
 const (
 	Lost     Level = iota // Records were lost lately.
 	Critical              // A certain loss is within the horizon of a page.
-	Warning               // The forecast is near a loss, as Forecast.IsNearLoss defines it.
+	Warning               // The forecast is near a loss, as Pair.IsNearLoss defines it.
 	Later                 // A loss is forecast for a later time.
 	Unknown               // There is no usable forecast.
 	Safe                  // No loss is forecast.
