@@ -118,8 +118,10 @@ func (e *exporter) stop() {
 	if e.controller != nil {
 		e.controller.Stop(context.Background())
 	}
-	e.stateFile.Reset()
-	e.out.fail(statefile.Encode(&e.stateFile, e.engine.Save()))
+	if hasPolled := e.engine.Last().Report != nil; hasPolled { // Until then, an exporter leaves its state file alone.
+		e.stateFile.Reset()
+		e.out.fail(statefile.Encode(&e.stateFile, e.engine.Save()))
+	}
 	e.collector, e.engine, e.controller = nil, nil, nil
 }
 
