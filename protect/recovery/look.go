@@ -182,6 +182,9 @@ func (r *run) seeOwnWork(l *look, o *verdict.PlannedOffset) {
 	if r.hasCommitted(o.PartitionKey) && (o.Committed != own.To || o.Reason == verdict.DueToExpire) { // The poll has not seen that.
 		*o = verdict.PlannedOffset{PartitionKey: o.PartitionKey, Reason: verdict.OffsetKept, Committed: own.To, Target: own.To.Or(0)}
 	}
+	if mayBeSet := own != nil && own.Status == Unclear && l.err != nil; mayBeSet && o.Reason.Moves() {
+		o.Reason = verdict.OffsetKept // Nothing shows that it must still move, and the failed read makes the answer unknown.
+	}
 	if o.Reason == verdict.NothingUnread && own != nil && own.Err != nil {
 		l.plan.AddGap(verdict.CommitFailed, o.Topic)
 	}
