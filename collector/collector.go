@@ -90,7 +90,7 @@ func (c *Collector) createOwners() {
 	c.topology.isSlow = func(id model.BrokerID) bool { return c.sampler.skipped[id] }
 
 	c.shard.onChange = c.topology.invalidate
-	c.topology.consumed = c.groups.consumedTopics
+	c.topology.consumed = c.topicsOfGroups
 	c.topology.onRemove = func(topics map[string]bool) {
 		c.groups.dropTopics(topics)
 		c.configs.dropTopics(topics)
@@ -150,4 +150,13 @@ func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.S
 	}
 	c.last.Store(next)
 	return next
+}
+
+// topicsOfGroups returns the topics that the watched groups consume, and those on which their offsets are remembered.
+func (c *Collector) topicsOfGroups() map[string]bool {
+	topics := c.groups.consumedTopics()
+	for _, topic := range c.schedule.Topics {
+		topics[topic] = true
+	}
+	return topics
 }

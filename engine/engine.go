@@ -199,6 +199,9 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 		r.addProblems(e.RunSearch(ctx, e.config.Lookup, search)...)
 	}
 	r.Report = e.predictor.Report(e.config.Now())
+	if len(r.Report.Remembered.Groups) > 0 {
+		r.predictor = e.predictor
+	}
 }
 
 // protect runs one step of the protect controller, if there is one, and stores its status in r. It must run before

@@ -28,7 +28,13 @@ func (r *Result) GroupPlan(group string) (verdict.GroupPlan, error) {
 }
 
 // Planner returns the planner for r's verdicts. r.Report must not be nil.
-func (r *Result) Planner() verdict.Planner { return verdict.NewPlanner(r.verdictInput(), r.Verdicts) }
+func (r *Result) Planner() verdict.Planner {
+	in := r.verdictInput()
+	if r.predictor != nil {
+		in.ForecastRemembered = r.predictor.ForecastRemembered
+	}
+	return verdict.NewPlanner(in, r.Verdicts)
+}
 
 // verdictInput returns what r's verdicts are made from.
 func (r *Result) verdictInput() verdict.Input {

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Predictor turns snapshots into forecasts. [predictor.Predictor] implements it and describes the methods. An Engine
@@ -21,6 +22,7 @@ type Predictor interface {
 	Learn(answers []model.LookupResult)
 	Report(now model.Instant) *forecast.Report
 	ReportUnder(topic string, age model.Millis, size model.Bytes, alsoRequired func(group, topic string) bool, now model.Instant) *forecast.TopicReport
+	ForecastRemembered(g *remembered.Group, now model.Instant) []forecast.Pair
 	Logs(topic string, now model.Instant) []forecast.Log
 	LogsWithoutReaders(topic string, now model.Instant) []forecast.Log
 	Save() predictor.Saved
@@ -86,6 +88,12 @@ func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.ReportUnder(topic, age, size, alsoRequired, now)
+}
+
+func (l *lockedPredictor) ForecastRemembered(g *remembered.Group, now model.Instant) []forecast.Pair {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.p.ForecastRemembered(g, now)
 }
 
 func (l *lockedPredictor) Logs(topic string, now model.Instant) []forecast.Log {

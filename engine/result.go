@@ -43,6 +43,8 @@ type Result struct {
 	hasListedGroups bool
 	// Report is nil until a poll has reached a broker.
 	Report *forecast.Report
+	// predictor forecasts a group of Report.Remembered when its plan is asked for. It is nil while there is no such group.
+	predictor *lockedPredictor
 	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
 	Protection *protect.Status
 	// Interval and MaxAge are as in the Config under which the verdicts were made, and lowered as in their input.

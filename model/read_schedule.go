@@ -15,6 +15,9 @@ type ReadSchedule struct {
 	// LastStable holds the partitions on which a group with members is stalled. The last stable offset is read
 	// only there.
 	LastStable map[PartitionKey]bool
+	// Topics holds the topics on which a group's offsets are remembered. A shard must watch them even if none of its groups
+	// consumes them any longer.
+	Topics []string
 	// SettingsPolls is the number of polls within which a topic config change must be noticed. 0
 	// leaves it to the collector's configuration.
 	SettingsPolls int

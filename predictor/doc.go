@@ -6,10 +6,11 @@
 //
 // A reader is one group on one topic, and a pair is one group on one partition. Each package may import only those above it:
 //
-//	logs      For a partition: when is this offset deleted under these limits? It knows nothing of groups.
-//	losses    The list of loss records: which offsets were deleted unread or skipped, and whether they can still be read.
-//	readers   For a group on a topic: must it read, where is it on each partition, when do its offsets expire, and what has it lost?
-//	forecast  The results. They are a function of the logs, the readers, the limits and the time.
+//	logs        For a partition: when is this offset deleted under these limits? It knows nothing of groups.
+//	losses      The list of loss records: which offsets were deleted unread or skipped, and whether they can still be read.
+//	remembered  Where groups should go on after Kafka has dropped their offsets, and no report has them any longer.
+//	readers     For a group on a topic: must it read, where is it on each partition, when do its offsets expire, and what has it lost?
+//	forecast    The results. They are a function of the logs, the readers, the limits and the time.
 //
 // This package passes each poll to them in that order. It also decides what to read from Kafka next: readschedule.go says which
 // reads may be put off, and sampling.go whose offsets are read between two polls. nextpoll.go is the only place where a forecast

@@ -215,12 +215,12 @@ func TestAnExpiredGroupIsForgotten(t *testing.T) {
 		for range days - 1 {
 			s.pollAfter(day)
 		}
-		if m := s.pred.Save(); len(m.Pairs) != 1 {
-			t.Errorf("before %d days, the state has the pairs %+v", days, m.Pairs)
+		if m := s.pred.Save(); len(m.Remembered) != 1 || len(m.Pairs)+len(m.Groups) > 0 {
+			t.Errorf("before %d days, the state must have only the offset: %+v", days, m)
 		}
 		s.pollAfter(2 * day)
-		if m := s.pred.Save(); len(m.Pairs)+len(m.Groups) > 0 {
-			t.Errorf("after %d days, the state has pairs %+v and groups %+v", days, m.Pairs, m.Groups)
+		if m := s.pred.Save(); len(m.Remembered)+len(m.Pairs)+len(m.Groups) > 0 {
+			t.Errorf("after %d days, the state still has the group: %+v", days, m)
 		}
 	}
 }
@@ -255,15 +255,15 @@ func TestARewindIntoASkippedRangeIsRemembered(t *testing.T) {
 	}
 }
 
-func TestAnExpiredOffsetSkipsNothingOnARecreatedTopic(t *testing.T) {
+func TestAnExpiredGroupBeginsAtZeroOnARecreatedTopic(t *testing.T) {
 	s := longLog(t)
 	g := expire(s, 100)
 	s.pollAfter(hour)
 	s.id, s.end = model.TopicID{2}, 50_000
 	s.pollAfter(hour)
 	s.returnAt(g, 50_005)
-	if f := s.forecast("g"); f.Losses.Skipped != 0 {
-		t.Errorf("%d offsets are skipped: %+v", f.Losses.Skipped, s.report.Losses)
+	if r := s.report.Losses[0]; r.TopicID != s.id || r.Skipped != (losses.OffsetRange{From: 0, To: 50_005}) || r.Expired {
+		t.Errorf("the loss is %+v, want a skip of the whole new log", r)
 	}
 }
 

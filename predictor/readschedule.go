@@ -74,6 +74,7 @@ func (p *Predictor) readSchedule(plan readPlan, index *readers.Index, now model.
 		Sizes:         map[model.PartitionKey]model.Instant{},
 		SizesNow:      p.logs.Auditor().SizesWanted(p.snapshot.At),
 		LastStable:    plan.lastStable,
+		Topics:        p.readers.Remembered().Topics(),
 		SettingsPolls: settingsPolls,
 	}
 	// deferUntil holds, for each partition in key order, until when the read of its log start offset may be put off. 0

@@ -5,6 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/predictor/readers"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Saved is what the predictor has learned and cannot read from Kafka again.
@@ -19,6 +20,9 @@ type Saved struct {
 	Pairs         []SavedPair
 	Losses        []losses.Record
 	DroppedLosses []losses.Dropped
+	// Remembered are the groups of a remembered.List. RememberedDroppedAt has its DroppedAt, unless that is 0.
+	Remembered          []*remembered.Group
+	RememberedDroppedAt []model.Instant
 }
 
 // SavedPair is the state of one group on one partition.
@@ -45,6 +49,7 @@ func (p *Predictor) Restore(state Saved) {
 	}
 	p.logs.Restore(state.Timings, state.Errors, recent)
 	p.readers.Restore(state.At, state.Groups, state.Pairs, state.Losses, topicIDs)
+	p.readers.Remembered().Restore(state.Remembered, state.RememberedDroppedAt)
 }
 
 // Save returns the state, with its lists in a fixed order. It is empty before the first poll.
@@ -56,5 +61,6 @@ func (p *Predictor) Save() Saved {
 	state := Saved{At: p.snapshot.At, Losses: lost.Copy(), DroppedLosses: lost.ListDropped()}
 	state.Timings, state.Errors, state.Partitions = p.logs.Save()
 	state.Groups, state.Pairs = p.readers.Save()
+	state.Remembered, state.RememberedDroppedAt = p.readers.Remembered().Save()
 	return state
 }

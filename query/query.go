@@ -47,7 +47,20 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	if r.Report == nil {
 		return c.WithVerdicts(verdicts, func(int) forecast.Pair { return forecast.Pair{} }, now)
 	}
-	return c.WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
+	return c.WithGroupsWithoutOffsets(countWithoutOffsets(r, filter)).WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
+}
+
+// countWithoutOffsets counts the remembered groups that have unread records on a selected topic.
+func countWithoutOffsets(r *engine.Result, filter Filter) (groups int) {
+	for _, g := range r.Report.Remembered.Groups {
+		for t := range r.Readers().RememberedTopics(r.Snapshot, g) {
+			if filter.Selects(g.Name, t.Name) && t.Unread(r.Snapshot) > 0 {
+				groups++
+				break
+			}
+		}
+	}
+	return groups
 }
 
 // WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/verdict/alertconfig"
 )
 
@@ -40,6 +41,8 @@ type Input struct {
 	Lowered map[string][]Lowering
 	// Raised lists the topics whose retention a person has raised for a group at risk. Their logs may still grow.
 	Raised []string
+	// ForecastRemembered returns the forecasts for a group of Report.Remembered. Only a [Planner] calls it, and it may be nil.
+	ForecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
 	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
 	// them again. It must keep neither, and the verdict lacks its raise and its kinds of step. The function may be nil.
 	Judged func(*Verdict, []forecast.Pair)

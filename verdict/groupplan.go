@@ -156,7 +156,8 @@ type Commit struct {
 // partitions that are left out, because their offset depends on auto.offset.reset.
 func (p *GroupPlan) Commits(c Choice) (commits []Commit, undecided []model.PartitionKey) {
 	rewinds := c.Rewind && p.CanRewind()
-	if rewinds && c.AutoOffsetReset == "" {
+	isAsked := c.AutoOffsetReset != ""
+	if rewinds && !isAsked {
 		c.AutoOffsetReset = Latest // A consumer that has skipped records does not start at the earliest.
 	}
 	isNeeded := rewinds
@@ -167,7 +168,7 @@ func (p *GroupPlan) Commits(c Choice) (commits []Commit, undecided []model.Parti
 			continue // The offset may have expired, and only a running exporter knows what it was.
 		case !o.Committed.IsKnown() && o.Reason == OffsetSkipped && !rewinds:
 			continue // The exporter does not see this commit.
-		case o.DependsOnReset && c.AutoOffsetReset == "":
+		case o.DependsOnReset && c.AutoOffsetReset == "", !isAsked && p.MayNeverCommit(o.Topic):
 			undecided = append(undecided, o.PartitionKey)
 			continue
 		case o.DependsOnReset && c.AutoOffsetReset == Earliest:
@@ -227,13 +228,14 @@ type GapReason string
 
 // These are the values of a GapReason.
 const (
-	OtherSidecars  GapReason = "sidecar"         // Other sidecars watch the partitions that other brokers lead.
-	TopicsExcluded GapReason = "topics_excluded" // The topic filters exclude some of the group's topics.
-	ReadFailed     GapReason = "unreadable"      // An offset, a log start or a config could not be read.
-	BeyondLogEnd   GapReason = "beyond_log_end"  // An offset has the reason BeyondEnd.
-	NoOffsets      GapReason = "no_offsets"      // The group has no offset at all, or none left on a topic that it has read.
-	StalePoll      GapReason = "stale"           // The last poll has failed, or is too old.
-	NoHistory      GapReason = "no_history"      // The plan is from a short watch, which lacks skips, expiries, overrides and protect.
+	OtherSidecars   GapReason = "sidecar"         // Other sidecars watch the partitions that other brokers lead.
+	TopicsExcluded  GapReason = "topics_excluded" // The topic filters exclude some of the group's topics.
+	ReadFailed      GapReason = "unreadable"      // An offset, a log start or a config could not be read.
+	BeyondLogEnd    GapReason = "beyond_log_end"  // An offset has the reason BeyondEnd.
+	NoOffsets       GapReason = "no_offsets"      // The group has no offset at all, or none left on a topic that it has read.
+	NoCommitOnTopic GapReason = "never_committed" // The group has never committed on a topic, although its members had records there.
+	StalePoll       GapReason = "stale"           // The last poll has failed, or is too old.
+	NoHistory       GapReason = "no_history"      // The plan is from a short watch, which lacks skips, expiries, overrides and protect.
 	// Only recover --execute finds these two.
 	UnwatchedOffset GapReason = "unwatched_offset" // An offset is outside its log, on a topic that the exporter does not watch.
 	CommitFailed    GapReason = "commit_failed"    // A partition with NothingUnread has not got its offset.
@@ -242,6 +244,11 @@ const (
 // HasGap reports whether the plan is partial for that reason.
 func (p *GroupPlan) HasGap(reason GapReason) bool {
 	return slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Reason == reason })
+}
+
+// MayNeverCommit reports whether the gap NoCommitOnTopic concerns a topic. Only the operator's word then sets an offset there.
+func (p *GroupPlan) MayNeverCommit(topic string) bool {
+	return slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Reason == NoCommitOnTopic && slices.Contains(g.Topics, topic) })
 }
 
 // AddGap makes the plan partial for a reason, which may concern only some topics.

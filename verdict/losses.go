@@ -28,7 +28,8 @@ func (e *evaluation) indexLosses() {
 func (p Planner) WithAllSkips() Planner {
 	e := *p.e
 	e.rewindable = e.lossesByGroup((*losses.Record).HasUnreadSkip)
-	return Planner{&e}
+	p.e = &e
+	return p
 }
 
 // lossesByGroup returns the report's losses that pass a test.
@@ -84,7 +85,7 @@ func (s *situation) hasNotMovedPast(loss *losses.Record) bool {
 	f := s.pairs[i]
 	atGap := f.State == model.Known(forecast.Lost) && f.Position.Committed().Or(0) < loss.Deleted.To
 	expiredAtGap := f.Position.HasExpired() && loss.AtGap
-	return atGap || expiredAtGap || f.HasUncommittedBacklog()
+	return atGap || expiredAtGap || f.HasUncommittedBacklog() && !loss.TopicDeleted
 }
 
 // lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.

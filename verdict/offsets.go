@@ -113,7 +113,8 @@ func (o PlannedOffset) withRewind(skips lossList, now model.Instant) PlannedOffs
 // the answer for the last group.
 func (e *evaluation) startWouldSkip(group string) bool {
 	if e.lastStart.group != model.Known(group) {
-		e.lastStart = groupStart{model.Known(group), slices.ContainsFunc(verdictsOf(e.verdicts, group), e.mustMoveOn)}
+		wouldSkip := slices.ContainsFunc(verdictsOf(e.verdicts, group), e.mustMoveOn) || len(slices.Collect(e.rememberedToMove(group))) > 0
+		e.lastStart = groupStart{model.Known(group), wouldSkip}
 	}
 	return e.lastStart.wouldSkip
 }

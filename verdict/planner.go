@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -18,17 +20,23 @@ var (
 )
 
 // Planner computes the plans of groups from one report. It is not safe for concurrent use.
-type Planner struct{ e *evaluation }
+type Planner struct {
+	e *evaluation
+	// polled are the verdicts on all groups. e has only those of one group while a remembered group is planned.
+	polled             []Verdict
+	forecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
+}
 
 // NewPlanner returns a planner for the verdicts that [Judge.Evaluate] has made from an input, which must have a report.
 func NewPlanner(in Input, verdicts []Verdict) Planner {
 	e := newEvaluation(&in)
 	e.verdicts = verdicts
-	return Planner{e}
+	return Planner{e, verdicts, in.ForecastRemembered}
 }
 
 // Plan returns the plan of a group, or an error if the exporter does not watch it.
 func (p Planner) Plan(group string) (GroupPlan, error) {
+	p = p.withRemembered(group)
 	verdicts := verdictsOf(p.e.verdicts, group)
 	if err := p.whyNotWatched(group); err != nil && len(verdicts) == 0 {
 		return GroupPlan{}, err
@@ -45,6 +53,7 @@ func (p Planner) Plan(group string) (GroupPlan, error) {
 
 // Offsets returns a plan that has no step but the offsets. Unlike Plan, it reads only the forecasts of that group.
 func (p Planner) Offsets(group string) GroupPlan {
+	p = p.withRemembered(group)
 	var s survey
 	plan := p.withOffsets(&s, group)
 	p.addGaps(&plan, &s)
@@ -92,8 +101,8 @@ func (p Planner) withOffsets(s *survey, name string) GroupPlan {
 // share the disk space that those raises leave.
 func (p Planner) addRaises(plan *GroupPlan, s *survey) {
 	raises := map[string]*Raise{}
-	for i := range p.e.verdicts {
-		if v := &p.e.verdicts[i]; v.raise != nil {
+	for i := range p.polled {
+		if v := &p.polled[i]; v.raise != nil {
 			raises[v.Topic] = v.raise
 		}
 	}
@@ -236,6 +245,9 @@ func (p Planner) addGaps(plan *GroupPlan, s *survey) {
 		}
 		if t.isBeyondEnd {
 			plan.AddGap(BeyondLogEnd, v.Topic)
+		}
+		if t.mayNeverCommit && !p.e.usesEarliest(plan.Group, v.Topic) {
+			plan.AddGap(NoCommitOnTopic, v.Topic)
 		}
 		isSettled[v.Topic] = t.hasOffset || !t.isCovered && v.From < v.To
 	}

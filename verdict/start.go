@@ -44,6 +44,9 @@ func (p *GroupPlan) Start(c Choice) Start {
 	for _, o := range slices.Concat(p.Offsets, p.OtherOffsets, p.ByHand) {
 		awaitsRewind := c.Rewind && o.Rewind.IsKnown() && p.Kind != model.KindShare
 		isHarmless := usesEarliest[o.Topic] && o.Reason.isHarmlessWithEarliest()
+		if c.AutoOffsetReset == "" && p.MayNeverCommit(o.Topic) {
+			continue // Nothing shows whether the group needs an offset there.
+		}
 		switch {
 		case awaitsRewind, p.skipsOnStart(o) && !isHarmless:
 			start.MustMove = append(start.MustMove, o)
@@ -52,7 +55,7 @@ func (p *GroupPlan) Start(c Choice) Start {
 			start.Until, start.UntilRaised = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
 		}
 	}
-	start.Gaps = slices.DeleteFunc(slices.Clone(p.Gaps), func(g Gap) bool { return g.Reason == NoOffsets && c.AutoOffsetReset == Earliest })
+	start.Gaps = slices.DeleteFunc(slices.Clone(p.Gaps), c.closes)
 	switch {
 	case len(start.MustMove) > 0:
 		start.Answer = StartWait
@@ -60,6 +63,11 @@ func (p *GroupPlan) Start(c Choice) Start {
 		start.Answer = StartUnknown
 	}
 	return start
+}
+
+// closes reports whether the operator's choice makes up for a gap.
+func (c Choice) closes(g Gap) bool {
+	return g.Reason == NoOffsets && c.AutoOffsetReset == Earliest || g.Reason == NoCommitOnTopic && c.AutoOffsetReset != ""
 }
 
 // skipsOnStart reports whether a consumer with auto.offset.reset=latest would skip records on the partition of an offset.

@@ -35,6 +35,8 @@ type topicSurvey struct {
 	moves bool
 	// hasOffset is set if the group has an offset on some partition, or the plan sets one.
 	hasOffset bool
+	// mayNeverCommit is set if the group is not required, and has never committed on the topic although its members had records there.
+	mayNeverCommit bool
 	// nextLoss is when retention may delete unread or skipped records at the group's present rate, and lossIfStopped is that time
 	// if it reads no more. Both leave out the times that are unknown.
 	nextLoss, lossIfStopped model.Instant
@@ -60,7 +62,7 @@ func (e *evaluation) survey(s *survey, group string) {
 	for n := range verdicts {
 		v := &verdicts[n]
 		t := topicSurvey{verdict: v, nextLoss: model.Forever, lossIfStopped: model.Forever, resumeBy: never(), expiry: never()}
-		firstOther := len(s.others)
+		firstOffset, firstOther := len(s.offsets), len(s.others)
 		for i := v.From; i < v.To; i++ {
 			f = e.report.Pair(i)
 			wasAbandoned := f.Status == forecast.StatusAbandoned
@@ -77,9 +79,28 @@ func (e *evaluation) survey(s *survey, group string) {
 		if isStopped && t.hasOffset && !e.usesEarliest(group, v.Topic) {
 			s.planFirstOffsets(firstOther)
 		}
+		t.mayNeverCommit = t.isCovered && e.mayNeverCommit(v)
+		if t.mayNeverCommit {
+			s.leaveToOperator(firstOffset, e.usesEarliest(group, v.Topic))
+		}
 		s.topics = append(s.topics, t)
 	}
+	for topic := range e.rememberedToMove(group) {
+		s.kinds.add(NoCommitYet, e.usesEarliest(group, topic))
+	}
 	e.addUnseenSkips(s, group)
+}
+
+// leaveToOperator keeps the plan from committing s.offsets[from:] unasked, because a consumer that never commits there would then
+// page for ever. A group that uses earliest needs no such commit at all.
+func (s *survey) leaveToOperator(from int, usesEarliest bool) {
+	for i := from; i < len(s.offsets); i++ {
+		s.offsets[i].DependsOnReset = true
+	}
+	if usesEarliest {
+		s.offsets, s.others = s.offsets[:from], append(s.others, s.offsets[from:]...)
+		s.commits = slices.ContainsFunc(s.offsets, func(o PlannedOffset) bool { return o.Reason != OffsetKept && o.Reason != NothingUnread })
+	}
 }
 
 // planFirstOffsets moves the partitions with NothingUnread from s.others[from:] to s.offsets.
@@ -191,6 +212,7 @@ func (e *evaluation) surveyUncommitted(s *survey, t *topicSurvey, f *forecast.Pa
 	if f.Standing.NeverJoined && !f.Position.FirstUnread.IsKnown() && !isQuiet {
 		o.Reason = NotExpected
 	} else {
+		t.hasOffset = t.hasOffset || f.Position.Kind.IsAssumed() // The group has a position, as on a topic that was created again.
 		o.Reason, o.Target = NothingUnread, o.LogEnd
 		o.DependsOnReset = o.LogStart < o.LogEnd && e.settings.AutoOffsetReset(f.Key.Group, f.Key.Topic) == ""
 		newRecordLasts := model.Known(e.now.Add(f.Log.Lifetime.Or(0)))

@@ -125,7 +125,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.AnnouncedAt = now
 	}
 	plan.notes = append(plan.notes, skipsAtStake(&in.Poll, r.Topic)...)
-	return r.withRollback(raise, plan)
+	return r.withRollback(raise, plan, in.Readers.RememberedOn(in.Snapshot, in.Report, r.Topic))
 }
 
 // habitText says why some habits hold a rollback. Two outages look like the pauses of two weekends, so it gives their dates.
@@ -210,14 +210,15 @@ func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Requir
 }
 
 // withRollback returns raise with Safe set and with the command that restores the old retention. The message says which
-// records that command deletes, and names the groups whose unread records were ignored in judging it safe.
-func (r *record) withRollback(raise Raise, plan plan) Raise {
+// records that command deletes, and names the groups whose unread records were ignored in judging it safe. remembered
+// are the groups that have unread records on the topic, and no forecast any longer.
+func (r *record) withRollback(raise Raise, plan plan, remembered []string) Raise {
 	text := append([]string{raise.change, "The old retention is safe again."}, plan.notes...)
 	if unconsumed := r.groupsWhere(isUnconsumed); len(unconsumed) > 0 {
 		text = append(text, "That leaves out the unread records of "+groupNames(unconsumed)+", which nobody is expected to read.")
 	}
-	if len(r.Behind) > 0 {
-		text = append(text, "That leaves out the unread records of "+groupNames(r.Behind)+", whose offsets have expired or were deleted.")
+	if withoutOffsets := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Behind, remembered)))); len(withoutOffsets) > 0 {
+		text = append(text, "That leaves out the unread records of "+groupNames(withoutOffsets)+", whose offsets have expired or were deleted.")
 	}
 	text = append(text,
 		"To keep the raise, do nothing: this notice ends after "+human.Duration(permanentAfterSafe)+".",

@@ -23,7 +23,7 @@ type loggedLoss struct {
 
 func loggedLossOf(r *losses.Record) loggedLoss {
 	logged := loggedLoss{asLoss: !r.OnlyListed(), withSkipped: r.HasSignOfSkip(), afterExpiry: r.Uncounted > 0}
-	logged.onlyInDoubt = r.JumpedTo > 0 && !logged.withSkipped
+	logged.onlyInDoubt = (r.JumpedTo > 0 || r.NeverCommitted) && !logged.withSkipped
 	logged.backfillTo = r.Deleted.To - model.Offset(r.Uncounted)
 	if logged.withSkipped {
 		logged.backfillTo = r.Account().Gone.To

@@ -90,6 +90,10 @@ func addEntry(state *engine.State, l line) bool {
 		return appendJSON(&state.Predictor.Losses, l.Value)
 	case kindDropped:
 		return appendJSON(&state.Predictor.DroppedLosses, l.Value)
+	case kindRemembered:
+		return appendJSON(&state.Predictor.Remembered, l.Value)
+	case kindForgotten:
+		return appendJSON(&state.Predictor.RememberedDroppedAt, l.Value)
 	case kindVerdict:
 		return appendJSON(&state.Verdicts, l.Value)
 	case kindRaise:

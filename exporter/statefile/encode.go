@@ -24,6 +24,8 @@ const (
 	kindPair        = "pair"
 	kindLoss        = "loss"
 	kindDropped     = "dropped"
+	kindRemembered  = "remembered"
+	kindForgotten   = "forgotten"
 	kindVerdict     = "verdict"
 	kindRaise       = "raise"
 	kindHabits      = "habits"
@@ -71,6 +73,8 @@ func Encode(to io.Writer, state engine.State) error {
 	writeEntries(&e, kindGroup, state.Predictor.Groups)
 	writeEntries(&e, kindPartition, state.Predictor.Partitions)
 	writeEntries(&e, kindPair, state.Predictor.Pairs)
+	writeEntries(&e, kindRemembered, state.Predictor.Remembered)
+	writeEntries(&e, kindForgotten, state.Predictor.RememberedDroppedAt)
 	writeEntries(&e, kindEnd, []int{e.n})
 	return e.err
 }

@@ -41,6 +41,7 @@ type Observer interface {
 // share one calculation of the segments' deletion times.
 func (m *Maker) Report(index *readers.Index, now model.Instant, observer Observer) *Report {
 	r := &Report{At: now, UnknownGroups: map[string]Reason{}, Groups: groupOutlooks(index), FormerTopics: index.Groups.FormerTopics()}
+	r.WaitingTopics = index.Groups.WaitingTopics()
 	for _, g := range index.WithoutEntries {
 		if reason := whyNoPairs(g); reason != 0 {
 			r.UnknownGroups[g.Name] = reason
@@ -113,6 +114,19 @@ func (m *Maker) Under(topic string, limits logs.Limits, index *readers.Index, al
 	}
 	slices.SortStableFunc(r.Pairs, func(a, b Pair) int { return strings.Compare(a.Key.Group, b.Key.Group) })
 	return r
+}
+
+// Pairs forecasts the entries of a small index one by one.
+func (m *Maker) Pairs(index *readers.Index, now model.Instant) []Pair {
+	pairs, fc := make([]Pair, len(index.Entries)), &m.forecasters[0]
+	for i := range pairs {
+		e := &index.Entries[i]
+		fc.Reset(e.Part, now)
+		fc.reset(index)
+		fc.forecastByBehavior(&pairs[i], e)
+		fc.settleStatus(&pairs[i], e.Required)
+	}
+	return pairs
 }
 
 // groupOutlooks returns, by group name, when the group's offsets expire. It leaves out groups whose offsets cannot expire.

@@ -126,17 +126,7 @@ func pack(at model.Instant, pairs []Pair, outlooks map[model.PartitionKey]logs.O
 	slices.SortFunc(keys, model.PartitionKey.Compare)
 	p := packedReport{at: at, partitions: *logs.NewOrder(slices.Compact(keys))}
 
-	forecasts := newForecastRows(at, len(p.partitions.Keys()), 0)
-	for i := range pairs {
-		f := &pairs[i]
-		group := packedGroup{f.Key.Group, f.Standing.GroupState, f.Standing.GroupKind}
-		if i == 0 || group != p.groups[len(p.groups)-1] {
-			p.groups = append(p.groups, group)
-		}
-		rank, _ := p.partitions.Rank(f.Key.PartitionKey)
-		p.pairs = append(p.pairs, packedPair{group: int32(len(p.groups) - 1), partition: rank, row: forecasts.add(rank, f)})
-	}
-	p.forecasts = forecasts.finish()
+	p.packPairs(pairs)
 
 	coder := rows.Writer(0, at)
 	for _, key := range p.partitions.Keys() {
@@ -149,6 +139,24 @@ func pack(at model.Instant, pairs []Pair, outlooks map[model.PartitionKey]logs.O
 	}
 	p.outlooks = coder.Finish()
 	return p
+}
+
+// packPairs encodes the forecasts that are on p.partitions.
+func (p *packedReport) packPairs(pairs []Pair) {
+	forecasts := newForecastRows(p.at, len(p.partitions.Keys()), 0)
+	for i := range pairs {
+		f := &pairs[i]
+		rank, isKnown := p.partitions.Rank(f.Key.PartitionKey)
+		if !isKnown {
+			continue
+		}
+		group := packedGroup{f.Key.Group, f.Standing.GroupState, f.Standing.GroupKind}
+		if len(p.groups) == 0 || group != p.groups[len(p.groups)-1] {
+			p.groups = append(p.groups, group)
+		}
+		p.pairs = append(p.pairs, packedPair{group: int32(len(p.groups) - 1), partition: rank, row: forecasts.add(rank, f)})
+	}
+	p.forecasts = forecasts.finish()
 }
 
 // packedSizes are the bytes that the rows of a packed report take.

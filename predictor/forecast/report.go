@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Report holds the forecasts that follow from one poll. The forecasts, ordered by group, topic and partition, and the
@@ -21,6 +22,11 @@ type Report struct {
 	Groups map[string]GroupOutlook
 	// FormerTopics has, by group, the sorted topics on which offsets of it have gone, and which it is not known to have left.
 	FormerTopics map[string][]string
+	// WaitingTopics has, by group, the sorted topics on which it has never had an offset, although records were waiting while its
+	// members had the topic.
+	WaitingTopics map[string][]string
+	// Remembered has the groups and topics that have no forecasts any longer, because their offsets have gone.
+	Remembered remembered.List
 	// UnknownGroups holds the groups whose partitions cannot be determined.
 	UnknownGroups map[string]Reason
 	// Audit is the accuracy of earlier forecasts.
@@ -43,6 +49,14 @@ type Report struct {
 // With returns a copy of the report that has the given forecasts and outlooks in place of its own.
 func (r Report) With(pairs []Pair, outlooks map[model.PartitionKey]logs.Outlook) *Report {
 	r.packed = pack(r.At, pairs, outlooks)
+	return &r
+}
+
+// WithPairs returns a copy of the report that has the given forecasts in place of its own, and shares its outlooks. It leaves
+// out the forecasts on partitions that the report lacks.
+func (r Report) WithPairs(pairs []Pair) *Report {
+	r.packed.groups, r.packed.pairs = nil, nil
+	r.packed.packPairs(pairs)
 	return &r
 }
 

@@ -97,7 +97,8 @@ func (r *Record) hasSkipped(later *Record) bool {
 func (r *Record) continuedBy(later *Record) bool {
 	adjoins := later.Deleted.From <= r.Deleted.To && r.Deleted.To <= later.Deleted.To
 	addsDeletedInDoubt := later.Unwatched && later.Deleted.To > r.Deleted.To
-	return r.TopicID == later.TopicID && adjoins && r.JumpEnd() == 0 && r.Merged == nil && !addsDeletedInDoubt
+	return r.TopicID == later.TopicID && adjoins && r.JumpEnd() == 0 && r.Merged == nil && !addsDeletedInDoubt &&
+		r.NeverCommitted == later.NeverCommitted
 }
 
 // RecordedUpTo returns the end of the deleted range in the newest Record of a group and partition. It returns 0 if

@@ -64,6 +64,8 @@ type Record struct {
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
+	// NeverCommitted is true if the group has never committed on the topic. It may have read the offsets, so Lost is 0.
+	NeverCommitted bool `json:"nc,omitempty"`
 	// Early is true if some of the offsets were not due under the topic's retention, as after DeleteRecords.
 	Early bool `json:"ea,omitempty"`
 	// Expired is true if the group's committed offset had expired.
@@ -117,13 +119,15 @@ func (r *Record) Key() model.PairKey {
 }
 
 // Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before
-// their topic was deleted, or may have read them while no exporter watched it.
-func (r *Record) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) && r.Lost == 0 }
+// their topic was deleted, or may have read them without a commit or while no exporter watched it.
+func (r *Record) Uncertain() bool {
+	return (r.TopicDeleted || r.Unwatched || r.NeverCommitted) && r.Lost == 0
+}
 
 // OnlyListed reports whether the record moves no counter and raises no alert: it has only offsets that are in doubt without
 // a sign of a skip, or that were deleted after the expiry of a group that has not returned.
 func (r *Record) OnlyListed() bool {
-	return r.Lost == r.Uncounted && !r.HasSignOfSkip() && (r.Uncounted > 0 || r.JumpedTo > 0)
+	return r.Lost == r.Uncounted && !r.HasSignOfSkip() && (r.Uncounted > 0 || r.JumpedTo > 0 || r.NeverCommitted)
 }
 
 // HasSignOfSkip reports whether the record has a Skipped range that an alert or a warning in the log can be about.

@@ -131,9 +131,12 @@ func (r *Record) Skip() Skip {
 // StateAtJump returns the state and the doubt that follow from the jump alone.
 func (r *Record) StateAtJump() (SkipState, Doubt) {
 	doubt := DoubtReadOrSkipped
-	if r.Unwatched {
+	switch {
+	case r.Unwatched:
 		doubt = DoubtUnwatched
-	} else if r.Uncertain() {
+	case r.NeverCommitted:
+		doubt = DoubtNeverCommitted
+	case r.Uncertain():
 		doubt = DoubtTopicDeleted
 	}
 	switch {

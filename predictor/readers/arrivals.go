@@ -37,7 +37,7 @@ func (rs *Set) mayLackOffsets(previous *model.Snapshot) map[model.ReaderKey]bool
 	}
 	for key, m := range rs.saved.pairs {
 		isConsumerOffset := m.Share == nil && m.SourceAt == 0
-		if isConsumerOffset && previous == nil || rs.followsSaved(key, &m) {
+		if isConsumerOffset && previous == nil && !m.NoCommitOnTopic {
 			found[key.Reader()] = true
 		}
 	}

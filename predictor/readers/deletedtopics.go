@@ -65,8 +65,15 @@ func (rs *Set) saveDeleted(s *model.Snapshot, key model.PairKey, pair *pairstate
 // group has just been rewound on an input topic. The Streams reset tool does both, and the application then computes
 // those records again. end is the high watermark of the deleted log.
 func (rs *Set) excuseRecomputed(key model.PairKey, pair *pairstate.Pair, end model.Offset) {
+	if rs.isRecomputed(key, pair) {
+		pair.ExcuseLossBelow(end)
+	}
+}
+
+// isRecomputed reports whether a pair is on a repartition topic, and its group has just been rewound on an input topic.
+func (rs *Set) isRecomputed(key model.PairKey, pair *pairstate.Pair) bool {
 	if !retention.PurgedByStreams(key.Topic) {
-		return
+		return false
 	}
 	since := pair.Offset().ReadAt.Add(-removedEarlierPolls * rs.poll)
 	for partition, read := range rs.snapshot.Groups[key.Group].Offsets.All {
@@ -77,10 +84,10 @@ func (rs *Set) excuseRecomputed(key model.PairKey, pair *pairstate.Pair, end mod
 		commit, known := read.Get()
 		rewoundInThisPoll := known && commit.Offset < input.Offset().Value
 		if rewoundInThisPoll || input.Consumer().RewoundSince(since) {
-			pair.ExcuseLossBelow(end)
-			return
+			return true
 		}
 	}
+	return false
 }
 
 // removedEarlier reports whether a committed offset disappeared well before a topic deletion that is noticed now. If
@@ -97,20 +104,25 @@ func lostWithTopic(pair *pairstate.Pair, now model.Instant) bool {
 }
 
 // keepGroupsOfRecreatedTopics keeps a group that has just vanished from counting as deleted, if all its offsets went with
-// topics that were created again. The coordinator removes such a group by itself, and before Kafka 4.0 at once.
+// topics that were deleted or created again. The coordinator removes such a group by itself, and before Kafka 4.0 at once.
 func (rs *Set) keepGroupsOfRecreatedTopics(s *model.Snapshot) {
 	vanished := rs.groups.DeletedAt(s.At)
 	if len(vanished) == 0 {
 		return
 	}
 	wentWithTopic, hadOtherOffsets := map[string]bool{}, map[string]bool{}
+	for group := range vanished {
+		if rs.remembered.Group(group) != nil {
+			wentWithTopic[group] = true
+		}
+	}
 	for key, pair := range rs.pairs.all {
 		if !vanished[key.Group] {
 			continue
 		}
 		part := rs.logs.Get(key.PartitionKey)
 		justRecreated := part != nil && part.State.DeletedLogOf(pair.Offset().Topic) != nil
-		if justRecreated || lostWithTopic(pair, s.At) {
+		if justRecreated || pair.Offset().Recreated || pair.OnRecreatedTopic() || lostWithTopic(pair, s.At) {
 			wentWithTopic[key.Group] = true
 		} else if pair.HasOffset() {
 			hadOtherOffsets[key.Group] = true
@@ -168,9 +180,8 @@ func (rs *Set) restoreWithoutOffsets(s *model.Snapshot) {
 				continue
 			}
 			recreatedEarlier := saved.NoOffset && !saved.Assumed && saved.Arrived == nil && s.At.Sub(saved.LastLost) <= deletedTopicAge
-			wentWithTopic := recreated || recreatedEarlier && !rs.hasSavedOffset(key.Group)
-			revived := rs.groups.Revive(key.Group, wentWithTopic, s.At)
-			if !revived {
+			wentWithTopic := recreated || (recreatedEarlier || saved.OldTopicReadAt != 0) && !rs.hasSavedOffset(key.Group)
+			if !rs.revive(key, &saved, wentWithTopic) {
 				continue
 			}
 		}
@@ -182,6 +193,23 @@ func (rs *Set) restoreWithoutOffsets(s *model.Snapshot) {
 			rs.pairs.add(key, pair)
 		}
 	}
+}
+
+// revive tracks the group of a checkpoint again if it is still to be reported, and reports whether it is.
+func (rs *Set) revive(key model.PairKey, saved *SavedPair, wentWithTopic bool) bool {
+	now := rs.snapshot.At
+	if rs.groups.Revive(key.Group, wentWithTopic, now) {
+		return true
+	}
+	_, isGone := rs.groups.GoneSince(key.Group, now)
+	if isGone && rs.rules.mustRead(key.Reader()) {
+		rs.groups.KeepExpired(key.Group, now)
+		return true
+	}
+	if wasDeleted := !isGone && !saved.NoOffset && !saved.Expired; wasDeleted {
+		rs.remembered.Forget(key.Group)
+	}
+	return false
 }
 
 // hasSavedOffset reports whether a group had a committed offset at the checkpoint that no poll has restored.

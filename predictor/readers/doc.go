@@ -7,7 +7,10 @@
 //	set.go, store.go            the readers, and their committed offsets
 //	arrivals.go, uncommitted.go where a group should begin on a partition without a commit
 //	vanished.go, expired.go     whether a missing offset has expired or was deleted, and what is lost after an expiry
-//	deletedtopics.go            topics that were deleted or created again
+//	remembered.go               how a group's offsets get into package remembered, and back when it returns
+//	deletedtopics.go            what is lost with a topic that was deleted and created again
+//	recreated.go                the position 0 on such a topic
+//	newtopics.go                topics that a group's members have, and on which it has never committed
 //	lastoffsets.go              the offsets that the protect command has saved
 //	bytopic.go, stopped.go      when offsets expire, also for a group that was found stopped
 //	replaced.go, siblings.go    groups that have taken over from another, or share a topic's partitions

@@ -1,38 +1,36 @@
 package readers
 
 import (
-	"maps"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // With Kafka's defaults, a stopped group's offsets expire before its records are deleted. This file follows such a group from
-// its last offset: first in rs.pairs, and in rs.saved once the group is no longer reported.
+// its last offset while it is reported. remembered.go goes on from there.
 
-// followExpired records what retention has deleted after the expired offsets, and forgets the groups that expired long ago.
+// followExpired records what retention has deleted after the expired offsets. A group that seems abandoned is not reported with
+// such offsets, so they are remembered at once.
 func (rs *Set) followExpired() {
-	if rs.pairs.anyWithoutOffset() {
-		for key, pair := range rs.pairs.all {
-			rs.followPair(key, pair)
+	if !rs.pairs.anyWithoutOffset() {
+		return
+	}
+	abandoned := draftTopics{}
+	for key, pair := range rs.pairs.all {
+		rs.followPair(key, pair)
+		if pair.Expired() && pair.Activity().Abandoned && rs.isAwayUnreported(key, pair) {
+			abandoned.add(key, pair, remembered.OffsetsExpired)
 		}
 	}
-	followed := map[string]bool{}
-	for key, saved := range rs.saved.pairs {
-		if !rs.followsSaved(key, &saved) {
-			continue
-		}
-		followed[key.Group] = true
-		if part := rs.partitionWithNews(key, saved.ID, max(saved.Position, saved.Counted)); part != nil {
-			const hasReturned = false
-			rs.recordLosses(key, &model.Group{}, rs.saved.restore(saved).DeletedSinceExpiry(part.State.Log(), hasReturned, rs.snapshot.At))
-		}
-	}
-	if gone := rs.groups.ForgetGone(rs.snapshot.At, followed); len(gone) > 0 {
-		maps.DeleteFunc(rs.saved.pairs, func(key model.PairKey, _ SavedPair) bool { return gone[key.Group] })
-	}
+	rs.remember(abandoned, rs.snapshot.Topics)
+}
+
+// isAwayUnreported reports whether a retired group has neither members nor offsets on a pair's topic, and is not remembered there.
+func (rs *Set) isAwayUnreported(key model.PairKey, pair *pairstate.Pair) bool {
+	isAway := !rs.snapshot.Groups[key.Group].HasMembers() && !rs.hasOffsetOn(key.Reader()) && !rs.groups.Deleted(key.Group)
+	return isAway && pair.Retired() && rs.remembered.Topic(key.Group, key.Topic) == nil
 }
 
 func (rs *Set) followPair(key model.PairKey, pair *pairstate.Pair) {
@@ -72,15 +70,6 @@ func (rs *Set) partitionWithNews(key model.PairKey, topic model.TopicID, positio
 func (rs *Set) followsPair(key model.PairKey, pair *pairstate.Pair) bool {
 	isExpectedBack := !pair.LooksRetired() && !pair.Unfollowed() && rs.expiredLately(key, pair.Offset().ReadAt)
 	return pair.Expired() && !rs.groups.Deleted(key.Group) && (isExpectedBack || pair.Required())
-}
-
-func (rs *Set) followsSaved(key model.PairKey, m *SavedPair) bool {
-	if !m.Expired || m.Deleted || !rs.groups.Gone(key.Group) {
-		return false
-	}
-	looksRetired := m.Activity.Abandoned || m.Activity.Left
-	isExpectedBack := !looksRetired && !m.Unfollowed && rs.expiredLately(key, rs.saved.at.Add(-m.Ago))
-	return isExpectedBack || rs.rules.mustRead(key.Reader())
 }
 
 // expiredLately reports whether an offset was last seen within losses.MaxAge, and the operator has not exempted its group.

@@ -175,11 +175,12 @@ func (rs *Set) standingOf(r *losses.Record, log *history.Log) (atGap, unfollowed
 	if rs.losses.Newest(key) != r {
 		return false, r.Uncounted > 0
 	}
+	if t := rs.remembered.Topic(r.Group, r.Topic); t != nil {
+		return rs.standingOfRemembered(r, t)
+	}
 	pair := rs.pairs.get(key)
 	if pair == nil {
-		saved := rs.saved.pairs[key]
-		follows := rs.followsSaved(key, &saved)
-		return follows && saved.Position <= r.Deleted.To, !follows && r.Uncounted > 0
+		return false, r.Uncounted > 0
 	}
 	if pair.Expired() && !rs.followsPair(key, pair) {
 		return false, r.Uncounted > 0

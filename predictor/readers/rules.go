@@ -73,6 +73,9 @@ func (r *Rules) onlyVisits(reader model.ReaderKey) bool {
 // uses the offset that the caller has saved, if any, and otherwise assumes where the group should begin to read.
 func (rs *Set) completePositions() {
 	for _, lastKnown := range rs.rules.LastOffsets {
+		if rs.partitionFor(lastKnown) != nil {
+			rs.restoreIfUntracked(lastKnown.Key.Group)
+		}
 		rs.applyLastOffset(lastKnown)
 	}
 	rs.markDeletedTogether()

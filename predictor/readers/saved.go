@@ -11,8 +11,8 @@ import (
 // savedState holds the checkpoints of pairs until a poll finds them again.
 //
 // A checkpoint comes from the state file, from a topic that was deleted, or from a group whose offsets expired. It is
-// removed when a poll finds its pair and restores it. The checkpoints of deleted topics and expired groups
-// are also dropped after a while.
+// removed when a poll finds its pair and restores it. The checkpoints of deleted topics are dropped after a while, and
+// those of expired groups are reduced to their remembered offsets.
 //
 // Invariant: each pair's Ago is the age of its offset at the time in the field at, even if the pair was added later.
 type savedState struct {

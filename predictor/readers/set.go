@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Set holds what is known of every group on every topic.
@@ -16,11 +17,12 @@ type Set struct {
 	rules     Rules           // rules are those of the last poll.
 	firstPoll model.Instant   // firstPoll is when the first poll began.
 
-	pairs   store
-	saved   savedState
-	groups  *expiry.Groups
-	stopped *stoppedGroups
-	losses  losses.List
+	pairs      store
+	saved      savedState
+	remembered *remembered.Store
+	groups     *expiry.Groups
+	stopped    *stoppedGroups
+	losses     losses.List
 	// reportedLosses is the last result of Losses.
 	reportedLosses []losses.Record
 	// skipChecked holds the pairs that were already checked for records skipped while no exporter was running.
@@ -44,6 +46,7 @@ func NewSet(partitions *logs.Set, poll model.Millis, lossRecords int) *Set {
 		logs:        partitions,
 		poll:        poll,
 		saved:       newSavedState(0),
+		remembered:  remembered.NewStore(remembered.MaxPairs),
 		groups:      groups,
 		stopped:     &stoppedGroups{groups: groups},
 		losses:      losses.NewList(lossRecords),
@@ -67,6 +70,7 @@ func (rs *Set) Observe(s *model.Snapshot, rules Rules, removed map[model.Partiti
 	rs.index.isCurrent = false
 	clear(rs.siblings)
 	rs.losses.Trim(s.At, func(key model.PairKey) bool { return rules.exempts(key.Reader()) })
+	rs.rememberReadersOfOldTopics(previous)
 	rs.observeDeletedTopics(s, removed)
 	rs.losses.FollowDropped(s.At, rs.logStartOf)
 
@@ -75,12 +79,16 @@ func (rs *Set) Observe(s *model.Snapshot, rules Rules, removed map[model.Partiti
 	for _, lastKnown := range rules.LastOffsets {
 		rs.applyLastCommit(lastKnown)
 	}
+	rs.restoreReturningGroups()
 	rs.groups.Observe(s, rs.poll, rs.commits)
 	rs.keepGroupsOfRecreatedTopics(s)
 	rs.observeArrivals(previous)
 	rs.observePairs(s)
 	rs.observeAssignments(previous)
 	rs.restoreWithoutOffsets(s)
+	rs.followRemembered()
+	rs.resumeRemembered()
+	rs.observeNewTopics(previous)
 	rs.retireReplacedGroups(s)
 	rs.completePositions()
 	rs.observeWaits()
@@ -89,6 +97,8 @@ func (rs *Set) Observe(s *model.Snapshot, rules Rules, removed map[model.Partiti
 		rs.pairs.deleteFunc(rs.dropWithGroup)
 	}
 	rs.followExpired()
+	rs.rememberGoneGroups()
+	rs.remembered.Trim(rules.remembering(), s.At)
 	rs.losses.RenumberFrom(firstNewLoss)
 	rs.observeRewinds()
 }
@@ -103,13 +113,12 @@ func (rs *Set) ForgetTimes() {
 
 // dropWithGroup reports whether to drop a group's state on a partition (pair) because the group is no longer tracked.
 // Until then the state is kept even without a committed offset, so that its loss counters do not restart. If the offset
-// has expired, the state is copied to rs.saved, to show what the group skips if it returns.
+// has expired, the state is copied to rs.saved, from where rememberGoneGroups takes it.
 func (rs *Set) dropWithGroup(key model.PairKey, pair *pairstate.Pair) bool {
 	if rs.groups.Get(key.Group) != nil {
 		return false
 	}
-	// Gone means that the group expired so long ago that it is no longer reported.
-	if pair.Expired() && rs.groups.Gone(key.Group) {
+	if _, isGone := rs.groups.GoneSince(key.Group, rs.snapshot.At); isGone && pair.Expired() {
 		rs.saved.pairs[key] = pair.Save(key, rs.saved.at)
 	}
 	return true
@@ -180,8 +189,11 @@ func (rs *Set) observeTopicOfGroup(
 			// The topic was re-created. That is no loss if Kafka Streams was reset and computes the records again.
 			rs.excuseRecomputed(key, pair, deletedLog.End)
 		}
-		losses := pair.Observe(poll)
-		rs.recordLosses(key, g, losses)
+		if pair.HasOffset() && pair.Offset().Topic == part.State.ID() {
+			rs.recordLosses(key, g, pair.Observe(poll))
+		} else {
+			rs.recordLosses(key, g, rs.observeFirstOnTopic(key, pair, poll))
+		}
 		activity.Add(pair, poll)
 		rs.stopped.add(g, pair, part)
 		if pair.HasOffset() {

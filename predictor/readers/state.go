@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Restore loads the checkpoints of a state file that was saved at a time. Those of a group take effect when a poll finds it.
@@ -46,6 +47,9 @@ func (rs *Set) Save() ([]checkpoint.Group, []SavedPair) {
 // LossList returns the recorded losses, to save or merge them.
 func (rs *Set) LossList() *losses.List { return &rs.losses }
 
+// Remembered returns the groups whose offsets have gone, to list, save or restore them.
+func (rs *Set) Remembered() *remembered.Store { return rs.remembered }
+
 // SavedPair is the state of one group on one partition.
 type SavedPair = pairstate.Saved
 
@@ -70,12 +74,12 @@ func worthRestoring(saved *SavedPair) bool {
 
 // savePairs returns a checkpoint for each pair (one group on one partition), ordered by group and partition. It
 // includes the loaded checkpoints that no poll has found in the cluster yet, until their age (Ago) reaches MaxSavedAge,
-// and the expired offsets of the groups that are still remembered.
+// and the expired offsets of the groups that are yet to be remembered.
 func (rs *Set) savePairs(now model.Instant) (out []SavedPair) {
 	out = slices.Grow(out, len(rs.saved.pairs)+rs.pairs.count)
 	for _, saved := range rs.saved.pairs {
 		saved.Ago += now.Sub(rs.saved.at)
-		if saved.Ago < MaxSavedAge || saved.Expired && rs.groups.Gone(saved.Group) {
+		if saved.Ago < MaxSavedAge || saved.Expired && rs.groups.History(saved.Group).Gone != 0 {
 			out = append(out, saved)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Many clients commit only on partitions from which they have read a record. This file follows the other partitions, and
@@ -86,7 +87,8 @@ func (rs *Set) firstOffsetToRead(g *model.Group, part *logs.Partition) model.Off
 // dropped too, unless it has had a loss.
 func (rs *Set) observeAssumed() {
 	usesTopic, hasGivenUp := map[model.ReaderKey]bool{}, map[model.ReaderKey]bool{}
-	forgotten := map[*pairstate.Pair]bool{}
+	forgotten, away := map[*pairstate.Pair]bool{}, draftTopics{}
+	staysOnTopic := map[model.ReaderKey]bool{}
 	for key, pair := range rs.pairs.all {
 		if !pair.NeverCommitted() {
 			continue
@@ -107,22 +109,48 @@ func (rs *Set) observeAssumed() {
 			usesTopic[reader] = rs.hasOrHadOffsets(reader)
 			hasGivenUp[reader] = rs.hasGivenUp(reader)
 		}
+		if usesTopic[reader] {
+			pair.ObserveCommitOnTopic()
+		} else if !has(staysOnTopic, reader) {
+			staysOnTopic[reader] = rs.staysWithoutOffsets(reader, pair)
+		}
 		isOwnPartition := !hasGivenUp[reader] && part.State.ID() == pair.Offset().Topic && !rs.siblingReads(key)
 		switch readAt, dueAt, expired := rs.expiredWithTopic(reader, pair); {
 		case isOwnPartition && expired:
 			pair.ExpireAssumed(part.State.Log(), readAt, dueAt)
-		case isOwnPartition && usesTopic[reader]:
-			rs.recordLosses(key, g, pair.ObserveStillUncommitted(&part.State, rs.snapshot.At))
+		case isOwnPartition && (usesTopic[reader] || staysOnTopic[reader]):
+			rs.observeStillUncommitted(key, pair, part)
 		default:
+			if isOwnPartition && pair.OnRecreatedTopic() && !rs.groups.Deleted(key.Group) {
+				away.add(key, pair, remembered.TopicRecreated)
+			}
 			pair.ForgetAssumed()
 			forgotten[pair] = true
 		}
 	}
+	rs.remember(away, rs.snapshot.Topics)
 	if len(forgotten) > 0 {
 		rs.pairs.deleteFunc(func(_ model.PairKey, pair *pairstate.Pair) bool {
 			return forgotten[pair] && pair.Losses().Last == 0
 		})
 	}
+}
+
+// staysWithoutOffsets reports whether a group keeps its assumed offsets on a topic where it has no other. pair is one of them.
+func (rs *Set) staysWithoutOffsets(reader model.ReaderKey, pair *pairstate.Pair) bool {
+	stays := pair.OnRecreatedTopic() && rs.awaitsStartOnNewTopic(reader) || pair.NoCommitOnTopic() && rs.awaitsFirstOnNewTopic(reader)
+	if stays && rs.rules.mustRead(reader) {
+		rs.groups.KeepExpired(reader.Group, rs.snapshot.At)
+	}
+	return stays && !rs.groups.Deleted(reader.Group)
+}
+
+// observeStillUncommitted records what retention has deleted after a pair's assumed offset.
+func (rs *Set) observeStillUncommitted(key model.PairKey, pair *pairstate.Pair, part *logs.Partition) {
+	if pair.NoCommitOnTopic() && !pair.Required() {
+		rs.listDeletedInDoubt(key, pair, part)
+	}
+	rs.recordLosses(key, rs.groups.Get(key.Group), pair.ObserveStillUncommitted(&part.State, rs.snapshot.At))
 }
 
 // expiredWithTopic reports whether an assumed offset shares the expiry of its group's offsets on the topic. It also returns when

@@ -35,6 +35,9 @@ type Check struct {
 	// ExpiredLosses and LossesIncomplete come only from a running exporter, and do not change the exit code.
 	ExpiredLosses    []ExpiredLoss `json:"expired_losses,omitempty"`
 	LossesIncomplete bool          `json:"losses_incomplete,omitempty"`
+	// GroupsWithoutOffsets counts the groups that have unread records, and whose offsets went so long ago that they have no verdict.
+	// It comes only from a running exporter, and does not change the exit code.
+	GroupsWithoutOffsets int `json:"groups_without_offsets,omitempty"`
 	// NeedsLogin is set if Kafka's tools need a login option. The text adds it to each command, and the JSON does not.
 	NeedsLogin wording.Login `json:"needs_login,omitempty"`
 }

@@ -123,6 +123,12 @@ func (c CheckStream) withUnsure(more []Unsure) CheckStream {
 	return c
 }
 
+// WithGroupsWithoutOffsets sets Check.GroupsWithoutOffsets.
+func (c CheckStream) WithGroupsWithoutOffsets(count int) CheckStream {
+	c.rest.GroupsWithoutOffsets = count
+	return c
+}
+
 // WithRaises adds raises, which do not change the exit code.
 func (c CheckStream) WithRaises(raises []rollback.Raise) CheckStream {
 	c.rest.Raises = Raises(raises)

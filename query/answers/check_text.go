@@ -157,6 +157,9 @@ func (c Check) conclusion(entries []entry) string {
 	if n := len(distinct(c.ExpiredLosses, func(l ExpiredLoss) string { return l.Group })); n > 0 {
 		text += " " + human.Count(n, "expired group") + " with records deleted unread."
 	}
+	if n := c.GroupsWithoutOffsets; n > 0 {
+		text += " " + human.Count(n, "group") + " without offsets but with unread records."
+	}
 	if c.LossesIncomplete {
 		text += " The list of losses is incomplete."
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/test/helpers/sim"
 )
 
@@ -14,6 +15,8 @@ type startScript struct {
 	topics []*startTopic
 	// joinsAt is when the group first runs. With 0, that is before the exporter starts.
 	joinsAt model.Millis
+	// stopsAt is when it stops for the last time, or 0 if it keeps its members.
+	stopsAt model.Millis
 }
 
 type startTopic struct {
@@ -113,10 +116,18 @@ func (s *startScript) drawFailures() {
 		s.add(at, "read billing/%s 0", s.anyTopic().name)
 	case 2:
 		s.add(at, "read billing 0")
-		s.add(s.moment(at, s.end), "stop billing")
+		s.stopsAt = s.moment(at, s.end)
+		s.add(s.stopsAt, "stop billing")
 	default:
+		s.stopsAt = at
 		s.add(at, "stop billing")
 	}
+}
+
+// isForgottenVisitor reports whether the group is new, has run for less than the page threshold, and left over a week ago.
+func (s *startScript) isForgottenVisitor() bool {
+	isVisitor := s.joinsAt > 0 && s.stopsAt > 0 && (s.stopsAt-s.joinsAt).Duration() <= threshold.PageHorizon
+	return isVisitor && s.end-s.stopsAt > 7*sim.Day
 }
 
 func (s *startScript) drawTopicEvent(t *startTopic) {

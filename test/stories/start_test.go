@@ -21,8 +21,8 @@ import (
 //   - After "start", a start before the deadline skips no record that is in Kafka. Until then, no unread record is deleted,
 //     and no offset expires.
 //   - After "wait", some offset must move.
-//   - "unknown" needs a failed request, unreadable input, a topic that was created again and has no offset of the group, or
-//     a group that the exporter has forgotten.
+//   - "unknown" needs a failed request or unreadable input. Only a group that has run briefly may be forgotten, after a week.
+//   - The last run says "start", unless a request or a reading still fails.
 func TestRandomStarts(t *testing.T) {
 	var mu sync.Mutex
 	runs, stories, starts := map[string]int{}, 0, 0
@@ -81,10 +81,21 @@ func (t *startTrial) play() error {
 		t.unreadFrom[p.Key] = p.consumer.Offsets[p.index]
 	}
 	result, err := t.recoverAsAsked()
-	if err != nil || t.answer != verdict.StartSafe {
+	if err != nil {
 		return err
 	}
+	if t.answer != verdict.StartSafe {
+		return t.judgeLastRun()
+	}
 	return t.startBefore(result.Start.Until.Or(s.Now))
+}
+
+// judgeLastRun returns an error unless something excuses that recover has not led to a start.
+func (t *startTrial) judgeLastRun() error {
+	if _, isExcused := t.reasonForUnknown(); isExcused {
+		return nil
+	}
+	return fmt.Errorf("recover still says %q, although no request fails", t.answer)
 }
 
 // do runs a command of the story now.
@@ -181,12 +192,9 @@ func (t *startTrial) reasonForUnknown() (reason string, exists bool) {
 	s := t.story
 	_, planErr := s.exporter.groupPlan("billing")
 	isGone := !s.HasMembers("billing") && len(s.commitsOf("billing")) == 0
-	hasLostTopic := func(c *sim.Consumer) bool { return c.Topic.Config().ID != c.Topic.Versions[0].ID && !c.Committed() }
 	switch {
-	case slices.ContainsFunc(s.Consumers, hasLostTopic):
-		return "without an offset on a topic that was created again", true
-	case isGone && errors.Is(planErr, verdict.ErrNoSuchGroup):
-		return "for a group that the exporter has forgotten", true
+	case isGone && errors.Is(planErr, verdict.ErrNoSuchGroup) && t.script.isForgottenVisitor():
+		return "for a visitor that left over a week ago", true
 	case slices.ContainsFunc(s.faults.failed, func(call kafkaCall) bool { return call != "Alter" }):
 		return "after a failed request", true
 	case s.exporter.gaps != sim.Gaps{}:

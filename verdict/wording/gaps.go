@@ -27,6 +27,8 @@ func GapText(p *verdict.GroupPlan, g verdict.Gap) string {
 			return "The group has no offsets, so a start applies auto.offset.reset."
 		}
 		return "The group has no offset left on " + topics + ", so a start applies auto.offset.reset there."
+	case verdict.NoCommitOnTopic:
+		return "The group has never committed on " + topics + ", although its members had records there. They may be stuck, or may never commit."
 	case verdict.CommitFailed:
 		return "A partition of " + topics + " has no offset, because its commit has failed."
 	case verdict.StalePoll:
@@ -63,6 +65,9 @@ func nextStep(g verdict.Gap) string {
 		return "Reset it to the time up to which it has read, with --reset-offsets --to-datetime, as the runbook of KafkaRetentionForecastMissing says."
 	case verdict.NoOffsets:
 		return "Set its offsets with --reset-offsets --to-earliest, or set required: false for a topic that it no longer reads."
+	case verdict.NoCommitOnTopic:
+		return "If they should commit there, run recover with --auto-offset-reset=earliest or --auto-offset-reset=latest. " +
+			"Otherwise add an override that names both the group and the topic, with required: false."
 	case verdict.NoHistory:
 		return "Once the exporter runs, run recover with --from and the address of its status page."
 	}

@@ -155,6 +155,9 @@ func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 	if inDoubt := offsetsWhere(p.Offsets, dependsOnReset); len(inDoubt) > 0 {
 		note := "Unless it uses auto.offset.reset=earliest or has read any of these partitions since you loaded this page, " +
 			stopAndSet + partitionCount(inDoubt) + " where it has never committed, so that it skips no new record."
+		if p.HasGap(verdict.NoCommitOnTopic) {
+			note = sentences(note, "Leave out any topic that its consumers read without committing, because an offset there would page for ever.")
+		}
 		add(StepSetUnlessEarliest, note, setCommands(p.Group, inDoubt))
 	}
 	if p.CanRewind() {

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
@@ -23,31 +24,33 @@ const (
 // groupPage is the data of group.html.
 type groupPage struct {
 	frame
-	ID         string // of the section with the topics
-	Name       string
-	Missing    string // why the group is not known; empty if it is
-	SearchURL  string
-	Summary    line      // of all its topics
-	Plan       *planText // nil if the group needs no step
-	Cards      []card
-	MoreCards  int
-	Progress   []progress
-	Protection protection
-	Extended   bool // one of Topics is
-	Owned      bool // one of Topics has an owner
-	Notes      []wording.StatusNote
-	Topics     []topicText
-	Pages      pageLinks
-	Losses     lossTable
-	Members    *memberList // nil if Kafka does not know its members
-	Findings   findingList
+	ID           string // of the section with the topics
+	Name         string
+	Missing      string // why the group is not known; empty if it is
+	SearchURL    string
+	Summary      line      // of all its topics
+	Plan         *planText // nil if the group needs no step
+	Cards        []card
+	MoreCards    int
+	Progress     []progress
+	Protection   protection
+	Extended     bool // one of Topics is
+	Owned        bool // one of Topics has an owner
+	Notes        []wording.StatusNote
+	Topics       []topicText
+	Pages        pageLinks
+	Remembered   rememberedTable
+	IsRemembered bool // The exporter knows where the group should go on, on some topic without offsets.
+	Losses       lossTable
+	Members      *memberList // nil if Kafka does not know its members
+	Findings     findingList
 }
 
 // ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
 func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	s, params := p.scene(), req.URL.Query()
 	s.hasPlan = true
-	name := resolveGroup(s.topics, params.Get("name"))
+	name := s.resolveRemembered(resolveGroup(s.topics, params.Get("name")))
 	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name)), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
 	topics := ofGroup(s.topics, name)
 	var group model.Group
@@ -55,7 +58,8 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	if s.Snapshot != nil {
 		group, watched = s.Snapshot.Groups[name]
 	}
-	if !watched && len(topics) == 0 {
+	page.IsRemembered = s.Report != nil && verdict.IsRemembered(s.Snapshot, s.Report, name)
+	if !watched && len(topics) == 0 && !page.IsRemembered {
 		page.Missing = s.whyMissing(name)
 	}
 	number, _ := strconv.Atoi(params.Get("page"))
@@ -84,6 +88,8 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)
 		page.Losses.AllURL = lossesURL(name)
 		page.Plan = s.planOf(name, page.Summary)
+		page.Remembered = s.rememberedTable(byName(name, ""), pageRows, 1, func(int) string { return listURL(byName(name, "")) })
+		page.Remembered.Incomplete = ""
 	}
 	if watched && group.Kind != model.KindExternal {
 		page.Members = memberListOf(group)
@@ -123,8 +129,8 @@ func (s scene) whyMissing(name string) string {
 	case slices.ContainsFunc(s.Snapshot.GroupsUnwatched, isIt):
 		return "The group is not watched: this exporter's filters exclude it."
 	}
-	return "The last poll did not find this group. It may have been deleted, its offsets may have expired, " +
-		"or another exporter may watch it: another shard, or one for another cluster."
+	return strings.TrimSpace("The last poll did not find this group. It may have been deleted, its offsets may have expired, " +
+		"or another exporter may watch it: another shard, or one for another cluster. " + s.rememberedLimitNote())
 }
 
 // deletionNotes returns the commands that delete offsets which the group no longer uses.

@@ -30,6 +30,7 @@ type listPage struct {
 	Main, Abandoned table
 	AbandonedGroups int
 	AbandonedAlerts bool // Some group that Top leaves out has an alert.
+	Remembered      rememberedTable
 	Problems        []problemRow
 	Unknown         []unknownRow
 	Findings        findingList
@@ -78,6 +79,11 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		Unknown:         unknownRows(s.View),
 		Findings:        s.findingList(q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
 	}
+	page.Remembered = s.rememberedTable(q.filter, abandonedRows, q.rememberedPage, func(n int) string {
+		other := q
+		other.rememberedPage = n
+		return other.url()
+	})
 	if s.Snapshot != nil {
 		page.Problems = problemRows(&s.State)
 	}

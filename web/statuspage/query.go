@@ -31,6 +31,7 @@ type query struct {
 	Sort                ordering
 	open                []rowID // oldest first
 	page, abandonedPage int
+	rememberedPage      int
 	harmless            bool // show the harmless findings too
 }
 
@@ -46,6 +47,7 @@ func parseQuery(v url.Values) query {
 	q.Searches = model.Select(q.Searches...)
 	q.page, _ = strconv.Atoi(v.Get("page"))
 	q.abandonedPage, _ = strconv.Atoi(v.Get("abandoned_page"))
+	q.rememberedPage, _ = strconv.Atoi(v.Get("remembered_page"))
 	for _, text := range v["open"] {
 		if id, ok := parseRowID(text); ok && !q.isOpen(id) {
 			q = q.toggled(id)
@@ -67,7 +69,7 @@ func (q query) url() string {
 			v.Set(name, value)
 		}
 	}
-	for name, page := range map[string]int{"page": q.page, "abandoned_page": q.abandonedPage} {
+	for name, page := range map[string]int{"page": q.page, "abandoned_page": q.abandonedPage, "remembered_page": q.rememberedPage} {
 		if page > 1 {
 			v.Set(name, strconv.Itoa(page))
 		}

@@ -18,7 +18,7 @@ import (
 //
 //   - Listed: the last poll returned the group. A group in any other state becomes listed when a poll returns it.
 //   - Expired: the group vanished when its offsets may have expired. After reportFor it is gone.
-//   - Gone: the group is no longer reported. ForgetGone drops it goneFor after it vanished, at the earliest.
+//   - Gone: the group is no longer reported. ForgetGone drops it goneFor after it vanished.
 //   - Deleted: the group vanished before its offsets could expire. It is dropped after recentPolls.
 //   - Restored: the group is known only from a checkpoint. Revive and KeepExpired can make it expired.
 //
@@ -33,8 +33,8 @@ type Groups struct {
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
 	previousListing model.Instant               // This is when all groups were last listed before the current poll.
 	shard           model.Shard
-	// uncommitted and former hold Uncommitted and FormerTopics for the few groups in all that have such topics.
-	uncommitted, former map[string][]string
+	// These hold Uncommitted, WaitingTopics and FormerTopics for the few groups in all that have such topics.
+	uncommitted, waiting, former map[string][]string
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
@@ -78,7 +78,8 @@ func (g *group) canExpire() bool {
 // NewGroups returns a Groups that knows no group yet.
 func NewGroups() *Groups {
 	return &Groups{
-		all: map[string]*group{}, saved: map[string]checkpoint.Group{}, uncommitted: map[string][]string{}, former: map[string][]string{},
+		all: map[string]*group{}, saved: map[string]checkpoint.Group{},
+		uncommitted: map[string][]string{}, waiting: map[string][]string{}, former: map[string][]string{},
 	}
 }
 
@@ -121,7 +122,9 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
 	g.isNew = saved.New && saved.Gone == 0
-	setTopics(gs.uncommitted, name, saved.Uncommitted)
+	if saved.Gone != 0 {
+		g.readAt = gs.listedAt // The last complete list lacked the group, so it had no offsets then.
+	}
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
 	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
@@ -167,6 +170,8 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 
 // add starts to track a group, and removes the entry that gs.saved may hold for it from a checkpoint or an expiry.
 func (gs *Groups) add(name string, g *group) {
+	setTopics(gs.uncommitted, name, gs.saved[name].Uncommitted)
+	setTopics(gs.waiting, name, gs.saved[name].Waiting)
 	setTopics(gs.former, name, gs.saved[name].Former)
 	delete(gs.saved, name)
 	gs.all[name] = g
@@ -235,7 +240,11 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 		case !s.Shard.Owns(name):
 			delete(gs.all, name)
 		case g.expiredAt != 0 && s.At.Sub(g.expiredAt) > reportFor:
-			gs.saved[name] = checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Gone: g.expiredAt}
+			gone := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Began: g.createdAt, Gone: g.expiredAt}
+			if !g.canExpire() {
+				gone.Expires = model.Forever
+			}
+			gs.saved[name] = gone
 			delete(gs.all, name)
 		case g.deletedAt != 0 && s.At.Sub(g.deletedAt) > recentPolls*poll:
 			delete(gs.all, name)
@@ -243,6 +252,7 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 	}
 	isUntracked := func(name string, _ []string) bool { return gs.all[name] == nil }
 	maps.DeleteFunc(gs.uncommitted, isUntracked)
+	maps.DeleteFunc(gs.waiting, isUntracked)
 	maps.DeleteFunc(gs.former, isUntracked)
 	if len(gs.all) < len(gs.sorted) {
 		gs.sorted = nil
@@ -336,20 +346,33 @@ func (gs *Groups) MarkRemovedByCoordinator(name string) {
 	g.listed.State, g.listed.Offsets = "Empty", nil
 }
 
-// Gone reports whether a group expired so long ago that it is no longer reported. Such a group remains only in
-// gs.saved, where the field Gone is the time of its expiry.
-func (gs *Groups) Gone(name string) bool { return gs.saved[name].Gone != 0 }
+// GoneSince returns when a group expired, if that was so long ago that it is no longer reported.
+func (gs *Groups) GoneSince(name string, now model.Instant) (at model.Instant, isGone bool) {
+	at = gs.saved[name].Gone
+	return at, at != 0 && now.Sub(at) > reportFor
+}
 
-// ForgetGone removes and returns the groups that expired too long ago to be expected back, except for the followed ones.
-func (gs *Groups) ForgetGone(now model.Instant, followed map[string]bool) (names map[string]bool) {
-	names = map[string]bool{}
-	for name, c := range gs.saved {
-		if c.Gone != 0 && now.Sub(c.Gone) > goneFor && !followed[name] {
-			names[name] = true
-			delete(gs.saved, name)
-		}
+// ForgetGone removes the groups that expired too long ago to be expected back.
+func (gs *Groups) ForgetGone(now model.Instant) {
+	maps.DeleteFunc(gs.saved, func(_ string, c checkpoint.Group) bool { return c.Gone != 0 && now.Sub(c.Gone) > goneFor })
+}
+
+// ForgetGroup removes the checkpoint of a group that is not tracked.
+func (gs *Groups) ForgetGroup(name string) { delete(gs.saved, name) }
+
+// History returns a checkpoint that says when a group was created and last had members. The group need not be tracked.
+func (gs *Groups) History(name string) checkpoint.Group {
+	if g := gs.all[name]; g != nil {
+		return checkpoint.Group{Group: name, Began: g.createdAt, Busy: g.lastMembersAt.Or(0)}
 	}
-	return names
+	return gs.saved[name]
+}
+
+// RestoreUnlessKnown is Restore for a group of which the state file has no later checkpoint.
+func (gs *Groups) RestoreUnlessKnown(c checkpoint.Group) {
+	if saved, isKnown := gs.saved[c.Group]; !isKnown || saved.Gone != 0 && len(saved.Former) == 0 {
+		gs.Restore(c)
+	}
 }
 
 // Lifetime returns when a group was created and when it last had members, as far as polls have seen that.
@@ -449,6 +472,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
 		c.New, c.Uncommitted, c.Former = gs.IsNewConsumer(name), gs.uncommitted[name], gs.former[name]
+		c.Waiting = gs.waiting[name]
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {

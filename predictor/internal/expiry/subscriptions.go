@@ -29,6 +29,10 @@ func (gs *Groups) observeSubscription(g *model.Group) {
 	}
 	slices.Sort(topics)
 	setTopics(gs.uncommitted, g.Name, topics)
+	if waiting := gs.waiting[g.Name]; waiting != nil {
+		hasEnded := func(topic string) bool { return !slices.Contains(topics, topic) }
+		setTopics(gs.waiting, g.Name, slices.DeleteFunc(slices.Clone(waiting), hasEnded))
+	}
 
 	if former := gs.former[g.Name]; former != nil {
 		isSettled := func(topic string) bool {
@@ -45,8 +49,37 @@ func (gs *Groups) FormerTopics() map[string][]string { return maps.Clone(gs.form
 
 // AddFormerTopic notes that an offset of a group on a topic has gone. It ignores a group that is not tracked.
 func (gs *Groups) AddFormerTopic(name, topic string) {
-	if i, isListed := slices.BinarySearch(gs.former[name], topic); !isListed && gs.all[name] != nil {
-		gs.former[name] = slices.Insert(slices.Clip(gs.former[name]), i, topic)
+	if gs.all[name] != nil {
+		addTopic(gs.former, name, topic)
+	}
+}
+
+// HasFormerTopics reports whether FormerTopics has a group.
+func (gs *Groups) HasFormerTopics(name string) bool { return len(gs.former[name]) > 0 }
+
+// NeverCommittedTopics yields each group with each of its Uncommitted topics on which it is not known to have had an offset.
+func (gs *Groups) NeverCommittedTopics(yield func(group, topic string) bool) {
+	for name, topics := range gs.uncommitted {
+		for _, topic := range topics {
+			if !slices.Contains(gs.former[name], topic) && !yield(name, topic) {
+				return
+			}
+		}
+	}
+}
+
+// MarkWaiting notes that records wait on one of a group's NeverCommittedTopics while its members have that topic.
+func (gs *Groups) MarkWaiting(name, topic string) { addTopic(gs.waiting, name, topic) }
+
+// IsWaiting reports whether MarkWaiting applies. That ends when the topic is no longer Uncommitted.
+func (gs *Groups) IsWaiting(name, topic string) bool { return slices.Contains(gs.waiting[name], topic) }
+
+// WaitingTopics returns, by group, the sorted topics for which IsWaiting holds. Do not modify the lists.
+func (gs *Groups) WaitingTopics() map[string][]string { return maps.Clone(gs.waiting) }
+
+func addTopic(byGroup map[string][]string, name, topic string) {
+	if i, isListed := slices.BinarySearch(byGroup[name], topic); !isListed {
+		byGroup[name] = slices.Insert(slices.Clip(byGroup[name]), i, topic)
 	}
 }
 

@@ -58,6 +58,7 @@ func (q *Pair) Save(key model.PairKey, now model.Instant) Saved {
 	if a := q.rare().assumption; a != nil {
 		s.Position = a.ifRequired.Or(q.offset)
 		s.Assumed, s.Added = a.ifRequired.IsKnown(), a.appeared
+		s.NoCommitOnTopic, s.OldTopicReadAt = a.noCommitOnTopic, a.oldTopicReadAt
 		if from, hasArrived := a.arrived.Get(); hasArrived {
 			s.Arrived = &SavedRange{from, a.remainderEnd}
 		}
@@ -166,6 +167,7 @@ func (s *Saved) assumption() *assumption {
 		return nil
 	}
 	a := &assumption{ifRequired: model.MaybeOf(s.Position, s.Assumed), appeared: s.Added}
+	a.noCommitOnTopic, a.oldTopicReadAt = s.NoCommitOnTopic, max(0, s.OldTopicReadAt)
 	if s.Arrived != nil {
 		a.arrived, a.remainderEnd = model.Known(s.Arrived.From), s.Arrived.To
 	}

@@ -71,6 +71,10 @@ type Saved struct {
 	// at the first of them, and spans those that may be an aborted transaction. NoOffset is set too, unless the group's
 	// offsets have expired.
 	Arrived *SavedRange `json:"av,omitempty"`
+	// NoCommitOnTopic is set, with Arrived, if the group has never committed on any partition of the topic.
+	NoCommitOnTopic bool `json:"nt,omitempty"`
+	// OldTopicReadAt is set, with Arrived, if the topic was created again. It is when the offsets on the old one were last seen.
+	OldTopicReadAt model.Instant `json:"ot,omitempty"`
 	// Expires is the earliest time at which the committed offset may expire, or 0 if that time was not stored.
 	Expires model.Instant `json:"xp,omitempty"`
 	// Restored is when the protect command committed an offset for the group to replace one that had expired.

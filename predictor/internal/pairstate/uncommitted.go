@@ -17,6 +17,10 @@ type assumption struct {
 	remainderEnd model.Offset
 	// appeared is set if a poll saw the partition appear. A running consumer takes minutes to notice that.
 	appeared bool
+	// noCommitOnTopic is the result of NoCommitOnTopic.
+	noCommitOnTopic bool
+	// oldTopicReadAt is when a poll last saw the group's offsets on an earlier topic of the same name, or 0.
+	oldTopicReadAt model.Instant
 }
 
 // NewRecords is a rise of a log's end that the last poll has found.
@@ -68,8 +72,10 @@ func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 // AssumedIfRequired reports whether Assume has set an offset.
 func (q *Pair) AssumedIfRequired() bool { return q.assumed().ifRequired.IsKnown() }
 
-// SawArrival reports whether ObserveArrival has set an offset.
-func (q *Pair) SawArrival() bool { return q.assumed().arrived.IsKnown() }
+// SawArrival reports whether ObserveArrival has set an offset from which the group is expected to read.
+func (q *Pair) SawArrival() bool {
+	return q.assumed().arrived.IsKnown() && (!q.NoCommitOnTopic() || q.Required())
+}
 
 // Appeared reports whether the pair has had no commit since a poll saw its partition appear.
 func (q *Pair) Appeared() bool { return q.assumed().appeared }

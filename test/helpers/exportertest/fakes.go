@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/test/helpers/reporttest"
 )
 
@@ -130,6 +131,11 @@ func (p *Predictor) CatchUp(int) []model.TimestampLookup { return nil }
 // ReportUnder implements engine.Predictor.
 func (p *Predictor) ReportUnder(_ string, _ model.Millis, _ model.Bytes, _ func(string, string) bool, now model.Instant) *forecast.TopicReport {
 	return &forecast.TopicReport{At: now}
+}
+
+// ForecastRemembered implements engine.Predictor.
+func (p *Predictor) ForecastRemembered(*remembered.Group, model.Instant) []forecast.Pair {
+	return nil
 }
 
 // Learn implements engine.Predictor.

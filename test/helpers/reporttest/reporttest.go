@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/logs/audit"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/predictor/remembered"
 )
 
 // Draft is a report that a test can still change. Its fields mean what those of forecast.Report do.
@@ -22,13 +23,14 @@ type Draft struct {
 	Sample        []model.PairKey
 	Losses        []losses.Record
 	DroppedLosses []losses.Dropped
+	Remembered    remembered.List
 }
 
 // Pack returns the report that the draft describes.
 func (d Draft) Pack() *forecast.Report {
 	return forecast.Report{
 		At: d.At, Replicas: d.Replicas, Groups: d.Groups, UnknownGroups: d.UnknownGroups, Audit: d.Audit,
-		ReadSchedule: d.Attention, Sample: d.Sample, Losses: d.Losses, DroppedLosses: d.DroppedLosses,
+		ReadSchedule: d.Attention, Sample: d.Sample, Losses: d.Losses, DroppedLosses: d.DroppedLosses, Remembered: d.Remembered,
 	}.With(d.Pairs, d.Partitions)
 }
 

@@ -45,6 +45,29 @@ func raiseIsUndone(s *scene) {
 	s.wantReadsFrom(s.firstUnread())
 }
 
+// Kafka removes the offsets with the topics, and then the group, which has stopped without lag.
+func topicsAreCreatedAgain(s *scene) {
+	s.describeLastingTopics(2, 2)
+	s.readWhileWatched().stop()
+	s.awaitPolls(settlePolls)
+	for _, l := range s.topics {
+		s.kafka.Must(s.kafka.DeleteTopic(s.kafka.Context(patience), l.name))
+	}
+	s.await("the group has no offsets", func() bool { return len(s.commits()) == 0 })
+	s.exporter.AwaitPolls(s.t, settlePolls)
+	s.create(s.topics...)
+	s.limit(s.topics...)
+	s.writeNew(backlogRecords)
+	s.await("the plan has every new partition", func() bool { return len(harness.Plan(s.t, s.exporter, s.group).Offsets) == len(s.logEnds()) })
+	s.awaitPolls(settlePolls)
+	if messages := s.messages(); len(messages) > 0 {
+		s.t.Errorf("the group stays away, but has the alerts %q", messages)
+	}
+
+	s.executeForJSON(s.command()).wantAnswer(done, startSafe).wantWrites(commit)
+	s.wantReadsFrom(s.firstUnread())
+}
+
 func hideByFilter(s *scene, topic string) { s.exporterFlags = []string{"--topic.exclude=" + topic} }
 
 // stopWithHiddenTopic is like stopWithTime, but the exporter cannot see one of the topics. It returns that topic.

@@ -85,6 +85,7 @@ func TestRecover(t *testing.T) {
 		{"start with a loss on a denied topic", "hidden2", s.usual, hiddenTopicHasLost(hideByACL)},
 		{"start with an excluded topic", "hidden3", s.usual, hiddenTopicIsValid(hideByFilter, true)},
 		{"start with a denied topic", "hidden4", s.usual, hiddenTopicIsValid(hideByACL, false)},
+		{"start after its topics were created again", "again", s.usual, topicsAreCreatedAgain},
 		{"start of a share group", "share", s.usual, shareGroupIsBelowTheLogStart},
 		{"start before KIP-848 offsets expire", "expiring", s.brief, offsetsExpireInHours},
 		{"start beside an empty partition", "lazy1", s.usual, partitionGotNoRecord(0)},

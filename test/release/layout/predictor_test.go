@@ -12,7 +12,7 @@ import (
 
 func TestLogsImportNothingAboutGroups(t *testing.T) {
 	aboutGroups := []string{
-		"predictor/readers", "predictor/forecast", "predictor/losses", "predictor/internal/consumer", "predictor/internal/expiry",
+		"predictor/readers", "predictor/forecast", "predictor/losses", "predictor/remembered", "predictor/internal/consumer", "predictor/internal/expiry",
 		"predictor/internal/pairstate", "predictor/internal/replacement", "predictor/internal/reset",
 	}
 	imports := productImports(t)
