@@ -168,7 +168,7 @@ func (p *GroupPlan) Commits(c Choice) (commits []Commit, undecided []model.Parti
 			continue // The offset may have expired, and only a running exporter knows what it was.
 		case !o.Committed.IsKnown() && o.Reason == OffsetSkipped && !rewinds:
 			continue // The exporter does not see this commit.
-		case o.DependsOnReset && c.AutoOffsetReset == "", !isAsked && p.MayNeverCommit(o.Topic):
+		case o.DependsOnReset && c.AutoOffsetReset == "", !isAsked && p.MayNeverCommit(o):
 			undecided = append(undecided, o.PartitionKey)
 			continue
 		case o.DependsOnReset && c.AutoOffsetReset == Earliest:
@@ -233,7 +233,7 @@ const (
 	ReadFailed      GapReason = "unreadable"      // An offset, a log start or a config could not be read.
 	BeyondLogEnd    GapReason = "beyond_log_end"  // An offset has the reason BeyondEnd.
 	NoOffsets       GapReason = "no_offsets"      // The group has no offset at all, or none left on a topic that it has read.
-	NoCommitOnTopic GapReason = "never_committed" // The group has never committed on a topic, although its members had records there.
+	NoCommitOnTopic GapReason = "never_committed" // The group has never committed on a topic, or without members on a partition, although records wait there.
 	StalePoll       GapReason = "stale"           // The last poll has failed, or is too old.
 	NoHistory       GapReason = "no_history"      // The plan is from a short watch, which lacks skips, expiries, overrides and protect.
 	// Only recover --execute finds these two.
@@ -246,9 +246,11 @@ func (p *GroupPlan) HasGap(reason GapReason) bool {
 	return slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Reason == reason })
 }
 
-// MayNeverCommit reports whether the gap NoCommitOnTopic concerns a topic. Only the operator's word then sets an offset there.
-func (p *GroupPlan) MayNeverCommit(topic string) bool {
-	return slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Reason == NoCommitOnTopic && slices.Contains(g.Topics, topic) })
+// MayNeverCommit reports whether the gap NoCommitOnTopic concerns an offset. Only the operator's word then sets it.
+func (p *GroupPlan) MayNeverCommit(o PlannedOffset) bool {
+	isOnTopic := func(g Gap) bool { return g.Reason == NoCommitOnTopic && slices.Contains(g.Topics, o.Topic) }
+	isFirstCommit := o.Reason == NoCommitYet || o.Reason == NothingUnread
+	return isFirstCommit && slices.ContainsFunc(p.Gaps, isOnTopic)
 }
 
 // AddGap makes the plan partial for a reason, which may concern only some topics.

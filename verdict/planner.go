@@ -246,7 +246,7 @@ func (p Planner) addGaps(plan *GroupPlan, s *survey) {
 		if t.isBeyondEnd {
 			plan.AddGap(BeyondLogEnd, v.Topic)
 		}
-		if t.mayNeverCommit && !p.e.usesEarliest(plan.Group, v.Topic) {
+		if t.mayBeAssigned || t.mayNeverCommit && !p.e.usesEarliest(plan.Group, v.Topic) {
 			plan.AddGap(NoCommitOnTopic, v.Topic)
 		}
 		isSettled[v.Topic] = t.hasOffset || !t.isCovered && v.From < v.To

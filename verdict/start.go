@@ -44,7 +44,7 @@ func (p *GroupPlan) Start(c Choice) Start {
 	for _, o := range slices.Concat(p.Offsets, p.OtherOffsets, p.ByHand) {
 		awaitsRewind := c.Rewind && o.Rewind.IsKnown() && p.Kind != model.KindShare
 		isHarmless := usesEarliest[o.Topic] && o.Reason.isHarmlessWithEarliest()
-		if c.AutoOffsetReset == "" && p.MayNeverCommit(o.Topic) {
+		if c.AutoOffsetReset == "" && p.MayNeverCommit(o) {
 			continue // Nothing shows whether the group needs an offset there.
 		}
 		switch {

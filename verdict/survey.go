@@ -37,6 +37,8 @@ type topicSurvey struct {
 	hasOffset bool
 	// mayNeverCommit is set if the group is not required, and has never committed on the topic although its members had records there.
 	mayNeverCommit bool
+	// mayBeAssigned is set if nothing shows whether a group that never joins reads some partition with unread records.
+	mayBeAssigned bool
 	// nextLoss is when retention may delete unread or skipped records at the group's present rate, and lossIfStopped is that time
 	// if it reads no more. Both leave out the times that are unknown.
 	nextLoss, lossIfStopped model.Instant
@@ -160,10 +162,14 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Pair) {
 	t.isBeyondEnd = t.isBeyondEnd || isBeyondEnd
 
 	o := e.offsetOf(f, t.verdict.hasRisk(Losing))
-	isUnexpected := o.Reason == "" && (startMaySkipUnconsumed(f) || t.verdict.warnsOfUncommitted(f))
+	mayBeAssigned := o.Reason == "" && f.Unconsumed.MayBeAssigned && canReset(f) && !e.usesEarliest(f.Key.Group, f.Key.Topic)
+	isUnexpected := mayBeAssigned || o.Reason == "" && (startMaySkipUnconsumed(f) || t.verdict.warnsOfUncommitted(f))
 	if isUnexpected {
 		o = e.firstOffsetOf(f)
 		s.unexpected = true
+	}
+	if mayBeAssigned {
+		o.DependsOnReset, t.mayBeAssigned = true, true
 	}
 	skips := e.rewindable[f.Key.Group].onTopic(f.Key.Topic).onPartition(f.Key.Partition)
 	polled := o.Reason
@@ -176,7 +182,7 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Pair) {
 	case o.Reason == "":
 		e.surveyUncommitted(s, t, f, o)
 		return
-	case isUnexpected && f.Standing.NeverJoined && !o.Rewind.IsKnown():
+	case isUnexpected && !mayBeAssigned && f.Standing.NeverJoined && !o.Rewind.IsKnown():
 		o.Reason = NotExpected
 		s.byHand = append(s.byHand, o)
 		return

@@ -59,6 +59,7 @@ func (fc *forecaster) classify(f *Pair, e *readers.Entry, position model.Offset)
 		case !g.Lapsed(fc.Now):
 			setUnconsumed(f, g, fc.neverRead(g))
 			f.Unconsumed.SeenArriving = pair != nil && pair.SawArrival() && position < fc.Log.End()
+			f.Unconsumed.MayBeAssigned = e.MayBeAssigned && f.Unconsumed.Offsets.Or(0) > 0
 		}
 		if e.GivenUp != nil { // A group that has given up the topic needs no offset here either.
 			f.Status, f.Unconsumed.Replaced = statusOf(g, e.GivenUp), e.GivenUp.Activity().Replaced

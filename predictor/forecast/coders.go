@@ -69,7 +69,7 @@ func (e *Expiry) code(c *rows.Coder) {
 }
 
 func (u *Unconsumed) code(c *rows.Coder) {
-	c.Flags(&u.Deleted, &u.Replaced, &u.SeenArriving)
+	c.Flags(&u.Deleted, &u.Replaced, &u.SeenArriving, &u.MayBeAssigned)
 	rows.Maybe(c, &u.Offsets)
 	c.Instants(&u.Deadline)
 }

@@ -58,6 +58,9 @@ type Unconsumed struct {
 	Replaced bool
 	// SeenArriving is set if polls saw some of the offsets arrive while the group read the topic, and it has no commit here.
 	SeenArriving bool
+	// MayBeAssigned is set if a group that never joins was not seen to commit elsewhere while these offsets waited. Nothing then
+	// shows whether it reads the partition.
+	MayBeAssigned bool
 }
 
 // AtRisk reports whether retention is known to delete, or to have deleted, some of the unconsumed offsets.

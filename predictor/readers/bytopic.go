@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/internal/reset"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // describeTopics sets those fields of each entry (one group on one partition) that depend on the group's other
@@ -126,7 +127,25 @@ func (rs *Set) setNeverJoined(entries []Entry) {
 	for i := range entries {
 		e := &entries[i]
 		e.CommitsElsewhere = runs && e.Pair != nil && latest.Sub(e.Pair.LastCommit().MadeBefore()) > reset.MaxCommitInterval
+		e.MayBeAssigned = neverJoined && !e.HasOffset() && !rs.sawRecordsWait(e, latest)
 	}
+}
+
+// sawRecordsWait reports whether polls saw records wait on an entry's partition by the time of the group's last commit elsewhere.
+// Records from before the group appeared do not count.
+func (rs *Set) sawRecordsWait(e *Entry, lastCommit model.Instant) bool {
+	log := e.Part.State.Log()
+	began, _ := rs.groups.Lifetime(e.Group.Name)
+	from, known := logs.EndAt(log, began)
+	if !known {
+		from = log.Start()
+	}
+	firstRead, firstEnd, _ := log.HighWatermarks().First()
+	if model.Offset(firstEnd) > from {
+		return firstRead <= lastCommit
+	}
+	seenAt, seen := log.HighWatermarks().Passed(int64(from) + 1)
+	return seen && seenAt <= lastCommit
 }
 
 // RememberExpiry stores in e.Pair when its committed offset expires, if that is within expiryHorizon. A later poll,

@@ -53,7 +53,7 @@ type Entry struct {
 	MustCommit bool
 	Required   bool // Required is set if the group must read the topic.
 	// Package forecast describes these in the fields of the same names.
-	SeenReading, NeverJoined, CommitsElsewhere, DeletionLooksLikeExpiry bool
+	SeenReading, NeverJoined, CommitsElsewhere, DeletionLooksLikeExpiry, MayBeAssigned bool
 }
 
 // Expiry is when the offset of an entry expires.

@@ -26,7 +26,7 @@ import (
 func TestRandomStarts(t *testing.T) {
 	var mu sync.Mutex
 	runs, stories, starts := map[string]int{}, 0, 0
-	judgeSeeds(t, quarterOf(300, 6, 29, 53, 20242), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 6, 29, 53, 20242, 30074, 30238), func(seed uint64) judgement {
 		trial := &startTrial{script: newStartScript(seed), story: newStory()}
 		err := errors.Join(trial.play(), trial.story.out.err)
 		mu.Lock()
@@ -159,7 +159,7 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 	s.begin(func(wait func(model.Millis)) {
 		result = s.recover(options, wait)
 		t.answer = result.Start.Answer
-		err = t.judgeAnswer()
+		err = t.judgeAnswer(result)
 	})
 	for s.tasks > 0 {
 		t.pass(s.UntilNextEvent())
@@ -167,7 +167,7 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 	return result, err
 }
 
-func (t *startTrial) judgeAnswer() error {
+func (t *startTrial) judgeAnswer(result recovery.Result) error {
 	outcome, err := string(t.answer), error(nil)
 	switch t.answer {
 	case verdict.StartSafe:
@@ -178,6 +178,10 @@ func (t *startTrial) judgeAnswer() error {
 		}
 	case verdict.StartUnknown:
 		reason, isJustified := t.reasonForUnknown()
+		if !isJustified && result.Needs(recovery.NeedsAutoOffsetReset) && result.Answer.Plan.NeverJoined {
+			// Kafka does not show which partitions such a consumer has. The next run has the flag, and must say "start".
+			reason, isJustified = "until the operator says that a consumer with assign() reads a partition", true
+		}
 		outcome += ", " + reason
 		if !isJustified {
 			err = errors.New("recover cannot tell whether to start, although it could read everything")

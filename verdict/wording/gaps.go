@@ -28,6 +28,9 @@ func GapText(p *verdict.GroupPlan, g verdict.Gap) string {
 		}
 		return "The group has no offset left on " + topics + ", so a start applies auto.offset.reset there."
 	case verdict.NoCommitOnTopic:
+		if p.NeverJoined {
+			return "The group has never committed on some partitions of " + topics + " where records wait. If it does not read those, they can be left out."
+		}
 		return "The group has never committed on " + topics + ", although its members had records there. They may be stuck, or may never commit."
 	case verdict.CommitFailed:
 		return "A partition of " + topics + " has no offset, because its commit has failed."
@@ -53,7 +56,7 @@ func beyondEndText(p *verdict.GroupPlan) string {
 }
 
 // nextStep says how to get an answer about the start in spite of a gap.
-func nextStep(g verdict.Gap) string {
+func nextStep(p *verdict.GroupPlan, g verdict.Gap) string {
 	switch g.Reason {
 	case verdict.OtherSidecars:
 		return "Follow the plan at each sidecar, and start the consumers when none says to wait."
@@ -66,6 +69,9 @@ func nextStep(g verdict.Gap) string {
 	case verdict.NoOffsets:
 		return "Set its offsets with --reset-offsets --to-earliest, or set required: false for a topic that it no longer reads."
 	case verdict.NoCommitOnTopic:
+		if p.NeverJoined {
+			return "If it does, run recover with --auto-offset-reset=earliest or --auto-offset-reset=latest."
+		}
 		return "If they should commit there, run recover with --auto-offset-reset=earliest or --auto-offset-reset=latest. " +
 			"Otherwise add an override that names both the group and the topic, with required: false."
 	case verdict.NoHistory:

@@ -22,7 +22,7 @@ func StartText(p *verdict.GroupPlan, start verdict.Start) string {
 	case verdict.StartUnknown:
 		text := "It is unknown whether a " + verb + " is safe."
 		for _, gap := range start.Gaps {
-			text = sentences(text, GapText(p, gap), nextStep(gap))
+			text = sentences(text, GapText(p, gap), nextStep(p, gap))
 		}
 		return text
 	}

@@ -156,7 +156,7 @@ func offsetSteps(p *verdict.GroupPlan) (steps []PlanStep) {
 		note := "Unless it uses auto.offset.reset=earliest or has read any of these partitions since you loaded this page, " +
 			stopAndSet + partitionCount(inDoubt) + " where it has never committed, so that it skips no new record."
 		if p.HasGap(verdict.NoCommitOnTopic) {
-			note = sentences(note, "Leave out any topic that its consumers read without committing, because an offset there would page for ever.")
+			note = sentences(note, "Leave out any partition on which its consumers will never commit, because an offset there would page for ever.")
 		}
 		add(StepSetUnlessEarliest, note, setCommands(p.Group, inDoubt))
 	}
