@@ -169,7 +169,7 @@ func TestStateSizePerPair(t *testing.T) {
 }
 
 func TestAnOffsetThatNeverMovesTakesLittleMemory(t *testing.T) {
-	const groups, maximum = 5000, 800 // for the pair and its group
+	const groups, maximum = 5000, 810 // for the pair, its reader and its group
 	poll := func(i int) *model.Snapshot {
 		now := epoch.Add(pollInterval * model.Millis(i))
 		snap := clusterSnapshot(10, 0, now, model.Offset(100*i))

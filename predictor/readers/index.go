@@ -82,14 +82,16 @@ func (x *Index) On(part *logs.Partition) iter.Seq[*Entry] {
 // add appends an entry for group g on each of the partitions, unless g already has one there. It skips nil partitions.
 // The group's state on each partition is looked up in all.
 func (x *Index) add(g *model.Group, all *store, parts ...*logs.Partition) {
-	var r *groupOnTopic
+	var r groupOnTopic
+	var topic string
 	for _, part := range parts {
 		if part == nil || x.lastGroup[part.Rank] == g {
 			continue
 		}
 		x.lastGroup[part.Rank] = g
-		if r == nil || r.key.Topic != part.Key.Topic {
-			r = all.find(model.ReaderKey{Group: g.Name, Topic: part.Key.Topic})
+		if topic != part.Key.Topic {
+			topic = part.Key.Topic
+			r = all.find(model.ReaderKey{Group: g.Name, Topic: topic})
 		}
 		pair := r.pair(part.Key.Partition)
 		x.Entries = append(x.Entries, Entry{Group: g, Part: part, Pair: pair})

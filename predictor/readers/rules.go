@@ -41,8 +41,8 @@ func (rs *Set) Revise(rules Rules, skips []losses.Record) {
 		return
 	}
 	clear(rs.siblings)
-	for r := range rs.pairs.readers {
-		required := rules.mustRead(r.key)
+	for reader, r := range rs.pairs.readers {
+		required := rules.mustRead(reader)
 		for _, pair := range r.all {
 			pair.SetRequired(required)
 		}

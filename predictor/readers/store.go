@@ -8,26 +8,27 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/internal/rows"
 )
 
-// groupOnTopic is a reader: the state of one group on the partitions of one topic.
+// groupOnTopic is a reader: the state of one group on the partitions of one topic. A copy lacks the pairs that are added later.
 type groupOnTopic struct {
-	key   model.ReaderKey
+	group string
 	pairs []*pairstate.Pair // pairs is indexed by partition. It is nil where no state is kept.
 }
 
-// pair returns the group's state on a partition, or nil. r may be nil.
-func (r *groupOnTopic) pair(partition int32) *pairstate.Pair {
-	if r == nil || partition < 0 || int(partition) >= len(r.pairs) {
+// pair returns the group's state on a partition, or nil.
+func (r groupOnTopic) pair(partition int32) *pairstate.Pair {
+	if partition < 0 || int(partition) >= len(r.pairs) {
 		return nil
 	}
 	return r.pairs[partition]
 }
 
-// all yields the reader's pairs in the order of their partitions.
-func (r *groupOnTopic) all(yield func(model.PairKey, *pairstate.Pair) bool) {
+// all yields the reader's pairs with their partitions, in order.
+func (r groupOnTopic) all(yield func(int32, *pairstate.Pair) bool) {
 	for partition, pair := range r.pairs {
-		if pair != nil && !yield(r.key.Pair(int32(partition)), pair) {
+		if pair != nil && !yield(int32(partition), pair) {
 			return
 		}
 	}
@@ -44,7 +45,7 @@ type store struct {
 // topicReaders are the readers of one topic, sorted by group.
 type topicReaders struct {
 	name    string
-	readers []*groupOnTopic
+	readers []groupOnTopic
 }
 
 func (t topicReaders) compare(topic string) int { return strings.Compare(t.name, topic) }
@@ -57,27 +58,27 @@ func (t topicReaders) partitions() (count int32) {
 	return count
 }
 
-func (r *groupOnTopic) compare(group string) int { return strings.Compare(r.key.Group, group) }
+func (r groupOnTopic) compare(group string) int { return strings.Compare(r.group, group) }
 
 // anyWithoutOffset reports whether some pair had no committed offset in the last poll. Usually all pairs have one, and
 // callers can then skip several passes over them.
 func (st *store) anyWithoutOffset() bool { return st.withOffset < st.count }
 
 // onTopic returns the readers of a topic, sorted by group.
-func (st *store) onTopic(topic string) []*groupOnTopic {
+func (st *store) onTopic(topic string) []groupOnTopic {
 	if i, found := slices.BinarySearchFunc(st.topics, topic, topicReaders.compare); found {
 		return st.topics[i].readers
 	}
 	return nil
 }
 
-// find returns a reader, or nil if it is not tracked.
-func (st *store) find(key model.ReaderKey) *groupOnTopic {
+// find returns a reader, which has no pairs if it is not tracked.
+func (st *store) find(key model.ReaderKey) groupOnTopic {
 	readers := st.onTopic(key.Topic)
-	if i, found := slices.BinarySearchFunc(readers, key.Group, (*groupOnTopic).compare); found {
+	if i, found := slices.BinarySearchFunc(readers, key.Group, groupOnTopic.compare); found {
 		return readers[i]
 	}
-	return nil
+	return groupOnTopic{group: key.Group}
 }
 
 func (st *store) findOrAdd(key model.ReaderKey) *groupOnTopic {
@@ -86,11 +87,14 @@ func (st *store) findOrAdd(key model.ReaderKey) *groupOnTopic {
 		st.topics = slices.Insert(st.topics, i, topicReaders{name: key.Topic})
 	}
 	topic := &st.topics[i]
-	i, found = slices.BinarySearchFunc(topic.readers, key.Group, (*groupOnTopic).compare)
+	i, found = slices.BinarySearchFunc(topic.readers, key.Group, groupOnTopic.compare)
 	if !found {
-		topic.readers = slices.Insert(topic.readers, i, &groupOnTopic{key: key})
+		if count := len(topic.readers); count == cap(topic.readers) { // Insert would double the list, and it seldom grows again.
+			topic.readers = append(make([]groupOnTopic, 0, rows.WithRoom(count)+1), topic.readers...)
+		}
+		topic.readers = slices.Insert(topic.readers, i, groupOnTopic{group: key.Group})
 	}
-	return topic.readers[i]
+	return &topic.readers[i]
 }
 
 // get returns the state of a pair, or nil if the pair is not tracked.
@@ -114,7 +118,7 @@ func (st *store) add(key model.PairKey, pair *pairstate.Pair) {
 func (st *store) onPartition(key model.PartitionKey) iter.Seq2[string, *pairstate.Pair] {
 	return func(yield func(string, *pairstate.Pair) bool) {
 		for _, r := range st.onTopic(key.Topic) {
-			if pair := r.pair(key.Partition); pair != nil && !yield(r.key.Group, pair) {
+			if pair := r.pair(key.Partition); pair != nil && !yield(r.group, pair) {
 				return
 			}
 		}
@@ -122,10 +126,10 @@ func (st *store) onPartition(key model.PartitionKey) iter.Seq2[string, *pairstat
 }
 
 // readers yields the readers, ordered by topic and group.
-func (st *store) readers(yield func(*groupOnTopic) bool) {
+func (st *store) readers(yield func(model.ReaderKey, groupOnTopic) bool) {
 	for _, topic := range st.topics {
 		for _, r := range topic.readers {
-			if !yield(r) {
+			if !yield(model.ReaderKey{Group: r.group, Topic: topic.name}, r) {
 				return
 			}
 		}
@@ -134,9 +138,9 @@ func (st *store) readers(yield func(*groupOnTopic) bool) {
 
 // all yields the pairs, ordered by topic, group and partition.
 func (st *store) all(yield func(model.PairKey, *pairstate.Pair) bool) {
-	for r := range st.readers {
-		for key, pair := range r.all {
-			if !yield(key, pair) {
+	for reader, r := range st.readers {
+		for partition, pair := range r.all {
+			if !yield(reader.Pair(partition), pair) {
 				return
 			}
 		}
@@ -146,10 +150,10 @@ func (st *store) all(yield func(model.PairKey, *pairstate.Pair) bool) {
 // deleteFunc calls del once for each pair, and removes the pair if del returns true. It also removes the readers without pairs.
 func (st *store) deleteFunc(del func(model.PairKey, *pairstate.Pair) bool) {
 	before := st.count
-	for r := range st.readers {
-		for key, pair := range r.all {
-			if del(key, pair) {
-				r.pairs[key.Partition] = nil
+	for reader, r := range st.readers {
+		for partition, pair := range r.all {
+			if del(reader.Pair(partition), pair) {
+				r.pairs[partition] = nil
 				st.count--
 			}
 		}
@@ -157,7 +161,7 @@ func (st *store) deleteFunc(del func(model.PairKey, *pairstate.Pair) bool) {
 	if st.count == before {
 		return
 	}
-	isEmpty := func(r *groupOnTopic) bool { return cmp.Or(r.pairs...) == nil }
+	isEmpty := func(r groupOnTopic) bool { return cmp.Or(r.pairs...) == nil }
 	for i := range st.topics {
 		st.topics[i].readers = slices.DeleteFunc(st.topics[i].readers, isEmpty)
 	}

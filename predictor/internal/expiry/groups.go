@@ -27,7 +27,7 @@ import (
 type Groups struct {
 	policy          policy
 	all             map[string]*group
-	sorted          []namedGroup                // This caches the map all, sorted by name. It is nil if outdated.
+	sorted          []*group                    // This caches the map all, sorted by name. It is nil if outdated.
 	saved           map[string]checkpoint.Group // These groups expired long ago, or are known only from a checkpoint.
 	listedAt        model.Instant               // All groups of the shard were last listed at this time; 0 if never.
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
@@ -60,11 +60,6 @@ type group struct {
 	joined bool
 	// expiredAt and deletedAt are 0 while the group is listed. The poll that misses the group sets one of them.
 	expiredAt, deletedAt model.Instant
-}
-
-type namedGroup struct {
-	name string
-	*group
 }
 
 func (g *group) isListed() bool { return g.expiredAt == 0 && g.deletedAt == 0 }
@@ -192,13 +187,10 @@ func (gs *Groups) addExpired(name string, expiredAt model.Instant) {
 	})
 }
 
-func (gs *Groups) byName() []namedGroup {
+func (gs *Groups) byName() []*group {
 	if gs.sorted == nil {
-		gs.sorted = make([]namedGroup, 0, len(gs.all))
-		for name, g := range gs.all {
-			gs.sorted = append(gs.sorted, namedGroup{name, g})
-		}
-		slices.SortFunc(gs.sorted, func(a, b namedGroup) int { return cmp.Compare(a.name, b.name) })
+		gs.sorted = slices.AppendSeq(make([]*group, 0, len(gs.all)), maps.Values(gs.all))
+		slices.SortFunc(gs.sorted, func(a, b *group) int { return cmp.Compare(a.listed.Name, b.listed.Name) })
 	}
 	return gs.sorted
 }
@@ -333,7 +325,7 @@ func (gs *Groups) DeletedAt(at model.Instant) map[string]bool {
 	names := map[string]bool{}
 	for _, g := range gs.byName() {
 		if g.deletedAt == at {
-			names[g.name] = true
+			names[g.listed.Name] = true
 		}
 	}
 	return names
@@ -386,7 +378,7 @@ func (gs *Groups) Lifetime(name string) (createdAt, lastMembersAt model.Maybe[mo
 func (gs *Groups) BeganSince(t model.Instant) (names []string) {
 	for _, g := range gs.byName() {
 		if g.createdAt != 0 && g.createdAt >= t && g.isListed() {
-			names = append(names, g.name)
+			names = append(names, g.listed.Name)
 		}
 	}
 	return names
@@ -419,7 +411,7 @@ type Listing struct {
 // Listed yields the name and the Listing of each group that the last poll returned, in the order of the names.
 func (gs *Groups) Listed(yield func(string, Listing) bool) {
 	for _, g := range gs.byName() {
-		if g.isListed() && !yield(g.name, Listing{&g.listed, g.previousReadAt, gs.absence(g.group)}) {
+		if g.isListed() && !yield(g.listed.Name, Listing{&g.listed, g.previousReadAt, gs.absence(g)}) {
 			return
 		}
 	}
