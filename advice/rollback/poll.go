@@ -71,7 +71,8 @@ func (p *Poll) Fresh(f *forecast.Pair) bool {
 		_, endRead := p.Snapshot.Partitions.Get(f.Key.PartitionKey).End.FreshSince(p.Snapshot.Started)
 		group, listed := p.Snapshot.Groups[f.Key.Group]
 		_, offsetsFetched := group.OffsetsRead.FreshSince(p.Snapshot.Started)
-		return endRead && (offsetsFetched || !listed)
+		isGone := !listed && !slices.ContainsFunc(p.Snapshot.Problems, model.Problem.IsOfGroupListing)
+		return endRead && (offsetsFetched || isGone)
 	}
 	at, known := f.Quality.InputsAt.Get()
 	sourceIsStale := f.Quality.StaleAge.IsKnown() // StaleAge is known only for an outdated offset stored outside Kafka.
