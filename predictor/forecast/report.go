@@ -40,7 +40,7 @@ type Report struct {
 	// Losses are the recorded losses, the most recently updated first. Successive reports share the
 	// list while it does not change.
 	Losses []losses.Record
-	// losses.Dropped is empty unless Losses is incomplete, because there were too many.
+	// DroppedLosses is empty unless Losses is incomplete, because there were too many.
 	DroppedLosses []losses.Dropped
 
 	packed packedReport

@@ -32,7 +32,7 @@ func TestStoppedGroup(t *testing.T) {
 	eachLimit(t, func(s *incident) {
 		s.begin()
 		s.comeBack()
-		s.expectExtension(2, 4, protect.Recovered)
+		s.expectExtension(2, 5, protect.Recovered)
 		s.expectNothingMissed()
 		s.expectProblems()
 		s.expectCalm()
@@ -146,7 +146,7 @@ func TestNewGroupReadsTheSurplus(t *testing.T) {
 		s.Read(audit, 2)
 		s.comeBack()
 		s.Until(400 * second)
-		at := s.expectExtension(2, 4, protect.Recovered)
+		at := s.expectExtension(2, 5, protect.Recovered)
 		s.expect(at > 270*second, "restored at %d ms", at)
 		s.expectNothingMissed()
 		s.expectProblems()

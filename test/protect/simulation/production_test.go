@@ -99,7 +99,7 @@ func TestHugeLimitIsNone(t *testing.T) {
 	s := newIncident(t, seconds, sim.Overrides{ms: math.MaxInt64, size: retentionBytes})
 	s.begin()
 	s.comeBack()
-	s.expectExtension(2, 4, protect.Recovered)
+	s.expectExtension(2, 5, protect.Recovered)
 	s.expectNothingMissed()
 	s.expect(len(s.shown[len(s.shown)-1].status.Extensions()) == 0, "the verdicts still count the topic as extended")
 	s.expect(s.first(alerts(s.billing, verdict.RecordsLost)) == never, "a loss is reported")

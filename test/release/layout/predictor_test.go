@@ -12,7 +12,8 @@ import (
 
 func TestLogsImportNothingAboutGroups(t *testing.T) {
 	aboutGroups := []string{
-		"predictor/readers", "predictor/forecast", "predictor/losses", "predictor/remembered", "predictor/internal/consumer", "predictor/internal/expiry",
+		"predictor/readers", "predictor/forecast", "predictor/losses", "predictor/remembered",
+		"predictor/remembered", "predictor/internal/consumer", "predictor/internal/expiry",
 		"predictor/internal/pairstate", "predictor/internal/replacement", "predictor/internal/reset",
 	}
 	imports := productImports(t)
@@ -40,7 +41,7 @@ func TestLogsImportNothingAboutGroups(t *testing.T) {
 func TestResultsOfThePredictorStaySmall(t *testing.T) {
 	const maxFields = 15
 	fields := map[string]int{}
-	for _, pkg := range []string{"forecast", "logs", "logs/audit", "losses"} {
+	for _, pkg := range []string{"forecast", "logs", "logs/audit", "losses", "remembered"} {
 		paths, err := filepath.Glob("../../../predictor/" + pkg + "/*.go")
 		if err != nil {
 			t.Fatal(err)
