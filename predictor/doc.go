@@ -4,7 +4,8 @@
 // For each poll, call Observe, then Lookups and Learn until no timestamp lookup is left, then Report.
 // Save and Restore keep what cannot be read from Kafka again.
 //
-// A reader is one group on one topic, and a pair is one group on one partition. Each package may import only those above it:
+// A reader is one group on one topic, and a pair is one group on one partition. A group is required on a topic if the operator has
+// said that it must read it. Each of these packages may import only those above it, and the packages in internal:
 //
 //	logs        For a partition: when is this offset deleted under these limits? It knows nothing of groups.
 //	losses      The list of loss records: which offsets were deleted unread or skipped, and whether they can still be read.

@@ -9,7 +9,7 @@ import (
 // retention is unlimited.
 type Pair struct {
 	Key    model.PairKey
-	Status Status             // Status says whether the group is expected to read the partition, and whether it has stopped.
+	Status Status             // Status says whether the group is expected to read the partition.
 	State  model.Maybe[State] // State says how the group consumes the partition.
 
 	Standing   Standing      // Standing is what holds for the group on all partitions of the topic.
@@ -214,7 +214,7 @@ func (f *Pair) ExpiredUnread() model.Maybe[model.Offset] {
 	return only(f.Backlog.Offsets, f.Position.HasExpired())
 }
 
-// Stopped returns IfStopped.At, unless the group's offsets have expired. Such a group has a risk of its own kind.
+// Stopped returns the time IfStopped.At, unless the group's offsets have expired. Such a group has a risk of its own kind.
 func (f *Pair) Stopped() model.Maybe[model.Instant] {
 	return only(f.IfStopped.At, !f.Position.HasExpired())
 }

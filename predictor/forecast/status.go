@@ -94,7 +94,7 @@ func (f *Pair) HasOlderRecords() bool {
 }
 
 // HasStopped reports whether the group leaves records on the partition unread, and does not read. That is so if it has
-// StatusStopped or is stalled, or if its first commit is overdue.
+// StatusStopped or is stalled, or if its first commit is overdue. It is false once its offsets have expired.
 func (f *Pair) HasStopped(now model.Instant) bool {
 	isKnownToStand := f.Status == StatusStopped || f.State == model.Known(Stalled)
 	return f.Lag().Or(0) > 0 && (isKnownToStand || f.CommitIsOverdue(now))

@@ -29,7 +29,8 @@ type Facts struct {
 // Deletion is when retention deletes one offset. A time of model.Forever means never.
 type Deletion struct {
 	At model.Maybe[model.Instant] // At is the best estimate.
-	// Floor is a lower bound. The clock tolerance is already subtracted from it.
+	// Floor is a lower bound. The clock tolerance is already subtracted from it. It is unknown if an input is missing, and
+	// for an offset that has expired.
 	Floor model.Maybe[model.Instant]
 	Rule  model.Maybe[Rule] // Rule is the limit that deletes the offset. It is unknown if none does.
 	// ByAge is when the record at the offset is as old as retention.ms, or else a record that arrives now. It may lie in the

@@ -31,8 +31,8 @@ func (rs *Set) Restore(
 	}
 	rs.groups.RestoreListing(at, hasPairs)
 	for _, g := range groups {
-		// g.Busy is when the group last had members.
-		if hasPairs[g.Group] || at.Sub(g.Busy) < MaxSavedAge {
+		lastSeen := max(g.Busy, g.Gone) // Busy is when the group last had members, and Gone when it vanished.
+		if hasPairs[g.Group] || at.Sub(lastSeen) < MaxSavedAge {
 			rs.groups.Restore(g)
 		}
 	}

@@ -39,7 +39,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	})
 	state := read(t, stateFile)
 
-	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise", "habits"} {
+	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise", "habits", "remembered"} {
 		if !bytes.Contains(state, []byte(`{"k":"`+kind+`"`)) {
 			t.Errorf("the state file has no entry of the kind %s", kind)
 		}
@@ -65,6 +65,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	for _, field := range []string{`"co":[`, `"ry":true`, `"fo":true`, `"ap":true,"av":`} {
 		if !bytes.Contains(state, []byte(field)) {
 			t.Errorf("the state file lacks %s, which belongs to confirmed segments, a replay, a migrated offset or an added partition", field)
+		}
+	}
+	for _, field := range []string{`"os":{`, `"f":["drafts"]`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which belongs to an offset beyond the log end or a deleted topic", field)
 		}
 	}
 	if !bytes.Contains(state, []byte(`"an":2`)) {
@@ -183,6 +188,8 @@ func (in *incident) play() {
 	// The offsets of billing, dunning and audit expire. The first two get theirs back, and audit returns at the log end.
 	in.runUntil(90)
 	stopAudit = in.join("audit", "invoices")
+	stopProofs := in.join("proofs", "refunds")
+	must(in.t, in.cluster.Commit(in.t.Context(), "editor", "drafts", 0, 0))
 
 	// The topic clicks has a surge in two pulses, and mailer starts to catch up. Records are deleted before they are due.
 	in.rates["clicks"] = 400
@@ -197,6 +204,12 @@ func (in *incident) play() {
 	// A tool resets export to the log start.
 	in.runUntil(102)
 	export.offset = logStart
+
+	// A topic is deleted under its reader, and a tool moves a stopped group beyond the log end.
+	must(in.t, in.cluster.DeleteTopic(in.t.Context(), "drafts"))
+	stopProofs()
+	in.runUntil(105)
+	must(in.t, in.cluster.Commit(in.t.Context(), "proofs", "refunds", 0, fast))
 
 	// A new group replays emails.
 	in.runUntil(107)
@@ -232,6 +245,7 @@ func newIncident(t *testing.T, stateFile string) *incident {
 	must(t, os.WriteFile(in.config.Alerts.OverridesFile, []byte("[{group: '.*', max_lag: 15m}]"), 0o600))
 
 	must(t, c.CreateTopic(t.Context(), rules.StateTopic, 1, map[string]string{"cleanup.policy": "compact"}))
+	must(t, c.CreateTopic(t.Context(), "drafts", 1, nil))
 	// The second partition of each topic stays empty.
 	for _, topic := range []string{"orders", "invoices", "refunds", "payments", "emails"} {
 		must(t, c.CreateTopic(t.Context(), topic, 2, map[string]string{"retention.ms": "3600000", "segment.ms": "300000"}))

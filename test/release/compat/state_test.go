@@ -33,7 +33,7 @@ func TestStateFileLoadsWhole(t *testing.T) {
 }
 
 // unusedKeys has, by kind of line, the keys that releases wrote and nothing reads.
-var unusedKeys = map[string][]string{"pair": {"ur", "hu"}, "partition": {"k", "q", "d"}}
+var unusedKeys = map[string][]string{"pair": {"ur"}, "partition": {"k", "q", "d"}}
 
 func checkStateFile(t *testing.T, fixture string) {
 	loaded, damage, err := statefile.Load(fixture)
