@@ -54,7 +54,9 @@ func (m *Maker) Logs(topic string, index *readers.Index, now model.Instant) (out
 		if index != nil {
 			groups = groups[:0]
 			for e := range index.On(part) {
-				if g, ok := fc.groupOnLog(e, log.Segments[0].Base); ok {
+				alone := *e // Someone who lowers a retention also hears of the partitions that a retired group has never read.
+				alone.GivenUp = nil
+				if g, ok := fc.groupOnLog(&alone, log.Segments[0].Base); ok {
 					groups = append(groups, g)
 				}
 			}

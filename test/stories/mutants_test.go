@@ -62,7 +62,7 @@ var missingRules = []missingRule{
 	{"an expiry under an open page is not sent", "TestStories/account-by-duration",
 		mutant.Replace(verdictPackage+"/decide.go", "l.markNeededReset()", "")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
-		mutant.Replace(verdictPackage+"/rates.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
+		mutant.Replace(verdictPackage+"/rates.go", "f.Pace.RecentWritten.Or(f.Log.ProduceRate.Or(0))", "f.Log.ProduceRate.Or(0)")},
 
 	{"a marker waits like a record", "TestMaxLag",
 		mutant.Replace(pairStatePackage+"/oldest.go", "next += q.trailingMarkers(log, committed)", "")},

@@ -39,7 +39,7 @@ var untrueFigures = []untrueFigure{
 	{"a group that never pages is promised a page", "only-listed-groups-page", "that a page will follow, but none came",
 		mutant.Replace(verdictPackage+"/paging_note.go", "return whyNever", "return cmp.Or(PageFollows, whyNever)")},
 	{"a late job is on time", "weekly-job-runs-late", "expire with only a warning",
-		mutant.Replace(verdictPackage+"/expiry.go", "s.now > f.RunDueBy.Or(model.Forever)", "false")},
+		mutant.Replace(verdictPackage+"/expiry.go", "s.now > f.Pace.RunDueBy.Or(model.Forever)", "false")},
 	{"the disk figure is tenfold", "stopped", "but the raise needs", withDiskFigure("10 * extraDisk")},
 	{"the disk figure leaves out a replica", "stopped", "but the raise needs", withDiskFigure("extraDisk / 2")},
 }
