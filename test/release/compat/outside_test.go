@@ -39,6 +39,7 @@ func TestOutsideProgram(t *testing.T) {
 
 	command := exec.Command(filepath.Join(dir, "outside"), laggingCluster(t)...)
 	command.Dir = dir
+	command.Env = append(os.Environ(), "HOME="+dir) // The program keeps its state file there.
 	program, err := process.Start(command, filepath.Join(dir, "log"))
 	must(t, err)
 	defer program.Kill()
