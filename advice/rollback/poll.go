@@ -58,8 +58,7 @@ func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicRep
 	if r == nil {
 		return &forecast.TopicReport{At: p.Report.At}
 	}
-	r.Pairs = slices.DeleteFunc(r.Pairs, func(f forecast.Pair) bool { return p.Readers.Of(p.Snapshot, f.Key.Group, topic).Exempt() })
-	return r
+	return r.Without(func(group string) bool { return p.Readers.Of(p.Snapshot, group, topic).Exempt() })
 }
 
 // Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an

@@ -193,6 +193,15 @@ type TopicReport struct {
 	Partitions map[model.PartitionKey]logs.Outlook
 }
 
+// Without returns the report without the forecasts of some groups, which is t itself if it has none of those.
+func (t *TopicReport) Without(isLeftOut func(group string) bool) *TopicReport {
+	matches := func(f Pair) bool { return isLeftOut(f.Key.Group) }
+	if !slices.ContainsFunc(t.Pairs, matches) {
+		return t
+	}
+	return &TopicReport{At: t.At, Pairs: slices.DeleteFunc(slices.Clone(t.Pairs), matches), Partitions: t.Partitions}
+}
+
 // Report returns the forecasts in the form that verdicts are made from.
 func (t *TopicReport) Report() *Report {
 	return Report{At: t.At}.With(t.Pairs, t.Partitions)
