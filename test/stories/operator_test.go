@@ -210,7 +210,7 @@ func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
 		if strings.Contains(asked, "--auto-offset-reset") {
 			options.AutoOffsetReset = o.autoOffsetReset()
 		}
-		if options != before || strings.Contains(asked, "Run this command again") || result.Start.Answer != verdict.StartSafe {
+		if options != before || stops || strings.Contains(asked, "Run this command again") || result.Start.Answer != verdict.StartSafe {
 			continue
 		}
 		if now := o.story.Now; o.startBy(max(now, result.Start.Until.Or(now))) {
