@@ -2,6 +2,7 @@ package curve
 
 import (
 	"iter"
+	"slices"
 
 	"kafka-retention-exporter/model"
 )
@@ -248,7 +249,7 @@ func (g *Growth) At(t model.Instant) float64 {
 }
 
 // Checkpoint returns a checkpoint: samples at exponentially growing distances from the newest, oldest
-// first. Adding them to an empty Growth reproduces the rates approximately.
+// first. Adding them to an empty Growth reproduces the rates approximately, and the time of the last increase exactly.
 func (g *Growth) Checkpoint() (at []model.Instant, values []int64) {
 	for i := range g.len() {
 		left := g.len() - 1 - i
@@ -256,6 +257,9 @@ func (g *Growth) Checkpoint() (at []model.Instant, values []int64) {
 			p := g.point(i)
 			at, values = append(at, p.at), append(values, p.value)
 		}
+	}
+	if i, isKept := slices.BinarySearch(at, g.lastIncrease); g.increased && !isKept && 0 < i && i < len(at) {
+		at, values = slices.Insert(at, i, g.lastIncrease), slices.Insert(values, i, values[i])
 	}
 	return at, values
 }
