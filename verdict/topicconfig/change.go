@@ -71,7 +71,7 @@ type Command struct {
 }
 
 // StrimziNote introduces the Strimzi form of a command.
-const StrimziNote = "Strimzi and Terraform undo a direct change, so make it where the topic is defined. With Strimzi:"
+const StrimziNote = "Strimzi and Terraform undo a direct change, so make it where the topic is defined, which is in Git under Argo CD or Flux. With Strimzi:"
 
 // Commented returns the command with a comment.
 func (c Command) Commented(comment string) Command {
