@@ -102,6 +102,7 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		e.followRaises(r)
 		e.makeVerdicts(r)
 		e.raises.NoteRisks(new(e.pollOf(r)), r.Verdicts)
+		r.Undone = e.raises.Undone()
 		r.addFindings()
 		now := e.config.Now()
 		r.LastSuccess = model.ReadAt(struct{}{}, now)
@@ -217,6 +218,7 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 func (e *Engine) makeVerdicts(r *Result) {
 	totals := r.updateTotals(e.config.Interval)
 	r.Interval, r.MaxAge, r.lowered = e.config.Interval, e.config.MaxAge, e.raises.Lowered()
+	r.endedRaises = e.raises.EndedRaises()
 	in := r.verdictInput()
 	in.Address, in.Judged = e.config.Address, totals.add
 	r.Verdicts = e.judge.Evaluate(in)

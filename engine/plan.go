@@ -44,7 +44,7 @@ func (r *Result) verdictInput() verdict.Input {
 	}
 	return verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Part: r.Part, Settings: r.Settings, Lowered: r.lowered, Raised: raised,
-		Poll: r.Interval, MaxAge: r.MaxAge,
+		EndedRaises: r.endedRaises, Poll: r.Interval, MaxAge: r.MaxAge,
 		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
 	}

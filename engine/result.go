@@ -47,13 +47,16 @@ type Result struct {
 	predictor *lockedPredictor
 	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
 	Protection *protect.Status
-	// Interval and MaxAge are as in the Config under which the verdicts were made, and lowered as in their input.
+	// Interval and MaxAge are as in the Config under which the verdicts were made, and the next two as in their input.
 	Interval, MaxAge model.Millis
 	lowered          map[string][]verdict.Lowering
+	endedRaises      map[string]model.Instant
 	// Verdicts are sorted by group and topic.
 	Verdicts []verdict.Verdict
 	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
-	Raises   []rollback.Raise
+	Raises []rollback.Raise
+	// Undone lists the raises that were lowered again although a group needs them, sorted by topic.
+	Undone   []rollback.Undone
 	Findings []advice.Finding
 	Volumes  []advice.Volume
 	Totals

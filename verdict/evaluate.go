@@ -41,6 +41,8 @@ type Input struct {
 	Lowered map[string][]Lowering
 	// Raised lists the topics whose retention a person has raised for a group at risk. Their logs may still grow.
 	Raised []string
+	// EndedRaises has, by topic, when such a raise was lately lowered again.
+	EndedRaises map[string]model.Instant
 	// ForecastRemembered returns the forecasts for a group of Report.Remembered. Only a [Planner] calls it, and it may be nil.
 	ForecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
 	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
@@ -93,6 +95,7 @@ type evaluation struct {
 	paged       map[ownedGroup]bool // paged has the groups that paged in the last report.
 	lowered     map[string][]Lowering
 	raised      []string
+	undone      map[string]model.Instant // undone is Input.EndedRaises.
 	extensions  map[string]Extension
 	cover       func(group, topic string) Cover // cover is Input.Cover, and may be nil.
 	shared      shared
@@ -233,6 +236,7 @@ func newEvaluation(in *Input) *evaluation {
 		address:    in.Address,
 		lowered:    in.Lowered,
 		raised:     in.Raised,
+		undone:     in.EndedRaises,
 		extensions: in.Extensions,
 		cover:      in.Cover,
 		shared:     newShared(),

@@ -24,6 +24,8 @@ type Raise struct {
 	DiskKnown, Shrunk bool
 	// UndoesLowering is set if the limits are those from before they were lowered.
 	UndoesLowering bool
+	// UndoneAt is when a poll showed that the topic's last raise had been undone, or 0.
+	UndoneAt model.Instant
 	// BuysInSurge is how much time the limits buy at least if the present surge lasts, or 0 if that is little.
 	BuysInSurge model.Millis
 
@@ -130,6 +132,7 @@ func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise
 		p.logs.Grant(limits)
 		if !limits.IsZero() {
 			raises[p.topic] = p.raiseTo(limits, e.snapshot.Topics[p.topic])
+			raises[p.topic].UndoneAt = e.undone[p.topic]
 		}
 	}
 	return raises

@@ -111,8 +111,8 @@ func (p *peaks[T]) second() (r reading[T]) {
 }
 
 func (p *peaks[T]) summary() readers.Peaks[T] {
-	first := p.largest()
-	out := readers.Peaks[T]{Largest: first.Value, At: first.At, Usual: p.second().Value}
+	first, second := p.largest(), p.second()
+	out := readers.Peaks[T]{Largest: first.Value, At: first.At, Usual: second.Value, Second: second.Value, SecondAt: second.At}
 	if !isWellBelow(out.Usual, out.Largest) {
 		out.Usual = out.Largest
 	}

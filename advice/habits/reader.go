@@ -28,7 +28,7 @@ type reader struct {
 
 func (r *reader) summary() readers.Behavior {
 	out := readers.Behavior{
-		Group: r.Group, Standing: r.Standing, Time: r.Time.summary(), Bytes: r.Bytes.summary(), RecurredAt: r.Time.second().At,
+		Group: r.Group, Standing: r.Standing, Time: r.Time.summary(), Bytes: r.Bytes.summary(),
 		Replay: readers.Peaks[model.Millis]{Largest: r.Replay.Value, At: r.Replay.At},
 	}
 	// A period counts only if records have waited about that long. On a quiet topic, it may be that of the producer.

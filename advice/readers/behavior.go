@@ -14,8 +14,6 @@ type Behavior struct {
 	Period   model.Millis // Period is the time between the runs of a job, or 0.
 	Time     Peaks[model.Millis]
 	Bytes    Peaks[model.Bytes]
-	// RecurredAt is when its second largest lag was seen, or 0.
-	RecurredAt model.Instant
 	// Replay has the largest lag that began with a rewind or with the group's first read.
 	Replay Peaks[model.Millis]
 	// Backlog is what it has yet to read of the log.
@@ -31,6 +29,9 @@ type Peaks[T ~int64] struct {
 	Usual   T // Usual was reached on at least two occasions.
 	Largest T // Largest was seen at At.
 	At      model.Instant
+	// Second is the peak of the second highest occasion, which was seen at SecondAt. Both are 0 if there was none.
+	Second   T
+	SecondAt model.Instant
 }
 
 // Standing says whether a group still reads a topic. The state file has these values.

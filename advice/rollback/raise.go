@@ -90,13 +90,16 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.AnnouncedAt = 0
 	}
 	judgement := in.Habits.Readers(r.Topic, in.Snapshot, in.Report).Judge(plan.limits, readers.Rollback())
-	byHabit, inDoubt := judgement.With(readers.Loses), judgement.With(readers.MayLose)
+	bySchedule, byOutages := splitHabits(judgement.With(readers.Loses))
+	inDoubt := judgement.With(readers.MayLose)
+	// A group that loses records by its schedule keeps that reason between its runs and during them.
+	losing := withoutGroupsOf(safety.Losing, bySchedule)
 	onlyPart := wording.PartClause(in.Snapshot.PartOf(r.Topic))
 	switch {
-	case len(byHabit) > 0:
-		return raise.withoutRollback(habitText(byHabit))
-	case len(safety.Losing) > 0:
-		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
+	case len(losing) > 0:
+		return raise.withoutRollback("A rollback would still lose records of " + groupNames(losing) + ".")
+	case len(bySchedule) > 0:
+		return raise.withoutRollback(scheduleText(bySchedule, plan.limits))
 	case len(skipping) > 0:
 		return raise.withoutRollback("A rollback would put at risk the records that " + groupNames(skipping) + " may have skipped.")
 	case len(alerting) > 0:
@@ -110,6 +113,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		return raise.withUnknownSafety(safety.WhyUnsafe())
 	case len(inDoubt) > 0:
 		return raise.withUnknownSafety(human.Escape(inDoubt[0].String()))
+	case len(byOutages) > 0: // This invites a rollback, so every other reason comes first.
+		return raise.withoutRollback(outagesText(byOutages, plan.limits))
 	}
 
 	r.SafeSince = now
@@ -126,22 +131,6 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	}
 	plan.notes = append(plan.notes, skipsAtStake(&in.Poll, r.Topic)...)
 	return r.withRollback(raise, plan, in.Readers.RememberedOn(in.Snapshot, in.Report, r.Topic))
-}
-
-// habitText says why some habits hold a rollback. Two outages look like the pauses of two weekends, so it gives their dates.
-func habitText(losing readers.Judgement) string {
-	var groups []string
-	for _, remark := range losing {
-		groups = append(groups, remark.Group)
-	}
-	first := losing[0]
-	isJob := func(r readers.Remark) bool { return r.Period > 0 }
-	if slices.ContainsFunc(losing, isJob) || first.RecurredAt == 0 {
-		return "A rollback would lose records of " + groupNames(groups) + ", whose period or repeated lag exceeds the old retention."
-	}
-	earlier, later := min(first.Time.At, first.RecurredAt), max(first.Time.At, first.RecurredAt)
-	return fmt.Sprintf("The lag of %s has exceeded the old retention more than once, as on %s and on %s. Going back is safe only if those were accidents.",
-		groupNames(groups), readers.Day(earlier), readers.Day(later))
 }
 
 // whatIfCommand returns the command that judges a rollback by all groups and partitions.

@@ -78,6 +78,8 @@ type record struct {
 	SafeSince model.Instant `json:"s,omitempty"`
 	// AnnouncedAt is when the rollback was first reported as safe. It is reset whenever a group is at risk again.
 	AnnouncedAt model.Instant `json:"n,omitempty"`
+	// Undoing is set for a while after a raised limit was lowered.
+	Undoing undoing `json:"u,omitzero"`
 
 	missingSince model.Instant     // missingSince is when the topic disappeared from the metadata.
 	oldJudge     verdict.Judge     // oldJudge keeps the alerts that the groups would have under the old retention.
@@ -176,6 +178,7 @@ func (t *Tracker) NoteRisks(p *Poll, verdicts []verdict.Verdict) {
 		}
 		if r := t.findOrAdd(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {
 			r.LastAtRisk = p.Report.At
+			r.Undoing.Needed = r.Undoing.At != 0
 		}
 	}
 }
@@ -282,10 +285,12 @@ func (r *record) follow(in *Input) (keep bool) {
 	if now.Sub(r.LastAtRisk) >= max(gracePeriod, 3*in.Interval) {
 		r.LastAtRisk = 0
 	}
+	r.Undoing.expire(wasAtRisk, now)
 	for i, k := range topicconfig.Keys() {
 		l := &r.Limits[i]
 		before := *l
 		l.follow(k, ranges[i], wasAtRisk, now)
+		r.Undoing.noteChange(k, before, *l, now)
 		if l.Raised && *l != before {
 			r.RaisedAt = now
 		}
@@ -296,7 +301,7 @@ func (r *record) follow(in *Input) (keep bool) {
 			keep = true
 		}
 	}
-	return keep || r.LastAtRisk != 0
+	return keep || r.LastAtRisk != 0 || r.Undoing.At != 0
 }
 
 // follow updates the state of the retention limit k from the settings that the brokers show. A raise begins when all

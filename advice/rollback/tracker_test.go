@@ -2,6 +2,7 @@ package rollback_test
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -404,4 +405,42 @@ func TestSidecarNamesTheWhatIfForARollback(t *testing.T) {
 	c.poll()
 	c.recover("", "watches 1 of 3 partitions",
 		`whatif --kafka.brokers="$BOOTSTRAP" --command-config admin.properties --topic=orders --set=retention.ms=36000000`)
+}
+
+func TestANeededRaiseThatIsUndoneIsReported(t *testing.T) {
+	for name, undo := range map[string]func(*cluster){
+		"wholly":                     func(c *cluster) { c.inheritAge(10 * hour) },
+		"partly":                     func(c *cluster) { c.setAge(11 * hour) },
+		"while the exporter is down": func(c *cluster) { c.restart(); c.now = c.now.Add(hour); c.inheritAge(10 * hour) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := atRisk(t)
+			c.setAge(2 * day)
+			c.run(30 * minute)
+			undo(c)
+			c.poll()
+			want := []rollback.Undone{{Topic: "orders", At: c.now}}
+			c.run(20 * minute)
+			c.restart()
+			if c.poll(); !slices.Equal(c.tracker.Undone(), want) {
+				t.Fatalf("got %v, want %v", c.tracker.Undone(), want)
+			}
+			c.setAge(2 * day)
+			if c.poll(); c.tracker.Undone() != nil {
+				t.Errorf("after a new raise, %v is left", c.tracker.Undone())
+			}
+		})
+	}
+}
+
+func TestARollbackIsNoUndoneRaise(t *testing.T) {
+	c := atRisk(t)
+	c.setAge(2 * day)
+	c.recover(inherit)
+	c.inheritAge(10 * hour)
+	c.run(20 * minute)
+	c.stopped["audit"] = 0
+	if c.run(10 * minute); c.tracker.Undone() != nil || c.tracker.EndedRaises() != nil {
+		t.Errorf("got %v and %v", c.tracker.Undone(), c.tracker.EndedRaises())
+	}
 }

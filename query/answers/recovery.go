@@ -55,6 +55,7 @@ type RecoveryRaise struct {
 	DiskKnown           bool          `json:"free_space_known"`
 	Shrunk              bool          `json:"shrunk"`
 	EndsProtection      bool          `json:"ends_protection,omitempty"`
+	UndoneAt            When          `json:"undone_at,omitzero"`
 }
 
 // RecoveryLimit is the present and the new value of a limit, where -1 is unlimited. To is 0 for a limit that stays.
@@ -205,6 +206,7 @@ func newRecoveryRaise(r verdict.PlannedRaise) RecoveryRaise {
 		Topic: r.Topic(), Age: limit(topicconfig.RetentionMs), Size: limit(topicconfig.RetentionBytes),
 		ResetLocalRetention: r.Change.ResetLocalRetention,
 		ExtraDisk:           r.ExtraDisk, DiskKnown: r.DiskKnown, Shrunk: r.Shrunk, EndsProtection: r.EndsProtection,
+		UndoneAt: When{model.MaybeOf(r.UndoneAt, r.UndoneAt != 0)},
 	}
 }
 
@@ -213,6 +215,7 @@ func (r RecoveryRaise) planned() verdict.PlannedRaise {
 	to := topicconfig.Limits{Age: model.Millis(r.Age.To), Size: model.Bytes(r.Size.To)}
 	raise := verdict.NewRaise(r.Topic, from, to, r.ResetLocalRetention)
 	raise.ExtraDisk, raise.DiskKnown, raise.Shrunk = r.ExtraDisk, r.DiskKnown, r.Shrunk
+	raise.UndoneAt = r.UndoneAt.Or(0)
 	return verdict.PlannedRaise{Raise: raise, EndsProtection: r.EndsProtection}
 }
 

@@ -1,10 +1,13 @@
 package stories
 
 import (
+	"slices"
 	"testing"
 
+	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // A verdict without an alert is not in a story's output, so this test reads it.
@@ -25,5 +28,21 @@ func TestAGroupThatWasFoundStalledHasATimeLeftAfterARaise(t *testing.T) {
 				t.Errorf("the severity is %q and the risk %q, with %v left, want %v", v.Severity, v.Risk, left.Duration(), want.Duration())
 			}
 		})
+	}
+}
+
+func TestThePlanSaysThatARaiseWasUndone(t *testing.T) {
+	s := played(t, "poll 5m\ntopic orders retention.ms=12h\ngroup billing orders\n1h stop billing\n"+
+		"10h topic orders retention.ms=2d\n11h topic orders retention.ms=12h\n12h end\n")
+	served, err := query.Recovery(s.exporter.engine.Last(), s.Now, "billing")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"The raise of orders was undone at 2027-01-15 11:00 UTC, so make it where the topic is defined, as in Strimzi or Terraform."}
+	if got := wording.PlanCautions(served.Plan()); !slices.Equal(got, want) {
+		t.Errorf("the cautions are %q", got)
+	}
+	if undone := s.exporter.engine.Last().Undone; len(undone) != 1 || undone[0].Topic != "orders" {
+		t.Errorf("the result has %v", undone)
 	}
 }

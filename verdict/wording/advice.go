@@ -15,6 +15,9 @@ func (m *draft) advise(d *verdict.Decision) {
 	if plan.ProtectRaises {
 		m.advice = append(m.advice, sentence{essential, "protect will raise the retention to buy time."})
 	}
+	if undone := undoneInMessage(messageRaise(plan)); undone != "" {
+		m.advice = append(m.advice, sentence{caution, undone})
+	}
 	m.instead = sentence{loss, sentences(weeklyJobAdvice(plan), retirementAdvice(plan.Retirement))}
 	m.adviseOnGroup(d)
 	if plan.InGroup.Moves && d.Risk != verdict.Skipped {

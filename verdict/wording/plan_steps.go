@@ -72,6 +72,7 @@ func PlanCautions(p verdict.GroupPlan) (cautions []string) {
 	for _, gap := range p.Gaps {
 		cautions = append(cautions, "This plan is partial. "+GapText(&p, gap))
 	}
+	cautions = append(cautions, undoneInPlan(&p)...)
 	if p.SeemsAbandoned {
 		return append(cautions, "The group seems abandoned. Follow these steps only if it must read again.")
 	}

@@ -28,6 +28,7 @@ type protection struct {
 	Mode      *protectMode // nil unless the command is protect
 	Problems  []protectProblem
 	Restore   *restoreText // nil unless some topic can be restored
+	Undone    string       // which needed raises were undone, and when
 	Topics    []raisedTopic
 	More      int
 	Notes     []topicNote
@@ -106,6 +107,7 @@ func (s scene) protection(groups, topics model.Selection) protection {
 		selected = append(selected, &row{topics: ofGroup(s.topics, group)})
 	}
 	read := topicsOf(selected)
+	out.Undone = s.undoneText(func(topic string) bool { return topics.Matches(topic) && (len(groups) == 0 || read[topic]) })
 	var raised []*topicFacts
 	noted := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(facts)) {
@@ -132,9 +134,25 @@ func (s scene) protection(groups, topics model.Selection) protection {
 	return out
 }
 
+// undoneText says on which of the selected topics a needed raise was undone, or returns "".
+func (s scene) undoneText(isSelected func(topic string) bool) string {
+	var topics []string
+	var last model.Instant
+	for _, u := range s.Undone {
+		if isSelected(u.Topic) {
+			topics = append(topics, u.Topic)
+			last = max(last, u.At)
+		}
+	}
+	if len(topics) == 0 {
+		return ""
+	}
+	return wording.UndoneText(topics, last)
+}
+
 // protectionOf is for the pages of a group and of a pair, which leave out a section that says nothing about them.
 func (s scene) protectionOf(group, topic string) protection {
-	if p := s.protection(model.Select(group), model.Select(topic)); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
+	if p := s.protection(model.Select(group), model.Select(topic)); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Undone != "" || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
 		return p
 	}
 	return protection{}

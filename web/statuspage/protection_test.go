@@ -43,7 +43,7 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	f.AtItsRate.At, f.IfStopped.At, f.IfStopped.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
 	f.Log.RetentionMs, f.IfStopped.Rule = model.Known(36*hour-1), model.Known(logs.ByTime)
 	result := *exportertest.Result(engine.Input{Snapshot: snapshot}, report)
-	result.Protection, result.Raises = poll.Protection, poll.Raises
+	result.Protection, result.Raises, result.Undone = poll.Protection, poll.Raises, poll.Undone
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
 	pages, err := statuspage.New(statuspage.Config{
 		View: func() *view.View { return v }, Now: func() model.Instant { return polledAt.Add(age) },
@@ -172,9 +172,19 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)
-	safe := "The old retention of 1 topic is safe again. Restoring it deletes the records beyond it. orders: Restore it. restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders Argo CD and Flux undo a patch too. With those, make the change in Git, or suspend the sync first."
+	safe := "The old retention of 1 topic is safe again. Restoring it deletes the records beyond it. orders: Restore it. restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders"
 	for url, want := range map[string]string{"/": safe + " Topic clicks Rollback not safe yet It would lose records.", billingPage: safe, billingPair: safe} {
 		if got := words(protectionSection(get(url))); got != "Raised retention "+want {
+			t.Errorf("%s: %s", url, got)
+		}
+	}
+}
+
+func TestAnUndoneRaiseStaysInTheSection(t *testing.T) {
+	get := pagesAfter(t, engine.Result{Undone: []rollback.Undone{{Topic: "orders", At: 1_800_000_000_000}}}, 0)
+	const want = "Raised retention The raise of orders was undone at 2027-01-15 08:00 UTC, so make it where the topic is defined, as in Strimzi or Terraform."
+	for _, url := range []string{"/", billingPage} {
+		if got := words(protectionSection(get(url))); got != want {
 			t.Errorf("%s: %s", url, got)
 		}
 	}
