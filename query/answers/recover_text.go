@@ -112,7 +112,7 @@ func (r RecoverReport) raiseNotes() (lines []string) {
 	lines = appendAbout(lines, "The retention of %s is left to protect.", r.Answer.Plan.LeftToProtect)
 	lines = appendAbout(lines, "The plan leaves out %s, which the group has left or need not read.", r.Answer.Plan.LeftOut)
 	if len(r.Raises) > 0 {
-		lines = append(lines, "If Strimzi or Terraform manages these topics, set the new limits there too, or it will undo them.")
+		lines = append(lines, "Strimzi and Terraform undo a direct change, so set the new limits there too if one of them manages these topics.")
 	}
 	return lines
 }
