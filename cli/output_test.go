@@ -92,7 +92,7 @@ func TestCheckPrintsOneEscapedRowPerGroupAndTopic(t *testing.T) {
 			t.Parallel()
 			exit, out, errOut := runCLI(t, "check", "--kafka.brokers="+c.Addresses()[0], flag)
 			if exit != answers.ExitRisk || errOut != "" || strings.Contains(out, "\x1b") || strings.Count(out, `  a\nb\x1b[2J`) != rows ||
-				strings.Count(out, "\n") > rows+15 || !strings.Contains(out, "330 of 330 groups at risk") {
+				strings.Count(out, "\n") > rows+17 || !strings.Contains(out, "330 of 330 groups at risk") {
 				t.Errorf("exit %d, want %d rows:\n%s%s", exit, rows, out, errOut)
 			}
 		})

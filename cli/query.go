@@ -62,7 +62,7 @@ func (c *commandLine) subcommands() {
 
 	for _, cmd := range []*kingpin.CmdClause{check, whatIf, plan} {
 		cmd.Flag("from", "Query the exporter at this URL, such as http://localhost:10059, instead of the brokers.").StringVar(&q.from)
-		cmd.Flag("detail", "List every partition and finding in the table, with exact times and sizes.").BoolVar(&q.detail)
+		cmd.Flag("detail", "List every topic, partition and finding in the table, with exact times and sizes.").BoolVar(&q.detail)
 		cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&q.output), "table", "json"))
 	}
 }

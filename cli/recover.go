@@ -21,7 +21,7 @@ import (
 
 const recoverCommand = "recover"
 
-// recoverSettings holds the flags of recover. --from and --output are in querySettings.
+// recoverSettings holds the flags of recover. --from, --detail and --output are in querySettings.
 type recoverSettings struct {
 	execute bool
 	options recovery.Options
@@ -35,6 +35,7 @@ func (c *commandLine) recoverFlags() {
 	cmd.Flag("rewind", "Also move the group back to records that it has skipped. It then reads the records after them twice.").BoolVar(&r.options.Rewind)
 	cmd.Flag("auto-offset-reset", "The consumers' auto.offset.reset, earliest or latest, if an offset depends on it and no override gives it.").SetValue(oneOf(textInto(&r.options.AutoOffsetReset), verdict.Earliest, verdict.Latest))
 	cmd.Flag("ignore-disk", "Raise retentions although the brokers do not report their free disk space.").BoolVar(&r.options.IgnoreDisk)
+	cmd.Flag("detail", "List every topic and partition in the tables.").BoolVar(&c.query.detail)
 	cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
 }
 
@@ -72,8 +73,10 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		result = execute(ctx, config, plans, options, stdout)
 	}
 
-	report := answers.RecoverReport{Result: result, Group: options.Group, LastPlan: plans.last, ExecuteCommand: s.executeCommand(options.Group)}
-	printErrors := func() { printError(stderr, errorList(result.Errors)) }
+	report := answers.RecoverReport{
+		Result: result, Group: options.Group, LastPlan: plans.last, ExecuteCommand: s.executeCommand(options.Group), Detail: s.query.detail,
+	}
+	printErrors := func() { printError(stderr, errorList(report.ErrorsToPrint())) }
 	if wantsJSON {
 		printErrors()
 		err = printJSON(stdout, report.JSON())

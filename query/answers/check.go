@@ -83,16 +83,14 @@ type Unsure struct {
 	Reason    string `json:"reason"`
 }
 
+func (u Unsure) key() model.ReaderKey { return model.ReaderKey{Group: u.Group, Topic: u.Topic} }
+
 func (c Check) within() model.Millis {
 	return model.Saturate[model.Millis](math.Round(c.WithinSeconds * 1000))
 }
 
 func isWithin(deadline model.Maybe[model.Instant], horizon model.Instant) bool {
 	return deadline.Or(model.Forever) < model.Forever && deadline.Or(0) <= horizon
-}
-
-func readerName(key model.ReaderKey) string {
-	return key.Group + " on " + cmp.Or(key.Topic, "all topics")
 }
 
 func (c Check) risksByName() map[model.ReaderKey][]Risk {

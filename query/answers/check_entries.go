@@ -16,6 +16,7 @@ import (
 type entry struct {
 	model.ReaderKey
 	severity, timeLeft string
+	deadline           When // deadline is the end of timeLeft.
 	loss               verdict.Loss
 	partitions         int
 	unread             total
@@ -27,6 +28,28 @@ type entry struct {
 }
 
 func (e entry) isAtRisk() bool { return e.inHorizon || e.countsAsCritical }
+
+func (e entry) key() model.ReaderKey { return e.ReaderKey }
+
+func (e entry) group() string { return e.Group }
+
+func (e entry) topic() string { return e.Topic }
+
+// entryKind is what the entries of one row share.
+type entryKind struct {
+	group, severity, cause, risk, owner string
+	loss                                verdict.Loss
+	// noDeadline has the words that stand in place of a time left.
+	noDeadline string
+}
+
+func (e entry) kind() entryKind {
+	kind := entryKind{group: e.Group, severity: e.severity, cause: e.cause, risk: e.risk, owner: e.owner, loss: e.loss}
+	if e.deadline.Or(model.Forever) == model.Forever {
+		kind.noDeadline = e.timeLeft
+	}
+	return kind
+}
 
 // explanation adds the commands that delete unused offsets.
 type explanation struct {
@@ -58,8 +81,8 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 	loss := verdict.Loss(v.RecordsLost)
 	e := entry{
 		ReaderKey: model.ReaderKey{Group: v.Group, Topic: v.Topic}, severity: wording.Severity(judged.Severity),
-		loss: loss, timeLeft: wording.TimeLeft(&judged, loss, now),
-		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
+		loss: loss, timeLeft: wording.TimeLeft(&judged, loss, now), deadline: v.Deadline,
+		partitions: v.Partitions, unread: v.Unread.total(),
 		cause: wording.Cause(verdict.Cause(orEmpty(v.Cause))), risk: wording.Risk(judged.Risk),
 		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, inHorizon: len(risks) > 0,
 	}
@@ -67,7 +90,7 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 		return e
 	}
 	if v.Deadline.Or(model.Forever) == model.Forever && risks[0].State == stateAtRiskIfStopped {
-		e.timeLeft = risks[0].timeLeft(now)
+		e.timeLeft, e.deadline = risks[0].timeLeft(now), risks[0].Deadline
 	}
 	if r := risks[0]; r.Command != "" && r.Preview == v.Command { // there may be no group's page to refer to
 		e.Explanation = Explanation{Why: r.Note, What: v.What}
@@ -117,12 +140,16 @@ func (r Risk) rule() string {
 	return cmp.Or(rule, "-")
 }
 
-// writeLosses names the groups that have lost records, or may have.
-func writeLosses(p *printer, entries []entry) {
+// writeTotals sums up several entries, and names the groups that have lost records, or may have.
+func writeTotals(p *printer, entries []entry) {
+	if len(entries) > 1 {
+		groups, topics := distinct(entries, entry.group), distinct(entries, entry.topic)
+		p.linef("Listed: %s on %s. Unread records: %s.", human.Count(len(groups), "group"), human.Count(len(topics), "topic"), unreadText(entries))
+	}
 	write := func(label string, loss verdict.Loss) {
 		lost := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.loss != loss })
 		if len(lost) > 0 {
-			p.linef("%s: %s.", label, human.List(distinct(lost, func(e entry) string { return readerName(e.ReaderKey) }), maxNames))
+			p.linef("%s: %s.", label, readerNames(lost, entry.key))
 		}
 	}
 	write("Records lost", verdict.CertainLoss)
@@ -130,18 +157,30 @@ func writeLosses(p *printer, entries []entry) {
 	p.section()
 }
 
-func writeEntries(p *printer, entries []entry) {
+func unreadText(entries []entry) string {
+	return totalOf(entries, func(e entry) total { return e.unread }).format(human.Int)
+}
+
+// writeEntries writes a row for each entry, or one for a group's many entries of a kind. It returns whether it has folded any.
+func writeEntries(p *printer, entries []entry) (folded bool) {
 	head := []string{"SEVERITY", "TIME LEFT", "GROUP", "TOPIC", "PARTITIONS", "UNREAD", "CAUSE", "RISK"}
 	owned := slices.ContainsFunc(entries, func(e entry) bool { return e.owner != "" })
 	if owned {
 		head = append(head, "OWNER")
 	}
 	var rows [][]string
-	for _, e := range entries {
-		row := []string{e.severity, e.lossAndTimeLeft(), e.Group, e.Topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
-		rows = append(rows, cells(head, row...))
+	for _, alike := range human.Fold(entries, entry.kind) {
+		slices.SortStableFunc(alike, func(a, b entry) int { return cmp.Compare(a.deadline.sortKey(), b.deadline.sortKey()) })
+		e := alike[0]
+		timeLeft := e.lossAndTimeLeft()
+		if slices.ContainsFunc(alike, func(other entry) bool { return other.timeLeft != e.timeLeft }) {
+			timeLeft += " (soonest)"
+		}
+		partitions := human.Int(human.Sum(alike, func(e entry) int64 { return int64(e.partitions) }))
+		rows = append(rows, cells(head, e.severity, timeLeft, e.Group, human.Names(alike, "topic", entry.topic), partitions, unreadText(alike), e.cause, e.risk, e.owner))
 	}
 	p.table(head, rows)
+	return len(rows) < len(entries)
 }
 
 // writePartitions repeats each entry for its partitions that retention puts at risk. An entry without any has one row.
@@ -172,21 +211,47 @@ func cells(head []string, values ...string) []string {
 	return row
 }
 
-// writeExplanations writes each distinct explanation once, up to a limit, and returns whether it left any out.
-func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
-	explained := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.texts() == explanation{}.texts() })
-	alike := groupBy(explained, entry.texts)
-	for _, same := range alike[:min(len(alike), limit)] {
-		e := same[0].explanation
-		p.section()
-		p.linef("%s:", human.List(distinct(same, func(e entry) string { return readerName(e.ReaderKey) }), maxNames))
-		for _, sentence := range []string{e.Why, e.What, cmp.Or(e.Intro, e.Advice)} {
-			if sentence != "" {
-				p.linef("  %s", sentence)
-			}
-		}
-		writeSteps(p, e.stepsToPrint())
-		writeDeletion(p, e.review, e.deletion)
+// withExplanation returns the entries that have one.
+func withExplanation(entries []entry) []entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.texts() == explanation{}.texts() })
+}
+
+// writeFirstExplanations explains the most urgent entries, and returns whether it left any out. Of a group's many topics with
+// one cause, it explains only the first.
+func writeFirstExplanations(p *printer, entries []entry) (omitted bool) {
+	type groupAndCause struct{ group, cause string }
+	type sameText struct {
+		texts  [8]string
+		topics int
 	}
-	return len(alike) > limit
+	rows := human.Fold(withExplanation(entries), func(e entry) groupAndCause { return groupAndCause{e.Group, e.cause} })
+	alike := groupBy(rows, func(row []entry) sameText { return sameText{row[0].texts(), len(row)} })
+	for _, same := range alike[:min(len(alike), maxExplanations)] {
+		explained := convert(same, func(row []entry) entry { return row[0] })
+		heading := readerNames(explained, entry.key)
+		if topics := len(same[0]); topics > 1 {
+			heading += ", the most urgent of " + human.Count(topics, "topic") + ". The figures and any config change are for this topic only"
+		}
+		writeExplanation(p, heading, explained[0].explanation)
+	}
+	return len(alike) > maxExplanations || isFolded(rows)
+}
+
+// writeAllExplanations writes each distinct explanation once.
+func writeAllExplanations(p *printer, entries []entry) {
+	for _, same := range groupBy(withExplanation(entries), entry.texts) {
+		writeExplanation(p, readerNames(same, entry.key), same[0].explanation)
+	}
+}
+
+func writeExplanation(p *printer, heading string, e explanation) {
+	p.section()
+	p.linef("%s:", heading)
+	for _, sentence := range []string{e.Why, e.What, cmp.Or(e.Intro, e.Advice)} {
+		if sentence != "" {
+			p.linef("  %s", sentence)
+		}
+	}
+	writeSteps(p, e.stepsToPrint())
+	writeDeletion(p, e.review, e.deletion)
 }

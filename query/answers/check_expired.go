@@ -1,6 +1,9 @@
 package answers
 
 import (
+	"fmt"
+	"slices"
+
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/losses"
@@ -28,18 +31,35 @@ func expiredLosses(losses []losses.Record) (out []ExpiredLoss) {
 	return out
 }
 
-// writeExpiredLosses writes a line for each of the first ranges.
-func writeExpiredLosses(p *printer, losses []ExpiredLoss, limit int) {
+// expiredKind is what the ranges of one line share.
+type expiredKind struct {
+	group   string
+	growing bool
+}
+
+func (l ExpiredLoss) kind() expiredKind { return expiredKind{l.Group, l.Growing} }
+
+// writeExpiredLosses writes a line for each of the first rows.
+func writeExpiredLosses(p *printer, rows [][]ExpiredLoss, limit int) {
 	p.section()
-	for _, loss := range losses[:min(limit, len(losses))] {
+	shown := rows[:min(limit, len(rows))]
+	for _, ranges := range shown {
 		state := "no longer followed"
-		if loss.Growing {
+		if ranges[0].Growing {
 			state = "still growing"
 		}
-		p.linef("deleted unread after an expiry: %s on %s/%d, offsets %s to %s, %s",
-			loss.Group, loss.Topic, loss.Partition, human.Int(loss.From), human.Int(loss.To-1), state)
+		p.linef("deleted unread after an expiry: %s on %s, %s", ranges[0].Group, rangesText(ranges), state)
 	}
-	if more := len(losses) - limit; more > 0 {
-		p.linef("and %s", human.Count(more, "more range"))
+	if rest := slices.Concat(rows[len(shown):]...); len(rest) > 0 {
+		p.linef("and %s", human.Count(len(rest), "more range"))
 	}
+}
+
+func rangesText(ranges []ExpiredLoss) string {
+	if only := ranges[0]; len(ranges) == 1 {
+		return fmt.Sprintf("%s/%d, offsets %s to %s", only.Topic, only.Partition, human.Int(only.From), human.Int(only.To-1))
+	}
+	topics := human.Names(ranges, "topic", func(l ExpiredLoss) string { return l.Topic })
+	records := human.Sum(ranges, func(l ExpiredLoss) int64 { return l.Records })
+	return fmt.Sprintf("%s, %s in %s", topics, human.Count(records, "record"), human.Count(len(ranges), "range"))
 }

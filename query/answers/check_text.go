@@ -16,32 +16,38 @@ import (
 // maxExplanations is how many verdicts a summary explains.
 const maxExplanations = 10
 
-// Summary names the losses, writes one row per group and topic, most urgent first, explains the first, and folds the
-// findings that concern them by kind. The time left counts from c.At, or from now if that is unknown.
+// Summary writes the totals and a row per group and topic, most urgent first, and explains the first. It folds a group's
+// many rows of a kind, and the findings that concern the rows. The time left counts from c.At, or from now if that is unknown.
 func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(now))
 	p.brief, p.login = true, c.NeedsLogin
-	writeLosses(p, entries)
-	writeEntries(p, entries)
-	omitted := writeExplanations(p, entries, maxExplanations)
-	writeExpiredLosses(p, c.ExpiredLosses, maxExplanations)
-	omitted = omitted || len(c.ExpiredLosses) > maxExplanations
-	writeRaises(p, c.Raises)
+	writeTotals(p, entries)
+	foldsEntries := writeEntries(p, entries)
+	omitsExplanations := writeFirstExplanations(p, entries)
+	expired, raises := human.Fold(c.ExpiredLosses, ExpiredLoss.kind), human.Fold(c.Raises, Raise.isSafe)
+	writeExpiredLosses(p, expired, maxExplanations)
+	writeRaises(p, raises)
 	for _, kind := range groupBy(findingsThatConcern(entries, c.Findings), func(f Finding) string { return f.Finding }) {
 		topics := distinct(kind, func(f Finding) string { return f.Topic })
 		p.section()
 		p.linef("%s on %s: %s", kind[0].Finding, human.Count(len(topics), "topic"), human.List(topics, maxNames))
-		p.linef("  %s: %s", kind[0].Topic, kind[0].Evidence)
+		example := kind[0].Topic
+		if len(topics) > 1 {
+			example = "For " + example + " only"
+		}
+		p.linef("  %s: %s", example, kind[0].Evidence)
 		kind[0].writeAdvice(p)
 	}
 	p.section()
 	p.lines("not read: ", foldMessages(c.Problems))
 	for _, kind := range groupBy(c.Unsure, func(u Unsure) string { return u.Reason }) {
-		who := distinct(kind, func(u Unsure) string { return readerName(model.ReaderKey{Group: u.Group, Topic: u.Topic}) })
-		p.linef("cannot tell: %s: %s", human.List(who, maxNames), spaced(kind[0].Reason))
+		p.linef("cannot tell: %s: %s", readerNames(kind, Unsure.key), spaced(kind[0].Reason))
 	}
-	if omitted || len(c.Risks) > len(entries) || len(c.Findings) > 0 || len(c.Unsure) > 1 {
-		return p.finish(c.conclusion(entries) + " Use --detail to list everything.")
+	foldsRows := foldsEntries || isFolded(expired) || isFolded(raises)
+	omitsLines := omitsExplanations || len(expired) > maxExplanations
+	hasMoreDetail := len(c.Risks) > len(entries) || len(c.Findings) > 0 || len(c.Unsure) > 1
+	if foldsRows || omitsLines || hasMoreDetail {
+		return p.finish(c.conclusion(entries) + " " + useDetail)
 	}
 	return p.finish(c.conclusion(entries))
 }
@@ -63,20 +69,20 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 func (c Check) Table(w io.Writer) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
 	p.login = c.NeedsLogin
-	writeLosses(p, entries)
+	writeTotals(p, entries)
 	writePartitions(p, entries, c.risksByName())
-	writeExplanations(p, entries, len(entries))
+	writeAllExplanations(p, entries)
 	explained := map[string]bool{}
 	for _, e := range entries {
 		explained[e.deletion] = e.deletion != ""
 	}
-	for _, risks := range groupBy(c.Risks, func(r Risk) string { return readerName(r.key()) + r.Note }) {
+	for _, risks := range groupBy(c.Risks, func(r Risk) [3]string { return [...]string{r.Group, r.Topic, r.Note} }) {
 		if !explained[risks[0].Command] {
 			writeNote(p, risks)
 		}
 	}
-	writeExpiredLosses(p, c.ExpiredLosses, len(c.ExpiredLosses))
-	writeRaises(p, c.Raises)
+	writeExpiredLosses(p, human.Unfolded(c.ExpiredLosses), len(c.ExpiredLosses))
+	writeRaises(p, human.Unfolded(c.Raises))
 	for _, f := range c.Findings {
 		p.section()
 		p.linef("%s: %s", f.Topic, f.Finding)
@@ -102,7 +108,7 @@ func writeNote(p *printer, risks []Risk) {
 		return
 	}
 	p.section()
-	p.linef("%s: %s", statusWords(r.Status), human.List(distinct(risks, func(r Risk) string { return readerName(r.key()) }), maxNames))
+	p.linef("%s: %s", statusWords(r.Status), readerNames(risks, Risk.key))
 	p.linef("  %s", r.Note)
 	writeDeletion(p, r.Preview, r.Command)
 }
@@ -126,8 +132,7 @@ func (f Finding) writeAdvice(p *printer) {
 
 // conclusion returns the last line. It counts each group once, at its highest severity.
 func (c Check) conclusion(entries []entry) string {
-	group := func(e entry) string { return e.Group }
-	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.isAtRisk() }), group)
+	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.isAtRisk() }), entry.group)
 	others := c.countOthers(entries)
 	text := "No group is at risk."
 	switch {

@@ -1,8 +1,10 @@
 package answers
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/advice"
@@ -24,38 +26,78 @@ type FitCells struct {
 
 // Cells formats the topic.
 func (t TopicFit) Cells() FitCells {
-	c := FitCells{Keeps: t.KeepsMs.duration(), Lag: t.lag(), Survives: t.SurvivesMs.duration(), Needs: t.Fit, Disk: t.Disk.bytes()}
-	if t.Rule != "" {
-		c.Keeps += " by " + t.Rule
-	}
-	switch {
-	case len(t.Readers) == 0:
-		c.Survives = "-"
-	case t.SurvivesMs.Or(0) > 0 && model.Millis(t.WatchedMs) < readers.WatchForHabits:
-		c.Survives = "at most " + c.Survives
-	}
-	limits := t.namedLimits()
-	if len(limits) == 0 {
-		return c
-	}
-	c.WhatIf = "--topic=" + human.ShellWord(t.Topic) + " --set=" + strings.Join(t.Needs, ",")
-	c.Needs, c.DiskChange = "raise to "+strings.Join(limits, ", "), "+"+t.DiskChange.bytes()
-	if t.Fit == advice.CanShorten.String() {
-		c.Needs, c.DiskChange = "only "+limits[0], "-"+human.Bytes(-t.DiskChange.Or(0))
+	c := fitCells([]TopicFit{t})
+	if len(t.Limits) > 0 {
+		c.WhatIf = "--topic=" + human.ShellWord(t.Topic) + " --set=" + strings.Join(t.Needs, ",")
 	}
 	return c
 }
 
-func (t TopicFit) namedLimits() (texts []string) {
+// fitCells formats some topics of one kind. It leaves WhatIf empty.
+func fitCells(topics []TopicFit) FitCells {
+	first := topics[0]
+	c := FitCells{
+		Keeps:    timeSpan(topics, func(t TopicFit) Number { return t.KeepsMs }),
+		Survives: timeSpan(topics, func(t TopicFit) Number { return t.SurvivesMs }),
+		Disk:     totalOf(topics, func(t TopicFit) total { return t.Disk.total() }).bytes(),
+		Lag:      largestLag(topics), Needs: first.Fit,
+	}
+	if first.Rule != "" {
+		c.Keeps += " by " + first.Rule
+	}
+	maySurviveLess := func(t TopicFit) bool {
+		return t.SurvivesMs.Or(0) > 0 && model.Millis(t.WatchedMs) < readers.WatchForHabits
+	}
+	switch {
+	case len(first.Readers) == 0:
+		c.Survives = "-"
+	case slices.ContainsFunc(topics, maySurviveLess):
+		c.Survives = "at most " + c.Survives
+	}
+	limits := namedLimits(topics)
+	if len(limits) == 0 {
+		return c
+	}
+	change := totalOf(topics, func(t TopicFit) total { return t.DiskChange.total() })
+	c.Needs, c.DiskChange = "raise to "+strings.Join(limits, ", "), "+"+change.bytes()
+	if first.Fit == advice.CanShorten.String() {
+		c.Needs, c.DiskChange = "only "+limits[0], "-"+human.Bytes(-change.sum)
+	}
+	return c
+}
+
+// timeSpan returns the range of a time that is known for all topics or for none.
+func timeSpan(topics []TopicFit, timeOf func(TopicFit) Number) string {
+	if first := timeOf(topics[0]); first.Or(-1) < 0 {
+		return first.duration()
+	}
+	return human.Span(topics, func(t TopicFit) model.Millis { return model.Millis(timeOf(t).Or(0)) }, human.Duration)
+}
+
+func namedLimits(topics []TopicFit) (texts []string) {
+	mayMissPeaks := func(t TopicFit) bool { return model.Millis(t.WatchedMs) < readers.WatchForTraffic }
 	for _, k := range topicconfig.Keys() {
-		switch value, named := t.Limits[string(k)]; {
-		case named && k == topicconfig.RetentionBytes && model.Millis(t.WatchedMs) < readers.WatchForTraffic:
-			texts = append(texts, "at least "+k.Format(value))
-		case named:
-			texts = append(texts, k.Format(value))
+		if _, named := topics[0].Limits[string(k)]; !named {
+			continue
 		}
+		text := human.Span(topics, func(t TopicFit) int64 { return t.Limits[string(k)] }, k.Format)
+		if k == topicconfig.RetentionBytes && slices.ContainsFunc(topics, mayMissPeaks) {
+			text = "at least " + text
+		}
+		texts = append(texts, text)
 	}
 	return texts
+}
+
+// largestLag returns the lag of the topic on which it is largest.
+func largestLag(topics []TopicFit) string {
+	largest := slices.MaxFunc(topics, func(a, b TopicFit) int {
+		return cmp.Compare(max(a.LargestLagMs, a.UsualLagMs), max(b.LargestLagMs, b.UsualLagMs))
+	}).lag()
+	if slices.ContainsFunc(topics, func(t TopicFit) bool { return t.lag() != largest }) {
+		return "up to " + largest
+	}
+	return largest
 }
 
 func (t TopicFit) lag() string {
@@ -70,18 +112,43 @@ func (t TopicFit) lag() string {
 	return "-"
 }
 
-// Summary writes one row for each topic, and the whatif commands for the largest savings.
+// fitKind is what the topics of one row share.
+type fitKind struct {
+	fit, rule             string
+	neededAge             int64
+	needsSize, hasReaders bool
+	// keeps and survives have the word that stands in place of such a time.
+	keeps, survives string
+}
+
+func (t TopicFit) kind() fitKind {
+	word := func(time Number) string {
+		if time.Or(-1) >= 0 {
+			return ""
+		}
+		return time.duration()
+	}
+	_, needsSize := t.Limits[string(topicconfig.RetentionBytes)]
+	return fitKind{t.Fit, t.Rule, t.Limits[string(topicconfig.RetentionMs)], needsSize, len(t.Readers) > 0, word(t.KeepsMs), word(t.SurvivesMs)}
+}
+
+// Summary writes the totals, a row for each topic or for many of a kind, and the whatif commands for the largest savings.
 func (p OutagePlan) Summary(w io.Writer, _ model.Instant) error {
-	out := newPrinter(w)
-	p.writeRows(out)
-	p.writeNotes(out, maxNames)
+	out, rows := newPrinter(w), human.Fold(p.Topics, TopicFit.kind)
+	p.writeRows(out, rows)
+	p.writeShortenings(out, maxNames)
+	reasons := human.Fold(p.byReason(), func(same []TopicFit) [2]string { return [...]string{same[0].Fit, kindOfMessage(same[0].Reason)} })
+	p.writeNotes(out, reasons, maxNames)
+	if isFolded(rows) || isFolded(reasons) {
+		return out.finish(p.Verdict() + " " + useDetail)
+	}
 	return out.finish(p.Verdict())
 }
 
 // Table also names each topic's readers and exact limits, and shortens no list.
 func (p OutagePlan) Table(w io.Writer) error {
 	out := newPrinter(w)
-	p.writeRows(out)
+	p.writeRows(out, human.Unfolded(p.Topics))
 	for _, t := range p.Topics {
 		if len(t.Readers) > 0 {
 			out.linef("%s is read by %s.", t.Topic, strings.Join(t.Readers, ", "))
@@ -92,22 +159,31 @@ func (p OutagePlan) Table(w io.Writer) error {
 		out.lines("  It needs ", t.Needs)
 	}
 	out.section()
-	p.writeNotes(out, len(p.Topics))
+	p.writeShortenings(out, len(p.Topics))
+	p.writeNotes(out, human.Unfolded(p.byReason()), len(p.Topics))
 	return out.finish(p.Verdict())
 }
 
-func (p OutagePlan) writeRows(out *printer) {
-	var rows [][]string
-	for _, t := range p.Topics {
-		c := t.Cells()
-		rows = append(rows, []string{t.Topic, c.Keeps, human.Int(len(t.Readers)), c.Lag, c.Survives, c.Needs, strings.TrimSpace(c.Disk + " " + c.DiskChange)})
+// writeRows writes how many topics have each fit, and then the table.
+func (p OutagePlan) writeRows(out *printer, rows [][]TopicFit) {
+	if len(p.Topics) > 1 {
+		byFit := groupBy(p.Topics, func(t TopicFit) string { return t.Fit })
+		counts := convert(byFit, func(same []TopicFit) string { return human.Int(len(same)) + " " + spaced(same[0].Fit) })
+		out.linef("%s: %s.", human.Count(len(p.Topics), "topic"), strings.Join(counts, ", "))
+		out.section()
 	}
-	out.table([]string{"TOPIC", "KEEPS", "READERS", "LARGEST LAG", "SURVIVES", "NEEDS", "DISK"}, rows)
+	out.table([]string{"TOPIC", "KEEPS", "READERS", "LARGEST LAG", "SURVIVES", "NEEDS", "DISK"}, convert(rows, func(topics []TopicFit) []string {
+		c := fitCells(topics)
+		readers := human.Span(topics, func(t TopicFit) int { return len(t.Readers) }, human.Int)
+		return []string{human.Names(topics, "topic", TopicFit.name), c.Keeps, readers, c.Lag, c.Survives, c.Needs, strings.TrimSpace(c.Disk + " " + c.DiskChange)}
+	}))
 	out.section()
 }
 
-// writeNotes names up to limit topics in each list.
-func (p OutagePlan) writeNotes(out *printer, limit int) {
+func (t TopicFit) name() string { return t.Topic }
+
+// writeShortenings writes the whatif commands for up to limit topics.
+func (p OutagePlan) writeShortenings(out *printer, limit int) {
 	var commands []string
 	for _, t := range p.Topics {
 		if t.Fit == advice.CanShorten.String() && len(commands) < limit {
@@ -119,11 +195,25 @@ func (p OutagePlan) writeNotes(out *printer, limit int) {
 		out.lines(`  kafka-retention-exporter whatif --from="$EXPORTER" `, commands)
 		out.section()
 	}
-	for _, alike := range groupBy(p.Topics, func(t TopicFit) string { return t.Reason }) {
-		names := human.List(distinct(alike, func(t TopicFit) string { return t.Topic }), limit)
-		if first := alike[0]; first.Fit == advice.FitUnknown.String() {
+}
+
+// byReason groups the topics that have a reason.
+func (p OutagePlan) byReason() [][]TopicFit {
+	withReason := slices.DeleteFunc(slices.Clone(p.Topics), func(t TopicFit) bool { return t.Reason == "" })
+	return groupBy(withReason, func(t TopicFit) string { return t.Reason })
+}
+
+// writeNotes writes a line for each row of reasons, which names up to limit topics, and then the other notes.
+func (p OutagePlan) writeNotes(out *printer, reasons [][][]TopicFit, limit int) {
+	for _, alike := range reasons {
+		topics := slices.Concat(alike...)
+		first, names := topics[0], human.List(convert(topics, TopicFit.name), limit)
+		if len(alike) > 1 {
+			names += ", for reasons like that of " + first.Topic
+		}
+		if first.Fit == advice.FitUnknown.String() {
 			out.linef("cannot tell for %s: %s", names, first.Reason)
-		} else if first.Reason != "" {
+		} else {
 			out.linef("do not shorten %s: %s", names, first.Reason)
 		}
 	}

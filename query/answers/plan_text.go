@@ -12,28 +12,38 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Summary writes one row per topic, the largest first, and one per volume, the first to fill up
+// largestTopics is how many topics get their own row in a summary, however many there are.
+const largestTopics = 10
+
+// Summary writes a row for each of the largest topics and one for the others, and one per volume, the first to fill up
 // first. Sizes include all replicas.
 func (p Plan) Summary(w io.Writer, now model.Instant) error {
 	out := newPrinter(w)
 	unlimited, unsure := p.splitUnsure()
-	var topics, volumes [][]string
-	for _, t := range sortedBy(p.Topics, func(a, b TopicNeed) int { return cmp.Compare(b.OnDisk, a.OnDisk) }) {
-		topics = append(topics, t.row())
-	}
+	bySize := sortedBy(p.Topics, func(a, b TopicNeed) int { return cmp.Compare(b.OnDisk, a.OnDisk) })
+	largest := bySize[:min(len(bySize), largestTopics)]
+	rows := append(human.Unfolded(largest), human.Fold(bySize[len(largest):], func(TopicNeed) struct{} { return struct{}{} })...)
+	var volumes [][]string
 	for _, v := range sortedBy(p.Volumes, func(a, b Volume) int { return cmp.Compare(a.Full.sortKey(), b.Full.sortKey()) }) {
 		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.bytes(), v.Free.bytes(), v.growth(Number.bytes), v.full(v.Full.timeLeft(now))})
 	}
-	out.table([]string{"TOPIC", "WRITTEN PER SECOND", "RULE", "DISK NOW", "DISK NEEDED"}, topics)
+	out.table([]string{"TOPIC", "WRITTEN PER SECOND", "RULE", "DISK NOW", "DISK NEEDED"}, convert(rows, needRow))
 	out.section()
 	out.table([]string{"BROKER", "DIR", "TOTAL", "FREE", "GROWTH", "FULL IN"}, volumes)
 	if slices.ContainsFunc(p.Volumes, Volume.growsWithoutLimit) {
 		out.linef("A volume with a compacted or unlimited topic grows without limit. FULL IN assumes the present write rates.")
 	}
 	out.section()
-	out.lines("surge: ", p.surges())
+	surges := p.surges()
+	out.lines("surge: ", surges[:min(len(surges), maxNames)])
+	if more := len(surges) - maxNames; more > 0 {
+		out.linef("surge: on %s", human.Count(more, "more topic"))
+	}
 	writeUnlimited(out, unlimited)
 	out.lines("cannot tell: ", foldMessages(unsure))
+	if isFolded(rows) || len(surges) > maxNames {
+		return out.finish(p.verdict() + " " + useDetail)
+	}
 	return out.finish(p.verdict())
 }
 
@@ -128,19 +138,29 @@ func (v Volume) full(formatted string) string {
 	return formatted
 }
 
-func (t TopicNeed) row() []string {
-	leftOut := t.Incomplete && !t.Now.IsKnown()
-	rate, size := 0.0, total{incomplete: leftOut}
-	for _, n := range t.Partitions {
+// needRow sums up some topics.
+func needRow(topics []TopicNeed) []string {
+	var partitions []PartitionNeed
+	var size, needed total
+	leavesOut := false // Some partition is not listed.
+	for _, t := range topics {
+		partitions = append(partitions, t.Partitions...)
+		needed.add(t.OnDisk, !t.Incomplete)
+		leavesOut = leavesOut || t.Incomplete && !t.Now.IsKnown()
+	}
+	size.incomplete = leavesOut
+	rate := 0.0
+	for _, n := range partitions {
 		rate += n.Rate
 		size.add(n.Now.Or(0)*int64(n.Replicas), n.Now.IsKnown())
 	}
 	written := human.Bytes(rate)
-	if leftOut || slices.ContainsFunc(t.Partitions, func(n PartitionNeed) bool { return n.RateUnknown }) {
+	if leavesOut || slices.ContainsFunc(partitions, func(n PartitionNeed) bool { return n.RateUnknown }) {
 		written = total{model.Saturate[int64](rate), true}.bytes()
 	}
-	rules := distinct(t.Partitions, func(n PartitionNeed) string { return n.Rule })
-	return []string{t.Topic, written, cmp.Or(strings.Join(rules, "+"), "-"), size.bytes(), total{t.OnDisk, t.Incomplete}.bytes()}
+	names := human.Names(topics, "other topic", func(t TopicNeed) string { return t.Topic })
+	rules := distinct(partitions, func(n PartitionNeed) string { return n.Rule })
+	return []string{names, written, cmp.Or(strings.Join(rules, "+"), "-"), size.bytes(), needed.bytes()}
 }
 
 func (p Plan) needed() total {

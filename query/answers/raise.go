@@ -2,6 +2,7 @@ package answers
 
 import (
 	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -24,10 +25,21 @@ func Raises(raises []rollback.Raise) []Raise {
 	return out
 }
 
-func writeRaises(p *printer, raises []Raise) {
-	for _, r := range raises {
+func (r Raise) isSafe() bool { return r.Safe }
+
+// writeRaises writes the notice of the first raise in each row. The raises of a row agree on whether a rollback is safe.
+func writeRaises(p *printer, rows [][]Raise) {
+	for _, raises := range rows {
+		r := raises[0]
 		p.section()
-		p.linef("%s: retention raised", r.Topic)
+		switch topics := human.Count(len(raises), "topic"); {
+		case len(raises) == 1:
+			p.linef("%s: retention raised", r.Topic)
+		case r.Safe:
+			p.linef("%s: retention raised, and a rollback is safe. For %s only:", topics, r.Topic)
+		default:
+			p.linef("%s: retention raised, and a rollback is not known to be safe. For %s only:", topics, r.Topic)
+		}
 		p.linef("  %s", r.Message)
 		if r.Command != "" {
 			p.linef("    %s", p.login.AddTo(r.Command))

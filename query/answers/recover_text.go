@@ -2,18 +2,15 @@ package answers
 
 import (
 	"bufio"
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -26,6 +23,7 @@ type RecoverReport struct {
 	Group          string
 	LastPlan       Recovery
 	ExecuteCommand string
+	Detail         bool // Detail gives each topic and partition its own row.
 }
 
 // Print writes the report for a terminal. It calls printErrors before the last lines, which say what to do.
@@ -35,15 +33,19 @@ func (r RecoverReport) Print(stdout io.Writer, printErrors func()) error {
 		return nil
 	}
 	w := &terminalText{out: bufio.NewWriter(stdout), started: r.Executed} // A run has written its progress.
-	w.paragraph(r.cautions()...)
-	w.table([]string{"TOPIC", "LIMIT", "FROM", "TO", "EXTRA DISK", "STATUS"}, r.raiseRows())
+	tables := r.tables()
+	w.paragraph(append(r.cautions(), tables.totals()...)...)
+	w.table([]string{"TOPIC", "LIMIT", "FROM", "TO", "EXTRA DISK", "STATUS"}, tables.raiseRows())
 	w.paragraph(r.raiseNotes()...)
-	w.table([]string{"TOPIC", "PARTITION", "FROM", "TO", "REASON", "READ TWICE", "STATUS"}, r.offsetRows())
+	w.table([]string{"TOPIC", "PARTITION", "FROM", "TO", "REASON", "READ TWICE", "STATUS"}, tables.offsetRows())
 	w.paragraph(r.offsetNotes()...)
 	w.paragraph(r.causes()...)
-	if len(r.Answer.Plan.Backfill) > 0 {
+	if len(tables.backfill) > 0 {
 		w.paragraph("Retention has deleted these unread offsets. Backfill them from their source.")
-		w.table([]string{"TOPIC", "PARTITION", "FIRST", "LAST", "RECORDS", "WRITTEN"}, r.backfillRows())
+		w.table([]string{"TOPIC", "PARTITION", "FIRST", "LAST", "RECORDS", "WRITTEN"}, tables.backfillRows())
+	}
+	if tables.areFolded() {
+		w.paragraph(useDetail)
 	}
 	if err := w.out.Flush(); err != nil {
 		return err
@@ -59,33 +61,6 @@ func (r RecoverReport) cautions() (lines []string) {
 		lines = append(lines, fmt.Sprintf("This is the plan for the group %s, from the poll at %s.", r.Group, wording.Timestamp(plan.At)))
 	}
 	return append(lines, wording.PlanCautions(*plan)...)
-}
-
-func statusText(o recovery.Outcome) string {
-	if detail := o.Detail(); detail != "" {
-		return string(o.Status) + ": " + detail
-	}
-	return string(o.Status)
-}
-
-// raiseRows returns a row for each limit to raise, or one for a topic whose raise cannot be made.
-func (r RecoverReport) raiseRows() (rows [][]string) {
-	for _, raise := range r.Raises {
-		status, disk := statusText(raise.Outcome), "unknown"
-		if raise.ExtraDisk > 0 {
-			disk = human.RoughBytes(raise.ExtraDisk)
-		}
-		if raise.To == (topicconfig.Limits{}) && raise.Status != recovery.Unchanged {
-			rows = append(rows, []string{raise.Topic, "-", "-", "-", "-", status})
-		}
-		for _, key := range topicconfig.Keys() {
-			if to := raise.To.Get(key); to != 0 {
-				rows = append(rows, []string{raise.Topic, string(key), key.Format(raise.From.Get(key)), key.Format(to), disk, status})
-				disk = "" // The first row has that of both limits.
-			}
-		}
-	}
-	return rows
 }
 
 func (r RecoverReport) raiseNotes() (lines []string) {
@@ -125,34 +100,9 @@ func appendAbout(lines []string, format string, topics []string) []string {
 	return append(lines, fmt.Sprintf(format, human.List(topics, namedTopics)))
 }
 
-// needsNoRow reports whether an offset keeps its value, and nothing has gone wrong with it alone.
-func needsNoRow(o recovery.Offset) bool {
-	return o.Stays() && o.Reason == verdict.OffsetKept && o.Detail() == ""
-}
-
-func (r RecoverReport) offsetRows() (rows [][]string) {
-	text := func(offset model.Maybe[model.Offset], ifUnknown string) string {
-		if value, isKnown := offset.Get(); isKnown {
-			return strconv.FormatInt(int64(value), 10)
-		}
-		return ifUnknown
-	}
-	for _, o := range r.Offsets {
-		if !needsNoRow(o) {
-			reason := strings.ReplaceAll(string(o.Reason), "_", " ")
-			rows = append(rows, []string{
-				o.Topic, fmt.Sprint(o.Partition), text(o.From, "none"), text(o.To, "unknown"), reason, human.Int(o.Rereads), statusText(o.Outcome),
-			})
-		}
-	}
-	return rows
-}
-
 func (r RecoverReport) offsetNotes() (lines []string) {
-	var rereads int64
 	kept := 0
 	for _, o := range r.Offsets {
-		rereads = model.Sum(rereads, o.Rereads)
 		if needsNoRow(o) && (o.Status == recovery.Planned || o.Status == recovery.Done) {
 			kept++
 		}
@@ -161,7 +111,7 @@ func (r RecoverReport) offsetNotes() (lines []string) {
 	if kept > 0 {
 		lines = append(lines, "On "+human.Count(kept, "other partition")+", the same offset is committed again.")
 	}
-	if rereads > 0 {
+	if rereads := human.Sum(r.Offsets, rereadsOf); rereads > 0 {
 		lines = append(lines, "After the rewind, the group reads "+human.Count(rereads, "record")+" twice.")
 	}
 	if plan.NeverJoined && len(r.Offsets) > 0 {
@@ -186,27 +136,6 @@ func (r RecoverReport) causes() (lines []string) {
 		}
 	}
 	return lines
-}
-
-func (r RecoverReport) backfillRows() (rows [][]string) {
-	for _, b := range r.Answer.Plan.Backfill {
-		records := human.Int(b.Records)
-		if b.InDoubt {
-			records = "up to " + records
-		}
-		if b.Growing {
-			records += " so far"
-		}
-		var written []string
-		if b.FromTime != 0 {
-			written = append(written, "from "+wording.Timestamp(b.FromTime))
-		}
-		if b.ToTime != 0 {
-			written = append(written, "to "+wording.Timestamp(b.ToTime))
-		}
-		rows = append(rows, []string{b.Topic, fmt.Sprint(b.Partition), fmt.Sprint(b.From), fmt.Sprint(b.To - 1), records, cmp.Or(strings.Join(written, " "), "unknown")})
-	}
-	return rows
 }
 
 // lastLines returns the remaining steps, and then one line about the start.

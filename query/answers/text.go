@@ -2,6 +2,7 @@ package answers
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -18,6 +19,9 @@ import (
 
 // maxNames is how many names or messages of one kind a summary shows.
 const maxNames = 3
+
+// useDetail follows a summary that leaves something out.
+const useDetail = "Use --detail to list everything."
 
 // printer writes lines and tables. It escapes all text, because names occur in messages too.
 type printer struct {
@@ -108,25 +112,44 @@ func distinct[T any](items []T, name func(T) string) (names []string) {
 	return names
 }
 
+// isFolded reports whether some items share a row.
+func isFolded[T any](rows [][]T) bool {
+	return slices.ContainsFunc(rows, func(row []T) bool { return len(row) > 1 })
+}
+
+// moreLikeIt follows a message that stands for n others too.
+func moreLikeIt(n int) string { return " (and " + human.Int(n) + " more like it)" }
+
+// readerNames names the first groups with their topics, as in "billing on 50 topics (orders, ...), audit on logs".
+func readerNames[T any](items []T, keyOf func(T) model.ReaderKey) string {
+	keys := convert(groupBy(items, keyOf), func(same []T) model.ReaderKey { return keyOf(same[0]) })
+	var names []string
+	for _, ofGroup := range human.Fold(keys, func(key model.ReaderKey) string { return key.Group }) {
+		topics := human.Names(ofGroup, "topic", func(key model.ReaderKey) string { return cmp.Or(key.Topic, "all topics") })
+		names = append(names, ofGroup[0].Group+" on "+topics)
+	}
+	return human.List(names, maxNames)
+}
+
 // subject matches what varies among messages of one kind: a leading group, partitions and numbers.
 var subject = regexp.MustCompile(`(?s)^group .*?: |\S+/\d+|\d+`)
 
 // partitionNumber matches the "/3" of "orders/3".
 var partitionNumber = regexp.MustCompile(`/\d+`)
 
+// kindOfMessage returns what messages of one kind have in common.
+func kindOfMessage(message string) string { return subject.ReplaceAllString(message, "") }
+
 // foldMessages keeps a few messages of each kind, at most one per group and topic, and counts the rest.
 func foldMessages(messages []string) (out []string) {
-	without := func(pattern *regexp.Regexp) func(string) string {
-		return func(message string) string { return pattern.ReplaceAllString(message, "") }
-	}
-	for _, kind := range groupBy(messages, without(subject)) {
-		examples := groupBy(kind, without(partitionNumber))
+	for _, kind := range groupBy(messages, kindOfMessage) {
+		examples := groupBy(kind, func(message string) string { return partitionNumber.ReplaceAllString(message, "") })
 		examples = examples[:min(len(examples), maxNames)]
 		for _, e := range examples {
 			out = append(out, e[0])
 		}
 		if rest := len(kind) - len(examples); rest > 0 {
-			out[len(out)-1] += " (and " + human.Int(rest) + " more like it)"
+			out[len(out)-1] += moreLikeIt(rest)
 		}
 	}
 	return out
@@ -139,7 +162,16 @@ type total struct {
 }
 
 func (t *total) add(n int64, known bool) {
-	t.sum, t.incomplete = t.sum+n, t.incomplete || !known
+	t.sum, t.incomplete = model.Sum(t.sum, n), t.incomplete || !known
+}
+
+// totalOf adds up a part of each item.
+func totalOf[T any](items []T, partOf func(T) total) (t total) {
+	for _, item := range items {
+		part := partOf(item)
+		t.add(part.sum, !part.incomplete)
+	}
+	return t
 }
 
 func (t total) format(unit func(int64) string) string {
@@ -156,7 +188,9 @@ func (t total) exact() string { return t.format(func(n int64) string { return fm
 
 func (t total) bytes() string { return t.format(human.Bytes) }
 
-func (n Number) bytes() string { return total{n.Or(0), !n.IsKnown()}.bytes() }
+func (n Number) total() total { return total{n.Or(0), !n.IsKnown()} }
+
+func (n Number) bytes() string { return n.total().bytes() }
 
 // timeLeft returns the time from now until w, "never" or "unknown".
 func (w When) timeLeft(now model.Instant) string {

@@ -35,14 +35,19 @@ func wantSummary(t *testing.T, r result, fragments ...string) (lines int) {
 	if err := r.Summary(&out, noon); err != nil {
 		t.Fatal(err)
 	}
-	rest := strings.Join(strings.Fields(out.String()), " ")
+	wantInOrder(t, out.String(), fragments...)
+	return strings.Count(out.String(), "\n")
+}
+
+func wantInOrder(t *testing.T, text string, fragments ...string) {
+	t.Helper()
+	rest := strings.Join(strings.Fields(text), " ")
 	for _, want := range fragments {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {
-			t.Fatalf("%q is missing or out of order:\n%s", want, &out)
+			t.Fatalf("%q is missing or out of order:\n%s", want, text)
 		}
 	}
-	return strings.Count(out.String(), "\n")
 }
 
 func TestCheckSummaryCountsEachGroupAtItsHighestSeverity(t *testing.T) {

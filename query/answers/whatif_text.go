@@ -15,10 +15,12 @@ import (
 )
 
 // Summary writes, for each topic, one row per group that would lose records. Topics and groups are
-// ordered by their first loss.
+// ordered by their first loss. Of many topics with the same kind of outcome, it describes only the first.
 func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 	p := newPrinter(w)
-	for _, o := range sortedBy(a.Topics, func(a, b Outcome) int { return cmp.Compare(a.firstLoss(), b.firstLoss()) }) {
+	byFirstLoss := sortedBy(a.Topics, func(a, b Outcome) int { return cmp.Compare(a.firstLoss(), b.firstLoss()) })
+	for _, alike := range human.Fold(byFirstLoss, Outcome.kind) {
+		o := alike[0]
 		o.writeHeading(p, foldMessages(o.Unsure))
 		o.writeNextCheck(p, now)
 		var rows [][]string
@@ -40,8 +42,24 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		if len(o.Losing) > 0 {
 			o.Smallest.write(p, human.Duration(model.Millis(o.Smallest.LargestLagMs)))
 		}
+		if others := convert(alike[1:], func(o Outcome) string { return o.Topic }); len(others) > 0 {
+			p.linef("The outcome is alike on %s: %s. The figures above are for %s only. %s",
+				human.Count(len(others), "other topic"), human.List(others, maxNames), o.Topic, useDetail)
+		}
 	}
 	return p.finish(a.verdict())
+}
+
+// outcomeKind is what topics share if one stands for all.
+type outcomeKind struct {
+	losing, pending, unsure, notes string
+	empties                        bool
+}
+
+func (o Outcome) kind() outcomeKind {
+	groups := func(losses []Loss) string { return fmt.Sprintf("%q", distinct(losses, Loss.who)) }
+	kinds := func(messages []string) string { return fmt.Sprintf("%q", distinct(messages, kindOfMessage)) }
+	return outcomeKind{groups(o.Losing), groups(o.Pending), kinds(o.Unsure), kinds(o.Notes), o.Empties}
 }
 
 // Table writes every partition and group, with exact offsets, times and sizes.

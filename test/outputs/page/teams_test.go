@@ -149,7 +149,7 @@ func checkLossFirst(b *tab, s *testServer) {
 	if err := getJSON[answers.Check](s, "check").Summary(&text, 0); err != nil {
 		b.t.Fatal(err)
 	}
-	if got := text.String(); !strings.HasPrefix(got, "Records lost: billing on orders.\n\nSEVERITY") || strings.Count(got, "records lost, next loss at any time") != 1 {
+	if got := text.String(); !strings.Contains(got, ".\nRecords lost: billing on orders.\n\nSEVERITY") || strings.Count(got, "records lost, next loss at any time") != 1 {
 		b.t.Errorf("check prints:\n%s", got)
 	}
 }
