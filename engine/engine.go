@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
@@ -47,6 +48,7 @@ type Engine struct {
 	predictor *lockedPredictor
 	judge     verdict.Judge
 	raises    rollback.Tracker
+	history   history.Recorder
 	last      atomic.Pointer[Result]
 }
 
@@ -108,6 +110,7 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		r.LastSuccess = model.ReadAt(struct{}{}, now)
 		r.noteWatched(now)
 	}
+	e.recordHistory(r)
 	return e.publish(last, r)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
@@ -27,6 +28,8 @@ type Result struct {
 	Settings alertconfig.Settings
 	// Address is that of [Config].
 	Address string
+	// History has the alerts that fire, and what has happened to the groups that have warned or paged.
+	History history.Record
 	// SaveNow asks for the state file to be written soon, because a critical alert or a person's raise of a retention
 	// has begun or ended. After a crash, neither fact could be recovered from Kafka.
 	SaveNow bool

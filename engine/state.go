@@ -12,7 +12,9 @@ import (
 // State is what an engine keeps across a restart. It shares nothing with the engine, so it can be written to the state
 // file while the next poll runs.
 type State struct {
-	Cluster   string
+	Cluster string
+	// History is in the format of the package history.
+	History   []json.RawMessage
 	Predictor predictor.Saved
 	// Verdicts, Raises and Habits are in the formats of the packages verdict, rollback and habits.
 	Verdicts, Raises, Habits []json.RawMessage
@@ -23,6 +25,7 @@ func (e *Engine) Save() State {
 	last := e.Last()
 	return State{
 		Cluster:   last.cluster.Or(""),
+		History:   e.history.Save(),
 		Predictor: e.predictor.Save(),
 		Verdicts:  verdict.Save(last.Verdicts, wording.ToSave),
 		Raises:    e.raises.Save(),
@@ -40,5 +43,6 @@ func (e *Engine) Restore(state State) {
 		e.last.CompareAndSwap(last, &restored)
 		e.judge.Restore(state.Verdicts)
 		e.raises.Restore(state.Raises)
+		e.history.Restore(state.History)
 	}
 }

@@ -73,7 +73,7 @@ func (r *Runtime) poll(parent context.Context, mayRepeat bool) {
 	next.SetupNotes = r.setup.Update(parent, result, r.clock())
 	r.lags().Record(result)
 	r.publish(next)
-	r.alertLog.Update(result.Verdicts, r.view().Login(), r.now())
+	r.alertLog.Update(result, r.view().Login())
 	r.responses.Prerender(r.view())
 	r.kafkaExporterResponses.Prerender(r.view())
 	// The write and the rendering each hold every alert's message in memory, so they must not overlap. The collection comes

@@ -100,6 +100,8 @@ func addEntry(state *engine.State, l line) bool {
 		return appendJSON(&state.Raises, l.Value)
 	case kindHabits:
 		return appendJSON(&state.Habits, l.Value)
+	case kindHistory:
+		return appendJSON(&state.History, l.Value)
 	case kindPair:
 		return appendJSON(&state.Predictor.Pairs, l.Value)
 	}

@@ -29,6 +29,7 @@ const (
 	kindVerdict     = "verdict"
 	kindRaise       = "raise"
 	kindHabits      = "habits"
+	kindHistory     = "history"
 	kindEnd         = "end"
 )
 
@@ -63,9 +64,10 @@ func Encode(to io.Writer, state engine.State) error {
 	first.SetEscapeHTML(false)
 	e := encoder{to: to, err: first.Encode(header{format, version, state.Cluster, state.Predictor.At})}
 	e.json = json.NewEncoder(&e.buffer)
-	writeEntries(&e, kindLoss, state.Predictor.Losses) // these three first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindLoss, state.Predictor.Losses) // these four first, to survive truncation: all else can be learned again
 	writeEntries(&e, kindDropped, state.Predictor.DroppedLosses)
 	writeEntries(&e, kindRaise, state.Raises)
+	writeEntries(&e, kindHistory, state.History)
 	writeEntries(&e, kindVerdict, state.Verdicts)
 	writeEntries(&e, kindHabits, state.Habits)
 	writeEntries(&e, kindCheckTiming, state.Predictor.Timings)

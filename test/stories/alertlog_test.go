@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter/alertlog"
@@ -20,15 +22,16 @@ import (
 type logCheck struct {
 	log   *alertlog.Log
 	lines bytes.Buffer
-	// since has when each page's series appeared, and firedAt when its rule last had a result.
+	// since has when each page's series appeared, and firedAt when its rule last had a result on any topic of the group.
 	since, firedAt map[pageLabels]model.Instant
 }
 
-type groupAndTopic struct{ Group, Topic string }
+type groupAndOwner struct{ Group, Owner string }
 
 type pageLabels struct {
-	groupAndTopic
-	name verdict.AlertName
+	groupAndOwner
+	topic string
+	name  verdict.AlertName
 }
 
 // checkAlertLog makes a story fail if a page has no line in its poll, or if a line has no page.
@@ -38,12 +41,12 @@ func (s *story) checkAlertLog() {
 		if r.Polls == 1 {
 			c.log = alertlog.New(slog.New(slog.NewJSONHandler(&c.lines, nil)), "")
 		}
-		c.log.Update(r.Verdicts, wording.NoLogin, s.Now)
+		c.log.Update(r, wording.NoLogin)
 		firing, unlogged := c.evaluateRules(r.Verdicts, s.Now)
 		for text := range bytes.Lines(c.lines.Next(c.lines.Len())) {
-			var line struct{ Group, Topic, Severity, Event string }
+			var line struct{ Group, Owner, Severity, Event string }
 			s.out.fail(json.Unmarshal(text, &line))
-			if subject := (groupAndTopic{line.Group, line.Topic}); line.Severity == "critical" && line.Event != "ended" {
+			if subject := (groupAndOwner{line.Group, line.Owner}); line.Severity == "critical" && line.Event != "ended" {
 				delete(unlogged, subject)
 				if !firing[subject] {
 					s.out.fail(fmt.Errorf("at %s, no page fires for the line %s", clock(s.Elapsed()), text))
@@ -56,27 +59,37 @@ func (s *story) checkAlertLog() {
 	})
 }
 
-func (c *logCheck) evaluateRules(verdicts []verdict.Verdict, now model.Instant) (firing, begun map[groupAndTopic]bool) {
-	firing, begun = map[groupAndTopic]bool{}, map[groupAndTopic]bool{}
-	since := map[pageLabels]model.Instant{}
+func (c *logCheck) evaluateRules(verdicts []verdict.Verdict, now model.Instant) (firing, begun map[groupAndOwner]bool) {
+	firing, begun = map[groupAndOwner]bool{}, map[groupAndOwner]bool{}
+	since, firedBefore := map[pageLabels]model.Instant{}, maps.Clone(c.firedAt)
 	for _, v := range verdicts {
 		for _, a := range v.Alerts {
 			if a.Severity != alertconfig.Critical {
 				continue
 			}
-			page := pageLabels{groupAndTopic{v.Group, v.Topic}, a.Name}
+			page := pageLabels{groupAndOwner{v.Group, v.Owner}, v.Topic, a.Name}
 			since[page] = cmp.Or(c.since[page], now)
-			wasFiring := now.Sub(c.firedAt[page]) <= 5*sim.Minute
+			ofGroup := pageLabels{groupAndOwner: page.groupAndOwner, name: a.Name}
+			wasFiring := now.Sub(firedBefore[ofGroup]) <= 5*sim.Minute
 			isUrgent := a.Name == verdict.RecordsLost || a.Deadline.Or(model.Forever) < now.Add(10*sim.Minute)
 			if !wasFiring && !isUrgent && now.Sub(since[page]) < 2*sim.Minute {
 				continue
 			}
-			c.firedAt[page], firing[page.groupAndTopic] = now, true
-			if !wasFiring {
-				begun[page.groupAndTopic] = true
+			c.firedAt[ofGroup], firing[page.groupAndOwner] = now, true
+			// An open page about a loss stands for the losses that are predicted on the group's other topics.
+			loss := pageLabels{groupAndOwner: page.groupAndOwner, name: verdict.RecordsLost}
+			isBesideLoss := a.Name != verdict.RecordsLost && hasLossPage(verdicts, page.groupAndOwner) && now.Sub(firedBefore[loss]) <= 5*sim.Minute
+			if !wasFiring && !isBesideLoss {
+				begun[page.groupAndOwner] = true
 			}
 		}
 	}
 	c.since = since
 	return firing, begun
+}
+
+func hasLossPage(verdicts []verdict.Verdict, of groupAndOwner) bool {
+	return slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
+		return of == groupAndOwner{v.Group, v.Owner} && v.Severity == alertconfig.Critical && v.Alerts[0].Name == verdict.RecordsLost
+	})
 }

@@ -42,7 +42,8 @@ type groupPage struct {
 	Remembered   rememberedTable
 	IsRemembered bool // The exporter knows where the group should go on, on some topic without offsets.
 	Losses       lossTable
-	Members      *memberList // nil if Kafka does not know its members
+	History      *historyText // nil if the group has none
+	Members      *memberList  // nil if Kafka does not know its members
 	Findings     findingList
 }
 
@@ -88,6 +89,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)
 		page.Losses.AllURL = lossesURL(name)
 		page.Plan = s.planOf(name, page.Summary)
+		page.History = s.historyOf(name, anyHasAlerts(topics))
 		page.Remembered = s.rememberedTable(byName(name, ""), pageRows, 1, func(int) string { return listURL(byName(name, "")) })
 		page.Remembered.Incomplete = ""
 	}
@@ -97,7 +99,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	read := topicsOf(groups)
 	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: byName(name, ""), harmless: true}.url())
 	code := http.StatusOK
-	if page.Missing != "" && len(page.Losses.Rows) == 0 {
+	if page.Missing != "" && len(page.Losses.Rows) == 0 && page.History == nil {
 		code = http.StatusNotFound
 	}
 	p.render(w, req, s.Login(), code, "group.html", page)

@@ -39,7 +39,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	})
 	state := read(t, stateFile)
 
-	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise", "habits", "remembered"} {
+	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise", "habits", "remembered", "history"} {
 		if !bytes.Contains(state, []byte(`{"k":"`+kind+`"`)) {
 			t.Errorf("the state file has no entry of the kind %s", kind)
 		}
@@ -70,6 +70,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	for _, field := range []string{`"os":{`, `"f":["drafts"]`} {
 		if !bytes.Contains(state, []byte(field)) {
 			t.Errorf("the state file lacks %s, which belongs to an offset beyond the log end or a deleted topic", field)
+		}
+	}
+	for _, kind := range []string{"stopped", "warned", "paged", "first_loss", "raised", "moved_back", "read_again", "alerts_ended", "gap"} {
+		if !bytes.Contains(state, []byte(`{"k":"`+kind+`","a":`)) {
+			t.Errorf("no history in the state file has an entry of the kind %s", kind)
 		}
 	}
 	if !bytes.Contains(state, []byte(`"an":2`)) {

@@ -190,9 +190,12 @@
   }
   function word(textContent) { return Object.assign(document.createElement("span"), {className: "word", textContent}); }
 
+  // labelOf returns the text of a block's button. A block with a label of its own is hidden.
+  function labelOf(code) { return code.dataset.copy ?? "Copy"; }
+
   function addCopyButtons(page) {
-    for (const code of page.querySelectorAll("pre > code")) {
-      code.before(Object.assign(page.createElement("button"), {type: "button", className: "copy", textContent: "Copy"}));
+    for (const code of page.querySelectorAll("pre > code, code[data-copy]")) {
+      code.before(Object.assign(page.createElement("button"), {type: "button", className: "copy", textContent: labelOf(code)}));
     }
   }
 
@@ -217,10 +220,13 @@
       event.clipboardData.setData("text/plain", commandsOf(code));
       event.preventDefault();
     };
+    const wasHidden = code.hidden;
+    code.hidden = false; // Hidden text cannot be selected.
     document.getSelection().selectAllChildren(code);
     document.addEventListener("copy", fillClipboard);
     const copied = document.execCommand("copy");
     document.removeEventListener("copy", fillClipboard);
+    code.hidden = wasHidden && copied;
     return copied;
   }
 
@@ -231,7 +237,7 @@
     const copied = await copy(code);
     button.textContent = copied ? "Copied" : "Selected";
     setTimeout(() => {
-      button.textContent = "Copy";
+      button.textContent = labelOf(code);
       const selection = document.getSelection();
       if (copied && selection.anchorNode === code) selection.removeAllRanges(); // It could hold back the updates.
     }, 2000);

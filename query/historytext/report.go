@@ -1,0 +1,86 @@
+package historytext
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/engine/history"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// Report is the history of one group, with its totals.
+type Report struct {
+	history.History
+	Totals history.Totals
+	// HasRanges is set if the group has loss records, and TotalsIncomplete if the exporter has dropped some.
+	HasRanges, TotalsIncomplete bool
+
+	view *view.View
+}
+
+// ReportOf returns the report on a group, which may be given by its label value. The view must have a report.
+func ReportOf(v *view.View, group string) Report {
+	h := v.History.Of(group)
+	hasLabel := func(h history.History) bool { return view.LabelValue(h.Group) == group }
+	if len(h.Entries) == 0 {
+		if i := slices.IndexFunc(v.History.Histories, hasLabel); i >= 0 {
+			h = v.History.Histories[i]
+		}
+	}
+	records := v.Losses(h.Group, "")
+	return Report{History: h, Totals: history.TotalsOf(records), HasRanges: len(records) > 0, TotalsIncomplete: v.LossesIncomplete(nil), view: v}
+}
+
+// RangesPath returns the URL of the group's loss records, relative to the status page.
+func (r Report) RangesPath() string { return "api/v1/losses?group=" + url.QueryEscape(r.Group) }
+
+// Summary returns the sentences that follow the entries: the totals, and what they or the entries may lack.
+func (r Report) Summary() (sentences []string) {
+	sentences = totalsText(r.Totals)
+	if r.TotalsIncomplete {
+		sentences = append(sentences, "The totals may be too low, because the exporter had too many loss records to keep.")
+	}
+	if r.Incomplete {
+		sentences = append(sentences, "Entries may be missing, because the exporter keeps the history of only "+human.Int(history.MaxGroups)+" groups.")
+	}
+	if r.view.Part.LeadersOf.IsKnown() {
+		sentences = append(sentences, wording.PartNotice(r.view.Part))
+	}
+	if at, hasWatched := r.view.LastWatched.Get(); hasWatched && !r.view.Up() {
+		sentences = append(sentences, "No poll has succeeded since "+Time(at)+", so later events are missing.")
+	}
+	return sentences
+}
+
+func totalsText(t history.Totals) (sentences []string) {
+	if t.Topics == 0 {
+		return []string{"The exporter knows of no record that it has missed."}
+	}
+	var clauses []string
+	switch {
+	case t.IsEstimate:
+		clauses = append(clauses, "lost about "+human.Count(t.Deleted, "record")+" that Kafka deleted unread")
+	case t.Deleted > 0:
+		clauses = append(clauses, "lost "+human.Count(t.Deleted, "record")+" that Kafka deleted unread")
+	}
+	if t.Skipped > 0 {
+		clauses = append(clauses, "skipped about "+human.Count(t.Skipped, "record"))
+	}
+	switch {
+	case t.InDoubt > 0 && len(clauses) > 0:
+		clauses = append(clauses, "may have missed up to "+human.Int(t.InDoubt)+" more")
+	case t.InDoubt > 0:
+		clauses = append(clauses, "may have missed up to "+human.Count(t.InDoubt, "record"))
+	}
+	sentences = []string{"In total, on " + human.Count(t.Topics, "topic") + ", it " + strings.Join(clauses, ", and ") + "."}
+	if t.Readable > 0 {
+		sentences = append(sentences, "Up to "+human.Int(t.Readable)+" of them can still be read.")
+	}
+	if t.Growing {
+		sentences = append(sentences, "The next deletion can add to that.")
+	}
+	return sentences
+}

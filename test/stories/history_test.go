@@ -1,0 +1,171 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/engine"
+	grouphistory "kafka-retention-exporter/engine/history"
+	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/historytext"
+	"kafka-retention-exporter/test/helpers/sim"
+	"kafka-retention-exporter/test/helpers/tier"
+)
+
+func (s *story) historyOf(group string) historytext.Report {
+	state := view.NewState(0).With(s.exporter.engine.Last())
+	return historytext.ReportOf(new(view.Cache).At(state, view.Freshness{Now: s.Now, MaxAge: engine.MaxAge(s.Poll)}), group)
+}
+
+// storyTime returns an instant as the time since the story began.
+func (s *story) storyTime(t model.Instant) string { return clock(s.Elapsed() + t.Sub(s.Now)) }
+
+func (s *story) printHistory(args []string) error {
+	if s.exporter.engine == nil || s.exporter.engine.Last().Report == nil {
+		return errors.New("the exporter has not polled")
+	}
+	report := s.historyOf(args[0])
+	s.out.addf("history of %s:", args[0])
+	for i := range report.Entries {
+		e := &report.Entries[i]
+		s.out.lines = append(s.out.lines, fmt.Sprintf(">   %s %s", s.storyTime(e.At), historytext.Of(e)))
+	}
+	s.out.lines = append(s.out.lines, ">   "+strings.Join(report.Summary(), " "))
+	return nil
+}
+
+// wholeIncident returns the story of a group that stops, loses records topic by topic, is recovered and catches up. Its
+// retentions are then restored. The further commands are sorted in by their times, which are in minutes.
+func wholeIncident(topics int, further ...string) string {
+	setup := []string{"disks"}
+	timed := append([]string{"30m stop billing", "262m recover billing", "280m read billing 20", "350m end"}, further...)
+	for i := range topics {
+		name, retention := fmt.Sprintf("t%02d", i), fmt.Sprintf("retention.ms=%dm", 180+10*(i%12))
+		setup = append(setup, "topic "+name+" segment.ms=10m "+retention, "group billing "+name)
+		timed = append(timed, "340m topic "+name+" "+retention)
+	}
+	minuteOf := func(line string) (minute int) {
+		_, _ = fmt.Sscanf(line, "%dm", &minute)
+		return minute
+	}
+	slices.SortStableFunc(timed, func(a, b string) int { return minuteOf(a) - minuteOf(b) })
+	return strings.Join(slices.Concat(setup, timed), "\n") + "\n"
+}
+
+// incidentTruth has what happened in the cluster and in the verdicts, as times since the story began.
+type incidentTruth struct {
+	firstLoss, lastLoss, firstPage, lastAlert model.Millis
+	deleted                                   model.Offset
+}
+
+func (truth *incidentTruth) watch(s *story) {
+	s.Every(s.Tick, func() {
+		var deleted model.Offset
+		for _, c := range s.Consumers {
+			deleted += recordsGone(c)
+		}
+		if deleted > truth.deleted {
+			if truth.deleted == 0 {
+				truth.firstLoss = s.Elapsed()
+			}
+			truth.deleted, truth.lastLoss = deleted, s.Elapsed()
+		}
+	})
+	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) {
+		for _, v := range r.Verdicts {
+			if v.Severity == "critical" && truth.firstPage == 0 {
+				truth.firstPage = s.Elapsed()
+			}
+			if v.Severity == "critical" || v.Severity == "warning" {
+				truth.lastAlert = s.Elapsed()
+			}
+		}
+	})
+}
+
+func TestTheHistoryTellsAWholeIncidentOnManyTopics(t *testing.T) {
+	tier.Run(t)
+	const topics = 14
+	for name, c := range map[string]struct {
+		commands []string
+		gap      model.Millis
+	}{
+		"without a restart":                     {},
+		"with restarts at each stage":           {commands: []string{"60m exporter restart", "150m exporter restart", "200m exporter restart", "235m exporter restart", "270m exporter restart", "282m exporter restart", "330m exporter restart"}},
+		"with the exporter down between losses": {commands: []string{"232m exporter stop", "247m exporter start"}, gap: 232 * sim.Minute},
+		"with the cluster unreadable":           {commands: []string{"232m unreadable cluster", "247m unreadable nothing"}, gap: 232 * sim.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, truth := newStory(), incidentTruth{}
+			s.out.omitsMessages = true
+			s.checkAlertLog()
+			truth.watch(s)
+			if text, err := s.play(wholeIncident(topics, c.commands...)); err != nil {
+				t.Fatalf("%v\n%s", err, text)
+			}
+			report := s.historyOf("billing")
+			t.Log(report.Markdown())
+
+			var missed model.Offset
+			lostTopics := 0
+			for _, consumer := range s.Consumers {
+				missed += consumer.Missed
+				if consumer.Missed > 0 {
+					lostTopics++
+				}
+			}
+			if want := (grouphistory.Totals{Deleted: int64(missed), Topics: lostTopics}); report.Totals != want || lostTopics < 2 || lostTopics == topics {
+				t.Errorf("the totals are %+v, want %+v on some of the topics", report.Totals, want)
+			}
+
+			type wanted struct {
+				kind   grouphistory.Kind
+				at     model.Millis
+				topics int
+			}
+			const unchecked = -1
+			want := []wanted{
+				{grouphistory.Stopped, 30 * sim.Minute, topics},
+				{grouphistory.Warned, unchecked, unchecked},
+				{grouphistory.Paged, truth.firstPage + 2*sim.Minute, unchecked},
+				{grouphistory.FirstLoss, truth.firstLoss, unchecked},
+				{grouphistory.LastLoss, truth.lastLoss, unchecked},
+				{grouphistory.Raised, 262 * sim.Minute, topics},
+				{grouphistory.MovedPastLoss, 262 * sim.Minute, lostTopics},
+				{grouphistory.ReadAgain, 280 * sim.Minute, topics},
+				{grouphistory.AlertsEnded, truth.lastAlert + 5*sim.Minute, 0},
+				{grouphistory.Restored, 340 * sim.Minute, topics},
+			}
+			if c.gap != 0 {
+				want = append(want, wanted{grouphistory.Gap, c.gap, 0})
+			}
+			if len(report.Entries) != len(want) {
+				t.Errorf("it has %d entries, want %d", len(report.Entries), len(want))
+			}
+			for _, w := range want {
+				i := slices.IndexFunc(report.Entries, func(e grouphistory.Entry) bool { return e.Kind == w.kind })
+				if i < 0 {
+					t.Errorf("no entry is of the kind %s", w.kind)
+					continue
+				}
+				e := report.Entries[i]
+				// A poll sees a commit within 40 s, and a config within a minute of the poll for which recover waits.
+				late := s.Elapsed() + e.At.Sub(s.Now) - w.at
+				if w.at != unchecked && (late < -s.Poll || late > 3*s.Poll+sim.Second) {
+					t.Errorf("%s is at %s, want %s", w.kind, s.storyTime(e.At), clock(w.at))
+				}
+				if w.topics != unchecked && e.Topics.Count != w.topics {
+					t.Errorf("%s is on %d topics, want %d", w.kind, e.Topics.Count, w.topics)
+				}
+				if e.Kind == grouphistory.LastLoss && e.Count != int64(missed) {
+					t.Errorf("the last loss makes %d records, want %d", e.Count, missed)
+				}
+			}
+		})
+	}
+}
