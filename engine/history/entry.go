@@ -15,7 +15,7 @@ type Kind string
 
 // These are the kinds of entry.
 const (
-	Stopped   Kind = "stopped" // The group has unread records and no members.
+	Stopped   Kind = "stopped" // The group has unread records, and no member for the topic.
 	Stalled   Kind = "stalled" // Its offsets stand still for another reason.
 	ReadAgain Kind = "read_again"
 

@@ -44,7 +44,7 @@ func (g *group) followPairs(p *Poll, verdicts []verdict.Verdict, buffer *[]forec
 	for i := range verdicts {
 		if v := &verdicts[i]; v.From < v.To && !v.Requirement.Exempt() {
 			*buffer = p.Report.AppendPairs((*buffer)[:0], v.From, v.To)
-			followed += g.positions.follow(*buffer, hasMembers, p.Now, b)
+			followed += g.positions.follow(*buffer, standing{p.Now, hasMembers, len(v.Alerts) > 0}, b)
 		}
 	}
 	// A group without any verdict may be unreadable, or return after its offsets have gone.

@@ -37,8 +37,15 @@ func (ps positions) contains(test func(position) bool) bool {
 	return false
 }
 
+// standing is what holds for a group on all partitions of a topic in one poll.
+type standing struct {
+	now                   model.Instant
+	hasMembers, hasAlerts bool
+}
+
 // topicChange sums up what one poll shows on the partitions of a topic.
 type topicChange struct {
+	standing
 	stood, stands bool
 	stop          Entry // It is that of the partition that has stood for longest.
 	readAt        model.Instant
@@ -47,14 +54,14 @@ type topicChange struct {
 }
 
 // follow takes the forecasts of a group on one topic, and adds what has changed to b. It returns the number of its positions there.
-func (ps positions) follow(pairs []forecast.Pair, hasMembers bool, now model.Instant, b *batch) (count int) {
-	var change topicChange
+func (ps positions) follow(pairs []forecast.Pair, s standing, b *batch) (count int) {
+	change := topicChange{standing: s}
 	for i := range pairs {
 		f := &pairs[i]
 		last, isKnown := ps[f.Key.PartitionKey]
 		next := last
 		if f.Position.Kind != forecast.NoPosition {
-			next = change.follow(last, isKnown, f, hasMembers, now)
+			next = change.follow(last, isKnown, f)
 			ps[f.Key.PartitionKey] = next
 		}
 		if isKnown || f.Position.Kind != forecast.NoPosition {
@@ -71,10 +78,10 @@ func (ps positions) follow(pairs []forecast.Pair, hasMembers bool, now model.Ins
 		add(change.stop)
 	}
 	if change.expired {
-		add(Entry{Kind: OffsetsExpired, At: now})
+		add(Entry{Kind: OffsetsExpired, At: s.now})
 	}
 	if change.move != "" {
-		add(Entry{Kind: change.move, At: now})
+		add(Entry{Kind: change.move, At: s.now})
 	}
 	if change.readAt != 0 && !change.stands {
 		add(Entry{Kind: ReadAgain, At: change.readAt})
@@ -83,7 +90,7 @@ func (ps positions) follow(pairs []forecast.Pair, hasMembers bool, now model.Ins
 }
 
 // follow returns the next position on a partition, and notes what has changed. last is the zero value unless isKnown.
-func (c *topicChange) follow(last position, isKnown bool, f *forecast.Pair, hasMembers bool, now model.Instant) position {
+func (c *topicChange) follow(last position, isKnown bool, f *forecast.Pair) position {
 	next := last
 	next.Offset, next.Expired = f.Position.Offset, f.Position.HasExpired()
 	next.BelowLogStart = f.State == model.Known(forecast.Lost)
@@ -94,21 +101,21 @@ func (c *topicChange) follow(last position, isKnown bool, f *forecast.Pair, hasM
 		if move := moveOf(last, f); move != "" {
 			c.move, next.ReadAt = move, 0
 		}
-		if now.Sub(next.ReadAt) > followsWithin {
+		if c.now.Sub(next.ReadAt) > followsWithin {
 			next.ReadAt = 0
 		}
 		hasAdvanced := next.Offset > max(last.Offset, f.Log.Start.Or(0)) && !lacksConsumer(f)
 		// A tool can commit an expired offset anywhere, so only a member shows that it is read.
-		if next.Stands && next.ReadAt == 0 && hasAdvanced && (hasMembers || !last.Expired) {
-			next.ReadAt = now
+		if next.Stands && next.ReadAt == 0 && hasAdvanced && (c.hasMembers || !last.Expired) {
+			next.ReadAt = c.now
 		}
 	}
 
 	hasNothingToRead := f.Lag() == model.Known[model.Offset](0) && !next.BelowLogStart
 	switch {
-	case hasStopped(f, now):
+	case c.hasStopped(f):
 		next.Stands = true
-		if stop := stopOf(f, now); c.stop.Kind == "" || stop.At < c.stop.At {
+		if stop := stopOf(f, c.now); c.stop.Kind == "" || stop.At < c.stop.At {
 			c.stop = stop
 		}
 	case !next.Stands:
@@ -116,8 +123,8 @@ func (c *topicChange) follow(last position, isKnown bool, f *forecast.Pair, hasM
 	case next.ReadAt != 0:
 		c.readAt = max(c.readAt, next.ReadAt)
 		next.Stands, next.ReadAt = false, 0
-	case hasNothingToRead && hasMembers:
-		c.readAt, next.Stands = now, false
+	case hasNothingToRead && c.hasMembers:
+		c.readAt, next.Stands = c.now, false
 	case hasNothingToRead && !lacksConsumer(f), f.Status.Retired():
 		next.Stands = false // Nothing shows that it reads, but nothing waits for it either.
 	}
@@ -150,19 +157,22 @@ func lacksConsumer(f *forecast.Pair) bool {
 
 // hasStopped is [forecast.Pair.HasStopped] without the partitions on which a running group has never committed. It also holds
 // once the unread records are all deleted, or the offset has expired.
-func hasStopped(f *forecast.Pair, now model.Instant) bool {
+func (s standing) hasStopped(f *forecast.Pair) bool {
+	if f.Status == forecast.StatusLeft { // Without an alert, the group may have left the topic long ago.
+		return s.hasAlerts && f.Lag().Or(0) > 0
+	}
 	if f.Position.Kind.IsAssumed() && !lacksConsumer(f) || f.Status.Retired() {
 		return false
 	}
 	staysBelowLogStart := f.Status == forecast.StatusStopped && f.State == model.Known(forecast.Lost)
-	return f.HasStopped(now) || staysBelowLogStart || f.ExpiredUnread().Or(0) > 0
+	return f.HasStopped(s.now) || staysBelowLogStart || f.ExpiredUnread().Or(0) > 0
 }
 
 // stopOf returns the entry for a group that has stopped on a partition, without its topic.
 func stopOf(f *forecast.Pair, now model.Instant) Entry {
 	e := Entry{Kind: Stalled, At: f.Pace.ProgressAt.Or(now)}
 	e.OrEarlier = !f.Pace.ProgressAt.IsKnown() || f.Pace.Unmoved && !f.Pace.Backdated
-	if lacksConsumer(f) || f.Position.HasExpired() {
+	if lacksConsumer(f) || f.Standing.Unsubscribed || f.Position.HasExpired() {
 		e.Kind = Stopped
 	}
 	return e

@@ -19,7 +19,7 @@ func (r Report) Markdown() string {
 	}
 	out.WriteString("\n" + strings.Join(r.Summary(), " "))
 	if r.HasRanges {
-		fmt.Fprintf(&out, " [The ranges of offsets](<%s/%s>)", cmp.Or(r.view.Address, "."), r.RangesPath())
+		fmt.Fprintf(&out, " [The ranges of offsets](<%s/%s>)", cmp.Or(r.view.Address, "."), RangesPath(r.Group))
 	}
 	return out.String() + "\n"
 }

@@ -34,8 +34,8 @@ func ReportOf(v *view.View, group string) Report {
 	return Report{History: h, Totals: history.TotalsOf(records), HasRanges: len(records) > 0, TotalsIncomplete: v.LossesIncomplete(nil), view: v}
 }
 
-// RangesPath returns the URL of the group's loss records, relative to the status page.
-func (r Report) RangesPath() string { return "api/v1/losses?group=" + url.QueryEscape(r.Group) }
+// RangesPath returns the URL of a group's loss records, relative to the status page.
+func RangesPath(group string) string { return "api/v1/losses?group=" + url.QueryEscape(group) }
 
 // Summary returns the sentences that follow the entries: the totals, and what they or the entries may lack.
 func (r Report) Summary() (sentences []string) {

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -87,7 +88,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	}
 	if name != "" { // an empty name would match all
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)
-		page.Losses.AllURL = lossesURL(name)
+		page.Losses.AllURL = historytext.RangesPath(name)
 		page.Plan = s.planOf(name, page.Summary)
 		page.History = s.historyOf(name, anyHasAlerts(topics))
 		page.Remembered = s.rememberedTable(byName(name, ""), pageRows, 1, func(int) string { return listURL(byName(name, "")) })

@@ -38,7 +38,7 @@ func (s scene) historyOf(group string, hasAlerts bool) *historyText {
 		MarkdownURL: "api/v1/history?format=markdown&group=" + url.QueryEscape(report.Group),
 	}
 	if report.HasRanges {
-		text.RangesURL = report.RangesPath()
+		text.RangesURL = historytext.RangesPath(report.Group)
 	}
 	for i := range report.Entries {
 		e := &report.Entries[i]

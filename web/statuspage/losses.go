@@ -2,7 +2,6 @@ package statuspage
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
 
 	"kafka-retention-exporter/engine/view"
@@ -31,9 +30,6 @@ type lossTable struct {
 	// Rewinds links to the plan of each group that can be rewound.
 	Rewinds []link
 }
-
-// lossesURL returns the relative URL of all losses of a group.
-func lossesURL(group string) string { return "api/v1/losses?group=" + url.QueryEscape(group) }
 
 // lossTable formats the first records.
 func (s scene) lossTable(records []*losses.Record, limit int) lossTable {

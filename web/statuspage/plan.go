@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -53,7 +54,7 @@ func (s scene) planOf(group string, summary line) *planText {
 	if err != nil {
 		return nil // The page says why it does not know the group.
 	}
-	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), LossesURL: lossesURL(group)}
+	text := &planText{Summary: summary, Cautions: wording.PlanCautions(plan), LossesURL: historytext.RangesPath(group)}
 	answer := plan.Start(verdict.Choice{}).Answer
 	var options []string
 	for i, step := range wording.PlanSteps(plan) {
