@@ -19,7 +19,7 @@ var errUnknownFlag = errors.New("unknown flag")
 // arguments is a command line, split into words and flags.
 type arguments struct {
 	words       []string            // the command, which may follow "help"
-	group       model.Maybe[string] // the argument of recover
+	group       model.Maybe[string] // the argument of recover or rollback
 	assignments []assignment
 }
 
@@ -58,10 +58,12 @@ func readArguments(flags catalog, args []string) (a arguments, err error) {
 	return a, a.bindToCommand(flags)
 }
 
-// cutLiteralGroup removes "-- GROUP" from the end of the arguments of recover. Such a name may begin with "-" or "@".
+func takesGroup(command string) bool { return command == recoverCommand || command == rollbackCommand }
+
+// cutLiteralGroup removes "-- GROUP" from the end of the arguments of recover or rollback. Such a name may begin with "-" or "@".
 func cutLiteralGroup(args []string) (rest []string, group model.Maybe[string]) {
 	dashes := len(args) - 2
-	if dashes < 1 || args[dashes] != "--" || !slices.Contains(args[:dashes], recoverCommand) {
+	if dashes < 1 || args[dashes] != "--" || !slices.ContainsFunc(args[:dashes], takesGroup) {
 		return args, group
 	}
 	return args[:dashes], model.Known(args[dashes+1])
@@ -84,11 +86,11 @@ func (a *arguments) addWord(commands []string, word string) error {
 	case slices.Contains(commands, both):
 		a.words[len(a.words)-1] = both
 		return nil
-	case a.command() == recoverCommand && !a.group.IsKnown():
+	case takesGroup(a.command()) && !a.group.IsKnown():
 		a.group = model.Known(word)
 		return nil
-	case a.command() == recoverCommand:
-		return fmt.Errorf("unexpected argument %s; recover takes one group, and a name with spaces needs quotes", input.Quote(word))
+	case takesGroup(a.command()):
+		return fmt.Errorf("unexpected argument %s; %s takes one group, and a name with spaces needs quotes", input.Quote(word), a.command())
 	case a.command() == protectCommand:
 		return fmt.Errorf("unexpected argument %s; want protect, protect status or protect release, and --policy=FILE", input.Quote(word))
 	case len(a.words) > 0 && a.command() != "help":

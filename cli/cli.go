@@ -26,7 +26,7 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		s.printWarnings(stderr)
 		defer s.printWarnings(stderr) // those that the command adds
 	}
-	if err == nil && (s.recover.execute || s.command == releaseCommand) {
+	if err == nil && (s.recover.execute || s.rollback.execute || s.command == releaseCommand) {
 		signal.Ignore(syscall.SIGPIPE) // It would end the command between two of its changes.
 		stdout = closableOutput{stdout}
 	}
@@ -41,6 +41,8 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		code, err = runQuery(ctx, s, env, stdout, stderr)
 	case s.command == recoverCommand:
 		code, err = runRecover(ctx, s, env, stdout, stderr)
+	case s.command == rollbackCommand:
+		code, err = runRollback(ctx, s, env, stdout, stderr)
 	case s.command == doctorCommand:
 		code, err = runDoctor(ctx, s, env, stdout, stderr)
 	case s.command == statusCommand:
@@ -74,5 +76,5 @@ func (o closableOutput) Write(p []byte) (int, error) {
 
 // givesVerdict reports whether word ends the name of a command whose exit code is a verdict.
 func givesVerdict(word string) bool {
-	return isQuery(word) || word == recoverCommand || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
+	return isQuery(word) || takesGroup(word) || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
 }

@@ -21,7 +21,7 @@ func TestManualTables(t *testing.T) {
 	for path, tables := range map[string]map[string]string{
 		"docs/reference/metrics.md":       {"metrics": metricTable()},
 		"docs/reference/configuration.md": {"flags": flagTable()},
-		"docs/reference/commands.md":      {"commands": commandTable(doctorCommand, checkCommand, whatIfCommand, planCommand, recoverCommand)},
+		"docs/reference/commands.md":      {"commands": commandTable(doctorCommand, checkCommand, whatIfCommand, planCommand, recoverCommand, rollbackCommand)},
 		"docs/reference/protect.md":       {"protect": commandTable(protectCommand, statusCommand, releaseCommand)},
 		"docs/reference/alerts.md":        {"rules": commandTable(rulesCommand)},
 	} {

@@ -19,7 +19,11 @@ const variablePrefix = "KAFKA_RETENTION_EXPORTER_"
 var serviceLink = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\d+_\w+)?)$`)
 
 // commandLineOnly has, by command, the flags that write or force. No variable sets them, because the environment is inherited.
-var commandLineOnly = map[string][]string{recoverCommand: {"execute", "rewind", "ignore-disk"}, releaseCommand: {"topic", "all", "force"}}
+var commandLineOnly = map[string][]string{
+	recoverCommand:  {"execute", "rewind", "ignore-disk"},
+	rollbackCommand: {"execute", "topic", "all"},
+	releaseCommand:  {"topic", "all", "force"},
+}
 
 func variableName(flag string) string {
 	return variablePrefix + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(flag))

@@ -64,6 +64,7 @@ func newCommandLine(out io.Writer) *commandLine {
 	c.app.GetFlag(logflag.FormatFlagName).SetValue(oneOf(c.log.Format.Set, promslog.FormatFlagOptions...))
 	c.subcommands()
 	c.recoverFlags()
+	c.rollbackFlags()
 	c.doctorFlags()
 	c.protectFlags()
 	c.rulesFlags()

@@ -15,6 +15,7 @@ var examples = map[string][]string{
 	whatIfCommand:    {"whatif --kafka.brokers=localhost:9092 --topic=orders --set=retention.ms=1d"},
 	planCommand:      {"plan --from=http://localhost:10059 --topic=orders --set=retention.ms=14d"},
 	recoverCommand:   {"recover billing --from=http://localhost:10059 --kafka.brokers=localhost:9092 --execute", "recover billing --from=http://localhost:10059"},
+	rollbackCommand:  {"rollback billing --from=http://localhost:10059 --kafka.brokers=localhost:9092 --execute", "rollback --from=http://localhost:10059"},
 	rulesCommand:     {"rules", "rules --format=kubernetes"},
 	protectCommand:   {"protect --kafka.brokers=localhost:9092 --policy=protect.yml"},
 	statusCommand:    {"protect status --kafka.brokers=localhost:9092 --policy=protect.yml"},
@@ -33,7 +34,7 @@ const helpTemplate = `{{define "examples"}}{{with Examples .}}Example:
 {{.Flags | FlagsToTwoColumns | FormatTwoColumns}}{{end}}{{end -}}
 
 {{with .Context.SelectedCommand -}}
-usage: {{$.App.Name}} {{.Name}}{{if eq .Name "` + recoverCommand + `"}} GROUP{{end}} [<flags>]
+usage: {{$.App.Name}} {{.Name}}{{if eq .Name "` + recoverCommand + `"}} GROUP{{else if eq .Name "` + rollbackCommand + `"}} [GROUP]{{end}} [<flags>]
 
 {{.Help | Wrap 0}}
 {{template "examples" .Name}}

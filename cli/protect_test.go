@@ -285,7 +285,7 @@ func TestProtectRejectsBadSettingsBeforeItConnects(t *testing.T) {
 		{"protect --log.dirs=. --no-log.dirs.all-leaders " + good, 1, "remove --no-log.dirs.all-leaders"},
 		{"protect --config.check --log.dirs=. " + good, 0, configIsValid},
 		{"protect protect.yml", 1, "want protect, protect status or protect release"},
-		{"protect --all " + good, 1, "--all is a flag of protect release, not of protect"},
+		{"protect --all " + good, 1, "--all is a flag of rollback and protect release, not of protect"},
 		{"protect status " + bad, 2, "line 1: dry_run: is blank"},
 		{"protect status --misspelt", 2, "unknown flag"},
 		{"protect release " + good, 2, "either --topic=NAME or --all"},

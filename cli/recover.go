@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/cli/command"
@@ -75,6 +76,7 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 
 	report := answers.RecoverReport{
 		Result: result, Group: options.Group, LastPlan: plans.last, ExecuteCommand: s.executeCommand(options.Group), Detail: s.query.detail,
+		RollbackCommand: s.rollbackAfterRecover(options.Group),
 	}
 	printErrors := func() { printError(stderr, errorList(report.ErrorsToPrint())) }
 	if wantsJSON {
@@ -157,17 +159,21 @@ func exporterPlans(from, group string) (*groupPlans, error) {
 // urlPassword matches the password in a URL, with or without a scheme.
 var urlPassword = regexp.MustCompile(`^((?:\w+://)?[^:/]*:).*@`)
 
-// executeCommand returns the operator's command line with --execute. A password in a URL is replaced by a placeholder,
-// because the output may be shared.
-func (s *settings) executeCommand(group string) string {
-	var flags []string
+// executeCommand returns the operator's command line with further flags and --execute.
+func (s *settings) executeCommand(group string, further ...string) string {
+	return commandWith(s.command, group, slices.Concat(s.typedFlags("execute"), further, []string{"--execute"}))
+}
+
+// typedFlags returns the operator's flags apart from some, and the brokers if they lack those. A password in a URL is replaced
+// by a placeholder, because the output may be shared.
+func (s *settings) typedFlags(leftOut ...string) (flags []string) {
 	for _, a := range s.typed.assignments {
 		name, value := a.flag.Name, a.values[0]
 		if name == "from" || strings.HasSuffix(name, "url") {
 			value = urlPassword.ReplaceAllString(value, "${1}PASSWORD@")
 		}
 		switch {
-		case name == "execute":
+		case slices.Contains(leftOut, name):
 		case a.flag.IsBoolFlag() && value == "true":
 			flags = append(flags, "--"+name)
 		default:
@@ -177,9 +183,17 @@ func (s *settings) executeCommand(group string) string {
 	if len(s.connection.Brokers) == 0 && s.connection.CommandConfig == "" {
 		flags = append(flags, `--kafka.brokers="$BOOTSTRAP"`)
 	}
-	line := strings.Join(append(flags, "--execute"), " ")
-	if strings.HasPrefix(group, "-") || strings.HasPrefix(group, "@") {
-		return fmt.Sprintf("%s %s %s -- %s", program, recoverCommand, line, human.ShellWord(group))
+	return flags
+}
+
+// commandWith returns a command of this program for a shell. group may be empty.
+func commandWith(command, group string, flags []string) string {
+	line := strings.Join(flags, " ")
+	switch {
+	case group == "":
+		return fmt.Sprintf("%s %s %s", program, command, line)
+	case strings.HasPrefix(group, "-") || strings.HasPrefix(group, "@"):
+		return fmt.Sprintf("%s %s %s -- %s", program, command, line, human.ShellWord(group))
 	}
-	return fmt.Sprintf("%s %s %s %s", program, recoverCommand, human.ShellWord(group), line)
+	return fmt.Sprintf("%s %s %s %s", program, command, human.ShellWord(group), line)
 }

@@ -29,6 +29,7 @@ type settings struct {
 	query       querySettings
 	protect     protectSettings
 	recover     recoverSettings
+	rollback    rollbackSettings
 	rules       alerts.Command
 	configFile  string
 	configCheck bool
@@ -102,7 +103,7 @@ func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err erro
 	c.LogDirs, c.AllLeaders = s.logDirs, s.allLeaders
 	c.GroupInclude, c.GroupExclude, c.Groups = s.groups.include, s.groups.exclude, s.groupNames
 	c.AssumeApache, c.Positions = s.assumeApache, s.positions
-	if isQuery(s.command) || slices.Contains([]string{recoverCommand, statusCommand, releaseCommand}, s.command) {
+	if isQuery(s.command) || slices.Contains([]string{recoverCommand, rollbackCommand, statusCommand, releaseCommand}, s.command) {
 		c.AllLeaders = true // a query covers the whole cluster, even with a sidecar's or shard's configuration
 	} else {
 		c.DivisionGroup, c.OffsetsTopic = s.shardGroup, s.offsetsTopic

@@ -21,11 +21,14 @@ func (r *Result) GroupPlan(group string) (verdict.GroupPlan, error) {
 	if err != nil {
 		return plan, fmt.Errorf("no plan for the group %s: %w", human.ShellQuote(human.Escape(group)), err)
 	}
-	if !r.Snapshot.Reached || r.Obstacle.IsKnown() {
+	if r.LastPollFailed() {
 		plan.AddGap(verdict.StalePoll)
 	}
 	return plan, nil
 }
+
+// LastPollFailed reports whether the last poll reached no broker, or read no offsets.
+func (r *Result) LastPollFailed() bool { return !r.Snapshot.Reached || r.Obstacle.IsKnown() }
 
 // Planner returns the planner for r's verdicts. r.Report must not be nil.
 func (r *Result) Planner() verdict.Planner {

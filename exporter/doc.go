@@ -18,6 +18,7 @@
 //	/metrics           Prometheus text, OpenMetrics or protobuf; plain or gzip; the caller chooses this path
 //	/api/v1/forecasts  the verdicts, and every pair's forecast: ?group=G&topic=T&severity=critical
 //	/api/v1/recovery   the plan for one group: ?group=G
+//	/api/v1/rollback   the raised topics, and whether each can be restored
 //	/api/v1/history    what has happened to one group: ?group=G&format=markdown
 //	/api/v1/losses     recent losses: ?group=G&topic=T
 //	/api/v1/check      verdicts, pairs at risk, raised retentions and topic findings: ?within=24h&group=G&topic=T

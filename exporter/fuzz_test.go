@@ -28,7 +28,7 @@ func FuzzRequest(f *testing.F) {
 	handler := handlerAt(f, now)
 	paths := []string{
 		"/", "/group", "/pair", "/topics", "/metrics", "/metrics/kafka_exporter",
-		"/api/v1/forecasts", "/api/v1/losses", "/api/v1/history", "/api/v1/recovery", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan",
+		"/api/v1/forecasts", "/api/v1/losses", "/api/v1/history", "/api/v1/recovery", "/api/v1/rollback", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan",
 	}
 	allowed := []int{http.StatusOK, http.StatusBadRequest, http.StatusNotFound, http.StatusServiceUnavailable}
 	f.Fuzz(func(t *testing.T, query string) {

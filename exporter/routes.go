@@ -53,6 +53,7 @@ func (r *Runtime) fixedRoutes(status *statuspage.Pages, pages limiter) *http.Ser
 		"/api/v1/losses":    pages.limit(v1.ServeLosses),
 		"/api/v1/history":   pages.limit(v1.ServeHistory),
 		"/api/v1/recovery":  queries.limit(v1.ServeRecovery),
+		"/api/v1/rollback":  queries.limit(v1.ServeRollback),
 		"/api/v1/check":     queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":    queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":      queries.limit(v1.ServePlan),

@@ -132,10 +132,11 @@ func TestRaisedEndsWithItsWholeCommand(t *testing.T) {
 		{Topic: "b", Safe: true, Message: "Restore it:", Command: "kafka-configs.sh --alter"},
 		{Topic: "c", Safe: true, Message: "Restore it:", Command: strings.Repeat("x", 990)},
 	}
+	const notice = "Restore it. Run this and do what it says:\nkafka-retention-exporter rollback --kafka.brokers=\"$BOOTSTRAP\"\nOr use Kafka's tool, which checks nothing:"
 	exportertest.Has(t, encode(t, v, metrics.Options{}),
 		alertSeries("Raised", "", "Not yet.", "", "unsafe", "info", "a"),
-		alertSeries("Raised", "", "Restore it: kafka-configs.sh --alter", "", "safe", "info", "b"),
-		alertSeries("Raised", "", "Restore it: ... The rest is on the status page.", "", "safe", "info", "c"))
+		alertSeries("Raised", "", notice+" kafka-configs.sh --alter", "", "safe", "info", "b"),
+		alertSeries("Raised", "", notice+" ... The rest is on the status page.", "", "safe", "info", "c"))
 }
 
 func TestRepeatedAndOversizedInputGivesValidSeries(t *testing.T) {

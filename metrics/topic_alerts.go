@@ -33,7 +33,8 @@ func addRaises(out sampleSet, v *view.View) {
 		if r.Safe {
 			reason = "safe"
 		}
-		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(r.Message, v.Login().AddTo(r.Command))}.addTo(out)
+		notice := r.Notice(wording.RollbackCommand("", v.Address).Line(v.Login()))
+		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(notice, v.Login().AddTo(r.Command))}.addTo(out)
 	}
 }
 

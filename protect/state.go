@@ -132,3 +132,9 @@ func (s *State) protects(rules *policy.Policy, group, topic string) bool {
 	extendedForGroup := recorded && r.extended() && r.group(group) != nil
 	return extendedForGroup || rules.NamesLiterally(group, topic)
 }
+
+// MayExtend reports whether protect has raised the retention of a topic, or has a record of it that cannot be read.
+func (s *State) MayExtend(topic string, id model.TopicID) bool {
+	r, recorded := s.Records[topic]
+	return s.Invalid[topic] != nil || recorded && r.TopicID == id && r.extended()
+}

@@ -15,7 +15,8 @@ import (
 
 // Status is the result of one run of the Controller, which follows one poll. It is immutable.
 type Status struct {
-	DryRun bool
+	DryRun     bool
+	StateTopic string
 	// StateErr is why the state topic cannot be read or written, or empty.
 	StateErr string
 	// StateKnown is false until the state topic has been read. Until then, the field Topics may omit topics whose

@@ -16,6 +16,7 @@ func (s *step) finish() *Status {
 	otherIsActive := s.otherIsActive()
 	out := &Status{
 		DryRun:     s.Policy.DryRun,
+		StateTopic: s.Policy.StateTopic,
 		StateKnown: s.journal.everRead,
 		Changes:    s.changeCounts,
 		extensions: map[string]verdict.Extension{},

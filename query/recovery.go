@@ -14,11 +14,17 @@ func Recovery(r *engine.Result, now model.Instant, group string, gaps ...verdict
 	if err != nil {
 		return answers.Recovery{}, err
 	}
-	if polled, _ := r.LastSuccess.At(); r.MaxAge > 0 && now.Sub(polled) > r.MaxAge {
+	if isTooOld(r, now) {
 		plan.AddGap(verdict.StalePoll)
 	}
 	for _, gap := range gaps {
 		plan.AddGap(gap)
 	}
 	return answers.NewRecovery(&plan, r.Snapshot, r.Interval, now), nil
+}
+
+// isTooOld reports whether the last poll that reached a broker is stale.
+func isTooOld(r *engine.Result, now model.Instant) bool {
+	polled, _ := r.LastSuccess.At()
+	return r.MaxAge > 0 && now.Sub(polled) > r.MaxAge
 }

@@ -51,6 +51,17 @@ func (p Planner) Plan(group string) (GroupPlan, error) {
 	return plan, nil
 }
 
+// TopicsOf returns the topics that a group reads or is remembered on, or an error if the exporter does not watch it.
+func (p Planner) TopicsOf(group string) (topics []string, _ error) {
+	for _, v := range verdictsOf(p.withRemembered(group).e.verdicts, group) {
+		topics = append(topics, v.Topic)
+	}
+	if len(topics) == 0 {
+		return nil, p.whyNotWatched(group)
+	}
+	return topics, nil
+}
+
 // Offsets returns a plan that has no step but the offsets. Unlike Plan, it reads only the forecasts of that group.
 func (p Planner) Offsets(group string) GroupPlan {
 	p = p.withRemembered(group)

@@ -54,10 +54,19 @@ type Requirements struct {
 // Under forecasts a topic as if it had the given retention limits, and leaves out the groups that need not read it.
 // It returns an empty report if the predictor cannot forecast under other limits.
 func (p *Poll) Under(topic string, limits topicconfig.Limits) *forecast.TopicReport {
+	return p.withoutExempt(topic, p.forecastUnder(topic, limits))
+}
+
+// forecastUnder is Under with all groups.
+func (p *Poll) forecastUnder(topic string, limits topicconfig.Limits) *forecast.TopicReport {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Readers.IsRequired, p.Report.At)
 	if r == nil {
 		return &forecast.TopicReport{At: p.Report.At}
 	}
+	return r
+}
+
+func (p *Poll) withoutExempt(topic string, r *forecast.TopicReport) *forecast.TopicReport {
 	return r.Without(func(group string) bool { return p.Readers.Of(p.Snapshot, group, topic).Exempt() })
 }
 

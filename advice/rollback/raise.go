@@ -30,7 +30,29 @@ type Raise struct {
 	// KafkaTopic resource. Both are empty unless Safe is set.
 	Command, Strimzi string
 
+	// LeavesOut has the sentences of Message that name the unread records which Safe does not cover. It may be empty.
+	LeavesOut string
+
 	change string // change is the first sentence of Message, which says what was raised.
+
+	// These fields are those of a [Restore].
+	limits       [numLimits]Limit
+	refusal      string
+	changedLater bool
+	readers      *[]Reader
+}
+
+// Notice returns the text of the raise's alert, which ends with a colon if there is a Command. rollbackCommand is the
+// dry run of the command rollback.
+func (r Raise) Notice(rollbackCommand string) string {
+	if !r.Safe {
+		return r.Message
+	}
+	text := strings.TrimSuffix(r.Message, ":") + "."
+	if r.refusal != "" {
+		return text + " The command rollback refuses this topic. If you accept that risk, run:"
+	}
+	return text + " Run this and do what it says:\n" + rollbackCommand + "\nOr use Kafka's tool, which checks nothing:"
 }
 
 // Outdated returns the notice of a raised retention as it is shown when the last poll failed or is too old. It offers
@@ -48,7 +70,10 @@ func (r Raise) withUnknownSafety(why string) Raise {
 // withoutRollback returns a copy of r with Safe unset and no rollback command. Its message says which retention limits
 // were raised, followed by sentence.
 func (r Raise) withoutRollback(sentence string) Raise {
-	return Raise{Topic: r.Topic, Message: strings.TrimSpace(r.change + " " + sentence), change: r.change}
+	return Raise{
+		Topic: r.Topic, Message: strings.TrimSpace(r.change + " " + sentence),
+		change: r.change, limits: r.limits, refusal: sentence, changedLater: r.changedLater,
+	}
 }
 
 // Before a rollback is reported as safe, it must have looked safe for a settling time. That time is a tenth of the old
@@ -64,7 +89,7 @@ const (
 // record's notes on when a group was last at risk and since when a rollback has been safe.
 func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	now := in.Report.At
-	raise := Raise{Topic: r.Topic, change: r.describeChange()}
+	raise := Raise{Topic: r.Topic, change: r.describeChange(), limits: r.rememberedLimits(), changedLater: r.ChangedLater}
 	previousSafeSince := r.SafeSince
 	r.SafeSince = 0 // SafeSince is set again below if this poll also finds the rollback safe.
 
@@ -74,7 +99,9 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		return raise.withUnknownSafety("its config cannot be read")
 	}
 	plan := r.plan(topic, ranges, brokerDefaults)
-	lower := in.Under(r.Topic, plan.limits)
+	raise.limits = plan.changes
+	ofAllGroups := in.forecastUnder(r.Topic, plan.limits)
+	lower := in.withoutExempt(r.Topic, ofAllGroups)
 	safety := in.Judge(r.Topic, lower)
 	// Judge above finds only imminent losses. A rollback must not bring back an alert either, so also work out
 	// the alerts that the groups would have under the old retention.
@@ -89,7 +116,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.LastAtRisk = now
 		r.AnnouncedAt = 0
 	}
-	judgement := in.Habits.Readers(r.Topic, in.Snapshot, in.Report).Judge(plan.limits, readers.Rollback())
+	habits := in.Habits.Readers(r.Topic, in.Snapshot, in.Report)
+	judgement := habits.Judge(plan.limits, readers.Rollback())
 	bySchedule, byOutages := splitHabits(judgement.With(readers.Loses))
 	inDoubt := judgement.With(readers.MayLose)
 	// A group that loses records by its schedule keeps that reason between its runs and during them.
@@ -114,7 +142,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	case len(inDoubt) > 0:
 		return raise.withUnknownSafety(human.Escape(inDoubt[0].String()))
 	case len(byOutages) > 0: // This invites a rollback, so every other reason comes first.
-		return raise.withoutRollback(outagesText(byOutages, plan.limits))
+		leftOut := leavesOutText(r.omissions(&in.Poll, lower, habits))
+		return raise.withoutRollback(strings.TrimSpace(outagesText(byOutages, plan.limits) + " " + leftOut))
 	}
 
 	r.SafeSince = now
@@ -124,13 +153,28 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	if now.Sub(r.SafeSince) < plan.settlingTime(in.Interval) {
 		raise = raise.withoutRollback("A rollback would lose no records now. The command follows if that lasts.")
 		raise.Settling = true
+		raise.refusal = "A rollback would lose no records now, but that must first last for " + human.Words(plan.settlingTime(in.Interval)) + "."
 		return raise
 	}
 	if r.AnnouncedAt == 0 {
 		r.AnnouncedAt = now
 	}
-	plan.notes = append(plan.notes, skipsAtStake(&in.Poll, r.Topic)...)
-	return r.withRollback(raise, plan, in.Readers.RememberedOn(in.Snapshot, in.Report, r.Topic))
+	raise = raise.withRollback(plan, r.omissions(&in.Poll, lower, habits))
+	if raise.refusal == "" {
+		raise.readers = new(judgedReaders(&in.Poll, r.Topic, ofAllGroups))
+	}
+	return raise
+}
+
+// rememberedLimits returns the limits as they were when the topic's config was last read.
+func (r *record) rememberedLimits() (limits [numLimits]Limit) {
+	for i, l := range r.Limits {
+		limits[i] = Limit{Raised: l.Raised, Present: l.Old, Old: l.Old}
+		if l.Raised {
+			limits[i].Present = topicconfig.Setting{Value: l.Value, Source: model.SourceTopic}
+		}
+	}
+	return limits
 }
 
 // whatIfCommand returns the command that judges a rollback by all groups and partitions.
@@ -156,27 +200,7 @@ func groupsWithSkips(p *Poll, topic string) (groups []string) {
 			groups = append(groups, loss.Group)
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(groups)))
-}
-
-// skipsAtStake returns a sentence that names the records which a group may have skipped, and which do not hold up a rollback.
-// It returns nil if the topic has none.
-func skipsAtStake(p *Poll, topic string) []string {
-	var ranges []string
-	for i := range p.Report.Losses {
-		loss := &p.Report.Losses[i]
-		if loss.Topic != topic {
-			continue
-		}
-		if readable := loss.Account().Readable; readable.Len() > 0 && !p.Readers.Of(p.Snapshot, loss.Group, topic).Exempt() {
-			ranges = append(ranges, fmt.Sprintf("offsets %s to %s of partition %d (group %s)",
-				human.Int(readable.From), human.Int(readable.To-1), loss.Partition, human.Escape(loss.Group)))
-		}
-	}
-	if ranges == nil {
-		return nil
-	}
-	return []string{"That leaves out records that may have been skipped, so see the group's status page first: " + human.List(ranges, namesShown) + "."}
+	return sortedSet(groups)
 }
 
 // maxBehind limits record.Behind, the list of groups that are at risk under the old retention. Without a limit,
@@ -194,39 +218,44 @@ func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Requir
 		return readers.IsExempt(group, r.Topic) || slices.ContainsFunc(lower.Pairs, hasOffset)
 	})
 	r.Behind = append(r.Behind, atRisk...)
-	r.Behind = slices.Compact(slices.Sorted(slices.Values(r.Behind)))
+	r.Behind = sortedSet(r.Behind)
 	r.Behind = r.Behind[:min(len(r.Behind), maxBehind)]
 }
 
-// withRollback returns raise with Safe set and with the command that restores the old retention. The message says which
-// records that command deletes, and names the groups whose unread records were ignored in judging it safe. remembered
-// are the groups that have unread records on the topic, and no forecast any longer.
-func (r *record) withRollback(raise Raise, plan plan, remembered []string) Raise {
-	text := append([]string{raise.change, "The old retention is safe again."}, plan.notes...)
-	if unconsumed := r.groupsWhere(isUnconsumed); len(unconsumed) > 0 {
-		text = append(text, "That leaves out the unread records of "+groupNames(unconsumed)+", which nobody is expected to read.")
-	}
-	if withoutOffsets := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Behind, remembered)))); len(withoutOffsets) > 0 {
-		text = append(text, "That leaves out the unread records of "+groupNames(withoutOffsets)+", whose offsets have expired or were deleted.")
+// withRollback returns r with Safe set and with the command that restores the old retention. The message says which
+// records that command deletes, and which unread records were left out in judging it safe.
+func (r Raise) withRollback(plan plan, leftOut []omission) Raise {
+	r.Safe, r.LeavesOut = true, leavesOutText(leftOut)
+	text := slices.Concat([]string{r.change, "The old retention is safe again."}, plan.notes)
+	if r.LeavesOut != "" {
+		text = append(text, r.LeavesOut)
 	}
 	text = append(text,
 		"To keep the raise, do nothing: this notice ends after "+human.Duration(permanentAfterSafe)+".",
 		"The rollback deletes "+advice.RecordsBeyond(plan.limits.Age, plan.limits.Size)+":")
-	raise.Safe = true
-	raise.Message = strings.Join(text, " ")
-	raise.Command, raise.Strimzi = plan.command.Shell, plan.command.Strimzi
-	return raise
-}
+	r.Message = strings.Join(text, " ")
+	r.Command, r.Strimzi = plan.command.Shell, plan.command.Strimzi
 
-// isUnconsumed reports whether the verdict has the alert NotConsumed, for unread records that nobody is expected to
-// read.
-func isUnconsumed(v *verdict.Verdict) bool {
-	for i := range v.Alerts {
-		if v.Alerts[i].Name == verdict.NotConsumed {
-			return true
+	var refusals []string
+	for _, o := range leftOut {
+		if !o.isAccepted {
+			refusals = append(refusals, "A rollback could delete "+o.records+".")
 		}
 	}
-	return false
+	if plan.resetsLocalRetention {
+		refusals = append(refusals, "Its local.retention.* must change too, so use the command on the status page.")
+	}
+	r.refusal = strings.Join(refusals, " ")
+	return r
+}
+
+// leavesOutText returns a sentence for each omission.
+func leavesOutText(leftOut []omission) string {
+	var text []string
+	for _, o := range leftOut {
+		text = append(text, "That leaves out "+o.records+".")
+	}
+	return strings.Join(text, " ")
 }
 
 // groupsWhere returns the groups on the topic whose verdict under the old retention satisfies test.
@@ -272,6 +301,9 @@ type plan struct {
 	limits  topicconfig.Limits  // limits are the topic's retention limits after the rollback.
 	command topicconfig.Command // command carries out the rollback.
 	notes   []string            // notes are sentences that the operator must read before the rollback.
+	changes [numLimits]Limit
+	// resetsLocalRetention is set if the command also changes local.retention.*.
+	resetsLocalRetention bool
 }
 
 // plan works out how to return each raised limit to its old setting. An old override is set again. If the old value was
@@ -298,8 +330,12 @@ func (r *record) plan(topic model.Topic, ranges [numLimits]settingRange, brokerD
 			change.Set = append(change.Set, k.Entry(after))
 		}
 		p.limits = p.limits.With(k, k.Normalize(after))
+		p.changes[i] = Limit{Present: ranges[i].lowest, Old: ranges[i].lowest}
+		if l.Raised {
+			p.changes[i] = Limit{Raised: true, Present: ranges[i].highest, Old: topicconfig.Setting{Value: after, Source: l.Old.Source}}
+		}
 	}
-	p.command = change.Command()
+	p.command, p.resetsLocalRetention = change.Command(), change.ResetLocalRetention
 	return p
 }
 

@@ -64,11 +64,7 @@ func (l limit) MarshalJSON() ([]byte, error) {
 func (l *limit) UnmarshalJSON(text []byte) error {
 	var saved savedLimit
 	err := json.Unmarshal(text, &saved)
-	old := topicconfig.Setting{Value: saved.Old.Value, Source: model.SourceTopic}
-	if saved.Old.Inherited {
-		// The file does not say which kind of broker default it was, and any kind will do.
-		old.Source = model.SourceDefault
-	}
+	old := topicconfig.NewSetting(saved.Old.Value, saved.Old.Inherited)
 	*l = limit{Old: old, Raised: saved.Raised, Value: saved.Value, LoweredAt: saved.LoweredAt}
 	return err
 }

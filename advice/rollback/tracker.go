@@ -19,6 +19,9 @@ const (
 	// at risk, or for three poll intervals if that is longer. And a topic stays tracked for this long after it has
 	// disappeared from the metadata.
 	gracePeriod = 15 * minute
+	// calmAfterPolls is for how many poll intervals after a risk a further change counts as a response to it. A poll can
+	// show a change that much later.
+	calmAfterPolls = 3
 	// acceptLoweredAfter is how long a lowered retention limit must last before it counts as the topic's normal value,
 	// to which a later raise would be rolled back. Until then, it may be a mistake, or meant only to empty the topic.
 	acceptLoweredAfter = day
@@ -78,6 +81,8 @@ type record struct {
 	SafeSince model.Instant `json:"s,omitempty"`
 	// AnnouncedAt is when the rollback was first reported as safe. It is reset whenever a group is at risk again.
 	AnnouncedAt model.Instant `json:"n,omitempty"`
+	// ChangedLater is set if a raised topic's limits were changed again while no group was at risk.
+	ChangedLater bool `json:"c,omitempty"`
 	// Undoing is set for a while after a raised limit was lowered.
 	Undoing undoing `json:"u,omitzero"`
 
@@ -282,6 +287,8 @@ func (r *record) follow(in *Input) (keep bool) {
 	// Read LastAtRisk before it expires below. A raise that this poll shows may have been made right after the previous
 	// poll, when the risk was still recent.
 	wasAtRisk := r.LastAtRisk != 0
+	isCalm := now.Sub(r.LastAtRisk) > calmAfterPolls*in.Interval
+	wasRaised := r.raised()
 	if now.Sub(r.LastAtRisk) >= max(gracePeriod, 3*in.Interval) {
 		r.LastAtRisk = 0
 	}
@@ -293,6 +300,7 @@ func (r *record) follow(in *Input) (keep bool) {
 		r.Undoing.noteChange(k, before, *l, now)
 		if l.Raised && *l != before {
 			r.RaisedAt = now
+			r.ChangedLater = wasRaised && (r.ChangedLater || isCalm)
 		}
 		if l.Raised && !before.Raised {
 			r.SafeSince, r.AnnouncedAt = 0, 0

@@ -145,7 +145,8 @@ func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) err
 // explainStatus returns one line on a failed response. It quotes only what looks like the exporter's
 // own message, because the error page of a proxy may repeat the request's credentials.
 func explainStatus(res *http.Response, endpoint *url.URL) string {
-	lacksPlan := res.StatusCode == http.StatusNotFound && path.Base(endpoint.Path) == recoveryRoute
+	route := path.Base(endpoint.Path)
+	lacksPlan := res.StatusCode == http.StatusNotFound && (route == recoveryRoute || route == rollbackRoute)
 	switch code := res.StatusCode; {
 	case code == http.StatusUnauthorized, code == http.StatusForbidden:
 		return "check the credentials, given as --from=https://USER:PASSWORD@HOST:PORT"
@@ -155,7 +156,7 @@ func explainStatus(res *http.Response, endpoint *url.URL) string {
 		password, _ := endpoint.User.Password()
 		token := strings.TrimPrefix(res.Request.Header.Get("Authorization"), "Basic ")
 		echoes := slices.ContainsFunc([]string{password, token, "api/v1"}, func(s string) bool { return s != "" && strings.Contains(line, s) })
-		isUnknownRoute := lacksPlan && !strings.Contains(line, "group")
+		isUnknownRoute := lacksPlan && !strings.Contains(line, "group") && !strings.Contains(line, "topic")
 		if line != "" && line[0] != '<' && !echoes && !isUnknownRoute && !strings.ContainsFunc(line, unicode.IsControl) {
 			return line
 		}

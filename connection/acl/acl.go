@@ -75,6 +75,9 @@ var (
 	RecoverTopics = ACL{"Read on each topic of that group", Read, Topic, "ReadData", noOffsetMoves}
 )
 
+// ListAllGroups is what rollback --execute needs beside the ACLs to read and change its topics, their groups and the state topic.
+var ListAllGroups = ACL{"Describe on the cluster, to list all groups", Describe, Cluster, "DescribeCluster", "rollback restores nothing"}
+
 const (
 	noOffsetMoves      = "recover moves no offset"
 	protectStops       = "protect changes nothing"

@@ -25,7 +25,7 @@ func TestACLsMatchTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, a := range append(All(), AlterTopics, ReadState, WriteState, StateConfigs, WriteTransactions, CommitGroups, CommitTopics, RaiseTopics, RecoverGroup, RecoverTopics) {
+	for _, a := range append(All(), AlterTopics, ReadState, WriteState, StateConfigs, WriteTransactions, CommitGroups, CommitTopics, RaiseTopics, RecoverGroup, RecoverTopics, ListAllGroups) {
 		row := regexp.MustCompile(`(?m)^\| ` + regexp.QuoteMeta(a.Name) + ` \|[^|]+\| ` + a.MSKAction + ` \|`)
 		if !row.MatchString(strings.ReplaceAll(string(doc), "`", "")) {
 			t.Errorf("permissions.md has no row for %q with the action %s", a.Name, a.MSKAction)

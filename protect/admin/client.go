@@ -1,4 +1,4 @@
-// Package admin sends the Kafka requests of protect and of recover --execute. It implements [protect.Cluster],
+// Package admin sends the Kafka requests of protect, recover and rollback. It implements [protect.Cluster],
 // [protect.Store] and the Kafka side of package recovery. It is the only package that writes to Kafka.
 package admin
 

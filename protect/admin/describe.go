@@ -189,30 +189,36 @@ func presentLimits(r *reply[*kmsg.DescribeConfigsResponse], topic string) (limit
 // an override. It fails if the broker's own configs are unreadable, even if the topic inherits its limits. Otherwise
 // protect could raise a limit, and then be unable to tell which value a restore would bring back.
 func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[topicconfig.Key]protect.Config, error) {
+	limits, defaultsErr, err := settingsOf(r, topic)
+	if err = cmp.Or(err, defaultsErr); err != nil {
+		return nil, err
+	}
+	return limits, nil
+}
+
+// settingsOf is like limitsOf, but returns the limits even if defaultsErr says that their defaults are unknown.
+func settingsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (_ map[topicconfig.Key]protect.Config, defaultsErr, _ error) {
 	limits, topicConfigs, err := presentLimits(r, topic)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	brokerConfigs, err := configsOf(r.response, "", acl.ClusterConfigs)
-	if err != nil {
-		return nil, err
-	}
+	brokerConfigs, defaultsErr := configsOf(r.response, "", acl.ClusterConfigs)
 	out := map[topicconfig.Key]protect.Config{}
 	for _, key := range topicconfig.Keys() {
 		config := topicConfigs[string(key)]
 		if config.Source == kmsg.ConfigSourceUnknown {
-			return nil, fmt.Errorf("the broker does not report %s with its source", key)
+			return nil, nil, fmt.Errorf("the broker does not report %s with its source", key)
 		}
 		setting := topicconfig.Setting{Value: limits.Get(key), Source: model.ConfigSource(config.Source)}
 		defaultValue := setting.Value // Unless the topic overrides the limit, its value is the broker default.
 		if !setting.Inherited() {
 			if defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs); err != nil {
-				return nil, fmt.Errorf("the broker reports a default of %s that is not a number", key)
+				return nil, nil, fmt.Errorf("the broker reports a default of %s that is not a number", key)
 			}
 		}
 		out[key] = protect.Config{Setting: setting, Default: defaultValue}
 	}
-	return out, nil
+	return out, defaultsErr, nil
 }
 
 // inheritedValue returns the value, in milliseconds or bytes, that a topic's retention limit would have without the

@@ -42,11 +42,16 @@ func (c *Client) FetchOffsets(ctx context.Context, group, topic string) (map[int
 // stable offsets, the partitions on which an open transaction holds one are in pending instead.
 func (c *Client) fetchOffsets(ctx context.Context, request kmsg.OffsetFetchRequest) (commits map[model.PartitionKey]protect.Commit, pending []model.PartitionKey, _ error) {
 	response, err := askGroupCoordinator[*kmsg.OffsetFetchResponse](ctx, c, request.Group, func() kmsg.Request { return new(request) })
+	return commitsOf(request.Group, response, err)
+}
+
+// commitsOf returns the result of fetchOffsets from a response, or from the error of its request.
+func commitsOf(group string, response *kmsg.OffsetFetchResponse, err error) (commits map[model.PartitionKey]protect.Commit, pending []model.PartitionKey, _ error) {
 	if err == nil && response.ErrorCode != kerr.GroupIDNotFound.Code {
 		err = kerr.ErrorForCode(response.ErrorCode)
 	}
 	if err != nil {
-		return nil, nil, explainOffsets(err, acl.DescribeGroups, request.Group, "")
+		return nil, nil, explainOffsets(err, acl.DescribeGroups, group, "")
 	}
 	commits = map[model.PartitionKey]protect.Commit{}
 	for _, t := range response.Topics {

@@ -20,7 +20,7 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Recovery implements [recovery.Kafka]. Each call batches all its topics. It needs no ACL on the cluster.
+// Recovery implements [recovery.Kafka] and [recovery.RollbackKafka]. Each call batches all its topics.
 // A Recovery must be used from one goroutine.
 type Recovery struct{ *Client }
 

@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	defaultStateTopic = "_retention_protect"
+	// DefaultStateTopic is the state topic of a policy that names none.
+	DefaultStateTopic = "_retention_protect"
 	defaultMinFree    = 0.2
 )
 
@@ -59,7 +60,7 @@ func readPolicy(document *yaml.Node) (*Policy, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Policy{StateTopic: defaultStateTopic, DryRun: true, MinFree: defaultMinFree}
+	p := &Policy{StateTopic: DefaultStateTopic, DryRun: true, MinFree: defaultMinFree}
 	rules := input.Field{Line: document.Line}
 	for _, f := range fields {
 		switch f.Key {

@@ -89,7 +89,7 @@ func (r *run) confirm(ctx context.Context) error {
 		var g groupReading
 		var logs map[model.PartitionKey]Log
 		// A new coordinator or a commit that has timed out may take a moment.
-		interrupted := r.awaitKafka(ctx, func() bool {
+		interrupted := awaitKafka(ctx, r.Clock, func() bool {
 			g, logs = r.readGroup(ctx), r.Kafka.Logs(ctx, slices.Collect(maps.Keys(r.written)))
 			showsAll := !slices.ContainsFunc(slices.Collect(maps.Keys(r.written)), func(key model.PartitionKey) bool { return !r.showsWritten(g, key) })
 			return showsAll && !anyLogFails(logs, isTransient)

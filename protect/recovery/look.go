@@ -41,7 +41,7 @@ func (r *run) look(ctx context.Context) look {
 	topics = slices.Compact(topics)
 
 	var offsets []verdict.PlannedOffset
-	_ = r.awaitKafka(ctx, func() bool { // After an interruption, the readings have failed.
+	_ = awaitKafka(ctx, r.Clock, func() bool { // After an interruption, the readings have failed.
 		l.limits = r.Kafka.Limits(ctx, topics)
 		if hasCommits {
 			l.groupReading = r.readGroup(ctx)

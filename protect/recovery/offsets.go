@@ -129,7 +129,7 @@ func (r *run) checkLogs(ctx context.Context, planned []verdict.Commit) ([]Offset
 		keys[i] = c.PartitionKey
 	}
 	var logs map[model.PartitionKey]Log
-	err := r.awaitKafka(ctx, func() bool {
+	err := awaitKafka(ctx, r.Clock, func() bool {
 		logs = r.Kafka.Logs(ctx, keys)
 		return !anyLogFails(logs, isTransient)
 	})
@@ -206,7 +206,7 @@ func (r *run) chooseCommits(ctx context.Context, offsets []Offset) (map[model.Pa
 // It does not wait for a group with members.
 func (r *run) readStable(ctx context.Context, keys []model.PartitionKey) (g groupReading, isPending map[model.PartitionKey]bool, _ error) {
 	var pending []model.PartitionKey
-	interrupted := r.awaitKafka(ctx, func() bool {
+	interrupted := awaitKafka(ctx, r.Clock, func() bool {
 		var err error
 		pending, err = r.Kafka.Pending(ctx, r.Group, keys)
 		g = r.readGroup(ctx)

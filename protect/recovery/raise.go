@@ -148,7 +148,7 @@ func (r *run) alter(ctx context.Context, changes map[string]map[topicconfig.Key]
 	if len(waiting) == 0 {
 		return nil
 	}
-	return r.awaitKafka(ctx, func() bool {
+	return awaitKafka(ctx, r.Clock, func() bool {
 		present := r.Kafka.Limits(ctx, waiting)
 		waiting = slices.DeleteFunc(waiting, func(topic string) bool {
 			r.readBack(r.raises[topic], present[topic], errs[topic])

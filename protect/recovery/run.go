@@ -154,7 +154,7 @@ func (r *run) askForPlan(ctx context.Context) error {
 	case err != nil:
 		return err
 	case a.ClusterID != r.clusterID:
-		return fmt.Errorf("the exporter watches another cluster: its ID is %q, but that of these brokers is %q", a.ClusterID, r.clusterID)
+		return otherCluster(a.ClusterID, r.clusterID)
 	case a.Stale || a.Plan.HasGap(verdict.StalePoll):
 		return errors.New("the exporter's last poll is stale; its status page says why, and without --from this command reads the cluster itself")
 	}
@@ -163,6 +163,10 @@ func (r *run) askForPlan(ctx context.Context) error {
 	}
 	r.result.Answer, r.result.HasPlan = a, true
 	return nil
+}
+
+func otherCluster(ofExporter, ofBrokers string) error {
+	return fmt.Errorf("the exporter watches another cluster: its ID is %q, but that of these brokers is %q", ofExporter, ofBrokers)
 }
 
 func (r *run) plan() *verdict.GroupPlan { return &r.result.Answer.Plan }

@@ -31,38 +31,48 @@ var (
 	errNotShown = errors.New("the exporter does not show them within three polls")
 )
 
-// awaitPoll waits for the plan of a poll that began after this call, and for which isShown holds. It compares only times
-// of the exporter's clock. A request that fails is repeated until the wait ends, and its error is then the result.
+// awaitPoll waits for the plan of a poll that began after this call, and for which isShown holds.
 func (r *run) awaitPoll(ctx context.Context, isShown func() bool) error {
 	if r.plan().HasGap(verdict.NoHistory) {
 		r.report("Polling the cluster again.")
 	} else {
 		r.report("Waiting for the exporter's next poll.")
 	}
-	interval := r.result.Answer.Interval
-	deadline := r.Clock.Now().Add(model.MillisOf(maxPolls * min(max(interval, shortestPoll), longestPoll)))
+	ask := func() (started, now model.Instant, _ error) {
+		err := r.askForPlan(ctx)
+		return r.result.Answer.PollStarted, r.result.Answer.Now, err
+	}
+	return awaitNewPoll(ctx, r.Clock, r.result.Answer.Interval, ask, isShown)
+}
+
+// askExporter gets a new answer, and returns when its poll began and when it was given, both by the exporter's clock.
+type askExporter func() (started, now model.Instant, _ error)
+
+// awaitNewPoll asks until the answer is from a poll that began after this call, and isShown holds. It compares only times
+// of the exporter's clock. A request that fails is repeated until the wait ends, and its error is then the result.
+func awaitNewPoll(ctx context.Context, clock Clock, interval time.Duration, ask askExporter, isShown func() bool) error {
+	deadline := clock.Now().Add(model.MillisOf(maxPolls * min(max(interval, shortestPoll), longestPoll)))
 	pause := min(max(interval/10, shortestPause), longestPause)
 
 	var since model.Maybe[model.Instant]
 	newPolls := map[model.Instant]bool{}
 	for {
-		err := r.askForPlan(ctx)
+		started, now, err := ask()
 		if err == nil {
-			answer := &r.result.Answer
-			since = model.Known(since.Or(answer.Now))
+			since = model.Known(since.Or(now))
 			err = errNoPoll
-			if since.Or(0).Before(answer.PollStarted) {
+			if since.Or(0).Before(started) {
 				if isShown() {
 					return nil
 				}
-				newPolls[answer.PollStarted] = true
+				newPolls[started] = true
 				err = errNotShown
 			}
 		}
-		if len(newPolls) >= maxPolls || deadline.Before(r.Clock.Now().Add(model.MillisOf(pause))) {
+		if len(newPolls) >= maxPolls || deadline.Before(clock.Now().Add(model.MillisOf(pause))) {
 			return err
 		}
-		if err := r.sleep(ctx, pause); err != nil {
+		if err := sleep(ctx, clock, pause); err != nil {
 			return err
 		}
 	}
@@ -80,10 +90,10 @@ func (r *run) awaitGroupRead(ctx context.Context) error {
 }
 
 // awaitKafka calls read until that reports success, or for readLimit. Its error is only that of an interruption.
-func (r *run) awaitKafka(ctx context.Context, read func() (ok bool)) error {
-	deadline := r.Clock.Now().Add(model.MillisOf(readLimit))
-	for !read() && r.Clock.Now().Before(deadline) {
-		if err := r.sleep(ctx, readPause); err != nil {
+func awaitKafka(ctx context.Context, clock Clock, read func() (ok bool)) error {
+	deadline := clock.Now().Add(model.MillisOf(readLimit))
+	for !read() && clock.Now().Before(deadline) {
+		if err := sleep(ctx, clock, readPause); err != nil {
 			return err
 		}
 	}
@@ -100,8 +110,8 @@ func isTransient(err error) bool {
 // errInterrupted marks the error of a [Clock].
 var errInterrupted = errors.New("the run was interrupted, and can be repeated")
 
-func (r *run) sleep(ctx context.Context, d time.Duration) error {
-	if err := r.Clock.Sleep(ctx, d); err != nil {
+func sleep(ctx context.Context, clock Clock, d time.Duration) error {
+	if err := clock.Sleep(ctx, d); err != nil {
 		return fmt.Errorf("%w (%w)", errInterrupted, err)
 	}
 	return nil

@@ -49,7 +49,7 @@ func (r *run) awaitQuietTime(ctx context.Context) error {
 		return nil
 	}
 	if r.watch.err != nil {
-		if err := r.awaitKafka(ctx, func() bool { return r.beginWatch(ctx) }); err != nil {
+		if err := awaitKafka(ctx, r.Clock, func() bool { return r.beginWatch(ctx) }); err != nil {
 			return err
 		}
 	}
@@ -58,7 +58,7 @@ func (r *run) awaitQuietTime(ctx context.Context) error {
 		return nil
 	}
 	r.report("Checking that no consumer still commits.")
-	if err := r.sleep(ctx, rest); err != nil {
+	if err := sleep(ctx, r.Clock, rest); err != nil {
 		return err
 	}
 	return r.askForPlan(ctx)

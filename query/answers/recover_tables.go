@@ -241,9 +241,10 @@ func (names nameSet) maskedIn(text string) string {
 }
 
 // ErrorsToPrint returns the errors of the report. Without Detail, one stands for many that differ only in their topic.
-func (r RecoverReport) ErrorsToPrint() (errs []error) {
-	names := r.names()
-	for _, alike := range human.FoldUnless(r.Detail, r.Errors, func(err error) string { return names.maskedIn(err.Error()) }) {
+func (r RecoverReport) ErrorsToPrint() []error { return foldErrors(r.Detail, r.Errors, r.names()) }
+
+func foldErrors(detail bool, all []error, names nameSet) (errs []error) {
+	for _, alike := range human.FoldUnless(detail, all, func(err error) string { return names.maskedIn(err.Error()) }) {
 		err := alike[0]
 		if len(alike) > 1 {
 			err = fmt.Errorf("%w%s", err, moreLikeIt(len(alike)-1))

@@ -23,7 +23,9 @@ type RecoverReport struct {
 	Group          string
 	LastPlan       Recovery
 	ExecuteCommand string
-	Detail         bool // Detail gives each topic and partition its own row.
+	// RollbackCommand is the dry run of the way back.
+	RollbackCommand string
+	Detail          bool // Detail gives each topic and partition its own row.
 }
 
 // Print writes the report for a terminal. It calls printErrors before the last lines, which say what to do.
@@ -154,7 +156,8 @@ func (r RecoverReport) lastLines() (lines []string) {
 	case !r.Executed:
 		return append(lines, "Nothing was changed. "+r.startText())
 	case slices.ContainsFunc(r.Raises, isRaised):
-		lines = append(lines, `Once the group has caught up, undo the raises. The status page says under "Raised retention" when that is safe, and has the commands.`)
+		lines = append(lines, "Once the group has caught up, undo the raises with: "+r.RollbackCommand,
+			`The status page has Kafka's commands and the Strimzi patches for that under "Raised retention".`)
 	case len(r.Raises)+len(r.Offsets) == 0:
 		lines = append(lines, "Nothing was changed.")
 	}

@@ -3,6 +3,8 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,6 +29,9 @@ const (
 // The group must read all that the twin reads. If the operator has used the plan, it must also read every other unread record,
 // even one that it had skipped. It reads none twice, except by a rewind. The one exception is what retention deletes
 // before the operator has run the plan's first command: no step can act before it is taken.
+//
+// The operator then ends the incident with rollback, which must cost no record. Each topic has its first config again, unless
+// the command has said why not.
 func TestCureTwins(t *testing.T) {
 	for _, w := range []way{byNotification, byStatusPage, byRecover} {
 		t.Run(string(w), func(t *testing.T) {
@@ -46,7 +51,7 @@ func judgeCure(seed uint64, w way) judgement {
 		}
 		if r.hasAlert {
 			err := r.cure(w)
-			return judgement{script.kind, strings.Join(r.story.out.lines, "\n"), errors.Join(r.story.out.err, err)}
+			return judgement{script.kind + ", " + r.ending, strings.Join(r.story.out.lines, "\n"), errors.Join(r.story.out.err, err)}
 		}
 		script = newCureScript(script.random.Uint64(), topicsFor(seed))
 	}
@@ -64,7 +69,9 @@ type cureRun struct {
 	firstEnds map[*sim.Partition]model.Offset
 	// hasUsedPlan is set from the first command of the status page or the first run of recover --execute on.
 	hasUsedPlan bool
-	err         error
+	// ending says what rollback has done.
+	ending string
+	err    error
 }
 
 // curedPartition is what held on a partition when the operator began.
@@ -109,6 +116,10 @@ func (r *cureRun) cure(w way) error {
 	s, o := r.story, r.operator
 	s.Until(s.Elapsed() + 2*sim.Second) // The operator's steps then coincide with no commit and no poll.
 	r.noteBeginning()
+	firstConfigs := map[*sim.Topic]sim.Overrides{}
+	for _, t := range s.Topics {
+		firstConfigs[t] = t.Config().Original
+	}
 	o.work(func() {
 		o.obeyed = o.phone.last()
 		switch w {
@@ -125,7 +136,31 @@ func (r *cureRun) cure(w way) error {
 		r.awaitLateSkips()
 	})
 	s.finishTasks()
-	return errors.Join(r.err, r.checkReads())
+	if err := errors.Join(r.err, r.checkReads()); err != nil {
+		return err
+	}
+	return errors.Join(r.rollBack(firstConfigs), r.checkReads())
+}
+
+// rollBack lets the operator run rollback once the exporter has had time to call that safe, and then waits for a retention check.
+func (r *cureRun) rollBack(firstConfigs map[*sim.Topic]sim.Overrides) error {
+	s, o := r.story, r.operator
+	var result recovery.RollbackResult
+	o.work(func() {
+		o.wait(25 * sim.Minute)
+		result = o.runRollback()
+		o.wait(s.Check + s.Tick)
+	})
+	s.finishTasks()
+	r.ending = fmt.Sprint("rollback exits with ", result.Exit())
+	for t, first := range firstConfigs {
+		isRefused := func(o recovery.RestoreOutcome) bool { return o.Topic == t.Name && o.Status == recovery.Remains }
+		config := t.Config()
+		if !maps.Equal(config.Original, first) && !config.Extended() && !slices.ContainsFunc(result.Topics, isRefused) {
+			return fmt.Errorf("%s has the overrides %v after the rollback, and had %v", t.Name, config.Original, first)
+		}
+	}
+	return errors.Join(result.Errors...)
 }
 
 // drawNotification returns the last notification. In a third of the stories, that is the last that reached the operator, who

@@ -44,7 +44,8 @@ type exporter struct {
 	// alertsUnchecked is set if a story has its own judge of the alerts. Of the truth check, only that of the floors remains.
 	alertsUnchecked bool
 
-	// large, readsFiles, readsDisks and lossRecords are passed on to sim.Collector.
+	// These are passed on to sim.Collector.
+	excluded    []string
 	large       bool
 	readsFiles  bool
 	readsDisks  bool
@@ -95,6 +96,7 @@ func (e *exporter) control(action string) error {
 func (e *exporter) start() {
 	e.starts++
 	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, ReadsDisks: e.readsDisks, LossRecords: e.lossRecords}
+	e.collector.Excluded = e.excluded
 	e.engine = e.collector.NewEngine()
 	if e.stateFile.Len() > 0 {
 		saved, _, err := statefile.Decode(bytes.NewReader(e.stateFile.Bytes()))

@@ -220,6 +220,12 @@ func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
 	o.story.out.fail(fmt.Errorf("after %d runs, recover has not said to start billing", patience))
 }
 
+// runRollback runs rollback --execute for billing, as the last lines of recover say.
+func (o *operator) runRollback() recovery.RollbackResult {
+	o.logStep("rollback billing")
+	return o.story.rollback(recovery.Scope{Group: "billing"}, o.wait)
+}
+
 // startBy starts the consumers, unless a deadline passes during that step. An operator who has little time left hurries.
 func (o *operator) startBy(deadline model.Instant) bool {
 	o.wait(min(o.stepTime(), max(0, deadline.Sub(o.story.Now)/2/sim.Second*sim.Second)))

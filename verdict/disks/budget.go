@@ -87,6 +87,7 @@ type Topic struct {
 	limits    topicconfig.Limits
 	replicas  []replica
 	hasGrown  bool              // hasGrown is set once a poll has seen records arrive on some partition.
+	hasSizes  bool              // hasSizes is set if a leader has reported the size of its log.
 	requested map[*disk]float64 // requested is the cost of the raise that it waits for.
 }
 
@@ -108,7 +109,8 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 				}
 			}
 		}
-		ofLeader, _ := partition.Size.Get()
+		ofLeader, hasSize := partition.Size.Get()
+		t.hasSizes = t.hasSizes || hasSize
 		for _, id := range unlisted {
 			t.replicas = append(t.replicas, replica{LogOf(s, report, key, id, ofLeader.Bytes), b.fullestOf(id)})
 		}
@@ -138,6 +140,18 @@ func (t *Topic) Extra(raised topicconfig.Limits) (sum model.Bytes) {
 		}
 	}
 	return sum
+}
+
+// Excess estimates how much less disk space all replicas take once they have shrunk to the topic's limits.
+func (t *Topic) Excess() model.Maybe[model.Bytes] {
+	var excess, size model.Bytes
+	for _, r := range t.replicas {
+		size = model.Sum(size, r.Size)
+		if steady, bounded := r.under(t.limits).Steady(); bounded {
+			excess = model.Sum(excess, max(0, r.Size-steady.Mean))
+		}
+	}
+	return model.MaybeOf(excess, size > 0 || t.hasSizes)
 }
 
 // StatedExtra returns Extra for people to read, or 0 if it is unknown. Old timestamps or a purge can make a rate that was not

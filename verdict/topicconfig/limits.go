@@ -171,6 +171,14 @@ type Setting struct {
 	Source model.ConfigSource `json:"source"`
 }
 
+// NewSetting returns a setting of which it is only known whether it is inherited, and not from which kind of default.
+func NewSetting(value int64, isInherited bool) Setting {
+	if isInherited {
+		return Setting{value, model.SourceDefault}
+	}
+	return Setting{value, model.SourceTopic}
+}
+
 // Of returns the value and the source of the limit k in a topic's settings.
 func (k Key) Of(s model.Settings) Setting {
 	if k == RetentionMs {

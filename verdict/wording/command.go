@@ -34,16 +34,34 @@ func Tool(script string) Command { return Command{script, serverOption, bootstra
 
 // RecoverCommand returns the command that shows a group's plan. from is the exporter's address, or "" if none runs.
 func RecoverCommand(group, from string, options ...string) Command {
-	var rest Command
+	return ownCommand("recover", from, options...).forGroup(group)
+}
+
+// RollbackCommand returns the command that lists the raised topics that a group reads, or all of them if group is "".
+func RollbackCommand(group, from string) Command {
+	command := ownCommand("rollback", from)
+	if group == "" {
+		return command
+	}
+	return command.forGroup(group)
+}
+
+// ownCommand returns a command of this program that asks the exporter at from, and can reach the brokers.
+func ownCommand(name, from string, options ...string) Command {
+	c := slices.Concat(Command{"kafka-retention-exporter", name}, options)
 	if from != "" {
-		rest = Command{"--from=" + human.ShellWord(from)}
+		c = append(c, "--from="+human.ShellWord(from))
 	}
-	rest = slices.Concat(options, rest, Command{brokersOption})
-	start, name := Command{"kafka-retention-exporter", "recover"}, Command{human.ShellQuote(group)}
+	return append(c, brokersOption)
+}
+
+// forGroup returns a copy of an ownCommand with a group as its argument.
+func (c Command) forGroup(group string) Command {
+	name := Command{human.ShellQuote(group)}
 	if looksLikeFlag := strings.HasPrefix(group, "-") || strings.HasPrefix(group, "@"); looksLikeFlag {
-		return slices.Concat(start, rest, Command{"--"}, name)
+		return slices.Concat(c, Command{"--"}, name)
 	}
-	return slices.Concat(start, name, rest)
+	return slices.Concat(c[:2], name, c[2:])
 }
 
 // With returns a copy of c with further arguments, which it quotes where a shell needs that.

@@ -25,6 +25,7 @@ func TestManualDescribesEveryField(t *testing.T) {
 		{"reference/api.md", "Verdicts", jsonNames(verdict)},
 		{"reference/api.md", "Pairs", jsonNames(pair)},
 		{"reference/api.md", "The plan for a group", jsonNames(reflect.TypeFor[answers.Recovery]())},
+		{"reference/api.md", "The way back from a raise", jsonNames(reflect.TypeFor[answers.Rollback]())},
 		{"reference/api.md", "The history of a group", jsonNames(reflect.TypeFor[jsonHistory]())},
 		{"reference/api.md", "The record of a loss", jsonNames(reflect.TypeFor[jsonLoss]())},
 	} {

@@ -18,12 +18,19 @@ func (s *Server) ServeRecovery(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	switch body, err := query.Recovery(s.View().Last(), s.Now(), params.Get("group")); {
-	case errors.Is(err, engine.ErrNoPoll):
-		http.Error(w, err.Error(), http.StatusServiceUnavailable)
-	case err != nil:
-		http.Error(w, err.Error(), http.StatusNotFound)
-	default:
-		respond(w, req, body)
+	body, err := query.Recovery(s.View().Last(), s.Now(), params.Get("group"))
+	if err != nil {
+		refuseUnwatched(w, err)
+		return
 	}
+	respond(w, req, body)
+}
+
+// refuseUnwatched answers with the reason why the exporter knows nothing of a group or a topic.
+func refuseUnwatched(w http.ResponseWriter, err error) {
+	status := http.StatusNotFound
+	if errors.Is(err, engine.ErrNoPoll) {
+		status = http.StatusServiceUnavailable
+	}
+	http.Error(w, err.Error(), status)
 }

@@ -113,7 +113,7 @@ func TestOneBlockRestoresAllTopicsThatAreSafe(t *testing.T) {
 		raises = append(raises, raise)
 	}
 	section := protectionSection(pagesAfter(t, engine.Result{Raises: raises}, 0)("/"))
-	if got := captures(section, `class="command[^"]*">([^<]*)`); !slices.Equal(got, []string{strings.Join(want, "\n")}) || !strings.Contains(section, `id="restore"`) {
+	if got := captures(section, `class="command[^"]*">([^<]*)`); !slices.Equal(got, []string{`kafka-retention-exporter rollback --kafka.brokers="$BOOTSTRAP"`, strings.Join(want, "\n")}) || !strings.Contains(section, `id="restore"`) {
 		t.Errorf("blocks %q", got)
 	}
 	says(t, section, len(want), "The rollback deletes old records.")

@@ -65,9 +65,20 @@ type protectProblem struct {
 type restoreText struct {
 	// Messages say what each command deletes, and what that leaves out.
 	Messages []topicNote
+	// Cautions name the unread records that are left out, where no fold hides them.
+	Cautions     []topicNote
+	MoreCautions int // topics
+	// Rollback is the command that checks the topics anew and restores them.
+	Rollback string
 	Block    commandBlock
 	Change   configChange
 }
+
+// maxOpenRestores is for how many topics the messages are shown without a fold.
+const maxOpenRestores = 3
+
+// IsFolded reports whether the messages are in a fold.
+func (r *restoreText) IsFolded() bool { return len(r.Messages) > maxOpenRestores }
 
 // topicNote folds the topics that have the same note and nothing else.
 type topicNote struct{ Topics, Note string }
@@ -122,7 +133,7 @@ func (s scene) protection(groups, topics model.Selection) protection {
 			out.Noted++
 		}
 	}
-	out.Restore = restoreOf(raised)
+	out.Restore = restoreOf(raised, s.rollbackCommand(groups))
 	raised = slices.DeleteFunc(raised, func(t *topicFacts) bool { return t.rank() == 1 && t.raise.Safe }) // Restore has those.
 	slices.SortStableFunc(raised, func(a, b *topicFacts) int { return cmp.Or(b.rank()-a.rank(), cmp.Compare(a.End, b.End)) })
 	for _, t := range raised[:min(len(raised), shownRaised)] {
@@ -213,15 +224,28 @@ func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	return out
 }
 
+// rollbackCommand returns the dry run for the topics of the only selected group, or else for all topics.
+func (s scene) rollbackCommand(groups model.Selection) string {
+	var group string
+	if len(groups) == 1 {
+		group = groups[0]
+	}
+	return wording.RollbackCommand(group, s.Address).Line(wording.NoLogin)
+}
+
 // restoreOf returns the rollbacks that are safe, however many topics the section leaves out.
-func restoreOf(topics []*topicFacts) *restoreText {
-	var restore restoreText
+func restoreOf(topics []*topicFacts, rollbackCommand string) *restoreText {
+	restore := restoreText{Rollback: rollbackCommand}
+	cautioned := map[string][]string{}
 	var commands, patches []string
 	for _, t := range topics {
 		if t.raise == nil || !t.raise.Safe {
 			continue
 		}
 		restore.Messages = append(restore.Messages, topicNote{t.Topic, strings.TrimSuffix(t.raise.Message, ":") + "."})
+		if caution := t.raise.LeavesOut; caution != "" {
+			cautioned[caution] = append(cautioned[caution], t.Topic)
+		}
 		commands = append(commands, human.Escape(t.raise.Command))
 		if t.raise.Strimzi != "" {
 			patches = append(patches, human.Escape(t.raise.Strimzi))
@@ -229,6 +253,9 @@ func restoreOf(topics []*topicFacts) *restoreText {
 	}
 	if len(commands) == 0 {
 		return nil
+	}
+	if restore.IsFolded() {
+		restore.Cautions, restore.MoreCautions = topicNotes(cautioned)
 	}
 	restore.Block = commandBlock{"restore-commands", strings.Join(commands, "\n")}
 	restore.Change = patchesOf("restore", strings.Join(patches, "\n"))

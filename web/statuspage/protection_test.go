@@ -172,11 +172,27 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)
-	safe := "The old retention of 1 topic is safe again. Restoring it deletes the records beyond it. orders: Restore it. restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders"
-	for url, want := range map[string]string{"/": safe + " Topic clicks Rollback not safe yet It would lose records.", billingPage: safe, billingPair: safe} {
+	safe := "The old retention of 1 topic is safe again. Restoring it deletes the records beyond it. orders: Restore it. " +
+		"Set BOOTSTRAP to a broker's address, and run this. It changes nothing, and prints the command that checks all groups again and restores the topics. " +
+		`kafka-retention-exporter rollback GROUP--kafka.brokers="$BOOTSTRAP" ` +
+		"Or use Kafka's tool, which checks nothing. restore orders If Strimzi or Terraform manages the topic " + topicconfig.StrimziNote + " patch orders"
+	ofAll, ofGroup := strings.Replace(safe, "GROUP", "", 1), strings.Replace(safe, "GROUP", "'billing' ", 1)
+	for url, want := range map[string]string{"/": ofAll + " Topic clicks Rollback not safe yet It would lose records.", billingPage: ofGroup, billingPair: ofGroup} {
 		if got := words(protectionSection(get(url))); got != "Raised retention "+want {
 			t.Errorf("%s: %s", url, got)
 		}
+	}
+}
+
+func TestNoFoldHidesTheRecordsThatARollbackLeavesOut(t *testing.T) {
+	const note = "That leaves out the unread records of group audit."
+	var raises []rollback.Raise
+	for _, topic := range []string{"a", "b", "c", "d"} {
+		raises = append(raises, rollback.Raise{Topic: topic, Safe: true, Message: note, LeavesOut: note, Command: "restore"})
+	}
+	beforeFold, _, _ := strings.Cut(protectionSection(pagesAfter(t, engine.Result{Raises: raises}, 0)("/")), "<details")
+	if !strings.Contains(words(beforeFold), "a, b, c, d: "+note) {
+		t.Errorf("the section begins with %s", beforeFold)
 	}
 }
 

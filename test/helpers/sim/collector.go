@@ -39,6 +39,8 @@ type Collector struct {
 	ReadsFiles bool
 	// ReadsDisks is set if the brokers report their free disk space.
 	ReadsDisks bool
+	// Excluded has the groups that its filters exclude, sorted.
+	Excluded []string
 	// LossRecords, if positive, replaces losses.MaxRecords.
 	LossRecords int
 
@@ -138,7 +140,10 @@ func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	if missing.Group != "" {
 		c.failGroup(s, missing)
 	}
-	s.GroupsSeen = len(s.Groups)
+	s.GroupsSeen, s.GroupsUnwatched = len(s.Groups), c.Excluded
+	for _, name := range c.Excluded {
+		delete(s.Groups, name)
+	}
 	c.last = *s
 	return s
 }

@@ -1,0 +1,136 @@
+package rollback
+
+// This file has what the command rollback must know of a raise to check it against Kafka.
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/disks"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// Restore is the way back from the raise of one topic, as one poll has judged it.
+type Restore struct {
+	Topic      string
+	TopicID    model.TopicID // TopicID is zero if the brokers report none.
+	Partitions int32
+	// Limits has retention.ms and then retention.bytes.
+	Limits [numLimits]Limit
+	// Freed estimates how much less disk space all replicas take under the old limits.
+	Freed model.Maybe[model.Bytes]
+	// Refusal says in whole sentences why the command must not restore the topic. It is empty only if a rollback is safe, and
+	// that answer leaves out nobody's records.
+	Refusal string
+	// ChangedLater is set if someone changed the raised limits again while no group was at risk.
+	ChangedLater bool
+	// Readers has the groups that the poll has judged on the topic. It is empty if there is a Refusal.
+	Readers []Reader
+}
+
+// Limit is a retention limit before and after a rollback.
+type Limit struct {
+	Raised  bool
+	Present topicconfig.Setting
+	// Old has the value under which the rollback was judged. It is Present unless the limit is raised.
+	Old topicconfig.Setting
+}
+
+// Reader is a group that a poll has judged on a topic.
+type Reader struct {
+	Group string
+	// Unchecked is set if the group's offsets in Kafka do not matter: it need not read the topic, or stores them elsewhere.
+	Unchecked  bool
+	HasMembers bool
+	Positions  []Position
+}
+
+// Position is where a group stood on a partition.
+type Position struct {
+	Partition int32
+	Committed model.Maybe[model.Offset]
+	Proof     Proof
+}
+
+// Proof is the commit that shows that a group still reads a partition. A poll cannot, because it notices a stall only after
+// some minutes. The values appear in the JSON field "proof".
+type Proof string
+
+// These are the values of a Proof.
+const (
+	ReachesEnd Proof = "reaches_end" // The group must read all that the log held when the command began.
+	Advances   Proof = "advances"    // The group is behind and reads fast enough, so any later commit will do.
+	NoProof    Proof = "none"        // The group is a job on schedule, or has nothing to read here.
+)
+
+// Restore returns the way back from a raise. s and report must be those of the raise's poll.
+func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.Budget) Restore {
+	topic := s.Topics[r.Topic]
+	restore := Restore{
+		Topic: r.Topic, TopicID: topic.ID, Partitions: topic.Partitions, Limits: r.limits, Refusal: r.refusal, ChangedLater: r.changedLater,
+	}
+	if r.readers != nil {
+		restore.Readers = *r.readers
+	}
+	var old topicconfig.Limits
+	for i, k := range topicconfig.Keys() {
+		old = old.With(k, r.limits[i].Old.Value)
+	}
+	restore.Freed = budget.Topic(s, report, r.Topic, old).Excess()
+	return restore
+}
+
+// judgedReaders returns the groups of a topic. all has the forecasts of all groups under the old limits.
+func judgedReaders(p *Poll, topic string, all *forecast.TopicReport) (readers []Reader) {
+	isExempt := func(group string) bool { return p.Readers.Of(p.Snapshot, group, topic).Exempt() }
+	for pairs := range byGroup(all.Pairs) {
+		name := pairs[0].Key.Group
+		group := p.Snapshot.Groups[name]
+		reader := Reader{Group: name, Unchecked: isExempt(name) || group.Kind == model.KindExternal, HasMembers: group.HasMembers()}
+		for i := 0; i < len(pairs) && !reader.Unchecked; i++ {
+			f := &pairs[i]
+			reader.Positions = append(reader.Positions, Position{f.Key.Partition, f.Position.Committed(), proofFor(f, all.At)})
+		}
+		readers = append(readers, reader)
+	}
+	for name := range p.Report.UnknownGroups {
+		if isExempt(name) {
+			readers = append(readers, Reader{Group: name, Unchecked: true})
+		}
+	}
+	slices.SortFunc(readers, func(a, b Reader) int { return strings.Compare(a.Group, b.Group) })
+	return readers
+}
+
+// keepsPaceRatio is the share of the produce rate at which a group that is behind must lately have read. The rest allows for
+// the error of both rates.
+const keepsPaceRatio = 0.95
+
+// proofFor returns the proof for a forecast under the old limits.
+func proofFor(f *forecast.Pair, now model.Instant) Proof {
+	read, readIsKnown := f.Pace.RecentRead.Get()
+	written, writtenIsKnown := f.Pace.RecentWritten.Get()
+	keepsPace := readIsKnown && writtenIsKnown && read >= keepsPaceRatio*written
+	losesNothing := f.AtItsRate.At == model.Known(model.Forever)
+	unread := f.Unconsumed.Offsets
+	if f.Status.Expected() {
+		unread = f.Backlog.Offsets
+	}
+	commitsHere := f.Status.Expected() && f.Position.IsCommitted()
+	hasNothingToRead := !commitsHere && unread == model.Known[model.Offset](0)
+	switch {
+	case isJobOnSchedule(f, now), hasNothingToRead, f.Status == forecast.StatusRemainder:
+		return NoProof
+	case f.State == model.Known(forecast.Progressing) && keepsPace && losesNothing:
+		return Advances
+	}
+	return ReachesEnd
+}
+
+// isJobOnSchedule reports whether a group runs at regular times, is not overdue, and loses nothing before its next run.
+func isJobOnSchedule(f *forecast.Pair, now model.Instant) bool {
+	return verdict.OnSchedule(f) && f.Pace.RunPeriod.IsKnown() && now <= f.Pace.RunDueBy.Or(model.Forever)
+}

@@ -1,0 +1,32 @@
+package command
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+
+	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/query/answers"
+)
+
+// rollbackRoute answers with 404 and a reason for a group or a topic that the exporter does not watch.
+const rollbackRoute = "rollback"
+
+// Raises returns the exporter's raises in a scope.
+func (r Running) Raises(ctx context.Context, scope recovery.Scope) (recovery.Raises, error) {
+	params := url.Values{"topic": scope.Topics}
+	if scope.Group != "" {
+		params.Set("group", scope.Group)
+	}
+	var out answers.Rollback
+	err := r.request(ctx, rollbackRoute, params, func(res *http.Response) error {
+		if err := (target{result: &out}).decode(res); err != nil {
+			return err
+		}
+		if !out.PollStarted.IsKnown() || !out.Now.IsKnown() || out.Topics == nil {
+			return errNotAnExporter
+		}
+		return nil
+	})
+	return out.Raises(), err
+}

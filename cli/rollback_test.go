@@ -1,0 +1,101 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+func TestRollbackRefusesBadArguments(t *testing.T) {
+	for want, args := range map[string][]string{
+		"rollback needs --from":    {"billing", "--kafka.brokers=localhost:9092"},
+		"--execute needs a group":  {"--from=localhost:10059", "--execute"},
+		"--all cannot be combined": {"billing", "--from=localhost:10059", "--all"},
+		"of a topic is empty":      {"--from=localhost:10059", "--topic=", "--execute"},
+		"rollback takes one group": {"billing", "audit", "--from=localhost:10059"},
+		"--force is a flag of":     {"billing", "--from=localhost:10059", "--force"},
+		"kafka.brokers":            {"billing", "--from=localhost:10059", "--execute"},
+	} {
+		if exit, out, errOut := runCLI(t, append([]string{"rollback"}, args...)...); exit != 2 || out != "" || !strings.Contains(errOut, want) {
+			t.Errorf("%q exits with %d:\n%s%s", args, exit, out, errOut)
+		}
+	}
+}
+
+// serveRaises starts an exporter on which 150 topics were raised. The last 50 have a stopped group.
+func serveRaises(t *testing.T) (from string) {
+	const hour = 3_600_000
+	raises := recovery.Raises{PollStarted: 1000, Now: 2000}
+	for i := range 150 {
+		restore := rollback.Restore{Topic: fmt.Sprintf("t%03d", i), Freed: model.Known[model.Bytes](1 << 20)}
+		restore.Limits[0] = rollback.Limit{Raised: true, Present: topicconfig.NewSetting(9*hour, false), Old: topicconfig.NewSetting(int64(1+i%2)*hour, false)}
+		if i >= 100 {
+			restore.Refusal = "A rollback would still lose records of group \x1b[31maudit."
+		}
+		raises.Restores = append(raises.Restores, restore)
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		must(t, json.NewEncoder(w).Encode(answers.NewRollback(raises)))
+	}))
+	t.Cleanup(server.Close)
+	return "--from=" + server.URL
+}
+
+func TestTheDryRunOfRollbackFitsOnAScreen(t *testing.T) {
+	from := serveRaises(t)
+	want := `Going back is safe on 100 of 150 raised topics. That frees about 100 MiB on all replicas together.
+
+TOPIC                   LIMIT         RAISED  OLD       FREES    STATUS
+100 topics (t000, ...)  retention.ms  9h      1h to 2h  100 MiB  safe
+50 topics (t100, ...)   retention.ms  9h      1h to 2h  50 MiB   stays raised
+
+50 topics (t100, ...): A rollback would still lose records of group \x1b[31maudit.
+
+Use --detail to list everything.
+If a group that is named here need not read, delete it or give it required: false. The status page says more under "Raised retention".
+Nothing was changed. A rollback deletes the records beyond the old limits. To check all groups in Kafka and restore what is safe, run: ` +
+		program + " rollback " + from + ` --kafka.brokers="$BOOTSTRAP" --all --execute` + "\n"
+	if exit, out, errOut := runCLI(t, "rollback", from); exit != 1 || out != want {
+		t.Errorf("exit code %d:\n%s%s", exit, out, errOut)
+	}
+	if _, out, _ := runCLI(t, "rollback", from, "--detail", "--", "-x"); strings.Count(out, "retention.ms") != 150 || !strings.HasSuffix(out, "--execute -- -x\n") {
+		t.Errorf("with --detail:\n%s", out)
+	}
+	_, out, _ := runCLI(t, "rollback", from, "--output=json")
+	var result answers.RollbackJSON
+	must(t, json.Unmarshal([]byte(out), &result))
+	if result.Exit != 1 || len(result.Topics) != 150 || result.Topics[0].Status != recovery.Planned || result.Topics[149].Status != recovery.Remains {
+		t.Errorf("the JSON is %.2000s", out)
+	}
+}
+
+func TestRollbackWithAnExporter(t *testing.T) {
+	t.Parallel()
+	c, writes := startLosingGroup(t)
+	from := watchedFrom(t, c)
+	for _, run := range []struct {
+		args []string
+		exit int
+		want string
+	}{
+		{[]string{"billing"}, 0, "no raised retention"},
+		{[]string{"--all", "--execute", c.brokers}, 0, "Nothing was changed."},
+		{[]string{"biling"}, 2, "the topics of the group 'biling' are unknown"},
+		{[]string{"--topic=order"}, 2, "watches no topic 'order'"},
+	} {
+		exit, out, errOut := runCLI(t, append([]string{"rollback", from}, run.args...)...)
+		if exit != run.exit || !strings.Contains(out+errOut, run.want) || writes.Load() > 0 {
+			t.Errorf("%q exits with %d:\n%s%s", run.args, exit, out, errOut)
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/verdict/disks"
+)
+
+// Restores returns the ways back from the raises on some topics that a group reads. An empty group or selection stands for all.
+// Any error but ErrNoPoll means that the exporter does not watch the group or one of the topics.
+func (r *Result) Restores(group string, topics model.Selection) (restores []rollback.Restore, _ error) {
+	if r.Report == nil {
+		return nil, ErrNoPoll
+	}
+	for _, topic := range topics {
+		if _, isWatched := r.Snapshot.Topics[topic]; !isWatched {
+			return nil, fmt.Errorf("the exporter watches no topic %s", human.ShellQuote(human.Escape(topic)))
+		}
+	}
+	var read []string
+	if group != "" {
+		var err error
+		if read, err = r.Planner().TopicsOf(group); err != nil {
+			return nil, fmt.Errorf("the topics of the group %s are unknown: %w", human.ShellQuote(human.Escape(group)), err)
+		}
+	}
+	budget := disks.NewBudget(r.Snapshot)
+	for _, raise := range r.Raises {
+		if topics.Matches(raise.Topic) && (group == "" || slices.Contains(read, raise.Topic)) {
+			restores = append(restores, raise.Restore(r.Snapshot, r.Report, budget))
+		}
+	}
+	return restores, nil
+}

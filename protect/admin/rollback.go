@@ -1,0 +1,64 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/recovery"
+)
+
+var _ recovery.RollbackKafka = Recovery{}
+
+// Settings asks each broker with a replica of the topics for their limits and its defaults. All must answer, because each
+// applies its own default.
+func (r Recovery) Settings(ctx context.Context, topics []string) map[string]recovery.TopicSettings {
+	m, metadataErr := r.metadata(ctx, topics)
+	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, configsRequest)
+	replicas := m.replicas()
+	out := map[string]recovery.TopicSettings{}
+	for _, topic := range topics {
+		described := m.topics[topic]
+		settings := recovery.TopicSettings{ID: described.TopicID, Partitions: int32(len(described.Partitions))}
+		settings.Err = cmp.Or(metadataErr, m.checkTopic(topic))
+		for _, broker := range slices.Sorted(maps.Keys(replies)) {
+			if replicas[broker][topic] == nil {
+				continue
+			}
+			limits, defaultsErr, err := settingsOf(replies[broker], topic)
+			settings.Replicas = append(settings.Replicas, limits)
+			settings.DefaultsErr, settings.Err = cmp.Or(settings.DefaultsErr, defaultsErr), cmp.Or(settings.Err, err)
+		}
+		if len(settings.Replicas) == 0 {
+			settings.Err = cmp.Or(settings.Err, errIncomplete)
+		}
+		out[topic] = settings
+	}
+	return out
+}
+
+// ProtectState reads a state topic of protect, without fencing its writer. One that does not exist is empty.
+func (r Recovery) ProtectState(ctx context.Context, stateTopic string) (protect.State, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	m, err := r.metadata(ctx, []string{stateTopic})
+	switch err = cmp.Or(err, m.checkTopic(stateTopic)); {
+	case errors.Is(err, protect.ErrNoTopic):
+		return protect.State{}, nil
+	case errors.Is(err, recovery.ErrDenied): // Kafka does not say whether such a topic exists.
+		return protect.State{}, &DeniedError{acl.ReadState, stateTopic}
+	case err != nil:
+		return protect.State{}, err
+	}
+	if r.stateTopic != stateTopic {
+		r.stateTopic, r.state = stateTopic, stateCopy{}
+	}
+	values, err := r.Load(ctx)
+	return protect.Decode(values), err
+}

@@ -1,0 +1,326 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/policy"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+const (
+	// commitWait is how long a rollback waits for the commits that show that the groups still read. Few consumers commit more rarely.
+	commitWait = 10 * time.Minute
+	// The pause between two readings of all groups is a quarter of the time that it has waited, within these bounds.
+	shortestCommitPause = 2 * time.Second
+	longestCommitPause  = 30 * time.Second
+)
+
+var errNotRestored = errors.New("the change was accepted, but a broker still reports the raised limit")
+
+// Rollback restores the old limits of raised topics. That deletes records, so it leaves a topic alone unless both a new poll
+// and Kafka show that no group needs them. It remembers nothing, and can be repeated.
+type Rollback struct {
+	Kafka  RollbackKafka
+	Raises RaiseSource
+	Clock  Clock
+	// Progress gets a sentence for each wait. It may be nil.
+	Progress func(line string)
+}
+
+// rollbackRun is the state of one call of Run.
+type rollbackRun struct {
+	Rollback
+	scope       Scope
+	clusterID   string
+	latest      Raises
+	hasReported bool
+	outcomes    map[string]*RestoreOutcome
+	// open has the sorted topics that are not decided yet.
+	open []string
+	// firstLogs has their logs at the start of the run.
+	firstLogs map[model.PartitionKey]Log
+}
+
+// Run restores the topics of a scope for which that is safe.
+func (b Rollback) Run(ctx context.Context, scope Scope) RollbackResult {
+	r := &rollbackRun{Rollback: b, scope: scope, outcomes: map[string]*RestoreOutcome{}}
+	err := r.begin(ctx)
+	if err == nil && len(r.open) > 0 {
+		err = r.awaitPoll(ctx)
+	}
+	if err == nil && len(r.open) > 0 {
+		err = r.restoreAll(ctx)
+	}
+	return r.finish(err)
+}
+
+// begin gets the raised topics, leaves out those that Kafka has restored already, and notes where the logs of the others end.
+func (r *rollbackRun) begin(ctx context.Context) (err error) {
+	if r.clusterID, err = r.Kafka.ClusterID(ctx); err != nil {
+		return fmt.Errorf("cannot reach Kafka: %w", err)
+	}
+	if r.clusterID == "" {
+		return errors.New("the brokers report no cluster ID, so it is unknown whether the exporter watches this cluster")
+	}
+	if err := r.ask(ctx); err != nil {
+		return err
+	}
+	for _, restore := range r.latest.Restores {
+		r.outcomes[restore.Topic] = &RestoreOutcome{Restore: restore, Status: Remains}
+	}
+	r.open = slices.Sorted(maps.Keys(r.outcomes))
+	settings, err := r.readSettings(ctx)
+	if err != nil || len(r.open) == 0 {
+		return err
+	}
+	var partitions []model.PartitionKey
+	for _, topic := range r.open {
+		for n := range settings[topic].Partitions {
+			partitions = append(partitions, model.PartitionKey{Topic: topic, Partition: n})
+		}
+	}
+	err = awaitKafka(ctx, r.Clock, func() bool {
+		r.firstLogs = r.Kafka.Logs(ctx, partitions)
+		return !slices.ContainsFunc(partitions, func(key model.PartitionKey) bool { return isTransient(r.firstLogs[key].Err) })
+	})
+	for key, log := range r.firstLogs {
+		if log.Err != nil {
+			r.settle(key.Topic, Failed, log.Err)
+		}
+	}
+	return err
+}
+
+// ask replaces the latest answer, unless the new one must be refused.
+func (r *rollbackRun) ask(ctx context.Context) error {
+	raises, err := r.scope.ask(ctx, r.Raises)
+	if err != nil {
+		return err
+	}
+	if raises.ClusterID != r.clusterID {
+		return otherCluster(raises.ClusterID, r.clusterID)
+	}
+	r.latest = raises
+	return nil
+}
+
+// awaitPoll waits for the answer of a poll that began after this call.
+func (r *rollbackRun) awaitPoll(ctx context.Context) error {
+	r.report("Waiting for the exporter's next poll.")
+	ask := func() (started, now model.Instant, _ error) {
+		err := r.ask(ctx)
+		return r.latest.PollStarted, r.latest.Now, err
+	}
+	return awaitNewPoll(ctx, r.Clock, r.latest.Interval, ask, func() bool { return true })
+}
+
+// restoreAll restores each open topic as soon as all its checks pass together, and waits for the commits that some lack.
+func (r *rollbackRun) restoreAll(ctx context.Context) error {
+	began := r.Clock.Now()
+	for round := 0; ; round++ {
+		if err := r.restoreProven(ctx); err != nil {
+			return err
+		}
+		waited := r.Clock.Now().Sub(began).Duration()
+		if len(r.open) == 0 || waited >= commitWait {
+			r.open = nil // Each has its refusal.
+			return nil
+		}
+		if round == 0 {
+			r.report(fmt.Sprintf("Waiting up to %s for the groups of %s. %s",
+				human.Words(model.MillisOf(commitWait)), human.Count(len(r.open), "topic"), r.outcomes[r.open[0]].Refusal))
+		}
+		if err := sleep(ctx, r.Clock, min(max(waited/4, shortestCommitPause), longestCommitPause)); err != nil {
+			return err
+		}
+		if err := r.ask(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// restoreProven checks the open topics against the latest answer and Kafka, and restores those that pass in one request. The
+// limits are read last, so that hardly any time lies between that reading and the change.
+func (r *rollbackRun) restoreProven(ctx context.Context) error {
+	r.takeAnswer()
+	var state protect.State
+	var groups []Group
+	var err error
+	if len(r.open) > 0 {
+		if state, groups, err = r.readCluster(ctx); err != nil {
+			return err
+		}
+	}
+	settings, err := r.readSettings(ctx)
+	if err != nil {
+		return err
+	}
+	index := indexGroups(groups)
+	var proven []string
+	for _, topic := range slices.Clone(r.open) {
+		outcome := r.outcomes[topic]
+		refusal, err := checkSettings(outcome.Restore, settings[topic])
+		if state.MayExtend(topic, settings[topic].ID) {
+			refusal = "protect has extended it, and restores it by itself."
+		}
+		mayPass := false
+		if refusal == "" && err == nil {
+			refusal, mayPass = checkGroups(outcome.Restore, index, r.firstLogs)
+		}
+		switch {
+		case err != nil:
+			r.settle(topic, Failed, err)
+		case refusal == "":
+			proven = append(proven, topic)
+		case mayPass:
+			outcome.Refusal = refusal
+		default:
+			r.refuse(topic, refusal)
+		}
+	}
+	return r.alter(ctx, proven)
+}
+
+// takeAnswer brings the open topics up to date with the latest answer, and refuses those that it does not call safe.
+func (r *rollbackRun) takeAnswer() {
+	isListed := map[string]bool{}
+	for _, restore := range r.latest.Restores {
+		topic := restore.Topic
+		isListed[topic] = true
+		first := r.outcomes[topic]
+		if first != nil && !slices.Contains(r.open, topic) {
+			continue
+		}
+		r.outcomes[topic] = &RestoreOutcome{Restore: restore, Status: Remains}
+		_, hasAllLogs := r.firstLogs[model.PartitionKey{Topic: topic, Partition: restore.Partitions - 1}]
+		if refusal := r.scope.refusal(restore); refusal != "" || !hasAllLogs {
+			r.refuse(topic, cmp.Or(refusal, "It was raised, or has got partitions, while this command ran."+runAgain))
+		}
+	}
+	for _, topic := range slices.Clone(r.open) {
+		if !isListed[topic] {
+			r.refuse(topic, "The exporter no longer reports its raise."+runAgain)
+		}
+	}
+}
+
+// readCluster reads protect's state and all groups.
+func (r *rollbackRun) readCluster(ctx context.Context) (state protect.State, groups []Group, err error) {
+	stateTopic := cmp.Or(r.latest.StateTopic, policy.DefaultStateTopic)
+	interrupted := awaitKafka(ctx, r.Clock, func() bool {
+		if state, err = r.Kafka.ProtectState(ctx, stateTopic); err != nil {
+			err = fmt.Errorf("cannot tell whether protect has extended a topic: %w", err)
+		} else if groups, err = r.Kafka.Groups(ctx, r.open); err != nil {
+			err = fmt.Errorf("cannot see all groups: %w", err)
+		}
+		return !isTransient(err)
+	})
+	return state, groups, cmp.Or(interrupted, err)
+}
+
+// readSettings reads the limits of the open topics, and settles those that cannot be read or have their old limits.
+func (r *rollbackRun) readSettings(ctx context.Context) (settings map[string]TopicSettings, _ error) {
+	if len(r.open) == 0 {
+		return nil, nil
+	}
+	err := awaitKafka(ctx, r.Clock, func() bool {
+		settings = r.Kafka.Settings(ctx, r.open)
+		return !slices.ContainsFunc(r.open, func(topic string) bool { return isTransient(settings[topic].Err) })
+	})
+	for _, topic := range slices.Clone(r.open) {
+		switch present := settings[topic]; {
+		case present.Err != nil:
+			r.settle(topic, Failed, present.Err)
+		case isRestored(r.outcomes[topic].Restore, present):
+			r.settle(topic, Unchanged, nil)
+		}
+	}
+	return settings, err
+}
+
+// alter sends the old limits of some topics, and waits until every replica reports them. A request that has failed may take
+// effect too.
+func (r *rollbackRun) alter(ctx context.Context, topics []string) error {
+	if len(topics) == 0 {
+		return nil
+	}
+	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
+	for _, topic := range topics {
+		changes[topic] = oldSettings(r.outcomes[topic].Restore)
+	}
+	errs := r.Kafka.Alter(ctx, changes)
+	var waiting []string
+	for _, topic := range topics {
+		switch err := errs[topic]; {
+		case err == nil:
+			r.settle(topic, Unclear, errNotRestored)
+		case isTransient(err):
+			r.settle(topic, Unclear, mayTakeEffect(err))
+		default:
+			r.settle(topic, Failed, err)
+			continue
+		}
+		waiting = append(waiting, topic)
+	}
+	if len(waiting) == 0 {
+		return nil
+	}
+	return awaitKafka(ctx, r.Clock, func() bool {
+		present := r.Kafka.Settings(ctx, waiting)
+		waiting = slices.DeleteFunc(waiting, func(topic string) bool {
+			isDone := isRestored(r.outcomes[topic].Restore, present[topic])
+			if isDone {
+				r.settle(topic, Done, nil)
+			}
+			return isDone
+		})
+		return len(waiting) == 0
+	})
+}
+
+// settle gives a topic a status other than Remains, and takes it from the open ones.
+func (r *rollbackRun) settle(topic string, status Status, err error) {
+	r.refuse(topic, "")
+	r.outcomes[topic].Status, r.outcomes[topic].Err = status, err
+}
+
+// refuse leaves a topic raised, and takes it from the open ones.
+func (r *rollbackRun) refuse(topic, refusal string) {
+	r.outcomes[topic].Refusal = refusal
+	r.open = slices.DeleteFunc(r.open, func(open string) bool { return open == topic })
+}
+
+// finish returns the result. err has ended the run, or is nil.
+func (r *rollbackRun) finish(err error) RollbackResult {
+	result := RollbackResult{Executed: true, HasReported: r.hasReported, Part: r.latest.Part}
+	var failed failures
+	for _, topic := range slices.Sorted(maps.Keys(r.outcomes)) {
+		outcome := *r.outcomes[topic]
+		failed.add(topic, outcome.Err)
+		if slices.Contains(r.open, topic) {
+			outcome.Status, outcome.Refusal, outcome.Err = Failed, "", err
+		}
+		result.Topics = append(result.Topics, outcome)
+	}
+	if err != nil {
+		result.Errors = []error{err}
+	}
+	result.Errors = append(result.Errors, failed.errors("restore")...)
+	return result
+}
+
+func (r *rollbackRun) report(line string) {
+	if r.Progress != nil {
+		r.hasReported = true
+		r.Progress(line)
+	}
+}

@@ -1,0 +1,73 @@
+package recovery
+
+import (
+	"context"
+	"time"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// RollbackKafka reads and changes a cluster for a rollback. Its first three methods are those of [Kafka].
+type RollbackKafka interface {
+	ClusterID(ctx context.Context) (string, error)
+	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]Log
+	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
+	// Settings reads the limits from each replica. The result has an entry for each topic.
+	Settings(ctx context.Context, topics []string) map[string]TopicSettings
+	// Groups returns every group of the cluster, with its offsets on the topics. It fails unless the list is known to be whole.
+	// The login must have Describe on those topics, which Settings shows.
+	Groups(ctx context.Context, topics []string) ([]Group, error)
+	// ProtectState reads a state topic of protect. One that does not exist is empty.
+	ProtectState(ctx context.Context, stateTopic string) (protect.State, error)
+}
+
+// TopicSettings are the limits that all replicas of a topic report. If Err is set, the other fields mean nothing.
+type TopicSettings struct {
+	ID         model.TopicID // ID is zero if the brokers report none.
+	Partitions int32
+	// Replicas has one entry for each broker with a replica, and at least one.
+	Replicas []map[topicconfig.Key]protect.Config
+	// DefaultsErr is set if the brokers' defaults in Replicas are unknown.
+	DefaultsErr error
+	Err         error
+}
+
+// Group is a group as its coordinator shows it.
+type Group struct {
+	Name    string
+	Offsets map[model.PartitionKey]model.Offset
+	// HasAnyOffset also counts the offsets on other topics.
+	HasAnyOffset bool
+	HasMembers   bool
+	// Topics has those that its members subscribe to or are assigned. TopicsUnknown is set if some member does not show them,
+	// as during a rebalance.
+	Topics        map[string]bool
+	TopicsUnknown bool
+}
+
+// RaiseSource asks an exporter for the raises of one [Scope].
+type RaiseSource func(context.Context) (Raises, error)
+
+// Raises has the ways back from some raises, and the poll that has judged them.
+type Raises struct {
+	Restores []rollback.Restore
+	// Part says in a clause why the exporter may not know all raises, or is empty.
+	Part string
+	// StateTopic is empty unless the exporter runs protect.
+	StateTopic string
+
+	// These fields are as in an [Answer].
+	ClusterID        string
+	PollStarted, Now model.Instant
+	Interval         time.Duration
+	Stale            bool
+}
+
+// Scope selects the raised topics that a group reads, among some topics. An empty field stands for all.
+type Scope struct {
+	Group  string
+	Topics model.Selection
+}

@@ -1,0 +1,271 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// raisedWorld is a cluster and an exporter in virtual time. orders was raised from an hour to nine, and billing is at its log end.
+type raisedWorld struct {
+	now model.Instant
+	// These are what the exporter says. edit changes each answer.
+	restore rollback.Restore
+	edit    func(*Raises)
+	// These are what Kafka has.
+	clusterID  string
+	limits     map[topicconfig.Key]protect.Config
+	settings   TopicSettings
+	groups     []Group
+	stateTopic map[string][]byte
+
+	groupsErr, stateErr, logsErr, alterErr error
+	// ignoresAlter is set if a change takes no effect, and eachSleep runs as time passes.
+	ignoresAlter bool
+	eachSleep    func()
+
+	stateTopicRead string
+	writes         []map[topicconfig.Key]topicconfig.Setting
+}
+
+func own(value model.Millis) topicconfig.Setting { return topicconfig.NewSetting(int64(value), false) }
+
+func newRaisedWorld() *raisedWorld {
+	unlimited := topicconfig.NewSetting(topicconfig.Unlimited, true)
+	return &raisedWorld{
+		now: model.Instant(1000 * hour), clusterID: "here", settings: TopicSettings{ID: model.TopicID{1}, Partitions: 1},
+		restore: rollback.Restore{
+			Topic: "orders", TopicID: model.TopicID{1}, Partitions: 1,
+			Limits: [...]rollback.Limit{{Raised: true, Present: own(9 * hour), Old: own(hour)}, {Present: unlimited, Old: unlimited}},
+			Readers: []rollback.Reader{{
+				Group: "billing", HasMembers: true, Positions: []rollback.Position{{Committed: model.Known[model.Offset](900), Proof: rollback.ReachesEnd}},
+			}},
+		},
+		limits: map[topicconfig.Key]protect.Config{
+			topicconfig.RetentionMs: {Setting: own(9 * hour), Default: int64(hour)}, topicconfig.RetentionBytes: {Setting: unlimited, Default: -1},
+		},
+		groups: []Group{{Name: "billing", HasMembers: true, HasAnyOffset: true, Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}},
+	}
+}
+
+func (w *raisedWorld) Now() model.Instant { return w.now }
+
+func (w *raisedWorld) Sleep(_ context.Context, d time.Duration) error {
+	w.now = w.now.Add(model.MillisOf(d))
+	if w.eachSleep != nil {
+		w.eachSleep()
+	}
+	return nil
+}
+
+func (w *raisedWorld) raises(context.Context) (Raises, error) {
+	now := w.now.Add(-exporterSkew)
+	answer := Raises{
+		Restores: []rollback.Restore{w.restore}, ClusterID: "here", Interval: pollInterval,
+		Now: now, PollStarted: now - now%model.Instant(model.MillisOf(pollInterval)),
+	}
+	if w.edit != nil {
+		w.edit(&answer)
+	}
+	return answer, nil
+}
+
+func (w *raisedWorld) ClusterID(context.Context) (string, error) { return w.clusterID, nil }
+
+func (w *raisedWorld) Logs(context.Context, []model.PartitionKey) map[model.PartitionKey]Log {
+	return map[model.PartitionKey]Log{orders0: {End: logEnd, Err: w.logsErr}}
+}
+
+func (w *raisedWorld) Settings(context.Context, []string) map[string]TopicSettings {
+	settings := w.settings
+	settings.Replicas = append(settings.Replicas, maps.Clone(w.limits))
+	return map[string]TopicSettings{"orders": settings}
+}
+
+func (w *raisedWorld) Groups(context.Context, []string) ([]Group, error) {
+	return w.groups, w.groupsErr
+}
+
+func (w *raisedWorld) ProtectState(_ context.Context, stateTopic string) (protect.State, error) {
+	w.stateTopicRead = stateTopic
+	return protect.Decode(w.stateTopic), w.stateErr
+}
+
+func (w *raisedWorld) Alter(_ context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
+	w.writes = append(w.writes, changes["orders"])
+	for key, setting := range changes["orders"] {
+		if !w.ignoresAlter {
+			w.limits[key] = protect.Config{Setting: setting}
+		}
+	}
+	return map[string]error{"orders": w.alterErr}
+}
+
+func (w *raisedWorld) run(t *testing.T, scope Scope) (result RollbackResult, text string) {
+	result = Rollback{Kafka: w, Raises: w.raises, Clock: w}.Run(t.Context(), scope)
+	for _, topic := range result.Topics {
+		text += topic.Detail() + "\n"
+	}
+	for _, err := range result.Errors {
+		text += err.Error() + "\n"
+	}
+	return result, text
+}
+
+func (w *raisedWorld) position() *rollback.Position { return &w.restore.Readers[0].Positions[0] }
+
+func (w *raisedWorld) inheritedBefore() {
+	w.restore.Limits[0].Old = topicconfig.NewSetting(int64(hour), true)
+}
+
+func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
+	for name, prepare := range map[string]func(*raisedWorld){
+		"an override":              func(*raisedWorld) {},
+		"an inherited limit":       (*raisedWorld).inheritedBefore,
+		"with unreadable defaults": func(w *raisedWorld) { w.settings.DefaultsErr = ErrDenied },
+		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0] = logEnd - 1 },
+		"behind and advancing":     func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 901, rollback.Advances },
+		"a job on schedule":        func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 900, rollback.NoProof },
+		"beside an exempt group": func(w *raisedWorld) {
+			w.groups[0].Offsets[orders0], w.restore.Readers[0].Unchecked = 0, true
+		},
+		"beside a group that rebalances elsewhere": func(w *raisedWorld) {
+			w.groups = append(w.groups, Group{Name: "other", HasMembers: true, HasAnyOffset: true, TopicsUnknown: true})
+		},
+		"with a request that times out": func(w *raisedWorld) { w.alterErr = context.DeadlineExceeded },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newRaisedWorld()
+			prepare(w)
+			began := w.now
+			result, text := w.run(t, Scope{})
+			want := map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: w.restore.Limits[0].Old}
+			if result.Exit() != ExitDone || result.Topics[0].Status != Done || len(w.writes) != 1 || !maps.Equal(w.writes[0], want) {
+				t.Fatalf("exit code %d after the writes %v: %s", result.Exit(), w.writes, text)
+			}
+			if took := w.now.Sub(began).Duration(); took < pollInterval || took > pollInterval+time.Second {
+				t.Errorf("it took %v, want the time until the next poll", took)
+			}
+			if result, _ = w.run(t, Scope{}); result.Exit() != ExitDone || result.Topics[0].Status != Unchanged || len(w.writes) != 1 {
+				t.Errorf("a second run gives %+v", result)
+			}
+		})
+	}
+}
+
+func TestRollbackWritesNothingWithoutProof(t *testing.T) {
+	answers := func(edit func(*Raises)) func(*raisedWorld) { return func(w *raisedWorld) { w.edit = edit } }
+	commits := func(offset model.Offset, proof rollback.Proof) func(*raisedWorld) {
+		return func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = offset, proof }
+	}
+	adds := func(g Group) func(*raisedWorld) { return func(w *raisedWorld) { w.groups = append(w.groups, g) } }
+	has := func(key topicconfig.Key, setting topicconfig.Setting) func(*raisedWorld) {
+		return func(w *raisedWorld) { w.limits[key] = protect.Config{Setting: setting} }
+	}
+	errDown := errors.New("a broker is down")
+	for name, c := range map[string]struct {
+		prepare func(*raisedWorld)
+		exit    int
+		text    string
+	}{
+		"another cluster": {func(w *raisedWorld) { w.clusterID = "there" }, ExitUnsure, "another cluster"},
+		"no cluster ID":   {func(w *raisedWorld) { w.clusterID, w.edit = "", func(a *Raises) { a.ClusterID = "" } }, ExitUnsure, "no cluster ID"},
+		"a stale poll":    {answers(func(a *Raises) { a.Stale = true }), ExitUnsure, "stale"},
+		"no new poll":     {answers(func(a *Raises) { a.PollStarted = 1 }), ExitUnsure, "has not finished a new poll"},
+		"unlimited":       {func(w *raisedWorld) { w.restore.Limits[0].Old = own(-1) }, ExitUnsure, "not valid"},
+		"unsafe in the new poll": {
+			func(w *raisedWorld) { w.eachSleep = func() { w.restore.Refusal = "It would lose records." } }, ExitRemaining, "It would lose records.",
+		},
+		"forgotten in the new poll": {
+			func(w *raisedWorld) { w.eachSleep = func() { w.edit = func(a *Raises) { a.Restores = nil } } }, ExitRemaining, "no longer reports",
+		},
+		"changed later":       {func(w *raisedWorld) { w.restore.ChangedLater = true }, ExitRemaining, "name it with --topic"},
+		"another topic ID":    {func(w *raisedWorld) { w.settings.ID[0]++ }, ExitRemaining, "created again"},
+		"a new partition":     {func(w *raisedWorld) { w.settings.Partitions++ }, ExitRemaining, "has got partitions"},
+		"another raise":       {has(topicconfig.RetentionMs, own(10*hour)), ExitRemaining, "retention.ms in Kafka is not"},
+		"a new size limit":    {has(topicconfig.RetentionBytes, own(5)), ExitRemaining, "retention.bytes in Kafka is not"},
+		"a new size default":  {has(topicconfig.RetentionBytes, topicconfig.NewSetting(5, true)), ExitRemaining, "retention.bytes in Kafka is not"},
+		"a lower default":     {func(w *raisedWorld) { w.inheritedBefore(); has(topicconfig.RetentionMs, own(9*hour))(w) }, ExitRemaining, "brokers' default"},
+		"an unknown default":  {func(w *raisedWorld) { w.inheritedBefore(); w.settings.DefaultsErr = ErrDenied }, ExitUnsure, "ACL"},
+		"unreadable limits":   {func(w *raisedWorld) { w.settings.Err = errDown }, ExitUnsure, "down"},
+		"unreadable logs":     {func(w *raisedWorld) { w.logsErr = errDown }, ExitUnsure, "down"},
+		"unlisted groups":     {func(w *raisedWorld) { w.groupsErr = errDown }, ExitUnsure, "cannot see all groups"},
+		"an unreadable state": {func(w *raisedWorld) { w.stateErr = ErrDenied }, ExitUnsure, "whether protect has extended"},
+		"an invalid record":   {func(w *raisedWorld) { w.stateTopic = map[string][]byte{"topic/orders": []byte("?")} }, ExitRemaining, "protect"},
+		"an unjudged offset":  {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), ExitRemaining, "group audit"},
+		"an unjudged member":  {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), ExitRemaining, "group audit"},
+		"a group that joins":  {adds(Group{Name: "audit", TopicsUnknown: true}), ExitRemaining, "members of group audit"},
+		"a rewind":            {commits(899, rollback.Advances), ExitRemaining, "moved back"},
+		"a rewound job":       {commits(899, rollback.NoProof), ExitRemaining, "moved back"},
+		"a deleted group":     {func(w *raisedWorld) { w.groups = nil }, ExitRemaining, "is gone"},
+		"a stall":             {commits(900, rollback.Advances), ExitRemaining, "No commit has shown"},
+		"a slow group":        {commits(950, rollback.ReachesEnd), ExitRemaining, "No commit has shown"},
+		"an unknown proof":    {commits(950, "other"), ExitRemaining, "No commit has shown"},
+		"a stop":              {func(w *raisedWorld) { w.groups[0].HasMembers = false }, ExitRemaining, "No commit has shown"},
+		"an early first commit": {
+			func(w *raisedWorld) {
+				commits(5, rollback.NoProof)(w)
+				w.position().Committed = model.Maybe[model.Offset]{}
+			}, ExitRemaining, "No commit has shown",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newRaisedWorld()
+			c.prepare(w)
+			if result, text := w.run(t, Scope{}); result.Exit() != c.exit || !strings.Contains(text, c.text) || len(w.writes) > 0 {
+				t.Errorf("exit code %d after the writes %v: %s", result.Exit(), w.writes, text)
+			}
+		})
+	}
+}
+
+func TestRollbackWaitsForARareCommit(t *testing.T) {
+	w := newRaisedWorld()
+	commitsAt := w.now.Add(5 * 60_000)
+	w.groups[0].Offsets[orders0] = 900
+	w.eachSleep = func() {
+		if w.now >= commitsAt {
+			w.groups[0].Offsets[orders0] = logEnd
+		}
+	}
+	if result, text := w.run(t, Scope{}); result.Exit() != ExitDone || w.now < commitsAt {
+		t.Errorf("exit code %d: %s", result.Exit(), text)
+	}
+}
+
+func TestRollbackGoesByTheNamedTopicsAndTheExportersStateTopic(t *testing.T) {
+	w := newRaisedWorld()
+	w.restore.ChangedLater, w.edit = true, func(a *Raises) { a.StateTopic = "own" }
+	if result, text := w.run(t, Scope{Topics: model.Select("clicks")}); result.Exit() != ExitUnsure || len(w.writes) > 0 {
+		t.Errorf("an answer about another topic gives exit code %d: %s", result.Exit(), text)
+	}
+	if result, text := w.run(t, Scope{Topics: model.Select("orders")}); result.Exit() != ExitDone || w.stateTopicRead != "own" {
+		t.Errorf("exit code %d after reading %q: %s", result.Exit(), w.stateTopicRead, text)
+	}
+}
+
+func TestRollbackReportsAChangeThatDoesNotShow(t *testing.T) {
+	for want, err := range map[Status]error{Unclear: nil, Failed: ErrDenied} {
+		w := newRaisedWorld()
+		w.ignoresAlter, w.alterErr = true, err
+		if result, text := w.run(t, Scope{}); result.Exit() != ExitUnsure || result.Topics[0].Status != want || len(w.writes) != 1 {
+			t.Errorf("got %+v, want %s: %s", result, want, text)
+		}
+	}
+}
+
+func TestAPartOfTheClusterIsNoAllClear(t *testing.T) {
+	w := newRaisedWorld()
+	w.edit = func(a *Raises) { a.Restores, a.Part = nil, "this exporter covers only a part of the groups" }
+	if result := PreviewRollback(t.Context(), w.raises, Scope{}); result.Exit() != ExitUnsure {
+		t.Errorf("got %+v", result)
+	}
+}

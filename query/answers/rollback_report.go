@@ -1,0 +1,194 @@
+package answers
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"slices"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// RollbackReport is the output of rollback.
+type RollbackReport struct {
+	recovery.RollbackResult
+	// Detail lists each topic by itself.
+	Detail         bool
+	ExecuteCommand string
+}
+
+// RollbackJSON is the output of rollback --output=json.
+type RollbackJSON struct {
+	Exit     int            `json:"exit"`
+	Executed bool           `json:"executed"`
+	Partial  string         `json:"partial,omitempty"`
+	Topics   []restoredJSON `json:"topics"`
+	Errors   []string       `json:"errors"`
+}
+
+type restoredJSON struct {
+	RollbackChange
+	Status recovery.Status `json:"status"`
+	Detail string          `json:"detail,omitempty"`
+}
+
+// JSON returns the report for --output=json.
+func (r RollbackReport) JSON() RollbackJSON {
+	topic := func(t recovery.RestoreOutcome) restoredJSON {
+		return restoredJSON{newRollbackChange(t.Restore), t.Status, t.Detail()}
+	}
+	return RollbackJSON{r.Exit(), r.Executed, r.Part, convert(r.Topics, topic), convert(r.Errors, error.Error)}
+}
+
+// Print writes the report for a terminal. It calls printErrors before the last lines, which say what to do.
+func (r RollbackReport) Print(stdout io.Writer, printErrors func()) error {
+	if len(r.Topics) == 0 && len(r.Errors) > 0 {
+		printErrors()
+		return nil
+	}
+	w := &terminalText{out: bufio.NewWriter(stdout), started: r.HasReported}
+	w.paragraph(r.totals()...)
+	folded := human.FoldUnless(r.Detail, r.Topics, kindOfRestore)
+	w.table([]string{"TOPIC", "LIMIT", "RAISED", "OLD", "FREES", "STATUS"}, restoreRows(folded))
+	w.paragraph(r.refusals()...)
+	if err := w.out.Flush(); err != nil {
+		return err
+	}
+	printErrors()
+	lastLines := r.lastLines()
+	if isFolded(folded) {
+		lastLines = slices.Insert(lastLines, 0, useDetail)
+	}
+	w.paragraph(lastLines...)
+	return w.out.Flush()
+}
+
+// with returns the topics that have one of the statuses.
+func (r RollbackReport) with(statuses ...recovery.Status) []recovery.RestoreOutcome {
+	return slices.DeleteFunc(slices.Clone(r.Topics), func(t recovery.RestoreOutcome) bool { return !slices.Contains(statuses, t.Status) })
+}
+
+func (r RollbackReport) totals() (lines []string) {
+	if r.Part != "" {
+		lines = append(lines, "This list is partial, because "+r.Part+".")
+	}
+	if len(r.Topics) == 0 {
+		return append(lines, "The exporter knows of no raised retention to restore.")
+	}
+	all := human.Count(len(r.Topics), "raised topic")
+	restored := r.with(recovery.Planned, recovery.Done)
+	total := fmt.Sprintf("Going back is safe on %s of %s.", human.Int(len(restored)), all)
+	if r.Executed {
+		total = fmt.Sprintf("Restored %s of %s.", human.Int(len(restored)), all)
+	}
+	if freed := freedBy(restored).Or(0); freed > 0 {
+		total += " That frees about " + human.RoughBytes(freed) + " on all replicas together."
+	}
+	if unchanged := r.with(recovery.Unchanged); len(unchanged) > 0 {
+		total += " Kafka already had the old limits of " + human.Count(len(unchanged), "topic") + "."
+	}
+	return append(lines, total)
+}
+
+// freedBy returns the disk space that some topics free. It is unknown if that of any topic is.
+func freedBy(topics []recovery.RestoreOutcome) model.Maybe[model.Bytes] {
+	var sum model.Bytes
+	for _, t := range topics {
+		freed, isKnown := t.Freed.Get()
+		if !isKnown {
+			return t.Freed
+		}
+		sum = model.Sum(sum, freed)
+	}
+	return model.Known(sum)
+}
+
+var restoreStatusWords = map[recovery.Status]string{
+	recovery.Planned: "safe", recovery.Done: "restored", recovery.Unchanged: "already restored",
+	recovery.Remains: "stays raised", recovery.Failed: "failed", recovery.Unclear: "unclear",
+}
+
+// restoreKind is what the topics of one row share.
+type restoreKind struct {
+	status     recovery.Status
+	knowsFreed bool
+	limits     [2]limitKind
+}
+
+type limitKind struct{ isRaised, isUnlimited, wasInherited bool }
+
+func kindOfRestore(t recovery.RestoreOutcome) restoreKind {
+	kind := restoreKind{status: t.Status, knowsFreed: t.Freed.IsKnown()}
+	for i, l := range t.Limits {
+		if l.Raised {
+			kind.limits[i] = limitKind{true, l.Present.Value < 0, l.Old.Inherited()}
+		}
+	}
+	return kind
+}
+
+// restoreRows returns a row for each raised limit of each set of topics.
+func restoreRows(folded [][]recovery.RestoreOutcome) (rows [][]string) {
+	for _, topics := range folded {
+		first, freed := topics[0], "unknown"
+		if size, isKnown := freedBy(topics).Get(); isKnown {
+			freed = human.RoughBytes(size)
+		}
+		for i, k := range topicconfig.Keys() {
+			if !first.Limits[i].Raised {
+				continue
+			}
+			raised := human.Span(topics, func(t recovery.RestoreOutcome) int64 { return t.Limits[i].Present.Value }, k.Format)
+			old := human.Span(topics, func(t recovery.RestoreOutcome) int64 { return t.Limits[i].Old.Value }, k.Format)
+			if first.Limits[i].Old.Inherited() {
+				old += " (default)"
+			}
+			rows = append(rows, []string{namesOfTopics(topics), string(k), raised, old, freed, restoreStatusWords[first.Status]})
+			freed = "" // The first row has that of both limits.
+		}
+	}
+	return rows
+}
+
+// refusals returns a line for each reason why some topics stay raised.
+func (r RollbackReport) refusals() (lines []string) {
+	for _, topics := range human.FoldUnless(r.Detail, r.with(recovery.Remains), recovery.RestoreOutcome.Detail) {
+		lines = append(lines, namesOfTopics(topics)+": "+topics[0].Detail())
+	}
+	return lines
+}
+
+func topicOfRestore(t recovery.RestoreOutcome) string { return t.Topic }
+
+func namesOfTopics(topics []recovery.RestoreOutcome) string {
+	return human.Names(topics, "topic", topicOfRestore)
+}
+
+// ErrorsToPrint returns the errors of the report. Without Detail, one stands for many that differ only in their topic.
+func (r RollbackReport) ErrorsToPrint() []error {
+	names := nameSet{}
+	for _, t := range r.Topics {
+		names[t.Topic] = true
+	}
+	return foldErrors(r.Detail, r.Errors, names)
+}
+
+func (r RollbackReport) lastLines() (lines []string) {
+	if len(r.with(recovery.Remains)) > 0 {
+		lines = append(lines, "If a group that is named here need not read, delete it or give it required: false. "+
+			`The status page says more under "Raised retention".`)
+	}
+	switch {
+	case len(r.with(recovery.Done)) > 0:
+		return append(lines, "If Strimzi or Terraform has the raised limits, restore them there too.")
+	case len(r.with(recovery.Planned)) > 0:
+		return append(lines, "Nothing was changed. A rollback deletes the records beyond the old limits. "+
+			"To check all groups in Kafka and restore what is safe, run: "+r.ExecuteCommand)
+	case len(r.with(recovery.Unclear)) > 0:
+		return append(lines, "Run this command again to see whether the changes have taken effect.")
+	}
+	return append(lines, "Nothing was changed.")
+}

@@ -1,0 +1,26 @@
+package query
+
+import (
+	"kafka-retention-exporter/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/wording"
+)
+
+// Rollback returns the ways back from the selected raises, with the errors of [engine.Result.Restores].
+func Rollback(r *engine.Result, now model.Instant, scope recovery.Scope) (answers.Rollback, error) {
+	restores, err := r.Restores(scope.Group, scope.Topics)
+	if err != nil {
+		return answers.Rollback{}, err
+	}
+	answer := recovery.Raises{
+		Restores: restores, Part: wording.PartClause(r.Part),
+		ClusterID: r.Snapshot.ClusterID, PollStarted: r.Snapshot.Started, Now: now, Interval: r.Interval.Duration(),
+		Stale: r.LastPollFailed() || isTooOld(r, now),
+	}
+	if r.Protection != nil {
+		answer.StateTopic = r.Protection.StateTopic
+	}
+	return answers.NewRollback(answer), nil
+}

@@ -1,0 +1,131 @@
+package stories
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/query"
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/topicconfig"
+)
+
+// beginRollback is the command rollback of a story. The story goes on while it waits.
+func (s *story) beginRollback(args []string) error {
+	var scope recovery.Scope
+	for _, arg := range args {
+		switch topic, isTopic := strings.CutPrefix(arg, "--topic="); {
+		case isTopic:
+			scope.Topics = append(scope.Topics, topic)
+		case arg == "--all":
+		case strings.HasPrefix(arg, "-"):
+			return fmt.Errorf("rollback does not take %q", arg)
+		default:
+			scope.Group = arg
+		}
+	}
+	s.begin(func(wait func(model.Millis)) { s.rollback(scope, wait) })
+	return nil
+}
+
+// rollback does what rollback --execute does, and prints its progress and its outcome.
+func (s *story) rollback(scope recovery.Scope, wait func(model.Millis)) recovery.RollbackResult {
+	world := rollbackWorld{recoverWorld{story: s, wait: wait}, scope}
+	say := func(line string) { s.out.addf("rollback: %.400s", line) }
+	result := recovery.Rollback{Kafka: world, Raises: world.raises, Clock: world, Progress: say}.Run(context.Background(), scope)
+	for _, topic := range result.Topics {
+		if topic.Status != recovery.Done {
+			say(strings.TrimSpace(fmt.Sprintf("%s: %s. %s", topic.Topic, topic.Status, topic.Detail())))
+		}
+	}
+	for _, err := range result.Errors {
+		say(err.Error())
+	}
+	s.out.addf("rollback exits with %d", result.Exit())
+	s.rollbacks = append(s.rollbacks, result)
+	return result
+}
+
+// rollbackWorld is the cluster, the exporter and the clock of one run of rollback. No request fails.
+type rollbackWorld struct {
+	recoverWorld
+	scope recovery.Scope
+}
+
+// raises takes the answer through the JSON that the API serves.
+func (w rollbackWorld) raises(context.Context) (recovery.Raises, error) {
+	running := w.story.exporter.engine
+	if running == nil {
+		return recovery.Raises{}, errExporterIsDown
+	}
+	served, err := query.Rollback(running.Last(), w.Now(), w.scope)
+	if err != nil {
+		return recovery.Raises{}, err
+	}
+	text, err := json.Marshal(served)
+	if err != nil {
+		return recovery.Raises{}, err
+	}
+	var received answers.Rollback
+	err = json.Unmarshal(text, &received)
+	return received.Raises(), err
+}
+
+func (w rollbackWorld) Settings(_ context.Context, topics []string) map[string]recovery.TopicSettings {
+	all := map[string]recovery.TopicSettings{}
+	for _, name := range topics {
+		topic := w.story.Topic(name)
+		described, _ := w.story.Describe(topic, false)
+		all[name] = recovery.TopicSettings{ID: described.ID, Partitions: int32(len(topic.Partitions)), Replicas: slices.Collect(maps.Values(described.Replicas))}
+	}
+	return all
+}
+
+func (w rollbackWorld) Groups(context.Context, []string) (groups []recovery.Group, _ error) {
+	byName := map[string]*recovery.Group{}
+	for _, c := range w.story.Consumers {
+		group := byName[c.Group]
+		if group == nil {
+			offsets := w.story.commitsOf(c.Group)
+			group = &recovery.Group{Name: c.Group, Offsets: offsets, HasAnyOffset: len(offsets) > 0, HasMembers: w.story.HasMembers(c.Group), Topics: map[string]bool{}}
+			byName[c.Group] = group
+			groups = append(groups, *group)
+		}
+		if c.Running && !c.Assigns {
+			group.Topics[c.Topic.Name] = true
+		}
+	}
+	return groups, nil
+}
+
+func (w rollbackWorld) ProtectState(context.Context, string) (protect.State, error) {
+	return protect.Decode(w.story.exporter.admin.stateTopic), nil
+}
+
+func (w rollbackWorld) Alter(_ context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
+	w.story.out.check.forgetForecasts()
+	for _, name := range slices.Sorted(maps.Keys(changes)) {
+		for _, key := range slices.Sorted(maps.Keys(changes[name])) {
+			setting := changes[name][key]
+			w.story.Set(w.story.Topic(name), key, setting)
+			if setting.Inherited() {
+				w.story.out.addf("rollback deletes %s of %s", key, name)
+			} else {
+				w.story.out.addf("rollback sets %s of %s to %s", key, name, key.Format(setting.Value))
+			}
+		}
+	}
+	return nil
+}
+
+// hide makes the exporter's filters exclude some groups from its next start on.
+func (s *story) hide(groups []string) error {
+	s.exporter.excluded = slices.Sorted(slices.Values(groups))
+	return nil
+}
