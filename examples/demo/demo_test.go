@@ -182,6 +182,8 @@ func TestLossComesWhenItWasForecast(t *testing.T) {
 	d.await(5*time.Second, regexp.MustCompile(`^\$ kafka-retention-exporter recover exports --from=`))
 	d.await(5*time.Second, regexp.MustCompile(`^orders +0 +\d+ +\d+ +below log start `))
 	d.await(5*time.Second, regexp.MustCompile(`^Nothing was changed\. Do not start the consumers yet\.`))
+	d.await(5*time.Second, regexp.MustCompile(`^\$ kafka-retention-exporter rollback --from=`))
+	d.await(5*time.Second, regexp.MustCompile(`^payments +retention.ms +10m +1m .* safe$`))
 	d.stop()
 }
 

@@ -6,6 +6,7 @@
 //
 // The table comes from /api/v1/forecasts. Each loss is compared with the forecast from 30 seconds
 // earlier. While a group is below the log start, the demo also shows the dry run of the command recover for it.
+// On a second topic, someone raises the retention for a group that then catches up. The demo shows the dry run of rollback for that.
 //
 // With --protect there are two groups. One stalls for longer than the retention and loses nothing, because protect
 // raises the retention until it has caught up.

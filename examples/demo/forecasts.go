@@ -59,23 +59,29 @@ func retention(pairs []pair) time.Duration {
 }
 
 func fetchForecasts(ctx context.Context, url string) ([]pair, error) {
+	var report struct{ Pairs []pair }
+	err := fetch(ctx, url, &report)
+	return report.Pairs, err
+}
+
+// fetch decodes a response of the API.
+func fetch(ctx context.Context, url string, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("read forecasts: %s", response.Status)
+		return fmt.Errorf("read %s: %s", request.URL.Path, response.Status)
 	}
-	var report struct{ Pairs []pair }
-	if err := json.NewDecoder(response.Body).Decode(&report); err != nil {
-		return nil, fmt.Errorf("read forecasts: %w", err)
+	if err := json.NewDecoder(response.Body).Decode(into); err != nil {
+		return fmt.Errorf("read %s: %w", request.URL.Path, err)
 	}
-	return report.Pairs, nil
+	return nil
 }

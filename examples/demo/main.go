@@ -50,7 +50,7 @@ func run(ctx context.Context, args []string, stdout *os.File, stderr io.Writer) 
 	if err != nil {
 		return err
 	}
-	begin := world.Begin
+	begin := world.BeginWithRaise
 	if *protect {
 		begin = world.BeginProtected
 	}
@@ -59,5 +59,5 @@ func run(ctx context.Context, args []string, stdout *os.File, stderr io.Writer) 
 	if err != nil {
 		return err
 	}
-	return w.Run(ctx, (&monitor{api: w.URL() + "/api/v1/forecasts", world: w, out: newScreen(stdout), url: w.URL()}).run)
+	return w.Run(ctx, (&monitor{api: w.URL() + "/api/v1/forecasts?topic=" + world.Topic, world: w, out: newScreen(stdout), url: w.URL()}).run)
 }

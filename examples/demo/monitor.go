@@ -21,6 +21,8 @@ type monitor struct {
 	history  map[string][]sample
 	lost     map[string]bool
 	planned  string // the group whose plan is shown, or ""
+	// wayBack is the dry run of rollback, once that is safe.
+	wayBack string
 }
 
 // sample is a group's forecast loss time as of one moment.
@@ -44,6 +46,11 @@ func (w *monitor) run(ctx context.Context) error {
 			w.record(p, model.InstantOf(now))
 		}
 		w.updatePlan(ctx, pairs)
+		if len(pairs) > 0 {
+			if err := w.updateWayBack(ctx); err != nil {
+				return err
+			}
+		}
 		if next := retention(pairs); next != kept {
 			w.out.event(fmt.Sprintf("protect changed the retention from %s to %s; seen at %s", kept, next, formatTime(model.InstantOf(now))))
 			kept = next
@@ -69,7 +76,20 @@ func (w *monitor) updatePlan(ctx context.Context, pairs []pair) {
 		return
 	}
 	w.planned = pairs[i].Group
-	w.out.setPlan(dryRun(ctx, w.planned, w.url))
+	w.out.setPlan(dryRun(ctx, w.url, "recover", w.planned))
+}
+
+// updateWayBack shows the dry run of rollback from the time at which that becomes safe.
+func (w *monitor) updateWayBack(ctx context.Context) error {
+	if w.wayBack != "" {
+		return nil
+	}
+	isSafe, err := canRollBack(ctx, w.url)
+	if isSafe {
+		w.wayBack = dryRun(ctx, w.url, "rollback")
+		w.out.setWayBack(w.wayBack)
+	}
+	return err
 }
 
 // record keeps a group's forecast and announces a new loss.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -20,6 +21,7 @@ type screen struct {
 	terminal bool
 	events   []string
 	plan     string
+	wayBack  string
 	appended time.Time
 }
 
@@ -53,6 +55,14 @@ func (s *screen) setPlan(text string) {
 	s.plan = text
 }
 
+// setWayBack sets the output of rollback, which a terminal shows while there is no plan.
+func (s *screen) setWayBack(text string) {
+	s.wayBack = text + "\n"
+	if !s.terminal {
+		fmt.Fprint(s.out, s.wayBack)
+	}
+}
+
 // show draws the table, the recent events, the plan and the exporter's URLs.
 func (s *screen) show(now time.Time, pairs []pair, url string) {
 	if !s.terminal {
@@ -68,7 +78,7 @@ func (s *screen) show(now time.Time, pairs []pair, url string) {
 	for _, e := range s.events {
 		events.WriteString(e + "\n")
 	}
-	fmt.Fprint(s.out, home+clear+table(now, pairs)+"\n"+events.String()+"\n"+s.plan+links(url)+"\n")
+	fmt.Fprint(s.out, home+clear+table(now, pairs)+"\n"+events.String()+"\n"+cmp.Or(s.plan, s.wayBack)+links(url)+"\n")
 }
 
 // table formats one row per group.

@@ -15,6 +15,7 @@ var orders = model.PartitionKey{Topic: Topic}
 // workload produces records and commits the groups' offsets.
 type workload struct {
 	cluster   *fakebroker.Cluster
+	partition model.PartitionKey
 	began     time.Time
 	next      time.Time // when the next batch is due
 	consumers []*consumer
@@ -26,8 +27,8 @@ type consumer struct {
 	offset float64
 }
 
-func newWorkload(cluster *fakebroker.Cluster, groups []script, now time.Time) *workload {
-	w := &workload{cluster: cluster, began: now, next: now.Add(-history)}
+func newWorkload(cluster *fakebroker.Cluster, partition model.PartitionKey, groups []script, now time.Time) *workload {
+	w := &workload{cluster: cluster, partition: partition, began: now, next: now.Add(-history)}
 	for _, s := range groups {
 		w.consumers = append(w.consumers, &consumer{script: s})
 	}
@@ -36,7 +37,7 @@ func newWorkload(cluster *fakebroker.Cluster, groups []script, now time.Time) *w
 
 // prepare creates the topic, writes backdated records and commits each group's initial offset.
 func (w *workload) prepare(ctx context.Context) error {
-	err := w.cluster.CreateTopic(ctx, Topic, 1, map[string]string{
+	err := w.cluster.CreateTopic(ctx, w.partition.Topic, 1, map[string]string{
 		"retention.ms": millis(Retention), "segment.ms": millis(segmentTime),
 	})
 	if err != nil {
@@ -47,7 +48,7 @@ func (w *workload) prepare(ctx context.Context) error {
 			return err
 		}
 	}
-	log, err := w.cluster.Marks(ctx, orders)
+	log, err := w.cluster.Marks(ctx, w.partition)
 	if err != nil {
 		return err
 	}
@@ -79,7 +80,7 @@ func (w *workload) produceBatch(ctx context.Context) error {
 		records[i] = fakebroker.Record{Timestamp: model.InstantOf(w.next), Value: make([]byte, recordSize)}
 	}
 	w.next = w.next.Add(batchInterval)
-	_, err := w.cluster.Produce(ctx, Topic, 0, records...)
+	_, err := w.cluster.Produce(ctx, w.partition.Topic, 0, records...)
 	return err
 }
 
@@ -87,7 +88,7 @@ func (w *workload) produceBatch(ctx context.Context) error {
 func (w *workload) consume(ctx context.Context) error {
 	const step = time.Second
 	for n := time.Duration(1); sleep(ctx, time.Until(w.began.Add(n*step))); n++ {
-		log, err := w.cluster.Marks(ctx, orders)
+		log, err := w.cluster.Marks(ctx, w.partition)
 		if err != nil {
 			return err
 		}
@@ -116,7 +117,7 @@ func (c *consumer) advance(since, step time.Duration, log model.Marks) bool {
 }
 
 func (w *workload) commit(ctx context.Context, c *consumer) error {
-	return w.cluster.Commit(ctx, c.group, Topic, 0, model.Offset(c.offset))
+	return w.cluster.Commit(ctx, c.group, w.partition.Topic, 0, model.Offset(c.offset))
 }
 
 // sleep waits for d. It returns false if ctx ends first.

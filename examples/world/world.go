@@ -11,6 +11,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,6 +25,8 @@ type World struct {
 	cluster  *fakebroker.Cluster
 	exporter *exporterServer
 	workload *workload
+	// further has the parts that run beside the workload.
+	further []func(context.Context) error
 }
 
 // Begin starts the cluster and writes its initial records. The caller must call Run next, which
@@ -48,7 +51,7 @@ func begin(ctx context.Context, listener net.Listener, logger *slog.Logger, s se
 	if err != nil {
 		return nil, errors.Join(err, listener.Close(), cluster.Close())
 	}
-	w := &World{cluster, exporter, newWorkload(cluster, s.groups, time.Now())}
+	w := &World{cluster: cluster, exporter: exporter, workload: newWorkload(cluster, orders, s.groups, time.Now())}
 	if err := w.workload.prepare(ctx); err != nil {
 		return nil, errors.Join(err, listener.Close(), w.close())
 	}
@@ -66,7 +69,7 @@ func (w *World) Passed(o model.Offset) (at model.Instant, ok bool) {
 
 // Run runs the workload, the exporter and parts concurrently, until ctx ends or one of them fails.
 func (w *World) Run(ctx context.Context, parts ...func(context.Context) error) error {
-	err := runAll(ctx, append(parts, w.exporter.run, w.workload.produce, w.workload.consume)...)
+	err := runAll(ctx, append(slices.Concat(parts, w.further), w.exporter.run, w.workload.produce, w.workload.consume)...)
 	return errors.Join(err, w.close())
 }
 

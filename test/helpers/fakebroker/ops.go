@@ -24,6 +24,15 @@ func (c *Cluster) CreateTopic(ctx context.Context, topic string, partitions int3
 	return c.syncTopic(ctx, topic)
 }
 
+// SetConfig sets one config of a topic, as a client does.
+func (c *Cluster) SetConfig(ctx context.Context, topic, name, value string) error {
+	altered, err := c.admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: name, Value: &value}}, topic)
+	if err != nil {
+		return fmt.Errorf("set %s of %s: %w", name, topic, err)
+	}
+	return altered[0].Err
+}
+
 // DeleteTopic deletes a topic and its committed offsets.
 func (c *Cluster) DeleteTopic(ctx context.Context, topic string) error {
 	if err := c.lock(ctx); err != nil {

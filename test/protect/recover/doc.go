@@ -2,8 +2,8 @@
 // every second. The consumers use librdkafka with auto.offset.reset=latest, and a scene is judged by the records that they get.
 //
 // The scenes run in parallel, each with its own topics, group and exporter. recover reaches Kafka through a proxy that records
-// its writes. A further test disturbs a cluster of three brokers, and another has a fake broker with 20,000 partitions. To run
-// some scenes:
+// its writes. A further test disturbs a cluster of three brokers, and another has a fake broker with 20,000 partitions.
+// TestRollback takes the way back from 150 raises. To run some scenes:
 //
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -run 'TestRecover/refusal' ./test/protect/recover
 package recover

@@ -77,7 +77,7 @@ func (p *proxy) once(at event, do func()) {
 var reads = []kmsg.Key{
 	kmsg.ApiVersions, kmsg.Metadata, kmsg.FindCoordinator, kmsg.OffsetFetch, kmsg.ListOffsets, kmsg.ListGroups, kmsg.DescribeGroups,
 	kmsg.ConsumerGroupDescribe, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.DescribeCluster, kmsg.DescribeProducers,
-	kmsg.StreamsGroupDescribe, kmsg.GetTelemetrySubscriptions,
+	kmsg.StreamsGroupDescribe, kmsg.GetTelemetrySubscriptions, kmsg.ShareGroupDescribe, kmsg.DescribeShareGroupOffsets, kmsg.Fetch,
 }
 
 // takeWrites returns the names of the other requests since the last call.

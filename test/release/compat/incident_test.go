@@ -77,6 +77,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("no history in the state file has an entry of the kind %s", kind)
 		}
 	}
+	for _, field := range []string{`"c":true,"u":{"a":`, `,"n":true}`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which belongs to a raise that was changed later or undone", field)
+		}
+	}
 	if !bytes.Contains(state, []byte(`"an":2`)) {
 		t.Error("the state file lacks the partitions that a member had while it committed on only one")
 	}
@@ -129,6 +134,7 @@ func (in *incident) play() {
 	shipping := in.addReader("shipping", "payments")
 	tracking := in.addReader("tracking", "payments")
 	export := in.addReader("export", "payments")
+	claims := in.addReader("claims", "claims")
 	in.addReader("job", "emails").period = 20
 
 	// The group archive stops before the first poll.
@@ -139,7 +145,7 @@ func (in *incident) play() {
 
 	// Most groups stall or stop, and the new group reports reads slowly. Only search recovers soon.
 	in.runUntil(14)
-	for _, r := range []*reader{ledger, support, search, shipping, tracking, export} {
+	for _, r := range []*reader{ledger, claims, support, search, shipping, tracking, export} {
 		r.rate = 0
 	}
 	reports := in.addReader("reports", "payments")
@@ -166,10 +172,17 @@ func (in *incident) play() {
 
 	stopTrial()
 
+	// A person raises claims, and will do so again after its group has caught up.
+	in.runUntil(50)
+	in.setRetention("claims", 4*time.Hour)
+	in.runUntil(51)
+	claims.rate = fast
+
 	// The topics of the policy are raised, and the first attempt times out. The group support-eu then catches up.
 	in.timeOutNextRaise()
 	in.runUntil(62)
-	support.rate = fast
+	in.setRetention("claims", 5*time.Hour)
+	support.rate, claims.rate = fast, 0
 	mailer.rate = 0
 
 	// While protect is down, ledger loses records and the slow group reports reaches the log end.
@@ -229,6 +242,9 @@ func (in *incident) play() {
 	must(in.t, in.cluster.Commit(in.t.Context(), "migrated", "emails", 0, fast))
 	_, err := kadm.NewClient(in.client()).CreatePartitions(in.t.Context(), 1, "views")
 	must(in.t, err)
+
+	// Most of the raise of claims is undone.
+	in.setRetention("claims", 70*time.Minute)
 	in.runUntil(112)
 	stopProtect()
 	stopAudit()
@@ -252,7 +268,7 @@ func newIncident(t *testing.T, stateFile string) *incident {
 	must(t, c.CreateTopic(t.Context(), rules.StateTopic, 1, map[string]string{"cleanup.policy": "compact"}))
 	must(t, c.CreateTopic(t.Context(), "drafts", 1, nil))
 	// The second partition of each topic stays empty.
-	for _, topic := range []string{"orders", "invoices", "refunds", "payments", "emails"} {
+	for _, topic := range []string{"orders", "invoices", "refunds", "payments", "emails", "claims"} {
 		must(t, c.CreateTopic(t.Context(), topic, 2, map[string]string{"retention.ms": "3600000", "segment.ms": "300000"}))
 		in.rates[topic] = 5
 	}
@@ -285,6 +301,10 @@ func (in *incident) runUntil(minute int) {
 		}
 		time.Sleep(time.Minute + time.Millisecond) // The millisecond orders the events after a poll at the same time.
 	}
+}
+
+func (in *incident) setRetention(topic string, retention time.Duration) {
+	must(in.t, in.cluster.SetConfig(in.t.Context(), topic, "retention.ms", fmt.Sprint(retention.Milliseconds())))
 }
 
 func (in *incident) addReader(group, topic string) *reader {
