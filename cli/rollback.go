@@ -76,16 +76,15 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 	}
 	s.printWarnings(stderr)
 
-	raises := func(ctx context.Context) (recovery.Raises, error) { return running.Raises(ctx, scope) }
 	wantsJSON := s.query.output == "json"
 	report := answers.RollbackReport{Detail: s.query.detail, ExecuteCommand: s.rollbackExecuteCommand(scope)}
 	switch {
 	case !s.rollback.execute:
-		report.RollbackResult = recovery.PreviewRollback(ctx, raises, scope)
+		report.RollbackResult = recovery.PreviewRollback(ctx, running.Raises, scope)
 	case wantsJSON:
-		report.RollbackResult = executeRollback(ctx, config, raises, scope, stderr)
+		report.RollbackResult = executeRollback(ctx, config, running.Raises, scope, stderr)
 	default:
-		report.RollbackResult = executeRollback(ctx, config, raises, scope, stdout)
+		report.RollbackResult = executeRollback(ctx, config, running.Raises, scope, stdout)
 	}
 
 	printErrors := func() { printError(stderr, errorList(report.ErrorsToPrint())) }

@@ -53,7 +53,7 @@ func serveRaises(t *testing.T) (from string) {
 
 func TestTheDryRunOfRollbackFitsOnAScreen(t *testing.T) {
 	from := serveRaises(t)
-	want := `Going back is safe on 100 of 150 raised topics. That frees about 100 MiB on all replicas together.
+	want := `By the exporter's last poll, going back is safe on 100 of 150 raised topics. That frees about 100 MiB on all replicas together.
 
 TOPIC                   LIMIT         RAISED  OLD       FREES    STATUS
 100 topics (t000, ...)  retention.ms  9h      1h to 2h  100 MiB  safe

@@ -14,6 +14,9 @@ func Rollback(r *engine.Result, now model.Instant, scope recovery.Scope) (answer
 	if err != nil {
 		return answers.Rollback{}, err
 	}
+	for i := range restores {
+		restores[i].AddExempt(scope.Unjudged, r.Readers())
+	}
 	answer := recovery.Raises{
 		Restores: restores, Part: wording.PartClause(r.Part),
 		ClusterID: r.Snapshot.ClusterID, PollStarted: r.Snapshot.Started, Now: now, Interval: r.Interval.Duration(),

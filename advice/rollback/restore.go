@@ -4,7 +4,6 @@ package rollback
 
 import (
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -63,8 +62,12 @@ type Proof string
 const (
 	ReachesEnd Proof = "reaches_end" // The group must read all that the log held when the command began.
 	Advances   Proof = "advances"    // The group is behind and reads fast enough, so any later commit will do.
-	NoProof    Proof = "none"        // The group is a job on schedule, or has nothing to read here.
+	NoProof    Proof = "none"        // The group is a job whose next run is far off, or has nothing to read here.
 )
+
+// ProofWait is how long the command waits for a proof. A job with a shorter period must give one too, because a consumer
+// that rarely commits looks like such a job.
+const ProofWait = 10 * minute
 
 // Restore returns the way back from a raise. s and report must be those of the raise's poll.
 func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.Budget) Restore {
@@ -83,25 +86,29 @@ func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.
 	return restore
 }
 
+// AddExempt adds those of some further groups that the overrides exempt on the topic. The poll need not have seen them.
+func (r *Restore) AddExempt(groups []string, requirements verdict.Requirements) {
+	for _, group := range groups {
+		isKnown := slices.ContainsFunc(r.Readers, func(reader Reader) bool { return reader.Group == group })
+		if r.Refusal == "" && !isKnown && requirements.IsExempt(group, r.Topic) {
+			r.Readers = append(slices.Clip(r.Readers), Reader{Group: group, Unchecked: true})
+		}
+	}
+}
+
 // judgedReaders returns the groups of a topic. all has the forecasts of all groups under the old limits.
 func judgedReaders(p *Poll, topic string, all *forecast.TopicReport) (readers []Reader) {
-	isExempt := func(group string) bool { return p.Readers.Of(p.Snapshot, group, topic).Exempt() }
 	for pairs := range byGroup(all.Pairs) {
 		name := pairs[0].Key.Group
 		group := p.Snapshot.Groups[name]
-		reader := Reader{Group: name, Unchecked: isExempt(name) || group.Kind == model.KindExternal, HasMembers: group.HasMembers()}
+		isExempt := p.Readers.Of(p.Snapshot, name, topic).Exempt()
+		reader := Reader{Group: name, Unchecked: isExempt || group.Kind == model.KindExternal, HasMembers: group.HasMembers()}
 		for i := 0; i < len(pairs) && !reader.Unchecked; i++ {
 			f := &pairs[i]
 			reader.Positions = append(reader.Positions, Position{f.Key.Partition, f.Position.Committed(), proofFor(f, all.At)})
 		}
 		readers = append(readers, reader)
 	}
-	for name := range p.Report.UnknownGroups {
-		if isExempt(name) {
-			readers = append(readers, Reader{Group: name, Unchecked: true})
-		}
-	}
-	slices.SortFunc(readers, func(a, b Reader) int { return strings.Compare(a.Group, b.Group) })
 	return readers
 }
 
@@ -121,8 +128,9 @@ func proofFor(f *forecast.Pair, now model.Instant) Proof {
 	}
 	commitsHere := f.Status.Expected() && f.Position.IsCommitted()
 	hasNothingToRead := !commitsHere && unread == model.Known[model.Offset](0)
+	runsRarely := isJobOnSchedule(f, now) && f.Pace.RunPeriod.Or(0) >= ProofWait
 	switch {
-	case isJobOnSchedule(f, now), hasNothingToRead, f.Status == forecast.StatusRemainder:
+	case runsRarely, hasNothingToRead, f.Status == forecast.StatusRemainder:
 		return NoProof
 	case f.State == model.Known(forecast.Progressing) && keepsPace && losesNothing:
 		return Advances

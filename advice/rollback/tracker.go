@@ -170,22 +170,41 @@ func (r *record) isReported() bool {
 	return r.raised() && !r.Extended && r.missingSince == 0
 }
 
-// NoteRisks starts to track each topic on which a group has a retention alert, or that is in the plan of a group with an alert,
-// and notes the time of that risk. This saves the topic's present retention, in case a person raises it in response to the alert. Call it after Update, with
-// the verdicts of the same poll.
+// NoteRisks starts to track each topic on which a group has a retention alert, or that is in the plan of a group with an alert.
+// This saves the topic's present retention, in case a person raises it in response. It does the same for all topics of a group
+// that depends on a raise, because its plan can raise more of them after its alerts have ended. Call it after Update, with the
+// verdicts of the same poll.
 func (t *Tracker) NoteRisks(p *Poll, verdicts []verdict.Verdict) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	dependents := t.dependentGroups()
 	for i := range verdicts {
 		v := &verdicts[i]
-		if !v.RetentionAlerts() && !v.InPlan() {
+		isAtRisk := v.RetentionAlerts() || v.InPlan()
+		if !isAtRisk && !dependents[v.Group] {
 			continue
 		}
 		if r := t.findOrAdd(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {
 			r.LastAtRisk = p.Report.At
-			r.Undoing.Needed = r.Undoing.At != 0
+			r.Undoing.Needed = r.Undoing.At != 0 && (r.Undoing.Needed || isAtRisk)
 		}
 	}
+}
+
+// dependentGroups returns the groups that would be at risk without the raise of some topic.
+func (t *Tracker) dependentGroups() (groups map[string]bool) {
+	for _, r := range t.records {
+		if !r.isReported() {
+			continue
+		}
+		if groups == nil {
+			groups = map[string]bool{}
+		}
+		for _, group := range r.Behind {
+			groups[group] = true
+		}
+	}
+	return groups
 }
 
 // Lowered returns, by topic, the retention limits that were lowered within acceptLoweredAfter and are still low.

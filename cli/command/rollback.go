@@ -14,7 +14,7 @@ const rollbackRoute = "rollback"
 
 // Raises returns the exporter's raises in a scope.
 func (r Running) Raises(ctx context.Context, scope recovery.Scope) (recovery.Raises, error) {
-	params := url.Values{"topic": scope.Topics}
+	params := url.Values{"topic": scope.Topics, "unjudged": scope.Unjudged}
 	if scope.Group != "" {
 		params.Set("group", scope.Group)
 	}

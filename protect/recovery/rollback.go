@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
@@ -17,8 +18,8 @@ import (
 )
 
 const (
-	// commitWait is how long a rollback waits for the commits that show that the groups still read. Few consumers commit more rarely.
-	commitWait = 10 * time.Minute
+	// maxUnjudged limits the groups that a run asks the exporter about, so that their names fit into one request.
+	maxUnjudged = 50
 	// The pause between two readings of all groups is a quarter of the time that it has waited, within these bounds.
 	shortestCommitPause = 2 * time.Second
 	longestCommitPause  = 30 * time.Second
@@ -131,13 +132,13 @@ func (r *rollbackRun) restoreAll(ctx context.Context) error {
 			return err
 		}
 		waited := r.Clock.Now().Sub(began).Duration()
-		if len(r.open) == 0 || waited >= commitWait {
+		if len(r.open) == 0 || waited >= rollback.ProofWait.Duration() {
 			r.open = nil // Each has its refusal.
 			return nil
 		}
 		if round == 0 {
 			r.report(fmt.Sprintf("Waiting up to %s for the groups of %s. %s",
-				human.Words(model.MillisOf(commitWait)), human.Count(len(r.open), "topic"), r.outcomes[r.open[0]].Refusal))
+				human.Words(rollback.ProofWait), human.Count(len(r.open), "topic"), r.outcomes[r.open[0]].Refusal))
 		}
 		if err := sleep(ctx, r.Clock, min(max(waited/4, shortestCommitPause), longestCommitPause)); err != nil {
 			return err
@@ -160,11 +161,18 @@ func (r *rollbackRun) restoreProven(ctx context.Context) error {
 			return err
 		}
 	}
+	index := indexGroups(groups)
+	if names := r.unjudgedGroups(index); len(names) > 0 && r.scope.Unjudged == nil {
+		r.scope.Unjudged = names // The overrides may exempt them.
+		if err := r.ask(ctx); err != nil {
+			return err
+		}
+		return r.restoreProven(ctx)
+	}
 	settings, err := r.readSettings(ctx)
 	if err != nil {
 		return err
 	}
-	index := indexGroups(groups)
 	var proven []string
 	for _, topic := range slices.Clone(r.open) {
 		outcome := r.outcomes[topic]
@@ -188,6 +196,15 @@ func (r *rollbackRun) restoreProven(ctx context.Context) error {
 		}
 	}
 	return r.alter(ctx, proven)
+}
+
+// unjudgedGroups returns some groups that may read an open topic, and that the exporter has not judged there.
+func (r *rollbackRun) unjudgedGroups(index groupIndex) (names []string) {
+	for _, topic := range r.open {
+		names = append(names, unjudged(slices.Concat(index.byTopic[topic], index.joining), r.outcomes[topic].Restore)...)
+	}
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	return names[:min(len(names), maxUnjudged)]
 }
 
 // takeAnswer brings the open topics up to date with the latest answer, and refuses those that it does not call safe.

@@ -22,7 +22,7 @@ var errRaisesAreStale = errors.New("the exporter's last poll is stale; its statu
 
 // ask returns the exporter's latest answer, unless that is stale or cannot be right.
 func (s Scope) ask(ctx context.Context, source RaiseSource) (Raises, error) {
-	raises, err := source(ctx)
+	raises, err := source(ctx, s)
 	if err != nil {
 		return Raises{}, err
 	}

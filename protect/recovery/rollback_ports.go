@@ -48,8 +48,8 @@ type Group struct {
 	TopicsUnknown bool
 }
 
-// RaiseSource asks an exporter for the raises of one [Scope].
-type RaiseSource func(context.Context) (Raises, error)
+// RaiseSource asks an exporter for the raises in a scope.
+type RaiseSource func(context.Context, Scope) (Raises, error)
 
 // Raises has the ways back from some raises, and the poll that has judged them.
 type Raises struct {
@@ -70,4 +70,6 @@ type Raises struct {
 type Scope struct {
 	Group  string
 	Topics model.Selection
+	// Unjudged selects nothing. It has groups that only Kafka shows, and the answer has those that the overrides exempt.
+	Unjudged []string
 }

@@ -66,7 +66,7 @@ func (w *raisedWorld) Sleep(_ context.Context, d time.Duration) error {
 	return nil
 }
 
-func (w *raisedWorld) raises(context.Context) (Raises, error) {
+func (w *raisedWorld) raises(context.Context, Scope) (Raises, error) {
 	now := w.now.Add(-exporterSkew)
 	answer := Raises{
 		Restores: []rollback.Restore{w.restore}, ClusterID: "here", Interval: pollInterval,

@@ -80,7 +80,7 @@ func (r RollbackReport) totals() (lines []string) {
 	}
 	all := human.Count(len(r.Topics), "raised topic")
 	restored := r.with(recovery.Planned, recovery.Done)
-	total := fmt.Sprintf("Going back is safe on %s of %s.", human.Int(len(restored)), all)
+	total := fmt.Sprintf("By the exporter's last poll, going back is safe on %s of %s.", human.Int(len(restored)), all)
 	if r.Executed {
 		total = fmt.Sprintf("Restored %s of %s.", human.Int(len(restored)), all)
 	}

@@ -153,11 +153,13 @@ func (s *rollbackScript) drawGroup(name string, hasTrouble bool) {
 		return
 	}
 	s.add(0, "group %s t%d %s", name, topic, s.drawKind())
-	s.add(0, "commit %s %s", name, s.oneOf("10s", "10s", "1m", "5m"))
+	commitsEvery := []model.Millis{10 * sim.Second, 10 * sim.Second, sim.Minute, 5 * sim.Minute}[s.random.IntN(4)]
+	s.add(0, "commit %s %s", name, clock(commitsEvery))
 	if !hasTrouble {
 		return
 	}
-	at := s.rollbackAt - s.duration(10*sim.Second, s.kept)
+	// A simulated consumer that slows down still makes its next commit at its old speed. That must come before the rollback.
+	at := s.rollbackAt - commitsEvery - s.duration(10*sim.Second, s.kept)
 	backAt := s.rollbackAt + s.duration(sim.Minute, 23*sim.Hour)
 	if s.oneIn(4) {
 		s.hidden = append(s.hidden, name)

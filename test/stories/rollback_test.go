@@ -36,7 +36,7 @@ func (s *story) beginRollback(args []string) error {
 
 // rollback does what rollback --execute does, and prints its progress and its outcome.
 func (s *story) rollback(scope recovery.Scope, wait func(model.Millis)) recovery.RollbackResult {
-	world := rollbackWorld{recoverWorld{story: s, wait: wait}, scope}
+	world := rollbackWorld{recoverWorld{story: s, wait: wait}}
 	say := func(line string) { s.out.addf("rollback: %.400s", line) }
 	result := recovery.Rollback{Kafka: world, Raises: world.raises, Clock: world, Progress: say}.Run(context.Background(), scope)
 	for _, topic := range result.Topics {
@@ -53,18 +53,15 @@ func (s *story) rollback(scope recovery.Scope, wait func(model.Millis)) recovery
 }
 
 // rollbackWorld is the cluster, the exporter and the clock of one run of rollback. No request fails.
-type rollbackWorld struct {
-	recoverWorld
-	scope recovery.Scope
-}
+type rollbackWorld struct{ recoverWorld }
 
 // raises takes the answer through the JSON that the API serves.
-func (w rollbackWorld) raises(context.Context) (recovery.Raises, error) {
+func (w rollbackWorld) raises(_ context.Context, scope recovery.Scope) (recovery.Raises, error) {
 	running := w.story.exporter.engine
 	if running == nil {
 		return recovery.Raises{}, errExporterIsDown
 	}
-	served, err := query.Rollback(running.Last(), w.Now(), w.scope)
+	served, err := query.Rollback(running.Last(), w.Now(), scope)
 	if err != nil {
 		return recovery.Raises{}, err
 	}

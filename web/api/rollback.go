@@ -10,12 +10,12 @@ import (
 
 // ServeRollback reports the raised topics, and whether each can be restored.
 func (s *Server) ServeRollback(w http.ResponseWriter, req *http.Request) {
-	params, err := readParams(req, []string{"group"}, []string{"topic"})
+	params, err := readParams(req, []string{"group"}, []string{"topic", "unjudged"})
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	scope := recovery.Scope{Group: params.Get("group"), Topics: model.Select(params["topic"]...)}
+	scope := recovery.Scope{Group: params.Get("group"), Topics: model.Select(params["topic"]...), Unjudged: params["unjudged"]}
 	body, err := query.Rollback(s.View().Last(), s.Now(), scope)
 	if err != nil {
 		refuseUnwatched(w, err)

@@ -297,7 +297,7 @@ func (s *rollbackScene) refusesALaterChange() {
 // restoresAll restores all but the topics of the later change and of the streams group, and then those.
 func (s *rollbackScene) restoresAll() {
 	last := len(s.topics) - 1
-	dry := s.run(s.rollback).want(stepsRemain, "Going back is safe on 149 of 150 raised topics.", "Nothing was changed.")
+	dry := s.run(s.rollback).want(stepsRemain, "going back is safe on 149 of 150 raised topics.", "Nothing was changed.")
 	dry.wantWrites()
 	if lines := strings.Count(dry.output, "\n"); lines > 20 {
 		s.t.Errorf("the dry run has %d lines", lines)
