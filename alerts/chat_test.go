@@ -30,6 +30,9 @@ const noLongerReported = "The exporter no longer reports this."
 // remainLost is what a message with a link says about a loss that has ended.
 const remainLost = "The deleted records remain lost. Its status page lists any offsets to backfill."
 
+// mayBeStopped is what a message says about a page that has ended.
+const mayBeStopped = "A page also ends after a raise of the retention, so check on the group's page that it reads again.\n"
+
 // endingWarning returns such a warning, as the rules send it.
 func endingWarning(name, group string) map[string]any {
 	alert := verdictAlert(name, "warning", group, "orders", noLongerReported)
@@ -176,7 +179,7 @@ func TestAResolvedPageSaysOnceThatItHasEnded(t *testing.T) {
 	end(am.alerts...)
 	am.postAll()
 	wantMessage(t, decodeNotification(t, box.await(t, "/page", `"status":"resolved"`)),
-		"resolved: the page about north (cluster main)", remainLost+"\nhttp://exporter/group?name=north")
+		"resolved: the page about north (cluster main)", mayBeStopped+remainLost+"\nhttp://exporter/group?name=north")
 }
 
 // resolvedMessage returns what a person reads when some alerts have resolved.
@@ -236,11 +239,11 @@ func TestAResolvedLossPointsToTheBackfillOnlyWithALink(t *testing.T) {
 		return verdictAlert(name, "critical", "north", "orders", "Reset it.")
 	}
 	const title, link = "resolved: the page about north", "http://exporter/group?name=north"
-	wantMessage(t, resolvedMessage(t, page("RecordsLost")), title, remainLost+"\n"+link)
-	wantMessage(t, resolvedMessage(t, page("LossPredicted")), title, link)
+	wantMessage(t, resolvedMessage(t, page("RecordsLost")), title, mayBeStopped+remainLost+"\n"+link)
+	wantMessage(t, resolvedMessage(t, page("LossPredicted")), title, mayBeStopped+link)
 	withoutLink := page("RecordsLost")
 	withoutLink["annotations"] = map[string]string{"description": "Reset it."}
-	wantMessage(t, resolvedMessage(t, withoutLink), title, "The deleted records remain lost.")
+	wantMessage(t, resolvedMessage(t, withoutLink), title, mayBeStopped+"The deleted records remain lost.")
 }
 
 // After a job is renamed, a group has new alerts, and its old ones end at different evaluations. With its default intervals,

@@ -78,6 +78,31 @@ func TestTheDigestLeavesOutARaiseThatIsEnding(t *testing.T) {
 	wantMessage(t, decodeNotification(t, box.await(t, "/digest", "")), "It was raised.", "Topic b. Keep it.")
 }
 
+func TestTheDigestOnlyCountsSeveralRaises(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	for i := range 151 {
+		topic, reason, message := fmt.Sprint("t", i), "unsafe", "Keep it."
+		if i < 40 {
+			reason = "safe"
+		}
+		if i == 0 {
+			message = noLongerReported
+		}
+		am.alerts = append(am.alerts, map[string]any{
+			"labels": map[string]string{"alertname": "KafkaRetentionRaised", "severity": "info", "reason": reason, "topic": topic},
+			"annotations": map[string]string{
+				"summary": "It was raised.", "description": "Topic " + topic + ". " + message, "link": "http://exporter/#restore", "runbook_url": "http://exporter/Raised",
+			},
+		})
+	}
+	am.postAll()
+	wantMessage(t, decodeNotification(t, box.await(t, "/digest", "")), "150 topics have a raised retention",
+		"Going back is safe for 39 of these 150 topics. The status page lists them, with the commands.\nhttp://exporter/#restore\nRunbook: http://exporter/Raised")
+}
+
 func TestTheDigestLeavesOutTheGroupsThatPage(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()

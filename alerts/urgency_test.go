@@ -75,5 +75,5 @@ func TestSkipsAreNotHiddenByTopicsThatAreCured(t *testing.T) {
 func TestAPageThatHasEndedHasNoSteps(t *testing.T) {
 	t.Parallel()
 	wantMessage(t, pageAbout(t, verdictAlert("LossPredicted", "critical", "shop", "a", noLongerReported)), "ending: the page about shop",
-		"The exporter has stopped reporting this. It will resolve within five minutes unless it returns.\nhttp://exporter/group?name=shop")
+		"The exporter has stopped reporting this. It will resolve within five minutes unless it returns.\n"+mayBeStopped+"http://exporter/group?name=shop")
 }
