@@ -192,7 +192,8 @@ groups:
             (kafka_retention:last_alert and on (job, kafka_cluster, instance) kafka_retention:exporter_missed)
 
       # Those of a missed exporter stay if they already fire, and their message says that it is old.
-      # A verdict has the label alert instead of alertname.
+      # A verdict has the label alert instead of alertname. A page also stays if its warning fires. The two differ
+      # in the label topic if either is about several topics.
       - record: kafka_retention:kept_alert
         expr: |
           label_replace(
@@ -201,6 +202,12 @@ groups:
             and on (job, kafka_cluster, alertname, alert, consumergroup, topic) (
               ALERTS{alertname=~"KafkaRetention.+", alertstate="firing", alert=""}
               or group without (alertname) (ALERTS{alertstate="firing", alert!=""})
+              or kafka_retention:last_alert{alert="LossPredicted", severity="critical"}
+                and on (job, kafka_cluster, alert, consumergroup, owner)
+                ALERTS{alert="LossPredicted", alertstate="firing", topic=~"[(]several.*"}
+              or kafka_retention:last_alert{alert="LossPredicted", severity="critical", topic=~"[(]several.*"}
+                and on (job, kafka_cluster, alert, consumergroup, owner)
+                ALERTS{alert="LossPredicted", alertstate="firing"}
             ),
             "message", "The exporter is down or cannot reach Kafka, so this is its last report. $1",
             "message", "(?s)(.+)"
@@ -263,9 +270,14 @@ groups:
           <<: &group_annotations
             # A message begins with a headline, such as "It has stopped, and will lose records of this topic."
             # The title is that sentence with the names and the time left. It is empty if there is no headline.
+            # For several topics it has their number, which the next sentence gives.
             title: |-
               {{ $group := reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup -}}
               {{ $topic := or $labels.topic "its topics" -}}
+              {{ if match `^\(several` $topic -}}
+                {{ $sentences := print (or $labels.message "") "This concerns several topics" -}}
+                {{ $topic = reReplaceAll `(?s)^.*?This concerns (\S+ topics?).*` "$1" $sentences -}}
+              {{ end -}}
               {{ $parts := `(?s)^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?.*` -}}
               {{ $headline := reReplaceAll $parts "$2" (or $labels.message "") -}}
               {{ if not $labels.message }}{{ $group }}: a
@@ -297,6 +309,7 @@ groups:
 
       # A page fires if under 10m are left, if its verdict has lasted 2m, or if it fires already.
       # The wait is in the expression because "for" cannot depend on the time left. A new reason does not wait again.
+      # Nor does a new topic, which the page gets if a restart without state changes between one topic and several.
       - alert: KafkaRetentionLossPredicted
         expr: |
           clamp_min(bottomk without (message) (1,
@@ -314,6 +327,9 @@ groups:
               kafka_retention:alert:min{alert="LossPredicted", severity="critical"} offset 2m
             )
             or ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"}
+            or kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
+              and ignoring (topic, message, reason, alertname, alertstate, alertgroup)
+              ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"}
           )
         keep_firing_for: 4m
         labels:

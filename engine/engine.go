@@ -225,6 +225,7 @@ func (e *Engine) makeVerdicts(r *Result) {
 	in := r.verdictInput()
 	in.Address, in.Judged = e.config.Address, totals.add
 	r.Verdicts = e.judge.Evaluate(in)
+	r.Incidents = e.judge.Incidents()
 	r.Totals = totals.finish()
 }
 

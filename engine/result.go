@@ -56,6 +56,8 @@ type Result struct {
 	endedRaises      map[string]model.Instant
 	// Verdicts are sorted by group and topic.
 	Verdicts []verdict.Verdict
+	// Incidents have the alerts that Prometheus gets in place of those of several verdicts.
+	Incidents verdict.Incidents
 	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
 	Raises []rollback.Raise
 	// Undone lists the raises that were lowered again although a group needs them, sorted by topic.

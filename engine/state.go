@@ -18,6 +18,8 @@ type State struct {
 	Predictor predictor.Saved
 	// Verdicts, Raises and Habits are in the formats of the packages verdict, rollback and habits.
 	Verdicts, Raises, Habits []json.RawMessage
+	// Incidents are in the format of the package verdict.
+	Incidents []json.RawMessage
 }
 
 // Save returns the state as of the latest result.
@@ -28,6 +30,7 @@ func (e *Engine) Save() State {
 		History:   e.history.Save(),
 		Predictor: e.predictor.Save(),
 		Verdicts:  verdict.Save(last.Verdicts, wording.ToSave),
+		Incidents: e.judge.Incidents().Save(),
 		Raises:    e.raises.Save(),
 		Habits:    last.Habits.Save(),
 	}
@@ -42,6 +45,7 @@ func (e *Engine) Restore(state State) {
 		restored.Habits = habits.Restore(state.Habits)
 		e.last.CompareAndSwap(last, &restored)
 		e.judge.Restore(state.Verdicts)
+		e.judge.RestoreIncidents(state.Incidents)
 		e.raises.Restore(state.Raises)
 		e.history.Restore(state.History)
 	}

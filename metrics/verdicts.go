@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"slices"
 	"strings"
 
 	"kafka-retention-exporter/engine/view"
@@ -37,7 +36,8 @@ func addVerdicts(out sampleSet, v *view.View) {
 	if failing, ok := v.OverridesFailing.Get(); ok {
 		out.add(overridesBad, boolValue(failing), nil)
 	}
-	messages := map[*verdict.Decision]labelID{} // many verdicts share a decision
+	alerts := alertWriter{out, v.Login(), map[*verdict.Decision]labelID{}}
+	incidents := v.Incidents
 	count := map[verdict.Severity]int{}
 	for i := range v.Verdicts {
 		one := &v.Verdicts[i]
@@ -47,7 +47,9 @@ func addVerdicts(out sampleSet, v *view.View) {
 		}
 		addStanding(out, v, one)
 		if len(one.Alerts) > 0 {
-			addVerdict(out, one, v.Login(), messages)
+			addVerdict(out, one)
+			alerts.addOfTopic(one, v.Incidents)
+			incidents = alerts.addOfGroup(one.Group, incidents)
 		}
 		lossIsDistant := len(one.Alerts) == 0 && one.Deadline.Or(model.Forever) != model.Forever
 		if lossIsDistant && one.Owner != "" {
@@ -83,23 +85,53 @@ func subjectOf(out sampleSet, v *verdict.Verdict) labelSet {
 	return out.labels("consumergroup", view.LabelValue(v.Group), "topic", view.LabelValue(v.Topic))
 }
 
-func addVerdict(out sampleSet, v *verdict.Verdict, login wording.Login, messages map[*verdict.Decision]labelID) {
-	subject := subjectOf(out, v)
-	owner := view.LabelValue(v.Owner)
-	if v.Severity != "" {
-		out.add(verdictSeverity, float64(v.Severity.Rank()), out.with(subject, "risk", string(v.Risk), "cause", string(v.Cause), "owner", owner))
-		out.addTime(verdictDeadline, v.Deadline, subject)
+func addVerdict(out sampleSet, v *verdict.Verdict) {
+	if v.Severity == "" {
+		return
 	}
+	subject := subjectOf(out, v)
+	out.add(verdictSeverity, float64(v.Severity.Rank()), out.with(subject, "risk", string(v.Risk), "cause", string(v.Cause), "owner", view.LabelValue(v.Owner)))
+	out.addTime(verdictDeadline, v.Deadline, subject)
+}
+
+// alertWriter adds the series of verdictAlert for the alerts about groups.
+type alertWriter struct {
+	out      sampleSet
+	login    wording.Login
+	messages map[*verdict.Decision]labelID // Many alerts share a decision.
+}
+
+// addOfTopic adds the alerts of a verdict, unless alerts about its whole group replace them.
+func (w alertWriter) addOfTopic(v *verdict.Verdict, incidents verdict.Incidents) {
 	for i := range v.Alerts {
-		a := &v.Alerts[i]
-		message, known := messages[a.Decision]
-		if !known {
-			message = out.id("message", strings.ToValidUTF8(wording.Message(a.Decision, login), "?"))
-			messages[a.Decision] = message
+		if a := &v.Alerts[i]; !incidents.Replace(v, a) {
+			w.add(a, v.Group, v.Topic, v.Owner)
 		}
-		for _, reason := range a.Reasons() {
-			out.add(verdictAlert, view.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
-				"alert", string(a.Name), "severity", string(a.Severity), "owner", owner, "status", a.Status, "reason", reason))
+	}
+}
+
+// addOfGroup adds the alerts about a whole group, and returns the incidents of the groups after it. It passes over the
+// groups before it, whose verdicts --metrics.max-pairs has all left out.
+func (w alertWriter) addOfGroup(group string, incidents verdict.Incidents) verdict.Incidents {
+	for ; len(incidents) > 0 && incidents[0].Group <= group; incidents = incidents[1:] {
+		in := &incidents[0]
+		for i := 0; i < len(in.Alerts) && in.Group == group; i++ {
+			w.add(&in.Alerts[i], group, in.TopicLabel(in.Alerts[i].Name), in.Owner)
 		}
+	}
+	return incidents
+}
+
+func (w alertWriter) add(a *verdict.Alert, group, topic, owner string) {
+	out := w.out
+	message, known := w.messages[a.Decision]
+	if !known {
+		message = out.id("message", strings.ToValidUTF8(wording.Message(a.Decision, w.login), "?"))
+		w.messages[a.Decision] = message
+	}
+	for _, reason := range a.Reasons() {
+		out.add(verdictAlert, view.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(labelSet{message},
+			"consumergroup", view.LabelValue(group), "topic", view.LabelValue(topic), "owner", view.LabelValue(owner),
+			"alert", string(a.Name), "severity", string(a.Severity), "status", a.Status, "reason", reason))
 	}
 }

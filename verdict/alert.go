@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
@@ -113,18 +114,22 @@ func (n AlertName) order() int {
 
 // HasWaited reports whether an alert has lasted for as long as its rule waits.
 func HasWaited(a *Alert, now model.Instant) bool {
-	wait := threshold.WarningWait
-	switch isPage := a.Severity == alertconfig.Critical; {
+	isUrgentPage := a.Severity == alertconfig.Critical && a.Deadline.Or(model.Forever) < now.Add(model.MillisOf(threshold.UrgentWithin))
+	wait := ruleWait(a)
+	return isUrgentPage || wait == 0 || now.Sub(a.state.Since).Duration() >= wait
+}
+
+// ruleWait returns how long the rule of an alert waits, unless it is a page with little time left.
+func ruleWait(a *Alert) time.Duration {
+	switch {
 	case a.Name == RecordsLost, a.Name == MaxLagExceeded:
-		return true
-	case isPage && a.Deadline.Or(model.Forever) < now.Add(model.MillisOf(threshold.UrgentWithin)):
-		return true
-	case isPage:
-		wait = threshold.PageWait
+		return 0
+	case a.Severity == alertconfig.Critical:
+		return threshold.PageWait
 	case a.Name == HalfUsed:
-		wait = threshold.HalfUsedWait
+		return threshold.HalfUsedWait
 	case a.Name == ForecastMissing:
-		wait = threshold.MissingWait
+		return threshold.MissingWait
 	}
-	return now.Sub(a.state.Since).Duration() >= wait
+	return threshold.WarningWait
 }

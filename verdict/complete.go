@@ -42,12 +42,14 @@ func (e *evaluation) completePlans(previous map[string]*Raise) map[string]*Raise
 
 // hasAlertWithPlan reports whether a verdict has an alert against which a raise or an offset can help.
 func hasAlertWithPlan(v Verdict) bool {
-	return slices.ContainsFunc(v.Alerts, func(a Alert) bool {
-		if a.Name == NotConsumed {
-			return a.isAboutUncommitted()
-		}
-		return a.state.Risk != Unknown && a.state.Risk != Failover
-	})
+	return slices.ContainsFunc(v.Alerts, Alert.hasPlan)
+}
+
+func (a Alert) hasPlan() bool {
+	if a.Name == NotConsumed {
+		return a.isAboutUncommitted()
+	}
+	return a.state.Risk != Unknown && a.state.Risk != Failover
 }
 
 // advisesCommit reports whether the decision of a verdict, which need not have an alert, is to move an offset.

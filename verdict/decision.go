@@ -22,6 +22,8 @@ type Decision struct {
 	Part model.Part
 	// Address is the URL at which the command recover reaches the exporter, or "".
 	Address string
+	// Several is nil unless the alert is about a whole group.
+	Several *Several
 
 	// Saved is set for an alert from the state file that no report has updated yet. The file has the message in place of
 	// its figures.

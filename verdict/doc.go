@@ -13,6 +13,7 @@
 //   - The lifecycle decides when an alert starts and ends. keep.go says whether it stays while an input is missing.
 //   - A diagnosis finds the cause, and an alertPlanner the steps against it. With the threat, these are the [Decision].
 //   - completePlans then surveys each group with an alert, and gives each topic in need its one raise.
+//   - followIncidents folds the alerts of a group on several topics into those that Prometheus gets; see [Incident].
 //
 // A [Planner] makes a [GroupPlan] from the same survey, when someone asks for it.
 package verdict

@@ -105,6 +105,8 @@ type evaluation struct {
 	// rewindable has, by group, the skips for which a rewind is advised.
 	rewindable map[string]lossList
 	lastStart  groupStart
+	// countedLosses has, by group, the losses of any age that can count in a total. It is nil until an incident needs it.
+	countedLosses map[string]lossList
 }
 
 // ownedGroup is a group with the owner of some of its topics.
@@ -150,6 +152,8 @@ type Judge struct {
 	started model.Instant
 	// suggested has, by topic, the raise of the retention that the last messages suggested.
 	suggested map[string]*Raise
+	// incidents say which alerts of last are served as alerts about a whole group.
+	incidents Incidents
 }
 
 // Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
@@ -189,6 +193,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 
 	j.suggested = e.completePlans(j.suggested)
+	j.incidents = e.followIncidents(j.incidents, j.last)
 	// From == To means that the report has no partition for the verdict.
 	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
 	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)

@@ -221,29 +221,47 @@ func deletionOf(s *situation, c *condition) *Deletion {
 
 // lostRecords sums up the current losses. It returns nil if the group has only skipped records, and all are still in the log.
 func lostRecords(s *situation, c *condition) *LostRecords {
-	lost := &LostRecords{WereNotDue: s.lostBeforeDue(), CanGrow: c.risk == Losing || c.risk == Retention}
-	var gone, deletedAtOnce int64
+	sum := lossSum{LostRecords: LostRecords{WereNotDue: s.lostBeforeDue(), CanGrow: c.risk == Losing || c.risk == Retention}}
 	for _, loss := range s.losses {
 		if s.isCurrent(loss) {
-			lost.Offsets = model.Sum(lost.Offsets, loss.Lost)
-			lost.IsEstimate = lost.IsEstimate || loss.Inferred || loss.TopicDeleted || loss.Lost != loss.Deleted.Len()
+			sum.add(loss)
 			// A group that is overtaken again and again may also have had gaps that were too small to detect.
 			isOneOfASeries := !s.isRecent(loss) && !s.hasNotMovedPast(loss) && len(s.losses.onPartition(loss.Partition)) > 1
-			lost.IsEstimate = lost.IsEstimate || isOneOfASeries
-			lost.CanGrow = lost.CanGrow || s.hasNotMovedPast(loss)
-			lost.Recreated = lost.Recreated || loss.TopicDeleted
-			gone = model.Sum(gone, loss.Account().GoneRecords)
-			deletedAtOnce = model.Sum(deletedAtOnce, loss.Deleted.Len())
+			sum.IsEstimate = sum.IsEstimate || isEstimate(loss) || isOneOfASeries
+			sum.CanGrow = sum.CanGrow || s.hasNotMovedPast(loss)
+			sum.Recreated = sum.Recreated || loss.TopicDeleted
 		}
 	}
-	if gone > deletedAtOnce {
-		lost.Backfill = gone
-		return lost
-	}
-	if lost.Offsets == 0 && slices.ContainsFunc(s.losses, (*losses.Record).HasSignOfSkip) {
+	lost := sum.result()
+	if lost.Offsets == 0 && lost.Backfill == 0 && slices.ContainsFunc(s.losses, (*losses.Record).HasSignOfSkip) {
 		return nil
 	}
 	return lost
+}
+
+// lossSum adds up the offsets of losses.
+type lossSum struct {
+	LostRecords
+	gone, deletedAtOnce int64
+}
+
+func (sum *lossSum) add(loss *losses.Record) {
+	sum.Offsets = model.Sum(sum.Offsets, loss.Lost)
+	sum.gone = model.Sum(sum.gone, loss.Account().GoneRecords)
+	sum.deletedAtOnce = model.Sum(sum.deletedAtOnce, loss.Deleted.Len())
+}
+
+func (sum *lossSum) result() *LostRecords {
+	lost := sum.LostRecords
+	if sum.gone > sum.deletedAtOnce {
+		lost.Backfill = sum.gone
+	}
+	return &lost
+}
+
+// isEstimate reports whether the number of a loss's offsets is not exact.
+func isEstimate(loss *losses.Record) bool {
+	return loss.Inferred || loss.TopicDeleted || loss.Lost != loss.Deleted.Len()
 }
 
 func jumpOf(s *situation) *Jump {

@@ -5,8 +5,8 @@ import "fmt"
 // These queries sum up many groups. They follow the exporter's verdicts.
 
 // lossAlerts selects the alerts about lag and losses. Only a group that must read the topic has them.
-func lossAlerts() string {
-	return ownPairs.where(`alert=~"RecordsLost|LossPredicted|HalfUsed"`).of("verdict_alert")
+func lossAlerts(s scope) string {
+	return s.where(`alert=~"RecordsLost|LossPredicted|HalfUsed"`).of("verdict_alert")
 }
 
 // lostInStep is the exact growth of the loss counters over one step. increase would extrapolate it, and would not
@@ -16,7 +16,9 @@ func lostInStep() string {
 	before := maxBy(byPair, counter+" offset $__interval")
 	beforeGap := maxBy(byPair, "last_over_time("+counter+"[6h] offset $__interval)")
 	growth := sumBy(byGroupAndTopic, fmt.Sprintf("clamp_min(%s - (%s or %s), 0)", maxBy(byPair, counter+" > 0"), before, beforeGap))
-	return fmt.Sprintf("%s and on (%s) %s", growth, byGroupAndTopic, overRange("present_over_time", lossAlerts()))
+	return fmt.Sprintf("%s and on (%s) %s and on (%s) %s", growth,
+		byGroupAndTopic, overRange("present_over_time", ownPairs.of("verdict_severity")),
+		byGroup, overRange("present_over_time", lossAlerts(ownPairs.orSeveral())))
 }
 
 // unwatched selects the clusters that had an exporter in the last day, and now have none that reaches Kafka.

@@ -19,7 +19,7 @@ func groupAndPartition() (classic, error) {
 	return page{
 		uid: detailUID, title: "Kafka retention / Group and partition",
 		text:      "How far one group is behind on each of its topics, why, and what to do.",
-		variables: variables, alerts: groupTopics.where(`severity!="info"`),
+		variables: variables, alerts: groupTopics.orSeveral().where(`severity!="info"`),
 		statusQuery:   "group?name=${group:percentencode}",
 		overviewQuery: "&${group:queryparam}",
 		sections: []section{{"", panels(
@@ -48,10 +48,11 @@ func topicsOfGroup() panel {
 }
 
 func messages() panel {
-	alerts := func(matcher string) string { return groupTopics.where(matcher).of("verdict_alert") }
+	alerts := func(matcher string) string { return groupTopics.orSeveral().where(matcher).of("verdict_alert") }
 	mostUrgent := fmt.Sprintf("%s or on (%s) %s or on (%[2]s) %[4]s", alerts(`severity="critical"`), byTopic, alerts(`severity="warning"`), alerts(`alert!=""`))
-	calm := fmt.Sprintf(`label_replace(%s, "message", "The group has no alert on this topic.", "", "")`, groupTopics.judged())
-	return tablePanel(panelInfo{"What to do", "The message of the most urgent alert on each topic. The status page has all alerts, and commands to copy.", units.NoUnit, 24, 8},
+	withoutAlert := fmt.Sprintf("%s unless on (%s) %s", groupTopics.judged(), byTopic, groupTopics.of("verdict_severity"))
+	calm := fmt.Sprintf(`label_replace(%s, "message", "The group has no alert on this topic.", "", "")`, withoutAlert)
+	return tablePanel(panelInfo{"What to do", "The message of the most urgent alert on each topic. Topics with alerts of the same severity share their messages. The status page has all alerts, and commands to copy.", units.NoUnit, 24, 8},
 		ascending("Topic"),
 		label("Topic", "topic", wrapped()...).sized(260), label("Message", "message", wrapped()...), clusterColumn(),
 		labelSource(fmt.Sprintf("bottomk by (%s) (1, %s)", byTopic, minBy(byTopic+", message", mostUrgent+" or on ("+byTopic+") "+calm))),

@@ -19,7 +19,7 @@ func overview() (classic, error) {
 	return page{
 		uid: overviewUID, title: "Kafka retention / Overview",
 		text:      "Which consumer groups are behind, and which will lose records to retention.",
-		variables: variables, alerts: ownPairs.where(`severity="critical"`),
+		variables: variables, alerts: ownPairs.orSeveral().where(`severity="critical"`),
 		sections: []section{
 			{"", panels(
 				groupsWith("Critical", 3, bad), groupsWith("Warning", 2, warning), nextLoss(), withoutForecast(), groupTable(),
@@ -50,7 +50,7 @@ func nextLoss() panel {
 	none := unlessAny("Inf + "+clusters.of("up"), anyOf(unwatched(clusters), notJudged()))
 	withoutAlert := anyOf(finite(expected), none)
 	return statPanel(panelInfo{"Least time left", "Time until the earliest deadline of a group that must read." + aboutUnknown, units.Seconds, 6, 3},
-		query{timeUntil("min(" + anyOf(finite(lossAlerts()), withoutAlert) + ")"), "next loss"}).
+		query{timeUntil("min(" + anyOf(finite(lossAlerts(ownPairs)), withoutAlert) + ")"), "next loss"}).
 		Mappings(append(infAs(noDeadline), valuesAs(map[string]string{"0": "at any time"})))
 }
 

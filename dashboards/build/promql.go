@@ -19,6 +19,11 @@ const (
 	groupTopics = oneGroup + `,topic=~"$topic"`
 )
 
+// orSeveral widens a scope's topics by the alerts about several topics.
+func (s scope) orSeveral() scope {
+	return scope(strings.Replace(string(s), `topic=~"$topic"`, `topic=~"$topic|[(]several.*"`, 1))
+}
+
 // of returns the selector of a metric, named without its prefix.
 func (s scope) of(metric string) string {
 	return fmt.Sprintf("kafka_retention_%s{%s}", metric, s)

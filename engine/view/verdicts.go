@@ -17,7 +17,7 @@ func (v *View) dropStaleVerdicts() {
 	at, polled := v.LastSuccess.At()
 	until := at.Add(max(verdictAge, v.fresh.MaxAge))
 	if !polled || until.Before(v.fresh.Now) {
-		v.Verdicts, v.Raises, v.Undone = nil, nil, nil
+		v.Verdicts, v.Incidents, v.Raises, v.Undone = nil, nil, nil, nil
 		return
 	}
 	v.until = min(v.until, until)

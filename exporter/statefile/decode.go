@@ -96,6 +96,8 @@ func addEntry(state *engine.State, l line) bool {
 		return appendJSON(&state.Predictor.RememberedDroppedAt, l.Value)
 	case kindVerdict:
 		return appendJSON(&state.Verdicts, l.Value)
+	case kindIncident:
+		return appendJSON(&state.Incidents, l.Value)
 	case kindRaise:
 		return appendJSON(&state.Raises, l.Value)
 	case kindHabits:

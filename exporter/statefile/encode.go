@@ -27,6 +27,7 @@ const (
 	kindRemembered  = "remembered"
 	kindForgotten   = "forgotten"
 	kindVerdict     = "verdict"
+	kindIncident    = "incident"
 	kindRaise       = "raise"
 	kindHabits      = "habits"
 	kindHistory     = "history"
@@ -69,6 +70,7 @@ func Encode(to io.Writer, state engine.State) error {
 	writeEntries(&e, kindRaise, state.Raises)
 	writeEntries(&e, kindHistory, state.History)
 	writeEntries(&e, kindVerdict, state.Verdicts)
+	writeEntries(&e, kindIncident, state.Incidents)
 	writeEntries(&e, kindHabits, state.Habits)
 	writeEntries(&e, kindCheckTiming, state.Predictor.Timings)
 	writeEntries(&e, kindCalibration, state.Predictor.Errors)

@@ -44,12 +44,6 @@ func (p *phone) last() *notification {
 	return p.notifications[len(p.notifications)-1]
 }
 
-// topicAlert is an alert with its topic.
-type topicAlert struct {
-	*verdict.Alert
-	topic string
-}
-
 func (p *phone) watch(s *story, result *engine.Result) {
 	alerts := notifiedAlerts(result)
 	if len(alerts) == 0 {
@@ -76,18 +70,15 @@ func (p *phone) watch(s *story, result *engine.Result) {
 }
 
 // notifiedAlerts returns the pages about billing, or else its warnings.
-func notifiedAlerts(result *engine.Result) []topicAlert {
-	var pages, warnings []topicAlert
-	for i := range result.Verdicts {
-		v := &result.Verdicts[i]
-		for j := range v.Alerts {
-			switch a := (topicAlert{&v.Alerts[j], v.Topic}); {
-			case v.Group != "billing", a.Name == verdict.ForecastMissing:
-			case a.Severity == alertconfig.Critical:
-				pages = append(pages, a)
-			case a.Severity == alertconfig.Warning:
-				warnings = append(warnings, a)
-			}
+func notifiedAlerts(result *engine.Result) []servedAlert {
+	var pages, warnings []servedAlert
+	for _, a := range servedAlerts(result.Verdicts, result.Incidents) {
+		switch {
+		case a.group != "billing", a.Name == verdict.ForecastMissing:
+		case a.Severity == alertconfig.Critical:
+			pages = append(pages, a)
+		case a.Severity == alertconfig.Warning:
+			warnings = append(warnings, a)
 		}
 	}
 	if len(pages) > 0 {
@@ -97,8 +88,8 @@ func notifiedAlerts(result *engine.Result) []topicAlert {
 }
 
 // byUrgency puts a skip that can be undone first, and then the earliest deadline.
-func byUrgency(a, b topicAlert) int {
-	rank := func(a topicAlert) int {
+func byUrgency(a, b servedAlert) int {
+	rank := func(a servedAlert) int {
 		if a.Reason == "skipped" {
 			return 0
 		}

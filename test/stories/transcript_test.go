@@ -23,6 +23,11 @@ type transcript struct {
 	err     error // the first
 	// omitsMessages is set if it has no lines for what the exporter says, which is much for a group on many topics.
 	omitsMessages bool
+	// showsServed is set if it has the alerts that Prometheus gets, in place of those of each topic.
+	showsServed bool
+	// alertedTopics has, by group, the topics that have had an alert. checked has the messages about a whole group so far.
+	alertedTopics map[string]map[string]bool
+	checked       map[string]bool
 
 	said   map[string]statement // by subject
 	truth  map[*sim.Consumer]truth
@@ -51,6 +56,7 @@ type floor struct {
 
 func newTranscript(c *sim.Cluster) *transcript {
 	t := &transcript{cluster: c, truth: map[*sim.Consumer]truth{}, floors: map[model.PairKey]floor{}}
+	t.alertedTopics, t.checked = map[string]map[string]bool{}, map[string]bool{}
 	t.check = newTruthCheck(c, t.fail)
 	return t
 }
@@ -74,6 +80,7 @@ const nextLine = "\n>     "
 // addResult adds what has changed since the last result.
 func (t *transcript) addResult(r *engine.Result) {
 	t.noteFloors(r)
+	t.checkGroupAlerts(r)
 	if t.omitsMessages {
 		return
 	}
@@ -90,16 +97,18 @@ func (t *transcript) addResult(r *engine.Result) {
 		}
 	}
 	untimed := func() string { return "" }
-	for _, v := range r.Verdicts {
-		for _, a := range v.Alerts {
-			subject := strings.Join(strings.Fields(fmt.Sprint(v.Group, " on ", v.Topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
-			s := statement{string(a.Severity), wording.Message(a.Decision, wording.NoLogin)}
-			if s != t.said[subject] {
-				t.fail(checkFitsWithLongNames(&a))
-				t.fail(checkReadsInOrder(s.message))
-			}
-			say(subject, s, func() string { return timeLeft(a, t.cluster.Now) })
+	var incidents verdict.Incidents
+	if t.showsServed {
+		incidents = r.Incidents
+	}
+	for _, a := range servedAlerts(r.Verdicts, incidents) {
+		subject := strings.Join(strings.Fields(fmt.Sprint(a.group, " on ", a.topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
+		s := statement{string(a.Severity), wording.Message(a.Decision, wording.NoLogin)}
+		if s != t.said[subject] {
+			t.fail(checkFitsWithLongNames(a.Alert))
+			t.fail(checkReadsInOrder(s.message))
 		}
+		say(subject, s, func() string { return timeLeft(*a.Alert, t.cluster.Now) })
 	}
 	for _, raise := range r.Raises {
 		say(raise.Topic+", Raised", statement{"info", strings.TrimSpace(raise.Message + " " + raise.Command)}, untimed)

@@ -40,6 +40,9 @@ type draft struct {
 
 // draftOf returns the draft for a decision, without the sentence on whether a page follows.
 func draftOf(d *verdict.Decision, refer *references) draft {
+	if d.Several != nil {
+		return draftOfSeveral(d, refer)
+	}
 	if saved := d.Saved; saved != nil {
 		return draft{
 			why: []sentence{{cause, saved.Why}}, what: []sentence{{background, saved.What}}, advice: []sentence{{essential, saved.Advice}},

@@ -62,7 +62,7 @@ func headlineClauses(d *verdict.Decision) (present, event string) {
 		return "may have skipped records of this topic", atDeadline(retentionDeletes(&d.Threat) + " them")
 	case d.Alert == verdict.RecordsLost && d.Risk == verdict.OffsetsExpire:
 		return "has lost records of this topic", atDeadline("will lose its offsets")
-	case d.Alert == verdict.RecordsLost, d.Risk == verdict.Losing:
+	case d.Alert == verdict.RecordsLost, d.Risk == verdict.Losing && d.Several == nil:
 		return "has lost records of this topic", atDeadline(loses(d) + " more")
 	case d.Risk == verdict.OffsetsExpired:
 		return "has lost its offsets on this topic", atDeadline(loses(d) + " records")

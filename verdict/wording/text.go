@@ -5,6 +5,7 @@
 //   - threat.go says what will happen to the records, and losses.go what has happened.
 //   - advice.go says what to do, cure.go how to remove the cause, and recover.go when that is to follow the group's plan. command.go builds the commands.
 //   - message.go joins those into the message of an alert, after a headline. draft.go says which sentences go first.
+//   - several.go has what a message says about a whole group.
 //   - statuspage.go has the sentences that the status page words differently.
 //   - plan_steps.go has the steps of a group's plan, and plan_start.go the answer about its start.
 //   - summary.go has the few words with which the status page and check sum up a verdict.

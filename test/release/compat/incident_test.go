@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -82,6 +83,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file lacks %s, which belongs to a raise that was changed later or undone", field)
 		}
 	}
+	for _, field := range []string{`{"k":"incident"`, `"v":true,"f":[{"t":`, `"p":"needs_reset","ns":true`, `,"q":`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which belongs to the alerts about a whole group", field)
+		}
+	}
 	if !bytes.Contains(state, []byte(`"an":2`)) {
 		t.Error("the state file lacks the partitions that a member had while it committed on only one")
 	}
@@ -136,6 +142,9 @@ func (in *incident) play() {
 	export := in.addReader("export", "payments")
 	claims := in.addReader("claims", "claims")
 	in.addReader("job", "emails").period = 20
+	late := []*reader{in.addReader("late", "payments"), in.addReader("late", "emails")}
+	wide := []*reader{in.addReader("wide", "payments"), in.addReader("wide", "emails")}
+	brief := []*reader{in.addReader("brief", "payments"), in.addReader("brief", "emails")}
 
 	// The group archive stops before the first poll.
 	in.runUntil(5)
@@ -146,6 +155,9 @@ func (in *incident) play() {
 	// Most groups stall or stop, and the new group reports reads slowly. Only search recovers soon.
 	in.runUntil(14)
 	for _, r := range []*reader{ledger, claims, support, search, shipping, tracking, export} {
+		r.rate = 0
+	}
+	for _, r := range slices.Concat(wide, brief) {
 		r.rate = 0
 	}
 	reports := in.addReader("reports", "payments")
@@ -188,9 +200,12 @@ func (in *incident) play() {
 	// While protect is down, ledger loses records and the slow group reports reaches the log end.
 	in.runUntil(68)
 	stopProtect()
+	in.runUntil(74)
+	late[0].rate = 0 // This group has alerts on its second topic just before the end.
 	in.runUntil(77)
 	reports.rate = fast
 	in.runUntil(79)
+	late[1].rate = 0
 	stopProtect = in.startProtect()
 
 	// Two groups skip their backlog, and are rewound a part of the way. Only shipping reads there again.
@@ -229,8 +244,11 @@ func (in *incident) play() {
 	in.runUntil(105)
 	must(in.t, in.cluster.Commit(in.t.Context(), "proofs", "refunds", 0, fast))
 
-	// A new group replays emails.
+	// A new group replays emails, and one of the groups on two topics is cured.
 	in.runUntil(107)
+	for _, r := range brief {
+		r.rate = fast
+	}
 	replay := in.addReader("replay", "emails")
 	replay.offset, replay.rate = in.ends["emails"]-290, 20
 	in.runUntil(110)
