@@ -130,9 +130,11 @@ func checkCalm(alerts map[string]int) error {
 	return nil
 }
 
+// checkIncident takes the number of groups. A group has more than one alert in releases up to 0.13.0, and while that of its first
+// topic stays.
 func checkIncident(alerts map[string]int, want int) error {
-	if got := alerts[incidentAlert]; got != want {
-		return fmt.Errorf("%d alerts %s, want %d", got, incidentAlert, want)
+	if got := alerts[incidentAlert]; got < want {
+		return fmt.Errorf("%d alerts %s, want at least %d", got, incidentAlert, want)
 	}
 	return nil
 }

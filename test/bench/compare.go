@@ -26,14 +26,14 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 	}
 	*r = comparison{Day: today(), Machine: machine(), Size: s.size, Prometheus: regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(banner)}
 	summarized := func(name string, v version, c *costs) *contender {
-		return &contender{name: name, version: v, forecasts: s.groupTopics(), alerts: s.groupTopics(), verdicts: firstVerdicts{}, costs: c}
+		return &contender{name: name, version: v, forecasts: s.groupTopics(), alerts: s.size, verdicts: firstVerdicts{}, costs: c}
 	}
 	release, summary := summarized("release", v.release, &r.Release), summarized("summary", v.current, &r.Summary)
 	release.flags, release.rules = releaseFlags(w.temp, "kafka"), releaseRules
 	summary.rules = currentRules
 	full := &contender{
 		name: "full", version: v.current, flags: []string{"--metrics.detail=full"}, rules: currentRules,
-		forecasts: s.pairs(), alerts: s.groupTopics(), costs: &r.Full,
+		forecasts: s.pairs(), alerts: s.size, costs: &r.Full,
 	}
 	contenders := []*contender{release, summary, full}
 

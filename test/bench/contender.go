@@ -16,7 +16,7 @@ type contender struct {
 	version   version
 	flags     []string
 	forecasts int    // series per forecast metric
-	alerts    int    // in the incident
+	alerts    size   // Each of its groups alerts on each of its topics in the incident.
 	rules     string // the name of its rule file, or empty if it has no Prometheus
 	files     string // path prefix of its logs and saved scrapes
 
@@ -105,7 +105,7 @@ func (c *contender) endPhase(ctx context.Context, p phase, start time.Time, out 
 	if err != nil {
 		return err
 	}
-	c.check(p, m.check(p, rules, cost, c.alerts))
+	c.check(p, m.check(p, rules, cost, c.alerts.Groups))
 	fmt.Fprintf(out, "%s %s: %+v\n", p, c.name, *cost)
 	printCostliest(out, rules)
 	return os.WriteFile(fmt.Sprintf("%s-%s.txt", c.files, p), []byte(s.text), 0o644)

@@ -16,14 +16,16 @@ type monitor struct {
 	alertingAt time.Time // when all the incident's alerts were first seen
 }
 
-// watchAlerts sets alertingAt once want incident alerts are active and the loss times are known
+// watchAlerts sets alertingAt once every group has the incident alert, for all its topics, and the loss times are known
 // again. After a rewind they need a new consumption rate.
-func (m *monitor) watchAlerts(ctx context.Context, want int) error {
+func (m *monitor) watchAlerts(ctx context.Context, want size) error {
 	if !m.alertingAt.IsZero() {
 		return nil
 	}
-	n, err := m.count(ctx, fmt.Sprintf("count(ALERTS{alertname=%q}) and sum(kafka_retention_forecasts_unknown) == 0", incidentAlert))
-	if n >= want {
+	const alertingGroups = "count(count by (consumergroup) (ALERTS{alertname=%q})) and count(kafka_retention_verdict_severity) >= %d" +
+		" and sum(kafka_retention_forecasts_unknown) == 0"
+	n, err := m.count(ctx, fmt.Sprintf(alertingGroups, incidentAlert, want.groupTopics()))
+	if n >= want.Groups {
 		m.alertingAt = time.Now()
 	}
 	return err
@@ -55,7 +57,7 @@ func (m *monitor) measure(ctx context.Context, since time.Time, cost *prometheus
 	return rules, err
 }
 
-// check requires that the rules ran without errors, and raised no alert but want in the incident.
+// check requires that the rules ran without errors, and raised no alert when calm and one for each of want groups in the incident.
 func (m *monitor) check(p phase, rules []rule, cost *prometheusCost, want int) error {
 	errs := []error{checkRules(rules, m.own)}
 	if cost.ScrapedSeries == 0 || cost.Evaluations == 0 {

@@ -2,6 +2,7 @@ package clients
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,7 +78,11 @@ func (r *longRun) addDeadConsumers(other *harness.Topic) {
 			fired := m.firedByEither(t)
 			for _, g := range dying {
 				loss := r.Trace.AwaitDeletion(t, l.Name, r.Trace.Last().Offset(g.Consumer))
-				warns := func(a alert) bool { return isWarning(a) && a.Topic == l.Name }
+				warns := func(a alert) bool {
+					// A missing forecast on the other topic makes it a warning about several.
+					isAboutSeveral := strings.HasPrefix(a.Topic, "(several") && a.Name != "KafkaRetentionForecastMissing"
+					return isWarning(a) && (a.Topic == l.Name || isAboutSeveral)
+				}
 				fired.require(t, g.Group, "warning before the loss", func(a alert) bool { return warns(a) && a.First.Before(loss) })
 				fired.require(t, g.Group, "warning after the loss", func(a alert) bool { return warns(a) && a.Last.After(r.end) })
 				fired.forbid(t, g.Group, isPage)
