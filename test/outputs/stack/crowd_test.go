@@ -33,7 +33,7 @@ var crowdTime = time.Date(2000, 1, 5, 0, 0, 0, 0, time.UTC)
 
 func crowdVisit(query string) visit { return visit{overviewUID, query, crowdTime} }
 
-// recordCrowd returns the samples of two jobs. The job crowd has all metrics.
+// recordCrowd returns the samples of three jobs. The job crowd has all metrics.
 // The job cut-off has not reached Kafka for so long that it serves no verdicts.
 func recordCrowd(t *testing.T) []byte {
 	var always, verdicts, priorities strings.Builder
@@ -68,9 +68,24 @@ func recordCrowd(t *testing.T) []byte {
 		time.Sleep(time.Until(crowdTime) - time.Minute)
 		target{"crowd", "crowd", "main"}.record(&samples, always.String()+verdicts.String()+priorities.String())
 		target{"cut-off", "cut-off", "main"}.record(&samples, always.String()+priorities.String()+"kafka_retention_up 0\n")
+		target{"several", "several", "main"}.record(&samples, severalTopics)
 	})
 	return samples.Bytes()
 }
+
+// severalTopics is a group that has lost records of one topic, will lose some of a second, and keeps up with a third.
+const severalTopics = `kafka_retention_up 1
+kafka_retention_verdicts{severity="critical"} 2
+kafka_retention_verdict_alert{alert="RecordsLost",consumergroup="wide",topic="(several: RecordsLost, critical)",severity="critical",message="Recover it."} +Inf
+kafka_retention_verdict_severity{consumergroup="wide",topic="lost"} 3
+kafka_retention_verdict_severity{consumergroup="wide",topic="next"} 3
+kafka_retention_group_lost_records_total{consumergroup="wide",topic="lost"} 15
+kafka_retention_group_lost_records_total{consumergroup="wide",topic="next"} 0
+kafka_retention_group_lost_records_total{consumergroup="wide",topic="calm"} 0
+kafka_retention_group_priority{consumergroup="wide",topic="lost",expected="true"} 3
+kafka_retention_group_priority{consumergroup="wide",topic="next",expected="true"} 3
+kafka_retention_group_priority{consumergroup="wide",topic="calm",expected="true"} 0
+`
 
 func crowdCases() []panelCase {
 	var busiest []string
@@ -93,6 +108,15 @@ func crowdCases() []panelCase {
 		)},
 		{name: "a name with an apostrophe", visit: visit{groupUID, "var-job=crowd&var-group=o'brien", crowdTime}, wants: []want{
 			{"Unread offsets by member", "app on pod", exactly(100)},
+		}},
+		{name: "an alert about several topics", visit: visit{groupUID, "var-job=several&var-group=wide", crowdTime}, wants: []want{
+			{"Topics", "lost: Severity", mapped(3.5, "records lost").in(red)},
+			{"Topics", "next: Severity", mapped(3, "critical").in(red)},
+			{"What to do", "(several: RecordsLost, critical): Message", labeled("Recover it.")},
+			{"What to do", "calm: Message", labeled("The group has no alert on this topic.")},
+		}},
+		{name: "one of several topics", visit: visit{groupUID, "var-job=several&var-group=wide&var-topic=next", crowdTime}, wants: []want{
+			{"What to do", "(several: RecordsLost, critical): Message", labeled("Recover it.")},
 		}},
 		{name: "a group catches up", visit: visit{groupUID, "var-job=crowd&var-group=replay", crowdTime}, wants: []want{
 			{"Time left", "to catch up: 2024.10", lasts(50 * time.Hour)},
