@@ -107,7 +107,7 @@ func newRollbackScript(seed uint64) *rollbackScript {
 	failsAt := s.moment(s.kept, s.kept*3/2)
 	raisedAt := failsAt + s.moment(s.kept*7/10, s.kept*9/10)
 	s.curedAt = raisedAt + s.moment(5*sim.Minute, s.kept/2)
-	s.add(failsAt, s.oneOf("stop billing", "read billing 0"))
+	s.add(failsAt, "%s", s.oneOf("stop billing", "read billing 0"))
 	s.add(raisedAt, "recover billing")
 	s.add(s.curedAt, "read billing 100")
 
