@@ -70,8 +70,8 @@ func (list entries) continuedBy(e *Entry) int {
 
 // lastOf returns the index of the last entry of one of the kinds, or -1.
 func (list entries) lastOf(kinds ...Kind) int {
-	for i := len(list) - 1; i >= 0; i-- {
-		if slices.Contains(kinds, list[i].Kind) {
+	for i, e := range slices.Backward(list) {
+		if slices.Contains(kinds, e.Kind) {
 			return i
 		}
 	}
