@@ -25,3 +25,16 @@ func (a *Alert) reasonRank() int {
 	}
 	return slices.Index([]string{needsResetReason, expiredReason, skippedReason}, a.Reason)
 }
+
+// AboutGroup returns the alert about a whole group that has a name and a reason, or nil if there is none.
+func (all Incidents) AboutGroup(key IncidentKey, name AlertName, reason string) *Alert {
+	in := all.find(key)
+	if in == nil {
+		return nil
+	}
+	i := slices.IndexFunc(in.Alerts, func(a Alert) bool { return a.Name == name && a.Reason == reason })
+	if i < 0 {
+		return nil
+	}
+	return &in.Alerts[i]
+}

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
+	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -51,11 +52,20 @@ func (l *Log) Update(r *engine.Result, login wording.Login) {
 		if l.open[key] == nil {
 			l.open[key] = &line{}
 		}
-		l.open[key].Firing = firing
+		l.open[key].Firing = asServed(firing, r.Incidents)
 	}
 	for _, due := range l.due(now) {
 		l.write(due, login, now)
 	}
+}
+
+// asServed gives an alert the message, the topic and the deadline that Prometheus gets, if that is about the whole group.
+func asServed(f history.Firing, incidents verdict.Incidents) history.Firing {
+	key := verdict.IncidentKey{Group: f.Group, Owner: f.Owner, Severity: f.Severity}
+	if a := incidents.AboutGroup(key, f.Alert, f.Reason); a != nil {
+		f.Topic, f.Deadline, f.Decision = a.Decision.Several.Urgent, a.Deadline.Or(model.Forever), a.Decision
+	}
+	return f
 }
 
 // writeEntries leaves out the entries about alerts, which have their own lines, and the last loss, which keeps changing. It

@@ -3,6 +3,7 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -10,10 +11,13 @@ import (
 	"kafka-retention-exporter/engine"
 	grouphistory "kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/engine/view"
+	"kafka-retention-exporter/exporter/alertlog"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 func (s *story) historyOf(group string) historytext.Report {
@@ -85,6 +89,43 @@ func (truth *incidentTruth) watch(s *story) {
 			}
 		}
 	})
+}
+
+func TestTheLogHasOneIncidentForAGroupOnManyTopics(t *testing.T) {
+	tier.Run(t)
+	s := newStory()
+	s.out.omitsMessages = true
+	var text strings.Builder
+	log := alertlog.New(slog.New(slog.NewTextHandler(&text, nil)), "")
+	s.exporter.polled = append(s.exporter.polled, func(r *engine.Result) { log.Update(r, wording.NoLogin) })
+	if _, err := s.play(wholeIncident(14)); err != nil {
+		t.Fatal(err)
+	}
+	var events []string
+	var lastPage string
+	for line := range strings.Lines(text.String()) {
+		_, rest, _ := strings.Cut(line, " event=")
+		if event, _, _ := strings.Cut(rest, " group="); !strings.HasPrefix(event, "repeated") {
+			events = append(events, event)
+		}
+		if strings.Contains(line, "Alert is firing") && strings.Contains(line, "severity=critical") {
+			lastPage = line
+		}
+	}
+	want := []string{
+		"stopped", "began severity=warning alert=HalfUsed", "changed severity=critical alert=LossPredicted", "first_loss",
+		"changed severity=critical alert=RecordsLost", "raised", "moved_past_loss", "ended severity=critical alert=RecordsLost", "read_again", "restored",
+	}
+	if !slices.Equal(events, want) {
+		t.Errorf("apart from repeats, the log has %q, want %q", events, want)
+	}
+	var missed model.Offset
+	for _, consumer := range s.Consumers {
+		missed += consumer.Missed
+	}
+	if !strings.Contains(lastPage, " "+human.Int(missed)+" offsets were deleted") {
+		t.Errorf("the group has missed %d records, but its last page is %s", missed, lastPage)
+	}
 }
 
 func TestTheHistoryTellsAWholeIncidentOnManyTopics(t *testing.T) {
