@@ -1,11 +1,6 @@
 package verdict
 
-import (
-	"math"
-	"time"
-
-	"kafka-retention-exporter/model"
-)
+import "kafka-retention-exporter/model"
 
 // departures recognizes a group that keeps joining and leaving, such as a consumer in a crash loop. A departure is a
 // poll in which the group has lost its last member on a topic, and the struct sums up a series of departures.
@@ -19,8 +14,8 @@ type departures struct {
 	Count int           `json:"n"`
 	First model.Instant `json:"f"`
 	Last  model.Instant `json:"l"`
-	// Period is the mean time between two occasions on which the group lost its last member, in whole minutes. It is
-	// updated only when the mean changes a lot, so that the alert's message stays the same.
+	// Period is at least the mean time between two departures, in whole minutes. It falls only when the mean has fallen a lot,
+	// so that the alert's message stays the same. Polls miss departures, so the true period may be far shorter.
 	Period model.Millis `json:"p"`
 }
 
@@ -65,9 +60,10 @@ func (d *departures) withDeparture(at model.Instant) *departures {
 	}
 	next := departures{Count: d.Count + 1, First: d.First, Last: at, Period: d.Period}
 	mean := at.Sub(d.First) / model.Millis(max(1, d.Count))
-	periodIsOutdated := math.Abs(float64(mean-d.Period)) > periodTolerance*float64(mean)
-	if periodIsOutdated {
-		next.Period = max(minute, model.MillisOf(mean.Duration().Round(time.Minute)))
+	roundedUp := max(minute, (mean+minute-1)/minute*minute)
+	isFarTooLong := float64(d.Period-mean) > periodTolerance*float64(mean)
+	if roundedUp > d.Period || isFarTooLong {
+		next.Period = roundedUp
 	}
 	return &next
 }

@@ -41,7 +41,7 @@ type Evidence struct {
 	// AnotherConsumerHelps is set if a new member could take over some of the work of a slow group.
 	AnotherConsumerHelps bool
 
-	// Period is the time between two runs of a batch job, or between two departures of a group that keeps leaving.
+	// Period is the time between two runs of a batch job, or at least that between two departures of a group that keeps leaving.
 	Period model.Maybe[model.Millis]
 	// Since is when those departures began, or when stale offsets were last current.
 	Since model.Instant

@@ -46,7 +46,7 @@ var claimKinds = []struct {
 }{
 	{regexp.MustCompile(`no progress since (\d.{15}) UTC`), (*claim).checkNoProgress},
 	{regexp.MustCompile(`no progress since the exporter first saw it, at (.{16}) UTC`), (*claim).checkFirstSight},
-	{regexp.MustCompile(`joined and left about once in (\d+ \w+) since (.{16}) UTC`), (*claim).checkDepartures},
+	{regexp.MustCompile(`joined and left at least once in (\d+ \w+) since (.{16}) UTC`), (*claim).checkDepartures},
 	{regexp.MustCompile(`reads ([\d.,]+) of the ([\d.,]+) records? written`), (*claim).checkRates},
 	{readsFaster, (*claim).checkRates},
 	{regexp.MustCompile(`reads ([\d.,]+) records? each second, and is catching up, which takes (?:about (\d+ \w+)|a few minutes)`), (*claim).checkCatchingUp},
@@ -165,7 +165,10 @@ func (c *claim) checkDepartures() error {
 		return fmt.Errorf("it has left %d times since then", count)
 	}
 	mean := last.Sub(since) / model.Millis(count-1)
-	if !withinFactor(2, float64(mean), float64(lengthOf(c.values[0]))) {
+	stated := lengthOf(c.values[0])
+	// The first departure is up to a minute after since, and the exporter may see the last one a poll late.
+	isRarer := mean > stated+(sim.Minute+c.cluster.Poll)/model.Millis(count-1)
+	if isRarer || stated > 2*mean+sim.Minute {
 		return fmt.Errorf("it has left once in %s", clock(mean))
 	}
 	return nil
