@@ -21,7 +21,7 @@ const (
 	Slow            Cause = "slow"
 	Rebalancing     Cause = "rebalancing"
 	Batch           Cause = "batch"         // The group runs on a schedule.
-	OffsetReset     Cause = "reset"         // The group's offset has jumped past lost or skipped records.
+	OffsetReset     Cause = "reset"         // The group's offset has jumped past records that are still in the log.
 	StaleOffsets    Cause = "stale_offsets" // The group's offsets come from an external source, and are out of date.
 	Behind          Cause = "behind"        // The group lags, and its consumption rate is unknown.
 	Abandoned       Cause = "abandoned"
@@ -64,10 +64,10 @@ func (d *diagnosis) causeOf(c *condition) Cause {
 	status := f.Status
 	pairState := f.State.Or(0)
 	switch {
-	case c.risk == Unknown:
+	case c.risk == Unknown, c.risk == Lost:
+		// A group that has moved past its loss is no longer at risk, and the present shows nothing of why it was.
 		return NoCause
-	case c.risk == Skipped, c.risk == Lost:
-		// A group that has skipped records, or has moved past lost ones, has had its offset reset.
+	case c.risk == Skipped:
 		return OffsetReset
 	case !status.Expected():
 		// The group is not expected to read the partition, and its status, such as "abandoned", says why.

@@ -157,7 +157,8 @@ func addAlerts(plan *GroupPlan, verdicts []Verdict) {
 		v := &verdicts[i]
 		for _, a := range v.Alerts {
 			plan.SaveOffsets = plan.SaveOffsets || a.Decision.Plan.Offsets == SaveOffsets
-			if a.state.Cause != NoCause && !slices.Contains(plan.LeftOut, v.Topic) {
+			needsCure := a.state.Cause != NoCause || a.Decision.Evidence.SparkFails
+			if needsCure && !slices.Contains(plan.LeftOut, v.Topic) {
 				all = append(all, topicAlert{a, v.Topic})
 			}
 		}

@@ -172,7 +172,7 @@ func TestVerdicts(t *testing.T) {
 			says: []string{"had reached their expiry. It jumped to the log end, past about 65,000 records", "Otherwise, do not start or restart it", "--rewind"},
 		},
 		"a rewound group": {
-			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
+			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost never RecordsLost",
 		},
 		"an operator moved the group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, hour); c.pair().Losses.Last = model.Maybe[model.Instant]{} }, want: "skipped_records reset 1h0m",

@@ -133,8 +133,12 @@ func (r RecoverReport) offsetNotes() (lines []string) {
 // causes returns the sentences about what must be mended besides the plan's raises and offsets.
 func (r RecoverReport) causes() (lines []string) {
 	for _, c := range r.LastPlan.Causes {
+		label := "Cause on"
+		if namesNoCause := c.Cause == verdict.NoCause || c.Cause == verdict.Behind; namesNoCause {
+			label = "On"
+		}
 		if text := strings.TrimSpace(c.Why + " " + c.Remedy); text != "" {
-			lines = append(lines, fmt.Sprintf("Cause on %s: %s", human.List(c.Topics, namedTopics), text))
+			lines = append(lines, fmt.Sprintf("%s %s: %s", label, human.List(c.Topics, namedTopics), text))
 		}
 	}
 	return lines

@@ -27,6 +27,7 @@ type causeWords struct {
 const (
 	checkConsumers  = "Check that its consumers run and keep up."
 	checkPartitions = "Check that its consumers know all partitions of the topic."
+	jumpedText      = "Its offset has jumped past records that it may not have read."
 	leftText        = "The group goes on without this topic: its consumer has died or was removed."
 	remainderText   = "The log is idle, and what is unread at its end is probably transaction markers or aborted records."
 	abandonedText   = "It was below a log start when first seen, or a new group ID has replaced it, and it has had no member and no " +
@@ -44,7 +45,7 @@ var causes = []causeWords{
 	{verdict.Slow, "lagging", "lags", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
 	{verdict.Rebalancing, "rebalancing", "is rebalancing", rebalancingText, rebalancingRemedy},
 	{verdict.Batch, "batch", "reads in batches", batchText, batchRemedy},
-	{verdict.OffsetReset, "offset reset", "was reset", resetText, advises("")}, // The last step of its message is the backfill.
+	{verdict.OffsetReset, "offset reset", "was reset", says(jumpedText), advises("")}, // Its cure is the rewind in the group's plan.
 	{
 		verdict.StaleOffsets, "stale offsets", "has stale offsets",
 		staleOffsetsText, advises("Check the consumer and the source of its offsets."),
@@ -91,13 +92,6 @@ func Causes() []verdict.Cause {
 
 // Cause returns the name of a cause for the status page and the check command. It is empty for NoCause.
 func Cause(c verdict.Cause) string { return wordsFor(c).name }
-
-func resetText(e *verdict.Evidence) string {
-	if e.ResetUnproven {
-		return "Its offsets were reset."
-	}
-	return "It has moved past the gap."
-}
 
 func stalledText(e *verdict.Evidence) string {
 	switch {

@@ -33,8 +33,8 @@ func TestEachCauseHasItsWords(t *testing.T) {
 		d := &verdict.Decision{Cause: w.cause, Evidence: verdict.Evidence{Partitions: []int32{0}}}
 		remedy := w.remedy(d)
 		for _, text := range []string{w.sentence(&d.Evidence), sentences(remedy.toStart, remedy.text)} {
-			isLeftToBackfill := text == "" && w.cause == verdict.OffsetReset && w.sentence(&d.Evidence) != ""
-			if !strings.HasSuffix(text, ".") && !isLeftToBackfill {
+			isLeftToPlan := text == "" && w.cause == verdict.OffsetReset && w.sentence(&d.Evidence) != ""
+			if !strings.HasSuffix(text, ".") && !isLeftToPlan {
 				t.Errorf("%s has %q in place of a sentence", w.cause, text)
 			}
 		}

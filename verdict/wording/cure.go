@@ -24,7 +24,10 @@ var startConsumers = cure{toStart: "its consumers."}
 
 // cureOf returns the cure for a decision, which is empty if the group needs none.
 func cureOf(d *verdict.Decision) cure {
-	ofCause := wordsFor(d.Cause).remedy(d)
+	var ofCause cure
+	if d.Risk != verdict.Lost {
+		ofCause = wordsFor(d.Cause).remedy(d)
+	}
 	switch {
 	case d.Evidence.SparkFails:
 		const rest = "failOnDataLoss=false, or it fails at once. Remove that option when it has caught up."

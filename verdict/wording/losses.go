@@ -48,8 +48,10 @@ func pastLossText(d *verdict.Decision) string {
 		return ""
 	case len(d.Threat.Uncommitted) > 0:
 		return uncommittedText(d)
+	case d.Evidence.ResetUnproven:
+		return "Its offsets were reset."
 	}
-	return wordsFor(d.Cause).sentence(&d.Evidence)
+	return "It has moved past the gap."
 }
 
 // jumpCauseText says what came before a jump, or returns "".
