@@ -39,6 +39,8 @@ type state struct {
 	// traffic. Both are updated only on a large change, to keep the text stable.
 	Rates Rates `json:"ra,omitzero"`
 	Surge Surge `json:"su,omitzero"`
+	// Unread is the number of records that the message says a start would skip after an expiry. It too changes only in steps.
+	Unread int64 `json:"un,omitempty"`
 	// ByAge is set once the alert has had a deadline by age; see [riskFinder.keepSeverityByAge].
 	ByAge bool `json:"ba,omitempty"`
 	// Recovering is set while a HalfUsed alert is only info, because the group is catching up and has not warned yet.

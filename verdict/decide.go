@@ -141,6 +141,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 		next.StaleSince = diagnosis.staleSince(lead.pair)
 		next.Cause, next.Rates = diagnosis.causeAndRates(lead, next.Rates)
 	}
+	next.Unread = r.unreadAfterExpiry(lead, next.Unread)
 	deadline := r.deadlineOf(lead)
 	decision := &Decision{
 		Alert: lead.id.name, Risk: next.Risk, Cause: next.Cause, HasDeadline: deadline.Or(model.Forever) != model.Forever,
@@ -149,6 +150,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Threat:   threatOf(r, lead),
 		Plan:     planFor(r, lead, next),
 	}
+	decision.Threat.Expiry.Unread = next.Unread
 	if r.part.LeadersOf.IsKnown() {
 		decision.Part = r.snapshot.PartOf(r.Topic)
 	}

@@ -86,7 +86,7 @@ func (l *lifecycle) alert(id alertID) (a Alert, raised bool) {
 	}
 	next := state{
 		Severity: severity, Partitions: partitions, Since: l.now, Confirmed: l.now,
-		Rates: old.state.Rates, Surge: old.state.Surge, ByAge: old.state.ByAge,
+		Rates: old.state.Rates, Surge: old.state.Surge, Unread: old.state.Unread, ByAge: old.state.ByAge,
 	}
 	if severity.Rank() <= oldSeverity.Rank() {
 		next.Since = min(old.state.Since, l.now)

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"math"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -78,6 +79,8 @@ type Expiry struct {
 	IsUndated bool
 	// HasUnread is set if the group has unread records on the partition.
 	HasUnread bool
+	// Unread is about how many records a start would skip, once the offsets have expired. It is 0 if that is unknown.
+	Unread int64
 	// Restored is set if protect will commit the offsets again.
 	Restored bool
 }
@@ -190,6 +193,28 @@ func (t *Threat) addExpiry(r *risks, c *condition) {
 	if near := r.earliestCondition(isNearDeletion); near != nil {
 		t.Deletion = deletionOf(r.situation, near)
 	}
+}
+
+// unreadAfterExpiry returns Expiry.Unread for a message about c. stated is the number in the previous message, which stays while
+// it is close to the present one.
+func (s *situation) unreadAfterExpiry(c *condition, stated int64) (unread int64) {
+	if c.risk != OffsetsExpired {
+		return 0
+	}
+	for _, f := range s.pairs {
+		if !f.Position.HasExpired() && !f.HasUncommittedBacklog() {
+			continue
+		}
+		offsets, isKnown := f.Backlog.Offsets.Get()
+		if !isKnown {
+			return 0
+		}
+		unread = model.Sum(unread, int64(offsets))
+	}
+	if math.Abs(float64(unread-stated)) <= countTolerance*float64(unread) {
+		return stated
+	}
+	return unread
 }
 
 // deletionOf describes the deletion of the next unread record on the partition of c.

@@ -47,6 +47,7 @@ const tombstoneDivisor = 5
 // the measured value differs from it by more than one of these fractions.
 const (
 	rateTolerance   = 0.2 // rateTolerance applies to the rates at which records are read and written.
+	countTolerance  = 0.2 // countTolerance applies to the records that a start would skip.
 	diskTolerance   = 0.3 // diskTolerance applies to the disk space that a higher retention needs.
 	periodTolerance = 0.3 // periodTolerance applies to the time to catch up, and to that between a group's departures.
 )

@@ -61,6 +61,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`(?:past|and) up to ([\d,]+) record`), (*claim).checkSkippedAtMost},
 	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
 	{regexp.MustCompile(`has waited for more than (\d+ \w+)`), (*claim).checkWaited},
+	{regexp.MustCompile(`(?:start now skips|they skip) about ([\d,]+) record`), (*claim).checkSkipsAtStart},
 	{regexp.MustCompile(`moved past the gap`), (*claim).checkPastTheGap},
 }
 
@@ -376,6 +377,27 @@ func (c *claim) checkSkippedAtMost() error {
 	}
 	if number(c.values[0]) < float64(readable) {
 		return fmt.Errorf("there were over %d", readable)
+	}
+	return nil
+}
+
+// checkSkipsAtStart compares the stated number with the unread records that are still in the log, on the partitions without an
+// offset. The exporter cannot know whether a group reads a partition on which it has never committed.
+func (c *claim) checkSkipsAtStart() error {
+	var least, most float64
+	for i, p := range c.consumer.Topic.Partitions {
+		if c.consumer.HasOffset(i) {
+			continue
+		}
+		from := p.Log.Start()
+		if c.consumer.HasExpired(i) {
+			from = max(from, c.consumer.Offsets[i])
+			least += float64(p.Log.End() - from)
+		}
+		most += float64(p.Log.End() - from)
+	}
+	if stated := number(c.values[0]); stated < least/rateSlack-float64(mayBeMarkers) || stated > most*rateSlack+float64(mayBeMarkers) {
+		return fmt.Errorf("it would skip between %.0f and %.0f", least, most)
 	}
 	return nil
 }

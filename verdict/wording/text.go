@@ -64,9 +64,13 @@ var whyNoPage = map[verdict.Paging]string{
 	verdict.NoPageUntilStopped:  "It does not page until it is known to have stopped.",
 }
 
-// ToSave returns the text of a decision for the state file. That leaves out whether a page follows, which can change before a
-// report updates the restored alert.
-func ToSave(d *verdict.Decision) verdict.Text { return textOf(d, &inMessage) }
+// ToSave returns the text of a decision for the state file. That leaves out whether a page follows and how many records a start
+// would skip, which can change before a report updates the restored alert.
+func ToSave(d *verdict.Decision) verdict.Text {
+	lasting := *d
+	lasting.Threat.Expiry.Unread = 0
+	return textOf(&lasting, &inMessage)
+}
 
 func textOf(d *verdict.Decision, refer *references) verdict.Text {
 	if d.Saved != nil {

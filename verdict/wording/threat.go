@@ -6,7 +6,10 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-const belowLogStartText = "Its committed offset is below the log start"
+const (
+	belowLogStartText = "Its committed offset is below the log start"
+	unlessEarliest    = ", unless auto.offset.reset is earliest, which rereads the whole log."
+)
 
 // why returns the sentences on the records that are lost so far, and on the cause.
 func why(d *verdict.Decision) []sentence {
@@ -34,8 +37,12 @@ func what(d *verdict.Decision) []sentence {
 			{cause, protectionText(t)}, {background, uncommittedText(d)}, lowered,
 		}
 	case verdict.OffsetsExpire, verdict.OffsetsExpired:
+		expiry := sentence{figure, expiryText(d)}
+		if d.Risk == verdict.OffsetsExpired {
+			expiry.importance = loss
+		}
 		return []sentence{
-			{figure, expiryText(d)}, {background, expiryEffectText(d)}, {background, undatedText(t.Expiry)},
+			expiry, {background, expiryEffectText(d)}, {background, undatedText(t.Expiry)},
 			{background, deletionBesideText(t)}, lowered,
 		}
 	case verdict.Skipped:
@@ -218,12 +225,21 @@ func expiryText(d *verdict.Decision) string {
 		return "Its committed offsets have expired, so it will read the whole log again."
 	}
 	if d.Risk == verdict.OffsetsExpired && d.Evidence.HasMembers && d.Cause != verdict.Left {
-		return "Its members have no committed offset, so they skip its backlog unless auto.offset.reset is earliest."
+		return "Its members have no committed offset, so they skip " + unreadText(e) + " unless auto.offset.reset is earliest."
 	}
 	if d.Risk == verdict.OffsetsExpired {
-		return "Its committed offsets have expired, so auto.offset.reset=earliest would read the whole log again."
+		return "Its committed offsets have expired, so a start now skips " + unreadText(e) + unlessEarliest
 	}
 	return "Its committed offsets " + expiryWords(e) + " (offsets.retention.minutes), whatever the topic's retention."
+}
+
+// unreadText names the records that a start skips after an expiry.
+func unreadText(e verdict.Expiry) string {
+	if e.Unread == 0 {
+		return "any unread records"
+	}
+	rough := roughCount(e.Unread)
+	return "about " + rough + singularIfOne(rough, " record", " records")
 }
 
 // expiryEffectText says what a consumer does that starts after the expiry.
@@ -243,7 +259,7 @@ func expiryEffectText(d *verdict.Decision) string {
 	if d.Threat.Expiry.HasUnread {
 		skipped = "its unread records"
 	}
-	return sentences("It will then skip "+skipped+", unless auto.offset.reset is earliest, which rereads the whole log.", ofCheckpoint)
+	return sentences("It will then skip "+skipped+unlessEarliest, ofCheckpoint)
 }
 
 // undatedText says that a page may not follow the warning about an expiry.
