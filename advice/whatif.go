@@ -163,6 +163,8 @@ type Smallest struct {
 	RetentionMs    model.Maybe[model.Millis]
 	RetentionBytes model.Maybe[model.Bytes]
 	Lag            Lag
+	// Reasons has a sentence for each limit that is more than the factor times Lag.
+	Reasons []string
 }
 
 // WhatIf predicts what the next retention check would delete if the config were changed now, and

@@ -114,7 +114,7 @@ func (l changedLog) caveats() (out []string) {
 func (l changedLog) dependsOnSegments(r forecast.GroupOnLog) bool {
 	proposed := activeLimits(l.proposed)
 	lagUnknown := r.Position < l.Marks.End && !r.Lag.IsKnown()
-	return lagUnknown || proposed.Longest(l.leastFor(r)) != proposed
+	return lagUnknown || proposed.Longest(l.leastFor(r).limits) != proposed
 }
 
 // Cutoffs returns, for each log, the timestamp lookup that finds the first record to survive the

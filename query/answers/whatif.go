@@ -65,6 +65,8 @@ type Smallest struct {
 	RetentionBytes Number  `json:"retention_bytes"`
 	LargestLagMs   int64   `json:"largest_lag_ms"`
 	Group          string  `json:"consumergroup,omitempty"`
+	// Reasons has a sentence for each limit that is higher than that.
+	Reasons []string `json:"reasons,omitempty"`
 }
 
 // DiskReturn is the disk space freed on all replicas.
@@ -96,7 +98,7 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 		Safe: append([]string{}, o.Safe...), Unsure: append([]string{}, o.Unsure...),
 		Smallest: Smallest{
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),
-			LargestLagMs: int64(o.Smallest.Lag.Time), Group: o.Smallest.Lag.Group,
+			LargestLagMs: int64(o.Smallest.Lag.Time), Group: o.Smallest.Lag.Group, Reasons: o.Smallest.Reasons,
 		},
 	}
 	for _, c := range o.Changes {

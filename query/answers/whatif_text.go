@@ -215,9 +215,17 @@ func (s Smallest) write(p *printer, lag string) {
 	default:
 		return
 	}
-	p.linef("Smallest safe retention for groups that keep consuming, at %g x the largest lag (%s): %s, %s", s.Factor, lag,
-		withUnit("retention.ms="+s.RetentionMs.String(), "about "), withUnit("retention.bytes="+s.RetentionBytes.String(), "about "))
-	p.linef("That leaves no time for an outage. Add as long as a stopped consumer may take to come back.")
+	multiple := fmt.Sprintf("%g x the largest lag (%s)", s.Factor, lag)
+	limits := withUnit("retention.ms="+s.RetentionMs.String(), "about ") + ", " + withUnit("retention.bytes="+s.RetentionBytes.String(), "about ")
+	if len(s.Reasons) == 0 {
+		p.linef("Smallest safe retention for groups that keep consuming, at %s: %s", multiple, limits)
+		p.linef("That leaves no time for an outage. Add as long as a stopped consumer may take to come back.")
+		return
+	}
+	p.linef("Smallest safe retention: %s", limits)
+	p.linef("That is more than %s:", multiple)
+	p.lines("  ", s.Reasons)
+	p.linef("Add more if a stopped consumer may take longer to come back.")
 }
 
 // verdict returns the summary line.
