@@ -17,7 +17,7 @@
 //	future_stamp         a future timestamp blocks time retention
 //	brokers_disagree     replicas apply different broker defaults
 //	broker_default       retention.ms is not set on the topic
-//	retention_short      retention is less than twice the largest lag seen
+//	retention_short      retention is less than twice a lag that is no part of an incident
 //	bytes_exceed_volume  the size limit of all replicas on a broker exceeds its disks
 //	active_exceeds_cap   the active segment is or will be larger than retention.bytes
 //	old_stamps           records arrive with timestamps older than half of retention.ms

@@ -146,6 +146,14 @@ func TestARememberedLagCountsAfterTheGroupHasCaughtUp(t *testing.T) {
 	}
 }
 
+func TestALagBeyondTheRetentionNeedNotDouble(t *testing.T) {
+	c := healthy()
+	f := reviewedFindings(c.snapshot(), c.report(), advice.Lags{"t": {Time: 30 * hour, Group: "g"}}, noon)
+	if len(f) != 1 || !strings.HasPrefix(f[0].Consequence, "That is beyond the limit") {
+		t.Errorf("%+v", f)
+	}
+}
+
 func TestLagsDropDeletedTopics(t *testing.T) {
 	c := healthy()
 	c.pairs[0].Backlog.NextTimestamp = model.Known(noon.Add(-20 * hour))

@@ -129,16 +129,25 @@ func brokerDefault(t *topic, w clusterView) (Finding, bool) {
 func retentionShort(t *topic, w clusterView) (Finding, bool) {
 	s, _ := t.settings()
 	lag := w.lags[t.name]
-	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
+	f := Finding{Kind: RetentionShort}
 	if tooShort(s, topicconfig.RetentionMs, lag) {
 		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", topicconfig.RetentionText(s.RetentionMs), lag.Group, human.Duration(lag.Time), lag.Partition)
+		f.Consequence = consequenceOfLag(lag.Time, s.RetentionMs)
 		return f.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
 	}
 	if tooShort(s, topicconfig.RetentionBytes, lag) {
 		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", human.Bytes(s.RetentionBytes), lag.BytesGroup, human.Bytes(lag.Bytes), lag.BytesSeenOn)
+		f.Consequence = consequenceOfLag(lag.Bytes, s.RetentionBytes)
 		return f.curedBy(t.setSuggested(w, topicconfig.RetentionBytes)), true
 	}
 	return Finding{}, false
+}
+
+func consequenceOfLag[T ~int64](lag, limit T) string {
+	if lag > limit {
+		return "That is beyond the limit, so a group that is so far behind can lose records."
+	}
+	return "If a group falls twice as far behind as that, it loses records."
 }
 
 // bytesExceedVolume finds a size limit that does not fit on a broker. The limit applies to each

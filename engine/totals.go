@@ -55,7 +55,24 @@ func (u *totalsUpdate) finish() Totals {
 	readers := u.result.Readers()
 	u.next.Habits = u.habits.Finish(func(group, topic string) verdict.Requirement { return readers.Of(u.result.Snapshot, group, topic) })
 	u.next.Lags = u.next.Habits.CountedLags()
+	u.result.deleteTopicsOfIncidents(u.next.Lags)
 	return u.next
+}
+
+// deleteTopicsOfIncidents deletes the topics that have an alert or a raise, or are in the plan of a group with an alert. The alert
+// and the notice of the raise say what their retention needs. r must have its verdicts.
+func (r *Result) deleteTopicsOfIncidents(lags advice.Lags) {
+	for i := range r.Verdicts {
+		if v := &r.Verdicts[i]; v.Severity != "" || v.InPlan() {
+			delete(lags, v.Topic)
+		}
+	}
+	for _, raise := range r.Raises {
+		delete(lags, raise.Topic)
+	}
+	for topic := range r.Protection.Extensions() {
+		delete(lags, topic)
+	}
 }
 
 func (t *Totals) add(f *forecast.Pair, last *Totals, at model.Instant) {

@@ -46,8 +46,10 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 	if series+mostFindings > 21_000 || strings.Contains(page, "partition=") {
 		t.Error("want at most 21,000 series, and none per partition")
 	}
-	exportertest.Has(t, page, `kafka_retention_topic_finding{finding="retention_short",topic=""} 1`,
-		`kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)
+	if strings.Contains(page, "retention_short") {
+		t.Error("the incident is also reported as a finding")
+	}
+	exportertest.Has(t, page, `kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)
 }
 
 // kindsOfPair returns forecasts in each state and status, for a retention of one day.

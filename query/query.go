@@ -26,11 +26,7 @@ const (
 // Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
 // On an extended topic, the report must have the forecasts of [verdict.Judged].
 func Check(r *engine.Result, now model.Instant, within time.Duration, filter Filter) answers.CheckStream {
-	extensions := r.Protection.Extensions()
-	findings := keep(filter.Findings(r.Findings), func(f *advice.Finding) bool {
-		_, extended := extensions[f.Topic]
-		return !extended || f.Kind != advice.RetentionShort // its fix would end the extension
-	})
+	findings := filter.Findings(r.Findings)
 	horizon := within
 	if within == NoHorizon {
 		horizon = DefaultHorizon
@@ -39,7 +35,7 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	if within == NoHorizon {
 		c = c.CountingCritical()
 	}
-	c = c.WithRaises(filter.Raises(r.Raises)).WithExtensions(extensions)
+	c = c.WithRaises(filter.Raises(r.Raises)).WithExtensions(r.Protection.Extensions())
 	verdicts := r.Verdicts
 	if !filter.IsZero() {
 		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })

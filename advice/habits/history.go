@@ -90,24 +90,35 @@ func (h History) LargestLag(name string) (lag advice.Lag) {
 }
 
 // CountedLags returns, by topic, the largest lag that can ask for a raise: a usual lag, or a backlog that is no replay.
+// The lags of an incident do not count, because its alerts have said what to do.
 func (h History) CountedLags() advice.Lags {
 	lags := make(advice.Lags, len(h))
 	for name, t := range h {
 		var lag advice.Lag
 		for i := range t.Readers {
-			if r := &t.Readers[i]; r.Standing.IsExpected() {
+			if t.Readers[i].Standing.IsExpected() {
+				r := t.Readers[i].sinceIncident()
 				r.raise(&lag, r.summary().Usual())
 			}
 		}
 		for _, p := range t.present {
-			i, isRemembered := t.indexOf(p.group)
-			if replays := isRemembered && t.Readers[i].ReplaysSince != 0; p.standing.IsExpected() && !replays {
+			if p.standing.IsExpected() && !t.isReplayOrIncident(p) {
 				p.raise(&lag)
 			}
 		}
 		lags[name] = lag
 	}
 	return lags
+}
+
+// isReplayOrIncident reports whether a group's present backlog is one of those.
+func (t *topic) isReplayOrIncident(p presence) bool {
+	i, isRemembered := t.indexOf(p.group)
+	if !isRemembered {
+		return false
+	}
+	r := &t.Readers[i]
+	return r.ReplaysSince != 0 || r.isOfIncident(t.At, p.backlog.Age)
 }
 
 // saved is a line of the state file. A topic with many readers has several, of which the first has its other fields.

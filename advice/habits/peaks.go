@@ -92,6 +92,19 @@ func (p *peaks[T]) forget(week int32) (isEmpty bool) {
 	return len(p.Past) == 0 && p.Turn.Value == 0
 }
 
+// without returns a copy of p that lacks some readings.
+func (p peaks[T]) without(isLeftOut func(at model.Instant, age model.Millis) bool) (kept peaks[T]) {
+	if !isLeftOut(p.Turn.At, p.Turn.Age) {
+		kept.Turn, kept.Falling = p.Turn, p.Falling
+	}
+	for _, r := range p.Past {
+		if !isLeftOut(r.At, r.Age) {
+			kept.Past = append(kept.Past, r)
+		}
+	}
+	return kept
+}
+
 func (p *peaks[T]) largest() reading[T] {
 	if len(p.Past) > 0 && p.Past[0].Value >= p.Turn.Value {
 		return p.Past[0]

@@ -22,6 +22,8 @@ type reader struct {
 	Standing     readers.Standing      `json:"s,omitempty"`
 	// SeenAt is the last poll that reported the group. Older state files lack it.
 	SeenAt model.Instant `json:"a,omitempty"`
+	// AlertedAt is the last poll in which the group had an alert about the retention of the topic, or 0.
+	AlertedAt model.Instant `json:"al,omitempty"`
 	// WatchedFrom is how long the topic had been watched when the group appeared on it. It is 0 if no poll saw that.
 	WatchedFrom model.Millis `json:"wf,omitempty"`
 }
@@ -36,6 +38,19 @@ func (r *reader) summary() readers.Behavior {
 		out.Period = r.Period.Value
 	}
 	return out.WithDelay(0)
+}
+
+// isOfIncident reports whether a lag that was seen at some time began before the group's last alert ended.
+func (r *reader) isOfIncident(at model.Instant, age model.Millis) bool {
+	return r.AlertedAt != 0 && at.Add(-age) <= r.AlertedAt
+}
+
+// sinceIncident returns the reader without the lags that began before its last alert ended.
+func (r reader) sinceIncident() reader {
+	if r.AlertedAt != 0 {
+		r.Time, r.Bytes = r.Time.without(r.isOfIncident), r.Bytes.without(r.isOfIncident)
+	}
+	return r
 }
 
 // raise makes lag that of this reader where its own is larger.

@@ -20,6 +20,7 @@ type presence struct {
 	oldestOn, largestOn int32 // These are the partitions of the backlog's age and size.
 	hasOffsets          bool  // It has or had a committed offset, or may have one that cannot be read.
 	pauses, catchesUp   bool
+	hasAlert            bool
 	watchedFrom         model.Millis // This is as in reader.
 }
 

@@ -80,7 +80,7 @@ func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Pair) {
 	group := u.snapshot.Groups[v.Group]
 	p := presence{
 		group: v.Group, standing: standingOn(&pairs[0], v), watchedFrom: u.watchedFrom(v.Topic, v.Group),
-		pauses: u.pauses(&group, pairs), catchesUp: anyPair(pairs, u.catchesUp),
+		pauses: u.pauses(&group, pairs), catchesUp: anyPair(pairs, u.catchesUp), hasAlert: v.RetentionAlerts(),
 	}
 	var lag groupLag
 	for i := range pairs {
@@ -197,6 +197,9 @@ func (u *Update) updateReader(r *reader, name string, p presence, lag groupLag) 
 		r.addReturn(u.now, t.week())
 	}
 	r.Standing, r.SeenAt = p.standing, u.now
+	if p.hasAlert {
+		r.AlertedAt = u.now
+	}
 
 	before := last.presenceOf(p.group)
 	isFirstRead := last.listsAll && !before.hasOffsets

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/query/answers"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
 	"kafka-retention-exporter/test/helpers/tier"
+	"kafka-retention-exporter/verdict/alertconfig"
 )
 
 // findingCase is a topic that triggers one finding.
@@ -63,7 +64,7 @@ func TestSuggestedFixesClearFindings(t *testing.T) {
 	for name, p := range topics {
 		p.create(c, name)
 	}
-	before := check(t, c)
+	before := checkBelowAlerts(t, c)
 	for name, p := range topics {
 		f, ok := found(before, name, p.finding)
 		if !ok {
@@ -77,12 +78,26 @@ func TestSuggestedFixesClearFindings(t *testing.T) {
 			c.Must(err)
 		}
 	}
-	after := check(t, c)
+	after := checkBelowAlerts(t, c)
 	for name, p := range topics {
 		if f, ok := found(after, name, p.finding); ok {
 			t.Errorf("%s: finding remains after its fix: %+v", name, f)
 		}
 	}
+}
+
+// checkBelowAlerts runs check with thresholds that no group reaches, because a topic with an alert lacks retention_short.
+func checkBelowAlerts(t *testing.T, c *kafkatest.Cluster) answers.Check {
+	t.Helper()
+	file, err := alertconfig.Decode([]byte("overrides: [{group: stopped, used: 0.9, warn: 2m, page: 1m}]"))
+	c.Must(err)
+	settings, err := alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
+	c.Must(err)
+	cluster := inspect(t, c)
+	cluster.SetAlerts(settings)
+	out, err := cluster.Check(c.Context(waitTimeout), 24*time.Hour)
+	c.Must(err)
+	return out
 }
 
 func found(c answers.Check, topic, finding string) (answers.Finding, bool) {

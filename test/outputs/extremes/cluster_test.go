@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/kafkalog"
@@ -75,12 +76,13 @@ func (t *topic) firstSince(at model.Instant) model.OffsetAndTimestamp {
 
 // cluster is an exporter.Source with one topic per scenario and producer.
 type cluster struct {
-	t      *testing.T
-	topics map[string]*topic
+	t              *testing.T
+	topics         map[string]*topic
+	allHaveMembers bool
 }
 
-func newCluster(t *testing.T, now model.Instant) cluster {
-	c, begin := cluster{t, map[string]*topic{}}, now.Add(-history)
+func newCluster(t *testing.T) cluster {
+	c, begin := cluster{t: t, topics: map[string]*topic{}}, model.InstantOf(time.Now()).Add(-history)
 	for i, s := range scenarios() {
 		for _, p := range producers {
 			name := fmt.Sprintf("%s-%03d", p.name, i)
@@ -110,6 +112,9 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		}}
 		stopped, healthy := group("stopped-"+t.name, p.Key, 0, now), group("healthy-"+t.name, p.Key, t.log.End(), now)
 		healthy.State, healthy.Assigned, healthy.Subscribed = "Stable", map[model.PartitionKey]bool{p.Key: true}, map[string]bool{t.name: true}
+		if c.allHaveMembers {
+			stopped.State, stopped.Assigned, stopped.Subscribed = healthy.State, healthy.Assigned, healthy.Subscribed
+		}
 		s.Groups[stopped.Name], s.Groups[healthy.Name] = stopped, healthy
 	}
 	for _, id := range []model.BrokerID{1, 2} {

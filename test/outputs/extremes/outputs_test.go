@@ -46,10 +46,10 @@ type served struct {
 }
 
 // serve must run in a synctest bubble.
-func serve(t *testing.T, shape exporter.Shape) served {
-	c := newCluster(t, model.InstantOf(time.Now()))
+func serve(t *testing.T, c cluster, config exporter.Config) served {
+	config.PollInterval = pollInterval
 	p := predictor.New(predictor.Config{Poll: model.MillisOf(pollInterval)})
-	runtime, err := exporter.New(exporter.Config{PollInterval: pollInterval, Metrics: shape}, c, func() engine.Predictor { return p }, time.Now, slog.New(slog.DiscardHandler))
+	runtime, err := exporter.New(config, c, func() engine.Predictor { return p }, time.Now, slog.New(slog.DiscardHandler))
 	must(t, err)
 	handler, err := runtime.Handler("/metrics")
 	must(t, err)
@@ -111,7 +111,7 @@ func TestMetrics(t *testing.T) {
 			var s served
 			var page string
 			synctest.Test(t, func(t *testing.T) {
-				s = serve(t, shape)
+				s = serve(t, newCluster(t), exporter.Config{Metrics: shape})
 				page = s.get("/metrics")
 			})
 			s.t = t
@@ -265,15 +265,25 @@ func (s served) checkHTML(path, source string) string {
 	return text
 }
 
-func TestAPIPagesAndCommands(t *testing.T) {
+// A topic with an alert lacks the finding retention_short, so the alerts come as late as they can.
+func TestFindings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := serve(t, exporter.Shape{})
-		s.checkForecasts()
-		s.query("/api/v1/losses", new(any))
-		s.page("/")
+		c := newCluster(t)
+		c.allHaveMembers = true // Their offsets then cannot expire.
+		s := serve(t, c, exporter.Config{Alerts: exporter.Alerts{Used: 0.99, Warn: 2 * time.Minute, Page: time.Minute}})
 		var check answers.Check
 		s.command("check", &check)
 		s.checkFindings(check.Findings)
+	})
+}
+
+func TestAPIPagesAndCommands(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := serve(t, newCluster(t), exporter.Config{})
+		s.checkForecasts()
+		s.query("/api/v1/losses", new(any))
+		s.page("/")
+		s.command("check", new(answers.Check))
 		for _, parameters := range []string{"", "?rate=1e18", fmt.Sprint("?rate=1e9&set=retention.ms=", noAge-1), "?rate=0.000001"} {
 			var plan answers.Plan
 			s.command("plan"+parameters, &plan)

@@ -95,9 +95,8 @@ func TestExtensions(t *testing.T) {
 	}
 	expectText(b, s.url+"/group?name=ledger", "#cause", "critical")
 	expectText(b, s.url+"/group?name=ledger", "#plan", "kafka-configs.sh", "This ends the extension")
-	cure := eval[string](b, `document.querySelector("#finding-retention_short").textContent`)
-	if !strings.Contains(cure, "This ends the extension") || !strings.Contains(cure, "kubectl patch kafkatopic") {
-		t.Errorf("the finding lacks the warning or the patch:\n%s", cure)
+	if eval[bool](b, `document.querySelector("#finding-retention_short") != null`) {
+		t.Error("a topic with an alert has the finding retention_short")
 	}
 	expectText(b, s.url+"/?group=billing&topic=orders", "#rows", "extended", "by the original limits", "by the present limits")
 	expectText(b, s.url+pair, "#partition", "by the present limits", "59% (88% of the original)", "retention.ms is 1d 12h")

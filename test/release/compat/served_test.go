@@ -51,6 +51,8 @@ func (n names) addServed(t *testing.T) {
 			}
 		}
 		exporters["protect"] = startProtect(t, c)
+		hasFinding := map[string]string{"cleanup.policy": "compact", "retention.ms": "150000"}
+		must(t, c.CreateTopic(t.Context(), "inert", 1, hasFinding))
 		playLosses(t, c)
 		raiseRetention(t, c)
 

@@ -89,8 +89,7 @@ func checkAlerts(t *testing.T, fired []stack.Series, loss time.Time) {
 	t.Helper()
 	lead := map[string]time.Duration{}
 	for _, s := range fired {
-		// The stopped group's lag rightly makes the topic's retention look short.
-		if s.Labels["consumergroup"] != "stopped" && s.Labels["finding"] != "retention_short" {
+		if s.Labels["consumergroup"] != "stopped" {
 			t.Errorf("false alert: %v", s.Labels)
 		}
 		name := strings.TrimPrefix(s.Labels["alertname"], "KafkaRetention") + " " + s.Labels["severity"]

@@ -130,7 +130,7 @@ func TestQueriesUnderNominalRetention(t *testing.T) {
 			e.await("/metrics", `group_next_record_timestamp_seconds{consumergroup="stopped"`)
 
 			check := query[answers.Check](e, "check")
-			if len(check.Risks) != 1 || len(check.Unsure)+len(check.Problems) > 0 || len(check.Findings) != 2 { // retention_short, broker_unverified
+			if len(check.Risks) != 1 || len(check.Unsure)+len(check.Problems) > 0 || len(check.Findings) != 1 { // broker_unverified
 				t.Fatalf("check: %+v", check)
 			}
 			if r := check.Risks[0]; r.Floor.IsKnown() || r.Deadline.Or(0).Sub(model.InstantOf(nextUnread.Add(24*time.Hour))).Duration().Abs() > time.Second {
