@@ -46,6 +46,7 @@ func (c *commandLine) protectFlags() {
 	for _, cmd := range []*kingpin.CmdClause{run, status, release} {
 		cmd.Flag("policy", "YAML file that names the topics and groups to protect, and the caps.").StringVar(&p.policyFile)
 	}
+	status.Flag("detail", "List every topic.").BoolVar(&c.query.detail)
 	status.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
 	release.Flag("topic", "Topic to restore.").StringVar(&p.topic)
 	release.Flag("all", "Restore all extended topics.").BoolVar(&p.all)

@@ -19,6 +19,9 @@ func runStatus(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 		if exit = out.Exit; s.query.output == "json" {
 			return printJSON(stdout, out)
 		}
+		if s.query.detail {
+			out = out.InDetail()
+		}
 		return out.WithLogin(wording.Login(poll.Snapshot.Secured)).Table(stdout)
 	})
 	if err != nil {

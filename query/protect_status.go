@@ -21,7 +21,14 @@ type ProtectStatus struct {
 	Problems []Problem  `json:"problems"`
 	Coverage []Coverage `json:"coverage"`
 
-	login wording.Login
+	login  wording.Login
+	detail bool
+}
+
+// InDetail returns a status whose Table lists every topic.
+func (o ProtectStatus) InDetail() ProtectStatus {
+	o.detail = true
+	return o
 }
 
 // WithLogin returns a status whose Table has commands that log in as login says. Its JSON stays the same.

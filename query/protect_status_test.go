@@ -2,6 +2,9 @@ package query_test
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,6 +52,35 @@ The policy names 2 topics. 1 extension, 1 problem.
 		if err := o.Table(&out); err != nil || o.Exit != c.exit || out.String() != c.want {
 			t.Errorf("exit %d, %v:\n%s\nwant %d:\n%s", o.Exit, err, &out, c.exit, c.want)
 		}
+	}
+}
+
+func TestTableFoldsManyTopics(t *testing.T) {
+	one, status := extended(), &protect.Status{StateKnown: true, Named: 150}
+	i := slices.IndexFunc(one.Topics, func(topic protect.TopicStatus) bool { return topic.Extended })
+	for n := range 150 {
+		topic, problem := one.Topics[i], one.Problems[0]
+		topic.Topic, topic.End = fmt.Sprintf("t%03d", n), topic.End.Add(model.Millis(n)*1000)
+		problem.Topic = topic.Topic
+		status.Topics, status.Problems = append(status.Topics, topic), append(status.Problems, problem)
+	}
+	const want = `TOPIC                   LIMITS           ORIGINAL        EXTRA    ENDS                                                GROUPS
+150 topics (t000, ...)  retention.ms 2h  1h (inherited)  unknown  1970-01-02 00:00:00 UTC to 1970-01-02 00:02:29 UTC  bill\ning
+Use --detail to list every topic.
+
+critical: t000, group bill\ning: It is at the cap.
+  The same problem is on 149 more topics. Use --detail to list every topic.
+150 topics (t000, ...): The restore waits.
+
+The policy names 150 topics. 150 extensions, 150 problems.
+`
+	var summary, detail strings.Builder
+	o := query.NewProtectStatus(status)
+	if err := errors.Join(o.Table(&summary), o.InDetail().Table(&detail)); err != nil || summary.String() != want {
+		t.Errorf("%v:\n%s\nwant:\n%s", err, &summary, want)
+	}
+	if got := strings.Count(detail.String(), "t149"); got != 3 {
+		t.Errorf("the detail names the last topic %d times, want its row, its problem and its note", got)
 	}
 }
 

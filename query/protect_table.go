@@ -8,13 +8,15 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/wording"
 )
 
-const groupsShown = 3
+// namesShown is how many groups or topics a line names.
+const namesShown = 3
 
-// Table writes the overview for people. It gives each reason once.
+// Table writes the overview for people. It gives each reason once, and folds many topics of a kind.
 func (o ProtectStatus) Table(w io.Writer) error {
 	sections := slices.DeleteFunc([]string{o.coverage(), o.extensions(), o.remarks(), o.summary()}, func(s string) bool { return s == "" })
 	_, err := io.WriteString(w, strings.Join(sections, "\n"))
@@ -101,51 +103,71 @@ func (o ProtectStatus) extensions() string {
 		return ""
 	}
 	var rows [][]string
-	for _, e := range o.Extensions {
-		var limits, originals []string
-		for _, l := range e.Limits {
-			original := l.Key.Format(l.Original)
-			if l.Inherited {
-				original += " (inherited)"
-			}
-			limits, originals = append(limits, string(l.Key)+" "+l.Key.Format(l.Value)), append(originals, original)
-		}
-		extra := "unknown"
-		if n, known := e.ExtraBytes.Get(); known {
-			extra = human.Bytes(n)
-		}
-		rows = append(rows, []string{
-			e.Topic, strings.Join(limits, ", "), strings.Join(originals, ", "), extra, wording.Timestamp(e.End.Or(0)), human.List(e.Groups, groupsShown),
-		})
+	for _, alike := range human.FoldUnless(o.detail, o.Extensions, Extension.kind) {
+		rows = append(rows, extensionRow(alike))
 	}
 	var out strings.Builder
 	_ = human.WriteTable(&out, []string{"TOPIC", "LIMITS", "ORIGINAL", "EXTRA", "ENDS", "GROUPS"}, rows) // a Builder does not fail
+	if len(rows) < len(o.Extensions) {
+		out.WriteString(useDetail + "\n")
+	}
 	return out.String()
+}
+
+const useDetail = "Use --detail to list every topic."
+
+// kind returns what the extensions of one row share: their groups, which limits they raise, and whether their size is known.
+func (e Extension) kind() string {
+	limits := make([]Limit, len(e.Limits))
+	for i, l := range e.Limits {
+		limits[i] = Limit{Key: l.Key, Inherited: l.Inherited}
+	}
+	return fmt.Sprintf("%q %v %t", e.Groups, limits, e.ExtraBytes.IsKnown())
+}
+
+func extensionRow(alike []Extension) []string {
+	first := alike[0]
+	var limits, originals []string
+	for i, l := range first.Limits {
+		original := human.Span(alike, func(e Extension) int64 { return e.Limits[i].Original }, l.Key.Format)
+		if l.Inherited {
+			original += " (inherited)"
+		}
+		originals = append(originals, original)
+		limits = append(limits, string(l.Key)+" "+human.Span(alike, func(e Extension) int64 { return e.Limits[i].Value }, l.Key.Format))
+	}
+	extra := "unknown"
+	if first.ExtraBytes.IsKnown() {
+		extra = human.Bytes(human.Sum(alike, func(e Extension) int64 { return e.ExtraBytes.Or(0) }))
+	}
+	topics := human.Names(alike, "topic", func(e Extension) string { return e.Topic })
+	ends := human.Span(alike, func(e Extension) model.Instant { return e.End.Or(0) }, wording.Timestamp)
+	return []string{topics, strings.Join(limits, ", "), strings.Join(originals, ", "), extra, ends, human.List(first.Groups, namesShown)}
 }
 
 // remarks lists the problems, and then what the notes add to them.
 func (o ProtectStatus) remarks() string {
 	var lines foldedLines
-	for _, p := range o.Problems {
-		if p.Topic == "" && o.StateError != "" { // the summary has it
-			continue
-		}
-		group := ""
+	isInSummary := func(p Problem) bool { return p.Topic == "" && o.StateError != "" }
+	kindOf := func(p Problem) [3]string { return [...]string{p.Severity, string(p.Reason), p.Group} }
+	for _, alike := range human.FoldUnless(o.detail, slices.DeleteFunc(slices.Clone(o.Problems), isInSummary), kindOf) {
+		p := alike[0]
+		group, message := "", p.indentedMessage(o.login)
 		if p.Topic != "" && p.Group != "" {
 			group = "group " + p.Group
 		}
-		lines.add(p.Severity+": "+cmp.Or(p.Topic, "state topic"), group, p.indentedMessage(o.login))
-	}
-	note := func(topic, text string) {
-		if text != "" {
-			lines.add("", topic, human.Escape(text))
+		if others := len(alike) - 1; others > 0 {
+			message += "\n  The same problem is on " + human.Count(others, "more topic") + ". " + useDetail
 		}
+		lines.add(p.Severity+": "+cmp.Or(p.Topic, "state topic"), group, message)
 	}
+	var notes []Note
 	for _, e := range o.Extensions {
-		note(e.Topic, e.ownNote)
+		notes = append(notes, Note{Topic: e.Topic, ownNote: e.ownNote})
 	}
-	for _, n := range o.Notes {
-		note(n.Topic, n.ownNote)
+	notes = slices.DeleteFunc(append(notes, o.Notes...), func(n Note) bool { return n.ownNote == "" })
+	for _, same := range human.FoldUnless(o.detail, notes, func(n Note) string { return n.ownNote }) {
+		lines.add("", human.Names(same, "topic", func(n Note) string { return n.Topic }), human.Escape(same[0].ownNote))
 	}
 	return lines.String()
 }
