@@ -25,6 +25,10 @@ type Several struct {
 	CausesDiffer bool
 	// Skipped counts the offsets that the group may have skipped, and has not read again.
 	Skipped int64
+	// Expired counts the topics whose offsets have expired, and Threat.Expiry.Unread is the total for those. UnreadIsPartial is set
+	// if one of them has no figure.
+	Expired         int
+	UnreadIsPartial bool
 	// PartlyEstimated is set if some of the deleted offsets were counted, and others estimated.
 	PartlyEstimated bool
 	// HoldsExtension is set if protect keeps some topic raised until the group is rewound.
@@ -166,7 +170,23 @@ func (e *evaluation) describeGroup(a *Alert, members topicAlerts, totals *incide
 			several.Undone, several.UndoneAt = several.Undone+1, max(several.UndoneAt, raise.UndoneAt)
 		}
 	}
+	d.addExpired(covered, before)
 	a.Decision = &d
+}
+
+// addExpired adds the totals of the topics whose offsets have expired to a decision about a whole group. before may be nil.
+func (d *Decision) addExpired(covered topicAlerts, before *Decision) {
+	expired := covered.where(func(m topicAlert) bool { return m.state.Risk == OffsetsExpired })
+	var unread, stated int64
+	for _, m := range expired {
+		ofTopic := m.Decision.Threat.Expiry.Unread
+		unread = model.Sum(unread, ofTopic)
+		d.Several.UnreadIsPartial = d.Several.UnreadIsPartial || ofTopic == 0
+	}
+	if before != nil {
+		stated = before.Threat.Expiry.Unread
+	}
+	d.Several.Expired, d.Threat.Expiry.Unread = len(expired.topics()), countToState(unread, stated)
 }
 
 func sortedSet(lists ...[]string) []string {

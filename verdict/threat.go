@@ -211,10 +211,15 @@ func (s *situation) unreadAfterExpiry(c *condition, stated int64) (unread int64)
 		}
 		unread = model.Sum(unread, int64(offsets))
 	}
-	if math.Abs(float64(unread-stated)) <= countTolerance*float64(unread) {
+	return countToState(unread, stated)
+}
+
+// countToState returns the count of the previous message while that is close to the present one.
+func countToState(present, stated int64) int64 {
+	if math.Abs(float64(present-stated)) <= countTolerance*float64(present) {
 		return stated
 	}
-	return unread
+	return present
 }
 
 // deletionOf describes the deletion of the next unread record on the partition of c.

@@ -18,7 +18,7 @@ func draftOfSeveral(d *verdict.Decision, refer *references) draft {
 	s := d.Several
 	m := draft{refer: refer, why: []sentence{
 		{essential, "This concerns " + human.Count(len(s.Topics), "topic") + "."}, // The rules take this count for their title.
-		{figure, namedTopicsText(s)}, {loss, totalLostText(d)}, {loss, totalSkippedText(d)},
+		{figure, namedTopicsText(s)}, {loss, totalLostText(d)}, {loss, totalSkippedText(d)}, {loss, totalExpiredText(d)},
 	}}
 	if s.OnSidecar {
 		m.why = append(m.why, sentence{essential, "All figures are only for the partitions that one sidecar watches."})
@@ -96,6 +96,22 @@ func totalSkippedText(d *verdict.Decision) string {
 	}
 }
 
+func totalExpiredText(d *verdict.Decision) string {
+	s := d.Several
+	if s.Expired == 0 {
+		return ""
+	}
+	expired := "Its committed offsets on " + human.Count(s.Expired, "topic") + " have expired, so "
+	if d.Evidence.StartsAtEarliest {
+		return expired + "it will read the whole log again."
+	}
+	unread := unreadText(d.Threat.Expiry)
+	if s.UnreadIsPartial && d.Threat.Expiry.Unread > 0 {
+		unread += " or more"
+	}
+	return expired + "a start now skips " + unread + unlessEarliest
+}
+
 // urgentTopicText names the topic that the next sentences are about. After a loss, it also says how many topics are still at risk.
 func urgentTopicText(d *verdict.Decision) string {
 	s := d.Several
@@ -120,7 +136,7 @@ func aboutUrgentTopic(d verdict.Decision) []sentence {
 	case verdict.Skipped:
 		return append(why(&d), sentence{background, endOfPageText(&d)})
 	case verdict.OffsetsExpired:
-		return append(why(&d), sentence{figure, "Its committed offsets there have expired."})
+		return why(&d) // totalExpiredText says the rest.
 	default:
 		return slices.Concat(why(&d), what(&d))
 	}
