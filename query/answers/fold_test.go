@@ -154,7 +154,7 @@ func TestCheckFitsOnAScreen(t *testing.T) {
 		"billing on t000, the most urgent of 150 topics. The figures and any config change are for this topic only: 15 offsets were deleted.",
 		"audit on 50 topics (t000, ...), 150 records in 50 ranges",
 		"100 topics: retention raised, and a rollback is not known to be safe. For t000 only:",
-		"50 topics: retention raised, and a rollback is safe. For t100 only:",
+		"50 topics: retention raised, and a rollback is safe. For t100 only:", "For all of them: kafka-retention-exporter rollback",
 		"cannot tell: new on 150 topics (t000, ...): no commit", "2 of 2 groups at risk", "Use --detail")
 }
 

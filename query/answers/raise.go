@@ -45,5 +45,8 @@ func writeRaises(p *printer, rows [][]Raise) {
 			p.linef("    %s", p.login.AddTo(r.Command))
 			p.strimzi(topicconfig.Command{Strimzi: r.Strimzi})
 		}
+		if len(raises) > 1 {
+			p.linef(`  For all of them: kafka-retention-exporter rollback --from="$EXPORTER"`)
+		}
 	}
 }
