@@ -20,13 +20,13 @@ import (
 //
 //   - After "start", a start before the deadline skips no record that is in Kafka. Until then, no unread record is deleted,
 //     and no offset expires.
-//   - After "wait", some offset must move.
+//   - After "wait", some offset must move, or the operator has asked for a rewind to records that the group has skipped.
 //   - "unknown" needs a failed request or unreadable input. Only a group that has run briefly may be forgotten, after a week.
 //   - The last run says "start", unless a request or a reading still fails.
 func TestRandomStarts(t *testing.T) {
 	var mu sync.Mutex
 	runs, stories, starts := map[string]int{}, 0, 0
-	judgeSeeds(t, quarterOf(300, 6, 29, 53, 20242, 30074, 30238, 41091), func(seed uint64) judgement {
+	judgeSeeds(t, quarterOf(300, 6, 29, 53, 20242, 30074, 30238, 41091, 50166), func(seed uint64) judgement {
 		trial := &startTrial{script: newStartScript(seed), story: newStory()}
 		err := errors.Join(trial.play(), trial.story.out.err)
 		mu.Lock()
@@ -159,7 +159,7 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 	s.begin(func(wait func(model.Millis)) {
 		result = s.recover(options, wait)
 		t.answer = result.Start.Answer
-		err = t.judgeAnswer(result)
+		err = t.judgeAnswer(result, options.Rewind)
 	})
 	for s.tasks > 0 {
 		t.pass(s.UntilNextEvent())
@@ -167,13 +167,14 @@ func (t *startTrial) recoverAndJudge(args []string) (result recovery.Result, _ e
 	return result, err
 }
 
-func (t *startTrial) judgeAnswer(result recovery.Result) error {
+func (t *startTrial) judgeAnswer(result recovery.Result, rewinds bool) error {
 	outcome, err := string(t.answer), error(nil)
 	switch t.answer {
 	case verdict.StartSafe:
 		err = t.checkNoSkip("at once")
 	case verdict.StartWait:
-		if !slices.ContainsFunc(t.partitions(), readPartition.mustMove) {
+		awaitsRewind := rewinds && slices.ContainsFunc(t.partitions(), readPartition.hasSkipped)
+		if !awaitsRewind && !slices.ContainsFunc(t.partitions(), readPartition.mustMove) {
 			err = errors.New("recover says to wait, but no offset must move")
 		}
 	case verdict.StartUnknown:
@@ -280,6 +281,11 @@ func (p readPartition) mustMove() bool {
 		return p.consumer.CommittedOffset(p.index) < p.Log.Start()
 	}
 	return p.consumer.HasExpired(p.index) || p.consumer.FirstUnread(p.index) < p.Log.End()
+}
+
+// hasSkipped reports whether Kafka has records before the consumer's offset that it has skipped.
+func (p readPartition) hasSkipped() bool {
+	return p.consumer.FirstUnread(p.index) < p.consumer.Offsets[p.index]
 }
 
 func (p readPartition) describeOffset() string {
