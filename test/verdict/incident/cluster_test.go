@@ -181,8 +181,9 @@ func (in *incident) awaitEmpty(group string) {
 type consumer struct {
 	stop func() // returns when it has left the group
 
-	mu    sync.Mutex
-	first offsets // of the first record that it received
+	mu       sync.Mutex
+	first    offsets // of the first record that it received
+	received int64
 }
 
 // consume starts a consumer. reset is its auto.offset.reset.
@@ -214,9 +215,17 @@ func (in *incident) consume(group string, reset kgo.Offset, topics ...topic) *co
 func (c *consumer) receive(r *kgo.Record) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.received++
 	if _, seen := c.first[r.Partition]; !seen {
 		c.first[r.Partition] = r.Offset
 	}
+}
+
+// count returns how many records the consumer has received.
+func (c *consumer) count() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.received
 }
 
 // awaitRecords writes until the consumer has received a record on each partition, and returns the first offsets.

@@ -4,7 +4,7 @@
 //
 //	test/full incident  # TestIncidents*, of which only the one with the defaults has no shortened waits: about 10 minutes
 //	test/full sidecar   # TestEveryDeployment, in which five deployments share three brokers: about 13 minutes
-//	test/full day       # TestFirstDay, with every timing at its default: about 45 minutes
+//	test/full day       # TestFirstDay*, with every timing at its default: about 45 minutes
 //
 // Each scene of TestFirstDay, ordinary, surge, restart, move and peek, can run alone:
 //
