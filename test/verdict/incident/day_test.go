@@ -37,6 +37,7 @@ type firstDay struct {
 func TestFirstDay(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
+	t.Parallel()
 	p := programs{exporter: endtoend.Build(t), tools: kafkatest.Tools(t)}
 	harness.Scenarios{
 		"ordinary": func(t *testing.T) { ordinaryDay(t, p) },
