@@ -107,6 +107,18 @@ type evaluation struct {
 	lastStart  groupStart
 	// countedLosses has, by group, the losses of any age that can count in a total. It is nil until an incident needs it.
 	countedLosses map[string]lossList
+
+	// judged has the forecasts of the verdict that is being judged, and otherPairs is the buffer for those of any other.
+	judged, otherPairs []forecast.Pair
+}
+
+// pairsOf returns the forecasts of a verdict. They are read-only, and valid until the next call.
+func (e *evaluation) pairsOf(v *Verdict) []forecast.Pair {
+	if isJudged := len(e.judged) > 0 && e.judged[0].Key.Group == v.Group && e.judged[0].Key.Topic == v.Topic; isJudged {
+		return e.judged
+	}
+	e.otherPairs = e.report.AppendPairs(e.otherPairs[:0], v.From, v.To)
+	return e.otherPairs
 }
 
 // ownedGroup is a group with the owner of some of its topics.
@@ -171,13 +183,13 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 	e.verdicts = verdicts
 
-	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
+	// The loop reuses s, d and e.judged for every verdict, to avoid allocations.
 	var s situation
 	var d decider
-	var forecasts []forecast.Pair
 	for i := range verdicts {
 		v := &verdicts[i]
-		forecasts = e.report.AppendPairs(forecasts[:0], v.From, v.To)
+		e.judged = e.report.AppendPairs(e.judged[:0], v.From, v.To)
+		forecasts := e.judged
 		v.lag = e.lagOn(forecasts, v.Requirement)
 		v.use = useOf(forecasts)
 		if v.Requirement.Exempt() {

@@ -127,10 +127,9 @@ type groupStart struct {
 
 // mustMoveOn reports whether the operator must move an offset on the topic of a verdict, which need not be judged yet.
 func (e *evaluation) mustMoveOn(v Verdict) bool {
-	var f forecast.Pair
-	for i := v.From; i < v.To; i++ {
-		f = e.report.Pair(i)
-		if planned, isCovered := asPlanned(&f, v.Requirement); isCovered && e.mustMove(&planned, false) {
+	pairs := e.pairsOf(&v)
+	for i := range pairs {
+		if f, isCovered := asPlanned(&pairs[i], v.Requirement); isCovered && e.mustMove(f, false) {
 			return true
 		}
 	}

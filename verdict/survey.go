@@ -60,18 +60,16 @@ func verdictsOf(verdicts []Verdict, group string) []Verdict {
 func (e *evaluation) survey(s *survey, group string) {
 	verdicts := verdictsOf(e.verdicts, group)
 	*s = survey{topics: s.topics[:0], offsets: s.offsets[:0], byHand: s.byHand[:0], others: s.others[:0]}
-	var f forecast.Pair // A forecast is large, so all pairs share this one.
 	for n := range verdicts {
 		v := &verdicts[n]
 		t := topicSurvey{verdict: v, nextLoss: model.Forever, lossIfStopped: model.Forever, resumeBy: never(), expiry: never()}
 		firstOffset, firstOther := len(s.offsets), len(s.others)
-		for i := v.From; i < v.To; i++ {
-			f = e.report.Pair(i)
-			wasAbandoned := f.Status == forecast.StatusAbandoned
-			var isCovered bool
-			if f, isCovered = asPlanned(&f, v.Requirement); isCovered {
+		pairs := e.pairsOf(v)
+		for i := range pairs {
+			wasAbandoned := pairs[i].Status == forecast.StatusAbandoned
+			if f, isCovered := asPlanned(&pairs[i], v.Requirement); isCovered {
 				t.isCovered, t.isInUse = true, t.isInUse || !wasAbandoned
-				e.surveyPair(s, &t, &f)
+				e.surveyPair(s, &t, f)
 			}
 		}
 		if until, isProtected := e.extensions[v.Topic].Groups[v.Group].Until.Get(); isProtected && t.isCovered {
@@ -149,7 +147,7 @@ func (e *evaluation) hasPair(group string, partition model.PartitionKey) bool {
 
 // asPlanned returns the forecast that a plan goes by, and whether a plan covers the pair. Someone who asks for a group's plan
 // means to start it.
-func asPlanned(f *forecast.Pair, requirement Requirement) (planned forecast.Pair, isCovered bool) {
+func asPlanned(f *forecast.Pair, requirement Requirement) (planned *forecast.Pair, isCovered bool) {
 	planned = f.IfStartedAgain()
 	return planned, !requirement.Exempt() && !planned.Status.Retired()
 }

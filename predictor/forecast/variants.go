@@ -26,12 +26,13 @@ func (f *Pair) IfSurgeLasts() Pair {
 	return out
 }
 
-// IfStartedAgain returns the forecast for a group that someone means to start, so that it does not count as abandoned.
-func (f *Pair) IfStartedAgain() Pair {
-	out := *f
+// IfStartedAgain returns the forecast for a group that someone means to start, so that it does not count as abandoned. That is f
+// itself if nothing changes.
+func (f *Pair) IfStartedAgain() *Pair {
 	if f.Status != StatusAbandoned || f.Standing.Unsubscribed {
-		return out
+		return f
 	}
+	out := new(*f)
 	if f.Quality.Reason == model.Known(NoCommit) {
 		out.Status = StatusNeverCommitted
 	} else {
