@@ -391,8 +391,8 @@ func (c *claim) checkSkipsAtStart() error {
 		}
 		from := p.Log.Start()
 		if c.consumer.HasExpired(i) {
-			from = max(from, c.consumer.Offsets[i])
-			least += float64(p.Log.End() - from)
+			least += float64(p.Log.End() - max(from, c.consumer.Offsets[i]))
+			from = c.consumer.FirstUnread(i) // A member that has not committed yet has skipped them already.
 		}
 		most += float64(p.Log.End() - from)
 	}
