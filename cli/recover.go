@@ -78,17 +78,26 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		Result: result, Group: options.Group, LastPlan: plans.last, ExecuteCommand: s.executeCommand(options.Group), Detail: s.query.detail,
 		RollbackCommand: s.rollbackAfterRecover(options.Group),
 	}
-	printErrors := func() { printError(stderr, errorList(report.ErrorsToPrint())) }
-	if wantsJSON {
-		printErrors()
-		err = printJSON(stdout, report.JSON())
-	} else {
-		err = report.Print(stdout, printErrors)
-	}
-	if err != nil {
+	if err := printReport(report, report.JSON, wantsJSON, stdout, stderr); err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)
 	}
 	return result.Exit(), nil
+}
+
+// textReport is the result of recover or rollback.
+type textReport interface {
+	ErrorsToPrint() []error
+	Print(w io.Writer, printErrors func()) error
+}
+
+// printReport writes a report as text or as JSON, and its errors to stderr.
+func printReport[J any](report textReport, asJSON func() J, wantsJSON bool, stdout, stderr io.Writer) error {
+	printErrors := func() { printError(stderr, errorList(report.ErrorsToPrint())) }
+	if wantsJSON {
+		printErrors()
+		return printJSON(stdout, asJSON())
+	}
+	return report.Print(stdout, printErrors)
 }
 
 // execute carries out the plan, and writes a line to progress for each step.

@@ -87,14 +87,7 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 		report.RollbackResult = executeRollback(ctx, config, running.Raises, scope, stdout)
 	}
 
-	printErrors := func() { printError(stderr, errorList(report.ErrorsToPrint())) }
-	if wantsJSON {
-		printErrors()
-		err = printJSON(stdout, report.JSON())
-	} else {
-		err = report.Print(stdout, printErrors)
-	}
-	if err != nil {
+	if err := printReport(report, report.JSON, wantsJSON, stdout, stderr); err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)
 	}
 	return report.Exit(), nil
