@@ -74,11 +74,12 @@ func serviceStops(in *incident) {
 		topics[i].writeBacklog(500, time.Now().Add(seconds*time.Second))
 	}
 
-	m.await(pager, "the first page", anything).wantSaying(t, group+" has stopped, and will lose records of service-", " in 4m",
+	page := m.await(pager, "a page about several topics", saying("This concerns"))
+	page.wantSaying(t, group+" has stopped, and will lose records of ", " topics in 4m", "The earliest deadline is on service-orders",
 		"Deadline: ", "It has no members", "/group?name="+group)
-	page := m.await(pager, "a page about all topics", func(n notification) bool { return len(n.Alerts.Firing()) >= len(topics) })
-	if commands := page.commands(); len(commands) != 2 {
-		t.Fatalf("the page has the commands %q, want the raise of one topic, and recover", commands)
+	m.awaitSeries(`kafka_retention_verdict_alert{severity="critical", message=~"(?s).*This concerns 4 topics.*"}`)
+	if commands := page.commands(); len(commands) != 1 {
+		t.Fatalf("the page has the commands %q, want only recover", commands)
 	}
 	in.obeyUntilStart(page)
 	raised := time.Now()
