@@ -16,9 +16,13 @@ const maxNamedTopics = 3
 // draftOfSeveral returns the draft for a whole group: its topics and totals, then its most urgent topic, then the steps.
 func draftOfSeveral(d *verdict.Decision, refer *references) draft {
 	s := d.Several
+	expired := sentence{loss, totalExpiredText(d)}
+	if d.Risk != verdict.OffsetsExpired {
+		expired.importance = cause // If the message is too long, the totals of what is lost already come first.
+	}
 	m := draft{refer: refer, why: []sentence{
 		{essential, "This concerns " + human.Count(len(s.Topics), "topic") + "."}, // The rules take this count for their title.
-		{figure, namedTopicsText(s)}, {loss, totalLostText(d)}, {loss, totalSkippedText(d)}, {loss, totalExpiredText(d)},
+		{figure, namedTopicsText(s)}, {loss, totalLostText(d)}, {loss, totalSkippedText(d)}, expired,
 	}}
 	if s.OnSidecar {
 		m.why = append(m.why, sentence{essential, "All figures are only for the partitions that one sidecar watches."})
