@@ -47,6 +47,8 @@ func TestEveryPanelShowsData(t *testing.T) {
 	cluster := kafkatest.Start(t, kafkatest.Options{})
 	stage := scenario.Set(t, cluster.Addresses(), []scenario.Scenario{orders(), payments()})
 	policy := protectPayments(t, cluster.Addresses())
+	// A compacted topic ignores retention.ms, which is a finding.
+	noError(t, cluster.CreateTopic(t.Context(), kafkatest.Topic{Name: "profiles", Configs: map[string]string{"cleanup.policy": "compact", "retention.ms": "60000"}}))
 	rules, err := alerts.Render(alerts.Default())
 	if err != nil {
 		t.Fatal(err)

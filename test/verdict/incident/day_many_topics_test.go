@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"kafka-retention-exporter/engine/history"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/helpers/harness"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
@@ -68,6 +68,8 @@ func TestFirstDayOfAGroupOnManyTopics(t *testing.T) {
 	topics.awaitRead(billing)
 	missed := func() int64 { return topics.recordsWritten() - beforeStop.count() - afterStart.count() }
 	lost := m.awaitMissed(missed)
+	total := human.Int(lost) + " offsets were deleted before it read them"
+	m.awaitSeries(`kafka_retention:alert:min{alert="RecordsLost", severity="critical", message=~"(?s).* ` + total + `\\..*"}`)
 
 	wait.Until(t, 35*time.Minute, "the page is resolved", func() bool { return slices.ContainsFunc(m.sent(pager), resolved) })
 	resolvedAt := time.Now()
@@ -203,7 +205,7 @@ func (m *monitor) awaitMissed(missed func() int64) (count int64) {
 	return count
 }
 
-// wantFewSmallPages checks the pages of an incident that has ended, and that the last one has the total.
+// wantFewSmallPages checks the pages of an incident that has ended.
 func (m *monitor) wantFewSmallPages(lost int64) {
 	pages := m.sent(pager)
 	largest := 0
@@ -219,10 +221,6 @@ func (m *monitor) wantFewSmallPages(lost int64) {
 	}
 	if slices.IndexFunc(pages, resolved) != len(pages)-1 {
 		m.t.Error("the page was resolved in the middle of the incident")
-	}
-	total := fmt.Sprint(lost, " offsets")
-	if body := pages[len(pages)-1].Body; !strings.Contains(strings.ReplaceAll(body, ",", ""), total) {
-		m.t.Errorf("the last page does not say %q: %s", total, body)
 	}
 	m.wantOneIncident()
 }
