@@ -75,8 +75,8 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	})
 }
 
-// startCluster creates the topic orders with a day of retention, and two topics with default
-// settings, of which one has no reader.
+// startCluster creates the topic orders with a day of retention, two topics with default settings, of which one has no reader,
+// and a compacted topic with a finding.
 func startCluster(t *testing.T) *fakebroker.Cluster {
 	t.Helper()
 	c, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckInterval: 2 * time.Second})
@@ -96,6 +96,7 @@ func startCluster(t *testing.T) *fakebroker.Cluster {
 		commit(t, c, group, "orders", offset)
 	}
 	commit(t, c, "healthy", "defaults", records)
+	must(t, c.CreateTopic(t.Context(), "profiles", 1, map[string]string{"cleanup.policy": "compact", "retention.ms": "86400000"}))
 	return c
 }
 
@@ -193,11 +194,11 @@ func activeSince(t *testing.T, subjects []subject) map[string]string {
 	return since
 }
 
-// findings outlast the lag that caused them.
+// findings do not depend on the groups.
 func findings() expected {
 	e := expected{}
 	for _, cluster := range []string{"full", "summary"} {
-		e[identity{name: "TopicFinding", severity: "info", cluster: cluster, topic: "orders"}] = "has the finding retention_short"
+		e[identity{name: "TopicFinding", severity: "info", cluster: cluster, topic: "profiles"}] = "has the finding inert_retention"
 	}
 	return e
 }
