@@ -14,14 +14,24 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
+// jksDigestSalt stands between the password and the store in the input of a JKS store's digest.
+const jksDigestSalt = "Mighty Aphrodite"
+
 // loadJKS skips the integrity check if there is no password, as Java does.
 func loadJKS(s Store) (keystore.KeyStore, error) {
 	store := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
-	if !jksLengthsFit(cryptobyte.String(s.Data)) {
+	data := s.Data
+	length, isWhole := jksLength(cryptobyte.String(data))
+	if !isWhole {
 		return store, errors.New("is a truncated or damaged JKS store")
 	}
-	// Only the integrity check can still fail, and it comes after the entries are loaded.
-	if err := store.Load(strings.NewReader(s.Data), jksPassword(s.Password)); err != nil && s.Password != "" {
+	if s.Password == "" {
+		// keystore-go always checks the digest, so it gets the one for an empty password.
+		digest := sha1.Sum([]byte(jksDigestSalt + data[:length]))
+		data = data[:length] + string(digest[:])
+	}
+	// Only the integrity check can still fail.
+	if err := store.Load(strings.NewReader(data), jksPassword(s.Password)); err != nil {
 		return store, passwordError("a JKS store", s.Password)
 	}
 	return store, nil
@@ -35,10 +45,11 @@ func jksPassword(password string) []byte {
 	return []byte(password)
 }
 
-// jksLengthsFit checks a store's framing. keystore-go allocates whatever a length field says, so one
-// damaged byte could exhaust the memory.
-func jksLengthsFit(data cryptobyte.String) bool {
+// jksLength returns the number of bytes before a store's digest, and whether its framing is whole. The errors of
+// keystore-go do not tell a damaged store from a wrong password.
+func jksLength(data cryptobyte.String) (length int, isWhole bool) {
 	const keyEntry, certificateEntry = 1, 2
+	total := len(data)
 	skipText := func() bool { return data.ReadUint16LengthPrefixed(new(cryptobyte.String)) }
 	skipBytes := func() bool {
 		var n uint32
@@ -54,7 +65,7 @@ func jksLengthsFit(data cryptobyte.String) bool {
 			ok = skipText() && skipBytes()
 		}
 	}
-	return ok && len(data) >= sha1.Size
+	return total - len(data), ok && len(data) >= sha1.Size
 }
 
 // jksCertificates returns what Java trusts: certificate entries, and the first certificate of each key.

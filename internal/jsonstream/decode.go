@@ -2,7 +2,8 @@ package jsonstream
 
 import (
 	"cmp"
-	"encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -32,12 +33,13 @@ const chunkItems = 4096
 // decides whether the item stays in its list. The fields before that list are set by then.
 func Decode(r io.Reader, result any, limits Limits, keep func(item any) bool) error {
 	d := &decoder{from: r, limits: limits, keep: keep, strings: map[string]string{}}
-	d.json = json.NewDecoder(d)
+	// The check for duplicate names would keep all names of an object in memory.
+	d.json = jsontext.NewDecoder(d, jsontext.AllowDuplicateNames(true))
 	err := d.value(reflect.ValueOf(result).Elem())
 	if err != nil {
 		return err
 	}
-	_, err = d.json.Token()
+	_, err = d.json.ReadToken()
 	if !errors.Is(err, io.EOF) {
 		return cmp.Or(d.failure, ErrSyntax)
 	}
@@ -46,7 +48,7 @@ func Decode(r io.Reader, result any, limits Limits, keep func(item any) bool) er
 
 type decoder struct {
 	from    io.Reader
-	json    *json.Decoder
+	json    *jsontext.Decoder
 	limits  Limits
 	keep    func(item any) bool
 	strings map[string]string
@@ -70,51 +72,51 @@ func (d *decoder) Read(p []byte) (n int, err error) {
 
 // explain converts an error of d.json, whose messages quote the input.
 func (d *decoder) explain(err error) error {
-	_, syntax := errors.AsType[*json.SyntaxError](err)
+	_, syntax := errors.AsType[*jsontext.SyntacticError](err)
 	switch {
 	case err == nil:
 		return nil
 	case d.failure != nil:
 		return d.failure
-	case syntax:
-		return ErrSyntax
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return fmt.Errorf("%w: %w", ErrSyntax, io.ErrUnexpectedEOF)
+	case syntax:
+		return ErrSyntax
 	}
 	return ErrType
 }
 
 func (d *decoder) value(v reflect.Value) error {
-	read, opening := d.list, json.Delim('[')
+	read, opening := d.list, jsontext.KindBeginArray
 	if v.Kind() != reflect.Slice {
 		if !hasList(v.Type()) {
-			return d.explain(d.json.Decode(v.Addr().Interface()))
+			return d.explain(json.UnmarshalDecode(d.json, v.Addr().Interface()))
 		}
-		read, opening = d.object, '{'
+		read, opening = d.object, jsontext.KindBeginObject
 	}
-	token, err := d.json.Token()
+	token, err := d.json.ReadToken()
 	switch {
-	case err != nil || token == nil:
+	case err != nil || token.Kind() == jsontext.KindNull:
 		return d.explain(err)
-	case token != opening:
+	case token.Kind() != opening:
 		return ErrType
 	}
 	err = read(v)
 	if err != nil {
 		return err
 	}
-	_, err = d.json.Token()
+	_, err = d.json.ReadToken()
 	return d.explain(err)
 }
 
+// object and list read up to the closing token. If there is none, the next read returns the error.
 func (d *decoder) object(v reflect.Value) error {
-	for d.json.More() {
-		token, err := d.json.Token()
+	for d.json.PeekKind() != jsontext.KindEndObject {
+		token, err := d.json.ReadToken()
 		if err != nil {
 			return d.explain(err)
 		}
-		name, _ := token.(string)
-		err = d.value(fieldNamed(v, name))
+		err = d.value(fieldNamed(v, token.String()))
 		if err != nil {
 			return err
 		}
@@ -125,7 +127,7 @@ func (d *decoder) object(v reflect.Value) error {
 func (d *decoder) list(v reflect.Value) error {
 	var chunks []reflect.Value
 	chunk, item := reflect.New(v.Type()).Elem(), reflect.New(v.Type().Elem())
-	for d.json.More() {
+	for d.json.PeekKind() != jsontext.KindEndArray {
 		item.Elem().SetZero()
 		err := d.value(item.Elem())
 		if err != nil {

@@ -168,7 +168,7 @@ func TestIncompleteOrWrongInputIsAnError(t *testing.T) {
 	const text = `{"code":1,"items":[{"name":"a"},{"name":"b"}],"empty":[]}`
 	for n := range len(text) {
 		err := jsonstream.Decode(strings.NewReader(text[:n]), &document{}, limits, nil)
-		if !errors.Is(err, jsonstream.ErrSyntax) {
+		if !errors.Is(err, jsonstream.ErrSyntax) || !errors.Is(err, io.ErrUnexpectedEOF) {
 			t.Errorf("%s: %v", text[:n], err)
 		}
 		err = jsonstream.Decode(io.MultiReader(strings.NewReader(text[:n]), iotest.ErrReader(io.ErrClosedPipe)), &document{}, limits, nil)
