@@ -27,15 +27,16 @@ const (
 // operator begins. That is up to hours after a notification, and each step takes up to five minutes.
 //
 // The group must read all that the twin reads. If the operator has used the plan, it must also read every other unread record,
-// even one that it had skipped. It reads none twice, except by a rewind. The one exception is what retention deletes
-// before the operator has run the plan's first command: no step can act before it is taken.
+// even one that it had skipped. The one exception is what retention deletes before the operator has run the plan's first
+// command: no step can act before it is taken. The group reads none twice, except by a rewind. If the operator only starts it,
+// it may also read twice what the twin does after its offsets have expired.
 //
 // The operator then ends the incident with rollback, which must cost no record. Each topic has its first config again, unless
 // the command has said why not.
 func TestCureTwins(t *testing.T) {
 	for _, w := range []way{byNotification, byStatusPage, byRecover} {
 		t.Run(string(w), func(t *testing.T) {
-			judgeSeeds(t, quarterOf(200, 5, 25, 56, 146, 199), func(seed uint64) judgement { return judgeCure(seed, w) })
+			judgeSeeds(t, quarterOf(200, 5, 25, 56, 146, 199, 60016), func(seed uint64) judgement { return judgeCure(seed, w) })
 		})
 	}
 }
@@ -83,6 +84,8 @@ type curedPartition struct {
 	// keptFrom is the log start, which is noted again at the plan's first command.
 	keptFrom model.Offset
 	reread   model.Offset
+	// twinRereads counts the records before an expired offset, to which the twin goes back with earliest.
+	twinRereads model.Offset
 }
 
 func newCureRun(script *cureScript) *cureRun {
@@ -199,11 +202,12 @@ func (r *cureRun) noteBeginning() {
 		c.Latest = r.policy == "latest"
 		twin := r.story.StartedTwin(c)
 		for i, p := range c.Topic.Partitions {
-			twinFrom := twin.FirstRead(i)
+			twinFrom, twinRereads := twin.FirstRead(i), model.Offset(0)
 			if c.HasExpired(i) { // With earliest, the twin goes back even to records from before the group began.
-				twinFrom = max(twinFrom, c.CommittedOffset(i))
+				twinRereads = max(0, c.CommittedOffset(i)-twinFrom)
+				twinFrom += twinRereads
 			}
-			r.partitions = append(r.partitions, &curedPartition{p, c, twinFrom, r.firstUnread(c, i), p.Log.Start(), c.Reread(i)})
+			r.partitions = append(r.partitions, &curedPartition{p, c, twinFrom, r.firstUnread(c, i), p.Log.Start(), c.Reread(i), twinRereads})
 		}
 	}
 }
@@ -259,7 +263,11 @@ func (r *cureRun) checkReads() error {
 		if missed := c.NeverRead(i, r.owedFrom(p), p.Log.End()); missed > 0 {
 			return fmt.Errorf("billing misses %d records of %v from offset %d on; the twin reads from %d", missed, p.Key, r.owedFrom(p), p.twinFrom)
 		}
-		if reread := c.Reread(i) - p.reread; reread > 0 && !r.operator.hasRewound {
+		allowed := p.twinRereads
+		if r.hasUsedPlan {
+			allowed = 0
+		}
+		if reread := c.Reread(i) - p.reread; reread > allowed && !r.operator.hasRewound {
 			return fmt.Errorf("billing reads %d records of %v twice", reread, p.Key)
 		}
 	}
