@@ -179,7 +179,7 @@ func (p *partition) need(s *model.Snapshot, assumed overrides) (need PartitionNe
 	size, sized := p.Size.Get()
 	need = PartitionNeed{
 		Key: p.Key, Rate: seen.Or(0), RateUnknown: !seen.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
-		Steady: disks.Steady{Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes}, Surge: p.Surge,
+		Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes, Surge: p.Surge,
 	}
 	log := disks.Log{Settings: set, Rate: model.Known(need.Rate), CheckInterval: s.Brokers[p.Leader].CheckInterval(set.Policy)}
 	steady, bounded := log.Steady()

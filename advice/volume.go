@@ -91,7 +91,7 @@ func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *topic, assumed overrid
 		for _, own := range dirs {
 			for _, dir := range own {
 				if size, hosted := dir.Replicas[key]; hosted && dir.known {
-					p := partition{Partition: model.Partition{Key: key, Leader: s.Beside.Or(0)}}
+					p := partition{Key: key, Leader: s.Beside.Or(0)}
 					p.ByteRate = cmp.Or(t.rateForSize(size), rateOnDisk(s, key))
 					dir.known = dir.add(t, &p, size, assumed)
 				}

@@ -7,18 +7,18 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/predictor/logs"
 )
 
 // hourly is a log of ten segments of 100 offsets and 1 MiB, one an hour, the last one active.
 func hourly(readers ...forecast.GroupOnLog) forecast.Log {
 	s := model.DefaultSettings()
 	s.RetentionMs, s.SegmentMs = 7*day, hour
-	l := forecast.Log{Readers: readers, Layout: logs.Layout{
-		Key: model.PartitionKey{Topic: "t"}, Leader: model.Known(model.BrokerID(1)), Settings: s, Sized: true, Laid: true,
+	l := forecast.Log{
+		Readers: readers,
+		Key:     model.PartitionKey{Topic: "t"}, Leader: model.Known(model.BrokerID(1)), Settings: s, Sized: true, Laid: true,
 		Marks: model.Marks{Start: 0, HighWatermark: 1000, End: 1000}, Check: 300 * second, NextCheck: noon.Add(60 * second),
 		ByteRate: model.Known(float64(mib) / 3600),
-	}}
+	}
 	for i := range 10 {
 		l.Segments = append(l.Segments, model.Segment{
 			Base: model.Offset(100 * i), Size: mib, Largest: noon.Add(-model.Millis(9-i) * hour), HasTimestamp: true,

@@ -167,7 +167,7 @@ func (gr *groupReader) applyGroups(listed map[string]listedGroup) {
 		}
 		g := gr.groups[name]
 		if g == nil || g.Kind == model.KindExternal {
-			g = &group{Group: model.Group{Name: name}}
+			g = &group{Name: name}
 			gr.groups[name] = g
 		}
 		g.Kind, g.State, g.ProtocolType = platform.GroupKind(l.GroupType, l.ProtocolType), l.GroupState, l.ProtocolType
@@ -227,7 +227,7 @@ func (gr *groupReader) consumedTopics() map[string]bool {
 // external returns the group of an external source, which it adds if necessary.
 func (gr *groupReader) external(name string) *model.Group {
 	if gr.groups[name] == nil {
-		gr.groups[name] = &group{Group: model.Group{Name: name, Kind: model.KindExternal}}
+		gr.groups[name] = &group{Name: name, Kind: model.KindExternal}
 	}
 	return &gr.groups[name].Group
 }

@@ -36,7 +36,7 @@ func (gr *groupReader) fetchUnlisted(p *poll, work map[model.BrokerID][]string) 
 func (gr *groupReader) keepUnlisted(p *poll, b *brokerClient, r *groupCommits) {
 	g := gr.groups[r.name]
 	if g == nil {
-		g = &group{Group: model.Group{Name: r.name, Kind: model.KindClassic, State: stateEmpty}}
+		g = &group{Name: r.name, Kind: model.KindClassic, State: stateEmpty}
 		gr.groups[r.name] = g
 	}
 	before := g.Offsets

@@ -47,7 +47,7 @@ func (in *internalTopics) applyMetadata(p *poll, config *Config, topics topicLis
 			key := model.PartitionKey{Topic: name, Partition: m.Partition}
 			part := before.Get(key)
 			if part == nil {
-				part = &internalPartition{partition: partition{Partition: model.Partition{Key: key}}}
+				part = &internalPartition{Key: key}
 			}
 			if part.Leader != model.BrokerID(m.Leader) {
 				part.startRequestedAt = time.Time{}

@@ -17,9 +17,9 @@ func TestSampleOffsetsAllocationsDoNotGrowWithTheCluster(t *testing.T) {
 		defer c.Close()
 		for i := range partitions {
 			key := model.PartitionKey{Topic: "orders", Partition: i}
-			c.topology.parts.Put(key, &partition{Partition: model.Partition{Key: key}})
+			c.topology.parts.Put(key, &partition{Key: key})
 		}
-		pairs := []model.PairKey{{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}}
+		pairs := []model.PairKey{{Group: "billing", Topic: "orders"}}
 		return testing.AllocsPerRun(100, func() { c.SampleOffsets(t.Context(), func() model.Instant { return 0 }, pairs) })
 	}
 	// A map allocates one table per 1,024 slots, so one sized for the cluster adds over 50 allocations.

@@ -25,8 +25,8 @@ func TestGroupIsDescribedAgainWhenItsCommitsContradictItsSubscriptions(t *testin
 			key := model.PartitionKey{Topic: "orders"}
 			config := Default()
 			mr := newMemberReader(&config, nil, &topology{})
-			mr.topology.parts.Put(key, &partition{Partition: model.Partition{End: model.ReadAt[model.Offset](1000, 0)}})
-			g := &group{Group: model.Group{Name: "g", State: stateStable, Subscribed: map[string]bool{"other": true, "orders": c.subscribed}}}
+			mr.topology.parts.Put(key, &partition{End: model.ReadAt[model.Offset](1000, 0)})
+			g := &group{Name: "g", State: stateStable, Subscribed: map[string]bool{"other": true, "orders": c.subscribed}}
 			var got []int
 			for second := 0; second <= 360; second += 30 {
 				g.Offsets = model.OffsetsOf(map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: model.Offset(c.committed(second))}, 0)})

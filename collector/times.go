@@ -252,7 +252,7 @@ func (tr *timeReader) readOldest(p *poll) {
 		case !mayReadRemote(*topic):
 			local = append(local, part)
 		case topic.Unreadable && len(topic.Settings) == 0 && p.online(part):
-			remote = append(remote, remoteLookup{TimestampLookup: model.TimestampLookup{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
+			remote = append(remote, remoteLookup{Key: part.Key, At: timeOldest, log: leaderLogOf(&part.Partition), now: p.now})
 		}
 	}
 	tr.offsets.queryLeaders(p, model.StageTimes, local, timeOldest, nil, func(part *partition, a offsetResult) {

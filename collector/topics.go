@@ -140,7 +140,7 @@ func (top *topology) applyPartition(p *poll, topic *model.Topic, m kmsg.Metadata
 	key := model.PartitionKey{Topic: topic.Name, Partition: m.Partition}
 	part := top.parts.Get(key)
 	if part == nil {
-		part = &partition{Partition: model.Partition{Key: key}}
+		part = &partition{Key: key}
 		top.parts.Put(key, part)
 	}
 	part.applyMetadata(p, topic.ID, m)

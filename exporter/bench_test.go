@@ -29,7 +29,7 @@ func BenchmarkPage(b *testing.B) {
 	pair := exportertest.SimpleReport(snap, now).Pairs[0]
 	for g := range groups {
 		for p := range partitions {
-			pair.Key = model.PairKey{Group: fmt.Sprintf("group-%d", g), PartitionKey: model.PartitionKey{Topic: "orders", Partition: int32(p)}}
+			pair.Key = model.PairKey{Group: fmt.Sprintf("group-%d", g), Topic: "orders", Partition: int32(p)}
 			report.Pairs = append(report.Pairs, pair)
 		}
 	}

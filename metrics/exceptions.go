@@ -78,7 +78,7 @@ func (e *exceptions) addUnknownPairs() {
 		return
 	}
 	for _, group := range v.Report.UnreadableGroups() {
-		key := model.PairKey{Group: group, PartitionKey: model.PartitionKey{Partition: noPartition}}
+		key := model.PairKey{Group: group, Partition: noPartition}
 		e.add(key, exception{forecastMissing, "reason", v.Report.UnknownGroups[group].String(), 1})
 	}
 	for name, g := range groupsWhere(v.Snapshot, func(g model.Group) bool { return len(g.UnknownPartitions) > 0 }) {

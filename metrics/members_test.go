@@ -18,7 +18,7 @@ func withMembers(now model.Instant) *model.Snapshot {
 		partition.Key.Partition = int32(n)
 		s.Partitions.Put(partition.Key, partition)
 		group.Offsets.Put(partition.Key, group.Offsets.Get(first))
-		group.Assignments = append(group.Assignments, model.Assignment{Member: model.Member{Host: host, ClientID: "app"}, Topic: "orders", Partitions: []int32{int32(n)}})
+		group.Assignments = append(group.Assignments, model.Assignment{Host: host, ClientID: "app", Topic: "orders", Partitions: []int32{int32(n)}})
 	}
 	s.Topics["orders"], s.Groups["billing"] = topic, group
 	return s

@@ -93,7 +93,7 @@ func mixedReport(_ *model.Snapshot, now model.Instant) *reporttest.Draft {
 	report, kinds := &reporttest.Draft{At: now}, kindsOfPair(now)
 	for first, a := range kinds {
 		for second, b := range kinds {
-			a.Key = model.PairKey{Group: first + "+" + second, PartitionKey: model.PartitionKey{Topic: "orders"}}
+			a.Key = model.PairKey{Group: first + "+" + second, Topic: "orders"}
 			b.Key = a.Key
 			b.Key.Partition = 1
 			report.Pairs = append(report.Pairs, a, b)

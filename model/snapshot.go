@@ -86,7 +86,7 @@ type ReaderKey struct{ Group, Topic string }
 
 // Pair returns the key of the group on one partition of the topic.
 func (k ReaderKey) Pair(partition int32) PairKey {
-	return PairKey{Group: k.Group, PartitionKey: PartitionKey{Topic: k.Topic, Partition: partition}}
+	return PairKey{Group: k.Group, Topic: k.Topic, Partition: partition}
 }
 
 // Compare orders keys by group and then by topic.

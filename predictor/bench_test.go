@@ -62,8 +62,7 @@ func warmPredictor(partitions, readers, polls int) (*predictor.Predictor, model.
 			var results []model.LookupResult
 			for _, q := range p.Lookups(partitions) {
 				o := max(0, model.Offset(q.At.Sub(now.Add(-10*hour))/360))
-				results = append(results, model.LookupResult{TimestampLookup: q, Asked: now, OffsetAndTimestamp: model.OffsetAndTimestamp{
-					Offset: o, Timestamp: q.At, Found: o < 100_000}})
+				results = append(results, model.LookupResult{TimestampLookup: q, Asked: now, Offset: o, Timestamp: q.At, Found: o < 100_000})
 			}
 			p.Learn(results)
 		}

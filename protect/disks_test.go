@@ -3,7 +3,6 @@ package protect
 import (
 	"testing"
 
-	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/protect/policy"
@@ -59,7 +58,7 @@ func TestAPlanAndProtectExpectTheSameGrowth(t *testing.T) {
 			planned.Reserve(topicconfig.Limits{})
 
 			// A tenth of the total space is the fifth of the free space that a plan leaves.
-			in := &Input{Poll: rollback.Poll{Snapshot: s, Report: report}, Now: now, Policy: &policy.Policy{MinFree: 0.1}}
+			in := &Input{Snapshot: s, Report: report, Now: now, Policy: &policy.Policy{MinFree: 0.1}}
 			for id := range s.Brokers {
 				in.LogDirs = append(in.LogDirs, LogDir{Broker: id, Host: "a", Total: total, Usable: usable, Sizes: sizes})
 			}

@@ -177,10 +177,10 @@ func TestPartitionExpiriesKeepTheirMeaning(t *testing.T) {
 	j.adopt(Decode(values))
 
 	restored := SavedOffset{
-		Commit:  Commit{Offset: 30, Metadata: "kgo-d8cc92b0e0aa6ba5b0f647323892d00c"},
+		Offset: 30, Metadata: "kgo-d8cc92b0e0aa6ba5b0f647323892d00c",
 		Expires: 946692630000, Fetched: true, Restored: 946689030000,
 	}
-	beforeMarker := SavedOffset{Commit: Commit{Offset: 17}, Markers: 1, Expires: 946689000000}
+	beforeMarker := SavedOffset{Offset: 17, Markers: 1, Expires: 946689000000}
 	wantOffsets := map[string]map[string]SavedGroup{
 		"orders":  {"billing": {Offsets: map[int32]SavedOffset{0: restored}, Assumed: map[int32]model.Offset{1: 0}, HadMembers: true, At: 946689030000}},
 		"refunds": {"support": {Offsets: map[int32]SavedOffset{0: beforeMarker}, HadMembers: true, At: 946685700000}},

@@ -146,7 +146,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		saved, wasSaved := old.Offsets[p.partition]
 		unchanged := wasSaved && p.isAt(saved.Offset)
 		if !unchanged {
-			saved = SavedOffset{Commit: Commit{Offset: p.offset}}
+			saved = SavedOffset{Offset: p.offset}
 		}
 		// A saved offset stays saved until it moves, or a subscribed member keeps it from expiring.
 		staysSaved := unchanged && !r.subscribed

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect/policy"
@@ -17,12 +16,12 @@ func snapshotOfOrders() *model.Snapshot {
 
 func TestAnOffsetOnAnyPartitionCounts(t *testing.T) {
 	pair := func(partition int32, reason forecast.Reason) forecast.Pair {
-		key := model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders", Partition: partition}}
+		key := model.PairKey{Group: "billing", Topic: "orders", Partition: partition}
 		return forecast.Pair{Key: key, Quality: forecast.Quality{Reason: model.MaybeOf(reason, reason != 0)}}
 	}
 	for second, want := range map[forecast.Reason]bool{0: false, forecast.ExpiredPosition: false, forecast.NoCommit: true} {
 		report := reporttest.Draft{Pairs: []forecast.Pair{pair(0, forecast.NoCommit), pair(1, second)}}.Pack()
-		in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: report}}
+		in := Input{Snapshot: snapshotOfOrders(), Report: report}
 		if got := in.hasNoOffsets("billing", "orders"); got != want {
 			t.Errorf("with the reason %d on partition 1: %t", second, got)
 		}
@@ -35,7 +34,7 @@ func TestABacklogWithoutACommitIsNoOffset(t *testing.T) {
 		Position: forecast.Position{Kind: forecast.Assumed, FirstUnread: model.Known[model.Offset](0)},
 		Backlog:  forecast.Backlog{Offsets: model.Known[model.Offset](5)},
 	}
-	in := Input{Poll: rollback.Poll{Snapshot: snapshotOfOrders(), Report: reporttest.Draft{Pairs: []forecast.Pair{backlog}}.Pack()}}
+	in := Input{Snapshot: snapshotOfOrders(), Report: reporttest.Draft{Pairs: []forecast.Pair{backlog}}.Pack()}
 	if !in.hasNoOffsets("billing", "orders") {
 		t.Error("the assumed position counts as an offset")
 	}
@@ -56,7 +55,7 @@ func TestOffsetsOfAGroupThatIsNotReportedCountTowardsTheSizeLimit(t *testing.T) 
 	for _, group := range []string{"absent", "billing"} {
 		stored.set(group, "orders", snapshot.Topics["orders"].ID, large)
 	}
-	in := Input{Poll: rollback.Poll{Snapshot: snapshot}, readers: []reader{{group: "billing", topic: "orders"}}}
+	in := Input{Snapshot: snapshot, readers: []reader{{group: "billing", topic: "orders"}}}
 	size := len(encode(in.offsetsToSave(stored)["orders"]))
 	if size > maxSavedBytes || !in.readers[0].unsaved {
 		t.Errorf("the value has %d bytes, and billing is reported as unsaved: %t", size, in.readers[0].unsaved)

@@ -52,7 +52,7 @@ func (s *State) migrateOffsets() {
 			}
 			moved := SavedGroup{At: r.At, Offsets: map[int32]SavedOffset{}}
 			for partition, offset := range g.Offsets {
-				moved.Offsets[partition] = SavedOffset{Commit: Commit{Offset: offset}}
+				moved.Offsets[partition] = SavedOffset{Offset: offset}
 			}
 			groups := map[string]SavedGroup{g.Name: moved}
 			maps.Copy(groups, s.Offsets[topic].Groups)

@@ -113,7 +113,7 @@ func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.LastOff
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
 			lastOffset := func(partition int32, offset model.Offset) predictor.LastOffset {
-				key := model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: topic, Partition: partition}}
+				key := model.PairKey{Group: group, Topic: topic, Partition: partition}
 				return predictor.LastOffset{Key: key, TopicID: saved.TopicID, Offset: offset, Ago: polled.Sub(g.At), HadMembers: g.HadMembers}
 			}
 			for partition, o := range g.Offsets {

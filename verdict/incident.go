@@ -177,7 +177,7 @@ func (e *evaluation) followIncidents(previous Incidents, last []Verdict) (incide
 		if before == nil && !hasSeveralTopics && key.Severity != alertconfig.Critical {
 			continue
 		}
-		in := Incident{incidentState: incidentState{IncidentKey: key, LossesFrom: e.now}}
+		in := Incident{IncidentKey: key, LossesFrom: e.now}
 		if before != nil {
 			in = *before
 		}

@@ -251,7 +251,7 @@ func deletionOf(s *situation, c *condition) *Deletion {
 
 // lostRecords sums up the current losses. It returns nil if the group has only skipped records, and all are still in the log.
 func lostRecords(s *situation, c *condition) *LostRecords {
-	sum := lossSum{LostRecords: LostRecords{WereNotDue: s.lostBeforeDue(), CanGrow: c.risk == Losing || c.risk == Retention}}
+	sum := lossSum{WereNotDue: s.lostBeforeDue(), CanGrow: c.risk == Losing || c.risk == Retention}
 	for _, loss := range s.losses {
 		if s.isCurrent(loss) {
 			sum.add(loss)

@@ -37,7 +37,7 @@ func (w *watch) see(lags ...model.Millis) readers.Topic {
 		w.now = w.now.Add(hour)
 		update := w.Update(w.snapshot(), &forecast.Report{At: w.now}, poll)
 		for i := range max(1, w.groups) {
-			key := model.PairKey{Group: fmt.Sprintf("g%03d", i), PartitionKey: model.PartitionKey{Topic: "t"}}
+			key := model.PairKey{Group: fmt.Sprintf("g%03d", i), Topic: "t"}
 			update.Add(&verdict.Verdict{Group: key.Group, Topic: "t", Requirement: w.requirement}, []forecast.Pair{{
 				Key: key, Position: forecast.Position{Kind: forecast.Committed, Offset: 1},
 				Backlog: forecast.Backlog{Age: model.MaybeOf(lag*hour, lag >= 0)},

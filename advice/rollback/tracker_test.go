@@ -387,7 +387,7 @@ func BenchmarkCalmCluster(b *testing.B) {
 	for i := range 1000 {
 		s.Topics[strings.Repeat("t", i%50)+string(rune('A'+i/50))] = s.Topics["orders"]
 	}
-	in := rollback.Input{Poll: rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &verdict.Requirements{}, Interval: minute}}
+	in := rollback.Input{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &verdict.Requirements{}, Interval: minute}
 	b.ReportAllocs()
 	for b.Loop() {
 		c.tracker.Update(&in)

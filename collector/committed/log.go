@@ -39,7 +39,7 @@ func (l *Log) Take(r compacted.Record) {
 	if err := key.ReadFrom(r.Key); err != nil || !l.watches(key.Group, key.Topic) {
 		return
 	}
-	pair := model.PairKey{Group: key.Group, PartitionKey: model.PartitionKey{Topic: key.Topic, Partition: key.Partition}}
+	pair := model.PairKey{Group: key.Group, Topic: key.Topic, Partition: key.Partition}
 	c, ok := decodeCommit(r.Value)
 	if !ok { // a tombstone, or undecodable
 		delete(l.pairs, pair)

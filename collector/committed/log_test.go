@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-var pair = model.PairKey{Group: "g", PartitionKey: model.PartitionKey{Topic: "t", Partition: 3}}
+var pair = model.PairKey{Group: "g", Topic: "t", Partition: 3}
 
 func all(string, string) bool { return true }
 

@@ -11,8 +11,7 @@ import (
 // readActive reads the active segment, resuming from before if possible. Its largest timestamp is
 // the maximum of the last time index entry and all later batches.
 func readActive(f *dirReader, base model.Offset, before *segment) (segment, error) {
-	s := segment{active: true, nextOffset: base}
-	s.Base = base
+	s := segment{Base: base, active: true, nextOffset: base}
 	log, err := f.open(segmentFile(base, logSuffix))
 	if err != nil {
 		return s, fmt.Errorf("read segment: %w", err)

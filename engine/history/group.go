@@ -34,7 +34,7 @@ type group struct {
 }
 
 func newGroup(name string) *group {
-	return &group{History: History{Group: name}, raises: map[string]Raise{}, undoneAt: map[string]model.Instant{}}
+	return &group{Group: name, raises: map[string]Raise{}, undoneAt: map[string]model.Instant{}}
 }
 
 // followPairs adds the entries about the group's offsets. buffer is reused for the forecasts.

@@ -115,7 +115,7 @@ type Record struct {
 
 // Key names the record's group and partition.
 func (r *Record) Key() model.PairKey {
-	return model.PairKey{Group: r.Group, PartitionKey: model.PartitionKey{Topic: r.Topic, Partition: r.Partition}}
+	return model.PairKey{Group: r.Group, Topic: r.Topic, Partition: r.Partition}
 }
 
 // Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before

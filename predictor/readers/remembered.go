@@ -142,7 +142,7 @@ func (rs *Set) restoreIfUntracked(name string) {
 func (rs *Set) restoreExpired(group string, t *remembered.Topic) {
 	present := rs.snapshot.Topics[t.Name]
 	for partition := range present.Partitions {
-		key := model.PairKey{Group: group, PartitionKey: model.PartitionKey{Topic: t.Name, Partition: partition}}
+		key := model.PairKey{Group: group, Topic: t.Name, Partition: partition}
 		o, isExpected := t.OffsetOn(present, partition)
 		if isExpected && !rs.hasNothingAfter(key.PartitionKey, o) && !has(rs.saved.pairs, key) {
 			rs.pairs.add(key, t.ExpiredPair(present, o))

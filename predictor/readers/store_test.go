@@ -20,7 +20,7 @@ func TestPairsAddedInAnyOrderAreFoundAndSorted(t *testing.T) {
 	want := map[model.PairKey]*pairstate.Pair{}
 	for range 50 {
 		for range r.IntN(40) {
-			key := model.PairKey{Group: fmt.Sprint(r.IntN(300)), PartitionKey: model.PartitionKey{Topic: "t", Partition: r.Int32N(3)}}
+			key := model.PairKey{Group: fmt.Sprint(r.IntN(300)), Topic: "t", Partition: r.Int32N(3)}
 			q := &pairstate.Pair{}
 			ps.add(key, q)
 			want[key] = cmp.Or(want[key], q)

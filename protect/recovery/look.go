@@ -64,7 +64,7 @@ func (l *look) expectedOffsets() []verdict.PlannedOffset {
 	offsets := slices.Concat(l.plan.Offsets, l.plan.OtherOffsets)
 	for _, t := range l.plan.Topics {
 		for n := t.Partitions; n < l.limits[t.Topic].Partitions; n++ {
-			offsets = append(offsets, verdict.PlannedOffset{PartitionKey: model.PartitionKey{Topic: t.Topic, Partition: n}, Reason: verdict.NothingUnread})
+			offsets = append(offsets, verdict.PlannedOffset{Topic: t.Topic, Partition: n, Reason: verdict.NothingUnread})
 		}
 	}
 	return offsets

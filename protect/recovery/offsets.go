@@ -29,7 +29,7 @@ func newOffset(c verdict.Commit, logStart model.Offset, o Options) Offset {
 	if isRewind || c.Reason == verdict.OffsetOvershot {
 		to = max(c.To, logStart)
 	}
-	offset := Offset{Outcome: Outcome{Status: Planned}, PartitionKey: c.PartitionKey, From: c.Committed, To: model.Known(to), Reason: c.Reason}
+	offset := Offset{Status: Planned, PartitionKey: c.PartitionKey, From: c.Committed, To: model.Known(to), Reason: c.Reason}
 	switch from, hasCommit := c.Committed.Get(); {
 	case hasCommit && to < from && to >= c.Target && c.Reason == verdict.OffsetOvershot: // The reason stays, because this is no rewind.
 	case hasCommit && to < from:

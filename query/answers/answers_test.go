@@ -13,7 +13,6 @@ import (
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
-	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -109,7 +108,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	roundTrip(t, check)
 	roundTrip(t, answers.NewWhatIf([]advice.Outcome{outcome()}, 2))
 	roundTrip(t, answers.NewPlan(advice.Need{
-		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Steady: disks.Steady{Rule: model.RuleTime, Most: 9}}}}},
+		Topics:  []advice.TopicNeed{{Topic: "t", Partitions: []advice.PartitionNeed{{Key: key, Rate: 1.5, Now: model.Known(model.Bytes(7)), Rule: model.RuleTime, Most: 9}}}},
 		Volumes: []advice.Volume{{Broker: 1, Dir: "/d", Growth: model.Known[model.Bytes](0), Full: model.Known(noon)}},
 	}, true))
 }

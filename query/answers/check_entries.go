@@ -80,11 +80,11 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 	judged := verdict.Verdict{Severity: verdict.Severity(orEmpty(v.Severity)), Risk: verdict.Risk(orEmpty(v.Risk)), Deadline: v.Deadline.Maybe}
 	loss := verdict.Loss(v.RecordsLost)
 	e := entry{
-		ReaderKey: model.ReaderKey{Group: v.Group, Topic: v.Topic}, severity: wording.Severity(judged.Severity),
+		Group: v.Group, Topic: v.Topic, severity: wording.Severity(judged.Severity),
 		loss: loss, timeLeft: wording.TimeLeft(&judged, loss, now), deadline: v.Deadline,
 		partitions: v.Partitions, unread: v.Unread.total(),
 		cause: wording.Cause(verdict.Cause(orEmpty(v.Cause))), risk: wording.Risk(judged.Risk),
-		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, inHorizon: len(risks) > 0,
+		owner: v.Owner, Explanation: v.Explanation, inHorizon: len(risks) > 0,
 	}
 	if len(risks) == 0 {
 		return e

@@ -133,7 +133,7 @@ func TestCheckFitsOnAScreen(t *testing.T) {
 		topic := topicName(i)
 		v := answers.Verdict{
 			Group: "billing", Topic: topic, Severity: "critical", Risk: "retention", Cause: "no_members", Deadline: inMinutes(10 + i),
-			Partitions: 2, Unread: known(10), Explanation: answers.Explanation{Why: "It has no members.", Command: "raise " + topic},
+			Partitions: 2, Unread: known(10), Why: "It has no members.", Command: "raise " + topic,
 		}
 		if i < 50 {
 			v.RecordsLost, v.Risk, v.Why = "yes", "next_deletion", fmt.Sprint(15+i, " offsets were deleted.")

@@ -230,8 +230,8 @@ func newRecoveryOffset(o verdict.PlannedOffset) RecoveryOffset {
 func (o RecoveryOffset) planned() verdict.PlannedOffset {
 	offset := func(n Number) model.Maybe[model.Offset] { return model.MaybeOf(model.Offset(n.Or(0)), n.IsKnown()) }
 	return verdict.PlannedOffset{
-		PartitionKey: model.PartitionKey{Topic: o.Topic, Partition: o.Partition},
-		Reason:       o.Reason, Committed: offset(o.Committed), LogStart: o.LogStart, Target: o.Target,
+		Topic: o.Topic, Partition: o.Partition,
+		Reason: o.Reason, Committed: offset(o.Committed), LogStart: o.LogStart, Target: o.Target,
 		DependsOnReset: o.DependsOnReset, Rewind: offset(o.Rewind), Rereads: o.Rereads, RewindUntil: o.RewindUntil.Maybe,
 		LogEnd: o.LogEnd, LastingRewind: offset(o.LastingRewind),
 	}
@@ -260,7 +260,7 @@ func newRecoveryBackfill(b verdict.Backfill) RecoveryBackfill {
 
 func (b RecoveryBackfill) planned() verdict.Backfill {
 	return verdict.Backfill{
-		PartitionKey: model.PartitionKey{Topic: b.Topic, Partition: b.Partition},
-		From:         b.From, To: b.To, Records: b.Records, FromTime: b.FromTime.Or(0), ToTime: b.ToTime.Or(0), Growing: b.Growing, InDoubt: b.InDoubt,
+		Topic: b.Topic, Partition: b.Partition,
+		From: b.From, To: b.To, Records: b.Records, FromTime: b.FromTime.Or(0), ToTime: b.ToTime.Or(0), Growing: b.Growing, InDoubt: b.InDoubt,
 	}
 }

@@ -8,11 +8,10 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/backtest/score"
-	"kafka-retention-exporter/test/backtest/sim"
 )
 
 func smallRun(out io.Writer) options {
-	return options{Options: sim.Options{Seed: 5, Short: true}, episodes: 2, families: "^(time|stop)$", out: out, log: io.Discard}
+	return options{Seed: 5, Short: true, episodes: 2, families: "^(time|stop)$", out: out, log: io.Discard}
 }
 
 func TestRunIsDeterministic(t *testing.T) {
@@ -106,7 +105,7 @@ func TestLateFloorRegressions(t *testing.T) {
 }
 
 func TestThePublishedRunFailsWithAQuarterMoreFalseAlarms(t *testing.T) {
-	published := options{Options: sim.Options{Seed: publishedSeed, Short: true}, episodes: publishedEpisodes, families: "."}
+	published := options{Seed: publishedSeed, Short: true, episodes: publishedEpisodes, families: "."}
 	other := published
 	other.Seed++
 	for _, c := range []struct {

@@ -29,7 +29,7 @@ type scores map[string]float64
 // the committed one. It uses generated traffic only, so it needs no files outside the repository.
 func TestFixedSeedScores(t *testing.T) {
 	tier.Run(t)
-	result, _ := scoreAll(options{Options: sim.Options{Seed: 20261130, Short: true}, episodes: 6, log: io.Discard}, sim.Families())
+	result, _ := scoreAll(options{Seed: 20261130, Short: true, episodes: 6, log: io.Discard}, sim.Families())
 	if err := checkTimeFloors(result); err != nil {
 		t.Fatal(err)
 	}

@@ -46,20 +46,13 @@ func (p *Program) Scrape() Page {
 	}
 	page := Page{}
 	for line := range strings.Lines(string(body)) {
-		series, value, found := cutLast(strings.TrimSpace(line), " ")
+		series, value, found := strings.CutLast(strings.TrimSpace(line), " ")
 		name, ours := strings.CutPrefix(series, "kafka_retention_")
 		if number, err := strconv.ParseFloat(value, 64); found && ours && err == nil {
 			page[name] = number
 		}
 	}
 	return page
-}
-
-func cutLast(s, sep string) (before, after string, found bool) {
-	if i := strings.LastIndex(s, sep); i >= 0 {
-		return s[:i], s[i+len(sep):], true
-	}
-	return s, "", false
 }
 
 // Await scrapes until a page satisfies expected, and returns it. On timeout it fails the test with

@@ -24,7 +24,7 @@ func newCureScript(seed uint64, topics int) *cureScript {
 	if topics == 1 {
 		return newSparseCure(seed)
 	}
-	s := &topicsScript{cureScript: cureScript{script: new(newScript(seed))}}
+	s := &topicsScript{script: new(newScript(seed))}
 	s.draw(topics)
 	return &s.cureScript
 }

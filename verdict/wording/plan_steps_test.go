@@ -16,7 +16,7 @@ const planTime = model.Instant(1_800_000_000_000) // 2027-01-15 08:00:00 UTC
 
 // plannedOffset returns an offset of a log that starts at 100.
 func plannedOffset(topic string, partition int, reason verdict.OffsetReason) verdict.PlannedOffset {
-	o := verdict.PlannedOffset{PartitionKey: model.PartitionKey{Topic: topic, Partition: int32(partition)}, Reason: reason, LogStart: 100, Target: 500}
+	o := verdict.PlannedOffset{Topic: topic, Partition: int32(partition), Reason: reason, LogStart: 100, Target: 500}
 	switch reason {
 	case verdict.BelowLogStart:
 		o.Committed, o.Target = model.Known[model.Offset](50), 100

@@ -12,7 +12,6 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
-	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/exportertest"
 )
@@ -23,10 +22,8 @@ func hourlyLog(topic string, now model.Instant) []forecast.Log {
 		return nil
 	}
 	l := forecast.Log{
-		Layout: logs.Layout{
-			Key: model.PartitionKey{Topic: topic}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true, NextCheck: now,
-			Marks: model.Marks{HighWatermark: 100, End: 100},
-		},
+		Key: model.PartitionKey{Topic: topic}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true, NextCheck: now,
+		Marks:   model.Marks{HighWatermark: 100, End: 100},
 		Readers: []forecast.GroupOnLog{{Group: "billing", Position: 60, Before: 600, Lag: model.Known(model.Millis(4 * 3_600_000))}},
 	}
 	for i := range 10 {

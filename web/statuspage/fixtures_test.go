@@ -33,7 +33,7 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 	if topic != "orders" {
 		return nil
 	}
-	return []forecast.Log{{Layout: logs.Layout{
+	return []forecast.Log{{
 		Key: model.PartitionKey{Topic: "orders"}, Settings: exportertest.DayOrGigabyte(), Sized: true, Laid: true,
 		Marks: model.Marks{Start: 10, HighWatermark: 100, End: 100}, Check: 300_000, NextCheck: now + 60_000,
 		Segments: []model.Segment{
@@ -42,7 +42,7 @@ func threeSegments(topic string, now model.Instant) []forecast.Log {
 			{Base: 70, Size: 3000, Largest: now - 1_000_000, HasTimestamp: true},
 		},
 		Goes: []model.Instant{now + 900_000, now + 3_600_000, model.Forever},
-	}}}
+	}}
 }
 
 // withInputs adds the inputs that the charts need to the varied report.

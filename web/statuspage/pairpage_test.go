@@ -131,7 +131,7 @@ func TestPagesShowTheLossIfASurgeLasts(t *testing.T) {
 	inSurge := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		report := withInputs(s, now)
 		isOther := func(f forecast.Pair) bool {
-			return f.Key != model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}
+			return f.Key != model.PairKey{Group: "billing", Topic: "orders"}
 		}
 		report.Pairs, report.Losses = slices.DeleteFunc(report.Pairs, isOther), nil
 		f := &report.Pairs[0]

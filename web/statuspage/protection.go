@@ -182,7 +182,7 @@ func (s scene) topicFacts(groups model.Selection) map[string]*topicFacts {
 	facts := map[string]*topicFacts{}
 	of := func(topic string) *topicFacts {
 		if facts[topic] == nil {
-			facts[topic] = &topicFacts{TopicStatus: protect.TopicStatus{Topic: topic}}
+			facts[topic] = &topicFacts{Topic: topic}
 		}
 		return facts[topic]
 	}
@@ -291,7 +291,7 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 			message = s.Login().AddTo(message)
 		}
 		out = append(out, protectProblem{
-			line:   line{Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity)},
+			Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity),
 			Groups: human.List(f.groups, shownNames), Message: message, Steps: wording.StepsOf(f.Command, f.Notes).Listed(),
 		})
 	}

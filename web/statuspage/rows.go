@@ -174,7 +174,7 @@ func (s scene) partitionRows(topic *row, only filter) (rows []*row) {
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
 			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
 			own.From, own.To, own.Requirement = i, i+1, topic.Requirement
-			rows = append(rows, &row{TopicRow: view.TopicRow{Verdict: own}, amounts: amountsOf(f, topic.Requirement), loss: verdict.LossOf(own, v.Pair), pair: i})
+			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f, topic.Requirement), loss: verdict.LossOf(own, v.Pair), pair: i})
 		}
 	}
 	return rows

@@ -20,13 +20,13 @@ type Vendor struct {
 
 // fork returns a vendor that runs Apache Kafka's retention code.
 func fork(name string, lacks model.Capabilities) Vendor {
-	return Vendor{Platform: model.Platform{Name: name, Lacks: lacks}}
+	return Vendor{Name: name, Lacks: lacks}
 }
 
 // independent returns a vendor with its own storage layer.
 func independent(name string, lacks model.Capabilities) Vendor {
 	lacks |= model.BrokerConfigs | model.FollowerOffsets | model.LocalStorage
-	return Vendor{Platform: model.Platform{Name: name, Lacks: lacks}, OwnRetention: true, OwnGroupHash: true}
+	return Vendor{Name: name, Lacks: lacks, OwnRetention: true, OwnGroupHash: true}
 }
 
 func (v Vendor) shownBy(evidence string) Vendor {

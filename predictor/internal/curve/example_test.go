@@ -12,12 +12,10 @@ func ExampleTimeCurve() {
 	const highWatermark = 500
 	var times curve.TimeCurve
 	times.Learn(model.LookupResult{
-		TimestampLookup:    model.TimestampLookup{At: 1000},
-		OffsetAndTimestamp: model.OffsetAndTimestamp{Offset: 100, Timestamp: 1010, Found: true},
+		At: 1000, Offset: 100, Timestamp: 1010, Found: true,
 	}, highWatermark)
 	times.Learn(model.LookupResult{
-		TimestampLookup:    model.TimestampLookup{At: 2000},
-		OffsetAndTimestamp: model.OffsetAndTimestamp{Offset: 200, Timestamp: 2010, Found: true},
+		At: 2000, Offset: 200, Timestamp: 2010, Found: true,
 	}, highWatermark)
 
 	at, below := times.Newest(150)

@@ -11,7 +11,7 @@ func TestTimeCurveReached(t *testing.T) {
 	var c curve.TimeCurve
 	for _, r := range []model.OffsetAndTimestamp{{Offset: 0, Timestamp: 1000}, {Offset: 100, Timestamp: 2000}, {Offset: 400, Timestamp: 3000}} {
 		r.Found = true
-		c.Learn(model.LookupResult{OffsetAndTimestamp: r, TimestampLookup: model.TimestampLookup{At: r.Timestamp}}, 500)
+		c.Learn(model.LookupResult{OffsetAndTimestamp: r, At: r.Timestamp}, 500)
 	}
 	for at, want := range map[model.Instant]float64{1000: 0, 1500: 50, 2000: 100, 2500: 250, 3000: 400} {
 		if got, ok := c.Reached(at); !ok || got != want {
@@ -28,7 +28,7 @@ func TestTimeCurveReached(t *testing.T) {
 func TestTimeCurveKeepsRecentLookups(t *testing.T) {
 	var c curve.TimeCurve
 	learn := func(o model.Offset, at model.Instant) {
-		c.Learn(model.LookupResult{TimestampLookup: model.TimestampLookup{At: at}, OffsetAndTimestamp: model.OffsetAndTimestamp{Offset: o, Timestamp: at, Found: true}}, 1_000_000)
+		c.Learn(model.LookupResult{At: at, Offset: o, Timestamp: at, Found: true}, 1_000_000)
 	}
 	for o := range model.Offset(2000) {
 		learn(o*100, model.Instant(o)*1000)

@@ -124,5 +124,5 @@ type SavedRange struct {
 
 // Key returns the group and the partition.
 func (s Saved) Key() model.PairKey {
-	return model.PairKey{Group: s.Group, PartitionKey: model.PartitionKey{Topic: s.Topic, Partition: s.Partition}}
+	return model.PairKey{Group: s.Group, Topic: s.Topic, Partition: s.Partition}
 }

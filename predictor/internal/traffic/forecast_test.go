@@ -11,7 +11,7 @@ import (
 // millisecond.
 func forecastOf(hours int, rate func(hour float64) float64) *Forecast {
 	const hour, poll = 3_600_000, 300_000
-	q := &Forecast{series: series{step: baseStep / 2, first: 1, until: 1, totals: []float32{0}}}
+	q := &Forecast{step: baseStep / 2, first: 1, until: 1, totals: []float32{0}}
 	total := 0.0
 	for t := model.Instant(1); t < model.Instant(hours*hour); t = t.Add(poll) {
 		total += poll * rate(float64(t)/hour)

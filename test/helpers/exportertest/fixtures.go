@@ -157,7 +157,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *reporttest.Draft {
 		Backlog: forecast.Backlog{Offsets: model.Known(model.Offset(40))}, Position: forecast.Position{Kind: forecast.Expired, Offset: 60, LooksUnused: true},
 	}
 	silent := atRisk
-	silent.Key = model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "secret"}}
+	silent.Key = model.PairKey{Group: "billing", Topic: "secret"}
 	silent.Quality.InputsAt = model.Known(now - 90_001)
 	return &reporttest.Draft{
 		At: now, Pairs: []forecast.Pair{caughtUp, atRisk, silent, none, moved, lost, expired},

@@ -78,7 +78,7 @@ func Decode(path string, body []byte) (Notification, error) {
 		Attachments []json.RawMessage
 	}
 	err := json.Unmarshal(body, &fields)
-	n := Notification{Message: monitoring.Message{Path: path}, Body: string(body), GroupKey: fields.GroupKey, At: time.Now()}
+	n := Notification{Path: path, Body: string(body), GroupKey: fields.GroupKey, At: time.Now()}
 	if forOtherService := fields.GroupKey == "" && fields.Attachments == nil; err != nil || forOtherService {
 		return n, err
 	}

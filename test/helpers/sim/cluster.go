@@ -116,7 +116,7 @@ type batch struct {
 // New returns a cluster without topics, one and a half retentions before Epoch.
 func New(s Scale) *Cluster {
 	c := &Cluster{
-		Scale: s, Clock: Clock{Now: Epoch.Add(-s.Retention * 3 / 2)}, OffsetsRetention: 100 * Day,
+		Scale: s, Now: Epoch.Add(-s.Retention * 3 / 2), OffsetsRetention: 100 * Day,
 		defaults: Overrides{topicconfig.RetentionMs: int64(s.Retention), topicconfig.RetentionBytes: topicconfig.Unlimited},
 	}
 	for id := range model.BrokerID(brokerCount) {

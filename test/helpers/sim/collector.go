@@ -247,7 +247,7 @@ func (c *Consumer) assignments() []model.Assignment {
 	partitions := len(c.Topic.Partitions)
 	all := make([]model.Assignment, min(partitions, cmp.Or(c.Members, partitions)))
 	for i := range all {
-		all[i] = model.Assignment{Member: model.Member{Host: fmt.Sprint("10.0.0.", i)}, InstanceID: fmt.Sprint(c.Group, "-", i), Topic: c.Topic.Name}
+		all[i] = model.Assignment{Host: fmt.Sprint("10.0.0.", i), InstanceID: fmt.Sprint(c.Group, "-", i), Topic: c.Topic.Name}
 	}
 	for partition := range partitions {
 		member := &all[partition%len(all)]

@@ -101,7 +101,7 @@ func TestReportWritesOnlyTheTablesItHas(t *testing.T) {
 		}
 	}
 	r = newReport([]string{"-mistakes"})
-	r.outcomes = []mistakes.Outcome{{Mistake: mistakes.Mistake{Rule: "time", Name: "late", File: "retention.go"}}}
+	r.outcomes = []mistakes.Outcome{{Rule: "time", Name: "late", File: "retention.go"}}
 	if err := r.write(path); err != nil {
 		t.Fatal(err)
 	}

@@ -104,15 +104,15 @@ func parseTally(version, output string) (tally, error) {
 // parseCounts reads "time 715, high watermark 575".
 func parseCounts(n *namedCounts, text string) error {
 	for item := range strings.SplitSeq(text, ", ") {
-		i := strings.LastIndexByte(item, ' ')
-		if i < 0 {
+		name, number, ok := strings.CutLast(item, " ")
+		if !ok {
 			return fmt.Errorf("no number in %q", item)
 		}
-		count, err := strconv.Atoi(item[i+1:])
+		count, err := strconv.Atoi(number)
 		if err != nil {
 			return err
 		}
-		n.add(item[:i], count)
+		n.add(name, count)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	helm "helm.sh/helm/v3/pkg/chart"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 )
@@ -20,7 +21,7 @@ func (o objects) names(t *testing.T) (names []string) {
 		names = append(names, kind+"/"+m.Name)
 		faults := valid(m.Name)
 		for _, value := range m.Labels {
-			faults = append(faults, validation.IsValidLabelValue(value)...)
+			faults = append(faults, content.IsLabelValue(value)...)
 		}
 		if len(faults) > 0 {
 			t.Errorf("%s %s with labels %v: %v", kind, m.Name, m.Labels, faults)

@@ -134,7 +134,7 @@ func TestAMessageAboutEndedAlertsIsNoticed(t *testing.T) {
 		{"ending: the alert about a", "", monitoring.Alerts{ending}, true},
 		{"ending: the alert about a", "", monitoring.Alerts{open, ending}, false},
 	} {
-		n := notification{Message: monitoring.Message{Title: c.title, Text: c.text, Alerts: c.alerts}}
+		n := notification{Title: c.title, Text: c.text, Alerts: c.alerts}
 		if n.isAboutOpenAlerts() != c.want {
 			t.Errorf("want %t for %v:\n%s", c.want, c.alerts, n.whole())
 		}

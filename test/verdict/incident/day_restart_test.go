@@ -54,7 +54,7 @@ type restartDay struct {
 // exportersRestart follows three problems that nobody cures, while exporters restart and the only scraped one dies.
 func exportersRestart(t *testing.T, p programs) {
 	time.Sleep(2 * time.Minute) // The other scenes must fill their brokers in time, and this one is shorter.
-	d := &restartDay{firstDay: firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}}
+	d := &restartDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
 	d.createProblems(time.Now())
 	flags := firstDayFlags(t)
 	d.monitor = d.followFirstDay(flags)

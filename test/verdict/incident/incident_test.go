@@ -13,7 +13,6 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/helpers/harness"
 	kafkatest "kafka-retention-exporter/test/helpers/kafka"
-	"kafka-retention-exporter/test/helpers/monitoring"
 	"kafka-retention-exporter/test/helpers/tier"
 	"kafka-retention-exporter/test/outputs/stack"
 )
@@ -294,7 +293,7 @@ func (m *monitor) awaitLossMessage(what, matchers string) notification {
 		alerts = m.query(`kafka_retention_verdict_alert{alert="RecordsLost", ` + matchers + `}`)
 		return len(alerts) > 0
 	})
-	return notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}
+	return notification{Text: alerts[0].Labels["message"]}
 }
 
 // Kafka's tool cannot export the offsets of a group with members.
