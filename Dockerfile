@@ -1,6 +1,6 @@
 # Multi-arch build: docker buildx build --platform=linux/amd64,linux/arm64 .
 # The build cross-compiles and is reproducible; test/release/image checks that without a container engine.
-FROM --platform=$BUILDPLATFORM golang:1.26.8 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27.5 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -23,7 +23,7 @@ full: ## the long tests; PARTS="fuzz chart" selects some
 	test/full $(PARTS)
 
 vulnerabilities: ## known vulnerabilities in what the binary calls; needs the internet
-	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 .
+	go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 .
 
 docs: ## regenerate the tables in docs
 	go test -run '^TestManualTables$$' ./cli ./connection/clientoptions ./alerts -update

@@ -185,25 +185,18 @@ missing_packages() {
 	for need in "$@"; do
 		case $need in
 		cc) command -v cc >/dev/null || echo gcc libc6-dev ;; # for -race
-		java)
-			if ! command -v javac >/dev/null || [ "$(java_major)" -lt 17 ]; then echo default-jdk-headless; fi
-			command -v mvn >/dev/null || echo maven
-			;;
+		java | python | npm) ;; # Debian's are too old. See need_languages.
 		prometheus)
 			command -v promtool >/dev/null || echo prometheus
 			command -v amtool >/dev/null || echo prometheus-alertmanager
 			;;
-		python) python3 -c 'import ensurepip' 2>/dev/null || echo python3 python3-venv ;;
 		kerberos) [ -x /usr/sbin/krb5kdc ] && [ -x /usr/sbin/kadmin.local ] || echo krb5-kdc krb5-admin-server ;;
 		pgrep) command -v pgrep >/dev/null || echo procps ;;
-		npm) command -v npm >/dev/null || echo nodejs npm ;;
 		chromium) command -v chromium >/dev/null || echo chromium fonts-dejavu-core ;;
 		*) command -v "$need" >/dev/null || echo "$need" ;;
 		esac
 	done
 }
-
-java_major() { java -version 2>&1 | sed -nE '1s/.*"([0-9]+).*/\1/p' | grep . || echo 0; }
 
 install_missing() {
 	local missing
@@ -222,6 +215,31 @@ need_go() {
 	command -v go >/dev/null && return
 	echo "missing Go: version $(sed -n 's/^go //p' go.mod) or newer, from https://go.dev/dl or Debian backports" >&2
 	return 1
+}
+
+# need_version PROGRAM VERSION: fails unless the program is on PATH, in that version or a newer one.
+need_version() {
+	local found
+	found=$("$1" --version 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*\b' | head -n 1)
+	printf '%s\n' "$2" "${found:-0}" | sort --version-sort --check=quiet && return
+	echo "missing $1 $2 or newer; found ${found:-none}. See docs/development/testing.md." >&2
+	return 1
+}
+
+# need_languages NEED...: checks the languages in which the brokers and the clients run.
+need_languages() {
+	local need ok=0
+	for need in "$@"; do
+		case $need in
+		java)
+			need_version javac 25 || ok=1
+			need_version mvn 3.10 || ok=1
+			;;
+		python) need_version python3 3.15 || ok=1 ;;
+		npm) need_version node 26 || ok=1 ;;
+		esac
+	done
+	return $ok
 }
 
 # tools builds the pinned tools when their pins or the compiler have changed.
@@ -276,6 +294,7 @@ grafana_packages() {
 prepare_tests() {
 	: >"$events"
 	prepare "Go" need_go
+	prepare "languages" need_languages "$@"
 	prepare "programs: $*" install_missing "$@"
 	prepare "Go modules" go mod download
 	prepare "test/helpers/summary" go build -o "$bin/summary" ./test/helpers/summary

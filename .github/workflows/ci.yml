@@ -10,7 +10,7 @@ on:
 permissions:
   contents: read
 
-# The jobs run as root in a Debian container, where test/run installs what it needs. The runner's user owns the checkout.
+# The jobs run as root in a Debian container, where test/run installs the Debian packages that it needs. The runner's user owns the checkout.
 env:
   GIT_CONFIG_COUNT: "1"
   GIT_CONFIG_KEY_0: safe.directory
@@ -20,7 +20,7 @@ jobs:
   test:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    container: {image: "golang:1.26-bookworm", options: --init}
+    container: {image: "golang:1.27-bookworm", options: --init}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
@@ -34,13 +34,20 @@ jobs:
             .cache/bin
           key: go-${{ hashFiles('**/go.sum') }}
           restore-keys: go-
-      - run: test/run
+      - &languages
+        uses: mamba-org/setup-micromamba@v2
+        with: {environment-name: tests, create-args: openjdk=25 python=3.15 nodejs=26, init-shell: none}
+      - &maven
+        run: |
+          curl -fsSL https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz | tar -xzC /opt
+          echo /opt/apache-maven-3.10.3/bin >>"$GITHUB_PATH"
+      - run: micromamba run --name tests test/run
 
   full:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
     # The step "image" mounts a file system.
-    container: {image: "golang:1.26-bookworm", options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined}
+    container: {image: "golang:1.27-bookworm", options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined}
     timeout-minutes: 240
     strategy:
       fail-fast: false
@@ -51,14 +58,14 @@ jobs:
         with: {persist-credentials: false, fetch-depth: 0}
       - uses: actions/cache/restore@v5
         with: *caches
-      - if: matrix.part == 'release'
-        uses: mamba-org/setup-micromamba@v2
-      - run: test/full ${{ matrix.part }}
+      - *languages
+      - *maven
+      - run: micromamba run --name tests test/full ${{ matrix.part }}
 
   vulnerabilities:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     steps:
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
@@ -68,7 +75,7 @@ jobs:
     if: startsWith(github.ref, 'refs/tags/v')
     needs: test
     runs-on: ubuntu-latest
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     steps:
       - uses: actions/checkout@v6
         with: {persist-credentials: false}

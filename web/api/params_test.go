@@ -12,9 +12,9 @@ import (
 func TestParametersTakeTheFormsOfFlags(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
 		for typed, plain := range map[string]string{
-			"check?within=2d":              "check?within=48h",
-			"check?within=1+second&_=1234": "check?within=1s",
-			"plan?rate=2kB/s&within=1w":    "plan?rate=2000&within=168h",
+			"check?within=2d":                                            "check?within=48h",
+			"check?within=1+second&_=1234":                               "check?within=1s",
+			"plan?rate=2kB/s&within=1w":                                  "plan?rate=2000&within=168h",
 			"whatif?topic=orders&set=retention.ms=5400000&factor=150%25": "whatif?topic=orders&set=retention.ms=5400000&factor=1.5",
 		} {
 			got, want := r.Get("/api/v1/"+typed), r.Get("/api/v1/"+plain)

@@ -17,7 +17,7 @@ import (
 // Without KRE_FULL=1 only 3.9 runs.
 func TestReleaseDeletesAsForecast(t *testing.T) {
 	kafkatest.Require(t)
-	for _, version := range []string{kafkatest.Kafka28, kafkatest.Kafka36, "3.9.2", "4.0.1", "4.1.2", "4.2.2", "4.3.1", "4.4.0"} {
+	for _, version := range []string{kafkatest.Kafka28, kafkatest.Kafka36, "3.9.2", "4.0.1", "4.1.2", "4.2.2", "4.3.2", "4.4.0"} {
 		t.Run(version, func(t *testing.T) {
 			if version != "3.9.2" && os.Getenv("KRE_FULL") != "1" {
 				t.Skip("runs with KRE_FULL=1")

@@ -66,7 +66,7 @@ func nodeCommand(t *testing.T) *exec.Cmd {
 		"--prefer-offline", "--cache="+filepath.Join(kafkatest.CacheDir(t), "npm"))
 	install.Dir = filepath.Dir(program)
 	if out, err := install.CombinedOutput(); err != nil {
-		t.Fatalf("install KafkaJS (needs the Debian packages nodejs and npm): %v\n%s", err, out)
+		t.Fatalf("install KafkaJS (needs Node.js 26 with npm): %v\n%s", err, out)
 	}
 	return exec.Command("node", program)
 }
@@ -75,7 +75,7 @@ func runPython(t *testing.T, python string, args ...string) []byte {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), python, args...).CombinedOutput()
 	if err != nil {
-		t.Fatalf("install confluent-kafka (needs the Debian package python3-venv): %s %v: %v\n%s", python, args, err, out)
+		t.Fatalf("install confluent-kafka (needs Python 3.15 with venv): %s %v: %v\n%s", python, args, err, out)
 	}
 	return out
 }

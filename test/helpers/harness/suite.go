@@ -6,7 +6,7 @@
 // truth: a client can go on reading and committing deleted offsets from its fetch buffer. A running
 // franz-go consumer resumes at the log start under either reset policy.
 //
-// It needs a JDK, Maven, and Python 3.10 or newer with venv. It downloads the clients into the broker
+// It needs a JDK, Maven, and Python 3.15 or newer with venv. It downloads the clients into the broker
 // cache of package test/helpers/kafka.
 //
 // A Suite writes these files into Options.Dir:

@@ -11,10 +11,10 @@
 //
 // # Requirements
 //
-// Tests are skipped unless KRE_BROKER=1. They need Java 17 or newer and Maven (Debian:
-// default-jre-headless, maven). Jars are downloaded once to $KRE_CACHE/kafka/VERSION, or to
+// Tests are skipped unless KRE_BROKER=1. They need Java 25 and Maven 3.10, or newer ones.
+// Jars are downloaded once to $KRE_CACHE/kafka/VERSION, or to
 // .cache/kafka/VERSION next to go.mod: 45 MB per version, plus a 50 MB class archive for
-// DefaultVersion. Versions known to run: 3.9.2, 4.0.1, 4.1.2, 4.2.2, 4.3.1 and 4.4.0.
+// DefaultVersion. Versions known to run: 3.9.2, 4.0.1, 4.1.2, 4.2.2, 4.3.2 and 4.4.0.
 //
 // # Clusters
 //

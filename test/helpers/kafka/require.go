@@ -3,7 +3,6 @@ package kafka
 import (
 	"os"
 	"os/exec"
-	"strings"
 	"testing"
 )
 
@@ -16,13 +15,9 @@ func Require(t testing.TB) {
 	if os.Getenv(brokerEnv) != "1" {
 		t.Skipf("needs a real broker: runs in test/full, or with %s=1", brokerEnv)
 	}
-	var missing []string
-	for _, need := range []struct{ program, debian string }{{"java", "default-jre-headless"}, {"mvn", "maven"}} {
-		if _, err := exec.LookPath(need.program); err != nil {
-			missing = append(missing, need.debian)
+	for _, program := range []string{"java", "mvn"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Fatalf("%s=1 asks for real brokers, which need Java 25 and Maven 3.10: %v", brokerEnv, err)
 		}
-	}
-	if len(missing) > 0 {
-		t.Fatalf("%s=1 asks for real brokers, but programs are missing: apt-get install %s", brokerEnv, strings.Join(missing, " "))
 	}
 }

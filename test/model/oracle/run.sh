@@ -6,7 +6,7 @@
 #   KAFKA_VERSION=4.1.2 test/model/oracle/run.sh --self-check
 #   test/model/oracle/run.sh --build     # build only
 #
-# Maven is tried without the network first. Needs JDK 17 and Maven.
+# Maven is tried without the network first. Needs JDK 25 and Maven 3.10.
 set -eu
 
 version=${KAFKA_VERSION:-4.4.0}

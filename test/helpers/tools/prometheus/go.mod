@@ -1,7 +1,7 @@
 // Prometheus 3 for test/outputs/rulers. Debian 12 and 13 ship Prometheus 2.
 module kafka-retention-exporter/test/helpers/tools/prometheus
 
-go 1.26.8
+go 1.27.0
 
 tool github.com/prometheus/prometheus/cmd/prometheus
 
