@@ -21,10 +21,23 @@ type IncidentKey struct {
 	Group    string   `json:"g"`
 	Owner    string   `json:"o,omitempty"`
 	Severity Severity `json:"s"`
+	// MissingReason is the reason of a ForecastMissing alert, and empty for all others. Forecasts are briefly missing after
+	// each exporter start and leader change, and that must not replace another warning by one about the group.
+	MissingReason string `json:"m,omitempty"`
+}
+
+// IncidentOf returns the key of the incident that an alert with a name and a reason belongs to.
+func IncidentOf(group, owner string, severity Severity, name AlertName, reason string) IncidentKey {
+	key := IncidentKey{Group: group, Owner: owner, Severity: severity}
+	if name == ForecastMissing {
+		key.MissingReason = reason
+	}
+	return key
 }
 
 func (k IncidentKey) compare(other IncidentKey) int {
-	return cmp.Or(cmp.Compare(k.Group, other.Group), cmp.Compare(k.Owner, other.Owner), cmp.Compare(k.Severity, other.Severity))
+	return cmp.Or(cmp.Compare(k.Group, other.Group), cmp.Compare(k.Owner, other.Owner), cmp.Compare(k.Severity, other.Severity),
+		cmp.Compare(k.MissingReason, other.MissingReason))
 }
 
 // TopicLabel returns the label topic of the incident's alerts with that name. No topic can have such a name. It differs by the
@@ -75,7 +88,7 @@ type overlap struct {
 
 func (o overlap) id() alertID { return alertID{o.Name, o.Status, o.Reason} }
 
-// Incidents are sorted by group, owner and severity. They are read-only.
+// Incidents are sorted by the fields of their keys. They are read-only.
 type Incidents []Incident
 
 func (all Incidents) find(k IncidentKey) *Incident {
@@ -133,7 +146,7 @@ type topicAlert struct {
 }
 
 func (t topicAlert) key() IncidentKey {
-	return IncidentKey{t.verdict.Group, t.verdict.Owner, t.Severity}
+	return IncidentOf(t.verdict.Group, t.verdict.Owner, t.Severity, t.Name, t.Reason)
 }
 
 // topicAlerts are sorted by topic within each incident.
