@@ -91,8 +91,8 @@ func (dirs logDirs) addLedElsewhere(s *model.Snapshot, t *topic, assumed overrid
 		for _, own := range dirs {
 			for _, dir := range own {
 				if size, hosted := dir.Replicas[key]; hosted && dir.known {
-					p := partition{Key: key, Leader: s.Beside.Or(0)}
-					p.ByteRate = cmp.Or(t.rateForSize(size), rateOnDisk(s, key))
+					rate := cmp.Or(t.rateForSize(size), rateOnDisk(s, key))
+					p := partition{Key: key, Leader: s.Beside.Or(0), ByteRate: rate}
 					dir.known = dir.add(t, &p, size, assumed)
 				}
 			}
