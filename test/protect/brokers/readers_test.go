@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// After the restart, the evidence calls the group abandoned, because it is below the log start of clicks.
+// After the restart, the group seems abandoned, because it is below the log start of clicks. The policy requires it, so it is stopped.
 func losesOnAnotherTopic(s *stage) {
 	orders, clicks := s.createTopic("orders", byTime), s.createTopic("clicks", byMinute)
 	clicks.unnamed = true
@@ -23,7 +23,7 @@ func losesOnAnotherTopic(s *stage) {
 	controller.kill()
 	restarted := s.startController(nil)
 	s.sleepUntil(140)
-	s.wantText("the forecasts", restarted.get("/api/v1/forecasts?topic="+orders.name), `"status":"abandoned"`, `"required_by":"policy"`)
+	s.wantText("the forecasts", restarted.get("/api/v1/forecasts?topic="+orders.name), `"status":"stopped"`, `"required_by":"policy"`)
 	refused, exit := s.run("protect", "release", "--all")
 	if s.wantText("the refusal", refused.log(), billing.group, "--force"); exit == 0 || len(orders.restores()) > 0 {
 		s.t.Errorf("the release has exit code %d after the changes %v", exit, orders.changes())
