@@ -84,7 +84,8 @@ func (sc *scene) requireNoAlarmForLoss() {
 	}
 	log := sc.exporter.Program.Log()
 	info := regexp.MustCompile(fmt.Sprintf(`level=INFO .* backfill_from=%d `, sc.next))
-	if !info.MatchString(log) || strings.Contains(log, "lost records") {
-		sc.t.Errorf("want the range in an Info line, and no line about lost records:\n%s", log)
+	alarm := regexp.MustCompile(`level=(WARN|ERROR) .*lost records`) // The group's history has the loss at the level Info.
+	if !info.MatchString(log) || alarm.MatchString(log) {
+		sc.t.Errorf("want the range in an Info line, and no warning about lost records:\n%s", log)
 	}
 }
