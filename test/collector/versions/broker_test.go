@@ -49,7 +49,7 @@ func testDeletion(t *testing.T, c *kafkatest.Cluster, version, topic, limit, val
 	go produce(producing, c, topic)
 	committed := consumeAndStop(ctx, c, truth, topic)
 	observed := watchUntilLost(ctx, t, w, topic)
-	awaitNewSample(ctx, truth, kafkatest.Key{Topic: topic})
+	c.Must(truth.AwaitSamples(ctx)) // A poll can see a deletion before the next sample does.
 
 	lost, ok := truth.Passed(kafkatest.Key{Topic: topic}, committed)
 	if !ok {
@@ -58,15 +58,6 @@ func testDeletion(t *testing.T, c *kafkatest.Cluster, version, topic, limit, val
 	checkForecasts(t, observed, lost)
 	if got := observed[len(observed)-1].release; !strings.HasPrefix(version, got) || got == "" {
 		t.Errorf("Kafka %s is detected as %q", version, got)
-	}
-}
-
-// awaitNewSample waits for a sample that is requested after the call, because a poll can see a deletion first.
-func awaitNewSample(ctx context.Context, truth *kafkatest.Truth, key kafkatest.Key) {
-	for called := time.Now(); ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
-		if last, _ := truth.Last(key); last.Sent.After(called) {
-			return
-		}
 	}
 }
 

@@ -112,10 +112,16 @@ func (tr *Truth) Passed(k Key, offset int64) (c Change, ok bool) {
 	return Change{}, false
 }
 
-// AwaitSamples waits until every partition has a sample. Earlier changes are not detected.
+// AwaitSamples waits until every partition has a sample that was requested after the call. Changes before the first
+// sample are not detected.
 func (tr *Truth) AwaitSamples(ctx context.Context) error {
+	called := time.Now()
+	lacksNewSample := func(k Key) bool {
+		last, _ := tr.Last(k)
+		return last.Sent.Before(called)
+	}
 	return await(ctx, fmt.Sprintf("a sample of %v", tr.keys), func(context.Context) (bool, error) {
-		return !slices.ContainsFunc(tr.keys, func(k Key) bool { _, ok := tr.Last(k); return !ok }), nil
+		return !slices.ContainsFunc(tr.keys, lacksNewSample), nil
 	})
 }
 
