@@ -26,8 +26,8 @@ type IncidentKey struct {
 	MissingReason string `json:"m,omitempty"`
 }
 
-// IncidentOf returns the key of the incident that an alert with a name and a reason belongs to.
-func IncidentOf(group, owner string, severity Severity, name AlertName, reason string) IncidentKey {
+// incidentOf returns the key of the incident that an alert with a name and a reason belongs to.
+func incidentOf(group, owner string, severity Severity, name AlertName, reason string) IncidentKey {
 	key := IncidentKey{Group: group, Owner: owner, Severity: severity}
 	if name == ForecastMissing {
 		key.MissingReason = reason
@@ -146,7 +146,7 @@ type topicAlert struct {
 }
 
 func (t topicAlert) key() IncidentKey {
-	return IncidentOf(t.verdict.Group, t.verdict.Owner, t.Severity, t.Name, t.Reason)
+	return incidentOf(t.verdict.Group, t.verdict.Owner, t.Severity, t.Name, t.Reason)
 }
 
 // topicAlerts are sorted by topic within each incident.

@@ -27,8 +27,8 @@ func (a *Alert) reasonRank() int {
 }
 
 // AboutGroup returns the alert about a whole group that has a name and a reason, or nil if there is none.
-func (all Incidents) AboutGroup(key IncidentKey, name AlertName, reason string) *Alert {
-	in := all.find(key)
+func (all Incidents) AboutGroup(group, owner string, severity Severity, name AlertName, reason string) *Alert {
+	in := all.find(incidentOf(group, owner, severity, name, reason))
 	if in == nil {
 		return nil
 	}

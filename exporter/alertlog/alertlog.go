@@ -61,8 +61,7 @@ func (l *Log) Update(r *engine.Result, login wording.Login) {
 
 // asServed gives an alert the message, the topic and the deadline that Prometheus gets, if that is about the whole group.
 func asServed(f history.Firing, incidents verdict.Incidents) history.Firing {
-	key := verdict.IncidentOf(f.Group, f.Owner, f.Severity, f.Alert, f.Reason)
-	if a := incidents.AboutGroup(key, f.Alert, f.Reason); a != nil {
+	if a := incidents.AboutGroup(f.Group, f.Owner, f.Severity, f.Alert, f.Reason); a != nil {
 		f.Topic, f.Deadline, f.Decision = a.Decision.Several.Urgent, a.Deadline.Or(model.Forever), a.Decision
 	}
 	return f
