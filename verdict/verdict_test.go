@@ -259,6 +259,7 @@ func TestOverrides(t *testing.T) {
 	for overrides, want := range map[string]string{
 		"[{group: bill}]": "critical ",
 		"[{group: bill.*, page: 1h, owner: payments}]":                           "warning payments",
+		"[{topic: orders, used: 0.9}, {group: billing, owner: payments}]":        "critical payments",
 		"[{topic: orders, severity: info}]":                                      "info ",
 		"[{topic: other, severity: info}, {group: billing, warn: 2h, page: 1h}]": " ",
 		"[{group: billing, owner: 'team-{{ $labels.topic | toUpper }}'}]":        "critical team-ORDERS",

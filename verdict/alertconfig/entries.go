@@ -3,6 +3,7 @@ package alertconfig
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"text/template"
 
 	"kafka-retention-exporter/internal/namematch"
@@ -11,6 +12,7 @@ import (
 // entry is an Override with its patterns and its owner template compiled.
 type entry struct {
 	Override
+	number   int // number is its place in the file, from 1.
 	patterns namematch.Entry
 	owner    *template.Template // owner is nil if Override.Owner is plain text.
 }
@@ -19,6 +21,7 @@ type entry struct {
 type entryList struct {
 	entries []entry
 	index   *namematch.Index
+	keys    []Key // keys are those that some entry sets. The others need no lookup.
 }
 
 // newEntryList compiles the patterns of the overrides, but not their owners.
@@ -34,25 +37,40 @@ func newEntryList(overrides []Override) (list entryList, err error) {
 		if err != nil {
 			return entryList{}, fmt.Errorf("overrides: entry %d: topic: %w", i+1, err)
 		}
-		list.entries = append(list.entries, entry{Override: v, patterns: patterns[i]})
+		list.entries = append(list.entries, entry{Override: v, number: i + 1, patterns: patterns[i]})
+	}
+	for _, key := range allKeys {
+		if slices.ContainsFunc(overrides, func(v Override) bool { return v.sets(key) }) {
+			list.keys = append(list.keys, key)
+		}
 	}
 	list.index = namematch.NewIndex(patterns)
 	return list, nil
 }
 
-// first returns the index of the first entry that applies to a group and a topic and that accept takes, or -1. An empty
-// topic means that the group's topics are unknown, and matches only an entry without a topic pattern.
-func (l entryList) first(group, topic string, accept func(*entry) bool) int {
+// noEntry stands for an entry that was not found. It sets nothing, and has the number 0.
+var noEntry = &entry{}
+
+// first returns the first entry that applies to a group and a topic and that accept takes, or noEntry. An empty topic
+// means that the group's topics are unknown, and matches only an entry without a topic pattern.
+func (l entryList) first(group, topic string, accept func(*entry) bool) *entry {
 	if len(l.entries) == 0 {
-		return -1
+		return noEntry
 	}
-	return l.index.First(group, topic, func(i int) bool {
+	i := l.index.First(group, topic, func(i int) bool {
 		e := &l.entries[i]
 		return (topic != "" || e.Topic == "") && accept(e)
 	})
+	if i < 0 {
+		return noEntry
+	}
+	return &l.entries[i]
 }
 
-// firstToApply returns the index of the first entry that matches and hides later ones, or -1.
-func (l entryList) firstToApply(group, topic string) int {
-	return l.first(group, topic, (*entry).HidesLaterEntries)
+// deciding returns the entry that decides a key for a group on a topic, or noEntry.
+func (l entryList) deciding(key Key, group, topic string) *entry {
+	if !slices.Contains(l.keys, key) {
+		return noEntry
+	}
+	return l.first(group, topic, func(e *entry) bool { return e.decides(key) })
 }

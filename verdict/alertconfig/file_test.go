@@ -69,7 +69,7 @@ func TestInvalidThresholdsAndEntriesAreNamed(t *testing.T) {
 		"warn: 1h0m0s is less than page, 4h0m0s": {Warn: time.Hour, Page: 4 * time.Hour, Used: 0.5},
 		"used: 50 is not above 0 and at most 1":  {Warn: time.Hour, Page: time.Hour, Used: 50},
 	} {
-		if err := thresholds.Validate(nil); fmt.Sprint(err) != want {
+		if err := thresholds.Validate(); fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -99,7 +99,7 @@ func FuzzOverrides(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if err := settings.For("billing-eu", "orders").Validate(nil); err != nil {
+		if err := settings.For("billing-eu", "orders").Validate(); err != nil {
 			t.Error(err)
 		}
 	})

@@ -13,9 +13,9 @@ func TestOverridesCombineAsTheGuideSays(t *testing.T) {
 	}
 	for specific, want := range map[string]outcome{
 		"{group: billing, required: false}":    {false, "warning", "platform"},
-		"{group: billing, severity: critical}": {true, "critical", ""},
+		"{group: billing, severity: critical}": {true, "critical", "platform"},
 		"{group: billing, owner: payments}":    {true, "", "payments"},
-		"{group: billing, page: 2h}":           {true, "", ""},
+		"{group: billing, page: 2h}":           {true, "", "platform"},
 	} {
 		file, err := Decode([]byte("[" + specific + general + "]"))
 		if err != nil {

@@ -72,14 +72,28 @@ func TestAWrongMaxLagIsNamed(t *testing.T) {
 	}
 }
 
-func TestAHiddenMaxLagIsReported(t *testing.T) {
+func TestOnlyAKeyThatNeverAppliesIsReported(t *testing.T) {
+	const remedy = "; merge or reorder them"
 	for entries, want := range map[string]string{
-		"{group: a, max_lag: 1h}, {group: a, topic: b, max_lag: 2h}": "max_lag never applies, because entry 1 sets it first",
-		"{group: a, owner: b}, {group: a, page: 1h, max_lag: 2h}":    "only max_lag applies, because entry 1 matches first",
-		"{group: '.*', max_lag: 1h}, {group: nightly, max_lag: 1d}":  "max_lag never applies, because entry 1 sets it first",
+		"{group: a, max_lag: 1h}, {group: a, topic: b, max_lag: 2h}":      "max_lag never applies, because entry 1 sets it first" + remedy,
+		"{group: '.*', max_lag: 1h}, {group: nightly, max_lag: 1d}":       "max_lag never applies, because entry 1 sets it first" + remedy,
+		"{group: '.*', owner: b}, {group: a, owner: c, page: 1h}":         "owner never applies, because entry 1 sets it first" + remedy,
+		"{topic: b, page: 2h}, {group: a, topic: b, page: 1h, used: 0.9}": "page never applies, because entry 1 sets it first" + remedy,
+		"{group: a, severity: info}, {group: a, severity: critical}":      "severity never applies, because entry 1 sets it first" + remedy,
+		"{group: a, owner: b}, {group: a, severity: info, page: 1h}":      "severity never applies, because entry 1 matches first and sets no limit" + remedy,
+		"{group: a}, {group: a, severity: info, owner: b}":                "severity never applies, because entry 1 matches first and sets no limit" + remedy,
+		"{group: a, owner: b}, {group: a}":                                "never applies, because entry 1 matches first" + remedy,
+		"{group: a, owner: b}, {group: c, warn: 2h}":                      "warn rises to page, which is at least 4h; set a shorter page too",
+		"{group: a, page: 1h}, {group: a, warn: 2h}":                      "",
+		"{group: a, owner: b}, {group: a, page: 2d, max_lag: 2h}":         "",
+		"{group: a, owner: b}, {group: a, severity: critical}":            "",
+		"{group: a, required: false}, {group: a, severity: info}":         "",
 	} {
+		if want != "" {
+			want = "overrides: entry 2: " + want
+		}
 		file, err := Decode([]byte("[" + entries + "]"))
-		if got := strings.Join(settingsOf(t, file.Overrides...).Warnings(), "\n"); err != nil || !strings.Contains(got, want) {
+		if got := strings.Join(settingsOf(t, file.Overrides...).Warnings(), "\n"); err != nil || got != want {
 			t.Errorf("%s: %v, and the warnings are %q", entries, err, got)
 		}
 	}

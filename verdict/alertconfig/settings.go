@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"kafka-retention-exporter/model"
 )
@@ -21,14 +22,23 @@ type Settings struct {
 // Match is what the settings say about one group and topic.
 type Match struct {
 	Thresholds
-	Highest Severity // Highest is the highest severity that an alert can have, or empty for no limit.
-	Owner   string
+	// HasOwnWarn and HasOwnPage are set if an entry gives that threshold. It then holds on a shorter retention than a flag does.
+	HasOwnWarn, HasOwnPage bool
+	// StatedWarn is Warn as its entry or flag gives it. Warn is never below Page, so it may be longer.
+	StatedWarn time.Duration
+	Highest    Severity // Highest is the highest severity that an alert can have, or empty for no limit.
+	Owner      string
 }
 
 // NewSettings validates and compiles the settings. Errors begin with the name of the setting.
 func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
-	if err := t.Validate(overrides); err != nil {
+	if err := t.Validate(); err != nil {
 		return Settings{}, err
+	}
+	for i, v := range overrides {
+		if err := v.validate(); err != nil {
+			return Settings{}, fmt.Errorf("overrides: entry %d: %w", i+1, err)
+		}
 	}
 	list, err := newEntryList(overrides)
 	if err != nil {
@@ -40,7 +50,7 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 		if err != nil {
 			return Settings{}, fmt.Errorf("overrides: entry %d: owner: %w; it may use $labels.consumergroup and $labels.topic", i+1, err)
 		}
-		s.lowestUsed = min(s.lowestUsed, t.With(v).Used)
+		s.lowestUsed = min(s.lowestUsed, valueOr(v.Used, t.Used))
 	}
 	s.expected = expectedBy(s.entries)
 	return s, nil
@@ -57,37 +67,30 @@ func (s Settings) LowestUsed() float64 { return cmp.Or(s.lowestUsed, Default().U
 // false if no entry does. If exemptOnlyByName is set, "required: false" counts only in an entry whose pattern spells
 // out the group's name, rather than matching it by a wildcard.
 func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required, set bool) {
-	i := s.first(group, topic, func(e *entry) bool {
+	e := s.decidingRequired(group, topic, exemptOnlyByName)
+	return valueOr(e.Required, false), e.Required != nil
+}
+
+func (s Settings) decidingRequired(group, topic string, exemptOnlyByName bool) *entry {
+	return s.first(group, topic, func(e *entry) bool {
 		if e.Required == nil {
 			return false
 		}
 		return *e.Required || !exemptOnlyByName || e.patterns.Group.Spells(group)
 	})
-	if i < 0 {
-		return false, false
-	}
-	return *s.entries[i].Required, true
 }
 
 // SetsMaxLag reports whether any entry sets "max_lag".
-func (s Settings) SetsMaxLag() bool {
-	return slices.ContainsFunc(s.entries, func(e entry) bool { return e.MaxLag != nil })
-}
+func (s Settings) SetsMaxLag() bool { return slices.Contains(s.keys, KeyMaxLag) }
 
 // MaxLag returns how long a record of the topic may wait for the group's commit, or 0 if there is no limit.
 func (s Settings) MaxLag(group, topic string) model.Millis {
-	if i := s.first(group, topic, func(e *entry) bool { return e.MaxLag != nil }); i >= 0 {
-		return model.MillisOf(*s.entries[i].MaxLag)
-	}
-	return 0
+	return model.MillisOf(valueOr(s.deciding(KeyMaxLag, group, topic).MaxLag, 0))
 }
 
 // AutoOffsetReset returns the value of the first matching entry that sets "auto_offset_reset", or "" if there is none.
 func (s Settings) AutoOffsetReset(group, topic string) string {
-	if i := s.first(group, topic, func(e *entry) bool { return e.AutoOffsetReset != "" }); i >= 0 {
-		return s.entries[i].AutoOffsetReset
-	}
-	return ""
+	return s.deciding(KeyAutoOffsetReset, group, topic).AutoOffsetReset
 }
 
 // StartsAtEarliest reports whether AutoOffsetReset is earliest.
@@ -95,17 +98,32 @@ func (s Settings) StartsAtEarliest(group, topic string) bool {
 	return s.AutoOffsetReset(group, topic) == earliest
 }
 
-// For returns the thresholds, the severity limit and the owner of a group on a topic. They come from the first
-// matching entry that hides later ones. Without such an entry, only the general thresholds apply.
+// For returns the thresholds, the severity limit and the owner of a group on a topic.
 func (s Settings) For(group, topic string) Match {
-	i := s.firstToApply(group, topic)
-	if i < 0 {
-		return Match{Thresholds: s.Thresholds()}
+	general := s.Thresholds()
+	warn := s.deciding(KeyWarn, group, topic).Warn
+	page := s.deciding(KeyPage, group, topic).Page
+	match := Match{
+		HasOwnWarn: warn != nil, HasOwnPage: page != nil, StatedWarn: valueOr(warn, general.Warn),
+		Highest: s.deciding(KeySeverity, group, topic).Severity, Owner: s.owner(group, topic),
 	}
-	e := &s.entries[i]
-	match := Match{Thresholds: s.thresholds.With(e.Override), Highest: e.Severity, Owner: e.Owner}
-	if e.owner != nil {
-		match.Owner = s.owners.expand(e.owner, group, topic)
-	}
+	match.Page = valueOr(page, general.Page)
+	match.Warn = max(match.StatedWarn, match.Page)
+	match.Used = valueOr(s.deciding(KeyUsed, group, topic).Used, general.Used)
 	return match
+}
+
+func (s Settings) owner(group, topic string) string {
+	e := s.deciding(KeyOwner, group, topic)
+	if e.owner == nil {
+		return e.Owner
+	}
+	return s.owners.expand(e.owner, group, topic)
+}
+
+func valueOr[T any](value *T, otherwise T) T {
+	if value == nil {
+		return otherwise
+	}
+	return *value
 }

@@ -26,7 +26,8 @@ func TestBadSettingsAreRefusedByName(t *testing.T) {
 	}{
 		"warn: 1h0m0s is less than page":          {thresholds: alertconfig.Thresholds{Warn: time.Hour}},
 		"used: 2 is not":                          {thresholds: alertconfig.Thresholds{Used: 2}},
-		"overrides: entry 1: warn: 24h0m0s is":    {file: "[{group: a, page: 2d}]"},
+		"overrides: entry 1: warn: 24h0m0s is":    {file: "[{group: a, warn: 1d, page: 2d}]"},
+		"overrides: entry 1: warn: 0s is not":     {file: "[{group: a, warn: 0s}]"},
 		"overrides: entry 2: group:":              {file: "[{group: a}, {group: '('}]"},
 		"unknown key":                             {file: "[{group: a, pgae: 1h}]"},
 		"$labels.consumergroup and $labels.topic": {file: "[{group: a, owner: '{{ $labels.kafka_cluster }}'}]"},
