@@ -32,6 +32,9 @@ type condition struct {
 	// The condition warns when the time left is at most warnWithin, and pages when it is at most pageWithin. The
 	// operator's thresholds can shorten both. A value of 0 means that the time left never warns or never pages.
 	warnWithin, pageWithin model.Millis
+	// period is how long the records or the committed offsets are kept. An entry's own thresholds can lengthen warnWithin
+	// and pageWithin to a share of it. It is 0 if they cannot.
+	period model.Millis
 	// used is the lag as a share of the retention, or the share of the time to an expiry that has passed.
 	// It is 0 for a condition that does not warn by that share.
 	used float64
@@ -72,25 +75,28 @@ func skippedWarning() alertID { return alertID{name: LossPredicted, reason: skip
 // warnBy makes the condition warn when the time left is at most period/threshold.WarnDivisor. period is how long
 // the records or the committed offsets are kept. If it is unknown, only the operator's threshold applies.
 func (c *condition) warnBy(period model.Maybe[model.Millis]) {
-	c.warnWithin = max(1, period.Or(math.MaxInt64)/threshold.WarnDivisor)
+	c.period = period.Or(math.MaxInt64)
+	c.warnWithin = max(1, c.period/threshold.WarnDivisor)
 }
 
 // alertBy is like warnBy, and also makes the condition urgent enough for a page at period/threshold.PageDivisor.
 func (c *condition) alertBy(period model.Maybe[model.Millis]) {
 	c.warnBy(period)
-	c.pageWithin = max(1, period.Or(math.MaxInt64)/threshold.PageDivisor)
+	c.pageWithin = max(1, c.period/threshold.PageDivisor)
 }
 
 // alertForDeletion sets the thresholds for a deletion on the partition of f.
 func (c *condition) alertForDeletion(f *forecast.Pair) {
-	retention := usualRetention(f)
-	c.alertBy(retention)
+	c.alertBy(usualRetention(f))
 	// Under retention.bytes, a short burst would page a group that reads.
 	mayOutrunBurst := f.IfStopped.Rule == model.Known(logs.BySize) && f.Status != forecast.StatusStopped
 	if f.OutlastsRestart() && !mayOutrunBurst {
-		c.pageWithin = max(c.pageWithin, threshold.PageLead(retention.Or(0)))
+		c.leaveTimeToAct()
 	}
 }
+
+// leaveTimeToAct makes a deletion page earlier if its retention is short.
+func (c *condition) leaveTimeToAct() { c.pageWithin = max(c.pageWithin, threshold.PageLead(c.period)) }
 
 // postponeTo moves the known deadlines of the condition to a time, unless they are later.
 func (c *condition) postponeTo(at model.Instant) {

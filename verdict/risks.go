@@ -220,6 +220,8 @@ func (r *risks) lagEndsSoon() bool {
 			return true
 		}
 		excessShare := 1 - r.thresholds.Used/c.used
-		return excessShare*float64(catchUp) > float64(r.thresholds.deletionPageHorizon(c.pair))
+		var deletion condition
+		deletion.alertForDeletion(c.pair)
+		return excessShare*float64(catchUp) > float64(r.thresholds.grace(&deletion))
 	})
 }

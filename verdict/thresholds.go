@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"math"
 	"time"
 
 	"kafka-retention-exporter/model"
@@ -63,11 +62,29 @@ func (t *thresholds) severityOfDeadline(deadline model.Maybe[model.Instant], f *
 
 // warnHorizon returns the time left at which a condition warns, or 0 if its deadline never warns.
 func (t *thresholds) warnHorizon(c *condition) model.Millis {
-	return min(c.warnWithin, model.MillisOf(t.Warn))
+	limit := c.warnWithin
+	if t.HasOwnWarn {
+		limit = max(limit, c.shareOfPeriod(threshold.OwnWarnShare))
+	}
+	return min(limit, model.MillisOf(t.Warn))
 }
 
 // pageHorizon returns the time left at which a condition pages, or 0 if its deadline never pages.
 func (t *thresholds) pageHorizon(c *condition) model.Millis {
+	limit := c.pageWithin
+	if t.HasOwnPage && limit > 0 {
+		limit = max(limit, c.shareOfPeriod(threshold.OwnPageShare))
+	}
+	return min(limit, model.MillisOf(t.Page))
+}
+
+func (c *condition) shareOfPeriod(share float64) model.Millis {
+	return model.Saturate[model.Millis](share * float64(c.period))
+}
+
+// grace returns the page threshold of a condition, shortened like that of a flag. It serves where a longer time holds an alert
+// back, because an operator who asks for an earlier page must not get a later one.
+func (t *thresholds) grace(c *condition) model.Millis {
 	return min(c.pageWithin, model.MillisOf(t.Page))
 }
 
@@ -78,9 +95,14 @@ func (t *thresholds) deletionPageHorizon(f *forecast.Pair) model.Millis {
 	return t.pageHorizon(&c)
 }
 
-// PageHorizon returns the time left at which a deletion on the partition of f pages under a group's settings.
-func PageHorizon(settings alertconfig.Match, f *forecast.Pair) model.Millis {
-	return min(model.MillisOf(settings.Page), threshold.PageLead(usualRetention(f).Or(math.MaxInt64)))
+// Horizons returns the times left at which a deletion on the partition of f warns and pages, under the settings of a group that
+// has stopped.
+func Horizons(settings alertconfig.Match, f *forecast.Pair) (warn, page model.Millis) {
+	var c condition
+	c.alertBy(usualRetention(f))
+	c.leaveTimeToAct()
+	t := thresholds{Match: settings}
+	return t.warnHorizon(&c), t.pageHorizon(&c)
 }
 
 // lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small

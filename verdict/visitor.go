@@ -37,10 +37,10 @@ func (s *situation) isVisitor() bool {
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
 func (t *thresholds) isPastVisit(f *forecast.Pair) bool {
 	usedFor, isNew := f.Standing.UsedFor.Get()
-	// The longer threshold of a short retention does not count, or a new service would lose its page.
+	// The longer thresholds of a short retention and of an entry do not count, or a new service would lose its page.
 	var c condition
 	c.alertBy(usualRetention(f))
-	return !isNew || usedFor >= t.pageHorizon(&c)
+	return !isNew || usedFor >= t.grace(&c)
 }
 
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.

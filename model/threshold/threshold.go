@@ -17,6 +17,13 @@ const (
 	PageDivisor = 6
 )
 
+// An entry of the overrides file is chosen for its groups and topics, so its own thresholds hold up to these larger shares of
+// the retention. The rest is left for a pause that alerts nobody.
+const (
+	OwnWarnShare = 0.75
+	OwnPageShare = 0.5
+)
+
 // On a short retention, a deletion pages TimeToAct ahead, as far as that leaves a consumer TimeToRestart without a page.
 const (
 	TimeToAct     = 30 * time.Minute

@@ -27,7 +27,8 @@ func (s scene) shortPageText(topic *row) string {
 	shortest, extensions := configured, s.status.Extensions()
 	for i := topic.From; i < topic.To; i++ {
 		judged := verdict.Judged(s.View.Pair(i), extensions)
-		shortest = min(shortest, verdict.PageHorizon(settings, &judged))
+		_, page := verdict.Horizons(settings, &judged)
+		shortest = min(shortest, page)
 	}
 	if ageText(shortest) == ageText(configured) || !verdict.MayPage(topic.Verdict) {
 		return ""
