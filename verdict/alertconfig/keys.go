@@ -1,5 +1,10 @@
 package alertconfig
 
+import (
+	"cmp"
+	"slices"
+)
+
 // Key is a key of an entry, other than its patterns. Each key of a group on a topic is decided by one entry at most.
 type Key string
 
@@ -16,6 +21,11 @@ const (
 )
 
 var allKeys = []Key{KeyWarn, KeyPage, KeyUsed, KeySeverity, KeyOwner, KeyRequired, KeyMaxLag, KeyAutoOffsetReset}
+
+// CompareKeys orders keys as the constants list them.
+func CompareKeys(a, b Key) int {
+	return cmp.Compare(slices.Index(allKeys, a), slices.Index(allKeys, b))
+}
 
 // sets reports whether v has a value for a key.
 func (v *Override) sets(key Key) bool {

@@ -40,6 +40,7 @@ type groupPage struct {
 	Notes        []wording.StatusNote
 	Topics       []topicText
 	Pages        pageLinks
+	Thresholds   thresholdTable
 	Remembered   rememberedTable
 	IsRemembered bool // The exporter knows where the group should go on, on some topic without offsets.
 	Losses       lossTable
@@ -72,6 +73,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	cards := s.cards(shown, pageRows)
 	page.Cards, page.MoreCards = cards[:min(len(cards), maxCards)], max(0, len(cards)-maxCards)
 	page.Protection, page.Notes = s.protectionOf(name, ""), s.deletionNotes(shown)
+	page.Thresholds = s.thresholdTable(shown, topics)
 	page.Progress = p.progressOn(s, shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)

@@ -24,12 +24,7 @@ func pagingTags(topics ...*row) (tags []string) {
 func (s scene) shortPageText(topic *row) string {
 	settings := s.Settings.For(topic.Group, topic.Topic)
 	configured := model.MillisOf(settings.Page)
-	shortest, extensions := configured, s.status.Extensions()
-	for i := topic.From; i < topic.To; i++ {
-		judged := verdict.Judged(s.View.Pair(i), extensions)
-		_, page := verdict.Horizons(settings, &judged)
-		shortest = min(shortest, page)
-	}
+	_, shortest := s.horizons(topic, settings)
 	if ageText(shortest) == ageText(configured) || !verdict.MayPage(topic.Verdict) {
 		return ""
 	}
