@@ -15,6 +15,7 @@ type pager struct {
 	capped      bool          // The overrides file limits the severity to warning or info.
 	quietExpiry bool          // The policy says "page: false", and protect will commit expired offsets again.
 	quietUntil  model.Instant // The policy says "page: false", and a raised retention protects the group until then.
+	awaitsRaise bool          // The policy says "page: false", and protect has yet to raise the retention.
 	// doubts are those about the whole group.
 	doubts doubts
 }
@@ -25,6 +26,7 @@ func newPager(s *situation) pager {
 		thresholds: &s.thresholds, required: s.required, capped: !s.thresholds.Highest.AllowsPage(),
 		quietExpiry: s.cover.RestoresOffsets && s.cover.Quiet, doubts: visitor.when(s.isVisitor()),
 	}
+	p.awaitsRaise = s.cover.Quiet && s.cover.Raises && !s.protection.Until.IsKnown()
 	if s.protection.Quiet {
 		p.quietUntil = s.protection.Until.Or(0)
 	}
@@ -51,6 +53,8 @@ func (p pager) decide(c condition, mode thresholdMode) pageAnswer {
 		return pageAnswer{why: NoPageByOverrides}
 	case p.quietExpiry && event == expiry:
 		return pageAnswer{why: NoPageByPolicy}
+	case c.risk == Retention && p.awaitsRaise:
+		c.period = 0 // An entry's longer threshold would page before protect has had its turn.
 	case c.risk == Retention:
 		c.postponeTo(p.quietUntil)
 	}
