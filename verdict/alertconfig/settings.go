@@ -103,14 +103,14 @@ func (s Settings) For(group, topic string) Match {
 	general := s.Thresholds()
 	warn := s.deciding(KeyWarn, group, topic).Warn
 	page := s.deciding(KeyPage, group, topic).Page
-	match := Match{
-		HasOwnWarn: warn != nil, HasOwnPage: page != nil, StatedWarn: valueOr(warn, general.Warn),
-		Highest: s.deciding(KeySeverity, group, topic).Severity, Owner: s.owner(group, topic),
+	statedWarn, statedPage := valueOr(warn, general.Warn), valueOr(page, general.Page)
+	return Match{
+		Warn: max(statedWarn, statedPage), StatedWarn: statedWarn, HasOwnWarn: warn != nil,
+		Page: statedPage, HasOwnPage: page != nil,
+		Used:    valueOr(s.deciding(KeyUsed, group, topic).Used, general.Used),
+		Highest: s.deciding(KeySeverity, group, topic).Severity,
+		Owner:   s.owner(group, topic),
 	}
-	match.Page = valueOr(page, general.Page)
-	match.Warn = max(match.StatedWarn, match.Page)
-	match.Used = valueOr(s.deciding(KeyUsed, group, topic).Used, general.Used)
-	return match
 }
 
 func (s Settings) owner(group, topic string) string {
