@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
@@ -53,20 +54,23 @@ func readDocument(r io.Reader, defaultTime model.Instant) (Told, error) {
 	return content, nil
 }
 
+// jsonLine matches a line that begins a JSON document.
+var jsonLine = regexp.MustCompile(`(?m)^\s*(\{\s*"|\[\s*\{)`)
+
 // parseDocument detects the format from the content.
 func parseDocument(data []byte, at model.Instant) (Told, error) {
-	if json.Valid(data) { // even with Latin-1 in an ignored field, which input.Text rejects
-		return parseJSON(data, at)
-	}
 	text, err := input.Text(data)
 	if err != nil {
+		if json.Valid(data) { // It has Latin-1, perhaps only in an ignored field.
+			return parseJSON(data, at)
+		}
 		return Told{}, err
 	}
 	content := Told{At: at}
 	switch start := bytes.TrimSpace(text); {
 	case len(start) == 0:
 		err = fmt.Errorf("%w: unexpected end, the document is empty; %s", errNoOffsets, wantFormat)
-	case start[0] == '{', start[0] == '[':
+	case start[0] == '{', start[0] == '[', json.Valid(text):
 		return parseJSON(text, at)
 	case start[0] == '<':
 		err = errors.New("the document is HTML or XML; " + wantFormat)
@@ -75,6 +79,9 @@ func parseDocument(data []byte, at model.Instant) (Told, error) {
 		content.Spark = true
 	default:
 		content.Offsets, err = parseTable(string(text))
+		if err != nil && jsonLine.Match(text) { // Something such as a comment precedes the JSON.
+			return parseJSON(text, at)
+		}
 	}
 	return content, err
 }

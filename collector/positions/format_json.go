@@ -1,99 +1,139 @@
 package positions
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
 
-// jsonScalar is the text of a value, whether or not it was quoted. Null is empty.
-type jsonScalar string
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (s *jsonScalar) UnmarshalJSON(text []byte) error {
-	if text[0] == '"' || text[0] == 'n' {
-		return json.Unmarshal(text, (*string)(s))
-	}
-	*s = jsonScalar(text)
-	return nil
-}
+const (
+	exampleTopics = `{"orders":{"0":5}}`
+	wantJSON      = `want a list "positions" of entries such as ` + exampleEntry + `, or topics such as ` + exampleTopics
+)
 
 // parseJSON parses the document in the package comment, its bare list, or Spark's map of topics.
 func parseJSON(text []byte, at model.Instant) (Told, error) {
-	var document struct {
-		At        *jsonScalar     `json:"at"`
-		Positions json.RawMessage `json:"positions"`
+	root, err := readJSON(text, 0, len(text))
+	if err != nil {
+		return Told{}, err
 	}
-	// A type error means that text is not an object. The cases below handle that.
-	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, &document)); ok {
-		return Told{}, describeSyntaxError(text, syntax)
-	}
-	if !isList(document.Positions) {
-		offsets, err := parseBare(text)
+	offsets := offsetSet{}
+	switch {
+	case root.isList():
+		err = offsets.addEntries(root)
+	case hasPositions(root):
+		at, err = offsets.addDocument(root, at)
 		return Told{At: at, Offsets: offsets}, err
+	case root.isObject():
+		err = offsets.addTopics(root)
+	case !root.isNull():
+		err = root.errorf(wantJSON)
 	}
-	if document.At != nil {
-		t, err := input.Time(string(*document.At))
-		if err != nil {
-			return Told{}, fmt.Errorf("at: %w", err)
-		}
-		at = model.InstantOf(t)
+	if err == nil && len(offsets) == 0 {
+		err = fmt.Errorf("%w: %s", errNoOffsets, wantJSON)
 	}
-	offsets, err := parseEntries(document.Positions)
 	return Told{At: at, Offsets: offsets}, err
 }
 
-func isList(text []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(text), []byte("[")) }
-
-// parseBare parses JSON without the key "positions".
-func parseBare(text []byte) (offsetSet, error) {
-	parse := parseTopicMap
-	if isList(text) {
-		parse = parseEntries
-	}
-	offsets, err := parse(text)
-	if err == nil && len(offsets) == 0 {
-		err = fmt.Errorf(`%w: want a list "positions" of entries such as %s`, errNoOffsets, exampleEntry)
-	}
-	return offsets, err
+// isPositions reports whether a member of an object is the list of entries, and not a topic of that name.
+func isPositions(name string, value jsonValue) bool {
+	return strings.EqualFold(name, "positions") && (value.isList() || value.isNull())
 }
 
-// parseEntries decodes one entry at a time, so that a long list of invalid ones takes no memory.
-func parseEntries(list []byte) (offsetSet, error) {
-	decoder := json.NewDecoder(bytes.NewReader(list))
-	if _, err := decoder.Token(); err != nil { // the opening bracket
-		return nil, err
-	}
-	offsets := offsetSet{}
-	for number := 1; decoder.More(); number++ {
-		var entry struct {
-			Topic     string     `json:"topic"`
-			Partition jsonScalar `json:"partition"`
-			Offset    jsonScalar `json:"offset"`
-		}
-		if decoder.Decode(&entry) != nil {
-			return nil, fmt.Errorf("entry %d: want an object such as %s", number, exampleEntry)
-		}
-		if err := offsets.add(entry.Topic, string(entry.Partition), string(entry.Offset)); err != nil {
-			return nil, fmt.Errorf("entry %d: %w", number, err)
+func hasPositions(root jsonValue) bool {
+	for name, value := range root.members() {
+		if isPositions(name, value) {
+			return true
 		}
 	}
-	return offsets, nil
+	return false
 }
 
-func describeSyntaxError(text []byte, err *json.SyntaxError) error {
-	before := text[:max(0, err.Offset-1)]
-	line := 1 + bytes.Count(before, []byte("\n"))
+// addDocument adds the entries of the document in the package comment. It returns the document's time, or else at.
+func (s offsetSet) addDocument(root jsonValue, at model.Instant) (model.Instant, error) {
+	for name, value := range root.members() {
+		switch {
+		case isPositions(name, value):
+			if err := s.addEntries(value); err != nil {
+				return 0, err
+			}
+		case strings.EqualFold(name, "at") && !value.isNull():
+			t, err := input.Time(value.scalar())
+			if err != nil {
+				return 0, value.errorf("at: %w", err)
+			}
+			at = model.InstantOf(t)
+		}
+	}
+	return at, nil
+}
+
+func (s offsetSet) addEntries(list jsonValue) error {
+	number := 0
+	for _, entry := range list.members() {
+		number++
+		if err := s.addEntry(entry); err != nil {
+			return entry.errorf("entry %d: %w", number, err)
+		}
+	}
+	return nil
+}
+
+var errNotAnEntry = errors.New("want an object such as " + exampleEntry)
+
+func (s offsetSet) addEntry(entry jsonValue) error {
+	if !entry.isObject() {
+		return errNotAnEntry
+	}
+	fields := map[string]string{}
+	for name, value := range entry.members() {
+		name = strings.ToLower(name)
+		switch _, isRepeated := fields[name]; {
+		case isRepeated:
+			return fmt.Errorf("a field appears twice: %s", name)
+		case name == "topic" && !value.isString():
+			return errNotAnEntry
+		case name == "topic", name == "partition", name == "offset":
+			fields[name] = value.scalar()
+		}
+	}
+	return s.add(fields["topic"], fields["partition"], fields["offset"])
+}
+
+// otherShapeError says that a JSON object has no offsets, and fields that are not topics.
+type otherShapeError struct{ error }
+
+// addTopics adds the offsets in an object such as {"orders":{"0":5}} to an empty set.
+func (s offsetSet) addTopics(root jsonValue) error {
+	var other jsonValue // This is the first value of another shape, and otherName its field.
+	otherName := ""
+	noteOther := func(name string, value jsonValue) {
+		if other.file == nil {
+			otherName, other = name, value
+		}
+	}
+	for topic, partitions := range root.members() {
+		if !partitions.isObject() && !partitions.isNull() {
+			noteOther(topic, partitions)
+			continue
+		}
+		for partition, offset := range partitions.members() {
+			if _, err := strconv.ParseInt(partition, 10, 64); err != nil {
+				noteOther(topic, offset)
+			} else if err := s.add(topic, partition, offset.scalar()); err != nil {
+				return offset.errorf("%s: %w", input.Name(topic), err)
+			}
+		}
+	}
 	switch {
-	case json.Valid(before):
-		return fmt.Errorf(`line %d: more text after top-level value; want one JSON document with a list "positions"`, line)
-	case err.Error() == "unexpected end of JSON input": // encoding/json exports no such error
-		return errors.New("unexpected end: the JSON is cut off; write a temporary file and rename it")
+	case other.file == nil:
+		return nil
+	case len(s) > 0:
+		return other.errorf("%s: offsets are mixed with other fields; want only topics, such as %s", input.Name(otherName), exampleTopics)
 	}
-	column := len(before) - bytes.LastIndexByte(before, '\n')
-	return fmt.Errorf("line %d, column %d: invalid JSON; want double quotes, and no comments or trailing commas", line, column)
+	return otherShapeError{other.errorf("%s: %s", input.Name(otherName), wantJSON)}
 }

@@ -2,18 +2,14 @@ package positions
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
 
@@ -28,11 +24,12 @@ func parseSpark(text []byte) (offsetSet, error) {
 	if version != "v1" && version != "v2" {
 		return nil, fmt.Errorf("version %s of Spark's offset log is not supported; want v1 or v2", version)
 	}
-	lowest, number := offsetSet{}, 0
+	lowest, end := offsetSet{}, 0
 	for line := range bytes.Lines(text) {
-		number++
-		line = bytes.TrimSpace(line)
-		if number == 1 || len(line) == 0 {
+		isVersion := end == 0
+		end += len(line)
+		line = bytes.TrimLeft(line, space)
+		if isVersion || len(line) == 0 {
 			continue
 		}
 		if version == "v2" && line[0] != '{' { // not the metadata
@@ -41,12 +38,9 @@ func parseSpark(text []byte) (offsetSet, error) {
 		if string(bytes.TrimSpace(line)) == "-" {
 			continue
 		}
-		if !json.Valid(line) {
-			return nil, fmt.Errorf(`line %d is cut off or invalid; want Spark's offsets, such as {"orders":{"0":5}}`, number)
-		}
-		offsets, err := parseTopicMap(line)
+		offsets, err := parseSparkSource(text, end-len(line), end)
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", number, err)
+			return nil, err
 		}
 		for key, offset := range offsets {
 			if other, ok := lowest[key]; !ok || offset < other {
@@ -60,24 +54,18 @@ func parseSpark(text []byte) (offsetSet, error) {
 	return lowest, nil
 }
 
-// parseTopicMap parses {"orders":{"0":5}}. JSON of another shape, such as Spark's metadata or the
-// offset of a source other than Kafka, yields no offsets.
-func parseTopicMap(text []byte) (offsetSet, error) {
-	var topics map[string]map[int64]jsonScalar
-	// Unmarshal skips the values of another shape and decodes the rest.
-	mixed := json.Unmarshal(text, &topics) != nil
+// parseSparkSource parses the JSON in text[start:end]. Spark's metadata and the offset of a source other than Kafka yield no offsets.
+func parseSparkSource(text []byte, start, end int) (offsetSet, error) {
+	value, err := readJSON(text, start, end)
+	if err != nil || !value.isObject() {
+		return nil, err
+	}
 	offsets := offsetSet{}
-	for _, topic := range slices.Sorted(maps.Keys(topics)) {
-		for _, partition := range slices.Sorted(maps.Keys(topics[topic])) {
-			if err := offsets.add(topic, strconv.FormatInt(partition, 10), string(topics[topic][partition])); err != nil {
-				return nil, fmt.Errorf("%s: %w", input.Name(topic), err)
-			}
-		}
+	err = offsets.addTopics(value)
+	if errors.As(err, new(otherShapeError)) {
+		return nil, nil
 	}
-	if mixed && len(offsets) > 0 {
-		return nil, errors.New(`offsets are mixed with other fields; want only topics, such as {"orders":{"0":5}}`)
-	}
-	return offsets, nil
+	return offsets, err
 }
 
 // lastSparkBatch returns the offsets file of the last completed batch, given a checkpoint directory
