@@ -8,7 +8,7 @@ rules:
     group: billing
     max_retention_ms: 14d
     max_duration: 3d
-  # A topic with both limits needs both caps.
+  # protect raises only the limits that have a cap.
   - topic: 'clicks\..*'
     group: [warehouse, search]
     max_retention_ms: 3d

@@ -62,6 +62,8 @@ type judgedReader struct {
 	rule         *policy.Rule // This is the first rule that matches the group and topic.
 	whyNot       string       // This sentence says why the group is not covered. It is empty if the group is covered.
 	cover        verdict.Cover
+	// uncapped is a limit of the topic for which the rule has no cap, or empty.
+	uncapped topicconfig.Key
 	// whyNotRestored is set if the default of restore_offsets applies to the group, and will not help.
 	whyNotRestored string
 }
@@ -83,6 +85,7 @@ func newCoverage(s *step) coverage {
 			})
 		case r.expectedToRead:
 			judged := c.judge(r.group, r.topic, r.rule)
+			c.judgeFixedLimit(&judged, r)
 			judged.whyNot = cmp.Or(judged.whyNot, s.whyNotKept(r))
 			if r.restoresByDefault() {
 				judged.cover.ByDefault = true
@@ -120,6 +123,20 @@ func (c *coverage) judge(group, topic string, rule *policy.Rule) judgedReader {
 	}
 }
 
+// judgeFixedLimit allows for a limit that cannot rise while the other can. If that limit deletes the group's records first,
+// no raise would keep them.
+func (c *coverage) judgeFixedLimit(judged *judgedReader, r *reader) {
+	_, fixed := splitLimits(topicconfig.LimitsOf(settingsOf(c.in.Snapshot, r.topic)), r.rule)
+	switch {
+	case fixed == "" || !isCovered(*judged):
+	case slices.Contains(r.deletesFirst, fixed):
+		judged.whyNot = describeFixedLimit(fixed, r.rule)
+		judged.cover.Raises = false
+	case !hasCap(r.rule, fixed):
+		judged.uncapped = fixed
+	}
+}
+
 // whyNotRaised says in a sentence why a topic's retention would not be raised when a group needs it. It returns "" if
 // the topic would be raised, or never needs a raise.
 func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
@@ -147,20 +164,20 @@ func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
 }
 
 // obstacleUnder says in a sentence why a rule cannot raise a topic's retention from the given limits: the topic is
-// unsupported, or the rule's cap on a limit is missing or too low. It returns "" if the rule can raise the retention.
+// unsupported, or the rule has no cap for its only limit, or a cap is too low. It returns "" if the rule can raise the retention.
 func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits topicconfig.Limits) string {
 	if why := cmp.Or(whyUnsupported(s, topic), missingCap(limits, rule)); why != "" {
 		return why
 	}
 	// A cap below the present value is an obstacle by itself. A cap at the value is one only if no limit can rise.
 	noLimitCanRise := highestAllowed(limits, rule) == limits
-	for _, key := range topicconfig.Keys() {
-		if !limits.Has(key) {
+	for _, key := range limitsOf(limits) {
+		if !hasCap(rule, key) {
 			continue
 		}
 		value, ruleCap := limits.Get(key), rule.Caps.Get(key)
 		if ruleCap < value || noLimitCanRise {
-			return "Its " + string(key) + " is " + key.Format(value) + ", and " + capName(key) + " is only " + key.Format(ruleCap) + "."
+			return "Its " + string(key) + " is " + key.Format(value) + ", and " + CapName(key) + " is only " + key.Format(ruleCap) + "."
 		}
 	}
 	return ""
@@ -320,13 +337,17 @@ func (c *coverage) topicLine(topic string, readers []judgedReader) Coverage {
 // counts the groups and topics. Otherwise it explains why the first unprotected pair is not covered.
 func lineOf(readers []judgedReader) Coverage {
 	groups, topics := map[string]bool{}, map[string]bool{}
+	remark := ""
 	for _, r := range readers {
 		if !isCovered(r) {
 			return Coverage{Detail: CoverageDetail{Place: r.place(), Obstacle: r.whyNot}}
 		}
 		groups[r.group] = true
 		topics[r.topic] = true
+		if r.uncapped != "" && remark == "" {
+			remark = "Without " + CapName(r.uncapped) + ", it does not raise the " + string(r.uncapped) + " of " + r.topic + "."
+		}
 	}
 	count := "It covers " + human.Count(len(groups), "group") + " on " + human.Count(len(topics), "topic") + "."
-	return Coverage{Covered: true, Detail: CoverageDetail{Count: count}}
+	return Coverage{Covered: true, Detail: CoverageDetail{Count: count, Remark: remark}}
 }

@@ -52,8 +52,8 @@ type ReleaseRequest struct {
 }
 
 // Observations is what a process has observed while a topic's retention is raised. It is not written to the state topic. Each
-// decision receives the topic's Observations from the previous step and returns the next. It is reset while the retention is
-// not raised.
+// decision receives the topic's Observations from the previous step and returns the next. While the retention is not raised,
+// only refused and beyondCaps are kept.
 //
 // Invariant: losing the Observations, as in a restart, can postpone the return to the original retention but cannot hasten
 // it.
@@ -72,6 +72,8 @@ type Observations struct {
 	reportedUntil map[string]model.Instant
 	// refused is set if a broker has refused the last config change.
 	refused bool
+	// beyondCaps is the last step's topic.beyondCaps.
+	beyondCaps map[string]string
 }
 
 // Decision is the result of Decide for one topic.
@@ -107,12 +109,17 @@ type Decision struct {
 func (in *Input) topicsToRead() []string {
 	topics := slices.Collect(maps.Keys(in.State.Records))
 	for i := range in.readers {
-		if r := &in.readers[i]; r.atRisk && in.State.Invalid[r.topic] == nil {
+		if r := &in.readers[i]; in.needsDecision(r) && in.State.Invalid[r.topic] == nil {
 			topics = append(topics, r.topic)
 		}
 	}
 	slices.Sort(topics)
 	return slices.Compact(topics)
+}
+
+// needsDecision reports whether a group is at risk, or may still be: its share of the retention can be unknown for a poll.
+func (in *Input) needsDecision(r *reader) bool {
+	return r.atRisk || in.Observations[r.topic].beyondCaps[r.group] != ""
 }
 
 // Decide returns a decision for each of in.Topics, sorted by topic name. It has no clock and does no I/O.

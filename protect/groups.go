@@ -59,7 +59,7 @@ func (t *topic) assessGroups() {
 		t.updateSuspension(&record.Groups[i])
 	}
 	for firstIndex, pairs := range byGroup(afterRestore) {
-		t.addNeed(firstIndex, pairs)
+		t.addNeed(pairs[0].Key.Group, func(blank need) []need { return t.assessPartitions(blank, firstIndex, pairs) })
 	}
 	record.Groups = slices.DeleteFunc(record.Groups, t.canLeaveRecord)
 	record.ChangedByOthers = record.ChangedByOthers && record.hasSuspendedGroup()
@@ -72,10 +72,10 @@ func (t *topic) assessGroups() {
 		switch {
 		case !slices.ContainsFunc(pairsOf(afterRestore, g.Name), hasOffset):
 			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has no committed offsets")
-			t.addNeedOfWholeLog(g.Name)
+			t.addNeed(g.Name, t.assessWholeLog)
 		case len(g.SkippedTo) > 0:
 			safety.Unknown = append(safety.Unknown, "group "+g.Name+" may have skipped records that it can still read")
-			t.addNeedOfWholeLog(g.Name)
+			t.addNeed(g.Name, t.assessWholeLog)
 		}
 	}
 }

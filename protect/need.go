@@ -1,6 +1,8 @@
 package protect
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -30,6 +32,17 @@ type need struct {
 	estimatedLoss model.Instant
 	// byAge is set if the segments are not known, so that the deletion may come long after earliestLoss.
 	byAge bool
+	// ignored is a limit that the times above leave out, or empty. A limit that cannot rise is judged apart from one that
+	// can, so that it neither causes a raise that keeps nothing nor prevents one that is needed.
+	ignored topicconfig.Key
+}
+
+// judgedLimits returns the given limits without the one that n ignores.
+func (n *need) judgedLimits(limits topicconfig.Limits) topicconfig.Limits {
+	if n.ignored == "" {
+		return limits
+	}
+	return limits.With(n.ignored, topicconfig.Unlimited)
 }
 
 // newNeed returns a blank need for a higher retention: both its loss times are Forever until the caller lowers them.
@@ -42,15 +55,59 @@ func (t *topic) newNeed(group string) need {
 	return n
 }
 
-// addFirstWithinLead adds to t.needs the first candidate, if any, whose earliest possible loss is at most n.lead away,
-// so that it is time to raise the retention.
-func (t *topic) addFirstWithinLead(candidates ...need) {
-	for _, n := range candidates {
-		if n.earliestLoss <= t.in.Now.Add(n.lead) {
-			t.needs = append(t.needs, n)
-			return
-		}
+// addNeed notes in t.needs that a group needs a higher retention, if it matches a rule and could lose records within the
+// lead time. If only one of the topic's two limits can rise, a loss by the other is noted in t.beyondCaps instead. assess
+// fills in a blank need. Of the candidates that it returns, the first one that is near enough counts.
+func (t *topic) addNeed(group string, assess func(blank need) []need) {
+	blank := t.newNeed(group)
+	if blank.rule == nil {
+		return
 	}
+	var rising, fixed topicconfig.Key
+	if t.mayRaiseFor(group) {
+		rising, fixed = splitLimits(t.presentLimits, blank.rule)
+	}
+	blank.ignored = fixed
+	candidates := assess(blank)
+	if i := slices.IndexFunc(candidates, t.couldLoseWithinLead); i >= 0 {
+		t.needs = append(t.needs, candidates[i])
+	}
+	if fixed == "" {
+		return
+	}
+	blank.ignored = rising
+	if slices.ContainsFunc(assess(blank), t.isExpectedToLoseWithinLead) || t.staysBeyondCaps(group, fixed) {
+		t.beyondCaps[group] = describeFixedLimit(fixed, blank.rule)
+	}
+}
+
+// A group whose lag takes up nearlyAllShare of the retention is not safe yet. If it resets after a loss, it seems to read fast.
+const nearlyAllShare = 0.9
+
+// staysBeyondCaps reports whether a group that was expected to lose records by a fixed limit is still at risk from it.
+// Its next loss may be more than the lead time away, but a problem that ended between two deletions would page at each.
+func (t *topic) staysBeyondCaps(group string, fixed topicconfig.Key) bool {
+	if t.in.Observations[t.name].beyondCaps[group] == "" {
+		return false
+	}
+	report := t.reportUnder(t.presentLimits)
+	return slices.ContainsFunc(pairsOf(report, group), func(f forecast.Pair) bool {
+		expectsNoLoss := f.NextLoss(report.Partitions[f.Key.PartitionKey], report.At).At == forecast.Never()
+		isSafe := expectsNoLoss && f.Backlog.Used.Or(1) < nearlyAllShare
+		isFarBehind := rollback.UsedHalfOfRetention(&f).Or(true)
+		return verdict.Reads(&f) && isFarBehind && !isSafe && deletingLimit(&f) == fixed
+	})
+}
+
+// mayRaiseFor reports whether the topic is of a kind that protect raises, and the group need not catch up first.
+func (t *topic) mayRaiseFor(group string) bool {
+	return whyUnsupported(t.in.Snapshot, t.name) == "" && !t.record.ChangedByOthers && !t.record.isSuspended(group)
+}
+
+func (t *topic) couldLoseWithinLead(n need) bool { return n.earliestLoss <= t.in.Now.Add(n.lead) }
+
+func (t *topic) isExpectedToLoseWithinLead(n need) bool {
+	return n.estimatedLoss <= t.in.Now.Add(n.lead)
 }
 
 // leadTime returns how long before a forecast's earliest possible loss the retention should be raised. A raise lasts
@@ -61,21 +118,16 @@ func (t *topic) leadTime(f *forecast.Pair, rule *policy.Rule) model.Millis {
 	return t.in.Lead(f, shortened) // Lead lengthens shortened again if it is less than a few poll intervals.
 }
 
-// addNeed notes in t.needs that a group needs a higher retention, if it matches a rule and could lose records within
-// the lead time. pairs are the group's forecasts under the original retention, one for each partition. firstIndex is
-// the index of pairs[0] in the Pairs of any report from t.reportUnder.
+// assessPartitions fills in a blank need from a group's forecasts under the original retention, of which pairs has one for
+// each partition. firstIndex is the index of pairs[0] in the Pairs of any report from t.reportUnder.
 //
 // A partition with stale offsets, or without a lower bound on its loss time, cannot justify a raise. Such partitions
-// form a need that is only reported, and only if none of the group's other partitions calls for a raise.
-func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
-	toRaise := t.newNeed(pairs[0].Key.Group)
-	rule := toRaise.rule
-	if rule == nil {
-		return
-	}
-	toReport := toRaise
+// form a second need, which is only reported.
+func (t *topic) assessPartitions(blank need, firstIndex int, pairs []forecast.Pair) []need {
+	toRaise, toReport := blank, blank
 	toReport.reportOnly = true
-	presentReport := t.reportUnder(t.presentLimits)
+	rule, limits := blank.rule, blank.judgedLimits(t.presentLimits)
+	presentReport := t.reportUnder(limits)
 	for i := range pairs {
 		index := firstIndex + i
 		underOriginal := &pairs[i]
@@ -100,9 +152,9 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
 		case !hasEarliestLoss:
 			earliestLoss = underPresent.LossIfStopped(t.in.Now).At.Or(model.Forever) // This is no lower bound.
 			n = &toReport
-		case mayWait && t.awaitsDeletionEstimate(underPresent, earliestLoss):
+		case mayWait && t.awaitsDeletionEstimate(presentReport.Partitions[underPresent.Key.PartitionKey], earliestLoss):
 			continue
-		case mayWait && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
+		case mayWait && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(limits, index, lead, rule):
 			continue
 		case !t.in.Fresh(underOriginal):
 			n = &toReport
@@ -114,14 +166,13 @@ func (t *topic) addNeed(firstIndex int, pairs []forecast.Pair) {
 		nextLoss := underPresent.NextLoss(presentReport.Partitions[underPresent.Key.PartitionKey], presentReport.At)
 		n.estimatedLoss = min(n.estimatedLoss, nextLoss.At.Or(earliestLoss))
 	}
-	t.addFirstWithinLead(toRaise, toReport)
+	return []need{toRaise, toReport}
 }
 
 // awaitsDeletionEstimate reports whether the first raise of a topic's retention should wait until the partition's next
 // segment deletion is estimated, which takes a new process a few polls. The raise waits only while the earliest
 // possible loss is further away than ShortestLead, the few polls that a raise takes.
-func (t *topic) awaitsDeletionEstimate(f *forecast.Pair, earliestLoss model.Instant) bool {
-	outlook := t.reportUnder(t.presentLimits).Partitions[f.Key.PartitionKey]
+func (t *topic) awaitsDeletionEstimate(outlook logs.Outlook, earliestLoss model.Instant) bool {
 	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
 	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
 }
@@ -132,8 +183,8 @@ func (t *topic) awaitsDeletionEstimate(f *forecast.Pair, earliestLoss model.Inst
 // expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits if retention.bytes could
 // cause a loss within the lead time, because a traffic surge can bring that deletion forward. pairIndex is the index of
 // the group's forecast for the partition in TopicReport.Pairs.
-func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy.Rule) bool {
-	present := t.reportUnder(t.presentLimits)
+func (t *topic) firstRaiseCanWait(limits topicconfig.Limits, pairIndex int, lead model.Millis, rule *policy.Rule) bool {
+	present := t.reportUnder(limits)
 	f := &present.Pairs[pairIndex]
 	outlook := present.Partitions[f.Key.PartitionKey]
 	// f.AtItsRate.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
@@ -145,29 +196,25 @@ func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy
 	if f.IfStopped.ActiveSegmentExpires.Or(model.Forever) <= t.in.Now.Add(lead) { // The producer may have ended.
 		return false
 	}
-	bySizeOnly := t.reportUnder(t.presentLimits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
+	bySizeOnly := t.reportUnder(limits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
 	// Floor is a lower bound on the loss time if the group stopped reading now.
 	return bySizeOnly.Pairs[pairIndex].IfStopped.Floor.Or(0) > t.in.Now.Add(lead)
 }
 
-// addNeedOfWholeLog notes that a group needs a higher retention if any partition of the topic deletes a segment within
-// the lead time. It is for a group whose unread records have no forecast, because its offsets are unknown or it may
-// have skipped records. If the group's offsets or a log end offset could not be read, the need is only reported.
-func (t *topic) addNeedOfWholeLog(group string) {
-	n := t.newNeed(group)
-	if n.rule == nil {
-		return
-	}
+// assessWholeLog fills in a blank need from the next deletion on any partition of the topic. It is for a group whose unread
+// records have no forecast, because its offsets are unknown or it may have skipped records. If the group's offsets or a log
+// end offset could not be read, the need is only reported.
+func (t *topic) assessWholeLog(n need) []need {
 	n.earliestLoss = t.earliestLossUnder(t.presentLimits, &n)
 	n.estimatedLoss = n.earliestLoss
-	n.reportOnly = offsetsUnreadable(&t.in.Poll, group)
-	for key, outlook := range t.reportUnder(t.presentLimits).Partitions {
+	n.reportOnly = offsetsUnreadable(&t.in.Poll, n.group)
+	for key, outlook := range t.reportUnder(n.judgedLimits(t.presentLimits)).Partitions {
 		if _, fresh := t.in.Snapshot.Partitions.Get(key).End.FreshSince(t.in.Snapshot.Started); !fresh {
 			n.reportOnly = true
 		}
 		n.lead = max(n.lead, t.leadTime(forecastWithLifetime(outlook.Lifetime), n.rule))
 	}
-	t.addFirstWithinLead(n)
+	return []need{n}
 }
 
 // forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Log.Lifetime: how long
@@ -179,6 +226,7 @@ func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *forecast.Pair {
 // earliestLossUnder returns the earliest time at which n's group could lose records under the given retention limits.
 // If n lists no partitions, every record counts as unread, so the result is the next deletion on any partition.
 func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Instant {
+	limits = n.judgedLimits(limits)
 	report := t.reportUnder(limits)
 	earliestLoss := model.Forever
 	if len(n.pairIndexes) == 0 {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -149,51 +148,6 @@ func whyUnsupported(s *model.Snapshot, topic string) string {
 	return ""
 }
 
-// capName returns the name of the policy setting that caps a limit.
-func capName(key topicconfig.Key) string {
-	if key == topicconfig.RetentionMs {
-		return "max_retention_ms"
-	}
-	return "max_retention_bytes"
-}
-
-// capNames returns the names of the policy settings that cap the limits which a topic has, joined by "and".
-func capNames(present topicconfig.Limits) string {
-	var names []string
-	for _, key := range topicconfig.Keys() {
-		if present.Has(key) {
-			names = append(names, capName(key))
-		}
-	}
-	return strings.Join(names, " and ")
-}
-
-// missingCap says in a sentence which of a topic's limits has no cap in a rule. It returns "" if each limit has a cap.
-func missingCap(present topicconfig.Limits, rule *policy.Rule) string {
-	for _, key := range topicconfig.Keys() {
-		if present.Has(key) && rule.Caps.Get(key) == 0 {
-			return "It is not raised, because it has " + string(key) + " and its rule has no " + capName(key) +
-				". Add that and restart protect."
-		}
-	}
-	return ""
-}
-
-// highestAllowed returns the highest retention limits that any of the rules allows. It never lowers a present limit,
-// and leaves an unlimited one unlimited. A raised value is the cap minus 1, so that protect can tell its own value from
-// a round value that a person would set.
-func highestAllowed(present topicconfig.Limits, rules ...*policy.Rule) topicconfig.Limits {
-	out := present
-	for _, rule := range rules {
-		for _, key := range topicconfig.Keys() {
-			if present.Has(key) && rule.Caps.Has(key) {
-				out = out.With(key, max(out.Get(key), rule.Caps.Get(key)-1))
-			}
-		}
-	}
-	return out
-}
-
 // limitsAfter returns the topic's limits after a raise by a number of steps. Each step adds to each limit that the
 // topic has, up to the highest cap among the eligible groups' rules.
 func (r *raise) limitsAfter(steps int) topicconfig.Limits {
@@ -303,7 +257,7 @@ func withLatest(values []int64, latest int64) []int64 {
 }
 
 // Obstacle says in a sentence why the retention of a topic that the policy matches would not be raised: the topic is
-// unsupported, or a matching rule lacks a cap for one of its limits. Otherwise Obstacle returns "".
+// unsupported, or a matching rule lacks a cap for its only limit. Otherwise Obstacle returns "".
 func Obstacle(s *model.Snapshot, rules *policy.Policy, topic string) string {
 	if why := whyUnsupported(s, topic); why != "" {
 		return why

@@ -6,8 +6,10 @@ import (
 	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // reader sums up one poll's forecasts for one group on one topic, where a rule of the policy matches both.
@@ -16,6 +18,8 @@ type reader struct {
 	rule         *policy.Rule
 	requirement  verdict.Requirement
 	positions    []position
+	// deletesFirst has the limits that would delete the group's next unread record on some partition.
+	deletesFirst []topicconfig.Key
 
 	expectedToRead bool // On at least one partition, the group has not abandoned or left the topic.
 	inUse          bool // On at least one partition, the group's offset was in use lately.
@@ -102,6 +106,22 @@ func (r *reader) addForecast(p *rollback.Poll, f *forecast.Pair) {
 	mustRead := verdict.Reads(f) || countsAsStopped
 	r.atRisk = r.atRisk || mustRead && isFarBehind(f, inUse)
 	r.fresh = r.fresh && p.Fresh(f)
+	if key := deletingLimit(f); mustRead && !slices.Contains(r.deletesFirst, key) {
+		r.deletesFirst = append(r.deletesFirst, key)
+	}
+}
+
+// deletingLimit returns the limit that would delete a group's next unread record. Without a forecast of that, as below the
+// log start, it returns the limit that keeps records for the shorter time.
+func deletingLimit(f *forecast.Pair) topicconfig.Key {
+	bySize := f.Log.Lifetime.Or(model.UnlimitedAge) < f.Log.RetentionMs.Or(model.UnlimitedAge)
+	if rule, known := f.IfStopped.Rule.Get(); known {
+		bySize = rule == logs.BySize
+	}
+	if bySize {
+		return topicconfig.RetentionBytes
+	}
+	return topicconfig.RetentionMs
 }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.

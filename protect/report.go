@@ -3,6 +3,7 @@ package protect
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -37,6 +38,7 @@ func (t *topic) decision() Decision {
 	}
 	r := report{t}
 	r.addObstacle()
+	r.addLossesBeyondCaps()
 	r.addForeignChange()
 	if t.extended {
 		r.addExtensionProblems()
@@ -47,6 +49,7 @@ func (t *topic) decision() Decision {
 	r.setExtension()
 	t.out.obstacle = t.obstacle
 	t.out.Observations.refused = errors.As(t.in.Failures[t.name], new(RefusedError))
+	t.out.Observations.beyondCaps = t.beyondCaps
 	for _, n := range t.needs {
 		t.out.groupsInNeed = append(t.out.groupsInNeed, n.group)
 	}
@@ -110,6 +113,15 @@ func (r report) addObstacle() {
 	}
 	if !reported && len(r.needs) > 0 {
 		r.addNote(r.obstacle.Message)
+	}
+}
+
+// addLossesBeyondCaps reports a critical problem for each group that will soon lose records by a limit that cannot rise.
+func (r report) addLossesBeyondCaps() {
+	for _, group := range slices.Sorted(maps.Keys(r.beyondCaps)) {
+		// A group can have only one problem for each reason.
+		r.out.Problems = slices.DeleteFunc(r.out.Problems, func(p Problem) bool { return p.Reason == Cap && p.Group == group })
+		r.addProblem(Problem{Reason: Cap, Critical: true, Message: r.beyondCaps[group]}, group)
 	}
 }
 

@@ -171,7 +171,7 @@ const (
 	// NoController means that a topic's retention is raised, and no instance of protect is active to restore it.
 	NoController ProblemReason = "no_controller"
 	// Unsupported means that a topic's retention cannot be raised, for example because the topic is compacted or
-	// tiered, its brokers may not follow Kafka's retention rules, or its rule lacks a cap for a limit.
+	// tiered, its brokers may not follow Kafka's retention rules, or its rule lacks a cap for its only limit.
 	Unsupported ProblemReason = "unsupported"
 	// Refused means that a config change or a commit of expired offsets has failed, or that such a commit lacks an ACL.
 	Refused ProblemReason = "refused"
@@ -179,7 +179,7 @@ const (
 	UnknownInput ProblemReason = "unknown"
 	// ForeignChange means that someone else has changed a retention limit that protect had raised.
 	ForeignChange ProblemReason = "foreign_change"
-	// Cap means that a topic needs a higher retention, but its limits have reached the highest that the policy allows.
+	// Cap means that a topic needs a higher retention, but the limit that deletes its records has reached its cap, or has none.
 	Cap ProblemReason = "cap"
 	// DiskSpace means that a needed raise does not fit on the disks, or that a file system is nearly full.
 	DiskSpace ProblemReason = "disk_space"

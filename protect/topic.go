@@ -30,6 +30,9 @@ type topic struct {
 
 	reports map[topicconfig.Limits]*forecast.TopicReport // The map caches the topic's forecasts by retention limits.
 	needs   []need
+	// beyondCaps has the groups that will soon lose records by a limit that cannot rise while the other can, each with a
+	// message that says so.
+	beyondCaps map[string]string
 	// obstacle is why the topic's retention cannot be raised as its groups need. Its Reason is empty if it can be.
 	obstacle Problem
 	// lowFileSystem names a file system of the extended topic that has less than min_free. It is empty if there is none.
@@ -40,7 +43,7 @@ type topic struct {
 // config. It has two views of the topic: in.Snapshot is from the poll, and in.Topics was read after the poll.
 func newTopic(in *Input, name string) *topic {
 	stored := in.State.Records[name]
-	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*forecast.TopicReport{}}
+	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*forecast.TopicReport{}, beyondCaps: map[string]string{}}
 	t.settings = settingsOf(in.Snapshot, name)
 	described := in.Topics[name]
 	t.actualConfig, t.mixedDefaults, t.configErr = described.agreedLimits()

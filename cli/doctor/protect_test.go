@@ -133,8 +133,15 @@ func TestPolicy(t *testing.T) {
 			func(s *protectSetup) { s.refuseWrite(kerr.TransactionalIDAuthorizationFailed) },
 			"failed missing_acl", "--operation Write --transactional-id state\n",
 		},
-		"compacted":     {func(s *protectSetup) { s.create("orders2", "cleanup.policy", "compact") }, "warning not_raised, warning offsets_expire", "orders2: It is not raised, because it is compacted"},
-		"no cap":        {func(s *protectSetup) { s.create("orders2", "retention.bytes", "5000000") }, "warning not_raised, warning offsets_expire", "no max_retention_bytes"},
+		"compacted": {func(s *protectSetup) { s.create("orders2", "cleanup.policy", "compact") }, "warning not_raised, warning offsets_expire", "orders2: It is not raised, because it is compacted"},
+		"no cap":    {func(s *protectSetup) { s.create("orders2", "retention.bytes", "5000000") }, "warning not_raised, warning offsets_expire", "Its retention.bytes is not raised"},
+		"no cap for the only limit": {
+			func(s *protectSetup) {
+				s.create("orders2", "retention.ms", "600000")
+				s.Policy.Rules[0].Caps = topicconfig.Limits{Size: 1 << 30}
+			},
+			"warning not_raised", "its rule has no max_retention_ms",
+		},
 		"above its cap": {func(s *protectSetup) { s.create("orders2", "retention.ms", "9000000000") }, "warning not_raised, warning offsets_expire", "already at its caps or above: retention.ms is 104d 4h"},
 		"Kafka's defaults": {
 			func(s *protectSetup) { s.create("orders2", "segment.ms", "3600000") },

@@ -78,7 +78,14 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 		if d.Err != nil {
 			faults.addError(d.Err, failure(diagnosis.Protect, diagnosis.NotRaised, "its config cannot be read: ", ""), topic)
 		}
-		switch caps, room := p.caps(topic, d); {
+		caps, room := p.caps(topic, d)
+		for key, config := range firstReplica(d) {
+			if _, hasCap := caps[key]; !hasCap && key.Normalize(config.Value) != topicconfig.Unlimited {
+				faults.add(warning(diagnosis.Protect, diagnosis.NotRaised, "Its "+string(key)+" is not raised, so a raise keeps only the records within that limit.",
+					"Add "+protect.CapName(key)+" to its rule."), topic)
+			}
+		}
+		switch {
 		case room || p.extended[topic] != nil:
 			changes[topic] = caps
 		case len(caps) == 0:

@@ -28,9 +28,9 @@ var mutants = []missingCheck{
 		replace("need.go", "if t.in.Policy.MatchesTopic(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"),
 	}},
 	{1, "restore_offsets: false is ignored", []edit{replace("recommit.go", "r.rule.RestoreOffsets.Or(false)", "r.rule.RestoreOffsets.IsKnown()")}},
-	{2, "no cap", []edit{replace("raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1")}},
-	{2, "a cap below the original lowers it", []edit{replace("raise.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1")}},
-	{2, "a limit is added", []edit{replace("raise.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)")}},
+	{2, "no cap", []edit{replace("caps.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1")}},
+	{2, "a cap below the original lowers it", []edit{replace("caps.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1")}},
+	{2, "a limit is added", []edit{replace("caps.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)")}},
 	{3, "a failed commit is ignored", []edit{replace("controller.go", "if !s.commit(ctx, withIntents) {", "if !s.commit(ctx, withIntents) && false {")}},
 	{4, "an inherited value is restored as an override", []edit{
 		replace("restore.go", "Changes[key] = limit.Original", "Changes[key] = topicconfig.Setting{Value: limit.Original.Value, Source: model.SourceTopic}"),

@@ -102,7 +102,7 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 	}
 	if truth.deleted > w.deleted && (w.named || isNamed(g, p.policy) && p.step.groups[g]) && c.w.Now.Sub(max(w.since, h.surprisedAt)) > warmUp {
 		c.counts[pagedLosses]++
-		if w.pagedAt < max(w.since, c.w.Now.Add(-warmUp)) {
+		if w.pagedAt < max(w.since, c.w.Now.Add(-max(warmUp, 2*c.w.Poll))) {
 			c.fail(10, "%s loses records of %s without a page before", g.Group, g.Topic.Name)
 		}
 	}

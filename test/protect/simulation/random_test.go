@@ -174,8 +174,13 @@ func (c *chance) drawPolicy() {
 	for i := range rules {
 		r, times := &rules[i], pick[int64](c, 2, 4, 4)
 		r.Caps.Age, r.Caps.Size = model.Millis(times)*c.Retention, model.Bytes(times*retentionBytes)
-		if c.IntN(8) == 0 {
+		switch c.IntN(8) {
+		case 0:
 			r.Caps.Size = retentionBytes / 2
+		case 1:
+			r.Caps.Size = 0
+		case 2:
+			r.Caps.Age = 0
 		}
 		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.Poll, 10*second)
 		r.RestoreOffsets = c.drawRestoreOffsets()
