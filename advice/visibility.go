@@ -92,7 +92,7 @@ func Untold(s *model.Snapshot) []string {
 		return out
 	}
 	for _, name := range s.TopicsHidden {
-		if _, seen := s.Topics[name]; !seen { // a topic that is visible now was merely new
+		if _, seen := s.Topics[name]; !seen { // The ACL may have been granted since the log dirs were read.
 			out = append(out, "topic "+name+" is hidden: Describe on it is missing")
 		}
 	}

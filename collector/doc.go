@@ -137,6 +137,7 @@
 //
 // ListOffsets is named with its timestamp: -2 log start offset, -1 high watermark, -4 local log start
 // offset (Kafka 3.5), 0 oldest record. "As debugger" means replica ID -2, which followers serve too.
+// ListOffsets -1 also asks whether a topic that Metadata lacks is denied, new or absent; see existence.
 //
 // The last stable offset is read only to explain why a group is stalled. Retention deletes up to the high
 // watermark regardless of open transactions, and lag is measured to the high watermark as well.

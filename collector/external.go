@@ -138,7 +138,7 @@ func (ex *externalSources) apply(p *poll, results []sourceResult) {
 	classes := map[string]model.ProblemClass{}
 	for _, a := range results {
 		name := a.reader.Name
-		cause, text := ex.applySource(a)
+		cause, text := ex.applySource(p, a)
 		if cause != "" {
 			names[cause], texts[cause] = append(names[cause], name), append(texts[cause], text)
 		}
@@ -154,7 +154,7 @@ func (ex *externalSources) apply(p *poll, results []sourceResult) {
 
 // applySource stores one source's offsets, or keeps the previous ones after an error. Offsets older than
 // MaxAge get their expiry as read time, so that they count as stale. cause is empty without a problem.
-func (ex *externalSources) applySource(a sourceResult) (cause, text string) {
+func (ex *externalSources) applySource(p *poll, a sourceResult) (cause, text string) {
 	name := a.reader.Name
 	if ex.conflicts[name] {
 		ex.groups.removeExternal(name)
@@ -178,7 +178,7 @@ func (ex *externalSources) applySource(a sourceResult) (cause, text string) {
 		}
 		offsets.Put(key, model.ReadAt(model.Commit{Offset: a.content.Offsets[key], LeaderEpoch: -1}, min(a.readAt, expires)))
 	}
-	g.UnknownPartitions = ex.unknownPartitions(a.content.Offsets, g.UnknownPartitions)
+	g.UnknownPartitions = ex.unknownPartitions(p, a.content.Offsets, g.UnknownPartitions)
 	g.Offsets, g.OffsetsRead = offsets, model.ReadAt(struct{}{}, a.readAt)
 	return cause, text
 }
@@ -190,20 +190,41 @@ const maxUnknownPartitions = 100
 // partition may just have been created, so one that is not in previous waits for fresh metadata.
 //
 // Only TopicExclude silences a topic, since a misspelled name would not match TopicInclude.
-func (ex *externalSources) unknownPartitions(offsets map[model.PartitionKey]model.Offset, previous []model.PartitionKey) (unknown []model.PartitionKey) {
+func (ex *externalSources) unknownPartitions(p *poll, offsets map[model.PartitionKey]model.Offset, previous []model.PartitionKey) (unknown []model.PartitionKey) {
 	for key := range offsets {
 		if !ex.topology.exists(key) && matchesFilters(key.Topic, nil, ex.config.TopicExclude) {
 			unknown = append(unknown, key)
 		}
 	}
 	slices.SortFunc(unknown, model.PartitionKey.Compare)
+	unknown = unknown[:min(len(unknown), maxUnknownPartitions)]
+	created := ex.createdTopics(p, unknown, previous)
 	var confirmed []model.PartitionKey
-	for _, key := range unknown[:min(len(unknown), maxUnknownPartitions)] {
-		if ex.topology.refreshed() || slices.Contains(previous, key) {
+	for _, key := range unknown {
+		isUnlistedNow := ex.topology.refreshed() && !created[key.Topic]
+		if isUnlistedNow || slices.Contains(previous, key) {
 			confirmed = append(confirmed, key)
 		} else {
 			ex.topology.invalidate()
 		}
 	}
 	return confirmed
+}
+
+// createdTopics returns the topics of newly unknown partitions that were created after this poll had read the metadata.
+func (ex *externalSources) createdTopics(p *poll, unknown, previous []model.PartitionKey) map[string]bool {
+	var unlisted []string
+	for _, key := range unknown {
+		isListed := ex.topology.exists(model.PartitionKey{Topic: key.Topic})
+		if ex.topology.refreshed() && !isListed && !slices.Contains(previous, key) && ex.topology.includes(key.Topic) {
+			unlisted = append(unlisted, key.Topic)
+		}
+	}
+	created := map[string]bool{}
+	for _, answers := range p.askAllBrokers(unlisted) {
+		for topic, answer := range answers {
+			created[topic] = created[topic] || answer == topicExists
+		}
+	}
+	return created
 }

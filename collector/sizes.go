@@ -28,7 +28,7 @@ type sizeReader struct {
 	readAt       time.Time                                  // of all sizes
 	failedAt     map[model.BrokerID]time.Time               // brokers whose last request failed
 	dirs         map[model.BrokerID]map[string]model.Volume // snapshots share the inner maps
-	hiddenTopics []string                                   // in DescribeLogDirs but not in Metadata
+	hiddenTopics []string                                   // sorted; in DescribeLogDirs, and denied by name
 }
 
 func newSizeReader(config *Config, client *kgo.Client, brokers *brokerInfo, top *topology) *sizeReader {
@@ -209,13 +209,18 @@ type dirsResponse struct {
 // readLogDirs updates the volumes and returns the sizes of leader replicas.
 func (sr *sizeReader) readLogDirs(p *poll, work map[model.BrokerID]kadm.TopicsSet) map[*partition]model.Read[model.SizeRead] {
 	sizes, hidden := map[*partition]model.Read[model.SizeRead]{}, map[string]bool{}
+	confirmed := sr.hiddenTopics
 	for _, o := range fanOutIsolated(p, work, sr.describeLogDirs) {
 		if b := p.brokers[o.broker.id]; b.failed != nil { // failed earlier, so nothing was sent
 			p.problems.add(model.StageLogDirs, b.failed, scope{broker: b})
 			continue
 		}
 		found := p.sticky.reset(model.StageLogDirs, o.broker.id)
-		if err := cmp.Or(o.err, sr.checkDirsPresent(o.broker, o.result, o.work == nil)); err != nil {
+		err := o.err
+		if err == nil {
+			err = sr.checkDirsPresent(p, o.broker, o.result, o.work == nil)
+		}
+		if err != nil {
 			found.add(model.StageLogDirs, err, scope{broker: o.broker})
 			sr.failedAt[o.broker.id] = time.Now()
 			continue
@@ -226,7 +231,9 @@ func (sr *sizeReader) readLogDirs(p *poll, work map[model.BrokerID]kadm.TopicsSe
 		}
 		sr.applyDirs(o.broker, o.result, o.work == nil)
 		if o.work == nil {
-			sr.addHiddenTopics(p, o.result, hidden)
+			if err := sr.addHiddenTopics(p, o.broker, o.result, confirmed, hidden); err != nil {
+				found.add(model.StageLogDirs, err, scope{broker: o.broker})
+			}
 			sr.hiddenTopics = slices.Sorted(maps.Keys(hidden))
 		}
 		sr.addLeaderSizes(o.broker.id, o.result, sizes)
@@ -245,28 +252,66 @@ func (sr *sizeReader) addLeaderSizes(broker model.BrokerID, response dirsRespons
 	}
 }
 
-// addHiddenTopics adds the topics that a broker stores but Metadata omits for lack of an ACL;
-// DescribeLogDirs does not filter by topic ACLs. Previously known topics are skipped, since they
-// may be being deleted.
-func (sr *sizeReader) addHiddenTopics(p *poll, response dirsResponse, hidden map[string]bool) {
+// addHiddenTopics adds the topics that a broker stores and denies. DescribeLogDirs does not filter by topic ACLs, but
+// Metadata also lacks a stored topic that was just created or deleted, so the broker must confirm the denial once.
+func (sr *sizeReader) addHiddenTopics(p *poll, b *brokerClient, response dirsResponse, confirmed []string, hidden map[string]bool) error {
+	var unconfirmed []string
+	for topic := range sr.unlistedTopics(response) {
+		if _, isConfirmed := slices.BinarySearch(confirmed, topic); isConfirmed || hidden[topic] {
+			hidden[topic] = true
+		} else {
+			unconfirmed = append(unconfirmed, topic)
+		}
+	}
+	answers, err := askExistence(p.ctx, b, p.now, unconfirmed)
+	for topic, answer := range answers {
+		if answer == topicDenied {
+			hidden[topic] = true
+		}
+		if answer == topicExists {
+			sr.topology.invalidate()
+		}
+	}
+	return err
+}
+
+// unlistedTopics returns the topics that match the filters, and that a broker stores although the last Metadata lacks them.
+func (sr *sizeReader) unlistedTopics(response dirsResponse) map[string]bool {
+	topics := map[string]bool{}
 	for _, v := range response.volumes {
 		for key := range v.Replicas {
-			_, known := p.before.Topics[key.Topic]
-			_, other := sr.topology.otherShard[key.Topic]
-			if sr.topology.topics[key.Topic] == nil && !known && !other && sr.config.watchesTopic(key.Topic, platform.HasInternalName(key.Topic)) {
-				hidden[key.Topic] = true
+			_, isOfOtherShard := sr.topology.otherShard[key.Topic]
+			if sr.topology.topics[key.Topic] == nil && !isOfOtherShard && sr.topology.includes(key.Topic) {
+				topics[key.Topic] = true
 			}
 		}
 	}
+	return topics
 }
 
 const errNoLogDirs kafkaconn.EmptyResponseError = "the broker returned no log dirs; the Describe ACL on the cluster may be missing"
 
 // checkDirsPresent returns an error if a response is empty for lack of an ACL, or if a broker that must have log dirs
 // returned none. all says that every replica was requested; a few new ones may not exist yet.
-func (sr *sizeReader) checkDirsPresent(b *brokerClient, response dirsResponse, all bool) error {
+func (sr *sizeReader) checkDirsPresent(p *poll, b *brokerClient, response dirsResponse, all bool) error {
+	if err := sr.explainEmptyDirs(b, response, all, true); err == nil {
+		return nil // The response is fine whatever the broker hosts.
+	}
+	var hosted []string
+	for _, part := range sr.topology.parts.All() {
+		if slices.Contains(part.Replicas, b.id) {
+			hosted = append(hosted, part.Key.Topic)
+		}
+	}
+	// The broker's topics may have been deleted since the last Metadata. Without an answer, they count as present.
+	answers, _ := askExistence(p.ctx, b, p.now, hosted)
+	stillHosts := slices.ContainsFunc(hosted, func(topic string) bool { return answers[topic] != topicAbsent })
+	return sr.explainEmptyDirs(b, response, all, stillHosts)
+}
+
+// explainEmptyDirs is checkDirsPresent for a broker of which it is known whether it hosts replicas.
+func (sr *sizeReader) explainEmptyDirs(b *brokerClient, response dirsResponse, all, hosts bool) error {
 	_, failedBefore := sr.failedAt[b.id]
-	hosts := slices.ContainsFunc(sr.topology.parts.All(), func(part *partition) bool { return slices.Contains(part.Replicas, b.id) })
 	switch {
 	case sr.brokers.vendor(b.id).DeniesLogDirs(response.dirs, b.versions, hosts && (all || failedBefore)):
 		return fmt.Errorf("the broker listed none of its replicas: %w", kerr.ClusterAuthorizationFailed)

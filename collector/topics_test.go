@@ -181,12 +181,14 @@ func TestHiddenTopicsAreCounted(t *testing.T) {
 	less := f.metadata()
 	less.Topics = slices.DeleteFunc(less.Topics, func(m kmsg.MetadataResponseTopic) bool { return *m.Topic != "open" })
 	end := f.respond(kmsg.Metadata, func(kmsg.Request) kmsg.Response { return less })
+	denial := f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "closed", Err: kerr.TopicAuthorizationFailed, Count: -1})
 	c := newCollector(t, config)
 	now := clock()
 	if s := pollOK(t, c, now); !slices.Equal(s.TopicsHidden, []string{"closed"}) || len(s.Topics) != 1 {
 		t.Errorf("%v hidden, %d there", s.TopicsHidden, len(s.Topics))
 	}
 	end()
+	denial.Remove()
 	pollOK(t, c, now)
 	f.deleteTopic("closed") // a topic that was known is gone, not hidden
 	for range 3 {

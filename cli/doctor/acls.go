@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"context"
-	"slices"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/positions"
@@ -27,7 +26,7 @@ type aclCheck struct {
 
 func (c *aclCheck) run(ctx context.Context) (results []diagnosis.Result) {
 	missing := acl.Denied(c.snap.Problems)
-	c.addHidden(ctx, missing)
+	missing.AddHidden(c.snap)
 	c.addUnlisted(ctx, missing, acl.DescribeTopics, len(c.snap.Topics))
 	c.addUnlisted(ctx, missing, acl.DescribeGroups, c.snap.GroupsSeen)
 	c.addTopicConfigs(ctx, missing)
@@ -60,16 +59,6 @@ func (c *aclCheck) denies(ctx context.Context, a acl.ACL, name string) bool {
 		c.warnings = append(c.warnings, warning(diagnosis.ACLs, diagnosis.NoResponse, "could not test "+a.Name+": "+err.Error(), ""))
 	}
 	return denied
-}
-
-// addHidden adds the hidden groups and topics. A topic also looks hidden while it is created or
-// deleted, so the broker must confirm one of the first few.
-func (c *aclCheck) addHidden(ctx context.Context, missing acl.Missing) {
-	missing.Add(acl.DescribeGroups, c.snap.GroupsHidden...)
-	topics := c.snap.TopicsHidden
-	if slices.ContainsFunc(topics[:min(len(topics), maxNames)], func(name string) bool { return c.denies(ctx, acl.DescribeTopics, name) }) {
-		missing.Add(acl.DescribeTopics, topics...)
-	}
 }
 
 // addUnlisted adds a Describe ACL if nothing is visible for lack of it. ACLs for single names or
