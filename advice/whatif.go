@@ -28,6 +28,8 @@ type Question struct {
 	Release map[model.BrokerID]model.Release
 	// Consumed is set if a group reads the topic, even one without a committed offset; see Consumed.
 	Consumed bool
+	// NotFound is set if the brokers say that the topic does not exist.
+	NotFound bool
 	// Usage has the readers' habits, and WithoutMembers the groups that have no members now.
 	Usage          readers.Topic
 	WithoutMembers map[string]bool
@@ -50,6 +52,8 @@ type Outcome struct {
 	Empties bool
 	// Notes name the earlier lags that exceed the new limits, and what was assumed.
 	Notes []string
+	// NotFound is set if the brokers say that the topic does not exist. Unsure then says only that.
+	NotFound bool
 }
 
 // RetentionCheck is the predicted effect of the next retention check on one partition.
@@ -171,6 +175,10 @@ type Smallest struct {
 // what each group would lose then or later.
 func WhatIf(q Question, logs []forecast.Log, now model.Instant) Outcome {
 	out := Outcome{Topic: q.Topic, Changes: q.Changes}
+	if q.NotFound {
+		out.NotFound, out.Unsure = true, []string{"no such topic exists"}
+		return out
+	}
 	if len(logs) == 0 {
 		out.Unsure = append(out.Unsure, "no such topic is known, or its offsets or config could not be read")
 	}

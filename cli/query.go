@@ -113,6 +113,9 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 		return q.check(ctx, b)
 	case whatIfCommand:
 		out, err := b.WhatIf(ctx, trials, q.factor)
+		if q.fromFile != "" { // The file describes what the cluster should have, whereas a missing --topic is a mistake.
+			out = out.AllowingNewTopics()
+		}
 		return q.printer(out), out.Exit, err
 	default:
 		if q.outage > 0 {

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -81,7 +82,7 @@ func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock 
 		Predictor: newPredictor(), Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
 		Address: cfg.address(),
 	}))
-	r.logs = newLogReader(source, r.engine)
+	r.logs = newLogReader(source, r.engine, r.now)
 	state := view.NewState(cfg.Metrics.MaxPairs)
 	state.Settings, state.OverridesFailing = alerts.Settings(), r.overridesFailing()
 	r.current.Store(state)
@@ -125,9 +126,13 @@ func (r *Runtime) view() *view.View {
 }
 
 // newLogReader returns the reader behind whatif, the only route that waits for brokers.
-func newLogReader(source Source, current func() *engine.Engine) *query.LogReader {
-	return &query.LogReader{
+func newLogReader(source Source, current func() *engine.Engine, now func() model.Instant) *query.LogReader {
+	reader := &query.LogReader{
 		Engine: current, Lookup: source.AwaitRecordTimes, Timeout: minPollTimeout,
 		SegmentsTimeout: minPollTimeout * 3 / 4, // slow lookups must leave time for the cutoffs
 	}
+	if finder, ok := source.(topicFinder); ok {
+		reader.LacksTopic = func(ctx context.Context, topic string) bool { return finder.LacksTopic(ctx, now, topic) }
+	}
+	return reader
 }

@@ -26,3 +26,8 @@ type Source interface {
 	// Requests returns the number of requests sent to brokers since startup, by API name.
 	Requests() map[string]int64
 }
+
+// topicFinder is a Source that can ask the brokers whether a topic does not exist. Without that, whatif cannot tell.
+type topicFinder interface {
+	LacksTopic(ctx context.Context, now func() model.Instant, topic string) bool
+}

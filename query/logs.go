@@ -13,18 +13,32 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 )
 
-// LogReader sends the timestamp lookups that whatif needs. It serves one query at a time, which
+// LogReader sends the requests that whatif needs. It serves one query at a time, which
 // bounds the load that clients of the API can put on brokers.
 type LogReader struct {
 	// Engine returns the engine of the present cluster.
 	Engine func() *engine.Engine
 	Lookup engine.LookupFunc
+	// LacksTopic reports whether the brokers say that a topic does not exist. It may be nil.
+	LacksTopic func(ctx context.Context, topic string) bool
 	// Timeout bounds all lookups of one query.
 	Timeout time.Duration
 	// SegmentsTimeout is the part of Timeout that may be spent on locating segments. Zero skips that.
 	SegmentsTimeout time.Duration
 
 	mu sync.Mutex
+}
+
+// lacks reports whether the brokers say that a topic does not exist.
+func (r *LogReader) lacks(ctx context.Context, topic string) bool {
+	if r.LacksTopic == nil {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+	return r.LacksTopic(ctx, topic)
 }
 
 // read returns a topic's logs after locating their segments and the first record that survives the

@@ -65,6 +65,10 @@ func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogR
 	if r.Report == nil {
 		return advice.WhatIf(q, nil, now)
 	}
+	if _, isWatched := r.Snapshot.Topics[topic]; !isWatched && logs.lacks(ctx, topic) {
+		q.NotFound = true
+		return advice.WhatIf(q, nil, now)
+	}
 	q.Seen, q.Usage = r.Habits.LargestLag(topic), r.Habits.Readers(topic, r.Snapshot, r.Report)
 	q.WithoutMembers = map[string]bool{}
 	for i := range r.Verdicts {

@@ -142,7 +142,10 @@ func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check,
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each
 // partition.
 func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
-	logs := &query.LogReader{Engine: func() *engine.Engine { return c.engine }, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout}
+	logs := &query.LogReader{
+		Engine: func() *engine.Engine { return c.engine }, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: c.pollTimeout,
+		LacksTopic: func(ctx context.Context, topic string) bool { return c.core.Collector.LacksTopic(ctx, now, topic) },
+	}
 	var out []advice.Outcome
 	for _, t := range trials {
 		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, t.Topic, t.Changes, factor))

@@ -26,6 +26,7 @@ type Outcome struct {
 	Disk       DiskReturn       `json:"disk"`
 	Empties    bool             `json:"empties_topic,omitempty"` // see advice.Outcome
 	Notes      []string         `json:"notes,omitempty"`         // see advice.Outcome
+	NotFound   bool             `json:"not_found,omitempty"`     // see advice.Outcome
 }
 
 // RetentionCheck is the predicted effect of the next retention check on one partition.
@@ -80,21 +81,43 @@ type DiskReturn struct {
 func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 	out := WhatIf{Topics: []Outcome{}}
 	for _, o := range outcomes {
-		one := outcomeOf(o, factor)
-		out.Topics = append(out.Topics, one)
-		switch {
-		case len(one.Losing) > 0:
-			out.Exit = ExitRisk
-		case len(one.Unsure) > 0 && out.Exit == ExitSafe:
-			out.Exit = ExitUnsure
-		}
+		out.add(outcomeOf(o, factor))
 	}
 	return out
 }
 
+func (a *WhatIf) add(o Outcome) {
+	a.Topics = append(a.Topics, o)
+	switch {
+	case len(o.Losing) > 0:
+		a.Exit = ExitRisk
+	case len(o.Unsure) > 0 && a.Exit == ExitSafe:
+		a.Exit = ExitUnsure
+	}
+}
+
+// AllowingNewTopics returns the result in which a topic that does not exist is one that is yet to be created. Such a topic
+// has no records to lose, and so does not affect the exit code.
+func (a WhatIf) AllowingNewTopics() WhatIf {
+	if !slices.ContainsFunc(a.Topics, func(o Outcome) bool { return o.NotFound }) {
+		return a
+	}
+	var out WhatIf
+	for _, o := range a.Topics {
+		if o.NotFound {
+			o.Unsure = []string{}
+		}
+		out.add(o)
+	}
+	return out
+}
+
+// isNew reports whether AllowingNewTopics has accepted that the topic does not exist.
+func (o Outcome) isNew() bool { return o.NotFound && len(o.Unsure) == 0 }
+
 func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	out := Outcome{
-		Topic: o.Topic, Empties: o.Empties, Notes: o.Notes, Changes: []string{}, Partitions: []RetentionCheck{}, Losing: []Loss{},
+		Topic: o.Topic, Empties: o.Empties, Notes: o.Notes, NotFound: o.NotFound, Changes: []string{}, Partitions: []RetentionCheck{}, Losing: []Loss{},
 		Safe: append([]string{}, o.Safe...), Unsure: append([]string{}, o.Unsure...),
 		Smallest: Smallest{
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),

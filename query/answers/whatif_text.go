@@ -18,7 +18,8 @@ import (
 // ordered by their first loss. Of many topics with the same kind of outcome, it describes only the first.
 func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 	p := newPrinter(w)
-	byFirstLoss := sortedBy(a.Topics, func(a, b Outcome) int { return cmp.Compare(a.firstLoss(), b.firstLoss()) })
+	existing, newTopics := a.splitNew()
+	byFirstLoss := sortedBy(existing, func(a, b Outcome) int { return cmp.Compare(a.firstLoss(), b.firstLoss()) })
 	for _, alike := range human.Fold(byFirstLoss, Outcome.kind) {
 		o := alike[0]
 		o.writeHeading(p, foldMessages(o.Unsure))
@@ -47,7 +48,27 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 				human.Count(len(others), "other topic"), human.List(others, maxNames), o.Topic, useDetail)
 		}
 	}
+	writeNewTopics(p, human.List(newTopics, maxNames))
 	return p.finish(a.verdict())
+}
+
+// splitNew returns the outcomes of the topics that are not new, and the names of the others.
+func (a WhatIf) splitNew() (existing []Outcome, newTopics []string) {
+	for _, o := range a.Topics {
+		if o.isNew() {
+			newTopics = append(newTopics, o.Topic)
+		} else {
+			existing = append(existing, o)
+		}
+	}
+	return existing, newTopics
+}
+
+func writeNewTopics(p *printer, names string) {
+	if names != "" {
+		p.section()
+		p.linef("New topics, which the cluster does not have yet: %s", names)
+	}
 }
 
 // outcomeKind is what topics share if one stands for all.
@@ -65,7 +86,8 @@ func (o Outcome) kind() outcomeKind {
 // Table writes every partition and group, with exact offsets, times and sizes.
 func (a WhatIf) Table(w io.Writer) error {
 	p := newPrinter(w)
-	for _, o := range a.Topics {
+	existing, newTopics := a.splitNew()
+	for _, o := range existing {
 		o.writeHeading(p, o.Unsure)
 		o.writePartitions(p)
 		var rows [][]string
@@ -87,6 +109,7 @@ func (a WhatIf) Table(w io.Writer) error {
 		p.lines("note: ", o.Notes)
 		o.Smallest.write(p, fmt.Sprintf("%d ms", o.Smallest.LargestLagMs))
 	}
+	writeNewTopics(p, strings.Join(newTopics, ", "))
 	return p.finish(a.verdict())
 }
 

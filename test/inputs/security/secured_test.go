@@ -40,12 +40,20 @@ type secured struct {
 
 func newSecured(t *testing.T) *secured {
 	t.Helper()
+	const createsTopics = false
+	return startSecured(t, createsTopics)
+}
+
+// startSecured is newSecured with a value for auto.create.topics.enable.
+func startSecured(t *testing.T, createsTopics bool) *secured {
+	t.Helper()
 	s := &secured{ca: newAuthority(t, "ca"), binary: endtoend.Build(t)}
 	server := s.ca.sign(t, "broker")
 	s.sasl = net.JoinHostPort("127.0.0.1", strconv.Itoa(kafkatest.FreePort(t)))
 	s.mutual = net.JoinHostPort("127.0.0.1", strconv.Itoa(kafkatest.FreePort(t)))
 	further := "SASL://" + s.sasl + ",MUTUAL://" + s.mutual
 	s.Cluster = kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
+		"auto.create.topics.enable":            strconv.FormatBool(createsTopics),
 		"listeners+":                           further,
 		"advertised.listeners+":                further,
 		"listener.security.protocol.map+":      "SASL:SASL_SSL,MUTUAL:SSL",
