@@ -25,7 +25,7 @@ func Duration(text string) (time.Duration, error) {
 		if n.Sign() == 0 {
 			return 0, nil
 		}
-		return 0, invalid(text, "has no unit", "a duration such as "+text+"s (units: ms, s, m, h, d, w)")
+		return 0, lacksUnit(text, "s")
 	}
 	sum, err := nanoseconds(text)
 	if err != nil {
@@ -45,6 +45,19 @@ func PositiveDuration(text string) (time.Duration, error) {
 		return 0, invalid(text, "is less than 1ms", "a positive duration such as 30s, 6h or 7d")
 	}
 	return d, err
+}
+
+// Outage is [PositiveDuration], but suggests days for a number without a unit.
+func Outage(text string) (time.Duration, error) {
+	text = strings.TrimSpace(text)
+	if n, ok := exact(text); ok && n.Sign() > 0 {
+		return 0, lacksUnit(text, "d")
+	}
+	return PositiveDuration(text)
+}
+
+func lacksUnit(number, likelyUnit string) error {
+	return invalid(number, "has no unit", "a duration such as "+number+likelyUnit+" (units: ms, s, m, h, d, w)")
 }
 
 // NonNegativeDuration reads a [Duration] of 0 or more.

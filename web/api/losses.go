@@ -3,6 +3,7 @@ package api
 import (
 	"io"
 	"net/http"
+	"slices"
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/jsonstream"
@@ -11,6 +12,7 @@ import (
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
+	"kafka-retention-exporter/web/search"
 )
 
 // jsonLosses is the body of /api/v1/losses. Offset ranges include "from" and exclude "to".
@@ -83,16 +85,18 @@ type jsonSkipped struct {
 	Rewind        string     `json:"rewind_command,omitempty"`
 }
 
-// ServeLosses lists the loss records, optionally those of some groups, topics or owners.
+// ServeLosses lists the loss records, optionally those of some groups, topics or owners, or those that a search finds.
 func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
-	params, err := readParams(req, nil, []string{"group", "topic", "owner"})
+	params, err := readParams(req, nil, []string{"group", "topic", "owner", "q"})
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	v := s.View()
 	topics := model.Select(params["topic"]...)
-	losses := v.SelectLosses(model.Select(params["group"]...), topics, ownersIn(params))
+	named := v.SelectLosses(model.Select(params["group"]...), topics, ownersIn(params))
+	words := search.Parse(params["q"])
+	losses := slices.DeleteFunc(named, func(r *losses.Record) bool { return !words.Finds(r.Group, r.Topic) })
 	body := jsonLosses{Part: partJSON(v.Part), Losses: []jsonLoss{}, Incomplete: v.LossesIncomplete(topics)}
 	for _, plan := range v.RewindPlans(losses) {
 		body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(plan.Group), wording.RewindCommand(plan), len(plan.Gaps) > 0})

@@ -110,7 +110,7 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 		return nil, err
 	}
 	topics := model.Select(params["topic"]...)
-	switch outage, err := param(params, "outage", 0, input.PositiveDuration); {
+	switch outage, err := param(params, "outage", 0, input.Outage); {
 	case err != nil:
 		return nil, err
 	case outage == 0:

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/web/search"
 )
 
 // noSeverity is the severity of a verdict without an alert.
@@ -25,6 +26,7 @@ type selection struct {
 	query.Filter
 	// An empty list selects all.
 	severities, owners []string
+	search             search.Search
 }
 
 func readSelection(req *http.Request) (s selection, err error) {
@@ -32,7 +34,7 @@ func readSelection(req *http.Request) (s selection, err error) {
 	if slices.ContainsFunc(req.URL.Query()["urgency"], func(value string) bool { return value != "" }) {
 		return s, errors.New("urgency: this parameter does not exist; use severity, which is critical, warning, info or none")
 	}
-	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "owner"))
+	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "owner", "q"))
 	if err != nil {
 		return s, err
 	}
@@ -41,6 +43,7 @@ func readSelection(req *http.Request) (s selection, err error) {
 		return s, err
 	}
 	s.owners = ownersIn(params)
+	s.search = search.Parse(params["q"])
 	s.Filter, err = query.ParseFilter(params)
 	return s, err
 }
@@ -68,7 +71,7 @@ func (s selection) subject(v *view.View, group, topic string) bool {
 	if !s.SelectsGroup(view.LabelValue(group)) || !s.Selects("", view.LabelValue(topic)) {
 		return false
 	}
-	if !v.IsOwnedBy(s.owners, group, topic) {
+	if !v.IsOwnedBy(s.owners, group, topic) || !s.search.Finds(group, topic) {
 		return false
 	}
 	return len(s.severities) == 0 || slices.Contains(s.severities, cmp.Or(string(verdict.SeverityOf(v.Verdicts, group, topic)), noSeverity))
