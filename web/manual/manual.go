@@ -3,6 +3,7 @@
 package manual
 
 import (
+	"cmp"
 	_ "embed" // for go:embed
 	"html/template"
 	"io"
@@ -60,17 +61,38 @@ func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 	}
 	source, err := s.markdown(name)
 	if err != nil {
-		http.NotFound(w, req)
+		NotFound(w, req)
 		return
 	}
-	httpcache.ServeUncached(w, req, http.StatusOK, "text/html; charset=utf-8", func(to io.Writer) error {
-		p, err := render(source, func(link string) (string, bool) { return s.resolve(name, link) })
+	serve(w, req, http.StatusOK, source, func(link string) (string, bool) { return s.resolve(name, link) })
+}
+
+// notFoundText has links that are relative to the status page.
+const notFoundText = `# Page not found
+
+This exporter has no page at this address. Go to the [status page](), the [manual](docs/) or the [runbooks](runbooks/).
+`
+
+// NotFound responds with 404, and a page that links back.
+func NotFound(w http.ResponseWriter, req *http.Request) {
+	serve(w, req, http.StatusNotFound, []byte(notFoundText), func(link string) (string, bool) { return rootAbove(req) + link, true })
+}
+
+func serve(w http.ResponseWriter, req *http.Request, code int, source []byte, resolve resolver) {
+	httpcache.ServeUncached(w, req, code, "text/html; charset=utf-8", func(to io.Writer) error {
+		p, err := render(source, resolve)
 		if err != nil {
 			return err
 		}
-		p.Root = rootOf(name)
+		p.Root = rootAbove(req)
 		return pageTemplate.Execute(to, p)
 	})
+}
+
+// rootAbove returns the relative URL that leads from a request's address to the status page.
+func rootAbove(req *http.Request) string {
+	folders := strings.Count(strings.TrimPrefix(req.URL.EscapedPath(), "/"), "/")
+	return cmp.Or(strings.Repeat("../", folders), "./")
 }
 
 // rootOf returns the relative URL that leads from the named page of a section to the status page.
