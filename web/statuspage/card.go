@@ -73,7 +73,7 @@ func (s scene) newCard(r *row) card {
 }
 
 func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
-	c.Topics = append(c.Topics, link{topicName(v.Topic), s.narrowedURL(func(f *filter) { f.Groups, f.Topics = model.Select(v.Group), model.Select(v.Topic) })})
+	c.Topics = append(c.Topics, link{topicName(v.Topic), s.readerURL(v.Group, v.Topic)})
 	if hasRaise := text.RaiseWords != "" || s.extensions[v.Topic] != nil; hasRaise && !s.isList && !s.hasPlan {
 		c.OtherSentences = appendNew(c.OtherSentences, outputTopicsNote)
 	}

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/web/search"
 )
 
 // filter selects groups, topics and partitions. Any value of a field matches, and an empty field matches all.
@@ -66,6 +67,11 @@ func (f filter) isOnlyBySeverity() bool {
 	return !f.Any()
 }
 
+// isByVerdict reports whether f has a condition that only a row can meet.
+func (f filter) isByVerdict() bool {
+	return len(f.Causes)+len(f.Severities)+len(f.States)+len(f.Risks) > 0
+}
+
 // Search returns the text of the search field.
 func (f filter) Search() string { return firstOf(f.Searches) }
 
@@ -119,9 +125,9 @@ func (f filter) groupsOf(s scene) []*row {
 
 // topics returns the topic rows whose names, owner and cause match.
 func (f filter) topics(all []*row) (out []*row) {
-	found := f.search()
+	words := search.Parse(f.Searches)
 	for _, r := range all {
-		named := f.Groups.Matches(r.Group) && f.Topics.Matches(r.Topic) && found(r.searchText)
+		named := f.Groups.Matches(r.Group) && f.Topics.Matches(r.Topic) && words.FindsText(r.searchText)
 		owned := len(f.Owners) == 0 || slices.ContainsFunc(r.owners, f.Owners.Matches)
 		if named && owned && f.Causes.Matches(string(r.Cause)) {
 			out = append(out, r)
@@ -152,19 +158,6 @@ func (f filter) withPartitions(v *view.View, topics []*row) (out []*row) {
 // withSeverity returns the group rows with a wanted severity.
 func (f filter) withSeverity(all []*row) []*row {
 	return slices.DeleteFunc(slices.Clone(all), func(g *row) bool { return !f.Severities.Matches(severityName(g.Severity)) })
-}
-
-// search returns whether a text in lower case has all the words of one of the searches.
-func (f filter) search() func(text string) bool {
-	var searches [][]string
-	for _, search := range f.Searches {
-		searches = append(searches, strings.Fields(strings.ToLower(search)))
-	}
-	return func(text string) bool {
-		isMissing := func(word string) bool { return !strings.Contains(text, word) }
-		isFound := func(words []string) bool { return !slices.ContainsFunc(words, isMissing) }
-		return len(searches) == 0 || slices.ContainsFunc(searches, isFound)
-	}
 }
 
 // selectsPartition takes a partition's forecast, the verdict on its topic, and its own first risk.

@@ -1,9 +1,6 @@
 package statuspage
 
 import (
-	"slices"
-	"strings"
-
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 )
@@ -29,6 +26,7 @@ type findingKind struct {
 	Topics   string
 	Findings []findingText
 	More     int
+	AllURL   string // of the JSON
 }
 
 type findingText struct {
@@ -71,19 +69,16 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 			}
 			shown = append(shown, findingText{f, s.changeOf(id, f.Topic, changesLimit, patches...)})
 		}
-		list.Kinds = append(list.Kinds, findingKind{kind, len(found), human.List(topics, namedFindings), shown, len(found) - len(shown)})
+		var inJSON filter
+		if len(topics) <= namesInLink {
+			inJSON.Topics = topics
+		}
+		list.Kinds = append(list.Kinds, findingKind{
+			Kind: kind, Count: len(found), Topics: human.List(topics, namedFindings),
+			Findings: shown, More: len(found) - len(shown), AllURL: apiURL("check", inJSON),
+		})
 	}
 	return list
-}
-
-// findingTopics returns whether the list shows a topic's findings: if a listed group reads it, or if the filter
-// selects it by name alone.
-func (f filter) findingTopics(groups ...[]*row) func(topic string) bool {
-	read := topicsOf(slices.Concat(groups...))
-	isByName, found := f.isOnlyByTopicName(), f.search()
-	return func(topic string) bool {
-		return read[topic] || isByName && f.Topics.Matches(topic) && found(strings.ToLower(nameText(topic)))
-	}
 }
 
 func topicsOf(groups []*row) map[string]bool {

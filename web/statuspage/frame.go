@@ -10,6 +10,7 @@ import (
 // frame is the data of the header.
 type frame struct {
 	MetricsPath string
+	JSONURL     string // of the forecasts that the page is about
 	Title       string
 	Headline    string
 	Part        string // empty if the exporter watches the whole cluster
@@ -22,7 +23,7 @@ type frame struct {
 func (p *Pages) frame(v *view.View, title string) frame {
 	f := frame{
 		MetricsPath: strings.TrimPrefix(p.cfg.MetricsPath, "/"), Title: title, Good: v.Up(), Headline: headline(v),
-		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Part: wording.PartNotice(v.Part),
+		Refresh: max(1, int(p.cfg.PollInterval.Seconds())), Part: wording.PartNotice(v.Part), JSONURL: apiURL("forecasts", filter{}),
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		f.Polled = formatTime(at)

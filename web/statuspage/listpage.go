@@ -47,10 +47,12 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	if len(q.Groups) > 0 { // a group that was asked for by name is not set apart
 		apart = nil
 	}
-	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
+	matching := q.groupsOf(s)
+	listed := s.listingOf(q.filter, q.withSeverity(matching))
+	inUse, abandoned := splitGroups(matching, apart)
 	named, namedApart := splitGroups(filter{Groups: q.Groups, Topics: q.Topics, Owners: q.Owners}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest. So do those after an expiry.
-	losses := slices.DeleteFunc(s.SelectLosses(q.Groups, q.Topics, q.Owners), func(r *losses.Record) bool {
+	losses := slices.DeleteFunc(listed.losses(), func(r *losses.Record) bool {
 		return apart[r.Group] || r.OnlyListed() || r.Uncounted > 0
 	})
 	tiles := tilesOf(q, inUse)
@@ -70,15 +72,16 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		IsNarrowed:      len(inUse) < len(named),
 		UnknownURL:      q.filteredURL(func(f *filter) { f.Risks = model.Select("unknown") }),
 		Losses:          s.lossTable(losses, listLosses),
-		Protection:      s.protection(q.Groups, q.Topics),
+		Protection:      s.protection(listed),
 		Tiles:           tiles,
 		Main:            s.mainTable(q, inUse),
 		Abandoned:       s.abandonedTable(q, abandoned),
 		AbandonedGroups: len(abandoned),
 		AbandonedAlerts: slices.ContainsFunc(namedApart, func(g *row) bool { return g.Severity != "" }),
 		Unknown:         unknownRows(s.View),
-		Findings:        s.findingList(q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
+		Findings:        s.findingList(listed.hasTopic, q.harmless, otherFindings.url()),
 	}
+	page.JSONURL, page.Losses.AllURL = listed.jsonURL("forecasts"), listed.jsonURL("losses")
 	page.Remembered = s.rememberedTable(q.filter, abandonedRows, q.rememberedPage, func(n int) string {
 		other := q
 		other.rememberedPage = n
@@ -88,17 +91,6 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		page.Problems = problemRows(&s.State)
 	}
 	p.render(w, req, s.Login(), http.StatusOK, "list.html", page)
-}
-
-// narrowedURL returns the list with one more condition. It keeps the other filters, unless they would
-// hide all that the link leads to.
-func (s scene) narrowedURL(add func(*filter)) string {
-	narrowed := s.query
-	add(&narrowed.filter)
-	if s.query.Any() && len(narrowed.withSeverity(narrowed.groupsOf(s))) == 0 {
-		narrowed.filter = filter{}
-	}
-	return narrowed.filteredURL(add)
 }
 
 // option is a choice in a menu of the filter.

@@ -31,9 +31,9 @@ type lossTable struct {
 	Rewinds []link
 }
 
-// lossTable formats the first records.
+// lossTable formats the first records. The caller sets AllURL.
 func (s scene) lossTable(records []*losses.Record, limit int) lossTable {
-	table := lossTable{More: max(0, len(records)-limit), AllURL: "api/v1/losses", Incomplete: s.LossesIncomplete(nil)}
+	table := lossTable{More: max(0, len(records)-limit), Incomplete: s.LossesIncomplete(nil)}
 	shown := records[:len(records)-table.More]
 	for _, r := range shown {
 		table.Rows = append(table.Rows, newLossRow(r, s.Report.At, s.neverJoined(r.Group)))

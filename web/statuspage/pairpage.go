@@ -61,6 +61,8 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	page.Findings = s.findingList(sameTopic, false, query{filter: byName("", f.Key.Topic), harmless: true}.url())
 	otherPartition := func(r *losses.Record) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses)
+	reader := byName(f.Key.Group, f.Key.Topic)
+	page.JSONURL, page.Losses.AllURL = apiURL("forecasts", reader), apiURL("losses", reader)
 	log, known := p.logOf(f, v)
 	if known {
 		page.Projection = newProjectionChart(f, log, v.Report.At)

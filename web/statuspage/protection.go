@@ -104,28 +104,29 @@ func (t *topicFacts) rank() int {
 	return 1
 }
 
-// protection describes what concerns the selected groups and topics.
-func (s scene) protection(groups, topics model.Selection) protection {
-	facts := s.topicFacts(groups)
+// concerns reports whether the topic is listed, or was extended for a listed group or has a problem of one.
+func (t *topicFacts) concerns(listed listing) bool {
+	isListed := func(group string) bool { return listed.hasReader(group, t.Topic) }
+	isOfListed := func(p protect.Problem) bool { return isListed(p.Group) }
+	return listed.hasTopic(t.Topic) || slices.ContainsFunc(t.Groups, isListed) || slices.ContainsFunc(t.problems, isOfListed)
+}
+
+// protection describes what concerns the listed groups and topics.
+func (s scene) protection(listed listing) protection {
+	facts := s.topicFacts(listed.Groups)
 	out := protection{Mode: s.protectMode()}
 	if general := facts[""]; general != nil && out.Mode != nil {
 		out.Problems = s.protectProblems(general.problems)
 		out.Mode.StateErr = ""
 		delete(facts, "")
 	}
-	var selected []*row
-	for _, group := range groups {
-		selected = append(selected, &row{topics: ofGroup(s.topics, group)})
-	}
-	read := topicsOf(selected)
-	out.Undone = s.undoneText(func(topic string) bool { return topics.Matches(topic) && (len(groups) == 0 || read[topic]) })
+	out.Undone = s.undoneText(listed.hasTopic)
 	var raised []*topicFacts
 	noted := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(facts)) {
 		t := facts[name]
-		named := slices.ContainsFunc(t.Groups, groups.Matches) || slices.ContainsFunc(t.problems, func(p protect.Problem) bool { return groups.Matches(p.Group) })
 		switch {
-		case !topics.Matches(name) || len(groups) > 0 && !read[name] && !named:
+		case !t.concerns(listed):
 		case t.rank() > 0:
 			raised = append(raised, t)
 		case t.Note != "":
@@ -133,7 +134,7 @@ func (s scene) protection(groups, topics model.Selection) protection {
 			out.Noted++
 		}
 	}
-	out.Restore = restoreOf(raised, s.rollbackCommand(groups))
+	out.Restore = restoreOf(raised, s.rollbackCommand(listed))
 	raised = slices.DeleteFunc(raised, func(t *topicFacts) bool { return t.rank() == 1 && t.raise.Safe }) // Restore has those.
 	slices.SortStableFunc(raised, func(a, b *topicFacts) int { return cmp.Or(b.rank()-a.rank(), cmp.Compare(a.End, b.End)) })
 	for _, t := range raised[:min(len(raised), shownRaised)] {
@@ -141,7 +142,7 @@ func (s scene) protection(groups, topics model.Selection) protection {
 	}
 	out.More = len(raised) - len(out.Topics)
 	out.Notes, out.MoreNotes = topicNotes(noted)
-	out.OpenNotes = len(groups)+len(topics) > 0 || out.Mode != nil && out.Mode.DryRun
+	out.OpenNotes = len(listed.Groups)+len(listed.Topics) > 0 || out.Mode != nil && out.Mode.DryRun
 	return out
 }
 
@@ -163,7 +164,9 @@ func (s scene) undoneText(isSelected func(topic string) bool) string {
 
 // protectionOf is for the pages of a group and of a pair, which leave out a section that says nothing about them.
 func (s scene) protectionOf(group, topic string) protection {
-	if p := s.protection(model.Select(group), model.Select(topic)); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Undone != "" || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
+	f := byName(group, topic)
+	listed := s.listingOf(f, groupRows(f.topics(ofGroup(s.topics, group))))
+	if p := s.protection(listed); group != "" && (len(p.Topics) > 0 || p.Restore != nil || p.Undone != "" || p.Noted > 0 || p.Mode != nil && (!p.Mode.Known || len(p.Problems) > 0)) {
 		return p
 	}
 	return protection{}
@@ -215,7 +218,7 @@ func (s scene) higher(severity verdict.Severity, p protect.Problem) verdict.Seve
 func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	problems := s.protectProblems(t.problems)
 	out := raisedTopic{
-		Name: nameText(t.Topic), URL: s.narrowedURL(func(f *filter) { f.Topics = model.Select(t.Topic) }), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
+		Name: nameText(t.Topic), URL: s.topicURL(t.Topic), Level: "level-" + severityName(cmp.Or(t.severity, alertconfig.Info)), Note: t.Note,
 		Problems: problems[:min(len(problems), shownProblems)], MoreProblems: max(0, len(problems)-shownProblems), Raise: t.raise,
 	}
 	if t.Extended {
@@ -224,11 +227,24 @@ func (s scene) raisedTopic(t *topicFacts) raisedTopic {
 	return out
 }
 
-// rollbackCommand returns the dry run for the topics of the only selected group, or else for all topics.
-func (s scene) rollbackCommand(groups model.Selection) string {
-	var group string
-	if len(groups) == 1 {
-		group = groups[0]
+// rollbackCommand returns the dry run for the only selected group, or else for all topics. If that would restore a topic
+// which the filter hides, it names the topics.
+func (s scene) rollbackCommand(listed listing) string {
+	group := listed.Group()
+	read := topicsOf(groupRows(ofGroup(s.topics, group)))
+	var options []string
+	coversHidden := false
+	for _, r := range s.Raises {
+		switch {
+		case !r.Safe:
+		case listed.hasTopic(r.Topic):
+			options = append(options, "--topic="+r.Topic)
+		case group == "" || read[r.Topic]:
+			coversHidden = true
+		}
+	}
+	if coversHidden && len(options) > 0 {
+		return wording.RollbackCommand("", s.Address).With(options...).Line(wording.NoLogin)
 	}
 	return wording.RollbackCommand(group, s.Address).Line(wording.NoLogin)
 }

@@ -99,6 +99,9 @@ func (q query) filteredURL(change func(*filter)) string {
 	return query{filter: q.filter, Sort: q.Sort, harmless: q.harmless}.url()
 }
 
+// URL is url for the templates.
+func (q query) URL() string { return q.url() }
+
 // SingleRow reports whether q names one group and one topic. The list then pages through their partitions.
 func (q query) SingleRow() bool { return q.Group() != "" && q.Topic() != "" }
 

@@ -4,12 +4,12 @@ package statuspage
 
 import (
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/remembered"
+	"kafka-retention-exporter/web/search"
 )
 
 // rememberedTable is the data of the template "remembered".
@@ -39,13 +39,13 @@ func (s scene) rememberedTopics(f filter) (topics []rememberedTopic) {
 	if s.Report == nil || needsVerdict {
 		return nil
 	}
-	readers, found := s.Readers(), f.search()
+	readers, words := s.Readers(), search.Parse(f.Searches)
 	for _, g := range s.Report.Remembered.Groups {
 		if !f.Groups.Matches(g.Name) && !f.Groups.Matches(view.LabelValue(g.Name)) {
 			continue
 		}
 		for t := range readers.RememberedTopics(s.Snapshot, g) {
-			isFound := len(f.Searches) == 0 || found(strings.ToLower(nameText(g.Name)+" "+nameText(t.Name)))
+			isFound := words.Finds(g.Name, t.Name)
 			isOwned := len(f.Owners) == 0 || f.Owners.Matches(s.Owner(g.Name, t.Name))
 			if f.Topics.Matches(t.Name) && isFound && isOwned {
 				topics = append(topics, rememberedTopic{g.Name, t})

@@ -6,7 +6,6 @@ import (
 	"hash/fnv"
 	"slices"
 	"strconv"
-	"strings"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/engine/view"
@@ -14,6 +13,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
+	"kafka-retention-exporter/web/search"
 )
 
 // amounts describe one or more partitions: the sum of their unread offsets, the highest used ratio and the worst lag.
@@ -69,7 +69,7 @@ type row struct {
 	loss verdict.Loss
 	// owners are the distinct owners, sorted. A topic has at most one, and a partition none.
 	owners     []string
-	searchText string // of a topic: both names as displayed, in lower case
+	searchText string // of a topic
 	topics     []*row // of a group
 	pair       int    // of a partition: its index in the report
 }
@@ -121,7 +121,7 @@ func topicRow(v *view.View, listed view.TopicRow) *row {
 	if owner := v.Owner(r.Group, r.Topic); owner != "" {
 		r.owners = []string{owner}
 	}
-	r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
+	r.searchText = search.Text(r.Group, r.Topic)
 	for i := r.From; i < r.To; i++ {
 		r.add(amountsOf(v.Pair(i), r.Requirement))
 	}

@@ -65,6 +65,7 @@ type topicText struct {
 	Required  string // on a group's page: whether it must read the topic, and why
 	Rates     string // on a group's page, unless the topic has a section with its progress
 	ShortPage string // on a group's page: see shortPageText
+	HasRow    bool   // The group has other topics, or this one can be chosen.
 	Toggle    toggle
 	Text      *explanation    // set for the most urgent topic and for open ones
 	Rows      []partitionText // empty while the row is closed
@@ -133,7 +134,7 @@ func (s scene) groupText(g *row) groupText {
 }
 
 func (s scene) topicText(topic *row) topicText {
-	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: s.query.filteredURL(func(f *filter) { f.Topics = model.Select(topic.Topic) })}
+	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: s.topicURL(topic.Topic)}
 	text.Lag, text.Tags = s.lagText(topic), pagingTags(topic)
 	if all := topic.To - topic.From; topic.partitions < all {
 		text.Partitions = human.Int(topic.partitions) + " of " + human.Count(all, "partition")
@@ -144,6 +145,7 @@ func (s scene) topicText(topic *row) topicText {
 // openedTopic formats a topic of an open group. The only topic of a group is always open.
 func (s scene) openedTopic(q query, group, topic *row) topicText {
 	text := s.topicText(topic)
+	text.HasRow = len(group.topics) > 1 || topic.Topic != "" && topic.Topic != q.Topic()
 	text.Toggle = toggle{Open: true}
 	if len(group.topics) > 1 && topic.partitions > 0 {
 		id := topicID(topic.Group, topic.Topic)
@@ -158,9 +160,25 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 	partitions := q.Sort.sorted(s.partitionRows(topic, q.filter))
 	text.Rows = s.partitionTexts(partitions[:min(len(partitions), openPartitions)])
 	if len(partitions) > openPartitions {
-		text.AllURL = s.narrowedURL(func(f *filter) { f.Groups, f.Topics = model.Select(topic.Group), model.Select(topic.Topic) })
+		text.AllURL = s.readerURL(topic.Group, topic.Topic)
 	}
 	return text
+}
+
+// topicURL returns the list of a topic, with the other filters.
+func (s scene) topicURL(topic string) string {
+	return s.query.filteredURL(func(f *filter) { f.Topics = model.Select(topic) })
+}
+
+// readerURL returns the list of a group's partitions on a topic, with the other filters. If those hide the group, it returns
+// the list of the topic.
+func (s scene) readerURL(group, topic string) string {
+	narrowed := s.query.filter
+	narrowed.Groups, narrowed.Topics = model.Select(group), model.Select(topic)
+	if s.query.Any() && len(narrowed.withSeverity(narrowed.groupsOf(s))) == 0 {
+		return s.topicURL(topic)
+	}
+	return s.query.filteredURL(func(f *filter) { *f = narrowed })
 }
 
 func (s scene) partitionTexts(partitions []*row) (out []partitionText) {

@@ -47,7 +47,7 @@ var fitLevels = map[string]string{advice.TooShort.String(): "level-warning", adv
 func (p *Pages) ServeTopics(w http.ResponseWriter, req *http.Request) {
 	s, params := p.scene(), req.URL.Query()
 	page := topicsPage{frame: p.frame(s.View, "Topics · Kafka retention"), ID: "fits", Outage: cmp.Or(params.Get("outage"), defaultOutage)}
-	outage, err := parse.PositiveDuration(page.Outage)
+	outage, err := parse.Outage(page.Outage)
 	if err != nil {
 		page.Error = err.Error()
 		p.render(w, req, s.Login(), http.StatusBadRequest, "topics.html", page)

@@ -117,6 +117,15 @@ func (b *tab) follow(selector string) {
 	}
 }
 
+// navigate runs statements in the page, and waits for the navigation that they start.
+func (b *tab) navigate(statements string) {
+	b.t.Helper()
+	if _, err := chromedp.RunResponse(b.ctx, chromedp.Evaluate[chromedp.Void](statements)); err != nil {
+		b.t.Fatalf("navigate by %s: %v", statements, err)
+	}
+	b.await(`document.readyState === "complete"`)
+}
+
 func (b *tab) size(width, height int64) {
 	b.t.Helper()
 	b.do(chromedp.EmulateViewport(width, height))

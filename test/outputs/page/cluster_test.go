@@ -50,6 +50,8 @@ type consumer struct {
 	speed  float64
 	state  string
 	only   model.Maybe[int32] // restricts the group to one partition
+	// neverJoins is set for a job that only stores commits, as Flink does.
+	neverJoins bool
 	// spread is the additional lag per partition number.
 	spread model.Millis
 	// These count from startup; 0 is never. After stopsAfter it reads no more and is in stoppedState. After joinsAfter it has members.
@@ -163,6 +165,9 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 			g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: min(t.offsetAt(read), t.offsetAt(c.now))}, c.now))
 		}
 	}
+	if len(consumers) > 0 && consumers[0].neverJoins {
+		g.Kind, g.ProtocolType = model.KindClassic, ""
+	}
 	if g.State == "Stable" {
 		for i := range 3 {
 			g.Members = append(g.Members, model.Member{Host: fmt.Sprint("10.4.17.", 21+i), ClientID: fmt.Sprintf("consumer-%s-%d", name, i+1)})
@@ -218,6 +223,8 @@ type testServer struct {
 	runtime *exporter.Runtime
 	server  *httptest.Server
 	url     string
+	// network delays every response while it is locked.
+	network sync.RWMutex
 }
 
 func serve(t *testing.T, c *cluster, polls int) *testServer {
@@ -244,11 +251,27 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 		t.Fatal(err)
 	}
 	const prefix = "/kafka/retention" // an absolute link would get 404
-	server := httptest.NewServer(http.StripPrefix(prefix, refreshingEverySecond(h)))
-	t.Cleanup(server.Close)
-	s := &testServer{t: t, cluster: c, runtime: r, server: server, url: server.URL + prefix}
+	s := &testServer{t: t, cluster: c, runtime: r}
+	s.server = httptest.NewServer(http.StripPrefix(prefix, s.overNetwork(refreshingEverySecond(h))))
+	t.Cleanup(s.server.Close)
+	s.url = s.server.URL + prefix
 	s.poll(polls)
 	return s
+}
+
+func (s *testServer) overNetwork(h http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, req *http.Request) {
+		s.network.RLock()
+		defer s.network.RUnlock()
+		h.ServeHTTP(w, req)
+	}
+}
+
+// withoutResponses delays every response until act has returned.
+func (s *testServer) withoutResponses(act func()) {
+	s.network.Lock()
+	defer s.network.Unlock()
+	act()
 }
 
 // poll runs the given number of polls. The clock then stops, so the page no longer changes.

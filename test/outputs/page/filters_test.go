@@ -5,9 +5,13 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 func (b *tab) wantQuery(want string) {
@@ -50,11 +54,162 @@ func TestEachControlKeepsTheOtherFilters(t *testing.T) {
 	b.follow(".chip")
 	b.wantQuery("q=archive&sort=-unread&owner=payments&severity=none")
 
-	// The top of the page ignores the search, so its link keeps only one that has the group.
-	for search, want := range map[string]string{"bill": "q=bill&", "archive": ""} {
+	b.checkClean(s.url)
+}
+
+func TestChoosingATopicKeepsTheSearch(t *testing.T) {
+	t.Parallel()
+	b, s := openTab(t), serve(t, teams(), 40)
+	b.open(s.url + "/?q=index")
+	b.do(chromedp.Click(chromedp.CSS(cellOf("search-index", "topic") + " .toggle")))
+	b.await(`document.querySelector("tr.partition") !== null`)
+	b.run(`document.querySelector("#list").scrollIntoView()`)
+	b.saveLooks("one-topic")
+	const topicLink = `#rows a[href*="topic=orders"]:not([href*="pair"])`
+	if len(b.texts(topicLink)) == 0 {
+		t.Error("the only topic of a group has no link")
+	} else {
+		b.follow(topicLink)
+		b.wantQuery("q=index&topic=orders")
+	}
+
+	// The card is about billing on orders, whatever the search is.
+	for search, want := range map[string]struct {
+		query  string
+		groups []string
+	}{
+		"bill":    {"q=bill&group=billing&topic=orders", []string{"billing"}},
+		"archive": {"q=archive&topic=orders", []string{"archive"}},
+		"fraud":   {"q=fraud&topic=orders", nil},
+	} {
 		b.open(s.url + "/?q=" + search)
 		b.follow(`#next a[href*="topic="]`)
-		b.wantQuery(want + "group=billing&topic=orders")
+		b.wantQuery(want.query)
+		b.wantTexts("#rows tbody th.c-group", want.groups...)
+	}
+	b.checkClean(s.url)
+}
+
+func TestTheOwnerMenuFollowsTheGroups(t *testing.T) {
+	t.Parallel()
+	c := shop()
+	c.overrides = "overrides: [{group: 'team-(.*)', owner: 'team'}, {group: accounts, owner: '<b>accounts</b>'}]"
+	b, s := openTab(t), serve(t, c, 4)
+	b.open(s.url + "/")
+	b.wantTexts("#owner")
+	keepsUp := []consumer{{topic: "orders", behind: 2000, speed: 1, state: "Stable"}}
+	c.groups["team-a"] = keepsUp
+	b.pollAndAwait(s, 2)
+	b.wantTexts("#owner option", "any", "team")
+	if t.Failed() {
+		return
+	}
+
+	b.run(enterJS("owner", "team"))
+	b.await(`document.querySelector("#count").innerText === "1 group, 1 topic"`)
+	c.groups["accounts"] = keepsUp
+	b.pollAndAwait(s, 2)
+	b.wantTexts("#owner option", "any", "<b>accounts</b>", "team")
+	b.wantTexts("#owner option:checked", "team")
+	b.wantQuery("owner=team")
+	b.checkClean(s.url)
+}
+
+// jsonAt fetches the target of a link, and returns the distinct groups in one of its lists.
+func (b *tab) jsonAt(link, list string) []string {
+	b.t.Helper()
+	return eval[[]string](b, fmt.Sprintf(`(() => {
+		const request = new XMLHttpRequest();
+		request.open("GET", document.querySelector(%q).href, false);
+		request.send();
+		return [...new Set(JSON.parse(request.response)[%q].map((entry) => entry.consumergroup))].sort();
+	})()`, link, list))
+}
+
+func TestLossesAndJSONFollowTheFilter(t *testing.T) {
+	t.Parallel()
+	c := severalLosses()
+	c.overrides = "overrides: [{group: mailer, auto_offset_reset: earliest, severity: warning, owner: mail}]"
+	b, s := openTab(t), serve(t, c, 70)
+	const shownJS = `[...new Set([...document.querySelectorAll(".losses tbody th > a")].map((link) => link.textContent))].sort()`
+	check := func(place string, want ...string) {
+		t.Helper()
+		for what, got := range map[string][]string{
+			"the table of losses": eval[[]string](b, shownJS),
+			"the losses as JSON":  b.jsonAt(`.dim > a[href^="api/v1/losses"]`, "losses"),
+			"the header's JSON":   b.jsonAt(`header a[href^="api/v1/forecasts"]`, "verdicts"),
+		} {
+			if !slices.Equal(got, want) {
+				t.Errorf("%s: %s has %q, want %q", place, what, got, want)
+			}
+		}
+	}
+	for path, want := range map[string][]string{
+		"/?q=LEDG+ord":        {"ledger"},
+		"/?q=ledg&q=bill":     {"billing", "ledger"},
+		"/?group=billing":     {"billing"},
+		"/?owner=mail":        {"mailer"},
+		"/?severity=warning":  {connector, "mailer"},
+		"/group?name=billing": {"billing"},
+		"/pair?group=ledger&topic=orders&partition=0": {"ledger"},
+	} {
+		b.open(s.url + path)
+		check(path, want...)
+	}
+	b.open(s.url + "/")
+	b.search("mail")
+	check("after typing", "mailer")
+	b.search("box")
+	b.wantTexts("#losses")
+	b.checkClean(s.url)
+}
+
+func TestRaisedTopicsFollowTheFilter(t *testing.T) {
+	t.Parallel()
+	c := shopWith(stopped(22*hour), "orders")
+	c.groups["ledger"] = []consumer{stopped(22 * hour).on("payments")}
+	c.overrides = "overrides: [{group: ledger, owner: finance}]"
+	b, s := openTab(t), serve(t, c, 30)
+	threeDays := map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: {Value: int64(3 * day)}}
+	c.Alter(t.Context(), map[string]map[topicconfig.Key]topicconfig.Setting{"orders": threeDays, "payments": threeDays})
+	s.poll(2)
+	for query, want := range map[string][]string{
+		"": {"orders", "payments"}, "q=bill": {"orders"}, "q=paym": {"payments"}, "owner=finance": {"payments"}, "q=nothing": nil,
+	} {
+		b.open(s.url + "/?" + query)
+		b.wantTexts(".raised .facts > :first-child a", want...)
+	}
+
+	// The command restores no topic that the filter hides.
+	for group, topic := range map[string]string{"billing": "orders", "ledger": "payments"} {
+		c.groups[group] = []consumer{{topic: topic, behind: 2000, speed: 1, state: "Stable"}}
+	}
+	s.poll(60)
+	for query, want := range map[string]bool{"": false, "q=bill": true, "topic=orders": true} {
+		command := expectText(b, s.url+"/?"+query, "#restore .command", "rollback")
+		if strings.Contains(command, "--topic=orders") != want || strings.Contains(command, "payments") {
+			t.Errorf("with %q, the command is %s", query, command)
+		}
+	}
+	b.checkClean(s.url)
+}
+
+func TestTheJSONOfFindingsFollowsTheFilter(t *testing.T) {
+	t.Parallel()
+	c := shop()
+	for i := range 24 {
+		name := fmt.Sprint([]string{"east-", "west-"}[i%2], i)
+		c.topics[name] = topic{partitions: 1, perSecond: 1, recordSize: 100, settings: settings(-1, -1, hour)}
+	}
+	b, s := openTab(t), serve(t, c, 12)
+	b.open(s.url + "/?q=east&findings=all")
+	route := eval[string](b, `document.querySelector('#findings a[href^="api/v1/check"]').getAttribute("href")`)
+	var topics []string
+	for _, f := range getJSON[answers.Check](s, strings.TrimPrefix(route, "api/v1/")).Findings {
+		topics = append(topics, f.Topic)
+	}
+	if all := strings.Join(topics, " "); strings.Count(all, "east") < 12 || strings.Contains(all, "west") {
+		t.Errorf("%s has findings on %s", route, all)
 	}
 	b.checkClean(s.url)
 }

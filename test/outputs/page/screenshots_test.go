@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"flag"
+	"fmt"
 	"image"
 	"image/color"
 	"image/draw"
@@ -30,6 +31,18 @@ func takeScreenshots(t *testing.T, name, url string, whole bool) {
 		b.scheme(scheme)
 		b.open(url)
 		b.save(name+"-"+scheme, whole)
+	}
+}
+
+// saveLooks takes light and dark screenshots of the open page, on a phone and on a desktop. It ends with the light desktop.
+func (b *tab) saveLooks(name string) {
+	b.t.Helper()
+	for _, width := range []int64{phoneWidth, 1280} {
+		for _, scheme := range []string{"dark", "light"} {
+			b.size(width, phoneHeight)
+			b.scheme(scheme)
+			b.save(fmt.Sprint(name, "-", scheme, "-", width), false)
+		}
 	}
 }
 

@@ -8,8 +8,13 @@
   const longestWrapped = 2000;
   // isOpen has the state of each details element that has ever been open, by its ID.
   const isOpen = new Map();
+  // After the reader has used the filter, it stays in its place for this long, even if that hides the top of the page.
+  const filterUseMs = 60000;
+  const form = document.getElementById("filter");
   let loading = null;
   let paused = false;
+  let typing = 0; // The timer of a search that is not in the address yet.
+  let filterUsedAt = -Infinity;
 
   // Updating the page. A node that is still wanted stays in the document, and so keeps its focus, selection and
   // scroll position.
@@ -21,6 +26,7 @@
   function nameOf(element) {
     const own = element.id || element.dataset.key || element.getAttribute("href");
     if (own) return own;
+    if (element.matches("option")) return element.value;
     if (element.matches("section")) return element.getAttribute("aria-labelledby") ?? element.getAttribute("aria-label");
     let links = [];
     if (element.matches("tr")) links = [...element.querySelectorAll("a")];
@@ -108,6 +114,50 @@
     return links.find((link) => targetOf(link) === targetOf(control)) ?? links.find((link) => link.text === control.text);
   }
 
+  // Keeping the reader's place while the height of what is above it changes. Safari does not do that, and no browser does
+  // it at the top of a page.
+
+  function topOf(element) { return element.getBoundingClientRect().top; }
+
+  function keepPlace(change) {
+    const isInUse = performance.now() - filterUsedAt < filterUseMs;
+    const isInView = form !== null && form.getBoundingClientRect().bottom > 0 && topOf(form) < innerHeight;
+    if (isInView && (isInUse || scrollY > 0)) keepForm(change, {mayLeaveGap: isInUse});
+    else keepSection(change);
+  }
+
+  // keepForm adds space where scrolling is not enough: above the list if the card has shrunk, and below a short list.
+  function keepForm(change, {mayLeaveGap}) {
+    const top = topOf(form);
+    change();
+    setSpace({gap: 0, height: scrollY + innerHeight});
+    const scroll = topOf(form) + scrollY - top;
+    setSpace({gap: mayLeaveGap ? Math.max(0, -scroll) : 0, height: scroll + innerHeight});
+    scrollUnlessThere(Math.max(0, scroll));
+  }
+
+  function keepSection(change) {
+    const section = [...document.querySelectorAll("main :is(section, details)")].findLast((element) => topOf(element) < 0);
+    const [top, scroll] = [section && topOf(section), scrollY];
+    change();
+    if (form && scroll === 0) setSpace({gap: 0, height: 0});
+    if (!section?.isConnected) return;
+    const moved = topOf(section) - top;
+    const browserHasScrolled = scrollY !== scroll;
+    if (!browserHasScrolled) scrollUnlessThere(scroll + moved);
+  }
+
+  // setSpace sets the gap above the list and the least height of the page, in pixels.
+  function setSpace({gap, height}) {
+    form.parentElement.style.paddingTop = `${gap}px`;
+    document.body.style.minHeight = `${Math.max(0, height)}px`;
+  }
+
+  // scrollUnlessThere does not interrupt the reader's own scrolling for nothing.
+  function scrollUnlessThere(y) {
+    if (Math.abs(y - scrollY) >= 0.5) scrollTo(scrollX, y);
+  }
+
   // keepDetails lets the server open a details element, unless the reader has closed it. Only the reader closes one.
   function keepDetails(next) {
     for (const details of document.querySelectorAll("details")) {
@@ -128,6 +178,8 @@
     } catch {
       if (request === loading) notice.textContent = "The exporter is not responding. This page may be out of date.";
       return null;
+    } finally {
+      if (request === loading) loading = null;
     }
   }
 
@@ -141,17 +193,12 @@
     const edits = editsForPage(next);
     paused = sparesSelection && edits.some(disturbsSelection);
     notice.textContent = paused ? "This page is out of date. It updates when you clear the selection." : "";
-    if (!paused) applyEdits(edits);
+    if (!paused) keepPlace(() => applyEdits(edits));
   }
 
+  // refresh does not replace a request that is on its way, which the reader may be waiting for.
   async function refresh() {
-    if (!document.hidden) await update({sparesSelection: true});
-  }
-
-  // show displays another state of the list. The URL holds that state, so later refreshes keep it.
-  function show(search) {
-    history.replaceState(null, "", "./" + search);
-    update({sparesSelection: false});
+    if (!document.hidden && !loading) await update({sparesSelection: true});
   }
 
   function scheduleRefresh() {
@@ -243,30 +290,68 @@
     }, 2000);
   }
 
-  // The list.
+  // The list. The address has its whole state, so a refresh keeps that. The links lag behind the address until a response
+  // has come.
 
-  function onInPlaceClick(event) {
-    const link = event.target.closest("a.in-place");
-    if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
-    event.preventDefault();
-    show(link.search);
+  function listURL(params) { return params.size ? `./?${params}` : "./"; }
+
+  function show(params) {
+    history.replaceState(null, "", listURL(params));
+    update({sparesSelection: false});
   }
 
-  function filterWhileTyping(form) {
-    let typing = 0;
-    const search = () => {
+  function setAll(params, name, values) {
+    params.delete(name);
+    for (const value of values) params.append(name, value);
+  }
+
+  // search shows the first page of what the form's fields select.
+  function search() {
+    clearTimeout(typing);
+    typing = 0;
+    const params = new URLSearchParams(location.search);
+    for (const name of ["open", "page", "abandoned_page", "remembered_page"]) params.delete(name);
+    for (const {name, value} of form.querySelectorAll("#q, select")) {
       // A field comes before the further values of its parameter. If it is empty or says "any", they go too.
-      const values = new FormData(form);
-      const wanted = new URLSearchParams([...values].filter(([name]) => values.get(name)));
-      show(wanted.size ? "?" + wanted : "");
-    };
-    form.addEventListener("input", () => {
+      const [, ...further] = params.getAll(name).filter(Boolean);
+      setAll(params, name, value ? new Set([value, ...further]) : []);
+    }
+    show(params);
+  }
+
+  // changedBy returns the address with the changes that a link makes to the state that is shown.
+  function changedBy(link) {
+    const shown = new URL(document.getElementById("chips").dataset.shown, location.href).searchParams;
+    const target = new URLSearchParams(link.search);
+    const params = new URLSearchParams(location.search);
+    for (const name of new Set([...shown.keys(), ...target.keys()])) {
+      const values = target.getAll(name);
+      if (JSON.stringify(values) !== JSON.stringify(shown.getAll(name))) setAll(params, name, values);
+    }
+    return params;
+  }
+
+  function onLinkClick(event) {
+    const link = event.target.closest("a");
+    if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
+    if (typing) search();
+    const changesList = link.matches("main a:not(#all a, [href^='#'])") && link.pathname === location.pathname;
+    if (!changesList) return;
+    event.preventDefault();
+    if (link.matches(".in-place")) show(changedBy(link));
+    else location.assign(listURL(changedBy(link)) + link.hash);
+  }
+
+  function startFiltering() {
+    document.addEventListener("click", onLinkClick);
+    for (const type of ["focusin", "input"]) form.addEventListener(type, () => { filterUsedAt = performance.now(); });
+    form.addEventListener("input", ({target}) => {
       clearTimeout(typing);
-      typing = setTimeout(search, 200);
+      if (target.matches("select")) search(); // A response for the old address could change the menu.
+      else typing = setTimeout(search, 200);
     });
     form.addEventListener("submit", (event) => {
       event.preventDefault();
-      clearTimeout(typing);
       search();
     });
     document.addEventListener("keyup", (event) => { // not keydown: the slash would be typed into the field
@@ -278,8 +363,6 @@
   keepWordsWhole(document);
   addCopyButtons(document);
   document.addEventListener("click", onCopyClick);
-  document.addEventListener("click", onInPlaceClick);
-  const form = document.getElementById("filter");
-  if (form) filterWhileTyping(form);
+  if (form) startFiltering();
   if (refreshMs) startRefreshing();
 })();
