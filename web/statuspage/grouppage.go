@@ -91,6 +91,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	if name != "" { // an empty name would match all
 		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses)
 		page.Losses.AllURL = historytext.RangesPath(name)
+		page.JSONURL = apiURL("forecasts", byName(name, ""))
 		page.Plan = s.planOf(name, page.Summary)
 		page.History = s.historyOf(name, anyHasAlerts(topics))
 		page.Remembered = s.rememberedTable(byName(name, ""), pageRows, 1, func(int) string { return listURL(byName(name, "")) })
