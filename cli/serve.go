@@ -46,7 +46,7 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		printDefaultRestores(stdout, rules)
 		return nil
 	}
-	config.LocalURL = localURL(s.web, s.mount)
+	config.LocalURL = localURL(s.web, s.mount, hostName())
 	if _, set := env("GOGC"); !set {
 		config.TuneGC = true
 	}

@@ -25,10 +25,9 @@ type Config struct {
 	Metrics Shape
 	// Alerts are the thresholds of the verdicts. The zero value has the defaults.
 	Alerts Alerts
-	// ExternalURL is where people reach the exporter, for the links in the log and the recover command in messages. If it is
-	// empty, the links have only a path.
+	// ExternalURL is where people reach the exporter, for the links in alerts and in the log, and the recover command in messages.
 	ExternalURL string
-	// LocalURL is where the exporter listens. The recover command in messages has it if ExternalURL names no host.
+	// LocalURL is where the exporter listens. It is used if ExternalURL names no host.
 	LocalURL string
 
 	// StateFile keeps losses, open pages and history across restarts. Empty disables it.
@@ -81,7 +80,7 @@ func (c Config) CollectorConfig() collector.Config {
 	return cluster
 }
 
-// address returns the value for the option --from of recover, or "" if none is known. It never has a user or a password.
+// address returns the URL for links and for the option --from of recover, or "" if none is known. It never has a user or a password.
 func (c Config) address() string {
 	for _, text := range []string{c.ExternalURL, c.LocalURL} {
 		if u, err := url.Parse(text); err == nil && u.Host != "" {

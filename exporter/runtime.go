@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -73,7 +74,7 @@ func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock 
 	r := &Runtime{
 		cfg: cfg, source: source, newPredictor: newPredictor, clock: clock, started: time.Now(),
 		problemLog: eventlog.NewProblems(logger), lossLog: eventlog.NewLosses(logger), pollDuration: metrics.NewPollDuration(),
-		alerts: alerts, logger: logger, alertLog: alertlog.New(logger, cfg.ExternalURL),
+		alerts: alerts, logger: logger, alertLog: alertlog.New(logger, cmp.Or(cfg.address(), cfg.ExternalURL)),
 		scrapes: setup.NewScrapes(cfg.PollInterval),
 	}
 	r.stateFile = r.newStateFile()
@@ -85,6 +86,7 @@ func New(cfg Config, source Source, newPredictor func() engine.Predictor, clock 
 	r.logs = newLogReader(source, r.engine, r.now)
 	state := view.NewState(cfg.Metrics.MaxPairs)
 	state.Settings, state.OverridesFailing = alerts.Settings(), r.overridesFailing()
+	state.Info = view.Info{URL: cfg.address(), FilterHash: filterHash(cfg.Cluster)}
 	r.current.Store(state)
 	r.markProgress()
 	return r, nil

@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	exporterInfo = gauge("exporter_info",
+		"Constant 1, labeled with the URL to which alerts link, and with a hash of the filters, which is equal among replicas.", "external_url", "filter_hash")
 	lastPoll = gauge("last_poll_timestamp_seconds",
 		"End time of the last poll for which kafka_retention_up was 1.")
 	pollsTotal = counter("polls_total",
@@ -30,11 +32,12 @@ const (
 )
 
 func selfFamilies() []*family {
-	return []*family{lastPoll, pollsTotal, pollFailures, requestsTotal, stateFileFailing, forecastsUnknown}
+	return []*family{exporterInfo, lastPoll, pollsTotal, pollFailures, requestsTotal, stateFileFailing, forecastsUnknown}
 }
 
 // addSelf adds the exporter's own metrics.
 func addSelf(out sampleSet, v *view.View) {
+	out.add(exporterInfo, 1, out.labels("external_url", view.LabelValue(v.Info.URL), "filter_hash", v.Info.FilterHash))
 	out.addTime(lastPoll, v.LastWatched, nil)
 	out.add(pollsTotal, float64(v.Polls), nil)
 	if failing, ok := v.StateFileFailing.Get(); ok {

@@ -18,9 +18,16 @@ type State struct {
 	StateFileFailing, OverridesFailing model.Maybe[bool]
 	// SetupNotes are the likely mistakes in how the exporter is set up.
 	SetupNotes []string
+	Info       Info
 
 	maxPairs  int
 	overLimit []bool // see pairsOverLimit
+}
+
+// Info is what the alert rules need to know about an exporter's settings. It is known before the first poll.
+type Info struct {
+	URL        string // This is empty if the exporter has no address.
+	FilterHash string
 }
 
 // knownAPIs lists the APIs whose request counters start at 0.
