@@ -2,6 +2,7 @@ package alerts_test
 
 import (
 	"cmp"
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -31,8 +32,8 @@ func TestRulesAreReadable(t *testing.T) {
 			timesItself := o.Portable || r.waitsUnlessUrgent() || r.Alert == "KafkaRetentionRaised"
 			mergesReplicas := r.Alert == "KafkaRetentionTopicFinding"
 			tooLong := !timesItself && !mergesReplicas && strings.Count(r.Expr, "\n") > 5
-			if o.Portable && r.KeepFiringFor != "" || tooLong || queries(a["description"]+a["title"]) > 0 ||
-				queries(a["text"]) > 1 || o.Portable && queries(a["text"]) > 0 ||
+			isNotPortable := r.KeepFiringFor != "" || queries(fmt.Sprint(a)) > 0
+			if o.Portable && isNotPortable || tooLong || queries(a["title"]) > 0 || queries(a["text"]) > 1 ||
 				a["summary"] == "" || strings.Contains(a["summary"], "{{") || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}
@@ -102,7 +103,6 @@ func TestCompactLeavesOutOnlyTheFindings(t *testing.T) {
 func TestInvalidOptions(t *testing.T) {
 	for want, change := range map[string]func(*alerts.Command){
 		"scale: 0 is not above 0 and at most 1000":       func(c *alerts.Command) { c.Scale = 0 },
-		"runbooks: is empty":                             func(c *alerts.Command) { c.Runbooks = "" },
 		"runbooks: a URL has a control character":        func(c *alerts.Command) { c.ExternalURL = "http://a\n" },
 		`format: "json" is not prometheus or kubernetes`: func(c *alerts.Command) { c.Format = "json" },
 	} {

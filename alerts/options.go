@@ -10,13 +10,14 @@ import (
 // Options select a form of the rules. Thresholds and overrides are settings of the exporter.
 type Options struct {
 	Scale    float64 // multiplies the waits and ranges, and the time left that skips a wait
-	Runbooks string  // base URL of runbook_url
+	Runbooks string  // base URL of runbook_url; empty means the runbooks that the exporter serves
 
 	// Portable omits template queries and keep_firing_for, which some rulers lack.
 	Portable bool
 	// Compact leaves out the rule for KafkaRetentionTopicFinding.
 	Compact bool
-	// ExternalURL is where people reach the exporter, for the links in alerts. Empty means localhost.
+	// ExternalURL is where people reach the exporter, for the links in alerts. If it is empty, the alerts look up
+	// the address that the exporter reports. Portable rules cannot, and then link to localhost.
 	ExternalURL string
 }
 
@@ -24,7 +25,7 @@ const localExporter = "http://localhost:10059"
 
 // Default returns the options of rules.yml.
 func Default() Options {
-	return Options{Scale: 1, Runbooks: localExporter + "/runbooks"}
+	return Options{Scale: 1}
 }
 
 // validate returns an error for the first invalid option, using its flag name.
@@ -32,8 +33,6 @@ func (o Options) validate() error {
 	switch {
 	case !(o.Scale > 0 && o.Scale <= 1000):
 		return fmt.Errorf("scale: %v is not above 0 and at most 1000", o.Scale)
-	case o.Runbooks == "":
-		return errors.New("runbooks: is empty")
 	case strings.ContainsFunc(o.Runbooks+o.ExternalURL, unicode.IsControl):
 		return errors.New("runbooks: a URL has a control character")
 	}

@@ -7,9 +7,46 @@ metadata:
     app.kubernetes.io/name: kafka-retention-exporter
 spec:
   groups:
+    # This group remembers the address and the filters of each exporter. The others may see that one evaluation later.
+    - name: kafka-retention-exporter-info
+      rules:
+        # The value is the time of the exporter's last report. It stays for as long as the exporter is remembered.
+        - record: kafka_retention:exporter_seen
+          expr: |
+            topk by (job, kafka_cluster, instance) (1,
+              time() * kafka_retention_exporter_info
+              or last_over_time(kafka_retention:exporter_seen[12h])
+                and on (job, kafka_cluster, instance) present_over_time(kafka_retention:exporter_known[12h])
+            )
+
+        # The value is 0 while an exporter of the job has these filters, and 1 once they have a successor. That is, in
+        # this order: filters that are new to the job, filters that a rollback has brought back, new filters in a pod of
+        # the same name, or the same exporter in a new job.
+        - record: kafka_retention:filters_replaced
+          expr: |
+            min by (job, kafka_cluster, filter_hash) (
+              0 * kafka_retention_exporter_info
+              or present_over_time(kafka_retention_exporter_info[15m]) and on (job, kafka_cluster) (
+                kafka_retention_exporter_info unless on (job, kafka_cluster, filter_hash)
+                  present_over_time(kafka_retention_exporter_info[1d] offset 15m)
+                or kafka_retention_exporter_info and on (job, kafka_cluster, filter_hash)
+                  max_over_time(kafka_retention:filters_replaced[15m]) == 1
+              )
+              or present_over_time(kafka_retention_exporter_info[15m])
+                and on (job, kafka_cluster, namespace, pod, container) (
+                  kafka_retention_exporter_info{pod!=""}
+                  unless present_over_time(kafka_retention_exporter_info[1d] offset 15m)
+                )
+              or present_over_time(kafka_retention_exporter_info[15m]) and on (instance, filter_hash) (
+                kafka_retention_exporter_info unless present_over_time(kafka_retention_exporter_info[1d] offset 15m)
+              )
+              or last_over_time(kafka_retention:filters_replaced[12h]) == 1
+                and on (job, kafka_cluster, filter_hash) kafka_retention:exporter_seen
+            )
+
     # The exporter judges consumer groups itself, and reports their alerts as kafka_retention_verdict_alert.
     # This group finds the alerts that it cannot raise, and records them for each exporter in the same way.
-    # Two kinds of exporter cover for another: a replica, which has the same job and kafka_cluster, and a successor.
+    # Two kinds of exporter cover for another: a replica, with the same job, kafka_cluster and filters, and a successor.
     - name: kafka-retention-exporter-health
       rules:
         # The value is 0 while a job reports, and 1 if it has just stopped and has a successor. A successor has the
@@ -27,11 +64,26 @@ spec:
                 )
             )
 
-        # A broker depends on its sidecar if it is up and no exporter covers the whole cluster.
+        # A broker depends on its sidecar if it is up and no exporter with the same filters covers the whole cluster.
         - record: kafka_retention:sidecar_needed
           expr: |
             kafka_retention_broker_up == 1
-            unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+            unless on (job, kafka_cluster) (
+              (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+              unless on (job, kafka_cluster) (
+                kafka_retention:exporter_seen
+                unless on (job, kafka_cluster, filter_hash) (
+                  kafka_retention_exporter_info and on (job, kafka_cluster, instance)
+                  (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+                )
+                unless on (job, kafka_cluster) (
+                  (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+                  unless on (job, kafka_cluster, instance) kafka_retention_exporter_info
+                )
+                unless on (job, kafka_cluster, filter_hash) last_over_time(kafka_retention:filters_replaced[1d]) == 1
+                and on (job, kafka_cluster, instance) kafka_retention:sidecar_known
+              )
+            )
 
         # The next two rules remember an exporter or a sidecar for a day after its last report, and then for as long as
         # its target is down. A new pod is the same target if it has the same job and kafka_cluster.
@@ -157,12 +209,33 @@ spec:
             )
 
         # The last report of protect counted an extension, no instance reports now, and nobody has restored the topics.
-        # A successor covers only if it runs protect.
+        # A successor covers only if it runs protect. An instance with other filters does not cover, and what counts
+        # then is the last report of those with the same filters.
         - record: kafka_retention:exporter_alert
           expr: |
-            present_over_time(kafka_retention_protect_extensions[24h])
-            and on (job, kafka_cluster) last_over_time(kafka_retention:protect_extensions:max[24h]) > 0
-            unless on (job, kafka_cluster) kafka_retention_protect_topics
+            (
+              present_over_time(kafka_retention_protect_extensions[24h])
+              and on (job, kafka_cluster) last_over_time(kafka_retention:protect_extensions:max[24h]) > 0
+              unless on (job, kafka_cluster) kafka_retention_protect_topics
+              or sgn(last_over_time(kafka_retention_protect_extensions[24h]) > 0)
+              and on (job, kafka_cluster, instance) (
+                kafka_retention:exporter_seen
+                unless on (job, kafka_cluster, filter_hash) (
+                  kafka_retention_exporter_info and on (job, kafka_cluster, instance)
+                  kafka_retention_protect_topics
+                )
+                unless on (job, kafka_cluster) (
+                  kafka_retention_protect_topics
+                  unless on (job, kafka_cluster, instance) kafka_retention_exporter_info
+                )
+                unless on (job, kafka_cluster, filter_hash) last_over_time(kafka_retention:filters_replaced[1d]) == 1
+                unless kafka_retention:exporter_seen < on (job, kafka_cluster, filter_hash) group_left ()
+                  max by (job, kafka_cluster, filter_hash) (
+                    kafka_retention:exporter_seen and on (job, kafka_cluster, instance)
+                    present_over_time(kafka_retention_protect_extensions[24h])
+                  )
+              )
+            )
             unless on (job, kafka_cluster) kafka_retention:protect_restored:min == 1
             unless on (job, kafka_cluster) (
               last_over_time(kafka_retention:exporter_replaced[1d]) == 1 and on (cluster_id)
@@ -176,6 +249,23 @@ spec:
           expr: |
             max_over_time(kafka_retention_up[24h]) == 1
               unless on (job, kafka_cluster) kafka_retention_up == 1
+              unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
+            or max_over_time(kafka_retention_up[24h]) == 1
+              and on (job, kafka_cluster, instance) (
+                kafka_retention:exporter_seen
+                unless on (job, kafka_cluster, filter_hash) (
+                  kafka_retention_exporter_info and on (job, kafka_cluster, instance)
+                  kafka_retention_up == 1
+                )
+                unless on (job, kafka_cluster) (
+                  kafka_retention_up == 1
+                  unless on (job, kafka_cluster, instance) kafka_retention_exporter_info
+                )
+                unless on (job, kafka_cluster, filter_hash) (
+                  last_over_time(kafka_retention:filters_replaced[1d]) == 1
+                  unless on (job, kafka_cluster) kafka_retention_up == 0
+                )
+              )
               unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
             or max_over_time(kafka_retention_sidecar_up[24h]) == 1
               and on (job, kafka_cluster, broker) last_over_time(kafka_retention:sidecar_needed[5m])
@@ -226,7 +316,8 @@ spec:
       rules:
         # This records each alert once, however many exporters report it, with the message of its earliest deadline.
         # An exporter that records 0 covers for its replicas, unless several Kafka clusters have their labels.
-        # If your pods differ by another label, add it to this list. The range bridges a failed scrape.
+        # The first "min" has the alerts for which only exporters with other filters record 0, which do not cover.
+        # If your pods differ by another label, add it to both lists. The range bridges a failed scrape.
         # The last two operands repeat a verdict that has ended without its message, so that its alert gives no advice
         # for the minutes in which it still fires. They repeat a warning once, unless a page replaces it, and a page for
         # the first fifth of those minutes.
@@ -234,6 +325,31 @@ spec:
           expr: |
             bottomk without (message) (1,
               min without (
+                instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name,
+                pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart,
+                statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version
+              ) (
+                kafka_retention:exporter_alert and on (job, kafka_cluster, instance, alertname) (
+                  kafka_retention:exporter_alert{alertname=~".+(ExporterDown|PollStale|NothingWatched)"}
+                    + on (job, kafka_cluster, instance) group_left (filter_hash)
+                    0 * topk by (job, kafka_cluster, instance) (1,
+                      time() * kafka_retention_exporter_info or kafka_retention:exporter_seen
+                    )
+                  unless on (job, kafka_cluster, alertname, filter_hash)
+                  kafka_retention:exporter_alert{alertname=~".+(ExporterDown|PollStale|NothingWatched)"}
+                    + on (job, kafka_cluster, instance) group_left (filter_hash)
+                    0 * topk by (job, kafka_cluster, instance) (1,
+                      time() * kafka_retention_exporter_info or kafka_retention:exporter_seen
+                    ) == 0
+                  unless on (job, kafka_cluster, alertname) (
+                    kafka_retention:exporter_alert == 0 unless on (job, kafka_cluster, instance)
+                    (kafka_retention_exporter_info or kafka_retention:exporter_seen)
+                  )
+                  unless on (job, kafka_cluster, filter_hash) last_over_time(kafka_retention:filters_replaced[1d]) == 1
+                )
+                or kafka_retention:kept_alert{alertname="KafkaRetentionNothingWatched"} > 0
+              )
+              or min without (
                 instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name,
                 pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart,
                 statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version
@@ -272,7 +388,12 @@ spec:
             message: ""
           annotations:
             summary: A consumer group has lost records.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionRecordsLost.md
             # All alerts about a group have these annotations.
             <<: &group_annotations
               # A message begins with a headline, such as "It has stopped, and will lose records of this topic."
@@ -301,9 +422,29 @@ spec:
                 {{ $parts := `^(The exporter is down[^.]*\. )?(?:It( [^.]*this topic[^.]*)\.\s?)?` -}}
                 {{ reReplaceAll $parts "$1" (or $labels.message "") }}
               link: |-
-                http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+                {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+                {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
+                {{ $source := printf "kafka_retention_verdict_alert{%s, %s}" $job $about -}}
+                {{ $running := printf "kafka_retention_exporter_info{%s}" $job -}}
+                {{ $seen := printf "kafka_retention:exporter_seen{%s}" $job -}}
+                {{ $found := or (print $running " and on (instance) " $source | query)
+                  (print "topk(1, " $seen " and on (instance) present_over_time(" $source "[1d])"
+                    " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
+                  (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
+                {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                  "http://localhost:10059" }}/group?name={{ urlquery $labels.consumergroup }}
               status_page: |-
-                http://localhost:10059/
+                {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+                {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
+                {{ $source := printf "kafka_retention_verdict_alert{%s, %s}" $job $about -}}
+                {{ $running := printf "kafka_retention_exporter_info{%s}" $job -}}
+                {{ $seen := printf "kafka_retention:exporter_seen{%s}" $job -}}
+                {{ $found := or (print $running " and on (instance) " $source | query)
+                  (print "topk(1, " $seen " and on (instance) present_over_time(" $source "[1d])"
+                    " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
+                  (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
+                {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                  "http://localhost:10059" }}/
               # The description has everything, for a receiver that shows no other annotation.
               description: |-
                 Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
@@ -312,7 +453,17 @@ spec:
                 {{- if and $labels.message (lt $value 1e9) }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
                 {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}.{{ end }}
                 {{ or $labels.message "The exporter no longer reports this." }}
-                http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+                {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+                {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
+                {{ $source := printf "kafka_retention_verdict_alert{%s, %s}" $job $about -}}
+                {{ $running := printf "kafka_retention_exporter_info{%s}" $job -}}
+                {{ $seen := printf "kafka_retention:exporter_seen{%s}" $job -}}
+                {{ $found := or (print $running " and on (instance) " $source | query)
+                  (print "topk(1, " $seen " and on (instance) present_over_time(" $source "[1d])"
+                    " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
+                  (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
+                {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                  "http://localhost:10059" }}/group?name={{ urlquery $labels.consumergroup }}
 
         # A page fires if under 10m are left, if its verdict has lasted 2m, or if it fires already.
         # The wait is in the expression because "for" cannot depend on the time left. A new reason does not wait again.
@@ -344,7 +495,12 @@ spec:
             message: ""
           annotations:
             summary: A consumer group is predicted to lose records.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionLossPredicted.md
             <<: *group_annotations
 
         # A warning waits longer than a page, and gives way to the page of another exporter.
@@ -361,7 +517,12 @@ spec:
             message: ""
           annotations:
             summary: A consumer group is predicted to lose records.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionLossPredicted.md
             <<: *group_annotations
 
         - alert: KafkaRetentionHalfUsed
@@ -372,7 +533,12 @@ spec:
             message: ""
           annotations:
             summary: Lag has used much of the retention.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionHalfUsed.md
             <<: *group_annotations
 
         - alert: KafkaRetentionNotConsumed
@@ -383,7 +549,12 @@ spec:
             message: ""
           annotations:
             summary: A group is not reading its records.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionNotConsumed.md
             <<: *group_annotations
 
         - alert: KafkaRetentionFailoverExposed
@@ -394,7 +565,12 @@ spec:
             message: ""
           annotations:
             summary: A leader change would lose unread records.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionFailoverExposed.md
             <<: *group_annotations
 
         - alert: KafkaRetentionForecastMissing
@@ -405,7 +581,12 @@ spec:
             message: ""
           annotations:
             summary: A group has no forecast.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionForecastMissing.md
             <<: *group_annotations
 
         - alert: KafkaRetentionProtectFailing
@@ -416,7 +597,12 @@ spec:
             message: ""
           annotations:
             summary: Loss protection is failing.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionProtectFailing.md
             description: |-
               {{ with $labels.topic }}Topic {{ . }}
               {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
@@ -437,13 +623,28 @@ spec:
             message: ""
           annotations:
             summary: A topic's retention was raised.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionRaised.md
             description: |-
               {{ with $labels.topic }}Topic {{ . }}
               {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
               {{ or $labels.message "The exporter no longer reports this." }}
             link: |-
-              http://localhost:10059/#restore
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
+              {{ $source := printf "kafka_retention_verdict_alert{%s, %s}" $job $about -}}
+              {{ $running := printf "kafka_retention_exporter_info{%s}" $job -}}
+              {{ $seen := printf "kafka_retention:exporter_seen{%s}" $job -}}
+              {{ $found := or (print $running " and on (instance) " $source | query)
+                (print "topk(1, " $seen " and on (instance) present_over_time(" $source "[1d])"
+                  " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
+                (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/#restore
 
         # The remaining alerts are about the exporter and the brokers.
 
@@ -455,11 +656,20 @@ spec:
             severity: critical
           annotations:
             summary: A topic is extended and protect is down.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
-            description: >-
-              No instance of protect reports
-              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }},
-              so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionProtectDown.md
+            # The runbook is on the exporter that is down, so the description has the first steps.
+            description: |-
+              Protect is down in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              Nothing raises or restores the retention of the topics that it has extended.
+              1. Read the last line of its log, and start it again with the same policy and state topic.
+              2. Until it is back, watch the groups of those topics. This command lists them:
+              kafka-retention-exporter protect status --policy=FILE --kafka.brokers=BROKER
+              3. If it is to stay off, run protect release --all with the same options.
 
         # Without any exporter, the alert has no job. That one gives way to an alert that names the job.
         - alert: KafkaRetentionExporterDown
@@ -473,13 +683,29 @@ spec:
             severity: critical
           annotations:
             summary: The Kafka retention exporter is down.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
-            description: >-
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionExporterDown.md
+            # The runbook is on the exporter that is down, so the description has the first steps.
+            description: |-
               Prometheus cannot scrape the {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
-              {{- if $labels.job }}
-              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              {{- if $labels.job }} in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               {{- else if $labels.kafka_cluster }} of cluster {{ $labels.kafka_cluster }}{{ end }}.
-              New losses go unreported. Restart the exporter, or fix the scrape.
+              {{- $of := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") }}
+              {{- $down := print "topk(1, kafka_retention:exporter_seen{" $of "}"
+                " unless on (filter_hash) kafka_retention:filters_replaced{" $of "} == 1"
+                " unless on (filter_hash) kafka_retention_exporter_info{" $of "})" | query }}
+              {{- if and $down (not $labels.broker) }} It was last seen at {{ first $down | label "instance" }}.
+              {{- end }}
+              New losses go unreported.
+              1. If it is running, Prometheus' targets page shows why the scrape fails.
+              2. Otherwise read the last line of its log, which names any bad flag, file or credential, and restart it.
+              3. Until it is back, check that the offsets of your important groups stay above the log start:
+              kafka-consumer-groups.sh --bootstrap-server BROKER --describe --group GROUP
+              kafka-get-offsets.sh --bootstrap-server BROKER --topic TOPIC --time earliest
 
         - alert: KafkaRetentionPollStale
           expr: kafka_retention:alert:min{alertname="KafkaRetentionPollStale"} == 1
@@ -489,7 +715,12 @@ spec:
             severity: critical
           annotations:
             summary: The exporter cannot read offsets from Kafka.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionPollStale.md
             description: >-
               The {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
               in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
@@ -504,7 +735,12 @@ spec:
             severity: critical
           annotations:
             summary: An exporter is too old for these rules.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionExporterTooOld.md
             description: >-
               An exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               is too old for these rules, so its losses go unreported. Upgrade the exporter.
@@ -517,7 +753,12 @@ spec:
             severity: warning
           annotations:
             summary: The exporter monitors no groups or no topics.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionNothingWatched.md
             description: >-
               The exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               {{ if eq $value 2.0 }}monitors no topics. Check the exporter's ACLs and topic filters.
@@ -531,7 +772,12 @@ spec:
             severity: warning
           annotations:
             summary: The exporter cannot write its state file.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionStateFileNotWritten.md
             description: >-
               An exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               cannot write its state file. The exporter's log names the cause. Fix that before a restart.
@@ -545,7 +791,12 @@ spec:
             severity: warning
           annotations:
             summary: Several Kafka clusters have the same labels.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionClustersMixed.md
             description: >-
               The exporters in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               monitor {{ $value }} Kafka clusters. Give each cluster its own kafka_cluster label.
@@ -557,7 +808,12 @@ spec:
             severity: warning
           annotations:
             summary: Records were deleted before their floor.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionAuditViolated.md
             description: >-
               The exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               saw records deleted before their floor. Do not rely on floors until you know why.
@@ -571,7 +827,12 @@ spec:
             severity: critical
           annotations:
             summary: A broker's volume will fill up.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionDiskFilling.md
             description: |-
               Broker {{ $labels.broker }}, directory {{ $labels.dir }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
@@ -587,7 +848,12 @@ spec:
             severity: warning
           annotations:
             summary: A broker's volume will fill up.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionDiskFilling.md
             description: |-
               Broker {{ $labels.broker }}, directory {{ $labels.dir }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
@@ -605,7 +871,12 @@ spec:
             message: ""
           annotations:
             summary: A record has waited for longer than max_lag.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionMaxLagExceeded.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionMaxLagExceeded.md
             <<: *group_annotations
 
     - name: kafka-retention-setup
@@ -619,7 +890,12 @@ spec:
             severity: warning
           annotations:
             summary: The exporter lacks an ACL, or its overrides file is invalid.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionSetupBroken.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionSetupBroken.md
             description: >-
               An exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               {{ if eq $labels.reason "overrides_invalid" }}cannot load its overrides file.
@@ -647,9 +923,25 @@ spec:
             severity: info
           annotations:
             summary: A topic's retention may not work as intended.
-            runbook_url: http://localhost:10059/runbooks/KafkaRetentionTopicFinding.md
+            runbook_url: |-
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $found := or (printf "kafka_retention_exporter_info{%s}" $job | query)
+                (printf "topk(1, kafka_retention:exporter_seen{%s}) or on () vector(0)" $job | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/runbooks/KafkaRetentionTopicFinding.md
             description: >-
               {{ with $labels.topic }}Topic {{ . }}{{ else }}Many topics{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
               {{ if $labels.topic }}has{{ else }}have{{ end }} the finding {{ $labels.finding }}.
-              The evidence and the fix are at http://localhost:10059/api/v1/check
+              The evidence and the fix are at
+              {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
+              {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}
+              {{ $source := printf "kafka_retention_topic_finding{%s, %s}" $job $about -}}
+              {{ $running := printf "kafka_retention_exporter_info{%s}" $job -}}
+              {{ $seen := printf "kafka_retention:exporter_seen{%s}" $job -}}
+              {{ $found := or (print $running " and on (instance) " $source | query)
+                (print "topk(1, " $seen " and on (instance) present_over_time(" $source "[1d])"
+                  " and on (instance) (" $running " or kafka_retention:exporter_missed{" $job "}))" | query)
+                (query $running) (print "topk(1, " $seen ") or on () vector(0)" | query) -}}
+              {{ or (sortByLabel "external_url" $found | first | label "external_url")
+                "http://localhost:10059" }}/api/v1/check

@@ -57,8 +57,10 @@ func (o Options) groups() (string, error) {
 		"relay":           newRelay,
 		"include":         include,
 		"indent":          indent,
-		"runbook":         o.runbookValue,
-		"statusPage":      func() string { return strings.TrimSuffix(cmp.Or(o.ExternalURL, localExporter), "/") },
+		"address":         o.address,
+		"looksUpAddress":  o.looksUpAddress,
+		"looksUpRunbooks": func() bool { return o.looksUpAddress() && o.Runbooks == "" },
+		"fixedRunbook":    o.runbookValue,
 	}).Parse(rulesSource)
 	if err != nil {
 		return "", err
@@ -93,11 +95,19 @@ func (o Options) messageLabel() string {
 	return "message"
 }
 
+// looksUpAddress reports whether the annotations take the exporter's address from its metrics.
+func (o Options) looksUpAddress() bool { return o.ExternalURL == "" && !o.Portable }
+
+// address returns the exporter's address for links that do not look it up, or that find none.
+func (o Options) address() string {
+	return strings.TrimSuffix(cmp.Or(o.ExternalURL, localExporter), "/")
+}
+
 var plainURL = regexp.MustCompile(`^\w[\w:/.-]*$`)
 
 // runbookValue returns the URL of a runbook as a YAML value. It takes the name of an alert without its prefix.
 func (o Options) runbookValue(name string) string {
-	url := strings.TrimSuffix(o.Runbooks, "/") + "/KafkaRetention" + name + ".md"
+	url := strings.TrimSuffix(cmp.Or(o.Runbooks, o.address()+"/runbooks"), "/") + "/KafkaRetention" + name + ".md"
 	if plainURL.MatchString(url) {
 		return url
 	}

@@ -20,20 +20,20 @@ var exporterThresholds = []string{"warn", "page", "used", "overrides"}
 
 // rulesFlags defines the command that prints alert rules. It needs no cluster.
 func (c *commandLine) rulesFlags() {
-	r, defaults := &c.rules, alerts.Default()
-	r.Options = defaults
+	r := &c.rules
+	r.Options = alerts.Default()
 	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules. Their thresholds and overrides are the exporter's --alerts.* flags.")
 	rules.Flag("compact", "Leave out the info alert KafkaRetentionTopicFinding.").BoolVar(&r.Compact)
 	rules.Flag("scale", "Multiply the waits of the rules by this factor. Use it for retentions of minutes.").Default("1").SetValue(parseInto(&r.Scale, input.Factor))
-	rules.Flag("runbooks", "Base URL of the runbooks.").Default(defaults.Runbooks).StringVar(&r.Runbooks)
-	rules.Flag("portable", "Omit template queries and keep_firing_for, which some managed rulers lack.").BoolVar(&r.Portable)
+	rules.Flag("runbooks", "Base URL of the runbooks. Defaults to those that the exporter serves.").StringVar(&r.Runbooks)
+	rules.Flag("portable", "Omit template queries and keep_firing_for, which some managed rulers lack. The links then need --web.external-url.").BoolVar(&r.Portable)
 	rules.Flag("format", "Output format: prometheus (a rule file) or kubernetes (a PrometheusRule).").Default(alerts.FormatPrometheus).SetValue(oneOf(textInto(&r.Format), alerts.FormatPrometheus, alerts.FormatKubernetes))
 	for _, flag := range exporterThresholds {
 		rules.Flag(flag, "Use --alerts."+flag+" of the exporter.").Hidden().String()
 	}
 }
 
-// printRules runs the rules command. Without --runbooks, the alerts link to --web.external-url if it names a host.
+// printRules runs the rules command. The alerts link to --web.external-url if it names a host.
 func (s *settings) printRules(out io.Writer) error {
 	rules := s.rules
 	for _, flag := range exporterThresholds {
@@ -43,9 +43,6 @@ func (s *settings) printRules(out io.Writer) error {
 	}
 	if external := s.mount.ExternalURL; external.Host != "" {
 		rules.ExternalURL = cmp.Or(s.urlTemplate, external.String())
-		if s.origin["runbooks"] == fromDefault {
-			rules.Runbooks = rules.ExternalURL + "/runbooks"
-		}
 	}
 	return rules.Run(out)
 }

@@ -17,7 +17,7 @@ func TestHelpShowsTheExporterWithTheFlagsOfTheReadme(t *testing.T) {
 
 func TestAlertsLinkToTheExternalURL(t *testing.T) {
 	for args, want := range map[string]string{
-		"--web.external-url=/kre":                                                "http://localhost:10059/runbooks/",
+		"--web.external-url=/kre":                                                `"http://localhost:10059" }}/runbooks/`, // The rules look up the address.
 		"--web.external-url=https://ops.example/kre/":                            "https://ops.example/kre/runbooks/",
 		"--web.external-url=https://ops.example --runbooks=https://wiki.example": "https://wiki.example/",
 	} {

@@ -191,6 +191,7 @@ missing_packages() {
 			command -v amtool >/dev/null || echo prometheus-alertmanager
 			;;
 		kerberos) [ -x /usr/sbin/krb5kdc ] && [ -x /usr/sbin/kadmin.local ] || echo krb5-kdc krb5-admin-server ;;
+		ip) command -v ip >/dev/null || echo iproute2 ;;
 		pgrep) command -v pgrep >/dev/null || echo procps ;;
 		chromium) command -v chromium >/dev/null || echo chromium fonts-dejavu-core ;;
 		*) command -v "$need" >/dev/null || echo "$need" ;;

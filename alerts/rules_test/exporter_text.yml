@@ -15,7 +15,13 @@ tests:
               summary: The Kafka retention exporter is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
               description: |-
-                Prometheus cannot scrape the exporter in job kre (cluster east). New losses go unreported. Restart the exporter, or fix the scrape.
+                Prometheus cannot scrape the exporter in job kre (cluster east).
+                New losses go unreported.
+                1. If it is running, Prometheus' targets page shows why the scrape fails.
+                2. Otherwise read the last line of its log, which names any bad flag, file or credential, and restart it.
+                3. Until it is back, check that the offsets of your important groups stay above the log start:
+                kafka-consumer-groups.sh --bootstrap-server BROKER --describe --group GROUP
+                kafka-get-offsets.sh --bootstrap-server BROKER --topic TOPIC --time earliest
       - eval_time: 6m
         alertname: KafkaRetentionPollStale
         exp_alerts:
@@ -38,7 +44,13 @@ tests:
               summary: The Kafka retention exporter is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
               description: |-
-                Prometheus cannot scrape the exporter. New losses go unreported. Restart the exporter, or fix the scrape.
+                Prometheus cannot scrape the exporter.
+                New losses go unreported.
+                1. If it is running, Prometheus' targets page shows why the scrape fails.
+                2. Otherwise read the last line of its log, which names any bad flag, file or credential, and restart it.
+                3. Until it is back, check that the offsets of your important groups stay above the log start:
+                kafka-consumer-groups.sh --bootstrap-server BROKER --describe --group GROUP
+                kafka-get-offsets.sh --bootstrap-server BROKER --topic TOPIC --time earliest
 
   - name: a sidecar is named by its broker
     interval: 1m
@@ -58,7 +70,13 @@ tests:
               summary: The Kafka retention exporter is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
               description: |-
-                Prometheus cannot scrape the sidecar of broker 1 in job kre (cluster east). New losses go unreported. Restart the exporter, or fix the scrape.
+                Prometheus cannot scrape the sidecar of broker 1 in job kre (cluster east).
+                New losses go unreported.
+                1. If it is running, Prometheus' targets page shows why the scrape fails.
+                2. Otherwise read the last line of its log, which names any bad flag, file or credential, and restart it.
+                3. Until it is back, check that the offsets of your important groups stay above the log start:
+                kafka-consumer-groups.sh --bootstrap-server BROKER --describe --group GROUP
+                kafka-get-offsets.sh --bootstrap-server BROKER --topic TOPIC --time earliest
       - eval_time: 6m
         alertname: KafkaRetentionPollStale
         exp_alerts:

@@ -44,7 +44,12 @@ tests:
               summary: A topic is extended and protect is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
               description: |-
-                No instance of protect reports in job kre (cluster east), so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.
+                Protect is down in job kre (cluster east).
+                Nothing raises or restores the retention of the topics that it has extended.
+                1. Read the last line of its log, and start it again with the same policy and state topic.
+                2. Until it is back, watch the groups of those topics. This command lists them:
+                kafka-retention-exporter protect status --policy=FILE --kafka.brokers=BROKER
+                3. If it is to stay off, run protect release --all with the same options.
 
   - name: a raise has one reason at a time, and outlasts a gap without its command
     interval: 1m

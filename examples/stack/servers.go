@@ -76,7 +76,6 @@ func (s servers) runIn(ctx context.Context, dir string) error {
 func (s servers) writeRules(dir string) (path string, err error) {
 	o := alerts.Default()
 	o.Scale, o.ExternalURL = scale, "http://"+s.exporter
-	o.Runbooks = o.ExternalURL + "/runbooks"
 	text, err := alerts.Render(o)
 	if err != nil {
 		return "", fmt.Errorf("render rules: %w", err)

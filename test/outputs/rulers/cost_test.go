@@ -51,7 +51,7 @@ func BenchmarkRules(b *testing.B) {
 
 // clusterOf serves the series that the rules read, for groups with one topic each.
 func clusterOf(groups, warnings int) http.HandlerFunc {
-	exporter := &stubExporter{}
+	exporter := &stubExporter{address: "exporter", filterHash: "all"}
 	for i := range warnings {
 		exporter.verdicts = append(exporter.verdicts, verdict{"HalfUsed", fmt.Sprint("group-", i), "warning", strings.Repeat("Why. ", 100), 24 * time.Hour})
 	}

@@ -3,5 +3,5 @@
 // the expected alerts do not depend on timing.
 //
 // The tests of a restart, of the wait of a page and of an exporter that moves or dies set the verdicts themselves,
-// and follow them to the pager.
+// and follow them to the pager. One test follows the links of a page from another network namespace.
 package rulers

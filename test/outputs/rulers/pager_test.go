@@ -24,7 +24,7 @@ type verdict struct {
 
 // stubExporter serves the verdicts that a test sets.
 type stubExporter struct {
-	address string
+	address, filterHash string
 
 	mu       sync.Mutex
 	verdicts []verdict
@@ -32,7 +32,7 @@ type stubExporter struct {
 }
 
 func startStubExporter(t *testing.T) *stubExporter {
-	e := &stubExporter{}
+	e := &stubExporter{filterHash: "all"}
 	server := httptest.NewServer(e)
 	t.Cleanup(server.Close)
 	e.address = server.Listener.Addr().String()
@@ -62,9 +62,10 @@ func (e *stubExporter) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	}
 	page := fmt.Appendf(nil, `kafka_retention_up 1
 kafka_retention_cluster_info{cluster_id="A"} 1
+kafka_retention_exporter_info{external_url="http://%s",filter_hash=%q} 1
 kafka_retention_last_poll_timestamp_seconds %d
 kafka_retention_verdict_threshold_seconds{severity="critical"} 14400
-`, time.Now().Unix())
+`, e.address, e.filterHash, time.Now().Unix())
 	for _, v := range e.verdicts {
 		page = fmt.Appendf(page, "kafka_retention_verdict_alert{alert=%q,consumergroup=%q,topic=\"orders\",severity=%q,message=%q} %d\n",
 			v.alert, v.group, v.severity, v.message, time.Now().Add(v.left).Unix())

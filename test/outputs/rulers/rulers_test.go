@@ -156,7 +156,7 @@ type expected map[identity]string
 func (e expected) add(group, owner, name, severity, text string) {
 	for _, cluster := range []string{"full", "summary"} {
 		e[identity{name, severity, owner, cluster, group, "orders", ""}] =
-			fmt.Sprintf(`^Group %s on topic orders \(cluster %s\)\.%s\nhttp://localhost:10059/group\?name=%[1]s$`, group, cluster, text)
+			fmt.Sprintf(`^Group %s on topic orders \(cluster %s\)\.%s\nhttp://localhost:\d+/group\?name=%[1]s$`, group, cluster, text)
 	}
 }
 

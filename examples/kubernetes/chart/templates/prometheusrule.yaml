@@ -10,7 +10,8 @@ spec:
     {{- $shipped := toJson (fromYaml $text).spec.groups }}
     {{- with .Values.prometheusRule.exporterUrl }}
     {{- $escaped := trimSuffix "/" . | toJson | trimPrefix `"` | trimSuffix `"` }}
-    {{- $shipped = replace "http://localhost:10059" $escaped $shipped }}
+    {{- /* The URL takes the place of each lookup of the exporter's address. */}}
+    {{- $shipped = regexReplaceAllLiteral `\{\{ \$job := .*?http://localhost:10059\\" \}\}` $shipped $escaped }}
     {{- end }}
     {{- $groups := default (fromJsonArray $shipped) .Values.prometheusRule.groups | toJson }}
     {{- with include "kafkaRetention.missingClusters" . }}
