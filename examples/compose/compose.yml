@@ -31,6 +31,7 @@ services:
     command:
       - --kafka.brokers=kafka:9092
       - --poll.interval=15s
+      - --web.external-url=http://localhost:10059 # Only other containers can resolve the container's host name.
     volumes: ["exporter-state:/var/lib/kafka-retention-exporter"]
     depends_on: [kafka]
     ports: ["127.0.0.1:10059:10059"]

@@ -17,6 +17,8 @@ metadata:
   namespace: kafka
 data:
   config.yml: |
+    web:
+      external-url: http://kafka-retention-exporter.kafka.svc:10059 # for links; see service.yml, or name your ingress
     kafka:
       brokers: [kafka-0.kafka.kafka.svc:9092, kafka-1.kafka.kafka.svc:9092]
     # The exporters join this consumer group to assign shards. A dead member's shards are

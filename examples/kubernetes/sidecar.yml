@@ -127,9 +127,12 @@ spec:
             - supervise
             - --kafka.brokers=localhost:9092
             - --log.dirs=/run/kafka/log-dir # with your own brokers, give each of their log.dirs
+            - --web.external-url=http://$(POD_NAME).kafka.kafka.svc:10059 # for the links in alerts
           env:
             - name: GOMEMLIMIT # supervise restarts an exporter that uses twice as much
               value: 200MiB
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
           ports:
             - name: retention
               containerPort: 10059

@@ -41,7 +41,7 @@ securityContext: # of the container
 # Maps are merged and lists are replaced.
 defaults:
   # Exporter configuration; see docs/reference/configuration.md. Keys may be nested or dotted.
-  # Use port instead of web.listen-address.
+  # Use port instead of web.listen-address. Links lead to web.external-url, which defaults to the cluster's Service.
   #   alerts: {warn: 12h, page: 2h}
   #   topic.exclude: ^tmp-
   config: {}
@@ -117,7 +117,7 @@ prometheusRule:
   enabled: false # needs the Prometheus operator
   labels: {}
   compact: false # true leaves out the info alert KafkaRetentionTopicFinding
-  exporterUrl: "" # for the links in alerts; may contain {{ $labels.kafka_cluster }}. http://localhost:10059 if empty
+  exporterUrl: "" # replaces config.web.external-url in the links of alerts; may contain {{ $labels.kafka_cluster }}
   # Replaces the shipped rules, and does not follow upgrades. Thresholds belong in config.alerts and overrides.
   groups: []
 
@@ -125,4 +125,4 @@ dashboards:
   enabled: false # one ConfigMap for each, with the label grafana_dashboard, which Grafana's sidecar loads
   labels: {}
   annotations: {} # such as the one in which the sidecar looks for a folder
-  exporterUrl: "" # where a browser reaches the exporter; http://localhost:10059 if empty
+  exporterUrl: "" # where a browser reaches the exporter; with one cluster, its config.web.external-url if empty

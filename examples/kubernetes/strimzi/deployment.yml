@@ -15,6 +15,8 @@ metadata:
   namespace: kafka
 data:
   config.yml: |
+    web:
+      external-url: http://kafka-retention-exporter.kafka.svc:10059 # for links; see service.yml, or name your ingress
     kafka:
       brokers: [my-cluster-kafka-bootstrap.kafka.svc:9093] # the listener with tls: true
       tls:

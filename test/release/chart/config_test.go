@@ -98,7 +98,8 @@ func TestNullRemovesASetting(t *testing.T) {
 
 // TestChartLeavesTheExportersDefaultsAlone matters most for metrics.granularity, which would imply the full detail.
 func TestChartLeavesTheExportersDefaultsAlone(t *testing.T) {
-	want := inline(t, `{kafka: {brokers: ["kafka-bootstrap.kafka.svc:9092"]}, web: {listen-address: ":10059"}, state: {file: `+stateFile+`}}`)
+	want := inline(t, `{kafka: {brokers: ["kafka-bootstrap.kafka.svc:9092"]}, state: {file: `+stateFile+`},
+		web: {listen-address: ":10059", external-url: "http://kre-main.monitoring.svc:10059"}}`)
 	for _, v := range []map[string]any{nil, values(t, recommended), inline(t, "prometheusRule: {enabled: true, compact: true}")} {
 		if text, config := rendered(t, v).config(t, "main"); !reflect.DeepEqual(config, want) {
 			t.Errorf("%v gives\n%s", v, text)

@@ -66,6 +66,12 @@ The exporter's configuration. Its keys may be nested, dotted or both, so the cha
 {{ with trimAll "/" $prefix }}/{{ . }}{{ end }}
 {{- end }}
 
+{{- /* The URL of a cluster's Service, with the route prefix. Takes a dict with top and cluster. */}}
+{{- define "kafkaRetention.serviceURL" -}}
+{{- $host := printf "%s.%s.svc" (include "kafkaRetention.serviceName" .) .top.Release.Namespace -}}
+{{ lower .cluster.scheme }}://{{ $host }}:{{ int .cluster.port }}{{ include "kafkaRetention.routePrefix" .cluster }}
+{{- end }}
+
 {{- /* The path to scrape, including the route prefix. Takes a cluster. */}}
 {{- define "kafkaRetention.metricsPath" -}}
 {{- $path := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.telemetry-path") | default "/metrics" -}}

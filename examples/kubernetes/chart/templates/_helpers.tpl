@@ -31,6 +31,11 @@
     {{- $_ = set $settings "alerts.overrides" "/etc/kafka-retention-exporter/overrides.yml" -}}
   {{- end -}}
   {{- $_ = set $c "settings" $settings -}}
+  {{- /* The exporter's default is its host's name, but nothing resolves the name of a pod. */}}
+  {{- $external := get $settings "web.external-url" | toString | trim -}}
+  {{- if or (not $external) (hasPrefix "/" $external) -}}
+    {{- $_ = set $settings "web.external-url" (include "kafkaRetention.serviceURL" (dict "top" $ "cluster" $c)) -}}
+  {{- end -}}
   {{- if dig "protect" "enabled" false $c -}}
     {{- if not (dig "protect" "policy" "rules" "" $c) }}{{ fail (printf "cluster %s has protect.enabled and no protect.policy.rules" .name) }}{{ end -}}
     {{- if include "kafkaRetention.flag" (dict "cluster" $c "flag" "cluster.group") }}{{ fail (printf "cluster %s: protect must see all groups and cannot be sharded; remove config.cluster.group" .name) }}{{ end -}}

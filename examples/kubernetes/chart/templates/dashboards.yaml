@@ -1,9 +1,16 @@
 {{- /* An upgrade with --reuse-values has no value dashboards. */}}
 {{- $dashboards := default (dict) .Values.dashboards }}
 {{- if and $dashboards.enabled (not (include "kafkaRetention.disabled" .)) }}
+{{- /* A dashboard has one URL, so it has a default only if there is one cluster. */}}
+{{- $url := $dashboards.exporterUrl }}
+{{- $clusters := (include "kafkaRetention.clusters" . | fromYaml).clusters }}
+{{- if and (not $url) (eq (len $clusters) 1) }}
+{{- $url = include "kafkaRetention.flag" (dict "cluster" (first $clusters) "flag" "web.external-url") }}
+{{- if not (or (contains "://" $url) (hasPrefix "/" $url)) }}{{ $url = print "http://" $url }}{{ end }}
+{{- end }}
 {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
 {{- $text := $.Files.Get $path }}
-{{- with $dashboards.exporterUrl }}
+{{- with $url }}
 {{- $text = replace `"http://localhost:10059"` (trimSuffix "/" . | toJson) $text }}
 {{- end }}
 ---
