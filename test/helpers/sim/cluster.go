@@ -111,6 +111,7 @@ type batch struct {
 	arrived model.Instant
 	records model.Offset
 	size    model.Bytes
+	before  model.Bytes // This is the size of all earlier batches.
 }
 
 // New returns a cluster without topics, one and a half retentions before Epoch.
@@ -254,11 +255,12 @@ func (p *Partition) Records(from, to model.Offset) model.Offset {
 
 func (c *Cluster) appendBatch(p *Partition, n model.Offset, recordSize model.Bytes, timestamp model.Instant) {
 	base := p.Log.End()
-	newest := timestamp
+	newest, before := timestamp, model.Bytes(0)
 	if len(p.batches) > 0 {
-		newest = max(newest, p.batches[len(p.batches)-1].newest)
+		last := p.batches[len(p.batches)-1]
+		newest, before = max(newest, last.newest), last.before+last.size
 	}
-	b := batch{model.OffsetAndTimestamp{Offset: base, Timestamp: timestamp, Found: true}, newest, c.Now, n, model.Bytes(n) * recordSize}
+	b := batch{model.OffsetAndTimestamp{Offset: base, Timestamp: timestamp, Found: true}, newest, c.Now, n, model.Bytes(n) * recordSize, before}
 	p.batches = append(p.batches, b)
 	p.smallestRecord = min(cmp.Or(p.smallestRecord, recordSize), recordSize)
 	p.largestRecord = max(p.largestRecord, recordSize)

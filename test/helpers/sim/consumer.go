@@ -346,12 +346,14 @@ func (c *Cluster) RetentionUsedFrom(p *Partition, next model.Offset) (age, size 
 		return 0, 0
 	}
 	settings := p.Plain.Settings()
+	first := p.batches[sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > next })-1]
 	if limit, timed := settings.TimeLimit(); timed {
-		batch := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > next }) - 1
-		age = float64(c.Now.Sub(p.batches[batch].Timestamp)) / float64(limit)
+		age = float64(c.Now.Sub(first.Timestamp)) / float64(limit)
 	}
 	if limit, sized := settings.SizeLimit(); sized {
-		size = float64(p.Log.End()-next) * RecordBytes / float64(limit)
+		last := p.batches[len(p.batches)-1]
+		read := first.before + first.size*model.Bytes(next-first.Offset)/model.Bytes(first.records)
+		size = float64(last.before+last.size-read) / float64(limit)
 	}
 	return age, size
 }
