@@ -3,6 +3,7 @@ package advice
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 )
 
 // Risk is a pair that has lost unread records or will lose some.
@@ -37,7 +38,7 @@ func RiskOf(f forecast.Pair, now model.Instant, within model.Millis) (r Risk, at
 		return Risk{Pair: f, Unknown: forecast.Stale}, false, true
 	case f.Position.BeforeOvershoot.IsKnown():
 		return Risk{Pair: f, Unknown: forecast.BeyondEnd}, false, true
-	case a.SizeUnknown:
+	case a.SizeUnknown, f.Log.Basis.Has(logs.Unconfirmed) && f.IsBehind(now):
 		return Risk{Pair: f, Unknown: forecast.SizeUnreadable}, false, true
 	}
 	return Risk{}, false, false

@@ -23,7 +23,7 @@ var (
 	topicFinding = gauge("topic_finding",
 		"Constant 1 for a config or condition that makes retention behave unexpectedly. /api/v1/check gives the evidence, consequence and fix.", "topic", "finding")
 	topicBasis = gauge("topic_forecast_basis",
-		"Constant 1 where forecasts use less than the full model and have no floor: time_only (retention.bytes is set but the size is unknown, so a loss may come earlier), nominal (the broker has its own retention code: record timestamp plus retention.ms) or arrival (records have no timestamps).", "topic", "basis")
+		"Constant 1 where forecasts use less than the full model and have no floor: offsets (the size is unknown, so retention.bytes stands for a number of offsets), unconfirmed (that number is a first estimate, which does not page), time_only (there is no such number, so a loss may come earlier), nominal (the broker has its own retention code: record timestamp plus retention.ms) or arrival (records have no timestamps).", "topic", "basis")
 )
 
 func topicFamilies() []*family {

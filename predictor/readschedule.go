@@ -186,7 +186,7 @@ func missesCommits(f *forecast.Pair, e *readers.Entry, now model.Instant) bool {
 // and is aligned to the clock, so that the reads of many partitions coincide.
 func nextSizeRead(log *history.Log, longest model.Millis) (model.Instant, bool) {
 	_, sizeKnown := log.Bytes().Size() // After a leader change the size is unknown, and so is read at once.
-	if !sizeKnown || !retention.Sized(log.Settings()) {
+	if !sizeKnown || log.SizeIsEstimated() || !retention.Sized(log.Settings()) {
 		return 0, false
 	}
 	interval := log.Poll()

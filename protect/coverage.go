@@ -86,6 +86,10 @@ func newCoverage(s *step) coverage {
 		case r.expectedToRead:
 			judged := c.judge(r.group, r.topic, r.rule)
 			c.judgeFixedLimit(&judged, r)
+			if r.lacksSize && judged.cover.Raises && !s.in.Starting {
+				judged.whyNot = "It is not raised, because the size of its log is unknown, and with it the earliest time of a loss."
+				judged.cover.Raises = false
+			}
 			judged.whyNot = cmp.Or(judged.whyNot, s.whyNotKept(r))
 			if r.restoresByDefault() {
 				judged.cover.ByDefault = true

@@ -28,7 +28,7 @@ func TestAPlanAndProtectExpectTheSameGrowth(t *testing.T) {
 	observed := logs.Outlook{Rose: model.Known(now), ByteRate: model.Known(1000.0)}
 	delayed, surging := observed, observed
 	delayed.Delay = model.Known(day / 2)
-	surging.Surge = model.Known(logs.Surge{ByteRate: 2000})
+	surging.Surge = model.Known(logs.Surge{ByteRate: model.Known[float64](2000)})
 
 	for name, test := range map[string]struct {
 		outlook logs.Outlook

@@ -27,6 +27,7 @@ type reader struct {
 	hasMembers     bool // The group has members, on this topic or another.
 	subscribed     bool // A member subscribes to this topic, or the members' subscriptions are unknown.
 	fresh          bool // All offsets that the positions rest on were read in this poll, not an earlier one.
+	lacksSize      bool // retention.bytes applies to a log whose size is unknown.
 	unsaved        bool // The state topic has no room for the group's offsets.
 }
 
@@ -99,6 +100,7 @@ func (r *reader) addForecast(p *rollback.Poll, f *forecast.Pair) {
 	required := r.requirement.Required()
 	countsAsStopped := required && f.Status.Retired()
 	position.stopped = position.stopped || countsAsStopped
+	r.lacksSize = r.lacksSize || f.Log.Basis.Has(logs.TimeOnly|logs.Offsets)
 	r.positions = append(r.positions, position)
 	r.expectedToRead = r.expectedToRead || required || !f.Status.Retired()
 	inUse := required || !f.Position.LooksUnused

@@ -75,6 +75,7 @@ func (v *Verdict) summarize(r *risks) {
 		}
 		v.hasPaged = v.Severity == alertconfig.Critical && r.thresholds.waitIsOver(first.state, threshold.PageWait)
 	}
+	v.AtMost = r.mayLoseSooner()
 	isRetention := func(c condition) bool { return c.risk == Retention }
 	shown, found := v.alertToShow(r)
 	switch {
@@ -151,6 +152,7 @@ func describe(r *risks, lead *condition, next state) Alert {
 		Plan:     planFor(r, lead, next),
 	}
 	decision.Threat.Expiry.Unread = next.Unread
+	decision.AtMost = decision.HasDeadline && r.mayLoseSooner()
 	if r.part.LeadersOf.IsKnown() {
 		decision.Part = r.snapshot.PartOf(r.Topic)
 	}

@@ -13,6 +13,7 @@ type Decision struct {
 	Cause Cause
 	// HasDeadline is set if the alert's deadline is a time. That time is no part of the message, because it keeps changing.
 	HasDeadline bool
+	AtMost      bool // AtMost is as in Verdict, but is set only with HasDeadline.
 
 	Evidence Evidence // Evidence has the figures for Cause.
 	Threat   Threat   // Threat has the figures for Risk.
@@ -35,12 +36,13 @@ type Paging uint8
 
 // These are the values of a Paging.
 const (
-	PagingUnstated    Paging = iota
-	PageFollows              // The group will page unless something changes.
-	NoPageForVisitor         // The group does not page, because it is a visitor.
-	PageIsOpen               // The group pages.
-	NoPageByOverrides        // The overrides file limits the severity.
-	NoPageByPolicy           // The policy of protect says "page: false".
+	PagingUnstated       Paging = iota
+	PageFollows                 // The group will page unless something changes.
+	NoPageForVisitor            // The group does not page, because it is a visitor.
+	PageIsOpen                  // The group pages.
+	NoPageByOverrides           // The overrides file limits the severity.
+	NoPageByPolicy              // The policy of protect says "page: false".
+	NoPageUntilConfirmed        // The deadline by retention.bytes rests on a number of offsets that deletions have not confirmed.
 
 	// The other values are the reasons in doubtTable.
 

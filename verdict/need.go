@@ -51,9 +51,9 @@ func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Inst
 	if o.Reason == NoCommitYet && !f.Log.RetentionBytes.IsKnown() {
 		addDeadline(f.Unconsumed.Deadline)
 	}
-	b.size = f.Backlog.Bytes.Or(0)
-	if o.Rewind.IsKnown() || o.Reason.Moves() && !f.Backlog.Bytes.IsKnown() {
-		b.size = f.Log.Size.Or(0)
+	b.size = f.BytesOfLimit().Or(0)
+	if o.Rewind.IsKnown() || o.Reason.Moves() && !f.BytesOfLimit().IsKnown() {
+		b.size = sizeOfLog(f).Or(0)
 	}
 	for _, skip := range skips {
 		addDeadline(skip.ReadableByAge)
@@ -80,6 +80,7 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, f.Log.RetentionBytes.Or(math.MaxInt64)))
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
+		need.byteRate = max(need.byteRate, estimatedByteRate(f))
 		logAge, logSize := sharesOfLog(f)
 		need.logAge, need.logSize = max(need.logAge, logAge), max(need.logSize, logSize)
 		if e.readers.Of(e.snapshot, f.Key.Group, f.Key.Topic).MustRead(f.Status.Expected()) {
@@ -97,7 +98,7 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 func sharesUsed(f *forecast.Pair, now model.Instant) (age, size float64) {
 	used := f.Backlog.Used.Or(0) // Used is the larger of both.
 	retentionMs := float64(max(1, f.Log.RetentionMs.Or(math.MaxInt64)))
-	size, sizeKnown := shareOfSizeLimit(f, f.Backlog.Bytes)
+	size, sizeKnown := shareOfSizeLimit(f, f.BytesOfLimit())
 	if !sizeKnown {
 		size = used
 	}
@@ -117,10 +118,21 @@ func sharesOfLog(f *forecast.Pair) (age, size float64) {
 	if lifetime := f.Log.Lifetime.Or(retentionMs); lifetime < retentionMs {
 		return float64(lifetime) / float64(retentionMs), 1
 	}
-	if size, known := shareOfSizeLimit(f, f.Log.Size); known {
+	if size, known := shareOfSizeLimit(f, sizeOfLog(f)); known {
 		return 1, min(1, size)
 	}
 	return 1, 1
+}
+
+// sizeOfLog returns how much of retention.bytes a partition's log takes up, if need be by its offsets.
+func sizeOfLog(f *forecast.Pair) model.Maybe[model.Bytes] {
+	bytes, isEstimate := f.Log.EstimatedBytes(float64(f.Log.End.Or(0) - f.Log.Start.Or(0))).Get()
+	return cmp.Or(f.Log.Size, model.MaybeOf(model.Saturate[model.Bytes](bytes), isEstimate))
+}
+
+// estimatedByteRate returns how many bytes a partition gets each second under the basis "offsets", and otherwise 0.
+func estimatedByteRate(f *forecast.Pair) float64 {
+	return f.Log.EstimatedBytes(f.Log.ProduceRate.Or(0)).Or(0)
 }
 
 // headroomScale returns how many times the usual raise it takes to end the warning of a group that is set to warn at a
@@ -141,7 +153,7 @@ func (e *evaluation) surgeGrowth(f *forecast.Pair) float64 {
 	if !surges || r.Read >= r.Written {
 		return 0
 	}
-	return surge.ByteRate * (1 - r.Read/r.Written)
+	return surge.ByteRate.Or(estimatedByteRate(f)) * (1 - r.Read/r.Written)
 }
 
 // withLogForSmallLag returns n, with the shares of the whole log in place of those of a small lag. Such a lag does not show

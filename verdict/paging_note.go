@@ -39,10 +39,17 @@ func (l *lifecycle) pagingOf(a *Alert) Paging {
 		return PagingUnstated
 	}
 	outlook := l.risks.outlook()
+	if outlook == PageFollows && l.anyAlertingPair(a, losesByUnconfirmedLimit) {
+		return NoPageUntilConfirmed
+	}
 	if outlook == PageFollows && !l.lastsUntilPage(a) {
 		return PagingUnstated
 	}
 	return outlook
+}
+
+func losesByUnconfirmedLimit(f *forecast.Pair) bool {
+	return f.Log.Basis.Has(logs.Unconfirmed) && f.IfStopped.Rule == model.Known(logs.BySize)
 }
 
 // lastsUntilPage reports whether a warning stays as it is unless something changes. A group that reads may catch up, a few
@@ -59,7 +66,7 @@ func (l *lifecycle) lastsUntilPage(a *Alert) bool {
 		if f.Pace.Replaying && !f.IfStopped.SegmentsKnown && !l.required {
 			return false // Its page goes by an estimate that nothing has confirmed.
 		}
-		if f.Log.Basis.Has(logs.TimeOnly) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
+		if f.Log.Basis.Has(logs.TimeOnly|logs.Unconfirmed) || lagsUnderSizeLimit(f) && l.sizesFail(f) {
 			return false // retention.bytes may delete the records before the page.
 		}
 		if lacksExpiryTime(f) {

@@ -110,7 +110,7 @@ func (e *evaluation) raisesFor(wanted demands, given, previous map[string]*Raise
 		if p.previous == nil || p.previous.From != need.limits {
 			p.previous = &Raise{}
 		}
-		p.need.byteRate = p.logs.HighestRate()
+		p.need.byteRate = max(need.byteRate, p.logs.HighestRate())
 		p.logs.Reserve(topicconfig.Limits{})
 		proposals = append(proposals, p)
 	}

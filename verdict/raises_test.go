@@ -59,7 +59,7 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		f := c.lagUnderBothLimits(0.01, 0.6)
 		f.Log.ByteRate = model.Known(5.0 * (1 << 20))
 		for _, pair := range c.report.Pairs {
-			c.report.Partitions[pair.Key.PartitionKey] = logs.Outlook{Surge: model.Known(logs.Surge{ByteRate: 5 << 20})}
+			c.report.Partitions[pair.Key.PartitionKey] = logs.Outlook{Surge: model.Known(logs.Surge{ByteRate: model.Known[float64](5 << 20)})}
 		}
 		replicas := map[model.PartitionKey]model.Bytes{{Topic: "orders"}: 10 * gib, {Topic: "orders", Partition: 1}: 10 * gib}
 		c.snapshot.Topics = map[string]model.Topic{"orders": {Partitions: 2}}

@@ -163,6 +163,7 @@ func (e *evaluation) describeGroup(a *Alert, members topicAlerts, totals *incide
 		hasCause := m.state.Cause != NoCause && m.state.Risk != Lost
 		several.CausesDiffer = several.CausesDiffer || hasCause && m.state.Cause != lead.state.Cause
 		several.HoldsExtension = several.HoldsExtension || m.Decision.Plan.HeldTopic != ""
+		d.AtMost = d.AtMost || m.Decision.AtMost
 		if m.Decision.Paging == PageFollows {
 			d.Paging = PageFollows
 		}

@@ -53,6 +53,8 @@ type Deletion struct {
 	Premise  Premise
 	// ByAge is as in Threat, and Aged is set once that time has come.
 	ByAge, Aged bool
+	// ByOffsets is set if retention.bytes deletes them, and stands for a number of offsets because the size is unknown.
+	ByOffsets bool
 	// TimestampFault is set if the next unread record has a timestamp that cannot be right.
 	TimestampFault model.TimestampFault
 }
@@ -234,6 +236,7 @@ func deletionOf(s *situation, c *condition) *Deletion {
 		d.Limits.Size = topicconfig.Unlimited
 	case rule == logs.BySize:
 		d.Limits.Age = topicconfig.Unlimited
+		d.ByOffsets = f.Log.Basis.Has(logs.Offsets)
 	}
 	assumesSurge := s.surgeOf(c) != Surge{} || c.expected.IsKnown()
 	_, markerCounts := mayBeMarker.holding(deletion, s.required)

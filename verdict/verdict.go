@@ -28,6 +28,8 @@ type Verdict struct {
 	Cause    Cause
 	// Deadline is when the event that Risk names next happens. It is model.Forever if no further loss is expected.
 	Deadline model.Maybe[model.Instant]
+	// AtMost is set if records may be lost before Deadline, because the size of a log under retention.bytes is unknown.
+	AtMost bool
 	// Partition is the number of the partition that decides Risk and Deadline.
 	Partition int32
 	// FreshLoss is set while a loss is so recent that it pages even if the group has moved past it.

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
 )
@@ -77,6 +78,16 @@ func (p *Poll) Judge(topic string, lower *forecast.TopicReport) Safety {
 	return s
 }
 
+// lowersUnmeasuredLimit reports whether f is a forecast under a lower retention.bytes, for a log whose size is unknown. An
+// estimate from offsets does not show what that limit keeps.
+func (p *Poll) lowersUnmeasuredLimit(f *forecast.Pair) bool {
+	lower, sized := f.Log.RetentionBytes.Get()
+	settings, known := p.Snapshot.Topics[f.Key.Topic].Settings[f.Log.Leader.Or(-1)].Get()
+	present, isLimited := settings.SizeLimit()
+	isLower := sized && (!known || !isLimited || lower < present)
+	return isLower && f.Log.Basis.Has(logs.TimeOnly|logs.Offsets)
+}
+
 // judgePair adds the group of forecast f to s.Joining or s.Losing, or a reason to s.Unknown. It adds nothing if the
 // group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
 func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Pair) {
@@ -94,6 +105,8 @@ func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Pai
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
 	case !p.Fresh(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
+	case !f.KeepsUp() && f.Status != forecast.StatusRemainder && p.lowersUnmeasuredLimit(f):
+		s.Unknown = append(s.Unknown, "group "+group+" is behind, and the size of the log is unknown")
 	// A group is safe if its lag is known to be less than half of the lower retention.
 	case !UsedHalfOfRetention(f).Or(true):
 	case !earliestLossKnown:

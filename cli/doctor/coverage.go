@@ -46,6 +46,8 @@ func possibleForecasts(c engine.Coverage) string {
 var basisClauses = strings.NewReplacer(
 	"arrival", "the records have no timestamps",
 	"nominal", "the broker has its own retention code",
+	"offsets", "the log size is estimated from offsets",
 	"time_only", "the log size is unknown",
+	"unconfirmed", "no deletion has confirmed that",
 	"+", " and ",
 )

@@ -43,7 +43,7 @@ var (
 	DescribeGroups = ACL{"Describe on a group", Describe, Group, "DescribeGroup",
 		"no committed offsets or forecasts for these groups (reason unreadable)"}
 	DescribeCluster = ACL{"Describe on the cluster", Describe, Cluster, "DescribeCluster",
-		"no log sizes, volumes or retention.bytes forecasts (basis time_only or reason size_unreadable)"}
+		"no log sizes or volumes, and retention.bytes is forecast only by offsets"}
 	TopicConfigs = ACL{"DescribeConfigs on a topic", DescribeConfigs, Topic, "DescribeTopicDynamicConfiguration",
 		"no configs or forecasts for these topics (reason config_unreadable)"}
 	ClusterConfigs = ACL{"DescribeConfigs on the cluster", DescribeConfigs, Cluster, "DescribeClusterDynamicConfiguration",

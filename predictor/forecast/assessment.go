@@ -39,10 +39,19 @@ func (f *Pair) Assess(now model.Instant) Assessment {
 		a.IfStopped = true
 	}
 	// TimeOnly means that retention.bytes is set but was ignored, because the log's size is unknown.
-	if expected && f.Log.Basis.Has(logs.TimeOnly) {
-		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.BarelyBehind(now)
-	}
+	a.SizeUnknown = f.Log.Basis.Has(logs.TimeOnly) && f.IsBehind(now)
 	return a
+}
+
+// MayLoseSooner reports whether the pair's times are only upper bounds, because they leave out retention.bytes.
+func (f *Pair) MayLoseSooner() bool {
+	lacksNextDeletion := f.Log.Basis.Has(logs.Unconfirmed|logs.Nominal) && f.State == model.Known(Lost)
+	return f.Log.Basis.Has(logs.TimeOnly) || f.Log.Basis.Has(logs.Offsets) && lacksNextDeletion
+}
+
+// IsBehind reports whether a group that is expected to read has more lag than a healthy consumer.
+func (f *Pair) IsBehind(now model.Instant) bool {
+	return f.Status.Expected() && f.State != model.Known(CaughtUp) && !f.BarelyBehind(now)
 }
 
 // IsNearLoss reports whether the deadline is within the default horizon of a warning, or the lag takes up more of the
@@ -130,6 +139,15 @@ func (r *Report) UnreadableGroups() (names []string) {
 
 // Never returns the known time model.Forever, which says that an event will not happen.
 func Never() model.Maybe[model.Instant] { return model.Known(model.Forever) }
+
+// BytesOfLimit returns how much of retention.bytes the backlog takes up. Unlike Backlog.Bytes, it may go by offsets.
+func (f *Pair) BytesOfLimit() model.Maybe[model.Bytes] {
+	offsets, counted := f.Backlog.Offsets.Get()
+	if bytes, estimated := f.Log.EstimatedBytes(float64(offsets)).Get(); estimated && counted {
+		return model.Known(model.Saturate[model.Bytes](bytes))
+	}
+	return f.Backlog.Bytes
+}
 
 // RetentionNeededForBacklog returns the least retention.ms and retention.bytes that keep the group's backlog. Each is 0 if it
 // is unknown.

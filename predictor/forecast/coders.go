@@ -110,10 +110,8 @@ func codeOutlook(c *rows.Coder, o *logs.Outlook) {
 	surge, surges := o.Surge.Get()
 	c.Flags(&surges)
 	if surges {
-		rate := model.Known(surge.ByteRate)
 		rows.Int(c, &surge.Since)
-		c.Floats(&rate)
-		surge.ByteRate = rate.Or(0)
+		c.Floats(&surge.ByteRate)
 	}
 	o.Surge = model.MaybeOf(surge, surges)
 }
@@ -128,7 +126,7 @@ func codeDeletion(c *rows.Coder, d *logs.Deletion) {
 func codeFacts(c *rows.Coder, l *logs.Facts) {
 	rows.Int(c, &l.Basis)
 	rows.Maybe(c, &l.Leader)
-	rows.Maybe(c, &l.Start, &l.End)
+	rows.Maybe(c, &l.Start, &l.End, &l.RetentionOffsets)
 	rows.Maybe(c, &l.Size, &l.RetentionBytes)
 	rows.Maybe(c, &l.RetentionMs, &l.DeleteRetention, &l.CheckInterval, &l.Lifetime, &l.UsualLifetime)
 	c.Floats(&l.ProduceRate, &l.ByteRate)

@@ -15,7 +15,7 @@ func (fc *forecaster) allowForSurge(
 	f *Pair, estimate *losstime.Estimate, g *model.Group, pair *pairstate.Pair, from model.Offset, due deadline.Deadline,
 ) {
 	limit, sized := fc.Estimator.Schedule().SizeLimit()
-	unread, measured := f.Backlog.Bytes.Get()
+	unread, measured := f.BytesOfLimit().Get()
 	if !sized || !measured || f.State == model.Known(CaughtUp) {
 		return
 	}

@@ -1,6 +1,8 @@
 package logs
 
 import (
+	"math"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
@@ -13,6 +15,8 @@ type Facts struct {
 	Leader         model.Maybe[model.BrokerID]
 	RetentionMs    model.Maybe[model.Millis] // RetentionMs is unknown if retention.ms does not apply.
 	RetentionBytes model.Maybe[model.Bytes]  // RetentionBytes is unknown if retention.bytes does not apply.
+	// RetentionOffsets is the number of offsets for which RetentionBytes stands. It is known only under the basis Offsets.
+	RetentionOffsets model.Maybe[model.Offset]
 	// DeleteRetention is delete.retention.ms. It is known only if the topic is compacted.
 	DeleteRetention model.Maybe[model.Millis]
 	// CheckInterval is the time between two retention checks. It is known only for Apache Kafka.
@@ -67,5 +71,26 @@ func factsOf(part *logstate.Partition, now model.Instant) Facts {
 	}
 	in.ProduceRate, in.ByteRate = reportedRates(part)
 	in.UsualLifetime = usualLifetime(part, in.Lifetime)
+	if log.SizeIsEstimated() {
+		in.replaceEstimatedBytes(log.Bytes().PerOffset())
+	}
 	return in
+}
+
+// replaceEstimatedBytes leaves out the bytes that are only estimated, and gives the limit in offsets.
+func (in *Facts) replaceEstimatedBytes(perOffset float64) {
+	in.Size, in.ByteRate = model.Maybe[model.Bytes]{}, model.Maybe[float64]{}
+	if limit, sized := in.RetentionBytes.Get(); sized {
+		in.RetentionOffsets = model.Known(max(1, model.Saturate[model.Offset](math.Round(float64(limit)/perOffset))))
+	}
+	// The thresholds shrink with the usual lifetime. A guess must not shorten the time that a page for retention.ms gives.
+	if in.Basis.Has(Unconfirmed) && in.RetentionMs.Or(0) > in.Lifetime.Or(0) {
+		in.UsualLifetime = in.RetentionMs
+	}
+}
+
+// EstimatedBytes returns how much of retention.bytes a number of offsets takes up. It is known only under the basis Offsets.
+func (in *Facts) EstimatedBytes(offsets float64) model.Maybe[float64] {
+	limit, known := in.RetentionOffsets.Get()
+	return model.MaybeOf(offsets/float64(max(1, limit))*float64(in.RetentionBytes.Or(0)), known)
 }

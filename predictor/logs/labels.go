@@ -33,6 +33,11 @@ const (
 	// Nominal means that the broker's retention code is not Apache Kafka's. A record counts as deleted
 	// as soon as it exceeds a limit; the broker may keep it longer.
 	Nominal
+	// Offsets means that the log's size is unknown, so that retention.bytes stands for a number of offsets. The loss may come
+	// earlier if the records become larger.
+	Offsets
+	// Unconfirmed is set with Offsets if deletions have not confirmed that number, which then comes from the length that the log had when it was found.
+	Unconfirmed
 )
 
 // Has reports whether the set contains the given member.
@@ -46,8 +51,14 @@ func (b Basis) Names() (names []string) {
 	if b.Has(Nominal) {
 		names = append(names, "nominal")
 	}
+	if b.Has(Offsets) {
+		names = append(names, "offsets")
+	}
 	if b.Has(TimeOnly) {
 		names = append(names, "time_only")
+	}
+	if b.Has(Unconfirmed) {
+		names = append(names, "unconfirmed")
 	}
 	return names
 }
@@ -55,7 +66,13 @@ func (b Basis) Names() (names []string) {
 // basisOf returns the ways in which a partition's missing inputs simplify its forecasts.
 func basisOf(part *logstate.Partition) (b Basis) {
 	missing := part.Missing()
-	if missing.Size && retention.Timed(part.Log().Settings()) {
+	if part.Log().SizeIsEstimated() {
+		b |= Offsets
+	}
+	if part.SizeIsGuessed() {
+		b |= Unconfirmed
+	}
+	if part.LacksSize() && retention.Timed(part.Log().Settings()) {
 		b |= TimeOnly // Only retention.ms is applied.
 	}
 	if missing.Timestamps {

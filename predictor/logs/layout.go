@@ -39,6 +39,7 @@ type Layout struct {
 func (v *View) Layout() Layout {
 	key, part, log, now := v.Key, v.State, v.Log, v.Now
 	_, hasSize := log.Bytes().Total()
+	isMeasured := !log.SizeIsEstimated()
 	empty := log.Start() >= log.End()
 	rateWindow := currentRatePolls * log.Poll()
 	out := Layout{
@@ -46,12 +47,14 @@ func (v *View) Layout() Layout {
 		Leader:    part.Leader().ID,
 		Settings:  *log.Settings(),
 		Marks:     model.Marks{Start: log.Start(), HighWatermark: log.End(), End: log.End()},
-		Sized:     hasSize && (empty || log.Bytes().PerOffset() > 0),
+		Sized:     hasSize && isMeasured && (empty || log.Bytes().PerOffset() > 0),
 		Laid:      part.Bases().Complete(log), // Laid says that the segment boundaries are estimated up to the log end.
 		Check:     part.Checks().Interval,
 		NextCheck: part.Checks().Next(now),
-		ByteRate:  perSecond(history.LongRunByteRate(log)),
-		Arriving:  perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0), // Arriving is the present byte rate.
+	}
+	if isMeasured {
+		out.ByteRate = perSecond(history.LongRunByteRate(log))
+		out.Arriving = perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0)
 	}
 	if offsetsPerMs, ok := log.HighWatermarks().Rate(rateWindow); ok && offsetsPerMs > 0 {
 		out.Gap = model.Millis(1 / offsetsPerMs) // Gap is the mean time between two records.
@@ -108,8 +111,11 @@ func datedOffsets(log *history.Log) []model.Offset {
 	return offsets
 }
 
-// BytesBetween estimates the size of the offsets [from, to).
+// BytesBetween estimates the size of the offsets [from, to) from the size reads. It returns 0 without those.
 func BytesBetween(log *history.Log, from, to model.Offset) model.Bytes {
+	if log.SizeIsEstimated() {
+		return 0
+	}
 	beforeFrom, _ := log.Bytes().At(from)
 	beforeTo, _ := log.Bytes().At(to)
 	return max(0, beforeTo-beforeFrom)

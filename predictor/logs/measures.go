@@ -61,6 +61,9 @@ func (v *View) Measure(from model.Offset) (t Tail) {
 		timestamp = model.MaybeOf(v.roughTimestamp(from))
 	}
 	t.Used = v.usedRatio(timestamp, t.Bytes)
+	if log.SizeIsEstimated() {
+		t.Bytes = model.Maybe[model.Bytes]{}
+	}
 	if at, dated := timestamp.Get(); timed && dated {
 		d.ByAge = model.Known(at.Add(retentionMs))
 		d.DueByAge = model.MaybeOf(at.Add(retentionMs), v.Now.Sub(at) > retentionMs/2)

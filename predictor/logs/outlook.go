@@ -58,7 +58,7 @@ type ReplicaOutlook struct {
 // Surge is traffic far above the usual rate of a log to which retention.bytes applies.
 type Surge struct {
 	Since    model.Instant
-	ByteRate float64 // ByteRate is the produce rate during the surge, in bytes per second.
+	ByteRate model.Maybe[float64] // ByteRate is the produce rate during the surge, in bytes per second.
 }
 
 // Outlook returns the forecast for the partition regardless of who reads it: the next deletion, the log's growth, and
@@ -73,8 +73,10 @@ func (v *View) Outlook() Outlook {
 		Basis:            v.Facts.Basis,
 		FailoverLogStart: v.failoverStart,
 		Rose:             model.MaybeOf(log.HighWatermarks().Rose()), // This is when the high watermark last rose.
-		ByteRate:         perSecond(history.LongRunByteRate(log)),
 		Surge:            SurgeOf(v.State),
+	}
+	if !log.SizeIsEstimated() {
+		out.ByteRate = perSecond(history.LongRunByteRate(log))
 	}
 	// The log's largest timestamp lies in [atLeast, below).
 	atLeast, below := log.Times().Newest(log.End() - 1)
@@ -91,7 +93,7 @@ func (v *View) Outlook() Outlook {
 	}
 	if bases := v.State.Bases().All(); len(bases) > 0 && v.State.Bases().Complete(log) {
 		activeBytes, known := log.BytesFrom(bases[len(bases)-1])
-		out.Active = model.MaybeOf(max(0, activeBytes), known)
+		out.Active = model.MaybeOf(max(0, activeBytes), known && !log.SizeIsEstimated())
 	}
 	if check, ok := schedule.NextDeletion(); ok {
 		out.NextDeletion = model.Known(check)
@@ -111,7 +113,7 @@ func (ls *Set) Comes(key model.PartitionKey, amount model.Bytes, now model.Insta
 		return 0, false
 	}
 	log := part.State.Log()
-	if _, _, sized := log.AppendedBytes().Last(); !sized {
+	if _, _, sized := log.AppendedBytes().Last(); !sized || log.SizeIsEstimated() {
 		return 0, false
 	}
 	// PriorByteRate is the produce rate that the log's size and timestamps imply.

@@ -14,7 +14,8 @@ func perSecond(perMs float64, ok bool) model.Maybe[float64] { return model.Maybe
 func SurgeOf(part *logstate.Partition) model.Maybe[Surge] {
 	surge, surges := part.Traffic().Surge(part.Log())
 	_, readAt, _ := part.Log().AppendedBytes().Last()
-	return model.MaybeOf(Surge{Since: readAt.Add(-surge.Length), ByteRate: surge.PerMs * 1000}, surges)
+	byteRate := perSecond(surge.PerMs, !part.Log().SizeIsEstimated())
+	return model.MaybeOf(Surge{Since: readAt.Add(-surge.Length), ByteRate: byteRate}, surges)
 }
 
 // PresentTraffic returns the traffic of a surge, or else that of the latest bytes. It is known only under retention.bytes.

@@ -77,7 +77,7 @@ func (v *View) Estimate(offset model.Offset, d *Deletion) (due deadline.Deadline
 	case !v.Log.HasSettings():
 		return due, LacksConfig
 	// With TimeOnly, retention.ms is applied alone, so the forecast can do without the log's size.
-	case v.State.Missing().Size && !v.Facts.Basis.Has(TimeOnly):
+	case v.State.LacksSize() && !v.Facts.Basis.Has(TimeOnly):
 		return due, LacksSize
 	case !retention.Deletes(v.Log.Settings()):
 		d.At, d.Floor = model.Known(model.Forever), model.Known(model.Forever)

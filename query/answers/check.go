@@ -60,6 +60,7 @@ type Risk struct {
 	BackfillInDoubt int64  `json:"backfill_records_in_doubt,omitempty"`
 	Status          string `json:"status"`            // see forecast.Status
 	Nominal         bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see logs.Nominal
+	AtMost          bool   `json:"at_most,omitempty"` // AtMost is as in Verdict.
 	// Original is set during an extension by protect. The times are then those of the original retention.
 	Original bool `json:"original_retention,omitempty"`
 	// Note explains a status other than active or stopped. Command deletes the offsets, if the note's condition holds.
@@ -109,7 +110,7 @@ func riskOf(r advice.Risk) Risk {
 		Group: r.Key.Group, Topic: r.Key.Topic, Partition: r.Key.Partition, State: stateAtRisk,
 		Deadline: at(r.Deadline), Floor: When{r.IfStopped.Floor}, Records: number(advice.Unread(r.Pair)), Bytes: number(r.Backlog.Bytes), Lost: r.Losses.Lost,
 		Status: r.Status.String(), Note: note.Text, Command: note.Command, Preview: note.Preview,
-		Nominal: r.Log.Basis.Has(logs.Nominal),
+		Nominal: r.Log.Basis.Has(logs.Nominal), AtMost: r.MayLoseSooner(),
 	}
 	if note.Command != "" {
 		out.Note += " " + note.Condition + ", review its offsets, then delete them. The deletion has no dry run."

@@ -77,7 +77,7 @@ func (c Check) entries(now model.Instant) (out []entry) {
 
 // entryOfVerdict takes the verdict's partitions that retention puts at risk, soonest first.
 func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
-	judged := verdict.Verdict{Severity: verdict.Severity(orEmpty(v.Severity)), Risk: verdict.Risk(orEmpty(v.Risk)), Deadline: v.Deadline.Maybe}
+	judged := verdict.Verdict{Severity: verdict.Severity(orEmpty(v.Severity)), Risk: verdict.Risk(orEmpty(v.Risk)), Deadline: v.Deadline.Maybe, AtMost: v.AtMost}
 	loss := verdict.Loss(v.RecordsLost)
 	e := entry{
 		Group: v.Group, Topic: v.Topic, severity: wording.Severity(judged.Severity),
@@ -119,7 +119,7 @@ func orEmpty(value string) string {
 }
 
 func (r Risk) timeLeft(now model.Instant) string {
-	left := wording.TimeUntil(verdict.Retention, r.Deadline.Maybe, now)
+	left := wording.TimeUntil(verdict.Retention, r.Deadline.Maybe, r.AtMost, now)
 	switch r.State {
 	case stateLost:
 		return "lost"

@@ -89,11 +89,11 @@ func volumesOf(volumes []advice.Volume) []Volume {
 func topicNeed(t advice.TopicNeed) TopicNeed {
 	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete, Now: number(t.Now)}
 	for _, p := range t.Partitions {
-		surge, surges := p.Surge.Get()
+		surge, _ := p.Surge.Get()
 		out.Partitions = append(out.Partitions, PartitionNeed{
 			Partition: p.Key.Partition, Rate: math.Round(p.Rate*1000) / 1000, Rule: ruleOf(p), Now: number(p.Now),
 			Least: int64(p.Least), Mean: int64(p.Mean), Most: int64(p.Most), OnDisk: int64(p.OnDisk), Replicas: p.Replicas, RateUnknown: p.RateUnknown,
-			SurgeRate: math.Round(surge.ByteRate), SurgeSince: When{model.MaybeOf(surge.Since, surges)},
+			SurgeRate: math.Round(surge.ByteRate.Or(0)), SurgeSince: When{model.MaybeOf(surge.Since, surge.ByteRate.IsKnown())},
 		})
 	}
 	return out

@@ -25,6 +25,8 @@ type Verdict struct {
 	Risk     string `json:"risk"`     // what will happen, or none
 	Cause    string `json:"cause"`    // why, or none
 	Deadline When   `json:"deadline"` // when the group next loses records
+	// AtMost is set if retention.bytes may delete records before Deadline, because the size of the log is unknown.
+	AtMost bool `json:"at_most,omitempty"`
 	// RecordsLost is "yes" if the verdict reports records that are already lost, and "possibly" if the group has only
 	// jumped over some. It is empty otherwise.
 	RecordsLost string `json:"records_lost,omitempty"`
@@ -76,7 +78,7 @@ func NewVerdict(v *verdict.Verdict, pair func(int) forecast.Pair, now model.Inst
 	out := Verdict{
 		Group: v.Group, Topic: v.Topic, Owner: v.Owner, RequiredBy: v.Requirement.Source(),
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
-		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
+		Deadline: When{v.Deadline}, AtMost: v.AtMost, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
 		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision), Alerts: []Alert{},
 		RecordsLost: string(verdict.LossOf(v, pair)), SkippedDeadline: When{v.SkippedDeadline},
 	}

@@ -287,7 +287,10 @@ func (c *claim) checkUsed() error {
 	if c.consumer.Checkpoints && c.consumer.Missed > 0 {
 		return nil // The lag may be that of a tool's commit, which the job has ignored or overwritten.
 	}
-	const slack = 0.03
+	slack := 0.03
+	if strings.Contains(c.text.What, "estimated from its offsets") {
+		slack = 0.15 // The unread records may be smaller than the others.
+	}
 	used, stated := 0.0, number(c.values[1])/100
 	for i := range c.facts.partitions { // A required group must also read those that its consumer ignores.
 		age, size := c.cluster.RetentionUsed(c.consumer, i)

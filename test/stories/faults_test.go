@@ -1,8 +1,11 @@
 package stories
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strconv"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -55,4 +58,32 @@ func (s *story) crash(c *sim.Consumer, args []string) error {
 	}
 	join()
 	return nil
+}
+
+// purgeRead deletes what a group has read, but for its last records, with DeleteRecords. It does so once, or at an interval.
+func (s *story) purgeRead(args []string) error {
+	i := slices.IndexFunc(s.Consumers, func(c *sim.Consumer) bool { return c.Group == args[0] })
+	kept, err := strconv.ParseInt(args[1], 10, 64)
+	if err != nil || i < 0 {
+		return fmt.Errorf("purge-read needs a group and a number of records, not %q", args)
+	}
+	c := s.Consumers[i]
+	purge := func() {
+		clear(s.out.floors) // A floor holds only for retention.
+		for partition, offset := range c.Offsets {
+			p := c.Topic.Partitions[partition]
+			if to := offset - model.Offset(kept); to > p.Log.Start() {
+				s.out.fail(errors.Join(p.Log.DeleteRecords(to), p.Plain.DeleteRecords(to)))
+			}
+		}
+	}
+	if len(args) == 2 {
+		purge()
+		return nil
+	}
+	every, err := duration(args[2])
+	if err == nil {
+		s.Every(every, purge)
+	}
+	return err
 }

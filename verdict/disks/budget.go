@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -88,6 +89,7 @@ type Topic struct {
 	replicas  []replica
 	hasGrown  bool              // hasGrown is set once a poll has seen records arrive on some partition.
 	hasSizes  bool              // hasSizes is set if a leader has reported the size of its log.
+	lacksSize bool              // lacksSize is set if some partition is forecast by offsets. The free space of its disks counts as unknown.
 	requested map[*disk]float64 // requested is the cost of the raise that it waits for.
 }
 
@@ -100,6 +102,11 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 		partition := s.Partitions.Get(key)
 		outlook, _ := report.Outlook(key)
 		t.hasGrown = t.hasGrown || outlook.Rose.IsKnown()
+		if outlook.Basis.Has(logs.Offsets) { // Any size that the brokers have given is out of date, or only that of a part.
+			t.replicas = append(t.replicas, replica{Log: Log{Key: key, Settings: model.DefaultSettings()}})
+			t.lacksSize = true
+			continue
+		}
 		unlisted := slices.Clone(partition.Replicas)
 		for _, d := range b {
 			for _, dir := range d.dirs {
@@ -151,13 +158,13 @@ func (t *Topic) Excess() model.Maybe[model.Bytes] {
 			excess = model.Sum(excess, max(0, r.Size-steady.Mean))
 		}
 	}
-	return model.MaybeOf(excess, size > 0 || t.hasSizes)
+	return model.MaybeOf(excess, (size > 0 || t.hasSizes) && !t.lacksSize)
 }
 
 // StatedExtra returns Extra for people to read, or 0 if it is unknown. Old timestamps or a purge can make a rate that was not
 // observed wrong a hundredfold. Such a rate limits a raise, but is not stated.
 func (t *Topic) StatedExtra(raised topicconfig.Limits) model.Bytes {
-	if needsRate := raised.Age != 0; needsRate && !t.hasGrown {
+	if needsRate := raised.Age != 0; needsRate && !t.hasGrown || t.lacksSize {
 		return 0
 	}
 	return t.Extra(raised)

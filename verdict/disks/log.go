@@ -47,8 +47,8 @@ func LogOf(s *model.Snapshot, report *forecast.Report, key model.PartitionKey, b
 // rateOf returns how many bytes the log gets each second. Until a poll has seen records arrive, that is its full size over the
 // age of its oldest record if that is old enough, or else over a retention.ms that is its only limit.
 func (l Log) rateOf(outlook logs.Outlook, size model.Bytes) model.Maybe[float64] {
-	if surge, surges := outlook.Surge.Get(); surges {
-		return model.Known(surge.ByteRate)
+	if surge, _ := outlook.Surge.Get(); surge.ByteRate.IsKnown() {
+		return surge.ByteRate
 	}
 	if outlook.Rose.IsKnown() && outlook.ByteRate.IsKnown() {
 		return outlook.ByteRate

@@ -74,10 +74,13 @@ func CatchUp(catchUp model.Millis) string {
 
 // surgeText describes a surge of the traffic, or returns "" if there is none.
 func surgeText(surge verdict.Surge) string {
-	if surge.Bytes == 0 {
+	if surge.Records == 0 {
 		return ""
 	}
-	rate := roundRate(surge.Records, 2) + " records (" + human.RoughBytes(model.Saturate[model.Bytes](surge.Bytes)) + ")"
+	rate := roundRate(surge.Records, 2) + " records"
+	if surge.Bytes > 0 {
+		rate += " (" + human.RoughBytes(model.Saturate[model.Bytes](surge.Bytes)) + ")"
+	}
 	return "The traffic has surged to " + rate + " each second."
 }
 

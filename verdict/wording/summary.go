@@ -48,12 +48,12 @@ func TimeLeft(v *verdict.Verdict, loss verdict.Loss, now model.Instant) string {
 		return "not required"
 	}
 	if loss != verdict.NoLoss {
-		return nextLoss(v.Deadline.Or(model.Forever), now)
+		return nextLoss(v.Deadline.Or(model.Forever), v.AtMost, now)
 	}
 	alertsWithoutDeadline := v.Severity != "" && v.Deadline == model.Known(model.Forever)
 	switch {
 	case !alertsWithoutDeadline || v.Risk == verdict.Lost:
-		return TimeUntil(v.Risk, v.Deadline, now)
+		return TimeUntil(v.Risk, v.Deadline, v.AtMost, now)
 	case v.Risk == verdict.RetentionUsed:
 		return "far behind"
 	case v.Risk == verdict.Late:
@@ -62,28 +62,31 @@ func TimeLeft(v *verdict.Verdict, loss verdict.Loss, now model.Instant) string {
 	return "no deadline"
 }
 
-func nextLoss(deadline, now model.Instant) string {
+func nextLoss(deadline model.Instant, atMost bool, now model.Instant) string {
 	switch {
 	case deadline == model.Forever:
 		return ""
 	case isDue(deadline, now):
 		return "next loss at any time"
 	}
-	return "next loss in " + roundedTimeLeft(deadline.Sub(now))
+	return "next loss in " + roundedTimeLeft(deadline.Sub(now), atMost)
 }
 
 // roundedTimeLeft formats a time left, rounded down. It has seconds only in the last ten minutes.
-func roundedTimeLeft(left model.Millis) string {
+func roundedTimeLeft(left model.Millis, atMost bool) string {
 	const oneMinute = 60_000
 	if left >= 10*oneMinute {
 		left -= left % oneMinute
+	}
+	if atMost {
+		return "at most " + human.Duration(left)
 	}
 	return human.Duration(left)
 }
 
 // TimeUntil returns the time until the deadline of a risk. If there is no such time, it returns words such as
-// "lost" or "unknown".
-func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], now model.Instant) string {
+// "lost" or "unknown". atMost is as in [verdict.Verdict].
+func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], atMost bool, now model.Instant) string {
 	at, known := deadline.Get()
 	switch {
 	case r == verdict.Lost:
@@ -95,7 +98,7 @@ func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], now model.In
 	case isDue(at, now):
 		return "at any time"
 	}
-	return roundedTimeLeft(at.Sub(now))
+	return roundedTimeLeft(at.Sub(now), atMost)
 }
 
 // Caption returns the words that follow the time left, such as "until retention deletes unread records". The deadline

@@ -42,7 +42,7 @@ func pagingText(paging verdict.Paging) string {
 	switch paging {
 	case verdict.PageFollows:
 		return "A page will follow."
-	case verdict.NoPageForVisitor:
+	case verdict.NoPageForVisitor, verdict.NoPageUntilConfirmed:
 		return WhyNoPage(paging)
 	default:
 		return ""
@@ -53,15 +53,16 @@ func pagingText(paging verdict.Paging) string {
 func WhyNoPage(paging verdict.Paging) string { return whyNoPage[paging] }
 
 var whyNoPage = map[verdict.Paging]string{
-	verdict.NoPageByOverrides:   "It does not page, because the overrides file limits its severity.",
-	verdict.NoPageByPolicy:      "It does not page, because the policy of protect says page: false.",
-	verdict.NoPageForVisitor:    "It does not page, because it ran only briefly.",
-	verdict.NoPageIfRetired:     "It does not page, because it seems to have given up this topic. If it must, set required: true.",
-	verdict.NoPageWithoutOffset: "It does not page for these records, because it has never committed an offset before them.",
-	verdict.NoPageForMarkers:    "It does not page, because its unread offsets may be transaction markers.",
-	verdict.NoPageIfUnused:      "It does not page, because nothing shows that it was in use lately. If it must, set required: true.",
-	verdict.NoPageIfRenewed:     "It does not page, because it may still commit its offsets unchanged. If it must, set required: true.",
-	verdict.NoPageUntilStopped:  "It does not page until it is known to have stopped.",
+	verdict.NoPageByOverrides:    "It does not page, because the overrides file limits its severity.",
+	verdict.NoPageByPolicy:       "It does not page, because the policy of protect says page: false.",
+	verdict.NoPageForVisitor:     "It does not page, because it ran only briefly.",
+	verdict.NoPageUntilConfirmed: "It does not page for retention.bytes until deletions confirm how many offsets that keeps.",
+	verdict.NoPageIfRetired:      "It does not page, because it seems to have given up this topic. If it must, set required: true.",
+	verdict.NoPageWithoutOffset:  "It does not page for these records, because it has never committed an offset before them.",
+	verdict.NoPageForMarkers:     "It does not page, because its unread offsets may be transaction markers.",
+	verdict.NoPageIfUnused:       "It does not page, because nothing shows that it was in use lately. If it must, set required: true.",
+	verdict.NoPageIfRenewed:      "It does not page, because it may still commit its offsets unchanged. If it must, set required: true.",
+	verdict.NoPageUntilStopped:   "It does not page until it is known to have stopped.",
 }
 
 // ToSave returns the text of a decision for the state file. That leaves out whether a page follows and how many records a start

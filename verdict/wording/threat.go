@@ -33,7 +33,7 @@ func what(d *verdict.Decision) []sentence {
 	switch d.Risk {
 	case verdict.Retention, verdict.RetentionUsed:
 		return []sentence{
-			{background, riskText(d)}, {background, expiryBesideText(t.Expiry)},
+			{background, riskText(d)}, {background, byOffsetsText(t.Deletion)}, {background, expiryBesideText(t.Expiry)},
 			{cause, protectionText(t)}, {background, uncommittedText(d)}, lowered,
 		}
 	case verdict.OffsetsExpire, verdict.OffsetsExpired:
@@ -143,6 +143,22 @@ func limitsText(d *verdict.Deletion) string {
 		return "the original " + d.Limits.Names()
 	}
 	return d.Limits.Names()
+}
+
+// byOffsetsText names the basis "offsets", or returns "".
+func byOffsetsText(d *verdict.Deletion) string {
+	if !d.ByOffsets {
+		return ""
+	}
+	return "The size of the log is unknown, so that is estimated from its offsets."
+}
+
+// atMostText says that the deadline leaves out retention.bytes, or returns "". The rules find its first words.
+func atMostText(d *verdict.Decision) string {
+	if !d.AtMost {
+		return ""
+	}
+	return "It has at most that long, because retention.bytes may delete sooner from a log of unknown size."
 }
 
 // usedText says how much of the retention the lag has used. That share says nothing about a group below the log start.

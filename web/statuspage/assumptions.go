@@ -80,6 +80,12 @@ func basisNotes(b logs.Basis) (notes []string) {
 	if b.Has(logs.TimeOnly) {
 		notes = append(notes, "The size of the log is unknown, so only retention.ms is forecast. retention.bytes may delete records earlier.")
 	}
+	if b.Has(logs.Offsets) {
+		notes = append(notes, "The size of the log is unknown, so retention.bytes stands for the number of offsets that the broker keeps. If the records become larger, they are deleted earlier.")
+	}
+	if b.Has(logs.Unconfirmed) {
+		notes = append(notes, "Deletions have not confirmed that number, so it raises warnings but no page.")
+	}
 	if b.Has(logs.Arrival) {
 		notes = append(notes, "The records have no timestamps and are dated by their arrival. Their segment may be deleted up to segment.ms later.")
 	}

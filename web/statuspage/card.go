@@ -18,6 +18,7 @@ type card struct {
 	Topics         []link
 	More           int // topics that are left out
 	Deadline       displayTime
+	AtMost         bool        // records may be lost before Deadline
 	Text           explanation // of the most urgent
 	Alerts         []link      // to their runbooks
 	OtherSentences []string    // what the other alerts add
@@ -67,7 +68,8 @@ func (s scene) newCard(r *row) card {
 	}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Verdict, s.now)
-		c.Left = wording.TimeUntil(r.Risk, r.Deadline, s.now)
+		c.AtMost = r.AtMost
+		c.Left = wording.TimeUntil(r.Risk, r.Deadline, r.AtMost, s.now)
 	}
 	return c
 }

@@ -99,7 +99,7 @@ type lagLimit struct {
 // maxStretch is how many times its own length an axis may be extended to reach a limit or the deadline.
 const maxStretch = 3
 
-func newLagChart(series lag.Series, limits []lagLimit, deadline, now model.Instant, poll model.Millis) (c lagChart) {
+func newLagChart(series lag.Series, limits []lagLimit, deadline model.Instant, atMost bool, now model.Instant, poll model.Millis) (c lagChart) {
 	if len(series) < 2 {
 		return c
 	}
@@ -113,7 +113,7 @@ func newLagChart(series lag.Series, limits []lagLimit, deadline, now model.Insta
 	}
 	if deadline != model.Forever && deadline > now.Add(second) {
 		left := deadline.Sub(now)
-		c.Deadline = "deadline in " + wording.TimeUntil(verdict.Retention, model.Known(deadline), now)
+		c.Deadline = "deadline in " + wording.TimeUntil(verdict.Retention, model.Known(deadline), atMost, now)
 		c.DeadlineLine = float64(left) <= maxStretch*fitted.span
 		if c.DeadlineLine {
 			p.span += float64(left)

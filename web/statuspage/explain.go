@@ -113,6 +113,10 @@ func explainSafe(f forecast.Pair, now model.Instant) string {
 func ifStoppedText(f forecast.Pair, now model.Instant) string {
 	loss := f.LossIfStopped(now)
 	stopped := loss.At.Or(model.Forever)
+	left := human.Duration(stopped.Sub(now))
+	if f.MayLoseSooner() {
+		left = "at most " + left
+	}
 	switch {
 	case stopped == model.Forever:
 		return ""
@@ -121,14 +125,17 @@ func ifStoppedText(f forecast.Pair, now model.Instant) string {
 	case stopped <= now:
 		return " If it stops, the next retention check deletes unread records."
 	case loss.ByAge:
-		return " If it stopped now, retention could delete unread records in " + human.Duration(stopped.Sub(now)) + "."
+		return " If it stopped now, retention could delete unread records in " + left + "."
 	}
-	return " If it stopped now, retention would delete unread records in " + human.Duration(stopped.Sub(now)) + "."
+	return " If it stopped now, retention would delete unread records in " + left + "."
 }
 
 // usageText describes how close the next unread record is to the retention limit.
 func usageText(f forecast.Pair, now model.Instant) string {
 	if rule, ok := f.IfStopped.Rule.Get(); ok && rule == logs.BySize {
+		if limit, byOffsets := f.Log.RetentionOffsets.Get(); byOffsets {
+			return "Its backlog is " + orUnknown(f.Backlog.Offsets, human.Int) + " offsets, and retention.bytes keeps about " + human.Int(limit) + "."
+		}
 		unread, known := f.Backlog.Bytes.Get()
 		if !known {
 			return "The size of its backlog is unknown."

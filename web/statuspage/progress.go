@@ -42,7 +42,7 @@ func (p *Pages) progressOn(s scene, topics []*row) (out []progress) {
 		partitions := ordering{column: byTime}.sorted(s.partitionRows(topic, filter{}))
 		worst := s.Pair(partitions[0].pair)
 		shown := progress{Topic: topicName(topic.Topic), Lag: s.lagText(topic), Rates: s.ratesText(topic)}
-		shown.Chart = newLagChart(series, s.lagLimits(topic, worst.Log.Lifetime), deadline, s.now, s.poll)
+		shown.Chart = newLagChart(series, s.lagLimits(topic, worst.Log.Lifetime), deadline, topic.AtMost, s.now, s.poll)
 		if log, known := p.logOf(worst, s.View); known && !log.Settings.Nominal {
 			shown.Log = newSegmentChart(worst, log, s.Report.At, topic)
 		}

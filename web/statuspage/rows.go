@@ -95,6 +95,7 @@ func (r *row) timeLeft(now model.Instant) string {
 	earliest := *r.Verdict
 	for _, t := range r.topics {
 		counts := t.IsExpected() && (t.isAtRisk() || r.Deadline.IsKnown())
+		earliest.AtMost = earliest.AtMost || counts && t.AtMost
 		if counts && t.Deadline.Or(model.Forever) < earliest.Deadline.Or(model.Forever) {
 			earliest.Deadline = t.Deadline
 		}

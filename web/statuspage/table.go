@@ -206,7 +206,7 @@ func (s scene) line(r *row) line {
 		l.Level = "level-soon"
 	}
 	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdict.NoLoss
-	l.Counts = strings.IndexFunc(l.TimeLeft, unicode.IsDigit) == 0
+	l.Counts = l.Loss == "" && strings.ContainsFunc(l.TimeLeft, unicode.IsDigit)
 	l.MoreOwners = max(0, len(r.owners)-rowOwners)
 	for _, owner := range r.owners[:len(r.owners)-l.MoreOwners] {
 		l.Owners = append(l.Owners, link{human.Escape(owner), s.query.filteredURL(func(f *filter) { f.Owners = model.Select(owner) })})

@@ -220,6 +220,18 @@ func (t *Tracker) OffsetChangesAgo(n int) (offset model.Offset, at model.Instant
 	return 0, 0, false
 }
 
+// OffsetAt returns the last remembered committed offset of a time, or else the first of the history.
+func (t *Tracker) OffsetAt(at model.Instant) model.Maybe[model.Offset] {
+	i := t.offsets.len() - 1
+	if i < 0 {
+		return model.Maybe[model.Offset]{}
+	}
+	for i > 0 && t.offsets.at(i) > at {
+		i--
+	}
+	return model.Known(t.offsets.offset(i))
+}
+
 // Steps yields the size and duration of each rise of the committed offset, oldest first. It leaves out those from
 // before rateSince, when the measurement of the rate last started over.
 func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {

@@ -9,12 +9,14 @@ import (
 // can be deleted. ok is false if that time is not known yet.
 func (s *Schedule) NextDeletion() (check model.Instant, ok bool) {
 	p, l := s.loc.part, s.loc.log
+	missing := p.Missing()
+	missing.Size = p.LacksSize() || p.SizeIsGuessed() // A confirmed estimate of the size will do.
 	switch {
 	case !l.HasSettings() || !l.HasOffsets():
 		return 0, false
 	case !l.Deletable():
 		return model.Forever, true
-	case p.Missing().Any() || p.AwaitsLookups(l.Start(), s.loc.now):
+	case missing.Any() || p.AwaitsLookups(l.Start(), s.loc.now):
 		return 0, false
 	}
 	due, ok := s.Due(l.Start())
@@ -36,7 +38,7 @@ func (s *Schedule) Overdue() (since model.Instant, ok bool) {
 	age, timed := l.Settings().TimeLimit()
 	grace := max(overdueChecks*p.Checks().Interval, retention.Fraction(age, overdueShare))
 	cutoff := s.loc.now.Add(-grace)
-	if due, ok := s.Due(l.Start()); !timed || !ok || due.At > cutoff {
+	if due, ok := s.Due(l.Start()); !timed || l.SizeIsEstimated() || !ok || due.At > cutoff {
 		return 0, false
 	}
 	deadline, _ := s.Deadline(l.Start())
@@ -50,7 +52,7 @@ func (s *Schedule) Overdue() (since model.Instant, ok bool) {
 func (s *Schedule) BytesDeleted(check model.Instant) (n model.Bytes, ok bool) {
 	l := s.loc.log
 	total, sized := l.BytesFrom(l.Start())
-	if !sized {
+	if !sized || l.SizeIsEstimated() {
 		return max(0, total), false
 	}
 	for i := s.RowIndex(l.Start()); i < max(1, len(s.loc.bases)); i++ {

@@ -21,6 +21,7 @@ type Log struct {
 	start, end       model.Offset    // The log start offset and the high watermark are 0 until they are read.
 	startAt, endAt   model.Instant   // These are the times at which start and end were read.
 	hasStart, hasEnd bool
+	sizeIsEstimated  bool            // bytes and volume follow from the offsets, and not from size reads.
 	times            curve.TimeCurve // times maps an offset to the largest timestamp up to that offset.
 	bytes            curve.ByteCurve // bytes maps an offset to the bytes appended before that offset.
 	ends             curve.Growth    // ends is the high watermark over time.
@@ -115,6 +116,28 @@ func (l *Log) ForgetPollHistory() {
 	l.backlog = nil
 }
 
+// SizeIsEstimated reports whether the log's sizes come from EstimateSize. They serve forecasts, but are no facts to report.
+func (l *Log) SizeIsEstimated() bool { return l.sizeIsEstimated }
+
+// EstimateSize stands in for a size read. It gives each offset perOffset bytes.
+func (l *Log) EstimateSize(perOffset float64) {
+	l.sizeIsEstimated = true
+	l.bytes.Assume(l.start, l.end, perOffset)
+	total, _ := l.bytes.Total()
+	l.volume.Add(l.endAt, int64(total))
+}
+
+// ScaleSizes multiplies all sizes so far by a positive factor.
+func (l *Log) ScaleSizes(factor float64) {
+	l.bytes.Scale(factor)
+	l.volume.Scale(factor)
+}
+
+// ForgetSizes drops all sizes so far.
+func (l *Log) ForgetSizes() {
+	l.bytes, l.volume, l.sizeIsEstimated = curve.ByteCurve{}, curve.Growth{}, false
+}
+
 // Unread returns the number of offsets in the log from o on.
 func (l *Log) Unread(o model.Offset) model.Maybe[model.Offset] {
 	return model.MaybeOf(max(0, l.End()-max(o, l.Start())), l.HasOffsets())
@@ -158,7 +181,9 @@ func (l *Log) Save(c *checkpoint.Partition) {
 	c.At = l.startAt
 	c.Start, c.End = l.Start(), l.End()
 	c.Poll = l.poll
-	c.Bytes = l.bytes.Checkpoint()
+	if !l.sizeIsEstimated {
+		c.Bytes = l.bytes.Checkpoint()
+	}
 	times, ends := l.ends.Checkpoint()
 	for i := range times {
 		msBefore := int64(c.At.Sub(times[i]))

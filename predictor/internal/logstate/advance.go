@@ -43,7 +43,7 @@ func limitsExplainAll(l *history.Log) bool {
 		return false
 	}
 	_, sizeKnown := l.BytesFrom(l.Start())
-	return !retention.Sized(l.Settings()) || sizeKnown && !l.Settings().Tiered
+	return !retention.Sized(l.Settings()) || sizeKnown && !l.Settings().Tiered && !l.SizeIsEstimated()
 }
 
 // isFull reports whether the log's size is at or near retention.bytes.

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/bounds"
 	"kafka-retention-exporter/predictor/internal/checktime"
 	"kafka-retention-exporter/predictor/internal/history"
+	"kafka-retention-exporter/predictor/internal/recordsize"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
@@ -32,6 +33,7 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	l := &p.log
 	savedAt, _ := l.EndRead().At() // Just after Restore, the last read of the high watermark has the checkpoint's time.
 	leaderBefore, endBefore := p.leader, l.End()
+	p.acceptEvidence()
 	p.observeLeader(f)
 	leader := p.leader.ID.Or(f.Leader) // While the partition has no leader, its last known leader is used.
 	broker := brokerOf(s, f, leader)
@@ -53,7 +55,7 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	if hasNewLeader || l.End() < endBefore {
 		p.endDisturbedAt = s.At
 	}
-	p.observeSize(f, s.Started)
+	hasSize := p.observeSize(f, s.Started)
 	if l.HasSettings() && !p.confirmed.holdsUnder(set) {
 		p.confirmed = nil
 	}
@@ -62,6 +64,9 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	}
 	p.restored = false
 	p.observeOldest(f.Oldest)
+	if !hasSize {
+		p.estimateSize(s)
+	}
 	p.lookups.ObserveTiering(l, f.LocalLogStart)
 	p.arrivals = p.arrivals.Update(l, f.Oldest)
 	if p.appends != nil {
@@ -204,6 +209,9 @@ func (p *Partition) observeSettings(set *model.Settings, at model.Instant) {
 	if set == nil {
 		return
 	}
+	if set.RetentionMs != old.RetentionMs || set.RetentionBytes != old.RetentionBytes {
+		p.observeNewLimits(old, at)
+	}
 	if rollsDifferently := p.segments.ObserveSettings(&p.log, old); rollsDifferently {
 		p.bounds.Invalidate()
 	}
@@ -244,6 +252,7 @@ func (p *Partition) observeStart(f *model.Partition, now model.Instant) (advance
 			p.bounds.Validate(l, &p.segments)
 			p.compacted.ObserveAdvance(l, now)
 		}
+		p.unread.observeDeletion(l, recordsize.Deletion{From: oldStart, After: previousReadAt, Until: now, CheckInterval: p.checks.Interval})
 		// If the log was emptied, its new start is just the high watermark, and says nothing about segment sizes.
 		emptied := l.Start() >= l.End()
 		advance = &Advance{
@@ -271,11 +280,17 @@ func (p *Partition) observeStart(f *model.Partition, now model.Instant) (advance
 }
 
 // observeSize records the log's size and updates the estimates of its traffic. It ignores a size that was read before
-// polled, the start of the current poll.
-func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
+// polled, the start of the current poll. It reports whether the poll has read the size of the whole log.
+func (p *Partition) observeSize(f *model.Partition, polled model.Instant) (isWhole bool) {
 	l := &p.log
 	size, fresh := f.Size.FreshSince(polled)
 	remoteBytes, hasRemote := size.Remote.Get()
+	isWhole = fresh && size.Still && (hasRemote || !l.Settings().Tiered)
+	if isWhole {
+		p.stopEstimating()
+	} else if l.SizeIsEstimated() {
+		return false
+	}
 	switch {
 	case !l.Settings().Tiered:
 		p.remote = nil
@@ -292,9 +307,15 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 		size.LogStart = max(size.LogStart, localStart)
 		fresh = fresh && freshLocalStart
 	}
-	if !fresh {
-		return
+	if fresh {
+		p.addSize(f, size)
 	}
+	return isWhole
+}
+
+// addSize adds a new size read to the histories.
+func (p *Partition) addSize(f *model.Partition, size model.SizeRead) {
+	l := &p.log
 	if p.segments.DetectDeleteRecords(l.Bytes(), size) {
 		p.bounds.Invalidate()
 		p.confirmed = nil

@@ -118,6 +118,17 @@ func (q *Pair) purgesLog(poll *Poll) bool {
 	return q.resets.purges || retention.PurgedByStreams(poll.Key.Topic)
 }
 
+// LeadsLogStart reports whether the log start offset, which rose after a time, is where the group has committed since about
+// then. Its application then seems to purge the log. Unlike purgesLog, this does not rely on the estimated segments.
+func (q *Pair) LeadsLogStart(log *history.Log, after model.Instant) bool {
+	wasOvertaken := q.resets.jumped || q.counter.BelowLogStart() || q.Losses().Last >= after
+	if !q.HasOffset() || wasOvertaken {
+		return false
+	}
+	earlier := q.consumer.OffsetAt(after.Add(-purgeDelayPolls * log.Poll())).Or(q.offset)
+	return earlier <= log.Start() && log.Start() <= q.offset
+}
+
 // detectPurge decides at each new deletion whether the group itself deletes the records that it has read (purges the
 // log). It does if the deletion does not look like retention's, which removes whole segments, and ends just behind a
 // group that reads normally.

@@ -98,3 +98,6 @@ const (
 	maxWakes    = 3
 	readsOnWake = 255
 )
+
+// purgeDelayPolls is how many polls may pass between a commit and a purge of the log up to it.
+const purgeDelayPolls = 2

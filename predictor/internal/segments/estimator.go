@@ -134,6 +134,9 @@ func mayHaveRolledByTime(l *history.Log, b *Bases) bool {
 	return set.SegmentMs > 0 && last.Sub(first) >= set.SegmentMs-set.SegmentJitterMs
 }
 
+// DropSizeRolls discards the bases that were derived from sizes, after those have changed.
+func (e *Estimator) DropSizeRolls() { e.bases.dropSizeRolls() }
+
 // ObserveOldest remembers the timestamp at which the first segment begins. Call it whenever the log's oldest known
 // record changes.
 func (e *Estimator) ObserveOldest(l *history.Log) { e.bases.rememberFirstRecord(l.Times()) }

@@ -28,6 +28,7 @@ var users = map[string]grants{
 	"notopicread":  {ops(kadm.OpDescribe, kadm.OpAlterConfigs), ops(kadm.OpRead)},
 	"noalter":      {ops(kadm.OpRead, kadm.OpDescribeConfigs), ops(kadm.OpRead)},
 	"noconfigread": {ops(kadm.OpRead), ops(kadm.OpRead)},
+	"nosizes":      {ops(kadm.OpDescribe, kadm.OpDescribeConfigs), ops(kadm.OpDescribe)},
 	"exporter":     {ops(kadm.OpDescribe, kadm.OpDescribeConfigs), ops(kadm.OpDescribe)},
 }
 

@@ -52,6 +52,7 @@ func TestRecover(t *testing.T) {
 		{"KIP-848 members have just stopped", "stuck", s.forgetful, membersWereStuck(atOnce)},
 		{"KIP-848 members stopped before the last poll", "gone", s.forgetful, membersWereStuck(afterTheExpiry)},
 		{"group has skipped", "skipped", s.usual, groupHasSkipped},
+		{"log sizes are denied", "nosizes", s.usual, sizesAreDenied},
 		{"status page for two topics", "page", s.usual, statusPageCuresTwoTopics},
 		{"status page for protect at its cap", "capped", s.usual, statusPageCuresProtectAtItsCap},
 	})
