@@ -55,7 +55,7 @@ func (c *commandLine) subcommands() {
 
 	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics or, with --outage, the retention that they need if their readers stop. Exits with 0 if all is well, 1 if a volume fills up before --within has passed or a retention is too short for --outage, and 2 on an error or an unknown result.")
 	plan.Flag("within", "Count a volume that fills up within this time as a risk.").Default("90d").SetValue(parseInto(&q.within, input.PositiveDuration))
-	plan.Flag("outage", "Show instead the retention that each topic needs if its readers stop for this long, such as 3d. Exits with 1 if a topic is too short.").SetValue(parseInto(&q.outage, input.PositiveDuration))
+	plan.Flag("outage", "Show instead the retention that each topic needs if its readers stop for this long, such as 3d. Exits with 1 if a topic is too short.").SetValue(parseInto(&q.outage, input.Outage))
 	plan.Flag("topic", "Topic to plan for. Defaults to all watched topics.").StringVar(&q.topic)
 	plan.Flag("rate", "Write rate per partition, in bytes per second, such as 10MB. Defaults to the measured rate.").SetValue(parseInto(&q.rate, input.Rate))
 	plan.Flag("set", "Topic config to assume, such as retention.ms=7d,retention.bytes=10GiB. Repeatable.").StringsVar(&q.set)

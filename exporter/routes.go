@@ -41,7 +41,17 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	pages := make(limiter, maxPageRequests)
 	mux := r.fixedRoutes(status, pages)
 	mux.Handle("GET "+telemetryPath, pages.limit(r.metricsHandler(encoder, &r.responses)))
+	mux.Handle("GET /", pages.limit(notFound))
 	return withSecurityHeaders(mux), nil
+}
+
+// notFound gives a browser a page that links back, and a command one line that it can print.
+func notFound(w http.ResponseWriter, req *http.Request) {
+	if strings.Contains(req.Header.Get("Accept"), "text/html") {
+		manual.NotFound(w, req)
+		return
+	}
+	http.NotFound(w, req)
 }
 
 // fixedRoutes returns every route but the telemetry path. It only makes the handlers, and calls none.
