@@ -3,7 +3,11 @@ package alerts_test
 import (
 	"fmt"
 	"net/url"
+	"strings"
 	"testing"
+
+	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
@@ -16,6 +20,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		several  = "(several: RecordsLost, critical, a.b)"
 		steps    = "It has left this topic. Do this:\n1. One.\n2. Two."
 	)
+	atMost := strings.TrimPrefix(wording.Message(&verdict.Decision{AtMost: true, Saved: &verdict.Text{}}, wording.NoLogin), "It may lose records of this topic. ")
 	// The rules are evaluated at 00:00 UTC, so the value of a series is also its time left.
 	cases := []struct{ group, topic, message, value, title, clock, text string }{
 		{"billing", "orders", stopped + steps, "1650", willLose + "in 27m", "1970-01-01 00:27", steps},
@@ -26,6 +31,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		{"billing", "orders", stopped + "Why.", "60", willLose + "in 1m", "1970-01-01 00:01", "Why."},
 		{"billing", "orders", stopped + "Why.", "5.663", willLose + "at any time", "1970-01-01 00:00", "Why."},
 		{"billing", "orders", stopped + "Why.", "-30", willLose + "at any time", "", "Why."},
+		{"billing", "orders", stopped + atMost, "7205", willLose + "in at most 2h", "1970-01-01 02:00", atMost},
 		{"billing", "orders", kept + stopped + "Why.", "1650", willLose + "in 27m", "1970-01-01 00:27", kept + "Why."},
 		{"billing", "", "It has no forecast on this topic. Why.", "Inf", "billing has no forecast on its topics", "", "Why."},
 		{"$1 this topic\n", "a.b", stopped + "Why.", "Inf", "$1 this topic? has stopped, and will lose records of a.b", "", "Why."},
