@@ -413,7 +413,7 @@ spec:
                 {{- else if $headline }}{{ $group }}{{ reReplaceAll "this topic" $topic $headline }}
                   {{- $left := humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
                   {{- if lt $value 60.0 }} at any time{{ else if lt $value 1e9 }} in
-                  {{- if match `It has at most that long` (or $labels.message "") }} at most{{ end }} {{ $left }}{{ end }}
+                  {{- if match `has at most that` (or $labels.message "") }} at most{{ end }} {{ $left }}{{ end }}
                 {{- end }}
               # The text follows the title, so it has neither the names nor the headline.
               text: |-
@@ -452,8 +452,8 @@ spec:
                 {{- with $labels.topic }} on topic {{ . }}{{ end }}
                 {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
                 {{- if and $labels.message (lt $value 1e9) }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
-                {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}{{ end }}
-                {{- if match `It has at most that long` (or $labels.message "") }} at most{{ end }}.{{ end }}
+                {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}
+                {{- if match `has at most that` (or $labels.message "") }} at most{{ end }}{{ end }}.{{ end }}
                 {{ or $labels.message "The exporter no longer reports this." }}
                 {{ $job := printf "job=%q, kafka_cluster=%q" (or $labels.job "") (or $labels.kafka_cluster "") -}}
                 {{ $about := printf "consumergroup=%q, topic=%q" (or $labels.consumergroup "") (or $labels.topic "") -}}

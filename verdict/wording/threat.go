@@ -153,7 +153,7 @@ func byOffsetsText(d *verdict.Deletion) string {
 	return "The size of the log is unknown, so that is estimated from its offsets."
 }
 
-// atMostText says that the deadline leaves out retention.bytes, or returns "". The rules find its first words.
+// atMostText says that the deadline leaves out retention.bytes, or returns "". The rules look for "has at most that".
 func atMostText(d *verdict.Decision) string {
 	if !d.AtMost {
 		return ""
