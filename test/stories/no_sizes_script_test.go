@@ -64,6 +64,10 @@ func (s *sizeScript) drawRecordSizes() {
 	}
 }
 
+// purgedLikeRetention is a purge that keeps a fixed number of records, about as often as the broker's retention check. Until the
+// group stops, nothing tells it from retention.bytes. The guide names that limit.
+const purgedLikeRetention = "topics that are purged like by retention.bytes"
+
 // newSafeScript draws a week in which billing loses nothing, and never leaves half of retention.bytes unread. In most of them
 // the log is short for another reason than that limit. kind names the story.
 func newSafeScript(seed uint64, traces []backtest.Trace) (s *sizeScript, kind string) {
@@ -85,7 +89,11 @@ func newSafeScript(seed uint64, traces []backtest.Trace) (s *sizeScript, kind st
 	case 2, 3:
 		kind = "topics that their reader purges"
 		margin := s.limit * s.between(0, 0.05) * float64(s.random.IntN(2))
-		s.describe("purge-read billing %.0f %s", margin, clock(s.duration(30*sim.Second, min(2*sim.Hour, s.lifetime/5))))
+		every := s.duration(30*sim.Second, min(2*sim.Hour, s.lifetime/5))
+		s.describe("purge-read billing %.0f %s", margin, clock(every))
+		if margin > 0 && withinFactor(1.15, float64(every), float64(5*sim.Minute)) {
+			kind = purgedLikeRetention
+		}
 	default:
 		kind = "topics whose retention.ms was raised"
 		s.drawRaise()
