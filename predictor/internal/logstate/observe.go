@@ -285,7 +285,8 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) (isWho
 	l := &p.log
 	size, fresh := f.Size.FreshSince(polled)
 	remoteBytes, hasRemote := size.Remote.Get()
-	isWhole = fresh && size.Still && (hasRemote || !l.Settings().Tiered)
+	isOnDisk := l.HasSettings() && !l.Settings().Tiered
+	isWhole = fresh && size.Still && (hasRemote || isOnDisk)
 	if isWhole {
 		p.stopEstimating()
 	} else if l.SizeIsEstimated() {
