@@ -177,12 +177,10 @@ func TestResetWhileOffsetFetchIsQueuedIsListed(t *testing.T) {
 	})
 }
 
-func TestSizesThatKeepTimingOutAreAMissingForecast(t *testing.T) {
+func TestSizesThatKeepTimingOutLeaveAForecastByOffsets(t *testing.T) {
 	inWorld(t, 1, func(w *world) {
 		o := w.stopTwoGroups(only(kmsg.DescribeLogDirs, time.Minute), 0)
-		if !o.lackedForecast[o.stoppedBySize] {
-			t.Error("the group under retention.bytes had no ForecastMissing")
-		}
+		w.wantPageInTime(o.stoppedBySize)
 		w.wantPageInTime(o.stoppedByTime)
 		if w.scrape().has("verdict_alert", `consumergroup="healthy-by-size"`) {
 			t.Error("a group that keeps up has an alert")

@@ -129,7 +129,7 @@ func TestTheManualShowsNoDiagramAsSource(t *testing.T) {
 }
 
 // unknownAddresses are below the exporter's own address, and have no page.
-var unknownAddresses = []string{"/nothing", "/group/billing", "/docs/nothing", "/docs/guide/", "/docs/a/b/c.md", "/docs/a%2Fb", "/runbooks/%3Cb%3Ebold"}
+var unknownAddresses = []string{"/nothing", "/group/billing", "/docs/nothing", "/docs/guide/", "/docs/a/b/c", "/docs/a%2Fb", "/runbooks/%3Cb%3Ebold"}
 
 func TestAnUnknownAddressLinksBack(t *testing.T) {
 	t.Parallel()
