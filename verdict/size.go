@@ -38,7 +38,8 @@ func shareOfSizeLimit(f *forecast.Pair, bytes model.Maybe[model.Bytes]) (share f
 // of retention.bytes, that is no earlier than retention.ms can delete the next unread record.
 func (t *thresholds) deadlineAtGate(f *forecast.Pair, deadline model.Instant, gate float64) model.Instant {
 	share, known := shareOfSizeLimit(f, f.BytesOfLimit())
-	if share >= gate || !known && !math.IsInf(gate, 0) {
+	mayHaveReached := !known || share >= gate
+	if mayHaveReached && !math.IsInf(gate, 0) {
 		return deadline
 	}
 	retentionMs, timed := f.Log.RetentionMs.Get()

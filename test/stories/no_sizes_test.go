@@ -39,7 +39,8 @@ func TestPagesWithoutSizes(t *testing.T) {
 	})
 	all := inTime.Load() + late.Load()
 	t.Logf("%d of %d losses page in time without sizes too", inTime.Load(), all)
-	if 20*late.Load() > all {
+	allowed := max(1, all/20) // The few stories of test/run cannot show a share of 5 %.
+	if late.Load() > allowed {
 		t.Errorf("%d of %d losses page late without sizes, which is more than 5 %%", late.Load(), all)
 	}
 }
