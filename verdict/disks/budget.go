@@ -103,7 +103,7 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 		outlook, _ := report.Outlook(key)
 		t.hasGrown = t.hasGrown || outlook.Rose.IsKnown()
 		if outlook.Basis.Has(logs.Offsets) { // Any size that the brokers have given is out of date, or only that of a part.
-			t.replicas = append(t.replicas, replica{Log: Log{Key: key, Settings: model.DefaultSettings()}})
+			t.replicas = append(t.replicas, replica{Key: key, Settings: model.DefaultSettings()})
 			t.lacksSize = true
 			continue
 		}

@@ -101,7 +101,7 @@ func checkFirstScreen(t *testing.T, s *testServer) {
 	next := s.mostUrgent()
 	b.open(s.url + "/")
 	screen := eval[string](b, visibleTextJS)
-	words := wording.TimeUntil(verdict.Risk(next.Risk), model.Known(model.Instant(next.TimeLeft.Or(0)*1000)), 0)
+	words := wording.TimeUntil(verdict.Risk(next.Risk), model.Known(model.Instant(next.TimeLeft.Or(0)*1000)), false, 0)
 	wanted := []string{"Most urgent", next.Severity, next.Group, next.Topic, words, next.Why, next.What}
 	if len(next.Steps) == 0 {
 		wanted = append(wanted, next.Advice, next.Command)
