@@ -54,7 +54,8 @@ func (s scene) pairText(f forecast.Pair, topic *row) pairText {
 	}
 	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
-		text := deadlineText{Risk: wording.Risk(d.Risk), TimeLeft: wording.TimeUntil(d.Risk, d.At, f.MayLoseSooner(), s.now)}
+		atMost := f.MayLoseSooner() && d.Risk != verdict.OffsetsExpire
+		text := deadlineText{Risk: wording.Risk(d.Risk), TimeLeft: wording.TimeUntil(d.Risk, d.At, atMost, s.now)}
 		if at := d.At.Or(model.Forever); at != model.Forever {
 			text.At = formatTime(at)
 		}
