@@ -3,7 +3,6 @@ package alerts_test
 import (
 	"fmt"
 	"net/url"
-	"strings"
 	"testing"
 
 	"kafka-retention-exporter/verdict"
@@ -20,7 +19,7 @@ func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 		several  = "(several: RecordsLost, critical, a.b)"
 		steps    = "It has left this topic. Do this:\n1. One.\n2. Two."
 	)
-	atMost := strings.TrimPrefix(wording.Message(&verdict.Decision{AtMost: true, Saved: &verdict.Text{}}, wording.NoLogin), "It may lose records of this topic. ")
+	atMost := wording.Of(&verdict.Decision{AtMost: true}).Why
 	// The rules are evaluated at 00:00 UTC, so the value of a series is also its time left.
 	cases := []struct{ group, topic, message, value, title, clock, text string }{
 		{"billing", "orders", stopped + steps, "1650", willLose + "in 27m", "1970-01-01 00:27", steps},

@@ -50,6 +50,9 @@ func draftOf(d *verdict.Decision, refer *references) draft {
 		}
 	}
 	m := draft{why: why(d), what: what(d), refer: refer}
+	if d.AtMost {
+		m.why = slices.Insert(m.why, 0, sentence{essential, atMostText(d)})
+	}
 	if part := partText(d.Part); part != "" {
 		m.what = append(m.what, sentence{essential, part})
 	}

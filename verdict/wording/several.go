@@ -22,7 +22,7 @@ func draftOfSeveral(d *verdict.Decision, refer *references) draft {
 	}
 	m := draft{refer: refer, why: []sentence{
 		{essential, "This concerns " + human.Count(len(s.Topics), "topic") + "."}, // The rules take this count for their title.
-		{figure, namedTopicsText(s)}, {loss, totalLostText(d)}, {loss, totalSkippedText(d)}, expired,
+		{essential, atMostText(d)}, {figure, namedTopicsText(s)}, {loss, totalLostText(d)}, {loss, totalSkippedText(d)}, expired,
 	}}
 	if s.OnSidecar {
 		m.why = append(m.why, sentence{essential, "All figures are only for the partitions that one sidecar watches."})
