@@ -224,7 +224,7 @@
     for (const code of page.querySelectorAll("code.command")) {
       if (code.textContent.length <= longestWrapped) markWords(code, /(\S+)/);
     }
-    for (const sentence of page.querySelectorAll(".live p, .live strong")) markWords(sentence, /(\B--\S+|\d{4}-\d\d-\d\d)/);
+    for (const sentence of page.querySelectorAll(".live p, .live strong, #thresholds td")) markWords(sentence, /(\B--\S+|\d{4}-\d\d-\d\d)/);
   }
   function markWords(element, pattern) {
     for (const text of [...element.childNodes].filter((node) => node.nodeType === Node.TEXT_NODE)) {
