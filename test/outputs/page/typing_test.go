@@ -7,6 +7,7 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	cdppage "github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
 )
 
 // enterJS returns statements that put a value in a field of the filter, as a reader would.
@@ -76,14 +77,14 @@ func TestTheAddressAndTheFormAgreeOnASlowNetwork(t *testing.T) {
 		{"topic=orders", "#all a", "", ""},
 	} {
 		b.open(s.url + "/?" + c.from)
-		b.navigate(typing + clickJS(c.link))
+		b.leave(typing + clickJS(c.link))
 		b.wantQuery(c.want)
 		wantSearch(c.search)
 	}
 
 	// The history keeps what was typed just before a link led away.
 	b.open(s.url + "/")
-	b.navigate(typing + clickJS(cellOf("archive", "group")+" a"))
+	b.leave(typing + clickJS(cellOf("archive", "group")+" a"))
 	history := command(b, cdppage.GetNavigationHistory, cdp.Empty{})
 	if from := history.Entries[history.CurrentIndex-1].URL; from != s.url+"/?q=arch" {
 		t.Errorf("the way back leads to %s", from)
@@ -161,5 +162,13 @@ func TestANewCardMovesThePageOnlyFromItsTop(t *testing.T) {
 		if moved := eval[float64](b, boxTopJS) - box; math.Abs(moved) > 1 != c.want {
 			t.Errorf("with the reader at %s, the box has moved by %.0f px", place, moved)
 		}
+	}
+}
+
+// leave runs statements in the page, and waits until another page has loaded. A change of the address alone does not end the wait.
+func (b *tab) leave(statements string) {
+	b.t.Helper()
+	if _, err := chromedp.Run(b.ctx, chromedp.WaitEvent(cdppage.LoadEventFired, nil, chromedp.Evaluate[chromedp.Void](statements))); err != nil {
+		b.t.Fatalf("leave by %s: %v", statements, err)
 	}
 }
