@@ -80,8 +80,9 @@ func pollsOf(s scrape) float64 { return s.sum("kafka_retention_polls_total") }
 func (s scrape) missingFrom(other scrape) map[string]int {
 	missing := map[string]int{}
 	for name, series := range s.samples {
-		if name == "kafka_retention_build_info" && len(other.samples[name]) > 0 {
-			continue // its labels name the version
+		describesExporter := name == "kafka_retention_build_info" || name == "kafka_retention_exporter_info"
+		if describesExporter && len(other.samples[name]) > 0 {
+			continue // its labels name the version or the address
 		}
 		for labels := range series {
 			if _, ok := other.samples[name][labels]; !ok {

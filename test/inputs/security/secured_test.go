@@ -119,7 +119,8 @@ func (s *secured) scramFlags(user string) []string {
 // run starts an exporter at full detail, with the password in its environment.
 func (s *secured) run(t testing.TB, address, password string, flags ...string) *endtoend.Program {
 	t.Helper()
-	return endtoend.Run(t, s.binary, []string{address}, []string{"KAFKA_SASL_PASSWORD=" + password}, append([]string{endtoend.FullDetail}, flags...)...)
+	const sameLinks = "--web.external-url=http://localhost:10059" // The tests compare the series of several exporters.
+	return endtoend.Run(t, s.binary, []string{address}, []string{"KAFKA_SASL_PASSWORD=" + password}, append([]string{endtoend.FullDetail, sameLinks}, flags...)...)
 }
 
 const monitor = "User:retention-exporter" // the principal in the documented commands
