@@ -65,7 +65,7 @@ func (s *sizeScript) drawRecordSizes() {
 }
 
 // purgedLikeRetention is a purge that keeps a fixed number of records, about as often as the broker's retention check. Until the
-// group stops, nothing tells it from retention.bytes. The guide names that limit.
+// group stops, nothing distinguishes it from retention.bytes. The guide names that limit.
 const purgedLikeRetention = "topics that are purged like by retention.bytes"
 
 // newSafeScript draws a week in which billing loses nothing, and never leaves half of retention.bytes unread. In most of them

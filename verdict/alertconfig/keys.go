@@ -8,7 +8,7 @@ import (
 // Key is a key of an entry, other than its patterns. Each key of a group on a topic is decided by one entry at most.
 type Key string
 
-// These are the keys, as the file spells them.
+// These are the keys, as they are written in the file.
 const (
 	KeyWarn            Key = "warn"
 	KeyPage            Key = "page"

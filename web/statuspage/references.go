@@ -11,7 +11,7 @@ import (
 
 // reference is the place that some words send the reader to.
 type reference struct {
-	before, words string // before tells the words from a name that has them.
+	before, words string // before keeps a name with the same words from becoming a link.
 	url           string
 	isOnGroupPage bool // url is a fragment of the group's page.
 }

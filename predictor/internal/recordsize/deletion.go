@@ -38,7 +38,7 @@ func (d Deletion) fitsSegments(l *history.Log, perOffset float64) bool {
 func (d Deletion) mayBeWholeSegment(l *history.Log, perOffset float64) bool {
 	set := l.Settings()
 	oldest, dated := history.OldestDated(l, d.Until)
-	if set.Nominal || set.Policy.Compacts() || !dated {
+	if !dated || !segments.FollowsRollRules(set) {
 		return true
 	}
 	bytes := float64(l.Start()-d.From) * perOffset
@@ -58,7 +58,7 @@ func largestSegment(set *model.Settings) float64 {
 func oldestSegment(l *history.Log, perOffset float64) float64 {
 	set := l.Settings()
 	first, dated := l.Times().FirstPoint()
-	if !dated || set.Nominal || set.Policy.Compacts() {
+	if !dated || !segments.FollowsRollRules(set) {
 		return largestSegment(set)
 	}
 	_, rolledBy := l.Times().First(first.Timestamp.Add(set.SegmentMs).Add(1))

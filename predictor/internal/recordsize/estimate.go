@@ -104,15 +104,16 @@ func (e *Estimate) ObserveDeletion(l *history.Log, d Deletion) {
 		return
 	}
 	perOffset := perOffsetIfFull(l)
+	isExplained := perOffset > 0 && !isBetweenChecks && d.fitsSegments(l, perOffset)
 	e.unexplained <<= 1
-	if perOffset == 0 || isBetweenChecks || !d.fitsSegments(l, perOffset) {
+	if !isExplained {
 		e.unexplained |= 1
 	}
 	switch {
 	case bits.OnesCount16(e.unexplained) >= regularPurges:
 		e.deletions = nil // Someone purges the log, so the other deletions may fit by chance.
 		e.ObservePurge()
-	case e.unexplained&1 == 0:
+	case isExplained:
 		e.pendingDeletion = sample{d.Until, perOffset}
 	}
 }

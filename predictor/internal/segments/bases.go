@@ -56,12 +56,12 @@ func (b *Bases) ExactFirstBase() (base model.Offset, ok bool) {
 // stops at MaxBases bases, so one of that length may be cut short. Bases never count as complete for a compacted topic
 // or a broker other than Apache Kafka, because segment.ms and segment.bytes do not decide where their segments begin.
 func (b *Bases) Complete(l *history.Log) bool {
-	return (b.fromFiles || len(b.offsets) < MaxBases) && followsRollRules(l.Settings())
+	return (b.fromFiles || len(b.offsets) < MaxBases) && FollowsRollRules(l.Settings())
 }
 
-// followsRollRules reports whether segment.ms and segment.bytes decide where a topic's segments begin. They do not if
+// FollowsRollRules reports whether segment.ms and segment.bytes decide where a topic's segments begin. They do not if
 // the log cleaner merges segments, or if the broker is not known to store segments as Apache Kafka does (Nominal).
-func followsRollRules(s *model.Settings) bool { return !s.Policy.Compacts() && !s.Nominal }
+func FollowsRollRules(s *model.Settings) bool { return !s.Policy.Compacts() && !s.Nominal }
 
 // MostlyFull reports whether most closed segments rolled by size rather than by time. b.rolls has one entry for each
 // segment that rolled by time.

@@ -178,7 +178,7 @@ func (e *Estimator) Extend(l *history.Log, now model.Instant) {
 func (e *Estimator) roller(l *history.Log, now model.Instant) (r roller, ok bool) {
 	r = roller{log: l, bases: &e.bases, change: e.change, now: now}
 	r.length, _ = e.OffsetsPerSegment(l)
-	return r, l.HasSettings() && l.HasEnd() && followsRollRules(l.Settings())
+	return r, l.HasSettings() && l.HasEnd() && FollowsRollRules(l.Settings())
 }
 
 // OffsetsPerSegment returns the number of offsets in a full segment, for logs whose sizes do not show when a segment is
