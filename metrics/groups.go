@@ -15,7 +15,7 @@ var (
 	groupLag = pairGauge("group_lag_records",
 		"High watermark minus the committed offset, or minus the log start offset if that is higher and the offset is not a stale external one.")
 	groupNextTimestamp = pairGauge("group_next_record_timestamp_seconds",
-		"Largest record timestamp from the log start through the next unread record. It can be a thousandth of retention.ms too early, which is 10 minutes for a week, or the time of the last poll before that record arrived. For the lag, use kafka_retention_group_lag_seconds. Absent if there is no lag or the timestamp is unknown.")
+		"Largest record timestamp from the log start through the next unread record. It can be a thousandth of retention.ms too early, which is 10 minutes for a week, or the time of the last poll before that record arrived. For the lag, use kafka_retention_group_lag_seconds. Absent if there is no lag or the timestamp is unknown.").omitAt(Summary)
 	groupUsed = pairGauge("group_retention_used_ratio",
 		"Fraction of retention that the next unread record has used: the larger of age over retention.ms and bytes over retention.bytes. 0 without lag; above 1 when deletion is overdue.")
 	groupLoss = pairGauge("group_loss_timestamp_seconds",
@@ -23,9 +23,9 @@ var (
 	groupEarliest = pairGauge("group_loss_earliest_timestamp_seconds",
 		"Lower end of the 90% prediction interval of the loss time.").onlyFull()
 	groupLatest = pairGauge("group_loss_latest_timestamp_seconds",
-		"Upper end of the 90% prediction interval of the loss time.")
+		"Upper end of the 90% prediction interval of the loss time.").omitAt(Summary)
 	groupStopped = pairGauge("group_stopped_loss_timestamp_seconds",
-		"Estimated loss time if the group stopped consuming now.")
+		"Estimated loss time if the group stopped consuming now.").omitAt(Summary)
 	groupFloor = pairGauge("group_stopped_loss_floor_timestamp_seconds",
 		"The floor: a lower bound on the loss time if the group stopped now, less the clock tolerance. With retention.bytes it assumes at most 1.5 times the peak produce rate observed.").omitAt(Standard)
 	groupTimeToLoss = pairGauge("group_time_to_loss_seconds",
@@ -33,7 +33,7 @@ var (
 	groupClosest = pairGauge("group_closest_approach_seconds",
 		"Smallest expected safety margin of a lagging group that will not lose records: the time from finishing a segment to its deletion. For a group that keeps up or runs in batches, the time its next unread record has left, now or at the next run.").onlyFull()
 	groupState = pairGauge("group_state",
-		"Constant 1, labeled with the state of the group on the partition.", "state")
+		"Constant 1, labeled with the state of the group on the partition.", "state").omitAt(Summary)
 	groupExposed = pairGauge("group_failover_exposed_records",
 		"Unread offsets that would be lost if the in-sync replica with the highest log start became leader. Absent if followers cannot be queried.")
 	groupExpired = pairGauge("group_expired_unread_records",
@@ -153,7 +153,7 @@ func addRow(out sampleSet, v *view.View, r *row, labels labelSet) {
 	if left, ok := r.closest.Get(); ok {
 		out.add(groupClosest, float64(left)/1000, labels)
 	}
-	if state, ok := r.state.Get(); ok {
+	if state, ok := r.state.Get(); ok && out.serves(groupState) {
 		out.add(groupState, 1, out.with(labels, "state", state.String()))
 	}
 	addInt(out, groupExposed, r.exposed, labels)

@@ -43,8 +43,8 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 		t.Error("want at most six verdict series for each group and topic")
 	}
 	const mostFindings = 11*100 + 1000 // see TestSeriesOfTopicsWithEveryFinding
-	if series+mostFindings > 21_000 || strings.Contains(page, "partition=") {
-		t.Error("want at most 21,000 series, and none per partition")
+	if series+mostFindings > 17_000 || strings.Contains(page, "partition=") {
+		t.Error("want at most 17,000 series, and none per partition")
 	}
 	if strings.Contains(page, "retention_short") {
 		t.Error("the incident is also reported as a finding")
@@ -125,8 +125,25 @@ func TestATopicHasTheWorstValuesOfItsPartitions(t *testing.T) {
 					seriesOfGroup("lag_records", group)+fmt.Sprint(a.Lag().Or(0)+b.Lag().Or(0)))
 			}
 		}
-		exportertest.Has(t, page, `kafka_retention_group_state{consumergroup="critical+long-lost",state="lost",topic="orders"} 1`)
 	})
+}
+
+func TestTheSummaryLeavesOutSeriesThatNoRuleReads(t *testing.T) {
+	withNextRecord := func(s *model.Snapshot, now model.Instant) *reporttest.Draft {
+		report := mixedReport(s, now)
+		report.Pairs[0].Backlog.NextTimestamp = model.Known(now)
+		return report
+	}
+	standard := exporter.Shape{Detail: exporter.Standard, Granularity: exporter.ByTopic}
+	atStandard, _ := scrapeShape(t, standard, exportertest.HealthyCluster, withNextRecord)
+	atSummary, _ := scrapeShape(t, summary, exportertest.HealthyCluster, withNextRecord)
+	for _, name := range []string{"state", "stopped_loss_timestamp_seconds", "loss_latest_timestamp_seconds", "next_record_timestamp_seconds"} {
+		series := "\nkafka_retention_group_" + name + "{"
+		if !strings.Contains(atStandard, series) || strings.Contains(atSummary, series) {
+			t.Errorf("want %s at standard, and not at summary", name)
+		}
+	}
+	exportertest.Has(t, atStandard, `kafka_retention_group_state{consumergroup="critical+long-lost",state="lost",topic="orders"} 1`)
 }
 
 func TestTimeToLossIsServedByTopic(t *testing.T) {

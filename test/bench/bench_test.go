@@ -126,7 +126,7 @@ func TestFirstVerdictsAreComparedOneByOne(t *testing.T) {
 			for i, state := range states {
 				lines := []string{fmt.Sprintf("%s{consumergroup=%q} %v", usedRatio, group, map[rune]float64{'c': 0.5, 'l': 0.7, 'v': 0.7}[state])}
 				if state != 'l' {
-					lines = append(lines, fmt.Sprintf("%s{consumergroup=%q} 1e9", stoppedLossTime, group))
+					lines = append(lines, fmt.Sprintf("%s{consumergroup=%q} 1e9", floor, group))
 				}
 				f.observe(parsed(t, lines...), i+1)
 			}
@@ -154,7 +154,7 @@ func TestParseScrape(t *testing.T) {
 }
 
 func TestChecksRejectInvalidPhases(t *testing.T) {
-	const forecast = "kafka_retention_group_retention_used_ratio 0\nkafka_retention_group_stopped_loss_timestamp_seconds 1"
+	const forecast = usedRatio + " 0\n" + lossTime + " 1\n" + floor + " 1"
 	described := func(text string) []rule {
 		return []rule{{Alerts: []alert{{map[string]string{"topic": "orders"}, map[string]string{"description": text}}}}}
 	}
@@ -164,11 +164,10 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 	must(t, checkCalm(nil))
 	must(t, checkIdle(parsed(t, forecast, "kafka_retention_polls_total 5"), idleScenario{groups: 1, polls: 5}))
 	must(t, checkReleasedSeries(parsed(t, forecast), parsed(t, forecast, "added 1")))
-	dated := func(group string) string { return nextRecordTimestamp + `{consumergroup="` + group + `"} 1` }
-	must(t, checkReleasedIdleSeries(parsed(t, dated("a")), parsed(t, dated("b"))))
-	atRisk := func(group, risk string) scrape {
-		return parsed(t, verdictInfo+`{consumergroup="`+group+`",risk="`+risk+`"} 1`)
+	risk := func(group, risk string) string {
+		return verdictInfo + `{consumergroup="` + group + `",risk="` + risk + `"} 1`
 	}
+	atRisk := func(group, kind string) scrape { return parsed(t, risk(group, kind)) }
 	must(t, checkReleasedIdleSeries(atRisk("a", "unknown"), atRisk("b", "unknown")))
 	must(t, checkIncident(alerts, 2))
 	for name, err := range map[string]error{
@@ -182,9 +181,9 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 		"missing idle group":  checkIdle(parsed(t, forecast, "kafka_retention_polls_total 5"), idleScenario{groups: 2, polls: 5}),
 		"slow idle polls":     checkIdle(parsed(t, forecast, "kafka_retention_polls_total 3"), idleScenario{groups: 1, polls: 5}),
 		"removed series":      checkReleasedSeries(parsed(t, forecast, "removed 1"), parsed(t, forecast)),
-		"fewer dated groups":  checkReleasedIdleSeries(parsed(t, dated("a"), dated("b")), parsed(t, dated("a"))),
 		"another risk":        checkReleasedIdleSeries(atRisk("a", "unknown"), atRisk("a", "")),
-		"removed idle series": checkReleasedIdleSeries(parsed(t, dated("a"), "removed 1"), parsed(t, dated("a"))),
+		"fewer groups":        checkReleasedIdleSeries(parsed(t, risk("a", ""), risk("b", "")), atRisk("a", "")),
+		"removed idle series": checkReleasedIdleSeries(parsed(t, risk("a", ""), "removed 1"), atRisk("a", "")),
 		"incomplete incident": checkIncident(alerts, 3),
 	} {
 		if err == nil {

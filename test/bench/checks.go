@@ -6,6 +6,8 @@ import (
 	"maps"
 	"regexp"
 	"strings"
+
+	"kafka-retention-exporter/metrics"
 )
 
 // incidentAlert is the alert that every group must raise in the incident, and none before.
@@ -13,20 +15,18 @@ const incidentAlert = "KafkaRetentionHalfUsed"
 
 // The series that both versions serve for a forecast.
 const (
-	usedRatio       = "kafka_retention_group_retention_used_ratio"
-	stoppedLossTime = "kafka_retention_group_stopped_loss_timestamp_seconds"
+	usedRatio = "kafka_retention_group_retention_used_ratio"
+	floor     = "kafka_retention_group_stopped_loss_floor_timestamp_seconds"
+	lossTime  = "kafka_retention_group_loss_timestamp_seconds"
 )
-
-// nextRecordTimestamp is served for a group once a lookup has dated its committed offset.
-const nextRecordTimestamp = "kafka_retention_group_next_record_timestamp_seconds"
 
 // verdictInfo has a risk that depends on the date of a group's committed offset.
 const verdictInfo = "kafka_retention_verdict_info"
 
-// checkForecasts requires want used ratios and loss times, from polls that all succeeded.
+// checkForecasts requires want used ratios, loss times and floors, from polls that all succeeded.
 func checkForecasts(s scrape, want int) error {
 	errs := []error{checkZero(s, "kafka_retention_forecasts_unknown"), checkZero(s, "kafka_retention_poll_failures_total")}
-	for _, metric := range []string{usedRatio, stoppedLossTime} {
+	for _, metric := range []string{usedRatio, lossTime, floor} {
 		if got := len(s.samples[metric]); got != want {
 			errs = append(errs, fmt.Errorf("%s has %d series, want %d", metric, got, want))
 		}
@@ -56,8 +56,11 @@ func checkZero(s scrape, metric string) error {
 	return errors.Join(errs...)
 }
 
+// checkReleasedSeries requires each series of the release whose metric the summary has. test/release/compat guards that list.
 func checkReleasedSeries(release, current scrape) error {
-	if missing := release.missingFrom(current); len(missing) > 0 {
+	missing := release.missingFrom(current)
+	maps.DeleteFunc(missing, func(metric string, _ int) bool { return !metrics.Summary.Serves(metric) })
+	if len(missing) > 0 {
 		return fmt.Errorf("released series are missing: %v", missing)
 	}
 	return nil
@@ -67,16 +70,14 @@ func checkReleasedSeries(release, current scrape) error {
 // dates other offsets there, so the series that depend on a group's date are only counted.
 func checkReleasedIdleSeries(release, current scrape) error {
 	const leastShare = 0.9
-	release.samples = maps.Clone(release.samples)
-	for _, metric := range []string{nextRecordTimestamp, verdictInfo} {
-		served := countGroups(current.samples[metric])
-		for labels, released := range countGroups(release.samples[metric]) {
-			if float64(served[labels]) < leastShare*float64(released) {
-				return fmt.Errorf("%s{%s} has %d groups, and %d in the release", metric, labels, served[labels], released)
-			}
+	served := countGroups(current.samples[verdictInfo])
+	for labels, released := range countGroups(release.samples[verdictInfo]) {
+		if float64(served[labels]) < leastShare*float64(released) {
+			return fmt.Errorf("%s{%s} has %d groups, and %d in the release", verdictInfo, labels, served[labels], released)
 		}
-		delete(release.samples, metric)
 	}
+	release.samples = maps.Clone(release.samples)
+	delete(release.samples, verdictInfo)
 	return checkReleasedSeries(release, current)
 }
 

@@ -1,12 +1,12 @@
 package main
 
 // firstVerdicts holds, by the labels of a group and topic in the summary, the poll of the incident
-// after which it first had a used ratio above one half and a loss time.
+// after which it first had a used ratio above one half and a floor.
 type firstVerdicts map[string]int
 
 func (f firstVerdicts) observe(s scrape, poll int) {
 	for labels, used := range s.samples[usedRatio] {
-		_, timed := s.samples[stoppedLossTime][labels]
+		_, timed := s.samples[floor][labels]
 		if timed && used > 0.5 && f[labels] == 0 {
 			f[labels] = poll
 		}

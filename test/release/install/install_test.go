@@ -141,7 +141,7 @@ func startStoppedGroup(t *testing.T) stoppedGroup {
 // awaitForecast waits for the right loss time at prefix/metrics, and checks that the runbooks are served.
 func (c stoppedGroup) awaitForecast(t *testing.T, p *endtoend.Program, prefix string) {
 	t.Helper()
-	series := regexp.MustCompile(`(?m)^kafka_retention_group_stopped_loss_timestamp_seconds\{.*"billing".*\} (\S+)`)
+	series := regexp.MustCompile(`(?m)^kafka_retention_group_loss_timestamp_seconds\{.*"billing".*\} (\S+)`)
 	wait.Until(t, time.Minute, "a loss time within a minute of "+c.expires.String(), func() bool {
 		page, _ := p.Get(prefix + "/metrics")
 		sample := series.FindSubmatch(page)

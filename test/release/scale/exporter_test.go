@@ -25,8 +25,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // jobVariable passes a job to the child process.
@@ -159,7 +163,8 @@ func (j job) run(t *testing.T) {
 	if j.StateFile != "" {
 		logger = slog.New(slog.NewTextHandler(io.Discard, nil)) //nolint:sloglint // Formatting the lines is part of the cost.
 	}
-	a, err := app.New(config, logger)
+	var reports lastReport
+	a, err := app.NewWithHooks(config, logger, app.Hooks{WrapPredictor: reports.of})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -202,6 +207,9 @@ func (j job) run(t *testing.T) {
 	}
 	scrape(handler, "/metrics", last, "identity")
 	r.Series, r.Marked = countSeries(last.Body.String(), j.Mark)
+	if j.Detail == exporter.Summary {
+		r.Marked += reports.readersInState(j.Mark)
+	}
 	if j.StateFile != "" {
 		r.Half = half
 		r.addLosses(t, j.StateFile)
@@ -267,6 +275,32 @@ func countSeries(scraped, mark string) (all, marked int) {
 		}
 	}
 	return all, marked
+}
+
+// lastReport is a predictor that keeps its latest report, because the summary has no series with the label state.
+type lastReport struct {
+	*predictor.Predictor
+	report *forecast.Report
+}
+
+func (l *lastReport) of(p *predictor.Predictor) engine.Predictor {
+	l.Predictor = p
+	return l
+}
+
+func (l *lastReport) Report(now model.Instant) *forecast.Report {
+	l.report = l.Predictor.Report(now)
+	return l.report
+}
+
+// readersInState counts the groups and topics whose first partition would have that label.
+func (l *lastReport) readersInState(label string) (n int) {
+	for reader := range l.report.Readers() {
+		if state, known := l.report.Pair(reader.From).State.Get(); known && label == fmt.Sprintf("state=%q", state) {
+			n++
+		}
+	}
+	return n
 }
 
 func writeHeapProfile(t *testing.T, path string) {
