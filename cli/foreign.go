@@ -15,14 +15,15 @@ func (l flagList) adviceOnForeignFlag(name, prefix string) (advice string, known
 	return "", false
 }
 
-// foreignFlags returns the advice on the flags of kafka_exporter and of Kafka's tools. Those that only lack the
-// "kafka." prefix, and passwords, need no entry.
+// foreignFlags returns the advice on the flags of kafka_exporter and of Kafka's tools, and on thresholds that are given to
+// rules. Those that only lack the "kafka." prefix, and passwords, need no entry.
 func foreignFlags(prefix string) map[string]string {
 	useBrokers := "use " + prefix + "kafka.brokers"
 	useMechanism := "use " + prefix + "kafka.sasl.mechanism, which turns SASL on"
 	useWebConfig := "use " + prefix + "web.config.file, with a section tls_server_config"
 	dropWorkers := "drop it, because the exporter batches its requests for each broker"
 	dropZooKeeper := "drop it; offsets that are stored in ZooKeeper are not read"
+	const notInRules = "; the rules have no thresholds or overrides"
 	return map[string]string{
 		"bootstrap-server":  useBrokers,
 		"bootstrap-servers": useBrokers,
@@ -46,6 +47,11 @@ func foreignFlags(prefix string) map[string]string {
 		"zookeeper.server":                dropZooKeeper,
 		"verbosity":                       "use " + prefix + "log.level, with debug, info, warn or error",
 		"log.enable-sarama":               "drop it, because the exporter does not use Sarama",
+
+		"warn":      "start the exporter with " + prefix + "alerts.warn" + notInRules,
+		"page":      "start the exporter with " + prefix + "alerts.page" + notInRules,
+		"used":      "start the exporter with " + prefix + "alerts.used" + notInRules,
+		"overrides": "start the exporter with " + prefix + "alerts.overrides" + notInRules,
 
 		"sasl.enabled":               useMechanism,
 		"kafka.sasl.enabled":         useMechanism,

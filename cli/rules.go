@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -14,10 +13,6 @@ import (
 
 const rulesCommand = "rules"
 
-// exporterThresholds are the exporter's --alerts.* flags. The rules command refuses them from every source, because
-// rules that ignored a threshold would page at another time than the user expects.
-var exporterThresholds = []string{"warn", "page", "used", "overrides"}
-
 // rulesFlags defines the command that prints alert rules. It needs no cluster.
 func (c *commandLine) rulesFlags() {
 	r := &c.rules
@@ -28,19 +23,11 @@ func (c *commandLine) rulesFlags() {
 	rules.Flag("runbooks", "Base URL of the runbooks. Defaults to those that the exporter serves.").StringVar(&r.Runbooks)
 	rules.Flag("portable", "Omit template queries and keep_firing_for, which some managed rulers lack. The links then need --web.external-url.").BoolVar(&r.Portable)
 	rules.Flag("format", "Output format: prometheus (a rule file) or kubernetes (a PrometheusRule).").Default(alerts.FormatPrometheus).SetValue(oneOf(textInto(&r.Format), alerts.FormatPrometheus, alerts.FormatKubernetes))
-	for _, flag := range exporterThresholds {
-		rules.Flag(flag, "Use --alerts."+flag+" of the exporter.").Hidden().String()
-	}
 }
 
 // printRules runs the rules command. The alerts link to --web.external-url if it names a host.
 func (s *settings) printRules(out io.Writer) error {
 	rules := s.rules
-	for _, flag := range exporterThresholds {
-		if s.origin[flag] != fromDefault {
-			return fmt.Errorf("%s: the rules have no thresholds or overrides; start the exporter with --alerts.%[1]s, and then print the rules without --%[1]s", flag)
-		}
-	}
 	if external := s.mount.ExternalURL; external.Host != "" {
 		rules.ExternalURL = cmp.Or(s.urlTemplate, external.String())
 	}

@@ -65,18 +65,12 @@ func TestRulesTakeTheirFormFromFlags(t *testing.T) {
 	}
 }
 
-func TestRulesRefuseThresholdsFromAnySource(t *testing.T) {
+func TestAThresholdOfRulesIsSentToTheExporter(t *testing.T) {
 	for flag, value := range map[string]string{"warn": "24h", "page": "1h", "used": "0.5", "overrides": "nowhere"} {
-		for _, c := range []struct{ args, variable string }{
-			{"--" + flag + "=" + value, ""},
-			{"--compact --" + flag + " " + value, ""},
-			{"", variableName(flag)},
-		} {
-			var out, log strings.Builder
-			env := func(name string) (string, bool) { return value, name == c.variable }
-			exit := Run(t.Context(), strings.Fields("rules "+c.args), env, &out, &log)
-			if exit != 1 || out.Len() > 0 || !strings.Contains(log.String(), "--alerts."+flag) {
-				t.Errorf("%+v: exit code %d, %q, and %d bytes of rules", c, exit, log.String(), out.Len())
+		for _, args := range []string{"--" + flag + "=" + value, "--compact --" + flag + " " + value} {
+			exit, out, log := runCLI(t, strings.Fields("rules "+args)...)
+			if exit != 1 || out != "" || !strings.Contains(log, "start the exporter with --alerts."+flag) {
+				t.Errorf("%s: exit code %d, %q, and %d bytes of rules", args, exit, log, len(out))
 			}
 		}
 	}
