@@ -5,7 +5,7 @@ REVISION := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 # A name without a registry would refer to Docker Hub.
 IMAGE    ?= localhost/kafka-retention-exporter
 
-.PHONY: build dist test check full vulnerabilities docs vectors image clean
+.PHONY: help build dist test check full vulnerabilities docs vectors image clean
 
 build: ## the static binary
 	packaging/build kafka-retention-exporter
@@ -34,5 +34,8 @@ vectors: ## regenerate the test vectors with Kafka's own log class
 image: ## the container image
 	docker build --build-arg VERSION=$(VERSION) --build-arg REVISION=$(REVISION) -t $(IMAGE) .
 
-clean:
+help: ## this list
+	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "%-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+clean: ## remove the binary, the packages and the downloaded tools
 	rm -rf kafka-retention-exporter dist .cache
