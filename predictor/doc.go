@@ -17,5 +17,14 @@
 // reads may be put off, and sampling.go whose offsets are read between two polls. nextpoll.go is the only place where a forecast
 // changes what later polls see.
 //
-// Each package keeps its tuned constants in tuning.go. docs/design/forecast.md has the conditions of the floor.
+// A gap of up to three polls, from failed requests, a leader change or a restart, changes no count of lost records and lowers no
+// severity. It delays a page by at most three polls. test/predictor/disturbed checks that, with these exceptions:
+//
+//   - A reset during the gap counts only if it jumps over more than half of what the group normally reads in that time.
+//   - A slowdown during the gap, or just before a crash, can take two more polls to show.
+//   - After a start, a pair is not reported until its committed offset has been read once.
+//   - A group that two polls in a row lack counts as deleted. It keeps its history if it returns within ten polls.
+//   - A new leader can move the estimated deletion by one retention check, or by a segment that the group was about to finish.
+//
+// Each package keeps its tuned constants in tuning.go. docs/design/decisions.md has the conditions of the floor.
 package predictor

@@ -18,7 +18,8 @@ const (
 	offsetsPrefix = "offsets/"
 )
 
-// Record is the state topic's entry for the present or last extension of a topic. Times are Unix milliseconds.
+// Record is the state topic's entry for the present or last extension of a topic. Times are Unix milliseconds. Start is the
+// time of the first raise, and End is when max_duration ends the extension.
 //
 // A record is in one of these states:
 //

@@ -165,7 +165,7 @@ func (l Limits) Names() string {
 }
 
 // Setting is the value of retention.ms or retention.bytes, with its config source. The JSON tags define how protect
-// stores it in its state topic.
+// stores it in its state topic. Source is Kafka's number: 1 is a topic override, and any other is inherited.
 type Setting struct {
 	Value  int64              `json:"value"`
 	Source model.ConfigSource `json:"source"`

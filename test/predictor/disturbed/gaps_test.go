@@ -99,7 +99,7 @@ func (w *watcher) recorded(group string, g gap) bool {
 	})
 }
 
-// isDetectable is the limit that docs/design/losses.md states: a reset must jump further than the group reads between two
+// isDetectable is the limit that predictor/doc.go states: a reset must jump further than the group reads between two
 // commits, and further than half of what it reads while the exporter cannot see it.
 func isDetectable(c *consumer, g gap, unseen time.Duration) bool {
 	return float64(g.to-g.from) > float64(c.perStep)*max(2, float64(unseen)/float64(step)/2)
@@ -152,7 +152,7 @@ func compareCounters(reference, w *watcher, group string) string {
 	return ""
 }
 
-// mayLackPairs is the limit that docs/design/losses.md states: a pair is absent until its offset has been read once after a
+// mayLackPairs is the limit that predictor/doc.go states: a pair is absent until its offset has been read once after a
 // start, and while responses without an error say that it does not exist.
 func (w *watcher) mayLackPairs(polled time.Duration) bool {
 	for i, d := range w.disturbances {
@@ -164,7 +164,7 @@ func (w *watcher) mayLackPairs(polled time.Duration) bool {
 	return false
 }
 
-// hasJustCrashed is the limit that docs/design/losses.md states: what was learned since the last write of the state file
+// hasJustCrashed is the limit that predictor/doc.go states: what was learned since the last write of the state file
 // must be learned again.
 func (w *watcher) hasJustCrashed(polled time.Duration) bool {
 	return slices.ContainsFunc(w.disturbances, func(d disturbance) bool {
@@ -172,7 +172,7 @@ func (w *watcher) hasJustCrashed(polled time.Duration) bool {
 	})
 }
 
-// isClose reports whether two estimates may fall on either side of a threshold for the limit that docs/design/losses.md
+// isClose reports whether two estimates may fall on either side of a threshold for the limit that predictor/doc.go
 // states: each broker has its own retention checks, and a running group may just leave a segment in time, or not.
 func isClose(got, want verdict) bool {
 	if math.IsInf(float64(want.Loss), 1) {
