@@ -3,5 +3,5 @@
 // Package protect tests the state topics in testdata.
 //
 // The fixtures were recorded at each release's commit, so the tests need no Git history.
-// docs/development/testing.md says how to add a release.
+// README.md says how to add a release.
 package compat
