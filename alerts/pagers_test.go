@@ -39,6 +39,24 @@ func decodeJSON[T any](t *testing.T, body string) (value T) {
 	return value
 }
 
+// The example's pagers are webhooks, so the guide has a receiver that shows the text of a page.
+func TestTheGuidesPagerShowsThePagesText(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	local := strings.NewReplacer("receivers:\n", "", "https://hooks.slack.com/services/YOUR-HOOK", "http://"+box.Address+"/slack")
+	receiver := local.Replace(endtoend.YAMLExample(t, string(read(t, "../docs/guide/first-day.md")), "receivers"))
+	if !strings.Contains(receiver, box.Address) {
+		t.Fatalf("the receiver would not send to this test:\n%s", receiver)
+	}
+	am := startAlertmanagerWith(t, strings.Replace(shortenedExample(t, box.port()), "- name: pager\n", "- name: unused\n", 1)+receiver)
+	am.alerts = []map[string]any{ownedPage("", "LossPredicted", "shop", "a", "Raise a.")}
+	am.postAll()
+	if body := box.await(t, "/slack", "Raise a."); !strings.Contains(body, "shop has LossPredicted on a in 2h (cluster main)") {
+		t.Errorf("want the page's title: %s", body)
+	}
+}
+
 func TestPagerDutyGetsTheTemplateAndNoAdviceThatHasEnded(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()

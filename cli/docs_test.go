@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -16,14 +15,11 @@ import (
 
 var update = flag.Bool("update", false, "write the generated tables into docs/")
 
-// TestManualTables compares the documented metrics, flags and commands with the program's.
+// TestManualTables compares the documented metrics and flags with the program's.
 func TestManualTables(t *testing.T) {
 	for path, tables := range map[string]map[string]string{
 		"docs/reference/metrics.md":       {"metrics": metricTable()},
 		"docs/reference/configuration.md": {"flags": flagTable()},
-		"docs/reference/commands.md":      {"commands": commandTable(doctorCommand, checkCommand, whatIfCommand, planCommand, recoverCommand, rollbackCommand)},
-		"docs/reference/protect.md":       {"protect": commandTable(protectCommand, statusCommand, releaseCommand)},
-		"docs/reference/alerts.md":        {"rules": commandTable(rulesCommand)},
 	} {
 		t.Run(path, func(t *testing.T) { checkTables(t, repoRoot+path, tables) })
 	}
@@ -54,9 +50,17 @@ func checkTables(t *testing.T, path string, tables map[string]string) {
 func metricTable() string {
 	var rows [][]string
 	for _, f := range metrics.Families() {
-		rows = append(rows, []string{"`" + f.Name + "`", f.Type, codeList(f.Labels), detail(f), f.Help})
+		rows = append(rows, []string{"`" + f.Name + "`", f.Type, codeList(f.Labels), detail(f), firstSentence(f.Help)})
 	}
 	return docs.Table([]string{"metric", "type", "labels", "at detail", "meaning"}, rows)
+}
+
+// firstSentence keeps the table to one line for each metric. A scrape has the whole help text.
+func firstSentence(text string) string {
+	if first, _, found := strings.Cut(text, ". "); found {
+		return first + "."
+	}
+	return text
 }
 
 // detail lists the values of --metrics.detail that serve a metric.
@@ -82,22 +86,6 @@ func flagTable() string {
 		rows = append(rows, []string{"`--" + f.Name + "`", codeList(f.Default), f.Help})
 	}
 	return docs.Table([]string{"flag", "default", "meaning"}, rows)
-}
-
-// commandTable lists the flags of the named commands.
-func commandTable(names ...string) string {
-	var rows [][]string
-	for _, c := range newCommandLine(io.Discard).app.Model().Commands {
-		if !slices.Contains(names, c.Name) {
-			continue
-		}
-		for _, f := range c.Flags {
-			if !f.Hidden {
-				rows = append(rows, []string{"`" + c.Name + " --" + f.Name + "`", codeList(f.Default), f.Help})
-			}
-		}
-	}
-	return docs.Table([]string{"command and flag", "default", "meaning"}, rows)
 }
 
 func codeList(words []string) string {

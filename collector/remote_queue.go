@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// The budget per broker for timestamp lookups that may read remote storage; the docs repeat it. One
+// The budget per broker for timestamp lookups that may read remote storage; the docs repeat its rate. One
 // request is in flight at a time. Kafka 4 runs its partitions in the pool that also serves
 // consumers (10 threads by default), Kafka 3 one after the other on a request handler thread.
 const (

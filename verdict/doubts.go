@@ -27,7 +27,7 @@ const (
 )
 
 // doubtTable says which pages each doubt holds back, and whether it does so even for a required group. The first row that
-// applies gives the reason. docs/design/verdict.md shows the same table.
+// applies gives the reason. docs/design/decisions.md shows the same table.
 var doubtTable = []struct {
 	doubt          doubts
 	holds          events

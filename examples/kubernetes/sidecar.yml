@@ -1,11 +1,11 @@
 # Three brokers, each with the exporter as a sidecar. Each sidecar watches the whole cluster, and reads exact
 # segment data for the partitions that its broker leads. Copy the exporter container, its claim and the
 # PodMonitor to your own brokers. Kubernetes refuses a new claim on a StatefulSet that exists, so follow
-# "Adding the claim to running brokers" in docs/reference/deployment.md.
+# "Adding the claim to running brokers" in examples/kubernetes/README.md.
 #
 # A pod is unready while any of its containers is down, even one without probes. So "supervise" restarts
 # the exporter inside its container, and nothing here lets Kubernetes stop that container: add no
-# probe, memory limit or volume size limit. See docs/reference/deployment.md.
+# probe, memory limit or volume size limit. See examples/kubernetes/README.md.
 apiVersion: v1
 kind: Service
 metadata:

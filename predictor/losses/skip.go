@@ -28,7 +28,7 @@ const (
 	forAll
 )
 
-// skipRules says what each state means. docs/design/losses.md shows the same table.
+// skipRules says what each state means. docs/design/decisions.md shows the states that alert.
 var skipRules = [...]struct {
 	// warns says whether the warning begins by itself. If it does not, it begins with a page for the skip.
 	warns skipCondition

@@ -11,9 +11,9 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
-// firstDay returns the section of the guide's first page whose heading begins with these words.
-func firstDay(t *testing.T, heading string) string {
-	page, err := os.ReadFile("../../docs/guide/first-day.md")
+// guideOnGroups returns a section of the guide's page on groups.
+func guideOnGroups(t *testing.T, heading string) string {
+	page, err := os.ReadFile("../../docs/guide/groups.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,19 +33,19 @@ func lastVerdict(t *testing.T, s *story, text, group string) verdict.Verdict {
 	return verdictOf(s.exporter.engine.Last(), group)
 }
 
-func TestTheFirstDayFindsEachKindOfDeadGroup(t *testing.T) {
-	step := firstDay(t, "6.")
+func TestTheGuideFindsEachKindOfDeadGroup(t *testing.T) {
+	step := guideOnGroups(t, "Clear out dead groups")
 	for _, kind := range []string{"", "kip848", "assign"} {
 		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m end\n"
 		cause := wording.Cause(lastVerdict(t, newStory(), story, "dead").Cause)
 		if !strings.Contains(step, `"`+cause+`"`) {
-			t.Errorf("step 6 does not name the cause %q of a dead group of the kind %q", cause, kind)
+			t.Errorf("the guide does not name the cause %q of a dead group of the kind %q", cause, kind)
 		}
 	}
 }
 
-func TestTheFirstDayLetsOnlyListedGroupsPage(t *testing.T) {
-	examples := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(firstDay(t, "4."), -1)
+func TestTheGuideLetsOnlyListedGroupsPage(t *testing.T) {
+	examples := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(guideOnGroups(t, "Say who must read"), -1)
 	file, err := alertconfig.Decode([]byte(examples[len(examples)-1][1]))
 	if err != nil {
 		t.Fatal(err)
@@ -64,8 +64,8 @@ func TestTheFirstDayLetsOnlyListedGroupsPage(t *testing.T) {
 	}
 }
 
-func TestTheFirstDaysTestGroupPagesOnlyIfRequired(t *testing.T) {
-	retention := regexp.MustCompile(`retention.ms=\d+`).FindString(firstDay(t, "8."))
+func TestTheGuidesTestGroupPagesOnlyIfRequired(t *testing.T) {
+	retention := regexp.MustCompile(`retention.ms=\d+`).FindString(guideOnGroups(t, "Test a team's pager"))
 	story := "topic test rate=0 " + retention + "ms\n10m produce test 0 100\n" +
 		"10m group my-test test\n10m read my-test 1\n10m10s stop my-test\n12m purge test\n14m end\n"
 	for overrides, want := range map[string]verdict.Severity{

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/verdict"
 )
 
-// This file lists what a consumer has truly missed, less the exceptions of docs/design/losses.md.
+// This file lists what a consumer has truly missed, less the exceptions of docs/guide/limits.md.
 
 const (
 	// timeToRecord is how long the exporter may take to judge a deletion, or a jump that a commit shows.

@@ -71,14 +71,14 @@ defaults:
     claim: # a PersistentVolumeClaim for each replica
       enabled: true # false uses an emptyDir, which loses the state whenever the pod is replaced
       existing: "" # name of an existing claim for the first replica; one is created if empty
-      size: 256Mi # some storage classes need 4Gi; see docs/reference/deployment.md
+      size: 256Mi # some storage classes need 4Gi; see examples/kubernetes/README.md
       storageClass: "" # the cluster's default if empty
       accessModes: [ReadWriteOnce]
   # Replicas shard the work if config.cluster.group is set, and duplicate it otherwise.
   replicas: 1
   port: 10059
   scheme: HTTP # HTTPS if web.config.file enables TLS
-  resources: # the limit suits about 10,000 partitions; see docs/design/performance.md
+  resources: # to choose the memory limit, see docs/design/performance.md#sizing
     requests:
       cpu: 50m
       memory: 64Mi
@@ -108,7 +108,7 @@ serviceMonitor:
   scrapeTimeout: 10s
   endpoint: {} # extra endpoint fields, such as tlsConfig, basicAuth and metricRelabelings
   relabelings: [] # after the one that sets kafka_cluster
-  # A second endpoint with the metrics of kafka_exporter; see docs/reference/metrics.md. Two replicas double its sums.
+  # A second endpoint with the metrics of kafka_exporter; see docs/guide/lag-exporter.md. Two replicas double its sums.
   kafkaExporter:
     enabled: false
     job: "" # its job label, such as that of your old scrape job; the Service's name with -kafka-exporter if empty

@@ -91,7 +91,7 @@ spec:
               path: /-/ready
               port: metrics
             periodSeconds: 5
-          resources: # the limit suits about 10,000 partitions; see docs/design/performance.md
+          resources: # to choose the memory limit, see docs/design/performance.md#sizing
             requests:
               cpu: 50m
               memory: 64Mi

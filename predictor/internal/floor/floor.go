@@ -1,5 +1,5 @@
 // Package floor computes the floor of an offset: a lower bound on when retention deletes it. It uses neither the
-// timing of retention checks nor any consumption rate. docs/design/forecast.md lists the conditions under which it holds.
+// timing of retention checks nor any consumption rate. docs/design/decisions.md lists the conditions under which it holds.
 package floor
 
 import (

@@ -6,5 +6,5 @@
 // rule one out. The evidence is a jump: a commit that advances further than the group can have read.
 //
 // A Tracker follows one group on one partition and returns a Gap for each jump over deleted offsets.
-// docs/design/losses.md lists the cases that offsets cannot decide.
+// docs/guide/limits.md lists the cases that offsets cannot decide.
 package reset

@@ -26,7 +26,7 @@ type Errors struct {
 }
 
 // Cause is why records were deleted before the floor, the promised lower bound on their deletion time. Each cause
-// but Unexplained breaks an assumption of that bound; docs/design/forecast.md lists the assumptions.
+// but Unexplained breaks an assumption of that bound; docs/design/decisions.md lists the assumptions.
 type Cause int
 
 // These are the causes of an early deletion.

@@ -82,7 +82,8 @@ func TestReadmeProtectCommands(t *testing.T) {
 	name := emptyGroupBehind(c, map[string]string{"retention.ms": "604800000"}, time.Now().Add(3*time.Hour-7*24*time.Hour), 100, 50)
 	policy := filepath.Join(t.TempDir(), "protect.yml")
 	filters := fmt.Sprintf("--topic.include=%s --group.include=%s", name, name)
-	local := strings.NewReplacer("=localhost:9092", "="+c.Addresses()[0]+" "+filters, "localhost:9092", c.Addresses()[0],
+	local := strings.NewReplacer("--command-config=protect.properties", "--kafka.brokers="+c.Addresses()[0]+" "+filters,
+		`"$BOOTSTRAP" --command-config admin.properties`, c.Addresses()[0], // This broker needs no login.
 		"protect.yml", policy, "orders", name, "billing", name)
 	section := endtoend.ManualPage(t, "guide/protect.md")
 	c.Must(os.WriteFile(policy, []byte(local.Replace(endtoend.YAMLExample(t, section, "dry_run"))+"min_free: 0.1%\n"), 0o600))

@@ -19,7 +19,7 @@ import (
 	"kafka-retention-exporter/test/outputs/stack"
 )
 
-// TestEverydayUse runs one exporter with the default flags, and one as step 9 of the first day says, on a broker with the
+// TestEverydayUse runs one exporter with the default flags, and one as the guide says, on a broker with the
 // default retention of a week.
 func TestEverydayUse(t *testing.T) {
 	tier.Full(t)
@@ -27,7 +27,7 @@ func TestEverydayUse(t *testing.T) {
 	c, binary := kafkatest.Start(t, kafkatest.Options{}), endtoend.Build(t)
 	plainAt := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
 	plain := endtoend.RunAt(t, binary, plainAt, c.Addresses(), nil)
-	guided := followStepNine(t, c, binary, plainAt)
+	guided := followGuide(t, c, binary, plainAt)
 	t.Run("with traffic", func(t *testing.T) {
 		checkAges(t, startTraffic(t, c.For(t), kafkatest.Topic{Name: "orders"}), plain)
 		guided.checkRates()
@@ -46,9 +46,9 @@ func TestEverydayUse(t *testing.T) {
 	t.Logf("the guide's alert fired %v after the broker had stopped", time.Since(stopped).Round(time.Second))
 }
 
-// followStepNine starts an exporter and a Prometheus with the guide's flags, scrape job and rule. Prometheus also scrapes other.
-func followStepNine(t *testing.T, c *kafkatest.Cluster, binary, other string) *scene {
-	_, step, _ := strings.Cut(endtoend.ManualPage(t, "guide/first-day.md"), "\n## 9.")
+// followGuide starts an exporter and a Prometheus with the guide's flags, scrape job and rule. Prometheus also scrapes other.
+func followGuide(t *testing.T, c *kafkatest.Cluster, binary, other string) *scene {
+	step := endtoend.ManualPage(t, "guide/lag-exporter.md")
 	flags := regexp.MustCompile("`(--poll[^`]+)`").FindStringSubmatch(step)[1]
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(step, -1)
 	listen, rules := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), filepath.Join(t.TempDir(), "rules.yml")

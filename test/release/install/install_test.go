@@ -51,7 +51,7 @@ func TestInstalledProgramForecasts(t *testing.T) {
 	t.Run("supervised", func(t *testing.T) { checkSupervised(t, c, fromArchive) })
 }
 
-// installFromGit installs the committed sources as docs/reference/deployment.md describes.
+// installFromGit installs the committed sources as docs/guide/first-day.md describes.
 func installFromGit(t *testing.T) (binary string) {
 	t.Helper()
 	dir := t.TempDir()

@@ -11,10 +11,10 @@ import (
 	"kafka-retention-exporter/test/helpers/releases"
 )
 
-// runningBrokersGetAClaim runs the manual's commands on a released sidecar.yml without a claim. It backs out after the
+// runningBrokersGetAClaim runs the README's commands on a released sidecar.yml without a claim. It backs out after the
 // first pod, and then goes all the way.
 func runningBrokersGetAClaim(t *testing.T, s *server) {
-	_, section, _ := strings.Cut(readFile(t, "../../../docs/reference/deployment.md"), "### Adding the claim to running brokers")
+	_, section, _ := strings.Cut(readFile(t, examples+"/README.md"), "### Adding the claim to running brokers")
 	steps := regexp.MustCompile("```\\s*```sh\n").ReplaceAllString(section, "") // Adjacent blocks are one step.
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)\\s*```").FindAllStringSubmatch(steps, 3)
 	replaceSet, replacePod, backOut := blocks[0][1], blocks[1][1], blocks[2][1]

@@ -15,7 +15,7 @@ const (
 	rollbackHarmless = "A rollback would lose no records now."
 )
 
-// A job that is restored with latest ignores the reset, and then the rewind. The steps of docs/reference/frameworks.md move it.
+// A job that is restored with latest ignores the reset, and then the rewind. The steps of docs/reference/external-offsets.md move it.
 func flinkIgnoresTools(s *scene) {
 	lost := s.loseRecordsOfFlink()
 	s.obeyPage(lost)

@@ -17,7 +17,7 @@ import (
 // wantBackfillFromMirror runs the manual's recipe on a mirror that began later than its source, and so has other offsets.
 // It must load every record that the consumer has missed, and none from outside the range's times.
 func (s *scene) wantBackfillFromMirror(gone span) {
-	_, section, _ := strings.Cut(endtoend.ManualPage(s.t, "reference/frameworks.md"), "\n## Backfill from a mirror\n")
+	_, section, _ := strings.Cut(endtoend.ManualPage(s.t, "reference/external-offsets.md"), "\n## Backfill from a mirror\n")
 	_, recipe, _ := strings.Cut(section, "```sh\n")
 	recipe, _, _ = strings.Cut(recipe, "```")
 	// The second partition has no record after the range, so the lookup of its end finds nothing.

@@ -17,11 +17,11 @@ import (
 
 var pagerTest = regexp.MustCompile("(?s)To test a team's pager, put `(.*?)`.*?```sh\n(.*?)```\n\nTo end the test page")
 
-// aTeamTestsItsPager pastes the entry and the commands of the first day, and ends the page as that says.
+// aTeamTestsItsPager pastes the entry and the commands of the guide, and ends the page as that says.
 func aTeamTestsItsPager(t *testing.T, p programs) {
-	quoted := pagerTest.FindStringSubmatch(endtoend.ManualPage(t, firstDayPage))
+	quoted := pagerTest.FindStringSubmatch(endtoend.ManualPage(t, groupsPage))
 	if quoted == nil {
-		t.Fatalf("%s has no test of a team's pager", firstDayPage)
+		t.Fatalf("%s has no test of a team's pager", groupsPage)
 	}
 	entry, commands := quoted[1], strings.ReplaceAll(quoted[2], "```\n\n```sh\n", "")
 	overrides := filepath.Join(t.TempDir(), "overrides.yml")
@@ -31,6 +31,7 @@ func aTeamTestsItsPager(t *testing.T, p programs) {
 	time.Sleep(7 * time.Minute) // The other scenes must fill their brokers in time.
 	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
 	d.monitor = d.followFirstDay([]string{overridesFlag + overrides})
+	harness.Must(t, os.WriteFile(filepath.Join(d.workDir, "admin.properties"), nil, 0o600)) // This broker needs no login.
 	pasted := time.Now()
 	d.run(commands)
 	d.expect(paymentsPager, pasted, 10*time.Minute, "page-test", "40 offsets were deleted")

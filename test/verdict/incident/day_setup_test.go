@@ -13,7 +13,8 @@ import (
 
 const (
 	firstDayPage  = "guide/first-day.md"
-	serveCommand  = "kafka-retention-exporter --kafka.brokers=localhost:9092 "
+	groupsPage    = "guide/groups.md"
+	serveCommand  = "kafka-retention-exporter --command-config=client.properties "
 	overridesFlag = "--alerts.overrides="
 )
 
@@ -50,15 +51,14 @@ func (in *incident) followFirstDay(flags []string) *monitor {
 func TestOwnersAreSetBeforeTheRulesAreLoaded(t *testing.T) {
 	page := endtoend.ManualPage(t, firstDayPage)
 	rest := page
-	for _, step := range []string{"\n    owner: ", "\n$ " + serveCommand, "\n$ kafka-retention-exporter rules >"} {
+	for _, step := range []string{"\n$ " + serveCommand, "\n    owner: ", "\n$ kafka-retention-exporter rules >"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, step); !found || strings.Count(page, step) != 1 {
 			t.Fatalf("%s must have %q once, after the step before it", firstDayPage, step)
 		}
 	}
-	rest = pagerTest.ReplaceAllString(rest, "") // That group gets its owner before it exists.
-	if strings.Contains(rest, "owner") || strings.Contains(rest, overridesFlag) {
-		t.Errorf("%s turns to owners or overrides after it has loaded the rules", firstDayPage)
+	if strings.Contains(rest, "owner:") || strings.Contains(rest, "overrides") {
+		t.Errorf("%s sets owners or overrides after it has loaded the rules", firstDayPage)
 	}
 	flags := firstDayFlags(t)
 	if !slices.ContainsFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, overridesFlag) }) {

@@ -1,3 +1,3 @@
 // Package platforms tests the exporter behind proxies that rewrite a broker's responses into those of
-// vendors' products. docs/reference/platforms.md lists what each imitation assumes.
+// vendors' products. docs/reference/platforms.md says what that does not show.
 package platforms
