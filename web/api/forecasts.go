@@ -23,7 +23,7 @@ type (
 		Up               bool                 `json:"up"`
 		ClusterID        string               `json:"cluster_id"`
 		Part             *jsonPart            `json:"part,omitempty"`
-		LastPoll         any                  `json:"last_poll"`
+		LastPoll         answers.When         `json:"last_poll"`
 		ForecastsUnknown map[string]int       `json:"forecasts_unknown"`
 		UnknownGroups    []jsonUnknown        `json:"unknown_groups"`
 		Hidden           jsonHidden           `json:"hidden"`
@@ -43,60 +43,60 @@ type (
 		Reason string `json:"reason"`
 	}
 	jsonProblem struct {
-		Stage  string `json:"stage"`
-		Cause  string `json:"cause"`
-		Count  int    `json:"count"`
-		Detail string `json:"detail,omitempty"`
-		Broker any    `json:"broker"`
-		Topic  string `json:"topic,omitempty"`
-		Group  string `json:"consumergroup,omitempty"`
+		Stage  string          `json:"stage"`
+		Cause  string          `json:"cause"`
+		Count  int             `json:"count"`
+		Detail string          `json:"detail,omitempty"`
+		Broker *model.BrokerID `json:"broker"`
+		Topic  string          `json:"topic,omitempty"`
+		Group  string          `json:"consumergroup,omitempty"`
 	}
 	jsonPair struct {
-		Group          string     `json:"consumergroup"`
-		Topic          string     `json:"topic"`
-		Partition      int32      `json:"partition"`
-		Status         string     `json:"status"`
-		Unconsumed     any        `json:"unconsumed_loss"`
-		State          any        `json:"state"`
-		Reason         any        `json:"reason"`
-		Rule           any        `json:"rule"`
-		Basis          []string   `json:"basis,omitempty"`
-		Committed      any        `json:"committed_offset"`
-		Lag            any        `json:"lag_records"`
-		NextTimestamp  any        `json:"next_record_timestamp"`
-		Used           any        `json:"retention_used_ratio"`
-		Loss           any        `json:"loss"`
-		Earliest       any        `json:"loss_earliest"`
-		Latest         any        `json:"loss_latest"`
-		Stopped        any        `json:"stopped_loss"`
-		Floor          any        `json:"stopped_loss_floor"`
-		TimeToLoss     any        `json:"time_to_loss_seconds"`
-		LostRecords    int64      `json:"lost_records_total"`
-		SkippedRecords int64      `json:"skipped_records"`
-		LastLost       any        `json:"last_lost"`
-		Exposed        any        `json:"failover_exposed_records"`
-		Expired        any        `json:"expired_unread_records"`
-		Unsubscribed   bool       `json:"unsubscribed"`
-		CommittedAt    any        `json:"committed_offset_read"`
-		InputsAt       any        `json:"inputs_read"`
-		Inputs         jsonInputs `json:"inputs"`
+		Group          string        `json:"consumergroup"`
+		Topic          string        `json:"topic"`
+		Partition      int32         `json:"partition"`
+		Status         string        `json:"status"`
+		Unconsumed     answers.When  `json:"unconsumed_loss"`
+		State          *string       `json:"state"`
+		Reason         *string       `json:"reason"`
+		Rule           *string       `json:"rule"`
+		Basis          []string      `json:"basis,omitempty"`
+		Committed      *model.Offset `json:"committed_offset"`
+		Lag            *model.Offset `json:"lag_records"`
+		NextTimestamp  answers.When  `json:"next_record_timestamp"`
+		Used           jsonFloat     `json:"retention_used_ratio"`
+		Loss           answers.When  `json:"loss"`
+		Earliest       answers.When  `json:"loss_earliest"`
+		Latest         answers.When  `json:"loss_latest"`
+		Stopped        answers.When  `json:"stopped_loss"`
+		Floor          answers.When  `json:"stopped_loss_floor"`
+		TimeToLoss     jsonFloat     `json:"time_to_loss_seconds"`
+		LostRecords    int64         `json:"lost_records_total"`
+		SkippedRecords int64         `json:"skipped_records"`
+		LastLost       answers.When  `json:"last_lost"`
+		Exposed        *model.Offset `json:"failover_exposed_records"`
+		Expired        *model.Offset `json:"expired_unread_records"`
+		Unsubscribed   bool          `json:"unsubscribed"`
+		CommittedAt    answers.When  `json:"committed_offset_read"`
+		InputsAt       answers.When  `json:"inputs_read"`
+		Inputs         jsonInputs    `json:"inputs"`
 	}
 	jsonInputs struct {
-		LogStart       any    `json:"log_start_offset"`
-		End            any    `json:"end_offset"`
-		Size           any    `json:"size_bytes"`
-		BytesUnread    any    `json:"unread_bytes"`
-		RetentionMs    any    `json:"retention_ms"`
-		RetentionBytes any    `json:"retention_bytes"`
-		Lifetime       any    `json:"effective_retention_ms"`
-		CheckInterval  any    `json:"check_interval_ms"`
-		ConsumeRate    any    `json:"group_offsets_per_second"`
-		ProduceRate    any    `json:"produce_offsets_per_second"`
-		ByteRate       any    `json:"produce_bytes_per_second"`
-		SegmentBase    any    `json:"segment_base_offset"`
-		SegmentEnd     any    `json:"next_segment_base_offset"`
-		GroupState     string `json:"group_state"`
-		Leader         any    `json:"leader"`
+		LogStart       *model.Offset   `json:"log_start_offset"`
+		End            *model.Offset   `json:"end_offset"`
+		Size           *model.Bytes    `json:"size_bytes"`
+		BytesUnread    *model.Bytes    `json:"unread_bytes"`
+		RetentionMs    *model.Millis   `json:"retention_ms"`
+		RetentionBytes *model.Bytes    `json:"retention_bytes"`
+		Lifetime       *model.Millis   `json:"effective_retention_ms"`
+		CheckInterval  *model.Millis   `json:"check_interval_ms"`
+		ConsumeRate    jsonFloat       `json:"group_offsets_per_second"`
+		ProduceRate    jsonFloat       `json:"produce_offsets_per_second"`
+		ByteRate       jsonFloat       `json:"produce_bytes_per_second"`
+		SegmentBase    *model.Offset   `json:"segment_base_offset"`
+		SegmentEnd     *model.Offset   `json:"next_segment_base_offset"`
+		GroupState     string          `json:"group_state"`
+		Leader         *model.BrokerID `json:"leader"`
 	}
 )
 
@@ -115,7 +115,7 @@ func (s *Server) ServeForecasts(w http.ResponseWriter, req *http.Request) {
 // reportJSON returns the body without its verdicts and pairs.
 func reportJSON(v *view.View, only selection) jsonReport {
 	out := jsonReport{
-		Up: v.Up(), Part: partJSON(v.Part), LastPoll: nil,
+		Up: v.Up(), Part: partJSON(v.Part),
 		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{view.Truncate(nil), view.Truncate(nil)},
 		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
 		Raises: answers.Raises(only.Raises(v.Raises)),
@@ -186,7 +186,7 @@ func problemJSON(p model.Problem) jsonProblem {
 		Topic: view.LabelValue(p.Topic), Group: view.LabelValue(p.Group),
 	}
 	if p.HasBroker {
-		out.Broker = p.Broker
+		out.Broker = new(p.Broker)
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -27,8 +28,8 @@ type jsonHistory struct {
 
 type jsonEntry struct {
 	Kind         history.Kind      `json:"kind"`
-	At           any               `json:"at"`
-	Until        any               `json:"until,omitempty"`
+	At           answers.When      `json:"at"`
+	Until        answers.When      `json:"until,omitzero"`
 	OrEarlier    bool              `json:"or_earlier,omitempty"`
 	Text         string            `json:"text"`
 	Topics       int               `json:"topics,omitempty"`

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
+	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/httpcache"
 	"kafka-retention-exporter/web/search"
@@ -36,8 +37,8 @@ type jsonLoss struct {
 	Group     string       `json:"consumergroup"`
 	Topic     string       `json:"topic"`
 	Partition int32        `json:"partition"`
-	At        any          `json:"at"`
-	Updated   any          `json:"updated"`
+	At        answers.When `json:"at"`
+	Updated   answers.When `json:"updated"`
 	Evidence  string       `json:"evidence"`
 	Deleted   jsonDeleted  `json:"deleted"`
 	Skipped   *jsonSkipped `json:"skipped"`
@@ -65,8 +66,8 @@ type jsonRange struct {
 
 type jsonTimedRange struct {
 	jsonRange
-	FromTime any `json:"from_time"`
-	ToTime   any `json:"to_time"`
+	FromTime answers.When `json:"from_time"`
+	ToTime   answers.When `json:"to_time"`
 }
 
 type jsonDeleted struct {
@@ -77,12 +78,12 @@ type jsonDeleted struct {
 
 type jsonSkipped struct {
 	jsonRange
-	Uncertain     bool       `json:"uncertain"`
-	Readable      *jsonRange `json:"readable"`
-	ReadableUntil any        `json:"readable_until"`
-	Expired       bool       `json:"expired"` // the committed offset had expired
-	Rewound       bool       `json:"rewound"` // the group has moved back to the readable part
-	Rewind        string     `json:"rewind_command,omitempty"`
+	Uncertain     bool         `json:"uncertain"`
+	Readable      *jsonRange   `json:"readable"`
+	ReadableUntil answers.When `json:"readable_until"`
+	Expired       bool         `json:"expired"` // the committed offset had expired
+	Rewound       bool         `json:"rewound"` // the group has moved back to the readable part
+	Rewind        string       `json:"rewind_command,omitempty"`
 }
 
 // ServeLosses lists the loss records, optionally those of some groups, topics or owners, or those that a search finds.

@@ -7,9 +7,9 @@ import (
 
 // jsonPart says which part of the cluster a response covers.
 type jsonPart struct {
-	Description string `json:"description"`
-	Shard       bool   `json:"shard"`
-	LeadersOf   any    `json:"leaders_of"`
+	Description string          `json:"description"`
+	Shard       bool            `json:"shard"`
+	LeadersOf   *model.BrokerID `json:"leaders_of"`
 }
 
 // partJSON returns nil for the whole cluster.
