@@ -22,10 +22,10 @@ func LabelValue(name string) string {
 
 const maxNames = 10
 
-// NameList is a truncated list of names. More counts those omitted.
+// NameList is a truncated list of names.
 type NameList struct {
-	Names []string `json:"names"`
-	More  int      `json:"more"`
+	Names []string `json:"names"` // Names has up to ten names.
+	More  int      `json:"more"`  // More counts the names that are left out.
 }
 
 // Truncate keeps as many names as fit in a log line.

@@ -11,14 +11,13 @@ import (
 
 // ExpiredLoss is a range of offsets that were deleted unread, of a group that has not returned since its offset expired.
 type ExpiredLoss struct {
-	Group     string       `json:"consumergroup"`
-	Topic     string       `json:"topic"`
-	Partition int32        `json:"partition"`
-	From      model.Offset `json:"from"`
-	To        model.Offset `json:"to"`
-	Records   int64        `json:"records"`
-	// Growing is false once the group is no longer followed.
-	Growing bool `json:"growing"`
+	Group     string       `json:"consumergroup"` // Group is the group's ID.
+	Topic     string       `json:"topic"`         // Topic is the topic's name.
+	Partition int32        `json:"partition"`     // Partition is the partition's number.
+	From      model.Offset `json:"from"`          // From is the first offset of the range.
+	To        model.Offset `json:"to"`            // To is the first offset after the range.
+	Records   int64        `json:"records"`       // Records counts the offsets that were deleted unread.
+	Growing   bool         `json:"growing"`       // Growing is false once the exporter no longer tracks the group.
 }
 
 func expiredLosses(losses []losses.Record) (out []ExpiredLoss) {

@@ -10,19 +10,24 @@ import (
 
 // Finding is the JSON form of advice.Finding. Its commands have no shell comment, so that a script can append flags.
 type Finding struct {
-	Topic    string `json:"topic"`
-	Finding  string `json:"finding"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Finding is the kind of the finding.
+	Finding string `json:"finding"`
+	// Evidence has the configs and measurements that show it.
 	Evidence string `json:"evidence"`
-	// Consequence ends with Notes, so that a client which shows only Consequence and Cure still warns of a deletion.
+	// Consequence says what will happen. It ends with the `notes`, so that a client which shows only this and `cure` still warns of a
+	// deletion.
 	Consequence string `json:"consequence"`
-	// Effect is the part of Consequence before the notes. It is empty if there are none.
+	// Effect is the part of `consequence` before the notes. It is absent if there are none.
 	Effect string `json:"effect,omitempty"`
-	// Cure has alternative fixes. A fix for which there is no command is a sentence that begins with "#".
+	// Cure has alternative fixes, each a shell command or a flag of the exporter. A fix that is only advice begins with `#`. You can
+	// append flags, such as a login, to any command except the preview in the finding `future_stamp`.
 	Cure []string `json:"cure"`
-	// Strimzi has each Cure for a KafkaTopic, or "" if it changes no topic config. It is nil if none does.
+	// Strimzi has each fix as a patch of the KafkaTopic, or "" if it changes no topic config. It is absent if none does.
 	Strimzi []string `json:"strimzi,omitempty"`
-	// Notes says for each Cure what to know before running it, such as the records that it deletes, or is "".
-	// Notes is nil if no Cure has a note.
+	// Notes says for each fix what to know before running it, such as the records that it deletes, or has "". It is absent if no fix
+	// has a note.
 	Notes []string `json:"notes,omitempty"`
 }
 

@@ -8,35 +8,59 @@ import (
 
 // OutagePlan is the result of plan --outage; see advice.OutagePlan.
 type OutagePlan struct {
-	Exit     int        `json:"exit"`
-	OutageMs int64      `json:"outage_ms"`
-	Topics   []TopicFit `json:"topics"`
-	Volumes  []Volume   `json:"volumes"`
-	// RaisesFit is whether no volume fills up within the horizon after all raises. It is nil if that is unknown.
-	RaisesFit *bool    `json:"raises_fit"`
-	Unsure    []string `json:"unsure"`
-	Notes     []string `json:"notes"`
+	// Exit is the command's exit code: 0 if all is safe, 1 if records or committed offsets would not survive the outage, and 2 if that
+	// is unknown.
+	Exit int `json:"exit"`
+	// OutageMs is the length of the outage.
+	OutageMs int64 `json:"outage_ms"`
+	// Topics is sorted by `fit`, the most urgent first.
+	Topics []TopicFit `json:"topics"`
+	// Volumes has the brokers' volumes, with all raises and no shorter retention.
+	Volumes []Volume `json:"volumes"`
+	// RaisesFit says whether no volume fills up within the time given by `within`, after all raises. It is null if that is unknown.
+	RaisesFit *bool `json:"raises_fit"`
+	// Unsure says why readers may be missing on any topic.
+	Unsure []string `json:"unsure"`
+	// Notes has further remarks, in sentences.
+	Notes []string `json:"notes"`
 }
 
-// TopicFit is one topic of an OutagePlan; see advice.TopicFit. An unlimited time is -1.
+// TopicFit is one topic of an OutagePlan; see advice.TopicFit.
 type TopicFit struct {
-	Topic        string   `json:"topic"`
-	Fit          string   `json:"fit"`
-	Reason       string   `json:"reason,omitempty"`
-	KeepsMs      Number   `json:"keeps_ms"`
-	Rule         string   `json:"rule,omitempty"`
-	Readers      []string `json:"readers"`
-	UsualLagMs   int64    `json:"usual_lag_ms"`
-	LargestLagMs int64    `json:"largest_lag_ms"`
-	LargestLagBy string   `json:"largest_lag_consumergroup,omitempty"`
-	LargestLagAt When     `json:"largest_lag_at,omitzero"`
-	SurvivesMs   Number   `json:"survives_ms"`
-	Needs        []string `json:"needs"`
-	Disk         Number   `json:"bytes_now_all_replicas"`
-	DiskChange   Number   `json:"bytes_change_all_replicas"`
-	WatchedMs    int64    `json:"watched_ms"`
-	LastWritten  When     `json:"last_written"`
-	// Limits has the values of Needs, by config name.
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Fit says how the retention compares with what the readers need.
+	Fit string `json:"fit"`
+	// Reason says why the fit is unknown, or why no shorter retention is suggested.
+	Reason string `json:"reason,omitempty"`
+	// KeepsMs is how long the busiest partition keeps a record at its busiest time, where -1 is unlimited. A raise by `protect` is
+	// left out.
+	KeepsMs Number `json:"keeps_ms"`
+	// Rule is the limit that decides `keeps_ms`.
+	Rule string `json:"rule,omitempty"`
+	// Readers lists the groups that are expected to read the topic.
+	Readers []string `json:"readers"`
+	// UsualLagMs is the longest usual lag of a reader, or the time between a job's runs.
+	UsualLagMs int64 `json:"usual_lag_ms"`
+	// LargestLagMs is the largest lag that a reader has had.
+	LargestLagMs int64 `json:"largest_lag_ms"`
+	// LargestLagBy is the group that had the largest lag.
+	LargestLagBy string `json:"largest_lag_consumergroup,omitempty"`
+	// LargestLagAt is when it had that lag.
+	LargestLagAt When `json:"largest_lag_at,omitzero"`
+	// SurvivesMs is the longest outage without a loss, where -1 is unlimited. It is null without readers.
+	SurvivesMs Number `json:"survives_ms"`
+	// Needs has the limits that cover the outage plus twice the usual lag, each as name=value.
+	Needs []string `json:"needs"`
+	// Disk is the topic's present size on all replicas.
+	Disk Number `json:"bytes_now_all_replicas"`
+	// DiskChange is what the limits of `needs` would add to that size at the mean write rate.
+	DiskChange Number `json:"bytes_change_all_replicas"`
+	// WatchedMs is for how long the exporter has watched the topic.
+	WatchedMs int64 `json:"watched_ms"`
+	// LastWritten is when the exporter last saw a record arrive.
+	LastWritten When `json:"last_written"`
+	// Limits has the values of `needs`, by config name.
 	Limits map[string]int64 `json:"limits,omitempty"`
 }
 

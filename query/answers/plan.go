@@ -9,49 +9,70 @@ import (
 
 // Plan is the result of the plan command: steady-state disk usage.
 type Plan struct {
-	Exit    int         `json:"exit"`
-	Topics  []TopicNeed `json:"topics"`
-	Cluster int64       `json:"bytes_on_disk_all_replicas"`
-	Volumes []Volume    `json:"volumes"`
-	Unsure  []string    `json:"unsure"`
-	// WithinSeconds is how soon a volume must fill up for Exit to be ExitRisk; 0 is unlimited.
+	// Exit is the command's exit code: 0 if all is safe, 1 if a volume fills up within `within_seconds`, and 2 if that is unknown.
+	Exit int `json:"exit"`
+	// Topics has the disk space of each topic once it has grown to its limits.
+	Topics []TopicNeed `json:"topics"`
+	// Cluster is the sum of that space over the topics.
+	Cluster int64 `json:"bytes_on_disk_all_replicas"`
+	// Volumes has the forecast for each volume of the brokers.
+	Volumes []Volume `json:"volumes"`
+	// Unsure says which information is missing.
+	Unsure []string `json:"unsure"`
+	// WithinSeconds is how soon a volume must fill up to count as a risk. It is absent if any time counts.
 	WithinSeconds float64 `json:"within_seconds,omitempty"`
 }
 
 // TopicNeed is the steady-state disk usage of one topic.
 type TopicNeed struct {
-	Topic      string          `json:"topic"`
-	OnDisk     int64           `json:"bytes_on_disk_all_replicas"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// OnDisk is the disk space that all partitions and replicas will need.
+	OnDisk int64 `json:"bytes_on_disk_all_replicas"`
+	// Partitions has the need of each partition.
 	Partitions []PartitionNeed `json:"partitions"`
-	Incomplete bool            `json:"incomplete,omitempty"` // a partition's need is unknown or unlimited, so OnDisk has at most its present size
-	Now        Number          `json:"bytes_now_all_replicas"`
+	// Incomplete is true if a partition's need is unknown or unlimited. That partition counts with at most its present size.
+	Incomplete bool `json:"incomplete,omitempty"`
+	// Now is the present size of all partitions and replicas.
+	Now Number `json:"bytes_now_all_replicas"`
 }
 
 // PartitionNeed is the steady-state size of one replica of a partition; see disks.Steady.
 type PartitionNeed struct {
-	Partition   int32   `json:"partition"`
-	Rate        float64 `json:"bytes_per_second"`
-	Rule        string  `json:"rule"` // time or size; with none or unknown, all sizes are the present one
-	Now         Number  `json:"bytes_now"`
-	Least       int64   `json:"bytes_least"`
-	Mean        int64   `json:"bytes_mean"`
-	Most        int64   `json:"bytes_most"`
-	OnDisk      int64   `json:"bytes_on_disk"`
-	Replicas    int     `json:"replicas"`
-	RateUnknown bool    `json:"rate_unknown,omitempty"` // Rate is 0 for lack of a measurement
-	// SurgeRate is the present bytes per second during a surge, which began at SurgeSince.
-	SurgeRate  float64 `json:"surge_bytes_per_second,omitempty"`
-	SurgeSince When    `json:"surge_since,omitzero"`
+	// Partition is the partition's number.
+	Partition int32 `json:"partition"`
+	// Rate is the write rate that the plan assumes.
+	Rate float64 `json:"bytes_per_second"`
+	// Rule is the limit that applies first. With `none` or `unknown`, all sizes are the present one.
+	Rule string `json:"rule"`
+	// Now is the present size of one replica.
+	Now Number `json:"bytes_now"`
+	// Least is the size of one replica just after a retention check.
+	Least int64 `json:"bytes_least"`
+	// Mean is the mean size of one replica.
+	Mean int64 `json:"bytes_mean"`
+	// Most is the size of one replica just before a retention check.
+	Most int64 `json:"bytes_most"`
+	// OnDisk is `bytes_most` plus what is written during file.delete.delay.ms.
+	OnDisk int64 `json:"bytes_on_disk"`
+	// Replicas counts the partition's replicas.
+	Replicas int `json:"replicas"`
+	// RateUnknown is true if `bytes_per_second` is 0 for lack of a measurement.
+	RateUnknown bool `json:"rate_unknown,omitempty"`
+	// SurgeRate is the present write rate, while that is far above the usual one.
+	SurgeRate float64 `json:"surge_bytes_per_second,omitempty"`
+	// SurgeSince is when that surge began.
+	SurgeSince When `json:"surge_since,omitzero"`
 }
 
 // Volume is a log dir's file system.
 type Volume struct {
-	Broker int32  `json:"broker"`
-	Dir    string `json:"dir"`
-	Total  Number `json:"bytes_total"`
-	Free   Number `json:"bytes_free"`
-	Growth Number `json:"bytes_growth"` // remaining growth of its logs; null if unknown or unlimited
-	Full   When   `json:"full"`
+	Broker int32  `json:"broker"`       // Broker is the broker's ID.
+	Dir    string `json:"dir"`          // Dir is the path of the log dir.
+	Total  Number `json:"bytes_total"`  // Total is the size of the file system.
+	Free   Number `json:"bytes_free"`   // Free is its free space.
+	Growth Number `json:"bytes_growth"` // Growth is how much its logs will still grow, or null if that is unknown or unlimited.
+	Full   When   `json:"full"`         // Full is when the volume fills up.
 }
 
 // NewPlan converts a plan and sets its exit code. If the plan is for topics that were named, any caveat

@@ -8,12 +8,11 @@ import (
 
 // Raise is a topic whose retention someone raised while a group was at risk.
 type Raise struct {
-	Topic   string `json:"topic"`
-	Safe    bool   `json:"safe"` // the old retention is known to be safe again
-	Message string `json:"message"`
-	// Command restores the old retention, and Strimzi does so through the KafkaTopic. Both are empty unless Safe.
-	Command string `json:"command"`
-	Strimzi string `json:"strimzi"`
+	Topic   string `json:"topic"`   // Topic is the topic's name.
+	Safe    bool   `json:"safe"`    // Safe is true if the old retention is known to be safe again.
+	Message string `json:"message"` // Message says in sentences whether you can go back to it.
+	Command string `json:"command"` // Command restores the old retention. It is empty unless that is safe.
+	Strimzi string `json:"strimzi"` // Strimzi is `command` as a patch of the KafkaTopic, or empty.
 }
 
 // Raises converts raises to their JSON form. The result is never nil.

@@ -9,40 +9,58 @@ import (
 
 // RecoverJSON is the output of recover --output=json.
 type RecoverJSON struct {
-	Exit         int                 `json:"exit"`
-	Group        string              `json:"group"`
-	Executed     bool                `json:"executed"`
-	Raises       []raiseJSON         `json:"raises"`
-	Offsets      []offsetJSON        `json:"offsets"`
-	Remaining    []string            `json:"remaining"`
-	Errors       []string            `json:"errors"`
-	Notes        []string            `json:"notes,omitempty"`
-	Start        verdict.StartAnswer `json:"start"`
-	StartMessage string              `json:"start_message"`
-	SafeToStart  bool                `json:"safe_to_start"`
-	StartBefore  When                `json:"start_before"`
-	// Plan is the last plan. After a run, that is from the poll after its changes.
+	// Exit is the command's exit code: 0 if no step is left, 1 if steps remain, and 2 if something has failed or the plan is partial.
+	Exit int `json:"exit"`
+	// Group is the group's ID.
+	Group string `json:"group"`
+	// Executed is true if `--execute` was given.
+	Executed bool `json:"executed"`
+	// Raises has the outcome of each topic's raise.
+	Raises []raiseJSON `json:"raises"`
+	// Offsets has the outcome on each partition.
+	Offsets []offsetJSON `json:"offsets"`
+	// Remaining lists the steps that are left for you.
+	Remaining []string `json:"remaining"`
+	// Errors says what has failed.
+	Errors []string `json:"errors"`
+	// Notes has remarks that ask for nothing.
+	Notes []string `json:"notes,omitempty"`
+	// Start is `wait` if an offset must move first, `unknown` if the plan is partial, and `start` if the consumers can be started.
+	Start verdict.StartAnswer `json:"start"`
+	// StartMessage gives that answer in sentences.
+	StartMessage string `json:"start_message"`
+	// SafeToStart is true if the answer is `start`.
+	SafeToStart bool `json:"safe_to_start"`
+	// StartBefore is by when the consumers must run. It is null if records or offsets can be deleted at any moment.
+	StartBefore When `json:"start_before"`
+	// Plan is the last plan, or null if there was none. After a run, it is from the poll after the changes.
 	Plan *Recovery `json:"plan"`
 }
 
 type raiseJSON struct {
-	Topic     string          `json:"topic"`
-	Age       RecoveryLimit   `json:"retention_ms"`
-	Size      RecoveryLimit   `json:"retention_bytes"`
-	ExtraDisk model.Bytes     `json:"extra_disk_bytes"`
-	Status    recovery.Status `json:"status"`
-	Detail    string          `json:"detail,omitempty"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Age is retention.ms before and after the raise.
+	Age RecoveryLimit `json:"retention_ms"`
+	// Size is retention.bytes before and after the raise.
+	Size RecoveryLimit `json:"retention_bytes"`
+	// ExtraDisk is the disk space that the raise takes on all replicas, or 0 if that is unknown.
+	ExtraDisk model.Bytes `json:"extra_disk_bytes"`
+	// Status says what has become of the raise. An `unclear` write may still take effect.
+	Status recovery.Status `json:"status"`
+	// Detail explains the statuses `remains`, `failed` and `unclear`.
+	Detail string `json:"detail,omitempty"`
 }
 
 type offsetJSON struct {
-	Topic     string               `json:"topic"`
-	Partition int32                `json:"partition"`
-	From      Number               `json:"from"`
-	To        Number               `json:"to"`
-	Reason    verdict.OffsetReason `json:"reason"`
-	Rereads   int64                `json:"reread_records"`
-	Status    recovery.Status      `json:"status"`
-	Detail    string               `json:"detail,omitempty"`
+	Topic     string               `json:"topic"`            // Topic is the topic's name.
+	Partition int32                `json:"partition"`        // Partition is the partition's number.
+	From      Number               `json:"from"`             // From is the old offset, or null if the group had none.
+	To        Number               `json:"to"`               // To is the new offset, or null if it cannot be told.
+	Reason    verdict.OffsetReason `json:"reason"`           // Reason says what the partition needs, as in the plan's `offsets`.
+	Rereads   int64                `json:"reread_records"`   // Rereads counts the records that a rewind makes the group read twice.
+	Status    recovery.Status      `json:"status"`           // Status says what has become of the offset. An `unclear` write may still take effect.
+	Detail    string               `json:"detail,omitempty"` // Detail explains the statuses `remains`, `failed` and `unclear`.
 }
 
 // JSON returns the report for --output=json.

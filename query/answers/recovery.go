@@ -12,108 +12,173 @@ import (
 
 // Recovery is the plan for one group, and the poll that it is from. [verdict.GroupPlan] explains the steps.
 type Recovery struct {
+	// ClusterID is Kafka's ID of the cluster.
 	ClusterID string `json:"cluster_id"`
-	// PollStarted is when the poll began, Polled when its forecasts were made, and Now when this answer was. All three are by the
-	// exporter's clock.
-	PollStarted  When    `json:"poll_started"`
-	Polled       When    `json:"polled"`
-	Now          When    `json:"now"`
+	// PollStarted is when the poll began, by the exporter's clock.
+	PollStarted When `json:"poll_started"`
+	// Polled is when its forecasts were made, by the exporter's clock.
+	Polled When `json:"polled"`
+	// Now is when this answer was made, by the exporter's clock.
+	Now When `json:"now"`
+	// PollInterval is the time between two polls.
 	PollInterval float64 `json:"poll_interval_seconds"`
-	Stale        bool    `json:"stale"` // the last poll has failed, or is too old
+	// Stale is true if the last poll has failed, or is too old.
+	Stale bool `json:"stale"`
 
-	Group          string `json:"consumergroup"`
-	Type           string `json:"type"`
-	HasMembers     bool   `json:"has_members"`
-	NeverJoined    bool   `json:"never_joined"`
-	SeemsAbandoned bool   `json:"seems_abandoned"`
+	// Group is the group's ID.
+	Group string `json:"consumergroup"`
+	// Type is Kafka's type of the group, or `external` for offsets that are stored outside Kafka.
+	Type string `json:"type"`
+	// HasMembers is true if the group has members.
+	HasMembers bool `json:"has_members"`
+	// NeverJoined is true if the group only stores commits. A process that still runs then ignores new offsets, and must be restarted.
+	NeverJoined bool `json:"never_joined"`
+	// SeemsAbandoned is true if the group seems abandoned. The plan is then that for its return.
+	SeemsAbandoned bool `json:"seems_abandoned"`
 
-	Raises        []RecoveryRaise    `json:"raises"`
-	LeftToProtect []string           `json:"left_to_protect,omitempty"`
-	UnderProtect  bool               `json:"under_protect,omitempty"`
-	NoRoom        []string           `json:"no_room,omitempty"`
-	Offsets       []RecoveryOffset   `json:"offsets"`
-	OtherOffsets  []RecoveryOffset   `json:"other_offsets"`
-	ByHand        []RecoveryOffset   `json:"offsets_by_hand,omitempty"`
-	SaveOffsets   bool               `json:"save_offsets"`
-	Causes        []RecoveryCause    `json:"causes"`
-	Topics        []RecoveryTopic    `json:"topics"`
-	Expiry        RecoveryExpiry     `json:"expiry"`
-	Start         RecoveryStart      `json:"start"`
-	Backfill      []RecoveryBackfill `json:"backfill"`
-	LeftOut       []string           `json:"left_out,omitempty"`
-	Partial       []RecoveryGap      `json:"partial"`
+	// Raises lists the retentions to raise.
+	Raises []RecoveryRaise `json:"raises"`
+	// LeftToProtect lists further topics that need a raise, and get it from `protect`.
+	LeftToProtect []string `json:"left_to_protect,omitempty"`
+	// UnderProtect is true if `protect` may raise a retention for the group. No deadline counts on that.
+	UnderProtect bool `json:"under_protect,omitempty"`
+	// NoRoom lists further topics that need a raise, and for which none fits on the disks.
+	NoRoom []string `json:"no_room,omitempty"`
+	// Offsets is empty unless some offset needs a commit. It then has all offsets that a commit can set.
+	Offsets []RecoveryOffset `json:"offsets"`
+	// OtherOffsets has the group's other partitions, where the plan has no step.
+	OtherOffsets []RecoveryOffset `json:"other_offsets"`
+	// ByHand has the offsets that `recover` does not set. They belong to a share group or an external store, or to partitions that a
+	// group which never joins is not expected to read.
+	ByHand []RecoveryOffset `json:"offsets_by_hand,omitempty"`
+	// SaveOffsets is true if an alert warns that the offsets will expire.
+	SaveOffsets bool `json:"save_offsets"`
+	// Causes has each cause of the group's alerts, the most urgent first.
+	Causes []RecoveryCause `json:"causes"`
+	// Topics lists the topics that the group must read.
+	Topics []RecoveryTopic `json:"topics"`
+	// Expiry says when the group's offsets may expire.
+	Expiry RecoveryExpiry `json:"expiry"`
+	// Start says whether to start the consumers, and by when.
+	Start RecoveryStart `json:"start"`
+	// Backfill lists the deleted offsets that the group has not read.
+	Backfill []RecoveryBackfill `json:"backfill"`
+	// LeftOut lists the topics that the group has left or need not read.
+	LeftOut []string `json:"left_out,omitempty"`
+	// Partial says why the plan is partial. It is empty for a whole plan.
+	Partial []RecoveryGap `json:"partial"`
 }
 
 // RecoveryRaise is a [verdict.PlannedRaise].
 type RecoveryRaise struct {
+	// Topic is the topic's name.
 	Topic string `json:"topic"`
-	// Age is retention.ms, and Size is retention.bytes.
-	Age                 RecoveryLimit `json:"retention_ms"`
-	Size                RecoveryLimit `json:"retention_bytes"`
-	ResetLocalRetention bool          `json:"reset_local_retention,omitempty"`
-	ExtraDisk           model.Bytes   `json:"extra_disk_bytes"` // on all replicas; 0 if unknown
-	DiskKnown           bool          `json:"free_space_known"`
-	Shrunk              bool          `json:"shrunk"`
-	EndsProtection      bool          `json:"ends_protection,omitempty"`
-	UndoneAt            When          `json:"undone_at,omitzero"`
+	// Age is retention.ms before and after the raise.
+	Age RecoveryLimit `json:"retention_ms"`
+	// Size is retention.bytes before and after the raise.
+	Size RecoveryLimit `json:"retention_bytes"`
+	// ResetLocalRetention is true if local.retention.ms and local.retention.bytes must be set to -2 with the raise.
+	ResetLocalRetention bool `json:"reset_local_retention,omitempty"`
+	// ExtraDisk is the disk space that the raise takes on all replicas, or 0 if that is unknown.
+	ExtraDisk model.Bytes `json:"extra_disk_bytes"`
+	// DiskKnown is true if all the topic's brokers report their free space.
+	DiskKnown bool `json:"free_space_known"`
+	// Shrunk is true if the raise is lower than needed, because no more fits.
+	Shrunk bool `json:"shrunk"`
+	// EndsProtection is true if `protect` will leave the topic alone after this raise.
+	EndsProtection bool `json:"ends_protection,omitempty"`
+	// UndoneAt is when the last raise of the topic was undone, if it was.
+	UndoneAt When `json:"undone_at,omitzero"`
 }
 
-// RecoveryLimit is the present and the new value of a limit, where -1 is unlimited. To is 0 for a limit that stays.
+// RecoveryLimit is the present and the new value of a limit.
 type RecoveryLimit struct {
-	From int64 `json:"from"`
-	To   int64 `json:"to,omitempty"`
+	From int64 `json:"from"`         // From is the present value, where -1 is unlimited.
+	To   int64 `json:"to,omitempty"` // To is the new value, where -1 is unlimited. It is absent for a limit that stays.
 }
 
 // RecoveryOffset is a [verdict.PlannedOffset].
 type RecoveryOffset struct {
-	Topic          string               `json:"topic"`
-	Partition      int32                `json:"partition"`
-	Reason         verdict.OffsetReason `json:"reason"`
-	Committed      Number               `json:"committed"`
-	LogStart       model.Offset         `json:"log_start"`
-	LogEnd         model.Offset         `json:"log_end"`
-	Target         model.Offset         `json:"target"`
-	DependsOnReset bool                 `json:"depends_on_auto_offset_reset,omitempty"`
-	Rewind         Number               `json:"rewind,omitzero"`
-	Rereads        int64                `json:"rewind_rereads,omitempty"`
-	RewindUntil    When                 `json:"rewind_until,omitzero"`
-	LastingRewind  Number               `json:"rewind_lasting,omitzero"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Partition is the partition's number.
+	Partition int32 `json:"partition"`
+	// Reason says what the partition needs. With `below_log_start`, `expired`, `never_committed` or `moved_beyond_log_end`, a consumer
+	// that starts before the commit may skip records.
+	Reason verdict.OffsetReason `json:"reason"`
+	// Committed is the committed offset, or null without a commit.
+	Committed Number `json:"committed"`
+	// LogStart is the log start offset.
+	LogStart model.Offset `json:"log_start"`
+	// LogEnd is the offset at which the log ends.
+	LogEnd model.Offset `json:"log_end"`
+	// Target is the first unread offset in the log. It is `committed` for an offset that stays.
+	Target model.Offset `json:"target"`
+	// DependsOnReset is true if the right target is the log start for a consumer with auto.offset.reset=earliest.
+	DependsOnReset bool `json:"depends_on_auto_offset_reset,omitempty"`
+	// Rewind is the target of a rewind: the first skipped offset in the log.
+	Rewind Number `json:"rewind,omitzero"`
+	// Rereads counts the offsets that the rewind makes the group read twice.
+	Rereads int64 `json:"rewind_rereads,omitempty"`
+	// RewindUntil is when retention may delete the target of the rewind.
+	RewindUntil When `json:"rewind_until,omitzero"`
+	// LastingRewind is the first skipped offset that has 15 minutes left, if there is one.
+	LastingRewind Number `json:"rewind_lasting,omitzero"`
 }
 
 // RecoveryCause is a [verdict.PlannedCause] with its sentences.
 type RecoveryCause struct {
-	Cause  verdict.Cause `json:"cause"`
-	Topics []string      `json:"topics"`
-	Why    string        `json:"why"`
-	// Remedy is empty if the group only has to be started, or needs nothing.
+	// Cause is the name of the cause, or empty if it has none.
+	Cause verdict.Cause `json:"cause"`
+	// Topics lists the topics whose alerts have this cause.
+	Topics []string `json:"topics"`
+	// Why gives the cause in sentences.
+	Why string `json:"why"`
+	// Remedy says what to do. It is empty if a start is enough, or if the group needs nothing.
 	Remedy string `json:"remedy"`
 }
 
 // RecoveryTopic is a [verdict.PlannedTopic].
 type RecoveryTopic struct {
-	Topic        string       `json:"topic"`
-	Partitions   int32        `json:"partitions"`
-	UsesEarliest bool         `json:"uses_earliest,omitempty"`
-	Age          model.Millis `json:"retention_ms"`
-	Size         model.Bytes  `json:"retention_bytes"`
-	Until        When         `json:"until"`
-	UntilRaised  When         `json:"until_raised"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Partitions counts the topic's partitions.
+	Partitions int32 `json:"partitions"`
+	// UsesEarliest is true if an override says that the group has auto.offset.reset=earliest.
+	UsesEarliest bool `json:"uses_earliest,omitempty"`
+	// Age is the lowest retention.ms that a broker applies, where -1 is unlimited.
+	Age model.Millis `json:"retention_ms"`
+	// Size is the lowest retention.bytes that a broker applies, where -1 is unlimited.
+	Size model.Bytes `json:"retention_bytes"`
+	// Until is when retention may delete the record at which the group resumes. It is null if that may happen at any time.
+	Until When `json:"until"`
+	// UntilRaised is `until` once the plan's raise is in force.
+	UntilRaised When `json:"until_raised"`
 }
 
 // RecoveryExpiry has the fields of a [verdict.GroupPlan] about the expiry of its offsets.
 type RecoveryExpiry struct {
-	At        When `json:"at"`
-	OneByOne  bool `json:"one_by_one"`
+	// At is when an offset may expire.
+	At When `json:"at"`
+	// OneByOne is true if a commit postpones the expiry of its offset, as under KIP-848 and in a group that never joins.
+	OneByOne bool `json:"one_by_one"`
+	// IfRenewed is then the expiry once all offsets are committed again.
 	IfRenewed When `json:"if_renewed"`
 }
 
 // RecoveryStart is a [verdict.Start] with its sentences.
 type RecoveryStart struct {
-	Answer      verdict.StartAnswer `json:"answer"`
-	Safe        bool                `json:"safe"`
-	Until       When                `json:"until"`
-	UntilRaised When                `json:"until_raised"`
-	Message     string              `json:"message"`
+	// Answer is `wait` if an offset must move first, `unknown` if the plan is partial, and `start` if the consumers can be started.
+	Answer verdict.StartAnswer `json:"answer"`
+	// Safe is true if the answer is `start`.
+	Safe bool `json:"safe"`
+	// Until is by when the consumers must run under the present limits. No commit of the plan counts. It can be in the past, and is
+	// null if it is unknown.
+	Until When `json:"until"`
+	// UntilRaised is `until` once the plan's raises are in force.
+	UntilRaised When `json:"until_raised"`
+	// Message gives the answer in sentences.
+	Message string `json:"message"`
 }
 
 func newRecoveryStart(p *verdict.GroupPlan, s verdict.Start) RecoveryStart {
@@ -122,22 +187,25 @@ func newRecoveryStart(p *verdict.GroupPlan, s verdict.Start) RecoveryStart {
 
 // RecoveryBackfill is a [verdict.Backfill].
 type RecoveryBackfill struct {
-	Topic     string       `json:"topic"`
-	Partition int32        `json:"partition"`
-	From      model.Offset `json:"from"`
-	To        model.Offset `json:"to"`
-	Records   int64        `json:"records"`
-	FromTime  When         `json:"from_time"`
-	ToTime    When         `json:"to_time"`
-	Growing   bool         `json:"growing"`
-	InDoubt   bool         `json:"in_doubt"`
+	Topic     string       `json:"topic"`     // Topic is the topic's name.
+	Partition int32        `json:"partition"` // Partition is the partition's number.
+	From      model.Offset `json:"from"`      // From is the first offset of the range.
+	To        model.Offset `json:"to"`        // To is the first offset after the range.
+	Records   int64        `json:"records"`   // Records counts the offsets to backfill.
+	FromTime  When         `json:"from_time"` // FromTime is a time before the range's records, as in a loss record.
+	ToTime    When         `json:"to_time"`   // ToTime is a time after the range's records, as in a loss record.
+	Growing   bool         `json:"growing"`   // Growing is true if the next deletion can add to the range.
+	InDoubt   bool         `json:"in_doubt"`  // InDoubt is true if the group may have read some of the range.
 }
 
 // RecoveryGap is a [verdict.Gap] with its sentence.
 type RecoveryGap struct {
-	Reason  verdict.GapReason `json:"reason"`
-	Topics  []string          `json:"topics,omitempty"`
-	Message string            `json:"message"`
+	// Reason says why the plan is partial.
+	Reason verdict.GapReason `json:"reason"`
+	// Topics lists the topics that this concerns. It is absent if it concerns the whole plan.
+	Topics []string `json:"topics,omitempty"`
+	// Message gives the reason in sentences.
+	Message string `json:"message"`
 }
 
 // NewRecovery converts a plan. s is the poll that it is from, and interval the time between two polls.

@@ -11,57 +11,61 @@ import (
 
 // Rollback is a [recovery.Raises]: the raised topics, and the poll that has judged them.
 type Rollback struct {
-	ClusterID    string          `json:"cluster_id"`
-	PollStarted  When            `json:"poll_started"`
-	Now          When            `json:"now"`
-	PollInterval float64         `json:"poll_interval_seconds"`
-	Stale        bool            `json:"stale"`
-	Partial      string          `json:"partial,omitempty"`
-	StateTopic   string          `json:"state_topic,omitempty"`
-	Topics       []RollbackTopic `json:"topics"`
+	ClusterID    string          `json:"cluster_id"`            // ClusterID is Kafka's ID of the cluster.
+	PollStarted  When            `json:"poll_started"`          // PollStarted is when the poll began, by the exporter's clock.
+	Now          When            `json:"now"`                   // Now is when this answer was made, by the exporter's clock.
+	PollInterval float64         `json:"poll_interval_seconds"` // PollInterval is the time between two polls.
+	Stale        bool            `json:"stale"`                 // Stale is true if the last poll has failed, or is too old.
+	Partial      string          `json:"partial,omitempty"`     // Partial says why the exporter may not know all raises.
+	StateTopic   string          `json:"state_topic,omitempty"` // StateTopic is the state topic, if the exporter runs `protect`.
+	Topics       []RollbackTopic `json:"topics"`                // Topics lists the raised topics.
 }
 
 // RollbackTopic is a [rollback.Restore].
 type RollbackTopic struct {
 	RollbackChange
-	TopicID      model.TopicID   `json:"topic_id,omitzero"`
-	Partitions   int32           `json:"partitions"`
-	Restorable   bool            `json:"restorable"`
-	Refusal      string          `json:"refusal,omitempty"`
-	ChangedLater bool            `json:"changed_later,omitempty"`
-	Groups       []RollbackGroup `json:"groups"`
+	TopicID      model.TopicID   `json:"topic_id,omitzero"`       // TopicID is Kafka's ID of the topic, if the brokers report one.
+	Partitions   int32           `json:"partitions"`              // Partitions counts the topic's partitions.
+	Restorable   bool            `json:"restorable"`              // Restorable is true if the exporter has no objection to a rollback.
+	Refusal      string          `json:"refusal,omitempty"`       // Refusal gives its objection in sentences.
+	ChangedLater bool            `json:"changed_later,omitempty"` // ChangedLater is true if the limits were changed again while no group was at risk.
+	Groups       []RollbackGroup `json:"groups"`                  // Groups lists the groups that the poll has judged on the topic.
 }
 
 // RollbackChange says what a rollback does to a topic.
 type RollbackChange struct {
-	Topic string        `json:"topic"`
-	Age   RollbackLimit `json:"retention_ms"`
-	Size  RollbackLimit `json:"retention_bytes"`
-	Freed Number        `json:"freed_bytes"`
+	Topic string        `json:"topic"`           // Topic is the topic's name.
+	Age   RollbackLimit `json:"retention_ms"`    // Age is retention.ms before and after the rollback.
+	Size  RollbackLimit `json:"retention_bytes"` // Size is retention.bytes before and after the rollback.
+	Freed Number        `json:"freed_bytes"`     // Freed estimates the disk space that the rollback frees on all replicas.
 }
 
-// RollbackLimit is a [rollback.Limit]. A value of -1 is unlimited, and an inherited one is the brokers' default.
+// RollbackLimit is a [rollback.Limit].
 type RollbackLimit struct {
-	Raised           bool  `json:"raised"`
-	Present          int64 `json:"present"`
-	PresentInherited bool  `json:"present_inherited"`
-	Old              int64 `json:"old"`
-	OldInherited     bool  `json:"old_inherited"`
+	Raised           bool  `json:"raised"`            // Raised is true if this limit was raised.
+	Present          int64 `json:"present"`           // Present is the present value, where -1 is unlimited.
+	PresentInherited bool  `json:"present_inherited"` // PresentInherited is true if the present value is the brokers' default.
+	Old              int64 `json:"old"`               // Old is the value to go back to, where -1 is unlimited.
+	OldInherited     bool  `json:"old_inherited"`     // OldInherited is true if the old value is the brokers' default.
 }
 
 // RollbackGroup is a [rollback.Reader].
 type RollbackGroup struct {
-	Group      string           `json:"consumergroup"`
-	Unchecked  bool             `json:"unchecked,omitempty"`
-	HasMembers bool             `json:"has_members"`
-	Offsets    []RollbackOffset `json:"offsets"`
+	Group      string           `json:"consumergroup"`       // Group is the group's ID.
+	Unchecked  bool             `json:"unchecked,omitempty"` // Unchecked is true if the group need not read the topic, or has external offsets.
+	HasMembers bool             `json:"has_members"`         // HasMembers is true if the group has members.
+	Offsets    []RollbackOffset `json:"offsets"`             // Offsets has its offset on each partition.
 }
 
 // RollbackOffset is a [rollback.Position].
 type RollbackOffset struct {
-	Partition int32          `json:"partition"`
-	Committed Number         `json:"committed"`
-	Proof     rollback.Proof `json:"proof"`
+	// Partition is the partition's number.
+	Partition int32 `json:"partition"`
+	// Committed is the committed offset, or null without a commit.
+	Committed Number `json:"committed"`
+	// Proof is the commit that would show that the group still reads. With `reaches_end`, it must commit up to where the log ended
+	// when `rollback` began. With `advances`, any later commit will do, and with `none` it needs no commit.
+	Proof rollback.Proof `json:"proof"`
 }
 
 // NewRollback converts an answer to its JSON form.

@@ -22,17 +22,25 @@ type RollbackReport struct {
 
 // RollbackJSON is the output of rollback --output=json.
 type RollbackJSON struct {
-	Exit     int            `json:"exit"`
-	Executed bool           `json:"executed"`
-	Partial  string         `json:"partial,omitempty"`
-	Topics   []restoredJSON `json:"topics"`
-	Errors   []string       `json:"errors"`
+	// Exit is the command's exit code: 0 if no raise is left, and 1 if some are. It is 2 if something has failed, or if the exporter
+	// sees only a part of the cluster and knows no raise that is left.
+	Exit int `json:"exit"`
+	// Executed is true if `--execute` was given.
+	Executed bool `json:"executed"`
+	// Partial says why the exporter may not know all raises.
+	Partial string `json:"partial,omitempty"`
+	// Topics has the outcome on each raised topic.
+	Topics []restoredJSON `json:"topics"`
+	// Errors says what has failed.
+	Errors []string `json:"errors"`
 }
 
 type restoredJSON struct {
 	RollbackChange
+	// Status says what has become of the rollback. An `unclear` write may still take effect.
 	Status recovery.Status `json:"status"`
-	Detail string          `json:"detail,omitempty"`
+	// Detail explains the statuses `remains`, `failed` and `unclear`.
+	Detail string `json:"detail,omitempty"`
 }
 
 // JSON returns the report for --output=json.

@@ -10,9 +10,12 @@ import (
 
 // Step is one of the shell commands that an [Explanation] joins.
 type Step struct {
+	// Command is one shell command.
 	Command string `json:"command"`
-	Note    string `json:"note"`              // what to do before the command and after it, in whole sentences
-	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
+	// Note says what to do before the command and, after each "Afterwards:", what to do next.
+	Note string `json:"note"`
+	// Strimzi is `command` as a patch of the KafkaTopic, if it changes a topic config.
+	Strimzi string `json:"strimzi,omitempty"`
 }
 
 // listSteps converts the steps of a verdict. patch is the first step for Strimzi, or "".

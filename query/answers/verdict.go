@@ -19,57 +19,82 @@ const none = "none"
 
 // Verdict is the exporter's verdict on one group and topic.
 type Verdict struct {
-	Group    string `json:"consumergroup"`
-	Topic    string `json:"topic"`    // empty if the group's partitions are unknown
-	Severity string `json:"severity"` // critical, warning, info or none
-	Risk     string `json:"risk"`     // what will happen, or none
-	Cause    string `json:"cause"`    // why, or none
-	Deadline When   `json:"deadline"` // when the group next loses records
-	// AtMost is set if retention.bytes may delete records before Deadline, because the size of the log is unknown.
+	// Group is the group's ID.
+	Group string `json:"consumergroup"`
+	// Topic is the topic's name, or empty if the group's partitions are unknown.
+	Topic string `json:"topic"`
+	// Severity is the highest severity of the alerts.
+	Severity string `json:"severity"`
+	// Risk says what will happen to the group's records.
+	Risk string `json:"risk"`
+	// Cause says why the group is at risk.
+	Cause string `json:"cause"`
+	// Deadline is when the group next loses records.
+	Deadline When `json:"deadline"`
+	// AtMost is true if retention.bytes may delete records before `deadline`, because the size of the log is unknown.
 	AtMost bool `json:"at_most,omitempty"`
-	// RecordsLost is "yes" if the verdict reports records that are already lost, and "possibly" if the group has only
-	// jumped over some. It is empty otherwise.
+	// RecordsLost is `yes` if the verdict reports records that were deleted unread, and `possibly` if the group has only jumped over
+	// some.
 	RecordsLost string `json:"records_lost,omitempty"`
-	// TimeLeft is from the poll to Deadline, and never negative.
+	// TimeLeft is the time from the poll to `deadline`, and never negative.
 	TimeLeft Seconds `json:"time_left_seconds"`
-	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
+	// Expiry is when the group's committed offsets expire, or have expired. It is null unless that expiry can page, in which case
+	// `check` counts it too.
 	Expiry When `json:"offsets_expiry"`
 	// SkippedDeadline is when retention first deletes records that the group has certainly skipped, while an alert reports them.
-	SkippedDeadline When   `json:"skipped_deadline,omitzero"`
-	Partition       Number `json:"partition"` // the one that decides Risk and Deadline
-	Partitions      int    `json:"partitions"`
-	Unread          Number `json:"unread_records"` // on the partitions for which it is known
-	Owner           string `json:"owner"`
-	// Required is whether the group must read the topic, and RequiredBy who says so: overrides, policy, name or evidence.
-	Required   bool   `json:"required"`
+	SkippedDeadline When `json:"skipped_deadline,omitzero"`
+	// Partition is the partition that decides `risk` and `deadline`.
+	Partition Number `json:"partition"`
+	// Partitions counts the partitions that the verdict covers.
+	Partitions int `json:"partitions"`
+	// Unread is the lag, on the partitions for which it is known.
+	Unread Number `json:"unread_records"`
+	// Owner is the owner that the overrides give the group, or empty.
+	Owner string `json:"owner"`
+	// Required is true if the group must read the topic.
+	Required bool `json:"required"`
+	// RequiredBy names what decides `required`.
 	RequiredBy string `json:"required_by"`
 	Explanation
-	Alerts []Alert `json:"alerts"` // the one that decides Severity first
+	// Alerts lists the verdict's alerts, each with its own message. The first decides `severity`.
+	Alerts []Alert `json:"alerts"`
 }
 
-// Explanation describes a verdict or an alert in whole sentences. Any field may be empty.
+// Explanation describes a verdict or an alert in whole sentences.
 type Explanation struct {
-	Why  string `json:"why"`
+	// Why is the part of the message that gives the cause. It may be empty.
+	Why string `json:"why"`
+	// What is the part that says what will happen. It may be empty.
 	What string `json:"what"`
-	// Advice ends with Notes, so that a client which shows only Advice and Command leaves nothing out.
+	// Advice is the part that says what to do, and may be empty. It ends with `command_notes`, so that a client which shows only this
+	// and `command` leaves nothing out.
 	Advice string `json:"advice"`
-	// Intro is the part of Advice before Notes. It is empty if there are none.
+	// Intro is the part of `advice` before `command_notes`. It is absent if there are none.
 	Intro string `json:"intro,omitempty"`
-	// Command is one line for a shell. It has the commands of the message, in their order.
+	// Command is one line for a shell, or empty. It joins with `&&` the commands of the message, such as the raise of this topic and a
+	// dry run of `recover`. The raise changes the config at once. No command moves or saves offsets.
 	Command string `json:"command"`
-	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
-	// Notes has the notes of all steps on one line. Notes and Steps are empty for a single command that needs no note.
+	// Strimzi is `command` with its config change as a patch of the KafkaTopic. It is absent unless a topic config changes.
+	Strimzi string `json:"strimzi,omitempty"`
+	// Notes has the notes of all `steps` on one line.
 	Notes string `json:"command_notes,omitempty"`
+	// Steps has each command with its note. It is absent for a single command that needs no note.
 	Steps []Step `json:"steps,omitempty"`
 }
 
 // Alert is a condition that raises an alert of the rules.
 type Alert struct {
-	Name     string `json:"alert"` // without the prefix KafkaRetention
+	// Name is the alert's name, without the prefix KafkaRetention.
+	Name string `json:"alert"`
+	// Severity is the alert's severity.
 	Severity string `json:"severity"`
-	Status   string `json:"status,omitempty"`
-	Reason   string `json:"reason,omitempty"`
-	Deadline When   `json:"deadline"`
+	// Status says for the alert NotConsumed why the group is not expected to read.
+	Status string `json:"status,omitempty"`
+	// Reason says for the alert ForecastMissing why there is no forecast. For LossPredicted, it says that the group has skipped
+	// records, or must be reset before it starts.
+	Reason string `json:"reason,omitempty"`
+	// Deadline is when records are next lost.
+	Deadline When `json:"deadline"`
 	Explanation
 }
 

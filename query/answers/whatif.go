@@ -9,72 +9,118 @@ import (
 
 // WhatIf is the result of the whatif command.
 type WhatIf struct {
-	Exit   int       `json:"exit"`
+	// Exit is the command's exit code: 0 if the change is safe, 1 if a group would lose records, and 2 if that is unknown.
+	Exit int `json:"exit"`
+	// Topics has the effect on each topic.
 	Topics []Outcome `json:"topics"`
 }
 
 // Outcome is the predicted effect of config changes on one topic.
 type Outcome struct {
-	Topic      string           `json:"topic"`
-	Changes    []string         `json:"changes"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Changes has the proposed configs, each as name=value.
+	Changes []string `json:"changes"`
+	// Partitions says what the next retention check would delete.
 	Partitions []RetentionCheck `json:"partitions"`
-	Losing     []Loss           `json:"losing"`
-	Safe       []string         `json:"safe"`
-	Pending    []Loss           `json:"pending,omitempty"` // see advice.Outcome
-	Smallest   Smallest         `json:"smallest_safe"`
-	Unsure     []string         `json:"unsure"`
-	Disk       DiskReturn       `json:"disk"`
-	Empties    bool             `json:"empties_topic,omitempty"` // see advice.Outcome
-	Notes      []string         `json:"notes,omitempty"`         // see advice.Outcome
-	NotFound   bool             `json:"not_found,omitempty"`     // see advice.Outcome
+	// Losing lists the losses that the change would cause.
+	Losing []Loss `json:"losing"`
+	// Safe lists the groups with a committed offset and no predicted or possible loss.
+	Safe []string `json:"safe"`
+	// Pending lists the losses that follow unless a group reads on, but do not count against the change. They are more than 24 hours
+	// away, or the consumption rate is unknown and the lag is within the limits.
+	Pending []Loss `json:"pending,omitempty"`
+	// Smallest has the smallest limits that are enough for all groups.
+	Smallest Smallest `json:"smallest_safe"`
+	// Unsure says which information is missing. Unless it is empty, `safe` is not reliable.
+	Unsure []string `json:"unsure"`
+	// Disk is the disk space that the next retention check would free.
+	Disk DiskReturn `json:"disk"`
+	// Empties is true if the change deletes every record at the next retention check, or keeps new ones for less than a second.
+	Empties bool `json:"empties_topic,omitempty"`
+	// Notes names the earlier lags that exceed the new limits, and what was assumed.
+	Notes []string `json:"notes,omitempty"`
+	// NotFound is true if the brokers say that the topic does not exist.
+	NotFound bool `json:"not_found,omitempty"`
 }
 
 // RetentionCheck is the predicted effect of the next retention check on one partition.
 type RetentionCheck struct {
-	Partition    int32    `json:"partition"`
-	At           When     `json:"next_pass"`
-	Latest       When     `json:"next_pass_latest"`
-	Start        int64    `json:"log_start_offset"`
-	After        int64    `json:"log_start_offset_after"`
-	Segments     int      `json:"segments"`
-	Bytes        int64    `json:"bytes"`
-	BytesAnyway  int64    `json:"bytes_without_change"`
-	UpTo         When     `json:"up_to_record_time"`
-	Rules        []string `json:"rules"`
-	BytesUnknown bool     `json:"bytes_unknown,omitempty"` // the byte counts are 0 for lack of a size
+	// Partition is the partition's number.
+	Partition int32 `json:"partition"`
+	// At is when the next retention check is expected.
+	At When `json:"next_pass"`
+	// Latest is the latest possible time of that check.
+	Latest When `json:"next_pass_latest"`
+	// Start is the log start offset before the check.
+	Start int64 `json:"log_start_offset"`
+	// After is the log start offset after the check.
+	After int64 `json:"log_start_offset_after"`
+	// Segments counts the segments that the check deletes.
+	Segments int `json:"segments"`
+	// Bytes is what it deletes on one replica.
+	Bytes int64 `json:"bytes"`
+	// BytesAnyway is the part of `bytes` that the present config deletes too.
+	BytesAnyway int64 `json:"bytes_without_change"`
+	// UpTo is the largest record timestamp that is deleted.
+	UpTo When `json:"up_to_record_time"`
+	// Rules lists the rules that delete, in the order in which they run. `start` deletes the segments below the log start offset.
+	Rules []string `json:"rules"`
+	// BytesUnknown is true if the byte counts are 0 for lack of a size.
+	BytesUnknown bool `json:"bytes_unknown,omitempty"`
 }
 
 // Loss is the range of unread offsets [From, To) that a group loses on a partition.
 type Loss struct {
-	Group        string `json:"consumergroup"`
-	Partition    int32  `json:"partition"`
-	From         int64  `json:"from_offset"`
-	To           int64  `json:"to_offset"`
-	Records      int64  `json:"records_at_most"`
-	Bytes        int64  `json:"bytes"`
-	UpTo         When   `json:"up_to_record_time"`
-	Status       string `json:"status,omitempty"` // of the pair, unless it is active or stopped
-	Cause        string `json:"cause"`            // next_check, later_check, compaction or habit
-	At           When   `json:"at"`
-	BytesUnknown bool   `json:"bytes_unknown,omitempty"` // the byte counts are 0 for lack of a size
+	// Group is the group's ID.
+	Group string `json:"consumergroup"`
+	// Partition is the partition's number.
+	Partition int32 `json:"partition"`
+	// From is the first unread offset that is deleted.
+	From int64 `json:"from_offset"`
+	// To is the first offset after the deleted range.
+	To int64 `json:"to_offset"`
+	// Records is an upper bound on the number of lost records.
+	Records int64 `json:"records_at_most"`
+	// Bytes is the size of the range.
+	Bytes int64 `json:"bytes"`
+	// UpTo is the largest record timestamp that is deleted.
+	UpTo When `json:"up_to_record_time"`
+	// Status says why the group is not expected to read the partition. It is absent for an active or stopped group.
+	Status string `json:"status,omitempty"`
+	// Cause says what removes the records: the next retention check, a later one, or compaction. With `habit`, the group's usual lag
+	// is too large for the new limit, and the range is empty.
+	Cause string `json:"cause"`
+	// At is the time of the deletion, or null for compaction.
+	At When `json:"at"`
+	// BytesUnknown is true if `bytes` is 0 for lack of a size.
+	BytesUnknown bool `json:"bytes_unknown,omitempty"`
 }
 
 // Smallest is the smallest retention that covers Factor times the largest lag.
 type Smallest struct {
-	Factor         float64 `json:"factor"`
-	RetentionMs    Number  `json:"retention_ms"`
-	RetentionBytes Number  `json:"retention_bytes"`
-	LargestLagMs   int64   `json:"largest_lag_ms"`
-	Group          string  `json:"consumergroup,omitempty"`
-	// Reasons has a sentence for each limit that is higher than that.
+	// Factor is the multiple of the largest lag that counts as safe.
+	Factor float64 `json:"factor"`
+	// RetentionMs is the smallest safe retention.ms, or null if no group lags.
+	RetentionMs Number `json:"retention_ms"`
+	// RetentionBytes is the smallest safe retention.bytes, or null if no group lags.
+	RetentionBytes Number `json:"retention_bytes"`
+	// LargestLagMs is the largest lag of a group.
+	LargestLagMs int64 `json:"largest_lag_ms"`
+	// Group is the group that has that lag.
+	Group string `json:"consumergroup,omitempty"`
+	// Reasons has a sentence for each limit that is higher than `factor` times the largest lag.
 	Reasons []string `json:"reasons,omitempty"`
 }
 
 // DiskReturn is the disk space freed on all replicas.
 type DiskReturn struct {
-	Bytes      int64 `json:"bytes_all_replicas"`
-	At         When  `json:"at"`                   // the last retention check plus file.delete.delay.ms; unknown if nothing is deleted
-	Incomplete bool  `json:"incomplete,omitempty"` // Bytes leaves out partitions of unknown size
+	// Bytes is the space that is freed on all replicas.
+	Bytes int64 `json:"bytes_all_replicas"`
+	// At is the time of the last retention check plus file.delete.delay.ms, or null if nothing is deleted.
+	At When `json:"at"`
+	// Incomplete is true if `bytes_all_replicas` leaves out partitions of unknown size.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // NewWhatIf converts outcomes and sets the exit code. factor is their advice.Question.Factor.

@@ -16,87 +16,146 @@ import (
 	"kafka-retention-exporter/web/httpcache"
 )
 
-// The body of /api/v1/forecasts. Unknown values are null, and infinite ones are the string "+Inf".
-// If the loss time is null, "reason" explains why.
+// These types are the body of /api/v1/forecasts.
 type (
 	jsonReport struct {
-		Up               bool                 `json:"up"`
-		ClusterID        string               `json:"cluster_id"`
-		Part             *jsonPart            `json:"part,omitempty"`
-		LastPoll         answers.When         `json:"last_poll"`
-		ForecastsUnknown map[string]int       `json:"forecasts_unknown"`
-		UnknownGroups    []jsonUnknown        `json:"unknown_groups"`
-		Hidden           jsonHidden           `json:"hidden"`
-		Problems         []jsonProblem        `json:"problems"`
-		Findings         []answers.Finding    `json:"findings"`
-		Raises           []answers.Raise      `json:"raises"`
-		Protect          *query.ProtectStatus `json:"protect,omitempty"`
-		Verdicts         []answers.Verdict    `json:"verdicts"`
-		Pairs            []jsonPair           `json:"pairs"`
+		// Up is the value of kafka_retention_up: whether the last poll reached a broker in time.
+		Up bool `json:"up"`
+		// ClusterID is Kafka's ID of the cluster, or empty while that is unknown.
+		ClusterID string `json:"cluster_id"`
+		// Part is present if the exporter watches only a part of the cluster. Ask the other exporters for the rest.
+		Part *jsonPart `json:"part,omitempty"`
+		// LastPoll is when a poll last reached a broker.
+		LastPoll answers.When `json:"last_poll"`
+		// ForecastsUnknown counts the pairs and groups without a loss time, by reason.
+		ForecastsUnknown map[string]int `json:"forecasts_unknown"`
+		// UnknownGroups lists the groups whose partitions are unknown.
+		UnknownGroups []jsonUnknown `json:"unknown_groups"`
+		// Hidden names the topics and groups on which the exporter lacks the Describe ACL.
+		Hidden jsonHidden `json:"hidden"`
+		// Problems lists the requests that failed in the last poll.
+		Problems []jsonProblem `json:"problems"`
+		// Findings lists the topic configs that behave unexpectedly. Only the topic filters apply to it.
+		Findings []answers.Finding `json:"findings"`
+		// Raises lists the topics with a raised retention. Only the topic filters apply to it.
+		Raises []answers.Raise `json:"raises"`
+		// Protect is the output of `protect status --output=json`. It is present only under `protect`, while polls succeed. During an
+		// extension, the verdicts on a topic are based on its original retention, and the pairs on the raised one.
+		Protect *query.ProtectStatus `json:"protect,omitempty"`
+		// Verdicts has the verdict on each group and topic.
+		Verdicts []answers.Verdict `json:"verdicts"`
+		// Pairs has the forecast for each group and partition.
+		Pairs []jsonPair `json:"pairs"`
 	}
 	jsonHidden struct {
-		Topics view.NameList `json:"topics"`
-		Groups view.NameList `json:"groups"`
+		Topics view.NameList `json:"topics"` // Topics names the hidden topics.
+		Groups view.NameList `json:"groups"` // Groups names the hidden groups.
 	}
 	jsonUnknown struct {
-		Group  string `json:"consumergroup"`
-		Reason string `json:"reason"`
+		Group  string `json:"consumergroup"` // Group is the group's ID.
+		Reason string `json:"reason"`        // Reason says why its partitions are unknown.
 	}
 	jsonProblem struct {
-		Stage  string          `json:"stage"`
-		Cause  string          `json:"cause"`
-		Count  int             `json:"count"`
-		Detail string          `json:"detail,omitempty"`
-		Broker *model.BrokerID `json:"broker"`
-		Topic  string          `json:"topic,omitempty"`
-		Group  string          `json:"consumergroup,omitempty"`
+		Stage  string          `json:"stage"`                   // Stage is the part of the poll that failed.
+		Cause  string          `json:"cause"`                   // Cause is the name of a Kafka error, or a word such as `deadline` or `unreachable`.
+		Count  int             `json:"count"`                   // Count is the number of items that are affected.
+		Detail string          `json:"detail,omitempty"`        // Detail is the text of the error.
+		Broker *model.BrokerID `json:"broker"`                  // Broker is the broker's ID, or null if none applies.
+		Topic  string          `json:"topic,omitempty"`         // Topic is an example of the affected topics.
+		Group  string          `json:"consumergroup,omitempty"` // Group is an example of the affected groups.
 	}
 	jsonPair struct {
-		Group          string        `json:"consumergroup"`
-		Topic          string        `json:"topic"`
-		Partition      int32         `json:"partition"`
-		Status         string        `json:"status"`
-		Unconsumed     answers.When  `json:"unconsumed_loss"`
-		State          *string       `json:"state"`
-		Reason         *string       `json:"reason"`
-		Rule           *string       `json:"rule"`
-		Basis          []string      `json:"basis,omitempty"`
-		Committed      *model.Offset `json:"committed_offset"`
-		Lag            *model.Offset `json:"lag_records"`
-		NextTimestamp  answers.When  `json:"next_record_timestamp"`
-		Used           jsonFloat     `json:"retention_used_ratio"`
-		Loss           answers.When  `json:"loss"`
-		Earliest       answers.When  `json:"loss_earliest"`
-		Latest         answers.When  `json:"loss_latest"`
-		Stopped        answers.When  `json:"stopped_loss"`
-		Floor          answers.When  `json:"stopped_loss_floor"`
-		TimeToLoss     jsonFloat     `json:"time_to_loss_seconds"`
-		LostRecords    int64         `json:"lost_records_total"`
-		SkippedRecords int64         `json:"skipped_records"`
-		LastLost       answers.When  `json:"last_lost"`
-		Exposed        *model.Offset `json:"failover_exposed_records"`
-		Expired        *model.Offset `json:"expired_unread_records"`
-		Unsubscribed   bool          `json:"unsubscribed"`
-		CommittedAt    answers.When  `json:"committed_offset_read"`
-		InputsAt       answers.When  `json:"inputs_read"`
-		Inputs         jsonInputs    `json:"inputs"`
+		// Group is the group's ID.
+		Group string `json:"consumergroup"`
+		// Topic is the topic's name.
+		Topic string `json:"topic"`
+		// Partition is the partition's number.
+		Partition int32 `json:"partition"`
+		// Status says whether the group is expected to read the partition. An `active` or `stopped` group is.
+		Status string `json:"status"`
+		// Unconsumed is when retention deletes unread records of a pair whose status does not page, such as `abandoned`. For a group
+		// without a commit, it also covers the records before the offset at which the group should begin.
+		Unconsumed answers.When `json:"unconsumed_loss"`
+		// State says how the group consumes the partition, as the label of kafka_retention_group_state does.
+		State *string `json:"state"`
+		// Reason says why `loss` is unknown, and is otherwise null.
+		Reason *string `json:"reason"`
+		// Rule is the limit that deletes first.
+		Rule *string `json:"rule"`
+		// Basis lists the simpler methods that the forecast uses because it lacks an input.
+		Basis []string `json:"basis,omitempty"`
+		// Committed is the next offset that the group would read. For a share group it is the start offset, which is a lower bound.
+		Committed *model.Offset `json:"committed_offset"`
+		// Lag counts the unread offsets that are still in the log.
+		Lag *model.Offset `json:"lag_records"`
+		// NextTimestamp is the largest record timestamp from the log start through the next unread record.
+		NextTimestamp answers.When `json:"next_record_timestamp"`
+		// Used is the share of the retention that the lag takes up: the larger of the next unread record's age over retention.ms and the
+		// unread bytes over retention.bytes. It is above 1 when the deletion is overdue.
+		Used jsonFloat `json:"retention_used_ratio"`
+		// Loss is when the group first loses a record at its present rate.
+		Loss answers.When `json:"loss"`
+		// Earliest is the start of the 90 % prediction interval of `loss`.
+		Earliest answers.When `json:"loss_earliest"`
+		// Latest is the end of the 90 % prediction interval of `loss`.
+		Latest answers.When `json:"loss_latest"`
+		// Stopped is the loss time if the group stopped now.
+		Stopped answers.When `json:"stopped_loss"`
+		// Floor is the lower bound on `stopped_loss`.
+		Floor answers.When `json:"stopped_loss_floor"`
+		// TimeToLoss is the time from the poll to `loss`, and never negative.
+		TimeToLoss jsonFloat `json:"time_to_loss_seconds"`
+		// LostRecords counts the offsets that were deleted before the group read them.
+		LostRecords int64 `json:"lost_records_total"`
+		// SkippedRecords counts the offsets that were still in the log when the group jumped over them.
+		SkippedRecords int64 `json:"skipped_records"`
+		// LastLost is when the group last lost or skipped records.
+		LastLost answers.When `json:"last_lost"`
+		// Exposed counts the unread offsets that would be lost if the in-sync replica with the highest log start became leader.
+		Exposed *model.Offset `json:"failover_exposed_records"`
+		// Expired counts the unread offsets in the log once the committed offset has expired. A consumer with auto.offset.reset=latest
+		// would skip them.
+		Expired *model.Offset `json:"expired_unread_records"`
+		// Unsubscribed is true if the group has members, and none subscribes to the topic.
+		Unsubscribed bool `json:"unsubscribed"`
+		// CommittedAt is when the committed offset was read.
+		CommittedAt answers.When `json:"committed_offset_read"`
+		// InputsAt is when the oldest of the offsets that the forecast uses was read.
+		InputsAt answers.When `json:"inputs_read"`
+		// Inputs has the values on which the forecast rests, even if they are stale.
+		Inputs jsonInputs `json:"inputs"`
 	}
 	jsonInputs struct {
-		LogStart       *model.Offset   `json:"log_start_offset"`
-		End            *model.Offset   `json:"end_offset"`
-		Size           *model.Bytes    `json:"size_bytes"`
-		BytesUnread    *model.Bytes    `json:"unread_bytes"`
-		RetentionMs    *model.Millis   `json:"retention_ms"`
-		RetentionBytes *model.Bytes    `json:"retention_bytes"`
-		Lifetime       *model.Millis   `json:"effective_retention_ms"`
-		CheckInterval  *model.Millis   `json:"check_interval_ms"`
-		ConsumeRate    jsonFloat       `json:"group_offsets_per_second"`
-		ProduceRate    jsonFloat       `json:"produce_offsets_per_second"`
-		ByteRate       jsonFloat       `json:"produce_bytes_per_second"`
-		SegmentBase    *model.Offset   `json:"segment_base_offset"`
-		SegmentEnd     *model.Offset   `json:"next_segment_base_offset"`
-		GroupState     string          `json:"group_state"`
-		Leader         *model.BrokerID `json:"leader"`
+		// LogStart is the leader's log start offset.
+		LogStart *model.Offset `json:"log_start_offset"`
+		// End is the leader's high watermark.
+		End *model.Offset `json:"end_offset"`
+		// Size is the size of the leader's log.
+		Size *model.Bytes `json:"size_bytes"`
+		// BytesUnread is the size of the unread records.
+		BytesUnread *model.Bytes `json:"unread_bytes"`
+		// RetentionMs is retention.ms, or null if that does not apply.
+		RetentionMs *model.Millis `json:"retention_ms"`
+		// RetentionBytes is retention.bytes, or null if that does not apply.
+		RetentionBytes *model.Bytes `json:"retention_bytes"`
+		// Lifetime is how long a record is kept: retention.ms, or the time to append retention.bytes if that is shorter.
+		Lifetime *model.Millis `json:"effective_retention_ms"`
+		// CheckInterval is the time between two retention checks.
+		CheckInterval *model.Millis `json:"check_interval_ms"`
+		// ConsumeRate is the measured rate at which the group reads.
+		ConsumeRate jsonFloat `json:"group_offsets_per_second"`
+		// ProduceRate is the measured write rate. Under retention.bytes, it is the rate since the traffic last changed.
+		ProduceRate jsonFloat `json:"produce_offsets_per_second"`
+		// ByteRate is the measured write rate in bytes. Under retention.bytes, it is the rate since the traffic last changed.
+		ByteRate jsonFloat `json:"produce_bytes_per_second"`
+		// SegmentBase is the estimated base offset of the segment that holds the next unread record.
+		SegmentBase *model.Offset `json:"segment_base_offset"`
+		// SegmentEnd is the estimated base offset of the segment after that of the next unread record.
+		SegmentEnd *model.Offset `json:"next_segment_base_offset"`
+		// GroupState is Kafka's state of the group, such as `Stable` or `Empty`.
+		GroupState string `json:"group_state"`
+		// Leader is the ID of the broker that leads the partition.
+		Leader *model.BrokerID `json:"leader"`
 	}
 )
 

@@ -18,46 +18,77 @@ import (
 
 // jsonHistory is the body of /api/v1/history.
 type jsonHistory struct {
-	Part       *jsonPart   `json:"part,omitempty"`
-	Group      string      `json:"consumergroup"`
-	Entries    []jsonEntry `json:"entries"`
-	Incomplete bool        `json:"incomplete,omitempty"`
-	Totals     jsonTotals  `json:"totals"`
-	Summary    []string    `json:"summary"`
+	// Part is present if the exporter watches only a part of the cluster.
+	Part *jsonPart `json:"part,omitempty"`
+	// Group is the group's ID.
+	Group string `json:"consumergroup"`
+	// Entries has the events, the oldest first.
+	Entries []jsonEntry `json:"entries"`
+	// Incomplete is true if the limit on the number of groups may have dropped some entries.
+	Incomplete bool `json:"incomplete,omitempty"`
+	// Totals sums up the group's loss records.
+	Totals jsonTotals `json:"totals"`
+	// Summary gives the totals in sentences, and says what the history lacks.
+	Summary []string `json:"summary"`
 }
 
 type jsonEntry struct {
-	Kind         history.Kind      `json:"kind"`
-	At           answers.When      `json:"at"`
-	Until        answers.When      `json:"until,omitzero"`
-	OrEarlier    bool              `json:"or_earlier,omitempty"`
-	Text         string            `json:"text"`
-	Topics       int               `json:"topics,omitempty"`
-	Names        []string          `json:"topic_names,omitempty"`
-	Count        int64             `json:"count,omitempty"`
-	Alert        verdict.AlertName `json:"alert,omitempty"`
-	Cause        verdict.Cause     `json:"cause,omitempty"`
-	Owner        string            `json:"owner,omitempty"`
-	StillStopped bool              `json:"still_stopped,omitempty"`
-	Limits       []jsonLimitChange `json:"limits,omitempty"`
-	ByProtect    bool              `json:"by_protect,omitempty"`
+	// Kind says what has happened:
+	//
+	//   - `stopped` (no member has the topic), `stalled` and `read_again`. A stop is dated when the offsets last moved, or the
+	//     group last had nothing to read.
+	//   - `warned`, `paged`, `page_ended` (a warning remains) and `alerts_ended` come after the same waits as in the Prometheus rules.
+	//   - `first_loss`, `last_loss` and `skipped`. The count of `last_loss` includes every loss from the first on.
+	//   - `raised`, `raised_again`, `restored`, and `raise_undone` if a group still needs the raise.
+	//   - `offsets_expired`, `offsets_set` (after an expiry), `moved_past_loss`, `moved_back` and `moved_forward` (without a
+	//     member). Kafka does not show who moved the offsets.
+	//   - `gap` stands for more than three poll intervals without a successful poll, `began` for a start without a saved history,
+	//     and `omitted` for the entries between the first and the latest.
+	Kind history.Kind `json:"kind"`
+	// At is when it happened.
+	At answers.When `json:"at"`
+	// Until is the end of a gap, or the time of the last topic. Topics that stop, are read again, or change their retention within 15
+	// minutes of each other share an entry.
+	Until answers.When `json:"until,omitzero"`
+	// OrEarlier is true if no poll saw the group stop, so that `at` is only when that was noticed.
+	OrEarlier bool `json:"or_earlier,omitempty"`
+	// Text is the entry as a sentence.
+	Text string `json:"text"`
+	// Topics counts the topics that the entry is about.
+	Topics int `json:"topics,omitempty"`
+	// Names has up to three of those topics.
+	Names []string `json:"topic_names,omitempty"`
+	// Count is the number of records of a loss or a skip, or that of the omitted entries.
+	Count int64 `json:"count,omitempty"`
+	// Alert is the most urgent alert of an owner, without the prefix KafkaRetention.
+	Alert verdict.AlertName `json:"alert,omitempty"`
+	// Cause is the cause of that alert.
+	Cause verdict.Cause `json:"cause,omitempty"`
+	// Owner is the owner of that alert.
+	Owner string `json:"owner,omitempty"`
+	// StillStopped is true if the alerts ended before the group read again.
+	StillStopped bool `json:"still_stopped,omitempty"`
+	// Limits lists the limits that changed on the first topic.
+	Limits []jsonLimitChange `json:"limits,omitempty"`
+	// ByProtect is true if `protect` made the raise.
+	ByProtect bool `json:"by_protect,omitempty"`
 }
 
 type jsonLimitChange struct {
-	Key  topicconfig.Key `json:"key"`
-	From int64           `json:"from"`
-	To   int64           `json:"to"`
+	Key  topicconfig.Key `json:"key"`  // Key is the name of the topic config.
+	From int64           `json:"from"` // From is the old value, where -1 is unlimited.
+	To   int64           `json:"to"`   // To is the new value, where -1 is unlimited.
 }
 
 type jsonTotals struct {
-	Deleted    int64 `json:"deleted"`
-	IsEstimate bool  `json:"estimated"`
-	Skipped    int64 `json:"skipped"`
-	InDoubt    int64 `json:"in_doubt"`
-	Readable   int64 `json:"readable"`
-	Topics     int   `json:"topics"`
-	Growing    bool  `json:"growing"`
-	Incomplete bool  `json:"incomplete,omitempty"`
+	Deleted    int64 `json:"deleted"`              // Deleted counts the offsets that were deleted unread.
+	IsEstimate bool  `json:"estimated"`            // IsEstimate is true if the group may have read a few of the deleted offsets.
+	Skipped    int64 `json:"skipped"`              // Skipped estimates the offsets that the group has skipped and not read again.
+	InDoubt    int64 `json:"in_doubt"`             // InDoubt counts the further offsets that it may have missed.
+	Readable   int64 `json:"readable"`             // Readable counts the offsets of `skipped` and `in_doubt` that are still in the log.
+	Topics     int   `json:"topics"`               // Topics counts the topics with any such offsets.
+	Growing    bool  `json:"growing"`              // Growing is true if the next deletion can add to `deleted`.
+	Incomplete bool  `json:"incomplete,omitempty"` // Incomplete is true if the exporter had too many loss records, and dropped some.
 }
 
 // ServeHistory reports what has happened to one group, as JSON or as Markdown.

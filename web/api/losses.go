@@ -16,74 +16,127 @@ import (
 	"kafka-retention-exporter/web/search"
 )
 
-// jsonLosses is the body of /api/v1/losses. Offset ranges include "from" and exclude "to".
+// jsonLosses is the body of /api/v1/losses.
 type jsonLosses struct {
-	Part    *jsonPart    `json:"part,omitempty"`
-	Losses  []jsonLoss   `json:"losses"`
-	Rewinds []jsonRewind `json:"group_rewinds,omitempty"` // for the groups in Losses that can still read what they skipped
-	// Incomplete is set if records were dropped, because there were too many.
-	Incomplete bool `json:"incomplete,omitempty"`
+	Part       *jsonPart    `json:"part,omitempty"`          // Part is present if the exporter watches only a part of the cluster.
+	Losses     []jsonLoss   `json:"losses"`                  // Losses has the loss records, the most recently updated first.
+	Rewinds    []jsonRewind `json:"group_rewinds,omitempty"` // Rewinds has a command for each listed group that can still read what it skipped.
+	Incomplete bool         `json:"incomplete,omitempty"`    // Incomplete is true if the exporter had too many loss records, and dropped some.
 }
 
 // jsonRewind has the command that covers every partition and topic of a group.
 type jsonRewind struct {
-	Group   string `json:"consumergroup"`
+	// Group is the group's ID.
+	Group string `json:"consumergroup"`
+	// Command is a dry run of the rewind in the group's plan, on all its topics. For several partitions, it first writes the offsets
+	// to reset.csv. kafka-consumer-groups.sh exits with 0 even if it refuses a reset, so read its output.
 	Command string `json:"command"`
-	Partial bool   `json:"partial,omitempty"` // Partial is set if the group's plan is.
+	// Partial is true if the group's plan is partial.
+	Partial bool `json:"partial,omitempty"`
 }
 
 type jsonLoss struct {
-	ID        int64        `json:"id"`
-	Group     string       `json:"consumergroup"`
-	Topic     string       `json:"topic"`
-	Partition int32        `json:"partition"`
-	At        answers.When `json:"at"`
-	Updated   answers.When `json:"updated"`
-	Evidence  string       `json:"evidence"`
-	Deleted   jsonDeleted  `json:"deleted"`
-	Skipped   *jsonSkipped `json:"skipped"`
-	Backfill  jsonBackfill `json:"backfill"`
+	// ID rises with each new record of this exporter.
+	ID int64 `json:"id"`
+	// Group is the group's ID.
+	Group string `json:"consumergroup"`
+	// Topic is the topic's name.
+	Topic string `json:"topic"`
+	// Partition is the partition's number.
+	Partition int32 `json:"partition"`
+	// At is when the loss was detected.
+	At answers.When `json:"at"`
+	// Updated is when the loss last grew. A stopped group has one record that grows with each deletion.
+	Updated answers.When `json:"updated"`
+	// Evidence is `observed` if the committed offset was seen below the log start, and otherwise `inferred`.
+	Evidence string `json:"evidence"`
+	// Deleted has the offsets from the last committed one to the log start, when the group moved on. Its `records` leaves out what the
+	// group probably read without committing.
+	Deleted jsonDeleted `json:"deleted"`
+	// Skipped has the offsets that a reset jumped over. Its `to` is an estimate. It is null after a reset to `earliest`.
+	Skipped *jsonSkipped `json:"skipped"`
+	// Backfill has the offsets to load from another source: those in `deleted`, and the skipped ones that Kafka deleted before the
+	// group went back to them. The range may be wider than the true loss, and may overlap that of another loss record. It can begin at
+	// offsets that were taken for transaction markers, and end at the group's first commit after the jump.
+	Backfill jsonBackfill `json:"backfill"`
 }
 
 // jsonBackfill is a losses.Account. Its own range has the offsets that are gone.
 type jsonBackfill struct {
 	jsonTimedRange
-	Certain    *jsonTimedRange `json:"certain"`
-	Merged     bool            `json:"merged,omitempty"`
-	Unfollowed bool            `json:"unfollowed,omitempty"`
-	Growing    bool            `json:"growing"`
-	Readable   *jsonRange      `json:"readable"`
-	ReadAgain  *jsonRange      `json:"read_again"`
-	InDoubt    *jsonRange      `json:"in_doubt"`
-	Doubt      losses.Doubt    `json:"doubt,omitempty"`
+	// Certain is the first part of the range, which the group has certainly missed, or null. Load this part now. Load the rest only if
+	// you find that the group has missed it.
+	Certain *jsonTimedRange `json:"certain"`
+	// Merged is true if several losses were merged into this loss record. Its ranges then include offsets that the group has read, but
+	// the counts in `records` do not.
+	Merged bool `json:"merged,omitempty"`
+	// Unfollowed is true if more records may be lost than the range says, because the group's offsets have expired and the exporter no
+	// longer tracks it.
+	Unfollowed bool `json:"unfollowed,omitempty"`
+	// Growing is true if the next deletion can add to the range.
+	Growing bool `json:"growing"`
+	// Readable has the skipped offsets that are still in the log and unread.
+	Readable *jsonRange `json:"readable"`
+	// ReadAgain has the skipped offsets that the consumer has gone back to.
+	ReadAgain *jsonRange `json:"read_again"`
+	// InDoubt has the offsets that the group may have read after all.
+	InDoubt *jsonRange `json:"in_doubt"`
+	// Doubt says why the group may have read the offsets of `in_doubt`:
+	//
+	//   - `read_or_skipped`: Its offset jumped. It has read the records if its auto.offset.reset is `earliest`.
+	//   - `unwatched`: It may have caught up while no exporter was running.
+	//   - `never_committed`: It has never committed on the topic, and may read it without commits.
+	//   - `topic_deleted`: It was keeping up until its topic was deleted.
+	//   - `reset_unproven`: A tool reset its offset to the log start, and no commit shows whether the consumer followed that reset.
+	//   - `rewind_pending`: A tool has rewound it, and its consumer has not committed since.
+	//   - `rewind_unproven`: A tool has rewound it, but the consumer may have ignored that, or the rewind may not have gone far enough.
+	//   - `rewind_unknown`: It was rewound, but the state file does not say how far.
+	Doubt losses.Doubt `json:"doubt,omitempty"`
 }
 
 type jsonRange struct {
-	From    model.Offset `json:"from"`
-	To      model.Offset `json:"to"`
-	Records int64        `json:"records"`
+	From    model.Offset `json:"from"`    // From is the first offset of the range.
+	To      model.Offset `json:"to"`      // To is the first offset after the range.
+	Records int64        `json:"records"` // Records counts the offsets of the range that are affected.
 }
 
 type jsonTimedRange struct {
 	jsonRange
+	// FromTime is a time before the range's records if their timestamps are in order, rounded down to a whole second. It is null if it
+	// is unknown, or if the range would end before it begins.
 	FromTime answers.When `json:"from_time"`
-	ToTime   answers.When `json:"to_time"`
+	// ToTime is a time after the range's records if their timestamps are in order, rounded up to a whole second. It is null if it is
+	// unknown, or if the range would end before it begins.
+	ToTime answers.When `json:"to_time"`
 }
 
 type jsonDeleted struct {
 	jsonTimedRange
-	WithTopic bool `json:"with_topic"` // the topic was deleted
-	Uncertain bool `json:"uncertain"`  // the group may have read them, so they are not counted
+	// WithTopic is true if the records were lost because their topic was deleted and created again.
+	WithTopic bool `json:"with_topic"`
+	// Uncertain is true if the group may have read the records, just before the topic was deleted or while no exporter was running.
+	// `records` is then 0.
+	Uncertain bool `json:"uncertain"`
 }
 
 type jsonSkipped struct {
 	jsonRange
-	Uncertain     bool         `json:"uncertain"`
-	Readable      *jsonRange   `json:"readable"`
+	// Uncertain is true if the group may have read these records and not skipped them. The metric of skipped records then leaves them
+	// out.
+	Uncertain bool `json:"uncertain"`
+	// Readable has the skipped offsets that are still in the log, up to the group's first commit after the jump.
+	Readable *jsonRange `json:"readable"`
+	// ReadableUntil is the time from which retention may delete the first readable offset.
 	ReadableUntil answers.When `json:"readable_until"`
-	Expired       bool         `json:"expired"` // the committed offset had expired
-	Rewound       bool         `json:"rewound"` // the group has moved back to the readable part
-	Rewind        string       `json:"rewind_command,omitempty"`
+	// Expired is true if the group's offsets had expired before the jump.
+	Expired bool `json:"expired"`
+	// Rewound is true if the committed offset has since moved back.
+	Rewound bool `json:"rewound"`
+	// Rewind is a dry run of kafka-consumer-groups.sh that moves the group back to the first readable skipped offset of this
+	// partition. It is that partition's part of the group's plan. It is also given where no rewind is advised, as after one that the
+	// consumer may have ignored. It is absent if the group is there already, need not read the topic, is a share group or has external
+	// offsets.
+	Rewind string `json:"rewind_command,omitempty"`
 }
 
 // ServeLosses lists the loss records, optionally those of some groups, topics or owners, or those that a search finds.

@@ -7,9 +7,12 @@ import (
 
 // jsonPart says which part of the cluster a response covers.
 type jsonPart struct {
-	Description string          `json:"description"`
-	Shard       bool            `json:"shard"`
-	LeadersOf   *model.BrokerID `json:"leaders_of"`
+	// Description says in words which part the exporter watches.
+	Description string `json:"description"`
+	// Shard is true if it watches only some of the groups.
+	Shard bool `json:"shard"`
+	// LeadersOf is the broker's ID for a sidecar that watches only the partitions which its broker leads, and otherwise null.
+	LeadersOf *model.BrokerID `json:"leaders_of"`
 }
 
 // partJSON returns nil for the whole cluster.
