@@ -9,6 +9,7 @@ require (
 	github.com/aws/aws-sdk-go-v2/credentials v1.22.6
 	github.com/aws/aws-sdk-go-v2/service/sts v1.57.6
 	github.com/coreos/go-systemd/v22 v22.8.0
+	github.com/google/jsonschema-go v0.4.4
 	github.com/google/licensecheck v0.3.1
 	github.com/jcmturner/gokrb5/v8 v8.4.4
 	github.com/klauspost/compress v1.21.1

@@ -13,7 +13,8 @@
 //
 // # Routes
 //
-// All routes use GET. These are their usual parameters; docs/reference/api.md lists all of them.
+// All routes use GET. These are their usual parameters; docs/reference/api.md lists all of them, and
+// /api/v1/openapi.json describes the API.
 //
 //	/metrics           Prometheus text, OpenMetrics or protobuf; plain or gzip; the caller chooses this path
 //	/api/v1/forecasts  the verdicts, and every pair's forecast: ?group=G&topic=T&severity=critical
@@ -32,6 +33,6 @@
 //	/runbooks/         the runbooks of the alerts
 //	/docs/             the manual
 //
-// Of these routes, only whatif sends requests to Kafka. At most 8 queries (check, whatif, plan) and 64 other
-// requests run at once; further ones get 503. Probes are not limited. There is no pprof endpoint.
+// Of these routes, only whatif sends requests to Kafka. At most 8 queries (check, whatif, plan, recovery, rollback) and 64
+// other requests run at once; further ones get 503. Probes are not limited. There is no pprof endpoint.
 package exporter

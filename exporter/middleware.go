@@ -2,8 +2,8 @@ package exporter
 
 import "net/http"
 
-// Limits on concurrent requests. Queries (check, whatif, plan) are computed per request, so they
-// have their own limit and cannot crowd out scrapes. Health probes are not limited.
+// Limits on concurrent requests. Queries (check, whatif, plan, recovery, rollback) are computed per request, so
+// they have their own limit and cannot crowd out scrapes. Health probes are not limited.
 const (
 	maxPageRequests  = 64
 	maxQueryRequests = 8

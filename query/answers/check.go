@@ -65,7 +65,7 @@ type Risk struct {
 	Partition int32 `json:"partition"`
 	// State says whether the loss has happened. It is `at_risk_if_stopped` if the consumption rate is unknown.
 	State string `json:"state"`
-	// Rule is the limit that deletes first, or empty if the records are already lost.
+	// Rule is the limit that deletes first, or empty if none is known.
 	Rule string `json:"rule"`
 	// Deadline is the time of the loss.
 	Deadline When `json:"deadline"`

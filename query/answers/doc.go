@@ -3,7 +3,8 @@
 // API serves these types, and the commands print them or, with --from, decode them.
 //
 // In JSON an unknown value is null, and a time is {"time", "unix"} or "+Inf" for never. Sizes are
-// bytes. The name of a duration ends in its unit, _ms or _seconds.
+// bytes. The name of a duration ends in its unit, _ms or _seconds. The comment of each JSON field is also its
+// description in web/api/openapi.json, so it calls other fields by their JSON names.
 //
 // Each result carries the command's exit code:
 //

@@ -9,7 +9,8 @@ import (
 
 // RecoverJSON is the output of recover --output=json.
 type RecoverJSON struct {
-	// Exit is the command's exit code: 0 if no step is left, 1 if steps remain, and 2 if something has failed or the plan is partial.
+	// Exit is the command's exit code: 0 if no step is left, and 1 if steps remain. It is 2 if something has failed, or if the plan
+	// is partial and was carried out or has no step.
 	Exit int `json:"exit"`
 	// Group is the group's ID.
 	Group string `json:"group"`

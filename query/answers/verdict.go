@@ -49,7 +49,7 @@ type Verdict struct {
 	Partitions int `json:"partitions"`
 	// Unread is the lag, on the partitions for which it is known.
 	Unread Number `json:"unread_records"`
-	// Owner is the owner that the overrides give the group, or empty.
+	// Owner is the owner that the overrides give the group, or empty. `check` leaves it empty for a healthy group.
 	Owner string `json:"owner"`
 	// Required is true if the group must read the topic.
 	Required bool `json:"required"`

@@ -1,5 +1,5 @@
 // Package api implements the JSON API under /api/v1. Package answers defines the bodies of check,
-// whatif and plan, which the command line prints too.
+// whatif and plan, which the command line prints too. The file openapi.json describes all routes and bodies.
 package api
 
 import (

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -113,6 +114,9 @@ type incident struct {
 	rates   map[string]int // Each topic receives this many records in a minute.
 	ends    map[string]model.Offset
 	readers []*reader
+
+	routes      http.Handler // It is nil while protect is down.
+	afterMinute func()
 }
 
 // reader is a consumer that commits each minute without joining its group.
@@ -279,6 +283,7 @@ func newIncident(t *testing.T, stateFile string) *incident {
 	rules, err := policy.ReadFile(filepath.Join(next, "protect.yml"))
 	must(t, err)
 	in := &incident{t: t, cluster: c, config: configFor(t, c), policy: rules, rates: map[string]int{}, ends: map[string]model.Offset{}}
+	in.afterMinute = func() {}
 	in.config.StateFile = stateFile
 	in.config.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")
 	must(t, os.WriteFile(in.config.Alerts.OverridesFile, []byte("[{group: '.*', max_lag: 15m}]"), 0o600))
@@ -318,6 +323,7 @@ func (in *incident) runUntil(minute int) {
 			must(in.t, in.cluster.Commit(ctx, r.group, r.topic, 0, r.offset))
 		}
 		time.Sleep(time.Minute + time.Millisecond) // The millisecond orders the events after a poll at the same time.
+		in.afterMinute()
 	}
 }
 
@@ -358,7 +364,12 @@ func (in *incident) client(options ...kgo.Opt) *kgo.Client {
 func (in *incident) startProtect() (stop func()) {
 	a, err := app.NewProtecting(in.config, slog.New(slog.DiscardHandler), in.policy)
 	must(in.t, err)
-	stop = sync.OnceFunc(a.Close)
+	in.routes, err = a.Handler("/metrics")
+	must(in.t, err)
+	stop = sync.OnceFunc(func() {
+		in.routes = nil
+		a.Close()
+	})
 	in.t.Cleanup(stop)
 	a.Start(in.t.Context())
 	return stop

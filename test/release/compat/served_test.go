@@ -30,7 +30,7 @@ var routes = []string{
 	"/metrics", "/-/healthy", "/-/ready", "/api/v1/forecasts", "/api/v1/check?within=1h",
 	"/api/v1/whatif?topic=orders&set=retention.ms%3D60000&factor=2", "/api/v1/plan?topic=orders&rate=1000&within=30d",
 	"/api/v1/losses", "/api/v1/losses?group=resumed&topic=orders", "/docs/", "/runbooks/",
-	"/group?name=stopped", "/api/v1/forecasts?group=stopped&topic=orders&severity=critical",
+	"/group?name=stopped", "/api/v1/forecasts?group=stopped&topic=orders&severity=critical", "/api/v1/openapi.json",
 }
 
 // addServed adds what running exporters serve after a loss: the routes, the fields of a loss record, and the
