@@ -201,7 +201,7 @@ func (p *alertPlanner) planForUnconsumed(plan *Plan) {
 }
 
 // retirement returns how to end the alerts of a group without members, in case it is no longer in use; a crashed group
-// looks the same. A group is in use if it keeps joining and leaving, or commits without joining.
+// looks the same. A group is in use if it keeps joining and leaving, commits without joining, or has run and skipped records.
 func (p *alertPlanner) retirement() Retirement {
 	f := p.lead.pair
 	if p.required || f == nil || f.Standing.GroupState != emptyState || f.Standing.GroupKind == model.KindExternal {
@@ -209,7 +209,7 @@ func (p *alertPlanner) retirement() Retirement {
 	}
 	stillCommits := f.Status == forecast.StatusActive && !f.Position.HasExpired() && !p.hasLostAllMembers(f)
 	switch {
-	case stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
+	case p.lead.risk == Skipped, stillCommits || p.commitsElsewhere(f) || p.departures.areRecurring(p.now):
 		return NotRetired
 	case f.Position.DeletionLooksLikeExpiry || f.Position.HasExpired():
 		return RetireByOverride
