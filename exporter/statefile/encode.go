@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"hash/crc32"
 	"io"
+	"strconv"
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
@@ -44,13 +45,9 @@ type header struct {
 
 // line is one entry after the header.
 type line struct {
-	lineHead
+	Kind  string          `json:"k"`
+	Sum   uint32          `json:"c"`
 	Value json.RawMessage `json:"v"`
-}
-
-type lineHead struct {
-	Kind string `json:"k"`
-	Sum  uint32 `json:"c"`
 }
 
 // checksum is CRC-32C of the kind and the value.
@@ -89,7 +86,6 @@ type encoder struct {
 	json   *json.Encoder // writes to buffer
 	buffer bytes.Buffer
 	line   []byte
-	head   lineHead
 	n      int
 	err    error
 }
@@ -101,23 +97,16 @@ func writeEntries[T any](e *encoder, kind string, values []T) {
 	}
 }
 
-// writeEntry encodes the value, then the head with its checksum, and joins the two. Encoding a whole [line] would parse
-// the value a second time.
+// writeEntry writes a [line]. Encoding that type would parse the value a second time.
 func (e *encoder) writeEntry(kind string, value any) error {
 	e.buffer.Reset()
 	if err := e.json.Encode(value); err != nil {
 		return err
 	}
-	valueEnd := e.buffer.Len() - len("\n")
-	e.head = lineHead{Kind: kind, Sum: checksum(kind, e.buffer.Bytes()[:valueEnd])}
-	if err := e.json.Encode(&e.head); err != nil {
-		return err
-	}
-	encoded := e.buffer.Bytes()
-	openHead := bytes.TrimSuffix(encoded[valueEnd+len("\n"):], []byte("}\n"))
-	e.line = append(e.line[:0], openHead...)
-	e.line = append(e.line, `,"v":`...)
-	e.line = append(e.line, encoded[:valueEnd]...)
+	encoded := bytes.TrimSuffix(e.buffer.Bytes(), []byte("\n"))
+	e.line = append(append(e.line[:0], `{"k":"`...), kind...)
+	e.line = strconv.AppendUint(append(e.line, `","c":`...), uint64(checksum(kind, encoded)), 10)
+	e.line = append(append(e.line, `,"v":`...), encoded...)
 	e.line = append(e.line, "}\n"...)
 	_, err := e.to.Write(e.line)
 	return err
