@@ -1,7 +1,6 @@
 package topicconfig
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -132,7 +131,8 @@ func (c Change) Shell() string {
 	return command
 }
 
-var validTopic = regexp.MustCompile(`^[\w.-]+$`)
+// topicCharacters are those that Kafka allows in the name of a topic.
+const topicCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 // strimziPatch returns the kubectl command that makes the change in the topic's KafkaTopic resource. It returns "" if
 // the change is empty, or if the topic's name has characters that would need quoting.
@@ -146,7 +146,8 @@ func (c Change) strimziPatch() string {
 	for _, name := range c.Delete {
 		fields = append(fields, `"`+name+`":null`)
 	}
-	if len(fields) == 0 || !validTopic.MatchString(c.Topic) {
+	isValidTopic := c.Topic != "" && strings.TrimLeft(c.Topic, topicCharacters) == ""
+	if len(fields) == 0 || !isValidTopic {
 		return ""
 	}
 	slices.Sort(fields)
