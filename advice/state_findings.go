@@ -228,8 +228,8 @@ func forEachTopicOf(g *model.Group, visit func(topic string)) {
 	for topic := range g.Subscribed {
 		visit(topic)
 	}
-	for key := range g.Assigned {
-		visit(key.Topic)
+	for topic := range g.Assigned {
+		visit(topic)
 	}
 }
 

@@ -97,7 +97,10 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 	slices.SortStableFunc(response.commits, func(a, b partitionCommit) int { return a.key.Compare(b.key) })
 	g.filter.committed = filterMatch{}
 	for i := range response.commits {
-		g.filter.committed.add(gr.topology.includes(response.commits[i].key.Topic))
+		topic := response.commits[i].key.Topic
+		if i == 0 || topic != response.commits[i-1].key.Topic {
+			g.filter.committed.add(gr.topology.includes(topic))
+		}
 	}
 	commits := g.Offsets
 	unchanged := gr.repeatsOffsets(g, response)
@@ -124,7 +127,8 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 // repeatsOffsets reports whether a response has no error, and exactly the offsets that g has.
 func (gr *groupReader) repeatsOffsets(g *group, response *groupCommits) bool {
 	same := 0
-	for _, c := range response.commits {
+	for i := range response.commits {
+		c := &response.commits[i]
 		if gr.watchedPartition(c) == nil || c.code == 0 && c.commit.Offset < 0 {
 			continue
 		}
@@ -138,7 +142,7 @@ func (gr *groupReader) repeatsOffsets(g *group, response *groupCommits) bool {
 
 // watchedPartition returns the partition of an offset, or nil if it is not watched. An offset on an unknown topic
 // triggers one early metadata refresh, since the topic may be new.
-func (gr *groupReader) watchedPartition(c partitionCommit) *partition {
+func (gr *groupReader) watchedPartition(c *partitionCommit) *partition {
 	part := gr.topology.parts.Get(c.key)
 	if part == nil || c.hasOtherTopicID(part) {
 		gr.topology.noteUnknownTopic(c.key.Topic)
@@ -151,7 +155,8 @@ func (gr *groupReader) watchedPartition(c partitionCommit) *partition {
 // response must be sorted.
 func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, response *groupCommits) *model.Offsets {
 	commits := model.NewOffsets(len(response.commits))
-	for _, c := range response.commits {
+	for i := range response.commits {
+		c := &response.commits[i]
 		part := gr.watchedPartition(c)
 		if part == nil {
 			continue
@@ -173,7 +178,7 @@ func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, respon
 		}
 		for _, old := range offsets {
 			if !commits.Has(old.Key) {
-				commits.Put(old.Key, g.LastRead(old.Commit))
+				commits.Put(old.Key, g.LastRead(old.Commit()))
 			}
 		}
 	}

@@ -20,11 +20,11 @@ type memberReader struct {
 	topology *topology
 
 	described map[string]describeStatus
-	progress  map[string]map[string]topicProgress // by group and topic
+	progress  map[string][]topicProgress // by group, and sorted by topic
 }
 
 func newMemberReader(config *Config, shard *sharding, top *topology) *memberReader {
-	return &memberReader{config: config, shard: shard, topology: top, described: map[string]describeStatus{}, progress: map[string]map[string]topicProgress{}}
+	return &memberReader{config: config, shard: shard, topology: top, described: map[string]describeStatus{}, progress: map[string][]topicProgress{}}
 }
 
 func (mr *memberReader) prune(s *model.Snapshot) {
@@ -150,12 +150,10 @@ func (mr *memberReader) applyMembers(p *poll, b *brokerClient, g *group, m membe
 	m.opaque = m.opaque || len(m.subscribed) == 0 // a client joins before it has resolved its own pattern
 	mr.noteNewSubscriptions(g, m)
 	g.filter.subscribed = filterMatch{included: m.opaque}
-	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
+	g.Assigned, g.Subscribed = model.PartitionSet{}, map[string]bool{}
 	g.Assignments = slices.DeleteFunc(m.assigned, func(a model.Assignment) bool { return mr.topology.topics[a.Topic] == nil })
 	for _, a := range g.Assignments {
-		for _, partition := range a.Partitions {
-			g.Assigned[model.PartitionKey{Topic: a.Topic, Partition: partition}] = true
-		}
+		g.Assigned.Add(a.Topic, a.Partitions...)
 	}
 	for topic := range m.subscribed {
 		included := mr.topology.includes(topic) // metadata may lack it for now
@@ -175,10 +173,11 @@ func (mr *memberReader) setShareAssignment(g *group, response *groupCommits) {
 	if !g.HasMembers() {
 		return
 	}
-	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
+	g.Assigned, g.Subscribed = model.PartitionSet{}, map[string]bool{}
 	for _, c := range response.commits {
 		if part := mr.topology.parts.Get(c.key); part != nil && !c.hasOtherTopicID(part) {
-			g.Assigned[c.key], g.Subscribed[c.key.Topic] = true, true
+			g.Assigned.Add(c.key.Topic, c.key.Partition)
+			g.Subscribed[c.key.Topic] = true
 		}
 	}
 }
@@ -211,8 +210,9 @@ func (mr *memberReader) noteNewSubscriptions(g *group, m members) {
 
 // topicProgress tracks when a group last made progress on a topic.
 type topicProgress struct {
-	sum model.Offset // of its committed offsets there
-	at  time.Time    // when the sum last changed or nothing was unread
+	topic string
+	sum   model.Offset // of its committed offsets there
+	at    time.Time    // when the sum last changed or nothing was unread
 }
 
 // mayHaveResubscribed reports whether a group's commits contradict its last description: it has stopped on one of several
@@ -224,15 +224,16 @@ func (mr *memberReader) mayHaveResubscribed(g *group, described time.Time) (susp
 		return false
 	}
 	void := false
-	now, previous, next := time.Now(), mr.progress[g.Name], map[string]topicProgress{}
+	now, previous := time.Now(), mr.progress[g.Name]
+	next := make([]topicProgress, 0, len(previous))
 	for topic, offsets := range g.Offsets.Topics {
 		sum := sumOf(offsets)
-		last, known := previous[topic]
+		last, known := progressOn(previous, topic)
 		moved := known && sum != last.sum
 		if !known || moved || !slices.ContainsFunc(offsets, mr.isBehind) {
-			last = topicProgress{sum, now}
+			last = topicProgress{topic, sum, now}
 		}
-		next[topic] = last
+		next = append(next, last)
 		// By default the first check comes after 50 s, just above session.timeout.ms. Further ones back
 		// off.
 		idle := now.Sub(last.at)
@@ -248,10 +249,17 @@ func (mr *memberReader) mayHaveResubscribed(g *group, described time.Time) (susp
 	return suspect || void
 }
 
+func progressOn(sorted []topicProgress, topic string) (progress topicProgress, known bool) {
+	i, known := slices.BinarySearchFunc(sorted, topic, func(p topicProgress, topic string) int { return cmp.Compare(p.topic, topic) })
+	if known {
+		progress = sorted[i]
+	}
+	return progress, known
+}
+
 func sumOf(offsets []model.PartitionOffset) (sum model.Offset) {
 	for i := range offsets {
-		commit, _ := offsets[i].Commit.Get()
-		sum += commit.Offset
+		sum += offsets[i].Offset()
 	}
 	return sum
 }
@@ -262,9 +270,8 @@ func (mr *memberReader) isBehind(offset model.PartitionOffset) bool {
 	if part == nil {
 		return false
 	}
-	commit, _ := offset.Commit.Get()
 	end, _ := part.End.Get()
-	return commit.Offset < end
+	return offset.Offset() < end
 }
 
 // readsSeveralTopics is false if the group's subscriptions are unknown.

@@ -214,8 +214,8 @@ func (gr *groupReader) consumedTopics() map[string]bool {
 		for topic := range g.Offsets.Topics {
 			read[topic] = true
 		}
-		for key := range g.Assigned {
-			read[key.Topic] = true
+		for topic := range g.Assigned {
+			read[topic] = true
 		}
 		for topic := range g.Subscribed {
 			read[topic] = true

@@ -55,7 +55,5 @@ func (gr *groupReader) keepUnlisted(p *poll, b *brokerClient, r *groupCommits) {
 const stateEmpty = "Empty"
 
 func sameOffset(a, b model.PartitionOffset) bool {
-	x, _ := a.Commit.Get()
-	y, _ := b.Commit.Get()
-	return a.Key == b.Key && x.Offset == y.Offset
+	return a.Key == b.Key && a.Offset() == b.Offset()
 }

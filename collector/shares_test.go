@@ -2,6 +2,7 @@ package collector_test
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -80,7 +81,7 @@ func TestStreamsGroupAssignment(t *testing.T) {
 	f.commit("flows", "orders", 0, 0)
 	f.enableStreamsDescribe()
 	g := pollOK(t, newCollector(t, f.config()), clock()).Groups["flows"]
-	if want := map[model.PartitionKey]bool{key("orders", 1): true, key("by-key", 1): true}; !maps.Equal(g.Assigned, want) {
+	if want := model.SetOf(key("orders", 1), key("by-key", 1)); !maps.EqualFunc(g.Assigned, want, slices.Equal) {
 		t.Errorf("assigned: %v", g.Assigned)
 	}
 	if want := map[string]bool{"orders": true, "by-key": true, "idle": true}; !maps.Equal(g.Subscribed, want) {
@@ -155,7 +156,7 @@ func TestShareGroupOffsetsByVersion(t *testing.T) {
 			if n, ok := at.Unfinished.Get(); at.Offset != 5 || ok != test.hasLag || ok && n != 3 {
 				t.Errorf("start: %+v", at)
 			}
-			if _, started := g.Offsets.Lookup(key("orders", 1)); started || !g.Assigned[key("orders", 1)] || !g.Subscribed["orders"] {
+			if _, started := g.Offsets.Lookup(key("orders", 1)); started || !g.Assigned.Has(key("orders", 1)) || !g.Subscribed["orders"] {
 				t.Errorf("partition without a start offset: %+v", g)
 			}
 		})

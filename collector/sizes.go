@@ -61,13 +61,15 @@ func (sr *sizeReader) plan(p *poll, schedule *model.ReadSchedule) sizePlan {
 	for id := range p.brokers {
 		paused[id] = sr.dirsPaused(id)
 	}
+	mayBeLimited := sr.topicsWithSizeLimit()
 	for _, part := range sr.topology.parts.All() {
 		if !p.online(part) || paused[part.Leader] {
 			continue
 		}
 		at, sized := part.Size.At()
 		sized = sized && at <= p.started // otherwise the clock was set back
-		needed := sr.sizeLimited(part) && !schedule.DefersSize(part.Key, p.started) || schedule.SizesNow[part.Key]
+		isLimited := mayBeLimited[part.Key.Topic] && sr.sizeLimited(part)
+		needed := isLimited && !schedule.DefersSize(part.Key, p.started) || schedule.SizesNow[part.Key]
 		_, failed := sr.failedAt[part.Leader]
 		if plan.all || !sized || needed || failed {
 			plan.wanted = append(plan.wanted, part.Key)
@@ -171,6 +173,17 @@ func (sr *sizeReader) sizeLimited(part *partition) bool {
 	settings, ok := sr.topology.leaderSettings(part).Get()
 	_, limited := settings.SizeLimit()
 	return ok && limited
+}
+
+// topicsWithSizeLimit returns the topics to which some broker applies retention.bytes.
+func (sr *sizeReader) topicsWithSizeLimit() map[string]bool {
+	found := map[string]bool{}
+	for name, t := range sr.topology.topics {
+		if t.HasSizeLimit() {
+			found[name] = true
+		}
+	}
+	return found
 }
 
 // dirsWork builds the requests. If all is set, every broker describes all its replicas; otherwise

@@ -10,7 +10,7 @@ const (
 	leastGCPercent = 40
 	// gcHeadroom is the number of bytes by which a small heap may grow. A calm poll of 10,000 pairs allocates less, and so
 	// needs no collection but the one that follows it.
-	gcHeadroom = 34 << 20
+	gcHeadroom = 28 << 20
 )
 
 // collectGarbage runs between polls. During a poll two snapshots are alive, which would raise the heap goal.
@@ -25,7 +25,7 @@ func (r *Runtime) collectGarbage() {
 }
 
 // collectGarbageOfWrite frees the copy of the state that was written since the last poll. It is as large as what a poll
-// allocates, and the two together would set the peak memory.
+// allocates, and the two together would raise the peak memory by up to a tenth.
 func (r *Runtime) collectGarbageOfWrite() {
 	if r.hasGarbageOfWrite {
 		r.hasGarbageOfWrite = false

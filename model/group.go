@@ -35,14 +35,14 @@ func (k GroupKind) String() string {
 type Group struct {
 	Name         string
 	Kind         GroupKind
-	State        string                // as listed: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead, ...
-	ProtocolType string                // empty for groups that only commit
-	Offsets      *Offsets              // LastRead gives their read times
-	OffsetsRead  Read[struct{}]        // the last time all its offsets were read
-	Assigned     map[PartitionKey]bool // nil unless the group was described; for a share group, partitions with share state
-	Subscribed   map[string]bool       // topics; nil unless the group was described
-	Members      []Member              // sorted; nil unless the last attempt described the group
-	Assignments  []Assignment          // of the members, as of Assigned
+	State        string          // as listed: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead, ...
+	ProtocolType string          // empty for groups that only commit
+	Offsets      *Offsets        // LastRead gives their read times
+	OffsetsRead  Read[struct{}]  // the last time all its offsets were read
+	Assigned     PartitionSet    // nil unless the group was described; for a share group, partitions with share state
+	Subscribed   map[string]bool // topics; nil unless the group was described
+	Members      []Member        // sorted; nil unless the last attempt described the group
+	Assignments  []Assignment    // of the members, as of Assigned
 	// Earlier is each pair's commit history from __consumer_offsets, if that topic is read. A pair's
 	// history appears in one snapshot only.
 	Earlier map[PartitionKey][]Passed

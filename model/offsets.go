@@ -10,10 +10,36 @@ import (
 // Snapshots share their Offsets, so only its maker may call Put.
 type Offsets struct{ sorted []PartitionOffset }
 
-// PartitionOffset is a group's committed offset on one partition.
+// PartitionOffset is a group's committed offset on one partition. Each poll makes one for each pair, so the rare fields of its
+// commit are behind a pointer.
 type PartitionOffset struct {
-	Key    PartitionKey
-	Commit Read[Commit]
+	Key PartitionKey
+
+	offset Offset
+	readAt Instant
+	epoch  int32
+	isRead bool
+	whole  *Commit // whole is nil if the commit has only an offset and a leader epoch.
+}
+
+func newPartitionOffset(key PartitionKey, read Read[Commit]) PartitionOffset {
+	commit := read.value
+	o := PartitionOffset{Key: key, offset: commit.Offset, readAt: read.at, epoch: commit.LeaderEpoch, isRead: read.ok}
+	if commit != (Commit{Offset: o.offset, LeaderEpoch: o.epoch}) {
+		o.whole = new(commit)
+	}
+	return o
+}
+
+// Offset returns the committed offset.
+func (o *PartitionOffset) Offset() Offset { return o.offset }
+
+// Commit returns the commit, with the time at which it was read.
+func (o *PartitionOffset) Commit() Read[Commit] {
+	if o.whole != nil {
+		return Read[Commit]{*o.whole, o.readAt, o.isRead}
+	}
+	return Read[Commit]{Commit{Offset: o.offset, LeaderEpoch: o.epoch}, o.readAt, o.isRead}
 }
 
 // NewOffsets returns an empty list with room for this many offsets.
@@ -42,7 +68,7 @@ func (o *Offsets) Len() int { return len(o.List()) }
 // All yields the offsets in order.
 func (o *Offsets) All(yield func(PartitionKey, Read[Commit]) bool) {
 	for _, offset := range o.List() {
-		if !yield(offset.Key, offset.Commit) {
+		if !yield(offset.Key, offset.Commit()) {
 			return
 		}
 	}
@@ -84,7 +110,7 @@ func (o *Offsets) Has(key PartitionKey) bool {
 // Lookup returns the offset on a partition, and whether there is one.
 func (o *Offsets) Lookup(key PartitionKey) (Read[Commit], bool) {
 	if i, found := o.position(key); found {
-		return o.sorted[i].Commit, true
+		return o.sorted[i].Commit(), true
 	}
 	return Read[Commit]{}, false
 }
@@ -97,7 +123,7 @@ func (o *Offsets) Get(key PartitionKey) Read[Commit] {
 
 // Put adds or replaces an offset. It is quick only if the keys come in order.
 func (o *Offsets) Put(key PartitionKey, commit Read[Commit]) {
-	offset := PartitionOffset{key, commit}
+	offset := newPartitionOffset(key, commit)
 	if count := len(o.sorted); count == 0 || o.sorted[count-1].Key.Compare(key) < 0 {
 		o.sorted = append(o.sorted, offset)
 		return

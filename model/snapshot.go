@@ -186,6 +186,16 @@ type Topic struct {
 	Unreadable bool                        // a leader refused the last config request; timeouts show in Broker.LastAnswer
 }
 
+// HasSizeLimit reports whether some broker applies retention.bytes to the topic.
+func (t Topic) HasSizeLimit() bool {
+	for _, read := range t.Settings {
+		if _, applies := read.value.SizeLimit(); read.ok && applies {
+			return true
+		}
+	}
+	return false
+}
+
 // Partition is the state of one partition, read from its leader.
 type Partition struct {
 	Key              PartitionKey

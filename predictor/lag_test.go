@@ -87,7 +87,7 @@ func TestAssignedPartitionWithoutACommit(t *testing.T) {
 	s.addGroup("g", 0).noCommit = true
 	s.editSnapshot = func(snap *model.Snapshot) {
 		g := snap.Groups["g"]
-		g.Assigned = map[model.PartitionKey]bool{key: true}
+		g.Assigned = model.SetOf(key)
 		snap.Groups["g"] = g
 	}
 	s.pollAt(0)

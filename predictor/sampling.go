@@ -83,7 +83,7 @@ func (all *sampleCandidates) choose(entries []readers.Entry) (keys []model.PairK
 func priorityOf(f *forecast.Pair, e *readers.Entry, now model.Instant) (samplePriority, bool) {
 	g, pair := e.Group, e.Pair
 	switch {
-	case g.Kind == model.KindExternal || pair.Offset().Removed:
+	case g.Kind == model.KindExternal || pair.IsRemoved():
 		return 0, false
 	case pair.ResetUndecided(): // The group's next commits may reveal a loss that an offset reset has hidden.
 		return sampleUndecided, true

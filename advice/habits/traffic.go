@@ -20,17 +20,6 @@ type written struct {
 	Bytes model.Bytes  `json:"b"`
 }
 
-func hasSizeLimit(t model.Topic) bool {
-	for _, read := range t.Settings {
-		if settings, known := read.Get(); known {
-			if _, applies := settings.SizeLimit(); applies {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // add counts what has arrived since the last poll. The records of a longer gap are spread evenly over its hours.
 func (t *traffic) add(s *model.Snapshot, topic model.Topic) {
 	if t.Since == 0 || t.Since > s.At {

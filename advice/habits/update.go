@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	// calmPolls is the lag, in poll intervals, up to which a group counts as not behind.
-	calmPolls = 2
 	// gapPolls is the time between two polls, in poll intervals, above which it does not count as watched.
 	gapPolls = 10
 	// keptUnlisted is how long a topic is remembered while the cluster does not list it.
@@ -64,14 +62,14 @@ func (h History) Update(s *model.Snapshot, report *forecast.Report, poll model.M
 			t.Watched += elapsed
 		}
 		t.At, t.listsAll = now, !mayMissGroups && allAreReadable
-		if hasSizeLimit(listed) {
+		if listed.HasSizeLimit() {
 			t.Traffic.add(s, listed)
 		}
 	}
 	return &Update{last: h, next: next, snapshot: s, now: now, poll: poll, mayMissGroups: mayMissGroups, unknownGroups: report.UnknownGroups}
 }
 
-// Add takes a verdict with its forecasts.
+// Add takes a verdict with the forecasts that it was made from.
 func (u *Update) Add(v *verdict.Verdict, pairs []forecast.Pair) {
 	t := u.next[v.Topic]
 	if t == nil || len(pairs) == 0 {
@@ -125,7 +123,7 @@ func (u *Update) addBacklog(p *presence, f *forecast.Pair) {
 		return // Such a group is only named.
 	}
 	age, bytes := f.RetentionNeededForBacklog(u.now)
-	if age > max(p.backlog.Age, calmPolls*u.poll) {
+	if age > max(p.backlog.Age, threshold.NoisePolls*u.poll) {
 		p.backlog.Age, p.oldestOn = age, f.Key.Partition
 	}
 	if bytes > p.backlog.Size {
@@ -148,7 +146,7 @@ func (u *Update) addLag(lag *groupLag, f *forecast.Pair, t *topic) {
 	lag.waited = max(lag.waited, f.Backlog.Age.Or(model.UnlimitedAge))
 	age, bytes := f.RetentionNeeded(u.now)
 	mayBeOldMarkers := f.Pace.Unmoved && f.Lag().Or(0) <= threshold.MaxMarkers
-	if age <= calmPolls*u.poll || mayBeOldMarkers {
+	if age <= threshold.NoisePolls*u.poll || mayBeOldMarkers {
 		return
 	}
 	if age > lag.time.Value {
@@ -183,7 +181,7 @@ func (u *Update) remember(name string, p presence, lag groupLag) {
 	}
 }
 
-func (u *Update) isCalm(lag groupLag) bool { return lag.waited <= calmPolls*u.poll }
+func (u *Update) isCalm(lag groupLag) bool { return lag.waited <= threshold.NoisePolls*u.poll }
 
 // updateReader adds one poll to a reader of the named topic.
 func (u *Update) updateReader(r *reader, name string, p presence, lag groupLag) {

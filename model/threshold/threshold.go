@@ -52,6 +52,9 @@ const (
 // counts as stopped. Its usual commit interval is not known until then.
 const FirstCommitWait = 15 * time.Minute
 
+// NoisePolls is how many poll intervals of lag the timing of polls and commits can explain.
+const NoisePolls = 2
+
 // MaxMarkers is how many offsets at the end of any log may be transaction markers.
 const MaxMarkers = 2
 

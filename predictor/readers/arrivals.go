@@ -145,7 +145,7 @@ func (rs *Set) hasRunningMember(key model.PairKey) bool {
 		return false
 	}
 	assigned := rs.groups.Get(key.Group).Assigned
-	return assigned == nil || assigned[key.PartitionKey]
+	return assigned == nil || assigned.Has(key.PartitionKey)
 }
 
 // evidence is what the earlier polls have shown of a group on a topic.
@@ -177,7 +177,7 @@ func (rs *Set) evidenceOn(reader model.ReaderKey, previous *model.Snapshot) (r e
 			hasLiveOffset = hasLiveOffset || pair.HasOffset()
 			r.wasSeenInUse = r.wasSeenInUse || !pair.Activity().Inactive
 			r.isSaved = has(rs.saved.pairs, key)
-			r.readAt = max(r.readAt, pair.Offset().ReadAt)
+			r.readAt = max(r.readAt, pair.ReadAt())
 			r.dueAt = max(r.dueAt, pair.Expiry())
 		}
 	}
@@ -201,7 +201,7 @@ func (rs *Set) pairsOn(reader model.ReaderKey) iter.Seq2[model.PairKey, *pairsta
 			if m, isSaved := rs.saved.pairs[key]; pair == nil && isSaved {
 				pair = rs.saved.restore(m)
 			}
-			if pair != nil && pair.Offset().Topic == part.State.ID() && !yield(key, pair) {
+			if pair != nil && pair.TopicID() == part.State.ID() && !yield(key, pair) {
 				return
 			}
 		}

@@ -42,7 +42,7 @@ func (rs *Set) assignedWhileCommitting(reader model.ReaderKey) (most int32) {
 // countAssigned returns how many partitions of a topic, from 0 on, are assigned to a group's members. Members that have yet to
 // notice an added partition lack the last ones.
 func countAssigned(g *model.Group, topic string) (count int32) {
-	for g.Assigned[model.PartitionKey{Topic: topic, Partition: count}] {
+	for g.Assigned.Has(model.PartitionKey{Topic: topic, Partition: count}) {
 		count++
 	}
 	return count

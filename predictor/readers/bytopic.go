@@ -36,7 +36,9 @@ func (rs *Set) describeTopics(entries []Entry) {
 		estimateUnknownExpiries(&schedule, entries[from:to])
 		inDoubt := rs.deletionWouldLookLikeExpiry(entries[from:to])
 		required := rs.rules.mustRead(model.ReaderKey{Group: group.Name, Topic: topic})
+		unsubscribed := pairstate.Unsubscribed(group, topic)
 		for i := from; i < to; i++ {
+			entries[i].Unsubscribed = unsubscribed
 			entries[i].DeletionLooksLikeExpiry, entries[i].Required = inDoubt, required
 		}
 		shareLastExpiry(&schedule, entries[from:to])
@@ -119,7 +121,7 @@ func (rs *Set) setNeverJoined(entries []Entry) {
 		e := &entries[i]
 		e.NeverJoined = neverJoined
 		// A commit of the log start may be a tool's.
-		if neverJoined && e.HasOffset() && e.Pair.Offset().Value > e.Part.State.Log().Start() {
+		if neverJoined && e.HasOffset() && e.Pair.OffsetValue() > e.Part.State.Log().Start() {
 			latest = max(latest, e.Pair.LastCommit().MadeAfter())
 		}
 	}
@@ -173,9 +175,9 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []Entry) {
 		if !e.HasOffset() {
 			continue
 		}
-		at, renewed := schedule.EarliestExpiry(e.commit(), e.Pair.Offset().ReadAt)
+		at, renewed := schedule.EarliestExpiry(e.commit(), e.Pair.ReadAt())
 		if !at.IsKnown() && !renewed {
-			at = schedule.Remembered(e.Pair.Expiry(), e.Pair.Offset().ReadAt)
+			at = schedule.Remembered(e.Pair.Expiry(), e.Pair.ReadAt())
 		}
 		e.Expiry.At, e.Expiry.Known = at.Get()
 		e.Expiry.Renewed = renewed
@@ -192,7 +194,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []Entry) {
 		if !e.HasOffset() {
 			continue
 		}
-		at, known := schedule.ExpiryIfRenewed(e.Pair.Offset().ReadAt, e.Pair.Consumer().State().ActiveAt).Get()
+		at, known := schedule.ExpiryIfRenewed(e.Pair.ReadAt(), e.Pair.Consumer().State().ActiveAt).Get()
 		postpones := !e.Expiry.Known || at > e.Expiry.At
 		if known && postpones {
 			e.Expiry.At, e.Expiry.Known = at, true
@@ -207,7 +209,7 @@ func estimateUnknownExpiries(schedule *expiry.Schedule, entries []Entry) {
 		e := &entries[i]
 		if e.HasOffset() && !e.Expiry.Known {
 			lastRead := e.Pair.LastRead()
-			estimate := schedule.Estimate(lastRead, e.Pair.Required(), e.Pair.Offset().ReadAt)
+			estimate := schedule.Estimate(lastRead, e.Pair.Required(), e.Pair.ReadAt())
 			e.Expiry.At, e.Expiry.Estimated = estimate.Get()
 			e.Expiry.Undated = lastRead != nil && lastRead.Settled && !estimate.IsKnown()
 		}
@@ -228,7 +230,7 @@ func shareLastExpiry(schedule *expiry.Schedule, entries []Entry) {
 		case last != nil:
 			e.Expiry = last.Expiry
 		default: // A sidecar may watch none of those partitions. The offsets of a classic group expire together.
-			at, _ := schedule.EarliestExpiry(e.commit(), e.Pair.Offset().ReadAt)
+			at, _ := schedule.EarliestExpiry(e.commit(), e.Pair.ReadAt())
 			e.Expiry.At, e.Expiry.Known = at.Get()
 		}
 	}

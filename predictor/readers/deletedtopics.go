@@ -75,14 +75,14 @@ func (rs *Set) isRecomputed(key model.PairKey, pair *pairstate.Pair) bool {
 	if !retention.PurgedByStreams(key.Topic) {
 		return false
 	}
-	since := pair.Offset().ReadAt.Add(-removedEarlierPolls * rs.poll)
+	since := pair.ReadAt().Add(-removedEarlierPolls * rs.poll)
 	for partition, read := range rs.snapshot.Groups[key.Group].Offsets.All {
 		input := rs.pairs.get(model.PairKey{Group: key.Group, PartitionKey: partition})
 		if input == nil || retention.PurgedByStreams(partition.Topic) {
 			continue
 		}
 		commit, known := read.Get()
-		rewoundInThisPoll := known && commit.Offset < input.Offset().Value
+		rewoundInThisPoll := known && commit.Offset < input.OffsetValue()
 		if rewoundInThisPoll || input.Consumer().RewoundSince(since) {
 			return true
 		}
@@ -121,7 +121,7 @@ func (rs *Set) keepGroupsOfRecreatedTopics(s *model.Snapshot) {
 			continue
 		}
 		part := rs.logs.Get(key.PartitionKey)
-		justRecreated := part != nil && part.State.DeletedLogOf(pair.Offset().Topic) != nil
+		justRecreated := part != nil && part.State.DeletedLogOf(pair.TopicID()) != nil
 		if justRecreated || pair.Offset().Recreated || pair.OnRecreatedTopic() || lostWithTopic(pair, s.At) {
 			wentWithTopic[key.Group] = true
 		} else if pair.HasOffset() {
@@ -143,7 +143,7 @@ func (rs *Set) countRecreation(key model.PairKey, pair *pairstate.Pair) (drop bo
 	if part == nil || g == nil || rs.groups.Deleted(key.Group) {
 		return false
 	}
-	deletedLog := part.State.DeletedLogOf(pair.Offset().Topic)
+	deletedLog := part.State.DeletedLogOf(pair.TopicID())
 	if deletedLog == nil {
 		return false
 	}

@@ -42,7 +42,7 @@ func (rs *Set) followPair(key model.PairKey, pair *pairstate.Pair) {
 	if !usesConsumerOffsets(g) || pairstate.Unsubscribed(g, key.Topic) || rs.rules.onlyVisits(key.Reader()) {
 		pair.Unfollow()
 	}
-	part := rs.partitionWithNews(key, pair.Offset().Topic, pair.Offset().Value)
+	part := rs.partitionWithNews(key, pair.TopicID(), pair.OffsetValue())
 	if part != nil && usesConsumerOffsets(g) && rs.followsPair(key, pair) {
 		rs.recordLosses(key, g, pair.DeletedSinceExpiry(part.State.Log(), rs.hasReturned(key, pair), rs.snapshot.At))
 	}
@@ -54,7 +54,7 @@ func (rs *Set) hasReturned(key model.PairKey, pair *pairstate.Pair) bool {
 	g := rs.snapshot.Groups[key.Group]
 	_, lastMembersAt := rs.groups.Lifetime(key.Group)
 	usesTopic := pairstate.Subscribed(&g, key.Topic) || rs.hasOffsetOn(key.Reader())
-	return usesTopic && lastMembersAt.Or(0) > pair.Offset().ReadAt && !pair.Cleared()
+	return usesTopic && lastMembersAt.Or(0) > pair.ReadAt() && !pair.Cleared()
 }
 
 // partitionWithNews returns the partition of a pair that is known to have no offset, if its log start has passed both a
@@ -68,7 +68,7 @@ func (rs *Set) partitionWithNews(key model.PairKey, topic model.TopicID, positio
 }
 
 func (rs *Set) followsPair(key model.PairKey, pair *pairstate.Pair) bool {
-	isExpectedBack := !pair.LooksRetired() && !pair.Unfollowed() && rs.expiredLately(key, pair.Offset().ReadAt)
+	isExpectedBack := !pair.LooksRetired() && !pair.Unfollowed() && rs.expiredLately(key, pair.ReadAt())
 	return pair.Expired() && !rs.groups.Deleted(key.Group) && (isExpectedBack || pair.Required())
 }
 

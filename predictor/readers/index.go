@@ -53,7 +53,7 @@ type Entry struct {
 	MustCommit bool
 	Required   bool // Required is set if the group must read the topic.
 	// Package forecast describes these in the fields of the same names.
-	SeenReading, NeverJoined, CommitsElsewhere, DeletionLooksLikeExpiry, MayBeAssigned bool
+	SeenReading, Unsubscribed, NeverJoined, CommitsElsewhere, DeletionLooksLikeExpiry, MayBeAssigned bool
 }
 
 // Expiry is when the offset of an entry expires.
@@ -175,8 +175,10 @@ func (rs *Set) addPolledEntries(g *model.Group) {
 	for topic := range g.Offsets.Topics {
 		rs.index.add(g, &rs.pairs, rs.logs.Topic(topic)...)
 	}
-	for key := range g.Assigned {
-		rs.index.add(g, &rs.pairs, rs.logs.Get(key))
+	for topic, partitions := range g.Assigned {
+		for _, partition := range partitions {
+			rs.index.add(g, &rs.pairs, rs.logs.Get(model.PartitionKey{Topic: topic, Partition: partition}))
+		}
 	}
 	if !g.HasMembers() && CommitsOffsets(g) {
 		for _, topic := range rs.groups.Uncommitted(g.Name) {

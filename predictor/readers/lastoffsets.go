@@ -66,7 +66,7 @@ func (rs *Set) applyLastCommit(lastKnown LastOffset) {
 
 // applyLastExpiry gives a pair the earliest expiry that the protect command has saved with its offset.
 func (rs *Set) applyLastExpiry(lastKnown LastOffset, pair *pairstate.Pair) {
-	sameOffset := pair.HasOffset() && pair.Offset().Value == lastKnown.Offset
+	sameOffset := pair.HasOffset() && pair.OffsetValue() == lastKnown.Offset
 	holds := rs.groups.SavedExpiryHolds(lastKnown.Key.Group, lastKnown.Expires, rs.savedAt(lastKnown))
 	if sameOffset && holds && pair.Expiry() == 0 {
 		pair.SetExpiry(lastKnown.Expires)
@@ -165,7 +165,7 @@ func (rs *Set) recordUnwatchedSkip(lastKnown LastOffset, part *logs.Partition) {
 	pair, log := rs.pairs.get(key), part.State.Log()
 	// firstRecord is the saved offset, moved past any transaction markers that follow it.
 	firstRecord := lastKnown.Offset + max(0, lastKnown.Markers)
-	if pair.Offset().Value == lastKnown.Offset {
+	if pair.OffsetValue() == lastKnown.Offset {
 		// The committed offset is unchanged, so the offsets from it up to firstRecord are still known to hold no records.
 		pair.RestoreMarkers(firstRecord, log)
 		return

@@ -1,8 +1,6 @@
 package readers
 
 import (
-	"slices"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/logs"
@@ -23,7 +21,7 @@ func (rs *Set) PlanLookups() {
 			}
 			offsets = append(offsets, max(log.Start(), pair.SlowestOffset(log)))
 			// If transaction markers follow the committed offset, the first record after them needs a timestamp too.
-			committed := pair.Offset().Value
+			committed := pair.OffsetValue()
 			if firstRecord := pair.Remainder().FirstRecord(committed); firstRecord > max(log.Start(), committed) {
 				offsets = append(offsets, firstRecord)
 			}
@@ -87,7 +85,6 @@ func (rs *Set) keepArrivals() {
 		for _, pair := range pairs {
 			offsets = pair.AppendOffsetsToDate(offsets, log)
 		}
-		slices.Sort(offsets)
 		log.KeepArrivals(offsets)
 	}
 }

@@ -185,7 +185,7 @@ func (rs *Set) standingOf(r *losses.Record, log *history.Log) (atGap, unfollowed
 	if pair.Expired() && !rs.followsPair(key, pair) {
 		return false, r.Uncounted > 0
 	}
-	next := pair.Offset().Value
+	next := pair.OffsetValue()
 	hasNotReadPast := next <= r.Deleted.To && next < log.End()
 	atGap = hasNotReadPast || pair.JumpUnconfirmed()
 	return atGap, !atGap && !pair.Expired() && r.Uncounted > 0

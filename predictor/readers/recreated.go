@@ -29,7 +29,7 @@ func (rs *Set) rememberReadersOfOldTopics(previous *model.Snapshot) {
 	}
 	drafts := draftTopics{}
 	add := func(key model.PairKey, pair *pairstate.Pair) {
-		id := pair.Offset().Topic
+		id := pair.TopicID()
 		isNews := previous == nil || id == topicsBefore[key.Topic].ID
 		if isNews && isOld(key.Topic, id) && rs.readsOldTopic(key, pair) {
 			drafts.add(key, pair, remembered.OffsetsExpired)
@@ -109,7 +109,7 @@ func (rs *Set) observeFirstOnTopic(key model.PairKey, pair *pairstate.Pair, poll
 		pair.ObserveCommitOnTopic()
 	}
 	if t := rs.remembered.Topic(key.Group, key.Topic); t != nil && rs.startsOnNewTopic(t, pair, poll, commit) {
-		if oldLog := poll.Partition.DeletedLogOf(pair.Offset().Topic); oldLog != nil {
+		if oldLog := poll.Partition.DeletedLogOf(pair.TopicID()); oldLog != nil {
 			found = pair.Recreate(poll.Partition.ID(), oldLog, rs.snapshot.At)
 		}
 		rs.beginOnNewTopic(key, pair, t)
@@ -129,7 +129,7 @@ func (rs *Set) observeFirstOnTopic(key model.PairKey, pair *pairstate.Pair, poll
 // startsOnNewTopic reports whether a commit is the first on a re-created topic, by a group that may have been away since the old one.
 func (rs *Set) startsOnNewTopic(t *remembered.Topic, pair *pairstate.Pair, poll *pairstate.Poll, commit model.Commit) bool {
 	log := poll.Partition.Log()
-	isOfOldTopic := pair.HasOffset() && commit.Offset == pair.Offset().Value || commit.Offset > log.End()
+	isOfOldTopic := pair.HasOffset() && commit.Offset == pair.OffsetValue() || commit.Offset > log.End()
 	// Polls cannot see that a group which never joins is away. They can only see the new topic without its commit.
 	firstRead, _, _ := log.HighWatermarks().First()
 	mayHaveRunOn := !poll.Absence.HadMembers && firstRead >= rs.snapshot.Started
@@ -156,7 +156,7 @@ func (rs *Set) awaitsStartOnNewTopic(reader model.ReaderKey) bool {
 		return false
 	}
 	for key, pair := range rs.pairsOn(reader) {
-		if pair.OnRecreatedTopic() && rs.logs.Get(key.PartitionKey).State.Log().End() > pair.Offset().Value {
+		if pair.OnRecreatedTopic() && rs.logs.Get(key.PartitionKey).State.Log().End() > pair.OffsetValue() {
 			return true
 		}
 	}

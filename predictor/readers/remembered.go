@@ -19,9 +19,9 @@ type draftTopics map[model.ReaderKey]*remembered.Topic
 func (d draftTopics) add(key model.PairKey, pair *pairstate.Pair, why remembered.WhyNoOffsets) {
 	reader := key.Reader()
 	if d[reader] == nil {
-		d[reader] = &remembered.Topic{Name: key.Topic, ID: pair.Offset().Topic, Why: why}
+		d[reader] = &remembered.Topic{Name: key.Topic, ID: pair.TopicID(), Why: why}
 	}
-	if d[reader].ID == pair.Offset().Topic {
+	if d[reader].ID == pair.TopicID() {
 		d[reader].Add(key.Partition, pair)
 	}
 }
@@ -282,6 +282,7 @@ func (rs *Set) IndexOfRemembered(g *remembered.Group) *Index {
 		for _, part := range rs.logs.Topic(t.Name) {
 			if o, isExpected := t.OffsetOn(present, part.Key.Partition); isExpected {
 				e := Entry{Group: x.Groups.Get(g.Name), Part: part, Pair: rs.pairToPlan(t, o), Required: required, NeverJoined: neverJoined}
+				e.Unsubscribed = pairstate.Unsubscribed(e.Group, t.Name)
 				if e.Pair.LooksRetired() && !required {
 					e.GivenUp = e.Pair
 				}

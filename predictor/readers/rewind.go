@@ -28,7 +28,7 @@ func (rs *Set) observeRewinds() {
 // standsAtToolCommit reports whether a rewound group has read nothing since. A consumer that never joins may run without
 // members, so its offset must have been seen twice.
 func (rs *Set) standsAtToolCommit(r *losses.Record, pair *pairstate.Pair) bool {
-	isStopped := !rs.snapshot.Groups[r.Group].HasMembers() && r.Rewind.PendingSince < pair.Offset().ReadAt
+	isStopped := !rs.snapshot.Groups[r.Group].HasMembers() && r.Rewind.PendingSince < pair.ReadAt()
 	return isStopped && !pair.LastCommit().HasEpoch()
 }
 

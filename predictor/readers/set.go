@@ -182,14 +182,14 @@ func (rs *Set) observeTopicOfGroup(
 		}
 		poll.Key = partitionKey
 		poll.Partition = &part.State
-		poll.Commit = offsets[i].Commit
+		poll.Commit = offsets[i].Commit()
 		poll.Retired = pair.Retired()
 		part.State.TrackAppendTimes()
-		if deletedLog := part.State.DeletedLogOf(pair.Offset().Topic); deletedLog != nil {
+		if deletedLog := part.State.DeletedLogOf(pair.TopicID()); deletedLog != nil {
 			// The topic was re-created. That is no loss if Kafka Streams was reset and computes the records again.
 			rs.excuseRecomputed(key, pair, deletedLog.End)
 		}
-		if pair.HasOffset() && pair.Offset().Topic == part.State.ID() {
+		if pair.HasOffset() && pair.TopicID() == part.State.ID() {
 			rs.recordLosses(key, g, pair.Observe(poll))
 		} else {
 			rs.recordLosses(key, g, rs.observeFirstOnTopic(key, pair, poll))
@@ -249,7 +249,7 @@ func (rs *Set) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 			losses := pair.ObserveSample(&g, s)
 			rs.recordLosses(s.Key, &g, losses)
 			lost = lost || len(losses) > 0
-			rs.observeSampledRewind(s, pair.Offset().Topic)
+			rs.observeSampledRewind(s, pair.TopicID())
 		}
 	}
 	return lost

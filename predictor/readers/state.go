@@ -83,7 +83,8 @@ func (rs *Set) savePairs(now model.Instant) (out []SavedPair) {
 			out = append(out, saved)
 		}
 	}
-	for key, pair := range rs.pairs.all {
+	notFound := len(out)
+	for key, pair := range rs.pairs.byGroup {
 		part, offset := rs.logs.Get(key.PartitionKey), pair.Offset()
 		// An offset that has expired or was deleted is saved only while the exporter still polls its partition.
 		offsetMatters := offset.Known && (!offset.Removed || part != nil)
@@ -96,9 +97,11 @@ func (rs *Set) savePairs(now model.Instant) (out []SavedPair) {
 		}
 		out = append(out, saved)
 	}
-	slices.SortFunc(out, func(a, b SavedPair) int {
-		return cmp.Or(cmp.Compare(a.Group, b.Group), a.Key().Compare(b.Key().PartitionKey))
-	})
+	if notFound > 0 {
+		slices.SortFunc(out, func(a, b SavedPair) int {
+			return cmp.Or(cmp.Compare(a.Group, b.Group), a.Key().Compare(b.Key().PartitionKey))
+		})
+	}
 	return out
 }
 

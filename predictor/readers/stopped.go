@@ -68,7 +68,7 @@ func (sg *stoppedGroups) finishGroup(g *model.Group) {
 	sg.retireSuperseded(g, pairs)
 	for _, p := range pairs {
 		if p.LastRead() == nil && sg.needsLastRead(g, p) {
-			p.SetLastRead(sg.groups.NewLastRead(p.Offset().Value, p.expiryFacts(), sg.now))
+			p.SetLastRead(sg.groups.NewLastRead(p.OffsetValue(), p.expiryFacts(), sg.now))
 		}
 	}
 	hasUnread := slices.ContainsFunc(pairs, placedPair.hasUnread)
@@ -79,7 +79,7 @@ func (sg *stoppedGroups) finishGroup(g *model.Group) {
 	}
 }
 
-func (p placedPair) hasUnread() bool { return p.Offset().Value < p.part.State.Log().End() }
+func (p placedPair) hasUnread() bool { return p.OffsetValue() < p.part.State.Log().End() }
 
 func (p placedPair) expiryFacts() expiry.Commit { return p.ExpiryFacts(p.part.Key.Topic) }
 
@@ -110,7 +110,7 @@ func (sg *stoppedGroups) needsLastRead(g *model.Group, p placedPair) bool {
 		return false
 	}
 	schedule := sg.groups.Schedule(g.Name)
-	expires, _ := schedule.EarliestExpiry(p.expiryFacts(), p.Offset().ReadAt)
+	expires, _ := schedule.EarliestExpiry(p.expiryFacts(), p.ReadAt())
 	return p.Activity().Inactive || !expires.IsKnown()
 }
 

@@ -40,6 +40,7 @@ type store struct {
 	topics     []topicReaders // topics is sorted by name.
 	count      int            // count is the number of pairs.
 	withOffset int            // withOffset counts the pairs that had a committed offset in the last poll.
+	lastTopic  int            // lastTopic is the position in topics of the last search, which the next one usually repeats.
 }
 
 // topicReaders are the readers of one topic, sorted by group.
@@ -66,10 +67,15 @@ func (st *store) anyWithoutOffset() bool { return st.withOffset < st.count }
 
 // onTopic returns the readers of a topic, sorted by group.
 func (st *store) onTopic(topic string) []groupOnTopic {
-	if i, found := slices.BinarySearchFunc(st.topics, topic, topicReaders.compare); found {
-		return st.topics[i].readers
+	if isRepeated := st.lastTopic < len(st.topics) && st.topics[st.lastTopic].name == topic; isRepeated {
+		return st.topics[st.lastTopic].readers
 	}
-	return nil
+	i, found := slices.BinarySearchFunc(st.topics, topic, topicReaders.compare)
+	if !found {
+		return nil
+	}
+	st.lastTopic = i
+	return st.topics[i].readers
 }
 
 // find returns a reader, which has no pairs if it is not tracked.
@@ -141,6 +147,22 @@ func (st *store) all(yield func(model.PairKey, *pairstate.Pair) bool) {
 	for reader, r := range st.readers {
 		for partition, pair := range r.all {
 			if !yield(reader.Pair(partition), pair) {
+				return
+			}
+		}
+	}
+}
+
+// byGroup yields the pairs, ordered by group, topic and partition.
+func (st *store) byGroup(yield func(model.PairKey, *pairstate.Pair) bool) {
+	var keys []model.ReaderKey
+	for key := range st.readers {
+		keys = append(keys, key)
+	}
+	slices.SortFunc(keys, model.ReaderKey.Compare)
+	for _, key := range keys {
+		for partition, pair := range st.find(key).all {
+			if !yield(key.Pair(partition), pair) {
 				return
 			}
 		}

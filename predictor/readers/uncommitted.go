@@ -74,7 +74,7 @@ func (rs *Set) firstOffsetToRead(g *model.Group, part *logs.Partition) model.Off
 	if end, known := logs.EndAt(log, began); known {
 		return end
 	}
-	hasMember := g.HasMembers() && (g.Assigned == nil || g.Assigned[part.Key])
+	hasMember := g.HasMembers() && (g.Assigned == nil || g.Assigned.Has(part.Key))
 	if end, known := logs.EndAt(log, model.Known(rs.firstPoll)); known && hasMember {
 		return end
 	}
@@ -100,7 +100,7 @@ func (rs *Set) observeAssumed() {
 		reader := key.Reader()
 		if !pair.Assumed() {
 			// protect commits expired offsets again, but no assumed ones. It would never end the expiry of this one.
-			if rs.wasRestoredSince(reader, pair.Offset().ReadAt) {
+			if rs.wasRestoredSince(reader, pair.ReadAt()) {
 				pair.AssumeAgain()
 			}
 			continue
@@ -114,7 +114,7 @@ func (rs *Set) observeAssumed() {
 		} else if !has(staysOnTopic, reader) {
 			staysOnTopic[reader] = rs.staysWithoutOffsets(reader, pair)
 		}
-		isOwnPartition := !hasGivenUp[reader] && part.State.ID() == pair.Offset().Topic && !rs.siblingReads(key)
+		isOwnPartition := !hasGivenUp[reader] && part.State.ID() == pair.TopicID() && !rs.siblingReads(key)
 		switch readAt, dueAt, expired := rs.expiredWithTopic(reader, pair); {
 		case isOwnPartition && expired:
 			pair.ExpireAssumed(part.State.Log(), readAt, dueAt)
@@ -161,12 +161,12 @@ func (rs *Set) expiredWithTopic(reader model.ReaderKey, assumed *pairstate.Pair)
 	}
 	for _, pair := range rs.pairsOn(reader) {
 		if pair.Expired() {
-			readAt, dueAt = max(readAt, pair.Offset().ReadAt), max(dueAt, pair.Expiry())
+			readAt, dueAt = max(readAt, pair.ReadAt()), max(dueAt, pair.Expiry())
 		}
 	}
 	// A sidecar may watch none of the partitions that had those offsets.
 	if wasDue := assumed.Expiry() != 0 && assumed.Expiry() <= rs.snapshot.At; readAt == 0 && wasDue {
-		return assumed.Offset().ReadAt, assumed.Expiry(), true
+		return assumed.ReadAt(), assumed.Expiry(), true
 	}
 	return readAt, dueAt, readAt != 0
 }

@@ -40,8 +40,8 @@ func (rs *Set) isClearedByMember(key model.PairKey, pair *pairstate.Pair) bool {
 	if !pair.HasOffset() {
 		return false
 	}
-	part, g := rs.partitionOf(key, pair.Offset().Topic), rs.snapshot.Groups[key.Group]
-	return part != nil && pairstate.Subscribed(&g, key.Topic) && pair.Offset().Value < part.State.Log().Start()
+	part, g := rs.partitionOf(key, pair.TopicID()), rs.snapshot.Groups[key.Group]
+	return part != nil && pairstate.Subscribed(&g, key.Topic) && pair.OffsetValue() < part.State.Log().Start()
 }
 
 // proofOfDeletion returns what would show that a pair's offset was deleted, if it were missing at the last poll.

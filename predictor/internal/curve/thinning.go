@@ -1,6 +1,7 @@
 package curve
 
 import (
+	"iter"
 	"math"
 	"slices"
 
@@ -11,8 +12,8 @@ import (
 
 // Keep replaces the offsets whose brackets (see Newest) must survive thinning. The curve grows with
 // their number. Otherwise the searches for many offsets would keep dropping each other's results.
-func (c *TimeCurve) Keep(offsets []model.Offset) {
-	c.kept = append(c.kept[:0], offsets...)
+func (c *TimeCurve) Keep(offsets iter.Seq[model.Offset]) {
+	c.kept = slices.AppendSeq(c.kept[:0], offsets)
 	slices.Sort(c.kept)
 	c.kept = slices.Compact(c.kept)
 }

@@ -21,15 +21,19 @@ type polledEnd struct {
 	margin model.Millis
 }
 
-// KeepArrivals keeps what [Log.ArrivalOf] needs for the given offsets and all later ones. The offsets must be sorted and
-// below the high watermark. Call it after each poll.
+// KeepArrivals keeps what [Log.ArrivalOf] needs for the given offsets and all later ones. The offsets must be below the high
+// watermark, and may be reordered. Call it after each poll.
 func (l *Log) KeepArrivals(offsets []model.Offset) {
-	firstWatched := slices.IndexFunc(offsets, l.SawArrive)
-	if firstWatched < 0 {
+	oldest := l.end
+	for _, o := range offsets {
+		if o < oldest && l.SawArrive(o) {
+			oldest = o
+		}
+	}
+	if oldest == l.end {
 		l.backlog = nil
 		return
 	}
-	oldest := offsets[firstWatched]
 	if arrival, _ := l.ArrivalByPolls(oldest); l.endAt.Sub(arrival.At) < backlogPolls*l.poll {
 		l.backlog = nil
 		return
@@ -41,6 +45,7 @@ func (l *Log) KeepArrivals(offsets []model.Offset) {
 		}
 	}
 	l.backlog.add(l.end, l.endAt, oldest)
+	slices.Sort(offsets)
 	l.backlog.thin(offsets, l.poll)
 }
 

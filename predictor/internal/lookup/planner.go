@@ -206,16 +206,16 @@ func (p *Planner) hasManyGroups() bool { return len(p.committed) >= manyGroups }
 // a partition with many groups, these are the results next to each offset whose timestamp is being searched for. On
 // other partitions they are those next to the committed offsets, once a group is near a deadline by age.
 func (p *Planner) keepTargets(l *history.Log, b *segments.Bases, now model.Instant) {
-	var offsets []model.Offset
-	if p.hasManyGroups() {
-		offsets = make([]model.Offset, 0, 2*len(p.committed)+len(p.segmentEnds)+1)
-		for goal := range p.targets(l, b, p.committed) {
-			offsets = append(offsets, goal.offset)
-		}
-	} else if p.slowestIsBehind(l, now.Add(-l.Settings().RetentionMs/2), now) {
-		offsets = p.committed
+	switch {
+	case p.hasManyGroups():
+		l.Times().Keep(func(yield func(model.Offset) bool) {
+			p.yieldTargets(func(goal target) bool { return yield(goal.offset) }, l, b, p.committed)
+		})
+	case p.slowestIsBehind(l, now.Add(-l.Settings().RetentionMs/2), now):
+		l.Times().Keep(slices.Values(p.committed))
+	default:
+		l.Times().Keep(slices.Values([]model.Offset{}))
 	}
-	l.Times().Keep(offsets)
 }
 
 // followsDeletion reports whether a lookup of the timestamp a.At has skipped a known record that it should have

@@ -28,7 +28,7 @@ func (q *Pair) advancedByConsumer(g *model.Group, commit model.Commit) bool {
 	// reset. It still counts as reading if the group has only ever committed like that, and an operator had no reason
 	// for a reset: the offset was neither below the log start nor removed.
 	commitsLikeTool := !ConsumersLeft(g) && !q.commit.HasEpoch()
-	neededRepair := q.counter.BelowLogStart() || q.isRemoved()
+	neededRepair := q.counter.BelowLogStart() || q.IsRemoved()
 	return commitsLikeTool && !neededRepair
 }
 

@@ -115,7 +115,7 @@ func (r *Remainder) laterOffsetsHaveWaited(log *history.Log, now model.Instant) 
 // member is assigned the partition, or the group stores its offsets outside Kafka and passes the test below.
 func (q *Pair) consumerIsRunning(poll *Poll) bool {
 	g := poll.Group
-	if g.HasMembers() && g.Assigned[poll.Key] {
+	if g.HasMembers() && g.Assigned.Has(poll.Key) {
 		return true
 	}
 	// Such a group has no members. sourceMayHaveRemainder presumes that it runs if it is within a few transaction

@@ -68,7 +68,7 @@ func (q *Pair) hasComparableOffset(poll *Poll) bool {
 
 // longRemoved reports whether the offset has been missing for longer than a coordinator that is loading may omit it.
 func (q *Pair) longRemoved(log *history.Log, now model.Instant) bool {
-	return q.isRemoved() && now.Sub(q.readAt) > missingPolls*log.Poll()
+	return q.IsRemoved() && now.Sub(q.readAt) > missingPolls*log.Poll()
 }
 
 // resetReading returns the offsets of a poll in the form that a reset.Tracker needs to detect an offset reset. OldStart

@@ -37,18 +37,18 @@ func (q *Pair) Assumed() bool { return q.state == assumed }
 func (q *Pair) NeverCommitted() bool { return q.state == assumed || q.state == assumedExpired }
 
 // Expired reports whether the offset is gone but is still the group's position. A share group has no such position.
-func (q *Pair) Expired() bool { return q.isRemoved() && q.state != deleted && q.share == nil }
+func (q *Pair) Expired() bool { return q.IsRemoved() && q.state != deleted && q.share == nil }
 
 // Cleared reports whether a member has removed the offset.
 func (q *Pair) Cleared() bool { return q.state == cleared }
 
-// isRemoved reports whether the pair remembers an offset that the coordinator no longer has.
-func (q *Pair) isRemoved() bool {
+// IsRemoved reports whether the pair remembers an offset that the coordinator no longer has.
+func (q *Pair) IsRemoved() bool {
 	return q.state == expired || q.state == assumedExpired || q.state == cleared || q.state == deleted
 }
 
 // hasOrHadOffset reports whether the pair's offset is a committed or a removed one.
-func (q *Pair) hasOrHadOffset() bool { return q.HasOffset() || q.isRemoved() }
+func (q *Pair) hasOrHadOffset() bool { return q.HasOffset() || q.IsRemoved() }
 
 // becomeCommitted stores an offset that the coordinator has.
 func (q *Pair) becomeCommitted(offset model.Offset, from origin) {

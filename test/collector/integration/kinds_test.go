@@ -90,7 +90,7 @@ func checkStalled(t *testing.T, s watch.Sight, k kind) {
 		t.Errorf("lag %d", lag)
 	}
 	g := s.Snapshot.Groups[k.name]
-	if g.Kind != k.listed || k.assigned && !g.Assigned[model.PartitionKey{Topic: k.name}] {
+	if g.Kind != k.listed || k.assigned && !g.Assigned.Has(model.PartitionKey{Topic: k.name}) {
 		t.Errorf("group: %+v", g)
 	}
 	if len(s.Snapshot.Problems) > 0 {

@@ -28,6 +28,9 @@ type Gaps struct {
 
 // Collector stands in for package collector.
 type Collector struct {
+	// WrapPredictor, if set, returns the predictor for a new engine.
+	WrapPredictor func(engine.Predictor) engine.Predictor
+
 	Cluster *Cluster
 	// Now is the exporter's clock.
 	Now func() model.Instant
@@ -58,7 +61,10 @@ func (c *Collector) NewEngine() *engine.Engine {
 	if c.Large {
 		config.BackgroundLookups = 1
 	}
-	forecasts := predictor.New(config)
+	var forecasts engine.Predictor = predictor.New(config)
+	if c.WrapPredictor != nil {
+		forecasts = c.WrapPredictor(forecasts)
+	}
 	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.LookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
 }
 
@@ -220,12 +226,12 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 	}
 	if consumer.isMember() {
 		if g.Subscribed == nil {
-			g.Subscribed, g.Assigned = map[string]bool{}, map[model.PartitionKey]bool{}
+			g.Subscribed, g.Assigned = map[string]bool{}, model.PartitionSet{}
 		}
 		g.State, g.Subscribed[consumer.Topic.Name] = "Stable", true
 		for i, p := range consumer.Topic.Partitions {
 			if !slices.Contains(consumer.Unnoticed, i) {
-				g.Assigned[p.Key] = true
+				g.Assigned.Add(p.Key.Topic, p.Key.Partition)
 			}
 		}
 		g.Assignments = append(g.Assignments, consumer.assignments()...)

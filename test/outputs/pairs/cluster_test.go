@@ -94,7 +94,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(settings, now)}}
 		g := model.Group{Name: name, Kind: model.KindClassic, State: "Stable", ProtocolType: "consumer",
 			OffsetsRead: model.ReadAt(struct{}{}, now), Offsets: &model.Offsets{},
-			Assigned: map[model.PartitionKey]bool{}, Subscribed: map[string]bool{name: !f.unsubscribed}}
+			Assigned: model.PartitionSet{}, Subscribed: map[string]bool{name: !f.unsubscribed}}
 		for i, p := range []facts{{start: 7, end: 7, committed: 7}, f} {
 			key := model.PartitionKey{Topic: name, Partition: int32(i)}
 			s.Partitions.Put(key, model.Partition{Key: key, TopicID: id, Leader: 1, LeaderKnown: true,
@@ -104,7 +104,7 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 				g.Offsets.Put(key, model.ReadAt(model.Commit{Offset: p.committed}, now))
 			}
 			if !f.unsubscribed {
-				g.Assigned[key] = true
+				g.Assigned.Add(key.Topic, key.Partition)
 			}
 		}
 		if f.empty || f.commitOnly {
