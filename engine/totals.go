@@ -43,8 +43,11 @@ func (r *Result) updateTotals(poll model.Millis) *totalsUpdate {
 	}
 }
 
-// add takes a verdict with its forecasts. Each forecast belongs to one verdict.
+// add takes a verdict with the forecasts that it was made from. Each forecast belongs to one verdict.
 func (u *totalsUpdate) add(v *verdict.Verdict, pairs []forecast.Pair) {
+	if hadLosses := u.result.counters[v.Key()] != nil; hadLosses && len(pairs) < v.To-v.From {
+		pairs = u.result.Report.AppendPairs(nil, v.From, v.To) // The counters of each partition go on.
+	}
 	for i := range pairs {
 		u.next.add(&pairs[i], &u.result.Totals, u.result.Report.At)
 	}

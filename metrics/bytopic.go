@@ -26,6 +26,17 @@ func addReader(out sampleSet, v *view.View, pairs []forecast.Pair) {
 	}
 }
 
+// addCalmReader adds what addReader would add to the summary.
+func addCalmReader(out sampleSet, v *view.View, reader forecast.Reader, calm *forecast.Calm) {
+	labels := pairLabelSet(out, reader.Key.Pair(noPartition))
+	if rate, known := v.Report.WriteRateOn(reader).Get(); known {
+		out.add(groupReadRate, rate, labels)
+	}
+	r := row{status: forecast.StatusActive, lag: model.Known(calm.Lag), used: model.Known(calm.Used), loss: forecast.Never(), floor: calm.Floor}
+	r.lost, r.skipped = v.LossTotals(reader.Key.Group, reader.Key.Topic)
+	addRow(out, v, &r, labels)
+}
+
 // unknown has no known value. It is never modified.
 var unknown row
 

@@ -74,7 +74,7 @@ func (e *exceptions) flush() {
 // addUnknownPairs adds the groups whose partitions are unknown, and the partitions that the cluster does not have.
 func (e *exceptions) addUnknownPairs() {
 	v := e.view
-	if v.Report == nil || !e.reached {
+	if !e.reached {
 		return
 	}
 	for _, group := range v.Report.UnreadableGroups() {

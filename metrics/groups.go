@@ -87,8 +87,22 @@ func pairLabelSet(out sampleSet, key model.PairKey) labelSet {
 }
 
 func addGroups(out sampleSet, v *view.View) {
+	if v.Report != nil {
+		addReaders(out, v)
+	}
+	addOffsetsExpiry(out, v)
+	addExternalTimestamps(out, v)
+}
+
+func addReaders(out sampleSet, v *view.View) {
 	uncovered := exceptions{out: out, view: v, reached: v.Current()}
-	for reader, pairs := range v.PairsByReader() {
+	var pairs []forecast.Pair
+	for reader := range v.Report.Readers() {
+		if calm := v.Calm(reader); calm != nil && out.opts.Detail == Summary {
+			addCalmReader(out, v, reader, calm)
+			continue
+		}
+		pairs = v.AppendPairs(pairs[:0], reader)
 		isServed := false
 		for i := range pairs {
 			if v.IsOverLimit(reader.From + i) {
@@ -109,8 +123,6 @@ func addGroups(out sampleSet, v *view.View) {
 	}
 	uncovered.addUnknownPairs()
 	uncovered.flush()
-	addOffsetsExpiry(out, v)
-	addExternalTimestamps(out, v)
 }
 
 // row has the values of the series of one pair, or of one group on one topic.

@@ -136,8 +136,10 @@ func addWriteRates(out sampleSet, v *view.View) {
 func addWriteRate(out sampleSet, v *view.View, topic string) {
 	labels := out.labels("topic", view.LabelValue(topic))
 	var sum model.Maybe[float64]
-	for _, p := range v.Snapshot.Partitions.Topic(topic) {
-		switch rate := v.WriteRate(&p); {
+	partitions := v.Snapshot.Partitions.Topic(topic)
+	for i := range partitions {
+		p := &partitions[i]
+		switch rate := v.WriteRate(p); {
 		case out.opts.ByTopic && !rate.IsKnown():
 			return
 		case out.opts.ByTopic:

@@ -3,6 +3,7 @@ package metrics
 import (
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/forecast"
 )
 
 // addEffectiveRetention adds the only partition metric of the summary. It is the longest among the partitions with a loss
@@ -17,16 +18,7 @@ func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topic
 	if v.Report == nil || len(sized) == 0 {
 		return
 	}
-	atRisk := map[model.PartitionKey]bool{}
-	for i := range v.Report.Len() {
-		key := v.Report.Key(i).PartitionKey
-		if !sized[key.Topic] || atRisk[key] {
-			continue
-		}
-		if f := v.Report.Pair(i); lossAhead(f.AtItsRate.At, f.State) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever {
-			atRisk[key] = true
-		}
-	}
+	atRisk := partitionsAtRisk(v.Report, sized)
 	byTopic := map[string][]model.PartitionKey{}
 	for key := range atRisk {
 		byTopic[key.Topic] = append(byTopic[key.Topic], key)
@@ -43,4 +35,24 @@ func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topic
 		}
 		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, out.labels("topic", view.LabelValue(topic)))
 	}
+}
+
+// partitionsAtRisk returns the partitions of some topics on which retention will delete unread records.
+func partitionsAtRisk(report *forecast.Report, topics map[string]bool) map[model.PartitionKey]bool {
+	atRisk := map[model.PartitionKey]bool{}
+	for reader := range report.Readers() {
+		if !topics[reader.Key.Topic] || report.Calm(reader.From, reader.To) != nil {
+			continue
+		}
+		for i := reader.From; i < reader.To; i++ {
+			key := report.Key(i).PartitionKey
+			if atRisk[key] {
+				continue
+			}
+			if f := report.Pair(i); lossAhead(f.AtItsRate.At, f.State) || f.Unconsumed.AtRisk() {
+				atRisk[key] = true
+			}
+		}
+	}
+	return atRisk
 }

@@ -142,12 +142,12 @@ func addBases(out sampleSet, v *view.View) {
 		return
 	}
 	byTopic := map[string]logs.Basis{}
-	for key, outlook := range v.Report.Outlooks() {
-		if outlook.Basis == 0 || !v.Snapshot.Shard.Owns(key.Topic) {
+	for key, basis := range v.Report.Bases() {
+		if !v.Snapshot.Shard.Owns(key.Topic) {
 			continue
 		}
 		if _, fresh := v.LeaderSettings(v.Snapshot.Partitions.Get(key)); fresh {
-			byTopic[key.Topic] |= outlook.Basis
+			byTopic[key.Topic] |= basis
 		}
 	}
 	for topic, basis := range sortedByKey(byTopic) {

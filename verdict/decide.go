@@ -22,8 +22,8 @@ func (d *decider) decide(s *situation, v *Verdict) {
 	finder.risks = risks{situation: s, conditions: finder.conditions[:0]}
 	finder.findConditions()
 	v.Deadline = never()
-	if len(s.pairs) > 0 {
-		v.Partition = s.pairs[0].Key.Partition
+	if v.From < v.To {
+		v.Partition = s.report.Key(v.From).Partition
 	}
 	s.thresholds = thresholds{s.settings.For(s.Group, s.Topic), s.now}
 	s.pager = newPager(s)

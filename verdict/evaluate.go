@@ -45,8 +45,10 @@ type Input struct {
 	EndedRaises map[string]model.Instant
 	// ForecastRemembered returns the forecasts for a group of Report.Remembered. Only a [Planner] calls it, and it may be nil.
 	ForecastRemembered func(*remembered.Group, model.Instant) []forecast.Pair
-	// Judged is called with each finished verdict and the report's forecasts for it, which spares the caller from unpacking
-	// them again. It must keep neither, and the verdict lacks its raise and its kinds of step. The function may be nil.
+	// Judged is called with each finished verdict and the forecasts that it was made from, which spares the caller from
+	// unpacking them again. For a calm group that is at most threshold.NoisePolls behind, they may be only those of
+	// [forecast.Report.AppendWorstPairs]. It must keep neither, and the verdict lacks its raise and its kinds of step.
+	// The function may be nil.
 	Judged func(*Verdict, []forecast.Pair)
 }
 
@@ -108,7 +110,7 @@ type evaluation struct {
 	// countedLosses has, by group, the losses of any age that can count in a total. It is nil until an incident needs it.
 	countedLosses map[string]lossList
 
-	// judged has the forecasts of the verdict that is being judged, and otherPairs is the buffer for those of any other.
+	// judged has the forecasts of the verdict that is being judged, unless it is calm. otherPairs is the buffer for any others.
 	judged, otherPairs []forecast.Pair
 }
 
@@ -188,14 +190,14 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	var d decider
 	for i := range verdicts {
 		v := &verdicts[i]
-		e.judged = e.report.AppendPairs(e.judged[:0], v.From, v.To)
-		forecasts := e.judged
+		last := find(j.last, v.Key())
+		forecasts := e.pairsToJudge(v, j.hasPastAlerts(last, v.Key()))
 		v.lag = e.lagOn(forecasts, v.Requirement)
 		v.use = useOf(forecasts)
 		if v.Requirement.Exempt() {
 			v.Deadline = never()
 		} else {
-			j.loadSituation(&s, e, &in, v, forecasts)
+			j.loadSituation(&s, e, v, last, forecasts)
 			d.decide(&s, v)
 			j.rememberAbsent(&s, v.Alerts)
 		}
@@ -212,16 +214,20 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	return j.last
 }
 
-// loadSituation overwrites s with all that the verdict v depends on. It reuses the lists of s.
-func (j *Judge) loadSituation(s *situation, e *evaluation, in *Input, v *Verdict, forecasts []forecast.Pair) {
-	extension := in.Extensions[v.Topic]
+// hasPastAlerts reports whether a group has alerts on a topic that may stay or resume. last is its last verdict, or nil.
+func (j *Judge) hasPastAlerts(last *Verdict, key model.ReaderKey) bool {
+	return last != nil && len(last.Alerts) > 0 || len(j.absent[key]) > 0
+}
+
+// loadSituation overwrites s with all that the verdict v depends on, and reuses the lists of s. last may be nil.
+func (j *Judge) loadSituation(s *situation, e *evaluation, v, last *Verdict, forecasts []forecast.Pair) {
+	extension := e.extensions[v.Topic]
 	*s = situation{
 		evaluation: e, ReaderKey: v.Key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group].onTopic(v.Topic),
-		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: in.Settings.MaxLag(v.Group, v.Topic),
+		extended: extension.Original != nil, protection: extension.Groups[v.Group], maxLag: e.settings.MaxLag(v.Group, v.Topic),
 		pairs: s.pairs[:0],
 	}
 	s.cover = e.coverOf(v.Group, v.Topic)
-	last := find(j.last, s.ReaderKey)
 	if last != nil {
 		s.previous, v.course = last.Alerts, last.course
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
 )
 
@@ -96,7 +97,7 @@ func (l Lag) Backlog() model.Millis {
 }
 
 // IsBehind reports whether a group in use is certainly further behind than polls and commits explain.
-func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > noisePolls*poll }
+func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > threshold.NoisePolls*poll }
 
 // lagOn returns the lag on all of a group's partitions of a topic, without a trend.
 func (e *evaluation) lagOn(pairs []forecast.Pair, requirement Requirement) (lag Lag) {

@@ -35,7 +35,7 @@ func (c backlogCourse) next(s *situation) backlogCourse {
 	c.committed = committed
 	switch goesOn := (unread < c.extreme) == c.shrinks(); {
 	case goesOn:
-	case s.now.Sub(c.extremeAt) <= noisePolls*s.poll:
+	case s.now.Sub(c.extremeAt) <= threshold.NoisePolls*s.poll:
 		return c
 	case c.shrinks():
 		c.shrinksSince = 0
@@ -114,5 +114,5 @@ func (d *diagnosis) standsStill(f *forecast.Pair) bool {
 	case f.Status == forecast.StatusStopped || f.Position.HasExpired():
 		return true
 	}
-	return d.now.Sub(f.Pace.ProgressAt.Or(d.now)) > noisePolls*d.poll
+	return d.now.Sub(f.Pace.ProgressAt.Or(d.now)) > threshold.NoisePolls*d.poll
 }

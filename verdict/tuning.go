@@ -78,6 +78,3 @@ const (
 
 // In a surge, a suggested retention buys at least surgeReserve.
 const surgeReserve = 12 * 60 * minute
-
-// noisePolls is how many poll intervals of lag the timing of polls and commits can explain.
-const noisePolls = 2

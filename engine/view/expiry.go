@@ -62,9 +62,12 @@ func (h *expiryScan) addSnapshot(s *model.Snapshot) {
 	h.add(s.At)
 	h.addMaybe(s.MetadataAsOf)
 	addRead(h, s.Local)
-	for _, p := range s.Partitions.All {
-		h.addOffsets(&p)
-		h.addSize(p.Size, s.Brokers[p.Leader].LastAnswer)
+	for _, partitions := range s.Partitions.Topics {
+		for i := range partitions {
+			p := &partitions[i]
+			h.addOffsets(p)
+			h.addSize(p.Size, s.Brokers[p.Leader].LastAnswer)
+		}
 	}
 	for _, p := range s.Internal.Partitions.All {
 		h.addOffsets(&p)

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"iter"
 	"math"
 	"slices"
 
@@ -19,24 +18,22 @@ func (v *View) Pair(i int) forecast.Pair {
 	return *v.WithoutStale(&f)
 }
 
-// PairsByReader yields each group and topic with its forecasts, without their stale parts. These are valid until the next are yielded.
-func (v *View) PairsByReader() iter.Seq2[forecast.Reader, []forecast.Pair] {
-	return func(yield func(forecast.Reader, []forecast.Pair) bool) {
-		report := v.Report
-		if report == nil {
-			return
-		}
-		if v.anyStale {
-			report = report.Map(v.WithoutStale)
-		}
-		var pairs []forecast.Pair
-		for reader := range report.Readers() {
-			pairs = report.AppendPairs(pairs[:0], reader.From, reader.To)
-			if !yield(reader, pairs) {
-				return
-			}
-		}
+// AppendPairs appends the forecasts of a group on a topic, without their stale parts.
+func (v *View) AppendPairs(pairs []forecast.Pair, reader forecast.Reader) []forecast.Pair {
+	first := len(pairs)
+	pairs = v.Report.AppendPairs(pairs, reader.From, reader.To)
+	for i := first; i < len(pairs) && v.anyStale; i++ {
+		pairs[i] = *v.WithoutStale(&pairs[i])
 	}
+	return pairs
+}
+
+// Calm returns the sum of a calm group on a topic. It returns nil for any other, and while any forecast is stale or over the limit.
+func (v *View) Calm(reader forecast.Reader) *forecast.Calm {
+	if v.anyStale || v.overLimit != nil {
+		return nil
+	}
+	return v.Report.Calm(reader.From, reader.To)
 }
 
 // WithoutStale returns a forecast without its stale parts, which is f itself if it has none.

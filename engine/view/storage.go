@@ -110,8 +110,9 @@ func (v *View) size(p *model.Partition) model.Maybe[model.Bytes] {
 func (v *View) TopicSize(topic string) (none model.Maybe[model.Bytes]) {
 	var sum model.Bytes
 	partitions := v.Snapshot.Partitions.Topic(topic)
-	for _, p := range partitions {
-		size, known := v.size(&p).Get()
+	for i := range partitions {
+		p := &partitions[i]
+		size, known := v.size(p).Get()
 		if !known {
 			return none
 		}

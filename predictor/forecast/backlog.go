@@ -50,7 +50,7 @@ func (fc *forecaster) uncommittedAt(g *model.Group, pair *pairstate.Pair) model.
 	if !pair.HasOffset() || g.Lapsed(fc.Now) {
 		return fc.Now
 	}
-	return g.Told.Or(pair.Offset().ReadAt)
+	return g.Told.Or(pair.ReadAt())
 }
 
 // tombstonesExpire returns the earliest time at which compaction may remove a tombstone that the group has not read.

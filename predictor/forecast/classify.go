@@ -28,7 +28,7 @@ func statusOf(g *model.Group, pair *pairstate.Pair) Status {
 	case pair.Offset().Deleted:
 		return StatusNeverCommitted
 	// A remainder is a few offsets at the end of an idle log that are probably transaction markers.
-	case pair.Remainder().CoversAllUnread() && !pair.Offset().Removed && !pair.Losses().BelowLogStart():
+	case pair.Remainder().CoversAllUnread() && !pair.IsRemoved() && !pair.Losses().BelowLogStart():
 		return StatusRemainder
 	}
 	return StatusActive
@@ -41,9 +41,9 @@ func (fc *forecaster) classify(f *Pair, e *readers.Entry, position model.Offset)
 	g, pair := e.Group, e.Pair
 	f.Status = statusOf(g, pair)
 	// A remainder is a few offsets after the committed offset that are probably transaction markers or aborted records.
-	hasRemainder := pair != nil && (pair.Remainder() != nil || position > pair.Offset().Value)
+	hasRemainder := pair != nil && (pair.Remainder() != nil || position > pair.OffsetValue())
 	if hasRemainder && f.Lag().IsKnown() && !pair.Losses().BelowLogStart() {
-		fc.includeRemainder(f, pair.Offset().Value)
+		fc.includeRemainder(f, pair.OffsetValue())
 	}
 	switch f.Status {
 	case StatusAbandoned, StatusLeft:

@@ -6,7 +6,7 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 )
 
-// code encodes the pair into c, or decodes it from c if c is a reader. It covers all fields but Key and the group's
+// code encodes the pair into c, or decodes it from c if c is a reader. It covers all fields but Key, Log and the group's
 // state and kind, which packedReport stores separately. A test fails if a field is missing here.
 func (f *Pair) code(c *rows.Coder) {
 	rows.Int(c, &f.Status)
@@ -21,7 +21,6 @@ func (f *Pair) code(c *rows.Coder) {
 	f.Unconsumed.code(c)
 	f.Losses.code(c)
 	f.Quality.code(c)
-	codeFacts(c, &f.Log)
 }
 
 func (s *Standing) code(c *rows.Coder) {
@@ -48,14 +47,15 @@ func (b *Backlog) code(c *rows.Coder) {
 }
 
 func (p *Pace) code(c *rows.Coder) {
-	c.Flags(&p.Unmoved, &p.StoodStillAtRisk, &p.Backdated, &p.Replaying, &p.CommitsElsewhere)
 	c.Floats(&p.Rate)
-	c.Rare(func() {
-		c.Floats(&p.RecentRead, &p.RecentWritten)
-		rows.Maybe(c, &p.RunPeriod)
-		rows.Maybe(c, &p.RecoveredFrom)
-		c.Instants(&p.ProgressAt, &p.RunDueBy)
-	})
+	if c.Omits(*p == Pace{Rate: p.Rate}) {
+		return
+	}
+	c.Flags(&p.Unmoved, &p.StoodStillAtRisk, &p.Backdated, &p.Replaying, &p.CommitsElsewhere)
+	c.Floats(&p.RecentRead, &p.RecentWritten)
+	rows.Maybe(c, &p.RunPeriod)
+	rows.Maybe(c, &p.RecoveredFrom)
+	c.Instants(&p.ProgressAt, &p.RunDueBy)
 }
 
 func (l *Loss) code(c *rows.Coder) {
@@ -69,12 +69,18 @@ func (e *Expiry) code(c *rows.Coder) {
 }
 
 func (u *Unconsumed) code(c *rows.Coder) {
+	if c.Omits(*u == Unconsumed{}) {
+		return
+	}
 	c.Flags(&u.Deleted, &u.Replaced, &u.SeenArriving, &u.MayBeAssigned)
 	rows.Maybe(c, &u.Offsets)
 	c.Instants(&u.Deadline)
 }
 
 func (l *LossCounts) code(c *rows.Coder) {
+	if c.Omits(*l == LossCounts{}) {
+		return
+	}
 	rows.Int(c, &l.Lost)
 	rows.Int(c, &l.Skipped)
 	c.Instants(&l.Last)
@@ -87,15 +93,17 @@ func (q *Quality) code(c *rows.Coder) {
 	c.Instants(&q.InputsAt)
 }
 
-// codeWriteRate covers the beginning of an outlook's row, which can be read by itself.
-func codeWriteRate(c *rows.Coder, rate *model.Maybe[float64]) { c.Floats(rate) }
+// codeOutlookHead covers the beginning of an outlook's row, which can be read by itself.
+func codeOutlookHead(c *rows.Coder, writeRate *model.Maybe[float64], basis *logs.Basis) {
+	c.Floats(writeRate)
+	rows.Int(c, basis)
+}
 
 // codeOutlook writes or reads an outlook. Blocker and Surge are copied to local
 // variables and back, so that the same statements serve both directions.
 func codeOutlook(c *rows.Coder, o *logs.Outlook) {
-	codeWriteRate(c, &o.WriteRate)
+	codeOutlookHead(c, &o.WriteRate, &o.Basis)
 	c.Floats(&o.ByteRate)
-	rows.Int(c, &o.Basis)
 	rows.Maybe(c, &o.NextBytes, &o.Active)
 	rows.Maybe(c, &o.FailoverLogStart, &o.Behind)
 	rows.Maybe(c, &o.Lifetime, &o.Delay)

@@ -8,6 +8,8 @@
 // [Pair.IfSurgeLasts]. Other methods draw the conclusions that several outputs share: [Pair.HasStopped] says whether a group has
 // stopped, and [Pair.FirstLoss] and [Pair.LossIfStopped] give the time left that alerts and pages show.
 //
+// A report also sums up each reader that keeps up as a [Calm], so that a poll unpacks few of its forecasts.
+//
 // The predictor's [Maker] computes a report, or with [Maker.Under] the forecasts for a topic under other retention limits. A report stores its
 // forecasts as rows of bytes, so a new field also needs a line in coders.go.
 package forecast

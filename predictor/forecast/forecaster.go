@@ -37,7 +37,7 @@ func (fc *forecaster) forecast(f *Pair, e *readers.Entry) {
 	f.Log = fc.Facts
 	f.Standing.GroupState = g.State
 	f.Standing.GroupKind = g.Kind
-	f.Standing.Unsubscribed = pairstate.Unsubscribed(g, fc.Key.Topic)
+	f.Standing.Unsubscribed = e.Unsubscribed
 	// Lapsed means that the group stores its offsets outside Kafka, and that they are stale.
 	if g.Lapsed(fc.Now) {
 		f.Quality.StaleAge = fc.offsetsAge(g)
@@ -164,7 +164,7 @@ func (fc *forecaster) canForecastStale(pair *pairstate.Pair) bool {
 		return false
 	}
 	// NextToRead skips the transaction markers that follow the committed offset.
-	nothingUnread := pair.Remainder().NextToRead(pair.Offset().Value) >= fc.Log.End()
+	nothingUnread := pair.Remainder().NextToRead(pair.OffsetValue()) >= fc.Log.End()
 	return !pair.NeverActive() || nothingUnread
 }
 

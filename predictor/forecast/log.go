@@ -73,7 +73,7 @@ func (fc *forecaster) groupOnLog(e *readers.Entry, firstBase model.Offset) (r Gr
 	log, pair := fc.Log, e.Pair
 	r = GroupOnLog{Group: e.Group.Name, Position: log.Start(), Progress: fc.progress(e)}
 	uncommitted := pair == nil || pair.Assumed()
-	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
+	if uncommitted || pair.IsRemoved() || pair.Offset().Recreated {
 		// Without a usable offset, the group counts only if it commits elsewhere, and if no other instance of the same
 		// service (a sibling) reads this partition under its own group ID.
 		ok = r.Status == StatusNeverCommitted && readers.CommitsOffsets(e.Group) && !e.ReadBySibling

@@ -64,6 +64,9 @@ func (m *Maker) addPartitions(out *packer, parts []*logs.Partition, index *reade
 		m.forecasters[i].Reset(part, now)
 		m.forecasters[i].reset(index)
 		next[i] = index.FirstOn(part)
+		if next[i] != readers.NoEntry {
+			out.setFacts(part.Rank, &m.forecasters[i].Facts)
+		}
 	}
 	f := &out.scratch
 	for slices.Max(next) != readers.NoEntry {
@@ -135,7 +138,7 @@ func groupOutlooks(x *readers.Index) map[string]GroupOutlook {
 	out := map[string]GroupOutlook{}
 	var commits []expiry.Commit
 	for i, e := range entries {
-		if e.Pair != nil && e.Pair.LastCommit().Seen() && !e.Pair.Offset().Removed {
+		if e.Pair != nil && e.Pair.LastCommit().Seen() && !e.Pair.IsRemoved() {
 			commits = append(commits, e.Pair.ExpiryFacts(e.Part.Key.Topic))
 		}
 		lastOfGroup := i+1 == len(entries) || entries[i+1].Group != e.Group

@@ -20,6 +20,11 @@ type packedReport struct {
 
 	pairs     []packedPair
 	forecasts []byte
+	// factRows holds, for each partition in key order, the byte position in forecasts of the Pair.Log that all its pairs share.
+	// If it is nil, each forecast ends with its own.
+	factRows []uint32
+	// calm holds, for each reader in order, the sum of its calm forecasts, or nil.
+	calm []*Calm
 
 	// outlookRows holds, for each partition in key order, the byte position in outlooks at which its encoded Outlook
 	// starts, or noOutlook.
@@ -39,6 +44,7 @@ type packedGroup struct {
 // packedPair locates the parts of one forecast in a packedReport.
 type packedPair struct {
 	group, partition int32  // These are positions in packedReport.groups and packedReport.partitions.Keys().
+	reader           int32  // reader is the position in packedReport.calm.
 	row              uint32 // row is the byte position in packedReport.forecasts at which the encoded forecast starts.
 }
 
@@ -54,10 +60,19 @@ func (p *packedReport) load(i int, f *Pair) {
 	reader := rows.Reader(p.forecasts[pair.row:], p.at)
 	*f = Pair{}
 	f.code(&reader)
+	if p.factRows != nil {
+		reader = rows.Reader(p.forecasts[p.factRows[pair.partition]:], p.at)
+	}
+	codeFacts(&reader, &f.Log)
 	group := &p.groups[pair.group]
 	f.Key = p.key(i)
 	f.Standing.GroupState = group.state
 	f.Standing.GroupKind = group.kind
+}
+
+// dropForecasts leaves only the outlooks.
+func (p *packedReport) dropForecasts() {
+	*p = packedReport{at: p.at, partitions: p.partitions, outlookRows: p.outlookRows, outlooks: p.outlooks}
 }
 
 // outlookRank returns the position of a partition in p.partitions.Keys(). ok is false if it has no outlook.
@@ -73,11 +88,19 @@ func (p *packedReport) outlook(rank int32) (o logs.Outlook) {
 	return o
 }
 
-// writeRate unpacks only the write rate of that outlook.
-func (p *packedReport) writeRate(rank int32) (rate model.Maybe[float64]) {
-	reader := rows.Reader(p.outlooks[p.outlookRows[rank]:], p.at)
-	codeWriteRate(&reader, &rate)
-	return rate
+// outlookHead has the fields of an outlook that the metrics need for every partition.
+type outlookHead struct {
+	writeRate model.Maybe[float64]
+	basis     logs.Basis
+}
+
+// outlookHead unpacks only those fields. They are zero for a partition without an outlook.
+func (p *packedReport) outlookHead(rank int32) (head outlookHead) {
+	if p.outlookRows[rank] != noOutlook {
+		reader := rows.Reader(p.outlooks[p.outlookRows[rank]:], p.at)
+		codeOutlookHead(&reader, &head.writeRate, &head.basis)
+	}
+	return head
 }
 
 // forecastRows packs forecasts into rows of bytes. Groups that never committed on a partition usually have equal
@@ -87,13 +110,14 @@ type forecastRows struct {
 	// neverCommitted holds, for each partition in key order, where the last forecast with StatusNeverCommitted was
 	// encoded.
 	neverCommitted []span
+	sharesFacts    bool // sharesFacts leaves Pair.Log out of the rows.
 }
 
 // span is the byte range [from, to) of one row.
 type span struct{ from, to uint32 }
 
 func newForecastRows(at model.Instant, partitions, capacity int) *forecastRows {
-	return &forecastRows{rows.Writer(capacity, at), make([]span, partitions)}
+	return &forecastRows{coder: rows.Writer(capacity, at), neverCommitted: make([]span, partitions)}
 }
 
 // add encodes f as a row of bytes, and returns where the row starts. rank is the position of f's partition in key
@@ -102,6 +126,9 @@ func newForecastRows(at model.Instant, partitions, capacity int) *forecastRows {
 func (w *forecastRows) add(rank int32, f *Pair) uint32 {
 	from := w.coder.Len()
 	f.code(&w.coder)
+	if !w.sharesFacts {
+		codeFacts(&w.coder, &f.Log)
+	}
 	if f.Status != StatusNeverCommitted {
 		return from
 	}
@@ -173,26 +200,42 @@ type packer struct {
 // newPacker gives r a place for each entry, and returns the writer that fills them. last are the sizes of the last report.
 func newPacker(r *Report, partitions *logs.Order, entries []readers.Entry, last packedSizes) *packer {
 	count := len(partitions.Keys())
-	packed := packedReport{at: r.At, partitions: *partitions, pairs: make([]packedPair, len(entries)), outlookRows: make([]uint32, count)}
+	packed := packedReport{
+		at: r.At, partitions: *partitions, pairs: make([]packedPair, len(entries)), factRows: make([]uint32, count), outlookRows: make([]uint32, count),
+	}
+	reader := int32(-1)
 	for i := range entries {
 		e := &entries[i]
-		if g := e.Group; i == 0 || g != entries[i-1].Group {
-			packed.groups = append(packed.groups, packedGroup{g.Name, g.State, g.Kind})
+		startsGroup := i == 0 || e.Group != entries[i-1].Group
+		if startsGroup {
+			packed.groups = append(packed.groups, packedGroup{e.Group.Name, e.Group.State, e.Group.Kind})
 		}
-		packed.pairs[i] = packedPair{group: int32(len(packed.groups) - 1), partition: int32(e.Part.Rank)}
+		if startsGroup || e.Part.Key.Topic != entries[i-1].Part.Key.Topic {
+			reader++
+		}
+		packed.pairs[i] = packedPair{group: int32(len(packed.groups) - 1), partition: int32(e.Part.Rank), reader: reader}
 	}
+	packed.calm = make([]*Calm, reader+1)
 	r.packed = packed
-	return &packer{
-		report:    &r.packed,
-		forecasts: newForecastRows(r.At, count, rows.WithRoom(last.forecasts)),
-		outlooks:  rows.Writer(rows.WithRoom(last.outlooks), r.At),
-	}
+	forecasts := newForecastRows(r.At, count, rows.WithRoom(last.forecasts))
+	forecasts.sharesFacts = true
+	return &packer{report: &r.packed, forecasts: forecasts, outlooks: rows.Writer(rows.WithRoom(last.outlooks), r.At)}
+}
+
+// setFacts stores what holds for all groups on the partition with the given rank.
+func (w *packer) setFacts(rank int, facts *logs.Facts) {
+	w.report.factRows[rank] = w.forecasts.coder.Len()
+	codeFacts(&w.forecasts.coder, facts)
 }
 
 // setPair stores the forecast of the entry at a position.
 func (w *packer) setPair(position int32, f *Pair) {
 	pair := &w.report.pairs[position]
 	pair.row = w.forecasts.add(pair.partition, f)
+	if f.isCalm() {
+		calm := w.report.calm
+		calm[pair.reader] = calm[pair.reader].add(position, f, w.report.at)
+	}
 }
 
 // setOutlook stores the outlook of the partition with the given rank.

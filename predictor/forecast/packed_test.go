@@ -50,9 +50,11 @@ func TestEveryFieldSurvivesPacking(t *testing.T) {
 
 		c := rows.Writer(0, at)
 		new(forecast).code(&c)
+		codeFacts(&c, &forecast.Log)
 		codeOutlook(&c, &outlook)
 		c = rows.Reader(c.Finish(), at)
 		readForecast.code(&c)
+		codeFacts(&c, &readForecast.Log)
 		codeOutlook(&c, &readOutlook)
 		if readForecast != forecast || readOutlook != outlook {
 			t.Fatalf("read\n%+v\n%+v\nwant\n%+v\n%+v", readForecast, readOutlook, forecast, outlook)

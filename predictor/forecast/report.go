@@ -55,7 +55,7 @@ func (r Report) With(pairs []Pair, outlooks map[model.PartitionKey]logs.Outlook)
 // WithPairs returns a copy of the report that has the given forecasts in place of its own, and shares its outlooks. It leaves
 // out the forecasts on partitions that the report lacks.
 func (r Report) WithPairs(pairs []Pair) *Report {
-	r.packed.groups, r.packed.pairs = nil, nil
+	r.packed.dropForecasts()
 	r.packed.packPairs(pairs)
 	return &r
 }
@@ -99,7 +99,8 @@ func (r *Report) All() iter.Seq2[int, *Pair] {
 // same pair.
 func (r *Report) Map(other func(*Pair) *Pair) *Report {
 	out := *r
-	out.packed.pairs = slices.Clone(r.packed.pairs)
+	out.packed.dropForecasts()
+	out.packed.groups, out.packed.pairs = r.packed.groups, slices.Clone(r.packed.pairs)
 	rows := newForecastRows(r.packed.at, len(r.packed.partitions.Keys()), 0)
 	for i, f := range r.All() {
 		pair := &out.packed.pairs[i]
@@ -112,7 +113,7 @@ func (r *Report) Map(other func(*Pair) *Pair) *Report {
 // Only returns a copy of the report with the forecasts of the groups and topics that selects accepts.
 func (r *Report) Only(selects func(model.ReaderKey) bool) *Report {
 	out := *r
-	out.packed.pairs = nil
+	out.packed.pairs, out.packed.calm = nil, nil
 	for reader := range r.Readers() {
 		if selects(reader.Key) {
 			out.packed.pairs = append(out.packed.pairs, r.packed.pairs[reader.From:reader.To]...)
@@ -160,10 +161,23 @@ func (r *Report) readerFrom(first int) Reader {
 
 // WriteRate returns that field of a partition's outlook, at a fraction of the cost of Outlook.
 func (r *Report) WriteRate(key model.PartitionKey) (rate model.Maybe[float64]) {
-	if rank, ok := r.packed.outlookRank(key); ok {
-		rate = r.packed.writeRate(rank)
+	if rank, ok := r.packed.partitions.Rank(key); ok {
+		rate = r.packed.outlookHead(rank).writeRate
 	}
 	return rate
+}
+
+// WriteRateOn returns the sum of the write rates on a reader's partitions. It is unknown if one of them is.
+func (r *Report) WriteRateOn(reader Reader) model.Maybe[float64] {
+	var sum float64
+	for _, pair := range r.packed.pairs[reader.From:reader.To] {
+		rate := r.packed.outlookHead(pair.partition).writeRate
+		if !rate.IsKnown() {
+			return rate
+		}
+		sum += rate.Or(0)
+	}
+	return model.Known(sum)
 }
 
 // Outlook returns the outlook of a partition. ok is false if the partition was not polled.
@@ -173,6 +187,17 @@ func (r *Report) Outlook(key model.PartitionKey) (o logs.Outlook, ok bool) {
 		o = r.packed.outlook(rank)
 	}
 	return o, ok
+}
+
+// Bases yields that field of each outlook in which it is set, at a fraction of the cost of Outlooks.
+func (r *Report) Bases() iter.Seq2[model.PartitionKey, logs.Basis] {
+	return func(yield func(model.PartitionKey, logs.Basis) bool) {
+		for rank, key := range r.packed.partitions.Keys() {
+			if basis := r.packed.outlookHead(int32(rank)).basis; basis != 0 && !yield(key, basis) {
+				return
+			}
+		}
+	}
 }
 
 // Outlooks yields the outlook of every polled partition, in no particular order.

@@ -14,7 +14,7 @@ func (fc *forecaster) measureUncommitted(f *Pair, pair *pairstate.Pair, position
 	f.Position.Kind, f.Position.Offset = Assumed, position
 	from := max(position, fc.Log.Start())
 	fc.measure(f, from)
-	f.Quality.InputsAt = model.Known(min(f.Quality.InputsAt.Or(fc.Now), pair.Offset().ReadAt))
+	f.Quality.InputsAt = model.Known(min(f.Quality.InputsAt.Or(fc.Now), pair.ReadAt()))
 	fc.Estimate(from, &f.IfStopped)
 }
 

@@ -15,7 +15,7 @@ import (
 func (t *Topic) Add(partition int32, pair *pairstate.Pair) {
 	saved := pair.Save(model.PairKey{}, 0)
 	o := Offset{
-		Partition: partition, Offset: pair.Offset().Value, NextTimestamp: saved.NextTimestamp,
+		Partition: partition, Offset: pair.OffsetValue(), NextTimestamp: saved.NextTimestamp,
 		Lost: saved.Lost, Skipped: saved.Skipped, Counted: saved.Counted,
 		Assumed: pair.NeverCommitted(), HasEpoch: saved.HasEpoch, WasBelowStart: pair.Losses().BelowLogStart(),
 	}
@@ -23,7 +23,7 @@ func (t *Topic) Add(partition int32, pair *pairstate.Pair) {
 		o.MarkersTo, o.RecordsFrom = next, pair.Remainder().FirstRecord(o.Offset)
 	}
 	t.AddOffset(o)
-	t.SeenAt, t.DueAt = max(t.SeenAt, pair.Offset().ReadAt), max(t.DueAt, pair.Expiry())
+	t.SeenAt, t.DueAt = max(t.SeenAt, pair.ReadAt()), max(t.DueAt, pair.Expiry())
 	t.ProgressAt = max(t.ProgressAt, pair.Consumer().ProgressAt())
 	t.Outlook = max(t.Outlook, outlookOf(pair))
 	if step := medianStep(pair); speedOf(step) > speedOf(t.Step) {

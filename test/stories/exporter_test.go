@@ -50,6 +50,7 @@ type exporter struct {
 	readsFiles  bool
 	readsDisks  bool
 	lossRecords int
+	wrap        func(engine.Predictor) engine.Predictor
 
 	startsLater bool
 	starts      int
@@ -96,7 +97,7 @@ func (e *exporter) control(action string) error {
 func (e *exporter) start() {
 	e.starts++
 	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now, Large: e.large, ReadsFiles: e.readsFiles, ReadsDisks: e.readsDisks, LossRecords: e.lossRecords}
-	e.collector.Excluded = e.excluded
+	e.collector.Excluded, e.collector.WrapPredictor = e.excluded, e.wrap
 	e.engine = e.collector.NewEngine()
 	if e.stateFile.Len() > 0 {
 		saved, _, err := statefile.Decode(bytes.NewReader(e.stateFile.Bytes()))

@@ -4,7 +4,6 @@
 package rows
 
 import (
-	"bytes"
 	"encoding/binary"
 	"math"
 	"math/bits"
@@ -141,23 +140,11 @@ func (c *Coder) Floats(fields ...*model.Maybe[float64]) {
 	}
 }
 
-// Rare writes or reads the fields that code passes to c, all of which may be unknown. If they all are, they take one
-// byte, and a reader leaves them as they are.
-func (c *Coder) Rare(code func()) {
-	if c.reading {
-		isOmitted := c.data[c.next] == unknown
-		c.next++
-		if !isOmitted {
-			code()
-		}
-		return
-	}
-	marker := len(c.data)
-	c.data = append(c.data, 0)
-	code()
-	if fields := c.data[marker+1:]; bytes.Count(fields, []byte{unknown}) == len(fields) {
-		c.data = append(c.data[:marker], unknown)
-	}
+// Omits lets a row leave out some fields that are usually zero. A writer stores areZero, and a reader ignores it. Both report
+// whether the fields are left out.
+func (c *Coder) Omits(areZero bool) bool {
+	c.Flags(&areZero)
+	return areZero
 }
 
 // Flags writes or reads up to eight booleans as the bits of one byte.
