@@ -12,7 +12,8 @@ type Options struct {
 	Scale    float64 // multiplies the waits and ranges, and the time left that skips a wait
 	Runbooks string  // base URL of runbook_url; empty means the runbooks that the exporter serves
 
-	// Portable omits template queries and keep_firing_for, which some rulers lack.
+	// Portable omits template queries and keep_firing_for, which some rulers lack. It also keeps the message out of an alert's
+	// labels in another way, because vmalert before April 2026 does not drop a label that a rule sets to the empty string.
 	Portable bool
 	// Compact leaves out the rule for KafkaRetentionTopicFinding.
 	Compact bool

@@ -201,7 +201,18 @@ type RecoveryBackfill struct {
 
 // RecoveryGap is a [verdict.Gap] with its sentence.
 type RecoveryGap struct {
-	// Reason says why the plan is partial.
+	// Reason says why the plan is partial:
+	//
+	//   - `sidecar`: Other sidecars watch the partitions that other brokers lead.
+	//   - `topics_excluded`: The topic filters exclude a topic of the group.
+	//   - `unreadable`: The last poll could not read an offset, a log start or a config.
+	//   - `beyond_log_end`: An offset is beyond the log end, so nothing shows where the group must resume.
+	//   - `no_offsets`: The group has no offsets, or none left on a topic that it has read, and none is remembered.
+	//   - `never_committed`: Records wait where the group has never committed, and it may not be meant to commit there.
+	//   - `stale`: The last poll has failed, or is too old.
+	//   - `no_history`: `recover` ran without --from, and so knows no skips, expired offsets, overrides or `protect`.
+	//   - `unwatched_offset`: An offset is outside its log, on a topic that the exporter does not watch.
+	//   - `commit_failed`: A partition with the reason `nothing_unread` has not got its offset.
 	Reason verdict.GapReason `json:"reason"`
 	// Topics lists the topics that this concerns. It is absent if it concerns the whole plan.
 	Topics []string `json:"topics,omitempty"`
