@@ -7,6 +7,7 @@ import (
 	"io"
 	"os/signal"
 	"slices"
+	"strings"
 	"syscall"
 
 	"kafka-retention-exporter/collector/login"
@@ -37,18 +38,8 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		if slices.ContainsFunc(args, givesVerdict) { // the parser may not have reached the command
 			code = answers.ExitUnsure
 		}
-	case isQuery(s.command):
-		code, err = runQuery(ctx, s, env, stdout, stderr)
-	case s.command == recoverCommand:
-		code, err = runRecover(ctx, s, env, stdout, stderr)
-	case s.command == rollbackCommand:
-		code, err = runRollback(ctx, s, env, stdout, stderr)
-	case s.command == doctorCommand:
-		code, err = runDoctor(ctx, s, env, stdout, stderr)
-	case s.command == statusCommand:
-		code, err = runStatus(ctx, s, env, stdout, stderr)
-	case s.command == releaseCommand:
-		code, err = runRelease(ctx, s, env, stdout, stderr)
+	case givesVerdict(strings.TrimPrefix(s.command, protectCommand+" ")):
+		code, err = answer(ctx, s, env, stdout, stderr)
 	case s.command == rulesCommand:
 		s.rules.Warnings = stderr
 		err = s.printRules(stdout)
@@ -62,6 +53,26 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		return max(code, 1)
 	}
 	return code
+}
+
+// answer runs a command that gives an answer and ends. On a terminal, a status line shows each of its waits.
+func answer(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) (exit int, err error) {
+	s.progress = startProgress(ifTerminal(stderr, env))
+	defer s.progress.stop()
+	run := runQuery
+	switch s.command {
+	case recoverCommand:
+		run = runRecover
+	case rollbackCommand:
+		run = runRollback
+	case doctorCommand:
+		run = runDoctor
+	case statusCommand:
+		run = runStatus
+	case releaseCommand:
+		run = runRelease
+	}
+	return run(ctx, s, env, outputAbove{s.progress, stdout}, outputAbove{s.progress, stderr})
 }
 
 // closableOutput drops what it gets after the reader of a pipe has gone, so that the exit code is still that of the changes.

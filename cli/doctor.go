@@ -35,9 +35,8 @@ func runDoctor(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 			return answers.ExitUnsure, err
 		}
 	}
-	status := startProgress(ifTerminal(stderr, env), "Examining the cluster")
+	s.progress.show("Examining the cluster")
 	report, err := doctor.Run(ctx, examined)
-	status.stop()
 	if err != nil {
 		return answers.ExitUnsure, err
 	}

@@ -42,14 +42,30 @@ func TestHelpShowsAnExampleAndOnlyTheCommandsFlags(t *testing.T) {
 func TestProgressIsRedrawnAndErased(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
-		startProgress(&out, "Quick").stop()
-		p := startProgress(&out, "Waiting")
+		startProgress(&out).stop()
+		p := startProgress(&out)
 		time.Sleep(1500 * time.Millisecond)
 		p.polled(command.Progress{Polls: 1, MaxPolls: 6, Reached: true, Groups: 330, Partitions: 1})
 		time.Sleep(time.Second)
 		p.stop()
+		if got := strings.ReplaceAll(out.String(), eraseLine, "|"); got != "|Waiting for a response (1s)|Poll 1 of at most 6: 330 groups, 1 partition (2s)|" {
+			t.Errorf("got %q", got)
+		}
+	})
+}
+
+func TestProgressGoesOnBelowTheOutput(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var screen strings.Builder
+		p := startProgress(&screen)
+		p.show("Waiting")
+		time.Sleep(1500 * time.Millisecond)
+		fmt.Fprint(outputAbove{p, &screen}, "Raised")
+		time.Sleep(3 * time.Second)
+		fmt.Fprintln(outputAbove{p, &screen}, " orders.")
+		time.Sleep(2 * time.Second)
 		p.stop()
-		if got := strings.ReplaceAll(out.String(), eraseLine, "|"); got != "|Waiting (1s)|Poll 1 of at most 6: 330 groups, 1 partition (2s)|" {
+		if got := strings.ReplaceAll(screen.String(), eraseLine, "|"); got != "|Waiting (1s)|Raised orders.\n|Waiting (1s)|" {
 			t.Errorf("got %q", got)
 		}
 	})

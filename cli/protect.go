@@ -12,7 +12,6 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"kafka-retention-exporter/advice/rollback"
-	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
@@ -111,9 +110,7 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 	}
 	defer controller.Close()
 
-	status := startProgress(ifTerminal(stderr, env), "Waiting for a response")
-	cluster, err := command.LookWithProgress(ctx, config.CollectorConfig(), s.clockTolerance, recordedTopics(ctx, controller.Store), status.polled)
-	status.stop()
+	cluster, err := s.look(ctx, config, recordedTopics(ctx, controller.Store))
 	if err != nil {
 		return err
 	}

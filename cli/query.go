@@ -86,9 +86,7 @@ func runQuery(ctx context.Context, s *settings, env login.Lookup, stdout, stderr
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
-	status := startProgress(ifTerminal(stderr, env), "Waiting for a response")
-	write, exit, err := s.evaluate(ctx, env, trials, status.polled)
-	status.stop()
+	write, exit, err := s.evaluate(ctx, env, trials)
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
@@ -99,8 +97,8 @@ func runQuery(ctx context.Context, s *settings, env login.Lookup, stdout, stderr
 }
 
 // evaluate returns a function that prints the result, and the exit code.
-func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []command.Trial, polled func(command.Progress)) (write func(io.Writer) error, exit int, _ error) {
-	b, done, err := s.openBackend(ctx, env, trials, polled)
+func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []command.Trial) (write func(io.Writer) error, exit int, _ error) {
+	b, done, err := s.openBackend(ctx, env, trials)
 	if err != nil {
 		return nil, answers.ExitUnsure, err
 	}
@@ -142,7 +140,7 @@ func (q querySettings) check(ctx context.Context, b backend) (write func(io.Writ
 	return q.printer(out), out.Exit, err
 }
 
-func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []command.Trial, polled func(command.Progress)) (b backend, done func(), err error) {
+func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []command.Trial) (b backend, done func(), err error) {
 	if s.query.from != "" {
 		running, err := command.Ask(s.query.from)
 		return running.Only(s.checkFilter()), func() {}, err
@@ -161,7 +159,7 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 	for _, t := range trials {
 		topics = append(topics, t.Topic)
 	}
-	cluster, err := command.LookWithProgress(ctx, config.CollectorConfig(), s.clockTolerance, topics, polled)
+	cluster, err := s.look(ctx, config, topics)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -56,7 +56,7 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		_, err := fmt.Fprintln(stdout, configIsValid)
 		return answers.ExitSafe, err
 	}
-	plans, err := s.openPlans(ctx, config, options.Group, ifTerminal(stderr, env))
+	plans, err := s.openPlans(ctx, config, options.Group)
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
@@ -129,7 +129,7 @@ func (p *groupPlans) Latest(ctx context.Context) (recovery.Answer, error) {
 }
 
 // openPlans returns the source of the group's plans. Without --from, it polls the cluster as check does.
-func (s *settings) openPlans(ctx context.Context, config exporter.Config, group string, terminal io.Writer) (*groupPlans, error) {
+func (s *settings) openPlans(ctx context.Context, config exporter.Config, group string) (*groupPlans, error) {
 	if s.query.from != "" {
 		return exporterPlans(s.query.from, group)
 	}
@@ -137,9 +137,7 @@ func (s *settings) openPlans(ctx context.Context, config exporter.Config, group 
 	if err != nil {
 		return nil, err
 	}
-	status := startProgress(terminal, "Waiting for a response")
-	defer status.stop()
-	cluster, err := command.LookWithProgress(ctx, config.CollectorConfig(), s.clockTolerance, nil, status.polled)
+	cluster, err := s.look(ctx, config, nil)
 	if err != nil {
 		return nil, err
 	}

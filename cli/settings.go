@@ -36,6 +36,7 @@ type settings struct {
 	origin      map[string]origin // by flag name
 	typed       arguments         // the command line alone
 	warnings    []string
+	progress    *progress // nil unless the command gives an answer and ends
 
 	connection     clientconfig.Flags
 	user           string // the SASL user from any source; set by appConfig
