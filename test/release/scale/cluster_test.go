@@ -42,12 +42,20 @@ type cluster struct {
 	topics   int
 	readers  int   // groups on each topic
 	onset    int64 // seconds for which an incident's groups are still calm
-	uneven   bool  // a lagging group has not committed its last seconds at every second poll
+	raisedAt int64 // seconds after which retention.ms is doubled, or 0; the logs must be younger than that limit
+	isRaised bool
+	uneven   bool // a lagging group has not committed its last seconds at every second poll
 
 	partitionsOfTopic int32 // It is partitionsPerTopic if 0.
 	topicsOfGroup     int   // It is topicsPerGroup if 0.
 	idleReaders       int   // This many of each topic's readers have old offsets, and never commit.
 	withMembers       bool  // Each group that commits has a member.
+}
+
+// at returns the cluster with the retention of a time.
+func (c cluster) at(now int64) cluster {
+	c.isRaised = c.raisedAt > 0 && now >= epoch+c.raisedAt
+	return c
 }
 
 // workload is what the groups do. None has members, unless it says so.
@@ -315,6 +323,9 @@ func (c cluster) logDirs(now int64) kmsg.Response {
 }
 
 func (c cluster) configs() map[string]string {
+	if c.isRaised {
+		c.retention *= 2
+	}
 	offsetsRetention := 7 * day
 	if c.workload == expiring {
 		offsetsRetention = expireAfter
@@ -337,10 +348,17 @@ func (c cluster) describeConfigs(r *kmsg.DescribeConfigsRequest) kmsg.Response {
 		resource := kmsg.DescribeConfigsResponseResource{ResourceType: requested.ResourceType, ResourceName: requested.ResourceName}
 		for _, name := range requested.ConfigNames {
 			if value, ok := configs[name]; ok {
-				resource.Configs = append(resource.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value, Source: kmsg.ConfigSourceStaticBrokerConfig})
+				resource.Configs = append(resource.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value, Source: c.sourceOf(name)})
 			}
 		}
 		out.Resources = append(out.Resources, resource)
 	}
 	return out
+}
+
+func (c cluster) sourceOf(config string) kmsg.ConfigSource {
+	if c.isRaised && config == "retention.ms" {
+		return kmsg.ConfigSourceDynamicTopicConfig
+	}
+	return kmsg.ConfigSourceStaticBrokerConfig
 }

@@ -33,8 +33,8 @@ import (
 // interfacesVariable passes an interfacesJob to the child process.
 const interfacesVariable = "KRE_SCALE_INTERFACES"
 
-// pollsBeforeRequests includes the calm ones before an incident, and those after which it alerts.
-const pollsBeforeRequests = 20
+// pollsBeforeRequests includes the calm ones before an incident, and those after which it pages and is raised.
+const pollsBeforeRequests = 50
 
 // routes are requested in this order after one poll. The first status page also builds the rows that all others share.
 var routes = []string{
@@ -52,6 +52,9 @@ var routes = []string{
 	"/api/v1/forecasts?group=group-00000",
 	"/api/v1/losses",
 	"/api/v1/recovery?group=group-00000",
+	"/api/v1/rollback",
+	"/api/v1/history?group=group-00000",
+	"/api/v1/history?group=group-00000&format=markdown",
 	"/api/v1/check",
 	"/api/v1/check?group=group-00000",
 	"/api/v1/whatif?topic=topic-00000&set=retention.ms=1h",
@@ -86,6 +89,18 @@ func BenchmarkInterfaces(b *testing.B) {
 			b.Run(fmt.Sprintf("brokers/%s/%s", s.name, w), func(b *testing.B) { printCosts(b, commandCosts(b, c)) })
 		}
 	}
+	for name, c := range groupOnManyTopics {
+		b.Run("exporter/one-group/"+name, func(b *testing.B) { printCosts(b, exporterCosts(b, c)) })
+	}
+}
+
+// nearlyExpired has logs whose first records reach retention.ms within three hours.
+var nearlyExpired = layout{7 * day, 7 * day, 7*day - 3*hour}
+
+// groupOnManyTopics has a group that loses records on all its topics, and one whose topics someone raises during its incident.
+var groupOnManyTopics = map[string]cluster{
+	"losing": {layout: shortSegments, workload: spread, topics: largeGroupTopics, readers: 1, onset: checkInterval},
+	"raised": {layout: nearlyExpired, workload: spread, topics: largeGroupTopics, readers: 1, raisedAt: 1200},
 }
 
 // printCosts avoids b.Log, which shows only the first lines of a benchmark.
@@ -127,7 +142,7 @@ func commandCosts(b *testing.B, c cluster) (costs []cost) {
 // exporterCosts measures the routes of an exporter in a child process, and the commands that ask it.
 func exporterCosts(tb testing.TB, c cluster) (costs []cost) {
 	j := interfacesJob{
-		Broker:     serve(tb, func(kmsg.Request, int64) cluster { return c }),
+		Broker:     serve(tb, func(_ kmsg.Request, now int64) cluster { return c.at(now) }),
 		ResultFile: filepath.Join(tb.TempDir(), "costs.json"),
 	}
 	args := []string{"-test.run=^TestEachInterfaceAnswers$"}
@@ -158,7 +173,7 @@ func TestEachInterfaceAnswers(t *testing.T) {
 		synctest.Test(t, j.run)
 		return
 	}
-	for _, c := range exporterCosts(t, cluster{layout: defaultConfigs, workload: incident, topics: 5, readers: 2}) {
+	for _, c := range exporterCosts(t, cluster{layout: defaultConfigs, workload: incident, topics: 5, readers: 2})[1:] { // The first is the poll.
 		if c.Bytes == 0 {
 			t.Errorf("%s has no answer", c.Interface)
 		}
@@ -186,12 +201,14 @@ func (j interfacesJob) run(t *testing.T) {
 	a.Start(t.Context())
 	time.Sleep(pollsBeforeRequests*config.PollInterval - config.PollInterval/2)
 
-	var costs []cost
+	const timedPolls = 4
+	pollsMillis := cpuMillisOf(t, "poll", func() { time.Sleep(timedPolls * config.PollInterval) })
+	costs := []cost{{Interface: "a poll", CPUMillis: pollsMillis / timedPolls}}
 	for _, path := range routes {
 		costs = append(costs, routeCost(t, handler, path))
 	}
 	http.DefaultClient.Transport = inProcess{handler}
-	for _, line := range append([]string{"check --detail", "check --output=json"}, queries...) {
+	for _, line := range append([]string{"check --detail", "check --output=json", "rollback", "rollback group-00000"}, queries...) {
 		costs = append(costs, queryCost(t, line+" --from=localhost"))
 	}
 	text, _ := json.Marshal(costs)
