@@ -176,7 +176,19 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	if in.Report == nil {
 		return nil
 	}
-	e := j.beginEvaluation(&in)
+	e := j.judge(&in)
+	j.suggested = e.completePlans(j.suggested)
+	j.incidents = e.followIncidents(j.incidents, j.last)
+	return j.remember(e.verdicts)
+}
+
+// EvaluateWithoutPlans is Evaluate for a caller that only asks which alerts there are. It takes half the time in an incident.
+// The verdicts lack their raises and their kinds of step. in must have a report.
+func (j *Judge) EvaluateWithoutPlans(in Input) []Verdict { return j.remember(j.judge(&in).verdicts) }
+
+// judge decides the alerts of each group and topic.
+func (j *Judge) judge(in *Input) *evaluation {
+	e := j.beginEvaluation(in)
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
 	verdicts := e.blankVerdicts(j.last)
 	for i := range verdicts {
@@ -205,9 +217,11 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 			in.Judged(v, forecasts)
 		}
 	}
+	return e
+}
 
-	j.suggested = e.completePlans(j.suggested)
-	j.incidents = e.followIncidents(j.incidents, j.last)
+// remember returns the verdicts that have something to show, and keeps them for the next report.
+func (j *Judge) remember(verdicts []Verdict) []Verdict {
 	// From == To means that the report has no partition for the verdict.
 	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
 	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)

@@ -105,7 +105,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	safety := in.Judge(r.Topic, lower)
 	// Judge above finds only imminent losses. A rollback must not bring back an alert either, so also work out
 	// the alerts that the groups would have under the old retention.
-	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
+	r.oldVerdicts = r.oldJudge.EvaluateWithoutPlans(verdict.Input{
 		Snapshot: in.Snapshot, Report: lower.Report(), Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
 	alerting := r.groupsWhere((*verdict.Verdict).RetentionAlerts)

@@ -102,16 +102,22 @@ func (fc *forecaster) forecastByBehavior(f *Pair, e *readers.Entry) (held pairst
 // Under forecasts one topic as if it had other retention limits. alsoRequired names groups that count as required beside those of
 // the index, and may be nil.
 func (m *Maker) Under(topic string, limits logs.Limits, index *readers.Index, alsoRequired func(group, topic string) bool, now model.Instant) *TopicReport {
-	r := &TopicReport{At: now, Partitions: map[model.PartitionKey]logs.Outlook{}}
+	parts, entries := m.logs.Topic(topic), 0
+	for _, part := range parts {
+		for range index.On(part) {
+			entries++
+		}
+	}
+	r := &TopicReport{At: now, Pairs: slices.Grow([]Pair(nil), entries), Partitions: make(map[model.PartitionKey]logs.Outlook, len(parts))}
 	fc := &m.forecasters[0]
-	for _, part := range m.logs.Topic(topic) {
+	for _, part := range parts {
 		fc.ResetUnder(part, limits, now)
 		fc.reset(index)
 		for e := range index.On(part) {
-			var f Pair
-			fc.forecastByBehavior(&f, e)
-			fc.settleStatus(&f, e.Required || alsoRequired != nil && alsoRequired(e.Group.Name, topic))
-			r.Pairs = append(r.Pairs, f)
+			r.Pairs = append(r.Pairs, Pair{})
+			f := &r.Pairs[len(r.Pairs)-1]
+			fc.forecastByBehavior(f, e)
+			fc.settleStatus(f, e.Required || alsoRequired != nil && alsoRequired(e.Group.Name, topic))
 		}
 		r.Partitions[part.Key] = fc.Outlook()
 	}
