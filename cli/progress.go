@@ -116,7 +116,7 @@ func (p *progress) polled(poll command.Progress) {
 }
 
 // look polls the cluster as [command.Look] does, and shows each poll in the status line.
-func (s *settings) look(ctx context.Context, config exporter.Config, topics []string) (*command.Cluster, error) {
+func (s *settings) look(ctx context.Context, config exporter.Config, scope command.Scope) (*command.Cluster, error) {
 	defer s.progress.show(awaitingResponse)
-	return command.LookWithProgress(ctx, config.CollectorConfig(), s.clockTolerance, topics, s.progress.polled)
+	return command.LookWithProgress(ctx, config.CollectorConfig(), s.clockTolerance, scope, s.progress.polled)
 }

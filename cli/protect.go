@@ -12,6 +12,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/cli/command"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/app"
@@ -110,7 +111,7 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 	}
 	defer controller.Close()
 
-	cluster, err := s.look(ctx, config, recordedTopics(ctx, controller.Store))
+	cluster, err := s.look(ctx, config, command.Scope{Topics: recordedTopics(ctx, controller.Store)})
 	if err != nil {
 		return err
 	}

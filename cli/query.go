@@ -159,7 +159,7 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 	for _, t := range trials {
 		topics = append(topics, t.Topic)
 	}
-	cluster, err := s.look(ctx, config, topics)
+	cluster, err := s.look(ctx, config, command.Scope{Topics: topics, OnlyTopics: s.command == whatIfCommand})
 	if err != nil {
 		return nil, nil, err
 	}

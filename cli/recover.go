@@ -137,7 +137,7 @@ func (s *settings) openPlans(ctx context.Context, config exporter.Config, group 
 	if err != nil {
 		return nil, err
 	}
-	cluster, err := s.look(ctx, config, nil)
+	cluster, err := s.look(ctx, config, command.Scope{})
 	if err != nil {
 		return nil, err
 	}

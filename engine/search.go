@@ -25,11 +25,13 @@ const Unlimited = math.MaxInt
 // These constants limit how many timestamp lookups a running exporter makes per poll. A round is one lookup per
 // partition. The first polls get more rounds, because a new predictor knows nothing of the logs' timestamps yet.
 const (
-	warmupPolls  = 5      // This many polls after the start form the warm-up, which gets extra lookups.
-	warmupRounds = 16     // A poll in the warm-up may make this many timestamp lookups per partition.
-	steadyRounds = 3      // A poll after the warm-up may make this many timestamp lookups per partition.
-	batchSize    = 10_000 // At most this many timestamp lookups are sent as one batch.
+	warmupPolls  = 5  // This many polls after the start form the warm-up, which gets extra lookups.
+	warmupRounds = 16 // A poll in the warm-up may make this many timestamp lookups per partition.
+	steadyRounds = 3  // A poll after the warm-up may make this many timestamp lookups per partition.
 )
+
+// BatchSize is the most timestamp lookups that are sent as one batch.
+const BatchSize = 10_000
 
 // BackgroundLookups is the mean number of timestamp lookups per poll that a running exporter may spend on partitions
 // where no record is at risk. They cost a few milliseconds of broker time. See [predictor.Config.BackgroundLookups].
@@ -37,14 +39,14 @@ const BackgroundLookups = 200
 
 // ForecastSearch returns a search for the timestamp lookups that make the forecasts more precise, most urgent first.
 func (e *Engine) ForecastSearch(maxBatches int) Search {
-	return Search{Next: func() []model.TimestampLookup { return e.predictor.Lookups(batchSize) }, MaxBatches: maxBatches}
+	return Search{Next: func() []model.TimestampLookup { return e.predictor.Lookups(BatchSize) }, MaxBatches: maxBatches}
 }
 
 // batchesPerPoll returns how many batches of timestamp lookups a running exporter may send in one poll. The first
 // polls, which are the warm-up, get more batches than later ones.
 func batchesPerPoll(earlierPolls int64, partitions int) int {
 	// A round is one lookup for each partition.
-	batchesPerRound := max(1, (partitions+batchSize-1)/batchSize)
+	batchesPerRound := max(1, (partitions+BatchSize-1)/BatchSize)
 	if earlierPolls < warmupPolls {
 		return warmupRounds * batchesPerRound
 	}
@@ -58,7 +60,7 @@ func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
 	batches := batchesPerPoll(earlierPolls, partitions)
 	warmupBatches := batchesPerPoll(0, partitions)
 	catchUp := Search{
-		Next:       func() []model.TimestampLookup { return e.predictor.CatchUp(batchSize) },
+		Next:       func() []model.TimestampLookup { return e.predictor.CatchUp(BatchSize) },
 		MaxBatches: warmupBatches - batches,
 	}
 	return []Search{e.ForecastSearch(batches), catchUp}

@@ -36,17 +36,26 @@ type Cluster struct {
 	alerts *alertconfig.Settings
 	// pollTimeout limits a poll with its lookups. It is the interval of an exporter that waits as long for a slow broker.
 	pollTimeout time.Duration
+	// onlyTopics is nil if all topics need forecasts.
+	onlyTopics map[string]bool
 	// hasPlanned is set once Recovery has used the last poll.
 	hasPlanned bool
 }
 
 // Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics
-// names those that WhatIf will be called for; all their segments are located, whatever their
-// retention.
+// names those that WhatIf will be called for.
 //
 // An unreachable cluster is reported by the queries, not by Look. The caller must close the result.
 func Look(ctx context.Context, config collector.Config, tolerance time.Duration, topics []string) (*Cluster, error) {
-	return LookWithProgress(ctx, config, tolerance, topics, func(Progress) {})
+	return LookWithProgress(ctx, config, tolerance, Scope{Topics: topics}, func(Progress) {})
+}
+
+// Scope says which timestamp lookups a look makes.
+type Scope struct {
+	// Topics have all their segments located, whatever their retention.
+	Topics []string
+	// OnlyTopics spares the brokers the lookups on other topics, whose groups then have no forecasts.
+	OnlyTopics bool
 }
 
 // Progress describes the latest poll of [LookWithProgress].
@@ -57,15 +66,21 @@ type Progress struct {
 }
 
 // LookWithProgress is like [Look], and calls polled after each poll.
-func LookWithProgress(ctx context.Context, config collector.Config, tolerance time.Duration, topics []string, polled func(Progress)) (*Cluster, error) {
+func LookWithProgress(ctx context.Context, config collector.Config, tolerance time.Duration, scope Scope, polled func(Progress)) (*Cluster, error) {
 	config.SizesEvery = time.Millisecond // at every poll, to measure byte rates
 	core, err := app.NewCore(exporter.Config{Cluster: config, PollInterval: pollInterval, ClockTolerance: max(0, tolerance)})
 	if err != nil {
 		return nil, err
 	}
 	c := &Cluster{core: core, alerts: &alertconfig.Settings{}, pollTimeout: max(minPollTimeout, config.SlowBrokerDeadline*3/2)}
+	if scope.OnlyTopics {
+		c.onlyTopics = map[string]bool{}
+		for _, topic := range scope.Topics {
+			c.onlyTopics[topic] = true
+		}
+	}
 	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
-	if err := c.warmUp(ctx, topics, polled); err != nil {
+	if err := c.warmUp(ctx, scope.Topics, polled); err != nil {
 		core.Close()
 		return nil, err
 	}
@@ -103,11 +118,23 @@ func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 		c.core.Predictor = c.core.NewPredictor()
 		c.engine = c.engine.Successor(c.core.Predictor)
 	}
-	searches := []engine.Search{c.engine.ForecastSearch(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
+	searches := c.forecastSearches()
 	for _, topic := range topics {
 		searches = append(searches, c.engine.SegmentSearch(topic))
 	}
 	return c.engine.Step(ctx, engine.Input{Snapshot: snapshot, Searches: searches})
+}
+
+// forecastSearches returns the searches for the forecasts, and for records with future timestamps.
+func (c *Cluster) forecastSearches() []engine.Search {
+	forecasts, scan := c.engine.ForecastSearch(engine.Unlimited), engine.Search{Next: c.core.Predictor.Scan, MaxBatches: maxScans}
+	if c.onlyTopics == nil {
+		return []engine.Search{forecasts, scan}
+	}
+	isOnOtherTopic := func(l model.TimestampLookup) bool { return !c.onlyTopics[l.Key.Topic] }
+	forecasts.Next = func() []model.TimestampLookup { return c.core.Predictor.LookupsOn(c.onlyTopics, engine.BatchSize) }
+	scan.Next = func() []model.TimestampLookup { return slices.DeleteFunc(c.core.Predictor.Scan(), isOnOtherTopic) }
+	return []engine.Search{forecasts, scan}
 }
 
 // awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
@@ -126,7 +153,19 @@ func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
 }
 
 // needsHistory reports whether some pair needs more polls for a forecast.
-func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[forecast.NotEnoughHistory] > 0 }
+func (c *Cluster) needsHistory() bool {
+	last := c.engine.Last()
+	anyLacksHistory := last.Reasons[forecast.NotEnoughHistory] > 0
+	if !anyLacksHistory || c.onlyTopics == nil {
+		return anyLacksHistory
+	}
+	for _, f := range last.Report.Only(func(reader model.ReaderKey) bool { return c.onlyTopics[reader.Topic] }).All() {
+		if f.LacksHistory() {
+			return true
+		}
+	}
+	return false
+}
 
 // SetAlerts sets what later calls of Check and PlanOutage use.
 func (c *Cluster) SetAlerts(settings alertconfig.Settings) { c.alerts = &settings }

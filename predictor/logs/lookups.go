@@ -47,6 +47,11 @@ func (ls *Set) Lookups(max int) []model.TimestampLookup {
 	return byPartition(ls.lookups.appendDeferred(needed, max))
 }
 
+// LookupsOn is like Lookups for only some topics. It leaves out the lookups that Config.BackgroundLookups puts off.
+func (ls *Set) LookupsOn(topics map[string]bool, max int) []model.TimestampLookup {
+	return byPartition(ls.lookups.take(max, func(part *Partition) bool { return topics[part.Key.Topic] }))
+}
+
 // CatchUp returns at most max timestamp lookups, like Lookups, but only for the partitions whose forecasts are
 // waiting for lookups that Config.BackgroundLookups put off. A caller that limits how often it calls Lookups per poll
 // should allow extra calls of CatchUp.

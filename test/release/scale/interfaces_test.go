@@ -16,6 +16,7 @@ import (
 	"runtime"
 	"runtime/pprof"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"text/tabwriter"
@@ -28,6 +29,7 @@ import (
 	"kafka-retention-exporter/exporter/app"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/helpers/tier"
 )
 
 // interfacesVariable passes an interfacesJob to the child process.
@@ -117,10 +119,7 @@ func printCosts(b *testing.B, costs []cost) {
 // commandCosts runs the program's commands without an exporter, by the real clock.
 func commandCosts(b *testing.B, c cluster) (costs []cost) {
 	program := endtoend.Build(b)
-	defer func(virtual int64) { epoch = virtual }(epoch)
-	epoch = time.Now().Unix() - c.onset
-	realClock := func(io.Reader) (int64, error) { return time.Now().Unix(), nil }
-	broker := serveWithClock(b, realClock, func(kmsg.Request, int64) cluster { return c })
+	broker := serveNow(b, c.onset, func(kmsg.Request, int64) cluster { return c })
 	run := func(line string, flags ...string) {
 		var problems bytes.Buffer
 		command := exec.CommandContext(b.Context(), program, append(strings.Fields(line), flags...)...)
@@ -248,7 +247,6 @@ func queryCost(t *testing.T, line string) cost {
 	var answer countingWriter
 	var problems bytes.Buffer
 	var exit int
-	noEnvironment := func(string) (string, bool) { return "", false }
 	cpu := cpuMillisOf(t, line, func() { exit = cli.Run(t.Context(), strings.Fields(line), noEnvironment, &answer, &problems) })
 	if exit == answers.ExitUnsure && answer.bytes == 0 {
 		t.Fatalf("%s: %s", line, &problems)
@@ -264,3 +262,33 @@ func (p inProcess) RoundTrip(request *http.Request) (*http.Response, error) {
 	scrape(p.handler, request.URL.String(), w, "identity")
 	return w.Result(), nil
 }
+
+func TestWhatIfSearchesNoOtherTopic(t *testing.T) {
+	tier.Run(t)
+	c := cluster{layout: defaultConfigs, workload: incident, topics: 100, readers: 1}
+	var lookups atomic.Int64
+	broker := serveNow(t, 0, func(request kmsg.Request, _ int64) cluster {
+		lookups.Add(lookupsIn(request))
+		return c
+	})
+	var out strings.Builder
+	args := []string{"whatif", "--topic=topic-00000", "--set=retention.ms=1h", "--kafka.brokers=" + broker}
+	exit := cli.Run(t.Context(), args, noEnvironment, &out, &out)
+	if exit != answers.ExitRisk || !strings.Contains(out.String(), "1 group would lose records") {
+		t.Errorf("exit code %d:\n%s", exit, &out)
+	}
+	// Each partition needs one lookup for its oldest record. A search takes about 70.
+	if most := int64(3 * c.topics * partitionsPerTopic); lookups.Load() > most {
+		t.Errorf("%d lookups, want at most %d", lookups.Load(), most)
+	}
+}
+
+// serveNow returns the address of a broker that follows the real clock. Its cluster began so many seconds ago.
+func serveNow(tb testing.TB, age int64, current func(request kmsg.Request, now int64) cluster) string {
+	virtual := epoch
+	tb.Cleanup(func() { epoch = virtual })
+	epoch = time.Now().Unix() - age
+	return serveWithClock(tb, func(io.Reader) (int64, error) { return time.Now().Unix(), nil }, current)
+}
+
+func noEnvironment(string) (string, bool) { return "", false }
