@@ -28,7 +28,7 @@ func (k GroupKind) String() string {
 	case KindExternal:
 		return "external"
 	}
-	return "invalid"
+	return "unknown"
 }
 
 // Group is one consumer group.

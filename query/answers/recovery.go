@@ -27,7 +27,7 @@ type Recovery struct {
 
 	// Group is the group's ID.
 	Group string `json:"consumergroup"`
-	// Type is Kafka's type of the group, or `external` for offsets that are stored outside Kafka. It is `invalid` for a group
+	// Type is Kafka's type of the group, or `external` for offsets that are stored outside Kafka. It is `unknown` for a group
 	// that Kafka no longer has, as after its offsets have expired.
 	Type string `json:"type"`
 	// HasMembers is true if the group has members.
