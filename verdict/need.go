@@ -67,31 +67,41 @@ func backlogOf(f *forecast.Pair, o PlannedOffset, skips lossList, now model.Inst
 // topicNeeds returns how much retention each topic in demand needs. A topic is missing if the report has none of its pairs.
 func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 	needs := map[string]topicNeed{}
-	isWanted := func(key model.ReaderKey) bool {
-		_, found := wanted[key.Topic]
-		return found
-	}
-	for _, f := range e.report.Only(isWanted).All() {
-		demand := wanted[f.Key.Topic]
-		need, seen := needs[f.Key.Topic]
+	var pairs []forecast.Pair
+	for reader := range e.report.Readers() {
+		demand, isWanted := wanted[reader.Key.Topic]
+		if !isWanted {
+			continue
+		}
+		pairs = e.report.AppendPairs(pairs[:0], reader.From, reader.To)
+		need, seen := needs[reader.Key.Topic]
 		if !seen {
-			need.limits = limitsOf(f)
+			first := &pairs[0]
+			need.limits = limitsOf(first)
 			need.ageUsed = float64(demand.backlog.age) / float64(max(1, need.limits.Age))
-			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, f.Log.RetentionBytes.Or(math.MaxInt64)))
+			need.sizeUsed = float64(demand.backlog.size) / float64(max(1, first.Log.RetentionBytes.Or(math.MaxInt64)))
 		}
-		need.limits = need.limits.Shortest(limitsOf(f))
-		need.byteRate = max(need.byteRate, estimatedByteRate(f))
-		logAge, logSize := sharesOfLog(f)
-		need.logAge, need.logSize = max(need.logAge, logAge), max(need.logSize, logSize)
-		if e.readers.Of(e.snapshot, f.Key.Group, f.Key.Topic).MustRead(f.Status.Expected()) {
-			age, size := sharesUsed(f, e.now)
-			scale := e.headroomScale(f)
-			need.ageUsed, need.sizeUsed = max(need.ageUsed, scale*age), max(need.sizeUsed, scale*size)
-			need.surgeGrowth = max(need.surgeGrowth, e.surgeGrowth(f))
+		requirement := e.readers.Of(e.snapshot, reader.Key.Group, reader.Key.Topic)
+		for i := range pairs {
+			e.addNeed(&need, &pairs[i], requirement)
 		}
-		needs[f.Key.Topic] = need
+		needs[reader.Key.Topic] = need
 	}
 	return needs
+}
+
+// addNeed makes the need of a topic cover one more pair.
+func (e *evaluation) addNeed(need *topicNeed, f *forecast.Pair, requirement Requirement) {
+	need.limits = need.limits.Shortest(limitsOf(f))
+	need.byteRate = max(need.byteRate, estimatedByteRate(f))
+	logAge, logSize := sharesOfLog(f)
+	need.logAge, need.logSize = max(need.logAge, logAge), max(need.logSize, logSize)
+	if requirement.MustRead(f.Status.Expected()) {
+		age, size := sharesUsed(f, e.now)
+		scale := e.headroomScale(f)
+		need.ageUsed, need.sizeUsed = max(need.ageUsed, scale*age), max(need.sizeUsed, scale*size)
+		need.surgeGrowth = max(need.surgeGrowth, e.surgeGrowth(f))
+	}
 }
 
 // sharesUsed returns the shares of retention.ms and of retention.bytes that a pair's lag takes up.
@@ -149,8 +159,11 @@ func (e *evaluation) headroomScale(f *forecast.Pair) float64 {
 func (e *evaluation) surgeGrowth(f *forecast.Pair) float64 {
 	outlook, _ := e.report.Outlook(f.Key.PartitionKey)
 	surge, surges := outlook.Surge.Get()
+	if !surges {
+		return 0
+	}
 	r, _ := ratesOf([]*forecast.Pair{f})
-	if !surges || r.Read >= r.Written {
+	if r.Read >= r.Written {
 		return 0
 	}
 	return surge.ByteRate.Or(estimatedByteRate(f)) * (1 - r.Read/r.Written)
