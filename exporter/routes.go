@@ -28,12 +28,9 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	if err := CheckTelemetryPath(telemetryPath); err != nil {
 		return nil, fmt.Errorf("check telemetry path: %w", err)
 	}
-	status, err := statuspage.New(statuspage.Config{
+	status := statuspage.New(statuspage.Config{
 		View: r.view, Now: r.now, Logs: r.logsWithoutReaders, Lags: r.lags, MetricsPath: telemetryPath, PollInterval: r.cfg.PollInterval,
 	})
-	if err != nil {
-		return nil, err
-	}
 	encoder, err := metrics.NewEncoder(r.cfg.Metrics.options(), r.pollDuration, extra)
 	if err != nil {
 		return nil, err

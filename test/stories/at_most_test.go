@@ -24,13 +24,10 @@ func TestATimeLeftThatIgnoresRetentionBytesSaysAtMost(t *testing.T) {
 		t.Fatal(err)
 	}
 	current := new(view.Cache).At(view.NewState(0).With(result), view.Freshness{Now: s.Now, MaxAge: engine.MaxAge(s.Poll)})
-	pages, err := statuspage.New(statuspage.Config{
+	pages := statuspage.New(statuspage.Config{
 		View: func() *view.View { return current }, Now: func() model.Instant { return s.Now }, PollInterval: s.Poll.Duration(),
 		Logs: func(string, model.Instant) []forecast.Log { return nil }, Lags: func() *lag.History { return new(lag.History) },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	get := func(serve http.HandlerFunc, target string) string {
 		response := httptest.NewRecorder()
 		serve(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, target, nil))

@@ -41,10 +41,7 @@ func historyOutputs(t *testing.T, name string) (page, markdown, text string) {
 	}
 	current := new(view.Cache).At(view.NewState(0).With(result), view.Freshness{Now: now, MaxAge: 90_000})
 	getView, getNow := func() *view.View { return current }, func() model.Instant { return now }
-	pages, err := statuspage.New(statuspage.Config{View: getView, Now: getNow, Lags: func() *lag.History { return lag.NewHistory(30_000) }, PollInterval: 30 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := statuspage.New(statuspage.Config{View: getView, Now: getNow, Lags: func() *lag.History { return lag.NewHistory(30_000) }, PollInterval: 30 * time.Second})
 	get := func(serve http.HandlerFunc, query string) string {
 		response := httptest.NewRecorder()
 		serve(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/?"+query+url.QueryEscape(view.LabelValue(name)), nil))

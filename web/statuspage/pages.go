@@ -7,7 +7,6 @@ package statuspage
 
 import (
 	"embed"
-	"fmt"
 	"html/template"
 	"io"
 	"net/http"
@@ -48,8 +47,7 @@ type Config struct {
 
 // Pages serves the list and the pages of groups and pairs.
 type Pages struct {
-	cfg       Config
-	templates map[wording.Login]*template.Template
+	cfg Config
 
 	// last has the rows of lastView until that is collected. A strong pointer would keep an old poll in memory.
 	mu       sync.Mutex
@@ -118,17 +116,19 @@ func (p *Pages) forget(collected weak.Pointer[view.View]) {
 	}
 }
 
-// New parses the templates.
-func New(cfg Config) (*Pages, error) {
-	p := &Pages{cfg: cfg, templates: map[wording.Login]*template.Template{}}
-	for _, login := range []wording.Login{wording.NoLogin, wording.NeedsLogin} {
-		t, err := template.New("").Funcs(templateFuncs(login)).ParseFS(templates, "templates/*.html")
-		if err != nil {
-			return nil, fmt.Errorf("parse status pages: %w", err)
-		}
-		p.templates[login] = t
-	}
-	return p, nil
+// New returns the pages.
+func New(cfg Config) *Pages { return &Pages{cfg: cfg} }
+
+// templatesFor parses each set at its first use, because an exporter needs only one of them.
+var templatesFor = map[wording.Login]func() *template.Template{
+	wording.NoLogin:    parsedOnce(wording.NoLogin),
+	wording.NeedsLogin: parsedOnce(wording.NeedsLogin),
+}
+
+func parsedOnce(login wording.Login) func() *template.Template {
+	return sync.OnceValue(func() *template.Template {
+		return template.Must(template.New("").Funcs(templateFuncs(login)).ParseFS(templates, "templates/*.html"))
+	})
 }
 
 // templateFuncs returns the functions of the templates. Commands pass through "withLogin", which adds the login option.
@@ -149,7 +149,7 @@ func templateFuncs(login wording.Login) template.FuncMap {
 
 func (p *Pages) render(w http.ResponseWriter, req *http.Request, login wording.Login, code int, name string, data any) {
 	httpcache.ServeUncached(w, req, code, "text/html; charset=utf-8", func(to io.Writer) error {
-		return p.templates[login].ExecuteTemplate(to, name, data)
+		return templatesFor[login]().ExecuteTemplate(to, name, data)
 	})
 }
 

@@ -45,13 +45,10 @@ func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(ur
 	result := *exportertest.Result(engine.Input{Snapshot: snapshot}, report)
 	result.Protection, result.Raises, result.Undone = poll.Protection, poll.Raises, poll.Undone
 	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
-	pages, err := statuspage.New(statuspage.Config{
+	pages := statuspage.New(statuspage.Config{
 		View: func() *view.View { return v }, Now: func() model.Instant { return polledAt.Add(age) },
 		Logs: func(string, model.Instant) []forecast.Log { return nil }, Lags: func() *lag.History { return lag.NewHistory(30_000) },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	return func(url string) string {
 		req, w := httptest.NewRequest(http.MethodGet, url, nil), httptest.NewRecorder()
 		map[string]http.HandlerFunc{"/": pages.ServeList, "/group": pages.ServeGroup, "/pair": pages.ServePair}[req.URL.Path](w, req)
