@@ -100,6 +100,7 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 	for n := range s.Topics[name].Partitions {
 		key := model.PartitionKey{Topic: name, Partition: n}
 		partition := s.Partitions.Get(key)
+		partition.Key = key // The snapshot may lack the partition.
 		outlook, _ := report.Outlook(key)
 		t.hasGrown = t.hasGrown || outlook.Rose.IsKnown()
 		if outlook.Basis.Has(logs.Offsets) { // Any size that the brokers have given is out of date, or only that of a part.
@@ -111,7 +112,7 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 		for _, d := range b {
 			for _, dir := range d.dirs {
 				if size, isListed := dir.Sizes[key]; isListed {
-					t.replicas = append(t.replicas, replica{LogOf(s, report, key, dir.Broker, size), d})
+					t.replicas = append(t.replicas, replica{logOf(s, &partition, &outlook, report.At, dir.Broker, size), d})
 					unlisted = slices.DeleteFunc(unlisted, func(id model.BrokerID) bool { return id == dir.Broker })
 				}
 			}
@@ -119,7 +120,7 @@ func (b Budget) Topic(s *model.Snapshot, report *forecast.Report, name string, l
 		ofLeader, hasSize := partition.Size.Get()
 		t.hasSizes = t.hasSizes || hasSize
 		for _, id := range unlisted {
-			t.replicas = append(t.replicas, replica{LogOf(s, report, key, id, ofLeader.Bytes), b.fullestOf(id)})
+			t.replicas = append(t.replicas, replica{logOf(s, &partition, &outlook, report.At, id, ofLeader.Bytes), b.fullestOf(id)})
 		}
 	}
 	return t

@@ -28,7 +28,14 @@ type Log struct {
 // LogOf returns a broker's replica of some size, with the leader's config, or with Kafka's defaults if that is unknown.
 func LogOf(s *model.Snapshot, report *forecast.Report, key model.PartitionKey, broker model.BrokerID, size model.Bytes) Log {
 	partition := s.Partitions.Get(key)
+	partition.Key = key // The snapshot may lack the partition.
 	outlook, _ := report.Outlook(key)
+	return logOf(s, &partition, &outlook, report.At, broker, size)
+}
+
+// logOf is LogOf for a caller that has looked up the partition and its outlook for all replicas.
+func logOf(s *model.Snapshot, partition *model.Partition, outlook *logs.Outlook, now model.Instant, broker model.BrokerID, size model.Bytes) Log {
+	key := partition.Key
 	settings, known := s.Topics[key.Topic].Settings[partition.Leader].Get()
 	if !known {
 		settings = model.DefaultSettings()
@@ -36,7 +43,7 @@ func LogOf(s *model.Snapshot, report *forecast.Report, key model.PartitionKey, b
 	l := Log{Key: key, Broker: broker, Settings: settings, Size: size, Delay: outlook.Delay.Or(0)}
 	l.CheckInterval = s.Brokers[broker].CheckInterval(settings.Policy)
 	if oldest, _ := partition.Oldest.Get(); oldest.Found {
-		l.Age, _ = model.RecordAge(oldest.Timestamp, report.At)
+		l.Age, _ = model.RecordAge(oldest.Timestamp, now)
 	}
 	// A follower that is catching up is smaller than its leader, but grows to the same size.
 	ofLeader, _ := partition.Size.Get()
@@ -46,7 +53,7 @@ func LogOf(s *model.Snapshot, report *forecast.Report, key model.PartitionKey, b
 
 // rateOf returns how many bytes the log gets each second. Until a poll has seen records arrive, that is its full size over the
 // age of its oldest record if that is old enough, or else over a retention.ms that is its only limit.
-func (l Log) rateOf(outlook logs.Outlook, size model.Bytes) model.Maybe[float64] {
+func (l Log) rateOf(outlook *logs.Outlook, size model.Bytes) model.Maybe[float64] {
 	if surge, _ := outlook.Surge.Get(); surge.ByteRate.IsKnown() {
 		return surge.ByteRate
 	}
