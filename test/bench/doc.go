@@ -6,7 +6,7 @@
 //	go run ./test/bench -only kafka  # trials by name: kafka takes about 16 minutes, each scene of keep-up 25, idle 8, protect 6
 //	go run ./test/bench -quick       # small clusters and short intervals, to check the benchmark
 //	go run ./test/bench -keep DIR    # also save scrapes, logs and results
-//	go run ./test/bench -write       # also update docs/design/performance.md and README.md
+//	go run ./test/bench -write       # also update the figures in the docs
 //
 // Run it from the root of a clone with its history, on an idle Linux machine with Java and
 // Prometheus. -write merges the new figures into test/bench/results.json and renders the pages from

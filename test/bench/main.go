@@ -67,7 +67,7 @@ func trials() []trial {
 func run(ctx context.Context, args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := flags.String("only", "", "run only the trials whose name matches this regular expression")
-	write := flags.Bool("write", false, "update docs/design/performance.md, README.md and "+resultsFile)
+	write := flags.Bool("write", false, "update the figures in the docs, and "+resultsFile)
 	list := flags.Bool("list", false, "print the names of the trials")
 	quick := flags.Bool("quick", false, "run only small clusters with short intervals, to check the benchmark itself")
 	keep := flags.String("keep", "", "save scrapes, logs and results in this `directory`")

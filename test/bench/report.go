@@ -8,6 +8,7 @@ import (
 
 const (
 	reportFile = "docs/design/performance.md"
+	methodFile = "test/bench/README.md" // has the figures that only a developer needs
 	readmeFile = "README.md"
 )
 
@@ -20,16 +21,16 @@ func (r *results) sections() (all []section) {
 		all = append(all, section{readmeFile, "cost", c.headline()}, section{reportFile, "bench", c.measurements()})
 	}
 	if text := r.keepUpText(); text != "" {
-		all = append(all, section{reportFile, "keep-up", text})
+		all = append(all, section{methodFile, "keep-up", text})
 	}
 	if r.Idle.Summary.Polls > 0 {
 		all = append(all, section{reportFile, "idle", r.Idle.text()})
 	}
 	if r.Protect.Plain.Polls > 1 {
-		all = append(all, section{reportFile, "protect", r.Protect.text()})
+		all = append(all, section{methodFile, "protect", r.Protect.text()})
 	}
 	if r.Predictor.Day != "" {
-		all = append(all, section{reportFile, "predictor", r.Predictor.text()})
+		all = append(all, section{methodFile, "predictor", r.Predictor.text()})
 	}
 	return all
 }
