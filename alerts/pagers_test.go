@@ -44,7 +44,7 @@ func TestTheGuidesPagerShowsThePagesText(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
 	t.Parallel()
 	box := newMailbox(t)
-	local := strings.NewReplacer("receivers:\n", "", "https://hooks.slack.com/services/YOUR-HOOK", "http://"+box.Address+"/slack")
+	local := strings.NewReplacer("receivers:\n", "", "https://slack.example.com/YOUR-HOOK", "http://"+box.Address+"/slack")
 	receiver := local.Replace(endtoend.YAMLExample(t, string(read(t, "../docs/guide/first-day.md")), "receivers"))
 	if !strings.Contains(receiver, box.Address) {
 		t.Fatalf("the receiver would not send to this test:\n%s", receiver)

@@ -58,6 +58,10 @@ func pairProblems(v map[string]float64, states []string, byTopic bool) (violatio
 	if len(states) == 1 && states[0] == "lost" {
 		return append(violations, lostProblems(v, byTopic)...)
 	}
+	// The summary has no state. A group has nothing left to read after retention has deleted its whole backlog.
+	if isLosing := len(states) == 0 && hasLeft && v[left] == 0 && v["lost_records_total"] > 0; isLosing {
+		return violations
+	}
 	return append(violations, caughtUpProblems(v)...)
 }
 
