@@ -62,7 +62,7 @@ TOPIC                   LIMIT         RAISED  OLD       FREES    STATUS
 50 topics (t100, ...): A rollback would still lose records of group \x1b[31maudit.
 
 Use --detail to list everything.
-If a group that is named here need not read, delete it or give it required: false. The status page says more under "Raised retention".
+If a group that is named here need not read, give it required: false. Deleting it helps only if it is not required. The status page says more under "Raised retention".
 Nothing was changed. A rollback deletes the records beyond the old limits. To check all groups in Kafka and restore what is safe, run: ` +
 		program + " rollback " + from + ` --kafka.brokers="$BOOTSTRAP" --all --execute` + "\n"
 	if exit, out, errOut := runCLI(t, "rollback", from); exit != 1 || out != want {

@@ -52,10 +52,17 @@ func (r *record) omissions(p *Poll, lower *forecast.TopicReport, habits readers.
 	add(uncommitted, "whose consumers have committed no offset on this topic", false)
 
 	withoutOffsets := slices.Concat(r.Behind, p.Readers.RememberedOn(p.Snapshot, p.Report, r.Topic))
-	mayReturn := func(group string) bool {
-		return habits.Reader(group).Standing != readers.Deleted || p.Readers.IsRequired(group, r.Topic)
+	var required, others []string
+	for _, group := range withoutOffsets {
+		if p.Readers.IsRequired(group, r.Topic) {
+			required = append(required, group)
+		} else {
+			others = append(others, group)
+		}
 	}
-	add(withoutOffsets, "whose offsets have expired or were deleted", !slices.ContainsFunc(withoutOffsets, mayReturn))
+	mayReturn := func(group string) bool { return habits.Reader(group).Standing != readers.Deleted }
+	add(required, "whose offsets have expired or were deleted, but which the overrides or the policy of protect still require", false)
+	add(others, "whose offsets have expired or were deleted", !slices.ContainsFunc(others, mayReturn))
 	return all
 }
 

@@ -30,8 +30,8 @@ type Raise struct {
 	// KafkaTopic resource. Both are empty unless Safe is set.
 	Command, Strimzi string
 
-	// LeavesOut has the sentences of Message that name the unread records which Safe does not cover. It may be empty.
-	LeavesOut string
+	// Caution names the unread records that Safe does not cover, and says if the command rollback refuses the topic. It may be empty.
+	Caution string
 
 	change string // change is the first sentence of Message, which says what was raised.
 
@@ -42,6 +42,8 @@ type Raise struct {
 	readers      *[]Reader
 }
 
+const commandRefuses = "The command rollback refuses this topic."
+
 // Notice returns the text of the raise's alert, which ends with a colon if there is a Command. rollbackCommand is the
 // dry run of the command rollback.
 func (r Raise) Notice(rollbackCommand string) string {
@@ -50,7 +52,7 @@ func (r Raise) Notice(rollbackCommand string) string {
 	}
 	text := strings.TrimSuffix(r.Message, ":") + "."
 	if r.refusal != "" {
-		return text + " The command rollback refuses this topic. If you accept that risk, run:"
+		return text + " " + commandRefuses + " If you accept that risk, run:"
 	}
 	return text + " Run this and do what it says:\n" + rollbackCommand + "\nOr use Kafka's tool, which checks nothing:"
 }
@@ -225,10 +227,10 @@ func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Requir
 // withRollback returns r with Safe set and with the command that restores the old retention. The message says which
 // records that command deletes, and which unread records were left out in judging it safe.
 func (r Raise) withRollback(plan plan, leftOut []omission) Raise {
-	r.Safe, r.LeavesOut = true, leavesOutText(leftOut)
+	r.Safe, r.Caution = true, leavesOutText(leftOut)
 	text := slices.Concat([]string{r.change, "The old retention is safe again."}, plan.notes)
-	if r.LeavesOut != "" {
-		text = append(text, r.LeavesOut)
+	if r.Caution != "" {
+		text = append(text, r.Caution)
 	}
 	text = append(text,
 		"To keep the raise, do nothing: this notice ends after "+human.Duration(permanentAfterSafe)+".",
@@ -245,7 +247,9 @@ func (r Raise) withRollback(plan plan, leftOut []omission) Raise {
 	if plan.resetsLocalRetention {
 		refusals = append(refusals, "Its local.retention.* must change too, so use the command on the status page.")
 	}
-	r.refusal = strings.Join(refusals, " ")
+	if r.refusal = strings.Join(refusals, " "); r.refusal != "" {
+		r.Caution = strings.TrimSpace(r.Caution + " " + commandRefuses)
+	}
 	return r
 }
 

@@ -186,7 +186,7 @@ func (r RollbackReport) ErrorsToPrint() []error {
 
 func (r RollbackReport) lastLines() (lines []string) {
 	if len(r.with(recovery.Remains)) > 0 {
-		lines = append(lines, "If a group that is named here need not read, delete it or give it required: false. "+
+		lines = append(lines, "If a group that is named here need not read, give it required: false. Deleting it helps only if it is not required. "+
 			`The status page says more under "Raised retention".`)
 	}
 	switch {

@@ -259,7 +259,7 @@ func restoreOf(topics []*topicFacts, rollbackCommand string) *restoreText {
 			continue
 		}
 		restore.Messages = append(restore.Messages, topicNote{t.Topic, strings.TrimSuffix(t.raise.Message, ":") + "."})
-		if caution := t.raise.LeavesOut; caution != "" {
+		if caution := t.raise.Caution; caution != "" {
 			cautioned[caution] = append(cautioned[caution], t.Topic)
 		}
 		commands = append(commands, human.Escape(t.raise.Command))

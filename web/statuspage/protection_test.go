@@ -185,7 +185,7 @@ func TestNoFoldHidesTheRecordsThatARollbackLeavesOut(t *testing.T) {
 	const note = "That leaves out the unread records of group audit."
 	var raises []rollback.Raise
 	for _, topic := range []string{"a", "b", "c", "d"} {
-		raises = append(raises, rollback.Raise{Topic: topic, Safe: true, Message: note, LeavesOut: note, Command: "restore"})
+		raises = append(raises, rollback.Raise{Topic: topic, Safe: true, Message: note, Caution: note, Command: "restore"})
 	}
 	beforeFold, _, _ := strings.Cut(protectionSection(pagesAfter(t, engine.Result{Raises: raises}, 0)("/")), "<details")
 	if !strings.Contains(words(beforeFold), "a, b, c, d: "+note) {
