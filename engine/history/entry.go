@@ -63,6 +63,8 @@ type Entry struct {
 	Owner string            `json:"o,omitempty"`
 	// StillStopped is set if the alerts have ended although the group does not read, as after a raise.
 	StillStopped bool `json:"s,omitempty"`
+	// GroupIsGone is set instead if the poll no longer lists the group, as after its deletion.
+	GroupIsGone bool `json:"g,omitempty"`
 
 	// Limits are the changes on the first of Topics.
 	Limits    []LimitChange `json:"l,omitempty"`

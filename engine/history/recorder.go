@@ -174,7 +174,9 @@ func (r *Recorder) follow(g *group, p *Poll, ended []Firing, sums map[string]map
 		g.followPairs(p, verdicts, &r.pairs, b)
 	}
 	for _, f := range firingOf(ended, g.Group) {
-		*b = append(*b, Entry{Kind: AlertsEnded, At: p.Now, Owner: f.Owner, StillStopped: g.positions.anyIsUnread()})
+		_, isListed := p.Snapshot.Groups[g.Group]
+		stillStopped := isListed && g.positions.anyIsUnread()
+		*b = append(*b, Entry{Kind: AlertsEnded, At: p.Now, Owner: f.Owner, StillStopped: stillStopped, GroupIsGone: !isListed})
 	}
 	g.noteGaps(r.gaps, p.Now, b)
 	if !g.hasAlerts && !g.positions.anyStands() {

@@ -32,6 +32,9 @@ func Of(e *history.Entry) Text {
 	case history.PageEnded:
 		return format("Its page%s ended, and a warning remained: %s.", ownerText(e), alertText(e))
 	case history.AlertsEnded:
+		if e.GroupIsGone {
+			return format("Its alerts%s ended. The group had been deleted or had expired, or the exporter no longer watched it.", ownerText(e))
+		}
 		if e.StillStopped {
 			return format("Its alerts%s ended, although it was still stopped or stalled.", ownerText(e))
 		}

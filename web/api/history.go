@@ -68,6 +68,8 @@ type jsonEntry struct {
 	Owner string `json:"owner,omitempty"`
 	// StillStopped is true if the alerts ended before the group read again.
 	StillStopped bool `json:"still_stopped,omitempty"`
+	// GroupIsGone is true if the exporter no longer found the group when the alerts ended.
+	GroupIsGone bool `json:"group_is_gone,omitempty"`
 	// Limits lists the limits that changed on the first topic.
 	Limits []jsonLimitChange `json:"limits,omitempty"`
 	// ByProtect is true if `protect` made the raise.
@@ -160,7 +162,7 @@ func entryJSON(e *history.Entry) jsonEntry {
 	out := jsonEntry{
 		Kind: e.Kind, At: instantJSON(e.At), OrEarlier: e.OrEarlier, Text: historytext.Of(e).String(),
 		Topics: e.Topics.Count, Names: view.Truncate(e.Topics.Names).Names, Count: e.Count,
-		Alert: e.Alert, Cause: e.Cause, Owner: e.Owner, StillStopped: e.StillStopped, ByProtect: e.ByProtect,
+		Alert: e.Alert, Cause: e.Cause, Owner: e.Owner, StillStopped: e.StillStopped, GroupIsGone: e.GroupIsGone, ByProtect: e.ByProtect,
 	}
 	if e.Until != 0 {
 		out.Until = instantJSON(e.Until)
