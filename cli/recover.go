@@ -18,6 +18,7 @@ import (
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 const recoverCommand = "recover"
@@ -74,9 +75,10 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 		result = execute(ctx, config, plans, options, stdout)
 	}
 
+	needsLogin := plans.last.NeedsLogin
 	report := answers.RecoverReport{
-		Result: result, Group: options.Group, LastPlan: plans.last, ExecuteCommand: s.executeCommand(options.Group), Detail: s.query.detail,
-		RollbackCommand: s.rollbackAfterRecover(options.Group),
+		Result: result, Group: options.Group, LastPlan: plans.last, Detail: s.query.detail,
+		ExecuteCommand: s.executeCommand(options.Group, needsLogin), RollbackCommand: s.rollbackAfterRecover(options.Group, needsLogin),
 	}
 	if err := printReport(report, report.JSON, wantsJSON, stdout, stderr); err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)
@@ -167,13 +169,13 @@ func exporterPlans(from, group string) (*groupPlans, error) {
 var urlPassword = regexp.MustCompile(`^((?:\w+://)?[^:/]*:).*@`)
 
 // executeCommand returns the operator's command line with further flags and --execute.
-func (s *settings) executeCommand(group string, further ...string) string {
-	return commandWith(s.command, group, slices.Concat(s.typedFlags("execute"), further, []string{"--execute"}))
+func (s *settings) executeCommand(group string, needsLogin wording.Login, further ...string) string {
+	return commandWith(s.command, group, slices.Concat(s.typedFlags(needsLogin, "execute"), further, []string{"--execute"}))
 }
 
-// typedFlags returns the operator's flags apart from some, and the brokers if they lack those. A password in a URL is replaced
-// by a placeholder, because the output may be shared.
-func (s *settings) typedFlags(leftOut ...string) (flags []string) {
+// typedFlags returns the operator's flags apart from some, and the brokers and the login if they lack those. A password in a URL is
+// replaced by a placeholder, because the output may be shared.
+func (s *settings) typedFlags(needsLogin wording.Login, leftOut ...string) (flags []string) {
 	for _, a := range s.typed.assignments {
 		name, value := a.flag.Name, a.values[0]
 		if name == "from" || strings.HasSuffix(name, "url") {
@@ -189,6 +191,9 @@ func (s *settings) typedFlags(leftOut ...string) (flags []string) {
 	}
 	if len(s.connection.Brokers) == 0 && s.connection.CommandConfig == "" {
 		flags = append(flags, `--kafka.brokers="$BOOTSTRAP"`)
+	}
+	if needsLogin == wording.NeedsLogin && !s.connection.HasLogin() {
+		flags = append(flags, wording.LoginOption)
 	}
 	return flags
 }

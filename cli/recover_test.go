@@ -14,10 +14,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/advice/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // startLosingGroup starts a cluster on which the group billing is at offset 0 of orders, whose log starts at 20. The
@@ -160,6 +163,27 @@ func TestDryRunPrintsTheWholeCommandForANameLikeAFlag(t *testing.T) {
 	}
 }
 
+func TestDryRunsAddTheLoginThatTheClusterNeeds(t *testing.T) {
+	plan := verdict.GroupPlan{Group: "billing", At: 1000, Expiry: model.Known(model.Forever)}
+	forRecover := answers.NewRecovery(&plan, &model.Snapshot{Started: 1000, Secured: true}, 30_000, 2000)
+	forRecover.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: verdict.OffsetExpired}}
+	restore := rollback.Restore{Topic: "orders"}
+	restore.Limits[0] = rollback.Limit{Raised: true, Present: topicconfig.NewSetting(2000, false), Old: topicconfig.NewSetting(1000, false)}
+	forRollback := answers.NewRollback(recovery.Raises{PollStarted: 1000, Now: 2000, NeedsLogin: true, Restores: []rollback.Restore{restore}})
+	for command, from := range map[string]string{"recover": serveAnswer(t, forRecover), "rollback": serveAnswer(t, forRollback)} {
+		for typed, want := range map[string]string{
+			"--detail":                     `--detail --kafka.brokers="$BOOTSTRAP" --command-config admin.properties --execute`,
+			"--kafka.brokers=b:1":          "--kafka.brokers=b:1 --command-config admin.properties --execute",
+			"--command-config=mine":        "--command-config=mine --execute",
+			"--kafka.sasl.mechanism=PLAIN": `--kafka.sasl.mechanism=PLAIN --kafka.brokers="$BOOTSTRAP" --execute`,
+		} {
+			if _, out, errOut := runCLI(t, command, "billing", from, typed); !strings.HasSuffix(lastLine(out), from+" "+want) {
+				t.Errorf("%s %s prints:\n%s%s", command, typed, out, errOut)
+			}
+		}
+	}
+}
+
 func TestRecoverPrintsTheCauseOfTheLastPlan(t *testing.T) {
 	t.Parallel()
 	c, _ := startLosingGroup(t)
@@ -207,7 +231,7 @@ func TestRecoverArguments(t *testing.T) {
 			t.Errorf("%s: %v", args, err)
 			continue
 		}
-		got := strings.ReplaceAll(s.executeCommand(s.typed.group.Or("")), "'", "")
+		got := strings.ReplaceAll(s.executeCommand(s.typed.group.Or(""), wording.NoLogin), "'", "")
 		if got != start+want || s.recover.execute {
 			t.Errorf("%s: %s, want %s", args, got, want)
 		}

@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/protect/admin"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 const rollbackCommand = "rollback"
@@ -77,7 +78,7 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 	s.printWarnings(stderr)
 
 	wantsJSON := s.query.output == "json"
-	report := answers.RollbackReport{Detail: s.query.detail, ExecuteCommand: s.rollbackExecuteCommand(scope)}
+	report := answers.RollbackReport{Detail: s.query.detail}
 	switch {
 	case !s.rollback.execute:
 		report.RollbackResult = recovery.PreviewRollback(ctx, running.Raises, scope)
@@ -86,6 +87,7 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 	default:
 		report.RollbackResult = executeRollback(ctx, config, running.Raises, scope, stdout)
 	}
+	report.ExecuteCommand = s.rollbackExecuteCommand(scope, wording.Login(report.NeedsLogin))
 
 	if err := printReport(report, report.JSON, wantsJSON, stdout, stderr); err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)
@@ -106,17 +108,17 @@ func executeRollback(ctx context.Context, config exporter.Config, raises recover
 }
 
 // rollbackAfterRecover returns the dry run that follows a run of recover, with the same exporter and connection.
-func (s *settings) rollbackAfterRecover(group string) string {
-	flags := s.typedFlags("execute", "rewind", "auto-offset-reset", "ignore-disk", "detail", "output")
+func (s *settings) rollbackAfterRecover(group string, needsLogin wording.Login) string {
+	flags := s.typedFlags(needsLogin, "execute", "rewind", "auto-offset-reset", "ignore-disk", "detail", "output")
 	if s.query.from == "" {
 		flags = append(flags, `--from="$EXPORTER"`)
 	}
 	return commandWith(rollbackCommand, group, flags)
 }
 
-func (s *settings) rollbackExecuteCommand(scope recovery.Scope) string {
+func (s *settings) rollbackExecuteCommand(scope recovery.Scope, needsLogin wording.Login) string {
 	if selectsNothing := scope.Group == "" && len(scope.Topics) == 0 && !s.rollback.all; selectsNothing {
-		return s.executeCommand("", "--all")
+		return s.executeCommand("", needsLogin, "--all")
 	}
-	return s.executeCommand(scope.Group)
+	return s.executeCommand(scope.Group, needsLogin)
 }

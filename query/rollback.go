@@ -18,7 +18,7 @@ func Rollback(r *engine.Result, now model.Instant, scope recovery.Scope) (answer
 		restores[i].AddExempt(scope.Unjudged, r.Readers())
 	}
 	answer := recovery.Raises{
-		Restores: restores, Part: wording.PartClause(r.Part),
+		Restores: restores, Part: wording.PartClause(r.Part), NeedsLogin: r.Snapshot.Secured,
 		ClusterID: r.Snapshot.ClusterID, PollStarted: r.Snapshot.Started, Now: now, Interval: r.Interval.Duration(),
 		Stale: r.LastPollFailed() || isTooOld(r, now),
 	}

@@ -26,6 +26,11 @@ type Flags struct {
 	CAPasswordFile, KeyPasswordFile string
 }
 
+// HasLogin reports whether the flags name a file of client properties, a SASL mechanism or TLS.
+func (f Flags) HasLogin() bool {
+	return f.CommandConfig != "" || f.SASL.Mechanism != "" || f.TLSEnabled.Or(false)
+}
+
 // Result is what Apply found besides the collector's settings.
 type Result struct {
 	User     string // the SASL user name, if any

@@ -63,6 +63,11 @@ func requestFailed(err error) error { return requestError{err} }
 
 func (e requestError) Unwrap() error { return e.cause }
 
+func (e requestError) isAboutLogin() bool {
+	cause := kafkaconn.CauseOf(e.cause)
+	return cause == kafkaconn.CauseSASL || cause == kafkaconn.CauseTLS
+}
+
 func (e requestError) Error() string {
 	switch cause := kafkaconn.CauseOf(e.cause); cause {
 	case kafkaconn.CauseDeadline, kafkaconn.CauseCanceled:

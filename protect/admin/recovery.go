@@ -35,6 +35,9 @@ func NewRecovery(connector *kafkaconn.Connector) Recovery {
 // ClusterID returns the ID of the cluster, or "" if the brokers report none.
 func (r Recovery) ClusterID(ctx context.Context) (string, error) {
 	m, err := r.metadata(ctx, []string{}) // The empty list asks for no topic.
+	if failed, ok := errors.AsType[requestError](err); ok && failed.isAboutLogin() {
+		return "", fmt.Errorf("%w. Give the login with --command-config, and test it with doctor", err)
+	}
 	return m.clusterID, err
 }
 

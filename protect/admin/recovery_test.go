@@ -156,6 +156,12 @@ func TestRecoveryNamesAMissingACL(t *testing.T) {
 	}
 }
 
+func TestRecoverySaysHowToLogIn(t *testing.T) {
+	k := newFake(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "admin", "secret"))
+	_, err := k.recovery(t).ClusterID(t.Context())
+	wantError(t, err, "Give the login with --command-config")
+}
+
 func TestRecoveryReportsATopicThatIsGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := newVirtualFake(t, kfake.SeedTopics(1, "orders"))

@@ -58,6 +58,8 @@ type Raises struct {
 	Part string
 	// StateTopic is empty unless the exporter runs protect.
 	StateTopic string
+	// NeedsLogin is set if the exporter uses TLS or SASL.
+	NeedsLogin bool
 
 	// These fields are as in an [Answer].
 	ClusterID        string

@@ -14,6 +14,8 @@ type RollbackResult struct {
 	HasReported bool
 	// Part is that of [Raises].
 	Part string
+	// NeedsLogin is that of [Raises], in a dry run.
+	NeedsLogin bool
 	// Topics is sorted by topic.
 	Topics []RestoreOutcome
 	// Errors has each failure once, with the topics that it concerns.
@@ -55,7 +57,7 @@ func PreviewRollback(ctx context.Context, source RaiseSource, scope Scope) (resu
 	if err != nil {
 		return RollbackResult{Errors: []error{err}}
 	}
-	result.Part = raises.Part
+	result.Part, result.NeedsLogin = raises.Part, raises.NeedsLogin
 	for _, restore := range raises.Restores {
 		outcome := RestoreOutcome{Restore: restore, Status: Planned}
 		if outcome.Refusal = scope.refusal(restore); outcome.Refusal != "" {

@@ -24,6 +24,8 @@ type Recovery struct {
 	PollInterval float64 `json:"poll_interval_seconds"`
 	// Stale is true if the last poll has failed, or is too old.
 	Stale bool `json:"stale"`
+	// NeedsLogin is true if the exporter uses TLS or SASL, so that `recover --execute` needs a login too.
+	NeedsLogin wording.Login `json:"needs_login,omitempty"`
 
 	// Group is the group's ID.
 	Group string `json:"consumergroup"`
@@ -224,7 +226,7 @@ type RecoveryGap struct {
 func NewRecovery(p *verdict.GroupPlan, s *model.Snapshot, interval model.Millis, now model.Instant) Recovery {
 	return Recovery{
 		ClusterID: s.ClusterID, PollStarted: at(s.Started), Polled: at(p.At), Now: at(now),
-		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(verdict.StalePoll),
+		PollInterval: interval.Duration().Seconds(), Stale: p.HasGap(verdict.StalePoll), NeedsLogin: wording.Login(s.Secured),
 		Group: p.Group, Type: p.Kind.String(), HasMembers: p.HasMembers, NeverJoined: p.NeverJoined, SeemsAbandoned: p.SeemsAbandoned,
 		Raises: convert(p.Raises, newRecoveryRaise), LeftToProtect: p.LeftToProtect, UnderProtect: p.UnderProtect, NoRoom: p.NoRoom,
 		Offsets: convert(p.Offsets, newRecoveryOffset), ByHand: convert(p.ByHand, newRecoveryOffset), SaveOffsets: p.SaveOffsets,

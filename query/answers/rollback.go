@@ -16,6 +16,7 @@ type Rollback struct {
 	Now          When            `json:"now"`                   // Now is when this answer was made, by the exporter's clock.
 	PollInterval float64         `json:"poll_interval_seconds"` // PollInterval is the time between two polls.
 	Stale        bool            `json:"stale"`                 // Stale is true if the last poll has failed, or is too old.
+	NeedsLogin   bool            `json:"needs_login,omitempty"` // NeedsLogin is true if the exporter uses TLS or SASL.
 	Partial      string          `json:"partial,omitempty"`     // Partial says why the exporter may not know all raises.
 	StateTopic   string          `json:"state_topic,omitempty"` // StateTopic is the state topic, if the exporter runs `protect`.
 	Topics       []RollbackTopic `json:"topics"`                // Topics lists the raised topics.
@@ -72,14 +73,14 @@ type RollbackOffset struct {
 func NewRollback(a recovery.Raises) Rollback {
 	return Rollback{
 		ClusterID: a.ClusterID, PollStarted: at(a.PollStarted), Now: at(a.Now), PollInterval: a.Interval.Seconds(), Stale: a.Stale,
-		Partial: a.Part, StateTopic: a.StateTopic, Topics: convert(a.Restores, newRollbackTopic),
+		NeedsLogin: a.NeedsLogin, Partial: a.Part, StateTopic: a.StateTopic, Topics: convert(a.Restores, newRollbackTopic),
 	}
 }
 
 // Raises reverses NewRollback.
 func (r *Rollback) Raises() recovery.Raises {
 	return recovery.Raises{
-		ClusterID: r.ClusterID, PollStarted: r.PollStarted.Or(0), Now: r.Now.Or(0), Stale: r.Stale,
+		ClusterID: r.ClusterID, PollStarted: r.PollStarted.Or(0), Now: r.Now.Or(0), Stale: r.Stale, NeedsLogin: r.NeedsLogin,
 		Interval: time.Duration(r.PollInterval * float64(time.Second)),
 		Part:     r.Partial, StateTopic: r.StateTopic, Restores: convert(r.Topics, RollbackTopic.restore),
 	}
