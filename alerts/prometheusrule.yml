@@ -449,7 +449,7 @@ spec:
               # The description has everything, for a receiver that shows no other annotation.
               description: |-
                 Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
-                {{- with $labels.topic }} on topic {{ . }}{{ end }}
+                {{- with $labels.topic }}{{ if not (match `^\(several` .) }} on topic {{ . }}{{ end }}{{ end }}
                 {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
                 {{- if and $labels.message (lt $value 1e9) }} Time left: {{ if lt $value 60.0 }}1m or less{{ else -}}
                 {{ humanizeDuration $value | reReplaceAll `^(\d+[dhm])( [1-9]\d*[hm])?.*` "$1$2" }}

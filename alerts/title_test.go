@@ -9,6 +9,31 @@ import (
 	"kafka-retention-exporter/verdict/wording"
 )
 
+func TestTheDescriptionNamesOnlyARealTopic(t *testing.T) {
+	requireTool(t, "promtool", "prometheus")
+	t.Parallel()
+	var tests []map[string]any
+	for topic, subject := range map[string]string{"several": "Group billing on topic several", "(several: RecordsLost, critical)": "Group billing"} {
+		series := fmt.Sprintf(`kafka_retention_verdict_alert{alert="RecordsLost", severity="critical", consumergroup="billing", topic=%q, message="Why."}`, topic)
+		tests = append(tests, map[string]any{
+			"interval": "1m", "input_series": []map[string]string{{"series": series, "values": "Inf"}},
+			"alert_rule_test": []map[string]any{{
+				"eval_time": "0m", "alertname": "KafkaRetentionRecordsLost",
+				"exp_alerts": []map[string]any{{
+					"exp_labels":      map[string]string{"alert": "RecordsLost", "severity": "critical", "consumergroup": "billing", "topic": topic},
+					"exp_annotations": map[string]string{"description": subject + ".\nWhy.\nhttp://localhost:10059/group?name=billing"},
+				}},
+			}},
+		})
+	}
+	for form, o := range forms() {
+		t.Run(form, func(t *testing.T) {
+			rules := withoutAnnotations(t, o, "summary", "title", "text", "link", "status_page", "runbook_url")
+			runRuleTest(t, rules, marshal(t, map[string]any{"tests": tests}))
+		})
+	}
+}
+
 func TestTheRulesMakeATitleAndATextOfTheMessage(t *testing.T) {
 	requireTool(t, "promtool", "prometheus")
 	t.Parallel()
