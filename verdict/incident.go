@@ -114,6 +114,7 @@ func (all Incidents) Replace(v *Verdict, a *Alert) bool {
 
 // Save returns the records of the state file for the incidents.
 func (all Incidents) Save() (records []json.RawMessage) {
+	records = slices.Grow(records, len(all))
 	for i := range all {
 		if record, err := json.Marshal(all[i].incidentState); err == nil {
 			records = append(records, record)
@@ -177,6 +178,7 @@ func (e *evaluation) alertsOnTopics() (all topicAlerts) {
 
 // followIncidents returns the incidents of the report. previous and last are the incidents and the verdicts of the one before.
 func (e *evaluation) followIncidents(previous Incidents, last []Verdict) (incidents Incidents) {
+	incidents = slices.Grow(incidents, len(previous))
 	for rest := e.alertsOnTopics(); len(rest) > 0; {
 		key, count := rest[0].key(), 1
 		for count < len(rest) && rest[count].key() == key {

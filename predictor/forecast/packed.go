@@ -186,8 +186,8 @@ func (p *packedReport) packPairs(pairs []Pair) {
 	p.forecasts = forecasts.finish()
 }
 
-// packedSizes are the bytes that the rows of a packed report take.
-type packedSizes struct{ forecasts, outlooks int }
+// packedSizes has the number of groups in a packed report, and the bytes that its rows take.
+type packedSizes struct{ groups, forecasts, outlooks int }
 
 // packer writes the rows of a packed report.
 type packer struct {
@@ -203,6 +203,7 @@ func newPacker(r *Report, partitions *logs.Order, entries []readers.Entry, last 
 	packed := packedReport{
 		at: r.At, partitions: *partitions, pairs: make([]packedPair, len(entries)), factRows: make([]uint32, count), outlookRows: make([]uint32, count),
 	}
+	packed.groups = make([]packedGroup, 0, last.groups)
 	reader := int32(-1)
 	for i := range entries {
 		e := &entries[i]
@@ -248,5 +249,5 @@ func (w *packer) setOutlook(rank int, o logs.Outlook) {
 func (w *packer) finish() packedSizes {
 	w.report.forecasts = w.forecasts.finish()
 	w.report.outlooks = w.outlooks.Finish()
-	return packedSizes{len(w.report.forecasts), len(w.report.outlooks)}
+	return packedSizes{len(w.report.groups), len(w.report.forecasts), len(w.report.outlooks)}
 }

@@ -460,7 +460,8 @@ func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.I
 // Save returns a checkpoint for each group of which more than the name is known. commits holds each group's last
 // commits. In a checkpoint, Busy is when the group last had members, and Gone is when it expired.
 func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
-	out := slices.Collect(maps.Values(gs.saved))
+	out := make([]checkpoint.Group, 0, len(gs.saved)+len(gs.all))
+	out = slices.AppendSeq(out, maps.Values(gs.saved))
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
 		c.New, c.Uncommitted, c.Former = gs.IsNewConsumer(name), gs.uncommitted[name], gs.former[name]
