@@ -120,7 +120,11 @@ func (a alert) expanded() bool {
 			return false
 		}
 	}
-	return text != "" && strings.Contains(text, a.Labels["consumergroup"]) && strings.Contains(text, a.Labels["topic"])
+	namesTopic := strings.Contains(text, a.Labels["topic"])
+	if strings.HasPrefix(a.Labels["topic"], "(several") {
+		namesTopic = strings.Contains(text, "This concerns ")
+	}
+	return text != "" && strings.Contains(text, a.Labels["consumergroup"]) && namesTopic
 }
 
 // checkCalm requires that no alert is pending or firing.

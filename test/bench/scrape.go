@@ -85,7 +85,8 @@ func (s scrape) missingFrom(other scrape) map[string]int {
 			continue // its labels name the version or the address
 		}
 		for labels := range series {
-			if _, ok := other.samples[name][labels]; !ok {
+			isRemoved := name == "kafka_retention_forecasts_unknown" && labels == `reason="broker_unverified"` // See the changelog.
+			if _, ok := other.samples[name][labels]; !ok && !isRemoved {
 				missing[name]++
 			}
 		}
