@@ -115,6 +115,7 @@ func exampleSidecars(t *testing.T, kafka *kafkatest.Cluster) (pods []*pod) {
 		for _, arg := range sidecar.Args {
 			switch name, _, _ := strings.Cut(arg, "="); name {
 			case "supervise", "--kafka.brokers": // The test starts the process itself, with its own broker's address.
+			case "--web.external-url": // Only Kubernetes can resolve the example's address.
 			case "--log.dirs":
 				p.flags = append(p.flags, name+"="+kafka.Broker(id).LogDir())
 			default:
