@@ -1,5 +1,5 @@
 // Package advice judges topic configs, and not single incidents. It takes a snapshot, the forecasts and the verdicts,
-// and gives the topic findings, the disk forecast and the calculations of check, whatif and plan. Package rollback
+// and gives the topic findings, the disk forecast and the calculations of check, whatif and plan. Package raised
 // decides whether a retention that a person has raised can be lowered again, from the habits of the topic's readers.
 // Advice has no clock, does no I/O, and only suggests changes. Package query/answers renders its results.
 //

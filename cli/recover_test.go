@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
@@ -167,9 +167,9 @@ func TestDryRunsAddTheLoginThatTheClusterNeeds(t *testing.T) {
 	plan := verdict.GroupPlan{Group: "billing", At: 1000, Expiry: model.Known(model.Forever)}
 	forRecover := answers.NewRecovery(&plan, &model.Snapshot{Started: 1000, Secured: true}, 30_000, 2000)
 	forRecover.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: verdict.OffsetExpired}}
-	restore := rollback.Restore{Topic: "orders"}
-	restore.Limits[0] = rollback.Limit{Raised: true, Present: topicconfig.NewSetting(2000, false), Old: topicconfig.NewSetting(1000, false)}
-	forRollback := answers.NewRollback(recovery.Raises{PollStarted: 1000, Now: 2000, NeedsLogin: true, Restores: []rollback.Restore{restore}})
+	restore := raised.Restore{Topic: "orders"}
+	restore.Limits[0] = raised.Limit{Raised: true, Present: topicconfig.NewSetting(2000, false), Old: topicconfig.NewSetting(1000, false)}
+	forRollback := answers.NewRollback(recovery.Raises{PollStarted: 1000, Now: 2000, NeedsLogin: true, Restores: []raised.Restore{restore}})
 	for command, from := range map[string]string{"recover": serveAnswer(t, forRecover), "rollback": serveAnswer(t, forRollback)} {
 		for typed, want := range map[string]string{
 			"--detail":                     `--detail --kafka.brokers="$BOOTSTRAP" --command-config admin.properties --execute`,

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
@@ -36,8 +36,8 @@ func serveRaises(t *testing.T) (from string) {
 	const hour = 3_600_000
 	raises := recovery.Raises{PollStarted: 1000, Now: 2000}
 	for i := range 150 {
-		restore := rollback.Restore{Topic: fmt.Sprintf("t%03d", i), Freed: model.Known[model.Bytes](1 << 20)}
-		restore.Limits[0] = rollback.Limit{Raised: true, Present: topicconfig.NewSetting(9*hour, false), Old: topicconfig.NewSetting(int64(1+i%2)*hour, false)}
+		restore := raised.Restore{Topic: fmt.Sprintf("t%03d", i), Freed: model.Known[model.Bytes](1 << 20)}
+		restore.Limits[0] = raised.Limit{Raised: true, Present: topicconfig.NewSetting(9*hour, false), Old: topicconfig.NewSetting(int64(1+i%2)*hour, false)}
 		if i >= 100 {
 			restore.Refusal = "A rollback would still lose records of group \x1b[31maudit."
 		}

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -47,7 +47,7 @@ type Engine struct {
 	config    Config
 	predictor *lockedPredictor
 	judge     verdict.Judge
-	raises    rollback.Tracker
+	raises    raised.Tracker
 	history   history.Recorder
 	last      atomic.Pointer[Result]
 }
@@ -87,7 +87,7 @@ type Input struct {
 	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.SearchesForPoll].
 	Searches []Search
 	// Protect, if set, lets a [protect.Controller] raise or restore retentions for this poll, and returns its status.
-	Protect func(rollback.Poll) *protect.Status
+	Protect func(raised.Poll) *protect.Status
 }
 
 // Step processes one poll, and publishes and returns the new result. If ctx ends during the timestamp lookups, Step
@@ -133,21 +133,21 @@ func (e *Engine) Last() *Result { return e.last.Load() }
 
 // LastPoll returns the snapshot and forecasts of the latest result, as input for "protect status" and "protect release".
 // The poll's Report is nil if no poll has reached a broker.
-func (e *Engine) LastPoll() rollback.Poll {
+func (e *Engine) LastPoll() raised.Poll {
 	unpublished := *e.Last()
 	return e.pollOf(&unpublished)
 }
 
 // pollOf returns r in the form that the packages protect and rollback use. The poll's Reviser can repeat the forecasts
 // and then overwrites r.Report, so r must not yet be shared with other goroutines.
-func (e *Engine) pollOf(r *Result) rollback.Poll {
-	return rollback.Poll{
+func (e *Engine) pollOf(r *Result) raised.Poll {
+	return raised.Poll{
 		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval,
 		Readers: new(r.Readers()), Reviser: reviser{e, r},
 	}
 }
 
-// reviser implements [rollback.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
+// reviser implements [raised.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
 // yet shared with other goroutines.
 type reviser struct {
 	engine *Engine
@@ -156,7 +156,7 @@ type reviser struct {
 
 // Revise forecasts the same poll again, given which groups must read which topics. It stores the new report in the
 // result and returns it.
-func (v reviser) Revise(known rollback.Requirements) *forecast.Report {
+func (v reviser) Revise(known raised.Requirements) *forecast.Report {
 	v.engine.predictor.Revise(v.engine.rules(known.Readers, known.Offsets), known.Skips)
 	v.result.Report = v.engine.predictor.Report(v.result.Report.At)
 	return v.result.Report
@@ -184,7 +184,7 @@ func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 	r.Settings = settings
 	if r.Report != nil {
 		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
-		reviser{e, r}.Revise(rollback.Requirements{Readers: r.Readers()})
+		reviser{e, r}.Revise(raised.Requirements{Readers: r.Readers()})
 		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
 		r.addFindings()
 	}
@@ -210,7 +210,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 
 // protect runs one step of the protect controller, if there is one, and stores its status in r. It must run before
 // makeVerdicts, which needs that status to judge an extended topic by its original retention.
-func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
+func (e *Engine) protect(r *Result, step func(raised.Poll) *protect.Status) {
 	if step != nil {
 		r.Protection = step(e.pollOf(r))
 	}
@@ -233,7 +233,7 @@ func (e *Engine) makeVerdicts(r *Result) {
 // raise has begun, changed or ended, it sets r.SaveNow, which asks for the state file to be written. It must run before
 // makeVerdicts, so that the first page after a retention was lowered says so.
 func (e *Engine) followRaises(r *Result) {
-	in := rollback.Input{Poll: e.pollOf(r), Habits: r.Habits}
+	in := raised.Input{Poll: e.pollOf(r), Habits: r.Habits}
 	if r.Protection != nil {
 		// Pass on the topics that protect itself has raised, so that they are not mistaken for a person's raises.
 		in.Extended = r.Protection.Originals()

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict/disks"
@@ -12,7 +12,7 @@ import (
 
 // Restores returns the ways back from the raises on some topics that a group reads. An empty group or selection stands for all.
 // Any error but ErrNoPoll means that the exporter does not watch the group or one of the topics.
-func (r *Result) Restores(group string, topics model.Selection) (restores []rollback.Restore, _ error) {
+func (r *Result) Restores(group string, topics model.Selection) (restores []raised.Restore, _ error) {
 	if r.Report == nil {
 		return nil, ErrNoPoll
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine/history"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -59,9 +59,9 @@ type Result struct {
 	// Incidents have the alerts that Prometheus gets in place of those of several verdicts.
 	Incidents verdict.Incidents
 	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
-	Raises []rollback.Raise
+	Raises []raised.Raise
 	// Undone lists the raises that were lowered again although a group needs them, sorted by topic.
-	Undone   []rollback.Undone
+	Undone   []raised.Undone
 	Findings []advice.Finding
 	Volumes  []advice.Volume
 	Totals

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/prometheus/common/expfmt"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/metrics"
@@ -36,7 +36,7 @@ func protectedView(t *testing.T, status *protect.Status, age model.Millis) *view
 		t.Fatal(err)
 	}
 	snap := exportertest.VariedCluster(polledAt)
-	in := engine.Input{Snapshot: snap, Settings: settings, Protect: func(rollback.Poll) *protect.Status { return status }}
+	in := engine.Input{Snapshot: snap, Settings: settings, Protect: func(raised.Poll) *protect.Status { return status }}
 	state := view.NewState(1).After(exportertest.Result(in, exportertest.VariedReport(snap, polledAt)), nil)
 	return new(view.Cache).At(state, view.Freshness{Now: polledAt.Add(age), MaxAge: minute})
 }
@@ -127,7 +127,7 @@ func TestProblemLeavesItsResetToTheStatusPage(t *testing.T) {
 
 func TestRaisedEndsWithItsWholeCommand(t *testing.T) {
 	v := protectedView(t, nil, 0)
-	v.Raises = []rollback.Raise{
+	v.Raises = []raised.Raise{
 		{Topic: "a", Message: "Not yet."},
 		{Topic: "b", Safe: true, Message: "Restore it:", Command: "kafka-configs.sh --alter"},
 		{Topic: "c", Safe: true, Message: "Restore it:", Command: strings.Repeat("x", 990)},
@@ -152,7 +152,7 @@ func TestRepeatedAndOversizedInputGivesValidSeries(t *testing.T) {
 	status.Problems = append(status.Problems,
 		protect.Problem{Reason: protect.StateTopic, Message: "Later."}, protect.Problem{Reason: protect.StateTopic, Critical: true, Message: "Now."})
 	v := protectedView(t, status, 0)
-	v.Raises = []rollback.Raise{{Topic: "orders"}, {Topic: "orders"}}
+	v.Raises = []raised.Raise{{Topic: "orders"}, {Topic: "orders"}}
 	page := encode(t, v, metrics.Options{})
 	exportertest.Has(t, page, "kafka_retention_protect_extensions 2", alertSeries("ProtectFailing", "", "Now.", "", "state_topic", "critical", ""))
 	if got := strings.Count(page, `alert="ProtectFailing"`); got != len(groups)+1 {

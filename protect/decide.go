@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
@@ -13,7 +13,7 @@ import (
 
 // Input is all that a decision depends on.
 type Input struct {
-	rollback.Poll
+	raised.Poll
 	Now    model.Instant
 	Policy *policy.Policy
 	State  State
@@ -95,7 +95,7 @@ type Decision struct {
 	Observations Observations
 	// Safety says whether going back to the original retention would lose records. It applies only while the retention
 	// is raised.
-	Safety rollback.Safety
+	Safety raised.Safety
 
 	// obstacle is why the topic's retention cannot be changed as its groups need. Its Reason is empty if it can be.
 	obstacle Problem

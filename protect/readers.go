@@ -3,7 +3,7 @@ package protect
 import (
 	"slices"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -52,7 +52,7 @@ type position struct {
 
 // readersOf sums up the poll's forecasts into one reader for each group and topic that a rule matches, sorted by group
 // and topic. It leaves out a group without any position on the topic, unless the group is exempt from reading it.
-func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
+func readersOf(p *raised.Poll, rules *policy.Policy) (readers []reader) {
 	var pairs []forecast.Pair
 	for reported := range p.Report.Readers() {
 		r := newReader(p, rules, reported.Key.Group, reported.Key.Topic)
@@ -71,7 +71,7 @@ func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
 
 // newReader begins the summary of one group on one topic, to which addForecast then adds each partition. Its rule is
 // nil unless the policy matches the group and the topic.
-func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) reader {
+func newReader(p *raised.Poll, rules *policy.Policy, group, topic string) reader {
 	r := reader{group: group, topic: topic, fresh: true}
 	if rules.MatchesTopic(topic) {
 		r.rule = rules.RuleFor(group, topic)
@@ -88,7 +88,7 @@ func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) read
 }
 
 // addForecast adds the group's position on one partition, and updates the flags that sum up all its partitions.
-func (r *reader) addForecast(p *rollback.Poll, f *forecast.Pair) {
+func (r *reader) addForecast(p *raised.Poll, f *forecast.Pair) {
 	position, hasPosition := positionOf(f)
 	if !hasPosition {
 		if f.Quality.Reason == model.Known(forecast.ExpiredPosition) {
@@ -148,11 +148,11 @@ func positionOf(f *forecast.Pair) (p position, ok bool) {
 // the offset is in use.
 func isFarBehind(f *forecast.Pair, inUse bool) bool {
 	hasExpiredBacklog := f.ExpiredUnread().Or(0) > 0 && inUse
-	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
+	return raised.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 
 // offsetsUnreadable reports whether a group may have committed offsets that a poll could not read.
-func offsetsUnreadable(p *rollback.Poll, group string) bool {
+func offsetsUnreadable(p *raised.Poll, group string) bool {
 	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != forecast.NoCommit {
 		return true
 	}

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -22,7 +22,7 @@ type Outcome struct {
 // Release restores the original retention of a topic, or of all extended topics if topic is empty. Without force, it
 // skips a topic that may lose records. It returns an Outcome for each requested topic that had a raised retention, or
 // whose entry in the state topic is invalid. An error means that the state topic could not be read or written.
-func (c *Controller) Release(ctx context.Context, p rollback.Poll, topic string, force bool) ([]Outcome, error) {
+func (c *Controller) Release(ctx context.Context, p raised.Poll, topic string, force bool) ([]Outcome, error) {
 	request := &ReleaseRequest{Topic: topic, Force: force}
 	s := c.begin(ctx, p, request, readWrite)
 	if c.journal.readErr != nil {

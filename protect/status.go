@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/protect/policy"
@@ -81,8 +81,8 @@ func (s *Status) Extensions() map[string]verdict.Extension {
 
 // Originals returns, by topic, the original retention settings that protect will restore. Just after a restore, the
 // poll may still show the raised value. The topic is then still in s.extensions, and gets a nil entry.
-func (s *Status) Originals() map[string]rollback.Originals {
-	topics := map[string]rollback.Originals{}
+func (s *Status) Originals() map[string]raised.Originals {
+	topics := map[string]raised.Originals{}
 	for topic := range s.extensions {
 		topics[topic] = nil
 	}
@@ -90,7 +90,7 @@ func (s *Status) Originals() map[string]rollback.Originals {
 		if !t.Extended {
 			continue
 		}
-		topics[t.Topic] = rollback.Originals{}
+		topics[t.Topic] = raised.Originals{}
 		for _, l := range t.Limits {
 			topics[t.Topic][l.Key] = l.Original
 		}

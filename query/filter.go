@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -175,8 +175,8 @@ func (f Filter) Findings(all []advice.Finding) []advice.Finding {
 }
 
 // Raises returns those of the selected topics.
-func (f Filter) Raises(all []rollback.Raise) []rollback.Raise {
-	return keep(all, func(r *rollback.Raise) bool { return f.Selects("", r.Topic) })
+func (f Filter) Raises(all []raised.Raise) []raised.Raise {
+	return keep(all, func(r *raised.Raise) bool { return f.Selects("", r.Topic) })
 }
 
 // keep returns the wanted items in a new slice, which is never nil.

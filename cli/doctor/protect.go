@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/connection/diagnosis"
@@ -32,7 +32,7 @@ type protectCheck struct {
 	to     grantee
 	snap   *model.Snapshot
 	// extended has the settings that protect will restore, by topic.
-	extended map[string]rollback.Originals
+	extended map[string]raised.Originals
 	results  []diagnosis.Result
 }
 
@@ -113,7 +113,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *forecast.Report) 
 	note(diagnosis.Result{Step: diagnosis.Protect, Status: diagnosis.Skipped, Message: "not tested: " + untested})
 
 	controller := protect.Controller{Policy: p.Policy, Cluster: p.client, Store: p.client, Instance: "doctor", Clock: time.Now}
-	p.addExtensions(controller.Inspect(ctx, rollback.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &verdict.Requirements{}}))
+	p.addExtensions(controller.Inspect(ctx, raised.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &verdict.Requirements{}}))
 }
 
 // noForecasts is enough to list the extensions.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/connection/diagnosis"
 	"kafka-retention-exporter/internal/human"
@@ -109,10 +109,10 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 }
 
 // checkRestores asks the brokers whether they would undo some raises.
-func (p *protectCheck) checkRestores(ctx context.Context, raises map[string]rollback.Originals, descriptions map[string]protect.Description, faults *topicFaults) {
-	restores, untested := map[string]rollback.Originals{}, map[string]bool{}
+func (p *protectCheck) checkRestores(ctx context.Context, raises map[string]raised.Originals, descriptions map[string]protect.Description, faults *topicFaults) {
+	restores, untested := map[string]raised.Originals{}, map[string]bool{}
 	for topic, caps := range raises {
-		restores[topic] = rollback.Originals{}
+		restores[topic] = raised.Originals{}
 		for key := range caps {
 			present := firstReplica(descriptions[topic])[key].Setting
 			original, raised := p.extended[topic][key]

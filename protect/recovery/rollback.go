@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
@@ -132,13 +132,13 @@ func (r *rollbackRun) restoreAll(ctx context.Context) error {
 			return err
 		}
 		waited := r.Clock.Now().Sub(began).Duration()
-		if len(r.open) == 0 || waited >= rollback.ProofWait.Duration() {
+		if len(r.open) == 0 || waited >= raised.ProofWait.Duration() {
 			r.open = nil // Each has its refusal.
 			return nil
 		}
 		if round == 0 {
 			r.report(fmt.Sprintf("Waiting up to %s for the groups of %s. %s",
-				human.Words(rollback.ProofWait), human.Count(len(r.open), "topic"), r.outcomes[r.open[0]].Refusal))
+				human.Words(raised.ProofWait), human.Count(len(r.open), "topic"), r.outcomes[r.open[0]].Refusal))
 		}
 		if err := sleep(ctx, r.Clock, min(max(waited/4, shortestCommitPause), longestCommitPause)); err != nil {
 			return err

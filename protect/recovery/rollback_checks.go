@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
@@ -38,14 +38,14 @@ func (s Scope) ask(ctx context.Context, source RaiseSource) (Raises, error) {
 }
 
 // isValid reports whether a restore changes a limit, and sets no value that Kafka would take for unlimited.
-func isValid(restore rollback.Restore) bool {
-	isRaised := func(l rollback.Limit) bool { return l.Raised }
-	setsUnlimited := func(l rollback.Limit) bool { return l.Raised && !l.Old.Inherited() && l.Old.Value < 0 }
+func isValid(restore raised.Restore) bool {
+	isRaised := func(l raised.Limit) bool { return l.Raised }
+	setsUnlimited := func(l raised.Limit) bool { return l.Raised && !l.Old.Inherited() && l.Old.Value < 0 }
 	return slices.ContainsFunc(restore.Limits[:], isRaised) && !slices.ContainsFunc(restore.Limits[:], setsUnlimited)
 }
 
 // refusal checks the exporter's answer.
-func (s Scope) refusal(restore rollback.Restore) string {
+func (s Scope) refusal(restore raised.Restore) string {
 	if restore.Refusal == "" && restore.ChangedLater && !slices.Contains(s.Topics, restore.Topic) {
 		return "Its limits were changed again while no group was at risk, so someone may want to keep them. To restore it, name it with --topic."
 	}
@@ -53,7 +53,7 @@ func (s Scope) refusal(restore rollback.Restore) string {
 }
 
 // oldSettings returns what a restore writes.
-func oldSettings(restore rollback.Restore) map[topicconfig.Key]topicconfig.Setting {
+func oldSettings(restore raised.Restore) map[topicconfig.Key]topicconfig.Setting {
 	settings := map[topicconfig.Key]topicconfig.Setting{}
 	for i, key := range topicconfig.Keys() {
 		if limit := restore.Limits[i]; limit.Raised {
@@ -64,7 +64,7 @@ func oldSettings(restore rollback.Restore) map[topicconfig.Key]topicconfig.Setti
 }
 
 // isRestored reports whether all replicas have the old limits.
-func isRestored(restore rollback.Restore, present TopicSettings) bool {
+func isRestored(restore raised.Restore, present TopicSettings) bool {
 	for key, old := range oldSettings(restore) {
 		differs := func(replica map[topicconfig.Key]protect.Config) bool { return !replica[key].Same(old) }
 		if slices.ContainsFunc(present.Replicas, differs) {
@@ -75,7 +75,7 @@ func isRestored(restore rollback.Restore, present TopicSettings) bool {
 }
 
 // checkSettings compares the topic in Kafka with the one that the exporter has judged. It fails if it needs a default that is unknown.
-func checkSettings(restore rollback.Restore, present TopicSettings) (refusal string, _ error) {
+func checkSettings(restore raised.Restore, present TopicSettings) (refusal string, _ error) {
 	idsAreKnown := restore.TopicID != model.TopicID{} && present.ID != model.TopicID{}
 	if idsAreKnown && restore.TopicID != present.ID || restore.Partitions != present.Partitions {
 		return "The topic was created again, or has got partitions, since the exporter's poll." + runAgain, nil
@@ -138,7 +138,7 @@ func indexGroups(groups []Group) groupIndex {
 }
 
 // unjudged returns the groups, among some, that the exporter has not judged on the topic.
-func unjudged(groups []string, restore rollback.Restore) []string {
+func unjudged(groups []string, restore raised.Restore) []string {
 	judged := map[string]bool{}
 	for _, reader := range restore.Readers {
 		judged[reader.Group] = true
@@ -148,7 +148,7 @@ func unjudged(groups []string, restore rollback.Restore) []string {
 
 // checkGroups compares the groups in Kafka with those that the exporter has judged. firstLogs are from the start of the command.
 // mayPass is set for a refusal that a commit or the end of a rebalance can lift.
-func checkGroups(restore rollback.Restore, groups groupIndex, firstLogs map[model.PartitionKey]Log) (refusal string, mayPass bool) {
+func checkGroups(restore raised.Restore, groups groupIndex, firstLogs map[model.PartitionKey]Log) (refusal string, mayPass bool) {
 	if names := unjudged(groups.byTopic[restore.Topic], restore); len(names) > 0 {
 		return "Kafka has offsets or members of " + groupList(names) + " on it, which the exporter has not judged. " +
 			"Its filters or its ACLs may hide a group.", false
@@ -180,8 +180,8 @@ func checkGroups(restore rollback.Restore, groups groupIndex, firstLogs map[mode
 }
 
 // hasMovedBack reports whether a group in Kafka is behind the offsets that the exporter has judged, or has lost one.
-func hasMovedBack(topic string, reader rollback.Reader, group *Group) bool {
-	return slices.ContainsFunc(reader.Positions, func(p rollback.Position) bool {
+func hasMovedBack(topic string, reader raised.Reader, group *Group) bool {
+	return slices.ContainsFunc(reader.Positions, func(p raised.Position) bool {
 		judged, wasCommitted := p.Committed.Get()
 		present, isCommitted := group.Offsets[model.PartitionKey{Topic: topic, Partition: p.Partition}]
 		return wasCommitted && (!isCommitted || present < judged)
@@ -189,8 +189,8 @@ func hasMovedBack(topic string, reader rollback.Reader, group *Group) bool {
 }
 
 // stillReads reports whether a group's commits have the proof that each of its partitions needs.
-func stillReads(topic string, reader rollback.Reader, group *Group, firstLogs map[model.PartitionKey]Log) bool {
-	judged := map[int32]rollback.Position{}
+func stillReads(topic string, reader raised.Reader, group *Group, firstLogs map[model.PartitionKey]Log) bool {
+	judged := map[int32]raised.Position{}
 	for _, p := range reader.Positions {
 		judged[p.Partition] = p
 	}
@@ -198,11 +198,11 @@ func stillReads(topic string, reader rollback.Reader, group *Group, firstLogs ma
 	isProven := func(key model.PartitionKey) bool {
 		p, log := judged[key.Partition], firstLogs[key]
 		present, isCommitted := group.Offsets[key]
-		if isNewCommit := isCommitted && !p.Committed.IsKnown(); p.Proof == rollback.NoProof && !isNewCommit {
+		if isNewCommit := isCommitted && !p.Committed.IsKnown(); p.Proof == raised.NoProof && !isNewCommit {
 			return true
 		}
 		unread := log.End - max(present, log.Start)
-		hasAdvanced := p.Proof == rollback.Advances && present > p.Committed.Or(present)
+		hasAdvanced := p.Proof == raised.Advances && present > p.Committed.Or(present)
 		return !hasStopped && (unread <= 0 || verdict.MayBeMarker(model.Known(unread)) || hasAdvanced)
 	}
 	for _, p := range reader.Positions {

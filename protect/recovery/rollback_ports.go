@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -53,7 +53,7 @@ type RaiseSource func(context.Context, Scope) (Raises, error)
 
 // Raises has the ways back from some raises, and the poll that has judged them.
 type Raises struct {
-	Restores []rollback.Restore
+	Restores []raised.Restore
 	// Part says in a clause why the exporter may not know all raises, or is empty.
 	Part string
 	// StateTopic is empty unless the exporter runs protect.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 )
 
 // RollbackResult says what a rollback has done, or what a preview would do. Its texts contain names that are not escaped.
@@ -24,7 +24,7 @@ type RollbackResult struct {
 
 // RestoreOutcome says what has become of one raise. Its Refusal is set for the status Remains.
 type RestoreOutcome struct {
-	rollback.Restore
+	raised.Restore
 	Status Status
 	Err    error // Err is set for Failed and Unclear.
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -18,7 +18,7 @@ import (
 type raisedWorld struct {
 	now model.Instant
 	// These are what the exporter says. edit changes each answer.
-	restore rollback.Restore
+	restore raised.Restore
 	edit    func(*Raises)
 	// These are what Kafka has.
 	clusterID  string
@@ -42,11 +42,11 @@ func newRaisedWorld() *raisedWorld {
 	unlimited := topicconfig.NewSetting(topicconfig.Unlimited, true)
 	return &raisedWorld{
 		now: model.Instant(1000 * hour), clusterID: "here", settings: TopicSettings{ID: model.TopicID{1}, Partitions: 1},
-		restore: rollback.Restore{
+		restore: raised.Restore{
 			Topic: "orders", TopicID: model.TopicID{1}, Partitions: 1,
-			Limits: [...]rollback.Limit{{Raised: true, Present: own(9 * hour), Old: own(hour)}, {Present: unlimited, Old: unlimited}},
-			Readers: []rollback.Reader{{
-				Group: "billing", HasMembers: true, Positions: []rollback.Position{{Committed: model.Known[model.Offset](900), Proof: rollback.ReachesEnd}},
+			Limits: [...]raised.Limit{{Raised: true, Present: own(9 * hour), Old: own(hour)}, {Present: unlimited, Old: unlimited}},
+			Readers: []raised.Reader{{
+				Group: "billing", HasMembers: true, Positions: []raised.Position{{Committed: model.Known[model.Offset](900), Proof: raised.ReachesEnd}},
 			}},
 		},
 		limits: map[topicconfig.Key]protect.Config{
@@ -69,7 +69,7 @@ func (w *raisedWorld) Sleep(_ context.Context, d time.Duration) error {
 func (w *raisedWorld) raises(context.Context, Scope) (Raises, error) {
 	now := w.now.Add(-exporterSkew)
 	answer := Raises{
-		Restores: []rollback.Restore{w.restore}, ClusterID: "here", Interval: pollInterval,
+		Restores: []raised.Restore{w.restore}, ClusterID: "here", Interval: pollInterval,
 		Now: now, PollStarted: now - now%model.Instant(model.MillisOf(pollInterval)),
 	}
 	if w.edit != nil {
@@ -120,7 +120,7 @@ func (w *raisedWorld) run(t *testing.T, scope Scope) (result RollbackResult, tex
 	return result, text
 }
 
-func (w *raisedWorld) position() *rollback.Position { return &w.restore.Readers[0].Positions[0] }
+func (w *raisedWorld) position() *raised.Position { return &w.restore.Readers[0].Positions[0] }
 
 func (w *raisedWorld) inheritedBefore() {
 	w.restore.Limits[0].Old = topicconfig.NewSetting(int64(hour), true)
@@ -132,8 +132,8 @@ func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
 		"an inherited limit":       (*raisedWorld).inheritedBefore,
 		"with unreadable defaults": func(w *raisedWorld) { w.settings.DefaultsErr = ErrDenied },
 		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0] = logEnd - 1 },
-		"behind and advancing":     func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 901, rollback.Advances },
-		"a job on schedule":        func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 900, rollback.NoProof },
+		"behind and advancing":     func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 901, raised.Advances },
+		"a job on schedule":        func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 900, raised.NoProof },
 		"beside an exempt group": func(w *raisedWorld) {
 			w.groups[0].Offsets[orders0], w.restore.Readers[0].Unchecked = 0, true
 		},
@@ -163,7 +163,7 @@ func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
 
 func TestRollbackWritesNothingWithoutProof(t *testing.T) {
 	answers := func(edit func(*Raises)) func(*raisedWorld) { return func(w *raisedWorld) { w.edit = edit } }
-	commits := func(offset model.Offset, proof rollback.Proof) func(*raisedWorld) {
+	commits := func(offset model.Offset, proof raised.Proof) func(*raisedWorld) {
 		return func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = offset, proof }
 	}
 	adds := func(g Group) func(*raisedWorld) { return func(w *raisedWorld) { w.groups = append(w.groups, g) } }
@@ -203,16 +203,16 @@ func TestRollbackWritesNothingWithoutProof(t *testing.T) {
 		"an unjudged offset":  {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), ExitRemaining, "group audit"},
 		"an unjudged member":  {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), ExitRemaining, "group audit"},
 		"a group that joins":  {adds(Group{Name: "audit", TopicsUnknown: true}), ExitRemaining, "members of group audit"},
-		"a rewind":            {commits(899, rollback.Advances), ExitRemaining, "moved back"},
-		"a rewound job":       {commits(899, rollback.NoProof), ExitRemaining, "moved back"},
+		"a rewind":            {commits(899, raised.Advances), ExitRemaining, "moved back"},
+		"a rewound job":       {commits(899, raised.NoProof), ExitRemaining, "moved back"},
 		"a deleted group":     {func(w *raisedWorld) { w.groups = nil }, ExitRemaining, "is gone"},
-		"a stall":             {commits(900, rollback.Advances), ExitRemaining, "No commit has shown"},
-		"a slow group":        {commits(950, rollback.ReachesEnd), ExitRemaining, "No commit has shown"},
+		"a stall":             {commits(900, raised.Advances), ExitRemaining, "No commit has shown"},
+		"a slow group":        {commits(950, raised.ReachesEnd), ExitRemaining, "No commit has shown"},
 		"an unknown proof":    {commits(950, "other"), ExitRemaining, "No commit has shown"},
 		"a stop":              {func(w *raisedWorld) { w.groups[0].HasMembers = false }, ExitRemaining, "No commit has shown"},
 		"an early first commit": {
 			func(w *raisedWorld) {
-				commits(5, rollback.NoProof)(w)
+				commits(5, raised.NoProof)(w)
 				w.position().Committed = model.Maybe[model.Offset]{}
 			}, ExitRemaining, "No commit has shown",
 		},

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -130,7 +130,7 @@ func (c CheckStream) WithGroupsWithoutOffsets(count int) CheckStream {
 }
 
 // WithRaises adds raises, which do not change the exit code.
-func (c CheckStream) WithRaises(raises []rollback.Raise) CheckStream {
+func (c CheckStream) WithRaises(raises []raised.Raise) CheckStream {
 	c.rest.Raises = Raises(raises)
 	return c
 }

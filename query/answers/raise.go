@@ -1,7 +1,7 @@
 package answers
 
 import (
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -16,7 +16,7 @@ type Raise struct {
 }
 
 // Raises converts raises to their JSON form. The result is never nil.
-func Raises(raises []rollback.Raise) []Raise {
+func Raises(raises []raised.Raise) []Raise {
 	out := []Raise{}
 	for _, r := range raises {
 		out = append(out, Raise{r.Topic, r.Safe, r.Message, r.Command, r.Strimzi})

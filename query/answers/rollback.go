@@ -3,7 +3,7 @@ package answers
 import (
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -22,7 +22,7 @@ type Rollback struct {
 	Topics       []RollbackTopic `json:"topics"`                // Topics lists the raised topics.
 }
 
-// RollbackTopic is a [rollback.Restore].
+// RollbackTopic is a [raised.Restore].
 type RollbackTopic struct {
 	RollbackChange
 	TopicID      model.TopicID   `json:"topic_id,omitzero"`       // TopicID is Kafka's ID of the topic, if the brokers report one.
@@ -41,7 +41,7 @@ type RollbackChange struct {
 	Freed Number        `json:"freed_bytes"`     // Freed estimates the disk space that the rollback frees on all replicas.
 }
 
-// RollbackLimit is a [rollback.Limit].
+// RollbackLimit is a [raised.Limit].
 type RollbackLimit struct {
 	Raised           bool  `json:"raised"`            // Raised is true if this limit was raised.
 	Present          int64 `json:"present"`           // Present is the present value, where -1 is unlimited.
@@ -50,7 +50,7 @@ type RollbackLimit struct {
 	OldInherited     bool  `json:"old_inherited"`     // OldInherited is true if the old value is the brokers' default.
 }
 
-// RollbackGroup is a [rollback.Reader].
+// RollbackGroup is a [raised.Reader].
 type RollbackGroup struct {
 	Group      string           `json:"consumergroup"`       // Group is the group's ID.
 	Unchecked  bool             `json:"unchecked,omitempty"` // Unchecked is true if the group need not read the topic, or has external offsets.
@@ -58,7 +58,7 @@ type RollbackGroup struct {
 	Offsets    []RollbackOffset `json:"offsets"`             // Offsets has its offset on each partition.
 }
 
-// RollbackOffset is a [rollback.Position].
+// RollbackOffset is a [raised.Position].
 type RollbackOffset struct {
 	// Partition is the partition's number.
 	Partition int32 `json:"partition"`
@@ -66,7 +66,7 @@ type RollbackOffset struct {
 	Committed Number `json:"committed"`
 	// Proof is the commit that would show that the group still reads. With `reaches_end`, it must commit up to where the log ended
 	// when `rollback` began. With `advances`, any later commit will do, and with `none` it needs no commit.
-	Proof rollback.Proof `json:"proof"`
+	Proof raised.Proof `json:"proof"`
 }
 
 // NewRollback converts an answer to its JSON form.
@@ -86,18 +86,18 @@ func (r *Rollback) Raises() recovery.Raises {
 	}
 }
 
-func newRollbackChange(r rollback.Restore) RollbackChange {
-	limit := func(l rollback.Limit) RollbackLimit {
+func newRollbackChange(r raised.Restore) RollbackChange {
+	limit := func(l raised.Limit) RollbackLimit {
 		return RollbackLimit{l.Raised, l.Present.Value, l.Present.Inherited(), l.Old.Value, l.Old.Inherited()}
 	}
 	return RollbackChange{r.Topic, limit(r.Limits[0]), limit(r.Limits[1]), number(r.Freed)}
 }
 
-func newRollbackTopic(r rollback.Restore) RollbackTopic {
-	offset := func(p rollback.Position) RollbackOffset {
+func newRollbackTopic(r raised.Restore) RollbackTopic {
+	offset := func(p raised.Position) RollbackOffset {
 		return RollbackOffset{p.Partition, number(p.Committed), p.Proof}
 	}
-	group := func(g rollback.Reader) RollbackGroup {
+	group := func(g raised.Reader) RollbackGroup {
 		return RollbackGroup{g.Group, g.Unchecked, g.HasMembers, convert(g.Positions, offset)}
 	}
 	return RollbackTopic{
@@ -106,26 +106,26 @@ func newRollbackTopic(r rollback.Restore) RollbackTopic {
 	}
 }
 
-func (t RollbackTopic) restore() rollback.Restore {
-	position := func(o RollbackOffset) rollback.Position {
+func (t RollbackTopic) restore() raised.Restore {
+	position := func(o RollbackOffset) raised.Position {
 		committed := model.MaybeOf(model.Offset(o.Committed.Or(0)), o.Committed.IsKnown())
-		return rollback.Position{Partition: o.Partition, Committed: committed, Proof: o.Proof}
+		return raised.Position{Partition: o.Partition, Committed: committed, Proof: o.Proof}
 	}
-	reader := func(g RollbackGroup) rollback.Reader {
-		return rollback.Reader{Group: g.Group, Unchecked: g.Unchecked, HasMembers: g.HasMembers, Positions: convert(g.Offsets, position)}
+	reader := func(g RollbackGroup) raised.Reader {
+		return raised.Reader{Group: g.Group, Unchecked: g.Unchecked, HasMembers: g.HasMembers, Positions: convert(g.Offsets, position)}
 	}
 	if !t.Restorable && t.Refusal == "" {
 		t.Refusal = "The exporter does not call a rollback safe."
 	}
-	return rollback.Restore{
-		Topic: t.Topic, TopicID: t.TopicID, Partitions: t.Partitions, Limits: [...]rollback.Limit{t.Age.limit(), t.Size.limit()},
+	return raised.Restore{
+		Topic: t.Topic, TopicID: t.TopicID, Partitions: t.Partitions, Limits: [...]raised.Limit{t.Age.limit(), t.Size.limit()},
 		Freed:   model.MaybeOf(model.Bytes(t.Freed.Or(0)), t.Freed.IsKnown()),
 		Refusal: t.Refusal, ChangedLater: t.ChangedLater, Readers: convert(t.Groups, reader),
 	}
 }
 
-func (l RollbackLimit) limit() rollback.Limit {
-	return rollback.Limit{
+func (l RollbackLimit) limit() raised.Limit {
+	return raised.Limit{
 		Raised: l.Raised, Present: topicconfig.NewSetting(l.Present, l.PresentInherited), Old: topicconfig.NewSetting(l.Old, l.OldInherited),
 	}
 }

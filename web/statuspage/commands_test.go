@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -86,7 +86,7 @@ func TestCommandsOfRaisesAndProtectLogIn(t *testing.T) {
 	const tool = "kafka-configs" + toServer
 	get := pagesAfter(t, engine.Result{
 		Snapshot: &model.Snapshot{Secured: true},
-		Raises:   []rollback.Raise{{Topic: "orders", Safe: true, Command: tool + " rollback"}},
+		Raises:   []raised.Raise{{Topic: "orders", Safe: true, Command: tool + " rollback"}},
 		Protection: &protect.Status{StateKnown: true, Problems: []protect.Problem{
 			{Reason: protect.StateTopic, Message: "Create it: " + tool + " sentence"},
 			{Topic: "orders", Reason: protect.OffsetsExpired, Message: "Reset it.", Command: tool + " step"},

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -102,10 +102,10 @@ func TestPartialPlanCallsNoStartSafe(t *testing.T) {
 }
 
 func TestOneBlockRestoresAllTopicsThatAreSafe(t *testing.T) {
-	var raises []rollback.Raise
+	var raises []raised.Raise
 	var want []string
 	for i := range 200 {
-		raise := rollback.Raise{Topic: fmt.Sprintf("t%03d", i), Message: "It would lose records."}
+		raise := raised.Raise{Topic: fmt.Sprintf("t%03d", i), Message: "It would lose records."}
 		if i%4 > 0 {
 			raise.Safe, raise.Message, raise.Command = true, "The rollback deletes old records:", "restore "+raise.Topic
 			want = append(want, raise.Command)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
@@ -51,7 +51,7 @@ type raisedTopic struct {
 	Problems         []protectProblem
 	MoreProblems     int
 	Note             string
-	Raise            *rollback.Raise
+	Raise            *raised.Raise
 }
 
 // protectProblem folds the problems that differ only in their group.
@@ -88,7 +88,7 @@ type topicFacts struct {
 	protect.TopicStatus
 	problems []protect.Problem
 	severity verdict.Severity // the highest of the problems
-	raise    *rollback.Raise
+	raise    *raised.Raise
 }
 
 // rank orders by the need to act. It is 0 for a topic that has only a note.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/engine/view"
 	"kafka-retention-exporter/model"
@@ -165,7 +165,7 @@ func TestUnknownStateIsNotShownAsNoExtension(t *testing.T) {
 }
 
 func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
-	get := pagesAfter(t, engine.Result{Raises: []rollback.Raise{
+	get := pagesAfter(t, engine.Result{Raises: []raised.Raise{
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)
@@ -183,9 +183,9 @@ func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
 
 func TestNoFoldHidesTheRecordsThatARollbackLeavesOut(t *testing.T) {
 	const note = "That leaves out the unread records of group audit."
-	var raises []rollback.Raise
+	var raises []raised.Raise
 	for _, topic := range []string{"a", "b", "c", "d"} {
-		raises = append(raises, rollback.Raise{Topic: topic, Safe: true, Message: note, Caution: note, Command: "restore"})
+		raises = append(raises, raised.Raise{Topic: topic, Safe: true, Message: note, Caution: note, Command: "restore"})
 	}
 	beforeFold, _, _ := strings.Cut(protectionSection(pagesAfter(t, engine.Result{Raises: raises}, 0)("/")), "<details")
 	if !strings.Contains(words(beforeFold), "a, b, c, d: "+note) {
@@ -194,7 +194,7 @@ func TestNoFoldHidesTheRecordsThatARollbackLeavesOut(t *testing.T) {
 }
 
 func TestAnUndoneRaiseStaysInTheSection(t *testing.T) {
-	get := pagesAfter(t, engine.Result{Undone: []rollback.Undone{{Topic: "orders", At: 1_800_000_000_000}}}, 0)
+	get := pagesAfter(t, engine.Result{Undone: []raised.Undone{{Topic: "orders", At: 1_800_000_000_000}}}, 0)
 	const want = "Raised retention The raise of orders was undone at 2027-01-15 08:00 UTC, so make it where the topic is defined, as in Strimzi or Terraform."
 	for _, url := range []string{"/", billingPage} {
 		if got := words(protectionSection(get(url))); got != want {
@@ -204,11 +204,11 @@ func TestAnUndoneRaiseStaysInTheSection(t *testing.T) {
 }
 
 func TestTheLabelOfARollbackAgreesWithItsMessage(t *testing.T) {
-	for want, raise := range map[string]rollback.Raise{
+	for want, raise := range map[string]raised.Raise{
 		"Rollback safe so far It would lose none now.":                      {Topic: "orders", Settling: true, Message: "It would lose none now."},
-		"Rollback unknown Whether a rollback would lose records is unknown": rollback.Raise{Topic: "orders"}.Outdated(),
+		"Rollback unknown Whether a rollback would lose records is unknown": raised.Raise{Topic: "orders"}.Outdated(),
 	} {
-		says(t, pagesAfter(t, engine.Result{Raises: []rollback.Raise{raise}}, 0)("/"), 1, want)
+		says(t, pagesAfter(t, engine.Result{Raises: []raised.Raise{raise}}, 0)("/"), 1, want)
 	}
 }
 
@@ -235,7 +235,7 @@ func TestProtectionEscapesNamesAndMessages(t *testing.T) {
 	extended := extension(markup, markup)
 	extended.Note = markup + "!"
 	poll := protecting([]protect.Problem{{Topic: markup, Group: markup, Message: markup + "?"}}, extended, protect.TopicStatus{Topic: "a" + markup, Note: markup})
-	poll.Protection.StateErr, poll.Raises = markup, []rollback.Raise{{Topic: markup, Safe: true, Message: markup, Command: markup, Strimzi: markup}}
+	poll.Protection.StateErr, poll.Raises = markup, []raised.Raise{{Topic: markup, Safe: true, Message: markup, Command: markup, Strimzi: markup}}
 	page := pagesAfter(t, poll, 0)("/")
 	if strings.Contains(page, "<img") || strings.Contains(page, "\u202e") || strings.Contains(page, "\xff") {
 		t.Errorf("unescaped text:\n%s", page)

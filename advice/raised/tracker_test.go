@@ -1,4 +1,4 @@
-package rollback_test
+package raised_test
 
 import (
 	"encoding/json"
@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/losses"
@@ -343,18 +343,18 @@ func TestAValueOfProtect(t *testing.T) {
 	extend := func(c *cluster) {
 		c.setAge(15*hour - 1)
 		original := topicconfig.Setting{Value: int64(10 * hour), Source: model.SourceDefault}
-		c.input.Extended = map[string]rollback.Originals{"orders": {topicconfig.RetentionMs: original}}
+		c.input.Extended = map[string]raised.Originals{"orders": {topicconfig.RetentionMs: original}}
 	}
 	t.Run("is no raise", func(t *testing.T) {
 		c := atRisk(t)
 		extend(c)
 		c.wantNone()
 		c.restart()
-		c.input = rollback.Input{ExtendedUnknown: true}
+		c.input = raised.Input{ExtendedUnknown: true}
 		c.wantNone()
-		c.input = rollback.Input{Extended: map[string]rollback.Originals{"orders": {}}} // restored after the snapshot
+		c.input = raised.Input{Extended: map[string]raised.Originals{"orders": {}}} // restored after the snapshot
 		c.wantNone()
-		c.input, c.settings[0] = rollback.Input{}, newCluster(t).settings[0] // a follower is late
+		c.input, c.settings[0] = raised.Input{}, newCluster(t).settings[0] // a follower is late
 		c.wantNone()
 		c.inheritAge(10 * hour)
 		c.wantNone()
@@ -371,7 +371,7 @@ func TestAValueOfProtect(t *testing.T) {
 		c := atRisk(t)
 		c.setAge(11 * hour)
 		c.want("")
-		c.input.Extended = map[string]rollback.Originals{"orders": {topicconfig.RetentionMs: topicconfig.Setting{Value: int64(11 * hour), Source: model.SourceTopic}}}
+		c.input.Extended = map[string]raised.Originals{"orders": {topicconfig.RetentionMs: topicconfig.Setting{Value: int64(11 * hour), Source: model.SourceTopic}}}
 		c.setAge(16 * hour)
 		c.wantNone()
 		c.input.Extended = nil
@@ -387,7 +387,7 @@ func BenchmarkCalmCluster(b *testing.B) {
 	for i := range 1000 {
 		s.Topics[strings.Repeat("t", i%50)+string(rune('A'+i/50))] = s.Topics["orders"]
 	}
-	in := rollback.Input{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &verdict.Requirements{}, Interval: minute}
+	in := raised.Input{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &verdict.Requirements{}, Interval: minute}
 	b.ReportAllocs()
 	for b.Loop() {
 		c.tracker.Update(&in)
@@ -419,7 +419,7 @@ func TestANeededRaiseThatIsUndoneIsReported(t *testing.T) {
 			c.run(30 * minute)
 			undo(c)
 			c.poll()
-			want := []rollback.Undone{{Topic: "orders", At: c.now}}
+			want := []raised.Undone{{Topic: "orders", At: c.now}}
 			c.run(20 * minute)
 			c.restart()
 			if c.poll(); !slices.Equal(c.tracker.Undone(), want) {

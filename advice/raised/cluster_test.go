@@ -1,11 +1,11 @@
-package rollback_test
+package raised_test
 
 import (
 	"maps"
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/advice/rollback"
+	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
@@ -33,14 +33,14 @@ type cluster struct {
 	settings [2]model.Settings // by broker; the first leads
 	stopped  map[string]model.Offset
 	edit     func(*model.Snapshot)
-	input    rollback.Input // the settings, and the fields about protect
+	input    raised.Input // the settings, and the fields about protect
 	readers  verdict.Requirements
 
 	predictor *predictor.Predictor
-	tracker   rollback.Tracker
+	tracker   raised.Tracker
 	judge     verdict.Judge
 	verdicts  []verdict.Verdict
-	raises    []rollback.Raise
+	raises    []raised.Raise
 	changes   int
 }
 
@@ -135,7 +135,7 @@ func (c *cluster) poll() {
 		c.predictor.Learn(answers)
 	}
 	in := c.input
-	in.Poll = rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &c.readers, Interval: c.interval}
+	in.Poll = raised.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &c.readers, Interval: c.interval}
 	var changed bool
 	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
 	if c.raises, changed = c.tracker.Update(&in); changed {
@@ -153,7 +153,7 @@ func (c *cluster) run(d model.Millis) {
 // restart keeps only what the tracker saves.
 func (c *cluster) restart() {
 	saved := c.tracker.Save()
-	c.tracker, c.verdicts, c.predictor = rollback.Tracker{}, nil, predictor.New(predictor.Config{Poll: c.interval})
+	c.tracker, c.verdicts, c.predictor = raised.Tracker{}, nil, predictor.New(predictor.Config{Poll: c.interval})
 	c.tracker.Restore(saved)
 }
 

@@ -1,6 +1,6 @@
-// Package rollback remembers the topics whose retention a person has raised, and decides whether a raised retention can
+// Package raised remembers the topics whose retention a person has raised, and decides whether a raised retention can
 // be lowered again without a loss. It has no clock and does no I/O.
-package rollback
+package raised
 
 import (
 	"slices"

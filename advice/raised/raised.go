@@ -1,4 +1,4 @@
-package rollback
+package raised
 
 import (
 	"iter"

@@ -1,4 +1,4 @@
-package rollback
+package raised
 
 // A rollback counts as safe once no group is close to a loss under the old retention. This file finds the unread records that
 // such an answer leaves out. The notice names them, and the command rollback refuses because of them.

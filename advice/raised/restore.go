@@ -1,4 +1,4 @@
-package rollback
+package raised
 
 // This file has what the command rollback must know of a raise to check it against Kafka.
 

@@ -1,4 +1,4 @@
-package rollback
+package raised
 
 // This file says why the past lags of a group hold up a rollback.
 
