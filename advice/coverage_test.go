@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/model"
 )
 
@@ -24,14 +25,14 @@ func TestPartialCoverageIsReported(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			whatIf := advice.Blind(c.s, healthy().report(), "t")
 			plan := advice.Plan(c.s, healthy().report(), model.Select("t"), model.Known(1000.0), nil, noon).Unsure
-			for _, unsure := range [][]string{advice.LeftToOthers(c.s, ""), whatIf, plan} {
+			for _, unsure := range [][]string{visibility.LeftToOthers(c.s, ""), whatIf, plan} {
 				if got := strings.Join(unsure, "; "); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 					t.Errorf("got %q, want %q", got, c.want)
 				}
 			}
 		})
 	}
-	if got := advice.LeftToOthers(sidecar, "other"); len(got) > 0 {
+	if got := visibility.LeftToOthers(sidecar, "other"); len(got) > 0 {
 		t.Errorf("another topic: %q", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/test/helpers/reporttest"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 const (
@@ -107,7 +108,7 @@ func (c *cluster) findings() []advice.Finding {
 func habitsAfterPoll(before habits.History, s *model.Snapshot, report *forecast.Report) habits.History {
 	update := before.Update(s, report, 30*second)
 	new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report, Judged: update.Add})
-	return update.Finish(func(string, string) (byDefault verdict.Requirement) { return byDefault })
+	return update.Finish(func(string, string) (byDefault unread.Requirement) { return byDefault })
 }
 
 func TestHealthyClusterHasNoFindings(t *testing.T) {

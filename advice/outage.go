@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice/readers"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -48,7 +49,7 @@ func PlanOutage(q OutageQuestion, s *model.Snapshot, report *forecast.Report, no
 	if s == nil || report == nil {
 		return OutagePlan{Unsure: []string{"there is no current poll of the cluster"}}
 	}
-	out.Unsure = slices.Concat(anyLeftToOthers(s, q.Topics), Unlisted(s), ignoredExternalOffsets(s), unreadableGroups(report))
+	out.Unsure = slices.Concat(anyLeftToOthers(s, q.Topics), visibility.Unlisted(s), visibility.IgnoredExternalOffsets(s), unreadableGroups(report))
 	seesAllGroups := len(out.Unsure)+len(s.GroupsUnwatched)+len(s.GroupsHidden) == 0
 	pairs, dirs := pairsByTopic(q.Pairs), logDirsOf(s)
 	var expiring []string

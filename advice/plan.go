@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
@@ -98,10 +99,10 @@ func unknownTopics(s *model.Snapshot, topics []string) (out []string) {
 // anyLeftToOthers returns the distinct results of LeftToOthers for the selected topics.
 func anyLeftToOthers(s *model.Snapshot, topics model.Selection) (out []string) {
 	if len(topics) == 0 {
-		return LeftToOthers(s, "")
+		return visibility.LeftToOthers(s, "")
 	}
 	for _, topic := range topics {
-		out = append(out, LeftToOthers(s, topic)...)
+		out = append(out, visibility.LeftToOthers(s, topic)...)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/model"
 )
 
@@ -35,7 +36,7 @@ func TestInvisibleGroupsAndTopicsAreReported(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := healthy().snapshot()
 			c.mutate(s)
-			for want, got := range map[string][]string{"check: " + c.check: advice.Untold(s), "whatif: " + c.whatIf: advice.Blind(s, healthy().report(), "t")} {
+			for want, got := range map[string][]string{"check: " + c.check: visibility.Untold(s), "whatif: " + c.whatIf: advice.Blind(s, healthy().report(), "t")} {
 				who, want, _ := strings.Cut(want, ": ")
 				if text := strings.Join(got, "; "); (text == "") != (want == "") || !strings.Contains(text, want) {
 					t.Errorf("%s says %q, want %q", who, text, want)

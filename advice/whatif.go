@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice/readers"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -96,7 +97,7 @@ func (q Question) inputCaveats(logs []forecast.Log) []string {
 // Blind returns the reasons why WhatIf may miss a loss on a topic: parts covered by other
 // exporters, unlisted or unreadable groups, and unverified brokers. UnknownOffsets has the others.
 func Blind(s *model.Snapshot, report *forecast.Report, topic string) []string {
-	return slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic), unreadableGroups(report))
+	return slices.Concat(visibility.LeftToOthers(s, topic), visibility.Unlisted(s), visibility.IgnoredExternalOffsets(s), unverifiedLeaders(s, topic), unreadableGroups(report))
 }
 
 // UnknownOffsets returns a reason for each pair whose committed offset cannot be relied on.

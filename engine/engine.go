@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Config connects an Engine to a predictor, a cluster and a clock.
@@ -163,7 +164,7 @@ func (v reviser) Revise(known raised.Requirements) *forecast.Report {
 }
 
 // rules returns what the predictor must know about the groups. lastOffsets are those that protect has saved.
-func (e *Engine) rules(readers verdict.Requirements, lastOffsets []predictor.LastOffset) predictor.Rules {
+func (e *Engine) rules(readers unread.Requirements, lastOffsets []predictor.LastOffset) predictor.Rules {
 	rules := predictor.Rules{
 		IsRequired:       readers.IsRequired,
 		IsExempt:         readers.IsExempt,

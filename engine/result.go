@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Result is what is known after a poll. It is never modified, so any number of readers may share it.
@@ -85,8 +86,8 @@ func (r *Result) copyForPoll(in Input) *Result {
 }
 
 // Readers returns the rules for which group must read which topic, from the alert settings and protect's status.
-func (r *Result) Readers() verdict.Requirements {
-	return verdict.Requirements{Settings: r.Settings, Protected: r.Protection.Protects}
+func (r *Result) Readers() unread.Requirements {
+	return unread.Requirements{Settings: r.Settings, Protected: r.Protection.Protects}
 }
 
 // addProblems replaces r's snapshot by a copy that has more problems.

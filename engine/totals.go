@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. They are
@@ -56,7 +57,7 @@ func (u *totalsUpdate) add(v *verdict.Verdict, pairs []forecast.Pair) {
 
 func (u *totalsUpdate) finish() Totals {
 	readers := u.result.Readers()
-	u.next.Habits = u.habits.Finish(func(group, topic string) verdict.Requirement { return readers.Of(u.result.Snapshot, group, topic) })
+	u.next.Habits = u.habits.Finish(func(group, topic string) unread.Requirement { return readers.Of(u.result.Snapshot, group, topic) })
 	u.next.Lags = u.next.Habits.CountedLags()
 	u.result.deleteTopicsOfIncidents(u.next.Lags)
 	return u.next

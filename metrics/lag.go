@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // These metrics have what the status page shows for a group on a topic, whether or not it has an alert.
@@ -55,7 +56,7 @@ func addStanding(out sampleSet, v *view.View, one *verdict.Verdict) {
 		addMemberLags(out, v, one, subject)
 	}
 	var required string
-	if one.Requirement != verdict.ByEvidence {
+	if one.Requirement != unread.ByEvidence {
 		required = strconv.FormatBool(one.Requirement.Required())
 	}
 	if owner := v.Owner(one.Group, one.Topic); owner != "" || required != "" {

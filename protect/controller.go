@@ -13,8 +13,8 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 const (
@@ -179,7 +179,7 @@ func (s *step) readAndDecide(ctx context.Context) {
 	s.in.Now = s.now()
 	s.in.State = state
 	// Readers says which group must read which topic. The policy and the state topic add to the operator's settings.
-	s.in.Readers = &verdict.Requirements{
+	s.in.Readers = &unread.Requirements{
 		Settings:  s.in.Readers.Settings,
 		Protected: func(group, topic string) bool { return state.protects(s.Policy, group, topic) },
 	}

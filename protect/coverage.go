@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Coverage is one line of the coverage report. It says whether protect would prevent a loss for a rule of the policy,
@@ -78,7 +79,7 @@ func newCoverage(s *step) coverage {
 		r := &s.in.readers[i]
 		hasReader[r.key()] = true
 		switch {
-		case r.requirement == verdict.ExemptByOverrides:
+		case r.requirement == unread.ExemptByOverrides:
 			c.matched = append(c.matched, judgedReader{
 				group: r.group, topic: r.topic, rule: r.rule,
 				whyNot: "The overrides file sets required: false for the group.",

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // A group counts as recovered once its lag takes up less than recoveredBelowShare of the topic's original retention.
@@ -99,7 +100,7 @@ func (t *topic) restoreDeletedNothing(group string) bool {
 	return len(pairs) > 0 && !slices.ContainsFunc(pairs, func(f forecast.Pair) bool {
 		isTooEarly := t.in.Now.Sub(restoredAt) <= 2*f.Log.CheckInterval.Or(0)
 		hasLost := verdict.IsBelowLogStart(&f) || f.Losses.Last.Or(0) >= restoredAt
-		return isTooEarly || hasLost || verdict.Reads(&f) && !t.in.Fresh(&f)
+		return isTooEarly || hasLost || unread.Reads(&f) && !t.in.Fresh(&f)
 	})
 }
 
@@ -152,7 +153,7 @@ func (t *topic) groupRecovered(pairs []forecast.Pair) bool {
 	for i := range pairs {
 		f := &pairs[i]
 		// A partition counts only if the group is expected to read it.
-		if !verdict.Reads(f) {
+		if !unread.Reads(f) {
 			continue
 		}
 		// An expired offset with no record after it is not behind. Used is the share of the retention that the lag

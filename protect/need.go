@@ -9,8 +9,8 @@ import (
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // need describes a group that matches a rule and could lose records so soon that the topic's retention should be
@@ -95,7 +95,7 @@ func (t *topic) staysBeyondCaps(group string, fixed topicconfig.Key) bool {
 		expectsNoLoss := f.NextLoss(report.Partitions[f.Key.PartitionKey], report.At).At == forecast.Never()
 		isSafe := expectsNoLoss && f.Backlog.Used.Or(1) < nearlyAllShare
 		isFarBehind := raised.UsedHalfOfRetention(&f).Or(true)
-		return verdict.Reads(&f) && isFarBehind && !isSafe && deletingLimit(&f) == fixed
+		return unread.Reads(&f) && isFarBehind && !isSafe && deletingLimit(&f) == fixed
 	})
 }
 
@@ -132,7 +132,7 @@ func (t *topic) assessPartitions(blank need, firstIndex int, pairs []forecast.Pa
 		index := firstIndex + i
 		underOriginal := &pairs[i]
 		underPresent := &presentReport.Pairs[index]
-		if !verdict.Reads(underOriginal) || !isFarBehind(underOriginal, !underOriginal.Position.LooksUnused) {
+		if !unread.Reads(underOriginal) || !isFarBehind(underOriginal, !underOriginal.Position.LooksUnused) {
 			continue
 		}
 		earliestLoss, hasEarliestLoss := earliestLossOf(presentReport, underPresent).Get()

@@ -8,15 +8,15 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/protect/policy"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // reader sums up one poll's forecasts for one group on one topic, where a rule of the policy matches both.
 type reader struct {
 	group, topic string
 	rule         *policy.Rule
-	requirement  verdict.Requirement
+	requirement  unread.Requirement
 	positions    []position
 	// deletesFirst has the limits that would delete the group's next unread record on some partition.
 	deletesFirst []topicconfig.Key
@@ -105,7 +105,7 @@ func (r *reader) addForecast(p *raised.Poll, f *forecast.Pair) {
 	r.expectedToRead = r.expectedToRead || required || !f.Status.Retired()
 	inUse := required || !f.Position.LooksUnused
 	r.inUse = r.inUse || inUse
-	mustRead := verdict.Reads(f) || countsAsStopped
+	mustRead := unread.Reads(f) || countsAsStopped
 	r.atRisk = r.atRisk || mustRead && isFarBehind(f, inUse)
 	r.fresh = r.fresh && p.Fresh(f)
 	if key := deletingLimit(f); mustRead && !slices.Contains(r.deletesFirst, key) {

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -288,7 +289,7 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	until := r.record.End
 	for _, f := range pairsOf(forecasts, group) {
 		// A partition counts only if the group is expected to read it and is not below the log start already.
-		if !verdict.Reads(&f) || f.State == model.Known(forecast.Lost) {
+		if !unread.Reads(&f) || f.State == model.Known(forecast.Lost) {
 			continue
 		}
 		loss, known := f.NextLoss(forecasts.Partitions[f.Key.PartitionKey], forecasts.At).At.Get()

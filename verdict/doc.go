@@ -7,7 +7,7 @@
 // A pair is one group on one partition. An alert pages if its severity is critical. [Judge.Evaluate] is the entry
 // point, and decide.go has the order of the steps. Each step is a type that reads the group's situation:
 //
-//   - A riskFinder lists the risks of each pair as conditions. required.go and exemptions.go say which pairs count.
+//   - A riskFinder lists the risks of each pair as conditions. Package unread and exemptions.go say which pairs count.
 //   - The thresholds give a condition its severity. size.go has those for retention.bytes.
 //   - The pager decides whether a condition pages, from the operator's word, an open page (ending.go) and doubtTable.
 //   - The lifecycle decides when an alert starts and ends. keep.go says whether it stays while an input is missing.

@@ -38,7 +38,7 @@ func (rf *riskFinder) markOpenPage() {
 			open = rf.keepUrgent(f, OffsetsExpired) // A partition that has not raised the page needs the same cure.
 		case !raisedPage:
 			continue
-		case isOutOfRange(f):
+		case f.IsOutOfRange():
 			open = rf.keepOutOfRange(f)
 		case f.Status == forecast.StatusRemainder:
 			open = rf.conditionOf(f, Retention)
@@ -130,17 +130,4 @@ func IsBelowLogStart(f *forecast.Pair) bool {
 	mustReadWithoutOffset := f.HasUncommittedBacklog() || f.Position.FirstUnread.IsKnown() && f.Position.HasExpired()
 	backlogWasDeleted := mustReadWithoutOffset && f.Position.FirstUnread.Or(0) < f.Log.Start.Or(0)
 	return f.Status.Expected() && (f.State == model.Known(forecast.Lost) || backlogWasDeleted)
-}
-
-// isOutOfRange reports whether a consumer that starts would apply auto.offset.reset, because its committed offset is below
-// the log start. That is so even if the deleted offsets were only transaction markers.
-func isOutOfRange(f *forecast.Pair) bool {
-	if f.State == model.Known(forecast.Lost) {
-		return true
-	}
-	committed, known := f.Position.Committed().Get()
-	// Unreadable means that the offset was last fetched before the deletion.
-	isCurrent := known && f.Lag().IsKnown() && f.Quality.Reason != model.Known(forecast.Unreadable)
-	hasOwnOffsets := f.Standing.GroupKind == model.KindShare || f.Standing.GroupKind == model.KindExternal
-	return isCurrent && !hasOwnOffsets && committed < f.Log.Start.Or(0)
 }

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/remembered"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // UnknownPartition is the reason label of ForecastMissing for a partition that an external offset source lists and the
@@ -84,7 +85,7 @@ type evaluation struct {
 	report   *forecast.Report
 	settings alertconfig.Settings
 	part     model.Part
-	readers  Requirements
+	readers  unread.Requirements
 	now      model.Instant // now is the time of the report.
 	started  model.Instant // started is the time of the first report since the exporter started.
 	poll     model.Millis
@@ -266,7 +267,7 @@ func newEvaluation(in *Input) *evaluation {
 		report:     in.Report,
 		settings:   in.Settings,
 		part:       in.Part,
-		readers:    Requirements{Settings: in.Settings, Protected: in.Protected},
+		readers:    unread.Requirements{Settings: in.Settings, Protected: in.Protected},
 		now:        in.Report.At,
 		poll:       in.Poll,
 		maxAge:     in.MaxAge,

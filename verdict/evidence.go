@@ -97,7 +97,7 @@ func (d *diagnosis) evidence(c *condition, a state) Evidence {
 
 // standsAtDeletedOffset reports whether a group has stopped below the log start, or at an offset of a deleted topic.
 func standsAtDeletedOffset(f *forecast.Pair) bool {
-	return isOutOfRange(f) && f.Status != forecast.StatusActive || f.Quality.Reason == model.Known(forecast.Recreated)
+	return f.IsOutOfRange() && f.Status != forecast.StatusActive || f.Quality.Reason == model.Known(forecast.Recreated)
 }
 
 // notePartitions adds the partitions of some pairs to e, with their members, unless those are all that the group reads.

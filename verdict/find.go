@@ -38,7 +38,7 @@ func (rf *riskFinder) findConditions() {
 // addConditions adds a condition to rf.conditions for each risk of one partition.
 func (rf *riskFinder) addConditions(f *forecast.Pair) {
 	assessment := f.Assess(rf.now)
-	if f.Quality.Reason == model.Known(forecast.SingleOffsetGap) && hasStoppedOutOfRange(f) {
+	if f.Quality.Reason == model.Known(forecast.SingleOffsetGap) && f.HasStoppedOutOfRange() {
 		// Whether or not the deleted offset was a record, the group is at risk like any other below the log start.
 		assessment = forecast.Assessment{Deadline: model.Known(rf.now), Deleted: true}
 	}

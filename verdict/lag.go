@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Lag is the age of the oldest unread record on the worst of some partitions. The zero value covers no partition.
@@ -40,7 +41,7 @@ const (
 func LagOf(v *Verdict) Lag { return v.lag }
 
 // PairLag returns the lag on one partition.
-func PairLag(f *forecast.Pair, requirement Requirement) Lag {
+func PairLag(f *forecast.Pair, requirement unread.Requirement) Lag {
 	if hasNoPosition(f) {
 		return Lag{}
 	}
@@ -100,7 +101,7 @@ func (l Lag) Backlog() model.Millis {
 func (l Lag) IsBehind(poll model.Millis) bool { return l.Backlog() > threshold.NoisePolls*poll }
 
 // lagOn returns the lag on all of a group's partitions of a topic, without a trend.
-func (e *evaluation) lagOn(pairs []forecast.Pair, requirement Requirement) (lag Lag) {
+func (e *evaluation) lagOn(pairs []forecast.Pair, requirement unread.Requirement) (lag Lag) {
 	var hasUndated, isCarried bool
 	for i := range pairs {
 		f := &pairs[i]

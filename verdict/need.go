@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // topicNeed sums up how much retention the groups that must read a topic need.
@@ -91,7 +92,7 @@ func (e *evaluation) topicNeeds(wanted demands) map[string]topicNeed {
 }
 
 // addNeed makes the need of a topic cover one more pair.
-func (e *evaluation) addNeed(need *topicNeed, f *forecast.Pair, requirement Requirement) {
+func (e *evaluation) addNeed(need *topicNeed, f *forecast.Pair, requirement unread.Requirement) {
 	need.limits = need.limits.Shortest(limitsOf(f))
 	need.byteRate = max(need.byteRate, estimatedByteRate(f))
 	logAge, logSize := sharesOfLog(f)

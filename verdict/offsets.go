@@ -26,7 +26,7 @@ func (e *evaluation) offsetOf(f *forecast.Pair, isLosing bool) PlannedOffset {
 	case !f.Position.IsCommitted():
 	case f.Position.BeforeOvershoot.IsKnown():
 		o.Reason, o.Target = OffsetOvershot, max(start, f.Position.BeforeOvershoot.Or(0))
-	case f.State == model.Known(forecast.Lost), hasStoppedOutOfRange(f), isLosing && isOutOfRange(f):
+	case f.State == model.Known(forecast.Lost), f.HasStoppedOutOfRange(), isLosing && f.IsOutOfRange():
 		o.Reason = BelowLogStart
 	case e.isDueToExpire(f):
 		o.Reason = DueToExpire

@@ -1,57 +1,16 @@
 package verdict
 
-// A group gets no verdict on a topic where only its offsets are remembered. This file says on which such topics it still counts as a
-// reader, and adds them to its plan.
+// A group gets no verdict on a topic where only its offsets are remembered. This file adds those topics to its plan.
 
 import (
 	"cmp"
 	"iter"
 	"slices"
 
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/remembered"
+	"kafka-retention-exporter/verdict/unread"
 )
-
-// RememberedTopics yields the existing topics on which a remembered group still counts as a reader. g may be nil.
-func (r Requirements) RememberedTopics(s *model.Snapshot, g *remembered.Group) iter.Seq[*remembered.Topic] {
-	return func(yield func(*remembered.Topic) bool) {
-		if g == nil || !watches(s, g.Name) {
-			return
-		}
-		for i := range g.Topics {
-			if t := &g.Topics[i]; r.readsRemembered(s, g.Name, t) && !yield(t) {
-				return
-			}
-		}
-	}
-}
-
-func (r Requirements) readsRemembered(s *model.Snapshot, group string, t *remembered.Topic) bool {
-	_, exists := s.Topics[t.Name]
-	return exists && r.Of(s, group, t.Name).MustRead(t.Outlook.IsReader())
-}
-
-// RememberedOn returns the sorted names of the remembered groups that have unread records on a topic.
-func (r Requirements) RememberedOn(s *model.Snapshot, report *forecast.Report, topic string) (groups []string) {
-	for _, g := range report.Remembered.Groups {
-		if t := g.Topic(topic); t != nil && watches(s, g.Name) && r.readsRemembered(s, g.Name, t) && t.Unread(s) > 0 {
-			groups = append(groups, g.Name)
-		}
-	}
-	return groups
-}
-
-// IsRemembered reports whether the plan of a group has remembered offsets.
-func IsRemembered(s *model.Snapshot, report *forecast.Report, group string) bool {
-	return report.Remembered.Group(group) != nil && watches(s, group)
-}
-
-// watches reports whether a group belongs to this exporter's shard and passes its filters.
-func watches(s *model.Snapshot, group string) bool {
-	_, isExcluded := slices.BinarySearch(s.GroupsUnwatched, group)
-	return !isExcluded && s.Shard.Owns(group)
-}
 
 // rememberedToMove yields the remembered topics on which a group needs offsets before it starts.
 func (e *evaluation) rememberedToMove(group string) iter.Seq[string] {
@@ -75,7 +34,7 @@ func (e *evaluation) mayNeverCommit(v *Verdict) bool {
 // withRemembered returns a planner for one group whose report also has the forecasts on its remembered topics. It returns p if
 // there are none.
 func (p Planner) withRemembered(group string) Planner {
-	if !IsRemembered(p.e.snapshot, p.e.report, group) || p.forecastRemembered == nil {
+	if !unread.IsRemembered(p.e.snapshot, p.e.report, group) || p.forecastRemembered == nil {
 		return p
 	}
 	g := p.e.report.Remembered.Group(group)

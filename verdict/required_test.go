@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -25,35 +25,35 @@ func TestWhoMustRead(t *testing.T) {
 	if warnings := settings.Warnings(); err != nil || len(warnings) > 0 {
 		t.Fatal(err, warnings)
 	}
-	readers := verdict.Requirements{Settings: settings, Protected: func(group, _ string) bool { return group == "billing" || group == "perf-consumer-2" }}
+	readers := unread.Requirements{Settings: settings, Protected: func(group, _ string) bool { return group == "billing" || group == "perf-consumer-2" }}
 	s := &model.Snapshot{Groups: map[string]model.Group{"console-consumer-3": {State: "Stable"}, "test-group-1798400000003": {State: "Stable"}}}
 	for _, c := range []struct {
 		group, topic string
-		want         verdict.Requirement
+		want         unread.Requirement
 	}{
-		{"billing", "orders", verdict.RequiredByOverrides},
-		{"billing", "audit", verdict.ExemptByOverrides},
-		{"billing", "logs", verdict.RequiredByPolicy},
-		{"search", "logs", verdict.ExemptByOverrides},
-		{"search", "", verdict.ByEvidence},
-		{"console-consumer-1", "orders", verdict.RequiredByOverrides},
-		{"perf-consumer-2", "orders", verdict.RequiredByPolicy},
-		{"console-consumer-3", "orders", verdict.ByEvidence},
-		{"console-consumer-4", "orders", verdict.ExemptByName},
-		{"perf-consumer-4", "orders", verdict.ExemptByName},
-		{"console-share-consumer", "orders", verdict.ExemptByName},
-		{"perf-share-consumer", "orders", verdict.ExemptByName},
-		{"test-group-1798400000000", "orders", verdict.ExemptByName},
-		{"test-group-1798400000003", "orders", verdict.ByEvidence},
-		{"test-group-1", "orders", verdict.ByEvidence},
-		{"test-group-20261227", "orders", verdict.ByEvidence},
-		{"console-share-consumer-prod", "orders", verdict.ByEvidence},
-		{"orders-share-consumer", "orders", verdict.ByEvidence},
-		{"console-consumer-prod", "orders", verdict.ByEvidence},
-		{"my-console-consumer-4", "orders", verdict.ByEvidence},
-		{"_confluent-ksql-default_transient_ORDERS_8861_1700000000000", "orders", verdict.ExemptByName},
-		{"_confluent-ksql-default_query_CSAS_ORDERS_1", "orders", verdict.ByEvidence},
-		{"_confluent-ksql-transient_query_CSAS_ORDERS_1", "orders", verdict.ByEvidence},
+		{"billing", "orders", unread.RequiredByOverrides},
+		{"billing", "audit", unread.ExemptByOverrides},
+		{"billing", "logs", unread.RequiredByPolicy},
+		{"search", "logs", unread.ExemptByOverrides},
+		{"search", "", unread.ByEvidence},
+		{"console-consumer-1", "orders", unread.RequiredByOverrides},
+		{"perf-consumer-2", "orders", unread.RequiredByPolicy},
+		{"console-consumer-3", "orders", unread.ByEvidence},
+		{"console-consumer-4", "orders", unread.ExemptByName},
+		{"perf-consumer-4", "orders", unread.ExemptByName},
+		{"console-share-consumer", "orders", unread.ExemptByName},
+		{"perf-share-consumer", "orders", unread.ExemptByName},
+		{"test-group-1798400000000", "orders", unread.ExemptByName},
+		{"test-group-1798400000003", "orders", unread.ByEvidence},
+		{"test-group-1", "orders", unread.ByEvidence},
+		{"test-group-20261227", "orders", unread.ByEvidence},
+		{"console-share-consumer-prod", "orders", unread.ByEvidence},
+		{"orders-share-consumer", "orders", unread.ByEvidence},
+		{"console-consumer-prod", "orders", unread.ByEvidence},
+		{"my-console-consumer-4", "orders", unread.ByEvidence},
+		{"_confluent-ksql-default_transient_ORDERS_8861_1700000000000", "orders", unread.ExemptByName},
+		{"_confluent-ksql-default_query_CSAS_ORDERS_1", "orders", unread.ByEvidence},
+		{"_confluent-ksql-transient_query_CSAS_ORDERS_1", "orders", unread.ByEvidence},
 	} {
 		if got := readers.Of(s, c.group, c.topic); got != c.want {
 			t.Errorf("%s on %q: %q, want %q", c.group, c.topic, wording.Requirement(got), wording.Requirement(c.want))

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // survey is what one pass over all pairs of a group shows. A poll takes the raises and the kinds of step from it, and a
@@ -147,7 +148,7 @@ func (e *evaluation) hasPair(group string, partition model.PartitionKey) bool {
 
 // asPlanned returns the forecast that a plan goes by, and whether a plan covers the pair. Someone who asks for a group's plan
 // means to start it.
-func asPlanned(f *forecast.Pair, requirement Requirement) (planned *forecast.Pair, isCovered bool) {
+func asPlanned(f *forecast.Pair, requirement unread.Requirement) (planned *forecast.Pair, isCovered bool) {
 	planned = f.IfStartedAgain()
 	return planned, !requirement.Exempt() && !planned.Status.Retired()
 }
@@ -172,7 +173,7 @@ func (e *evaluation) surveyPair(s *survey, t *topicSurvey, f *forecast.Pair) {
 	skips := e.rewindable[f.Key.Group].onTopic(f.Key.Topic).onPartition(f.Key.Partition)
 	polled := o.Reason
 	// A consumer that runs moves past a deleted marker by itself, so no alert is due. But a start would skip the backlog.
-	if o.Reason == OffsetKept && isOutOfRange(f) && f.Lag().Or(0) > 0 {
+	if o.Reason == OffsetKept && f.IsOutOfRange() && f.Lag().Or(0) > 0 {
 		o.Reason = BelowLogStart
 	}
 	o = o.afterSkips(skips, e.now).withRewind(skips, e.now)
@@ -271,7 +272,7 @@ const leastMargin = model.Millis(300_000)
 func (e *evaluation) resumeBy(f *forecast.Pair, o PlannedOffset, estimate model.Maybe[model.Instant]) model.Maybe[model.Instant] {
 	hasSizeLimit := f.Log.RetentionBytes.Or(-1) >= 0
 	// Nothing is unread there yet, but a start skips whatever arrives before it.
-	staysOutOfRange := o.Reason == OffsetKept && isOutOfRange(f)
+	staysOutOfRange := o.Reason == OffsetKept && f.IsOutOfRange()
 	at, isKnown := estimate.Get()
 	switch {
 	case staysOutOfRange, hasSizeLimit && !e.knowsSize(f):

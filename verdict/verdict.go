@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Severity is empty, info, warning or critical. It is info if the overrides file caps it at that, or if a large lag will
@@ -35,7 +36,7 @@ type Verdict struct {
 	// FreshLoss is set while a loss is so recent that it pages even if the group has moved past it.
 	FreshLoss bool
 	// Requirement is whether the group must read the topic. An exempt group has no alert and no risk.
-	Requirement Requirement
+	Requirement unread.Requirement
 	// Expiry is the time from which the committed offsets may expire, or when they have expired. It is known only if the
 	// group was in use lately and has stopped with unread records. Only such an expiry can page, or count in check.
 	Expiry model.Maybe[model.Instant]

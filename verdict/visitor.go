@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // IsOfVisitor reports whether a verdict has alerts that do not page, because its group is a visitor.
@@ -20,7 +21,7 @@ func OnlyVisits(v *Verdict) bool { return v.visitor }
 // IsVisitor reports whether the last verdict on a group and topic was that of a visitor, or of one of Kafka's tools.
 func (j *Judge) IsVisitor(group, topic string) bool {
 	v := find(j.last, model.ReaderKey{Group: group, Topic: topic})
-	return v != nil && (v.visitor || IsOfVisitor(v) || v.Requirement == ExemptByName)
+	return v != nil && (v.visitor || IsOfVisitor(v) || v.Requirement == unread.ExemptByName)
 }
 
 // isVisitor reports whether the group is a visitor without members. s.thresholds must be set.

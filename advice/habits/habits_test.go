@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 const (
@@ -24,7 +25,7 @@ type watch struct {
 	now         model.Instant
 	id          model.TopicID
 	groups      int
-	requirement verdict.Requirement
+	requirement unread.Requirement
 }
 
 func (w *watch) snapshot() *model.Snapshot {
@@ -43,7 +44,7 @@ func (w *watch) see(lags ...model.Millis) readers.Topic {
 				Backlog: forecast.Backlog{Age: model.MaybeOf(lag*hour, lag >= 0)},
 			}})
 		}
-		w.History = update.Finish(func(string, string) verdict.Requirement { return w.requirement })
+		w.History = update.Finish(func(string, string) unread.Requirement { return w.requirement })
 	}
 	return w.Readers("t", w.snapshot(), &forecast.Report{})
 }
@@ -87,7 +88,7 @@ func TestANewTopicAndAnExemptGroupHaveNoHabit(t *testing.T) {
 	var w watch
 	w.see(5, 0)
 	recreated, exempt := w, w
-	recreated.id, exempt.requirement = model.TopicID{1}, verdict.ExemptByOverrides
+	recreated.id, exempt.requirement = model.TopicID{1}, unread.ExemptByOverrides
 	if got := recreated.see(0); got.Watched != 0 || withHabits(got) != 0 {
 		t.Errorf("the new topic has %+v", got)
 	}

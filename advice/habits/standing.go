@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // presence is what one poll shows of a group on a topic.
@@ -99,7 +100,7 @@ func (u *Update) hasOldBacklog(f *forecast.Pair) bool {
 }
 
 // standingOfAbsent returns the standing of a remembered group that this poll does not report on the topic.
-func (u *Update) standingOfAbsent(r *reader, requirement verdict.Requirement) readers.Standing {
+func (u *Update) standingOfAbsent(r *reader, requirement unread.Requirement) readers.Standing {
 	_, isUnwatched := slices.BinarySearch(u.snapshot.GroupsUnwatched, r.Group)
 	_, isHidden := slices.BinarySearch(u.snapshot.GroupsHidden, r.Group)
 	_, isUnreadable := u.unknownGroups[r.Group]

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 const (
@@ -213,7 +214,7 @@ func (u *Update) updateReader(r *reader, name string, p presence, lag groupLag) 
 }
 
 // Finish returns the new history, without outdated readings and the lags of the groups that need not read.
-func (u *Update) Finish(requirementOf func(group, topic string) verdict.Requirement) History {
+func (u *Update) Finish(requirementOf func(group, topic string) unread.Requirement) History {
 	for name, t := range u.next {
 		kept := t.Readers[:0]
 		for _, r := range t.Readers {

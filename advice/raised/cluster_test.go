@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 const (
@@ -34,7 +35,7 @@ type cluster struct {
 	stopped  map[string]model.Offset
 	edit     func(*model.Snapshot)
 	input    raised.Input // the settings, and the fields about protect
-	readers  verdict.Requirements
+	readers  unread.Requirements
 
 	predictor *predictor.Predictor
 	tracker   raised.Tracker

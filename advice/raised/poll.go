@@ -10,8 +10,8 @@ import (
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Predictor forecasts a topic as if it had other retention limits, as [predictor.Predictor.ReportUnder] does.
@@ -29,7 +29,7 @@ type Poll struct {
 	// Interval is the time between two polls.
 	Interval model.Millis
 	// Readers says which group must read which topic. It is never nil.
-	Readers *verdict.Requirements
+	Readers *unread.Requirements
 	// Reviser can repeat the poll's forecasts. It is nil if Report must not be replaced, as in a dry run of protect.
 	Reviser Reviser
 }
@@ -44,7 +44,7 @@ type Reviser interface {
 // [predictor.Predictor.Revise].
 type Requirements struct {
 	// Readers says which group must read which topic.
-	Readers verdict.Requirements
+	Readers unread.Requirements
 	// Offsets are the last known committed offsets, which may since have expired in Kafka.
 	Offsets []predictor.LastOffset
 	// Skips are the offset ranges that groups may have jumped over, unread, after their committed offsets expired.

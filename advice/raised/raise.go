@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -212,7 +213,7 @@ const maxBehind = 100
 // noteBehind updates r.Behind, the groups that are at risk under the old retention or were so when their committed
 // offsets vanished. The list lets the message name such a group even after the predictor has forgotten its offsets.
 // lower holds the forecasts under the old retention, and atRisk lists the groups that are at risk in this poll.
-func (r *record) noteBehind(lower *forecast.TopicReport, readers *verdict.Requirements, atRisk []string) {
+func (r *record) noteBehind(lower *forecast.TopicReport, readers *unread.Requirements, atRisk []string) {
 	// Keep only the groups whose committed offsets have vanished and that are still meant to read the topic. The groups
 	// that are at risk in this poll are added after the loop.
 	r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool {

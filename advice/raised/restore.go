@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/disks"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Restore is the way back from the raise of one topic, as one poll has judged it.
@@ -87,7 +88,7 @@ func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.
 }
 
 // AddExempt adds those of some further groups that the overrides exempt on the topic. The poll need not have seen them.
-func (r *Restore) AddExempt(groups []string, requirements verdict.Requirements) {
+func (r *Restore) AddExempt(groups []string, requirements unread.Requirements) {
 	for _, group := range groups {
 		isKnown := slices.ContainsFunc(r.Readers, func(reader Reader) bool { return reader.Group == group })
 		if r.Refusal == "" && !isKnown && requirements.IsExempt(group, r.Topic) {

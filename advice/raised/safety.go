@@ -3,12 +3,12 @@ package raised
 import (
 	"slices"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/predictor/logs"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Safety describes what lower retention limits would do to the groups of a topic. All its lists are sorted.
@@ -48,7 +48,7 @@ func (s Safety) WhyUnsafe() string {
 func (p *Poll) Judge(topic string, lower *forecast.TopicReport) Safety {
 	// A loss cannot be ruled out if groups may be missing from the snapshot, because another exporter watches them or
 	// because the brokers did not list them.
-	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
+	s := Safety{Unknown: slices.Concat(visibility.LeftToOthers(p.Snapshot, topic), visibility.Unlisted(p.Snapshot))}
 	if len(lower.Partitions) == 0 {
 		s.Unknown = append(s.Unknown, "the topic is not watched")
 	}
@@ -100,7 +100,7 @@ func (p *Poll) judgePair(s *Safety, lower *forecast.TopicReport, f *forecast.Pai
 	case f.Status == forecast.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
 		s.Joining = append(s.Joining, group)
 	// A group that is not expected to read this partition has nothing to lose.
-	case !verdict.Reads(f):
+	case !unread.Reads(f):
 	case f.ExpiredUnread().Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
 	case !p.Fresh(f):

@@ -11,9 +11,9 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/losses"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 const (
@@ -387,7 +387,7 @@ func BenchmarkCalmCluster(b *testing.B) {
 	for i := range 1000 {
 		s.Topics[strings.Repeat("t", i%50)+string(rune('A'+i/50))] = s.Topics["orders"]
 	}
-	in := raised.Input{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &verdict.Requirements{}, Interval: minute}
+	in := raised.Input{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &unread.Requirements{}, Interval: minute}
 	b.ReportAllocs()
 	for b.Loop() {
 		c.tracker.Update(&in)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/connection/diagnosis"
@@ -107,7 +107,7 @@ func releasesOf(snap *model.Snapshot) (releases []string) {
 
 func describeForecasts(snap *model.Snapshot, s engine.Coverage) []diagnosis.Result {
 	pairs := passed(diagnosis.Forecasts, coverageText(s))
-	if why, empty := advice.NothingWatched(snap); empty {
+	if why, empty := visibility.NothingWatched(snap); empty {
 		pairs.Status, pairs.Cause, pairs.Fix = diagnosis.Warning, diagnosis.NothingWatched, nothingWatchedFixes[why]
 	} else if s.None > 0 || len(s.UnknownGroups) > 0 || s.Full+s.Reduced == 0 {
 		pairs.Status, pairs.Cause = diagnosis.Warning, diagnosis.NoForecast
@@ -129,8 +129,8 @@ func checkOverrides(snap *model.Snapshot, settings alertconfig.Settings) (result
 	return results
 }
 
-var nothingWatchedFixes = map[advice.Nothing]string{
-	advice.NoGroupsVisible: "No consumer group is visible. Forecasts begin when one is, and has committed offsets.",
-	advice.NoGroupsWatched: "No group matches --group.include and --group.exclude.",
-	advice.NoTopicsWatched: "No visible topic matches --topic.include and --topic.exclude.",
+var nothingWatchedFixes = map[visibility.Nothing]string{
+	visibility.NoGroupsVisible: "No consumer group is visible. Forecasts begin when one is, and has committed offsets.",
+	visibility.NoGroupsWatched: "No group matches --group.include and --group.exclude.",
+	visibility.NoTopicsWatched: "No visible topic matches --topic.include and --topic.exclude.",
 }

@@ -18,7 +18,7 @@ import (
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/admin"
-	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -113,7 +113,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *forecast.Report) 
 	note(diagnosis.Result{Step: diagnosis.Protect, Status: diagnosis.Skipped, Message: "not tested: " + untested})
 
 	controller := protect.Controller{Policy: p.Policy, Cluster: p.client, Store: p.client, Instance: "doctor", Clock: time.Now}
-	p.addExtensions(controller.Inspect(ctx, raised.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &verdict.Requirements{}}))
+	p.addExtensions(controller.Inspect(ctx, raised.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &unread.Requirements{}}))
 }
 
 // noForecasts is enough to list the extensions.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
 )
@@ -51,7 +51,7 @@ func (s *State) ProblemsByCause() map[string]ProblemSummary {
 	if cause, text := s.NothingToMonitor(); cause != "" {
 		found[cause] = ProblemSummary{Count: s.Snapshot.GroupsSeen, text: text}
 	}
-	if topics := advice.UnknownPartitions(s.Snapshot); len(topics) > 0 {
+	if topics := visibility.UnknownPartitions(s.Snapshot); len(topics) > 0 {
 		found[verdict.UnknownPartition] = ProblemSummary{
 			Stages: []string{string(model.StageOffsets)}, Count: len(topics),
 			Detail: strings.Join(topics[:min(len(topics), maxExamples)], "; "), text: "External offsets list unknown partitions",
@@ -67,14 +67,14 @@ func (s *State) ProblemsByCause() map[string]ProblemSummary {
 // cause is empty otherwise. This needs reporting because a missing ACL also yields empty lists.
 func (s *State) NothingToMonitor() (cause, text string) {
 	failed := failedStages(s.Snapshot.Problems)
-	switch why, _ := advice.NothingWatched(s.Snapshot); {
+	switch why, _ := visibility.NothingWatched(s.Snapshot); {
 	case !s.Snapshot.Reached:
 		return "", ""
-	case why == advice.NoGroupsVisible && !failed[model.StageGroups]:
+	case why == visibility.NoGroupsVisible && !failed[model.StageGroups]:
 		return noGroupsVisible, "0 groups visible: none exist, or the Describe ACL on groups or the cluster is missing"
-	case why == advice.NoGroupsWatched && !failed[model.StageGroups]:
+	case why == visibility.NoGroupsWatched && !failed[model.StageGroups]:
 		return noGroupsWatched, "0 groups watched: none match the group filters"
-	case why == advice.NoTopicsWatched && !failed[model.StageMetadata]:
+	case why == visibility.NoTopicsWatched && !failed[model.StageMetadata]:
 		return noTopicsWatched, "0 topics watched: none exist, none match the topic filters, or the Describe ACL on topics is missing"
 	}
 	return "", ""

@@ -106,3 +106,21 @@ func (f *Pair) CommitIsOverdue(now model.Instant) bool {
 	waited := now.Sub(f.Pace.ProgressAt.Or(now))
 	return f.Pace.Unmoved && f.State != model.Known(Progressing) && waited.Duration() >= threshold.FirstCommitWait
 }
+
+// IsOutOfRange reports whether a consumer that starts would apply auto.offset.reset, because its committed offset is below
+// the log start. That is so even if the deleted offsets were only transaction markers.
+func (f *Pair) IsOutOfRange() bool {
+	if f.State == model.Known(Lost) {
+		return true
+	}
+	committed, known := f.Position.Committed().Get()
+	// Unreadable means that the offset was last fetched before the deletion.
+	isCurrent := known && f.Lag().IsKnown() && f.Quality.Reason != model.Known(Unreadable)
+	hasOwnOffsets := f.Standing.GroupKind == model.KindShare || f.Standing.GroupKind == model.KindExternal
+	return isCurrent && !hasOwnOffsets && committed < f.Log.Start.Or(0)
+}
+
+// HasStoppedOutOfRange reports whether a stopped group has a backlog, which auto.offset.reset may skip when it starts.
+func (f *Pair) HasStoppedOutOfRange() bool {
+	return f.Status == StatusStopped && f.Lag().Or(0) > 0 && f.IsOutOfRange()
+}

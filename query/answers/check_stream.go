@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/advice/visibility"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
@@ -43,7 +44,7 @@ func NewCheckStream(s *model.Snapshot, report *forecast.Report, findings []advic
 	}
 	pairs := checkPairs(report, within)
 	out.risks, out.unsure, out.atRisk = pairs.allRisks, pairs.allUnsure, pairs.atRisk
-	caveats := append(advice.LeftToOthers(s, ""), advice.Untold(s)...)
+	caveats := append(visibility.LeftToOthers(s, ""), visibility.Untold(s)...)
 	out.rest.Problems = append(out.rest.Problems, caveats...)
 	switch {
 	case len(pairs.risks) > 0:

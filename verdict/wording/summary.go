@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // Severity returns the name of a severity.
@@ -129,12 +130,12 @@ func isDue(deadline, now model.Instant) bool { return deadline.Sub(now) < 1000 }
 
 // Requirement returns the sentence for the status page that says whether a group must read a topic, and why. It returns "" if
 // nothing is configured.
-func Requirement(q verdict.Requirement) string {
+func Requirement(q unread.Requirement) string {
 	return [...]string{
-		verdict.ByEvidence:          "",
-		verdict.RequiredByOverrides: "Required by the overrides file.",
-		verdict.ExemptByOverrides:   "Not required, says the overrides file.",
-		verdict.RequiredByPolicy:    "Required by the policy of protect.",
-		verdict.ExemptByName:        "Not required: it has the throw-away name of a Kafka tool, and no members.",
+		unread.ByEvidence:          "",
+		unread.RequiredByOverrides: "Required by the overrides file.",
+		unread.ExemptByOverrides:   "Not required, says the overrides file.",
+		unread.RequiredByPolicy:    "Required by the policy of protect.",
+		unread.ExemptByName:        "Not required: it has the throw-away name of a Kafka tool, and no members.",
 	}[q]
 }

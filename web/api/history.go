@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/web/httpcache"
 )
 
@@ -143,7 +144,7 @@ func watches(v *view.View, group string) bool {
 			return true
 		}
 	}
-	return verdict.IsRemembered(v.Snapshot, v.Report, group)
+	return unread.IsRemembered(v.Snapshot, v.Report, group)
 }
 
 func historyJSON(r historytext.Report, v *view.View) jsonHistory {

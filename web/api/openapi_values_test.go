@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/alertconfig"
+	"kafka-retention-exporter/verdict/unread"
 )
 
 // fixedLists returns the values of the plain strings that have a fixed list. The constants of a named string type need no entry.
@@ -66,8 +67,8 @@ func fixedLists(s source) map[string][]string {
 }
 
 func requirementSources(s source) (sources []string) {
-	for i := range s.constantsOf(reflect.TypeFor[verdict.Requirement]()) {
-		sources = append(sources, verdict.Requirement(i).Source())
+	for i := range s.constantsOf(reflect.TypeFor[unread.Requirement]()) {
+		sources = append(sources, unread.Requirement(i).Source())
 	}
 	return slices.Compact(slices.Sorted(slices.Values(sources)))
 }

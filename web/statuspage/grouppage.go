@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/query/historytext"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -61,7 +62,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	if s.Snapshot != nil {
 		group, watched = s.Snapshot.Groups[name]
 	}
-	page.IsRemembered = s.Report != nil && verdict.IsRemembered(s.Snapshot, s.Report, name)
+	page.IsRemembered = s.Report != nil && unread.IsRemembered(s.Snapshot, s.Report, name)
 	if !watched && len(topics) == 0 && !page.IsRemembered {
 		page.Missing = s.whyMissing(name)
 	}
@@ -112,7 +113,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 // requirementText says whether a group is expected to read a topic, and why.
 func requirementText(topic *row) string {
 	switch {
-	case topic.Requirement != verdict.ByEvidence:
+	case topic.Requirement != unread.ByEvidence:
 		return wording.Requirement(topic.Requirement)
 	case verdict.UseOf(topic.Verdict).AnyExpected || topic.partitions == 0:
 		return "The group seems to use this topic."

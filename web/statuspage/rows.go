@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/forecast"
 	"kafka-retention-exporter/verdict"
+	"kafka-retention-exporter/verdict/unread"
 	"kafka-retention-exporter/verdict/wording"
 	"kafka-retention-exporter/web/search"
 )
@@ -29,7 +30,7 @@ type amounts struct {
 	stopped bool
 }
 
-func amountsOf(f forecast.Pair, requirement verdict.Requirement) amounts {
+func amountsOf(f forecast.Pair, requirement unread.Requirement) amounts {
 	return amounts{
 		partitions: 1, unread: totalOf(advice.Unread(f)), used: totalOf(f.Backlog.Used), belowLogStart: view.IsLost(f),
 		lag: verdict.PairLag(&f, requirement), lagTopic: f.Key.Topic,

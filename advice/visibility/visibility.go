@@ -1,4 +1,5 @@
-package advice
+// Package visibility says which groups, topics and offsets a snapshot may lack.
+package visibility
 
 import (
 	"cmp"
@@ -99,11 +100,11 @@ func Untold(s *model.Snapshot) []string {
 	if why, _ := NothingWatched(s); why == NoTopicsWatched && len(out) == 0 {
 		out = append(out, "no topic is watched: none matches the topic filters, or Describe on topics is missing")
 	}
-	return append(out, ignoredExternalOffsets(s)...)
+	return append(out, IgnoredExternalOffsets(s)...)
 }
 
-// ignoredExternalOffsets describes the external offsets that were read but have no forecast.
-func ignoredExternalOffsets(s *model.Snapshot) []string {
+// IgnoredExternalOffsets describes the external offsets that were read but have no forecast.
+func IgnoredExternalOffsets(s *model.Snapshot) []string {
 	if s == nil {
 		return nil
 	}
