@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/protect/admin"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
@@ -70,9 +71,9 @@ func runRecover(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 	case !s.recover.execute:
 		result = recovery.Preview(ctx, plans, options)
 	case wantsJSON:
-		result = execute(ctx, config, plans, options, stderr)
+		result = executePlan(ctx, config, plans, options, stderr)
 	default:
-		result = execute(ctx, config, plans, options, stdout)
+		result = executePlan(ctx, config, plans, options, stdout)
 	}
 
 	needsLogin := plans.last.NeedsLogin
@@ -102,8 +103,8 @@ func printReport[J any](report textReport, asJSON func() J, wantsJSON bool, stdo
 	return report.Print(stdout, printErrors)
 }
 
-// execute carries out the plan, and writes a line to progress for each step.
-func execute(ctx context.Context, config exporter.Config, plans recovery.Plans, options recovery.Options, progress io.Writer) recovery.Result {
+// executePlan carries out the plan, and writes a line to progress for each step.
+func executePlan(ctx context.Context, config exporter.Config, plans recovery.Plans, options recovery.Options, progress io.Writer) recovery.Result {
 	connector, err := collector.NewConnector(config.CollectorConfig())
 	if err != nil {
 		return recovery.WithoutPlan(true, err)
@@ -111,7 +112,7 @@ func execute(ctx context.Context, config exporter.Config, plans recovery.Plans, 
 	kafka := admin.NewRecovery(connector)
 	defer kafka.Close()
 	report := func(line string) { fmt.Fprintln(progress, human.Escape(line)) }
-	return recovery.Executor{Kafka: kafka, Plans: plans, Clock: recovery.SystemClock{}, Progress: report}.Run(ctx, options)
+	return recovery.Executor{Kafka: kafka, Plans: plans, Clock: execute.SystemClock{}, Progress: report}.Run(ctx, options)
 }
 
 // groupPlans implements [recovery.Plans] with a running exporter or a directly polled cluster.

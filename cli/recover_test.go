@@ -16,7 +16,8 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -110,7 +111,7 @@ func TestRecoverWithoutAnExporter(t *testing.T) {
 	if exit != 2 || out.SafeToStart || len(out.Errors) > 0 || !strings.Contains(strings.Join(out.Remaining, " "), "--from") {
 		t.Errorf("exit %d: %+v", exit, out)
 	}
-	if len(out.Offsets) != 1 || out.Offsets[0].Status != recovery.Done || c.committed(t) != 20 || c.config(t, "retention.ms") == sevenHours {
+	if len(out.Offsets) != 1 || out.Offsets[0].Status != execute.Done || c.committed(t) != 20 || c.config(t, "retention.ms") == sevenHours {
 		t.Errorf("offset %d and retention.ms %s: %+v", c.committed(t), c.config(t, "retention.ms"), out)
 	}
 }
@@ -169,7 +170,7 @@ func TestDryRunsAddTheLoginThatTheClusterNeeds(t *testing.T) {
 	forRecover.Offsets = []answers.RecoveryOffset{{Topic: "orders", Reason: verdict.OffsetExpired}}
 	restore := raised.Restore{Topic: "orders"}
 	restore.Limits[0] = raised.Limit{Raised: true, Present: topicconfig.NewSetting(2000, false), Old: topicconfig.NewSetting(1000, false)}
-	forRollback := answers.NewRollback(recovery.Raises{PollStarted: 1000, Now: 2000, NeedsLogin: true, Restores: []raised.Restore{restore}})
+	forRollback := answers.NewRollback(rollback.Raises{PollStarted: 1000, Now: 2000, NeedsLogin: true, Restores: []raised.Restore{restore}})
 	for command, from := range map[string]string{"recover": serveAnswer(t, forRecover), "rollback": serveAnswer(t, forRollback)} {
 		for typed, want := range map[string]string{
 			"--detail":                     `--detail --kafka.brokers="$BOOTSTRAP" --command-config admin.properties --execute`,

@@ -14,7 +14,8 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/admin"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/wording"
 )
@@ -39,8 +40,8 @@ func (c *commandLine) rollbackFlags() {
 }
 
 // rollbackScope returns the topics that the command line selects.
-func (s *settings) rollbackScope() (recovery.Scope, error) {
-	scope := recovery.Scope{Group: s.typed.group.Or(""), Topics: model.Select(s.rollback.topics...)}
+func (s *settings) rollbackScope() (rollback.Scope, error) {
+	scope := rollback.Scope{Group: s.typed.group.Or(""), Topics: model.Select(s.rollback.topics...)}
 	isNarrowed := scope.Group != "" || len(scope.Topics) > 0
 	switch {
 	case s.query.from == "":
@@ -81,11 +82,11 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 	report := answers.RollbackReport{Detail: s.query.detail}
 	switch {
 	case !s.rollback.execute:
-		report.RollbackResult = recovery.PreviewRollback(ctx, running.Raises, scope)
+		report.Result = rollback.Preview(ctx, running.Raises, scope)
 	case wantsJSON:
-		report.RollbackResult = executeRollback(ctx, config, running.Raises, scope, stderr)
+		report.Result = executeRollback(ctx, config, running.Raises, scope, stderr)
 	default:
-		report.RollbackResult = executeRollback(ctx, config, running.Raises, scope, stdout)
+		report.Result = executeRollback(ctx, config, running.Raises, scope, stdout)
 	}
 	report.ExecuteCommand = s.rollbackExecuteCommand(scope, wording.Login(report.NeedsLogin))
 
@@ -96,15 +97,15 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 }
 
 // executeRollback restores the topics, and writes a line to progress for each wait.
-func executeRollback(ctx context.Context, config exporter.Config, raises recovery.RaiseSource, scope recovery.Scope, progress io.Writer) recovery.RollbackResult {
+func executeRollback(ctx context.Context, config exporter.Config, raises rollback.RaiseSource, scope rollback.Scope, progress io.Writer) rollback.Result {
 	connector, err := collector.NewConnector(config.CollectorConfig())
 	if err != nil {
-		return recovery.RollbackResult{Executed: true, Errors: []error{err}}
+		return rollback.Result{Executed: true, Errors: []error{err}}
 	}
 	kafka := admin.NewRecovery(connector)
 	defer kafka.Close()
 	report := func(line string) { fmt.Fprintln(progress, human.Escape(line)) }
-	return recovery.Rollback{Kafka: kafka, Raises: raises, Clock: recovery.SystemClock{}, Progress: report}.Run(ctx, scope)
+	return rollback.Executor{Kafka: kafka, Raises: raises, Clock: execute.SystemClock{}, Progress: report}.Run(ctx, scope)
 }
 
 // rollbackAfterRecover returns the dry run that follows a run of recover, with the same exporter and connection.
@@ -116,7 +117,7 @@ func (s *settings) rollbackAfterRecover(group string, needsLogin wording.Login) 
 	return commandWith(rollbackCommand, group, flags)
 }
 
-func (s *settings) rollbackExecuteCommand(scope recovery.Scope, needsLogin wording.Login) string {
+func (s *settings) rollbackExecuteCommand(scope rollback.Scope, needsLogin wording.Login) string {
 	if selectsNothing := scope.Group == "" && len(scope.Topics) == 0 && !s.rollback.all; selectsNothing {
 		return s.executeCommand("", needsLogin, "--all")
 	}

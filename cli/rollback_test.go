@@ -10,7 +10,8 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -34,7 +35,7 @@ func TestRollbackRefusesBadArguments(t *testing.T) {
 // serveRaises starts an exporter on which 150 topics were raised. The last 50 have a stopped group.
 func serveRaises(t *testing.T) (from string) {
 	const hour = 3_600_000
-	raises := recovery.Raises{PollStarted: 1000, Now: 2000}
+	raises := rollback.Raises{PollStarted: 1000, Now: 2000}
 	for i := range 150 {
 		restore := raised.Restore{Topic: fmt.Sprintf("t%03d", i), Freed: model.Known[model.Bytes](1 << 20)}
 		restore.Limits[0] = raised.Limit{Raised: true, Present: topicconfig.NewSetting(9*hour, false), Old: topicconfig.NewSetting(int64(1+i%2)*hour, false)}
@@ -74,7 +75,7 @@ Nothing was changed. A rollback deletes the records beyond the old limits. To ch
 	_, out, _ := runCLI(t, "rollback", from, "--output=json")
 	var result answers.RollbackJSON
 	must(t, json.Unmarshal([]byte(out), &result))
-	if result.Exit != 1 || len(result.Topics) != 150 || result.Topics[0].Status != recovery.Planned || result.Topics[149].Status != recovery.Remains {
+	if result.Exit != 1 || len(result.Topics) != 150 || result.Topics[0].Status != execute.Planned || result.Topics[149].Status != execute.Remains {
 		t.Errorf("the JSON is %.2000s", out)
 	}
 }

@@ -3,13 +3,13 @@ package query
 import (
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/wording"
 )
 
 // Rollback returns the ways back from the selected raises, with the errors of [engine.Result.Restores].
-func Rollback(r *engine.Result, now model.Instant, scope recovery.Scope) (answers.Rollback, error) {
+func Rollback(r *engine.Result, now model.Instant, scope rollback.Scope) (answers.Rollback, error) {
 	restores, err := r.Restores(scope.Group, scope.Topics)
 	if err != nil {
 		return answers.Rollback{}, err
@@ -17,7 +17,7 @@ func Rollback(r *engine.Result, now model.Instant, scope recovery.Scope) (answer
 	for i := range restores {
 		restores[i].AddExempt(scope.Unjudged, r.Readers())
 	}
-	answer := recovery.Raises{
+	answer := rollback.Raises{
 		Restores: restores, Part: wording.PartClause(r.Part), NeedsLogin: r.Snapshot.Secured,
 		ClusterID: r.Snapshot.ClusterID, PollStarted: r.Snapshot.Started, Now: now, Interval: r.Interval.Duration(),
 		Stale: r.LastPollFailed() || isTooOld(r, now),

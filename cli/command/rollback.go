@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 )
 
@@ -13,7 +13,7 @@ import (
 const rollbackRoute = "rollback"
 
 // Raises returns the exporter's raises in a scope.
-func (r Running) Raises(ctx context.Context, scope recovery.Scope) (recovery.Raises, error) {
+func (r Running) Raises(ctx context.Context, scope rollback.Scope) (rollback.Raises, error) {
 	params := url.Values{"topic": scope.Topics, "unjudged": scope.Unjudged}
 	if scope.Group != "" {
 		params.Set("group", scope.Group)

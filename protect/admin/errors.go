@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/protect"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
 )
 
 // DeniedError reports that the brokers denied a request because an ACL is missing.
@@ -26,8 +26,8 @@ func (e *DeniedError) Error() string {
 	return fmt.Sprintf("the ACL %s on %s %s is missing", e.ACL.Operation, e.ACL.Resource, e.Name)
 }
 
-// Is makes the error match [recovery.ErrDenied].
-func (e *DeniedError) Is(target error) bool { return target == recovery.ErrDenied }
+// Is makes the error match [execute.ErrDenied].
+func (e *DeniedError) Is(target error) bool { return target == execute.ErrDenied }
 
 // StateTopicError reports that protect cannot use its state topic, and says how to fix that.
 type StateTopicError struct {

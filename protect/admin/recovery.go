@@ -16,11 +16,12 @@ import (
 	"kafka-retention-exporter/connection/kafkaconn"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Recovery implements [recovery.Kafka] and [recovery.RollbackKafka]. Each call batches all its topics.
+// Recovery implements [recovery.Kafka] and [rollback.Kafka]. Each call batches all its topics.
 // A Recovery must be used from one goroutine.
 type Recovery struct{ *Client }
 
@@ -94,13 +95,13 @@ func combineLimits(topic string, partitions []kmsg.MetadataResponseTopicPartitio
 }
 
 // Logs asks the leaders for the log start offsets and the high watermarks.
-func (r Recovery) Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]recovery.Log {
+func (r Recovery) Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]execute.Log {
 	ends := r.listOffsets(ctx, partitions, latestTimestamp)
 	starts := r.listOffsets(ctx, partitions, earliestTimestamp) // They come last, because retention may move them.
-	out := map[model.PartitionKey]recovery.Log{}
+	out := map[model.PartitionKey]execute.Log{}
 	for _, key := range partitions {
 		start, end := starts[key], ends[key]
-		out[key] = recovery.Log{Start: start.offset, End: max(start.offset, end.offset), Err: cmp.Or(start.err, end.err)}
+		out[key] = execute.Log{Start: start.offset, End: max(start.offset, end.offset), Err: cmp.Or(start.err, end.err)}
 	}
 	return out
 }

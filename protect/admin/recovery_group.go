@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 )
 
@@ -125,7 +126,7 @@ func (r Recovery) Commit(ctx context.Context, group string, commits map[model.Pa
 		return errs
 	}
 	for key := range commits {
-		errs[key] = cmp.Or(err, recovery.ErrNotSent)
+		errs[key] = cmp.Or(err, execute.ErrNotSent)
 		if slices.Contains(deniedTopics, key.Topic) {
 			errs[key] = &DeniedError{acl.RecoverTopics, key.Topic}
 		}
@@ -140,7 +141,7 @@ func explainCommit(err error, group, topic string) error {
 		errors.Is(err, kerr.IllegalGeneration),
 		errors.Is(err, kerr.RebalanceInProgress),
 		errors.Is(err, kerr.StaleMemberEpoch):
-		return recovery.ErrHasMembers
+		return execute.ErrHasMembers
 	case errors.Is(err, kerr.GroupAuthorizationFailed):
 		return &DeniedError{acl.RecoverGroup, group}
 	}

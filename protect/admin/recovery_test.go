@@ -17,6 +17,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -80,9 +81,9 @@ func countRecoveryRequests(t *testing.T, topicCount int) (requests map[string]in
 			counts[kmsg.NameForKey(r.Key())]++
 		})
 		plans := expiredPlans{id, topics, func() bool { return snapshot()["OffsetCommit"] > 0 }}
-		executor := recovery.Executor{Kafka: k.recovery(t), Plans: plans, Clock: recovery.SystemClock{}}
+		executor := recovery.Executor{Kafka: k.recovery(t), Plans: plans, Clock: execute.SystemClock{}}
 		result := executor.Run(t.Context(), recovery.Options{Group: "billing", IgnoreDisk: true})
-		if result.Exit() != recovery.ExitDone || len(result.Raises) != topicCount || len(result.Offsets) != 2*topicCount {
+		if result.Exit() != execute.ExitDone || len(result.Raises) != topicCount || len(result.Offsets) != 2*topicCount {
 			t.Errorf("exit %d with %d raises and %d offsets: %v %v", result.Exit(), len(result.Raises), len(result.Offsets), result.Errors, result.Remaining)
 		}
 		requests = snapshot()
@@ -131,7 +132,7 @@ func TestRecoverySeesMembersOfEitherProtocol(t *testing.T) {
 			if has, err := r.Members(ctx, "billing"); !has.Exist || err != nil {
 				t.Errorf("%+v, %v with a member", has, err)
 			}
-			if err := r.Commit(ctx, "billing", map[model.PartitionKey]protect.Commit{firstOfOrders: {}})[firstOfOrders]; !errors.Is(err, recovery.ErrHasMembers) {
+			if err := r.Commit(ctx, "billing", map[model.PartitionKey]protect.Commit{firstOfOrders: {}})[firstOfOrders]; !errors.Is(err, execute.ErrHasMembers) {
 				t.Errorf("the commit gave %v", err)
 			}
 			consumer.Close()

@@ -11,21 +11,22 @@ import (
 
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/protect"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 )
 
-var _ recovery.RollbackKafka = Recovery{}
+var _ rollback.Kafka = Recovery{}
 
 // Settings asks each broker with a replica of the topics for their limits and its defaults. All must answer, because each
 // applies its own default.
-func (r Recovery) Settings(ctx context.Context, topics []string) map[string]recovery.TopicSettings {
+func (r Recovery) Settings(ctx context.Context, topics []string) map[string]rollback.TopicSettings {
 	m, metadataErr := r.metadata(ctx, topics)
 	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, configsRequest)
 	replicas := m.replicas()
-	out := map[string]recovery.TopicSettings{}
+	out := map[string]rollback.TopicSettings{}
 	for _, topic := range topics {
 		described := m.topics[topic]
-		settings := recovery.TopicSettings{ID: described.TopicID, Partitions: int32(len(described.Partitions))}
+		settings := rollback.TopicSettings{ID: described.TopicID, Partitions: int32(len(described.Partitions))}
 		settings.Err = cmp.Or(metadataErr, m.checkTopic(topic))
 		for _, broker := range slices.Sorted(maps.Keys(replies)) {
 			if replicas[broker][topic] == nil {
@@ -51,7 +52,7 @@ func (r Recovery) ProtectState(ctx context.Context, stateTopic string) (protect.
 	switch err = cmp.Or(err, m.checkTopic(stateTopic)); {
 	case errors.Is(err, protect.ErrNoTopic):
 		return protect.State{}, nil
-	case errors.Is(err, recovery.ErrDenied): // Kafka does not say whether such a topic exists.
+	case errors.Is(err, execute.ErrDenied): // Kafka does not say whether such a topic exists.
 		return protect.State{}, &DeniedError{acl.ReadState, stateTopic}
 	case err != nil:
 		return protect.State{}, err

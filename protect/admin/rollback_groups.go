@@ -15,7 +15,7 @@ import (
 
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 )
 
 // groupsAtOnce is how many groups are read at the same time. Each needs requests of its own.
@@ -32,7 +32,7 @@ func (g listedGroup) is(kind model.GroupKind) bool {
 }
 
 // Groups returns every group of the cluster, with its offsets on the topics.
-func (r Recovery) Groups(ctx context.Context, topics []string) ([]recovery.Group, error) {
+func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group, error) {
 	if err := r.checkSeesAllGroups(ctx); err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (r Recovery) Groups(ctx context.Context, topics []string) ([]recovery.Group
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	groups := make([]recovery.Group, len(listed))
+	groups := make([]rollback.Group, len(listed))
 	var running sync.WaitGroup
 	for worker := range groupsAtOnce {
 		running.Go(func() {
@@ -119,10 +119,10 @@ func (r Recovery) listGroups(ctx context.Context) (all []listedGroup, _ error) {
 }
 
 // readGroup reads the members of a group, and then its offsets.
-func (r Recovery) readGroup(ctx context.Context, listed listedGroup) (recovery.Group, error) {
+func (r Recovery) readGroup(ctx context.Context, listed listedGroup) (rollback.Group, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	group := recovery.Group{Name: listed.Group, Topics: map[string]bool{}, Offsets: map[model.PartitionKey]model.Offset{}}
+	group := rollback.Group{Name: listed.Group, Topics: map[string]bool{}, Offsets: map[model.PartitionKey]model.Offset{}}
 	if listed.GroupState != emptyState && listed.GroupState != deadState {
 		if err := r.readMembers(ctx, listed, &group); err != nil {
 			return group, explainGroup(err, listed.Group)
@@ -174,7 +174,7 @@ func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, offsets m
 }
 
 // readMembers notes in group whether it has members, and which topics they read.
-func (r Recovery) readMembers(ctx context.Context, listed listedGroup, group *recovery.Group) error {
+func (r Recovery) readMembers(ctx context.Context, listed listedGroup, group *rollback.Group) error {
 	names := []string{listed.Group}
 	var request kmsg.Request = &kmsg.DescribeGroupsRequest{Groups: names}
 	switch {
@@ -203,21 +203,21 @@ func (r Recovery) readMembers(ctx context.Context, listed listedGroup, group *re
 }
 
 // onlyGroup passes the one group of a response to add, which returns its error code.
-func onlyGroup[D any](described []D, group *recovery.Group, add func(*recovery.Group, D) int16) error {
+func onlyGroup[D any](described []D, group *rollback.Group, add func(*rollback.Group, D) int16) error {
 	if len(described) != 1 {
 		return errIncomplete
 	}
 	return kerr.ErrorForCode(add(group, described[0]))
 }
 
-func addTopics(group *recovery.Group, topics ...string) {
+func addTopics(group *rollback.Group, topics ...string) {
 	for _, topic := range topics {
 		group.Topics[topic] = true
 	}
 }
 
 // addClassicMembers leaves out the members of other protocols than that of consumers, such as the workers of Kafka Connect.
-func addClassicMembers(group *recovery.Group, described kmsg.DescribeGroupsResponseGroup) int16 {
+func addClassicMembers(group *rollback.Group, described kmsg.DescribeGroupsResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
 	if described.ProtocolType != "consumer" {
 		return described.ErrorCode
@@ -238,7 +238,7 @@ func addClassicMembers(group *recovery.Group, described kmsg.DescribeGroupsRespo
 	return described.ErrorCode
 }
 
-func addConsumerMembers(group *recovery.Group, described kmsg.ConsumerGroupDescribeResponseGroup) int16 {
+func addConsumerMembers(group *rollback.Group, described kmsg.ConsumerGroupDescribeResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
 	for _, member := range described.Members {
 		addTopics(group, member.SubscribedTopics...)
@@ -249,7 +249,7 @@ func addConsumerMembers(group *recovery.Group, described kmsg.ConsumerGroupDescr
 	return described.ErrorCode
 }
 
-func addStreamsMembers(group *recovery.Group, described kmsg.StreamsGroupDescribeResponseGroup) int16 {
+func addStreamsMembers(group *rollback.Group, described kmsg.StreamsGroupDescribeResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
 	if described.Topology == nil {
 		group.TopicsUnknown = group.HasMembers
@@ -264,7 +264,7 @@ func addStreamsMembers(group *recovery.Group, described kmsg.StreamsGroupDescrib
 	return described.ErrorCode
 }
 
-func addShareMembers(group *recovery.Group, described kmsg.ShareGroupDescribeResponseGroup) int16 {
+func addShareMembers(group *rollback.Group, described kmsg.ShareGroupDescribeResponseGroup) int16 {
 	group.HasMembers = len(described.Members) > 0
 	for _, member := range described.Members {
 		addTopics(group, member.SubscribedTopicNames...)

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -34,7 +35,7 @@ func (r *run) commitAndConfirm(ctx context.Context, commits map[model.PartitionK
 	}
 	done := 0
 	for key := range commits {
-		if r.offsets[key].Status == Done {
+		if r.offsets[key].Status == execute.Done {
 			done++
 		}
 	}
@@ -46,7 +47,7 @@ func (r *run) commitAndConfirm(ctx context.Context, commits map[model.PartitionK
 		r.renewedUntil = r.plan().ExpiryIfRenewed
 	}
 	waitErr := r.awaitPoll(ctx, r.planShowsWritten)
-	if errors.Is(waitErr, errInterrupted) {
+	if errors.Is(waitErr, execute.ErrInterrupted) {
 		return waitErr
 	}
 	if waitErr == nil && !r.plan().HasGap(verdict.NoHistory) {
@@ -73,9 +74,9 @@ func (r *run) commit(ctx context.Context, commits map[model.PartitionKey]protect
 		offset.To, r.written[key] = model.Known(commit.Offset), commit
 		switch {
 		case err == nil:
-			offset.Outcome = Outcome{Status: Done}
-		case isTransient(err):
-			offset.Outcome = Outcome{Status: Unclear, Err: mayTakeEffect(err)}
+			offset.Outcome = Outcome{Status: execute.Done}
+		case execute.IsTransient(err):
+			offset.Outcome = Outcome{Status: execute.Unclear, Err: execute.MayTakeEffect(err)}
 		default:
 			r.failOffset(offset, err)
 		}
@@ -87,12 +88,12 @@ func (r *run) commit(ctx context.Context, commits map[model.PartitionKey]protect
 func (r *run) confirm(ctx context.Context) error {
 	for followUps := 0; len(r.written) > 0; followUps++ {
 		var g groupReading
-		var logs map[model.PartitionKey]Log
+		var logs map[model.PartitionKey]execute.Log
 		// A new coordinator or a commit that has timed out may take a moment.
-		interrupted := awaitKafka(ctx, r.Clock, func() bool {
+		interrupted := execute.AwaitKafka(ctx, r.Clock, func() bool {
 			g, logs = r.readGroup(ctx), r.Kafka.Logs(ctx, slices.Collect(maps.Keys(r.written)))
 			showsAll := !slices.ContainsFunc(slices.Collect(maps.Keys(r.written)), func(key model.PartitionKey) bool { return !r.showsWritten(g, key) })
-			return showsAll && !anyLogFails(logs, isTransient)
+			return showsAll && !anyLogFails(logs, execute.IsTransient)
 		})
 		if interrupted != nil || g.err != nil {
 			return interrupted
@@ -101,10 +102,10 @@ func (r *run) confirm(ctx context.Context) error {
 		for key, written := range r.written {
 			offset, isShown := r.offsets[key], r.showsWritten(g, key)
 			if isShown && !offset.Stays() { // Kafka cannot show whether an offset was committed again.
-				offset.Outcome = Outcome{Status: Done}
+				offset.Outcome = Outcome{Status: execute.Done}
 			}
 			switch {
-			case offset.Status == Unclear:
+			case offset.Status == execute.Unclear:
 			case !isShown:
 				r.failOffset(offset, errOverwritten)
 			case g.members.Exist || logs[key].Err != nil || written.Offset >= logs[key].Start:
@@ -140,13 +141,13 @@ func (r *run) planShowsWritten() bool {
 
 // hasCommitted reports whether a commit of the run on a partition has taken effect.
 func (r *run) hasCommitted(key model.PartitionKey) bool {
-	return r.offsets[key] != nil && r.offsets[key].Status == Done
+	return r.offsets[key] != nil && r.offsets[key].Status == execute.Done
 }
 
 func (r *run) failOffset(offset *Offset, err error) {
 	offset.Outcome = failed(err)
 	delete(r.written, offset.PartitionKey)
-	if errors.Is(err, ErrHasMembers) || errors.Is(err, errOverwritten) {
+	if errors.Is(err, execute.ErrHasMembers) || errors.Is(err, errOverwritten) {
 		r.result.leave(NeedsStop, "A consumer of the group runs."+stopAndRepeat)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -233,11 +234,11 @@ func (w *world) Commits(context.Context, string) (map[model.PartitionKey]protect
 	return maps.Clone(w.commits), err
 }
 
-func (w *world) Logs(_ context.Context, partitions []model.PartitionKey) map[model.PartitionKey]Log {
+func (w *world) Logs(_ context.Context, partitions []model.PartitionKey) map[model.PartitionKey]execute.Log {
 	err := w.call("Logs")
-	out := map[model.PartitionKey]Log{}
+	out := map[model.PartitionKey]execute.Log{}
 	for _, key := range partitions {
-		out[key] = Log{Start: w.logStarts[key], End: w.logEnd, Err: errors.Join(err, w.logErrs[key])}
+		out[key] = execute.Log{Start: w.logStarts[key], End: w.logEnd, Err: errors.Join(err, w.logErrs[key])}
 	}
 	return out
 }
@@ -245,7 +246,7 @@ func (w *world) Logs(_ context.Context, partitions []model.PartitionKey) map[mod
 func (w *world) Commit(_ context.Context, group string, commits map[model.PartitionKey]protect.Commit) map[model.PartitionKey]error {
 	err := errors.Join(w.call("Commit"), w.commitErr)
 	if w.hasMembers {
-		err = ErrHasMembers
+		err = execute.ErrHasMembers
 	}
 	if group != "billing" {
 		panic("a commit for the group " + group)

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -17,7 +18,7 @@ import (
 // look is what Kafka shows after a round of steps.
 type look struct {
 	groupReading
-	logs   map[model.PartitionKey]Log
+	logs   map[model.PartitionKey]execute.Log
 	limits map[string]TopicLimits
 
 	// plan is the exporter's last plan with those values.
@@ -41,15 +42,15 @@ func (r *run) look(ctx context.Context) look {
 	topics = slices.Compact(topics)
 
 	var offsets []verdict.PlannedOffset
-	_ = awaitKafka(ctx, r.Clock, func() bool { // After an interruption, the readings have failed.
+	_ = execute.AwaitKafka(ctx, r.Clock, func() bool { // After an interruption, the readings have failed.
 		l.limits = r.Kafka.Limits(ctx, topics)
 		if hasCommits {
 			l.groupReading = r.readGroup(ctx)
 			offsets = l.expectedOffsets()
 			l.logs = r.Kafka.Logs(ctx, l.partitionsOf(offsets))
 		}
-		limitsFail := slices.ContainsFunc(topics, func(topic string) bool { return isTransient(l.limits[topic].failure()) })
-		return !limitsFail && !isTransient(l.err) && !anyLogFails(l.logs, isTransient)
+		limitsFail := slices.ContainsFunc(topics, func(topic string) bool { return execute.IsTransient(l.limits[topic].failure()) })
+		return !limitsFail && !execute.IsTransient(l.err) && !anyLogFails(l.logs, execute.IsTransient)
 	})
 	r.recheckRaises(l.limits)
 	r.seeLimits(&l)
@@ -95,12 +96,12 @@ func (r *run) seeLimits(l *look) {
 	for key, o := range r.offsets {
 		isRewound[key.Topic] = isRewound[key.Topic] || o.Reason == verdict.OffsetSkipped
 	}
-	var unreadable failures
+	var unreadable execute.Failures
 	l.plan.Topics = slices.Clone(l.plan.Topics)
 	for i := range l.plan.Topics {
 		t, present := &l.plan.Topics[i], l.limits[l.plan.Topics[i].Topic]
 		if err := present.failure(); err != nil {
-			unreadable.add(t.Topic, err)
+			unreadable.Add(t.Topic, err)
 			l.plan.AddGap(verdict.ReadFailed, t.Topic)
 			continue
 		}
@@ -113,7 +114,7 @@ func (r *run) seeLimits(l *look) {
 			t.ResumeBy = byTopic[t.Topic][n].at
 		}
 	}
-	l.errs = unreadable.errors("cannot read the limits of")
+	l.errs = unreadable.Errors("cannot read the limits of")
 	l.plan.Raises = slices.DeleteFunc(slices.Concat(l.plan.Raises, r.firstPlan.Raises), func(raise verdict.PlannedRaise) bool {
 		inForce := l.limits[raise.Topic()].OnLeaders
 		return !inForce.KeepsLess(inForce.After(raise.Limits))
@@ -147,14 +148,14 @@ func (r *run) seeOffsets(l *look, expected []verdict.PlannedOffset) {
 	} else {
 		l.plan.HasMembers = l.members.Exist
 	}
-	var unreadable failures
+	var unreadable execute.Failures
 	for _, key := range slices.SortedFunc(maps.Keys(l.logs), model.PartitionKey.Compare) {
 		if err := l.logs[key].Err; err != nil {
-			unreadable.add(key.Name(), err)
+			unreadable.Add(key.Name(), err)
 			l.plan.AddGap(verdict.ReadFailed, key.Topic)
 		}
 	}
-	l.errs = append(l.errs, unreadable.errors("cannot read the log of")...)
+	l.errs = append(l.errs, unreadable.Errors("cannot read the log of")...)
 
 	isPlanned, allAreRenewed := map[model.PartitionKey]bool{}, r.renewedUntil.IsKnown()
 	for i := range expected {
@@ -182,7 +183,7 @@ func (r *run) seeOwnWork(l *look, o *verdict.PlannedOffset) {
 	if r.hasCommitted(o.PartitionKey) && (o.Committed != own.To || o.Reason == verdict.DueToExpire) { // The poll has not seen that.
 		*o = verdict.PlannedOffset{PartitionKey: o.PartitionKey, Reason: verdict.OffsetKept, Committed: own.To, Target: own.To.Or(0)}
 	}
-	if mayBeSet := own != nil && own.Status == Unclear && l.err != nil; mayBeSet && o.Reason.Moves() {
+	if mayBeSet := own != nil && own.Status == execute.Unclear && l.err != nil; mayBeSet && o.Reason.Moves() {
 		o.Reason = verdict.OffsetKept // Nothing shows that it must still move, and the failed read makes the answer unknown.
 	}
 	if o.Reason == verdict.NothingUnread && own != nil && own.Err != nil {
@@ -191,7 +192,7 @@ func (r *run) seeOwnWork(l *look, o *verdict.PlannedOffset) {
 }
 
 // seeOffset changes an offset of the plan by its commit and its log in Kafka.
-func (l *look) seeOffset(o *verdict.PlannedOffset, log Log) {
+func (l *look) seeOffset(o *verdict.PlannedOffset, log execute.Log) {
 	commit, hasCommit := l.commits[o.PartitionKey]
 	polled := *o
 	o.Committed, o.LogStart, o.LogEnd = model.MaybeOf(commit.Offset, hasCommit), log.Start, log.End

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 	"kafka-retention-exporter/verdict/wording"
@@ -41,7 +42,7 @@ func TestRunWithoutAStepStillReadsKafka(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := calmWorld()
 			c.change(w)
-			wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+			wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 			w.wantOffsets(t, c.want, 150, 200)
 		})
 	}
@@ -66,7 +67,7 @@ func TestRunGivesUpOnAnExporterThatKeepsLackingTheStep(t *testing.T) {
 	polls := 0
 	w.edit = func(a *Answer) { a.Plan, polls = old, polls+1 }
 	w.logStarts[orders0] = 140
-	wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartWait, "still differ")
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "still differ")
 	if polls != maxFurtherRounds || w.writes > 0 {
 		t.Errorf("%d polls and %d writes", polls, w.writes)
 	}
@@ -81,7 +82,7 @@ func TestFailedReadingMakesTheStartUnknown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := calmWorld()
 			fault(w)
-			wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartUnknown, errTimeout.Error())
+			wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, errTimeout.Error())
 		})
 	}
 }
@@ -97,7 +98,7 @@ func TestUndoneRaiseIsReportedWithTheOldDeadline(t *testing.T) {
 				}
 			}
 			r := w.run(billing)
-			wantOutcome(t, r, ExitUnsure, verdict.StartSafe, "orders: the raise was undone")
+			wantOutcome(t, r, execute.ExitUnsure, verdict.StartSafe, "orders: the raise was undone")
 			wantStartText(t, r, "Raise the retention first, or start the consumers before")
 			if until := r.Start.Until.Or(0); until < began.Add(hour) || until > w.exporterTime().Add(hour) || w.count("Alter") != 1 {
 				t.Errorf("%+v after %v", r.Start, w.calls)
@@ -112,7 +113,7 @@ func TestLimitThatTheExporterHasYetToReadLeavesNoDeadline(t *testing.T) {
 	w.edit = func(a *Answer) { a.Plan = old }
 	w.limits["orders"] = topicconfig.Limits{Age: neededAge, Size: 1000}
 	r := w.run(billing)
-	wantOutcome(t, r, ExitUnsure, verdict.StartSafe, "still differ")
+	wantOutcome(t, r, execute.ExitUnsure, verdict.StartSafe, "still differ")
 	wantStartText(t, r, "at once")
 }
 
@@ -123,8 +124,8 @@ func TestTopicThatTheExporterDoesNotWatch(t *testing.T) {
 		answer verdict.StartAnswer
 		words  string
 	}{
-		30: {ExitUnsure, verdict.StartUnknown, "does not watch hidden, where an offset of the group is outside the log. Run recover without --from"},
-		70: {ExitDone, verdict.StartSafe, "The deadline leaves out hidden"},
+		30: {execute.ExitUnsure, verdict.StartUnknown, "does not watch hidden, where an offset of the group is outside the log. Run recover without --from"},
+		70: {execute.ExitDone, verdict.StartSafe, "The deadline leaves out hidden"},
 	} {
 		w := newWorld()
 		w.edit = func(a *Answer) { a.Plan.AddGap(verdict.TopicsExcluded) }
@@ -141,7 +142,7 @@ func TestTopicThatTheExporterDoesNotWatch(t *testing.T) {
 func TestPartitionThatWasAddedSinceThePollIsNotCalledSafe(t *testing.T) {
 	w := calmWorld()
 	w.reportLimits = func(_ string, l *TopicLimits) { l.Partitions++ }
-	wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartWait, "still differ")
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartWait, "still differ")
 }
 
 // nothingUnreadOnOrders1 takes the missing offset of orders1 for one that the group never had.
@@ -167,13 +168,13 @@ func TestPartitionWithoutUnreadRecordsGetsThePollsLogEnd(t *testing.T) {
 		}
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
 	wantStartText(t, r, "Start the consumers before")
 	w.wantOffsets(t, 110, logEnd, 200)
 
 	w = start()
-	w.commitErr = ErrDenied
-	wantOutcome(t, w.run(billing), ExitUnsure, verdict.StartUnknown, "orders-1")
+	w.commitErr = execute.ErrDenied
+	wantOutcome(t, w.run(billing), execute.ExitUnsure, verdict.StartUnknown, "orders-1")
 }
 
 func TestOffsetsThatStayAreCommittedOnlyToPostponeTheirExpiry(t *testing.T) {
@@ -182,7 +183,7 @@ func TestOffsetsThatStayAreCommittedOnlyToPostponeTheirExpiry(t *testing.T) {
 		w.edit = func(a *Answer) { a.Plan.ExpireOneByOne = oneByOne }
 		w.logStarts[orders0] = 140
 		w.poll()
-		wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 		if w.writes != wantWrites || w.count("Pending") != 1 {
 			t.Errorf("%d writes in %v, want %d", w.writes, w.calls, wantWrites)
 		}
@@ -195,7 +196,7 @@ func TestOffsetsThatStayAreCommittedOnlyToPostponeTheirExpiry(t *testing.T) {
 func TestOffsetThatATransactionHoldsIsNotWritten(t *testing.T) {
 	w := newWorld()
 	w.pending = []model.PartitionKey{orders0}
-	wantOutcome(t, w.run(billing), ExitRemaining, verdict.StartWait, "orders-0. Wait for its transaction.timeout.ms, or find and abort it with kafka-transactions.sh")
+	wantOutcome(t, w.run(billing), execute.ExitRemaining, verdict.StartWait, "orders-0. Wait for its transaction.timeout.ms, or find and abort it with kafka-transactions.sh")
 	w.wantOffsets(t, 40, 150, 200)
 
 	w.eachSecond = func() {
@@ -203,7 +204,7 @@ func TestOffsetThatATransactionHoldsIsNotWritten(t *testing.T) {
 			w.pending = nil
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 }
 
 func TestLeaderThatPausesStillGetsItsRaise(t *testing.T) {
@@ -216,7 +217,7 @@ func TestLeaderThatPausesStillGetsItsRaise(t *testing.T) {
 			l.Err = errTimeout
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v after %v", w.limits, w.calls)
 	}
@@ -226,8 +227,8 @@ func TestCommitThatTimesOutIsReadBack(t *testing.T) {
 	w := newWorld()
 	w.commitErr = errTimeout
 	r := w.run(billing)
-	wantOutcome(t, r, ExitUnsure, verdict.StartWait, "orders-0: no response in time, and it is unclear whether")
-	if r.Offsets[1].Status != Unclear {
+	wantOutcome(t, r, execute.ExitUnsure, verdict.StartWait, "orders-0: no response in time, and it is unclear whether")
+	if r.Offsets[1].Status != execute.Unclear {
 		t.Errorf("%+v", r.Offsets[1])
 	}
 
@@ -236,7 +237,7 @@ func TestCommitThatTimesOutIsReadBack(t *testing.T) {
 			w.commits[orders0] = protect.Commit{Offset: 100}
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 }
 
 func TestCoordinatorThatMovesAfterTheCommitIsNoFailure(t *testing.T) {
@@ -250,7 +251,7 @@ func TestCoordinatorThatMovesAfterTheCommitIsNoFailure(t *testing.T) {
 			w.groupErr = errTimeout
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 }
 
 func TestRewindWithoutItsRaiseLeavesOutWhatIsAboutToBeDeleted(t *testing.T) {
@@ -261,8 +262,8 @@ func TestRewindWithoutItsRaiseLeavesOutWhatIsAboutToBeDeleted(t *testing.T) {
 		words    string
 	}{
 		"raised":        {nil, model.Known[model.Offset](160), 120, ""},
-		"denied":        {ErrDenied, model.Known[model.Offset](160), 160, "leaves out the offsets 120 to 159 of clicks-0, because retention may delete them within 15 minutes"},
-		"nothing lasts": {ErrDenied, model.Maybe[model.Offset]{}, 200, "leaves out the offsets 120 to 199 of clicks-0"},
+		"denied":        {execute.ErrDenied, model.Known[model.Offset](160), 160, "leaves out the offsets 120 to 159 of clicks-0, because retention may delete them within 15 minutes"},
+		"nothing lasts": {execute.ErrDenied, model.Maybe[model.Offset]{}, 200, "leaves out the offsets 120 to 199 of clicks-0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
@@ -273,7 +274,7 @@ func TestRewindWithoutItsRaiseLeavesOutWhatIsAboutToBeDeleted(t *testing.T) {
 					o.LastingRewind = model.MaybeOf(c.lasting.Or(0), c.lasting.Or(o.Target) < o.Target)
 				}
 			}
-			exit := map[error]int{nil: ExitDone, ErrDenied: ExitUnsure}[c.raiseErr]
+			exit := map[error]int{nil: execute.ExitDone, execute.ErrDenied: execute.ExitUnsure}[c.raiseErr]
 			wantOutcome(t, w.run(Options{Group: "billing", Rewind: true}), exit, verdict.StartSafe, c.words)
 			w.wantOffsets(t, 100, 150, c.want)
 		})
@@ -289,7 +290,7 @@ func TestDeadlineCountsARenewalOnlyOnceItIsMade(t *testing.T) {
 	}
 	w.poll()
 	preview := Preview(t.Context(), w, billing)
-	wantOutcome(t, preview, ExitRemaining, verdict.StartSafe, "")
+	wantOutcome(t, preview, execute.ExitRemaining, verdict.StartSafe, "")
 	wantStartText(t, preview, "Commit the offsets again first, or start the consumers before")
 	var committedAt model.Instant
 	w.before = func(call string) {
@@ -298,7 +299,7 @@ func TestDeadlineCountsARenewalOnlyOnceItIsMade(t *testing.T) {
 		}
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, ExitDone, verdict.StartSafe, "its alert about the expiry stays until the consumers start")
+	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "its alert about the expiry stays until the consumers start")
 	if preview.Start.Until != expiry || r.Start.Until != model.Known(committedAt.Add(5*hour)) || w.count("Commit") != 1 {
 		t.Errorf("the deadlines are %v and %v, after %v", preview.Start.Until, r.Start.Until, w.calls)
 	}
@@ -307,6 +308,6 @@ func TestDeadlineCountsARenewalOnlyOnceItIsMade(t *testing.T) {
 func TestMembersAreNamed(t *testing.T) {
 	w := newWorld()
 	w.hasMembers, w.members = true, Members{Names: []string{"a at h1", "b at h2", "c at h3", "d at h4"}, SomeAreStatic: true}
-	wantOutcome(t, w.run(billing), ExitRemaining, verdict.StartWait,
+	wantOutcome(t, w.run(billing), execute.ExitRemaining, verdict.StartWait,
 		"The group has members: a at h1, b at h2, c at h3 and 1 more. A static member stays after its stop, until its session times out. Stop its consumers")
 }

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/model/threshold"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -29,7 +30,7 @@ func newOffset(c verdict.Commit, logStart model.Offset, o Options) Offset {
 	if isRewind || c.Reason == verdict.OffsetOvershot {
 		to = max(c.To, logStart)
 	}
-	offset := Offset{Status: Planned, PartitionKey: c.PartitionKey, From: c.Committed, To: model.Known(to), Reason: c.Reason}
+	offset := Offset{Status: execute.Planned, PartitionKey: c.PartitionKey, From: c.Committed, To: model.Known(to), Reason: c.Reason}
 	switch from, hasCommit := c.Committed.Get(); {
 	case hasCommit && to < from && to >= c.Target && c.Reason == verdict.OffsetOvershot: // The reason stays, because this is no rewind.
 	case hasCommit && to < from:
@@ -47,13 +48,15 @@ func compareOffsets(a, b Offset) int { return a.Compare(b.PartitionKey) }
 // leaveOutStaying takes the offsets that keep their value out of the commit, unless that postpones their expiry. A needless
 // commit would erase the leader epoch, and override an offset that a transaction holds.
 func leaveOutStaying(offsets []Offset, plan *verdict.GroupPlan) {
-	needsCommit := func(o Offset) bool { return o.Status == Planned && (!o.Stays() || o.Reason == verdict.DueToExpire) }
+	needsCommit := func(o Offset) bool {
+		return o.Status == execute.Planned && (!o.Stays() || o.Reason == verdict.DueToExpire)
+	}
 	if plan.ExpireOneByOne && slices.ContainsFunc(offsets, needsCommit) {
 		return
 	}
 	for i, o := range offsets {
-		if o.Status == Planned && o.Stays() {
-			offsets[i].Status = Unchanged
+		if o.Status == execute.Planned && o.Stays() {
+			offsets[i].Status = execute.Unchanged
 		}
 	}
 }
@@ -62,7 +65,7 @@ func leaveOutStaying(offsets []Offset, plan *verdict.GroupPlan) {
 func (r *run) moveOffsets(ctx context.Context) error {
 	plan, leftOut := r.withLastingRewinds()
 	if leftOut != nil && len(r.offsets) == 0 {
-		r.result.leave(NeedsOperator, fmt.Sprintf(rewindLeavesOut, list(leftOut), human.Words(model.MillisOf(threshold.TimeToRewind))))
+		r.result.leave(NeedsOperator, fmt.Sprintf(rewindLeavesOut, execute.List(leftOut), human.Words(model.MillisOf(threshold.TimeToRewind))))
 	}
 	planned, _ := plan.Commits(r.choice())
 	planned = slices.DeleteFunc(planned, r.isSettled)
@@ -76,8 +79,8 @@ func (r *run) moveOffsets(ctx context.Context) error {
 		commits, err = r.chooseCommits(ctx, offsets)
 	}
 	for _, o := range offsets {
-		if o.Status == Planned {
-			o.Status = Remains
+		if o.Status == execute.Planned {
+			o.Status = execute.Remains
 		}
 		if earlier := r.offsets[o.PartitionKey]; earlier == nil || !o.Stays() {
 			r.offsets[o.PartitionKey] = &o
@@ -96,7 +99,7 @@ func (r *run) isSettled(c verdict.Commit) bool {
 	if earlier == nil {
 		return false
 	}
-	isRenewed := earlier.Status == Done && c.Reason == verdict.DueToExpire
+	isRenewed := earlier.Status == execute.Done && c.Reason == verdict.DueToExpire
 	return earlier.Err != nil || earlier.Obstacle == heldByTransaction || isRenewed
 }
 
@@ -128,12 +131,12 @@ func (r *run) checkLogs(ctx context.Context, planned []verdict.Commit) ([]Offset
 	for i, c := range planned {
 		keys[i] = c.PartitionKey
 	}
-	var logs map[model.PartitionKey]Log
-	err := awaitKafka(ctx, r.Clock, func() bool {
+	var logs map[model.PartitionKey]execute.Log
+	err := execute.AwaitKafka(ctx, r.Clock, func() bool {
 		logs = r.Kafka.Logs(ctx, keys)
-		return !anyLogFails(logs, isTransient)
+		return !anyLogFails(logs, execute.IsTransient)
 	})
-	isDenied := anyLogFails(logs, func(err error) bool { return errors.Is(err, ErrDenied) })
+	isDenied := anyLogFails(logs, func(err error) bool { return errors.Is(err, execute.ErrDenied) })
 	offsets := make([]Offset, len(planned))
 	for i, c := range planned {
 		log := logs[c.PartitionKey]
@@ -143,7 +146,7 @@ func (r *run) checkLogs(ctx context.Context, planned []verdict.Commit) ([]Offset
 		case log.Err != nil:
 			o.Outcome = failed(log.Err)
 		case isDenied:
-			o.Outcome = failed(ErrNotSent)
+			o.Outcome = failed(execute.ErrNotSent)
 		case o.To.Or(0) > log.End:
 			o.Outcome = failed(errBeyondEnd)
 		}
@@ -152,7 +155,7 @@ func (r *run) checkLogs(ctx context.Context, planned []verdict.Commit) ([]Offset
 	return offsets, err
 }
 
-func anyLogFails(logs map[model.PartitionKey]Log, counts func(error) bool) bool {
+func anyLogFails(logs map[model.PartitionKey]execute.Log, counts func(error) bool) bool {
 	for _, log := range logs {
 		if counts(log.Err) {
 			return true
@@ -166,7 +169,7 @@ func anyLogFails(logs map[model.PartitionKey]Log, counts func(error) bool) bool 
 func (r *run) chooseCommits(ctx context.Context, offsets []Offset) (map[model.PartitionKey]protect.Commit, error) {
 	var keys []model.PartitionKey
 	for _, o := range offsets {
-		if o.Status == Planned {
+		if o.Status == execute.Planned {
 			keys = append(keys, o.PartitionKey)
 		}
 	}
@@ -186,7 +189,7 @@ func (r *run) chooseCommits(ctx context.Context, offsets []Offset) (map[model.Pa
 	for i := range offsets {
 		o := &offsets[i]
 		switch old, hasCommit := g.commits[o.PartitionKey]; {
-		case o.Status != Planned:
+		case o.Status != execute.Planned:
 		case sign != "":
 			o.Outcome = remains(consumerRuns)
 		case isPending[o.PartitionKey]:
@@ -206,12 +209,12 @@ func (r *run) chooseCommits(ctx context.Context, offsets []Offset) (map[model.Pa
 // It does not wait for a group with members.
 func (r *run) readStable(ctx context.Context, keys []model.PartitionKey) (g groupReading, isPending map[model.PartitionKey]bool, _ error) {
 	var pending []model.PartitionKey
-	interrupted := awaitKafka(ctx, r.Clock, func() bool {
+	interrupted := execute.AwaitKafka(ctx, r.Clock, func() bool {
 		var err error
 		pending, err = r.Kafka.Pending(ctx, r.Group, keys)
 		g = r.readGroup(ctx)
 		g.err = cmp.Or(g.err, err)
-		return !isTransient(g.err) && (len(pending) == 0 || g.members.Exist)
+		return !execute.IsTransient(g.err) && (len(pending) == 0 || g.members.Exist)
 	})
 	isPending = map[model.PartitionKey]bool{}
 	for _, key := range pending {

@@ -3,11 +3,11 @@ package recovery
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -27,7 +27,7 @@ type Kafka interface {
 	// Pending returns the partitions, among those given, on which an open transaction holds an offset of the group.
 	Pending(ctx context.Context, group string, partitions []model.PartitionKey) ([]model.PartitionKey, error)
 	// Logs reads where the logs start and end. The result has an entry for each partition.
-	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]Log
+	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]execute.Log
 	// Commit commits offsets for a group without members, and returns the errors by partition.
 	Commit(ctx context.Context, group string, commits map[model.PartitionKey]protect.Commit) map[model.PartitionKey]error
 }
@@ -59,22 +59,6 @@ type TopicLimits struct {
 // failure returns why the limits of some leader are unknown, or nil.
 func (l TopicLimits) failure() error { return cmp.Or(l.Err, l.Unanswered) }
 
-// Log has a partition's log start offset and high watermark, or the reason why they are unknown.
-type Log struct {
-	Start, End model.Offset
-	Err        error
-}
-
-// These errors of a [Kafka] have a meaning for the executor.
-var (
-	// ErrHasMembers says that the coordinator has refused a commit because the group has members.
-	ErrHasMembers = errors.New("the group has members now, so Kafka refused the commit")
-	// ErrDenied matches the errors that name a missing ACL.
-	ErrDenied = errors.New("an ACL is missing")
-	// ErrNotSent says that an offset was not committed because another one could not have been.
-	ErrNotSent = errors.New("it was not sent, because an ACL is missing on another topic")
-)
-
 // Plans is the source of one group's plans.
 type Plans interface {
 	// Latest returns the plan from the latest poll.
@@ -90,27 +74,4 @@ type Answer struct {
 	// Interval is the time between polls.
 	Interval time.Duration
 	Stale    bool
-}
-
-// Clock tells the time and waits.
-type Clock interface {
-	Now() model.Instant
-	// Sleep waits for d. An error ends the run.
-	Sleep(ctx context.Context, d time.Duration) error
-}
-
-// SystemClock is the [Clock] of this host.
-type SystemClock struct{}
-
-// Now returns the present time.
-func (SystemClock) Now() model.Instant { return model.InstantOf(time.Now()) }
-
-// Sleep waits for d, or until ctx ends.
-func (SystemClock) Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -43,9 +44,9 @@ func decideRaise(planned verdict.PlannedRaise, present TopicLimits, o Options) R
 	hasChange := raise.To != topicconfig.Limits{}
 	switch {
 	case !hasChange && raise.Obstacle == noObstacle:
-		raise.Status = Unchanged
+		raise.Status = execute.Unchanged
 	case !hasChange:
-		raise.Status = Remains
+		raise.Status = execute.Remains
 	case hasRisen: // An earlier run may have made this raise, with the values of its own time.
 		raise.Outcome = remains(limitChanged)
 	case planned.Change.ResetLocalRetention:
@@ -53,7 +54,7 @@ func decideRaise(planned verdict.PlannedRaise, present TopicLimits, o Options) R
 	case !planned.DiskKnown && !o.IgnoreDisk:
 		raise.Outcome = remains(diskUnknown)
 	default:
-		raise.Status = Planned
+		raise.Status = execute.Planned
 	}
 	return raise
 }
@@ -70,24 +71,24 @@ func (r *run) raise(ctx context.Context) (limitsAreNewer bool, err error) {
 	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
 	for topic, planned := range due {
 		if err := present[topic].Err; err != nil {
-			r.raises[topic] = &Raise{Outcome: failed(err), Topic: topic, From: planned.From, To: planned.Limits, isTransient: isTransient(err)}
+			r.raises[topic] = &Raise{Outcome: failed(err), Topic: topic, From: planned.From, To: planned.Limits, isTransient: execute.IsTransient(err)}
 			continue
 		}
 		r.inForce[topic] = present[topic].OnLeaders
 		raise := decideRaise(planned, present[topic], r.Options)
 		r.raises[topic] = &raise
-		if raise.Status == Planned {
+		if raise.Status == execute.Planned {
 			changes[topic] = settingsOf(raise.To)
 		}
 	}
 	if len(changes) > 0 {
 		err = r.alter(ctx, changes)
 	}
-	count := map[Status]int{}
+	count := map[execute.Status]int{}
 	for _, topic := range topics {
 		raise := r.raises[topic]
 		count[raise.Status]++
-		limitsAreNewer = limitsAreNewer || raise.Status == Done || raise.Status == Unchanged || raise.Obstacle == limitChanged
+		limitsAreNewer = limitsAreNewer || raise.Status == execute.Done || raise.Status == execute.Unchanged || raise.Obstacle == limitChanged
 	}
 	r.reportRaises(count)
 	return limitsAreNewer, err
@@ -139,7 +140,7 @@ func (r *run) alter(ctx context.Context, changes map[string]map[topicconfig.Key]
 	errs := r.Kafka.Alter(ctx, changes)
 	var waiting []string
 	for _, topic := range slices.Sorted(maps.Keys(changes)) {
-		if err := errs[topic]; err != nil && !isTransient(err) {
+		if err := errs[topic]; err != nil && !execute.IsTransient(err) {
 			r.raises[topic].Outcome = failed(err)
 		} else {
 			waiting = append(waiting, topic)
@@ -148,11 +149,11 @@ func (r *run) alter(ctx context.Context, changes map[string]map[topicconfig.Key]
 	if len(waiting) == 0 {
 		return nil
 	}
-	return awaitKafka(ctx, r.Clock, func() bool {
+	return execute.AwaitKafka(ctx, r.Clock, func() bool {
 		present := r.Kafka.Limits(ctx, waiting)
 		waiting = slices.DeleteFunc(waiting, func(topic string) bool {
 			r.readBack(r.raises[topic], present[topic], errs[topic])
-			return r.raises[topic].Status == Done
+			return r.raises[topic].Status == execute.Done
 		})
 		return len(waiting) == 0
 	})
@@ -164,20 +165,15 @@ func (r *run) readBack(raise *Raise, present TopicLimits, sendErr error) {
 	raise.isTransient = err != nil && sendErr != nil
 	switch {
 	case err == nil:
-		raise.Status, raise.Err = Done, nil
+		raise.Status, raise.Err = execute.Done, nil
 		r.inForce[raise.Topic] = present.OnLeaders
 	case sendErr != nil:
-		raise.Status, raise.Err = Unclear, mayTakeEffect(sendErr)
+		raise.Status, raise.Err = execute.Unclear, execute.MayTakeEffect(sendErr)
 	case errors.Is(err, errNotInForce):
-		raise.Status, raise.Err = Failed, err
+		raise.Status, raise.Err = execute.Failed, err
 	default:
-		raise.Status, raise.Err = Unclear, err
+		raise.Status, raise.Err = execute.Unclear, err
 	}
-}
-
-// mayTakeEffect returns the error of a write that Kafka has neither confirmed nor refused.
-func mayTakeEffect(err error) error {
-	return fmt.Errorf("%w, and it is unclear whether the change will still take effect", err)
 }
 
 // recheckRaises compares the raises that were sent with the limits that Kafka has now.
@@ -186,9 +182,9 @@ func (r *run) recheckRaises(limits map[string]TopicLimits) {
 		present, wasRead := limits[topic]
 		switch err := checkInForce(raise.To, present); {
 		case !wasRead:
-		case raise.Status == Done && errors.Is(err, errNotInForce):
+		case raise.Status == execute.Done && errors.Is(err, errNotInForce):
 			raise.Outcome = failed(errUndone)
-		case raise.Status == Unclear && err == nil:
+		case raise.Status == execute.Unclear && err == nil:
 			r.readBack(raise, present, nil)
 		}
 	}
@@ -207,14 +203,14 @@ func checkInForce(to topicconfig.Limits, present TopicLimits) error {
 	return nil
 }
 
-func (r *run) reportRaises(count map[Status]int) {
-	if n := count[Done]; n > 0 {
+func (r *run) reportRaises(count map[execute.Status]int) {
+	if n := count[execute.Done]; n > 0 {
 		r.report("Raised the retention of %s.", human.Count(n, "topic"))
 	}
-	if n := count[Unchanged]; n > 0 {
+	if n := count[execute.Unchanged]; n > 0 {
 		r.report("The retention of %s is already high enough.", human.Count(n, "topic"))
 	}
-	if n := count[Remains] + count[Failed] + count[Unclear]; n > 0 {
+	if n := count[execute.Remains] + count[execute.Failed] + count[execute.Unclear]; n > 0 {
 		r.report("The retention of %s was not raised.", human.Count(n, "topic"))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -16,19 +17,19 @@ func TestRaiseOnlyMakesAFiniteLimitHigher(t *testing.T) {
 	for name, c := range map[string]struct {
 		wanted, onLeaders, highest limits
 		want                       limits
-		status                     Status
+		status                     execute.Status
 	}{
-		"both":                     {limits{Age: 30, Size: 40}, old, old, limits{Age: 30, Size: 40}, Planned},
-		"lower":                    {limits{Age: 1, Size: 1}, old, old, limits{}, Unchanged},
-		"already higher":           {limits{Age: 30}, limits{Age: 50, Size: 10}, limits{Age: 50, Size: 10}, limits{}, Unchanged},
-		"already unlimited":        {limits{Age: 30, Size: 40}, limits{Age: -1, Size: -1}, limits{Age: -1, Size: -1}, limits{}, Unchanged},
-		"lowered since":            {limits{Age: 30}, limits{Age: 5, Size: 10}, limits{Age: 5, Size: 10}, limits{Age: 30}, Planned},
-		"to unlimited":             {limits{Age: -1}, old, old, limits{}, Remains},
-		"to another negative":      {limits{Size: -7}, old, old, limits{}, Remains},
-		"to a value never reached": {limits{Age: math.MaxInt64}, old, old, limits{}, Remains},
-		"one to unlimited":         {limits{Age: -1, Size: 40}, old, old, limits{Size: 40}, Planned},
-		"higher on a follower":     {limits{Age: 30}, old, limits{Age: 50, Size: 10}, limits{Age: 50}, Planned},
-		"unlimited on a follower":  {limits{Age: 30}, old, limits{Age: -1, Size: 10}, limits{}, Remains},
+		"both":                     {limits{Age: 30, Size: 40}, old, old, limits{Age: 30, Size: 40}, execute.Planned},
+		"lower":                    {limits{Age: 1, Size: 1}, old, old, limits{}, execute.Unchanged},
+		"already higher":           {limits{Age: 30}, limits{Age: 50, Size: 10}, limits{Age: 50, Size: 10}, limits{}, execute.Unchanged},
+		"already unlimited":        {limits{Age: 30, Size: 40}, limits{Age: -1, Size: -1}, limits{Age: -1, Size: -1}, limits{}, execute.Unchanged},
+		"lowered since":            {limits{Age: 30}, limits{Age: 5, Size: 10}, limits{Age: 5, Size: 10}, limits{Age: 30}, execute.Planned},
+		"to unlimited":             {limits{Age: -1}, old, old, limits{}, execute.Remains},
+		"to another negative":      {limits{Size: -7}, old, old, limits{}, execute.Remains},
+		"to a value never reached": {limits{Age: math.MaxInt64}, old, old, limits{}, execute.Remains},
+		"one to unlimited":         {limits{Age: -1, Size: 40}, old, old, limits{Size: 40}, execute.Planned},
+		"higher on a follower":     {limits{Age: 30}, old, limits{Age: 50, Size: 10}, limits{Age: 50}, execute.Planned},
+		"unlimited on a follower":  {limits{Age: 30}, old, limits{Age: -1, Size: 10}, limits{}, execute.Remains},
 	} {
 		got := decideRaise(plannedRaise("orders", old, c.wanted), TopicLimits{OnLeaders: c.onLeaders, Highest: c.highest}, billing)
 		if got.To != c.want || got.Status != c.status {
@@ -63,7 +64,7 @@ func TestOffsetsWaitUntilTheLeadersReportTheRaise(t *testing.T) {
 			t.Error("it took the offsets from a poll before the raise was in force")
 		}
 	}
-	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 }
 
 func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
@@ -72,11 +73,11 @@ func TestOffsetsMoveAlthoughARaiseIsNotMade(t *testing.T) {
 		exit  int
 		fault func(*world)
 	}{
-		{"cannot raise orders: an ACL is missing", ExitUnsure, func(w *world) { w.alterErrs = map[string]error{"orders": ErrDenied} }},
-		{"local.retention.*", ExitRemaining, func(w *world) {
+		{"cannot raise orders: an ACL is missing", execute.ExitUnsure, func(w *world) { w.alterErrs = map[string]error{"orders": execute.ErrDenied} }},
+		{"local.retention.*", execute.ExitRemaining, func(w *world) {
 			w.edit = func(a *Answer) { a.Plan.Raises[len(a.Plan.Raises)-1].Change.ResetLocalRetention = true }
 		}},
-		{"--ignore-disk", ExitRemaining, func(w *world) { w.edit = withoutDisks }},
+		{"--ignore-disk", execute.ExitRemaining, func(w *world) { w.edit = withoutDisks }},
 	} {
 		w := newWorld()
 		c.fault(w)
@@ -100,7 +101,7 @@ func TestRaiseThatIsNotReadBackHasFailed(t *testing.T) {
 	} {
 		w := newWorld()
 		w.reportLimits = c.fault
-		wantOutcome(t, w.run(billing), ExitUnsure, c.answer, want)
+		wantOutcome(t, w.run(billing), execute.ExitUnsure, c.answer, want)
 		w.wantOffsets(t, 100, 150, 200)
 	}
 }
@@ -114,7 +115,7 @@ func withoutDisks(a *Answer) {
 func TestIgnoreDisk(t *testing.T) {
 	w := newWorld()
 	w.edit = withoutDisks
-	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(Options{Group: "billing", IgnoreDisk: true}), execute.ExitDone, verdict.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v", w.limits)
 	}
@@ -128,7 +129,7 @@ func TestTopicThatEntersThePlanIsRaisedToo(t *testing.T) {
 				w.limits["late"] = topicconfig.Limits{Age: hour}
 			}
 		}
-		wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+		wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 		if w.limits["late"].Age != neededAge {
 			t.Errorf("after %s: %v", call, w.limits)
 		}
@@ -139,7 +140,7 @@ func TestTooSmallRaiseBySomeoneElseIsFinishedFromANewPlan(t *testing.T) {
 	w := newWorld()
 	w.poll()
 	w.limits["orders"] = topicconfig.Limits{Age: 2 * hour, Size: topicconfig.Unlimited}
-	wantOutcome(t, w.run(billing), ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, w.run(billing), execute.ExitDone, verdict.StartSafe, "")
 	if w.limits["orders"].Age != neededAge {
 		t.Errorf("%v", w.limits)
 	}
@@ -153,7 +154,7 @@ func TestDeadlineCountsARaiseThatTheExporterHasYetToRead(t *testing.T) {
 		a.Plan.Raises, a.Plan.Topics = old.Raises, old.Topics
 	}
 	r := w.run(billing)
-	wantOutcome(t, r, ExitDone, verdict.StartSafe, "")
+	wantOutcome(t, r, execute.ExitDone, verdict.StartSafe, "")
 	if r.Start.Until != old.Topics[0].ResumeByIfRaised || w.count("Alter") != 1 {
 		t.Errorf("%+v after %v", r.Start, w.calls)
 	}

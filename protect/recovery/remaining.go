@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 )
 
@@ -68,21 +69,21 @@ const stillRaises = "The latest plan still raises %s. Run this command again aft
 // conclude adds the steps that remain of a plan, the errors of the raises and offsets, and the answer about the start.
 func (r *Result) conclude(o Options) {
 	var heldUp [len(obstacles)][]string
-	var raises, offsets failures
+	var raises, offsets execute.Failures
 	for _, raise := range r.Raises {
 		heldUp[raise.Obstacle] = append(heldUp[raise.Obstacle], raise.Topic)
-		raises.add(raise.Topic, raise.Err)
+		raises.Add(raise.Topic, raise.Err)
 	}
 	for _, offset := range r.Offsets {
 		heldUp[offset.Obstacle] = append(heldUp[offset.Obstacle], offset.Name())
-		offsets.add(offset.Name(), offset.Err)
+		offsets.Add(offset.Name(), offset.Err)
 	}
 	for i, obstacle := range obstacles {
 		if obstacle.step != "" && heldUp[i] != nil {
-			r.leave(obstacle.need, fmt.Sprintf(obstacle.step, list(heldUp[i])))
+			r.leave(obstacle.need, fmt.Sprintf(obstacle.step, execute.List(heldUp[i])))
 		}
 	}
-	r.Errors = append(append(raises.errors("cannot raise"), offsets.errors("cannot set the offset on")...), r.Errors...)
+	r.Errors = append(append(raises.Errors("cannot raise"), offsets.Errors("cannot set the offset on")...), r.Errors...)
 	r.leaveForOperator(o)
 	r.Start = r.Answer.Plan.Start(o.choice())
 }
@@ -102,7 +103,7 @@ func (r *Result) leaveForOperator(o Options) {
 		r.leave(NeedsRewind, "The group may have skipped records that are still in Kafka. To go back to them,"+cost+" run this command again with --rewind.")
 	}
 	if len(plan.NoRoom) > 0 {
-		r.leave(NeedsOperator, "The disks have no room for a higher retention of "+list(plan.NoRoom)+". Add or free disk space, and run this command again.")
+		r.leave(NeedsOperator, "The disks have no room for a higher retention of "+execute.List(plan.NoRoom)+". Add or free disk space, and run this command again.")
 	}
 	if len(plan.ByHand) > 0 && plan.Kind == model.KindExternal {
 		r.leave(NeedsOperator, "This command cannot move offsets that are stored outside Kafka. The group's status page says how to.")

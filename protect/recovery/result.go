@@ -1,11 +1,10 @@
 package recovery
 
 import (
-	"fmt"
 	"slices"
 
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -36,31 +35,18 @@ func WithoutPlan(executed bool, err error) Result {
 	return Result{Executed: executed, Errors: []error{err}, Start: verdict.Start{Answer: verdict.StartUnknown}}
 }
 
-// Status says what has become of a raise or an offset. Its values appear in the JSON field "status".
-type Status string
-
-// These are the values of a Status.
-const (
-	Planned   Status = "planned" // Only a preview has it.
-	Done      Status = "done"
-	Unchanged Status = "unchanged" // Kafka already had the value, or a higher limit.
-	Remains   Status = "remains"
-	Failed    Status = "failed"
-	Unclear   Status = "unclear" // The request has failed, but may still take effect.
-)
-
 // Outcome is the status of a raise or an offset, with its reason.
 type Outcome struct {
-	Status Status
+	Status execute.Status
 	// Obstacle says why it remains. A raise that is done has one if a further limit stays too low.
 	Obstacle Obstacle
 	// Err is set for Failed and Unclear.
 	Err error
 }
 
-func remains(o Obstacle) Outcome { return Outcome{Status: Remains, Obstacle: o} }
+func remains(o Obstacle) Outcome { return Outcome{Status: execute.Remains, Obstacle: o} }
 
-func failed(err error) Outcome { return Outcome{Status: Failed, Err: err} }
+func failed(err error) Outcome { return Outcome{Status: execute.Failed, Err: err} }
 
 // Detail returns the reason for the status in a clause, or "".
 func (o Outcome) Detail() string {
@@ -116,27 +102,20 @@ const (
 	NeedsOperator // No run can take the step.
 )
 
-// These are the exit codes of the command.
-const (
-	ExitDone      = 0
-	ExitRemaining = 1
-	ExitUnsure    = 2
-)
-
 // Exit returns the exit code of the command.
 func (r Result) Exit() int {
 	isPartial := len(r.Start.Gaps) > 0
 	switch {
 	case len(r.Errors) > 0, r.Answer.Stale, isPartial && r.Executed:
-		return ExitUnsure
+		return execute.ExitUnsure
 	case r.HasPlannedSteps():
-		return ExitRemaining
+		return execute.ExitRemaining
 	case isPartial:
-		return ExitUnsure
+		return execute.ExitUnsure
 	case len(r.Remaining) > 0, r.Start.Answer == verdict.StartWait:
-		return ExitRemaining
+		return execute.ExitRemaining
 	}
-	return ExitDone
+	return execute.ExitDone
 }
 
 // HasPlannedSteps reports whether a preview lists a raise or an offset.
@@ -152,38 +131,4 @@ func (r *Result) leave(need Need, text string) {
 	if step := (Step{need, text}); !slices.Contains(r.Remaining, step) {
 		r.Remaining = append(r.Remaining, step)
 	}
-}
-
-// maxNames is how many topics or partitions a sentence names.
-const maxNames = 3
-
-func list(names []string) string { return human.List(names, maxNames) }
-
-// failures groups the names of topics or partitions by the text of their error, in the order in which those were added.
-type failures struct {
-	errs  []error
-	names map[string][]string
-}
-
-// add ignores a nil error.
-func (f *failures) add(name string, err error) {
-	if err == nil {
-		return
-	}
-	if f.names == nil {
-		f.names = map[string][]string{}
-	}
-	text := err.Error()
-	if f.names[text] == nil {
-		f.errs = append(f.errs, err)
-	}
-	f.names[text] = append(f.names[text], name)
-}
-
-// errors returns one error for each text. action says what has failed, and is followed by the names.
-func (f *failures) errors(action string) (errs []error) {
-	for _, err := range f.errs {
-		errs = append(errs, fmt.Errorf("%s %s: %w", action, list(f.names[err.Error()]), err))
-	}
-	return errs
 }

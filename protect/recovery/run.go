@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -17,7 +18,7 @@ import (
 type Executor struct {
 	Kafka Kafka
 	Plans Plans
-	Clock Clock
+	Clock execute.Clock
 	// Progress gets a sentence for each step. It may be nil.
 	Progress func(line string)
 }
@@ -154,7 +155,7 @@ func (r *run) askForPlan(ctx context.Context) error {
 	case err != nil:
 		return err
 	case a.ClusterID != r.clusterID:
-		return otherCluster(a.ClusterID, r.clusterID)
+		return execute.OtherCluster(a.ClusterID, r.clusterID)
 	case a.Stale || a.Plan.HasGap(verdict.StalePoll):
 		return errors.New("the exporter's last poll is stale; its status page says why, and without --from this command reads the cluster itself")
 	}
@@ -163,10 +164,6 @@ func (r *run) askForPlan(ctx context.Context) error {
 	}
 	r.result.Answer, r.result.HasPlan = a, true
 	return nil
-}
-
-func otherCluster(ofExporter, ofBrokers string) error {
-	return fmt.Errorf("the exporter watches another cluster: its ID is %q, but that of these brokers is %q", ofExporter, ofBrokers)
 }
 
 func (r *run) plan() *verdict.GroupPlan { return &r.result.Answer.Plan }

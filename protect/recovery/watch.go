@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict/wording"
 )
 
@@ -39,7 +40,7 @@ type watch struct {
 // beginWatch reads the group. An error counts only if the plan turns out to have offsets.
 func (r *run) beginWatch(ctx context.Context) (ok bool) {
 	r.watch = watch{r.readGroup(ctx), r.Clock.Now()}
-	return !isTransient(r.watch.err)
+	return !execute.IsTransient(r.watch.err)
 }
 
 // awaitQuietTime lets quietTime pass since the first reading of the commits, if the plan has offsets for a group without
@@ -49,7 +50,7 @@ func (r *run) awaitQuietTime(ctx context.Context) error {
 		return nil
 	}
 	if r.watch.err != nil {
-		if err := awaitKafka(ctx, r.Clock, func() bool { return r.beginWatch(ctx) }); err != nil {
+		if err := execute.AwaitKafka(ctx, r.Clock, func() bool { return r.beginWatch(ctx) }); err != nil {
 			return err
 		}
 	}
@@ -58,7 +59,7 @@ func (r *run) awaitQuietTime(ctx context.Context) error {
 		return nil
 	}
 	r.report("Checking that no consumer still commits.")
-	if err := sleep(ctx, r.Clock, rest); err != nil {
+	if err := execute.Sleep(ctx, r.Clock, rest); err != nil {
 		return err
 	}
 	return r.askForPlan(ctx)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict"
@@ -62,9 +63,9 @@ func recoverText(t *testing.T, r answers.RecoverReport) string {
 }
 
 // incidentOnManyTopics has a raise on each topic. The first 50 have lost records on two partitions each.
-func incidentOnManyTopics(status recovery.Status) answers.RecoverReport {
+func incidentOnManyTopics(status execute.Status) answers.RecoverReport {
 	r := answers.RecoverReport{Group: "billing"}
-	r.HasPlan, r.Executed = true, status != recovery.Planned
+	r.HasPlan, r.Executed = true, status != execute.Planned
 	outcome := recovery.Outcome{Status: status}
 	for i := range manyTopics {
 		from := anHour * model.Millis(1+i%2)
@@ -85,7 +86,7 @@ func incidentOnManyTopics(status recovery.Status) answers.RecoverReport {
 }
 
 func TestRecoverFitsOnAScreen(t *testing.T) {
-	r := incidentOnManyTopics(recovery.Planned)
+	r := incidentOnManyTopics(execute.Planned)
 	text := recoverText(t, r)
 	wantInOrder(t, text,
 		"Retention to raise: 150 topics (planned). Offsets to set: 100 partitions of 50 topics (planned). Records to backfill: up to 5,050, on 50 topics.",
@@ -106,9 +107,9 @@ func TestRecoverFitsOnAScreen(t *testing.T) {
 }
 
 func TestRecoverFoldsNoFailureAway(t *testing.T) {
-	r := incidentOnManyTopics(recovery.Done)
+	r := incidentOnManyTopics(execute.Done)
 	fail := func(i int, err error) {
-		r.Raises[i].Outcome = recovery.Outcome{Status: recovery.Failed, Err: err}
+		r.Raises[i].Outcome = recovery.Outcome{Status: execute.Failed, Err: err}
 		r.Errors = append(r.Errors, fmt.Errorf("cannot raise %s: %w", topicName(i), err))
 	}
 	for i := 10; i < 110; i++ {

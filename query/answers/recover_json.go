@@ -2,7 +2,7 @@ package answers
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -48,7 +48,7 @@ type raiseJSON struct {
 	// ExtraDisk is the disk space that the raise takes on all replicas, or 0 if that is unknown.
 	ExtraDisk model.Bytes `json:"extra_disk_bytes"`
 	// Status says what has become of the raise. An `unclear` write may still take effect.
-	Status recovery.Status `json:"status"`
+	Status execute.Status `json:"status"`
 	// Detail explains the statuses `remains`, `failed` and `unclear`.
 	Detail string `json:"detail,omitempty"`
 }
@@ -60,7 +60,7 @@ type offsetJSON struct {
 	To        Number               `json:"to"`               // To is the new offset, or null if it cannot be told.
 	Reason    verdict.OffsetReason `json:"reason"`           // Reason says what the partition needs, as in the plan's `offsets`.
 	Rereads   int64                `json:"reread_records"`   // Rereads counts the records that a rewind makes the group read twice.
-	Status    recovery.Status      `json:"status"`           // Status says what has become of the offset. An `unclear` write may still take effect.
+	Status    execute.Status       `json:"status"`           // Status says what has become of the offset. An `unclear` write may still take effect.
 	Detail    string               `json:"detail,omitempty"` // Detail explains the statuses `remains`, `failed` and `unclear`.
 }
 

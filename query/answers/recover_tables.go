@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -43,12 +44,12 @@ func (t recoverTables) areFolded() bool {
 // totals returns a line for each table.
 func (t recoverTables) totals() (lines []string) {
 	if raises := slices.Concat(t.raises...); len(raises) > 0 {
-		statuses := statusCounts(raises, func(r recovery.Raise) recovery.Status { return r.Status })
+		statuses := statusCounts(raises, func(r recovery.Raise) execute.Status { return r.Status })
 		lines = append(lines, fmt.Sprintf("Retention to raise: %s (%s).", human.Count(len(raises), "topic"), statuses))
 	}
 	if offsets := slices.Concat(t.offsets...); len(offsets) > 0 {
 		topics := human.Count(len(distinct(offsets, topicOfOffset)), "topic")
-		statuses := statusCounts(offsets, func(o recovery.Offset) recovery.Status { return o.Status })
+		statuses := statusCounts(offsets, func(o recovery.Offset) execute.Status { return o.Status })
 		lines = append(lines, fmt.Sprintf("Offsets to set: %s of %s (%s).", human.Count(len(offsets), "partition"), topics, statuses))
 	}
 	if ranges := slices.Concat(t.backfill...); len(ranges) > 0 {
@@ -59,7 +60,7 @@ func (t recoverTables) totals() (lines []string) {
 }
 
 // statusCounts returns, for example, "148 done, 2 failed", or the status that all items have.
-func statusCounts[T any](items []T, statusOf func(T) recovery.Status) string {
+func statusCounts[T any](items []T, statusOf func(T) execute.Status) string {
 	groups := groupBy(items, statusOf)
 	if len(groups) == 1 {
 		return string(statusOf(items[0]))
@@ -100,7 +101,7 @@ func (t recoverTables) raiseRows() (rows [][]string) {
 		if first.ExtraDisk > 0 {
 			disk = human.RoughBytes(human.Sum(raises, func(r recovery.Raise) model.Bytes { return r.ExtraDisk }))
 		}
-		if first.To == (topicconfig.Limits{}) && first.Status != recovery.Unchanged {
+		if first.To == (topicconfig.Limits{}) && first.Status != execute.Unchanged {
 			rows = append(rows, []string{topics, "-", "-", "-", "-", status})
 		}
 		for _, key := range topicconfig.Keys() {

@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/wording"
@@ -69,7 +70,7 @@ func (r RecoverReport) raiseNotes() (lines []string) {
 	var extraDisk model.Bytes
 	var shrunk, protected []string
 	for _, raise := range r.Raises {
-		if raise.Status == recovery.Planned || raise.Status == recovery.Done {
+		if raise.Status == execute.Planned || raise.Status == execute.Done {
 			extraDisk = model.Sum(extraDisk, raise.ExtraDisk)
 		}
 		if raise.Shrunk {
@@ -105,7 +106,7 @@ func appendAbout(lines []string, format string, topics []string) []string {
 func (r RecoverReport) offsetNotes() (lines []string) {
 	kept := 0
 	for _, o := range r.Offsets {
-		if needsNoRow(o) && (o.Status == recovery.Planned || o.Status == recovery.Done) {
+		if needsNoRow(o) && (o.Status == execute.Planned || o.Status == execute.Done) {
 			kept++
 		}
 	}
@@ -150,7 +151,7 @@ func (r RecoverReport) lastLines() (lines []string) {
 		lines = append(lines, step.Text)
 	}
 	isRaised := func(raise recovery.Raise) bool {
-		return raise.Status == recovery.Done || raise.Status == recovery.Unchanged
+		return raise.Status == execute.Done || raise.Status == execute.Unchanged
 	}
 	switch {
 	case r.HasPlannedSteps():

@@ -5,11 +5,11 @@ import (
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// Rollback is a [recovery.Raises]: the raised topics, and the poll that has judged them.
+// Rollback is a [rollback.Raises]: the raised topics, and the poll that has judged them.
 type Rollback struct {
 	ClusterID    string          `json:"cluster_id"`            // ClusterID is Kafka's ID of the cluster.
 	PollStarted  When            `json:"poll_started"`          // PollStarted is when the poll began, by the exporter's clock.
@@ -70,7 +70,7 @@ type RollbackOffset struct {
 }
 
 // NewRollback converts an answer to its JSON form.
-func NewRollback(a recovery.Raises) Rollback {
+func NewRollback(a rollback.Raises) Rollback {
 	return Rollback{
 		ClusterID: a.ClusterID, PollStarted: at(a.PollStarted), Now: at(a.Now), PollInterval: a.Interval.Seconds(), Stale: a.Stale,
 		NeedsLogin: a.NeedsLogin, Partial: a.Part, StateTopic: a.StateTopic, Topics: convert(a.Restores, newRollbackTopic),
@@ -78,8 +78,8 @@ func NewRollback(a recovery.Raises) Rollback {
 }
 
 // Raises reverses NewRollback.
-func (r *Rollback) Raises() recovery.Raises {
-	return recovery.Raises{
+func (r *Rollback) Raises() rollback.Raises {
+	return rollback.Raises{
 		ClusterID: r.ClusterID, PollStarted: r.PollStarted.Or(0), Now: r.Now.Or(0), Stale: r.Stale, NeedsLogin: r.NeedsLogin,
 		Interval: time.Duration(r.PollInterval * float64(time.Second)),
 		Part:     r.Partial, StateTopic: r.StateTopic, Restores: convert(r.Topics, RollbackTopic.restore),

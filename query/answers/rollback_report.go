@@ -8,13 +8,14 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 // RollbackReport is the output of rollback.
 type RollbackReport struct {
-	recovery.RollbackResult
+	rollback.Result
 	// Detail lists each topic by itself.
 	Detail         bool
 	ExecuteCommand string
@@ -38,14 +39,14 @@ type RollbackJSON struct {
 type restoredJSON struct {
 	RollbackChange
 	// Status says what has become of the rollback. An `unclear` write may still take effect.
-	Status recovery.Status `json:"status"`
+	Status execute.Status `json:"status"`
 	// Detail explains the statuses `remains`, `failed` and `unclear`.
 	Detail string `json:"detail,omitempty"`
 }
 
 // JSON returns the report for --output=json.
 func (r RollbackReport) JSON() RollbackJSON {
-	topic := func(t recovery.RestoreOutcome) restoredJSON {
+	topic := func(t rollback.Outcome) restoredJSON {
 		return restoredJSON{newRollbackChange(t.Restore), t.Status, t.Detail()}
 	}
 	return RollbackJSON{r.Exit(), r.Executed, r.Part, convert(r.Topics, topic), convert(r.Errors, error.Error)}
@@ -75,8 +76,8 @@ func (r RollbackReport) Print(stdout io.Writer, printErrors func()) error {
 }
 
 // with returns the topics that have one of the statuses.
-func (r RollbackReport) with(statuses ...recovery.Status) []recovery.RestoreOutcome {
-	return slices.DeleteFunc(slices.Clone(r.Topics), func(t recovery.RestoreOutcome) bool { return !slices.Contains(statuses, t.Status) })
+func (r RollbackReport) with(statuses ...execute.Status) []rollback.Outcome {
+	return slices.DeleteFunc(slices.Clone(r.Topics), func(t rollback.Outcome) bool { return !slices.Contains(statuses, t.Status) })
 }
 
 func (r RollbackReport) totals() (lines []string) {
@@ -87,7 +88,7 @@ func (r RollbackReport) totals() (lines []string) {
 		return append(lines, "The exporter knows of no raised retention to restore.")
 	}
 	all := human.Count(len(r.Topics), "raised topic")
-	restored := r.with(recovery.Planned, recovery.Done)
+	restored := r.with(execute.Planned, execute.Done)
 	total := fmt.Sprintf("By the exporter's last poll, going back is safe on %s of %s.", human.Int(len(restored)), all)
 	if r.Executed {
 		total = fmt.Sprintf("Restored %s of %s.", human.Int(len(restored)), all)
@@ -95,14 +96,14 @@ func (r RollbackReport) totals() (lines []string) {
 	if freed := freedBy(restored).Or(0); freed > 0 {
 		total += " That frees about " + human.RoughBytes(freed) + " on all replicas together."
 	}
-	if unchanged := r.with(recovery.Unchanged); len(unchanged) > 0 {
+	if unchanged := r.with(execute.Unchanged); len(unchanged) > 0 {
 		total += " Kafka already had the old limits of " + human.Count(len(unchanged), "topic") + "."
 	}
 	return append(lines, total)
 }
 
 // freedBy returns the disk space that some topics free. It is unknown if that of any topic is.
-func freedBy(topics []recovery.RestoreOutcome) model.Maybe[model.Bytes] {
+func freedBy(topics []rollback.Outcome) model.Maybe[model.Bytes] {
 	var sum model.Bytes
 	for _, t := range topics {
 		freed, isKnown := t.Freed.Get()
@@ -114,21 +115,21 @@ func freedBy(topics []recovery.RestoreOutcome) model.Maybe[model.Bytes] {
 	return model.Known(sum)
 }
 
-var restoreStatusWords = map[recovery.Status]string{
-	recovery.Planned: "safe", recovery.Done: "restored", recovery.Unchanged: "already restored",
-	recovery.Remains: "stays raised", recovery.Failed: "failed", recovery.Unclear: "unclear",
+var restoreStatusWords = map[execute.Status]string{
+	execute.Planned: "safe", execute.Done: "restored", execute.Unchanged: "already restored",
+	execute.Remains: "stays raised", execute.Failed: "failed", execute.Unclear: "unclear",
 }
 
 // restoreKind is what the topics of one row share.
 type restoreKind struct {
-	status     recovery.Status
+	status     execute.Status
 	knowsFreed bool
 	limits     [2]limitKind
 }
 
 type limitKind struct{ isRaised, isUnlimited, wasInherited bool }
 
-func kindOfRestore(t recovery.RestoreOutcome) restoreKind {
+func kindOfRestore(t rollback.Outcome) restoreKind {
 	kind := restoreKind{status: t.Status, knowsFreed: t.Freed.IsKnown()}
 	for i, l := range t.Limits {
 		if l.Raised {
@@ -139,7 +140,7 @@ func kindOfRestore(t recovery.RestoreOutcome) restoreKind {
 }
 
 // restoreRows returns a row for each raised limit of each set of topics.
-func restoreRows(folded [][]recovery.RestoreOutcome) (rows [][]string) {
+func restoreRows(folded [][]rollback.Outcome) (rows [][]string) {
 	for _, topics := range folded {
 		first, freed := topics[0], "unknown"
 		if size, isKnown := freedBy(topics).Get(); isKnown {
@@ -149,8 +150,8 @@ func restoreRows(folded [][]recovery.RestoreOutcome) (rows [][]string) {
 			if !first.Limits[i].Raised {
 				continue
 			}
-			raised := human.Span(topics, func(t recovery.RestoreOutcome) int64 { return t.Limits[i].Present.Value }, k.Format)
-			old := human.Span(topics, func(t recovery.RestoreOutcome) int64 { return t.Limits[i].Old.Value }, k.Format)
+			raised := human.Span(topics, func(t rollback.Outcome) int64 { return t.Limits[i].Present.Value }, k.Format)
+			old := human.Span(topics, func(t rollback.Outcome) int64 { return t.Limits[i].Old.Value }, k.Format)
 			if first.Limits[i].Old.Inherited() {
 				old += " (default)"
 			}
@@ -163,15 +164,15 @@ func restoreRows(folded [][]recovery.RestoreOutcome) (rows [][]string) {
 
 // refusals returns a line for each reason why some topics stay raised.
 func (r RollbackReport) refusals() (lines []string) {
-	for _, topics := range human.FoldUnless(r.Detail, r.with(recovery.Remains), recovery.RestoreOutcome.Detail) {
+	for _, topics := range human.FoldUnless(r.Detail, r.with(execute.Remains), rollback.Outcome.Detail) {
 		lines = append(lines, namesOfTopics(topics)+": "+topics[0].Detail())
 	}
 	return lines
 }
 
-func topicOfRestore(t recovery.RestoreOutcome) string { return t.Topic }
+func topicOfRestore(t rollback.Outcome) string { return t.Topic }
 
-func namesOfTopics(topics []recovery.RestoreOutcome) string {
+func namesOfTopics(topics []rollback.Outcome) string {
 	return human.Names(topics, "topic", topicOfRestore)
 }
 
@@ -185,17 +186,17 @@ func (r RollbackReport) ErrorsToPrint() []error {
 }
 
 func (r RollbackReport) lastLines() (lines []string) {
-	if len(r.with(recovery.Remains)) > 0 {
+	if len(r.with(execute.Remains)) > 0 {
 		lines = append(lines, "If a group that is named here need not read, give it required: false. Deleting it helps only if it is not required. "+
 			`The status page says more under "Raised retention".`)
 	}
 	switch {
-	case len(r.with(recovery.Done)) > 0:
+	case len(r.with(execute.Done)) > 0:
 		return append(lines, "If Strimzi or Terraform has the raised limits, restore them there too.")
-	case len(r.with(recovery.Planned)) > 0:
+	case len(r.with(execute.Planned)) > 0:
 		return append(lines, "Nothing was changed. A rollback deletes the records beyond the old limits. "+
 			"To check all groups in Kafka and restore what is safe, run: "+r.ExecuteCommand)
-	case len(r.with(recovery.Unclear)) > 0:
+	case len(r.with(execute.Unclear)) > 0:
 		return append(lines, "Run this command again to see whether the changes have taken effect.")
 	}
 	return append(lines, "Nothing was changed.")

@@ -10,7 +10,9 @@ import (
 
 	"kafka-retention-exporter/engine"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/test/helpers/sim"
 )
 
@@ -148,7 +150,7 @@ func (r *cureRun) cure(w way) error {
 // rollBack lets the operator run rollback once the exporter has had time to call that safe, and then waits for a retention check.
 func (r *cureRun) rollBack(firstConfigs map[*sim.Topic]sim.Overrides) error {
 	s, o := r.story, r.operator
-	var result recovery.RollbackResult
+	var result rollback.Result
 	o.work(func() {
 		o.wait(25 * sim.Minute)
 		result = o.runRollback()
@@ -157,7 +159,7 @@ func (r *cureRun) rollBack(firstConfigs map[*sim.Topic]sim.Overrides) error {
 	s.finishTasks()
 	r.ending = fmt.Sprint("rollback exits with ", result.Exit())
 	for t, first := range firstConfigs {
-		isRefused := func(o recovery.RestoreOutcome) bool { return o.Topic == t.Name && o.Status == recovery.Remains }
+		isRefused := func(o rollback.Outcome) bool { return o.Topic == t.Name && o.Status == execute.Remains }
 		config := t.Config()
 		if !maps.Equal(config.Original, first) && !config.Extended() && !slices.ContainsFunc(result.Topics, isRefused) {
 			return fmt.Errorf("%s has the overrides %v after the rollback, and had %v", t.Name, config.Original, first)

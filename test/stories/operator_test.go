@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict"
 )
@@ -221,9 +222,9 @@ func (o *operator) runRecover(options recovery.Options, stopsIfStuck bool) {
 }
 
 // runRollback runs rollback --execute for billing, as the last lines of recover say.
-func (o *operator) runRollback() recovery.RollbackResult {
+func (o *operator) runRollback() rollback.Result {
 	o.logStep("rollback billing")
-	return o.story.rollback(recovery.Scope{Group: "billing"}, o.wait)
+	return o.story.rollback(rollback.Scope{Group: "billing"}, o.wait)
 }
 
 // startBy starts the consumers, unless a deadline passes during that step. An operator who has little time left hurries.

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/test/helpers/sim"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -133,7 +134,7 @@ func (k faultyKafka) Limits(ctx context.Context, topics []string) map[string]rec
 func (k faultyKafka) Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	topics := slices.Sorted(maps.Keys(changes))
 	if k.faults.deniesRaises {
-		return sameFor(topics, recovery.ErrDenied)
+		return sameFor(topics, execute.ErrDenied)
 	}
 	if err := k.faults.errorOf("Alter"); err != nil {
 		return sameFor(topics, err)
@@ -183,9 +184,9 @@ func (k faultyKafka) Pending(ctx context.Context, group string, partitions []mod
 	return k.Kafka.Pending(ctx, group, partitions)
 }
 
-func (k faultyKafka) Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]recovery.Log {
+func (k faultyKafka) Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]execute.Log {
 	if err := k.faults.errorOf("Logs"); err != nil {
-		return sameFor(partitions, recovery.Log{Err: err})
+		return sameFor(partitions, execute.Log{Err: err})
 	}
 	return k.Kafka.Logs(ctx, partitions)
 }

@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/recovery"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/test/helpers/sim"
@@ -143,11 +144,11 @@ func (w recoverWorld) Commits(_ context.Context, group string) (map[model.Partit
 	return commits, nil
 }
 
-func (w recoverWorld) Logs(_ context.Context, partitions []model.PartitionKey) map[model.PartitionKey]recovery.Log {
-	logs := map[model.PartitionKey]recovery.Log{}
+func (w recoverWorld) Logs(_ context.Context, partitions []model.PartitionKey) map[model.PartitionKey]execute.Log {
+	logs := map[model.PartitionKey]execute.Log{}
 	for _, key := range partitions {
 		log := w.story.Topic(key.Topic).Partitions[key.Partition].Log
-		logs[key] = recovery.Log{Start: log.Start(), End: log.End()}
+		logs[key] = execute.Log{Start: log.Start(), End: log.End()}
 	}
 	return logs
 }
@@ -157,7 +158,7 @@ func (w recoverWorld) Commit(_ context.Context, group string, commits map[model.
 	refusals, hasMembers := map[model.PartitionKey]error{}, w.story.HasMembers(group)
 	for _, key := range slices.SortedFunc(maps.Keys(commits), model.PartitionKey.Compare) {
 		if hasMembers {
-			refusals[key] = recovery.ErrHasMembers
+			refusals[key] = execute.ErrHasMembers
 		} else {
 			w.story.SetOffset(w.story.Consumer(group, key.Topic), int(key.Partition), commits[key].Offset)
 		}

@@ -9,7 +9,8 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/test/helpers/sim"
 )
 
@@ -51,7 +52,7 @@ func judgeRollback(script *rollbackScript) (j judgement, restoredAll bool) {
 	if err != nil || len(s.rollbacks) != 1 {
 		return judgement{"unfinished", text, fmt.Errorf("%d rollbacks have ended: %w", len(s.rollbacks), err)}, false
 	}
-	isDone := func(o recovery.RestoreOutcome) bool { return o.Status == recovery.Done }
+	isDone := func(o rollback.Outcome) bool { return o.Status == execute.Done }
 	if !slices.ContainsFunc(s.rollbacks[0].Topics, isDone) {
 		return judgement{"refused", text, nil}, false
 	}

@@ -10,7 +10,8 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/execute"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/verdict/topicconfig"
@@ -18,7 +19,7 @@ import (
 
 // beginRollback is the command rollback of a story. The story goes on while it waits.
 func (s *story) beginRollback(args []string) error {
-	var scope recovery.Scope
+	var scope rollback.Scope
 	for _, arg := range args {
 		switch topic, isTopic := strings.CutPrefix(arg, "--topic="); {
 		case isTopic:
@@ -35,12 +36,12 @@ func (s *story) beginRollback(args []string) error {
 }
 
 // rollback does what rollback --execute does, and prints its progress and its outcome.
-func (s *story) rollback(scope recovery.Scope, wait func(model.Millis)) recovery.RollbackResult {
+func (s *story) rollback(scope rollback.Scope, wait func(model.Millis)) rollback.Result {
 	world := rollbackWorld{recoverWorld{story: s, wait: wait}}
 	say := func(line string) { s.out.addf("rollback: %.400s", line) }
-	result := recovery.Rollback{Kafka: world, Raises: world.raises, Clock: world, Progress: say}.Run(context.Background(), scope)
+	result := rollback.Executor{Kafka: world, Raises: world.raises, Clock: world, Progress: say}.Run(context.Background(), scope)
 	for _, topic := range result.Topics {
-		if topic.Status != recovery.Done {
+		if topic.Status != execute.Done {
 			say(strings.TrimSpace(fmt.Sprintf("%s: %s. %s", topic.Topic, topic.Status, topic.Detail())))
 		}
 	}
@@ -56,41 +57,41 @@ func (s *story) rollback(scope recovery.Scope, wait func(model.Millis)) recovery
 type rollbackWorld struct{ recoverWorld }
 
 // raises takes the answer through the JSON that the API serves.
-func (w rollbackWorld) raises(_ context.Context, scope recovery.Scope) (recovery.Raises, error) {
+func (w rollbackWorld) raises(_ context.Context, scope rollback.Scope) (rollback.Raises, error) {
 	running := w.story.exporter.engine
 	if running == nil {
-		return recovery.Raises{}, errExporterIsDown
+		return rollback.Raises{}, errExporterIsDown
 	}
 	served, err := query.Rollback(running.Last(), w.Now(), scope)
 	if err != nil {
-		return recovery.Raises{}, err
+		return rollback.Raises{}, err
 	}
 	text, err := json.Marshal(served)
 	if err != nil {
-		return recovery.Raises{}, err
+		return rollback.Raises{}, err
 	}
 	var received answers.Rollback
 	err = json.Unmarshal(text, &received)
 	return received.Raises(), err
 }
 
-func (w rollbackWorld) Settings(_ context.Context, topics []string) map[string]recovery.TopicSettings {
-	all := map[string]recovery.TopicSettings{}
+func (w rollbackWorld) Settings(_ context.Context, topics []string) map[string]rollback.TopicSettings {
+	all := map[string]rollback.TopicSettings{}
 	for _, name := range topics {
 		topic := w.story.Topic(name)
 		described, _ := w.story.Describe(topic, false)
-		all[name] = recovery.TopicSettings{ID: described.ID, Partitions: int32(len(topic.Partitions)), Replicas: slices.Collect(maps.Values(described.Replicas))}
+		all[name] = rollback.TopicSettings{ID: described.ID, Partitions: int32(len(topic.Partitions)), Replicas: slices.Collect(maps.Values(described.Replicas))}
 	}
 	return all
 }
 
-func (w rollbackWorld) Groups(context.Context, []string) (groups []recovery.Group, _ error) {
-	byName := map[string]*recovery.Group{}
+func (w rollbackWorld) Groups(context.Context, []string) (groups []rollback.Group, _ error) {
+	byName := map[string]*rollback.Group{}
 	for _, c := range w.story.Consumers {
 		group := byName[c.Group]
 		if group == nil {
 			offsets := w.story.commitsOf(c.Group)
-			group = &recovery.Group{Name: c.Group, Offsets: offsets, HasAnyOffset: len(offsets) > 0, HasMembers: w.story.HasMembers(c.Group), Topics: map[string]bool{}}
+			group = &rollback.Group{Name: c.Group, Offsets: offsets, HasAnyOffset: len(offsets) > 0, HasMembers: w.story.HasMembers(c.Group), Topics: map[string]bool{}}
 			byName[c.Group] = group
 			groups = append(groups, *group)
 		}

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query"
 )
 
@@ -15,7 +15,7 @@ func (s *Server) ServeRollback(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	scope := recovery.Scope{Group: params.Get("group"), Topics: model.Select(params["topic"]...), Unjudged: params["unjudged"]}
+	scope := rollback.Scope{Group: params.Get("group"), Topics: model.Select(params["topic"]...), Unjudged: params["unjudged"]}
 	body, err := query.Rollback(s.View().Last(), s.Now(), scope)
 	if err != nil {
 		refuseUnwatched(w, err)

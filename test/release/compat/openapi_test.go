@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 
 	"kafka-retention-exporter/protect/recovery"
+	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/query/answers"
 	"kafka-retention-exporter/test/helpers/openapitest"
 	"kafka-retention-exporter/test/helpers/tier"
@@ -89,9 +90,9 @@ func (c *answerChecker) checkRecover(group string) {
 func (c *answerChecker) checkRollback() {
 	var raised answers.Rollback
 	c.get("rollback", &raised)
-	source := func(context.Context, recovery.Scope) (recovery.Raises, error) { return raised.Raises(), nil }
-	result := recovery.PreviewRollback(c.t.Context(), source, recovery.Scope{})
-	c.checkOutput("RollbackOutput", answers.RollbackReport{RollbackResult: result}.JSON())
+	source := func(context.Context, rollback.Scope) (rollback.Raises, error) { return raised.Raises(), nil }
+	result := rollback.Preview(c.t.Context(), source, rollback.Scope{})
+	c.checkOutput("RollbackOutput", answers.RollbackReport{Result: result}.JSON())
 }
 
 // get validates the answer of a route, and decodes it.

@@ -1,4 +1,4 @@
-package recovery
+package rollback
 
 import (
 	"context"
@@ -7,13 +7,14 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
-// RollbackKafka reads and changes a cluster for a rollback. Its first three methods are those of [Kafka].
-type RollbackKafka interface {
+// Kafka reads and changes a cluster for a rollback. Its first three methods are those that recover uses.
+type Kafka interface {
 	ClusterID(ctx context.Context) (string, error)
-	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]Log
+	Logs(ctx context.Context, partitions []model.PartitionKey) map[model.PartitionKey]execute.Log
 	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
 	// Settings reads the limits from each replica. The result has an entry for each topic.
 	Settings(ctx context.Context, topics []string) map[string]TopicSettings
@@ -61,7 +62,7 @@ type Raises struct {
 	// NeedsLogin is set if the exporter uses TLS or SASL.
 	NeedsLogin bool
 
-	// These fields are as in an [Answer].
+	// These fields describe the poll. PollStarted and Now are by the exporter's clock.
 	ClusterID        string
 	PollStarted, Now model.Instant
 	Interval         time.Duration

@@ -1,4 +1,4 @@
-package recovery
+package rollback
 
 import (
 	"context"
@@ -11,8 +11,19 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
+
+const (
+	hour         = model.Millis(3_600_000)
+	pollInterval = 30 * time.Second
+	// exporterSkew is how far the exporter's clock is behind that of the run.
+	exporterSkew = 5 * hour
+	logEnd       = 1000
+)
+
+var orders0 = model.PartitionKey{Topic: "orders"}
 
 // raisedWorld is a cluster and an exporter in virtual time. orders was raised from an hour to nine, and billing is at its log end.
 type raisedWorld struct {
@@ -80,8 +91,8 @@ func (w *raisedWorld) raises(context.Context, Scope) (Raises, error) {
 
 func (w *raisedWorld) ClusterID(context.Context) (string, error) { return w.clusterID, nil }
 
-func (w *raisedWorld) Logs(context.Context, []model.PartitionKey) map[model.PartitionKey]Log {
-	return map[model.PartitionKey]Log{orders0: {End: logEnd, Err: w.logsErr}}
+func (w *raisedWorld) Logs(context.Context, []model.PartitionKey) map[model.PartitionKey]execute.Log {
+	return map[model.PartitionKey]execute.Log{orders0: {End: logEnd, Err: w.logsErr}}
 }
 
 func (w *raisedWorld) Settings(context.Context, []string) map[string]TopicSettings {
@@ -109,8 +120,8 @@ func (w *raisedWorld) Alter(_ context.Context, changes map[string]map[topicconfi
 	return map[string]error{"orders": w.alterErr}
 }
 
-func (w *raisedWorld) run(t *testing.T, scope Scope) (result RollbackResult, text string) {
-	result = Rollback{Kafka: w, Raises: w.raises, Clock: w}.Run(t.Context(), scope)
+func (w *raisedWorld) run(t *testing.T, scope Scope) (result Result, text string) {
+	result = Executor{Kafka: w, Raises: w.raises, Clock: w}.Run(t.Context(), scope)
 	for _, topic := range result.Topics {
 		text += topic.Detail() + "\n"
 	}
@@ -130,7 +141,7 @@ func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
 	for name, prepare := range map[string]func(*raisedWorld){
 		"an override":              func(*raisedWorld) {},
 		"an inherited limit":       (*raisedWorld).inheritedBefore,
-		"with unreadable defaults": func(w *raisedWorld) { w.settings.DefaultsErr = ErrDenied },
+		"with unreadable defaults": func(w *raisedWorld) { w.settings.DefaultsErr = execute.ErrDenied },
 		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0] = logEnd - 1 },
 		"behind and advancing":     func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 901, raised.Advances },
 		"a job on schedule":        func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 900, raised.NoProof },
@@ -148,13 +159,13 @@ func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
 			began := w.now
 			result, text := w.run(t, Scope{})
 			want := map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: w.restore.Limits[0].Old}
-			if result.Exit() != ExitDone || result.Topics[0].Status != Done || len(w.writes) != 1 || !maps.Equal(w.writes[0], want) {
+			if result.Exit() != execute.ExitDone || result.Topics[0].Status != execute.Done || len(w.writes) != 1 || !maps.Equal(w.writes[0], want) {
 				t.Fatalf("exit code %d after the writes %v: %s", result.Exit(), w.writes, text)
 			}
 			if took := w.now.Sub(began).Duration(); took < pollInterval || took > pollInterval+time.Second {
 				t.Errorf("it took %v, want the time until the next poll", took)
 			}
-			if result, _ = w.run(t, Scope{}); result.Exit() != ExitDone || result.Topics[0].Status != Unchanged || len(w.writes) != 1 {
+			if result, _ = w.run(t, Scope{}); result.Exit() != execute.ExitDone || result.Topics[0].Status != execute.Unchanged || len(w.writes) != 1 {
 				t.Errorf("a second run gives %+v", result)
 			}
 		})
@@ -176,45 +187,45 @@ func TestRollbackWritesNothingWithoutProof(t *testing.T) {
 		exit    int
 		text    string
 	}{
-		"another cluster": {func(w *raisedWorld) { w.clusterID = "there" }, ExitUnsure, "another cluster"},
-		"no cluster ID":   {func(w *raisedWorld) { w.clusterID, w.edit = "", func(a *Raises) { a.ClusterID = "" } }, ExitUnsure, "no cluster ID"},
-		"a stale poll":    {answers(func(a *Raises) { a.Stale = true }), ExitUnsure, "stale"},
-		"no new poll":     {answers(func(a *Raises) { a.PollStarted = 1 }), ExitUnsure, "has not finished a new poll"},
-		"unlimited":       {func(w *raisedWorld) { w.restore.Limits[0].Old = own(-1) }, ExitUnsure, "not valid"},
+		"another cluster": {func(w *raisedWorld) { w.clusterID = "there" }, execute.ExitUnsure, "another cluster"},
+		"no cluster ID":   {func(w *raisedWorld) { w.clusterID, w.edit = "", func(a *Raises) { a.ClusterID = "" } }, execute.ExitUnsure, "no cluster ID"},
+		"a stale poll":    {answers(func(a *Raises) { a.Stale = true }), execute.ExitUnsure, "stale"},
+		"no new poll":     {answers(func(a *Raises) { a.PollStarted = 1 }), execute.ExitUnsure, "has not finished a new poll"},
+		"unlimited":       {func(w *raisedWorld) { w.restore.Limits[0].Old = own(-1) }, execute.ExitUnsure, "not valid"},
 		"unsafe in the new poll": {
-			func(w *raisedWorld) { w.eachSleep = func() { w.restore.Refusal = "It would lose records." } }, ExitRemaining, "It would lose records.",
+			func(w *raisedWorld) { w.eachSleep = func() { w.restore.Refusal = "It would lose records." } }, execute.ExitRemaining, "It would lose records.",
 		},
 		"forgotten in the new poll": {
-			func(w *raisedWorld) { w.eachSleep = func() { w.edit = func(a *Raises) { a.Restores = nil } } }, ExitRemaining, "no longer reports",
+			func(w *raisedWorld) { w.eachSleep = func() { w.edit = func(a *Raises) { a.Restores = nil } } }, execute.ExitRemaining, "no longer reports",
 		},
-		"changed later":       {func(w *raisedWorld) { w.restore.ChangedLater = true }, ExitRemaining, "name it with --topic"},
-		"another topic ID":    {func(w *raisedWorld) { w.settings.ID[0]++ }, ExitRemaining, "created again"},
-		"a new partition":     {func(w *raisedWorld) { w.settings.Partitions++ }, ExitRemaining, "has got partitions"},
-		"another raise":       {has(topicconfig.RetentionMs, own(10*hour)), ExitRemaining, "retention.ms in Kafka is not"},
-		"a new size limit":    {has(topicconfig.RetentionBytes, own(5)), ExitRemaining, "retention.bytes in Kafka is not"},
-		"a new size default":  {has(topicconfig.RetentionBytes, topicconfig.NewSetting(5, true)), ExitRemaining, "retention.bytes in Kafka is not"},
-		"a lower default":     {func(w *raisedWorld) { w.inheritedBefore(); has(topicconfig.RetentionMs, own(9*hour))(w) }, ExitRemaining, "brokers' default"},
-		"an unknown default":  {func(w *raisedWorld) { w.inheritedBefore(); w.settings.DefaultsErr = ErrDenied }, ExitUnsure, "ACL"},
-		"unreadable limits":   {func(w *raisedWorld) { w.settings.Err = errDown }, ExitUnsure, "down"},
-		"unreadable logs":     {func(w *raisedWorld) { w.logsErr = errDown }, ExitUnsure, "down"},
-		"unlisted groups":     {func(w *raisedWorld) { w.groupsErr = errDown }, ExitUnsure, "cannot see all groups"},
-		"an unreadable state": {func(w *raisedWorld) { w.stateErr = ErrDenied }, ExitUnsure, "whether protect has extended"},
-		"an invalid record":   {func(w *raisedWorld) { w.stateTopic = map[string][]byte{"topic/orders": []byte("?")} }, ExitRemaining, "protect"},
-		"an unjudged offset":  {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), ExitRemaining, "group audit"},
-		"an unjudged member":  {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), ExitRemaining, "group audit"},
-		"a group that joins":  {adds(Group{Name: "audit", TopicsUnknown: true}), ExitRemaining, "members of group audit"},
-		"a rewind":            {commits(899, raised.Advances), ExitRemaining, "moved back"},
-		"a rewound job":       {commits(899, raised.NoProof), ExitRemaining, "moved back"},
-		"a deleted group":     {func(w *raisedWorld) { w.groups = nil }, ExitRemaining, "is gone"},
-		"a stall":             {commits(900, raised.Advances), ExitRemaining, "No commit has shown"},
-		"a slow group":        {commits(950, raised.ReachesEnd), ExitRemaining, "No commit has shown"},
-		"an unknown proof":    {commits(950, "other"), ExitRemaining, "No commit has shown"},
-		"a stop":              {func(w *raisedWorld) { w.groups[0].HasMembers = false }, ExitRemaining, "No commit has shown"},
+		"changed later":       {func(w *raisedWorld) { w.restore.ChangedLater = true }, execute.ExitRemaining, "name it with --topic"},
+		"another topic ID":    {func(w *raisedWorld) { w.settings.ID[0]++ }, execute.ExitRemaining, "created again"},
+		"a new partition":     {func(w *raisedWorld) { w.settings.Partitions++ }, execute.ExitRemaining, "has got partitions"},
+		"another raise":       {has(topicconfig.RetentionMs, own(10*hour)), execute.ExitRemaining, "retention.ms in Kafka is not"},
+		"a new size limit":    {has(topicconfig.RetentionBytes, own(5)), execute.ExitRemaining, "retention.bytes in Kafka is not"},
+		"a new size default":  {has(topicconfig.RetentionBytes, topicconfig.NewSetting(5, true)), execute.ExitRemaining, "retention.bytes in Kafka is not"},
+		"a lower default":     {func(w *raisedWorld) { w.inheritedBefore(); has(topicconfig.RetentionMs, own(9*hour))(w) }, execute.ExitRemaining, "brokers' default"},
+		"an unknown default":  {func(w *raisedWorld) { w.inheritedBefore(); w.settings.DefaultsErr = execute.ErrDenied }, execute.ExitUnsure, "ACL"},
+		"unreadable limits":   {func(w *raisedWorld) { w.settings.Err = errDown }, execute.ExitUnsure, "down"},
+		"unreadable logs":     {func(w *raisedWorld) { w.logsErr = errDown }, execute.ExitUnsure, "down"},
+		"unlisted groups":     {func(w *raisedWorld) { w.groupsErr = errDown }, execute.ExitUnsure, "cannot see all groups"},
+		"an unreadable state": {func(w *raisedWorld) { w.stateErr = execute.ErrDenied }, execute.ExitUnsure, "whether protect has extended"},
+		"an invalid record":   {func(w *raisedWorld) { w.stateTopic = map[string][]byte{"topic/orders": []byte("?")} }, execute.ExitRemaining, "protect"},
+		"an unjudged offset":  {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), execute.ExitRemaining, "group audit"},
+		"an unjudged member":  {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), execute.ExitRemaining, "group audit"},
+		"a group that joins":  {adds(Group{Name: "audit", TopicsUnknown: true}), execute.ExitRemaining, "members of group audit"},
+		"a rewind":            {commits(899, raised.Advances), execute.ExitRemaining, "moved back"},
+		"a rewound job":       {commits(899, raised.NoProof), execute.ExitRemaining, "moved back"},
+		"a deleted group":     {func(w *raisedWorld) { w.groups = nil }, execute.ExitRemaining, "is gone"},
+		"a stall":             {commits(900, raised.Advances), execute.ExitRemaining, "No commit has shown"},
+		"a slow group":        {commits(950, raised.ReachesEnd), execute.ExitRemaining, "No commit has shown"},
+		"an unknown proof":    {commits(950, "other"), execute.ExitRemaining, "No commit has shown"},
+		"a stop":              {func(w *raisedWorld) { w.groups[0].HasMembers = false }, execute.ExitRemaining, "No commit has shown"},
 		"an early first commit": {
 			func(w *raisedWorld) {
 				commits(5, raised.NoProof)(w)
 				w.position().Committed = model.Maybe[model.Offset]{}
-			}, ExitRemaining, "No commit has shown",
+			}, execute.ExitRemaining, "No commit has shown",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -236,7 +247,7 @@ func TestRollbackWaitsForARareCommit(t *testing.T) {
 			w.groups[0].Offsets[orders0] = logEnd
 		}
 	}
-	if result, text := w.run(t, Scope{}); result.Exit() != ExitDone || w.now < commitsAt {
+	if result, text := w.run(t, Scope{}); result.Exit() != execute.ExitDone || w.now < commitsAt {
 		t.Errorf("exit code %d: %s", result.Exit(), text)
 	}
 }
@@ -244,19 +255,19 @@ func TestRollbackWaitsForARareCommit(t *testing.T) {
 func TestRollbackGoesByTheNamedTopicsAndTheExportersStateTopic(t *testing.T) {
 	w := newRaisedWorld()
 	w.restore.ChangedLater, w.edit = true, func(a *Raises) { a.StateTopic = "own" }
-	if result, text := w.run(t, Scope{Topics: model.Select("clicks")}); result.Exit() != ExitUnsure || len(w.writes) > 0 {
+	if result, text := w.run(t, Scope{Topics: model.Select("clicks")}); result.Exit() != execute.ExitUnsure || len(w.writes) > 0 {
 		t.Errorf("an answer about another topic gives exit code %d: %s", result.Exit(), text)
 	}
-	if result, text := w.run(t, Scope{Topics: model.Select("orders")}); result.Exit() != ExitDone || w.stateTopicRead != "own" {
+	if result, text := w.run(t, Scope{Topics: model.Select("orders")}); result.Exit() != execute.ExitDone || w.stateTopicRead != "own" {
 		t.Errorf("exit code %d after reading %q: %s", result.Exit(), w.stateTopicRead, text)
 	}
 }
 
 func TestRollbackReportsAChangeThatDoesNotShow(t *testing.T) {
-	for want, err := range map[Status]error{Unclear: nil, Failed: ErrDenied} {
+	for want, err := range map[execute.Status]error{execute.Unclear: nil, execute.Failed: execute.ErrDenied} {
 		w := newRaisedWorld()
 		w.ignoresAlter, w.alterErr = true, err
-		if result, text := w.run(t, Scope{}); result.Exit() != ExitUnsure || result.Topics[0].Status != want || len(w.writes) != 1 {
+		if result, text := w.run(t, Scope{}); result.Exit() != execute.ExitUnsure || result.Topics[0].Status != want || len(w.writes) != 1 {
 			t.Errorf("got %+v, want %s: %s", result, want, text)
 		}
 	}
@@ -265,7 +276,7 @@ func TestRollbackReportsAChangeThatDoesNotShow(t *testing.T) {
 func TestAPartOfTheClusterIsNoAllClear(t *testing.T) {
 	w := newRaisedWorld()
 	w.edit = func(a *Raises) { a.Restores, a.Part = nil, "this exporter covers only a part of the groups" }
-	if result := PreviewRollback(t.Context(), w.raises, Scope{}); result.Exit() != ExitUnsure {
+	if result := Preview(t.Context(), w.raises, Scope{}); result.Exit() != execute.ExitUnsure {
 		t.Errorf("got %+v", result)
 	}
 }

@@ -1,14 +1,15 @@
-package recovery
+package rollback
 
 import (
 	"context"
 	"slices"
 
 	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/protect/execute"
 )
 
-// RollbackResult says what a rollback has done, or what a preview would do. Its texts contain names that are not escaped.
-type RollbackResult struct {
+// Result says what a rollback has done, or what a preview would do. Its texts contain names that are not escaped.
+type Result struct {
 	Executed bool
 	// HasReported is set if the run has written a line of progress.
 	HasReported bool
@@ -17,20 +18,20 @@ type RollbackResult struct {
 	// NeedsLogin is that of [Raises], in a dry run.
 	NeedsLogin bool
 	// Topics is sorted by topic.
-	Topics []RestoreOutcome
+	Topics []Outcome
 	// Errors has each failure once, with the topics that it concerns.
 	Errors []error
 }
 
-// RestoreOutcome says what has become of one raise. Its Refusal is set for the status Remains.
-type RestoreOutcome struct {
+// Outcome says what has become of one raise. Its Refusal is set for the status Remains.
+type Outcome struct {
 	raised.Restore
-	Status Status
+	Status execute.Status
 	Err    error // Err is set for Failed and Unclear.
 }
 
 // Detail returns the reason for the status, or "".
-func (o RestoreOutcome) Detail() string {
+func (o Outcome) Detail() string {
 	if o.Err != nil {
 		return o.Err.Error()
 	}
@@ -38,30 +39,30 @@ func (o RestoreOutcome) Detail() string {
 }
 
 // Exit returns the exit code of the command.
-func (r RollbackResult) Exit() int {
-	isLeft := func(o RestoreOutcome) bool { return o.Status != Done && o.Status != Unchanged }
+func (r Result) Exit() int {
+	isLeft := func(o Outcome) bool { return o.Status != execute.Done && o.Status != execute.Unchanged }
 	switch {
 	case len(r.Errors) > 0:
-		return ExitUnsure
+		return execute.ExitUnsure
 	case slices.ContainsFunc(r.Topics, isLeft):
-		return ExitRemaining
+		return execute.ExitRemaining
 	case r.Part != "":
-		return ExitUnsure
+		return execute.ExitUnsure
 	}
-	return ExitDone
+	return execute.ExitDone
 }
 
-// PreviewRollback returns what a rollback would do if Kafka were as the latest poll says. It sends no request to Kafka.
-func PreviewRollback(ctx context.Context, source RaiseSource, scope Scope) (result RollbackResult) {
+// Preview returns what a rollback would do if Kafka were as the latest poll says. It sends no request to Kafka.
+func Preview(ctx context.Context, source RaiseSource, scope Scope) (result Result) {
 	raises, err := scope.ask(ctx, source)
 	if err != nil {
-		return RollbackResult{Errors: []error{err}}
+		return Result{Errors: []error{err}}
 	}
 	result.Part, result.NeedsLogin = raises.Part, raises.NeedsLogin
 	for _, restore := range raises.Restores {
-		outcome := RestoreOutcome{Restore: restore, Status: Planned}
+		outcome := Outcome{Restore: restore, Status: execute.Planned}
 		if outcome.Refusal = scope.refusal(restore); outcome.Refusal != "" {
-			outcome.Status = Remains
+			outcome.Status = execute.Remains
 		}
 		result.Topics = append(result.Topics, outcome)
 	}

@@ -1,4 +1,4 @@
-package recovery
+package rollback
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/policy"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -27,33 +28,33 @@ const (
 
 var errNotRestored = errors.New("the change was accepted, but a broker still reports the raised limit")
 
-// Rollback restores the old limits of raised topics. That deletes records, so it leaves a topic alone unless both a new poll
+// Executor restores the old limits of raised topics. That deletes records, so it leaves a topic alone unless both a new poll
 // and Kafka show that no group needs them. It remembers nothing, and can be repeated.
-type Rollback struct {
-	Kafka  RollbackKafka
+type Executor struct {
+	Kafka  Kafka
 	Raises RaiseSource
-	Clock  Clock
+	Clock  execute.Clock
 	// Progress gets a sentence for each wait. It may be nil.
 	Progress func(line string)
 }
 
-// rollbackRun is the state of one call of Run.
-type rollbackRun struct {
-	Rollback
+// run is the state of one call of Run.
+type run struct {
+	Executor
 	scope       Scope
 	clusterID   string
 	latest      Raises
 	hasReported bool
-	outcomes    map[string]*RestoreOutcome
+	outcomes    map[string]*Outcome
 	// open has the sorted topics that are not decided yet.
 	open []string
 	// firstLogs has their logs at the start of the run.
-	firstLogs map[model.PartitionKey]Log
+	firstLogs map[model.PartitionKey]execute.Log
 }
 
 // Run restores the topics of a scope for which that is safe.
-func (b Rollback) Run(ctx context.Context, scope Scope) RollbackResult {
-	r := &rollbackRun{Rollback: b, scope: scope, outcomes: map[string]*RestoreOutcome{}}
+func (e Executor) Run(ctx context.Context, scope Scope) Result {
+	r := &run{Executor: e, scope: scope, outcomes: map[string]*Outcome{}}
 	err := r.begin(ctx)
 	if err == nil && len(r.open) > 0 {
 		err = r.awaitPoll(ctx)
@@ -65,7 +66,7 @@ func (b Rollback) Run(ctx context.Context, scope Scope) RollbackResult {
 }
 
 // begin gets the raised topics, leaves out those that Kafka has restored already, and notes where the logs of the others end.
-func (r *rollbackRun) begin(ctx context.Context) (err error) {
+func (r *run) begin(ctx context.Context) (err error) {
 	if r.clusterID, err = r.Kafka.ClusterID(ctx); err != nil {
 		return fmt.Errorf("cannot reach Kafka: %w", err)
 	}
@@ -76,7 +77,7 @@ func (r *rollbackRun) begin(ctx context.Context) (err error) {
 		return err
 	}
 	for _, restore := range r.latest.Restores {
-		r.outcomes[restore.Topic] = &RestoreOutcome{Restore: restore, Status: Remains}
+		r.outcomes[restore.Topic] = &Outcome{Restore: restore, Status: execute.Remains}
 	}
 	r.open = slices.Sorted(maps.Keys(r.outcomes))
 	settings, err := r.readSettings(ctx)
@@ -89,43 +90,43 @@ func (r *rollbackRun) begin(ctx context.Context) (err error) {
 			partitions = append(partitions, model.PartitionKey{Topic: topic, Partition: n})
 		}
 	}
-	err = awaitKafka(ctx, r.Clock, func() bool {
+	err = execute.AwaitKafka(ctx, r.Clock, func() bool {
 		r.firstLogs = r.Kafka.Logs(ctx, partitions)
-		return !slices.ContainsFunc(partitions, func(key model.PartitionKey) bool { return isTransient(r.firstLogs[key].Err) })
+		return !slices.ContainsFunc(partitions, func(key model.PartitionKey) bool { return execute.IsTransient(r.firstLogs[key].Err) })
 	})
 	for key, log := range r.firstLogs {
 		if log.Err != nil {
-			r.settle(key.Topic, Failed, log.Err)
+			r.settle(key.Topic, execute.Failed, log.Err)
 		}
 	}
 	return err
 }
 
 // ask replaces the latest answer, unless the new one must be refused.
-func (r *rollbackRun) ask(ctx context.Context) error {
+func (r *run) ask(ctx context.Context) error {
 	raises, err := r.scope.ask(ctx, r.Raises)
 	if err != nil {
 		return err
 	}
 	if raises.ClusterID != r.clusterID {
-		return otherCluster(raises.ClusterID, r.clusterID)
+		return execute.OtherCluster(raises.ClusterID, r.clusterID)
 	}
 	r.latest = raises
 	return nil
 }
 
 // awaitPoll waits for the answer of a poll that began after this call.
-func (r *rollbackRun) awaitPoll(ctx context.Context) error {
+func (r *run) awaitPoll(ctx context.Context) error {
 	r.report("Waiting for the exporter's next poll.")
 	ask := func() (started, now model.Instant, _ error) {
 		err := r.ask(ctx)
 		return r.latest.PollStarted, r.latest.Now, err
 	}
-	return awaitNewPoll(ctx, r.Clock, r.latest.Interval, ask, func() bool { return true })
+	return execute.AwaitNewPoll(ctx, r.Clock, r.latest.Interval, ask, func() bool { return true })
 }
 
 // restoreAll restores each open topic as soon as all its checks pass together, and waits for the commits that some lack.
-func (r *rollbackRun) restoreAll(ctx context.Context) error {
+func (r *run) restoreAll(ctx context.Context) error {
 	began := r.Clock.Now()
 	for round := 0; ; round++ {
 		if err := r.restoreProven(ctx); err != nil {
@@ -140,7 +141,7 @@ func (r *rollbackRun) restoreAll(ctx context.Context) error {
 			r.report(fmt.Sprintf("Waiting up to %s for the groups of %s. %s",
 				human.Words(raised.ProofWait), human.Count(len(r.open), "topic"), r.outcomes[r.open[0]].Refusal))
 		}
-		if err := sleep(ctx, r.Clock, min(max(waited/4, shortestCommitPause), longestCommitPause)); err != nil {
+		if err := execute.Sleep(ctx, r.Clock, min(max(waited/4, shortestCommitPause), longestCommitPause)); err != nil {
 			return err
 		}
 		if err := r.ask(ctx); err != nil {
@@ -151,7 +152,7 @@ func (r *rollbackRun) restoreAll(ctx context.Context) error {
 
 // restoreProven checks the open topics against the latest answer and Kafka, and restores those that pass in one request. The
 // limits are read last, so that hardly any time lies between that reading and the change.
-func (r *rollbackRun) restoreProven(ctx context.Context) error {
+func (r *run) restoreProven(ctx context.Context) error {
 	r.takeAnswer()
 	var state protect.State
 	var groups []Group
@@ -186,7 +187,7 @@ func (r *rollbackRun) restoreProven(ctx context.Context) error {
 		}
 		switch {
 		case err != nil:
-			r.settle(topic, Failed, err)
+			r.settle(topic, execute.Failed, err)
 		case refusal == "":
 			proven = append(proven, topic)
 		case mayPass:
@@ -199,7 +200,7 @@ func (r *rollbackRun) restoreProven(ctx context.Context) error {
 }
 
 // unjudgedGroups returns some groups that may read an open topic, and that the exporter has not judged there.
-func (r *rollbackRun) unjudgedGroups(index groupIndex) (names []string) {
+func (r *run) unjudgedGroups(index groupIndex) (names []string) {
 	for _, topic := range r.open {
 		names = append(names, unjudged(slices.Concat(index.byTopic[topic], index.joining), r.outcomes[topic].Restore)...)
 	}
@@ -208,7 +209,7 @@ func (r *rollbackRun) unjudgedGroups(index groupIndex) (names []string) {
 }
 
 // takeAnswer brings the open topics up to date with the latest answer, and refuses those that it does not call safe.
-func (r *rollbackRun) takeAnswer() {
+func (r *run) takeAnswer() {
 	isListed := map[string]bool{}
 	for _, restore := range r.latest.Restores {
 		topic := restore.Topic
@@ -217,7 +218,7 @@ func (r *rollbackRun) takeAnswer() {
 		if first != nil && !slices.Contains(r.open, topic) {
 			continue
 		}
-		r.outcomes[topic] = &RestoreOutcome{Restore: restore, Status: Remains}
+		r.outcomes[topic] = &Outcome{Restore: restore, Status: execute.Remains}
 		_, hasAllLogs := r.firstLogs[model.PartitionKey{Topic: topic, Partition: restore.Partitions - 1}]
 		if refusal := r.scope.refusal(restore); refusal != "" || !hasAllLogs {
 			r.refuse(topic, cmp.Or(refusal, "It was raised, or has got partitions, while this command ran."+runAgain))
@@ -231,34 +232,34 @@ func (r *rollbackRun) takeAnswer() {
 }
 
 // readCluster reads protect's state and all groups.
-func (r *rollbackRun) readCluster(ctx context.Context) (state protect.State, groups []Group, err error) {
+func (r *run) readCluster(ctx context.Context) (state protect.State, groups []Group, err error) {
 	stateTopic := cmp.Or(r.latest.StateTopic, policy.DefaultStateTopic)
-	interrupted := awaitKafka(ctx, r.Clock, func() bool {
+	interrupted := execute.AwaitKafka(ctx, r.Clock, func() bool {
 		if state, err = r.Kafka.ProtectState(ctx, stateTopic); err != nil {
 			err = fmt.Errorf("cannot tell whether protect has extended a topic: %w", err)
 		} else if groups, err = r.Kafka.Groups(ctx, r.open); err != nil {
 			err = fmt.Errorf("cannot see all groups: %w", err)
 		}
-		return !isTransient(err)
+		return !execute.IsTransient(err)
 	})
 	return state, groups, cmp.Or(interrupted, err)
 }
 
 // readSettings reads the limits of the open topics, and settles those that cannot be read or have their old limits.
-func (r *rollbackRun) readSettings(ctx context.Context) (settings map[string]TopicSettings, _ error) {
+func (r *run) readSettings(ctx context.Context) (settings map[string]TopicSettings, _ error) {
 	if len(r.open) == 0 {
 		return nil, nil
 	}
-	err := awaitKafka(ctx, r.Clock, func() bool {
+	err := execute.AwaitKafka(ctx, r.Clock, func() bool {
 		settings = r.Kafka.Settings(ctx, r.open)
-		return !slices.ContainsFunc(r.open, func(topic string) bool { return isTransient(settings[topic].Err) })
+		return !slices.ContainsFunc(r.open, func(topic string) bool { return execute.IsTransient(settings[topic].Err) })
 	})
 	for _, topic := range slices.Clone(r.open) {
 		switch present := settings[topic]; {
 		case present.Err != nil:
-			r.settle(topic, Failed, present.Err)
+			r.settle(topic, execute.Failed, present.Err)
 		case isRestored(r.outcomes[topic].Restore, present):
-			r.settle(topic, Unchanged, nil)
+			r.settle(topic, execute.Unchanged, nil)
 		}
 	}
 	return settings, err
@@ -266,7 +267,7 @@ func (r *rollbackRun) readSettings(ctx context.Context) (settings map[string]Top
 
 // alter sends the old limits of some topics, and waits until every replica reports them. A request that has failed may take
 // effect too.
-func (r *rollbackRun) alter(ctx context.Context, topics []string) error {
+func (r *run) alter(ctx context.Context, topics []string) error {
 	if len(topics) == 0 {
 		return nil
 	}
@@ -279,11 +280,11 @@ func (r *rollbackRun) alter(ctx context.Context, topics []string) error {
 	for _, topic := range topics {
 		switch err := errs[topic]; {
 		case err == nil:
-			r.settle(topic, Unclear, errNotRestored)
-		case isTransient(err):
-			r.settle(topic, Unclear, mayTakeEffect(err))
+			r.settle(topic, execute.Unclear, errNotRestored)
+		case execute.IsTransient(err):
+			r.settle(topic, execute.Unclear, execute.MayTakeEffect(err))
 		default:
-			r.settle(topic, Failed, err)
+			r.settle(topic, execute.Failed, err)
 			continue
 		}
 		waiting = append(waiting, topic)
@@ -291,12 +292,12 @@ func (r *rollbackRun) alter(ctx context.Context, topics []string) error {
 	if len(waiting) == 0 {
 		return nil
 	}
-	return awaitKafka(ctx, r.Clock, func() bool {
+	return execute.AwaitKafka(ctx, r.Clock, func() bool {
 		present := r.Kafka.Settings(ctx, waiting)
 		waiting = slices.DeleteFunc(waiting, func(topic string) bool {
 			isDone := isRestored(r.outcomes[topic].Restore, present[topic])
 			if isDone {
-				r.settle(topic, Done, nil)
+				r.settle(topic, execute.Done, nil)
 			}
 			return isDone
 		})
@@ -305,37 +306,37 @@ func (r *rollbackRun) alter(ctx context.Context, topics []string) error {
 }
 
 // settle gives a topic a status other than Remains, and takes it from the open ones.
-func (r *rollbackRun) settle(topic string, status Status, err error) {
+func (r *run) settle(topic string, status execute.Status, err error) {
 	r.refuse(topic, "")
 	r.outcomes[topic].Status, r.outcomes[topic].Err = status, err
 }
 
 // refuse leaves a topic raised, and takes it from the open ones.
-func (r *rollbackRun) refuse(topic, refusal string) {
+func (r *run) refuse(topic, refusal string) {
 	r.outcomes[topic].Refusal = refusal
 	r.open = slices.DeleteFunc(r.open, func(open string) bool { return open == topic })
 }
 
 // finish returns the result. err has ended the run, or is nil.
-func (r *rollbackRun) finish(err error) RollbackResult {
-	result := RollbackResult{Executed: true, HasReported: r.hasReported, Part: r.latest.Part}
-	var failed failures
+func (r *run) finish(err error) Result {
+	result := Result{Executed: true, HasReported: r.hasReported, Part: r.latest.Part}
+	var failed execute.Failures
 	for _, topic := range slices.Sorted(maps.Keys(r.outcomes)) {
 		outcome := *r.outcomes[topic]
-		failed.add(topic, outcome.Err)
+		failed.Add(topic, outcome.Err)
 		if slices.Contains(r.open, topic) {
-			outcome.Status, outcome.Refusal, outcome.Err = Failed, "", err
+			outcome.Status, outcome.Refusal, outcome.Err = execute.Failed, "", err
 		}
 		result.Topics = append(result.Topics, outcome)
 	}
 	if err != nil {
 		result.Errors = []error{err}
 	}
-	result.Errors = append(result.Errors, failed.errors("restore")...)
+	result.Errors = append(result.Errors, failed.Errors("restore")...)
 	return result
 }
 
-func (r *rollbackRun) report(line string) {
+func (r *run) report(line string) {
 	if r.Progress != nil {
 		r.hasReported = true
 		r.Progress(line)

@@ -1,4 +1,4 @@
-package recovery
+package rollback
 
 // This file decides whether a topic may be restored. Each check returns a refusal in whole sentences, or "". A refusal names no
 // topic or partition, so that topics with the same reason share a line.
@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
+	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
@@ -148,7 +149,7 @@ func unjudged(groups []string, restore raised.Restore) []string {
 
 // checkGroups compares the groups in Kafka with those that the exporter has judged. firstLogs are from the start of the command.
 // mayPass is set for a refusal that a commit or the end of a rebalance can lift.
-func checkGroups(restore raised.Restore, groups groupIndex, firstLogs map[model.PartitionKey]Log) (refusal string, mayPass bool) {
+func checkGroups(restore raised.Restore, groups groupIndex, firstLogs map[model.PartitionKey]execute.Log) (refusal string, mayPass bool) {
 	if names := unjudged(groups.byTopic[restore.Topic], restore); len(names) > 0 {
 		return "Kafka has offsets or members of " + groupList(names) + " on it, which the exporter has not judged. " +
 			"Its filters or its ACLs may hide a group.", false
@@ -189,7 +190,7 @@ func hasMovedBack(topic string, reader raised.Reader, group *Group) bool {
 }
 
 // stillReads reports whether a group's commits have the proof that each of its partitions needs.
-func stillReads(topic string, reader raised.Reader, group *Group, firstLogs map[model.PartitionKey]Log) bool {
+func stillReads(topic string, reader raised.Reader, group *Group, firstLogs map[model.PartitionKey]execute.Log) bool {
 	judged := map[int32]raised.Position{}
 	for _, p := range reader.Positions {
 		judged[p.Partition] = p
@@ -222,5 +223,5 @@ func groupList(names []string) string {
 	if len(names) == 1 {
 		return "group " + names[0]
 	}
-	return "groups " + list(names)
+	return "groups " + execute.List(names)
 }
