@@ -19,10 +19,13 @@ import (
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
+// maxChanges is the most config changes that a KRaft controller takes in one request. Each limit of a topic counts as one.
+const maxChanges = 10_000
+
 // Alter changes the retention limits of topics, and returns the errors by topic. If a setting says to inherit the
 // broker default, Alter deletes the topic's override. Alter implements [protect.Cluster].
 func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
-	return c.alter(ctx, changes, &kmsg.IncrementalAlterConfigsRequest{})
+	return c.alter(ctx, changes, kmsg.IncrementalAlterConfigsRequest{})
 }
 
 // newWriter returns a Kafka client for a single write, which must take effect promptly or not at all. The client never
@@ -37,24 +40,36 @@ func (c *Client) newWriter(address string) (*kgo.Client, error) {
 	return c.connector.NewClient(options...)
 }
 
-// alter adds the changes to an empty request, sends it, and returns an error for each topic that failed. It is a raw
-// request, because kadm makes the same change to all topics of a request.
-func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting, request *kmsg.IncrementalAlterConfigsRequest) map[string]error {
+// alter sends the changes in as few copies of an empty request as Kafka allows, and returns an error for each topic that failed.
+// They are raw requests, because kadm makes the same change to all topics of a request.
+func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting, request kmsg.IncrementalAlterConfigsRequest) map[string]error {
 	errs := map[string]error{}
+	count := 0
 	for _, topic := range slices.Sorted(maps.Keys(changes)) {
 		operations, err := alterOperations(changes[topic])
 		if err != nil {
 			errs[topic] = err
 			continue
 		}
+		if count+len(operations) > maxChanges {
+			maps.Copy(errs, c.alterAtOnce(ctx, request))
+			request.Resources, count = nil, 0
+		}
+		count += len(operations)
 		request.Resources = append(request.Resources, kmsg.IncrementalAlterConfigsRequestResource{
 			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, Configs: operations,
 		})
 	}
-	if len(request.Resources) == 0 {
-		return errs
+	if len(request.Resources) > 0 {
+		maps.Copy(errs, c.alterAtOnce(ctx, request))
 	}
-	responses, requestErr := c.sendAlter(ctx, request)
+	return errs
+}
+
+// alterAtOnce sends one request, and returns an error for each topic that failed.
+func (c *Client) alterAtOnce(ctx context.Context, request kmsg.IncrementalAlterConfigsRequest) map[string]error {
+	errs := map[string]error{}
+	responses, requestErr := c.sendAlter(ctx, &request)
 	for _, resource := range request.Resources {
 		topic := resource.ResourceName
 		response, answered := responses[topic]

@@ -21,7 +21,7 @@ import (
 // Validate asks the brokers to check the config changes without applying them. It returns, by topic, the errors that
 // Alter would return.
 func (c *Client) Validate(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
-	return c.alter(ctx, changes, &kmsg.IncrementalAlterConfigsRequest{ValidateOnly: true})
+	return c.alter(ctx, changes, kmsg.IncrementalAlterConfigsRequest{ValidateOnly: true})
 }
 
 // Topics returns the names of all visible topics, sorted.
