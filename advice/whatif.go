@@ -19,6 +19,8 @@ type Question struct {
 	Changes []Change
 	// Factor is the multiple of the largest lag that Outcome.Smallest covers.
 	Factor float64
+	// AcceptLoss has the groups whose unread records the operator gives up.
+	AcceptLoss []string
 	// Seen is the largest lag seen earlier, if any.
 	Seen Lag
 	// Replicas is the replica count of each partition; see ReplicasOf.

@@ -21,7 +21,8 @@ var serviceLink = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT(_\
 // commandLineOnly has, by command, the flags that write or force. No variable sets them, because the environment is inherited.
 var commandLineOnly = map[string][]string{
 	recoverCommand:  {"execute", "rewind", "ignore-disk"},
-	rollbackCommand: {"execute", "topic", "all"},
+	rollbackCommand: {"execute", "topic", "all", "accept-loss"},
+	whatIfCommand:   {"accept-loss"},
 	releaseCommand:  {"topic", "all", "force"},
 }
 

@@ -27,16 +27,17 @@ const (
 
 // querySettings holds the flags of check, whatif and plan.
 type querySettings struct {
-	from     string // URL of a running exporter
-	output   string // table or json
-	detail   bool
-	within   time.Duration
-	outage   time.Duration
-	topic    string
-	set      []string
-	fromFile string
-	factor   float64
-	rate     float64
+	from       string // URL of a running exporter
+	output     string // table or json
+	detail     bool
+	within     time.Duration
+	outage     time.Duration
+	topic      string
+	set        []string
+	fromFile   string
+	factor     float64
+	rate       float64
+	acceptLoss []string
 }
 
 // subcommands defines serve, check, whatif and plan.
@@ -52,6 +53,7 @@ func (c *commandLine) subcommands() {
 	whatIf.Flag("set", "Proposed topic config, such as retention.ms=7d,retention.bytes=10GiB. Repeatable.").StringsVar(&q.set)
 	whatIf.Flag("from-file", "YAML file with Strimzi KafkaTopic resources, or that maps topics to proposed configs. Replaces --topic and --set.").StringVar(&q.fromFile)
 	whatIf.Flag("factor", "Safety factor: the smallest safe retention is this multiple of the largest lag.").Default("2").SetValue(parseInto(&q.factor, input.Factor))
+	q.acceptLossFlag(whatIf)
 
 	plan := c.app.Command(planCommand, "Estimate the steady-state disk usage of topics or, with --outage, the retention that they need if their readers stop. Exits with 0 if all is well, 1 if a volume fills up before --within has passed or a retention is too short for --outage, and 2 on an error or an unknown result.")
 	plan.Flag("within", "Count a volume that fills up within this time as a risk.").Default("90d").SetValue(parseInto(&q.within, input.PositiveDuration))
@@ -65,6 +67,11 @@ func (c *commandLine) subcommands() {
 		cmd.Flag("detail", "List every topic, partition and finding in the table, with exact times and sizes.").BoolVar(&q.detail)
 		cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&q.output), "table", "json"))
 	}
+}
+
+// acceptLossFlag defines --accept-loss, for whatif and rollback.
+func (q *querySettings) acceptLossFlag(cmd *kingpin.CmdClause) {
+	cmd.Flag("accept-loss", "Leave out this group for this run, and so give up its unread records. Takes an exact name. Repeatable.").PlaceHolder("GROUP").StringsVar(&q.acceptLoss)
 }
 
 // isQuery reports whether command is check, whatif or plan.

@@ -17,6 +17,9 @@ import (
 // ignores. For whatif it returns the changes to try.
 func (s *settings) prepareQuery(stderr io.Writer) ([]command.Trial, error) {
 	trials, skipped, err := s.trials()
+	for i := range trials {
+		trials[i].AcceptLoss = s.query.acceptLoss
+	}
 	for _, note := range slices.Concat(s.ignoredWithFrom(), skipped) {
 		fmt.Fprintf(stderr, "%s: note: %s\n", program, note)
 	}

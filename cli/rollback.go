@@ -22,7 +22,7 @@ import (
 
 const rollbackCommand = "rollback"
 
-// rollbackSettings holds the flags of rollback. --from, --detail and --output are in querySettings.
+// rollbackSettings holds the flags of rollback. --from, --accept-loss, --detail and --output are in querySettings.
 type rollbackSettings struct {
 	execute, all bool
 	topics       []string
@@ -30,24 +30,25 @@ type rollbackSettings struct {
 
 func (c *commandLine) rollbackFlags() {
 	r := &c.rollback
-	cmd := c.app.Command(rollbackCommand, "Show the topics whose retention was raised for a group at risk, or those of them that a group reads, and whether their old limits are safe again. Changes nothing without --execute. Exits with 0 if no raise is left, 1 if some are, and 2 on an error.")
+	cmd := c.app.Command(rollbackCommand, "Show the topics whose retention was raised for a group at risk, or those that were raised for one group, and whether their old limits are safe again. Changes nothing without --execute. Exits with 0 if no raise is left, 1 if some are, and 2 on an error.")
 	cmd.Flag("from", "URL of the exporter, such as http://localhost:10059. Required, because only it knows the old limits.").StringVar(&c.query.from)
 	cmd.Flag("topic", "Only this topic. Repeatable.").StringsVar(&r.topics)
 	cmd.Flag("all", "All raised topics. --execute needs this, a group or --topic.").BoolVar(&r.all)
 	cmd.Flag("execute", "Restore the topics for which that is safe. This needs the brokers and an administrator's login.").BoolVar(&r.execute)
+	c.query.acceptLossFlag(cmd)
 	cmd.Flag("detail", "List every topic by itself.").BoolVar(&c.query.detail)
 	cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
 }
 
 // rollbackScope returns the topics that the command line selects.
 func (s *settings) rollbackScope() (rollback.Scope, error) {
-	scope := rollback.Scope{Group: s.typed.group.Or(""), Topics: model.Select(s.rollback.topics...)}
+	scope := rollback.Scope{Group: s.typed.group.Or(""), Topics: model.Select(s.rollback.topics...), AcceptLoss: s.query.acceptLoss}
 	isNarrowed := scope.Group != "" || len(scope.Topics) > 0
 	switch {
 	case s.query.from == "":
 		return scope, errors.New("rollback needs --from, because only a running exporter knows the old limits. Example: " + program + " " + examples[rollbackCommand][1])
-	case s.typed.group == model.Known(""), slices.Contains(s.rollback.topics, ""):
-		return scope, errors.New("the name of the group or of a topic is empty")
+	case s.typed.group == model.Known(""), slices.Contains(s.rollback.topics, ""), slices.Contains(scope.AcceptLoss, ""):
+		return scope, errors.New("the name of a group or of a topic is empty")
 	case s.rollback.all && isNarrowed:
 		return scope, errors.New("--all cannot be combined with a group or --topic")
 	case s.rollback.execute && !s.rollback.all && !isNarrowed:
@@ -79,7 +80,7 @@ func runRollback(ctx context.Context, s *settings, env login.Lookup, stdout, std
 	s.printWarnings(stderr)
 
 	wantsJSON := s.query.output == "json"
-	report := answers.RollbackReport{Detail: s.query.detail}
+	report := answers.RollbackReport{Detail: s.query.detail, ShowsCommands: len(scope.AcceptLoss) > 0}
 	switch {
 	case !s.rollback.execute:
 		report.Result = rollback.Preview(ctx, running.Raises, scope)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -22,6 +23,7 @@ func TestRollbackRefusesBadArguments(t *testing.T) {
 		"--execute needs a group":  {"--from=localhost:10059", "--execute"},
 		"--all cannot be combined": {"billing", "--from=localhost:10059", "--all"},
 		"of a topic is empty":      {"--from=localhost:10059", "--topic=", "--execute"},
+		"the name of a group":      {"--from=localhost:10059", "--accept-loss="},
 		"rollback takes one group": {"billing", "audit", "--from=localhost:10059"},
 		"--force is a flag of":     {"billing", "--from=localhost:10059", "--force"},
 		"kafka.brokers":            {"billing", "--from=localhost:10059", "--execute"},
@@ -44,9 +46,14 @@ func serveRaises(t *testing.T) (from string) {
 		}
 		raises.Restores = append(raises.Restores, restore)
 	}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	return serveRollback(t, func(url.Values) any { return answers.NewRollback(raises) })
+}
+
+// serveRollback starts an exporter that has only the route of rollback.
+func serveRollback(t *testing.T, answer func(params url.Values) any) (from string) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		must(t, json.NewEncoder(w).Encode(answers.NewRollback(raises)))
+		must(t, json.NewEncoder(w).Encode(answer(req.URL.Query())))
 	}))
 	t.Cleanup(server.Close)
 	return "--from=" + server.URL
@@ -63,7 +70,7 @@ TOPIC                   LIMIT         RAISED  OLD       FREES    STATUS
 50 topics (t100, ...): A rollback would still lose records of group \x1b[31maudit.
 
 Use --detail to list everything.
-If a group that is named here need not read, give it required: false. Deleting it helps only if it is not required. The status page says more under "Raised retention".
+The status page says more under "Raised retention".
 Nothing was changed. A rollback deletes the records beyond the old limits. To check all groups in Kafka and restore what is safe, run: ` +
 		program + " rollback " + from + ` --kafka.brokers="$BOOTSTRAP" --all --execute` + "\n"
 	if exit, out, errOut := runCLI(t, "rollback", from); exit != 1 || out != want {
@@ -80,6 +87,52 @@ Nothing was changed. A rollback deletes the records beyond the old limits. To ch
 	}
 }
 
+func TestADryRunWithAnAcceptedLossListsItAndTheCommands(t *testing.T) {
+	from := serveRollback(t, func(params url.Values) any {
+		restore := raised.Restore{Topic: "orders", Command: topicconfig.Set("orders", topicconfig.RetentionMs.Entry(1000)), Notes: []string{"Broker 1 is unverified."}}
+		restore.Limits[0] = raised.Limit{Raised: true, Present: topicconfig.NewSetting(9000, false), Old: topicconfig.NewSetting(1000, false)}
+		for _, group := range params["accept_loss"] {
+			restore.GivesUp = append(restore.GivesUp, "the unread records of group "+group)
+		}
+		refused, kept := restore, restore
+		refused.Topic, refused.Refusal = "refused", "It would lose records."
+		kept.Topic, kept.Kept = "kept", true
+		return answers.NewRollback(rollback.Raises{PollStarted: 1000, Now: 2000, Restores: []raised.Restore{kept, restore, refused}})
+	})
+	args := []string{"rollback", from, "--accept-loss=audit", "--accept-loss=a, b"}
+	_, out, _ := runCLI(t, args...)
+	for _, want := range []string{
+		"orders: The rollback gives up the unread records of group audit. The rollback gives up the unread records of group a, b. Broker 1 is unverified.\n",
+		"refused: It would lose records.\n", "kept: Nobody went back", "\nkafka-configs.sh ", "\nkubectl patch ", "--accept-loss=audit --accept-loss='a, b'",
+	} {
+		if strings.Count(out, want) != 1 {
+			t.Errorf("want %q once in:\n%s", want, out)
+		}
+	}
+	_, result := runJSON[answers.RollbackJSON](t, args...)
+	for _, topic := range result.Topics {
+		if isSafe := topic.Topic == "orders"; isSafe != (topic.Command != "") || isSafe != (len(topic.GivesUp) == 2) {
+			t.Errorf("the JSON has %+v", topic)
+		}
+	}
+
+	var stdout, stderr strings.Builder
+	env := func(name string) (string, bool) { return "audit", name == variableName("accept-loss") }
+	Run(t.Context(), []string{"rollback", from}, env, &stdout, &stderr)
+	if out := stdout.String(); !strings.Contains(out, "safe on 1 of") || strings.Contains(out, "audit") || strings.Contains(out, "kafka-configs.sh") {
+		t.Errorf("with a variable in place of the flag:\n%s%s", out, &stderr)
+	}
+}
+
+func TestRollbackRefusesAnExporterThatIgnoresAnAcceptedLoss(t *testing.T) {
+	from := serveRollback(t, func(url.Values) any {
+		return json.RawMessage(`{"cluster_id":"c","poll_started":{"unix":1},"now":{"unix":2},"poll_interval_seconds":30,"stale":false,"topics":[]}`)
+	})
+	if exit, out, errOut := runCLI(t, "rollback", from, "--accept-loss=audit"); exit != 2 || out != "" || !strings.Contains(errOut, "too old") {
+		t.Errorf("exit code %d:\n%s%s", exit, out, errOut)
+	}
+}
+
 func TestRollbackWithAnExporter(t *testing.T) {
 	t.Parallel()
 	c, writes := startLosingGroup(t)
@@ -89,7 +142,7 @@ func TestRollbackWithAnExporter(t *testing.T) {
 		exit int
 		want string
 	}{
-		{[]string{"billing"}, 0, "no raised retention"},
+		{[]string{"billing"}, 0, "no raised retention to restore. It has been watching since 20"},
 		{[]string{"--all", "--execute", c.brokers}, 0, "Nothing was changed."},
 		{[]string{"biling"}, 2, "the topics of the group 'biling' are unknown"},
 		{[]string{"--topic=order"}, 2, "watches no topic 'order'"},

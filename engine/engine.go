@@ -111,6 +111,7 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 		r.LastSuccess = model.ReadAt(struct{}{}, now)
 		r.noteWatched(now)
 	}
+	r.noteRebalances()
 	e.recordHistory(r)
 	return e.publish(last, r)
 }

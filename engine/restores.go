@@ -12,7 +12,7 @@ import (
 
 // Restores returns the ways back from the raises on some topics that a group reads. An empty group or selection stands for all.
 // Any error but ErrNoPoll means that the exporter does not watch the group or one of the topics.
-func (r *Result) Restores(group string, topics model.Selection) (restores []raised.Restore, _ error) {
+func (r *Result) Restores(group string, topics model.Selection, acceptLoss []string) (restores []raised.Restore, _ error) {
 	if r.Report == nil {
 		return nil, ErrNoPoll
 	}
@@ -31,7 +31,7 @@ func (r *Result) Restores(group string, topics model.Selection) (restores []rais
 	budget := disks.NewBudget(r.Snapshot)
 	for _, raise := range r.Raises {
 		if topics.Matches(raise.Topic) && (group == "" || slices.Contains(read, raise.Topic)) {
-			restores = append(restores, raise.Restore(r.Snapshot, r.Report, budget))
+			restores = append(restores, raise.Restore(r.Snapshot, r.Report, budget, acceptLoss))
 		}
 	}
 	return restores, nil

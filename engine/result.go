@@ -62,9 +62,11 @@ type Result struct {
 	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
 	Raises []raised.Raise
 	// Undone lists the raises that were lowered again although a group needs them, sorted by topic.
-	Undone   []raised.Undone
-	Findings []advice.Finding
-	Volumes  []advice.Volume
+	Undone []raised.Undone
+	// rebalancingSince has, for each group that the last poll found in a rebalance, since when every poll has.
+	rebalancingSince map[string]model.Instant
+	Findings         []advice.Finding
+	Volumes          []advice.Volume
 	Totals
 }
 

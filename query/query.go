@@ -59,9 +59,10 @@ func countWithoutOffsets(r *engine.Result, filter Filter) (groups int) {
 	return groups
 }
 
-// WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.
-func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, topic string, changes []advice.Change, factor float64) advice.Outcome {
-	q := advice.Question{Topic: topic, Changes: changes, Factor: factor}
+// WhatIf returns what changes to a topic's config would delete. q has what the operator asks, and WhatIf adds
+// what the exporter knows. It is the only query that waits for brokers.
+func WhatIf(ctx context.Context, r *engine.Result, now model.Instant, logs *LogReader, q advice.Question) advice.Outcome {
+	topic, changes := q.Topic, q.Changes
 	if r.Report == nil {
 		return advice.WhatIf(q, nil, now)
 	}

@@ -10,7 +10,7 @@ import (
 
 // Rollback returns the ways back from the selected raises, with the errors of [engine.Result.Restores].
 func Rollback(r *engine.Result, now model.Instant, scope rollback.Scope) (answers.Rollback, error) {
-	restores, err := r.Restores(scope.Group, scope.Topics)
+	restores, err := r.Restores(scope.Group, scope.Topics, scope.AcceptLoss)
 	if err != nil {
 		return answers.Rollback{}, err
 	}
@@ -19,6 +19,7 @@ func Rollback(r *engine.Result, now model.Instant, scope rollback.Scope) (answer
 	}
 	answer := rollback.Raises{
 		Restores: restores, Part: wording.PartClause(r.Part), NeedsLogin: r.Snapshot.Secured,
+		WatchingSince: r.History.Since, EndlessRebalances: r.EndlessRebalances(),
 		ClusterID: r.Snapshot.ClusterID, PollStarted: r.Snapshot.Started, Now: now, Interval: r.Interval.Duration(),
 		Stale: r.LastPollFailed() || isTooOld(r, now),
 	}

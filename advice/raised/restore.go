@@ -25,8 +25,14 @@ type Restore struct {
 	// Refusal says in whole sentences why the command must not restore the topic. It is empty only if a rollback is safe, and
 	// that answer leaves out nobody's records.
 	Refusal string
-	// ChangedLater is set if someone changed the raised limits again while no group was at risk.
-	ChangedLater bool
+	// NeedsTopic says in whole sentences why the command restores the topic only if --topic names it, or is empty.
+	NeedsTopic string
+	// Kept is set once the notice has ended. The raise then counts as meant to stay, unless --topic names the topic.
+	Kept bool
+	// GivesUp has a clause for the unread records that --accept-loss leaves out, and Notes has whole sentences that block nothing.
+	GivesUp, Notes []string
+	// Command restores the old limits with Kafka's tool or through Strimzi.
+	Command topicconfig.Command
 	// Readers has the groups that the poll has judged on the topic. It is empty if there is a Refusal.
 	Readers []Reader
 }
@@ -53,6 +59,8 @@ type Position struct {
 	Partition int32
 	Committed model.Maybe[model.Offset]
 	Proof     Proof
+	// Markers is how many offsets at the log's end the group may leave unread, because they are taken for transaction markers.
+	Markers model.Offset
 }
 
 // Proof is the commit that shows that a group still reads a partition. A poll cannot, because it notices a stall only after
@@ -71,10 +79,13 @@ const (
 const ProofWait = 10 * minute
 
 // Restore returns the way back from a raise. s and report must be those of the raise's poll.
-func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.Budget) Restore {
+func (r Raise) Restore(s *model.Snapshot, report *forecast.Report, budget disks.Budget, _ []string) Restore {
 	topic := s.Topics[r.Topic]
 	restore := Restore{
-		Topic: r.Topic, TopicID: topic.ID, Partitions: topic.Partitions, Limits: r.limits, Refusal: r.refusal, ChangedLater: r.changedLater,
+		Topic: r.Topic, TopicID: topic.ID, Partitions: topic.Partitions, Limits: r.limits, Refusal: r.refusal,
+	}
+	if r.changedLater {
+		restore.NeedsTopic = "Its limits were changed again while no group was at risk, so someone may want to keep them."
 	}
 	if r.readers != nil {
 		restore.Readers = *r.readers
@@ -106,7 +117,7 @@ func judgedReaders(p *Poll, topic string, all *forecast.TopicReport) (readers []
 		reader := Reader{Group: name, Unchecked: isExempt || group.Kind == model.KindExternal, HasMembers: group.HasMembers()}
 		for i := 0; i < len(pairs) && !reader.Unchecked; i++ {
 			f := &pairs[i]
-			reader.Positions = append(reader.Positions, Position{f.Key.Partition, f.Position.Committed(), proofFor(f, all.At)})
+			reader.Positions = append(reader.Positions, Position{f.Key.Partition, f.Position.Committed(), proofFor(f, all.At), 1})
 		}
 		readers = append(readers, reader)
 	}

@@ -187,7 +187,8 @@ func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (a
 	}
 	var out []advice.Outcome
 	for _, t := range trials {
-		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, t.Topic, t.Changes, factor))
+		question := advice.Question{Topic: t.Topic, Changes: t.Changes, Factor: factor, AcceptLoss: t.AcceptLoss}
+		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, question))
 	}
 	return answers.NewWhatIf(out, factor), c.connectionError()
 }

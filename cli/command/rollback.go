@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 
@@ -12,9 +13,12 @@ import (
 // rollbackRoute answers with 404 and a reason for a group or a topic that the exporter does not watch.
 const rollbackRoute = "rollback"
 
+// errJudgesByGuesses refuses an exporter before 0.15.0, which ignores accept_loss and can approve the deletion of unread records.
+var errJudgesByGuesses = errors.New("the exporter is too old for this command; upgrade it, and keep its state file, which has the old limits")
+
 // Raises returns the exporter's raises in a scope.
 func (r Running) Raises(ctx context.Context, scope rollback.Scope) (rollback.Raises, error) {
-	params := url.Values{"topic": scope.Topics, "unjudged": scope.Unjudged}
+	params := url.Values{"topic": scope.Topics, "unjudged": scope.Unjudged, "accept_loss": scope.AcceptLoss}
 	if scope.Group != "" {
 		params.Set("group", scope.Group)
 	}
@@ -25,6 +29,9 @@ func (r Running) Raises(ctx context.Context, scope rollback.Scope) (rollback.Rai
 		}
 		if !out.PollStarted.IsKnown() || !out.Now.IsKnown() || out.Topics == nil {
 			return errNotAnExporter
+		}
+		if out.EndlessRebalances == nil {
+			return errJudgesByGuesses
 		}
 		return nil
 	})

@@ -47,7 +47,7 @@ func Ask(text string) (Running, error) {
 func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
 	var all answers.WhatIf
 	for _, t := range trials {
-		query := url.Values{"topic": {t.Topic}, "factor": {strconv.FormatFloat(factor, 'g', -1, 64)}}
+		query := url.Values{"topic": {t.Topic}, "factor": {strconv.FormatFloat(factor, 'g', -1, 64)}, "accept_loss": t.AcceptLoss}
 		for _, c := range t.Changes {
 			query.Add("set", c.String())
 		}

@@ -12,6 +12,8 @@ import (
 type Trial struct {
 	Topic   string
 	Changes []advice.Change
+	// AcceptLoss has the groups whose unread records the operator gives up.
+	AcceptLoss []string
 }
 
 // NewTrial parses one or more settings written as name=value. Values may have units, as in

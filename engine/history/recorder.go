@@ -52,6 +52,8 @@ type Record struct {
 	New       []NewEntry
 	// HasDropped is set if a history was dropped for lack of room within MaxAge.
 	HasDropped bool
+	// Since is the earliest time at which the exporter remembers to have watched the cluster.
+	Since model.Maybe[model.Instant]
 }
 
 // Of returns the history of a group. It has no entries if none is kept.
@@ -100,6 +102,9 @@ func (r *Recorder) Update(p *Poll) Record {
 	r.losses = p.Report.Losses
 
 	record := Record{At: p.Now, Firing: r.firing, HasDropped: r.hasDropped(p.Now)}
+	if len(r.gaps) > 0 {
+		record.Since = model.Known(r.gaps[0].At)
+	}
 	var b batch
 	for _, g := range r.groups {
 		b = b[:0]

@@ -6,13 +6,16 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/connection/acl"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
+	"kafka-retention-exporter/verdict/topicconfig"
 )
 
 var _ rollback.Kafka = Recovery{}
@@ -21,12 +24,12 @@ var _ rollback.Kafka = Recovery{}
 // applies its own default.
 func (r Recovery) Settings(ctx context.Context, topics []string) map[string]rollback.TopicSettings {
 	m, metadataErr := r.metadata(ctx, topics)
-	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, configsRequest)
+	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, settingsRequest)
 	replicas := m.replicas()
 	out := map[string]rollback.TopicSettings{}
 	for _, topic := range topics {
 		described := m.topics[topic]
-		settings := rollback.TopicSettings{ID: described.TopicID, Partitions: int32(len(described.Partitions))}
+		settings := rollback.TopicSettings{ID: described.TopicID, Partitions: int32(len(described.Partitions)), Local: map[topicconfig.Key]int64{}}
 		settings.Err = cmp.Or(metadataErr, m.checkTopic(topic))
 		for _, broker := range slices.Sorted(maps.Keys(replies)) {
 			if replicas[broker][topic] == nil {
@@ -35,6 +38,7 @@ func (r Recovery) Settings(ctx context.Context, topics []string) map[string]roll
 			limits, defaultsErr, err := settingsOf(replies[broker], topic)
 			settings.Replicas = append(settings.Replicas, limits)
 			settings.DefaultsErr, settings.Err = cmp.Or(settings.DefaultsErr, defaultsErr), cmp.Or(settings.Err, err)
+			addLocalLimits(settings.Local, replies[broker], topic)
 		}
 		if len(settings.Replicas) == 0 {
 			settings.Err = cmp.Or(settings.Err, errIncomplete)
@@ -42,6 +46,29 @@ func (r Recovery) Settings(ctx context.Context, topics []string) map[string]roll
 		out[topic] = settings
 	}
 	return out
+}
+
+// settingsRequest is a configsRequest that also asks for what addLocalLimits needs.
+func settingsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
+	request := configsRequest(broker, partitions).(*kmsg.DescribeConfigsRequest)
+	for i := range request.Resources {
+		if r := &request.Resources[i]; r.ResourceType == kmsg.ConfigResourceTypeTopic {
+			r.ConfigNames = append(slices.Clip(r.ConfigNames), "remote.storage.enable", "local.retention.ms", "local.retention.bytes")
+		}
+	}
+	return request
+}
+
+// addLocalLimits raises local to the local.retention.* that one broker reports for a tiered topic.
+func addLocalLimits(local map[topicconfig.Key]int64, r *reply[*kmsg.DescribeConfigsResponse], topic string) {
+	_, described, _ := presentLimits(r, topic) // settingsOf reports its error.
+	valueOf := func(name string) string { return *cmp.Or(described[name].Value, new("")) }
+	for _, key := range topicconfig.Keys() {
+		value, err := strconv.ParseInt(valueOf("local."+string(key)), 10, 64)
+		if err == nil && value != model.SameAsTotal && valueOf("remote.storage.enable") == "true" {
+			local[key] = topicconfig.Longest(local[key], value)
+		}
+	}
 }
 
 // ProtectState reads a state topic of protect, without fencing its writer. One that does not exist is empty.

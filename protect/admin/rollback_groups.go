@@ -15,11 +15,15 @@ import (
 
 	"kafka-retention-exporter/connection/acl"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/rollback"
 )
 
 // groupsAtOnce is how many groups are read at the same time. Each needs requests of its own.
 const groupsAtOnce = 32
+
+// stableState is the only state in which Kafka shows the subscriptions and assignments of a classic group.
+const stableState = "Stable"
 
 // listedGroup is a group with the broker that has listed it, which is its coordinator.
 type listedGroup struct {
@@ -40,9 +44,9 @@ func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group
 	if err != nil {
 		return nil, err
 	}
-	isWanted := map[string]bool{}
-	for _, topic := range topics {
-		isWanted[topic] = true
+	wanted, err := r.partitionsOf(ctx, topics)
+	if err != nil {
+		return nil, err
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -51,11 +55,10 @@ func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group
 	for worker := range groupsAtOnce {
 		running.Go(func() {
 			for i := worker; i < len(listed) && ctx.Err() == nil; i += groupsAtOnce {
-				group, err := r.readGroup(ctx, listed[i])
+				group, err := r.readGroup(ctx, listed[i], wanted)
 				if err != nil {
 					fail(err)
 				}
-				maps.DeleteFunc(group.Offsets, func(key model.PartitionKey, _ model.Offset) bool { return !isWanted[key.Topic] })
 				groups[i] = group
 			}
 		})
@@ -65,6 +68,22 @@ func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group
 		return nil, err
 	}
 	return groups, nil
+}
+
+// partitionsOf names each partition of some topics. A topic that no longer exists has none.
+func (r Recovery) partitionsOf(ctx context.Context, topics []string) (all []kmsg.OffsetFetchRequestTopic, _ error) {
+	m, metadataErr := r.metadata(ctx, topics)
+	for _, topic := range topics {
+		if err := cmp.Or(metadataErr, m.checkTopic(topic)); err != nil && !errors.Is(err, protect.ErrNoTopic) {
+			return nil, err
+		}
+		t := kmsg.OffsetFetchRequestTopic{Topic: topic}
+		for _, p := range m.topics[topic].Partitions {
+			t.Partitions = append(t.Partitions, p.Partition)
+		}
+		all = append(all, t)
+	}
+	return all, nil
 }
 
 // checkSeesAllGroups returns an error unless the login has Describe on the cluster. Without that, a broker silently leaves out
@@ -118,23 +137,20 @@ func (r Recovery) listGroups(ctx context.Context) (all []listedGroup, _ error) {
 	return all, nil
 }
 
-// readGroup reads the members of a group, and then its offsets.
-func (r Recovery) readGroup(ctx context.Context, listed listedGroup) (rollback.Group, error) {
+// readGroup reads the members of a group, and then its offsets on some topics.
+func (r Recovery) readGroup(ctx context.Context, listed listedGroup, topics []kmsg.OffsetFetchRequestTopic) (rollback.Group, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	group := rollback.Group{Name: listed.Group, Topics: map[string]bool{}, Offsets: map[model.PartitionKey]model.Offset{}}
+	group := rollback.Group{Name: listed.Group, Topics: map[string]bool{}, Pending: map[string]bool{}, Offsets: map[model.PartitionKey]model.Offset{}}
 	if listed.GroupState != emptyState && listed.GroupState != deadState {
 		if err := r.readMembers(ctx, listed, &group); err != nil {
 			return group, explainGroup(err, listed.Group)
 		}
 	}
-	readOffsets := r.readCommits
 	if listed.is(model.KindShare) {
-		readOffsets = r.readShareOffsets
+		return group, r.readShareOffsets(ctx, listed, topics, group.Offsets)
 	}
-	err := readOffsets(ctx, listed, group.Offsets)
-	group.HasAnyOffset = len(group.Offsets) > 0
-	return group, err
+	return group, r.readCommits(ctx, listed, topics, group)
 }
 
 // explainGroup converts the error of a request about a group into an error for the operator, and returns nil for nil.
@@ -145,17 +161,30 @@ func explainGroup(err error, group string) error {
 	return explain(err, acl.DescribeTopics, "that group "+group+" reads")
 }
 
-func (r Recovery) readCommits(ctx context.Context, g listedGroup, offsets map[model.PartitionKey]model.Offset) error {
-	response, err := send[*kmsg.OffsetFetchResponse](ctx, r.Client, g.coordinator, &kmsg.OffsetFetchRequest{Group: g.Group})
-	commits, _, err := commitsOf(g.Group, response, err)
+// readCommits fills group.Offsets and group.Pending. Kafka shows a first offset in an open transaction only to a request that
+// has RequireStable and names the partition. That request hides the commit behind a pending offset, so a second one reads it.
+func (r Recovery) readCommits(ctx context.Context, g listedGroup, topics []kmsg.OffsetFetchRequestTopic, group rollback.Group) error {
+	fetch := func(request kmsg.OffsetFetchRequest) (map[model.PartitionKey]protect.Commit, []model.PartitionKey, error) {
+		response, err := send[*kmsg.OffsetFetchResponse](ctx, r.Client, g.coordinator, &request)
+		return commitsOf(g.Group, response, err)
+	}
+	commits, pending, err := fetch(kmsg.OffsetFetchRequest{Group: g.Group, Topics: topics, RequireStable: true})
+	if len(pending) > 0 {
+		commits, _, err = fetch(kmsg.OffsetFetchRequest{Group: g.Group, Topics: topics})
+	}
 	for key, commit := range commits {
-		offsets[key] = commit.Offset
+		group.Offsets[key] = commit.Offset
+	}
+	for _, key := range pending {
+		if _, isCommitted := commits[key]; !isCommitted {
+			group.Pending[key.Topic] = true
+		}
 	}
 	return err
 }
 
 // readShareOffsets reads the start offsets of a share group.
-func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, offsets map[model.PartitionKey]model.Offset) error {
+func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, topics []kmsg.OffsetFetchRequestTopic, offsets map[model.PartitionKey]model.Offset) error {
 	request := &kmsg.DescribeShareGroupOffsetsRequest{Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{{GroupID: g.Group}}}
 	response, err := send[*kmsg.DescribeShareGroupOffsetsResponse](ctx, r.Client, g.coordinator, request)
 	if err != nil || len(response.Groups) != 1 {
@@ -163,9 +192,10 @@ func (r Recovery) readShareOffsets(ctx context.Context, g listedGroup, offsets m
 	}
 	err = kerr.ErrorForCode(response.Groups[0].ErrorCode)
 	for _, t := range response.Groups[0].Topics {
+		isWanted := slices.ContainsFunc(topics, func(wanted kmsg.OffsetFetchRequestTopic) bool { return wanted.Topic == t.Topic })
 		for _, p := range t.Partitions {
 			err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
-			if p.StartOffset >= 0 {
+			if isWanted && p.StartOffset >= 0 {
 				offsets[model.PartitionKey{Topic: t.Topic, Partition: p.Partition}] = model.Offset(p.StartOffset)
 			}
 		}
@@ -222,17 +252,18 @@ func addClassicMembers(group *rollback.Group, described kmsg.DescribeGroupsRespo
 	if described.ProtocolType != "consumer" {
 		return described.ErrorCode
 	}
+	group.TopicsUnknown = group.HasMembers && described.State != stableState
 	for _, member := range described.Members {
 		var subscription kmsg.ConsumerMemberMetadata
-		if subscription.ReadFrom(member.ProtocolMetadata) != nil {
-			group.TopicsUnknown = true
-		}
+		hasSubscription := subscription.ReadFrom(member.ProtocolMetadata) == nil
 		addTopics(group, subscription.Topics...)
 		var assignment kmsg.ConsumerMemberAssignment
 		if assignment.ReadFrom(member.MemberAssignment) == nil {
 			for _, t := range assignment.Topics {
 				addTopics(group, t.Topic)
 			}
+		} else if !hasSubscription {
+			group.TopicsUnknown = true
 		}
 	}
 	return described.ErrorCode

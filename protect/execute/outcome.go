@@ -15,6 +15,7 @@ const (
 	Done      Status = "done"
 	Unchanged Status = "unchanged" // Kafka already had the value, or a higher limit.
 	Remains   Status = "remains"
+	Kept      Status = "kept" // Only a rollback has it, for a raise that is taken to be meant to stay.
 	Failed    Status = "failed"
 	Unclear   Status = "unclear" // The request has failed, but may still take effect.
 )

@@ -1,19 +1,19 @@
 package rollback
 
-// This file decides whether a topic may be restored. Each check returns a refusal in whole sentences, or "". A refusal names no
-// topic or partition, so that topics with the same reason share a line.
+// This file decides whether the exporter's answer and the config in Kafka let a topic be restored. A refusal has
+// whole sentences. It names no topic or partition, so that topics with the same reason share a line.
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/advice/raised"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect"
 	"kafka-retention-exporter/protect/execute"
-	"kafka-retention-exporter/verdict"
 	"kafka-retention-exporter/verdict/topicconfig"
 )
 
@@ -45,12 +45,21 @@ func isValid(restore raised.Restore) bool {
 	return slices.ContainsFunc(restore.Limits[:], isRaised) && !slices.ContainsFunc(restore.Limits[:], setsUnlimited)
 }
 
-// refusal checks the exporter's answer.
-func (s Scope) refusal(restore raised.Restore) string {
-	if restore.Refusal == "" && restore.ChangedLater && !slices.Contains(s.Topics, restore.Topic) {
-		return "Its limits were changed again while no group was at risk, so someone may want to keep them. To restore it, name it with --topic."
+// outcome checks the exporter's answer. The status is Planned if the topic goes on to the last look at Kafka.
+func (s Scope) outcome(restore raised.Restore) Outcome {
+	const nameIt = " To restore it, name it with --topic."
+	o := Outcome{Restore: restore, Status: execute.Remains}
+	isNamed := slices.Contains(s.Topics, restore.Topic)
+	switch {
+	case restore.Kept && !isNamed:
+		o.Status = execute.Kept
+		o.Refusal = "Nobody went back when that became safe, so the raise counts as meant to stay." + nameIt
+	case restore.NeedsTopic != "" && !isNamed:
+		o.Refusal = strings.TrimSpace(restore.Refusal + " " + restore.NeedsTopic + nameIt)
+	case restore.Refusal == "":
+		o.Status = execute.Planned
 	}
-	return restore.Refusal
+	return o
 }
 
 // oldSettings returns what a restore writes.
@@ -94,9 +103,14 @@ func checkSettings(restore raised.Restore, present TopicSettings) (refusal strin
 			case deletesOverride && present.DefaultsErr != nil:
 				return "", present.DefaultsErr
 			case deletesOverride && key.KeepsLess(config.Default, limit.Old.Value):
-				return fmt.Sprintf("Without its override, %s would be the brokers' default of %s, but the exporter has judged %s.",
+				return fmt.Sprintf("Without its override, %s would be the brokers' default of %s, but the exporter has judged %s. "+
+					"Raise that default again, or set the topic's %[1]s yourself.",
 					key, key.Format(config.Default), key.Format(limit.Old.Value)), nil
 			}
+		}
+		if local, hasOwn := present.Local[key]; hasOwn && limit.Raised && key.KeepsLess(limit.Old.Value, local) {
+			return fmt.Sprintf("Its local.%s of %s is above the old %[1]s, which Kafka does not allow. Lower local.%[1]s to at most %[3]s first.",
+				key, key.Format(local), key.Format(limit.Old.Value)), nil
 		}
 	}
 	return "", nil
@@ -105,123 +119,4 @@ func checkSettings(restore raised.Restore, present TopicSettings) (refusal strin
 func normalized(key topicconfig.Key, s topicconfig.Setting) topicconfig.Setting {
 	s.Value = key.Normalize(s.Value)
 	return s
-}
-
-// groupIndex has the groups of a cluster.
-type groupIndex struct {
-	byName map[string]*Group
-	// byTopic has the sorted names of the groups with an offset, a subscription or an assignment on each topic.
-	byTopic map[string][]string
-	// joining has the groups that show neither their topics nor any offset, and so may be about to read any topic.
-	joining []string
-}
-
-func indexGroups(groups []Group) groupIndex {
-	index := groupIndex{byName: map[string]*Group{}, byTopic: map[string][]string{}}
-	for i := range groups {
-		g := &groups[i]
-		index.byName[g.Name] = g
-		for key := range g.Offsets {
-			index.byTopic[key.Topic] = append(index.byTopic[key.Topic], g.Name)
-		}
-		for topic := range g.Topics {
-			index.byTopic[topic] = append(index.byTopic[topic], g.Name)
-		}
-		if g.TopicsUnknown && !g.HasAnyOffset {
-			index.joining = append(index.joining, g.Name)
-		}
-	}
-	for topic, names := range index.byTopic {
-		index.byTopic[topic] = slices.Compact(slices.Sorted(slices.Values(names)))
-	}
-	slices.Sort(index.joining)
-	return index
-}
-
-// unjudged returns the groups, among some, that the exporter has not judged on the topic.
-func unjudged(groups []string, restore raised.Restore) []string {
-	judged := map[string]bool{}
-	for _, reader := range restore.Readers {
-		judged[reader.Group] = true
-	}
-	return slices.DeleteFunc(slices.Clone(groups), func(group string) bool { return judged[group] })
-}
-
-// checkGroups compares the groups in Kafka with those that the exporter has judged. firstLogs are from the start of the command.
-// mayPass is set for a refusal that a commit or the end of a rebalance can lift.
-func checkGroups(restore raised.Restore, groups groupIndex, firstLogs map[model.PartitionKey]execute.Log) (refusal string, mayPass bool) {
-	if names := unjudged(groups.byTopic[restore.Topic], restore); len(names) > 0 {
-		return "Kafka has offsets or members of " + groupList(names) + " on it, which the exporter has not judged. " +
-			"Its filters or its ACLs may hide a group.", false
-	}
-	var changed, unproven []string
-	for _, reader := range restore.Readers {
-		group := groups.byName[reader.Group]
-		if group == nil {
-			group = &Group{}
-		}
-		switch {
-		case reader.Unchecked:
-		case hasMovedBack(restore.Topic, reader, group):
-			changed = append(changed, reader.Group)
-		case !stillReads(restore.Topic, reader, group, firstLogs):
-			unproven = append(unproven, reader.Group)
-		}
-	}
-	if len(changed) > 0 {
-		return "An offset of " + groupList(changed) + " has moved back or is gone since the exporter's poll.", false
-	}
-	if len(unproven) > 0 {
-		return "No commit has shown that " + groupList(unproven) + " can keep up with it.", true
-	}
-	if names := unjudged(groups.joining, restore); len(names) > 0 {
-		return "It is unknown which topics the members of " + groupList(names) + " read.", true
-	}
-	return "", false
-}
-
-// hasMovedBack reports whether a group in Kafka is behind the offsets that the exporter has judged, or has lost one.
-func hasMovedBack(topic string, reader raised.Reader, group *Group) bool {
-	return slices.ContainsFunc(reader.Positions, func(p raised.Position) bool {
-		judged, wasCommitted := p.Committed.Get()
-		present, isCommitted := group.Offsets[model.PartitionKey{Topic: topic, Partition: p.Partition}]
-		return wasCommitted && (!isCommitted || present < judged)
-	})
-}
-
-// stillReads reports whether a group's commits have the proof that each of its partitions needs.
-func stillReads(topic string, reader raised.Reader, group *Group, firstLogs map[model.PartitionKey]execute.Log) bool {
-	judged := map[int32]raised.Position{}
-	for _, p := range reader.Positions {
-		judged[p.Partition] = p
-	}
-	hasStopped := reader.HasMembers && !group.HasMembers
-	isProven := func(key model.PartitionKey) bool {
-		p, log := judged[key.Partition], firstLogs[key]
-		present, isCommitted := group.Offsets[key]
-		if isNewCommit := isCommitted && !p.Committed.IsKnown(); p.Proof == raised.NoProof && !isNewCommit {
-			return true
-		}
-		unread := log.End - max(present, log.Start)
-		hasAdvanced := p.Proof == raised.Advances && present > p.Committed.Or(present)
-		return !hasStopped && (unread <= 0 || verdict.MayBeMarker(model.Known(unread)) || hasAdvanced)
-	}
-	for _, p := range reader.Positions {
-		if !isProven(model.PartitionKey{Topic: topic, Partition: p.Partition}) {
-			return false
-		}
-	}
-	for key := range group.Offsets { // A first commit on a partition can be at any offset.
-		if key.Topic == topic && !isProven(key) {
-			return false
-		}
-	}
-	return true
-}
-
-func groupList(names []string) string {
-	if len(names) == 1 {
-		return "group " + names[0]
-	}
-	return "groups " + execute.List(names)
 }

@@ -33,16 +33,18 @@ type TopicSettings struct {
 	Replicas []map[topicconfig.Key]protect.Config
 	// DefaultsErr is set if the brokers' defaults in Replicas are unknown.
 	DefaultsErr error
-	Err         error
+	// Local has the highest local.retention.* of a tiered topic, for each limit whose local value does not follow the total.
+	Local map[topicconfig.Key]int64
+	Err   error
 }
 
 // Group is a group as its coordinator shows it.
 type Group struct {
 	Name    string
 	Offsets map[model.PartitionKey]model.Offset
-	// HasAnyOffset also counts the offsets on other topics.
-	HasAnyOffset bool
-	HasMembers   bool
+	// Pending has the topics with a partition on which the group's first offset is in an open transaction.
+	Pending    map[string]bool
+	HasMembers bool
 	// Topics has those that its members subscribe to or are assigned. TopicsUnknown is set if some member does not show them,
 	// as during a rebalance.
 	Topics        map[string]bool
@@ -61,6 +63,10 @@ type Raises struct {
 	StateTopic string
 	// NeedsLogin is set if the exporter uses TLS or SASL.
 	NeedsLogin bool
+	// WatchingSince is the earliest time at which the exporter remembers to have watched the cluster.
+	WatchingSince model.Maybe[model.Instant]
+	// EndlessRebalances has the groups that it has seen in a rebalance throughout the last hour.
+	EndlessRebalances []string
 
 	// These fields describe the poll. PollStarted and Now are by the exporter's clock.
 	ClusterID        string
@@ -69,10 +75,12 @@ type Raises struct {
 	Stale            bool
 }
 
-// Scope selects the raised topics that a group reads, among some topics. An empty field stands for all.
+// Scope selects the topics that were raised for a group, among some topics. An empty field stands for all.
 type Scope struct {
 	Group  string
 	Topics model.Selection
 	// Unjudged selects nothing. It has groups that only Kafka shows, and the answer has those that the overrides exempt.
 	Unjudged []string
+	// AcceptLoss has the groups whose unread records the operator gives up.
+	AcceptLoss []string
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice/raised"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 )
 
@@ -17,13 +18,15 @@ type Result struct {
 	Part string
 	// NeedsLogin is that of [Raises], in a dry run.
 	NeedsLogin bool
+	// WatchingSince is that of [Raises].
+	WatchingSince model.Maybe[model.Instant]
 	// Topics is sorted by topic.
 	Topics []Outcome
 	// Errors has each failure once, with the topics that it concerns.
 	Errors []error
 }
 
-// Outcome says what has become of one raise. Its Refusal is set for the status Remains.
+// Outcome says what has become of one raise. Its Refusal is set for the statuses Remains and Kept.
 type Outcome struct {
 	raised.Restore
 	Status execute.Status
@@ -40,7 +43,9 @@ func (o Outcome) Detail() string {
 
 // Exit returns the exit code of the command.
 func (r Result) Exit() int {
-	isLeft := func(o Outcome) bool { return o.Status != execute.Done && o.Status != execute.Unchanged }
+	isLeft := func(o Outcome) bool {
+		return o.Status != execute.Done && o.Status != execute.Unchanged && o.Status != execute.Kept
+	}
 	switch {
 	case len(r.Errors) > 0:
 		return execute.ExitUnsure
@@ -53,18 +58,14 @@ func (r Result) Exit() int {
 }
 
 // Preview returns what a rollback would do if Kafka were as the latest poll says. It sends no request to Kafka.
-func Preview(ctx context.Context, source RaiseSource, scope Scope) (result Result) {
+func Preview(ctx context.Context, source RaiseSource, scope Scope) Result {
 	raises, err := scope.ask(ctx, source)
 	if err != nil {
 		return Result{Errors: []error{err}}
 	}
-	result.Part, result.NeedsLogin = raises.Part, raises.NeedsLogin
+	result := Result{Part: raises.Part, NeedsLogin: raises.NeedsLogin, WatchingSince: raises.WatchingSince}
 	for _, restore := range raises.Restores {
-		outcome := Outcome{Restore: restore, Status: execute.Planned}
-		if outcome.Refusal = scope.refusal(restore); outcome.Refusal != "" {
-			outcome.Status = execute.Remains
-		}
-		result.Topics = append(result.Topics, outcome)
+		result.Topics = append(result.Topics, scope.outcome(restore))
 	}
 	return result
 }

@@ -50,11 +50,13 @@ type run struct {
 	open []string
 	// firstLogs has their logs at the start of the run.
 	firstLogs map[model.PartitionKey]execute.Log
+	// lastTopics has the topics of each group, from the last look at Kafka that showed them.
+	lastTopics map[string]map[string]bool
 }
 
 // Run restores the topics of a scope for which that is safe.
 func (e Executor) Run(ctx context.Context, scope Scope) Result {
-	r := &run{Executor: e, scope: scope, outcomes: map[string]*Outcome{}}
+	r := &run{Executor: e, scope: scope, outcomes: map[string]*Outcome{}, lastTopics: map[string]map[string]bool{}}
 	err := r.begin(ctx)
 	if err == nil && len(r.open) > 0 {
 		err = r.awaitPoll(ctx)
@@ -65,7 +67,7 @@ func (e Executor) Run(ctx context.Context, scope Scope) Result {
 	return r.finish(err)
 }
 
-// begin gets the raised topics, leaves out those that Kafka has restored already, and notes where the logs of the others end.
+// begin gets the raised topics, leaves out those that are kept or restored already, and notes where the logs of the others end.
 func (r *run) begin(ctx context.Context) (err error) {
 	if r.clusterID, err = r.Kafka.ClusterID(ctx); err != nil {
 		return fmt.Errorf("cannot reach Kafka: %w", err)
@@ -77,9 +79,10 @@ func (r *run) begin(ctx context.Context) (err error) {
 		return err
 	}
 	for _, restore := range r.latest.Restores {
-		r.outcomes[restore.Topic] = &Outcome{Restore: restore, Status: execute.Remains}
+		r.outcomes[restore.Topic] = new(r.scope.outcome(restore))
 	}
-	r.open = slices.Sorted(maps.Keys(r.outcomes))
+	isKept := func(topic string) bool { return r.outcomes[topic].Status == execute.Kept }
+	r.open = slices.DeleteFunc(slices.Sorted(maps.Keys(r.outcomes)), isKept)
 	settings, err := r.readSettings(ctx)
 	if err != nil || len(r.open) == 0 {
 		return err
@@ -162,9 +165,9 @@ func (r *run) restoreProven(ctx context.Context) error {
 			return err
 		}
 	}
-	index := indexGroups(groups)
-	if names := r.unjudgedGroups(index); len(names) > 0 && r.scope.Unjudged == nil {
-		r.scope.Unjudged = names // The overrides may exempt them.
+	index := indexGroups(groups, r.lastTopics)
+	if names := r.unjudgedGroups(index); len(names) > 0 {
+		r.scope.Unjudged = slices.Concat(r.scope.Unjudged, names) // The overrides may exempt them.
 		if err := r.ask(ctx); err != nil {
 			return err
 		}
@@ -183,7 +186,9 @@ func (r *run) restoreProven(ctx context.Context) error {
 		}
 		mayPass := false
 		if refusal == "" && err == nil {
-			refusal, mayPass = checkGroups(outcome.Restore, index, r.firstLogs)
+			objections := index.objections(outcome.Restore, r.firstLogs)
+			objections.excuse(outcome, r.scope.AcceptLoss, r.latest.EndlessRebalances)
+			refusal, mayPass = objections.refusal()
 		}
 		switch {
 		case err != nil:
@@ -191,7 +196,7 @@ func (r *run) restoreProven(ctx context.Context) error {
 		case refusal == "":
 			proven = append(proven, topic)
 		case mayPass:
-			outcome.Refusal = refusal
+			outcome.Status, outcome.Refusal = execute.Remains, refusal
 		default:
 			r.refuse(topic, refusal)
 		}
@@ -199,13 +204,13 @@ func (r *run) restoreProven(ctx context.Context) error {
 	return r.alter(ctx, proven)
 }
 
-// unjudgedGroups returns some groups that may read an open topic, and that the exporter has not judged there.
+// unjudgedGroups returns some groups that may read an open topic, and that the exporter has neither judged there nor been asked about.
 func (r *run) unjudgedGroups(index groupIndex) (names []string) {
 	for _, topic := range r.open {
-		names = append(names, unjudged(slices.Concat(index.byTopic[topic], index.joining), r.outcomes[topic].Restore)...)
+		names = append(names, unjudged(slices.Concat(index.byTopic[topic], index.pending[topic], index.joining), r.outcomes[topic].Restore)...)
 	}
-	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	return names[:min(len(names), maxUnjudged)]
+	names = slices.DeleteFunc(sortedSet(names), func(name string) bool { return slices.Contains(r.scope.Unjudged, name) })
+	return names[:min(len(names), maxUnjudged-len(r.scope.Unjudged))]
 }
 
 // takeAnswer brings the open topics up to date with the latest answer, and refuses those that it does not call safe.
@@ -218,10 +223,13 @@ func (r *run) takeAnswer() {
 		if first != nil && !slices.Contains(r.open, topic) {
 			continue
 		}
-		r.outcomes[topic] = &Outcome{Restore: restore, Status: execute.Remains}
+		outcome := r.scope.outcome(restore)
+		r.outcomes[topic] = &outcome
 		_, hasAllLogs := r.firstLogs[model.PartitionKey{Topic: topic, Partition: restore.Partitions - 1}]
-		if refusal := r.scope.refusal(restore); refusal != "" || !hasAllLogs {
-			r.refuse(topic, cmp.Or(refusal, "It was raised, or has got partitions, while this command ran."+runAgain))
+		if outcome.Status != execute.Planned {
+			r.close(topic)
+		} else if !hasAllLogs {
+			r.refuse(topic, "It was raised, or has got partitions, while this command ran."+runAgain)
 		}
 	}
 	for _, topic := range slices.Clone(r.open) {
@@ -313,13 +321,18 @@ func (r *run) settle(topic string, status execute.Status, err error) {
 
 // refuse leaves a topic raised, and takes it from the open ones.
 func (r *run) refuse(topic, refusal string) {
-	r.outcomes[topic].Refusal = refusal
+	r.outcomes[topic].Status, r.outcomes[topic].Refusal = execute.Remains, refusal
+	r.close(topic)
+}
+
+// close takes a topic from the open ones.
+func (r *run) close(topic string) {
 	r.open = slices.DeleteFunc(r.open, func(open string) bool { return open == topic })
 }
 
 // finish returns the result. err has ended the run, or is nil.
 func (r *run) finish(err error) Result {
-	result := Result{Executed: true, HasReported: r.hasReported, Part: r.latest.Part}
+	result := Result{Executed: true, HasReported: r.hasReported, Part: r.latest.Part, WatchingSince: r.latest.WatchingSince}
 	var failed execute.Failures
 	for _, topic := range slices.Sorted(maps.Keys(r.outcomes)) {
 		outcome := *r.outcomes[topic]

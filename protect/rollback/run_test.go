@@ -63,7 +63,7 @@ func newRaisedWorld() *raisedWorld {
 		limits: map[topicconfig.Key]protect.Config{
 			topicconfig.RetentionMs: {Setting: own(9 * hour), Default: int64(hour)}, topicconfig.RetentionBytes: {Setting: unlimited, Default: -1},
 		},
-		groups: []Group{{Name: "billing", HasMembers: true, HasAnyOffset: true, Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}},
+		groups: []Group{{Name: "billing", HasMembers: true, Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}},
 	}
 }
 
@@ -142,14 +142,17 @@ func TestRollbackRestoresOnlyTheRaisedLimitOnce(t *testing.T) {
 		"an override":              func(*raisedWorld) {},
 		"an inherited limit":       (*raisedWorld).inheritedBefore,
 		"with unreadable defaults": func(w *raisedWorld) { w.settings.DefaultsErr = execute.ErrDenied },
-		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0] = logEnd - 1 },
+		"before a marker":          func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Markers = logEnd-1, 1 },
 		"behind and advancing":     func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 901, raised.Advances },
 		"a job on schedule":        func(w *raisedWorld) { w.groups[0].Offsets[orders0], w.position().Proof = 900, raised.NoProof },
 		"beside an exempt group": func(w *raisedWorld) {
 			w.groups[0].Offsets[orders0], w.restore.Readers[0].Unchecked = 0, true
 		},
-		"beside a group that rebalances elsewhere": func(w *raisedWorld) {
-			w.groups = append(w.groups, Group{Name: "other", HasMembers: true, HasAnyOffset: true, TopicsUnknown: true})
+		"with a local limit that fits": func(w *raisedWorld) {
+			w.settings.Local = map[topicconfig.Key]int64{topicconfig.RetentionMs: int64(hour)}
+		},
+		"beside a pending offset on another topic": func(w *raisedWorld) {
+			w.groups = append(w.groups, Group{Name: "other", Pending: map[string]bool{"clicks": true}})
 		},
 		"with a request that times out": func(w *raisedWorld) { w.alterErr = context.DeadlineExceeded },
 	} {
@@ -198,29 +201,38 @@ func TestRollbackWritesNothingWithoutProof(t *testing.T) {
 		"forgotten in the new poll": {
 			func(w *raisedWorld) { w.eachSleep = func() { w.edit = func(a *Raises) { a.Restores = nil } } }, execute.ExitRemaining, "no longer reports",
 		},
-		"changed later":       {func(w *raisedWorld) { w.restore.ChangedLater = true }, execute.ExitRemaining, "name it with --topic"},
-		"another topic ID":    {func(w *raisedWorld) { w.settings.ID[0]++ }, execute.ExitRemaining, "created again"},
-		"a new partition":     {func(w *raisedWorld) { w.settings.Partitions++ }, execute.ExitRemaining, "has got partitions"},
-		"another raise":       {has(topicconfig.RetentionMs, own(10*hour)), execute.ExitRemaining, "retention.ms in Kafka is not"},
-		"a new size limit":    {has(topicconfig.RetentionBytes, own(5)), execute.ExitRemaining, "retention.bytes in Kafka is not"},
-		"a new size default":  {has(topicconfig.RetentionBytes, topicconfig.NewSetting(5, true)), execute.ExitRemaining, "retention.bytes in Kafka is not"},
-		"a lower default":     {func(w *raisedWorld) { w.inheritedBefore(); has(topicconfig.RetentionMs, own(9*hour))(w) }, execute.ExitRemaining, "brokers' default"},
-		"an unknown default":  {func(w *raisedWorld) { w.inheritedBefore(); w.settings.DefaultsErr = execute.ErrDenied }, execute.ExitUnsure, "ACL"},
-		"unreadable limits":   {func(w *raisedWorld) { w.settings.Err = errDown }, execute.ExitUnsure, "down"},
-		"unreadable logs":     {func(w *raisedWorld) { w.logsErr = errDown }, execute.ExitUnsure, "down"},
-		"unlisted groups":     {func(w *raisedWorld) { w.groupsErr = errDown }, execute.ExitUnsure, "cannot see all groups"},
-		"an unreadable state": {func(w *raisedWorld) { w.stateErr = execute.ErrDenied }, execute.ExitUnsure, "whether protect has extended"},
-		"an invalid record":   {func(w *raisedWorld) { w.stateTopic = map[string][]byte{"topic/orders": []byte("?")} }, execute.ExitRemaining, "protect"},
-		"an unjudged offset":  {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), execute.ExitRemaining, "group audit"},
-		"an unjudged member":  {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), execute.ExitRemaining, "group audit"},
-		"a group that joins":  {adds(Group{Name: "audit", TopicsUnknown: true}), execute.ExitRemaining, "members of group audit"},
-		"a rewind":            {commits(899, raised.Advances), execute.ExitRemaining, "moved back"},
-		"a rewound job":       {commits(899, raised.NoProof), execute.ExitRemaining, "moved back"},
-		"a deleted group":     {func(w *raisedWorld) { w.groups = nil }, execute.ExitRemaining, "is gone"},
-		"a stall":             {commits(900, raised.Advances), execute.ExitRemaining, "No commit has shown"},
-		"a slow group":        {commits(950, raised.ReachesEnd), execute.ExitRemaining, "No commit has shown"},
-		"an unknown proof":    {commits(950, "other"), execute.ExitRemaining, "No commit has shown"},
-		"a stop":              {func(w *raisedWorld) { w.groups[0].HasMembers = false }, execute.ExitRemaining, "No commit has shown"},
+		"changed later":                   {func(w *raisedWorld) { w.restore.NeedsTopic = "It has changed." }, execute.ExitRemaining, "name it with --topic"},
+		"another topic ID":                {func(w *raisedWorld) { w.settings.ID[0]++ }, execute.ExitRemaining, "created again"},
+		"a new partition":                 {func(w *raisedWorld) { w.settings.Partitions++ }, execute.ExitRemaining, "has got partitions"},
+		"another raise":                   {has(topicconfig.RetentionMs, own(10*hour)), execute.ExitRemaining, "retention.ms in Kafka is not"},
+		"a new size limit":                {has(topicconfig.RetentionBytes, own(5)), execute.ExitRemaining, "retention.bytes in Kafka is not"},
+		"a new size default":              {has(topicconfig.RetentionBytes, topicconfig.NewSetting(5, true)), execute.ExitRemaining, "retention.bytes in Kafka is not"},
+		"a lower default":                 {func(w *raisedWorld) { w.inheritedBefore(); has(topicconfig.RetentionMs, own(9*hour))(w) }, execute.ExitRemaining, "brokers' default"},
+		"an unknown default":              {func(w *raisedWorld) { w.inheritedBefore(); w.settings.DefaultsErr = execute.ErrDenied }, execute.ExitUnsure, "ACL"},
+		"unreadable limits":               {func(w *raisedWorld) { w.settings.Err = errDown }, execute.ExitUnsure, "down"},
+		"unreadable logs":                 {func(w *raisedWorld) { w.logsErr = errDown }, execute.ExitUnsure, "down"},
+		"unlisted groups":                 {func(w *raisedWorld) { w.groupsErr = errDown }, execute.ExitUnsure, "cannot see all groups"},
+		"an unreadable state":             {func(w *raisedWorld) { w.stateErr = execute.ErrDenied }, execute.ExitUnsure, "whether protect has extended"},
+		"an invalid record":               {func(w *raisedWorld) { w.stateTopic = map[string][]byte{"topic/orders": []byte("?")} }, execute.ExitRemaining, "protect"},
+		"an unjudged offset":              {adds(Group{Name: "audit", Offsets: map[model.PartitionKey]model.Offset{orders0: logEnd}}), execute.ExitRemaining, "group audit"},
+		"an unjudged member":              {adds(Group{Name: "audit", Topics: map[string]bool{"orders": true}}), execute.ExitRemaining, "group audit"},
+		"a group that joins":              {adds(Group{Name: "audit", TopicsUnknown: true}), execute.ExitRemaining, "members of group audit"},
+		"a first offset in a transaction": {adds(Group{Name: "audit", Pending: map[string]bool{"orders": true}}), execute.ExitRemaining, "first offset of group audit"},
+		"a judged group's pending offset": {func(w *raisedWorld) { w.groups[0].Pending = map[string]bool{"orders": true} }, execute.ExitRemaining, "first offset of group billing"},
+		"one unread offset":               {commits(logEnd-1, raised.ReachesEnd), execute.ExitRemaining, "may be records or transaction markers"},
+		"a higher local limit": {
+			func(w *raisedWorld) {
+				w.settings.Local = map[topicconfig.Key]int64{topicconfig.RetentionMs: int64(2 * hour)}
+			},
+			execute.ExitRemaining, "Lower local.retention.ms to at most 1h first",
+		},
+		"a rewind":         {commits(899, raised.Advances), execute.ExitRemaining, "moved back"},
+		"a rewound job":    {commits(899, raised.NoProof), execute.ExitRemaining, "moved back"},
+		"a deleted group":  {func(w *raisedWorld) { w.groups = nil }, execute.ExitRemaining, "is gone"},
+		"a stall":          {commits(900, raised.Advances), execute.ExitRemaining, "No commit has shown"},
+		"a slow group":     {commits(950, raised.ReachesEnd), execute.ExitRemaining, "No commit has shown"},
+		"an unknown proof": {commits(950, "other"), execute.ExitRemaining, "No commit has shown"},
+		"a stop":           {func(w *raisedWorld) { w.groups[0].HasMembers = false }, execute.ExitRemaining, "No commit has shown"},
 		"an early first commit": {
 			func(w *raisedWorld) {
 				commits(5, raised.NoProof)(w)
@@ -254,7 +266,7 @@ func TestRollbackWaitsForARareCommit(t *testing.T) {
 
 func TestRollbackGoesByTheNamedTopicsAndTheExportersStateTopic(t *testing.T) {
 	w := newRaisedWorld()
-	w.restore.ChangedLater, w.edit = true, func(a *Raises) { a.StateTopic = "own" }
+	w.restore.NeedsTopic, w.edit = "It has changed.", func(a *Raises) { a.StateTopic = "own" }
 	if result, text := w.run(t, Scope{Topics: model.Select("clicks")}); result.Exit() != execute.ExitUnsure || len(w.writes) > 0 {
 		t.Errorf("an answer about another topic gives exit code %d: %s", result.Exit(), text)
 	}
@@ -278,5 +290,19 @@ func TestAPartOfTheClusterIsNoAllClear(t *testing.T) {
 	w.edit = func(a *Raises) { a.Restores, a.Part = nil, "this exporter covers only a part of the groups" }
 	if result := Preview(t.Context(), w.raises, Scope{}); result.Exit() != execute.ExitUnsure {
 		t.Errorf("got %+v", result)
+	}
+}
+
+func TestAKeptRaiseIsRestoredOnlyByName(t *testing.T) {
+	w := newRaisedWorld()
+	w.restore.Kept = true
+	executed, _ := w.run(t, Scope{})
+	for _, result := range []Result{Preview(t.Context(), w.raises, Scope{}), executed} {
+		if kept := result.Topics[0]; result.Exit() != execute.ExitDone || kept.Status != execute.Kept || !strings.Contains(kept.Detail(), "--topic") || len(w.writes) > 0 {
+			t.Errorf("got %+v after the writes %v", result, w.writes)
+		}
+	}
+	if result, text := w.run(t, Scope{Topics: model.Select("orders")}); result.Topics[0].Status != execute.Done || len(w.writes) != 1 {
+		t.Errorf("with its name, got %+v: %s", result, text)
 	}
 }

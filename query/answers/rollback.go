@@ -20,6 +20,11 @@ type Rollback struct {
 	Partial      string          `json:"partial,omitempty"`     // Partial says why the exporter may not know all raises.
 	StateTopic   string          `json:"state_topic,omitempty"` // StateTopic is the state topic, if the exporter runs `protect`.
 	Topics       []RollbackTopic `json:"topics"`                // Topics lists the raised topics.
+
+	// WatchingSince is the earliest time at which the exporter remembers to have watched the cluster.
+	WatchingSince When `json:"watching_since"`
+	// EndlessRebalances lists the groups that have been in a rebalance throughout the last hour. `rollback` does not wait for them.
+	EndlessRebalances []string `json:"endless_rebalances"`
 }
 
 // RollbackTopic is a [raised.Restore].
@@ -29,7 +34,9 @@ type RollbackTopic struct {
 	Partitions   int32           `json:"partitions"`              // Partitions counts the topic's partitions.
 	Restorable   bool            `json:"restorable"`              // Restorable is true if the exporter has no objection to a rollback.
 	Refusal      string          `json:"refusal,omitempty"`       // Refusal gives its objection in sentences.
-	ChangedLater bool            `json:"changed_later,omitempty"` // ChangedLater is true if the limits were changed again while no group was at risk.
+	ChangedLater bool            `json:"changed_later,omitempty"` // ChangedLater is true if `rollback` restores the topic only with `--topic`.
+	NeedsTopic   string          `json:"needs_topic,omitempty"`   // NeedsTopic says in sentences why it does so.
+	Kept         bool            `json:"kept,omitempty"`          // Kept is true if the notice has ended, so that the raise counts as meant to stay.
 	Groups       []RollbackGroup `json:"groups"`                  // Groups lists the groups that the poll has judged on the topic.
 }
 
@@ -39,6 +46,11 @@ type RollbackChange struct {
 	Age   RollbackLimit `json:"retention_ms"`    // Age is retention.ms before and after the rollback.
 	Size  RollbackLimit `json:"retention_bytes"` // Size is retention.bytes before and after the rollback.
 	Freed Number        `json:"freed_bytes"`     // Freed estimates the disk space that the rollback frees on all replicas.
+
+	GivesUp []string `json:"gives_up,omitempty"` // GivesUp describes the unread records whose loss was accepted.
+	Notes   []string `json:"notes,omitempty"`    // Notes has sentences about what could not be checked, and blocks nothing.
+	Command string   `json:"command,omitempty"`  // Command restores the old limits with Kafka's tool, which checks nothing.
+	Strimzi string   `json:"strimzi,omitempty"`  // Strimzi makes the same change in the topic's KafkaTopic resource.
 }
 
 // RollbackLimit is a [raised.Limit].
@@ -67,6 +79,8 @@ type RollbackOffset struct {
 	// Proof is the commit that would show that the group still reads. With `reaches_end`, it must commit up to where the log ended
 	// when `rollback` began. With `advances`, any later commit will do, and with `none` it needs no commit.
 	Proof raised.Proof `json:"proof"`
+	// Markers is how many offsets at the log's end the group may leave unread, because they are taken for transaction markers.
+	Markers model.Offset `json:"markers"`
 }
 
 // NewRollback converts an answer to its JSON form.
@@ -74,6 +88,7 @@ func NewRollback(a rollback.Raises) Rollback {
 	return Rollback{
 		ClusterID: a.ClusterID, PollStarted: at(a.PollStarted), Now: at(a.Now), PollInterval: a.Interval.Seconds(), Stale: a.Stale,
 		NeedsLogin: a.NeedsLogin, Partial: a.Part, StateTopic: a.StateTopic, Topics: convert(a.Restores, newRollbackTopic),
+		WatchingSince: When{a.WatchingSince}, EndlessRebalances: append([]string{}, a.EndlessRebalances...),
 	}
 }
 
@@ -83,6 +98,7 @@ func (r *Rollback) Raises() rollback.Raises {
 		ClusterID: r.ClusterID, PollStarted: r.PollStarted.Or(0), Now: r.Now.Or(0), Stale: r.Stale, NeedsLogin: r.NeedsLogin,
 		Interval: time.Duration(r.PollInterval * float64(time.Second)),
 		Part:     r.Partial, StateTopic: r.StateTopic, Restores: convert(r.Topics, RollbackTopic.restore),
+		WatchingSince: r.WatchingSince.Maybe, EndlessRebalances: r.EndlessRebalances,
 	}
 }
 
@@ -90,26 +106,27 @@ func newRollbackChange(r raised.Restore) RollbackChange {
 	limit := func(l raised.Limit) RollbackLimit {
 		return RollbackLimit{l.Raised, l.Present.Value, l.Present.Inherited(), l.Old.Value, l.Old.Inherited()}
 	}
-	return RollbackChange{r.Topic, limit(r.Limits[0]), limit(r.Limits[1]), number(r.Freed)}
+	return RollbackChange{r.Topic, limit(r.Limits[0]), limit(r.Limits[1]), number(r.Freed), r.GivesUp, r.Notes, r.Command.ShellLine(), r.Command.StrimziLine()}
 }
 
 func newRollbackTopic(r raised.Restore) RollbackTopic {
 	offset := func(p raised.Position) RollbackOffset {
-		return RollbackOffset{p.Partition, number(p.Committed), p.Proof}
+		return RollbackOffset{p.Partition, number(p.Committed), p.Proof, p.Markers}
 	}
 	group := func(g raised.Reader) RollbackGroup {
 		return RollbackGroup{g.Group, g.Unchecked, g.HasMembers, convert(g.Positions, offset)}
 	}
 	return RollbackTopic{
 		RollbackChange: newRollbackChange(r), TopicID: r.TopicID, Partitions: r.Partitions,
-		Restorable: r.Refusal == "", Refusal: r.Refusal, ChangedLater: r.ChangedLater, Groups: convert(r.Readers, group),
+		Restorable: r.Refusal == "", Refusal: r.Refusal, Groups: convert(r.Readers, group),
+		ChangedLater: r.NeedsTopic != "" || r.Kept, NeedsTopic: r.NeedsTopic, Kept: r.Kept,
 	}
 }
 
 func (t RollbackTopic) restore() raised.Restore {
 	position := func(o RollbackOffset) raised.Position {
 		committed := model.MaybeOf(model.Offset(o.Committed.Or(0)), o.Committed.IsKnown())
-		return raised.Position{Partition: o.Partition, Committed: committed, Proof: o.Proof}
+		return raised.Position{Partition: o.Partition, Committed: committed, Proof: o.Proof, Markers: o.Markers}
 	}
 	reader := func(g RollbackGroup) raised.Reader {
 		return raised.Reader{Group: g.Group, Unchecked: g.Unchecked, HasMembers: g.HasMembers, Positions: convert(g.Offsets, position)}
@@ -120,7 +137,8 @@ func (t RollbackTopic) restore() raised.Restore {
 	return raised.Restore{
 		Topic: t.Topic, TopicID: t.TopicID, Partitions: t.Partitions, Limits: [...]raised.Limit{t.Age.limit(), t.Size.limit()},
 		Freed:   model.MaybeOf(model.Bytes(t.Freed.Or(0)), t.Freed.IsKnown()),
-		Refusal: t.Refusal, ChangedLater: t.ChangedLater, Readers: convert(t.Groups, reader),
+		Refusal: t.Refusal, NeedsTopic: t.NeedsTopic, Kept: t.Kept, Readers: convert(t.Groups, reader),
+		GivesUp: t.GivesUp, Notes: t.Notes, Command: topicconfig.Command{Shell: t.Command, Strimzi: t.Strimzi},
 	}
 }
 

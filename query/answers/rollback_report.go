@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/protect/execute"
 	"kafka-retention-exporter/protect/rollback"
 	"kafka-retention-exporter/verdict/topicconfig"
+	"kafka-retention-exporter/verdict/wording"
 )
 
 // RollbackReport is the output of rollback.
@@ -19,17 +21,21 @@ type RollbackReport struct {
 	// Detail lists each topic by itself.
 	Detail         bool
 	ExecuteCommand string
+	// ShowsCommands makes a dry run print the commands of Kafka and Strimzi, for an operator who has accepted a loss.
+	ShowsCommands bool
 }
 
 // RollbackJSON is the output of rollback --output=json.
 type RollbackJSON struct {
-	// Exit is the command's exit code: 0 if no raise is left, and 1 if some are. It is 2 if something has failed, or if the exporter
+	// Exit is the command's exit code: 0 if no raise is left but those that are kept, and 1 if some are. It is 2 if something has failed, or if the exporter
 	// sees only a part of the cluster and knows no raise that is left.
 	Exit int `json:"exit"`
 	// Executed is true if `--execute` was given.
 	Executed bool `json:"executed"`
 	// Partial says why the exporter may not know all raises.
 	Partial string `json:"partial,omitempty"`
+	// WatchingSince is the earliest time at which the exporter remembers to have watched the cluster.
+	WatchingSince When `json:"watching_since"`
 	// Topics has the outcome on each raised topic.
 	Topics []restoredJSON `json:"topics"`
 	// Errors says what has failed.
@@ -40,16 +46,22 @@ type restoredJSON struct {
 	RollbackChange
 	// Status says what has become of the rollback. An `unclear` write may still take effect.
 	Status execute.Status `json:"status"`
-	// Detail explains the statuses `remains`, `failed` and `unclear`.
+	// Detail explains the statuses `remains`, `kept`, `failed` and `unclear`.
 	Detail string `json:"detail,omitempty"`
 }
 
 // JSON returns the report for --output=json.
 func (r RollbackReport) JSON() RollbackJSON {
 	topic := func(t rollback.Outcome) restoredJSON {
+		if t.Status != execute.Planned {
+			t.Command = topicconfig.Command{} // It would get around a refusal.
+		}
+		if !goesBack(t) {
+			t.GivesUp = nil
+		}
 		return restoredJSON{newRollbackChange(t.Restore), t.Status, t.Detail()}
 	}
-	return RollbackJSON{r.Exit(), r.Executed, r.Part, convert(r.Topics, topic), convert(r.Errors, error.Error)}
+	return RollbackJSON{r.Exit(), r.Executed, r.Part, When{r.WatchingSince}, convert(r.Topics, topic), convert(r.Errors, error.Error)}
 }
 
 // Print writes the report for a terminal. It calls printErrors before the last lines, which say what to do.
@@ -62,7 +74,8 @@ func (r RollbackReport) Print(stdout io.Writer, printErrors func()) error {
 	w.paragraph(r.totals()...)
 	folded := human.FoldUnless(r.Detail, r.Topics, kindOfRestore)
 	w.table([]string{"TOPIC", "LIMIT", "RAISED", "OLD", "FREES", "STATUS"}, restoreRows(folded))
-	w.paragraph(r.refusals()...)
+	w.paragraph(r.remarks()...)
+	w.paragraph(r.commands()...)
 	if err := w.out.Flush(); err != nil {
 		return err
 	}
@@ -85,7 +98,11 @@ func (r RollbackReport) totals() (lines []string) {
 		lines = append(lines, "This list is partial, because "+r.Part+".")
 	}
 	if len(r.Topics) == 0 {
-		return append(lines, "The exporter knows of no raised retention to restore.")
+		none := "The exporter knows of no raised retention to restore."
+		if since, isKnown := r.WatchingSince.Get(); isKnown {
+			none += " It has been watching since " + wording.Timestamp(since) + ", and may not know of an earlier raise."
+		}
+		return append(lines, none)
 	}
 	all := human.Count(len(r.Topics), "raised topic")
 	restored := r.with(execute.Planned, execute.Done)
@@ -117,7 +134,7 @@ func freedBy(topics []rollback.Outcome) model.Maybe[model.Bytes] {
 
 var restoreStatusWords = map[execute.Status]string{
 	execute.Planned: "safe", execute.Done: "restored", execute.Unchanged: "already restored",
-	execute.Remains: "stays raised", execute.Failed: "failed", execute.Unclear: "unclear",
+	execute.Remains: "stays raised", execute.Kept: "kept", execute.Failed: "failed", execute.Unclear: "unclear",
 }
 
 // restoreKind is what the topics of one row share.
@@ -162,12 +179,42 @@ func restoreRows(folded [][]rollback.Outcome) (rows [][]string) {
 	return rows
 }
 
-// refusals returns a line for each reason why some topics stay raised.
-func (r RollbackReport) refusals() (lines []string) {
-	for _, topics := range human.FoldUnless(r.Detail, r.with(execute.Remains), rollback.Outcome.Detail) {
-		lines = append(lines, namesOfTopics(topics)+": "+topics[0].Detail())
+// goesBack reports whether a topic has, or may get, its old limits from this command.
+func goesBack(t rollback.Outcome) bool {
+	return t.Status == execute.Planned || t.Status == execute.Done || t.Status == execute.Unclear
+}
+
+// remarkOn says why a topic stays raised, or else what its rollback gives up and could not check. It may return "".
+func remarkOn(t rollback.Outcome) string {
+	if !goesBack(t) {
+		return t.Refusal
+	}
+	givesUp := convert(t.GivesUp, func(records string) string { return "The rollback gives up " + records + "." })
+	return strings.Join(append(givesUp, t.Notes...), " ")
+}
+
+// remarks returns a line for each remark, with the topics that share it.
+func (r RollbackReport) remarks() (lines []string) {
+	for _, topics := range human.FoldUnless(r.Detail, r.Topics, remarkOn) {
+		if remark := remarkOn(topics[0]); remark != "" {
+			lines = append(lines, namesOfTopics(topics)+": "+remark)
+		}
 	}
 	return lines
+}
+
+// commands returns the lines that restore the safe topics of a dry run without this program.
+func (r RollbackReport) commands() []string {
+	planned := r.with(execute.Planned)
+	if !r.ShowsCommands || len(planned) == 0 {
+		return nil
+	}
+	return slices.Concat(
+		[]string{"Kafka's tool makes the same change, but checks nothing:"},
+		convert(planned, func(t rollback.Outcome) string { return t.Command.ShellLine() }),
+		[]string{topicconfig.StrimziNote},
+		convert(planned, func(t rollback.Outcome) string { return t.Command.StrimziLine() }),
+	)
 }
 
 func topicOfRestore(t rollback.Outcome) string { return t.Topic }
@@ -187,8 +234,7 @@ func (r RollbackReport) ErrorsToPrint() []error {
 
 func (r RollbackReport) lastLines() (lines []string) {
 	if len(r.with(execute.Remains)) > 0 {
-		lines = append(lines, "If a group that is named here need not read, give it required: false. Deleting it helps only if it is not required. "+
-			`The status page says more under "Raised retention".`)
+		lines = append(lines, `The status page says more under "Raised retention".`)
 	}
 	switch {
 	case len(r.with(execute.Done)) > 0:

@@ -32,7 +32,7 @@ func (s *story) whatIf(topic string, settings ...string) answers.WhatIf {
 		return e.collector.LookUp(ctx, now, batch)
 	}
 	logs := &query.LogReader{Engine: func() *engine.Engine { return e.engine }, Lookup: lookup, Timeout: time.Hour, SegmentsTimeout: time.Hour}
-	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, topic, changes, query.DefaultFactor)
+	outcome := query.WhatIf(context.Background(), e.engine.Last(), s.Now, logs, advice.Question{Topic: topic, Changes: changes, Factor: query.DefaultFactor})
 	return answers.NewWhatIf([]advice.Outcome{outcome}, query.DefaultFactor)
 }
 

@@ -91,7 +91,7 @@ func (w rollbackWorld) Groups(context.Context, []string) (groups []rollback.Grou
 		group := byName[c.Group]
 		if group == nil {
 			offsets := w.story.commitsOf(c.Group)
-			group = &rollback.Group{Name: c.Group, Offsets: offsets, HasAnyOffset: len(offsets) > 0, HasMembers: w.story.HasMembers(c.Group), Topics: map[string]bool{}}
+			group = &rollback.Group{Name: c.Group, Offsets: offsets, HasMembers: w.story.HasMembers(c.Group), Topics: map[string]bool{}}
 			byName[c.Group] = group
 			groups = append(groups, *group)
 		}

@@ -72,6 +72,7 @@ func routes() []route {
 	search := repeatable("q", "Every word of a value must occur in the name of the group or the topic, in any case.")
 	oneGroup := required("group", "The exact name of the group.")
 	set := repeatable("set", "A topic config to assume, such as `retention.ms=7d`. One value may have several, separated by commas.")
+	acceptLoss := repeatable("accept_loss", "The exact name of a group whose unread records may be deleted.")
 	filters := []parameter{
 		groups,
 		repeatable("group.include", "Selects the groups that match a regular expression, beside those of `group`."),
@@ -108,6 +109,7 @@ func routes() []route {
 			parameters: []parameter{
 				optional("group", "Selects the topics that this group reads."), topics,
 				repeatable("unjudged", "Names further groups, which the answer lists where they have `required: false`."),
+				acceptLoss,
 			},
 			notFound: "The exporter does not watch the group, or one of the topics.",
 		},
@@ -120,7 +122,7 @@ func routes() []route {
 		{
 			name: "whatif", summary: "What a change of a topic's config would delete, as `whatif --output=json` prints it.", bodies: body[answers.WhatIf](),
 			parameters: []parameter{
-				required("topic", "The exact name of the topic."), set,
+				required("topic", "The exact name of the topic."), set, acceptLoss,
 				optional("factor", "The smallest safe retention is this multiple of the largest lag.").withDefault(strconv.FormatFloat(query.DefaultFactor, 'f', -1, 64)),
 			},
 		},

@@ -29,7 +29,7 @@ func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
 
 // ServeWhatIf reports what a config change would delete.
 func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor"}, []string{"set"})
+	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor"}, []string{"set", "accept_loss"})
 }
 
 // ServePlan reports the disk space that logs need in the steady state, or the retentions that an outage needs.
@@ -92,7 +92,8 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 	if err != nil {
 		return nil, err
 	}
-	outcome := query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, topic, changes, factor)
+	question := advice.Question{Topic: topic, Changes: changes, Factor: factor, AcceptLoss: params["accept_loss"]}
+	outcome := query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, question)
 	return answers.NewWhatIf([]advice.Outcome{outcome}, factor), nil
 }
 
