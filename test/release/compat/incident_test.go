@@ -97,6 +97,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state topic lacks %q", text)
 		}
 	}
+	checkRareFields(t, state, stateTopic)
 	checkStateFile(t, stateFile)
 	record(t, "state", state)
 	record(t, "state-topic.tsv", stateTopic)
@@ -114,6 +115,9 @@ type incident struct {
 	rates   map[string]int // Each topic receives this many records in a minute.
 	ends    map[string]model.Offset
 	readers []*reader
+	// active has the partition that receives a topic's records, unless that is the first.
+	active map[string]int32
+	events map[int][]func() // These run at the start of their minute.
 
 	routes      http.Handler // It is nil while protect is down.
 	afterMinute func()
@@ -125,12 +129,14 @@ type reader struct {
 	offset       model.Offset
 	rate         model.Offset // It reads at most this many records in a minute.
 	period       int          // It reads in the first three of this many minutes.
+	hasEnded     bool         // It commits no more.
 }
 
 // fast is a read rate at which any backlog of the incident is gone in a minute.
 const fast = 100_000
 
 func (in *incident) play() {
+	in.addRareEvents()
 	stopArchive := in.join("archive", "payments")
 	stopBilling := in.join("billing", "orders")
 	stopAudit := in.join("audit", "invoices")
@@ -195,7 +201,7 @@ func (in *incident) play() {
 	claims.rate = fast
 
 	// The topics of the policy are raised, and the first attempt times out. The group support-eu then catches up.
-	in.timeOutNextRaise()
+	in.timeOutNextChange("orders", "invoices", "refunds")
 	in.runUntil(62)
 	in.setRetention("claims", 5*time.Hour)
 	support.rate, claims.rate = fast, 0
@@ -270,6 +276,20 @@ func (in *incident) play() {
 	in.runUntil(112)
 	stopProtect()
 	stopAudit()
+	in.fillDisk()
+}
+
+const overrides = `
+- {group: wide|brief, owner: payments}
+- {group: patient, max_lag: 100h}
+- {group: unsubscribed, required: true}
+- {group: '.*', max_lag: 15m}
+`
+
+func tempFile(t *testing.T, text string) (path string) {
+	path = filepath.Join(t.TempDir(), "file")
+	must(t, os.WriteFile(path, []byte(text), 0o600))
+	return path
 }
 
 func newIncident(t *testing.T, stateFile string) *incident {
@@ -280,13 +300,12 @@ func newIncident(t *testing.T, stateFile string) *incident {
 	})
 	must(t, err)
 	t.Cleanup(func() { must(t, c.Close()) })
-	rules, err := policy.ReadFile(filepath.Join(next, "protect.yml"))
+	rules, err := policy.ReadFile(tempFile(t, string(read(t, next+"/protect.yml"))+rareRules))
 	must(t, err)
 	in := &incident{t: t, cluster: c, config: configFor(t, c), policy: rules, rates: map[string]int{}, ends: map[string]model.Offset{}}
-	in.afterMinute = func() {}
+	in.active, in.events, in.afterMinute = map[string]int32{}, map[int][]func(){}, func() {}
 	in.config.StateFile = stateFile
-	in.config.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")
-	must(t, os.WriteFile(in.config.Alerts.OverridesFile, []byte("[{group: '.*', max_lag: 15m}]"), 0o600))
+	in.config.Alerts.OverridesFile = tempFile(t, overrides)
 
 	must(t, c.CreateTopic(t.Context(), rules.StateTopic, 1, map[string]string{"cleanup.policy": "compact"}))
 	must(t, c.CreateTopic(t.Context(), "drafts", 1, nil))
@@ -306,21 +325,24 @@ func newIncident(t *testing.T, stateFile string) *incident {
 func (in *incident) runUntil(minute int) {
 	ctx := in.t.Context()
 	for ; in.minute < minute; in.minute++ {
+		for _, event := range in.events[in.minute] {
+			event()
+		}
 		for topic, rate := range in.rates {
 			records := make([]fakebroker.Record, rate)
 			for i := range records {
 				records[i] = fakebroker.Record{Timestamp: model.InstantOf(time.Now()), Value: []byte("a short message")}
 			}
-			first, err := in.cluster.Produce(ctx, topic, 0, records...)
+			first, err := in.cluster.Produce(ctx, topic, in.active[topic], records...)
 			must(in.t, err)
 			in.ends[topic] = first + model.Offset(rate)
 		}
 		for _, r := range in.readers {
-			if in.minute%r.period >= 3 {
+			if r.hasEnded || in.minute%r.period >= 3 {
 				continue
 			}
 			r.offset = min(r.offset+r.rate, in.ends[r.topic])
-			must(in.t, in.cluster.Commit(ctx, r.group, r.topic, 0, r.offset))
+			must(in.t, in.cluster.Commit(ctx, r.group, r.topic, in.active[r.topic], r.offset))
 		}
 		time.Sleep(time.Minute + time.Millisecond) // The millisecond orders the events after a poll at the same time.
 		in.afterMinute()
@@ -328,7 +350,11 @@ func (in *incident) runUntil(minute int) {
 }
 
 func (in *incident) setRetention(topic string, retention time.Duration) {
-	must(in.t, in.cluster.SetConfig(in.t.Context(), topic, "retention.ms", fmt.Sprint(retention.Milliseconds())))
+	in.setConfig(topic, "retention.ms", fmt.Sprint(retention.Milliseconds()))
+}
+
+func (in *incident) setConfig(topic, name, value string) {
+	must(in.t, in.cluster.SetConfig(in.t.Context(), topic, name, value))
 }
 
 func (in *incident) addReader(group, topic string) *reader {
@@ -338,8 +364,9 @@ func (in *incident) addReader(group, topic string) *reader {
 }
 
 // join starts a member of a group. It keeps up, and starts at the log end if the group has no offsets.
-func (in *incident) join(group, topic string) (stop func()) {
-	client := in.client(kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+func (in *incident) join(group, topic string, options ...kgo.Opt) (stop func()) {
+	usual := []kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())}
+	client := in.client(append(usual, options...)...)
 	ctx, cancel := context.WithCancel(in.t.Context())
 	var polling sync.WaitGroup
 	polling.Go(func() {
@@ -375,12 +402,15 @@ func (in *incident) startProtect() (stop func()) {
 	return stop
 }
 
-// timeOutNextRaise makes the broker answer the next change of a topic's config with REQUEST_TIMED_OUT.
-func (in *incident) timeOutNextRaise() {
+// timeOutNextChange makes the broker answer the next change of one of the topics' configs with REQUEST_TIMED_OUT.
+func (in *incident) timeOutNextChange(topics ...string) {
 	fake := in.cluster.Kfake()
 	fake.ControlKey(int16(kmsg.IncrementalAlterConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		request := r.(*kmsg.IncrementalAlterConfigsRequest)
-		if request.ValidateOnly {
+		isMeant := func(r kmsg.IncrementalAlterConfigsRequestResource) bool {
+			return slices.Contains(topics, r.ResourceName)
+		}
+		if request.ValidateOnly || !slices.ContainsFunc(request.Resources, isMeant) {
 			return nil, nil, false
 		}
 		response := request.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
