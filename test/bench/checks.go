@@ -6,8 +6,6 @@ import (
 	"maps"
 	"regexp"
 	"strings"
-
-	"kafka-retention-exporter/metrics"
 )
 
 // incidentAlert is the alert that every group must raise in the incident, and none before.
@@ -56,11 +54,9 @@ func checkZero(s scrape, metric string) error {
 	return errors.Join(errs...)
 }
 
-// checkReleasedSeries requires each series of the release whose metric the summary has. test/release/compat guards that list.
+// checkReleasedSeries requires each series of the release.
 func checkReleasedSeries(release, current scrape) error {
-	missing := release.missingFrom(current)
-	maps.DeleteFunc(missing, func(metric string, _ int) bool { return !metrics.Summary.Serves(metric) })
-	if len(missing) > 0 {
+	if missing := release.missingFrom(current); len(missing) > 0 {
 		return fmt.Errorf("released series are missing: %v", missing)
 	}
 	return nil
@@ -135,8 +131,7 @@ func checkCalm(alerts map[string]int) error {
 	return nil
 }
 
-// checkIncident takes the number of groups. A group has more than one alert in releases up to 0.13.0, and while that of its first
-// topic stays.
+// checkIncident takes the number of groups. A group has more than one alert while that of its first topic stays.
 func checkIncident(alerts map[string]int, want int) error {
 	if got := alerts[incidentAlert]; got < want {
 		return fmt.Errorf("%d alerts %s, want at least %d", got, incidentAlert, want)

@@ -85,8 +85,7 @@ func (s scrape) missingFrom(other scrape) map[string]int {
 			continue // its labels name the version or the address
 		}
 		for labels := range series {
-			isRemoved := name == "kafka_retention_forecasts_unknown" && labels == `reason="broker_unverified"` // See the changelog.
-			if _, ok := other.samples[name][labels]; !ok && !isRemoved {
+			if _, ok := other.samples[name][labels]; !ok {
 				missing[name]++
 			}
 		}

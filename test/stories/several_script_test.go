@@ -126,7 +126,7 @@ func (r *replica) poll() {
 	}
 }
 
-// These jobs scrape the same replicas. One gets what they serve, and the other an alert for each topic, as 0.13.0 served them.
+// These jobs scrape the same replicas. One gets what they serve, and the other an alert for each topic.
 const (
 	jobByGroup = "by-group"
 	jobByTopic = "by-topic"

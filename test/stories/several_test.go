@@ -19,9 +19,9 @@ import (
 )
 
 // TestGroupPagesWheneverItsTopicsWould compares the pages about a group with those about each of its topics, under the rules and
-// the inhibit rules of 0.13.0 and under the present ones.
+// the inhibit rules of 0.14.0 and under the present ones.
 func TestGroupPagesWheneverItsTopicsWould(t *testing.T) {
-	var compared, withoutMessage, waitedAgain atomic.Int64
+	var compared, withoutMessage atomic.Int64
 	judgeSeeds(t, seeds{quick: 3, long: 200, all: 200}, func(seed uint64) judgement {
 		s := newSeveralScript(seed)
 		text, scraped, err := s.play()
@@ -36,7 +36,6 @@ func TestGroupPagesWheneverItsTopicsWould(t *testing.T) {
 		err = errors.Join(c.check(releasedFiles, c.byTopic), c.check(presentFiles, scraped.evaluate(t, presentFiles, c.interval, s.end)))
 		compared.Add(c.compared)
 		withoutMessage.Add(c.withoutMessage)
-		waitedAgain.Add(c.waitedAgain)
 		j := judgement{story: text, err: err}
 		if c.ofSeveral > 0 {
 			j.promise = "a page about several topics"
@@ -45,8 +44,7 @@ func TestGroupPagesWheneverItsTopicsWould(t *testing.T) {
 		}
 		return j
 	})
-	t.Logf("an owner had to be paged at %d evaluations, and lacked the message at %d; at %d of those, the rules of 0.13.0 waited again after a restart",
-		compared.Load(), withoutMessage.Load(), waitedAgain.Load())
+	t.Logf("an owner had to be paged at %d evaluations, and lacked the message at %d", compared.Load(), withoutMessage.Load())
 }
 
 type pageComparison struct {
@@ -54,7 +52,7 @@ type pageComparison struct {
 	interval model.Millis
 	byTopic  evaluations
 	// These count the evaluations at which an owner had to have a page.
-	compared, ofSeveral, withoutMessage, waitedAgain int64
+	compared, ofSeveral, withoutMessage int64
 }
 
 // check requires a page for each owner whenever the alerts by topic have one with a message. That page may lack its message for
@@ -90,27 +88,12 @@ func (c *pageComparison) check(files string, byGroup evaluations) error {
 			hasForgotten := slices.ContainsFunc(c.script.restarts, func(r restart) bool {
 				return r.forgets && r.at < at && at <= r.at+r.pause+hold
 			})
-			if len(got) == 0 && files == releasedFiles && c.waitsAgainAfterRestart(at, want, byGroup) {
-				c.waitedAgain++
-				continue
-			}
 			if len(got) == 0 || !reasonHasEnded && !hasForgotten {
 				return fmt.Errorf("with %s, %s has no page with a message at %s\nby topic: %v\nby group: %v", files, owner, clock(at), want, got)
 			}
 		}
 	}
 	return nil
-}
-
-// waitsAgainAfterRestart reports whether a restart without state came during a page, within the hold and the wait of the rules. The
-// page may then have changed between one topic and several.
-// The rules of 0.13.0 know a firing page only by its topic, and no exporter without state can know that.
-func (c *pageComparison) waitsAgainAfterRestart(at model.Millis, want []sentAlert, byGroup evaluations) bool {
-	isOfOwner := func(a sentAlert) bool { return a.labels["owner"] == want[0].labels["owner"] }
-	return slices.ContainsFunc(c.script.restarts, func(r restart) bool {
-		isRecent := r.at < at && at <= r.at+r.pause+model.MillisOf(threshold.Hold+threshold.PageWait)+c.interval
-		return r.forgets && isRecent && slices.ContainsFunc(byGroup.pages(r.at/c.interval*c.interval, jobByGroup), isOfOwner)
-	})
 }
 
 // TestIncidentOnManyTopicsIsFewNotifications stops a group on 150 topics, lets it lose records on one after the other, and

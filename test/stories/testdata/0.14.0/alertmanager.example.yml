@@ -61,6 +61,13 @@ inhibit_rules:
   - source_matchers: [alertname = "KafkaRetentionLossPredicted", severity = "warning"]
     target_matchers: [alertname =~ "KafkaRetention(HalfUsed|MaxLagExceeded)"]
     equal: *topic
+  # The alerts about several topics each have another value in the label topic.
+  - source_matchers:
+      - alertname =~ "KafkaRetention(RecordsLost|LossPredicted)"
+      - severity = "warning"
+      - topic =~ "[(]several.*"
+    target_matchers: [alertname = "KafkaRetentionHalfUsed"]
+    equal: [job, namespace, kafka_cluster, env, region, consumergroup, owner]
   # An alert gets a new reason when its advice changes, and then replaces the earlier one.
   - source_matchers: [alertname = "KafkaRetentionLossPredicted", reason =~ "offsets_expired|needs_reset"]
     target_matchers: [alertname = "KafkaRetentionLossPredicted", reason = ""]
