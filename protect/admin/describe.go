@@ -123,9 +123,9 @@ func topicConfigsRequest(_ int32, partitions map[string][]int32) kmsg.Request {
 	return &kmsg.DescribeConfigsRequest{Resources: limitResources(partitions)}
 }
 
-// limitResources names the retention limits of each topic in partitions.
+// limitResources names the retention limits of each topic in partitions, with the local ones of a tiered topic.
 func limitResources(partitions map[string][]int32) (resources []kmsg.DescribeConfigsRequestResource) {
-	keys := []string{string(topicconfig.RetentionMs), string(topicconfig.RetentionBytes)}
+	keys := []string{string(topicconfig.RetentionMs), string(topicconfig.RetentionBytes), "local.retention.ms", "local.retention.bytes", "remote.storage.enable"}
 	for topic := range partitions {
 		resources = append(resources, kmsg.DescribeConfigsRequestResource{
 			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: keys,

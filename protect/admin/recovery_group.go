@@ -105,12 +105,16 @@ func (r Recovery) Commits(ctx context.Context, group string) (map[model.Partitio
 
 // Pending returns the partitions, among those given, on which an open transaction holds an offset of the group.
 func (r Recovery) Pending(ctx context.Context, group string, partitions []model.PartitionKey) ([]model.PartitionKey, error) {
+	_, pending, err := r.fetchOffsets(ctx, kmsg.OffsetFetchRequest{Group: group, Topics: offsetFetchTopics(partitions), RequireStable: true})
+	return pending, err
+}
+
+func offsetFetchTopics(partitions []model.PartitionKey) []kmsg.OffsetFetchRequestTopic {
 	topics := []kmsg.OffsetFetchRequestTopic{} // nil would ask for all topics.
 	for topic, numbers := range byTopic(partitions) {
 		topics = append(topics, kmsg.OffsetFetchRequestTopic{Topic: topic, Partitions: numbers})
 	}
-	_, pending, err := r.fetchOffsets(ctx, kmsg.OffsetFetchRequest{Group: group, Topics: topics, RequireStable: true})
-	return pending, err
+	return topics
 }
 
 // Commit commits offsets for a group without members, in requests that are never retried, and returns the errors by

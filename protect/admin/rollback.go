@@ -24,7 +24,7 @@ var _ rollback.Kafka = Recovery{}
 // applies its own default.
 func (r Recovery) Settings(ctx context.Context, topics []string) map[string]rollback.TopicSettings {
 	m, metadataErr := r.metadata(ctx, topics)
-	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, settingsRequest)
+	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, r.Client, m, configsRequest)
 	replicas := m.replicas()
 	out := map[string]rollback.TopicSettings{}
 	for _, topic := range topics {
@@ -46,17 +46,6 @@ func (r Recovery) Settings(ctx context.Context, topics []string) map[string]roll
 		out[topic] = settings
 	}
 	return out
-}
-
-// settingsRequest is a configsRequest that also asks for what addLocalLimits needs.
-func settingsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
-	request := configsRequest(broker, partitions).(*kmsg.DescribeConfigsRequest)
-	for i := range request.Resources {
-		if r := &request.Resources[i]; r.ResourceType == kmsg.ConfigResourceTypeTopic {
-			r.ConfigNames = append(slices.Clip(r.ConfigNames), "remote.storage.enable", "local.retention.ms", "local.retention.bytes")
-		}
-	}
-	return request
 }
 
 // addLocalLimits raises local to the local.retention.* that one broker reports for a tiered topic.

@@ -35,8 +35,8 @@ func (g listedGroup) is(kind model.GroupKind) bool {
 	return strings.EqualFold(g.GroupType, kind.String())
 }
 
-// Groups returns every group of the cluster, with its offsets on the topics.
-func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group, error) {
+// Groups returns every group of the cluster, with its offsets on the partitions.
+func (r Recovery) Groups(ctx context.Context, partitions []model.PartitionKey) ([]rollback.Group, error) {
 	if err := r.checkSeesAllGroups(ctx); err != nil {
 		return nil, err
 	}
@@ -44,10 +44,7 @@ func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group
 	if err != nil {
 		return nil, err
 	}
-	wanted, err := r.partitionsOf(ctx, topics)
-	if err != nil {
-		return nil, err
-	}
+	wanted := offsetFetchTopics(partitions)
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	groups := make([]rollback.Group, len(listed))
@@ -68,22 +65,6 @@ func (r Recovery) Groups(ctx context.Context, topics []string) ([]rollback.Group
 		return nil, err
 	}
 	return groups, nil
-}
-
-// partitionsOf names each partition of some topics. A topic that no longer exists has none.
-func (r Recovery) partitionsOf(ctx context.Context, topics []string) (all []kmsg.OffsetFetchRequestTopic, _ error) {
-	m, metadataErr := r.metadata(ctx, topics)
-	for _, topic := range topics {
-		if err := cmp.Or(metadataErr, m.checkTopic(topic)); err != nil && !errors.Is(err, protect.ErrNoTopic) {
-			return nil, err
-		}
-		t := kmsg.OffsetFetchRequestTopic{Topic: topic}
-		for _, p := range m.topics[topic].Partitions {
-			t.Partitions = append(t.Partitions, p.Partition)
-		}
-		all = append(all, t)
-	}
-	return all, nil
 }
 
 // checkSeesAllGroups returns an error unless the login has Describe on the cluster. Without that, a broker silently leaves out

@@ -7,6 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/model"
 )
 
 func TestGroupsFailsUnlessItsListIsWhole(t *testing.T) {
@@ -30,12 +32,12 @@ func TestGroupsFailsUnlessItsListIsWhole(t *testing.T) {
 				k := newVirtualFake(t, kfake.SeedTopics(1, "orders", "clicks"))
 				must(t, k.Commit(t.Context(), "billing", "orders", 0, 7))
 				must(t, k.Commit(t.Context(), "billing", "clicks", 0, 8))
-				groups, err := k.recovery(t).Groups(t.Context(), []string{"orders"})
+				groups, err := k.recovery(t).Groups(t.Context(), []model.PartitionKey{firstOfOrders})
 				if err != nil || len(groups) != 1 || len(groups[0].Offsets) != 1 || groups[0].Offsets[firstOfOrders] != 7 {
 					t.Fatalf("the groups are %+v, %v", groups, err)
 				}
 				disturb(k)
-				_, err = k.recovery(t).Groups(t.Context(), []string{"orders"})
+				_, err = k.recovery(t).Groups(t.Context(), []model.PartitionKey{firstOfOrders})
 				wantError(t, err, want)
 			})
 		})

@@ -18,9 +18,9 @@ type Kafka interface {
 	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
 	// Settings reads the limits from each replica. The result has an entry for each topic.
 	Settings(ctx context.Context, topics []string) map[string]TopicSettings
-	// Groups returns every group of the cluster, with its offsets on the topics. It fails unless the list is known to be whole.
-	// The login must have Describe on those topics, which Settings shows.
-	Groups(ctx context.Context, topics []string) ([]Group, error)
+	// Groups returns every group of the cluster, with its offsets on the partitions. It fails unless the list is known to be whole.
+	// The login must have Describe on their topics, which Settings shows.
+	Groups(ctx context.Context, partitions []model.PartitionKey) ([]Group, error)
 	// ProtectState reads a state topic of protect. One that does not exist is empty.
 	ProtectState(ctx context.Context, stateTopic string) (protect.State, error)
 }

@@ -48,8 +48,9 @@ type run struct {
 	outcomes    map[string]*Outcome
 	// open has the sorted topics that are not decided yet.
 	open []string
-	// firstLogs has their logs at the start of the run.
-	firstLogs map[model.PartitionKey]execute.Log
+	// partitions and firstLogs have their partitions and logs at the start of the run.
+	partitions []model.PartitionKey
+	firstLogs  map[model.PartitionKey]execute.Log
 	// lastTopics has the topics of each group, from the last look at Kafka that showed them.
 	lastTopics map[string]map[string]bool
 }
@@ -87,15 +88,14 @@ func (r *run) begin(ctx context.Context) (err error) {
 	if err != nil || len(r.open) == 0 {
 		return err
 	}
-	var partitions []model.PartitionKey
 	for _, topic := range r.open {
 		for n := range settings[topic].Partitions {
-			partitions = append(partitions, model.PartitionKey{Topic: topic, Partition: n})
+			r.partitions = append(r.partitions, model.PartitionKey{Topic: topic, Partition: n})
 		}
 	}
 	err = execute.AwaitKafka(ctx, r.Clock, func() bool {
-		r.firstLogs = r.Kafka.Logs(ctx, partitions)
-		return !slices.ContainsFunc(partitions, func(key model.PartitionKey) bool { return execute.IsTransient(r.firstLogs[key].Err) })
+		r.firstLogs = r.Kafka.Logs(ctx, r.partitions)
+		return !slices.ContainsFunc(r.partitions, func(key model.PartitionKey) bool { return execute.IsTransient(r.firstLogs[key].Err) })
 	})
 	for key, log := range r.firstLogs {
 		if log.Err != nil {
@@ -245,7 +245,7 @@ func (r *run) readCluster(ctx context.Context) (state protect.State, groups []Gr
 	interrupted := execute.AwaitKafka(ctx, r.Clock, func() bool {
 		if state, err = r.Kafka.ProtectState(ctx, stateTopic); err != nil {
 			err = fmt.Errorf("cannot tell whether protect has extended a topic: %w", err)
-		} else if groups, err = r.Kafka.Groups(ctx, r.open); err != nil {
+		} else if groups, err = r.Kafka.Groups(ctx, r.partitions); err != nil {
 			err = fmt.Errorf("cannot see all groups: %w", err)
 		}
 		return !execute.IsTransient(err)

@@ -101,7 +101,7 @@ func (w *raisedWorld) Settings(context.Context, []string) map[string]TopicSettin
 	return map[string]TopicSettings{"orders": settings}
 }
 
-func (w *raisedWorld) Groups(context.Context, []string) ([]Group, error) {
+func (w *raisedWorld) Groups(context.Context, []model.PartitionKey) ([]Group, error) {
 	return w.groups, w.groupsErr
 }
 

@@ -85,7 +85,7 @@ func (w rollbackWorld) Settings(_ context.Context, topics []string) map[string]r
 	return all
 }
 
-func (w rollbackWorld) Groups(context.Context, []string) (groups []rollback.Group, _ error) {
+func (w rollbackWorld) Groups(context.Context, []model.PartitionKey) (groups []rollback.Group, _ error) {
 	byName := map[string]*rollback.Group{}
 	for _, c := range w.story.Consumers {
 		group := byName[c.Group]
